@@ -12,6 +12,7 @@ import { wholeWorldIn } from './erasures.ts';
 import { openOthers, whatIsMissing } from './far-world.ts';
 import { playerMeant } from './find-player.ts';
 import { purposeOf } from './purposes.ts';
+import { shownTo } from './staff-history.ts';
 import { isHere, type World } from './world-folder.ts';
 
 interface ExportWish {
@@ -50,8 +51,9 @@ export async function exportPlayer({ player: text, why }: ExportWish, { folder }
   for (const [log, rows] of saidBefore(world, player)) print(log, rows);
   const others = await openOthers(folder);
   const story = await storyAbout({ kind: 'player', id: player }, { folder, others, topology: world.topology }, terminal);
+  const history = story.told.map((line) => (line.staff === undefined ? line : { ...line, staff: shownTo(player, line.staff) }));
   const purposes = Object.fromEntries([...tables, 'moves', 'staff'].map((of) => [of, purposeOf(of)]));
-  terminal.print(`\n],\n"history":[${story.told.map((line) => `\n${JSON.stringify(line)}`).join()}\n],\n"purposes":${JSON.stringify(purposes, null, 1)}}\n`);
+  terminal.print(`\n],\n"history":[${history.map((line) => `\n${JSON.stringify(line)}`).join()}\n],\n"purposes":${JSON.stringify(purposes, null, 1)}}\n`);
   const missing = whatIsMissing(story.silent, terminal);
   if (!world.topology.nodes.some(({ kind, name }) => kind === 'region' && !isHere(world, name))) return missing;
   terminal.note('Older chat messages that only other machines have are missing: run this there, too.\n');

@@ -87,6 +87,12 @@ function lookIn(row: Row): StaffCall {
   return { ...seen, staffCall: 0, player, atMs: Number(row['atMs'] ?? 0), by: String(row['by'] ?? ''), why: String(row['why'] ?? '') };
 }
 
+/** As the player may read it. Arguments that name other players are left out: a plan of `undo` has what each of them did and loses. */
+export function shownTo(player: number, call: StaffCall): StaffCall {
+  const namesOthers = [...call.args.matchAll(new RegExp(PLAYER, 'g'))].some(([, named]) => Number(named) !== player);
+  return namesOthers ? { ...call, args: '' } : call;
+}
+
 /** `holdings.give by mara (staff call 4711: ticket 812)` */
 export function madeBy({ call, by, why, staffCall, confirmedBy }: StaffCall): string {
   const number = staffCall === 0 ? '' : `staff call ${staffCall}`;

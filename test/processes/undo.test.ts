@@ -56,6 +56,13 @@ test('an exploit is undone once, though the command and a leader are killed in i
   assert.equal(losses.at(-1), 0);
   assert.deepEqual(await Promise.all(all.map(goldOf)), before.map((gold, place) => gold - (losses[place] ?? 0)));
 
+  // The plan was saved by one call, which begins with one of its players and names all others.
+  const first = players[0]?.player;
+  const { history } = JSON.parse((await world.run('export', `#${first}`).ran).out) as { readonly history: readonly { readonly staff?: { readonly call: string; readonly args: string } }[] };
+  assert.ok(history.some(({ staff }) => staff?.call === 'undo.add'));
+  const named = history.flatMap(({ staff }) => [...(staff?.args ?? '').matchAll(/"player":(\d+)/g)].map(([, player]) => Number(player)));
+  assert.deepEqual(new Set(named), new Set([first]), 'an export says nothing of what others did and lost');
+
   const back = (why: string): ReturnType<ExploitedWorld['run']> => world.run('undo', number, '--give-back', 'player-6', '--why', why);
   assert.equal((await back('they knew nothing').ran).code, 0);
   assert.match((await back('again').ran).err, /has lost nothing by this plan, or has it back/);
