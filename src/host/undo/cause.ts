@@ -44,10 +44,13 @@ export function causeOf({ call, from, to, item, entries, rightful, once }: Cause
   const strange = fromMs === undefined ? from : to;
   if (fromMs === undefined || toMs === undefined) return `"${strange}" is no time: write 10:00, 2026-01-03T10:00 or 2h ago, in UTC.`;
   if (from === undefined && entries === undefined) return 'Say with --from when it began. Trades before that time tell what things usually cost.';
-  if (fromMs > toMs) return `The time ends before it begins: from ${timeOf(fromMs)} to ${timeOf(toMs)}.`;
+  const midnightMs = nowMs - (nowMs % DAY_MS);
+  // An end later today was read as yesterday's. The exploit still goes on, so the time ends now.
+  const endsLaterToday = CLOCK.test(to ?? '') && toMs < midnightMs && midnightMs <= fromMs && fromMs <= nowMs;
+  if (fromMs > toMs && !endsLaterToday) return `The time ends before it begins: from ${timeOf(fromMs)} to ${timeOf(toMs)}.`;
   const places = entries === undefined ? undefined : entriesIn(entries);
   if (typeof places === 'string') return places;
-  return { fromMs, toMs, call, item, entries: places, rightful, isOnceRight: once };
+  return { fromMs, toMs: endsLaterToday ? nowMs : toMs, call, item, entries: places, rightful, isOnceRight: once };
 }
 
 function entriesIn(text: string): ReadonlySet<string> | string {

@@ -34,6 +34,17 @@ test('each mistake gets a sentence that says what to write', () => {
   for (const [given, sentence] of refused) assert.match(String(causeOf({ ...wish, ...given }, NOW_MS)), sentence);
 });
 
+test('a time that began today and ends later today ends now', () => {
+  const endOf = (from: string, to: string): string => {
+    const cause = causeOf({ ...wish, call: 'quests.claim', from, to }, NOW_MS);
+    return typeof cause === 'string' ? cause : new Date(cause.toMs).toISOString();
+  };
+  assert.equal(endOf('10:00', '11:30'), '2026-01-03T11:00:00.000Z');
+  assert.equal(endOf('12:00', '13:30'), '2026-01-02T13:30:00.000Z');
+  assert.equal(endOf('23:00', '01:00'), '2026-01-03T01:00:00.000Z');
+  assert.match(endOf('10:00', '2026-01-02T11:30'), /ends before it begins/);
+});
+
 test('a cause is described by what was wrong, and when', () => {
   const described = (given: object): string => {
     const cause = causeOf({ ...wish, ...given }, NOW_MS);
