@@ -45,7 +45,7 @@ test('a call gets a status, and a body that says what to do next', async (t) => 
     [{ kind: 'waiting', staffCall: 7 }, 202, /until another person runs `bluemarble confirm 7`/],
     [{ kind: 'rejected', reason: 'too-many-items', staffCall: 7 }, 409, /use a new one to try again/],
     [{ kind: 'rejected', reason: 'key-reused' }, 422, /used for other arguments/],
-    [{ kind: 'rejected', reason: 'over-limit' }, 429, /same Idempotency-Key after midnight UTC/],
+    [{ kind: 'rejected', reason: 'over-limit' }, 429, /same Idempotency-Key after midnight UTC\. If it alone exceeds .* --gold-a-day/],
     [{ kind: 'rejected', reason: 'unknown-call' }, 404, /Correct the request/],
     [{ kind: 'unavailable', retryAfterMs: 1_500 }, 503, /Nothing was done\. Repeat/],
     [{ kind: 'uncertain', staffCall: 7 }, 504, /may have been done\. Repeat .* same Idempotency-Key/],

@@ -227,7 +227,9 @@ function helpFor(outcome: StaffAnswer): string | undefined {
       return `Nothing is done until another person runs \`bluemarble confirm ${outcome.staffCall}\`. Repeat this request later to learn the outcome.`;
     case 'rejected':
       if (outcome.reason === 'key-reused') return 'This Idempotency-Key was used for other arguments. Nothing was done now. Give each order a key of its own.';
-      if (outcome.reason === 'over-limit') return 'Nothing was done. Repeat the request with the same Idempotency-Key after midnight UTC.';
+      if (outcome.reason === 'over-limit') {
+        return 'Nothing was done. Repeat the request with the same Idempotency-Key after midnight UTC. If it alone exceeds the daily limit, it needs a key with a higher --gold-a-day or --items-a-day.';
+      }
       if (outcome.staffCall !== undefined) return 'Nothing was done. A repeat with this Idempotency-Key gets the same answer, so use a new one to try again.';
       return 'Nothing was done. Correct the request, and send it with the same Idempotency-Key.';
     case 'unavailable':
