@@ -14,10 +14,11 @@ import { inRareItems } from './rare.ts';
 import { inLeases, inReads } from './reads.ts';
 import { inFencing, inService } from './regions.ts';
 import { inRules } from './rules.ts';
-import { inLocks, inSagas, inStaffCalls } from './sagas.ts';
+import { inLocks, inSagas } from './sagas.ts';
 import { inSanctions } from './sanctions.ts';
 import { betweenShards, inShards } from './shards.ts';
 import { inGhosts, inHandOver } from './space.ts';
+import { inStaffCalls, inStaffLimits } from './staff.ts';
 import { inStates } from './states.ts';
 import { inSpread, inStores } from './stores.ts';
 import { inJournal, inSnapshots } from './storage.ts';
@@ -34,7 +35,7 @@ export const plantedFaults: readonly SoughtFault[] = [
   ...sought('shards', betweenShards),
   ...sought('new-code', inRules),
   ...sought('stores', inSpread, inStores),
-  ...sought('steps', inSagas, inLocks, inStaffCalls, inSanctions, inShards),
+  ...sought('steps', inSagas, inLocks, inStaffCalls, inStaffLimits, inSanctions, inShards),
 ];
 
 function sought(worlds: Worlds, ...lists: readonly (readonly PlantedFault[])[]): readonly SoughtFault[] {

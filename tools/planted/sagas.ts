@@ -50,24 +50,6 @@ export const inSagas: readonly PlantedFault[] = [
   },
 ];
 
-export const inStaffCalls: readonly PlantedFault[] = [
-  {
-    name: 'staff-call-recorded-twice',
-    what: 'a repeat under the same key is another call',
-    changes: [{ file: 'world/features/staff.ts', from: `if (known !== undefined) return`, to: `if (known !== undefined && known.state === 'asked') return` }],
-  },
-  {
-    name: 'second-person-not-awaited',
-    what: 'a call that needs two people is made as soon as one wants it',
-    changes: [{ file: 'world/features/staff.ts', from: `if (!needsSecond) return ask(state, row, args);`, to: `if (needsSecond) ask(state, row, args);\n      else return ask(state, row, args);` }],
-  },
-  {
-    name: 'staff-answer-forgotten',
-    what: 'a call counts as answered when it is asked',
-    changes: [{ file: 'world/features/staff.ts', from: `        pending.delete(ticket);\n`, to: `        if (said !== 'refused') pending.delete(ticket);\n` }],
-  },
-];
-
 export const inLocks: readonly PlantedFault[] = [
   {
     name: 'lock-without-fencing',

@@ -10,18 +10,18 @@ import { encodeCommand, encodeQuery, OF_A_SERVICE } from '../../wire/command.ts'
 import type { OutsideCall, OutsideRefusal, StaffAnswer } from '../../wire/outside-call.ts';
 import { encodeWith, formOf } from '../../wire/schema.ts';
 import { whereabouts } from '../../wire/position-calls.ts';
-import { isOwnFeature } from '../../world/catalogue.ts';
 import { type GroupCall, type GroupCalls, isOfStore } from '../calls/group-calls.ts';
 import type { ShardCalls } from '../calls/shard-calls.ts';
 import type { Pace } from '../../base/pace.ts';
 import { CallPaces } from '../gateway/token-bucket.ts';
 import { FIND_PERSONAL } from '../../wire/personal.ts';
 import { PREVIEW, previewCall } from '../../wire/preview.ts';
-import { ADD_CALLER, PLAYERS_MAX, SHOWN_ARGS_MAX, STAFF_BYTES_MAX, type StaffRole } from '../../wire/staff-calls.ts';
+import { ADD_CALLER, PLAYERS_MAX, SHOWN_ARGS_MAX, STAFF_BYTES_MAX } from '../../wire/staff-calls.ts';
 import type { GatewayParts } from '../gateway/player-session.ts';
 import type { RegionPlan } from '../topology/topology.ts';
 import { type CallerKey, readCallerKey } from './caller-key.ts';
 import { Looks } from './looks.ts';
+import { isForPrograms, leastRole, mayMake, OPERATOR } from './permissions.ts';
 import type { RowCalls } from './row-calls.ts';
 import { explained, faultIn, refused, whyNot } from './refusals.ts';
 import { readKey, type ServiceKey } from './service-key.ts';
@@ -38,13 +38,8 @@ const AMOUNT_MAX = 1e12;
 const AGAIN_MS = 250;
 /** Which gateways answer themselves. */
 const WHEREABOUTS = 'position.of';
-/** How the queries end by which operators look into the tables of a feature. */
-const WHOLE_TABLES = '.rows-of';
 /** Of one person or program at one gateway, whatever their key says: the log isn't asked about a flood. */
 const CALLER_PACE: Pace = { everyMs: 10, burst: 500 };
-
-/** What the world's key opens. People with keys of their own get a part of it. */
-const OPERATOR: Pick<ServiceKey, 'name' | 'calls'> = { name: 'operator', calls: undefined };
 
 export interface OutsideCallsOptions {
   readonly calls: Pick<GroupCalls, 'find' | 'isInForce' | 'ask' | 'serve'>;
@@ -117,7 +112,7 @@ export class OutsideCalls {
     const call = this.#o.calls.find(asked.call) ?? (this.#staff.isThere ? this.#o.rows?.find(asked.call, asked.region) : undefined);
     if (call === undefined) return refused('unknown-call', `this world has no call ${asked.call}`);
     if (asked.as !== undefined) return (await this.#barred(caller, asked)) ?? this.#asPlayer(call, asked, { player: asked.as, by });
-    if (!this.#isAllowed(OPERATOR, call)) return refused('not-allowed', whyNot(OPERATOR, call));
+    if (!mayMake(OPERATOR, call)) return refused('not-allowed', whyNot(OPERATOR, call));
     const prepared = this.#prepared(call, asked, by);
     if ('kind' in prepared) return (await this.#barred(caller, asked, call)) ?? prepared;
     const { log, args, players } = prepared;
@@ -138,7 +133,7 @@ export class OutsideCalls {
     if (asked.as !== undefined) return refused('not-allowed', 'only people of the studio see what a player sees');
     const call = this.#o.calls.find(asked.call);
     if (call === undefined) return refused('unknown-call', `this world has no call ${asked.call}`);
-    if (!this.#isAllowed(key, call)) return refused('not-allowed', whyNot(key, call));
+    if (!mayMake(key, call)) return refused('not-allowed', whyNot(key, call));
     const prepared = this.#prepared(call, asked, key.name);
     if ('kind' in prepared) return prepared;
     const { log, args } = prepared;
@@ -200,33 +195,15 @@ export class OutsideCalls {
     }
   }
 
-  /** A studio's service may make what its key names, an operator that and what only operators may. */
-  #isAllowed({ calls }: Pick<ServiceKey, 'calls'>, call: GroupCall): boolean {
-    if (isOfStore(call)) return false;
-    if (call.by === 'operator') return calls === undefined;
-    return call.by === 'service' && this.#isStudios(call) && (calls === undefined || calls.includes(call.name));
-  }
-
-  /** What the key of a program may name: calls of the studio's own features, and stock ones for people who are no operators. */
-  #isForPrograms(call: GroupCall): boolean {
-    if (isOfStore(call) || (call.by !== 'operator' && call.by !== 'service')) return false;
-    return this.#isStudios(call) || (call.by === 'operator' && call.role !== undefined && call.role !== 'operator');
-  }
-
   /** A key that names calls which its program can't make would only be noticed by the first customer. */
   #faultInKey({ name }: GroupCall, { args }: OutsideCall): Outcome<never, OutsideRefusal> | undefined {
     const { may = [] } = name === ADD_CALLER ? (args as { readonly may?: readonly string[] }) : {};
     const wrong = may.find((each) => {
       const call = this.#o.calls.find(each);
-      return call === undefined || !this.#isForPrograms(call);
+      return call === undefined || !isForPrograms(call);
     });
     if (wrong === undefined) return undefined;
     return refused('bad-arguments', this.#o.calls.find(wrong) === undefined ? `this world has no call ${wrong}` : `programs can't make the call ${wrong}`);
-  }
-
-  /** Stock features are asked by our own services alone, and so are calls with such a name. */
-  #isStudios({ name, feature }: GroupCall): boolean {
-    return !name.includes('.$') && isOwnFeature(feature);
   }
 
   #regionsOf({ region, call }: OutsideCall): string {
@@ -303,12 +280,4 @@ function givenAway(args: unknown): Pick<Prepared, 'gold' | 'items'> {
 function playersIn(args: unknown): readonly number[] {
   const { player, to, players } = (args ?? {}) as Readonly<Record<string, unknown>>;
   return [...new Set([player, to, ...(Array.isArray(players) ? players : [])])].filter((each) => Number.isSafeInteger(each) && Number(each) > 0) as readonly number[];
-}
-
-/**
- * Everybody of the staff may look, unless the call says more. What changes something and names no role is left to operators, and so are
- * whole tables, such as all letters: nobody writes down who looks at them.
- */
-function leastRole({ name, role, mode, by }: GroupCall): StaffRole {
-  return role ?? (mode === 'query' && by === 'operator' && !name.endsWith(WHOLE_TABLES) ? 'support' : 'operator');
 }

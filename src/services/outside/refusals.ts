@@ -13,7 +13,7 @@ export function refused(reason: OutsideRefusal, detail: string): Outcome<never, 
 }
 
 /** Of a command: people read the reason, and a repeat finds the first outcome by the id. */
-export function faultIn({ name, role }: GroupCall, { why = '', id }: OutsideCall): Outcome<never, OutsideRefusal> | undefined {
+export function faultIn({ name, role }: Pick<GroupCall, 'name' | 'role'>, { why = '', id }: Pick<OutsideCall, 'why' | 'id'>): Outcome<never, OutsideRefusal> | undefined {
   if (id === undefined) return refused('id-missing', 'send a header Idempotency-Key, such as the number of the order: a repeat with the same key does nothing twice');
   return why === '' && role !== undefined ? refused('why-missing', `${name} is in the audit log with its reason: say why`) : undefined;
 }

@@ -85,7 +85,7 @@ function hasRows(counts: RowCounts = {}): boolean {
   return Object.values(counts).some((count) => count > 0);
 }
 
-function isBalanced(books: Audit): boolean {
+export function isBalanced(books: Audit): boolean {
   return (
     books.goldMinted === books.goldHeld + books.goldLocked &&
     books.itemsMinted === books.itemsHeld + books.itemsLocked + books.itemsConsumed

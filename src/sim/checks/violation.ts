@@ -21,6 +21,7 @@
  * - `SAGA` a saga is done or undone by half, does a step twice, or does not end; `LOCK` two players have a lock at
  *   once, or who waits for it does not get it.
  * - `STAFF` a call by staff is made twice, not at all, or before a second person has confirmed it.
+ * - `ABUSE` staff take more than there is, or act without a reason, as a player, on their own player, above their role, or alone beyond a limit.
  * - `SANCTION` a log accepts what it knows to be forbidden, or never learns of it.
  * - `STAY` a player is had by a region under what his gateway did not give it, under less than before, or
  *   after the end of it; or is let go before another one has him. `SPEED` he is had where he can't have
@@ -39,7 +40,7 @@ export type Invariant =
   | 'ES' | 'OWN' | 'MV' | 'CFG' | 'LM' | 'LC' | 'CI' | 'CQ' | 'SMS' | 'EO' | 'MT' | 'MC' | 'MA' | 'ORD'
   | 'TIME' | 'BND' | 'GOLD' | 'TRUTH' | 'LIN' | 'DIE' | 'FORGET'
   | 'STALE' | 'BOUND' | 'TAIL' | 'EFFECT' | 'EVENT' | 'HOP' | 'STAY' | 'SPEED' | 'RARE' | 'GUILD'
-  | 'SAGA' | 'LOCK' | 'STAFF' | 'SANCTION'
+  | 'SAGA' | 'LOCK' | 'STAFF' | 'ABUSE' | 'SANCTION'
   | 'LOOK' | 'TAKEN' | 'LEG'
   | 'REPLAY' | 'KEEP'
   | 'LEAD' | 'SERVE' | 'CHANGE' | 'CONVERGE' | 'CALM' | 'PLACE' | 'GHOST' | 'SEEN' | 'TURN' | 'ROT';

@@ -3,6 +3,7 @@
 // The tests go through them, and planted faults are looked for in them.
 import { type Scenario, type ScenarioRun, type Steps, walk } from './scenario.ts';
 import { DECLINED_CENTS, NAMELESS, UNKNOWN_CENTS } from '../play/shop.ts';
+import { abuseScenario } from './abuse-scenario.ts';
 import { banScenario } from './ban-scenario.ts';
 import { lockScenario } from './lock-scenario.ts';
 import { giftScenario, offerScenario, refusedScenario } from './shard-scenario.ts';
@@ -23,6 +24,7 @@ export const scenarios: readonly Scenario[] = [
   ]),
   lockScenario,
   staffScenario,
+  abuseScenario,
   banScenario,
   giftScenario,
   refusedScenario,

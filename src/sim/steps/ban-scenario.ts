@@ -14,7 +14,7 @@ import { sanctions } from '../../world/features/sanctions.ts';
 import { trade } from '../../world/features/trade.ts';
 import { callOf } from '../../world/named-calls.ts';
 import type { VirtualProcess } from '../machine/process.ts';
-import { dispatchFor, SteppedGroup } from './group.ts';
+import { dispatchFor, playersCommand, SteppedGroup } from './group.ts';
 import { Harness } from './harness.ts';
 import type { InjectedFault, Played, Scenario } from './scenario.ts';
 
@@ -117,8 +117,4 @@ class Ban {
     const known = this.#listOf(wrong.number).map((each) => `${aboutOf(each)} (${each.reason}, until ${each.untilMs})`).join();
     return `the player is banned, and ${wrong.name} goes by ${known === '' ? 'nothing' : known}`;
   }
-}
-
-function playersCommand(player: number, number: number, call: string, args: Uint8Array): Uint8Array {
-  return encodeCommand({ session: player, sessionExpiresAtMs: SERVICE_SESSION_END_MS, number, answeredBelow: number, player, call, args });
 }

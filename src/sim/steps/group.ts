@@ -7,7 +7,7 @@ import { isWorkDue, TIME_ENTRY } from '../../runtime/applied-state.ts';
 import type { Route, RouteAnswer } from '../../services/calls/route.ts';
 import { featureVersionsOf } from '../../services/topology/log-rules.ts';
 import type { Shape } from '../../wire/call-shape.ts';
-import { decodeReply, encodeQuery } from '../../wire/command.ts';
+import { decodeReply, encodeCommand, encodeQuery, SERVICE_SESSION_END_MS } from '../../wire/command.ts';
 import { decodeWith, encodeWith } from '../../wire/schema.ts';
 import type { Feature, Surroundings } from '../../world/feature.ts';
 import { createVersionedMachine } from '../../world/group-machine.ts';
@@ -152,6 +152,11 @@ export class SteppedGroup {
       throw cause;
     }).machine;
   }
+}
+
+/** A player's command, in a session that never ends. */
+export function playersCommand(player: number, number: number, call: string, args: Uint8Array): Uint8Array {
+  return encodeCommand({ session: player, sessionExpiresAtMs: SERVICE_SESSION_END_MS, number, answeredBelow: number, player, call, args });
 }
 
 /** Calls `answer` once: with what is said to it, or that nobody knows. */
