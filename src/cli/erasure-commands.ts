@@ -44,7 +44,7 @@ ${EXIT_HELP}`,
     .addHelpText(
       'after',
       `
-Gold and items stay with the player's number, so sums balance. Files and the audit log forget the texts within a week.
+Gold and items stay with the player's number, so sums balance. Files and the audit log forget the texts within four days.
 Your own backups don't: delete them by a rule of yours. Kafka and etcd keep their logs as you have set them up.
 
 Examples:

@@ -136,7 +136,7 @@ export async function listErasures({ folder, isJson }: AskOptions, doors: Doors)
     before = before === null ? Number.MAX_SAFE_INTEGER : (page.erasures.at(-1)?.number ?? 0);
   }
   const shown = shownErasures({ erasures, logs }, world, await oldestFiles(world));
-  printResult(terminal, isJson, shown, shown.length === 0 ? ['Nobody is to be erased, or was.'] : shown.map(lineFor));
+  printResult(terminal, isJson, shown, shown.length === 0 ? ['No player is erased or due to be. `bluemarble confirm` lists requests that wait for a second person.'] : shown.map(lineFor));
   return 0;
 }
 

@@ -188,7 +188,7 @@ async function perform(desk: Desk, plan: Plan, { why = plan.why, text = TEXT }: 
 function linesOf(plan: number, { gold, items, players, waiting, failed }: Taken): readonly string[] {
   const again = `run \`bluemarble undo ${plan} --do\` again`;
   return [
-    `Took ${grouped(gold)} gold and ${count(items, 'item')} from ${count(players, 'player')}.`,
+    players + waiting.length + failed.length === 0 ? `Plan ${plan} is done. Nothing more was taken.` : `Took ${grouped(gold)} gold and ${count(items, 'item')} from ${count(players, 'player')}.`,
     ...(waiting.length === 0 ? [] : [`Something of ${count(waiting.length, 'player')} is locked in letters, lots or offers: ${again} when those have ended.`]),
     ...(failed.length === 0 ? [] : [`${count(failed.length, 'player')} could not be reached: ${again}.`]),
   ];
