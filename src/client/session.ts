@@ -21,6 +21,7 @@ import {
   LONG_ANSWER_PUSH,
   longAnswer,
   parseServerFrame,
+  SIGNED_OUT,
 } from '../wire/player.ts';
 
 const RETRY_AFTER_MS = 2_000;
@@ -93,6 +94,8 @@ export class ClientSession {
   #unopened = 0;
   /** The session is over: the answers under way are awaited, then the link is given up. */
   #over = false;
+  /** Somebody has ended the session before its time: a password in memory logs nobody in again. */
+  #isSignedOut = false;
 
   constructor(options: SessionOptions) {
     this.#options = options;
@@ -143,6 +146,11 @@ export class ClientSession {
   /** When the oldest frame was sent that has no answer; infinity when there is none. */
   get #awaitingSinceMs(): number {
     return this.#link?.stage === 'proven' ? this.#book.awaitingSinceMs : (this.#login?.awaitingSinceMs ?? Infinity);
+  }
+
+  /** The world itself knows whether a device was signed out. */
+  get #nextProof(): Proof | undefined {
+    return this.#isSignedOut && this.#again?.call === 'account.logIn' ? undefined : this.#again;
   }
 
   /** When `time` must be called, if nothing else happens before; infinity for never. */
@@ -214,6 +222,7 @@ export class ClientSession {
   /** The link broke or could not be opened; `code` is WebSocket's. */
   closed(link: number, code: number, nowMs: number): readonly SessionEffect[] {
     if (this.#link?.number !== link) return this.#advance(nowMs);
+    if (code === closings['signed-out'].code) this.#isSignedOut = true;
     this.#linkLost(nowMs, code === closings['node-leaving'].code);
     if (code === closings.replaced.code) {
       this.#forgetPlayer(unavailable());
@@ -265,6 +274,7 @@ export class ClientSession {
         // The link's end follows, and says why by its code.
         return;
       case 'outcome':
+        if (isSignOut(frame.outcome)) this.#isSignedOut = true;
         if (this.#link?.stage === 'proven') {
           const askedAtMs = this.#book.logAskedAtMs(frame.id);
           if (this.#book.answered(frame.id, frame.outcome, nowMs)) this.#over = true;
@@ -299,15 +309,17 @@ export class ClientSession {
     if (login === undefined || decided === undefined) return;
     const isResumption = login.account.call === 'account.resume';
     if (loggedIn !== undefined) {
+      // A gateway that is cut off may still resume a session that has ended.
+      if (!isResumption) this.#isSignedOut = false;
       this.#loggedIn = loggedIn;
       this.#book.home = loggedIn.region;
       this.#book.beginSession(loggedIn.session, isResumption ? this.#firstNumber : 1);
       if (!isResumption) this.#keepProof(login.account.accepted?.(loggedIn));
       this.#settleLogin(decided);
       this.#proven(nowMs);
-    } else if (isResumption && this.#again !== undefined) {
+    } else if (isResumption && this.#nextProof !== undefined) {
       this.#loggedIn = undefined;
-      this.#login = this.#newLogin(this.#again);
+      this.#login = this.#newLogin(this.#nextProof);
     } else {
       const next = decided.kind === 'rejected' ? login.after(decided) : undefined;
       if (next !== undefined) return void (this.#login = next);
@@ -403,8 +415,8 @@ export class ClientSession {
     if (!isRenewed) this.#loggedIn = undefined;
     this.#dropLink(nowMs);
     if (isRenewed) this.#dialer.hurry(nowMs);
-    else if (this.#again === undefined) this.#forgetPlayer(notLoggedIn());
-    else this.#login = this.#newLogin(this.#again);
+    else if (this.#nextProof === undefined) this.#forgetPlayer(notLoggedIn());
+    else this.#login = this.#newLogin(this.#nextProof);
   }
 
   /** The player goes on in another session. */
@@ -414,6 +426,7 @@ export class ClientSession {
     this.#renewed = undefined;
     this.#firstNumber = 1;
     this.#over = false;
+    this.#isSignedOut = false;
   }
 
   #givenUpAtMs({ askedAtMs, deadlineMs }: Login): number {
@@ -480,6 +493,10 @@ export class ClientSession {
 
 function unavailable(): Outcome<unknown> {
   return { kind: 'unavailable', retryAfterMs: RETRY_AFTER_MS };
+}
+
+function isSignOut(outcome: Outcome<unknown>): boolean {
+  return outcome.kind === 'rejected' && outcome.detail === SIGNED_OUT && ['session-expired', 'token-expired'].includes(outcome.reason);
 }
 
 function notLoggedIn(): Outcome<unknown> {

@@ -24,6 +24,8 @@ export const REGION_LOST_PUSH = 'region-lost';
 export const LONG_ANSWER_PUSH = 'long-answer';
 /** From so many bytes on an answer is a long one. */
 export const LONG_ANSWER_BYTES: number = 32 * 1024;
+/** The detail of `session-expired` and `token-expired` if somebody has ended the session before its time. */
+export const SIGNED_OUT = 'signed-out';
 /** A longer name of a call is malformed. */
 export const CALL_NAME_MAX = 64;
 const COMMAND_ID_MAX = 64;

@@ -3,6 +3,7 @@
 // `entry-work.ts`, `convergent/states.ts` and `services/gateway/sanctions.ts` ask here, so that all refuse alike.
 import { type Decision, rejected } from '../base/errors.ts';
 import { sessionPlace } from '../wire/command.ts';
+import { SIGNED_OUT } from '../wire/player.ts';
 import { isInForce, type Sanction, type SanctionKind, type SanctionRefusal } from '../wire/sanction-calls.ts';
 import { formOf, type Schema } from '../wire/schema.ts';
 import { showsText } from '../wire/visible-text.ts';
@@ -30,7 +31,7 @@ type Refusal = Extract<Decision<never, SanctionRefusal>, { readonly kind: 'rejec
 /** `undefined` where nothing speaks against it. Whether the player is muted, `mutedBy` says. */
 export function barredBy(list: SanctionList, { player, session, nowMs, call, forBanned }: Attempt): Refusal | undefined {
   const own = list.of(player);
-  if (hasEnded(own, session, nowMs)) return rejected('session-expired');
+  if (hasEnded(own, session, nowMs)) return rejected('session-expired', SIGNED_OUT);
   const ban = forBanned === true ? undefined : inForce(own, 'ban', nowMs);
   if (ban !== undefined) return rejected('player-banned', ban.reason);
   const closed = list.of(0).find((each) => isInForce(each, nowMs) && (call === each.call || call.startsWith(`${each.call}.`)));

@@ -78,4 +78,9 @@ test('a banned player is stopped in every log, also at a gateway that reaches no
   const again = await bluemarble('open', 'mail.send', 'trade', '--why', 'fixed', '--data', world.folder);
   assert.deepEqual([again.code, again.out], [1, 'trade is open again.'], again.err);
   await waitUntil('all trade again', async () => (await give()) === 'done');
+
+  // Her game still has the password in memory.
+  await run('sign-out', 'ann', '--why', 'a stolen laptop');
+  await waitUntil('ann is out', async () => (await give()) === 'not-logged-in');
+  assert.equal(ann.state, 'logged-out');
 });

@@ -7,7 +7,7 @@ import { InvalidInputError, type Outcome, rejected } from '../../base/errors.ts'
 import type { Clock } from '../../runtime/ports.ts';
 import type { LoggedIn, OpenedSession } from '../../wire/calls.ts';
 import { serviceQuery } from '../../wire/command.ts';
-import type { CloseName } from '../../wire/player.ts';
+import { type CloseName, SIGNED_OUT } from '../../wire/player.ts';
 import { aboutOf, knownSanctions, MODERATION, type Sanction, type SanctionKind, SANCTIONS_AT_ONCE, sanctionsPage } from '../../wire/sanction-calls.ts';
 import { schemaOf } from '../../wire/columns.ts';
 import { barredBy, hasEnded, inForce, type SanctionList } from '../../world/sanctions.ts';
@@ -89,7 +89,7 @@ export class Sanctions {
   resumed(outcome: Outcome<LoggedIn>): Outcome<LoggedIn> {
     if (outcome.kind !== 'done') return outcome;
     const { player, session } = outcome.value;
-    return hasEnded(this.#known.of(player), session, this.#o.clock.wallMs()) ? rejected('token-expired') : outcome;
+    return hasEnded(this.#known.of(player), session, this.#o.clock.wallMs()) ? rejected('token-expired', SIGNED_OUT) : outcome;
   }
 
   /** Why a query that the player wants to watch isn't asked. */
