@@ -12,10 +12,15 @@ const WORDS: readonly string[] = [
   ...['--disable-component-update', '--disable-sync'],
 ];
 
-const found: string | undefined = (process.env['PATH'] ?? '')
-  .split(delimiter)
-  .flatMap((folder) => NAMES.map((name) => join(folder, name)))
-  .find((file) => existsSync(file));
+/** The first program with one of these names that the PATH has. */
+export function onPath(...names: readonly string[]): string | undefined {
+  return (process.env['PATH'] ?? '')
+    .split(delimiter)
+    .flatMap((folder) => names.map((name) => join(folder, name)))
+    .find((file) => existsSync(file));
+}
+
+const found: string | undefined = onPath(...NAMES);
 
 /** For `skip` of a test: why it can't run; `false` where it can. */
 export const withoutBrowser: string | false = found === undefined && 'there is no Chromium on the PATH';

@@ -1,0 +1,190 @@
+// The player's own account: link it, change the password, list devices and sign one out.
+//
+// `Client.Account` has one. A change of the account begins a new session, in which the player goes on.
+using System;
+using System.Collections.Generic;
+using System.Security.Cryptography;
+using System.Text;
+using System.Threading;
+using System.Threading.Tasks;
+
+namespace BlueMarble
+{
+    /// <summary>Why an account can't be changed.</summary>
+    public enum AccountRefusal { None, Other, WrongCredentials, NameTaken, UnknownService, TicketRefused, Taken, TooManyIdentities, NotLinked, LastProof, NoSuchDevice }
+
+    /// <summary>What another service, such as Steam or Google, has given the game.</summary>
+    public sealed class Ticket
+    {
+        private readonly JsonValue _json;
+
+        /// <param name="service">Its name in <c>logIns</c> of the world file.</param>
+        /// <param name="ticket">The ticket, or an ID token.</param>
+        /// <param name="nonce">The text whose SHA-256 the token has, if any.</param>
+        public Ticket(string service, string ticket, string nonce = null)
+        {
+            _json = JsonValue.Object().With("service", service).With("ticket", ticket).With("nonce", nonce);
+        }
+
+        internal JsonValue ToJson() => _json;
+    }
+
+    /// <summary>A log-in through a browser, for games that have no ticket yet.</summary>
+    public sealed class BrowserLogIn
+    {
+        /// <summary>The browser comes back to <paramref name="returnTo"/> with <c>?ticket=</c> or <c>?error=</c>.</summary>
+        public BrowserLogIn(string gateway, string service, string returnTo)
+        {
+            Nonce = Base64Url(Platform.FillRandom(new byte[32]));
+            string digest;
+            using (HashAlgorithm hash = Platform.Sha256()) digest = Base64Url(hash.ComputeHash(Encoding.UTF8.GetBytes(Nonce)));
+            Uri socket = Gateways.Parse(gateway);
+            Address = (socket.Scheme == "wss" ? "https://" : "http://") + socket.Authority + "/v1/log-in/" + Uri.EscapeDataString(service) +
+                "?nonce=" + digest + "&to=" + Uri.EscapeDataString(returnTo);
+        }
+
+        /// <summary>The page to open.</summary>
+        public string Address { get; }
+
+        /// <summary>Keep it until the browser is back, and put it into the <see cref="Ticket"/>.</summary>
+        public string Nonce { get; }
+
+        private static string Base64Url(byte[] bytes) => Convert.ToBase64String(bytes).TrimEnd('=').Replace('+', '-').Replace('/', '_');
+    }
+
+    /// <summary>The ways in which a player can log in.</summary>
+    public sealed class Proofs
+    {
+        internal Proofs(JsonValue value)
+        {
+            Name = value["name"].AsString;
+            Issuers = value["identities"].ToList(identity => identity["issuer"].AsString);
+            Devices = value["devices"].ToList(device => new KnownDevice(device));
+        }
+
+        /// <summary>The log-in name, or null for a player without a password.</summary>
+        public string Name { get; }
+
+        /// <summary>The services that are linked.</summary>
+        public IReadOnlyList<string> Issuers { get; }
+
+        /// <summary>The devices that remember the player.</summary>
+        public IReadOnlyList<KnownDevice> Devices { get; }
+    }
+
+    /// <summary>A device that remembers the player.</summary>
+    public sealed class KnownDevice
+    {
+        internal KnownDevice(JsonValue value)
+        {
+            Number = value["number"].AsLong;
+            Name = value["name"].AsString;
+            SeenAtMs = value["seenAtMs"].AsLong;
+            IsThis = value["isThis"].AsBool;
+        }
+
+        /// <summary>What <see cref="Account.EndDeviceAsync"/> takes.</summary>
+        public long Number { get; }
+
+        /// <summary>Such as <c>Android</c>.</summary>
+        public string Name { get; }
+
+        /// <summary>Its last log-in, in Unix milliseconds.</summary>
+        public long SeenAtMs { get; }
+
+        /// <summary>Whether the game runs on it.</summary>
+        public bool IsThis { get; }
+    }
+
+    /// <summary>How the player logs in.</summary>
+    public sealed class Account
+    {
+        private readonly Session _session;
+        private readonly MainThread _main;
+        private readonly DeviceKeys _keys;
+
+        internal Account(Session session, MainThread main, DeviceKeys keys)
+        {
+            _session = session;
+            _main = main;
+            _keys = keys;
+        }
+
+        /// <summary>Whether only this device knows the player. Guests can't give gold or items away.</summary>
+        public bool IsGuest => _session.LoggedIn?.IsGuest ?? false;
+
+        /// <summary>Gives a guest a name and a password, to play from any device.</summary>
+        public Task<Outcome<Nothing, AccountRefusal>> LinkAsync(string name, string password, CancellationToken cancel = default(CancellationToken)) =>
+            SetPassword(null, name, password, cancel);
+
+        /// <summary>Links an identity of another service. If another player has it, nothing is merged.</summary>
+        public Task<Outcome<Nothing, AccountRefusal>> LinkAsync(Ticket ticket, CancellationToken cancel = default(CancellationToken)) =>
+            Change("account.link", () => ticket.ToJson(), cancel, next => _session.Renew(next, null));
+
+        /// <summary>Removes a service, by its name in <see cref="Proofs.Issuers"/>. The last way to log in stays.</summary>
+        public Task<Outcome<Nothing, AccountRefusal>> UnlinkAsync(string issuer, CancellationToken cancel = default(CancellationToken)) =>
+            Change("account.unlink", () => JsonValue.Object().With("issuer", issuer), cancel, null);
+
+        /// <summary>Changes the password and signs all other devices out.</summary>
+        public Task<Outcome<Nothing, AccountRefusal>> ChangePasswordAsync(string oldPassword, string newPassword, CancellationToken cancel = default(CancellationToken)) =>
+            SetPassword(oldPassword, null, newPassword, cancel);
+
+        /// <summary>Signs one device out.</summary>
+        public Task<Outcome<Nothing, AccountRefusal>> EndDeviceAsync(long number, CancellationToken cancel = default(CancellationToken)) =>
+            Change("account.endDevice", () => JsonValue.Object().With("number", number), cancel, null);
+
+        /// <summary>The player's log-in name, services and devices.</summary>
+        public Task<Outcome<Proofs, NoRefusal>> ProofsAsync(CancellationToken cancel = default(CancellationToken))
+        {
+            var call = new Call<Proofs, NoRefusal>("account.proofs", CallKind.Query, Guarantee.Linearizable, value => new Proofs(value), reason => NoRefusal.Other);
+            return _main.Run(call, cancel, settle => _session.Call(call.Name, CallFacts.Read, JsonValue.Object().With("device", ThisDevice()), null, settle));
+        }
+
+        private string ThisDevice() => _keys.IdFor(_session.LoggedIn?.Player ?? 0);
+
+        // A new password ends all device keys, so this device hands in another one.
+        private Task<Outcome<Nothing, AccountRefusal>> SetPassword(string old, string name, string password, CancellationToken cancel)
+        {
+            JsonValue device = null;
+            Func<JsonValue> args = () =>
+            {
+                if (ThisDevice() != null) device = DeviceKeys.NewDevice();
+                return JsonValue.Object().With("old", old).With("name", name).With("password", password).With("device", device);
+            };
+            return Change("account.changePassword", args, cancel, next =>
+            {
+                if (device != null) _keys.Adopt(device, next);
+                _session.Renew(next, password);
+            });
+        }
+
+        private Task<Outcome<Nothing, AccountRefusal>> Change(string name, Func<JsonValue> args, CancellationToken cancel, Action<LoggedIn> renew)
+        {
+            var call = new Call<Nothing, AccountRefusal>(name, CallKind.Command, Guarantee.Linearizable, value => new Nothing(), RefusalOf);
+            return _main.Run(call, cancel, settle => _session.Call(name, CallFacts.Account, args(), null, outcome =>
+            {
+                var next = new LoggedIn(outcome.Json);
+                if (next.IsComplete) renew?.Invoke(next);
+                // The value has the new token, which belongs in no log of the game.
+                settle(new Outcome(outcome) { Json = JsonValue.Null });
+            }));
+        }
+
+        private static AccountRefusal RefusalOf(string reason)
+        {
+            switch (reason)
+            {
+                case "wrong-credentials": return AccountRefusal.WrongCredentials;
+                case "name-taken": return AccountRefusal.NameTaken;
+                case "unknown-service": return AccountRefusal.UnknownService;
+                case "ticket-refused": return AccountRefusal.TicketRefused;
+                case "taken": return AccountRefusal.Taken;
+                case "too-many-identities": return AccountRefusal.TooManyIdentities;
+                case "not-linked": return AccountRefusal.NotLinked;
+                case "last-proof": return AccountRefusal.LastProof;
+                case "no-such-device": return AccountRefusal.NoSuchDevice;
+                default: return AccountRefusal.Other;
+            }
+        }
+    }
+}

@@ -1,0 +1,177 @@
+// The ways into a world: as a guest, by password, by a ticket of another service, by a code, or with a stored session.
+//
+// Each ends the log-in before it. A new player's holdings are opened, so that they can trade without a call of their own.
+using System;
+using System.Threading;
+using System.Threading.Tasks;
+
+namespace BlueMarble
+{
+    /// <summary>Why a player can't enter.</summary>
+    public enum EnterRefusal
+    {
+        /// <summary>The log-in wasn't rejected.</summary>
+        None,
+        /// <summary>See <see cref="Outcome.Reason"/>.</summary>
+        Other,
+        /// <summary>This player has another password.</summary>
+        WrongCredentials,
+        /// <summary>No account can have this name or password. The detail says why.</summary>
+        BadArguments,
+        /// <summary>The world has no room for another player.</summary>
+        WorldFull,
+        /// <summary>This device was signed out. Show your log-in form, or enter again for a new guest.</summary>
+        SignedOut,
+        /// <summary>The player logs in elsewhere with this device's key. Try again in a minute.</summary>
+        OtherKey,
+        /// <summary>The world file has no such service.</summary>
+        UnknownService,
+        /// <summary>The service doesn't know this ticket.</summary>
+        TicketRefused,
+        /// <summary>The code was used, is older than an hour, or has a typing mistake.</summary>
+        WrongCode,
+        /// <summary>Another player has this name.</summary>
+        NameTaken,
+        /// <summary>A guest has to choose a name.</summary>
+        NameMissing,
+        /// <summary>The stored session is of another world, or damaged. Enter again.</summary>
+        TokenInvalid,
+        /// <summary>The stored session is over. Enter again.</summary>
+        TokenExpired,
+        /// <summary>The device's store can't be read or written. The detail has its error.</summary>
+        DeviceStoreFailed,
+    }
+
+    /// <summary>A player who has entered.</summary>
+    public sealed class LoggedIn
+    {
+        // Gateways of earlier releases know neither guests nor devices.
+        internal LoggedIn(JsonValue value)
+        {
+            Player = value["player"].AsLong;
+            Session = value["session"].AsLong;
+            Token = value["token"].AsString;
+            Region = value["region"].AsString;
+            IsGuest = value["isGuest"].AsBool;
+            IsRemembered = value["isRemembered"].AsBool;
+        }
+
+        /// <summary>The player's number.</summary>
+        public long Player { get; }
+
+        /// <summary>The region of the gateway.</summary>
+        public string Region { get; }
+
+        /// <summary>Whether only this device knows the player. Guests can't give gold or items away.</summary>
+        public bool IsGuest { get; }
+
+        internal long Session { get; }
+
+        internal string Token { get; }
+
+        internal bool IsRemembered { get; }
+
+        internal bool IsComplete => Player > 0 && Session > 0 && Token != null && Region != null;
+    }
+
+    public sealed partial class Client
+    {
+        private static readonly Call<LoggedIn, EnterRefusal> Enter =
+            new Call<LoggedIn, EnterRefusal>("enter", CallKind.Command, Guarantee.Linearizable, value => new LoggedIn(value), EnterRefusalOf);
+
+        /// <summary>The text that <see cref="ResumeAsync"/> takes, or null while nobody is logged in. Keep it as secret as a password.</summary>
+        public string StoredSession
+        {
+            get { lock (_main.Gate) return _session.Stored?.ToString(); }
+        }
+
+        /// <summary>Enters as the player whom this device remembers, or as a new guest.</summary>
+        public Task<Outcome<LoggedIn, EnterRefusal>> EnterAsync(EnterOptions options = null, CancellationToken cancel = default(CancellationToken)) =>
+            EnterBy(Proof.ByDevice(_keys), options, cancel);
+
+        /// <summary>Logs in by name and password. If nobody has that name, it makes the account first.</summary>
+        public Task<Outcome<LoggedIn, EnterRefusal>> EnterAsync(
+            string name, string password, EnterOptions options = null, CancellationToken cancel = default(CancellationToken)) =>
+            EnterBy(Proof.ByPasswordOrNew(name, password, KeysFor(options)), options, cancel);
+
+        /// <summary>Logs in to an account that exists.</summary>
+        public Task<Outcome<LoggedIn, EnterRefusal>> LogInAsync(
+            string name, string password, EnterOptions options = null, CancellationToken cancel = default(CancellationToken)) =>
+            EnterBy(Proof.ByPassword(name, password, KeysFor(options)), options, cancel);
+
+        /// <summary>Makes an account and logs in.</summary>
+        public Task<Outcome<LoggedIn, EnterRefusal>> RegisterAsync(
+            string name, string password, EnterOptions options = null, CancellationToken cancel = default(CancellationToken)) =>
+            EnterBy(Proof.ByRegistering(name, password, KeysFor(options)), options, cancel);
+
+        /// <summary>Enters by a ticket of another service, such as Steam. A new identity makes a new player.</summary>
+        public Task<Outcome<LoggedIn, EnterRefusal>> EnterAsync(Ticket ticket, EnterOptions options = null, CancellationToken cancel = default(CancellationToken)) =>
+            EnterBy(Proof.Once("account.logInBy", ticket.ToJson(), KeysFor(options)), options, cancel);
+
+        /// <summary>Enters by a code from support, and sets a new password. A guest also chooses a name.</summary>
+        public Task<Outcome<LoggedIn, EnterRefusal>> EnterByCodeAsync(
+            string code, string newPassword, string name = null, EnterOptions options = null, CancellationToken cancel = default(CancellationToken))
+        {
+            JsonValue args = JsonValue.Object().With("code", code).With("password", newPassword).WithOptional("name", name);
+            return EnterBy(Proof.Once("account.logInByCode", args, KeysFor(options)), options, cancel);
+        }
+
+        /// <summary>Continues a <see cref="StoredSession"/> without a password, also in another process.</summary>
+        public Task<Outcome<LoggedIn, EnterRefusal>> ResumeAsync(string storedSession, CancellationToken cancel = default(CancellationToken)) =>
+            _main.Run(Enter, cancel, settle => _session.Resume(BlueMarble.StoredSession.Parse(storedSession), settle));
+
+        /// <summary>Logs in and opens no holdings.</summary>
+        internal Task<Outcome<LoggedIn, EnterRefusal>> ProveAsync(Proof proof, EnterOptions options = null) =>
+            _main.Run(Enter, CancellationToken.None, settle => _session.LogIn(proof, InLineOf(options), settle));
+
+        private DeviceKeys KeysFor(EnterOptions options) => options != null && options.Remember ? _keys : null;
+
+        private Action<long> InLineOf(EnterOptions options)
+        {
+            Action<long> inLine = options?.InLine;
+            if (inLine == null) return null;
+            return place => _main.Post(() => inLine(place));
+        }
+
+        private Task<Outcome<LoggedIn, EnterRefusal>> EnterBy(Proof proof, EnterOptions options, CancellationToken cancel)
+        {
+            return _main.Run(Enter, cancel, settle => _session.LogIn(proof, InLineOf(options), entered =>
+            {
+                if (entered.IsDone) OpenHoldings(() => settle(entered));
+                else settle(entered);
+            }));
+        }
+
+        // If the economy can't answer now, the next entry opens them.
+        private void OpenHoldings(Action then)
+        {
+            _session.CallFeature("holdings.mine", new CallFacts(CallKind.Query, Guarantee.Linearizable), null, null, held =>
+            {
+                if (!held.IsRejectedFor("not-open")) then();
+                else _session.CallFeature("holdings.open", new CallFacts(CallKind.Command, Guarantee.Linearizable), null, null, opened => then());
+            });
+        }
+
+        private static EnterRefusal EnterRefusalOf(string reason)
+        {
+            switch (reason)
+            {
+                case "wrong-credentials": return EnterRefusal.WrongCredentials;
+                case "bad-arguments": return EnterRefusal.BadArguments;
+                case "world-full": return EnterRefusal.WorldFull;
+                case "signed-out":
+                case "unknown-device": return EnterRefusal.SignedOut;
+                case "other-key": return EnterRefusal.OtherKey;
+                case "unknown-service": return EnterRefusal.UnknownService;
+                case "ticket-refused": return EnterRefusal.TicketRefused;
+                case "wrong-code": return EnterRefusal.WrongCode;
+                case "name-taken": return EnterRefusal.NameTaken;
+                case "name-missing": return EnterRefusal.NameMissing;
+                case "token-invalid": return EnterRefusal.TokenInvalid;
+                case "token-expired": return EnterRefusal.TokenExpired;
+                case DeviceStoreException.Reason: return EnterRefusal.DeviceStoreFailed;
+                default: return EnterRefusal.Other;
+            }
+        }
+    }
+}

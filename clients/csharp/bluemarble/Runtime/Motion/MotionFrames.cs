@@ -1,0 +1,185 @@
+// The bytes of motion frames: updates to the gateway, and ticks, corrections and things from it.
+//
+// docs/reference/motion.md has every byte. Frames are read where they lie, so nothing is allocated.
+// Invariant: a frame that is cut, too long, or has a place that isn't on Earth is refused whole.
+using System;
+using System.Text;
+
+namespace BlueMarble
+{
+    /// <summary>Why the world has put the player back.</summary>
+    public enum CorrectionReason
+    {
+        /// <summary>The player can't be there: they moved faster than 12 m/s, or the world has them appear at a spawn point.</summary>
+        TooFast = 1,
+        /// <summary>The region beyond the edge is full.</summary>
+        OutsideRegion = 2,
+        /// <summary>The region has lost the player, or they were at sea when the connection broke. The client enters again.</summary>
+        NotInTheWorld = 3,
+    }
+
+    /// <summary>The world didn't take a move. The player stands at <see cref="Place"/>.</summary>
+    public struct Correction
+    {
+        /// <summary>Where the player stands.</summary>
+        public Place Place { get; internal set; }
+
+        /// <summary>Why.</summary>
+        public CorrectionReason Reason { get; internal set; }
+
+        internal uint Sequence { get; set; }
+    }
+
+    internal static class LittleEndian
+    {
+        public static short Read16(byte[] bytes, int at) => unchecked((short)(bytes[at] | bytes[at + 1] << 8));
+
+        public static int Read32(byte[] bytes, int at) => bytes[at] | bytes[at + 1] << 8 | bytes[at + 2] << 16 | bytes[at + 3] << 24;
+
+        public static ushort ReadUnsigned16(byte[] bytes, int at) => unchecked((ushort)Read16(bytes, at));
+
+        public static uint ReadUnsigned32(byte[] bytes, int at) => unchecked((uint)Read32(bytes, at));
+
+        public static void Write16(byte[] bytes, int at, int number)
+        {
+            bytes[at] = (byte)(number & 255);
+            bytes[at + 1] = (byte)(number >> 8 & 255);
+        }
+
+        public static void Write32(byte[] bytes, int at, int number)
+        {
+            Write16(bytes, at, number);
+            Write16(bytes, at + 2, number >> 16);
+        }
+    }
+
+    internal static class MotionFrames
+    {
+        public const int UpdateBytes = 21;
+
+        public static void WriteUpdate(byte[] frame, uint sequence, Track track)
+        {
+            frame[0] = 4;
+            LittleEndian.Write32(frame, 1, unchecked((int)sequence));
+            LittleEndian.Write32(frame, 5, unchecked((int)(long)track.AtMs));
+            LittleEndian.Write32(frame, 9, track.Place.Lat);
+            LittleEndian.Write32(frame, 13, track.Place.Lon);
+            LittleEndian.Write16(frame, 17, track.North);
+            LittleEndian.Write16(frame, 19, track.East);
+        }
+
+        public static bool TryReadCorrection(byte[] bytes, int length, out Correction correction)
+        {
+            bool isOne = length == 14 && bytes[0] == 3 && ArePlaces(bytes, 5, 1, 0) && bytes[13] >= 1 && bytes[13] <= 3;
+            correction = !isOne ? default(Correction) :
+                new Correction { Sequence = LittleEndian.ReadUnsigned32(bytes, 1), Place = PlaceAt(bytes, 5), Reason = (CorrectionReason)bytes[13] };
+            return isOne;
+        }
+
+        public static bool ArePlaces(byte[] bytes, int at, int count, int stride)
+        {
+            for (; count > 0; count--, at += stride)
+            {
+                if (!Place.IsOnEarth(LittleEndian.Read32(bytes, at), LittleEndian.Read32(bytes, at + 4))) return false;
+            }
+            return true;
+        }
+
+        public static Place PlaceAt(byte[] bytes, int at) => new Place(LittleEndian.Read32(bytes, at), LittleEndian.Read32(bytes, at + 4));
+    }
+
+    /// <summary>The players in sight, as of one time of the region's clock.</summary>
+    internal struct TickFrame
+    {
+        private const int HeadBytes = 5;
+        private const int PlayerBytes = 16;
+
+        private byte[] _bytes;
+
+        public int Count { get; private set; }
+
+        public uint TimeMs => LittleEndian.ReadUnsigned32(_bytes, 1);
+
+        public static bool TryRead(byte[] bytes, int length, out TickFrame frame)
+        {
+            frame = new TickFrame { _bytes = bytes, Count = (length - HeadBytes) / PlayerBytes };
+            return length >= HeadBytes && bytes[0] == 5 && (length - HeadBytes) % PlayerBytes == 0 && MotionFrames.ArePlaces(bytes, HeadBytes + 4, frame.Count, PlayerBytes);
+        }
+
+        public long PlayerAt(int index) => LittleEndian.ReadUnsigned32(_bytes, HeadBytes + index * PlayerBytes);
+
+        public Track TrackAt(int index, double atMs)
+        {
+            int at = HeadBytes + index * PlayerBytes;
+            return new Track { Place = MotionFrames.PlaceAt(_bytes, at + 4), North = LittleEndian.Read16(_bytes, at + 12), East = LittleEndian.Read16(_bytes, at + 14), AtMs = atMs };
+        }
+    }
+
+    /// <summary>Where a thing is, and for how long it goes on.</summary>
+    internal struct Way
+    {
+        public Track Track;
+        public int UpCentimetres;
+        public int LastsMs;
+    }
+
+    /// <summary>Things that came, changed or went. Only a frame with rows allocates.</summary>
+    internal struct ThingsFrame
+    {
+        private const int HeadBytes = 8;
+        private const int ThingBytes = 22;
+
+        private byte[] _bytes;
+
+        public int Count { get; private set; }
+
+        /// <summary>`rows` and `gone`, or null.</summary>
+        public JsonValue Described { get; private set; }
+
+        public uint TimeMs => LittleEndian.ReadUnsigned32(_bytes, 1);
+
+        /// <summary>This frame and those that go on with it hold everything in sight.</summary>
+        public bool IsAll => (_bytes[5] & 1) != 0;
+
+        public bool IsMore => (_bytes[5] & 2) != 0;
+
+        public static bool TryRead(byte[] bytes, int length, out ThingsFrame frame)
+        {
+            frame = new ThingsFrame { _bytes = bytes, Described = JsonValue.Null };
+            if (length < HeadBytes || bytes[0] != 6) return false;
+            frame.Count = LittleEndian.ReadUnsigned16(bytes, 6);
+            int end = HeadBytes + frame.Count * ThingBytes;
+            if (length < end || !MotionFrames.ArePlaces(bytes, HeadBytes + 4, frame.Count, ThingBytes)) return false;
+            if (length == end) return true;
+            frame.Described = JsonText.ParseOrNull(Encoding.UTF8.GetString(bytes, end, length - end));
+            return frame.Described.Kind == JsonKind.Object && frame.HasPlacesForAllRows();
+        }
+
+        public long NumberAt(int index) => LittleEndian.ReadUnsigned32(_bytes, HeadBytes + index * ThingBytes);
+
+        public Way WayAt(int index, double nowMs)
+        {
+            int at = HeadBytes + index * ThingBytes;
+            int lastsMs = LittleEndian.ReadUnsigned16(_bytes, at + 20) * 10;
+            Track track = Track.Standing(MotionFrames.PlaceAt(_bytes, at + 4), nowMs);
+            if (lastsMs > 0)
+            {
+                track.North = LittleEndian.Read16(_bytes, at + 16);
+                track.East = LittleEndian.Read16(_bytes, at + 18);
+            }
+            return new Way { Track = track, UpCentimetres = LittleEndian.Read32(_bytes, at + 12), LastsMs = lastsMs };
+        }
+
+        private bool HasPlacesForAllRows()
+        {
+            var numbers = new long[Count];
+            for (int index = 0; index < Count; index++) numbers[index] = NumberAt(index);
+            Array.Sort(numbers);
+            foreach (JsonValue row in Described["rows"].Items)
+            {
+                if (Array.BinarySearch(numbers, row["thing"].AsLong) < 0) return false;
+            }
+            return true;
+        }
+    }
+}

@@ -1,0 +1,157 @@
+// Decides when this player's place is sent. The game moves the player at once, and the region predicts the same way.
+//
+// `Position` drives it. An update leaves only when that prediction is off by 0.3 m, and once a second during a walk.
+// Nothing queues: an update holds the newest place.
+using System;
+
+namespace BlueMarble
+{
+    internal sealed class MotionLane
+    {
+        private const double StrayMetres = 0.3005;
+        private const int HeartbeatMs = 1000;
+        // If the game moves a player less often, nobody can say whether they walk or leap.
+        private const int StepMsMax = 500;
+        // The part of a tick in which updates leave: late enough to be fresh, and early enough for the region's next frame.
+        private const double SendFrom = 0.5;
+        private const double SendUntil = 0.65;
+        private const double Never = double.PositiveInfinity;
+
+        // The last place that the game reported, and two earlier ones, each about a tick older. The way since is the velocity.
+        private Track? _step;
+        private Track? _newerAnchor;
+        private Track? _olderAnchor;
+        private double _everyMs;
+        // Where the player last entered by a call, which is granted on land only.
+        private Place? _landed;
+        // What the region predicts this player by. Null if it needs an update.
+        private Track? _sent;
+        // Since when it needs one. Frames may skip the best time to send, so a later move must not put the update off.
+        private double _strayedAtMs;
+        // A stop is sent twice, since a region takes silence for a lost connection only during a walk.
+        private bool _repeatsStop;
+        // 0 while no region has the player over this connection.
+        private double _tickMs;
+        private double _tickAtMs = double.NegativeInfinity;
+        private double _sentAtMs = double.NegativeInfinity;
+        private uint _sequence;
+
+        /// <summary>Null while the player isn't in the world and doesn't want to be.</summary>
+        public Place? Place => _step?.Place;
+
+        /// <summary>Where to enter again once a connection is proven, or null.</summary>
+        public Place? Reentry => _tickMs > 0 ? null : Place;
+
+        public void Entered(Place place, double tickMs, double nowMs)
+        {
+            Stand(place, nowMs);
+            _landed = place;
+            _tickMs = tickMs;
+        }
+
+        /// <summary>A region has the player again: at `landed`, or by a walk over its edge.</summary>
+        public void Reentered(double tickMs, Place? landed)
+        {
+            _sent = null;
+            _strayedAtMs = _step?.AtMs ?? 0;
+            _landed = landed ?? _landed;
+            _tickMs = tickMs;
+        }
+
+        /// <summary>`refused` is water. Returns where the player stands in its place, or null if there is no other place.</summary>
+        public Correction? Ashore(Place refused, double nowMs)
+        {
+            if (_landed == null || _landed.Value == refused) return null;
+            Corrected(_landed.Value, nowMs);
+            return new Correction { Sequence = _sequence, Place = _landed.Value, Reason = CorrectionReason.NotInTheWorld };
+        }
+
+        public void Interrupted()
+        {
+            _tickMs = 0;
+            _tickAtMs = double.NegativeInfinity;
+        }
+
+        public void Left()
+        {
+            _step = null;
+            _tickMs = 0;
+        }
+
+        public void MoveTo(Place place, double nowMs)
+        {
+            if (_step == null) return;
+            Track last = _step.Value;
+            Track newest = _newerAnchor ?? last;
+            _step = Track.Standing(place, nowMs);
+            _everyMs = nowMs - last.AtMs;
+            if (_everyMs > StepMsMax)
+            {
+                _newerAnchor = _olderAnchor = null;
+            }
+            else if (nowMs - newest.AtMs >= _tickMs)
+            {
+                _newerAnchor = _step;
+                _olderAnchor = newest;
+            }
+            else if (_newerAnchor == null)
+            {
+                _newerAnchor = _olderAnchor = last;
+            }
+            if (_sent == null || _sent.Value.At(nowMs).DistanceTo(place) < StrayMetres) return;
+            _sent = null;
+            _strayedAtMs = nowMs;
+        }
+
+        public void Corrected(Place place, double nowMs)
+        {
+            if (_step != null) Stand(place, nowMs);
+        }
+
+        /// <summary>The region made a frame at this time of the client's clock.</summary>
+        public void Ticked(double atMs) => _tickAtMs = atMs;
+
+        /// <summary>Writes the update that is due, if there is one. There is at most one for each tick.</summary>
+        public bool TryTake(double nowMs, byte[] frame)
+        {
+            if (_tickMs == 0 || _step == null || DueAtMs(_step.Value) > nowMs) return false;
+            Track step = _step.Value;
+            Track track = _olderAnchor == null || nowMs >= RestsAtMs(step) ? step : Track.Between(_olderAnchor.Value, step);
+            _repeatsStop = _sent == null || _sent.Value.IsMoving;
+            // A player who stands has been there until now.
+            track.AtMs = BlueMarble.Place.Round(track.IsMoving ? step.AtMs : nowMs);
+            _sent = track;
+            _sentAtMs = nowMs;
+            MotionFrames.WriteUpdate(frame, unchecked(++_sequence), track);
+            return true;
+        }
+
+        private double DueAtMs(Track step)
+        {
+            if (_sent == null) return SendAtMs(_strayedAtMs);
+            double heartbeatAtMs = _sentAtMs + HeartbeatMs;
+            if (_sent.Value.IsMoving) return SendAtMs(Math.Min(heartbeatAtMs, RestsAtMs(step)));
+            return _repeatsStop ? SendAtMs(heartbeatAtMs) : Never;
+        }
+
+        private void Stand(Place place, double atMs)
+        {
+            _sent = _step = Track.Standing(place, atMs);
+            _newerAnchor = _olderAnchor = null;
+            _repeatsStop = false;
+        }
+
+        // From then on a player stands whom the game doesn't move any more.
+        private double RestsAtMs(Track step) => step.AtMs + Math.Max(_tickMs, 2 * _everyMs);
+
+        private double SendAtMs(double dueAtMs)
+        {
+            if (dueAtMs - _tickAtMs >= OtherPlayers.ForgetAfterMs) return Math.Max(dueAtMs, _sentAtMs + _tickMs);
+            double atMs = Math.Max(dueAtMs, _sentAtMs + _tickMs / 2);
+            double ticks = Math.Floor((atMs - _tickAtMs) / _tickMs);
+            double part = (atMs - _tickAtMs) / _tickMs - ticks;
+            if (part >= SendFrom && part < SendUntil) return atMs;
+            return _tickAtMs + ((part < SendFrom ? ticks : ticks + 1) + SendFrom) * _tickMs;
+        }
+    }
+}

@@ -1,0 +1,170 @@
+// The things that a player sees: herbs on the ground, wolves, or whatever rows a world shows.
+//
+// `Position` hands in each frame. A frame in which things only move allocates nothing.
+// Invariant: a thing keeps its object over connections and gateways, for as long as it's in sight.
+using System;
+using System.Collections.Generic;
+
+namespace BlueMarble
+{
+    /// <summary>A row with a place, such as a herb or a wolf. The same object stays until the thing goes out of sight.</summary>
+    public sealed class Thing
+    {
+        internal Way Way;
+
+        private readonly InSight<Thing> _all;
+
+        internal Thing(long number, JsonValue described, InSight<Thing> all)
+        {
+            Number = number;
+            Region = described["region"].AsString ?? "";
+            Of = described["of"].AsString;
+            Key = described["key"];
+            Id = IdOf(described);
+            _all = all;
+        }
+
+        /// <summary>This client's number for it.</summary>
+        public long Number { get; }
+
+        /// <summary>The region that has its row. Name it in the options of a call about the thing.</summary>
+        public string Region { get; }
+
+        /// <summary>Its table: <c>feature.table</c>.</summary>
+        public string Of { get; }
+
+        /// <summary>The key of its row.</summary>
+        public JsonValue Key { get; }
+
+        /// <summary>The columns that players see. The table's generated class reads them with <c>FromJson</c>.</summary>
+        public JsonValue Row { get; internal set; }
+
+        /// <summary>Where the thing is in this frame.</summary>
+        public Place Place => Way.Track.At(Math.Min(_all.NowMs, Way.Track.AtMs + Way.LastsMs));
+
+        /// <summary>Its height above the sea.</summary>
+        public int UpCentimetres => Way.UpCentimetres;
+
+        /// <summary>In metres a second.</summary>
+        public Metres Velocity => _all.NowMs < Way.Track.AtMs + Way.LastsMs ? Way.Track.Velocity : default(Metres);
+
+        /// <summary>Yours, for the thing's object in the scene.</summary>
+        public object Tag { get; set; }
+
+        internal string Id { get; }
+
+        // Each region gives its rows keys of its own.
+        internal static string IdOf(JsonValue described) => described["region"].AsString + " " + described["of"].AsString + " " + described["key"];
+    }
+
+    internal sealed class ThingsInSight
+    {
+        private readonly Action<Thing> _came;
+        private readonly Action<Thing> _changed;
+        private readonly Action<Thing> _went;
+        // By the numbers of the gateway.
+        private readonly Dictionary<long, Thing> _numbers = new Dictionary<long, Thing>();
+        // Everything in sight, of which only a part has come.
+        private List<Arrival> _coming;
+        private long _last;
+
+        public ThingsInSight(Action<Thing> came, Action<Thing> changed, Action<Thing> went)
+        {
+            _came = came;
+            _changed = changed;
+            _went = went;
+        }
+
+        public InSight<Thing> All { get; } = new InSight<Thing>();
+
+        public void Saw(ThingsFrame frame, double nowMs)
+        {
+            if (frame.IsAll) _coming = new List<Arrival>();
+            Dictionary<long, JsonValue> rows = RowsOf(frame);
+            IReadOnlyList<JsonValue> gone = frame.Described["gone"].Items;
+            for (int index = 0; _coming == null && index < gone.Count; index++) Remove(gone[index].AsLong);
+            for (int index = 0; index < frame.Count; index++)
+            {
+                var arrival = new Arrival { Number = frame.NumberAt(index), Way = frame.WayAt(index, nowMs) };
+                rows?.TryGetValue(arrival.Number, out arrival.Described);
+                if (_coming == null) Put(arrival);
+                else if (arrival.Described != null) _coming.Add(arrival);
+            }
+            if (_coming != null && !frame.IsMore) Replace();
+        }
+
+        /// <summary>The player has left the world.</summary>
+        public void Forget()
+        {
+            if (All.Count == 0 && _coming == null) return;
+            _coming = new List<Arrival>();
+            Replace();
+        }
+
+        private static Dictionary<long, JsonValue> RowsOf(ThingsFrame frame)
+        {
+            if (frame.Described["rows"].IsNull) return null;
+            var rows = new Dictionary<long, JsonValue>();
+            foreach (JsonValue row in frame.Described["rows"].Items) rows[row["thing"].AsLong] = row;
+            return rows;
+        }
+
+        private void Replace()
+        {
+            var former = new Dictionary<string, Thing>();
+            foreach (Thing thing in All) former[thing.Id] = thing;
+            var stay = new Dictionary<long, Thing>();
+            _numbers.Clear();
+            foreach (Arrival arrival in _coming)
+            {
+                string id = Thing.IdOf(arrival.Described);
+                if (former.TryGetValue(id, out Thing known) && former.Remove(id)) stay[known.Number] = _numbers[arrival.Number] = known;
+            }
+            foreach (Thing thing in new List<Thing>(All))
+            {
+                if (stay.ContainsKey(thing.Number)) continue;
+                All.Remove(thing.Number);
+                _went(thing);
+            }
+            foreach (Arrival arrival in _coming) Put(arrival);
+            _coming = null;
+        }
+
+        private void Put(Arrival arrival)
+        {
+            bool isKnown = _numbers.TryGetValue(arrival.Number, out Thing thing);
+            if (!isKnown && arrival.Described == null) return;
+            if (!isKnown)
+            {
+                _numbers[arrival.Number] = thing = new Thing(++_last, arrival.Described, All);
+                All.Add(thing.Number, thing);
+            }
+            Way was = thing.Way;
+            Way now = thing.Way = arrival.Way;
+            bool isChanged = was.LastsMs > 0 || now.LastsMs > 0 || was.Track.Place != now.Track.Place || was.UpCentimetres != now.UpCentimetres;
+            if (arrival.Described != null)
+            {
+                isChanged = isChanged || !isKnown || thing.Row.ToString() != arrival.Described["row"].ToString();
+                thing.Row = arrival.Described["row"];
+            }
+            if (!isKnown) _came(thing);
+            else if (isChanged) _changed(thing);
+        }
+
+        private void Remove(long number)
+        {
+            if (!_numbers.TryGetValue(number, out Thing thing)) return;
+            _numbers.Remove(number);
+            All.Remove(thing.Number);
+            _went(thing);
+        }
+
+        private struct Arrival
+        {
+            public long Number;
+            public Way Way;
+            // Null if only its place is new.
+            public JsonValue Described;
+        }
+    }
+}

@@ -1,0 +1,74 @@
+// Dead reckoning: where somebody is by now who went that way, so that a steady walk needs no messages.
+//
+// docs/reference/motion.md has the rule. Client and region come to the same unit.
+using System;
+
+namespace BlueMarble
+{
+    /// <summary>A place at a time, and a velocity in units a second.</summary>
+    internal struct Track
+    {
+        // A region predicts a faster player to stand.
+        private const double MetresPerSecondMax = 15;
+
+        public Place Place;
+        public short North;
+        public short East;
+        public double AtMs;
+
+        public bool IsMoving => North != 0 || East != 0;
+
+        public Metres Velocity => new Metres(East * Place.MetresPerUnit * Place.Cosine(Place.Lat), North * Place.MetresPerUnit);
+
+        public static Track Standing(Place place, double atMs) => new Track { Place = place, AtMs = atMs };
+
+        /// <summary>At `to`, with the velocity that led there from `from`, if a region believes it.</summary>
+        public static Track Between(Track from, Track to)
+        {
+            double ms = to.AtMs - from.AtMs;
+            if (ms <= 0) return Standing(to.Place, to.AtMs);
+            short north = PerSecond((long)to.Place.Lat - from.Place.Lat, ms);
+            short east = PerSecond(Place.NormalLon((long)to.Place.Lon - from.Place.Lon), ms);
+            double onGround = east * Place.Cosine(to.Place.Lat);
+            bool isTooFast = Math.Sqrt((double)north * north + onGround * onGround) * Place.MetresPerUnit > MetresPerSecondMax;
+            return isTooFast ? Standing(to.Place, to.AtMs) : new Track { Place = to.Place, North = north, East = east, AtMs = to.AtMs };
+        }
+
+        public Place At(double nowMs)
+        {
+            if (!IsMoving) return Place;
+            double ms = nowMs - AtMs;
+            Place there = Place.Wrapped(Place.Lat + (long)Math.Floor(North * ms / 1000), Place.Lon + (long)Math.Floor(East * ms / 1000));
+            return East == 0 ? new Place(there.Lat, Place.Lon) : there;
+        }
+
+        private static short PerSecond(long units, double ms) => (short)Place.Round(Math.Max(-short.MaxValue, Math.Min(short.MaxValue, units * 1000 / ms)));
+    }
+
+    /// <summary>
+    /// Turns a region's time stamps into the client's time. The fastest message so far shows the most about the difference of two
+    /// clocks, and every other one was on its way for longer (the clock filter of NTP).
+    /// </summary>
+    internal struct RemoteClock
+    {
+        private const int LateMsMax = 500;
+        private const double DriftPpm = 500;
+
+        private bool _isSet;
+        private int _leastMs;
+        private double _leastAtMs;
+
+        public double LocalMs(uint stampMs, double nowMs)
+        {
+            // Stamps wrap at 32 bits.
+            int differenceMs = unchecked((int)(long)(nowMs - stampMs));
+            int lateMs = unchecked(differenceMs - _leastMs - (int)Math.Floor((nowMs - _leastAtMs) * DriftPpm / 1000000));
+            if (_isSet && lateMs > 0 && lateMs <= LateMsMax) return nowMs - lateMs;
+            // Faster than any before, or so late that its clock must have been set.
+            _isSet = true;
+            _leastMs = differenceMs;
+            _leastAtMs = nowMs;
+            return nowMs;
+        }
+    }
+}

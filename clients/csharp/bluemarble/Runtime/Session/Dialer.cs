@@ -1,0 +1,128 @@
+// Which gateway the client dials next, and when: all in turn, with pauses that grow while none is good.
+//
+// `Session` reports how each connection ended. A gateway whose connection held for a while is tried once more first.
+using System;
+using System.Collections.Generic;
+
+namespace BlueMarble
+{
+    internal static class Gateways
+    {
+        private const string Path = "/v1/ws";
+        // Those of a default world.
+        private static readonly string[] Local = { "ws://127.0.0.1:7406", "ws://127.0.0.1:7407", "ws://127.0.0.1:7408", "ws://127.0.0.1:7409" };
+
+        /// <summary>Without addresses: those in BLUEMARBLE_URL, else the world on this machine.</summary>
+        public static IReadOnlyList<Uri> Of(string[] addresses)
+        {
+            if (addresses == null || addresses.Length == 0)
+            {
+                string named = Environment.GetEnvironmentVariable("BLUEMARBLE_URL");
+                addresses = string.IsNullOrEmpty(named) ? Local : named.Split(',');
+            }
+            return Array.ConvertAll(addresses, Parse);
+        }
+
+        public static Uri Parse(string address)
+        {
+            string scheme = Uri.TryCreate(address?.Trim(), UriKind.Absolute, out Uri uri) && uri.Host != "" ? uri.Scheme.Replace("http", "ws") : "";
+            if (scheme != "ws" && scheme != "wss")
+            {
+                throw new ArgumentException("\"" + address + "\" is not the address of a world. Write it as wss://play.example.com or ws://127.0.0.1:7408.");
+            }
+            return new Uri(scheme + "://" + uri.Authority + (uri.AbsolutePath == "/" ? Path : uri.AbsolutePath) + uri.Query);
+        }
+    }
+
+    internal sealed class Dialer
+    {
+        private const int BackoffMsMin = 50;
+        private const int BackoffMsMax = 2000;
+
+        private readonly IReadOnlyList<Uri> _gateways;
+        private readonly Func<double> _jitter;
+        private int _at;
+        private int _failures;
+        // Connections that couldn't be opened since the last one that could.
+        private int _unopened;
+
+        public Dialer(IReadOnlyList<Uri> gateways, Func<double> jitter)
+        {
+            _gateways = gateways;
+            _jitter = jitter;
+        }
+
+        public Uri Gateway => _gateways[_at];
+
+        public double DialAtMs { get; private set; }
+
+        public bool HasOthers => _gateways.Count > 1;
+
+        public bool HasTriedAll => _unopened >= _gateways.Count;
+
+        /// <summary>Why the latest connection ended, if anybody said so.</summary>
+        public string LastError { get; set; }
+
+        /// <summary>For a developer whose log-in has timed out.</summary>
+        public string WhyUnreached => _unopened == 0 ? LastError :
+            "no gateway answers at " + string.Join(", ", _gateways) + (LastError == null ? "" : ": " + LastError.TrimEnd('.')) + ". Check the address, or start a world with `npx bluemarble up`";
+
+        /// <summary>The pause after so many failures: it doubles, and half of it is drawn, so that clients don't all return at once.</summary>
+        public static double BackoffMs(int failures, Func<double> jitter)
+        {
+            double whole = Math.Min(BackoffMsMin << Math.Min(failures, 16), BackoffMsMax);
+            return Math.Floor(whole / 2 * (1 + jitter()) + 0.5);
+        }
+
+        /// <summary>Somebody waits who didn't before: no pause, and each gateway gets another chance.</summary>
+        public void Hurry(double nowMs)
+        {
+            DialAtMs = nowMs;
+            _unopened = 0;
+        }
+
+        public void Reached()
+        {
+            _unopened = 0;
+            LastError = null;
+        }
+
+        public void Ended(Link link, bool goesElsewhere, double nowMs)
+        {
+            bool hasHeld = nowMs - link.ProvenAtMs >= BackoffMsMax;
+            if (link.Stage == LinkStage.Opening) _unopened++;
+            _failures = hasHeld ? 0 : _failures + 1;
+            if (!hasHeld || goesElsewhere) _at = (_at + 1) % _gateways.Count;
+            DialAtMs = nowMs + BackoffMs(_failures, _jitter);
+        }
+    }
+
+    /// <summary>
+    /// When to leave a gateway that answers but gets nothing decided: it may be cut off from its world. If the fault isn't the
+    /// gateway's, another one does no better, so each further change waits longer.
+    /// </summary>
+    internal sealed class Patience
+    {
+        // Longer than an election, and shorter than an unavailable call is repeated.
+        private const int FruitlessMsMax = 4000;
+        private const int PauseMsMin = 8000;
+        private const int PauseMsMax = 120000;
+
+        private double _fruitlessSinceMs = double.PositiveInfinity;
+        private double _pauseMs;
+        private double _notBeforeMs = double.NegativeInfinity;
+
+        public void Decided() => _fruitlessSinceMs = double.PositiveInfinity;
+
+        /// <summary>True if another gateway shall be tried now.</summary>
+        public bool Undecided(double askedAtMs, double nowMs)
+        {
+            _fruitlessSinceMs = Math.Min(_fruitlessSinceMs, askedAtMs);
+            if (nowMs - _fruitlessSinceMs < FruitlessMsMax || nowMs < _notBeforeMs) return false;
+            _pauseMs = nowMs - _notBeforeMs < PauseMsMax ? Math.Min(_pauseMs * 2, PauseMsMax) : PauseMsMin;
+            _notBeforeMs = nowMs + _pauseMs;
+            _fruitlessSinceMs = double.PositiveInfinity;
+            return true;
+        }
+    }
+}

@@ -1,0 +1,107 @@
+// One call of the game, from when it's made until it's settled, and the text frame of each attempt.
+//
+// `CallBook` keeps them.
+using System;
+using System.Collections.Generic;
+using System.Globalization;
+using System.Text;
+
+namespace BlueMarble
+{
+    /// <summary>How a call is repeated, and who answers it.</summary>
+    internal sealed class CallFacts
+    {
+        public static readonly CallFacts Read = new CallFacts(CallKind.Query, Guarantee.Linearizable);
+        public static readonly CallFacts Account = new CallFacts(CallKind.Query, Guarantee.Linearizable) { MayChange = true };
+        public static readonly CallFacts Position = new CallFacts(CallKind.Query, Guarantee.Ephemeral) { MayChange = true };
+
+        public CallFacts(CallKind kind, Guarantee guarantee)
+        {
+            MayChange = HasCommandId = kind == CallKind.Command;
+            IsRegional = guarantee == Guarantee.Regional;
+            NeedsLog = IsRegional || guarantee == Guarantee.Linearizable;
+        }
+
+        public bool HasCommandId { get; }
+
+        public bool MayChange { get; private set; }
+
+        public bool IsRegional { get; }
+
+        public bool NeedsLog { get; }
+    }
+
+    internal sealed class Request
+    {
+        // Leaves room in a frame of 16 KiB for the other fields.
+        private const int ArgsBytesMax = 16 * 1024 - 512;
+        private const int NameMax = 64;
+        private const int MsOldMax = 60000;
+
+        public readonly CallFacts Facts;
+        public readonly Action<Outcome> Settle;
+        public LinkedListNode<Request> Waiting;
+        public double MadeAtMs;
+        public double SentAtMs;
+        public double RetryAtMs;
+        // Within the session, from 1. 0 until a command is sent for the first time.
+        public long Number;
+        // The frame whose answer is awaited, or 0.
+        public long Frame;
+        public string Region;
+        // An attempt may have been applied although no decision came back.
+        public bool MayHaveHappened;
+        public int Doubts;
+        public bool IsSettled;
+
+        private readonly string _name;
+        private readonly JsonValue _args;
+        private readonly string _ack;
+        private readonly JsonValue _bound;
+
+        /// <summary>Throws a `FormatException` for a call at which a gateway would close the connection, again at each repeat.</summary>
+        public Request(string name, CallFacts facts, JsonValue args, CallOptions options, Action<Outcome> settle)
+        {
+            Facts = facts;
+            Settle = settle;
+            Region = options?.Region;
+            if (!IsName(name) || (Region != null && !IsName(Region))) throw new FormatException("names of calls and regions have 1 to " + NameMax + " characters");
+            _name = name;
+            _args = Checked(args);
+            if (options == null) return;
+            if (options.Ack != null) _ack = options.Ack == Ack.One ? "one" : options.Ack == Ack.All ? "all" : "quorum";
+            _bound = BoundOf(options.MsOld, options.After);
+        }
+
+        public bool IsInDoubt => MayHaveHappened || (Frame != 0 && Facts.MayChange);
+
+        /// <summary>A copy, so that a repeat has the same arguments whatever the game does to them.</summary>
+        public static JsonValue Checked(JsonValue args)
+        {
+            string text = (args ?? JsonValue.Null).ToString();
+            if (Encoding.UTF8.GetByteCount(text) > ArgsBytesMax) throw new FormatException("the arguments do not fit in a frame");
+            return JsonValue.Parse(text);
+        }
+
+        public JsonValue ToFrame(long session, long answeredBelow)
+        {
+            JsonValue frame = JsonValue.Object().With("id", Frame).With("call", _name).With("args", _args);
+            if (Facts.HasCommandId)
+            {
+                frame.With("commandId", session.ToString(CultureInfo.InvariantCulture) + "." + Number.ToString(CultureInfo.InvariantCulture));
+                frame.With("answeredBelow", answeredBelow);
+            }
+            return frame.WithOptional("region", Region).WithOptional("ack", _ack).WithOptional("bound", _bound);
+        }
+
+        private static bool IsName(string text) => text.Length > 0 && text.Length <= NameMax;
+
+        private static JsonValue BoundOf(int? msOld, Outcome after)
+        {
+            if (after == null && msOld == null) return null;
+            if (after == null && msOld >= 0 && msOld <= MsOldMax) return JsonValue.Object().With("msOld", msOld.Value);
+            if (msOld == null && after.Epoch != null && after.Order != null) return JsonValue.Object().With("epoch", after.Epoch.Value).With("order", after.Order.Value);
+            throw new FormatException("give either MsOld from 0 to " + MsOldMax + ", or After with an outcome of a region");
+        }
+    }
+}

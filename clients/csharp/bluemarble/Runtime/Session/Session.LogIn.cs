@@ -1,0 +1,200 @@
+// The part of the session that proves its player: the first log-in, each resumption, and the log-in after 24 hours.
+//
+// `Login` has the repeats of one attempt, and `Proof` what is sent.
+using System;
+
+namespace BlueMarble
+{
+    internal sealed partial class Session
+    {
+        private readonly bool _keepsCredentials;
+        // What proves the player on the connection. Null once that is done.
+        private Login _login;
+        // What logs in when the session is over.
+        private Proof _again;
+        // The session that takes the place of this one.
+        private LoggedIn _renewed;
+        private long _firstNumber = 1;
+        // Keeps the place in the line of log-ins, at whichever gateway.
+        private string _slip;
+        private long? _placeInLine;
+        // Somebody has ended the session before its time: a password in memory logs nobody in again.
+        private bool _isSignedOut;
+
+        public LoggedIn LoggedIn { get; private set; }
+
+        public long? PlaceInLine => _login == null ? null : _placeInLine;
+
+        public StoredSession Stored => LoggedIn == null ? null : new StoredSession(LoggedIn.Token, _atOne, _book.NextNumber);
+
+        // The world itself knows whether a device was signed out.
+        private Proof NextProof => _isSignedOut && _again != null && _again.HasPassword ? null : _again;
+
+        /// <summary>Ends what went on before, and logs in. With `inLine` it waits for its turn. Returns what gives it up.</summary>
+        public Action LogIn(Proof proof, Action<long> inLine, Action<Outcome> settle)
+        {
+            Leave();
+            return Begin(proof, new Asker { AtMs = NowMs, InLine = inLine, Settle = settle });
+        }
+
+        public Action Resume(StoredSession stored, Action<Outcome> settle)
+        {
+            if (stored == null) return Refuse(settle, Outcome.Rejected("token-invalid", "this text is no stored session"));
+            Leave();
+            _atOne = stored.AtOne;
+            _firstNumber = stored.NextNumber;
+            return Begin(Proof.ByToken(stored.Token, _atOne), new Asker { AtMs = NowMs, Settle = settle });
+        }
+
+        /// <summary>The account has changed: the player goes on as `next` once all answers under way have come.</summary>
+        public void Renew(LoggedIn next, string newPassword)
+        {
+            if (LoggedIn == null) return;
+            _renewed = next;
+            if (newPassword != null && _again != null && _again.HasPassword) _again = _again.WithPassword(newPassword);
+            _isOver = true;
+            // The gateway may have closed the connection right after its answer.
+            if (_link == null) TakeRenewed();
+        }
+
+        private void Leave()
+        {
+            bool hasSpoken = (_link != null && _link.Stage == LinkStage.Proven) || (_login != null && _login.IsAwaiting);
+            ForgetPlayer(Outcome.Unavailable(RetryAfterMs, "another log-in has begun"));
+            // A connection can become one player only, and whoever asked on it first may still be admitted.
+            if (hasSpoken) DropLink();
+        }
+
+        private Action Begin(Proof proof, Asker asker)
+        {
+            _login = new Login(proof, _limits, asker);
+            _placeInLine = null;
+            _dialer.Hurry(NowMs);
+            Advance();
+            return () =>
+            {
+                if (_login != null && _login.Asker == asker) GiveUpLogin(CanceledDetail);
+                Advance();
+            };
+        }
+
+        private void SendLogin(Link link, double nowMs)
+        {
+            if (_login == null || _login.IsAwaiting || _login.RetryAtMs > nowMs) return;
+            try
+            {
+                link.Send(_login.Attempt(++_frame, nowMs, _slip, Calls.Version));
+            }
+            catch (DeviceStoreException error)
+            {
+                FailLogin(Outcome.Rejected(DeviceStoreException.Reason, error.Message));
+            }
+            catch (FormatException error)
+            {
+                FailLogin(Outcome.Rejected("bad-arguments", error.Message));
+            }
+        }
+
+        private void LoginAnswered(ServerFrame frame)
+        {
+            Login login = _login;
+            if (login == null) return;
+            LoggedIn loggedIn = frame.Outcome.IsDone ? new LoggedIn(frame.Outcome.Json) : null;
+            if (loggedIn != null && !loggedIn.IsComplete) throw new FormatException("A gateway sent a log-in without its session.");
+            if (frame.Outcome.PlaceInLine != null)
+            {
+                _slip = frame.Slip;
+                _placeInLine = frame.Outcome.PlaceInLine;
+                login.Asker?.InLine?.Invoke(_placeInLine.Value);
+            }
+            if (!login.IsDecidedBy(frame.Id, frame.Outcome, NowMs, _jitter)) return;
+            if (loggedIn != null) Admitted(login.Proof, loggedIn, frame.Outcome);
+            else Refused(login, frame.Outcome);
+        }
+
+        private void Admitted(Proof proof, LoggedIn loggedIn, Outcome outcome)
+        {
+            LoggedIn = loggedIn;
+            _book.Home = loggedIn.Region;
+            _book.BeginSession(loggedIn.Session, proof.IsResumption ? _firstNumber : 1);
+            // A gateway that is cut off may still resume a session that was signed out.
+            if (!proof.IsResumption)
+            {
+                Proof again = proof.Accepted(loggedIn);
+                _again = again != null && again.HasPassword && !_keepsCredentials ? null : again;
+                _isSignedOut = false;
+            }
+            _isOver = false;
+            _placeInLine = null;
+            _link.Proven(NowMs);
+            State = ClientState.Ready;
+            // The token belongs in no log of the game.
+            outcome.Json.With("token", null);
+            SettleLogin(outcome);
+        }
+
+        private void Refused(Login login, Outcome outcome)
+        {
+            Proof next = login.Proof.IsResumption ? NextProof : null;
+            if (next != null) LoggedIn = null;
+            else if (outcome.Kind == OutcomeKind.Rejected) next = login.Proof.Refused(outcome);
+            if (next == null) FailLogin(outcome);
+            else _login = login.With(next, NowMs);
+        }
+
+        private void GiveUpLogin(string detail)
+        {
+            Outcome outcome = _login.GivenUp.WithDetail(detail);
+            if (_login.IsAwaiting) DropLink();
+            FailLogin(outcome);
+        }
+
+        private void FailLogin(Outcome outcome)
+        {
+            SettleLogin(outcome);
+            ForgetPlayer(Outcome.Rejected(NotLoggedIn));
+        }
+
+        private void SettleLogin(Outcome outcome)
+        {
+            if (_login?.Asker != null) Settle(_login.Asker.Settle, outcome);
+            _login = null;
+        }
+
+        // The session's time is over. What follows is its successor, a new log-in, or nothing.
+        private void EndSession()
+        {
+            bool isRenewed = _renewed != null;
+            _isOver = false;
+            if (!isRenewed) LoggedIn = null;
+            DropLink();
+            if (isRenewed) _dialer.Hurry(NowMs);
+            else if (NextProof == null) ForgetPlayer(Outcome.Rejected(NotLoggedIn));
+            else _login = new Login(NextProof, _limits);
+        }
+
+        private void TakeRenewed()
+        {
+            if (_renewed == null) return;
+            LoggedIn = _renewed;
+            _login = new Login(Proof.ByToken(_renewed.Token, _atOne), _limits);
+            _renewed = null;
+            _firstNumber = 1;
+            _isOver = false;
+            _isSignedOut = false;
+        }
+
+        // Nothing is left to prove a player with. Calls that never left end as `unsent`.
+        private void ForgetPlayer(Outcome unsent)
+        {
+            if (_login != null) SettleLogin(_login.GivenUp);
+            _book.Abandon(unsent);
+            LoggedIn = null;
+            _again = null;
+            _renewed = null;
+            _isOver = false;
+            _firstNumber = 1;
+            _atOne = new AckedAtOne();
+        }
+    }
+}

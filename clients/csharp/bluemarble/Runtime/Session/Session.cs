@@ -1,0 +1,330 @@
+// A player's session: connections that come and go, one log-in, and the calls under it.
+//
+// `Client` owns one and calls it under its lock. The rules are those of docs/reference/protocol.md, "What a client must do".
+// S1. Every call is settled exactly once.
+// S2. Only a log-in leaves before the connection is proven, and a command only under the session that its ID names.
+// S3. Deadlines are checked only after everything that has arrived was read. So a long frame, or a phone that slept,
+//     turns no answered call into an uncertain one.
+using System;
+using System.Collections.Generic;
+using System.Diagnostics;
+using System.Text;
+
+namespace BlueMarble
+{
+    internal sealed partial class Session
+    {
+        public const string NotLoggedIn = "not-logged-in";
+        public const string CanceledDetail = "the game canceled the call";
+        private const int RetryAfterMs = 2000;
+        // A gateway that floods can't freeze a frame.
+        private const int MessagesPerPumpMax = 4096;
+        private const int CloseReplaced = 4003;
+        private const int CloseNodeLeaving = 4006;
+        private const int CloseSignedOut = 4010;
+
+        public static readonly Outcome ClosedOutcome = Outcome.Unavailable(RetryAfterMs, "the client is disposed");
+
+        private readonly Func<double> _clock;
+        private readonly Func<double> _jitter;
+        private readonly Func<Uri, IGameSocket> _openSocket;
+        private readonly Limits _limits;
+        private readonly CallBook _book;
+        private readonly Dialer _dialer;
+        private readonly Patience _patience = new Patience();
+        // Callbacks run once the session is in order again, since they may make calls.
+        private readonly Queue<Action> _callbacks = new Queue<Action>();
+        private AckedAtOne _atOne = new AckedAtOne();
+        private Link _link;
+        private long _frame;
+        private bool _isCallingBack;
+        private ClientState _reportedState;
+        // The session is over: the answers under way are awaited, then the connection is given up.
+        private bool _isOver;
+
+        public Session(IReadOnlyList<Uri> gateways, ClientOptions options)
+        {
+            var watch = Stopwatch.StartNew();
+            var random = new Random(BitConverter.ToInt32(Platform.FillRandom(new byte[4]), 0));
+            var checkCertificate = options.CheckCertificate;
+            _clock = options.Clock ?? (() => watch.Elapsed.TotalMilliseconds);
+            _jitter = options.Jitter ?? random.NextDouble;
+            _openSocket = options.OpenSocket ?? (gateway => Platform.OpenSocket(gateway, checkCertificate));
+            _keepsCredentials = options.KeepCredentials;
+            _limits = new Limits { DeadlineMs = options.DeadlineMs, UnavailableMs = options.UnavailableMs, WaitingMax = options.WaitingMax };
+            _book = new CallBook(_limits, () => ++_frame, _jitter, Settle);
+            _dialer = new Dialer(gateways, _jitter);
+        }
+
+        public event Action<ClientState> StateChanged;
+
+        public event Action<string, JsonValue> Pushed;
+
+        /// <summary>A binary frame and its length. The bytes are good until the listener returns.</summary>
+        public event Action<byte[], int> MotionReceived;
+
+        public ClientState State { get; private set; }
+
+        public KnownCalls Calls { get; } = new KnownCalls();
+
+        public double NowMs => _clock();
+
+        /// <summary>The connection on which calls flow, or null.</summary>
+        public IGameSocket ProvenSocket => _link != null && _link.Stage == LinkStage.Proven && !_isOver ? _link.Socket : null;
+
+        /// <summary>Regional calls go there. Null while the player isn't in the world.</summary>
+        public string StandsIn
+        {
+            set { _book.StandsIn = value; }
+        }
+
+        private bool IsWanted => _login != null || LoggedIn != null;
+
+        private double AwaitingSinceMs =>
+            _link != null && _link.Stage == LinkStage.Proven ? _book.AwaitingSinceMs : _login?.AwaitingSinceMs ?? double.PositiveInfinity;
+
+        /// <summary>Makes a call of a feature. `declared` holds until a gateway has described the world. Returns what gives it up.</summary>
+        public Action CallFeature(string name, CallFacts declared, JsonValue args, CallOptions options, Action<Outcome> settle)
+        {
+            CallFacts facts = Calls.IsDescribed ? Calls.Find(name) : declared;
+            if (facts == null) return Refuse(settle, IsWanted ? Calls.WhyNot(name) : Outcome.Rejected(NotLoggedIn));
+            return Call(name, facts, args, options, outcome =>
+            {
+                if (outcome.IsRejectedFor(KnownCalls.Unknown)) settle(Calls.WhyNot(name));
+                else if (outcome.IsRejectedFor("too-many-events-wait")) settle(Outcome.Unavailable(RetryAfterMs, "the call's log is busy"));
+                else settle(outcome);
+            });
+        }
+
+        /// <summary>Makes a call, or has it wait. Returns what gives it up, or null if it's refused at once.</summary>
+        public Action Call(string name, CallFacts facts, JsonValue args, CallOptions options, Action<Outcome> settle)
+        {
+            if (State == ClientState.Closed) return Refuse(settle, ClosedOutcome);
+            if (!IsWanted) return Refuse(settle, Outcome.Rejected(NotLoggedIn));
+            Request request;
+            try
+            {
+                request = new Request(name, facts, args, options, settle);
+            }
+            catch (FormatException error)
+            {
+                return Refuse(settle, Outcome.Rejected("bad-arguments", error.Message));
+            }
+            _book.Add(request, NowMs);
+            Advance();
+            return () =>
+            {
+                _book.Cancel(request);
+                Advance();
+            };
+        }
+
+        public void Pump()
+        {
+            int count = 0;
+            for (; count < MessagesPerPumpMax && _link != null && _link.Socket.TryReceive(out SocketMessage message); count++)
+            {
+                Receive(_link, message);
+                RunCallbacks();
+            }
+            if (count < MessagesPerPumpMax) Expire(NowMs);
+            Advance();
+        }
+
+        /// <summary>Settles everything: what was sent as uncertain, the rest as unavailable.</summary>
+        public void Close()
+        {
+            if (State == ClientState.Closed) return;
+            ForgetPlayer(ClosedOutcome);
+            DropLink();
+            State = ClientState.Closed;
+            RunCallbacks();
+        }
+
+        private void Receive(Link link, SocketMessage message)
+        {
+            link.Heard(NowMs);
+            switch (message.Kind)
+            {
+                case SocketMessageKind.Opened:
+                    link.Stage = LinkStage.Open;
+                    _dialer.Reached();
+                    break;
+                case SocketMessageKind.Text:
+                    ReceiveText(link, Encoding.UTF8.GetString(message.Bytes, 0, message.Length));
+                    break;
+                case SocketMessageKind.Binary:
+                    if (ProvenSocket != null) MotionReceived?.Invoke(message.Bytes, message.Length);
+                    break;
+                default:
+                    if (message.Length > 0) _dialer.LastError = Encoding.UTF8.GetString(message.Bytes, 0, message.Length);
+                    Closed(message.CloseCode);
+                    break;
+            }
+        }
+
+        private void Closed(int code)
+        {
+            if (code == CloseSignedOut) _isSignedOut = true;
+            LinkLost(code == CloseNodeLeaving);
+            if (code != CloseReplaced) return;
+            ForgetPlayer(Outcome.Unavailable(RetryAfterMs, "the player has logged in elsewhere"));
+            State = ClientState.Replaced;
+        }
+
+        private void ReceiveText(Link link, string text)
+        {
+            try
+            {
+                ServerFrame frame = ServerFrame.Parse(text);
+                if (frame.Push != null) ReceivePush(link, frame.Push, frame.Value);
+                // After an `error` frame the connection ends, and its code says why.
+                else if (frame.Outcome != null) ReceiveOutcome(link, frame);
+            }
+            catch (FormatException error)
+            {
+                // No gateway sends that, so the commands under way are repeated at another one.
+                _dialer.LastError = error.Message;
+                DropLink();
+            }
+        }
+
+        private void ReceivePush(Link link, string push, JsonValue value)
+        {
+            if (push == KnownCalls.Push) Calls.Read(value);
+            if (push == RegionLost.Push) _atOne.Forget(new RegionLost(value));
+            if (push == "long-answer") link.Announced(value["bytes"].AsLong, NowMs);
+            else _callbacks.Enqueue(() => Pushed?.Invoke(push, value));
+        }
+
+        private void ReceiveOutcome(Link link, ServerFrame frame)
+        {
+            Outcome outcome = frame.Outcome;
+            if (frame.AtOne != null) _atOne.Note(frame.AtOne);
+            if (outcome.Detail == "signed-out" && (outcome.IsRejectedFor(CallBook.SessionOver) || outcome.IsRejectedFor("token-expired"))) _isSignedOut = true;
+            double? askedAtMs;
+            if (link.Stage == LinkStage.Proven)
+            {
+                askedAtMs = _book.LogAskedAtMs(frame.Id);
+                if (_book.Answered(frame.Id, outcome, NowMs)) _isOver = true;
+            }
+            else
+            {
+                // Any gateway can resume a session by itself.
+                askedAtMs = _login == null || _login.Proof.IsResumption ? (double?)null : _login.AwaitingSinceMs;
+                LoginAnswered(frame);
+            }
+            if (askedAtMs != null) WeighGateway(outcome, askedAtMs.Value);
+        }
+
+        // Leaves a gateway that has long got nothing decided. One that reports a place in the line is working.
+        private void WeighGateway(Outcome outcome, double askedAtMs)
+        {
+            if (outcome.PlaceInLine != null) return;
+            if (outcome.Kind == OutcomeKind.Unavailable || outcome.Kind == OutcomeKind.Uncertain)
+            {
+                if (_dialer.HasOthers && _patience.Undecided(askedAtMs, NowMs)) DropLink();
+            }
+            else if (outcome.IsDone || outcome.Order != null)
+            {
+                _patience.Decided();
+            }
+        }
+
+        private void Expire(double nowMs)
+        {
+            if (_login != null && _login.GivesUpAtMs(_dialer.HasTriedAll) <= nowMs) GiveUpLogin(_dialer.WhyUnreached);
+            _book.Expire(nowMs);
+            if (_link != null && _link.DeadAtMs(AwaitingSinceMs) <= nowMs) DropLink();
+        }
+
+        // Sends and dials what is due. All inputs end here.
+        private void Advance()
+        {
+            if (State != ClientState.Closed)
+            {
+                double nowMs = NowMs;
+                if (_isOver && !_book.IsAwaiting) EndSession();
+                if (_link != null) SendWhatIsDue(_link, nowMs);
+                else if (IsWanted && _dialer.DialAtMs <= nowMs) _link = new Link(Open(_dialer.Gateway), nowMs);
+                if (ProvenSocket != null) State = ClientState.Ready;
+                else if (IsWanted) State = ClientState.Connecting;
+                else if (State != ClientState.Replaced) State = ClientState.LoggedOut;
+            }
+            RunCallbacks();
+        }
+
+        private IGameSocket Open(Uri gateway)
+        {
+            try
+            {
+                return _openSocket(gateway);
+            }
+            catch (Exception error)
+            {
+                return new FailedSocket(error.Message);
+            }
+        }
+
+        private void SendWhatIsDue(Link link, double nowMs)
+        {
+            if (link.Stage == LinkStage.Open) SendLogin(link, nowMs);
+            if (ProvenSocket == null) return;
+            _book.SendDue(link, nowMs);
+            if (link.HeartbeatDueAtMs(AwaitingSinceMs) > nowMs) return;
+            // Gateways of every release answer this by themselves.
+            link.HeartbeatSent(nowMs);
+            link.Send(JsonValue.Object().With("id", ++_frame).With("call", "position.of").With("args", JsonValue.Object().With("players", JsonValue.List())));
+        }
+
+        private void DropLink() => LinkLost(true);
+
+        private void LinkLost(bool goesElsewhere)
+        {
+            Link link = _link;
+            if (link == null) return;
+            _link = null;
+            link.Socket.Dispose();
+            _book.LinkLost();
+            _login?.LinkLost();
+            TakeRenewed();
+            if (LoggedIn != null && _login == null) _login = new Login(Proof.ByToken(LoggedIn.Token, _atOne), _limits);
+            _dialer.Ended(link, goesElsewhere, NowMs);
+        }
+
+        private Action Refuse(Action<Outcome> settle, Outcome outcome)
+        {
+            Settle(settle, outcome);
+            RunCallbacks();
+            return null;
+        }
+
+        private void Settle(Action<Outcome> settle, Outcome outcome) => _callbacks.Enqueue(() => settle(outcome));
+
+        // A new state is reported before the outcomes that came with it.
+        private void RunCallbacks()
+        {
+            if (_isCallingBack) return;
+            _isCallingBack = true;
+            try
+            {
+                while (State != _reportedState || _callbacks.Count > 0)
+                {
+                    if (State == _reportedState) _callbacks.Dequeue()();
+                    else StateChanged?.Invoke(_reportedState = State);
+                }
+            }
+            finally
+            {
+                _isCallingBack = false;
+            }
+        }
+    }
+
+    internal struct Limits
+    {
+        public double DeadlineMs;
+        public double UnavailableMs;
+        public int WaitingMax;
+    }
+}

@@ -1,0 +1,175 @@
+// Live queries: results arrive and change, also after a broken connection and at another gateway.
+//
+// `Client.Watch` adds them. Each query is watched once, however many listeners it has. A new connection gets each
+// query again with the name of the result that is here, so that the gateway sends only what has changed.
+using System;
+using System.Collections.Generic;
+
+namespace BlueMarble
+{
+    internal sealed class Watches
+    {
+        // Until a gateway is asked again that couldn't watch, or is of an earlier release.
+        private const int AgainMs = 2000;
+
+        private readonly Session _session;
+        private readonly MainThread _main;
+        private readonly List<Query> _queries = new List<Query>();
+        // By the numbers of the gateway that is connected now.
+        private readonly Dictionary<long, Query> _numbers = new Dictionary<long, Query>();
+        private long _count;
+
+        public Watches(Session session, MainThread main)
+        {
+            _session = session;
+            _main = main;
+            session.Pushed += (push, value) =>
+            {
+                if (push == "watched") Received(value);
+                else if (push == KnownCalls.Push) _queries.ForEach(CheckKnown);
+            };
+            session.StateChanged += state =>
+            {
+                _numbers.Clear();
+                if (state == ClientState.Ready) _queries.ForEach(Ask);
+            };
+        }
+
+        public IDisposable Watch(string call, JsonValue args, Action<Outcome> notify)
+        {
+            string text = (args ?? JsonValue.Null).ToString();
+            Query query = _queries.Find(each => each.Call == call && each.Args == text);
+            // One method may listen twice.
+            Action<Outcome> listener = shown => notify(shown);
+            if (query == null) _queries.Add(query = new Query { As = ++_count, Call = call, Args = text });
+            query.Listeners.Add(listener);
+            if (query.Shown != null) Post(query, listener, query.Shown);
+            if (query.Listeners.Count == 1)
+            {
+                CheckKnown(query);
+                Ask(query);
+            }
+            return new Subscription(_main, () =>
+            {
+                query.Listeners.Remove(listener);
+                if (query.Listeners.Count > 0) return;
+                _queries.Remove(query);
+                Unwatch(query.As);
+            });
+        }
+
+        public void Pump()
+        {
+            for (int at = 0; at < _queries.Count; at++)
+            {
+                if (_queries[at].AskAtMs <= _session.NowMs) Ask(_queries[at]);
+            }
+        }
+
+        /// <summary>Removes the rows at `gone`, then inserts each row of `put` at its place in the new list.</summary>
+        public static JsonValue Patched(JsonValue rows, JsonValue gone, JsonValue put)
+        {
+            var isGone = new bool[rows.Items.Count];
+            foreach (JsonValue place in gone.Items)
+            {
+                if (place.IsCount && place.AsLong < isGone.Length) isGone[place.AsLong] = true;
+            }
+            var after = new List<JsonValue>();
+            int next = 0;
+            Action<long> keepUpTo = count =>
+            {
+                for (; after.Count < count && next < isGone.Length; next++)
+                {
+                    if (!isGone[next]) after.Add(rows[next]);
+                }
+            };
+            foreach (JsonValue pair in put.Items)
+            {
+                keepUpTo(pair[0].AsLong);
+                after.Add(pair[1]);
+            }
+            keepUpTo(long.MaxValue);
+            return JsonValue.Holding(after);
+        }
+
+        private void Ask(Query query)
+        {
+            query.AskAtMs = double.PositiveInfinity;
+            // The session repeats what is under way on a new connection by itself.
+            if (query.IsUnderWay || _session.State == ClientState.Closed) return;
+            query.IsUnderWay = true;
+            JsonValue args = JsonValue.Object().With("as", query.As).With("call", query.Call).With("args", JsonValue.Parse(query.Args)).With("state", query.State);
+            _session.Call("watch", CallFacts.Read, args, null, outcome =>
+            {
+                query.IsUnderWay = false;
+                if (outcome.IsDone) return;
+                bool isFinal = outcome.Kind == OutcomeKind.Rejected && outcome.Reason != KnownCalls.Unknown && outcome.Reason != Session.NotLoggedIn;
+                if (isFinal) Show(query, outcome);
+                else query.AskAtMs = _session.NowMs + AgainMs;
+            });
+        }
+
+        private void Unwatch(long number) => _session.Call("unwatch", CallFacts.Read, JsonValue.Object().With("as", number), null, outcome => { });
+
+        // A published file may have taken the query out. If it comes back, so do its results.
+        private void CheckKnown(Query query)
+        {
+            if (_session.Calls.MayHave(query.Call) || (query.Shown != null && query.Shown.IsRejectedFor(KnownCalls.Unknown))) return;
+            query.State = null;
+            Show(query, KnownCalls.Missing(query.Call));
+        }
+
+        private void Received(JsonValue frame)
+        {
+            long watch = frame["watch"].AsLong;
+            if (!frame["as"].IsNull)
+            {
+                Query begun = _queries.Find(each => each.As == frame["as"].AsLong);
+                if (begun == null)
+                {
+                    // The game gave it up while this frame was under way.
+                    _numbers.Remove(watch);
+                    Unwatch(frame["as"].AsLong);
+                    return;
+                }
+                _numbers[watch] = begun;
+            }
+            if (!_numbers.TryGetValue(watch, out Query query)) return;
+            query.State = frame["state"].AsString;
+            JsonValue refused = frame["refused"];
+            JsonValue before = query.Shown?.Json ?? JsonValue.Null;
+            if (!refused.IsNull) Show(query, Outcome.Rejected(refused["reason"].AsString ?? "", refused["detail"].AsString));
+            else if (frame.Fields.ContainsKey("value")) Show(query, Outcome.Done(frame["value"]));
+            else if (!frame["gone"].IsNull && !frame["put"].IsNull && before.Kind == JsonKind.List) Show(query, Outcome.Done(Patched(before, frame["gone"], frame["put"])));
+        }
+
+        private void Show(Query query, Outcome shown)
+        {
+            query.Shown = shown;
+            foreach (Action<Outcome> listener in query.Listeners) Post(query, listener, shown);
+        }
+
+        private void Post(Query query, Action<Outcome> listener, Outcome shown)
+        {
+            _main.Post(() =>
+            {
+                bool isOn;
+                lock (_main.Gate) isOn = query.Listeners.Contains(listener);
+                if (isOn) listener(shown);
+            });
+        }
+
+        private sealed class Query
+        {
+            public readonly List<Action<Outcome>> Listeners = new List<Action<Outcome>>();
+            public long As;
+            public string Call;
+            public string Args;
+            // The gateway's name for the result that is here.
+            public string State;
+            public Outcome Shown;
+            public bool IsUnderWay;
+            public double AskAtMs = double.PositiveInfinity;
+        }
+    }
+}
