@@ -7,6 +7,7 @@ import { benchCheckpoints } from './checkpoints.ts';
 import { benchCrc32c } from './crc32c.ts';
 import { benchCrdt } from './crdt.ts';
 import { benchCreatures } from './creatures.ts';
+import { benchCSharp } from './csharp.ts';
 import { benchDetection } from './detection.ts';
 import { benchElections } from './elections.ts';
 import { benchFailover } from './failover.ts';
@@ -53,6 +54,8 @@ const journeys: Record<string, Journey> = {
   crdt: { rounds: 3, run: benchCrdt },
   /** Its words are numbers of players, of creatures, and of players in each town; or `delay`. */
   creatures: { rounds: 3, run: benchCreatures },
+  /** Its rounds are minutes. Its words are `size`, `garbage`, `players` and `faults`, or a number of players. */
+  csharp: { rounds: 1, run: benchCSharp },
   /** Its words are numbers of clients. */
   sagas: { rounds: 5, run: benchSagas },
   saves: { rounds: 10, run: benchSaves },

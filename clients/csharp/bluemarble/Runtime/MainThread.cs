@@ -16,7 +16,6 @@ namespace BlueMarble
 
         private readonly Queue<Delivery> _deliveries = new Queue<Delivery>();
         private List<Exception> _thrown;
-        private bool _isDelivering;
 
         public object Gate { get; } = new object();
 
@@ -62,14 +61,14 @@ namespace BlueMarble
         public void Deliver()
         {
             int due;
+            lock (Gate) due = _deliveries.Count;
+            while (TryTake(due-- > 0, out Delivery next)) Invoke(next.Run, next.Argument);
+            List<Exception> thrown;
             lock (Gate)
             {
-                if (_isDelivering) return;
-                _isDelivering = true;
-                due = _deliveries.Count;
+                thrown = _thrown;
+                _thrown = null;
             }
-            while (TryTake(due-- > 0, out Delivery next)) Invoke(next.Run, next.Argument);
-            List<Exception> thrown = Interlocked.Exchange(ref _thrown, null);
             if (thrown == null) return;
             if (thrown.Count > 1) throw new AggregateException(thrown);
             ExceptionDispatchInfo.Capture(thrown[0]).Throw();
@@ -86,7 +85,7 @@ namespace BlueMarble
             }
             catch (Exception error)
             {
-                (_thrown ?? (_thrown = new List<Exception>())).Add(error);
+                lock (Gate) (_thrown ?? (_thrown = new List<Exception>())).Add(error);
             }
         }
 
@@ -94,9 +93,9 @@ namespace BlueMarble
         {
             lock (Gate)
             {
-                _isDelivering = _deliveries.Count > 0 && (isDue || IsClosed);
-                next = _isDelivering ? _deliveries.Dequeue() : default(Delivery);
-                return _isDelivering;
+                bool isTaken = _deliveries.Count > 0 && (isDue || IsClosed);
+                next = isTaken ? _deliveries.Dequeue() : default(Delivery);
+                return isTaken;
             }
         }
 
