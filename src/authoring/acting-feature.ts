@@ -25,6 +25,8 @@ export function actingFeature<F extends SomeFeature>(name: string, on: string, c
     needs: [on],
     commands: described.commands,
     queries: {},
+    pushes: described.pushes ?? {},
+    pushesUnder: on,
     create: stateOf,
     advance() {},
     undoLog: ({ undoLog }) => undoLog,

@@ -1,6 +1,5 @@
 // A feature whose calls stand in a log, `linearizable` or `regional`, as the `Feature` that groups and regions run.
 import type { Fact } from '../wire/audit-log.ts';
-import { shortPushes } from '../wire/stock-pushes.ts';
 import { TURN } from '../wire/turns.ts';
 import { VISITS } from '../wire/visit-calls.ts';
 import type { Correctable } from '../world/corrections.ts';
@@ -54,9 +53,8 @@ export function loggedFeature(o: Described): Feature<FeatureState> & Correctable
     },
     ...(hasEvents ? { events: taken.map((each) => takerOf(o, each)) } : {}),
     tables: (state) => state.tables,
-    // A client in another language would wait in vain for those that are sent under another name.
-    pushes: Object.fromEntries(Object.entries(pushesOf(parts)).filter(([push]) => shortPushes[`${name}.${push}`] === undefined)),
-    shownTables: tablesShown(parts, 'operator'),
+    pushes: pushesOf(parts),
+    shownTables: tablesShown(parts, 'operator', (table) => shown.columnsOf(`${name}.${table}`)),
     editFault: (edit) => editFaultIn(parts, edit),
     playersIn: (table, row) => playersIn(parts, table, row),
     removed: Object.entries(parts).flatMap(([part, { kind }]) => (kind === 'removed' ? [`${name}.${part}`] : [])),

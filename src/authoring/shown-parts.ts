@@ -33,6 +33,11 @@ export class ShownParts {
     return this.#tables.size === 0;
   }
 
+  /** The columns that players see of the table `feature.table`; `undefined` if they don't see its rows. */
+  columnsOf(table: string): readonly string[] | undefined {
+    return this.#tables.get(table)?.columns;
+  }
+
   all(stored: readonly Stored[]): readonly ShownRow[] {
     return stored.flatMap((table) => {
       const shown = this.#tables.get(table.name);

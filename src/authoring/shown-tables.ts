@@ -36,14 +36,18 @@ function withoutBytes(row: object): object {
   return fields.some(([, value]) => value instanceof Uint8Array) ? Object.fromEntries(fields.filter(([, value]) => !(value instanceof Uint8Array))) : row;
 }
 
-/** `readBy`: whether the feature has the queries above. */
-export function tablesShown(parts: Parts, readBy: ShownTable['readBy']): Readonly<Record<string, ShownTable>> {
+/** `readBy`: whether the feature has the queries above. `seenOf`: the columns that players see of a table's things. */
+export function tablesShown(
+  parts: Parts,
+  readBy: ShownTable['readBy'],
+  seenOf: (table: string) => ShownTable['seen'] = () => undefined,
+): Readonly<Record<string, ShownTable>> {
   return Object.fromEntries(
-    Object.entries(parts).flatMap(([name, part]): [string, ShownTable][] => (part.kind === 'table' ? [[name, shownTable(part, readBy)]] : [])),
+    Object.entries(parts).flatMap(([name, part]): [string, ShownTable][] => (part.kind === 'table' ? [[name, shownTable(part, readBy, seenOf(name))]] : [])),
   );
 }
 
-function shownTable({ columns }: Table, readBy: ShownTable['readBy']): ShownTable {
+function shownTable({ columns }: Table, readBy: ShownTable['readBy'], seen: ShownTable['seen']): ShownTable {
   const facts = Object.entries(columns).map(([name, { '~column': column }]) => ({ name, ...column }));
   const having = (...any: readonly Trait[]): readonly string[] =>
     facts.flatMap(({ name, traits }) => (traits.some((trait) => any.includes(trait)) ? [name] : []));
@@ -53,6 +57,7 @@ function shownTable({ columns }: Table, readBy: ShownTable['readBy']): ShownTabl
     indexes: having('index', 'time'),
     unique: having('unique'),
     readBy,
+    ...(seen === undefined ? {} : { seen }),
   };
 }
 

@@ -47,6 +47,8 @@ export interface ShownTable {
   readonly unique: readonly string[];
   /** Whether operators can read its rows, by `FEATURE.rows-of`. Players see what queries return. */
   readonly readBy: 'operator' | 'nobody';
+  /** Only where players in sight get its rows as things: the columns that a thing's row has. */
+  readonly seen?: readonly string[];
 }
 
 export interface ShownCall {
@@ -55,6 +57,14 @@ export interface ShownCall {
   readonly value: ShownForm;
   /** Besides those of any call. `undefined` where nobody has asked the compiler. */
   readonly refusals: readonly string[] | undefined;
+  /** Only of queries: whether players can watch it. */
+  readonly isWatchable?: boolean;
+}
+
+/** A push whose frames don't have the name `FEATURE.PUSH`. */
+export interface RenamedPush {
+  readonly sentAs: string;
+  readonly value: ShownForm;
 }
 
 export interface ShownFeature {
@@ -64,6 +74,8 @@ export interface ShownFeature {
   readonly calls: Readonly<Record<string, ShownCall>>;
   /** `undefined` there, too. */
   readonly pushes: Readonly<Record<string, ShownForm>> | undefined;
+  /** Apart from `pushes`, because an older generator would listen to `FEATURE.PUSH` in vain. */
+  readonly renamedPushes?: Readonly<Record<string, RenamedPush>>;
 }
 
 export interface WorldDescription {

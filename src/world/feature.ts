@@ -268,6 +268,8 @@ export interface Feature<State = unknown> {
   tables?(state: State): readonly Table[];
   /** What it tells players without being asked, by name, where that is described. */
   readonly pushes?: Readonly<Record<string, Pick<Schema<unknown>, 'form'>>>;
+  /** The feature under whose name players get its pushes, if that is another one. */
+  readonly pushesUnder?: string;
   /** What its tables look like, by name, where that is described. */
   readonly shownTables?: Readonly<Record<string, ShownTable>>;
   /** Tables that it had before, whose rows are deleted when these rules come into force. */

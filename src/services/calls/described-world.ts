@@ -5,9 +5,12 @@
 import { crc32c } from '../../base/crc32c.ts';
 import { accountCalls } from '../../wire/calls.ts';
 import type { PromiseKind } from '../../wire/feature-calls.ts';
+import { LOOK } from '../../wire/live-queries.ts';
 import { enter, positionCalls } from '../../wire/position-calls.ts';
 import { type Form, formOf, isTextOfJson, type Schema } from '../../wire/schema.ts';
+import { shortPushes } from '../../wire/stock-pushes.ts';
 import type { CallAnswer, CallAnswers, ShownCall, ShownFeature, ShownForm, ShownTable, WorldDescription } from '../../wire/world-description.ts';
+import { isOwnFeature } from '../../world/catalogue.ts';
 import type { Caller, Feature } from '../../world/feature.ts';
 import type { Topology } from '../topology/topology.ts';
 import { groupCalls } from './group-calls.ts';
@@ -46,12 +49,20 @@ function textOf(features: WorldDescription['features']): string | undefined {
 /** Without `answers`, only calls and pushes. */
 function featuresOf({ topology, features }: DescribedWorld, answers: CallAnswers | undefined): WorldDescription['features'] {
   const held = groupCalls(topology, features);
+  const placed = new Set([...held.values()].map(({ feature }) => feature.name));
+  for (const plan of [...topology.groups, ...topology.regions]) for (const name of plan.features) placed.add(name);
+  const acting = features.filter(({ name, pushesUnder }) => pushesUnder !== undefined && placed.has(name));
   const shown = features.flatMap((feature): [string, ShownFeature][] => {
-    const { name, promise: guarantee, shownTables } = feature;
+    const { name, promise: guarantee, shownTables, pushesUnder } = feature;
     const tables = answers && shownTables && mapped(shownTables, (table): ShownTable => ({ ...table, columns: mapped(table.columns, shownForm) }));
     const answered = answers !== undefined && Object.hasOwn(answers, name) ? answers[name] : undefined;
     const calls = callsOf(feature, { tables, answered }).filter(([call]) => held.has(`${name}.${call}`));
-    return calls.length === 0 ? [] : [[name, { guarantee, tables, calls: Object.fromEntries(calls), pushes: pushesOf(feature) }]];
+    const pushes = pushesUnder === undefined ? pushesOf(feature, acting.filter((each) => each.pushesUnder === name)) : { pushes: undefined };
+    if (calls.length > 0) return [[name, { guarantee, tables, calls: Object.fromEntries(calls), ...pushes }]];
+    // Players call nothing of it, but may get its pushes or see its things. Its other tables stay private.
+    const seen = Object.entries(tables ?? {}).filter(([, table]) => table.seen !== undefined);
+    const reachesPlayers = placed.has(name) && seen.length + Object.keys(pushes.pushes ?? {}).length > 0;
+    return reachesPlayers ? [[name, { guarantee, tables: tables && Object.fromEntries(seen), calls: {}, ...pushes }]] : [];
   });
   const account = ofGateway('account', accountCalls.promise, accountCalls.account);
   const position = ofGateway('position', positionCalls.promise, positionCalls.position);
@@ -85,7 +96,8 @@ function callsOf({ commands, queries }: Feature, { tables = {}, answered = {} }:
     (Object.entries(calls) as [string, Described][]).flatMap(([name, call]) =>
       call.by === 'player' ? [[name, shownCall(kind, call, answerTo(name))]] : [],
     );
-  return [...shown('command', commands), ...shown('query', queries)];
+  const isWatchable = Object.hasOwn(queries, LOOK);
+  return [...shown('command', commands), ...shown('query', queries).map(([name, call]): [string, ShownCall] => [name, { ...call, isWatchable }])];
 }
 
 function shownCall(kind: ShownCall['kind'], { args, value, refusals, isSurveyed = false }: Described, answer?: CallAnswer): ShownCall {
@@ -97,8 +109,19 @@ function shownCall(kind: ShownCall['kind'], { args, value, refusals, isSurveyed 
   return { ...shown, value: answer?.value ?? { kind: 'any' }, refusals: answer?.refusals };
 }
 
-function pushesOf({ pushes }: Feature): ShownFeature['pushes'] {
-  return pushes && mapped(pushes, (schema) => shownForm(formOf(schema)));
+/** `acting`: the features that send pushes under its name. */
+function pushesOf(feature: Feature, acting: readonly Feature[]): Pick<ShownFeature, 'pushes' | 'renamedPushes'> {
+  const described = [feature, ...acting].flatMap(({ pushes }) => (pushes === undefined ? [] : [pushes]));
+  if (described.length === 0) return { pushes: undefined };
+  const all = described.flatMap((pushes) => Object.entries(pushes)).map(([name, schema]) => ({
+    name,
+    value: shownForm(formOf(schema)),
+    sentAs: isOwnFeature(feature) ? undefined : shortPushes[`${feature.name}.${name}`],
+  }));
+  const pushes = Object.fromEntries(all.flatMap(({ name, value, sentAs }) => (sentAs === undefined ? [[name, value]] : [])));
+  // A push that is sent as another feature's is described there.
+  const renamed = all.flatMap(({ name, value, sentAs }) => (sentAs === undefined || sentAs.includes('.') ? [] : [[name, { sentAs, value }] as const]));
+  return renamed.length === 0 ? { pushes } : { pushes, renamedPushes: Object.fromEntries(renamed) };
 }
 
 /** How a value travels between nodes is nothing to a client. */

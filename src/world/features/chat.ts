@@ -71,6 +71,7 @@ export const chat: Feature<Chat> = {
       return channel === WORLD_CHANNEL ? done(merged(state.world)) : rejected('unknown-channel');
     }),
   },
+  pushes: { said: chatMessage },
   events: [taker(chatHeard, hear)],
   create,
   advance() {},

@@ -57,4 +57,6 @@ export const sanctions: StockFeature<typeof calls> = {
     countOf: (kind) => list.countBy('kind', kind),
   })),
   isEverywhere: true,
+  // Only gateways get its push, so clients need no description of it.
+  pushes: {},
 };

@@ -13,7 +13,7 @@ import { playerId } from '../../base/id.ts';
 import { type Shape, shape } from '../../wire/call-shape.ts';
 import { GOLD_MAX, OPEN_OFFERS_MAX, TRADE_ITEMS_MAX } from '../../wire/calls.ts';
 import { column, schemaOf, t } from '../../wire/columns.ts';
-import { type Infer, integer, list, nothing } from '../../wire/schema.ts';
+import { type Infer, integer, list, nothing, type Schema } from '../../wire/schema.ts';
 import { command, type CommandContext, type Feature, type NeededStates, query, type Tell, travelling } from '../feature.ts';
 import { createTable } from '../tables/of-tables.ts';
 import type { Table } from '../tables/table.ts';
@@ -141,6 +141,11 @@ export const trade: Feature<Trade> = {
     ),
     withdraw: travelling(({ offer: made }) => ({ made }), command('player', withdrawOffer, applyWithdraw)),
   },
+  pushes: {
+    received: schemaOf({ from: t.player, ...stake }),
+    offered: offer,
+    settled: schemaOf({ ...number, result: t.word('accepted', 'withdrawn', 'expired') }),
+  } satisfies { readonly [Name in keyof TradePushes]: Schema<TradePushes[Name]> },
   queries: {
     offers: {
       ...query('player', myOffers, ({ offers }: Trade, _none, { player, nowMs }) =>
