@@ -22,6 +22,7 @@ import { resetCommand } from './reset-command.ts';
 import { simCommand } from './sim.ts';
 import { staffCommand } from './staff-commands.ts';
 import { maelstromCommand, partitionCommands, playersCommand } from './test-commands.ts';
+import { typesCommand } from './types-command.ts';
 import { undoCommand } from './undo-command.ts';
 import { verifyCommand } from './verify.ts';
 import { version } from './version.ts';
@@ -59,6 +60,7 @@ export function makeProgram(script: string, first?: string): Command {
   testCommand(program);
   runCommand(program);
   describeCommand(program);
+  typesCommand(program);
   publishCommand(program);
   program.commandsGroup('To operate a world:');
   topologyCommand(program);

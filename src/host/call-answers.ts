@@ -10,7 +10,7 @@ import { seedTopology } from '../services/topology/topology.ts';
 import { InvalidInputError } from '../base/errors.ts';
 import { ANSWER_CHARACTERS_MAX, type CallAnswer, type CallAnswers, type ShownForm, type WorldDescription } from '../wire/world-description.ts';
 import { worldFeatures } from '../world/catalogue.ts';
-import { writeDescription } from './kept-code.ts';
+import { type DescribedFile, writeDescription } from './kept-code.ts';
 import type { WorldFile } from './world-file.ts';
 
 const ANSWERS = 'answers: ';
@@ -50,7 +50,12 @@ export const answers = ask();
 `;
 
 /** Describes the world file in a file beside it, whose path it returns. Throws `StartError` with what the project lacks. */
-export async function describeFile({ file, features, digest: code }: WorldFile): Promise<string> {
+export async function describeFile(world: WorldFile): Promise<string> {
+  return writeDescription(world.file, await fileDescription(world));
+}
+
+/** What `describeFile` writes. Throws as it does. */
+export async function fileDescription({ file, features, digest: code }: WorldFile): Promise<DescribedFile> {
   const project = projectOf(file);
   if (project === undefined) {
     throw new StartError(`${file} lies in no project with TypeScript: add a tsconfig.json, and run \`npm install --save-dev typescript\`.`);
@@ -64,7 +69,7 @@ export async function describeFile({ file, features, digest: code }: WorldFile):
   const text = describedWorld({ topology, features: worldFeatures(features), answers: () => answers });
   if (text === undefined) throw new StartError(`${file} has too many calls: gateways couldn't describe them either.`);
   const { format, version, ...rest } = JSON.parse(text) as WorldDescription;
-  return writeDescription(file, { format, version, code, ...rest });
+  return { format, version, code, ...rest };
 }
 
 /**

@@ -1,0 +1,120 @@
+// How C# holds a value of one form: its type, and the expressions that read and write it as JSON.
+//
+// `feature-types.ts` puts them together, and adds the enums and classes that need a declaration.
+// Invariant: no expression that reads can throw, and none needs reflection, so code stripping keeps all that it uses.
+import { literal } from './spelling.ts';
+
+/** Generated code names every type in full: a studio's feature or field may have the same name. */
+export const LIBRARY = 'global::BlueMarble';
+export const JSON_VALUE = `${LIBRARY}.JsonValue`;
+const COLLECTIONS = 'global::System.Collections.Generic';
+
+export interface HeldValue {
+  readonly type: string;
+  /** The type of a parameter, where that takes more. */
+  readonly taken?: string;
+  /** Whether it needs a `?` to be null. */
+  readonly isValueType: boolean;
+  /** The `JsonKind` of its values. Missing where an optional one reads as an empty one, and never as null. */
+  readonly jsonKind?: 'Bool' | 'Number' | 'String' | 'Object';
+  /** What a new object has in such a property, unless that is C#'s own default. */
+  readonly empty?: string | undefined;
+  read(json: string): string;
+  write(value: string): string;
+  /** This JSON as a constant of the type; `undefined` where C# has none. */
+  constant?(json: unknown): string | undefined;
+}
+
+const cast = (value: string): string => `(${JSON_VALUE})${value}`;
+
+export const INTEGER: HeldValue = {
+  type: 'long',
+  isValueType: true,
+  jsonKind: 'Number',
+  read: (json) => `${json}.AsLong`,
+  write: cast,
+  constant: (json) => (Number.isSafeInteger(json) ? String(json) : undefined),
+};
+
+export const NUMBER: HeldValue = {
+  type: 'double',
+  isValueType: true,
+  jsonKind: 'Number',
+  read: (json) => `${json}.AsDouble`,
+  write: cast,
+  constant: (json) => (Number.isFinite(json) ? `${String(json)}d` : undefined),
+};
+
+export const FLAG: HeldValue = {
+  type: 'bool',
+  isValueType: true,
+  jsonKind: 'Bool',
+  read: (json) => `${json}.AsBool`,
+  write: cast,
+  constant: (json) => (typeof json === 'boolean' ? String(json) : undefined),
+};
+
+export const TEXT: HeldValue = {
+  type: 'string',
+  isValueType: false,
+  jsonKind: 'String',
+  empty: '""',
+  read: (json) => `${json}.AsString ?? ""`,
+  write: cast,
+  constant: (json) => (typeof json === 'string' ? literal(json) : undefined),
+};
+
+export const ANY: HeldValue = { type: JSON_VALUE, isValueType: false, empty: `${JSON_VALUE}.Null`, read: (json) => json, write: (value) => value };
+
+export const NOTHING: HeldValue = {
+  type: `${LIBRARY}.Nothing`,
+  isValueType: true,
+  read: () => `default(${LIBRARY}.Nothing)`,
+  write: () => `${JSON_VALUE}.Null`,
+};
+
+export const PLACE: HeldValue = {
+  type: `${LIBRARY}.Place`,
+  isValueType: true,
+  jsonKind: 'Object',
+  read: (json) => `${LIBRARY}.Place.FromJson(${json})`,
+  write: (value) => `${value}.ToJson()`,
+};
+
+/** `depth` makes the lambda's variable differ from those around it. */
+export function listOf(item: HeldValue, depth: number): HeldValue {
+  const each = `_item${depth}`;
+  return {
+    type: `${COLLECTIONS}.IReadOnlyList<${item.type}>`,
+    taken: `${COLLECTIONS}.IEnumerable<${item.type}>`,
+    isValueType: false,
+    empty: `global::System.Array.Empty<${item.type}>()`,
+    read: (json) => `${json}.ToList<${item.type}>(${each} => ${item.read(each)})`,
+    write: (value) => `${JSON_VALUE}.List<${item.type}>(${value}, ${each} => ${item.write(each)})`,
+  };
+}
+
+export function recordOf(item: HeldValue, depth: number): HeldValue {
+  const each = `_item${depth}`;
+  return {
+    type: `${COLLECTIONS}.IReadOnlyDictionary<string, ${item.type}>`,
+    isValueType: false,
+    empty: `new ${COLLECTIONS}.Dictionary<string, ${item.type}>()`,
+    read: (json) => `${json}.ToDictionary<${item.type}>(${each} => ${item.read(each)})`,
+    write: (value) => `${JSON_VALUE}.Record<${item.type}>(${value}, ${each} => ${item.write(each)})`,
+  };
+}
+
+export function optionalOf(held: HeldValue): HeldValue {
+  const { isValueType, jsonKind } = held;
+  const type = isValueType ? `${held.type}?` : held.type;
+  return {
+    ...held,
+    type,
+    isValueType: false,
+    empty: undefined,
+    read: (json) => (jsonKind === undefined ? held.read(json) : `${json}.Kind == ${LIBRARY}.JsonKind.${jsonKind} ? ${held.read(json)} : default(${type})`),
+    write: (value) => `${value} == null ? ${JSON_VALUE}.Null : ${held.write(isValueType ? `${value}.Value` : value)}`,
+    constant: (json) => (json === null ? 'null' : held.constant?.(json)),
+  };
+}
