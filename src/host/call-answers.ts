@@ -18,7 +18,8 @@ const ANSWERS = 'answers: ';
 /**
  * Has the compiler spell out the types that `wire/offer.ts` describes, as plain data: what a call returns comes as JSON.
  * It names nothing of this package, so the project may have another copy of it. Where a type contains itself, the inner one
- * stays open.
+ * stays open. For an optional field the compiler would copy the declared type's name, such as `Way` of a place. `& PropertyKey`
+ * prevents that, but loses the order of fields, so only objects with optional fields get it.
  */
 const questionAbout = (file: string): string => `import type given from ${JSON.stringify(file.replaceAll('\\', '/'))};
 type World = typeof given extends { readonly default: infer Inner } ? Inner : typeof given;
@@ -36,7 +37,9 @@ type Plain<Value, Outer extends unknown[] = []> = Outer['length'] extends 16 ? u
   : Value extends readonly (infer Item)[] ? Plain<Item, Outer>[]
   : Value extends Iterable<infer Item> ? Plain<Item, Outer>[]
   : IsWithin<Value, Outer> extends true ? unknown
-  : { [Name in keyof Value as Value[Name] extends (...given: never) => unknown ? never : Name]: Plain<Value[Name], [Value, ...Outer]> };
+  : Value extends Required<Value>
+  ? { [Name in keyof Value as Value[Name] extends (...given: never) => unknown ? never : Name]: Plain<Value[Name], [Value, ...Outer]> }
+  : { [Name in keyof Value & PropertyKey as Value[Name] extends (...given: never) => unknown ? never : Name]: Plain<Value[Name], [Value, ...Outer]> };
 interface Refusal { readonly kind: 'rejected'; readonly reason: string }
 type Answer<Made> = Made extends { readonly args: infer Args; readonly result: infer Result }
   ? { args: Plain<Args>; value: Plain<Exclude<Result, Refusal>>; refusals: Result extends Refusal ? Result['reason'] : never }
