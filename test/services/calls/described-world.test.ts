@@ -2,9 +2,10 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { describedWorld } from '../../../src/services/calls/described-world.ts';
+import { withAllFeatures } from '../../../src/services/topology/own-features.ts';
 import { seedTopology } from '../../../src/services/topology/topology.ts';
 import { feature, push, reject, t, table, takes, world } from '../../../src/index.ts';
-import { stockFeatures } from '../../../src/world/catalogue.ts';
+import { stockFeatures, worldFeatures } from '../../../src/world/catalogue.ts';
 import type { Feature } from '../../../src/world/feature.ts';
 
 const shop = feature('linearizable', {
@@ -52,6 +53,36 @@ test('calls of players are described with what they take, return and may be refu
     },
     pushes: { sold: { kind: 'object', fields: { to: player, isText: { kind: 'flag' } } } },
   });
+});
+
+/** Of a world that has a place for every feature. */
+function featuresOfWorld(own: readonly Feature[]) {
+  const topology = withAllFeatures(seedTopology({ world: 'test' }), own);
+  return JSON.parse(describedWorld({ topology, features: worldFeatures(own) }) ?? '').features;
+}
+
+test('pushes are described also if they are written by hand, sent for staff, or of a feature without calls', () => {
+  const features = featuresOfWorld([]);
+  const pushes = ['trade', 'holdings', 'names', 'rewards', 'spoils'].map((name) => Object.keys(features[name].pushes).join());
+  assert.deepEqual(pushes, ['received,offered,settled', 'given,taken', 'changed', 'paid,refused', 'got,kept']);
+  assert.deepEqual([features.sanctions, features['holdings-staff']], [undefined, undefined]);
+});
+
+test("a stock push with a short name is described apart, and a studio's push of the same name isn't", () => {
+  const { chat, crafting } = featuresOfWorld([]);
+  assert.deepEqual([chat.pushes, chat.renamedPushes.said.sentAs, crafting.renamedPushes.changed.sentAs], [{}, 'chat', 'crafting']);
+  const own = featuresOfWorld(world({ chat: feature('regional', { said: push({ text: t.text(9) }) }).commands({ say: () => null }) })).chat;
+  assert.deepEqual([Object.keys(own.pushes), own.renamedPushes], [['said'], undefined]);
+});
+
+test('a query says whether players can watch it, and a table which columns they see', () => {
+  const garden = feature('regional', {
+    herbs: table({ id: t.id, place: t.place.seen, kind: t.text(9).seen, worth: t.int }),
+    secrets: table({ id: t.id }),
+  }).commandsBy('operator', { weed: () => null });
+  const { holdings, mail, garden: shown } = featuresOfWorld(world({ garden }));
+  assert.deepEqual([holdings.calls.mine.isWatchable, mail.calls.mine.isWatchable, mail.calls.send.isWatchable], [false, true, undefined]);
+  assert.deepEqual([Object.keys(shown.tables), shown.tables.herbs.seen, mail.tables.letters.seen], [['herbs'], ['kind'], undefined]);
 });
 
 test('another description has another version', () => {

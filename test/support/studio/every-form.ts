@@ -16,7 +16,7 @@ const columns = {
   soil: t.object({ depth: t.int(-9, 9), 'is-wet': t.flag }).optional,
 };
 
-const trees = feature('linearizable', {
+export const trees = feature('linearizable', {
   trees: table({ tree: t.id, ...columns }),
   leaves: table({ tree: t.int.key, leaf: t.int.key, colour: t.text(9) }),
   crashed: push({ tree: t.int, at: t.parcel }),
