@@ -185,7 +185,7 @@ async function callsOf({ topology }: World): Promise<ReadonlySet<string> | undef
       const answer = await fetch(`http://${atHost(host, httpPort)}/v1/calls`, { signal: AbortSignal.timeout(DESCRIBED_MS_MAX) });
       if (!answer.ok) continue;
       const { features } = (await answer.json()) as WorldDescription;
-      return new Set(Object.entries(features).flatMap(([name, { calls }]) => [name, ...Object.keys(calls).map((call) => `${name}.${call}`)]));
+      return new Set(Object.entries(features).flatMap(([name, { calls }]) => Object.keys(calls).flatMap((call) => [name, `${name}.${call}`])));
     } catch (cause) {
       if (!(cause instanceof TypeError || cause instanceof DOMException || cause instanceof SyntaxError)) throw cause;
     }

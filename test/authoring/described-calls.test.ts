@@ -4,8 +4,6 @@ import test from 'node:test';
 import { call, feature, reject, t, table, world } from 'bluemarble';
 import { connect } from 'bluemarble/client';
 import { formOf } from '../../src/wire/schema.ts';
-import { crafting } from '../../src/world/features/crafting.ts';
-import { mail } from '../../src/world/features/mail.ts';
 import { AuthoredGroup } from '../support/authored-group.ts';
 
 const notes = feature('linearizable', { notes: table({ note: t.id, owner: t.player.index, text: t.text(40), secret: t.int }) })
@@ -39,12 +37,6 @@ test('callers get what is described, and the list of refusals is there without t
 test('an answer that is none of those fails the call, and nothing has happened', () => {
   const group = new AuthoredGroup(described);
   assert.equal(group.player(1)('notes.spoil'), 'faulty-call');
-});
-
-test('a push is described by the name under which it is sent, or not at all', () => {
-  assert.deepEqual(Object.keys(mail.pushes ?? {}), ['received', 'taken', 'returned']);
-  // Players get it as `crafting`.
-  assert.deepEqual(Object.keys(crafting.pushes ?? {}), []);
 });
 
 /** Never run: the compiler holds it to the description. */

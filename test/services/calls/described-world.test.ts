@@ -70,7 +70,7 @@ test('pushes are described also if they are written by hand, sent for staff, or 
 
 test("a stock push with a short name is described apart, and a studio's push of the same name isn't", () => {
   const { chat, crafting } = featuresOfWorld([]);
-  assert.deepEqual([chat.pushes, chat.renamedPushes.said.sentAs, crafting.renamedPushes.changed.sentAs], [{}, 'chat', 'crafting']);
+  assert.deepEqual([chat.pushes, crafting.pushes, chat.renamedPushes.said.sentAs, crafting.renamedPushes.changed.sentAs], [{}, {}, 'chat', 'crafting']);
   const own = featuresOfWorld(world({ chat: feature('regional', { said: push({ text: t.text(9) }) }).commands({ say: () => null }) })).chat;
   assert.deepEqual([Object.keys(own.pushes), own.renamedPushes], [['said'], undefined]);
 });
