@@ -21,7 +21,7 @@ export function typesCommand(program: Command): void {
     .description("Writes the world's calls, refusals, pushes and rows as one C# file for the C# client.")
     .argument('[source]', "a gateway's address, a world file, or its world.calls.json (default: the running world)")
     .option('--csharp', 'write C#, the only language so far', false)
-    .option('--out <file>', 'the file to write', 'World.cs')
+    .option('--out <file>', 'the file to write', csharpFile, 'World.cs')
     .option('--namespace <name>', 'the namespace of the types', namespace, 'Game')
     .option('--only <features>', 'only these features, separated by commas', features)
     .option('--check', 'write nothing, and fail if the file is out of date', false);
@@ -48,6 +48,11 @@ or the source or the file can't be used. The message says which.`,
       const out = { file: resolve(words.out), folder: dirname(resolve(words.out)) };
       process.exitCode = await writeTypes({ source, folder: data, out, namespace: words.namespace, only, isCheck, isJson }, openTerminal());
     });
+}
+
+function csharpFile(text: string): string {
+  if (/\.cs$/i.test(text)) return text;
+  throw new InvalidArgumentError('It must be a file that ends in .cs, such as Assets/Scripts/World.cs.');
 }
 
 function namespace(text: string): string {
