@@ -21,6 +21,7 @@ import { compileCSharp, CSHARP, librarySources, startMono } from './mono.ts';
 import type { Ending } from './players.ts';
 import { PROGRAM } from './program.ts';
 import { allUp, ask, order, until, type Up } from './real-world.ts';
+import { PATIENCE_MS } from './wait-until.ts';
 
 export interface Played {
   /** By their sentences: why each test failed, or `undefined`. */
@@ -42,11 +43,12 @@ export async function play(t: Ending, [program = '', ...words]: readonly string[
   for await (const line of createInterface({ input: child.stdout })) {
     const [, verb, said = '', why] = /^(\S+) ([^\t]*)(?:\t(.*))?$/.exec(line) ?? [];
     if (verb === 'do') await operator(said.split(' ')).then(() => child.stdin.write('\n'));
+    else if (verb === 'end') setTimeout(() => child.kill('SIGKILL'), PATIENCE_MS).unref();
     else if (verb === 'figures') figures = JSON.parse(said) as Played['figures'];
     else tests.set(said, verb === 'ok' ? undefined : why === undefined ? line : String(JSON.parse(why)));
   }
   await ended;
-  assert.ok(tests.size > 0 && (await errors) === '' && child.signalCode === null, `the C# program crashed: ${await errors}`);
+  assert.ok(tests.size > 0 && (await errors) === '' && child.signalCode === null, `the C# program crashed or didn't end: ${await errors}`);
   return { tests, figures };
 }
 

@@ -1,7 +1,7 @@
 // Runs C# tests for the TypeScript test that starts this program with real servers.
 //
-// It prints one line for each thing that happens: `ok SENTENCE`, `failed SENTENCE`, `figures JSON`, or `do WORDS`. For the last, the
-// TypeScript side acts as an operator, and then writes one line back.
+// It prints one line for each thing that happens: `ok SENTENCE`, `failed SENTENCE`, `figures JSON`, `end now`, or `do WORDS`. For the last,
+// the TypeScript side acts as an operator, and then writes one line back.
 using System;
 using System.Collections.Generic;
 using System.Diagnostics;
@@ -91,6 +91,7 @@ namespace BlueMarble.Tests
             });
             GC.Collect();
             GC.WaitForPendingFinalizers();
+            Console.WriteLine("end now");
             return _hasFailed ? 1 : 0;
         }
 

@@ -53,6 +53,8 @@ namespace BlueMarble.Tests
                 Equal("ws://[::1]:7406/own?key=1", Gateways.Parse(" ws://[::1]:7406/own?key=1").ToString());
                 return Task.CompletedTask;
             });
+            await Test("a program ends although it has left a connection open", async () =>
+                Equal(SocketMessageKind.Opened, (await Next(new NetSocket(new Uri(plain + "/echo"), null))).Kind));
         }
 
         private static async Task<SocketMessage> Next(IGameSocket socket)

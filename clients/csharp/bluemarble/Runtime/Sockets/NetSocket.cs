@@ -77,7 +77,10 @@ namespace BlueMarble
                 _incoming.Add(SocketMessage.Broken, why, why.Length);
                 _handshake.Abort();
             }
-            Dispose();
+            finally
+            {
+                Dispose();
+            }
         }
 
         // Returns when the gateway closes the connection.
@@ -169,11 +172,13 @@ namespace BlueMarble
             }
             catch (Exception)
             {
-                // The reader fails too, and reports it. Before that it may still find the gateway's close code.
+                // The reader fails too, and reports it. Nothing may block here: Mono ends a program by aborting its threads.
                 _outgoing.End();
-                _incoming.WaitUntilBelow(-1);
             }
-            _handshake.Abort();
+            finally
+            {
+                _handshake.Abort();
+            }
         }
     }
 }
