@@ -7,7 +7,7 @@ import type { BookLimits } from './calls.ts';
 import type { Proof, Refusal } from './proofs.ts';
 import { InvalidInputError, type Outcome } from '../base/errors.ts';
 import type { LoggedIn } from '../wire/calls.ts';
-import { formatPlayerFrame, REGION_LOST_PUSH, regionLost, type ServerFrame } from '../wire/player.ts';
+import { formatPlayerFrame, REGION_LOST_PUSH, regionLost, type ServerFrame, SIGNED_OUT } from '../wire/player.ts';
 import { AckedAtOne, type PlaceAtOne } from '../base/acked-at-one.ts';
 
 const RETRY_MS_MIN = 50;
@@ -139,6 +139,11 @@ export class Login {
     const doubtful = this.#maybe || this.awaiting;
     return doubtful ? { kind: 'uncertain' } : { kind: 'unavailable', retryAfterMs: RETRY_MS_MIN };
   }
+}
+
+/** Whether somebody has ended the session before its time. */
+export function isSignOut(outcome: Outcome<unknown>): boolean {
+  return outcome.kind === 'rejected' && outcome.detail === SIGNED_OUT && ['session-expired', 'token-expired'].includes(outcome.reason);
 }
 
 /** Throws `InvalidInputError` for what no gateway sends. */

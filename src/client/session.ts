@@ -9,7 +9,7 @@
 import { CallBook, type BookLimits, faultIn, type Request } from './calls.ts';
 import { Dialer, Link, Patience } from './dialer.ts';
 import type { HeardCalls } from './known-calls.ts';
-import { type AskedLogin, loggedInOf, Login, type Resumed, ToldPlaces } from './login.ts';
+import { type AskedLogin, isSignOut, loggedInOf, Login, type Resumed, ToldPlaces } from './login.ts';
 import type { Proof } from './proofs.ts';
 import { InvalidInputError, type Outcome, rejected } from '../base/errors.ts';
 import type { LoggedIn } from '../wire/calls.ts';
@@ -21,7 +21,6 @@ import {
   LONG_ANSWER_PUSH,
   longAnswer,
   parseServerFrame,
-  SIGNED_OUT,
 } from '../wire/player.ts';
 
 const RETRY_AFTER_MS = 2_000;
@@ -493,10 +492,6 @@ export class ClientSession {
 
 function unavailable(): Outcome<unknown> {
   return { kind: 'unavailable', retryAfterMs: RETRY_AFTER_MS };
-}
-
-function isSignOut(outcome: Outcome<unknown>): boolean {
-  return outcome.kind === 'rejected' && outcome.detail === SIGNED_OUT && ['session-expired', 'token-expired'].includes(outcome.reason);
 }
 
 function notLoggedIn(): Outcome<unknown> {

@@ -4,7 +4,7 @@
 // anything that the protocol lets a gateway answer. Whoever drives the world draws all from one seed.
 import assert from 'node:assert/strict';
 import type { Outcome } from '../../src/base/errors.ts';
-import type { Random } from '../../src/base/random.ts';
+import { Random } from '../../src/base/random.ts';
 import type { Request } from '../../src/client/calls.ts';
 import { byPassword } from '../../src/client/proofs.ts';
 import {
@@ -323,4 +323,12 @@ function wordOf(frame: PlayerFrame): string {
 
 function refused(reason: string): Outcome<unknown> {
   return { kind: 'rejected', reason };
+}
+
+export function loggedIn(outstandingMax?: number): ModelWorld {
+  const world = new ModelWorld(new Random('rules'), outstandingMax);
+  world.logIn();
+  world.calm();
+  assert.equal(world.client.state, 'ready');
+  return world;
 }

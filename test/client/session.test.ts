@@ -6,7 +6,7 @@ import type { Request } from '../../src/client/calls.ts';
 import { Random } from '../../src/base/random.ts';
 import type { AckLevel } from '../../src/wire/levels.ts';
 import { closings, formatOutcome, formatPush, parsePlayerFrame } from '../../src/wire/player.ts';
-import { ModelWorld, type Mood, requestOf } from './model-world.ts';
+import { loggedIn, ModelWorld, type Mood, requestOf } from './model-world.ts';
 
 const MOODS: readonly Mood[] = [
   'serve',
@@ -101,14 +101,6 @@ function judge(outcome: Outcome<unknown> | undefined, applied: number, where: st
 }
 
 /** A client that is logged in over link 1. */
-function loggedIn(outstandingMax?: number): ModelWorld {
-  const world = new ModelWorld(new Random('rules'), outstandingMax);
-  world.logIn();
-  world.calm();
-  assert.equal(world.client.state, 'ready');
-  return world;
-}
-
 test('nothing is opened before there is somebody to log in', () => {
   const world = new ModelWorld(new Random(1));
   const ticket = world.call();
@@ -364,32 +356,6 @@ test('a player who logs in elsewhere silences this client until it logs in again
   world.logIn();
   world.calm();
   assert.equal(world.client.state, 'ready');
-});
-
-test('a player who is signed out is not logged in again by the password in memory', () => {
-  const connected = loggedIn();
-  connected.server.end(1_000);
-  connected.break(1, closings['signed-out'].code);
-  connected.call();
-  connected.calm();
-  assert.deepEqual([connected.client.state, connected.server.sessions.size], ['logged-out', 1]);
-
-  const busy = loggedIn();
-  const ticket = busy.call();
-  const { id } = parsePlayerFrame(busy.wires.get(1)?.up.pop() ?? '');
-  busy.run(busy.client.text(1, formatOutcome(id, { kind: 'rejected', reason: 'session-expired', detail: 'signed-out' }), busy.nowMs));
-  assert.deepEqual([busy.client.state, busy.settled.get(ticket)], ['logged-out', { kind: 'rejected', reason: 'not-logged-in' }]);
-});
-
-test('a command whose answer was lost stays uncertain if the next gateway does not know the call', () => {
-  const world = loggedIn();
-  const ticket = world.call();
-  world.deliverUp(1, 'doubt-applied');
-  world.deliverDown(1);
-  world.pass(100);
-  const { id } = parsePlayerFrame(world.wires.get(1)?.up.pop() ?? '');
-  world.run(world.client.text(1, formatOutcome(id, { kind: 'rejected', reason: 'unknown-call' }), world.nowMs));
-  assert.deepEqual(world.settled.get(ticket), { kind: 'uncertain' });
 });
 
 test('closing settles what was sent as uncertain and what was not as unavailable', () => {
