@@ -13,7 +13,7 @@ import type { CallAnswer, CallAnswers, ShownCall, ShownFeature, ShownForm, Shown
 import { isOwnFeature } from '../../world/catalogue.ts';
 import type { Caller, Feature } from '../../world/feature.ts';
 import type { Topology } from '../topology/topology.ts';
-import { groupCalls } from './group-calls.ts';
+import { groupCalls, refusedToPlayers } from './group-calls.ts';
 
 /** Raised when a reader of the former format would misread this one. New fields don't raise it. */
 const FORMAT = 1;
@@ -56,7 +56,7 @@ function featuresOf({ topology, features }: DescribedWorld, answers: CallAnswers
     const { name, promise: guarantee, shownTables, pushesUnder } = feature;
     const tables = answers && shownTables && mapped(shownTables, (table): ShownTable => ({ ...table, columns: mapped(table.columns, shownForm) }));
     const answered = answers !== undefined && Object.hasOwn(answers, name) ? answers[name] : undefined;
-    const calls = callsOf(feature, { tables, answered }).filter(([call]) => held.has(`${name}.${call}`));
+    const calls = callsOf(feature, { tables, answered }).filter(([call]) => refusedToPlayers(held.get(`${name}.${call}`)) === undefined);
     const pushes = pushesUnder === undefined ? pushesOf(feature, acting.filter((each) => each.pushesUnder === name)) : { pushes: undefined };
     if (calls.length > 0) return [[name, { guarantee, tables, calls: Object.fromEntries(calls), ...pushes }]];
     // Players call nothing of it, but may get its pushes or see its things. Its other tables stay private.
