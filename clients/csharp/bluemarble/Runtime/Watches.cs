@@ -132,7 +132,8 @@ namespace BlueMarble
                     Unwatch(frame["as"].AsLong);
                     return;
                 }
-                _numbers[watch] = begun;
+                if (_numbers.TryGetValue(begun.Number, out Query former) && former == begun) _numbers.Remove(begun.Number);
+                _numbers[begun.Number = watch] = begun;
             }
             if (!_numbers.TryGetValue(watch, out Query query)) return;
             query.State = frame["state"].AsString;
@@ -163,6 +164,8 @@ namespace BlueMarble
         {
             public readonly List<Action<Outcome>> Listeners = new List<Action<Outcome>>();
             public long As;
+            // The gateway's latest number for it.
+            public long Number;
             public string Call;
             public string Args;
             // The gateway's name for the result that is here.

@@ -72,8 +72,9 @@ namespace BlueMarble
         private readonly ThingsInSight _things;
         private readonly byte[] _update = new byte[MotionFrames.UpdateBytes];
         private Action<Thing> _thingCame, _thingChanged, _thingWent;
-        // Counts the game's own entries and exits, so that a late answer can't undo a newer one.
-        private int _wishes;
+        // Entries and exits are numbered, so that a late answer can't undo a newer one.
+        private long _wishes;
+        private long _grantedWish;
         private int _entering;
         private long _player;
         private bool _isOut;
@@ -154,11 +155,7 @@ namespace BlueMarble
         /// <summary>Appears there. From then on the client crosses between regions by itself.</summary>
         public Task<Outcome<Entered, PositionRefusal>> EnterAsync(Place place, CancellationToken cancel = default(CancellationToken))
         {
-            return _main.Run(Enter, cancel, settle =>
-            {
-                _wishes++;
-                return AskToEnter(place, entered => _lane.Entered(place, entered.TickMs, _session.NowMs), settle);
-            });
+            return _main.Run(Enter, cancel, settle => AskToEnter(place, entered => _lane.Entered(place, entered.TickMs, _session.NowMs), settle));
         }
 
         /// <summary>Takes the player out of the world. Calls go on.</summary>
@@ -225,7 +222,11 @@ namespace BlueMarble
             _lane.Interrupted();
             if (state != ClientState.Ready) return;
             // Another player doesn't appear where the former one stood.
-            if (_player != 0 && _player != _session.LoggedIn.Player) GoOut();
+            if (_player != _session.LoggedIn.Player)
+            {
+                _lane.Left();
+                _things.Forget();
+            }
             _player = _session.LoggedIn.Player;
             _enterAtMs = 0;
             if (_wantsThings) _askAtMs = 0;
@@ -233,15 +234,16 @@ namespace BlueMarble
 
         private Action AskToEnter(Place place, Action<Entered> taken, Action<Outcome> settle)
         {
-            int wish = _wishes;
+            long wish = ++_wishes;
             _isOut = false;
             _entering++;
             return _session.Call(Enter.Name, CallFacts.Position, place.ToJson(), null, outcome =>
             {
                 _entering--;
                 var entered = new Entered(outcome.Json);
-                if (outcome.IsDone && wish == _wishes)
+                if (outcome.IsDone && wish > _grantedWish)
                 {
+                    _grantedWish = wish;
                     taken(entered);
                     InRegion(entered);
                 }
@@ -252,7 +254,7 @@ namespace BlueMarble
         // A player who has waded into the sea can't enter there, and is put back to where they entered last.
         private void EnterAgain(Place place)
         {
-            int wish = _wishes;
+            long wish = _wishes + 1;
             AskToEnter(place, entered => _lane.Reentered(entered.TickMs, place), outcome =>
             {
                 if (outcome.IsDone || wish != _wishes) return;
@@ -275,7 +277,7 @@ namespace BlueMarble
 
         private void GoOut()
         {
-            _wishes++;
+            _grantedWish = ++_wishes;
             _lane.Left();
             _isOut = true;
             _session.StandsIn = null;

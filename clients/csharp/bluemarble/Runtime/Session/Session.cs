@@ -19,6 +19,7 @@ namespace BlueMarble
         private const int RetryAfterMs = 2000;
         // A gateway that floods can't freeze a frame.
         private const int MessagesPerPumpMax = 4096;
+        private const int CloseGoingAway = 1001;
         private const int CloseReplaced = 4003;
         private const int CloseNodeLeaving = 4006;
         private const int CloseSignedOut = 4010;
@@ -166,7 +167,7 @@ namespace BlueMarble
         private void Closed(int code)
         {
             if (code == CloseSignedOut) _isSignedOut = true;
-            LinkLost(code == CloseNodeLeaving);
+            LinkLost(code == CloseNodeLeaving || code == CloseGoingAway);
             if (code != CloseReplaced) return;
             ForgetPlayer(Outcome.Unavailable(RetryAfterMs, "the player has logged in elsewhere"));
             State = ClientState.Replaced;
