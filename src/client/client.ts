@@ -11,6 +11,7 @@ import {
 } from './connection.ts';
 import type { CallOptions } from './calls.ts';
 import type { KnownCalls } from './known-calls.ts';
+import { knownFields } from './known-fields.ts';
 import type { Seen } from './motion.ts';
 import { byPassword, byRegistering, type Proof } from './proofs.ts';
 import type { ClientState, Renewed, SessionOptions, StoredSession } from './session.ts';
@@ -194,7 +195,7 @@ export class Client {
 
   /** What a promotion cost this session of what it was told was done at `one`. */
   onRegionLost(listener: (lost: RegionLost) => void): Stop {
-    return this.on(REGION_LOST_PUSH, (value) => listener(regionLost.parse(value, REGION_LOST_PUSH)));
+    return this.on(REGION_LOST_PUSH, (value) => listener(knownFields(regionLost, value, REGION_LOST_PUSH)));
   }
 
   onState(listener: (state: ClientState) => void): Stop {

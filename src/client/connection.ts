@@ -3,6 +3,7 @@
 // `client.ts` owns one. It decides nothing about the protocol: it reports to the session what happened and
 // carries out its effects in order. What others registered runs in a microtask of its own, so that
 // neither an exception nor a call made in there can disturb the order of effects.
+import { knownFields } from './known-fields.ts';
 import { Others, type Seen, MotionLane } from './motion.ts';
 import type { Proof } from './proofs.ts';
 import {
@@ -79,7 +80,13 @@ export class Connection {
   #current: { readonly link: number; readonly socket: Socket } | undefined;
   readonly #effects: SessionEffect[] = [];
   #isRunning = false;
-  #isEntering = false;
+  /** Calls of `position.enter` that aren't settled. */
+  #entering = 0;
+  /** Entries and exits are numbered, so that a late answer can't undo a newer one. */
+  #wishes = 0;
+  #grantedWish = 0;
+  /** The player who was logged in last; 0 before the first one. */
+  #player = 0;
   #timer: ReturnType<typeof setTimeout> | undefined;
   #timerAtMs = Infinity;
 
@@ -138,11 +145,10 @@ export class Connection {
   }
 
   enter(place: Place, settle: Settle): void {
-    this.#enter(place, (outcome) => {
-      if (outcome.kind === 'done') {
-        this.#lane.entered(place, tickMsOf(outcome.value), now());
-      }
+    this.#enter(place, ({ tickMs }) => this.#lane.entered(place, tickMs, now()), (outcome) => {
       settle(outcome);
+      // After a break, a player who can't enter there goes on where they were.
+      this.#enterAgain();
     });
   }
 
@@ -167,15 +173,22 @@ export class Connection {
     this.#run(this.session.close(now()));
   }
 
-  #enter(place: Place, settle: Settle): void {
+  #enter(place: Place, granted: (entered: Entered) => void, settle: (outcome: Outcome<unknown>, isLatest: boolean) => void): void {
     this.#isOut = false;
+    this.#entering += 1;
+    const wish = ++this.#wishes;
     const request = { ...POSITION, call: 'position.enter', args: place };
     this.ask(
       (ticket, nowMs) => this.session.call({ ticket, ...request }, nowMs),
       (outcome) => {
-        const entered = outcome.kind === 'done' ? (outcome.value as Entered) : undefined;
-        if (entered !== undefined) this.session.stands(entered.region);
-        settle(outcome);
+        this.#entering -= 1;
+        const entered = outcome.kind === 'done' && wish > this.#grantedWish ? (outcome.value as Entered) : undefined;
+        if (entered !== undefined) {
+          this.#grantedWish = wish;
+          this.session.stands(entered.region);
+          granted(entered);
+        }
+        settle(outcome, wish === this.#wishes);
         if (entered !== undefined) this.#tellMotion({ kind: 'entered', entered });
       },
     );
@@ -187,12 +200,10 @@ export class Connection {
    */
   #enterAgain(): void {
     const place = this.#lane.reentry;
-    if (place === undefined || this.#isEntering || this.session.state !== 'ready') return;
-    this.#isEntering = true;
-    this.#enter(place, (outcome) => {
-      this.#isEntering = false;
-      if (outcome.kind === 'done') return this.#lane.reentered(tickMsOf(outcome.value), place);
-      if (outcome.kind !== 'rejected') {
+    if (place === undefined || this.#entering > 0 || this.session.state !== 'ready') return;
+    this.#enter(place, ({ tickMs }) => this.#lane.reentered(tickMs, place), (outcome, isLatest) => {
+      if (outcome.kind === 'done') return;
+      if (outcome.kind !== 'rejected' || !isLatest) {
         // Nobody has the region while a new primary is sought. If the link broke, the next one enters.
         setTimeout(() => this.#enterAgain(), AGAIN_MS);
         return;
@@ -209,6 +220,7 @@ export class Connection {
   }
 
   #goesOut(): void {
+    this.#grantedWish = ++this.#wishes;
     this.#lane.left();
     this.#isOut = true;
     this.#tellThings(this.#things.forget());
@@ -254,12 +266,21 @@ export class Connection {
         if (effect.push === CROSSED_PUSH) this.#crossed(effect.value);
         return queueMicrotask(() => this.#listeners.push(effect.push, effect.value));
       case 'state':
-        if (effect.state === 'ready') {
-          if (this.#wantsThings) this.#askForThings();
-          this.#enterAgain();
-        } else this.#lane.interrupted();
+        if (effect.state === 'ready') this.#linked();
+        else this.#lane.interrupted();
         return queueMicrotask(() => this.#listeners.state(effect.state));
     }
+  }
+
+  #linked(): void {
+    // Another player doesn't appear where the former one stood.
+    if (this.session.player !== this.#player) {
+      this.#lane.left();
+      this.#tellThings(this.#things.forget());
+    }
+    this.#player = this.session.player;
+    if (this.#wantsThings) this.#askForThings();
+    this.#enterAgain();
   }
 
   #open(link: number, url: string): void {
@@ -323,7 +344,7 @@ export class Connection {
   #crossed(value: unknown): void {
     let entered: Entered;
     try {
-      entered = enter.value.parse(value, CROSSED_PUSH);
+      entered = knownFields(enter.value, value, CROSSED_PUSH);
     } catch (cause) {
       if (!(cause instanceof InvalidInputError)) throw cause;
       // Of a newer gateway: the motion lane goes on as it did.
@@ -363,10 +384,6 @@ export class Connection {
       this.#run(this.session.time(now()));
     }, inMs);
   }
-}
-
-function tickMsOf(value: unknown): number {
-  return (value as Entered).tickMs;
 }
 
 function now(): number {

@@ -4,6 +4,7 @@
 // the client makes by itself, after a link broke or a session ended, is repeated until it is decided.
 import { backoffMs } from './dialer.ts';
 import type { BookLimits } from './calls.ts';
+import { knownFields } from './known-fields.ts';
 import type { Proof, Refusal } from './proofs.ts';
 import { InvalidInputError, type Outcome } from '../base/errors.ts';
 import type { LoggedIn } from '../wire/calls.ts';
@@ -184,7 +185,7 @@ export class ToldPlaces {
   heard(frame: ServerFrame): void {
     if (frame.kind === 'outcome' && frame.atOne !== undefined) this.#told.note(frame.atOne);
     if (frame.kind !== 'push' || frame.push !== REGION_LOST_PUSH) return;
-    const { region, epoch, to: order } = regionLost.parse(frame.value, REGION_LOST_PUSH);
+    const { region, epoch, to: order } = knownFields(regionLost, frame.value, REGION_LOST_PUSH);
     this.#told.forget({ region, epoch, order });
   }
 

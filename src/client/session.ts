@@ -9,6 +9,7 @@
 import { CallBook, type BookLimits, faultIn, type Request } from './calls.ts';
 import { Dialer, Link, Patience } from './dialer.ts';
 import type { HeardCalls } from './known-calls.ts';
+import { knownFields } from './known-fields.ts';
 import { type AskedLogin, isSignOut, loggedInOf, Login, type Resumed, ToldPlaces } from './login.ts';
 import type { Proof } from './proofs.ts';
 import { InvalidInputError, type Outcome, rejected } from '../base/errors.ts';
@@ -24,6 +25,8 @@ import {
 } from '../wire/player.ts';
 
 const RETRY_AFTER_MS = 2_000;
+/** WebSocket's close code of a server that stops. */
+const GOING_AWAY = 1001;
 
 /**
  * - `logged-out`: nothing to prove a player with; calls are refused until someone logs in.
@@ -222,7 +225,7 @@ export class ClientSession {
   closed(link: number, code: number, nowMs: number): readonly SessionEffect[] {
     if (this.#link?.number !== link) return this.#advance(nowMs);
     if (code === closings['signed-out'].code) this.#isSignedOut = true;
-    this.#linkLost(nowMs, code === closings['node-leaving'].code);
+    this.#linkLost(nowMs, code === closings['node-leaving'].code || code === GOING_AWAY);
     if (code === closings.replaced.code) {
       this.#forgetPlayer(unavailable());
       this.#state = 'replaced';
@@ -266,7 +269,7 @@ export class ClientSession {
     switch (frame.kind) {
       case 'push':
         if (frame.push === CALLS_PUSH) this.#options.heardCalls?.heard(frame.value);
-        if (frame.push === LONG_ANSWER_PUSH) this.#link?.announced(longAnswer.parse(frame.value, frame.push).bytes, nowMs);
+        if (frame.push === LONG_ANSWER_PUSH) this.#link?.announced(knownFields(longAnswer, frame.value, frame.push).bytes, nowMs);
         else this.#effects.push(frame);
         return;
       case 'error':

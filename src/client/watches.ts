@@ -46,7 +46,7 @@ export class Watches {
 
   constructor(link: WatchLink) {
     this.#link = link;
-    link.on(WATCHED_PUSH, (value) => this.#heard(value as WatchedFrame));
+    link.on(WATCHED_PUSH, (value) => this.#heard(frameOf(value)));
     link.onState((state) => {
       this.#numbers.clear();
       if (state === 'ready') for (const watched of this.#watched.values()) this.#ask(watched);
@@ -94,6 +94,7 @@ export class Watches {
       const begun = [...this.#watched.values()].find((each) => each.as === as);
       // It was given up while this was under way.
       if (begun === undefined) return void this.#link.ask(UNWATCH, { as });
+      for (const [former, each] of this.#numbers) if (each === begun) this.#numbers.delete(former);
       this.#numbers.set(watch, begun);
     }
     const watched = this.#numbers.get(watch);
@@ -107,6 +108,12 @@ export class Watches {
     watched.shown = shown;
     for (const listener of watched.listeners) listener(shown);
   }
+}
+
+/** `null` means absent, except in `value`: a query may return it. */
+function frameOf(given: unknown): WatchedFrame {
+  const stated = Object.entries(given ?? {}).filter(([name, field]) => field !== null || name === 'value');
+  return Object.fromEntries(stated) as unknown as WatchedFrame;
 }
 
 /** `undefined` if nothing has changed. */
