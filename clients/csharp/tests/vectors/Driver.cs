@@ -1,0 +1,130 @@
+// Carries out the commands of the vectors' runner on the C# client: one line of JSON in, one line out.
+//
+// test/processes/vectors-csharp.test.ts compiles it with the library. clients/vectors/README.md lists the commands.
+using System;
+using System.Globalization;
+using System.IO;
+using System.Linq;
+using System.Text;
+
+namespace BlueMarble.Vectors
+{
+    internal static class Driver
+    {
+        private static Game _game;
+
+        public static byte[] Bytes(string hex) => Enumerable.Range(0, hex.Length / 2).Select(at => Convert.ToByte(hex.Substring(2 * at, 2), 16)).ToArray();
+
+        public static string Hex(byte[] bytes, int length) => BitConverter.ToString(bytes, 0, length).Replace("-", "").ToLowerInvariant();
+
+        /// <summary>`TooFast` becomes `too-fast`.</summary>
+        public static string Word(Enum value) => string.Concat(value.ToString().Select(letter => (char.IsUpper(letter) ? "-" : "") + char.ToLowerInvariant(letter))).Substring(1);
+
+        public static JsonValue Json(Outcome outcome) =>
+            JsonValue.Object().With("kind", Word(outcome.Kind)).With("value", outcome.Json).With("reason", outcome.Reason).With("detail", outcome.Detail)
+                .With("order", Json(outcome.Order)).With("epoch", Json(outcome.Epoch)).With("place", Json(outcome.PlaceInLine))
+                .With("retryAfterMs", Json(outcome.Kind == OutcomeKind.Unavailable ? outcome.RetryAfterMs : (long?)null));
+
+        public static Place PlaceIn(JsonValue command) => new Place(command["lat"].AsLong, command["lon"].AsLong);
+
+        private static JsonValue Json(long? number) => number == null ? JsonValue.Null : (JsonValue)number.Value;
+
+        private static JsonValue Json(Track track) => track.Place.ToJson().With("north", track.North).With("east", track.East);
+
+        private static void Main(string[] words)
+        {
+            CultureInfo.CurrentCulture = words[0] == "awkward" ? Awkward() : CultureInfo.InvariantCulture;
+            var utf8 = new UTF8Encoding(false);
+            var input = new StreamReader(Console.OpenStandardInput(), utf8);
+            var output = new StreamWriter(Console.OpenStandardOutput(), utf8) { AutoFlush = true };
+            for (string line; (line = input.ReadLine()) != null;)
+            {
+                JsonValue reply;
+                try
+                {
+                    reply = CarryOut(JsonValue.Parse(line));
+                }
+                catch (Exception error)
+                {
+                    reply = JsonValue.Object().With("thrown", error.ToString());
+                }
+                output.Write(reply + "\n");
+            }
+        }
+
+        // Turkish has another capital I and a decimal comma. The minus sign is that of Swedish.
+        private static CultureInfo Awkward()
+        {
+            var culture = new CultureInfo("tr-TR");
+            culture.NumberFormat.NegativeSign = "\u2212";
+            return culture;
+        }
+
+        private static JsonValue CarryOut(JsonValue command)
+        {
+            switch (command["do"].AsString)
+            {
+                case "decode":
+                    return Decoded(Bytes(command["hex"].AsString));
+                case "update":
+                    var frame = new byte[MotionFrames.UpdateBytes];
+                    MotionFrames.WriteUpdate(frame, (uint)command["sequence"].AsLong, TrackIn(command));
+                    return Hex(frame, frame.Length);
+                case "reckon":
+                    return TrackIn(command).At(command["afterMs"].AsLong).ToJson();
+                case "clock":
+                    var clock = new RemoteClock();
+                    return JsonValue.List(command["ticks"].Items, tick => clock.LocalMs((uint)tick[0].AsLong, tick[1].AsLong));
+                case "parse":
+                    return Parsed(command["text"].AsString);
+                case "patch":
+                    return Watches.Patched(command["rows"], command["gone"], command["put"]);
+                case "start":
+                    _game = new Game(command["gateways"].ToList(url => url.AsString).ToArray());
+                    break;
+            }
+            return _game.CarryOut(command);
+        }
+
+        private static Track TrackIn(JsonValue command) =>
+            new Track { Place = PlaceIn(command), North = (short)command["north"].AsLong, East = (short)command["east"].AsLong, AtMs = command["timeMs"].AsLong };
+
+        private static JsonValue Decoded(byte[] bytes)
+        {
+            if (TickFrame.TryRead(bytes, bytes.Length, out TickFrame tick))
+            {
+                JsonValue avatars = JsonValue.List(Enumerable.Range(0, tick.Count), at => Json(tick.TrackAt(at, 0)).With("player", tick.PlayerAt(at)));
+                return JsonValue.Object().With("kind", "tick").With("timeMs", tick.TimeMs).With("avatars", avatars);
+            }
+            if (MotionFrames.TryReadCorrection(bytes, bytes.Length, out Correction correction))
+            {
+                return correction.Place.ToJson().With("kind", "correction").With("sequence", correction.Sequence).With("reason", Word(correction.Reason));
+            }
+            if (!ThingsFrame.TryRead(bytes, bytes.Length, out ThingsFrame frame)) return JsonValue.Null;
+            JsonValue things = JsonValue.List(Enumerable.Range(0, frame.Count), at =>
+            {
+                Way way = frame.WayAt(at, 0);
+                return Json(way.Track).With("thing", frame.NumberAt(at)).With("up", way.UpCentimetres).With("lastsMs", way.LastsMs);
+            });
+            return JsonValue.Object().With("kind", "things").With("timeMs", frame.TimeMs).With("isAll", frame.IsAll).With("isMore", frame.IsMore).With("things", things)
+                .With("rows", JsonValue.List(frame.Described["rows"].Items.ToArray())).With("gone", JsonValue.List(frame.Described["gone"].Items.ToArray()));
+        }
+
+        private static JsonValue Parsed(string text)
+        {
+            ServerFrame frame;
+            try
+            {
+                frame = ServerFrame.Parse(text);
+            }
+            catch (FormatException)
+            {
+                return JsonValue.Null;
+            }
+            if (frame.Outcome == null) return JsonValue.Object().With("push", frame.Push).With("value", frame.Value).With("error", frame.Error);
+            JsonValue answer = Json(frame.Outcome).With("id", frame.Id).With("slip", frame.Slip);
+            LogPosition atOne = frame.AtOne;
+            return atOne == null ? answer : answer.With("atOne", JsonValue.Object().With("region", atOne.Region).With("epoch", atOne.Epoch).With("order", atOne.Order));
+        }
+    }
+}

@@ -1,0 +1,164 @@
+// A game on one device, as the conversations of the vectors need it: a clock that stands still, and a scripted socket.
+//
+// `Driver` makes one for each conversation. While time passes, it pumps the client every millisecond.
+using System;
+using System.Collections.Generic;
+using System.Text;
+using System.Threading.Tasks;
+
+namespace BlueMarble.Vectors
+{
+    internal sealed class Game
+    {
+        // What a listener starts is delivered by the next pump.
+        private const int PumpsPerStep = 3;
+
+        private readonly string[] _gateways;
+        private readonly IDeviceStore _device = new MemoryDeviceStore();
+        private readonly List<JsonValue> _events = new List<JsonValue>();
+        private readonly Dictionary<string, IDisposable> _watches = new Dictionary<string, IDisposable>();
+        private Client _client;
+        private ScriptedSocket _socket;
+        private string _stored;
+        private long _nowMs;
+        private bool _sees;
+
+        public Game(string[] gateways)
+        {
+            _gateways = gateways;
+            Start();
+        }
+
+        public JsonValue CarryOut(JsonValue command)
+        {
+            long fromMs = _nowMs;
+            Act(command["do"].AsString, command);
+            for (int count = 0; count < PumpsPerStep; count++) _client.Pump();
+            JsonValue events = JsonValue.List(_events.ToArray());
+            _events.Clear();
+            return JsonValue.Object().With("events", events).With("passedMs", _nowMs - fromMs).With("state", Driver.Word(_client.State))
+                .With("others", JsonValue.List(_client.Position.Others, other => other.Place.ToJson().With("player", other.Player)))
+                .With("things", _sees ? JsonValue.List(_client.Position.Things, Described) : JsonValue.List());
+        }
+
+        private static JsonValue Described(Thing thing) =>
+            thing.Place.ToJson().With("up", thing.UpCentimetres).With("region", thing.Region).With("of", thing.Of).With("key", thing.Key).With("row", thing.Row);
+
+        private static CallOptions OptionsIn(JsonValue command) => new CallOptions
+        {
+            Region = command["region"].AsString,
+            Ack = command["ack"].IsNull ? (Ack?)null : (Ack)Enum.Parse(typeof(Ack), command["ack"].AsString, true),
+            MsOld = command["msOld"].IsNull ? (int?)null : (int)command["msOld"].AsLong,
+        };
+
+        private void Start()
+        {
+            var options = new ClientOptions { Clock = () => _nowMs, Jitter = () => 1, Device = _device, OpenSocket = url => _socket = new ScriptedSocket(url, _events) };
+            _client = new Client(options, _gateways);
+            _client.On("trade.received", value => Report("push", "trade.received").With("value", value));
+            _client.RegionLost += lost => Report("lost", lost.Region).With("epoch", lost.Epoch).With("from", lost.From).With("to", lost.To);
+            _client.Position.Entered += entered => Report("entered", entered.Region);
+            _client.Position.Corrected += correction => _events.Add(correction.Place.ToJson().With("corrected", Driver.Word(correction.Reason)));
+            _client.Position.Out += reason => Report("out", reason);
+        }
+
+        private void Act(string action, JsonValue command)
+        {
+            string label = command["as"].AsString;
+            string name = command["name"].AsString;
+            string password = command["password"].AsString;
+            var entering = new EnterOptions();
+            if (command["inLine"].AsBool) entering.InLine = place => Report("inLine", place);
+            switch (action)
+            {
+                case "start": break;
+                case "wait": Wait(_nowMs + command["ms"].AsLong); break;
+                case "opened": _socket.Receive(SocketMessageKind.Opened, new byte[0]); break;
+                case "text": _socket.Receive(SocketMessageKind.Text, Encoding.UTF8.GetBytes(command["text"].AsString)); break;
+                case "binary": _socket.Receive(SocketMessageKind.Binary, Driver.Bytes(command["hex"].AsString)); break;
+                case "closed": _socket.Receive(SocketMessageKind.Closed, new byte[0], (int)command["code"].AsLong); break;
+                case "logIn": Await(action, _client.ProveAsync(Proof.ByPassword(name, password, command["remember"].AsBool ? new DeviceKeys(_device) : null), entering)); break;
+                case "register": Await(action, _client.ProveAsync(Proof.ByRegistering(name, password, null))); break;
+                case "guest": Await(action, _client.ProveAsync(Proof.ByDevice(new DeviceKeys(_device)))); break;
+                case "changePassword": Await(action, _client.Account.ChangePasswordAsync(command["old"].AsString, password)); break;
+                case "store": _stored = _client.StoredSession; break;
+                case "resume": _client.ResumeAsync(_stored); break;
+                case "call": Await(label, _client.CallAsync(command["call"].AsString, command["args"], OptionsIn(command))); break;
+                case "watch": _watches[label] = _client.Watch(command["call"].AsString, command["args"], shown => _events.Add(Driver.Json(shown).With("result", label))); break;
+                case "unwatch": _watches[label].Dispose(); break;
+                case "enter": Await(action, _client.Position.EnterAsync(Driver.PlaceIn(command))); break;
+                case "leave": Await(action, _client.Position.LeaveAsync()); break;
+                case "move": _client.Position.MoveTo(Driver.PlaceIn(command)); break;
+                case "see": _sees = _client.Position.Things != null; break;
+                case "close": _client.Dispose(); break;
+                case "restart":
+                    _client.Dispose();
+                    _events.Clear();
+                    Start();
+                    break;
+                default: throw new ArgumentException("There is no command " + action + ".");
+            }
+        }
+
+        private void Wait(long untilMs)
+        {
+            while (_events.Count == 0 && _nowMs < untilMs)
+            {
+                _nowMs++;
+                _client.Pump();
+            }
+        }
+
+        private void Await<TValue, TRefusal>(string label, Task<Outcome<TValue, TRefusal>> task) =>
+            task.ContinueWith(ended => _events.Add(Driver.Json(ended.Result).With("settle", label)), TaskContinuationOptions.ExecuteSynchronously);
+
+        private JsonValue Report(string kind, JsonValue value)
+        {
+            _events.Add(JsonValue.Object().With(kind, value));
+            return _events[_events.Count - 1];
+        }
+    }
+
+    internal sealed class ScriptedSocket : IGameSocket
+    {
+        private readonly Queue<SocketMessage> _arrived = new Queue<SocketMessage>();
+        private readonly List<JsonValue> _events;
+        private bool _isClosed;
+
+        public ScriptedSocket(Uri url, List<JsonValue> events)
+        {
+            _events = events;
+            events.Add(JsonValue.Object().With("url", url.AbsoluteUri));
+        }
+
+        public int BufferedBytes => 0;
+
+        public void Receive(SocketMessageKind kind, byte[] bytes, int closeCode = 0)
+        {
+            // Real sockets reuse their array, so more bytes follow the message.
+            byte[] reused = Encoding.UTF8.GetBytes(new string('\u0005', bytes.Length + 32));
+            bytes.CopyTo(reused, 0);
+            _arrived.Enqueue(new SocketMessage { Kind = kind, Bytes = reused, Length = bytes.Length, CloseCode = closeCode });
+            _isClosed |= kind == SocketMessageKind.Closed;
+        }
+
+        public void Send(SocketMessageKind kind, byte[] bytes, int length)
+        {
+            bool isText = kind == SocketMessageKind.Text;
+            _events.Add(JsonValue.Object().With(isText ? "text" : "hex", isText ? Encoding.UTF8.GetString(bytes, 0, length) : Driver.Hex(bytes, length)));
+        }
+
+        public bool TryReceive(out SocketMessage message)
+        {
+            bool hasOne = _arrived.Count > 0;
+            message = hasOne ? _arrived.Dequeue() : default(SocketMessage);
+            return hasOne;
+        }
+
+        public void Dispose()
+        {
+            if (!_isClosed) _events.Add(JsonValue.Object().With("drop", true));
+            _isClosed = true;
+        }
+    }
+}

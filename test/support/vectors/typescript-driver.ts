@@ -1,0 +1,292 @@
+// Carries out the commands of the vectors' runner on `bluemarble/client`.
+//
+// The client reads the global clock and timers. `typescriptDriver` replaces them until its test ends, so that test needs a
+// process of its own.
+import type { TestContext } from 'node:test';
+import { setImmediate as nextTurn } from 'node:timers/promises';
+import { latAt, lonAt, RemoteClock, type Track } from '../../../src/base/dead-reckoning.ts';
+import { InvalidInputError, type Outcome } from '../../../src/base/errors.ts';
+import { Client } from '../../../src/client/client.ts';
+import type { Socket } from '../../../src/client/connection.ts';
+import { DeviceKeys } from '../../../src/client/device-keys.ts';
+import { memoryStore } from '../../../src/client/device-store.ts';
+import { type CallError, connect, type StoredSession } from '../../../src/client/index.ts';
+import { HeardCalls } from '../../../src/client/known-calls.ts';
+import { playerOf } from '../../../src/client/player.ts';
+import { byDevice, byPassword, byRegistering } from '../../../src/client/proofs.ts';
+import { patched } from '../../../src/wire/differences.ts';
+import { decodeServerMotion, encodeUpdate, type MotionUpdate } from '../../../src/wire/motion.ts';
+import { parseServerFrame } from '../../../src/wire/player.ts';
+import { decodeThings, THINGS } from '../../../src/wire/things.ts';
+import type { Fields } from './files.ts';
+import type { Driver, Report } from './runner.ts';
+
+/** Each command has some of these fields. */
+interface Command extends MotionUpdate {
+  readonly do: string;
+  readonly hex: string;
+  readonly text: string;
+  readonly afterMs: number;
+  readonly ticks: readonly [number, number][];
+  readonly rows: readonly unknown[];
+  readonly gone: readonly number[];
+  readonly put: readonly [number, unknown][];
+  readonly gateways: readonly string[];
+  readonly ms: number;
+  readonly code: number;
+  readonly as: string;
+  readonly call: string;
+  readonly args?: unknown;
+  readonly region?: string;
+  readonly ack?: 'one';
+  readonly msOld?: number;
+  readonly name: string;
+  readonly password: string;
+  readonly old: string;
+  readonly remember?: true;
+  readonly inLine?: true;
+}
+
+interface Watchable {
+  watch(args: unknown, listener: (value: unknown) => void, failed: (error: CallError) => void): () => void;
+}
+
+export function typescriptDriver(t: TestContext): Driver {
+  let game: Game | undefined;
+  let hasEnded = false;
+  const real = { setTimeout, clearTimeout, queueMicrotask };
+  const [realNow, realRandom] = [performance.now, Math.random];
+  Object.assign(globalThis, { setTimeout: (run: () => void, ms: number) => game?.after(ms, run), clearTimeout: (timer: Timer) => game?.timers.delete(timer) });
+  // An exception in there would end the test, and not say which vector caused it.
+  globalThis.queueMicrotask = (run) => void Promise.resolve().then(run).catch((error) => game?.threw(error));
+  performance.now = () => game?.nowMs ?? 0;
+  Math.random = () => 1;
+  t.after(() => {
+    hasEnded = true;
+    Object.assign(globalThis, real);
+    [performance.now, Math.random] = [realNow, realRandom];
+  });
+  return async (given) => {
+    // A client with real timers would keep the process alive.
+    if (hasEnded) throw new Error('the test has ended');
+    const command = given as unknown as Command;
+    const { lat, lon, north, east, afterMs } = command;
+    const track: Track = { lat, lon, north, east, atMs: 0 };
+    const clock = new RemoteClock();
+    if (command.do === 'start') game = new Game(command.gateways);
+    switch (command.do) {
+      case 'decode':
+        return unlessRefused(() => decoded(Buffer.from(command.hex, 'hex')));
+      case 'update':
+        return Buffer.from(encodeUpdate(command)).toString('hex');
+      case 'reckon':
+        return { lat: latAt(track, afterMs), lon: lonAt(track, afterMs) };
+      case 'clock':
+        return command.ticks.map(([timeMs, arrivesMs]) => clock.localMs(timeMs, arrivesMs));
+      case 'parse':
+        return unlessRefused(() => parsed(command.text));
+      case 'patch':
+        return patched(command.rows, command);
+      default:
+        return game?.carryOut(command);
+    }
+  };
+}
+
+function unlessRefused(read: () => Fields): Fields | null {
+  try {
+    return read();
+  } catch (cause) {
+    if (cause instanceof InvalidInputError) return null;
+    throw cause;
+  }
+}
+
+function decoded(bytes: Uint8Array): Fields {
+  if (bytes[0] !== THINGS) {
+    const motion = decodeServerMotion(bytes);
+    return motion.kind === 'tick' ? motion : { kind: motion.kind, ...motion.correction };
+  }
+  const { things, moved, ...frame } = decodeThings(bytes, 0);
+  const places = [...things, ...moved].map(({ thing, place: { way, ...place } }) => ({ thing, ...place, north: way?.north ?? 0, east: way?.east ?? 0, lastsMs: way?.until ?? 0 }));
+  return { kind: 'things', ...frame, things: places, rows: things.map(({ place: _, ...row }) => row) };
+}
+
+function parsed(text: string): Fields {
+  const frame = parseServerFrame(text);
+  if (frame.kind === 'outcome') return { id: frame.id, ...frame.outcome, atOne: frame.atOne };
+  return frame.kind === 'push' ? { push: frame.push, value: frame.value } : { error: frame.error };
+}
+
+interface Timer {
+  readonly atMs: number;
+  readonly run: () => void;
+}
+
+/** A game on one device, with its clock and its latest socket. */
+class Game {
+  readonly timers = new Set<Timer>();
+  nowMs = 0;
+  readonly #urls: readonly string[];
+  readonly #keys = new DeviceKeys(memoryStore());
+  readonly #stops = new Map<string, () => void>();
+  #events: Fields[] = [];
+  #socket: ScriptedSocket | undefined;
+  #calls = new HeardCalls();
+  #client: Client;
+  #me: ReturnType<typeof playerOf> | undefined;
+  #stored: StoredSession | undefined;
+  #sees = false;
+
+  constructor(urls: readonly string[]) {
+    this.#urls = urls;
+    this.#client = this.#newClient();
+  }
+
+  after(ms: number, run: () => void): Timer {
+    const timer = { atMs: this.nowMs + ms, run };
+    this.timers.add(timer);
+    return timer;
+  }
+
+  threw(error: unknown): void {
+    this.#events.push({ thrown: String(error) });
+  }
+
+  async carryOut(command: Command): Promise<Report> {
+    const fromMs = this.nowMs;
+    if (command.do === 'wait') await this.#wait(fromMs + command.ms);
+    else if (command.do === 'restart') await this.#restart();
+    else this.#act(command);
+    await nextTurn();
+    const client = this.#client;
+    return {
+      events: this.#events.splice(0),
+      passedMs: this.nowMs - fromMs,
+      state: client.state,
+      others: Array.from(client.others, ([player, { lat, lon }]) => ({ player, lat, lon })),
+      things: this.#sees ? Array.from(client.things.values(), (thing) => ({ ...thing, ...thing.place })) : [],
+    };
+  }
+
+  async #wait(untilMs: number): Promise<void> {
+    for (;;) {
+      const [next] = [...this.timers].sort((one, other) => one.atMs - other.atMs);
+      if (next === undefined || next.atMs > (this.#events.length > 0 ? this.nowMs : untilMs)) break;
+      this.timers.delete(next);
+      this.nowMs = next.atMs;
+      next.run();
+      await nextTurn();
+    }
+    if (this.#events.length === 0) this.nowMs = untilMs;
+  }
+
+  async #restart(): Promise<void> {
+    this.#client.close();
+    await nextTurn();
+    this.timers.clear();
+    [this.#events, this.#calls, this.#me] = [[], new HeardCalls(), undefined];
+    this.#client = this.#newClient();
+  }
+
+  #act(command: Command): unknown {
+    const client = this.#client;
+    const { as, call, args, region, ack, msOld, old, password } = command;
+    const inLine = command.inLine ? { inLine: (place: number) => this.#events.push({ inLine: place }) } : {};
+    const settles = (outcome: Promise<Outcome<unknown>>, name = command.do): unknown => outcome.then((ended) => this.#events.push({ settle: name, ...ended }));
+    switch (command.do) {
+      case 'start': return undefined;
+      case 'opened': return this.#socket?.emit('open', {});
+      case 'text': return this.#socket?.emit('message', { data: command.text });
+      case 'binary': return this.#socket?.emit('message', { data: Uint8Array.from(Buffer.from(command.hex, 'hex')).buffer });
+      case 'closed': return this.#socket?.emit('close', command);
+      case 'logIn': return settles(client.prove(byPassword(command, command.remember && this.#keys), inLine));
+      case 'register': return settles(client.prove(byRegistering(command)));
+      case 'guest': return settles(client.prove(byDevice(this.#keys)));
+      case 'changePassword': return settles(this.#player().account.changePassword({ old, password }));
+      case 'store': return (this.#stored = JSON.parse(JSON.stringify(client.session)));
+      case 'resume': return (this.#client = this.#resumed());
+      case 'call': return settles(client.ask(call, args, { region, ack, bound: msOld === undefined ? undefined : { msOld } }), as);
+      case 'watch': return this.#stops.set(as, this.#watch(command));
+      case 'unwatch': return this.#stops.get(as)?.();
+      case 'enter': return settles(client.enter(command));
+      case 'leave': return settles(client.leave());
+      case 'move': return client.moveTo(command);
+      case 'see': return (this.#sees = client.things.size >= 0);
+      case 'close': return client.close();
+      default: throw new Error(`there is no command ${command.do}`);
+    }
+  }
+
+  #player(): ReturnType<typeof playerOf> {
+    return (this.#me ??= playerOf(this.#client, this.#calls, this.#keys));
+  }
+
+  #watch({ as, call, args }: Command): () => void {
+    const [feature = '', name = ''] = call.split('.');
+    const query = (this.#player() as unknown as Record<string, Record<string, Watchable>>)[feature]?.[name] as Watchable;
+    return query.watch(args, (value) => this.#events.push({ result: as, kind: 'done', value }), ({ reason }) => this.#events.push({ result: as, kind: 'rejected', reason }));
+  }
+
+  /** As `connect(urls)` makes it. That one isn't used here, because it also opens the player's holdings. */
+  #newClient(): Client {
+    const limits = { deadlineMs: 15_000, unavailableMs: 5_000, outstandingMax: 64, waitingMax: 1_024 };
+    const options = { urls: this.#urls, stored: undefined, keepCredentials: true, limits, heardCalls: this.#calls, reachMs: 1_000, random: Math.random };
+    return this.#listened(new Client(options, this.#calls, this.#socketClass()));
+  }
+
+  #resumed(): Client {
+    const calls = { 'auction.bid': { kind: 'command', promise: 'linearizable' } } as const;
+    return this.#listened(connect({ urls: this.#urls, session: this.#stored as StoredSession, calls, WebSocket: this.#socketClass() }));
+  }
+
+  #listened(client: Client): Client {
+    client.on('trade.received', (value) => this.#events.push({ push: 'trade.received', value }));
+    client.onRegionLost(({ region, ...lost }) => this.#events.push({ lost: region, ...lost }));
+    client.onMotion((motion) => {
+      if (motion.kind === 'entered') this.#events.push({ entered: motion.entered.region });
+      if (motion.kind === 'correction') this.#events.push({ corrected: motion.correction.reason, ...motion.correction });
+      if (motion.kind === 'out') this.#events.push({ out: motion.reason });
+    });
+    return client;
+  }
+
+  #socketClass(): new (url: string) => Socket {
+    const report = (event: Fields): unknown => this.#events.push(event);
+    const made = (socket: ScriptedSocket): unknown => (this.#socket = socket);
+    return class extends ScriptedSocket {
+      constructor(url: string) {
+        super(report);
+        report({ url });
+        made(this);
+      }
+    };
+  }
+}
+
+class ScriptedSocket implements Socket {
+  binaryType = '';
+  readonly bufferedAmount = 0;
+  readonly #report: (event: Fields) => void;
+  readonly #listeners = new Map<string, (event: never) => void>();
+
+  constructor(report: (event: Fields) => void) {
+    this.#report = report;
+  }
+
+  send(data: string | Uint8Array): void {
+    this.#report(typeof data === 'string' ? { text: data } : { hex: Buffer.from(data).toString('hex') });
+  }
+
+  close(): void {
+    this.#report({ drop: true });
+  }
+
+  addEventListener(type: string, listener: (event: never) => void): void {
+    this.#listeners.set(type, listener);
+  }
+
+  emit(type: string, event: object): void {
+    this.#listeners.get(type)?.(event as never);
+  }
+}
