@@ -15,14 +15,7 @@ import type { Proof } from './proofs.ts';
 import { InvalidInputError, type Outcome, rejected } from '../base/errors.ts';
 import type { LoggedIn } from '../wire/calls.ts';
 import { CALLS_PUSH } from '../wire/described-calls.ts';
-import {
-  closings,
-  type CommonRefusal,
-  formatPlayerFrame,
-  LONG_ANSWER_PUSH,
-  longAnswer,
-  parseServerFrame,
-} from '../wire/player.ts';
+import { closings, type CommonRefusal, formatPlayerFrame, LONG_ANSWER_PUSH, longAnswer, parseServerFrame } from '../wire/player.ts';
 
 const RETRY_AFTER_MS = 2_000;
 /** WebSocket's close code of a server that stops. */
