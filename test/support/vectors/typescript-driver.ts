@@ -236,7 +236,7 @@ class Game {
   }
 
   #resumed(): Client {
-    const calls = { 'auction.bid': { kind: 'command', promise: 'linearizable' } } as const;
+    const calls = { 'auction.bid': { kind: 'command', promise: 'linearizable', isRegional: false } } as const;
     return this.#listened(connect({ urls: this.#urls, session: this.#stored as StoredSession, calls, WebSocket: this.#socketClass() }));
   }
 
