@@ -5,6 +5,7 @@
 // Invariant: a frame that was cut or has anything behind its end is refused whole.
 import { ByteReader, ByteWriter } from '../base/bytes.ts';
 import { InvalidInputError } from '../base/errors.ts';
+import { stated } from '../base/json-text.ts';
 import { readSeen, type Spot, spot, writeSeen } from './spot.ts';
 
 /** A row that players in sight are shown. */
@@ -205,11 +206,14 @@ export function decodeThings(bytes: Uint8Array, nowMs: number): ThingsFrame {
 
 function describedIn(reader: ByteReader): Described {
   if (reader.remaining === 0) return {};
+  let given: unknown;
   try {
-    return JSON.parse(new TextDecoder().decode(reader.rawView(reader.remaining))) as Described;
+    given = JSON.parse(new TextDecoder().decode(reader.rawView(reader.remaining)));
   } catch (cause) {
     throw new InvalidInputError('things without their rows', { cause });
   }
+  if (typeof given !== 'object' || given === null || Array.isArray(given)) throw new InvalidInputError('things without their rows');
+  return stated(given as Readonly<Record<string, unknown>>);
 }
 
 function listOf<Item>(reader: ByteReader, max: number, read: () => Item): readonly Item[] {
