@@ -13,6 +13,10 @@ namespace BlueMarble
         // Machines are upgraded within minutes.
         private const int UpgradingRetryMs = 1000;
 
+        /// <summary>For a call by name alone. Only a description says whether it may be repeated.</summary>
+        public static readonly Outcome Undescribed =
+            Outcome.Unavailable(UpgradingRetryMs, "no gateway has described the world's calls yet: await the log-in, or use generated types with an older world");
+
         private static readonly string[] Guarantees = { "linearizable", "regional", "tunable", "convergent", "ephemeral" };
 
         private Dictionary<string, CallFacts> _calls = new Dictionary<string, CallFacts>();

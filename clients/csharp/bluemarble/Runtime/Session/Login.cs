@@ -39,8 +39,8 @@ namespace BlueMarble
             Asker = asker;
             _limits = limits;
             _askedAtMs = asker?.AtMs ?? double.PositiveInfinity;
-            _deadlineMs = _askedAtMs + (Waits ? FirstPlaceMs : limits.DeadlineMs);
-            _unavailableAtMs = _askedAtMs + (Waits ? FirstPlaceMs : limits.UnavailableMs);
+            _deadlineMs = _askedAtMs + Math.Max(Waits ? FirstPlaceMs : 0, limits.DeadlineMs);
+            _unavailableAtMs = _askedAtMs + Math.Max(Waits ? FirstPlaceMs : 0, limits.UnavailableMs);
         }
 
         public Proof Proof { get; }

@@ -88,7 +88,8 @@ namespace BlueMarble
         public Action CallFeature(string name, CallFacts declared, JsonValue args, CallOptions options, Action<Outcome> settle)
         {
             CallFacts facts = Calls.IsDescribed ? Calls.Find(name) : declared;
-            if (facts == null) return Refuse(settle, IsWanted ? Calls.WhyNot(name) : Outcome.Rejected(NotLoggedIn));
+            if (facts == null && !IsWanted) return Refuse(settle, Outcome.Rejected(NotLoggedIn));
+            if (facts == null) return Refuse(settle, Calls.IsDescribed ? KnownCalls.Missing(name) : KnownCalls.Undescribed);
             return Call(name, facts, args, options, outcome =>
             {
                 if (outcome.IsRejectedFor(KnownCalls.Unknown)) settle(Calls.WhyNot(name));
