@@ -20,7 +20,7 @@ import { authority } from './certificates.ts';
 import { compileCSharp, CSHARP, librarySources, startMono } from './mono.ts';
 import type { Ending } from './players.ts';
 import { PROGRAM } from './program.ts';
-import { allUp, ask, order, until, type Up } from './real-world.ts';
+import { allUp, order, until, type Up } from './real-world.ts';
 import { PATIENCE_MS } from './wait-until.ts';
 
 export interface Played {
@@ -52,12 +52,13 @@ export async function play(t: Ending, [program = '', ...words]: readonly string[
   return { tests, figures };
 }
 
-/** `kill NODES` returns when they are dead, `restart` when all nodes are up. Anything else is a command of `bluemarble`. */
+/** `kill NODES` returns when they are dead, `restart` when they are up again. Anything else is a command of `bluemarble`. */
 export function operatorOf(world: Up): Operator {
   return async ([verb = '', ...words]) => {
     if (verb === 'kill') return order(world, { kind: 'kill', nodes: words });
     if (verb !== 'restart') return promisify(execFile)(process.execPath, [...PROGRAM, verb, ...words, '--data', world.folder]);
-    await ask(world, { kind: 'restart', nodes: ['all'] });
+    const { nodes } = await until(world, (view) => !allUp(view));
+    await order(world, { kind: 'restart', nodes: nodes.filter(({ condition }) => condition !== 'up').map(({ name }) => name) });
     return until(world, allUp);
   };
 }
