@@ -1,6 +1,6 @@
 // The C# client on Mono: its size, its garbage, and many players in one process against a world of real processes.
 //
-// `players` is a calm world. In `faults`, a gateway and a leader are killed every 20 seconds. Both fail unless every player's books balance.
+// `players` is a calm world. In `faults`, a gateway and a leader are killed, and come back after ten seconds. Both fail unless every player's books balance.
 import assert from 'node:assert/strict';
 import { readFileSync, statSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';

@@ -54,7 +54,7 @@ const journeys: Record<string, Journey> = {
   crdt: { rounds: 3, run: benchCrdt },
   /** Its words are numbers of players, of creatures, and of players in each town; or `delay`. */
   creatures: { rounds: 3, run: benchCreatures },
-  /** Its rounds are minutes. Its words are `size`, `garbage`, `players` and `faults`, or a number of players. */
+  /** Its rounds are minutes, without those that restarts take. Its words are `size`, `garbage`, `players` and `faults`, or a number of players. */
   csharp: { rounds: 1, run: benchCSharp },
   /** Its words are numbers of clients. */
   sagas: { rounds: 5, run: benchSagas },

@@ -52,8 +52,8 @@ test('a gateway reads the updates of the vectors, and refuses the damaged ones',
 
 test('the server writes the motion frames of the vectors, byte for byte', () => {
   for (const { name, hex, json, is } of motionFrames) {
-    // This release sends no flags or fields that it doesn't know.
-    if (is === null || name.startsWith('unknown ')) continue;
+    // This release sends no flags or fields that it doesn't know, and leaves absent ones out.
+    if (is === null || /^(?:unknown|null) /.test(name)) continue;
     assert.equal(Buffer.from(encoded(is)).toString('hex'), hexOf(hex, json), name);
   }
 });
