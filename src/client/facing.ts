@@ -72,7 +72,13 @@ export function partOf(carrier: Carrier, name: string): unknown {
   // No fields are what a call without arguments takes, and one whose arguments all have defaults.
   const call = (args?: unknown, options: CallOptions = {}): Pending<unknown, string> =>
     pending(carrier, new CallError(name, call), { args: args ?? {}, options });
-  const on = (listener: (value: unknown) => void): Stop => carrier.on(shortPushes[name] ?? name, listener);
+  const on = (listener: (value: unknown) => void): Stop => {
+    // A studio's feature that takes the place of a stock one sends under the full name.
+    const stops = [...new Set([name, shortPushes[name] ?? name])].map((push) => carrier.on(push, listener));
+    return () => {
+      for (const stop of stops) stop();
+    };
+  };
   return Object.assign(call, { on, watch: watching(carrier, name) });
 }
 

@@ -104,7 +104,8 @@ test('pushes are heard by their names until the listener is taken off', () => {
   listeners.get('auction.outbid')?.({ lot: 1, gold: 9 });
   // The first release sends it so.
   listeners.get('chat')?.({ text: 'hello' });
-  assert.deepEqual(heard, [9, 'hello']);
+  listeners.get('chat.said')?.({ text: "of a studio's own chat" });
+  assert.deepEqual(heard, [9, 'hello', "of a studio's own chat"]);
   stop();
   assert.ok(!listeners.has('auction.outbid'));
 });
