@@ -1,4 +1,4 @@
-// The checks of the whole tree, as tests: types, linter, documents.
+// The checks of the whole tree, as tests: types, linter, formatter, documents.
 //
 // `npm test -- --checks` runs only these.
 import assert from 'node:assert/strict';
@@ -8,6 +8,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import test from 'node:test';
 import { checkDocs } from '../tools/check-docs.ts';
+import { changedCodeFiles, NO_HISTORY, runFormatter } from '../tools/format.ts';
 import { referencePages } from '../tools/reference.ts';
 import { withoutComment } from '../tools/reference/exports.ts';
 import { readTree } from '../tools/tree.ts';
@@ -34,6 +35,13 @@ test('the linter finds nothing', () => {
   assert.equal(status, 0, stdout + stderr);
 });
 
+test('every new or changed file is formatted: `npm run format` does it', (context) => {
+  const files = changedCodeFiles();
+  if (files === undefined) return context.skip(NO_HISTORY);
+  const { isOk, output } = runFormatter('--list-different', files);
+  assert.ok(isOk, output);
+});
+
 test('the documents point at what exists and tell what operators meet', () => {
   const lines = checkDocs(readTree(root)).map(({ path, line, text }) => `${path}:${line} ${text}`);
   assert.deepEqual(lines, []);
@@ -41,7 +49,10 @@ test('the documents point at what exists and tell what operators meet', () => {
 
 test('reference pages are what the sources say: `npm run reference` writes them', () => {
   const pages = referencePages();
-  assert.deepEqual([...pages].filter(([path, text]) => readFileSync(join(root, path), 'utf8') !== text).map(([path]) => path), []);
+  assert.deepEqual(
+    [...pages].filter(([path, text]) => readFileSync(join(root, path), 'utf8') !== text).map(([path]) => path),
+    [],
+  );
   assert.deepEqual(withoutComment(pages.get('docs/reference/feature-api.md') ?? ''), [], 'exports without a comment');
 });
 
