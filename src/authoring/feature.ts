@@ -2,6 +2,7 @@
 //
 // Each step returns a new feature. Arguments, results, refusals, rows, pushes and events are inferred, so that an
 // author writes no types. `world.ts` runs features.
+import { loadingApiLevel } from '../base/api-level.ts';
 import { InvalidInputError } from '../base/errors.ts';
 import type { EventShape } from '../wire/events.ts';
 import type { Call, FeatureOffer } from '../wire/offer.ts';
@@ -19,7 +20,17 @@ import type {
   ReadParts,
   ToldIn,
 } from './context.ts';
-import type { DueRun, FeaturePlan, OutsideCaller, Run, Runs, SavedState, SavedTable, SomeFeature, TakenRun } from './plan.ts';
+import type {
+  DueRun,
+  FeaturePlan,
+  OutsideCaller,
+  Run,
+  Runs,
+  SavedState,
+  SavedTable,
+  SomeFeature,
+  TakenRun,
+} from './plan.ts';
 import type { Marked, Table } from './table.ts';
 import type { Answer, SaidArgs } from './takes.ts';
 
@@ -33,17 +44,21 @@ export type CallOf<Written> = Written extends (...context: never) => infer Resul
 
 /** Columns of time, as `table.column`, with their rows. */
 export type Times<P> = {
-  [Name in keyof P & string as P[Name] extends Table<unknown, unknown, unknown, unknown, infer Marks>
-    ? `${Name}.${Marked<Marks, 'time'>}`
-    : never]: RowIn<P[Name]>;
+  [
+    Name in keyof P & string as P[Name] extends Table<unknown, unknown, unknown, unknown, infer Marks>
+      ? `${Name}.${Marked<Marks, 'time'>}`
+      : never
+  ]: RowIn<P[Name]>;
 };
 type RowIn<Part> = Part extends Table<infer Row, unknown, unknown, unknown, unknown> ? Readonly<Row> : never;
 
 /** Columns of places, as `table.column`, with their rows. */
 export type Standing<P> = {
-  [Name in keyof P & string as P[Name] extends Table<unknown, unknown, unknown, unknown, infer Marks>
-    ? `${Name}.${Marked<Marks, 'place'>}`
-    : never]: RowIn<P[Name]>;
+  [
+    Name in keyof P & string as P[Name] extends Table<unknown, unknown, unknown, unknown, infer Marks>
+      ? `${Name}.${Marked<Marks, 'place'>}`
+      : never
+  ]: RowIn<P[Name]>;
 };
 
 /** How far a rule looks around. */
@@ -62,18 +77,28 @@ type None = Record<never, never>;
 type Hearing<K, P> = K extends 'linearizable'
   ? (context: CommandContext<K, P>) => Answer
   : 'only a linearizable feature hears of players: send an event from one';
-type ByOthers<K> = K extends Merging ? 'operators and services call linearizable and regional features only' : OutsideCaller;
+type ByOthers<K> = K extends Merging
+  ? 'operators and services call linearizable and regional features only'
+  : OutsideCaller;
 
 /** A feature that was made with `feature()`. */
-export interface Feature<K extends Guarantee = Guarantee, P extends Parts = Parts, C = unknown, Q = unknown>
-  extends SomeFeature {
+export interface Feature<
+  K extends Guarantee = Guarantee,
+  P extends Parts = Parts,
+  C = unknown,
+  Q = unknown,
+> extends SomeFeature {
   readonly guarantee: K;
   readonly parts: P;
   readonly [OFFERED]?: FeatureOffer<K, C, Q, ToldIn<P, 'push'>>;
   /** Calls that change something. Each keeps its name's place, so that an editor finds where it was written. */
-  commands<More extends Calls<CommandContext<K, P>>>(calls: More): Feature<K, P, C & { [Name in keyof More]: CallOf<More[Name]> }, Q>;
+  commands<More extends Calls<CommandContext<K, P>>>(
+    calls: More,
+  ): Feature<K, P, C & { [Name in keyof More]: CallOf<More[Name]> }, Q>;
   /** Calls that only read. Clients can watch them. */
-  queries<More extends Calls<QueryContext<P>>>(calls: More): Feature<K, P, C, Q & { [Name in keyof More]: CallOf<More[Name]> }>;
+  queries<More extends Calls<QueryContext<P>>>(
+    calls: More,
+  ): Feature<K, P, C, Q & { [Name in keyof More]: CallOf<More[Name]> }>;
   /**
    * Calls that only operators may make (`bluemarble call`), or also services of yours, such as a web shop, with a key
    * (`bluemarble key`). A player who tries gets `not-allowed`. There is no `player` in their context.
@@ -89,7 +114,9 @@ export interface Feature<K extends Guarantee = Guarantee, P extends Parts = Part
   /** Runs when `player` has left with the last device: some seconds later, or half a minute if a server failed. */
   left(run: Hearing<K, P>): Feature<K, P, C, Q>;
   /** The name that the feature had before in its world: its tables stay, and calls by that name still find it. */
-  was(name: K extends Merging ? 'copies that change apart find a feature by its name alone' : string): Feature<K, P, C, Q>;
+  was(
+    name: K extends Merging ? 'copies that change apart find a feature by its name alone' : string,
+  ): Feature<K, P, C, Q>;
   /**
    * Of a feature that was written by hand before: its state keeps the `version` and the bytes of then, so that worlds open. Each
    * table was saved as the number of its rows, then their columns in this order. A number of `t.id` is then that of the call
@@ -106,7 +133,10 @@ export interface Feature<K extends Guarantee = Guarantee, P extends Parts = Part
    */
   at<Column extends keyof Times<P>, Looks extends LooksAround = None>(
     column: K extends Merging ? 'copies that change apart have no time in common' : Column,
-    run: (context: DueContext<K, P, Looks extends { readonly sees: number } ? true : false>, row: Times<P>[Column]) => Answer,
+    run: (
+      context: DueContext<K, P, Looks extends { readonly sees: number } ? true : false>,
+      row: Times<P>[Column],
+    ) => Answer,
     options?: Looks,
   ): Feature<K, P, C, Q>;
   /**
@@ -147,7 +177,14 @@ export function feature<const K extends Guarantee, P extends Parts>(
   const calls = { commands: {}, queries: {}, callers: {}, joined: [], left: [], due: [], taken: [] };
   if (guarantee !== 'regional') refuseSeen(guarantee, mustBeParts(parts));
   // A copy tells features apart that are made of the same parts.
-  const plan = { ...calls, guarantee, parts: { ...mustBeParts(parts) }, formerly: undefined, saved: undefined } as unknown as FeaturePlan;
+  const plan = {
+    ...calls,
+    apiLevel: loadingApiLevel(),
+    guarantee,
+    parts: { ...mustBeParts(parts) },
+    formerly: undefined,
+    saved: undefined,
+  } as unknown as FeaturePlan;
   return built(plan) as unknown as Feature<K, P, None, None>;
 }
 
@@ -155,9 +192,13 @@ export function feature<const K extends Guarantee, P extends Parts>(
 function refuseSeen(guarantee: string, parts: Parts): void {
   for (const [name, part] of Object.entries(parts)) {
     const columns = part.kind === 'table' ? Object.keys(part.columns) : [];
-    const seen = columns.find((column) => part.kind === 'table' && part.columns[column]?.['~column'].traits.includes('seen'));
+    const seen = columns.find(
+      (column) => part.kind === 'table' && part.columns[column]?.['~column'].traits.includes('seen'),
+    );
     if (seen === undefined) continue;
-    throw new InvalidInputError(`players see "${name}.${seen}" where they stand, in a region, and the feature is ${guarantee}: make it regional`);
+    throw new InvalidInputError(
+      `players see "${name}.${seen}" where they stand, in a region, and the feature is ${guarantee}: make it regional`,
+    );
   }
 }
 
@@ -178,8 +219,9 @@ interface Steps extends SomeFeature {
 
 function built(plan: FeaturePlan): Steps {
   const { guarantee, parts, commands, queries, callers, due, taken } = plan;
-  const by = (caller: 'player' | OutsideCaller, more: Runs): Pick<FeaturePlan, 'callers'> =>
-    ({ callers: { ...callers, ...Object.fromEntries(Object.keys(more).map((call) => [call, caller])) } });
+  const by = (caller: 'player' | OutsideCaller, more: Runs): Pick<FeaturePlan, 'callers'> => ({
+    callers: { ...callers, ...Object.fromEntries(Object.keys(more).map((call) => [call, caller])) },
+  });
   return {
     kind: 'feature',
     guarantee,
@@ -218,9 +260,11 @@ export function mustBeParts(given: unknown): Parts {
     throw new InvalidInputError('a feature is made of parts: feature(guarantee, { lots: table({ … }) })');
   }
   for (const [name, part] of Object.entries(given)) {
-    if (!NAME.test(name)) throw new InvalidInputError(`"${name}" can't name a part: leave out dots, and a dollar at the beginning`);
+    if (!NAME.test(name))
+      throw new InvalidInputError(`"${name}" can't name a part: leave out dots, and a dollar at the beginning`);
     const isPart = typeof part === 'object' && part !== null && 'kind' in part && KINDS.includes(String(part.kind));
-    if (!isPart) throw new InvalidInputError(`"${name}" is no part of a feature: make it with table(), push() or event()`);
+    if (!isPart)
+      throw new InvalidInputError(`"${name}" is no part of a feature: make it with table(), push() or event()`);
   }
   return given as Parts;
 }

@@ -74,6 +74,8 @@ export interface SavedState {
 }
 
 export interface FeaturePlan {
+  /** Says which corrections apply to the feature: see `base/api-level.ts`. */
+  readonly apiLevel: number;
   readonly guarantee: Guarantee;
   readonly parts: Parts;
   readonly commands: Runs;

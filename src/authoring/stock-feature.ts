@@ -1,6 +1,7 @@
 // A feature of the stock world out of one that is written as a studio's.
 //
 // `world/features` makes its features with it, and `world/catalogue.ts` lists them.
+import { FIRST_API_LEVEL } from '../base/api-level.ts';
 import type { Offering } from '../wire/offer.ts';
 import type { ConvergentFeature } from '../world/convergent/feature.ts';
 import type { Feature } from '../world/feature.ts';
@@ -14,16 +15,32 @@ import { Names } from './names.ts';
 import type { SomeFeature } from './plan.ts';
 
 /** The type says what it offers players. */
-export type StockFeature<F> = (F extends { readonly guarantee: Merging } ? ConvergentFeature : Feature<FeatureState>) & Offering<OfferedBy<F>>;
+export type StockFeature<F> = (F extends { readonly guarantee: Merging } ? ConvergentFeature : Feature<FeatureState>) &
+  Offering<OfferedBy<F>>;
 
 /** `methods`: what features that are written by hand find in its state, out of what queries read. */
-export function stockFeature<F extends SomeFeature>(name: string, feature: F, methods?: (parts: ReadParts<F['parts']>) => object): StockFeature<F> {
+export function stockFeature<F extends SomeFeature>(
+  name: string,
+  feature: F,
+  methods?: (parts: ReadParts<F['parts']>) => object,
+): StockFeature<F> {
   return made(name, feature, methods) as unknown as StockFeature<F>;
 }
 
 function made(name: string, feature: SomeFeature, methods: Described['methods']): unknown {
-  const { guarantee, '~plan': plan } = feature;
+  const { guarantee } = feature;
+  // No digest names the code of a stock feature, so its level can't rise without a new version.
+  const plan = { ...feature['~plan'], apiLevel: FIRST_API_LEVEL };
   if (guarantee === 'convergent' || guarantee === 'tunable') return mergingFeature(name, guarantee, plan);
   // A log of stock features alone has no secret to draw chance from.
-  return { ...loggedFeature({ name, plan: { ...plan, isStock: true }, names: new Names({ [name]: feature }), takersOf: () => [], methods }), drawsChance: false };
+  return {
+    ...loggedFeature({
+      name,
+      plan: { ...plan, isStock: true },
+      names: new Names({ [name]: feature }),
+      takersOf: () => [],
+      methods,
+    }),
+    drawsChance: false,
+  };
 }

@@ -8,6 +8,7 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { createRequire, registerHooks } from 'node:module';
 import { extname, join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
+import { API_LEVEL, atApiLevel, FIRST_API_LEVEL } from '../../base/api-level.ts';
 import { decodeText, encodingOf, makeWithParents, removeFolder, setAside } from './process-files.ts';
 import { guardRules, type ModuleSource, OURS } from './module-file.ts';
 import { publishFile, syncFolder } from './publish.ts';
@@ -20,6 +21,8 @@ const load: (path: string) => unknown = createRequire(import.meta.url);
 
 /** Each file by the name that it was kept under; the first one is the module itself. */
 interface Contents {
+  /** Absent in code that was kept before there were levels. */
+  readonly apiLevel?: number;
   readonly files: readonly {
     readonly name: string;
     readonly format: string | undefined;
@@ -52,7 +55,7 @@ export function keepModule(folder: string, digest: string, sources: readonly Mod
   const texts = sources.map(({ url, text }) => {
     return [nameOf.get(url) ?? '', encodingOf(text) === 'utf-8' ? text : decodeText(text)] as const;
   });
-  keepWhole(folder, digest, [...texts, [CONTENTS, `${JSON.stringify({ files }, null, 2)}\n`]]);
+  keepWhole(folder, digest, [...texts, [CONTENTS, `${JSON.stringify({ apiLevel: API_LEVEL, files }, null, 2)}\n`]]);
 }
 
 /** All files that are kept under a digest, in Base64, for another machine to keep. */
@@ -71,13 +74,19 @@ export function descriptionMark(folder: string, digest: string): string | undefi
 /** Keeps what another machine has packed, whole or not at all; of a module that is here, its description. Throws `StartError` for names that no module is kept by. */
 export function unpackKept(folder: string, { digest, files }: PackedModule): void {
   const strange = [digest, ...Object.keys(files)].find((name) => !/^\w[\w.-]*$/.test(name));
-  if (strange !== undefined) throw new StartError(`Another machine has sent code under the name ${JSON.stringify(strange)}: it is not kept.`);
+  if (strange !== undefined)
+    throw new StartError(`Another machine has sent code under the name ${JSON.stringify(strange)}: it is not kept.`);
   if (keptModules(folder).includes(digest)) {
     const description = files[DESCRIPTION];
-    if (description !== undefined) publishFile(join(folder, digest, DESCRIPTION), [Buffer.from(description, 'base64')], 0o600);
+    if (description !== undefined)
+      publishFile(join(folder, digest, DESCRIPTION), [Buffer.from(description, 'base64')], 0o600);
     return;
   }
-  keepWhole(folder, digest, Object.entries(files).map(([name, bytes]) => [name, Buffer.from(bytes, 'base64')]));
+  keepWhole(
+    folder,
+    digest,
+    Object.entries(files).map(([name, bytes]) => [name, Buffer.from(bytes, 'base64')]),
+  );
 }
 
 function keepWhole(folder: string, digest: string, files: readonly (readonly [string, string | Uint8Array])[]): void {
@@ -105,7 +114,7 @@ export function keptModules(folder: string): readonly string[] {
  */
 export function loadKept(folder: string, digest: string): Readonly<Record<string, unknown>> {
   const home = join(folder, digest);
-  const { files } = contentsOf(home);
+  const { apiLevel = FIRST_API_LEVEL, files } = contentsOf(home);
   const hrefOf = (name: string): string => pathToFileURL(join(home, name)).href;
   const byUrl = new Map(files.map((file) => [hrefOf(file.name), file]));
   const hooks = registerHooks({
@@ -122,7 +131,7 @@ export function loadKept(folder: string, digest: string): Readonly<Record<string
   });
   guardRules();
   try {
-    return load(join(home, files[0]?.name ?? '')) as Readonly<Record<string, unknown>>;
+    return atApiLevel(apiLevel, () => load(join(home, files[0]?.name ?? ''))) as Readonly<Record<string, unknown>>;
   } catch (cause) {
     throw new StartError(`The code kept in ${home} can't be loaded: ${String(cause)}`, { cause });
   } finally {

@@ -1,0 +1,30 @@
+// The API level of a studio's code: which corrections of this package apply to it.
+//
+// Kept code imports the running package, so a replay would decide old entries by today's corrections. To prevent that, kept
+// code has a level, which is part of its digest. `feature()` notes the level while the code loads. A correction that changes
+// what a call answers or stores checks the feature's level first.
+
+/** Code that a release kept before there were levels. Stock features have this level too. */
+export const FIRST_API_LEVEL = 1;
+/** Corrects how tables treat keys, `null`, counters and renames. */
+export const CORRECTED_TABLES = 2;
+/** New code gets this level. */
+export const API_LEVEL: number = CORRECTED_TABLES;
+
+let levelOfLoad = API_LEVEL;
+
+/** The level of the code that is loading now. Don't call it from a rule: use the level that the feature noted. */
+export function loadingApiLevel(): number {
+  return levelOfLoad;
+}
+
+/** Runs `load`, so that each feature that it makes has this level. */
+export function atApiLevel<Loaded>(level: number, load: () => Loaded): Loaded {
+  const before = levelOfLoad;
+  levelOfLoad = level;
+  try {
+    return load();
+  } finally {
+    levelOfLoad = before;
+  }
+}
