@@ -16,7 +16,10 @@ export function shapeOf({ args, answered }: Pick<Run, 'args' | 'answered'>): Sha
 }
 
 /** With what its author says besides: how safe it is when it is answered, and how often players may make it. */
-export function asDescribed<Call extends Pick<Command, 'isSurveyed'>>({ args, answered }: Pick<Run, 'args' | 'answered'>, call: Call): Call {
+export function asDescribed<Call extends Pick<Command, 'isSurveyed'>>(
+  { args, answered }: Pick<Run, 'args' | 'answered'>,
+  call: Call,
+): Call {
   const given = { ...call, ...answered?.how };
   return isSurveyed(args) ? surveyed(given) : given;
 }
@@ -52,13 +55,16 @@ interface Checked {
 function checkedBy(schema: StandardSchema, input: unknown, path: string): unknown {
   const result = schema['~standard'].validate(input) as Checked | PromiseLike<unknown>;
   if ('then' in result) {
-    throw new InvalidInputError(`${path} has a schema that waits for something, but a call can't wait: check that elsewhere`);
+    throw new InvalidInputError(
+      `${path} has a schema that waits for something, but a call can't wait: check that elsewhere`,
+    );
   }
   const [issue] = result.issues ?? [];
   if (issue !== undefined) {
-    const place = (issue.path ?? []).map((step) => (typeof step === 'object' && step !== null && 'key' in step ? step.key : step));
+    const place = (issue.path ?? []).map((step) =>
+      typeof step === 'object' && step !== null && 'key' in step ? step.key : step,
+    );
     throw new InvalidInputError(`${[path, ...place].map(String).join('.')}: ${issue.message}`);
   }
   return plain(result.value);
 }
-

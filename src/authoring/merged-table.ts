@@ -5,7 +5,18 @@
 import { InvalidInputError } from '../base/errors.ts';
 import type { Finding, PartOfRows, Table } from './table.ts';
 import type { GMap } from '../protocols/crdt/or-map.ts';
-import { type AnyKind, type Fields, gmapOf, LWWRegister, mapOf, ORMap, ORSet, PNCounter, type Struct, structOf } from '../protocols/crdt/index.ts';
+import {
+  type AnyKind,
+  type Fields,
+  gmapOf,
+  LWWRegister,
+  mapOf,
+  ORMap,
+  ORSet,
+  PNCounter,
+  type Struct,
+  structOf,
+} from '../protocols/crdt/index.ts';
 import type { Key, Value } from '../protocols/crdt/scalars.ts';
 import { type AnyColumn, type Columns, personalMarks, type Trait } from '../wire/columns.ts';
 import { blankedIn, isAbout, markOfFields, type PersonalMarks, readableBy } from '../wire/personal-marks.ts';
@@ -40,7 +51,9 @@ export class MergedTable {
   readonly #keys: readonly string[];
   readonly #changer: Changer | undefined;
 
-  constructor(o: Pick<Table, 'columns' | 'found'> & { readonly name: string; readonly rows: unknown; readonly changer?: Changer }) {
+  constructor(
+    o: Pick<Table, 'columns' | 'found'> & { readonly name: string; readonly rows: unknown; readonly changer?: Changer },
+  ) {
     this.#name = o.name;
     this.#rows = o.rows as Rows;
     this.#columns = o.columns;
@@ -70,7 +83,9 @@ export class MergedTable {
 
   by(column: string, value: unknown, { from, max }: Partial<PartOfRows<Row>> = {}): readonly Row[] {
     const valuesOf = Object.hasOwn(this.#found, column) ? this.#found[column] : undefined;
-    const rows = this.#inOrder().filter((row) => (valuesOf === undefined ? row[column] === value : valuesOf(row as never).includes(value as never)));
+    const rows = this.#inOrder().filter((row) =>
+      valuesOf === undefined ? row[column] === value : valuesOf(row as never).includes(value as never),
+    );
     const first = from === undefined ? 0 : rows.findIndex(from);
     return first < 0 ? [] : rows.slice(first, max === undefined ? undefined : first + max);
   }
@@ -80,18 +95,27 @@ export class MergedTable {
   }
 
   newest(): never {
-    throw new InvalidInputError(`copies of ${this.#name} insert rows in no common order: use range with a column of time`);
+    throw new InvalidInputError(
+      `copies of ${this.#name} insert rows in no common order: use range with a column of time`,
+    );
   }
 
   oldest(): never {
     return this.newest();
   }
 
-  range(column: string, o: { readonly from?: unknown; readonly below?: unknown; readonly max?: number; readonly descending?: boolean } = {}): readonly Row[] {
+  range(
+    column: string,
+    o: { readonly from?: unknown; readonly below?: unknown; readonly max?: number; readonly descending?: boolean } = {},
+  ): readonly Row[] {
     const { from, below, max = Infinity, descending = false } = o;
     const found = this.#inOrder().filter((row) => {
       const value = row[column];
-      return value !== null && (from === undefined || compared(value, from) >= 0) && (below === undefined || compared(value, below) < 0);
+      return (
+        value !== null &&
+        (from === undefined || compared(value, from) >= 0) &&
+        (below === undefined || compared(value, below) < 0)
+      );
     });
     const sorted = found.sort((a, b) => compared(a[column], b[column]));
     return (descending ? sorted.reverse() : sorted).slice(0, max);
@@ -110,7 +134,8 @@ export class MergedTable {
 
   update(key: unknown, changes: Row): Row {
     const id = this.#idOf(key);
-    if (!this.#rows.has(id)) throw new InvalidInputError(`${this.#name} has no row ${String(id)} to update: look with get() first`);
+    if (!this.#rows.has(id))
+      throw new InvalidInputError(`${this.#name} has no row ${String(id)} to update: look with get() first`);
     for (const [name, value] of Object.entries(changes)) {
       if (value !== undefined) this.#write(id, name, value);
     }
@@ -132,15 +157,20 @@ export class MergedTable {
   remove(key: unknown, members: Row): Row {
     const id = this.#idOf(key);
     const { replica } = this.#changing();
-    if (!this.#rows.has(id)) throw new InvalidInputError(`${this.#name} has no row ${String(id)}: look with get() first`);
-    for (const [name, member] of Object.entries(members)) (this.#field(id, name) as ORSet).remove(replica, member as Key);
+    if (!this.#rows.has(id))
+      throw new InvalidInputError(`${this.#name} has no row ${String(id)}: look with get() first`);
+    for (const [name, member] of Object.entries(members))
+      (this.#field(id, name) as ORSet).remove(replica, member as Key);
     return this.#rowAt(id);
   }
 
   delete(key: unknown): boolean {
     const id = this.#idOf(key);
     const { replica } = this.#changing();
-    if (!(this.#rows instanceof ORMap)) throw new InvalidInputError(`${this.#name} has counters, so its rows stay: a count from another copy would bring them back`);
+    if (!(this.#rows instanceof ORMap))
+      throw new InvalidInputError(
+        `${this.#name} has counters, so its rows stay: a count from another copy would bring them back`,
+      );
     const exists = this.#rows.has(id);
     this.#rows.remove(replica, id);
     return exists;
@@ -149,7 +179,9 @@ export class MergedTable {
   /** As that player may read them. */
   rowsAbout(player: number): readonly Row[] {
     const marks = this.#marks;
-    return this.#inOrder().filter((row) => isAbout(marks, row, player)).map((row) => readableBy(marks, row, player));
+    return this.#inOrder()
+      .filter((row) => isAbout(marks, row, player))
+      .map((row) => readableBy(marks, row, player));
   }
 
   /** Blanks what a player wrote. */
@@ -160,7 +192,11 @@ export class MergedTable {
       const names = Object.keys(changes);
       const isKey = names.some((name) => this.#keys.includes(name));
       if (isKey && this.#rows instanceof ORMap) this.delete(row);
-      else if (names.length > 0) this.update(row, Object.fromEntries(names.filter((name) => !this.#keys.includes(name)).map((name) => [name, changes[name]])));
+      else if (names.length > 0)
+        this.update(
+          row,
+          Object.fromEntries(names.filter((name) => !this.#keys.includes(name)).map((name) => [name, changes[name]])),
+        );
     }
   }
 
@@ -176,7 +212,10 @@ export class MergedTable {
 
   #column(name: string): AnyColumn {
     const column = Object.hasOwn(this.#columns, name) ? this.#columns[name] : undefined;
-    if (column === undefined) throw new InvalidInputError(`${this.#name} has no column "${name}", only ${Object.keys(this.#columns).join(', ')}`);
+    if (column === undefined)
+      throw new InvalidInputError(
+        `${this.#name} has no column "${name}", only ${Object.keys(this.#columns).join(', ')}`,
+      );
     return column;
   }
 
@@ -200,9 +239,14 @@ export class MergedTable {
   #write(id: Key, name: string, given: unknown): void {
     const { replica, nowMs } = this.#changing();
     const column = this.#column(name);
-    if (this.#keys.includes(name)) throw new InvalidInputError(`the key of a row stays, and ${this.#name}.${name} is in it`);
+    if (this.#keys.includes(name))
+      throw new InvalidInputError(`the key of a row stays, and ${this.#name}.${name} is in it`);
     const value = column['~column'].kept.parse(given, `${this.#name}.${name}`);
-    (this.#field(id, name) as LWWRegister).set(replica, isScalar(column) ? (value as Value) : JSON.stringify(value), nowMs);
+    (this.#field(id, name) as LWWRegister).set(
+      replica,
+      isScalar(column) ? (value as Value) : JSON.stringify(value),
+      nowMs,
+    );
   }
 
   #mark(id: Key): Row {
@@ -248,7 +292,9 @@ export class MergedTable {
 
   #idOf(key: unknown): Key {
     const row = this.#keyRow(key);
-    const values = this.#keys.map((name) => this.#column(name)['~column'].kept.parse(row[name], `${this.#name}.${name}`));
+    const values = this.#keys.map((name) =>
+      this.#column(name)['~column'].kept.parse(row[name], `${this.#name}.${name}`),
+    );
     const [only] = values;
     return values.length === 1 ? (only as Key) : JSON.stringify(values);
   }

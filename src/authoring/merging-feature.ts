@@ -37,7 +37,8 @@ export function mergingFeature(name: string, promise: ConvergentPromise, plan: F
   const commands = Object.entries(plan.commands).map(([call, run]) => [call, commandOf(place, call, run)]);
   const queries = Object.entries(plan.queries).map(([call, run]) => [call, queryOf(place, call, run)]);
   // A copy counts whatever changes any of its features.
-  const changes = (_view: View, order: number): readonly PartChange[] => Object.keys(plan.parts).map((part) => ({ part, order }));
+  const changes = (_view: View, order: number): readonly PartChange[] =>
+    Object.keys(plan.parts).map((part) => ({ part, order }));
   const watched = watchedQueries<View>({ name, plan, reading: (view) => opened(view), changes });
   const feature = convergentFeature<View>({
     name,
@@ -45,7 +46,11 @@ export function mergingFeature(name: string, promise: ConvergentPromise, plan: F
     version: 1,
     type,
     commands: { ...(Object.fromEntries(commands) as Record<string, Command<View>>), [ERASE_PLAYER]: erasing(personal) },
-    queries: { ...(Object.fromEntries(queries) as Record<string, Query<View>>), ...watched, [FIND_PERSONAL]: finding(name, personal) },
+    queries: {
+      ...(Object.fromEntries(queries) as Record<string, Query<View>>),
+      ...watched,
+      [FIND_PERSONAL]: finding(name, personal),
+    },
     events: plan.taken.map((taken) => takerOf(place, taken)),
   });
   return { ...feature, pushes: pushesOf(plan.parts), shownTables: tablesShown(plan.parts, 'nobody') };
@@ -61,7 +66,8 @@ function erasing(personal: PersonalCopy<View>): Command<View> {
 
 /** Players may see what is theirs, and staff with them. */
 function finding(name: string, personal: PersonalCopy<View>): Query<View> {
-  const read = (view: View, _none: object, { player }: QueryContext) => done(personal.rows(view, player).map((row) => ({ of: name, key: player, row })));
+  const read = (view: View, _none: object, { player }: QueryContext) =>
+    done(personal.rows(view, player).map((row) => ({ of: name, key: player, row })));
   return query('player', findMerged, read) as Query<View>;
 }
 
@@ -83,12 +89,14 @@ function keptBy({ parts }: FeaturePlan): Kept {
   }
   const [name, { type, personal = { rows: () => [], erase() {} } }] = own;
   const [beside] = named.filter(([part, { kind }]) => part !== name && (kind === 'crdt' || kind === 'table'));
-  if (beside !== undefined) throw new InvalidInputError(`"${name}" is all that its feature keeps: put "${beside[0]}" into it with structOf`);
+  if (beside !== undefined)
+    throw new InvalidInputError(`"${name}" is all that its feature keeps: put "${beside[0]}" into it with structOf`);
   return { type, opened: (view) => ({ [name]: view }), personal };
 }
 
 function personalTables(open: Kept['opened']): PersonalCopy<View> {
-  const tablesIn = (view: View, changer?: Changer): readonly MergedTable[] => Object.values(open(view, changer)) as readonly MergedTable[];
+  const tablesIn = (view: View, changer?: Changer): readonly MergedTable[] =>
+    Object.values(open(view, changer)) as readonly MergedTable[];
   return {
     rows: (view, player) => tablesIn(view).flatMap((table) => table.rowsAbout(player)),
     // Whatever time another copy has written: nothing that it knows of counts any more.
@@ -96,10 +104,17 @@ function personalTables(open: Kept['opened']): PersonalCopy<View> {
   };
 }
 
-function openTables(tables: readonly (readonly [string, Table])[], state: Struct<Fields>, changer?: Changer): Readonly<Record<string, unknown>> {
+function openTables(
+  tables: readonly (readonly [string, Table])[],
+  state: Struct<Fields>,
+  changer?: Changer,
+): Readonly<Record<string, unknown>> {
   return Object.fromEntries(
     tables.map(([name, { columns, found }]) => {
-      return [name, new MergedTable({ name, columns, found, rows: state.at(name), ...(changer === undefined ? {} : { changer }) })];
+      return [
+        name,
+        new MergedTable({ name, columns, found, rows: state.at(name), ...(changer === undefined ? {} : { changer }) }),
+      ];
     }),
   );
 }
@@ -113,7 +128,10 @@ interface OpenedFeature extends Pick<Kept, 'opened'> {
 function commandOf(place: OpenedFeature, call: string, run: Run): Command<View> {
   const apply = (view: View, args: unknown, context: UpdateContext): Decision<unknown> => {
     const given = { ...contextOf(place, view, context), player: context.player };
-    return answerOf(run, decide(`${place.name}.${call}`, () => run(given, args)));
+    return answerOf(
+      run,
+      decide(`${place.name}.${call}`, () => run(given, args)),
+    );
   };
   return asDescribed(run, update('player', shapeOf(run), apply as never) as Command<View>);
 }
@@ -125,7 +143,11 @@ function takerOf(place: OpenedFeature, { event: name, shape, run }: TakenRun): E
   });
 }
 
-function contextOf({ name, opened, pushes }: OpenedFeature, view: View, context: Omit<UpdateContext, 'player'>): object {
+function contextOf(
+  { name, opened, pushes }: OpenedFeature,
+  view: View,
+  context: Omit<UpdateContext, 'player'>,
+): object {
   const { nowMs, order, replica, errand } = context;
   let drawn: Random | undefined;
   const random = (): Random => (drawn ??= new Random(`${name} ${replica} ${order} ${nowMs}`));
@@ -148,6 +170,8 @@ function contextOf({ name, opened, pushes }: OpenedFeature, view: View, context:
 
 function queryOf({ name, opened }: OpenedFeature, call: string, run: Run): Query<View> {
   const read = (view: View, args: unknown, { player, nowMs }: QueryContext): Decision<unknown> =>
-    decide(`${name}.${call}`, () => answerOf(run, run({ ...opened(view), player, now: nowMs }, args))) as Decision<unknown>;
+    decide(`${name}.${call}`, () =>
+      answerOf(run, run({ ...opened(view), player, now: nowMs }, args)),
+    ) as Decision<unknown>;
   return asDescribed(run, query('player', shapeOf(run), read as never) as Query<View>);
 }

@@ -144,7 +144,8 @@ export class WrittenRows extends ReadRows {
   constructor(table: Table<Row>, columns: Columns, following: Following) {
     super(table, '');
     const facts = Object.entries(columns).map(([name, { '~column': column }]) => ({ name, ...column }));
-    const having = (trait: Trait): ReadonlySet<string> => new Set(facts.flatMap(({ name, traits }) => (traits.includes(trait) ? [name] : [])));
+    const having = (trait: Trait): ReadonlySet<string> =>
+      new Set(facts.flatMap(({ name, traits }) => (traits.includes(trait) ? [name] : [])));
     this.#counters = having('counter');
     this.#sets = having('set');
     this.#defaults = facts.flatMap(({ name, initial }) => (initial === undefined ? [] : [[name, initial] as const]));
@@ -155,7 +156,8 @@ export class WrittenRows extends ReadRows {
 
   /** Rows within so many metres, the nearest first. */
   near(place: Spot, metres: number): readonly Row[] {
-    if (this.#place === undefined) throw new InvalidInputError(`rows of ${this.table.name} stand nowhere: add a column t.place`);
+    if (this.#place === undefined)
+      throw new InvalidInputError(`rows of ${this.table.name} stand nowhere: add a column t.place`);
     return rowsNear(this.table, this.#place, { place, metres, nowMs: this.#following.nowMs() });
   }
 
@@ -176,7 +178,9 @@ export class WrittenRows extends ReadRows {
   override put(row: Row): Row {
     const id = this.#id;
     if (id !== undefined && row[id] !== undefined && this.get(row) === undefined) {
-      throw new InvalidInputError(`${this.table.name} has no row ${String(row[id])} to replace: leave out ${id}, and the new row gets a number`);
+      throw new InvalidInputError(
+        `${this.table.name} has no row ${String(row[id])} to replace: leave out ${id}, and the new row gets a number`,
+      );
     }
     const whole = this.#whole(row, row[id ?? ''] === undefined ? id : undefined);
     const former = this.#formerOf(whole);
@@ -194,7 +198,10 @@ export class WrittenRows extends ReadRows {
   override remove(key: Key, members: Row): Row {
     const former = this.get(key);
     if (former === undefined) throw new InvalidInputError(`${this.table.name} has no such row: look with get() first`);
-    const rest = Object.entries(members).map(([name, member]) => [name, membersIn(former[name]).filter((each) => each !== member)]);
+    const rest = Object.entries(members).map(([name, member]) => [
+      name,
+      membersIn(former[name]).filter((each) => each !== member),
+    ]);
     return this.update(key, Object.fromEntries(rest));
   }
 

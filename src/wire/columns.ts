@@ -14,7 +14,18 @@ import { visibleText } from './visible-text.ts';
 declare const VALUE: unique symbol;
 declare const TRAITS: unique symbol;
 
-export type Trait = 'key' | 'auto' | 'index' | 'unique' | 'optional' | 'default' | 'time' | 'counter' | 'set' | 'place' | 'seen';
+export type Trait =
+  | 'key'
+  | 'auto'
+  | 'index'
+  | 'unique'
+  | 'optional'
+  | 'default'
+  | 'time'
+  | 'counter'
+  | 'set'
+  | 'place'
+  | 'seen';
 
 /** What is known of a column at run time. */
 export interface ColumnFacts<Value = unknown> {
@@ -64,9 +75,7 @@ export interface Column<Value = unknown, Traits extends Trait = never> {
   was(name: string): Column<Value, Traits>;
 }
 
-export type Validated<Value> =
-  | { readonly value: Value }
-  | { readonly issues: readonly { readonly message: string }[] };
+export type Validated<Value> = { readonly value: Value } | { readonly issues: readonly { readonly message: string }[] };
 
 export type AnyColumn = Column<unknown, Trait>;
 /** Columns by name. */
@@ -136,7 +145,9 @@ function described(target: object, facts: ColumnFacts): object {
     seen: { get: () => having('seen') },
     personal: { get: () => column(schema, { ...facts, personal: { kind: 'text', blank: blankOf(kept) } }) },
     kept: { get: () => column(schema, { ...facts, personal: undefined }) },
-    withheld: { get: () => column(schema, { ...facts, personal: { ...(personal ?? { kind: 'other' }), isWithheld: true } }) },
+    withheld: {
+      get: () => column(schema, { ...facts, personal: { ...(personal ?? { kind: 'other' }), isWithheld: true } }),
+    },
     optional: {
       get: () =>
         column(nullable(schema), {
@@ -191,7 +202,8 @@ export const t = {
   /** The name of a thing in your rules, such as a quest: letters from a to z, and hyphens. */
   slug: (max: number): Column<string> => column(text(1, max, /^[a-z-]+$/, 'a-z and -'), { kept: text(1, max) }),
   /** Text that other players see: it has something to show, and hides or disturbs nothing beside it. */
-  visibleText: (max: number): Column<string> => column(visibleText(max), { kept: text(1, max), personal: { kind: 'text', blank: '-' } }),
+  visibleText: (max: number): Column<string> =>
+    column(visibleText(max), { kept: text(1, max), personal: { kind: 'text', blank: '-' } }),
   /** `true` or `false`. */
   flag: column<boolean>(boolean()),
   /** One of these words. */
@@ -225,7 +237,10 @@ export const t = {
   parcel: column<Parcel>(parcel),
   /** At most `max` values, none of them twice. */
   distinct: <Value extends string | number>(of: Column<Value>, max: number): Column<readonly Value[]> =>
-    column(distinct(list(of['~column'].schema, max)), { kept: distinct(list(of['~column'].kept, max)), personal: listMark(of) }),
+    column(distinct(list(of['~column'].schema, max)), {
+      kept: distinct(list(of['~column'].kept, max)),
+      personal: listMark(of),
+    }),
   /** At most `max` values. */
   list: <Value>(of: Column<Value>, max: number): Column<readonly Value[]> =>
     column(list(of['~column'].schema, max), { kept: list(of['~column'].kept, max), personal: listMark(of) }),
@@ -240,24 +255,42 @@ function listMark({ '~column': { personal } }: Pick<AnyColumn, '~column'>): Pers
 
 /** By column; `undefined` for those that say nothing of players. */
 export function personalMarks(columns: Columns): Readonly<Record<string, PersonalMark | undefined>> {
-  return Object.fromEntries(Object.entries(columns).map(([name, { '~column': { personal } }]) => [name, personal]));
+  return Object.fromEntries(
+    Object.entries(columns).map(
+      ([
+        name,
+        {
+          '~column': { personal },
+        },
+      ]) => [name, personal],
+    ),
+  );
 }
 
 /** The columns as one object. */
 export function schemaOf<C extends Columns>(columns: C): Schema<ObjectOf<C>> {
-  return object(Object.fromEntries(Object.entries(columns).map(([name, each]) => [name, each['~column'].schema]))) as Schema<unknown> as Schema<ObjectOf<C>>;
+  return object(
+    Object.fromEntries(Object.entries(columns).map(([name, each]) => [name, each['~column'].schema])),
+  ) as Schema<unknown> as Schema<ObjectOf<C>>;
 }
 
 /** As `schemaOf`, for what a rule hands over. */
 export function keptSchema<C extends Columns>(columns: C): Schema<ObjectOf<C>> {
-  return object(Object.fromEntries(Object.entries(columns).map(([name, each]) => [name, each['~column'].kept]))) as Schema<unknown> as Schema<ObjectOf<C>>;
+  return object(
+    Object.fromEntries(Object.entries(columns).map(([name, each]) => [name, each['~column'].kept])),
+  ) as Schema<unknown> as Schema<ObjectOf<C>>;
 }
 
 /** As `schemaOf`, for what comes from a caller: what is left out has its default. */
 export function saidSchema(columns: Columns): Schema<Readonly<Record<string, unknown>>> {
   const schema = schemaOf(columns);
-  const defaults = Object.entries(columns).flatMap(([name, { '~column': { initial } }]) =>
-    initial === undefined || initial === null ? [] : [[name, initial] as const],
+  const defaults = Object.entries(columns).flatMap(
+    ([
+      name,
+      {
+        '~column': { initial },
+      },
+    ]) => (initial === undefined || initial === null ? [] : [[name, initial] as const]),
   );
   if (defaults.length === 0) return schema;
   const form = formOf(schema);

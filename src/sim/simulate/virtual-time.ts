@@ -148,7 +148,9 @@ export async function passTime(cluster: Cluster, time: VirtualTime, ms: number):
   for (let stops = 0; endMs - nowMs() > WHOLE_MS; stops++) {
     if (stops === STOPS_MAX) {
       const leftS = Math.round((endMs - nowMs()) / 1_000);
-      throw new InvalidInputError(`work was due ${STOPS_MAX} times, and ${leftS} s are left of what was to pass: pass less at once`);
+      throw new InvalidInputError(
+        `work was due ${STOPS_MAX} times, and ${leftS} s are left of what was to pass: pass less at once`,
+      );
     }
     const dueMs = nextDueMs(cluster, nowMs()) ?? Number.POSITIVE_INFINITY;
     const jumpMs = Math.min(dueMs, endMs - WHOLE_MS) - nowMs();
