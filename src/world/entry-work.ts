@@ -7,7 +7,7 @@
 // that this copy's memory or our own code is wrong, and ends the process.
 import { type Decision, InvalidInputError, invariant, rejected } from '../base/errors.ts';
 import { playerId } from '../base/id.ts';
-import type { LateAnswer, Notice } from '../protocols/state-machine.ts';
+import type { Notice } from '../protocols/state-machine.ts';
 import { type CommandEnvelope, encodeReply } from '../wire/command.ts';
 import type { Fact, Move } from '../wire/audit-log.ts';
 import { encodeEvent, encodeExactEvent, type EventShape } from '../wire/events.ts';
@@ -16,16 +16,17 @@ import { mustBeNotice } from '../wire/peer.ts';
 import type { RowEdit } from '../wire/personal.ts';
 import { isOwnFeature } from './catalogue.ts';
 import { EntryChance } from './chance.ts';
+import { EntryEffects } from './entry-effects.ts';
 import type { FeatureVersion, FeatureRegistry } from './feature-versions.ts';
 import type { EventState } from './events.ts';
 import type { Faults } from './faults.ts';
 import type { Command, CommandContext, Emit, EventTaker, Feature, Surroundings, Tell, TellRegion } from './feature.ts';
-import { MoveAttribution } from './move-attribution.ts';
 import type { Advanced, LocatedCall, RollbackScope, Step } from './rollback-scope.ts';
 import { editRow, holderOf } from './personal/edit-rows.ts';
 import { argsOf, mayCommand, refusal, replyOf } from './replies.ts';
 import type { Part } from './parts.ts';
-import { type Attempt, barredBy, hasEnded, mutedBy, type SanctionList, todaysName } from './sanctions.ts';
+import { refusalBySanctions } from './sanctioned-commands.ts';
+import type { SanctionList } from './sanctions.ts';
 import type { Shards } from './shards/state.ts';
 import { waitsForGoods } from './shards/transfers.ts';
 import { SHOWN_PUSH } from './shown-rows.ts';
@@ -136,7 +137,8 @@ export class EntryWork {
   /** What a command would do now. Nothing of it stays. `undefined` where a state has no undo log. */
   tryOut(scope: RollbackScope, tried: Pick<Step, 'index' | 'timeMs' | 'asked' | 'command'>): TriedOut | undefined {
     const { asked, command } = tried;
-    if (asked === undefined || command === undefined || !scope.parts.every(({ feature }) => scope.isUndone(feature))) return undefined;
+    if (asked === undefined || command === undefined || !scope.parts.every(({ feature }) => scope.isUndone(feature)))
+      return undefined;
     const step: Step = { ...tried, isFaulty: false, idle: NONE, lost: NONE, secret: undefined };
     this.effects.begin();
     this.#begin(scope, step);
@@ -145,11 +147,18 @@ export class EntryWork {
     this.#isAgain = true;
     try {
       const reply = this.#answer(step, asked, command);
-      const toldOf = ({ feature, state }: Part): readonly Table[] => feature.tables?.(state).filter(({ plan }) => plan.told?.length !== 0) ?? [];
-      const rows = scope.parts.flatMap((part) => factsOf(part.feature.undoLog?.(part.state).changed() ?? [], toldOf(part)));
+      const toldOf = ({ feature, state }: Part): readonly Table[] =>
+        feature.tables?.(state).filter(({ plan }) => plan.told?.length !== 0) ?? [];
+      const rows = scope.parts.flatMap((part) =>
+        factsOf(part.feature.undoLog?.(part.state).changed() ?? [], toldOf(part)),
+      );
       return { reply, rows, moves: scope.parts.flatMap(({ feature, state }) => feature.moves?.(state) ?? []) };
     } catch (cause) {
-      return { reply: refusal('faulty-call', step.index, String(cause).slice(0, SHOWN_CAUSE_MAX)), rows: [], moves: [] };
+      return {
+        reply: refusal('faulty-call', step.index, String(cause).slice(0, SHOWN_CAUSE_MAX)),
+        rows: [],
+        moves: [],
+      };
     } finally {
       this.#isAgain = false;
       invariant(this.#undo(mark), 'what is tried out has reached states with undo logs alone');
@@ -355,22 +364,21 @@ export class EntryWork {
     const args = argsOf(call.args, command.args);
     if (args instanceof InvalidInputError) return refusal('invalid-input', step.index, args.message);
     const list = command.player > 0 ? this.#o.sanctions() : undefined;
-    const barred = list && this.#barredBy(list, { part, call }, { ...command, nowMs: step.timeMs }, args);
+    const barred = list && refusalBySanctions(list, { part, call }, { ...command, nowMs: step.timeMs }, args);
     if (barred !== undefined) return refusal(barred.reason, step.index, barred.detail);
-    if (this.#isLater(step, { part, call }, command, args)) return encodeReply({ ...rejected(LATER), order: step.index });
+    if (this.#isLater(step, { part, call }, command, args))
+      return encodeReply({ ...rejected(LATER), order: step.index });
     const context = this.#contextOf(step, command, place);
     const apply = (): Decision<unknown> => call.apply(part.state, args, context);
-    const goods: GoodsAsked = { list, player: command.player, session: command.session, call: command.call, nowMs: step.timeMs };
+    const goods: GoodsAsked = {
+      list,
+      player: command.player,
+      session: command.session,
+      call: command.call,
+      nowMs: step.timeMs,
+    };
     const isWatched = call.by === 'player' && mayHaveToStay(goods);
     return replyOf({ part, call }, isWatched ? this.#unlessTaken(goods, part, apply) : apply(), step.index);
-  }
-
-  /** Why its player may not make the call now. What a gateway makes for a player is looked at where it is decided. */
-  #barredBy(list: SanctionList, { part, call }: LocatedCall<Command>, asked: Attempt, args: unknown): ReturnType<typeof barredBy> {
-    if (call.by !== 'player') return hasEnded(list.of(asked.player), asked.session, asked.nowMs) ? rejected('session-expired') : undefined;
-    const isExempt = call.forMuted === true || call.forBanned === true;
-    const named = todaysName(asked.call, part.feature);
-    return barredBy(list, { ...asked, call: named, forBanned: call.forBanned }) ?? mutedBy(list, asked, { schema: call.args, args, isExempt });
   }
 
   /** Takes a command back by which goods leave that have to stay: here, or by what the player asks of the economy. */
@@ -385,19 +393,35 @@ export class EntryWork {
     this.#emittedTo = undefined;
     if (decision.kind === 'rejected') return decision;
     const moves = this.#parts.flatMap(({ feature: each, state }) => each.movesSoFar?.(state) ?? []).slice(moved);
-    const taken = refusedAfter(goods, moves, emitted.length > 0 && emitted.includes(this.#o.here.homeOf(HOLDINGS) ?? 0));
+    const taken = refusedAfter(
+      goods,
+      moves,
+      emitted.length > 0 && emitted.includes(this.#o.here.homeOf(HOLDINGS) ?? 0),
+    );
     if (taken !== undefined) invariant(this.#undo(mark), 'what is taken back has reached states with undo logs alone');
     return taken ?? decision;
   }
 
   /** What a service or operator asks may spend the goods of a player who lives in another shard: they are fetched first. */
-  #isLater({ index: order, timeMs: nowMs }: Step, { part, call }: LocatedCall<Command>, command: NestedCommand, args: unknown): boolean {
+  #isLater(
+    { index: order, timeMs: nowMs }: Step,
+    { part, call }: LocatedCall<Command>,
+    command: NestedCommand,
+    args: unknown,
+  ): boolean {
     if (!isForOthers(call.by) || call.travels === undefined || this.#o.here.hub === undefined) return false;
     const shards = this.#parts.find(({ featureVersion }) => featureVersion.name === SHARDS);
-    return shards !== undefined && waitsForGoods(shards.state as Shards, call.travels(args, part.state), command, { order, nowMs });
+    return (
+      shards !== undefined &&
+      waitsForGoods(shards.state as Shards, call.travels(args, part.state), command, { order, nowMs })
+    );
   }
 
-  #contextOf(step: Step, { player, session, number, at }: Omit<NestedCommand, 'call' | 'args'> & Pick<CommandContext, 'at'>, place = 0): CommandContext {
+  #contextOf(
+    step: Step,
+    { player, session, number, at }: Omit<NestedCommand, 'call' | 'args'> & Pick<CommandContext, 'at'>,
+    place = 0,
+  ): CommandContext {
     const { here } = this.#o;
     const within: NestedCommandContext = { ...this.#within, session, number };
     this.#chance ??= new EntryChance(step, this.#parts[0]?.featureVersion.name ?? '');
@@ -417,7 +441,11 @@ export class EntryWork {
   }
 
   /** It leaves once the entry is committed, which goes by the entry's place and not by the number that features know. */
-  #put<Args>(event: EventShape<Args>, args: Args, { to, keep, isAnswer }: Parameters<Emit>[2] & { readonly isAnswer: boolean }): boolean {
+  #put<Args>(
+    event: EventShape<Args>,
+    args: Args,
+    { to, keep, isAnswer }: Parameters<Emit>[2] & { readonly isAnswer: boolean },
+  ): boolean {
     const { index: order = 0, timeMs: nowMs = 0 } = this.#step ?? {};
     this.#emittedTo?.push(to);
     const body = this.#isChecked ? encodeExactEvent(event, args, to) : encodeEvent(event, args);
@@ -460,36 +488,4 @@ function isDue({ feature, state }: Advanced['part'], { timeMs }: Step): boolean 
 /** Asked in the name of no player. */
 function isForOthers(by: Command['by']): boolean {
   return by === 'service' || by === 'operator';
-}
-
-/**
- * What the entry under way does besides changing states: pushes, late answers, and whose its moves are.
- * What is undone has no effects either.
- */
-class EntryEffects {
-  notices: Notice[] = [];
-  late: LateAnswer[] = [];
-  attribution: MoveAttribution = new MoveAttribution();
-  /** The entry's command counts as not asked. */
-  isUndone = false;
-
-  begin(): void {
-    this.notices = [];
-    this.late = [];
-    // Nearly always nothing has come of it: one for each entry would be for nothing.
-    if (this.attribution.isUsed) this.attribution = new MoveAttribution();
-    this.isUndone = false;
-  }
-
-  /** Marks this moment: the answer takes back what came after it. */
-  mark(): () => void {
-    const { notices, late, attribution, isUndone } = this;
-    const [reported, answered, undoAttribution] = [notices.length, late.length, attribution.mark()];
-    return () => {
-      notices.length = reported;
-      late.length = answered;
-      undoAttribution();
-      this.isUndone = isUndone;
-    };
-  }
 }

@@ -8,7 +8,6 @@
 // state, in the group's order; each feature answers for the order within its own.
 import { ByteWriter } from '../base/bytes.ts';
 import { done, InvalidInputError, rejected } from '../base/errors.ts';
-import { playerId } from '../base/id.ts';
 import { KEY_BYTES } from '../base/keyed-hash.ts';
 import { exactlyOnce, OUTSTANDING_MAX, type SessionLimits, WIDE_LIMITS } from '../protocols/sessions.ts';
 import { atOnce, type Loading, type Slices } from '../base/slices.ts';
@@ -21,15 +20,13 @@ import {
   decodeQuery,
   decodeReply,
   encodeCommand,
-  encodeReply,
   OF_A_SERVICE,
   SERVICE_OUTSTANDING_MAX,
   SERVICE_SESSIONS,
 } from '../wire/command.ts';
 import type { AuditLine, Fact, Move } from '../wire/audit-log.ts';
-import { ELSEWHERE, LATE_PUSH, SHARDS } from '../wire/journeys.ts';
-import { editRows, FIND_PERSONAL } from '../wire/personal.ts';
-import { PREVIEW } from '../wire/preview.ts';
+import { LATE_PUSH } from '../wire/journeys.ts';
+import { editRows } from '../wire/personal.ts';
 import { SANCTIONS } from '../wire/sanction-calls.ts';
 import { encodeWith, isTextOfJson } from '../wire/schema.ts';
 import {
@@ -47,17 +44,15 @@ import {
 import { isOwnFeature } from './catalogue.ts';
 import { EntryWork, type EntryWorkOptions, type Fault } from './entry-work.ts';
 import { Faults } from './faults.ts';
+import { FeatureReads } from './feature-reads.ts';
 import type { Feature, Surroundings } from './feature.ts';
 import { type LogSecret, NEW_SECRET, newSecret, SecretOffer } from './chance.ts';
 import { headOf, savedHead } from './log-head.ts';
 import { type Chore, type Part, Parts, RulesRefused, savedWhole } from './parts.ts';
 import { editsIn, erasuresIn, holderOf } from './personal/edit-rows.ts';
-import { personalReply } from './personal/find-rows.ts';
-import { previewOf } from './preview.ts';
 import { SagaStates } from './sagas/saga-states.ts';
 import type { SanctionList } from './sanctions.ts';
-import { homeElsewhere, type Shards } from './shards/state.ts';
-import { argsOf, mayAsk, mayCommand, readable, refusal, replyOf, valueReply } from './replies.ts';
+import { argsOf, mayCommand, readable, refusal, valueReply } from './replies.ts';
 import { SpaceRules } from './space-rules.ts';
 import { shownNotice } from './shown-rows.ts';
 import { type RollbackScope, rollbackScopesOf, statesOf, type Step } from './rollback-scope.ts';
@@ -65,9 +60,6 @@ import { limitsBy, withSagaRule, withSessionRule, withWideLimits } from './sessi
 
 const NO_EVENTS: ReadonlySet<number> = new Set();
 const NO_FACTS: readonly Fact[] = [];
-
-/** How long a feature that does not say when its next work is due waits for a command, at most. */
-const UNSAID_DUE_MS = 1_000;
 
 /** Of a log that no other one can reach: its events go nowhere. */
 const ALONE: Surroundings = {
@@ -148,9 +140,9 @@ interface FeatureMachineOptions {
 class FeatureMachine implements StateMachine {
   readonly #here: Surroundings;
   readonly #rules: FeatureRegistry;
-  readonly #failed: (fault: Fault) => void;
   readonly #auditLog: (line: AuditLine) => void;
   readonly #work: EntryWork;
+  readonly #reads: FeatureReads;
   #parts: Parts;
   #scopes: readonly RollbackScope[];
   #faults = new Faults();
@@ -176,13 +168,21 @@ class FeatureMachine implements StateMachine {
 
   constructor({ rules, here, failed, auditLog }: FeatureMachineOptions) {
     this.#here = here;
-    this.#failed = failed;
     this.#auditLog = auditLog;
     const [events, faults] = [() => this.#parts.events, () => this.#faults];
     const command: EntryWorkOptions['command'] = (name) => this.#parts.command(name);
     // What the world has by now, copies learn at different entries.
     const decided: Surroundings = { ...here, homeOf: (feature, own = this.#own) => here.homeOf(feature, own) };
-    this.#work = new EntryWork({ here: decided, command, events, faults, failed, sanctions: () => this.#knownSanctions });
+    this.#work = new EntryWork({
+      here: decided,
+      command,
+      events,
+      faults,
+      failed,
+      sanctions: () => this.#knownSanctions,
+    });
+    const [parts, scopes] = [() => this.#parts, () => this.#scopes];
+    this.#reads = new FeatureReads({ here, work: this.#work, parts, scopes, faults, failed });
     this.#rules = withSessionRule(this.#work.taking(rules));
     this.#offer = new SecretOffer(rules.entropy);
     this.#parts = Parts.founded(this.#rules, here.number);
@@ -198,7 +198,10 @@ class FeatureMachine implements StateMachine {
 
   chores(): Chore | undefined {
     // Refused rules are wanted until others come.
-    const next = this.#wanted === undefined || this.#isRefused ? (this.#unlessInForce(this.#rules.coming) ?? this.#wanted) : this.#wanted;
+    const next =
+      this.#wanted === undefined || this.#isRefused
+        ? (this.#unlessInForce(this.#rules.coming) ?? this.#wanted)
+        : this.#wanted;
     const chores = next === undefined ? this.#parts.renewals() : this.#parts.preparations(next, this.#rules);
     return chores.length === 0 ? undefined : oneByOne(chores);
   }
@@ -236,7 +239,8 @@ class FeatureMachine implements StateMachine {
    */
   isForeign(request: Uint8Array, kind: 'command' | 'query'): boolean {
     const wanted = this.#wanted;
-    if (this.#drawsChance && this.#secret === undefined && this.#offer.isMade && this.#mayDraw(request, kind)) return true;
+    if (this.#drawsChance && this.#secret === undefined && this.#offer.isMade && this.#mayDraw(request, kind))
+      return true;
     if (wanted === undefined) return false;
     const asked = readable<{ readonly call: string }>(request, kind === 'query' ? decodeQuery : decodeCommand);
     if (asked === undefined) return false;
@@ -284,7 +288,17 @@ class FeatureMachine implements StateMachine {
       const isAsked = asked !== undefined && scope.parts.includes(asked.part);
       const mine = isAsked ? asked : undefined;
       const own = edits?.filter((edit) => holderOf(scope.parts, edit) !== undefined) ?? [];
-      const step: Step = { index, timeMs, command, asked: mine, isFaulty, idle, lost: NO_EVENTS, secret, ...(own.length === 0 ? {} : { edits: own }) };
+      const step: Step = {
+        index,
+        timeMs,
+        command,
+        asked: mine,
+        isFaulty,
+        idle,
+        lost: NO_EVENTS,
+        secret,
+        ...(own.length === 0 ? {} : { edits: own }),
+      };
       const said = this.#work.do(scope, step);
       if (isAsked) reply = said;
       if (own.length > 0) edited += this.#work.edited;
@@ -297,41 +311,21 @@ class FeatureMachine implements StateMachine {
     this.#keepBooks(command, { order: index, atMs: timeMs });
     const { notices, late, isUndone } = this.#work.effects;
     if (late.length === 0 && !isUndone) return { reply, notices };
-    const reported = late.map((value) => ({ player: 0, push: LATE_PUSH, value: { ...value, group: this.#here.number } }));
+    const reported = late.map((value) => ({
+      player: 0,
+      push: LATE_PUSH,
+      value: { ...value, group: this.#here.number },
+    }));
     const own = isUndone ? refusal('too-many-outstanding', index) : reply;
     return { reply: own, notices: [...notices, ...reported], late, isUndone };
   }
 
   dueMs(lastMs: number): number | undefined {
-    let earliestMs: number | undefined;
-    for (const { feature, state } of this.#parts.all) {
-      const dueMs = this.#dueOf(feature, state, lastMs);
-      if (dueMs !== undefined) earliestMs = Math.min(earliestMs ?? dueMs, dueMs);
-    }
-    return earliestMs;
+    return this.#reads.dueMs(lastMs);
   }
 
   query(request: Uint8Array, index: number, timeMs: number): Uint8Array {
-    const query = readable(request, decodeQuery);
-    if (query === undefined) return refusal('unreadable-command', index);
-    if (query.call === PREVIEW) return previewOf(query, { work: this.#work, parts: this.#parts, scopes: this.#scopes, index: index + 1, timeMs });
-    if (query.call === FIND_PERSONAL) return personalReply(query, this.#parts.all, index);
-    const found = this.#parts.query(query.call);
-    if (found === undefined) return refusal('unknown-call', index);
-    const { part, call } = found;
-    if (!mayAsk(call.by, query.player > 0)) return refusal('not-allowed', index);
-    const args = argsOf(call.args, query.args);
-    if (args instanceof InvalidInputError) return refusal('invalid-input', index, args.message);
-    const home = call.isAtHome === true ? this.#homeOf(query.player) : undefined;
-    if (home !== undefined) return encodeReply({ ...rejected(ELSEWHERE, String(home)), order: index });
-    const context = { player: playerId(query.player), nowMs: timeMs, order: index };
-    try {
-      return replyOf(found, call.read(part.state, args, context), index);
-    } catch (cause) {
-      if (!isOwnFeature(part.feature)) throw cause;
-      this.#failed({ log: this.#here.name, at: query.call, cause });
-      return refusal('faulty-call', index);
-    }
+    return this.#reads.answer(request, index, timeMs);
   }
 
   snapshot(): Uint8Array {
@@ -366,12 +360,6 @@ class FeatureMachine implements StateMachine {
     for (const scope of this.#scopes) scope.replaced(statesOf(scope, bytes, places));
     this.#settle();
     return undefined;
-  }
-
-  /** The shard in which a player lives, unless it is this one. */
-  #homeOf(player: number): number | undefined {
-    const shards = this.#here.hub === undefined ? undefined : this.#parts.all.find(({ featureVersion }) => featureVersion.name === SHARDS);
-    return shards === undefined ? undefined : homeElsewhere(shards.state as Shards, player, this.#here);
   }
 
   /** What it draws before the log has a secret, players could work out. */
@@ -417,7 +405,8 @@ class FeatureMachine implements StateMachine {
     if (!mayCommand('service', command)) return refusal('not-allowed', order);
     const to = argsOf(changeRules.args, command.args);
     if (to instanceof InvalidInputError) return refusal('invalid-input', order, to.message);
-    if (areSameVersions(to, this.featureVersions)) return valueReply(changeRules.value, done({ isChanged: false }), order);
+    if (areSameVersions(to, this.featureVersions))
+      return valueReply(changeRules.value, done({ isChanged: false }), order);
     const before = this.#parts;
     this.#factsBefore = before.factsOfRows();
     try {
@@ -432,7 +421,9 @@ class FeatureMachine implements StateMachine {
     }
     // Former rules may have told nothing of what is there.
     for (const { feature, featureVersion, state } of this.#parts.all) {
-      const isKnown = before.featureVersions.some((known) => isSameRule(known, featureVersion)) || before.handsOver(feature, to, this.#rules);
+      const isKnown =
+        before.featureVersions.some((known) => isSameRule(known, featureVersion)) ||
+        before.handsOver(feature, to, this.#rules);
       if (!isKnown) feature.noteAll?.(state);
     }
     this.#rules.changed?.(order);
@@ -452,7 +443,9 @@ class FeatureMachine implements StateMachine {
     this.#sanctions = this.#parts.all.find(({ feature }) => feature.name === SANCTIONS && !isOwnFeature(feature));
     this.#drawsChance = this.#parts.all.some(({ feature }) => feature.drawsChance === true);
     this.space.settle();
-    const code = this.featureVersions.find((featureVersion) => featureVersion.code !== '' && !featureVersion.isAsleep)?.code;
+    const code = this.featureVersions.find(
+      (featureVersion) => featureVersion.code !== '' && !featureVersion.isAsleep,
+    )?.code;
     this.#own = code === undefined ? undefined : this.#rules.allBy?.(code);
     for (const { state } of this.#parts.all) if (state instanceof SagaStates) state.knows(this.#rules);
     this.#wanted = this.#unlessInForce(this.#rules.wanted);
@@ -462,28 +455,17 @@ class FeatureMachine implements StateMachine {
   /** What becomes of this log in a world that wants these rules; `undefined` where that is how it is. */
   #unlessInForce(wanted: FeatureVersions | undefined): FeatureVersions | undefined {
     if (wanted === undefined) return undefined;
-    const formerly = new Set(wanted.flatMap((featureVersion) => [this.#rules.find(featureVersion)?.formerly ?? [], this.#parts.heirOf(featureVersion.name) ?? []].flat()));
+    const formerly = new Set(
+      wanted.flatMap((featureVersion) =>
+        [this.#rules.find(featureVersion)?.formerly ?? [], this.#parts.heirOf(featureVersion.name) ?? []].flat(),
+      ),
+    );
     const target = wantedOf(wanted, formerly, this.featureVersions);
     return areSameVersions(target, this.featureVersions) ? undefined : withSagaRule(target, this.#parts.all);
   }
 
   #commandIn(bytes: Uint8Array): CommandEnvelope | undefined {
     return this.#read?.bytes === bytes ? this.#read.command : readable(bytes, decodeCommand);
-  }
-
-  /** An `advance` without parameters can see neither state nor time: it has nothing to do, ever. */
-  #dueOf(feature: Feature, state: unknown, lastMs: number): number | undefined {
-    const idleUntilMs = this.#faults.idleUntilMs(feature.name);
-    if (idleUntilMs !== undefined) return idleUntilMs;
-    const unsaidMs = feature.advance.length === 0 ? undefined : lastMs + UNSAID_DUE_MS;
-    if (feature.due === undefined) return unsaidMs;
-    try {
-      return feature.due(state);
-    } catch (cause) {
-      if (!isOwnFeature(feature)) throw cause;
-      this.#failed({ log: this.#here.name, at: `${feature.name}.due`, cause });
-      return unsaidMs;
-    }
   }
 }
 

@@ -85,7 +85,9 @@ export class RollbackScope {
       const { feature } = part;
       const [isOfStudio, { length }] = [mayThrow(feature), feature.advance];
       if (!isOfStudio && length === 0) return [];
-      return [{ part, isOfStudio, isUndone: this.#undone.has(feature.name), takesContext: length > ARGUMENTS_BEFORE_CONTEXT }];
+      return [
+        { part, isOfStudio, isUndone: this.#undone.has(feature.name), takesContext: length > ARGUMENTS_BEFORE_CONTEXT },
+      ];
     });
   }
 
@@ -125,8 +127,7 @@ export class RollbackScope {
       const { feature } = part;
       const saved = this.#saved.get(part);
       const needed = neededBy(feature, states);
-      part.state =
-        saved === undefined ? feature.create(needed) : atOnce(feature.load(readerOf(saved), needed));
+      part.state = saved === undefined ? feature.create(needed) : atOnce(feature.load(readerOf(saved), needed));
       states.set(feature.name, part.state);
     }
     this.undoLogs = undoLogsOf(this.parts);
@@ -190,7 +191,10 @@ export function rollbackScopesOf(parts: readonly Part[]): readonly RollbackScope
   }
   return sets.map((set) => {
     const own = parts.filter((part) => set.has(part));
-    return new RollbackScope(own, own.some(({ feature }) => mayThrow(feature)));
+    return new RollbackScope(
+      own,
+      own.some(({ feature }) => mayThrow(feature)),
+    );
   });
 }
 

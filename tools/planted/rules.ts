@@ -45,12 +45,14 @@ let copies = 0;`,
       },
       {
         file: 'world/group-machine.ts',
-        from: `    if (areSameVersions(to, this.featureVersions)) return`,
+        from: `    if (areSameVersions(to, this.featureVersions))
+      return`,
         to: `    if (this.#isLate && this.#late === undefined) {
       this.#late = () => void this.#change(command, order);
       return valueReply(changeRules.value, done({ isChanged: true }), order);
     }
-    if (areSameVersions(to, this.featureVersions)) return`,
+    if (areSameVersions(to, this.featureVersions))
+      return`,
       },
     ],
   },

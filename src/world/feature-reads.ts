@@ -1,0 +1,100 @@
+// Reads a log's features between entries: answers queries, and finds the time of the next due work.
+//
+// `group-machine` calls it. A read changes no state, so only the copy that is asked runs it.
+import { InvalidInputError, rejected } from '../base/errors.ts';
+import { playerId } from '../base/id.ts';
+import { decodeQuery, encodeReply } from '../wire/command.ts';
+import { ELSEWHERE, SHARDS } from '../wire/journeys.ts';
+import { FIND_PERSONAL } from '../wire/personal.ts';
+import { PREVIEW } from '../wire/preview.ts';
+import { isOwnFeature } from './catalogue.ts';
+import type { EntryWork, Fault } from './entry-work.ts';
+import type { Faults } from './faults.ts';
+import type { Surroundings } from './feature.ts';
+import type { Part, Parts } from './parts.ts';
+import { personalReply } from './personal/find-rows.ts';
+import { previewOf } from './preview.ts';
+import { argsOf, mayAsk, readable, refusal, replyOf } from './replies.ts';
+import type { RollbackScope } from './rollback-scope.ts';
+import { homeElsewhere, type Shards } from './shards/state.ts';
+
+/** The longest wait for a command, if a feature doesn't say when its next work is due. */
+const UNSAID_DUE_MS = 1_000;
+
+/** A restore or a change of rules replaces the parts, the scopes and the faults, so these are functions. */
+export interface FeatureReadsOptions {
+  readonly here: Surroundings;
+  readonly work: EntryWork;
+  readonly parts: () => Parts;
+  readonly scopes: () => readonly RollbackScope[];
+  readonly faults: () => Faults;
+  readonly failed: (fault: Fault) => void;
+}
+
+export class FeatureReads {
+  readonly #o: FeatureReadsOptions;
+
+  constructor(options: FeatureReadsOptions) {
+    this.#o = options;
+  }
+
+  /** Returns the encoded reply. `index` is the last applied entry. */
+  answer(request: Uint8Array, index: number, timeMs: number): Uint8Array {
+    const { here, work, failed } = this.#o;
+    const parts = this.#o.parts();
+    const query = readable(request, decodeQuery);
+    if (query === undefined) return refusal('unreadable-command', index);
+    if (query.call === PREVIEW)
+      return previewOf(query, { work, parts, scopes: this.#o.scopes(), index: index + 1, timeMs });
+    if (query.call === FIND_PERSONAL) return personalReply(query, parts.all, index);
+    const found = parts.query(query.call);
+    if (found === undefined) return refusal('unknown-call', index);
+    const { part, call } = found;
+    if (!mayAsk(call.by, query.player > 0)) return refusal('not-allowed', index);
+    const args = argsOf(call.args, query.args);
+    if (args instanceof InvalidInputError) return refusal('invalid-input', index, args.message);
+    const home = call.isAtHome === true ? this.#homeOf(query.player) : undefined;
+    if (home !== undefined) return encodeReply({ ...rejected(ELSEWHERE, String(home)), order: index });
+    const context = { player: playerId(query.player), nowMs: timeMs, order: index };
+    try {
+      return replyOf(found, call.read(part.state, args, context), index);
+    } catch (cause) {
+      if (!isOwnFeature(part.feature)) throw cause;
+      failed({ log: here.name, at: query.call, cause });
+      return refusal('faulty-call', index);
+    }
+  }
+
+  /** The earliest time at which a feature has work. `lastMs` is the time of the last entry. */
+  dueMs(lastMs: number): number | undefined {
+    let earliestMs: number | undefined;
+    for (const part of this.#o.parts().all) {
+      const dueMs = this.#dueOf(part, lastMs);
+      if (dueMs !== undefined) earliestMs = Math.min(earliestMs ?? dueMs, dueMs);
+    }
+    return earliestMs;
+  }
+
+  /** The shard in which a player lives, unless it is this one. */
+  #homeOf(player: number): number | undefined {
+    const { here, parts } = this.#o;
+    if (here.hub === undefined) return undefined;
+    const shards = parts().all.find(({ featureVersion }) => featureVersion.name === SHARDS);
+    return shards === undefined ? undefined : homeElsewhere(shards.state as Shards, player, here);
+  }
+
+  /** An `advance` without parameters sees neither state nor time, so it never has work. */
+  #dueOf({ feature, state }: Part, lastMs: number): number | undefined {
+    const idleUntilMs = this.#o.faults().idleUntilMs(feature.name);
+    if (idleUntilMs !== undefined) return idleUntilMs;
+    const unsaidMs = feature.advance.length === 0 ? undefined : lastMs + UNSAID_DUE_MS;
+    if (feature.due === undefined) return unsaidMs;
+    try {
+      return feature.due(state);
+    } catch (cause) {
+      if (!isOwnFeature(feature)) throw cause;
+      this.#o.failed({ log: this.#o.here.name, at: `${feature.name}.due`, cause });
+      return unsaidMs;
+    }
+  }
+}
