@@ -87,7 +87,11 @@ export class DueRows implements DueWork {
   done(): void {}
 
   /** To be called after a row was written. */
-  written(table: Table<Row>, key: Value, { former, row }: { readonly former: Row | undefined; readonly row: Row }): void {
+  written(
+    table: Table<Row>,
+    key: Value,
+    { former, row }: { readonly former: Row | undefined; readonly row: Row },
+  ): void {
     for (const { names, table: own, column } of this.#columns) {
       const forMs = row[column] as number | null;
       if (own !== table || forMs === null || forMs === former?.[column]) continue;
@@ -109,7 +113,10 @@ export class DueRows implements DueWork {
 
   #nextRow({ names, table, column }: DueColumn): Row | undefined {
     const reached = this.#reached.of(names);
-    const [row] = table.inOrder(column, reached === undefined ? { max: 1 } : { from: reached.count, afterKey: reached.key, max: 1 });
+    const [row] = table.inOrder(
+      column,
+      reached === undefined ? { max: 1 } : { from: reached.count, afterKey: reached.key, max: 1 },
+    );
     return row;
   }
 
@@ -202,7 +209,11 @@ export class TimedRows implements DueWork {
   /** Rows whose time has come, at most `max`, those of one column after those of another. */
   all(nowMs: number, max: number): readonly Due[] {
     const due: Due[] = [];
-    for (const { names: [at = ''], table, column } of this.#columns) {
+    for (const {
+      names: [at = ''],
+      table,
+      column,
+    } of this.#columns) {
       for (const row of table.inOrder(column, { below: nowMs + 1, max: max - due.length })) {
         due.push({ at, key: table.keyOf(row), row, forMs: row[column] as number });
       }
@@ -231,15 +242,22 @@ export class TimedRows implements DueWork {
   done({ at, key, forMs }: Due): void {
     const { table, column } = this.#columnOf(at);
     if (table.get(key)?.[column] !== forMs) return;
-    throw new InvalidInputError(`the rule for ${at} left a row whose time has come: delete the row, or give it a later time`);
+    throw new InvalidInputError(
+      `the rule for ${at} left a row whose time has come: delete the row, or give it a later time`,
+    );
   }
 
   #first(): Due | undefined {
     let first: Due | undefined;
-    for (const { names: [at = ''], table, column } of this.#columns) {
+    for (const {
+      names: [at = ''],
+      table,
+      column,
+    } of this.#columns) {
       const row = table.first(column);
       const forMs = row?.[column] as number | undefined;
-      if (row !== undefined && forMs !== undefined && forMs < (first?.forMs ?? Infinity)) first = { at, key: table.keyOf(row), row, forMs };
+      if (row !== undefined && forMs !== undefined && forMs < (first?.forMs ?? Infinity))
+        first = { at, key: table.keyOf(row), row, forMs };
     }
     return first;
   }

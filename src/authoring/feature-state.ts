@@ -15,7 +15,15 @@ import { createTable, type TablesState } from '../world/tables/of-tables.ts';
 import type { Fields, Plan } from '../world/tables/plan.ts';
 import type { Table as Stored } from '../world/tables/table.ts';
 import { UndoLog } from '../world/tables/undo-log.ts';
-import { type AgainRow, type DueColumn, DueRows, type DueWork, Reached, type ReachedRow, TimedRows } from './due-rows.ts';
+import {
+  type AgainRow,
+  type DueColumn,
+  DueRows,
+  type DueWork,
+  Reached,
+  type ReachedRow,
+  TimedRows,
+} from './due-rows.ts';
 import { Call } from './entry.ts';
 import type { Names } from './names.ts';
 import type { FeaturePlan, SavedTable } from './plan.ts';
@@ -68,7 +76,24 @@ export class TablePlans {
     const former = (part: string, before?: string): Pick<Plan<Fields>, 'wasNamed'> =>
       before === undefined && formerly === name ? {} : { wasNamed: `${formerly}.${before ?? part}` };
     this.#of = Object.entries(plan.parts).flatMap(([part, each]) =>
-      each.kind === 'table' ? [{ part, table: each, plan: savedAs({ ...tablePlan(`${name}.${part}`, each), ...toldOf(part, each, plan), ...former(part, each.formerly), isFrozen: plan.isStock !== true, isOrdered: plan.isStock !== true }, plan.saved?.tables[part]) }] : [],
+      each.kind === 'table'
+        ? [
+            {
+              part,
+              table: each,
+              plan: savedAs(
+                {
+                  ...tablePlan(`${name}.${part}`, each),
+                  ...toldOf(part, each, plan),
+                  ...former(part, each.formerly),
+                  isFrozen: plan.isStock !== true,
+                  isOrdered: plan.isStock !== true,
+                },
+                plan.saved?.tables[part],
+              ),
+            },
+          ]
+        : [],
     );
     for (const { at, metres } of plan.due) if (metres === undefined) this.#timeColumn(at);
     const own = (part: string) => ({ name: `${name}.${part}`, ...former(part), told: [], isFrozen: false }) as const;
@@ -93,14 +118,25 @@ export class TablePlans {
     const undoLog = new UndoLog();
     const call = new Call();
     const [parts, reading, beside]: Record<string, unknown>[] = [{}, {}, {}] as const;
-    const tables = this.#of.map(({ part, table, plan }) => ({ part, table, stored: createTable(boundTo({ needed, reading: reading as Context }, plan, this.#plan.saved?.tables[part]), undoLog) as unknown as Stored<Row> }));
+    const tables = this.#of.map(({ part, table, plan }) => ({
+      part,
+      table,
+      stored: createTable(
+        boundTo({ needed, reading: reading as Context }, plan, this.#plan.saved?.tables[part]),
+        undoLog,
+      ) as unknown as Stored<Row>,
+    }));
     const undoLogs = new Map<string, UndoLog | undefined>(tables.map(({ part }) => [part, undoLog]));
     const last = new RowChanges(undoLog);
     const { due, tables: own, followingOf } = this.#remembered(tables, { undoLog, call, last });
     for (const { part, table, stored } of tables) {
-      Object.assign(parts as object, { [part]: new WrittenRows(stored, table.columns, followingOf({ part, table, stored })) });
+      Object.assign(parts as object, {
+        [part]: new WrittenRows(stored, table.columns, followingOf({ part, table, stored })),
+      });
       Object.assign(reading as object, { [part]: new ReadRows(stored, 'a query only reads, so make it a command') });
-      Object.assign(beside as object, { [part]: new ReadRows(stored, `only calls of "${this.#name}" change its tables`) });
+      Object.assign(beside as object, {
+        [part]: new ReadRows(stored, `only calls of "${this.#name}" change its tables`),
+      });
     }
     for (const [part, each] of Object.entries(this.#plan.parts)) {
       if (each.kind === 'capability') {
@@ -117,11 +153,25 @@ export class TablePlans {
     const changes = new PartChanges(undoLogs);
     call.sees(parts as Context, hasPlaces(this.#plan.parts));
     const turns = new TimedRows(this.#dueColumns(tables, true));
-    return { undoLog, tables: all, call, due, turns, parts: parts as Context, reading: reading as Context, beside: beside as Context, changes, last };
+    return {
+      undoLog,
+      tables: all,
+      call,
+      due,
+      turns,
+      parts: parts as Context,
+      reading: reading as Context,
+      beside: beside as Context,
+      changes,
+      last,
+    };
   }
 
   /** What the state has besides its author's tables. */
-  #remembered(tables: readonly OwnTable[], { undoLog, call, last }: Pick<FeatureState, 'undoLog' | 'call' | 'last'>): Remembered {
+  #remembered(
+    tables: readonly OwnTable[],
+    { undoLog, call, last }: Pick<FeatureState, 'undoLog' | 'call' | 'last'>,
+  ): Remembered {
     const columns = this.#dueColumns(tables, false);
     const { saved } = this.#plan;
     if (saved !== undefined) {
@@ -144,11 +194,15 @@ export class TablePlans {
   }
 
   #dueColumns(tables: readonly OwnTable[], isSeeing: boolean): readonly DueColumn[] {
-    const timed = this.#plan.due.filter(({ sees, metres }) => metres === undefined && (sees !== undefined) === isSeeing);
+    const timed = this.#plan.due.filter(
+      ({ sees, metres }) => metres === undefined && (sees !== undefined) === isSeeing,
+    );
     return timed.map(({ at }) => {
       const { part, column, formerly } = this.#timeColumn(at);
       const { table, stored } = tables.find((each) => each.part === part) as OwnTable;
-      const names = namesOf(part, table.formerly).flatMap((name) => namesOf(column, formerly).map((each) => `${name}.${each}`));
+      const names = namesOf(part, table.formerly).flatMap((name) =>
+        namesOf(column, formerly).map((each) => `${name}.${each}`),
+      );
       return { names, table: stored, column };
     });
   }
@@ -177,7 +231,9 @@ interface Remembered {
   followingOf(table: OwnTable): Following;
 }
 
-function followingOf(o: OwnTable & { readonly call: Call; readonly due: DueRows; readonly reached: Reached }): Following {
+function followingOf(
+  o: OwnTable & { readonly call: Call; readonly due: DueRows; readonly reached: Reached },
+): Following {
   const { part, table, stored, call, due, reached } = o;
   const names = namesOf(part, table.formerly);
   return {
@@ -197,7 +253,9 @@ function tablePlan(name: string, { columns, found }: Table): Plan<Fields> {
     Object.keys(columns).filter((each) => traits.some((trait) => columns[each]?.['~column'].traits.includes(trait)));
   const facts = Object.entries(columns).map(([column, { '~column': fact }]) => [column, fact] as const);
   const [place] = having('place');
-  const defaults = facts.filter(([, { initial }]) => initial !== undefined).map(([column, { initial }]) => [column, initial]);
+  const defaults = facts
+    .filter(([, { initial }]) => initial !== undefined)
+    .map(([column, { initial }]) => [column, initial]);
   const was = facts.flatMap(([column, { formerly: before }]) => (before === undefined ? [] : [[column, before]]));
   const personal = markOfFields(personalMarks(columns));
   return {
@@ -207,7 +265,9 @@ function tablePlan(name: string, { columns, found }: Table): Plan<Fields> {
     unique: having('unique'),
     by: having('index'),
     ...(place === undefined || Object.keys(found ?? {}).length > 0 ? {} : { manyOf: [place] }),
-    many: (place === undefined ? found : { ...found, [NEAR]: (row: Row) => cellsOf(row[place] as Spot | null) }) as Required<Plan<Fields>>['many'],
+    many: (place === undefined
+      ? found
+      : { ...found, [NEAR]: (row: Row) => cellsOf(row[place] as Spot | null) }) as Required<Plan<Fields>>['many'],
     ordered: having('index', 'time'),
     isOrdered: true,
     defaults: Object.fromEntries(defaults) as Row,
@@ -222,8 +282,11 @@ function tablePlan(name: string, { columns, found }: Table): Plan<Fields> {
  */
 function toldOf(part: string, { columns }: Table, { due }: FeaturePlan): Pick<Plan<Fields>, 'told'> {
   const looking = due.flatMap(({ at, sees }) => (sees === undefined ? [] : [at]));
-  const isArchived = ({ traits, schema: { form } }: AnyColumn['~column']): boolean => !traits.includes('place') && form !== undefined;
-  const told = Object.entries(columns).flatMap(([name, column]) => (isArchived(column['~column']) && !looking.includes(`${part}.${name}`) ? [name] : []));
+  const isArchived = ({ traits, schema: { form } }: AnyColumn['~column']): boolean =>
+    !traits.includes('place') && form !== undefined;
+  const told = Object.entries(columns).flatMap(([name, column]) =>
+    isArchived(column['~column']) && !looking.includes(`${part}.${name}`) ? [name] : [],
+  );
   return told.length === Object.keys(columns).length ? {} : { told };
 }
 
@@ -240,11 +303,15 @@ function boundTo(
   plan: Plan<Fields>,
   { columns, archived }: Partial<SavedTable> = {},
 ): Plan<Fields> {
-  const bound = { ...plan, columns: { ...plan.columns, ...(typeof columns === 'function' ? columns(needed) : columns) } };
+  const bound = {
+    ...plan,
+    columns: { ...plan.columns, ...(typeof columns === 'function' ? columns(needed) : columns) },
+  };
   return archived === undefined ? bound : { ...bound, archived: (row) => archived(row as never, reading as never) };
 }
 
 function fieldsOf(columns: Columns): Fields {
-  return Object.fromEntries(Object.entries(columns).map(([name, each]: readonly [string, AnyColumn]) => [name, each['~column'].kept]));
+  return Object.fromEntries(
+    Object.entries(columns).map(([name, each]: readonly [string, AnyColumn]) => [name, each['~column'].kept]),
+  );
 }
-

@@ -85,7 +85,17 @@ export const ledger: Capability<Ledger, 'linearizable'> = {
 const refuse = (): never => {
   throw new InvalidInputError("holdings can't be changed here: a query only reads, so make it a command");
 };
-const ONLY_LOOKS = { hold: refuse, free: refuse, pass: refuse, pay: refuse, bring: refuse, useUp: refuse, spend: refuse, earn: refuse, make: refuse };
+const ONLY_LOOKS = {
+  hold: refuse,
+  free: refuse,
+  pass: refuse,
+  pay: refuse,
+  bring: refuse,
+  useUp: refuse,
+  spend: refuse,
+  earn: refuse,
+  make: refuse,
+};
 
 type Reason =
   | 'not-open'
@@ -147,7 +157,10 @@ class LedgerHoldings {
     return undefined;
   }
 
-  room(player: number, { gold = 0, items = 0 }: { readonly gold?: number; readonly items?: number }): Reason | undefined {
+  room(
+    player: number,
+    { gold = 0, items = 0 }: { readonly gold?: number; readonly items?: number },
+  ): Reason | undefined {
     const holder = this.#ledger.holder(player);
     return holder === undefined ? 'not-open' : this.#ledger.roomRefusal(holder, { gold, items });
   }
@@ -156,7 +169,8 @@ class LedgerHoldings {
     const [giver, taker] = [this.#ledger.holder(from), this.#ledger.holder(to)];
     if (giver === undefined || taker === undefined) return this.#call.refuse('holdings.pay', 'not-open');
     if (giver.gold.balance < amount(gold)) return this.#call.refuse('holdings.pay', 'not-enough-gold');
-    if (this.#ledger.roomRefusal(taker, { gold, items: 0 }) !== undefined) return this.#call.refuse('holdings.pay', 'too-much-gold');
+    if (this.#ledger.roomRefusal(taker, { gold, items: 0 }) !== undefined)
+      return this.#call.refuse('holdings.pay', 'too-much-gold');
     this.#ledger.move(giver.gold, taker.gold, gold);
     return undefined;
   }
@@ -202,9 +216,11 @@ class LedgerHoldings {
   /** Throws for what was never set aside: its author has lost count. */
   #heldAside(player: number, { gold, items }: Required<Stake>): Holder {
     const holder = this.#ledger.holder(player);
-    if (holder === undefined) throw new InvalidInputError(`player ${player} has no holdings, so nothing of theirs is set aside`);
+    if (holder === undefined)
+      throw new InvalidInputError(`player ${player} has no holdings, so nothing of theirs is set aside`);
     const { balance } = holder.goldLocked;
-    if (balance < gold) throw new InvalidInputError(`player ${player} has ${balance} gold set aside, and not ${gold}: hold() it first`);
+    if (balance < gold)
+      throw new InvalidInputError(`player ${player} has ${balance} gold set aside, and not ${gold}: hold() it first`);
     const { rows } = this.#ledger;
     const free = items.find((id) => rows.item(id)?.owner !== player || rows.item(id)?.lockedIn === 0);
     if (free === undefined) return holder;
@@ -220,7 +236,8 @@ function heldBy(ledger: Ledger, player: number): ReturnType<Holdings['of']> {
 }
 
 function wholeStake({ gold = 0, items = [] }: Stake): Required<Stake> {
-  if (items.length > 1 && new Set(items).size < items.length) throw new InvalidInputError(`an item stands twice among ${items.join(', ')}: name each once`);
+  if (items.length > 1 && new Set(items).size < items.length)
+    throw new InvalidInputError(`an item stands twice among ${items.join(', ')}: name each once`);
   return { gold: amount(gold), items };
 }
 

@@ -49,7 +49,12 @@ export function loggedFeature(o: Described): Feature<FeatureState> & Correctable
     queries: {
       ...Object.fromEntries(Object.entries(queries).map(([call, run]) => [call, queryOf(o, call, run)])),
       ...shownTables,
-      ...watchedQueries<FeatureState>({ name, plan, reading: (state) => state.reading, changes: (state, order) => state.changes.upTo(order) }),
+      ...watchedQueries<FeatureState>({
+        name,
+        plan,
+        reading: (state) => state.reading,
+        changes: (state, order) => state.changes.upTo(order),
+      }),
     },
     ...(hasEvents ? { events: taken.map((each) => takerOf(o, each)) } : {}),
     tables: (state) => state.tables,

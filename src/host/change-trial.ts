@@ -99,7 +99,11 @@ export interface ThreadTrial<Message, Result> {
 }
 
 /** Work on a studio's code, which may never end: its thread is ended with the first result. */
-export function tryInThread<Message, Result>(module: string, task: unknown, trial: ThreadTrial<Message, Result>): Promise<Result> {
+export function tryInThread<Message, Result>(
+  module: string,
+  task: unknown,
+  trial: ThreadTrial<Message, Result>,
+): Promise<Result> {
   const { promise, resolve } = Promise.withResolvers<Result>();
   const { clock, limitMs, memoryMb } = trial;
   let forget = (): void => {};
@@ -142,7 +146,9 @@ async function tryAll(change: ChangeToTry, say: (said: TrialMessage) => void): P
     }
     say({ kind: 'done' });
   } catch (cause) {
-    const isSentence = [ChangeRefused, ForeignDataError, CorruptionError, StartError].some((kind) => cause instanceof kind);
+    const isSentence = [ChangeRefused, ForeignDataError, CorruptionError, StartError].some(
+      (kind) => cause instanceof kind,
+    );
     const why = isSentence && cause instanceof Error ? cause.message : String(cause);
     say({ kind: 'refused', sentence: `${current}: ${why}` });
   }
@@ -170,7 +176,11 @@ export interface ChangedLog {
 }
 
 /** With the newest state that lies on this machine. Nodes may run. */
-export function changedLogs({ folder, topology, logs }: Pick<ChangeToTry, 'folder' | 'topology' | 'logs'>): readonly ChangedLog[] {
+export function changedLogs({
+  folder,
+  topology,
+  logs,
+}: Pick<ChangeToTry, 'folder' | 'topology' | 'logs'>): readonly ChangedLog[] {
   const { world } = topology;
   const groups = topology.groups.filter(({ name }) => logs.includes(name));
   const members = new Set(groups.flatMap((group) => group.members));
@@ -189,7 +199,13 @@ export function changedLogs({ folder, topology, logs }: Pick<ChangeToTry, 'folde
       .map((plan) => {
         const { name, number } = plan;
         const copies = copiesOf({ folder, topology }, plan).map(({ copy }) => lookInto(copy));
-        return { name, number, isRegion: true, plan, stored: () => whileWritten(() => newestStates(copies, [plan], world)).get(number) };
+        return {
+          name,
+          number,
+          isRegion: true,
+          plan,
+          stored: () => whileWritten(() => newestStates(copies, [plan], world)).get(number),
+        };
       }),
   ];
 }
@@ -207,7 +223,9 @@ async function storedOutside(
     const { entries } = await restOfLog(snapshot?.index ?? 0, async (after) => {
       const page = await etcd.log(world, name).read(after);
       if (page.kind === 'done') return page.value;
-      throw new StartError(`the log of ${name} can't be read where it is kept (${page.why}), and so the change not be tried`);
+      throw new StartError(
+        `the log of ${name} can't be read where it is kept (${page.why}), and so the change not be tried`,
+      );
     });
     return { snapshot, entries };
   } finally {

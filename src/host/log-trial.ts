@@ -88,14 +88,21 @@ export function tryLog(log: LogToTry): LogTrial | undefined {
   const second = createVersionedMachine(rules, here);
   second.machine.restore(former);
   change(second);
-  mustBeSame(states, second.states(), 'returns a different state each time. It must not use the time, random numbers or outside variables');
+  mustBeSame(
+    states,
+    second.states(),
+    'returns a different state each time. It must not use the time, random numbers or outside variables',
+  );
   second.machine.restore(first.machine.snapshot());
   mustBeSame(states, second.states(), "`load` doesn't return the state that `save` wrote");
   return { log: here.name, entry: end.index, waitMs, features: changed(before, keptIn(first, rules, end.timeMs)) };
 }
 
 /** Brings a new machine to the state that was stored. */
-export function replay({ machine }: Pick<VersionedMachine, 'machine'>, { stored, isRegion, at }: Pick<LogToTry, 'stored' | 'isRegion' | 'at'>): void {
+export function replay(
+  { machine }: Pick<VersionedMachine, 'machine'>,
+  { stored, isRegion, at }: Pick<LogToTry, 'stored' | 'isRegion' | 'at'>,
+): void {
   if (stored === undefined) return;
   const { snapshot, entries } = stored;
   if (snapshot !== undefined) machine.restore(isRegion ? stateWithoutHead(snapshot.state) : snapshot.state);

@@ -32,21 +32,31 @@ export async function publishFile(options: PublishOptions, { terminal, clock }: 
   if (status?.kind !== 'status') return refuse(status, terminal);
   const world = findWorld(folder);
   if (world === undefined) {
-    throw new StartError(`${folder} has no state to try the change on: run \`bluemarble publish\` on a machine of the world, with its --data folder.`);
+    throw new StartError(
+      `${folder} has no state to try the change on: run \`bluemarble publish\` on a machine of the world, with its --data folder.`,
+    );
   }
   const read = await readWorldFile(file);
   const isWayBack = world.inForce?.includes(read.digest) === true;
   const { topology, lines: changes, logs: changing } = changeInPlace(world, read, isWayBack);
   if (isWayBack && changes.length > 0) {
-    terminal.note(`This world had ${file} before. Publishing it again takes later changes back:\n${changes.map((line) => `  ${line}\n`).join('')}`);
+    terminal.note(
+      `This world had ${file} before. Publishing it again takes later changes back:\n${changes.map((line) => `  ${line}\n`).join('')}`,
+    );
   }
   const toTry = { folder, topology, logs: changing, own: { file, digest: read.digest } };
   const { logs, refusal } = await tryChange(toTry, { clock, limitMs });
   if (refusal !== undefined) throw new StartError(refusalOf(refusal));
   const rehearsed = changing.length === 0 ? [] : ((await options.rehearse?.(toTry)) ?? []);
   const notify = (published?: Published): void => {
-    const lines = changes.length === 0 ? ['The world has this file already.'] : [...changes, ...logs.flatMap(logLines), ...rehearsed];
-    printResult(terminal, isJson, { changes, logs, rehearsed, published }, [...lines, ...(published === undefined ? [] : [published.text])]);
+    const lines =
+      changes.length === 0
+        ? ['The world has this file already.']
+        : [...changes, ...logs.flatMap(logLines), ...rehearsed];
+    printResult(terminal, isJson, { changes, logs, rehearsed, published }, [
+      ...lines,
+      ...(published === undefined ? [] : [published.text]),
+    ]);
   };
   if (isDryRun) {
     notify();
@@ -55,7 +65,11 @@ export async function publishFile(options: PublishOptions, { terminal, clock }: 
   keepCode(folder, read);
   const endMs = clock.monotonicMs() + PUBLISH_MS_MAX;
   for (;;) {
-    const answer = await ask(options, { kind: 'publish', file, digest: read.digest, over: world.own?.digest ?? '' }, terminal);
+    const answer = await ask(
+      options,
+      { kind: 'publish', file, digest: read.digest, over: world.own?.digest ?? '' },
+      terminal,
+    );
     if (answer?.kind !== 'published') return refuse(answer, terminal);
     const { published } = answer;
     if (published.kind === 'later' && clock.monotonicMs() < endMs) {

@@ -39,7 +39,11 @@ export function handedOver(feature: Feature, needed: NeededStates, former: Forme
 }
 
 /** What can be done before the rows go over, for each table that has something. */
-export function preparations(feature: Feature, needed: NeededStates, former: FormerState): readonly Generator<undefined, undefined>[] {
+export function preparations(
+  feature: Feature,
+  needed: NeededStates,
+  former: FormerState,
+): readonly Generator<undefined, undefined>[] {
   const state = feature.create(needed);
   return pairsOf({ feature, state }, former).flatMap(({ table, source }) => source?.preparing(table) ?? []);
 }
@@ -49,7 +53,10 @@ export function renewals(part: FormerState): readonly Generator<undefined, undef
   return tablesOf(part).flatMap((table) => table.renewing() ?? []);
 }
 
-function pairsOf(today: FormerState, former: FormerState): readonly { readonly table: Table; readonly source: Table | undefined }[] {
+function pairsOf(
+  today: FormerState,
+  former: FormerState,
+): readonly { readonly table: Table; readonly source: Table | undefined }[] {
   const before = new Map(tablesOf(former).map((table) => [partOf(former.feature, table.name), table]));
   return tablesOf(today).map((table) => {
     const [name, wasNamed] = [table.name, table.plan.wasNamed ?? ''].map((each) => partOf(today.feature, each));

@@ -8,7 +8,14 @@ import { ByteReader, ByteWriter } from '../base/bytes.ts';
 import { CorruptionError, ForeignDataError, InvalidInputError, invariant } from '../base/errors.ts';
 import { atOnce, type Loading, type Slices } from '../base/slices.ts';
 import type { Fact } from '../wire/audit-log.ts';
-import { type FeatureRegistry, type FeatureVersion, type FeatureVersions, isSameRule, SAGAS_KEEP_CODE, versionOfFeature } from './feature-versions.ts';
+import {
+  type FeatureRegistry,
+  type FeatureVersion,
+  type FeatureVersions,
+  isSameRule,
+  SAGAS_KEEP_CODE,
+  versionOfFeature,
+} from './feature-versions.ts';
 import { EVENTS, type EventState, eventsFeature } from './events.ts';
 import type { Command, Feature, NeededStates, Query } from './feature.ts';
 import { handedOver, isHandedOver, preparations, renewals } from './handed-over.ts';
@@ -74,7 +81,9 @@ export class Parts {
 
   /** What is in force, enabled or not; the log's own events are no feature of anybody's. */
   get featureVersions(): FeatureVersions {
-    const awake = this.all.filter(({ featureVersion }) => featureVersion.name !== EVENTS).map(({ featureVersion }) => featureVersion);
+    const awake = this.all
+      .filter(({ featureVersion }) => featureVersion.name !== EVENTS)
+      .map(({ featureVersion }) => featureVersion);
     return [...awake, ...this.#disabled.map(({ featureVersion }) => featureVersion)];
   }
 
@@ -103,7 +112,12 @@ export class Parts {
     const parts = this.#successors(to, o.rules).map(({ feature, featureVersion, former, isRenewed }): Part => {
       const part =
         former === undefined || isRenewed
-          ? { feature, featureVersion, since, state: this.#stateFor(feature, { former, states, rules: o.rules, keepsSagas }) }
+          ? {
+              feature,
+              featureVersion,
+              since,
+              state: this.#stateFor(feature, { former, states, rules: o.rules, keepsSagas }),
+            }
           : former;
       states.set(featureVersion.name, part.state);
       return part;
@@ -125,7 +139,10 @@ export class Parts {
   }
 
   /** What can be done before a feature returns that was taken out. */
-  #waking(feature: Feature, o: { readonly needed: NeededStates; readonly states: NeededStates; readonly rules: FeatureRegistry }): readonly Chore[] {
+  #waking(
+    feature: Feature,
+    o: { readonly needed: NeededStates; readonly states: NeededStates; readonly rules: FeatureRegistry },
+  ): readonly Chore[] {
     const slept = this.#sleeperOf(feature);
     const before = slept?.codeIn(o.rules);
     if (slept === undefined || before === undefined || !isHandedOver(before, feature)) return [];
@@ -145,13 +162,17 @@ export class Parts {
 
   /** Whether a feature of other rules takes over rows from here, also those that waited for its return. */
   handsOver(feature: Feature, to: FeatureVersions, rules: FeatureRegistry): boolean {
-    const former = this.#successors(to, rules).find((each) => each.feature.name === feature.name)?.former?.feature ?? this.#sleeperOf(feature)?.codeIn(rules);
+    const former =
+      this.#successors(to, rules).find((each) => each.feature.name === feature.name)?.former?.feature ??
+      this.#sleeperOf(feature)?.codeIn(rules);
     return former !== undefined && isHandedOver(former, feature);
   }
 
   /** Of features whose rows may go over to others: what has become of them since this was asked last. */
   factsOfRows(): readonly Fact[] {
-    return this.all.flatMap(({ feature, state }) => (feature.tables === undefined ? [] : (feature.facts?.(state) ?? [])));
+    return this.all.flatMap(({ feature, state }) =>
+      feature.tables === undefined ? [] : (feature.facts?.(state) ?? []),
+    );
   }
 
   /** What a change of rules has left to do. */
@@ -234,11 +255,14 @@ export class Parts {
   /** The enabled features of a list of versions, each with the part that it comes after. */
   #successors(to: FeatureVersions, rules: FeatureRegistry): readonly Successor[] {
     const renewed = new Set<string>();
-    const awake = to.filter(({ isAsleep }) => !isAsleep).map((featureVersion) => ({ featureVersion, feature: codeOf(featureVersion, rules) }));
+    const awake = to
+      .filter(({ isAsleep }) => !isAsleep)
+      .map((featureVersion) => ({ featureVersion, feature: codeOf(featureVersion, rules) }));
     const kept = [...to.map(({ name }) => name), ...awake.map(({ feature }) => feature.formerly)];
     return awake.map(({ featureVersion, feature }) => {
       const former = this.#former(feature, kept);
-      const isRenewed = !isSameRule(featureVersion, former?.featureVersion) || feature.needs.some((need) => renewed.has(need));
+      const isRenewed =
+        !isSameRule(featureVersion, former?.featureVersion) || feature.needs.some((need) => renewed.has(need));
       if (isRenewed) renewed.add(featureVersion.name);
       return { feature, featureVersion, former, isRenewed };
     });
@@ -248,11 +272,15 @@ export class Parts {
   #former({ name, formerly }: Feature, kept: readonly (string | undefined)[]): Part | undefined {
     const heir = this.heirOf(name);
     const names = [name, formerly, kept.includes(heir) ? undefined : heir].filter((each) => each !== undefined);
-    return names.map((each) => this.all.find(({ featureVersion }) => featureVersion.name === each)).find((part) => part !== undefined);
+    return names
+      .map((each) => this.all.find(({ featureVersion }) => featureVersion.name === each))
+      .find((part) => part !== undefined);
   }
 
   #sleeperOf({ name, formerly }: Feature): DisabledFeature | undefined {
-    return this.#disabled.find(({ featureVersion }) => featureVersion.name === name || featureVersion.name === formerly);
+    return this.#disabled.find(
+      ({ featureVersion }) => featureVersion.name === name || featureVersion.name === formerly,
+    );
   }
 
   #stateFor(
@@ -268,7 +296,8 @@ export class Parts {
     const former = o.former ?? this.#sleeperOf(feature);
     if (former === undefined) return feature.create(needed);
     const before = codeOf({ ...former.featureVersion, isAsleep: false }, o.rules);
-    const own = 'bytes' in former ? o.states : new Map(this.all.map(({ featureVersion, state }) => [featureVersion.name, state]));
+    const own =
+      'bytes' in former ? o.states : new Map(this.all.map(({ featureVersion, state }) => [featureVersion.name, state]));
     if (isHandedOver(before, feature)) {
       const state = 'bytes' in former ? former.wake(before, own) : former.state;
       return refusing(() => handedOver(feature, needed, { feature: before, state }));
@@ -288,7 +317,8 @@ export class Parts {
     const slept = this.#disabled.find((each) => each.featureVersion.name === featureVersion.name);
     if (slept !== undefined) return slept;
     const part = this.all.find((each) => each.featureVersion.name === featureVersion.name);
-    if (part === undefined) throw new RulesRefused(`"${featureVersion.name}" is not in this log: nothing can be taken out`);
+    if (part === undefined)
+      throw new RulesRefused(`"${featureVersion.name}" is not in this log: nothing can be taken out`);
     return DisabledFeature.of(part);
   }
 
@@ -419,7 +449,10 @@ function loadWhole(feature: Feature, bytes: Uint8Array, needed: ReadonlyMap<stri
   return state;
 }
 
-function foundedHead(reader: ByteReader, { founding }: FeatureRegistry): { featureVersion: FeatureVersion; since: number } {
+function foundedHead(
+  reader: ByteReader,
+  { founding }: FeatureRegistry,
+): { featureVersion: FeatureVersion; since: number } {
   const name = reader.text(NAME_MAX);
   const version = reader.varint();
   const founder = founding.find((each) => each.name === name);

@@ -25,7 +25,9 @@ export function changedColumns(from: Plan<Fields>, to: Plan<Fields>): readonly C
   const [formerNames, defaults] = [to.was ?? {}, to.defaults ?? {}] as readonly AnyRow[];
   return columnsOf(to).map((column) => {
     const { name, schema } = column;
-    const source = [name, formerNames?.[name]].find((each) => typeof each === 'string' && Object.hasOwn(from.columns, each));
+    const source = [name, formerNames?.[name]].find(
+      (each) => typeof each === 'string' && Object.hasOwn(from.columns, each),
+    );
     const initial = defaults?.[name];
     return {
       ...column,
@@ -54,7 +56,9 @@ export function withKey(columns: readonly ChangedColumn[], plan: Plan<Fields>): 
 /** Whether former rows are those of the new plan as they are. */
 export function areSameRows(from: Plan<Fields>, columns: readonly ChangedColumn[]): boolean {
   const names = Object.keys(from.columns);
-  return names.length === columns.length && columns.every(({ name, source }, at) => name === names[at] && source === name);
+  return (
+    names.length === columns.length && columns.every(({ name, source }, at) => name === names[at] && source === name)
+  );
 }
 
 /** What makes a former row one of the new plan; `blank`: what its rows are made of. */
@@ -67,14 +71,22 @@ export function changedRow(columns: readonly ChangedColumn[], blank: AnyRow): (r
 }
 
 /** Why no row can go over, whatever is in it: sentences for the author. */
-export function columnFaults(from: Plan<Fields>, to: Plan<Fields>, columns: readonly ChangedColumn[]): readonly string[] {
+export function columnFaults(
+  from: Plan<Fields>,
+  to: Plan<Fields>,
+  columns: readonly ChangedColumn[],
+): readonly string[] {
   const keys = keysOf(to).map((key) => columns.find(({ name }) => name === key)?.source ?? key);
   if (keys.join('/') !== keyName(from)) {
-    return [`${from.name} had the key "${keyName(from)}", and has the key "${keyName(to)}" now: a key stays, so give the new table another name`];
+    return [
+      `${from.name} had the key "${keyName(from)}", and has the key "${keyName(to)}" now: a key stays, so give the new table another name`,
+    ];
   }
   return columns.flatMap(({ name, path, source, initial, fits, schema }) => {
     if (source === undefined && initial === undefined) {
-      return [`${path} is new, and the rows that are there have no value for it: say which one, with ${name}: ….default(value)`];
+      return [
+        `${path} is new, and the rows that are there have no value for it: say which one, with ${name}: ….default(value)`,
+      ];
     }
     if (fits !== 'other' || source === undefined) return [];
     const [was, is] = [formOf(from.columns[source] as Schema<unknown>), formOf(schema)].map(kindOf);
@@ -120,7 +132,8 @@ function takes(form: Form, former: Form): boolean {
   }
   if (form.kind === 'word') return former.kind === 'word' && former.words.every((word) => form.words.includes(word));
   if (form.kind === 'list') {
-    if (former.kind !== 'list' || form.max < former.max || (form.isDistinct === true && former.isDistinct !== true)) return false;
+    if (former.kind !== 'list' || form.max < former.max || (form.isDistinct === true && former.isDistinct !== true))
+      return false;
     return takes(form.of, former.of);
   }
   if (form.kind === 'object') {

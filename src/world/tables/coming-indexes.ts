@@ -59,12 +59,16 @@ export class ComingIndexes {
     for (const column of all) {
       const { name } = column;
       const from = column.source ?? JSON.stringify(column.initial);
-      if (column.fits === 'some') this.#all.set(`${name} fits ${JSON.stringify(column.schema.form)}`, new Misfits(column));
+      if (column.fits === 'some')
+        this.#all.set(`${name} fits ${JSON.stringify(column.schema.form)}`, new Misfits(column));
       const kind = unique.includes(name) ? 'unique' : 'by';
       if ((kind === 'unique' || by.includes(name)) && !has(kind, column)) {
         const index = kind === 'unique' ? new UniqueIndex() : new RingIndex(rows.turnOf);
         this.byValue.set(name, index);
-        this.#all.set(`${name} ${kind} ${from}`, index instanceof UniqueIndex ? new Uniques(column, index) : valuesOf(column, index));
+        this.#all.set(
+          `${name} ${kind} ${from}`,
+          index instanceof UniqueIndex ? new Uniques(column, index) : valuesOf(column, index),
+        );
       }
       const isTimer = timer?.column === name;
       if (!isTimer && !ordersOf(plan).includes(name)) continue;
@@ -174,7 +178,9 @@ class Uniques implements Coming {
   fault(): string | undefined {
     if (this.#others.size === 0) return undefined;
     const { path } = this.#column;
-    const named = leastOf(this.#others.keys()).map((value) => JSON.stringify(value)).join(', ');
+    const named = leastOf(this.#others.keys())
+      .map((value) => JSON.stringify(value))
+      .join(', ');
     const more = this.#others.size > NAMED_MAX ? ` and ${this.#others.size - NAMED_MAX} more` : '';
     return `${path} can't be unique, because several rows have the same: ${named}${more}. Change those rows first`;
   }

@@ -128,7 +128,8 @@ export class Table<Row extends object = object, Key extends Value = Value> {
 
   #insert(row: AnyRow): Row {
     const key = this.#key.of(row) as Key;
-    if (this.#keys.get(key) >= 0) throw new InvalidInputError(`${this.name} has a row ${shown(this.#key.shown(key))} already: update that one`);
+    if (this.#keys.get(key) >= 0)
+      throw new InvalidInputError(`${this.name} has a row ${shown(this.#key.shown(key))} already: update that one`);
     for (const column of this.#form.columns) if (column.isUnique) this.#mustBeFree(column, row[column.name] as Value);
     const many = this.#indexes.manyOf(row);
     const slot = this.#free.pop() ?? this.#slots++;
@@ -209,7 +210,10 @@ export class Table<Row extends object = object, Key extends Value = Value> {
   /** Rows in the order of their keys, or of an ordered column, equal values by key. */
   inOrder(column: string = keyName(this.plan), bounds: Bounds = {}): Row[] {
     if (column === keyName(this.plan)) this.#indexes.orderByKey(this.#order, (slot) => this.#pages.row(slot));
-    return this.#indexes.ordered(column).read(bounds).map((slot) => this.#pages.row(slot));
+    return this.#indexes
+      .ordered(column)
+      .read(bounds)
+      .map((slot) => this.#pages.row(slot));
   }
 
   /** The first row by an ordered column. */
@@ -256,7 +260,11 @@ export class Table<Row extends object = object, Key extends Value = Value> {
 
   /** What the archive has of a row: numbers and texts. */
   factOf(key: Value, row: object | undefined): Fact {
-    return { of: this.name, key: this.#key.shown(key), row: row === undefined ? null : (this.plan.archived?.(row as never) ?? this.#archived(row as AnyRow)) };
+    return {
+      of: this.name,
+      key: this.#key.shown(key),
+      row: row === undefined ? null : (this.plan.archived?.(row as never) ?? this.#archived(row as AnyRow)),
+    };
   }
 
   save(writer: ByteWriter): void {
@@ -272,7 +280,8 @@ export class Table<Row extends object = object, Key extends Value = Value> {
   *load(reader: ByteReader): Loading<undefined> {
     yield* this.#bytes.loadRows(reader, (row) => {
       const key = this.#key.of(row) as Key;
-      if (this.#keys.get(key) >= 0) throw new CorruptionError(`${this.name} ${shown(this.#key.shown(key))} is saved twice`);
+      if (this.#keys.get(key) >= 0)
+        throw new CorruptionError(`${this.name} ${shown(this.#key.shown(key))} is saved twice`);
       const whole = this.#form.isFrozen ? deepFrozen(row) : row;
       this.#put(this.#slots++, whole as Row, this.#indexes.manyOf(whole));
     });
@@ -315,7 +324,8 @@ export class Table<Row extends object = object, Key extends Value = Value> {
     this.#free = former.#free;
     this.#slots = former.#slots;
     this.#indexes = former.#indexes.successor(this.plan, this.#order.turnOf, { columns, coming });
-    if (this.#indexes.isManyNew) for (const slot of this.#order) this.#indexes.addMany(slot, this.#indexes.manyOf(this.#pages.row(slot)));
+    if (this.#indexes.isManyNew)
+      for (const slot of this.#order) this.#indexes.addMany(slot, this.#indexes.manyOf(this.#pages.row(slot)));
   }
 
   /** Brings rows up to date that nobody has touched since they were taken over, slice by slice; `undefined` where none is old. */
@@ -372,7 +382,9 @@ export class Table<Row extends object = object, Key extends Value = Value> {
   #slotToChange(key: Key): number {
     const slot = this.#keys.get(key);
     if (slot >= 0) return slot;
-    throw new InvalidInputError(`${this.name} has no row ${shown(this.#key.shown(key))} to update: look with get() first`);
+    throw new InvalidInputError(
+      `${this.name} has no row ${shown(this.#key.shown(key))} to update: look with get() first`,
+    );
   }
 
   #change(slot: number, changes: Partial<Row>): Row {
