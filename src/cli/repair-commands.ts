@@ -75,7 +75,9 @@ ${EXIT_HELP}`,
     });
   withJson(withData(program.command('replace')))
     .summary('replace a lost node')
-    .description('Replaces a node that will never come back. Its successor starts empty and copies the data from the others.')
+    .description(
+      'Replaces a node that will never come back. Its successor starts empty and copies the data from the others.',
+    )
     .argument('<node>', 'the lost node')
     .option('--host <address>', "the new node's address, if it runs on another machine", host)
     .addHelpText(

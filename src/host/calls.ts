@@ -30,7 +30,10 @@ const AGAIN_MS = 250;
 const KEY_MS = 600_000;
 const DAY_MS = 86_400_000;
 /** What a gateway says of a request that it doesn't hand on. Another one would say the same. */
-const REFUSED: ReadonlyMap<number, 'not-allowed' | 'bad-arguments'> = new Map([[statusOfRefusal['not-allowed'], 'not-allowed'], [statusOfRefusal['bad-arguments'], 'bad-arguments']]);
+const REFUSED: ReadonlyMap<number, 'not-allowed' | 'bad-arguments'> = new Map([
+  [statusOfRefusal['not-allowed'], 'not-allowed'],
+  [statusOfRefusal['bad-arguments'], 'bad-arguments'],
+]);
 /** How connections end that were open: the request may have arrived. */
 const BROKEN: readonly string[] = ['ECONNRESET', 'EPIPE', 'UND_ERR_SOCKET'];
 /** Nobody else has the same. */
@@ -54,7 +57,11 @@ export interface CallWish {
 }
 
 /** Makes a call as an operator. */
-export async function makeCall(wish: CallWish, { folder, isJson }: AskOptions, { terminal, clock }: Doors): Promise<number> {
+export async function makeCall(
+  wish: CallWish,
+  { folder, isJson }: AskOptions,
+  { terminal, clock }: Doors,
+): Promise<number> {
   const world = worldIn(folder, terminal);
   if (world === undefined) return EXIT_NOT_DONE;
   if (!isJsonText(wish.args)) {
@@ -67,7 +74,8 @@ export async function makeCall(wish: CallWish, { folder, isJson }: AskOptions, {
   else if (outcome.kind !== 'done') terminal.note(`${sentenceOf(wish.call, id, outcome)}\n`);
   else if (wish.isPreview === true) terminal.print(previewText(wish.call, outcome.value as Preview));
   else terminal.print(`${JSON.stringify(outcome.value)}\n`);
-  if (outcome.kind === 'done' && outcome.staffCall !== undefined && wish.why !== undefined && !isJson) terminal.note(`Recorded as staff call ${outcome.staffCall}.\n`);
+  if (outcome.kind === 'done' && outcome.staffCall !== undefined && wish.why !== undefined && !isJson)
+    terminal.note(`Recorded as staff call ${outcome.staffCall}.\n`);
   if (outcome.kind === 'done' || outcome.kind === 'waiting') return 0;
   return outcome.kind === 'rejected' && Object.hasOwn(statusOfRefusal, outcome.reason) ? EXIT_USAGE : EXIT_NOT_DONE;
 }
@@ -81,7 +89,12 @@ export function callAsOperator(
   const own = staffKey();
   if (own !== undefined) return decided([() => askGateway(own, { ...wish, id })], clock);
   const key = keyOf(world, { name: 'operator', endsAtMs: clock.wallMs() + KEY_MS, calls: undefined });
-  return decided(world.topology.nodes.filter(({ kind }) => kind === 'region').map((node) => () => askNode(node, { ...wish, id, key })), clock);
+  return decided(
+    world.topology.nodes
+      .filter(({ kind }) => kind === 'region')
+      .map((node) => () => askNode(node, { ...wish, id, key })),
+    clock,
+  );
 }
 
 /** Asks each region node once, at the same time: for what only one of them knows. Those that don't answer are missing. */
@@ -105,7 +118,8 @@ export interface OperatorsCall {
 }
 
 /** Each of these commands finds what it did before. */
-const RUN_AGAIN = 'The answer did not come in time, so this may have happened. Run the same command again: nothing happens twice.';
+const RUN_AGAIN =
+  'The answer did not come in time, so this may have happened. Run the same command again: nothing happens twice.';
 
 /**
  * Makes a call for a command that does more than one. If it isn't done, a sentence says why, and the result is `undefined`. `explain` has
@@ -119,7 +133,12 @@ export async function doneAsOperator(
 ): Promise<{ readonly value: unknown; readonly staffCall?: number } | undefined> {
   const outcome = await callAsOperator(world, { call, args: JSON.stringify(args), region: undefined, why, id }, clock);
   if (outcome.kind === 'done') return outcome;
-  const better = outcome.kind === 'rejected' ? explain(outcome.reason, outcome.detail) : outcome.kind === 'uncertain' ? RUN_AGAIN : undefined;
+  const better =
+    outcome.kind === 'rejected'
+      ? explain(outcome.reason, outcome.detail)
+      : outcome.kind === 'uncertain'
+        ? RUN_AGAIN
+        : undefined;
   terminal.note(`${better ?? sentenceOf(call, id, outcome)}\n`);
   return undefined;
 }
@@ -137,7 +156,11 @@ interface KeyWish {
 }
 
 /** Prints a key for a service that may make these calls, or for a tool of an operator's. */
-export function makeKey({ name, calls, days, isOperator }: KeyWish, { folder, isJson }: AskOptions, { terminal, clock }: Doors): number {
+export function makeKey(
+  { name, calls, days, isOperator }: KeyWish,
+  { folder, isJson }: AskOptions,
+  { terminal, clock }: Doors,
+): number {
   const fault = faultOf({ name, calls, isOperator });
   if (fault !== undefined) {
     terminal.note(`${fault}\n`);
@@ -206,19 +229,41 @@ async function decided(asks: readonly (() => Promise<StaffAnswer | undefined>)[]
 }
 
 /** `undefined` where nobody was reached. */
-function askNode({ host, httpPort }: NodePlan, { call, args, id, key, ...said }: Sent, answerMs?: number): Promise<StaffAnswer | undefined> {
+function askNode(
+  { host, httpPort }: NodePlan,
+  { call, args, id, key, ...said }: Sent,
+  answerMs?: number,
+): Promise<StaffAnswer | undefined> {
   const { region, why, isPreview, confirms, as } = said;
-  const words = Object.entries({ region, why, by: userName(), preview: isPreview === true ? '1' : undefined, confirms: confirms?.toString(), as: as?.toString() });
+  const words = Object.entries({
+    region,
+    why,
+    by: userName(),
+    preview: isPreview === true ? '1' : undefined,
+    confirms: confirms?.toString(),
+    as: as?.toString(),
+  });
   const query = `?${new URLSearchParams(words.filter((word): word is [string, string] => word[1] !== undefined)).toString()}`;
-  return post(`http://${atHost(host, httpPort)}${CALL_PATH}${encodeURI(call)}${query}`, { key, id, body: args ?? '' }, answerMs);
+  return post(
+    `http://${atHost(host, httpPort)}${CALL_PATH}${encodeURI(call)}${query}`,
+    { key, id, body: args ?? '' },
+    answerMs,
+  );
 }
 
-function askGateway({ url, key }: StaffKey, { call, args = 'null', id, isPreview: preview, ...said }: Omit<Sent, 'key'>): Promise<StaffAnswer | undefined> {
+function askGateway(
+  { url, key }: StaffKey,
+  { call, args = 'null', id, isPreview: preview, ...said }: Omit<Sent, 'key'>,
+): Promise<StaffAnswer | undefined> {
   const body = JSON.stringify({ ...said, args: JSON.parse(args), preview });
   return post(`${url}${CALLS_PATH}${encodeURI(call)}`, { key, id, body });
 }
 
-async function post(url: string, { key, id, body }: { readonly key: string; readonly id: string; readonly body: string }, answerMs: number = ANSWER_MS_MAX): Promise<StaffAnswer | undefined> {
+async function post(
+  url: string,
+  { key, id, body }: { readonly key: string; readonly id: string; readonly body: string },
+  answerMs: number = ANSWER_MS_MAX,
+): Promise<StaffAnswer | undefined> {
   try {
     const headers = { authorization: `Bearer ${key}`, [ID_HEADER]: id };
     const answer = await fetch(url, { method: 'POST', headers, body, signal: AbortSignal.timeout(answerMs) });
@@ -242,13 +287,21 @@ function isBroken(cause: unknown): boolean {
 /** For people. */
 function previewText(call: string, preview: Preview): string {
   const { outcome } = preview;
-  if (outcome.kind === 'rejected') return `${call} would be refused: ${outcome.reason}${outcome.detail === undefined ? '' : ` (${outcome.detail})`}.\n`;
-  return [`${call} would return ${JSON.stringify(outcome.value)}. Nothing is done yet.`, ...changesIn(preview).map(plainText), ''].join('\n');
+  if (outcome.kind === 'rejected')
+    return `${call} would be refused: ${outcome.reason}${outcome.detail === undefined ? '' : ` (${outcome.detail})`}.\n`;
+  return [
+    `${call} would return ${JSON.stringify(outcome.value)}. Nothing is done yet.`,
+    ...changesIn(preview).map(plainText),
+    '',
+  ].join('\n');
 }
 
 /** A line for each thing that would change. */
 export function changesIn({ moves, rows }: Pick<Preview, 'moves' | 'rows'>): readonly string[] {
-  return [...moves.map(describeMove), ...rows.map(({ of, key, row }) => `${of} ${key}: ${row === null ? 'deleted' : JSON.stringify(row)}`)];
+  return [
+    ...moves.map(describeMove),
+    ...rows.map(({ of, key, row }) => `${of} ${key}: ${row === null ? 'deleted' : JSON.stringify(row)}`),
+  ];
 }
 
 function refusedWith(call: string, id: string, { reason, detail }: Extract<StaffAnswer, { kind: 'rejected' }>): string {

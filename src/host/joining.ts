@@ -52,7 +52,8 @@ export function knownWorld({ folder, keyMark, here, found, given, heard }: Joini
     known = laterOf(known, report, { folder, host, given });
   }
   const moved = here.find((name) => found !== undefined && hostOf(found, name) !== hostOf(known, name));
-  if (moved === undefined) return known === undefined || heard.size === 0 ? known : { ...known, others: [...heard.values()] };
+  if (moved === undefined)
+    return known === undefined || heard.size === 0 ? known : { ...known, others: [...heard.values()] };
   throw new StartError(
     `${moved} was replaced while this machine was unreachable, and now runs at ${hostOf(known, moved)}: leave it out of --only ` +
       'here, or replace it once more with this machine as its --host.',
@@ -99,7 +100,9 @@ function laterOf(
   }
   if (known === undefined) return { folder, basePort: basePortOf(topology.nodes), topology, own, stock, published };
   const isNews = published !== undefined && isLater(published, known.published);
-  const world = isNews ? { ...known, topology: withHistory(known.topology, topology), own: published.own, published } : known;
+  const world = isNews
+    ? { ...known, topology: withHistory(known.topology, topology), own: published.own, published }
+    : known;
   if (lineage.kind !== 'earlier') return world;
   const gone = [...(world.gone ?? []), ...goneSince(world.topology, topology)];
   return { ...world, topology: withHistory(topology, world.topology), gone };
@@ -130,7 +133,10 @@ export function askOthers(folder: string): AskOthers {
       for (const host of isNews ? machines.reports.keys() : []) await fetchCode(folder, machines, host);
       const digest = known?.published?.own.digest;
       if (digest === undefined || isCodeKept(folder, digest)) return known;
-      throw new StartError('No other machine sends the features that were published in this world: start again in a moment.', { mayPass: true });
+      throw new StartError(
+        'No other machine sends the features that were published in this world: start again in a moment.',
+        { mayPass: true },
+      );
     } finally {
       await apart.close();
     }

@@ -12,7 +12,13 @@ import { codeBesides, type PublishedCode } from './kept-code.ts';
 import type { DirectedFault, Network } from './network.ts';
 import { NODE_ACTIONS, type NodeAction, type NodeControl } from './node-process.ts';
 import {
-  checkpointsOf, codeIn, type CopyCheckpoints, findRestorable, type Restored, restoreRegion, setCopiesAside,
+  checkpointsOf,
+  codeIn,
+  type CopyCheckpoints,
+  findRestorable,
+  type Restored,
+  restoreRegion,
+  setCopiesAside,
 } from './restoring.ts';
 import type { StaffCall } from './staff-history.ts';
 import { type LinesPage, type LinesQuestion, LogsInFolder } from './undo/audit-logs.ts';

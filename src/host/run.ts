@@ -34,7 +34,15 @@ import type { NodeFacts, WorldView } from './view.ts';
 import { pauseUntil, repeat, waitFor } from './waits.ts';
 import { wanDelays } from './wan.ts';
 import { Watch } from './watch.ts';
-import { adoptReplaced, isHere, nodeCommand, type NodeWishes, publishWorld, type RetiredNode, type World } from './world-folder.ts';
+import {
+  adoptReplaced,
+  isHere,
+  nodeCommand,
+  type NodeWishes,
+  publishWorld,
+  type RetiredNode,
+  type World,
+} from './world-folder.ts';
 
 const LOOK_EVERY_MS = 1_000;
 /** Followers learn of the last commit with the next heartbeat. */
@@ -222,7 +230,12 @@ export class Run {
     const { acceptsLossOf = [] } = this.#options;
     if (!names.every((name) => acceptsLossOf.includes(name))) return false;
     const lost = this.#world.topology.nodes.filter(({ name }) => names.includes(name));
-    this.#home().publish(withLost(this.#world.topology, lost.map(({ id }) => id)));
+    this.#home().publish(
+      withLost(
+        this.#world.topology,
+        lost.map(({ id }) => id),
+      ),
+    );
     this.#show.event(`the world continues without ${names.join(' and ')}. Data that only they had is lost`);
     return true;
   }
@@ -253,7 +266,10 @@ export class Run {
   }
 
   #nodeControl(name: string): NodeControl | undefined {
-    return (isHere(this.#world, name) ? this.#supervisor.nodeControl(name) : undefined) ?? this.#apart?.machines.nodeControl(name);
+    return (
+      (isHere(this.#world, name) ? this.#supervisor.nodeControl(name) : undefined) ??
+      this.#apart?.machines.nodeControl(name)
+    );
   }
 
   /** Of all nodes, in the order of the topology. */
@@ -277,7 +293,8 @@ export class Run {
       nodeControl: (name) => this.#supervisor.nodeControl(name),
       network: this.#network,
       adopt: ({ topology }) => this.#learner.learn(topology),
-      takeOver: async (host, step, digest) => this.#watch !== undefined && takeOver(this.#changeable(this.#watch), host, { step, digest }),
+      takeOver: async (host, step, digest) =>
+        this.#watch !== undefined && takeOver(this.#changeable(this.#watch), host, { step, digest }),
       worldEnds: async (isOver) => {
         if (isOver) this.#stops.stop();
         else await this.#supervisor.forewarn();
@@ -394,10 +411,7 @@ export class Run {
     return watch.standings().every(({ isEqual, trailing }) => isEqual && trailing === 0);
   }
 
-  #report(
-    watch: Watch,
-    found: Pick<Findings, 'startMs' | 'crowd'> & { readonly readyAtMs: number },
-  ): Report {
+  #report(watch: Watch, found: Pick<Findings, 'startMs' | 'crowd'> & { readonly readyAtMs: number }): Report {
     const { readyAtMs, ...rest } = found;
     return reportOf({
       ...rest,

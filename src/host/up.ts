@@ -35,7 +35,12 @@ export interface UpOptions extends RunOptions, UpWish {
 export async function runUp(options: UpOptions, doors: RunDoors): Promise<number> {
   const { clock, entropy, terminal } = doors;
   const booting = { clock, note: terminal.note };
-  const { changes, passedOver, toTry, world: planned } = await onceBooted(async () => {
+  const {
+    changes,
+    passedOver,
+    toTry,
+    world: planned,
+  } = await onceBooted(async () => {
     const plan = await planUp(options, entropy, askOthers(options.folder));
     const { here, topology } = plan.world;
     if (here !== undefined) await requireHosts(topology.nodes.filter(({ name }) => here.includes(name)));
@@ -45,7 +50,9 @@ export async function runUp(options: UpOptions, doors: RunDoors): Promise<number
   const world = withFolder(planned);
   for (const line of changes) terminal.note(`This world changes: ${line}.\n`);
   if (passedOver !== undefined) {
-    terminal.note(`${passedOver} is older than the published features, so this machine uses those. To go back, publish the file.\n`);
+    terminal.note(
+      `${passedOver} is older than the published features, so this machine uses those. To go back, publish the file.\n`,
+    );
   }
   const run = new Run(world, { ...options, isChanging: toTry !== undefined }, doors);
   const tryIt = async (): Promise<void> => {
@@ -68,7 +75,9 @@ function refuseLoss({ here, topology }: World, names: readonly string[] = []): v
   const isNamed = (id: NodeId): boolean => topology.nodes.some((node) => node.id === id && names.includes(node.name));
   const emptied = topology.groups.find(({ members }) => members.every(isNamed));
   if (emptied !== undefined) {
-    throw new StartError(`No member of ${emptied.name} would be left to go on: name fewer with --accept-loss, or begin from a backup with --backup.`);
+    throw new StartError(
+      `No member of ${emptied.name} would be left to go on: name fewer with --accept-loss, or begin from a backup with --backup.`,
+    );
   }
   if (names.length === 0 || here === undefined) return;
   throw new StartError(
@@ -89,7 +98,9 @@ export async function dryRun(options: DryRunOptions, doors: Omit<RunDoors, 'scri
   const plan = await planUp(options, doors.entropy, askOthers(folder));
   const isRunning = plan.former !== undefined && livingNodes(plan.former).length > 0;
   if (isRunning || (await supervisorOf(folder)) !== undefined) {
-    throw new StartError(`The world in ${folder} is running. Stop it with ${toType('down', folder)} first, or test the change with \`bluemarble publish --dry-run\`.`);
+    throw new StartError(
+      `The world in ${folder} is running. Stop it with ${toType('down', folder)} first, or test the change with \`bluemarble publish --dry-run\`.`,
+    );
   }
   const trial = plan.toTry === undefined ? { logs: [] } : await tryChange(plan.toTry, { clock, limitMs });
   printResult(terminal, isJson, reportOf(plan, trial), linesOf(plan, trial));
@@ -105,11 +116,7 @@ function reportOf({ world, former, changes }: PlannedWorld, { logs, refusal }: C
 function linesOf({ world, former, changes }: PlannedWorld, { logs }: ChangeTrial): readonly string[] {
   if (former === undefined) return [`There is no world in ${world.folder} yet. The next start creates one.`];
   if (changes.length === 0) return ['The next start changes nothing.'];
-  return [
-    'The next start changes this world:',
-    ...changes.map((line) => `  ${line}`),
-    ...logs.flatMap(logLines),
-  ];
+  return ['The next start changes this world:', ...changes.map((line) => `  ${line}`), ...logs.flatMap(logLines)];
 }
 
 export interface UpWish {
@@ -151,7 +158,8 @@ export async function planUp(wish: UpWish, entropy: Entropy, askOthers: AskOther
   const first = found === undefined ? topologyWith(named?.features)?.topology : undefined;
   refuseHere(here, found?.topology ?? first, wish);
   const reported = here === undefined ? found : await askOthers({ found, given: first, here });
-  const published = reported?.published && isSaidBefore(reported, named) ? keptFile(folder, reported.published.own) : undefined;
+  const published =
+    reported?.published && isSaidBefore(reported, named) ? keptFile(folder, reported.published.own) : undefined;
   const file = published ?? named ?? (await rememberedFile(found));
   const given = topologyWith(file?.features);
   const isTaken = reported === undefined || mayChange(reported, file);

@@ -46,18 +46,34 @@ test('another key, another topology and a place that was given away are refused 
     const start = (): unknown => knownWorld({ ...here, found: world(founded), heard: heard(founded), ...joining });
     assert.throws(start, (cause) => cause instanceof StartError && why.test(cause.message));
   };
-  refused({ heard: heard(founded, 'other') }, /The world\.key in \/w is not that of 10\.0\.0\.2: .* copy it from there\./);
+  refused(
+    { heard: heard(founded, 'other') },
+    /The world\.key in \/w is not that of 10\.0\.0\.2: .* copy it from there\./,
+  );
   const nodes = founded.nodes.map((node) => (node.name === 'west' ? { ...node, httpPort: 80 } : node));
-  refused({ heard: heard({ ...founded, nodes }) }, /not that of 10\.0\.0\.2, beginning with nodes\.3\.httpPort: start all/);
+  refused(
+    { heard: heard({ ...founded, nodes }) },
+    /not that of 10\.0\.0\.2, beginning with nodes\.3\.httpPort: start all/,
+  );
   const { topology } = replaceNode(founded, nodeId(5), '10.0.0.9');
-  refused({ heard: heard(topology) }, /east was replaced while this machine was unreachable, and now runs at 10\.0\.0\.9/);
+  refused(
+    { heard: heard(topology) },
+    /east was replaced while this machine was unreachable, and now runs at 10\.0\.0\.9/,
+  );
 });
 
 test('a machine goes back to its former features as long as another one runs them', () => {
   const stock = { holdings: 3 };
-  const [before, after] = [1, 2].map((version) => ({ file: '/homes.ts', versions: { homes: version }, digest: `of ${version}` }));
+  const [before, after] = [1, 2].map((version) => ({
+    file: '/homes.ts',
+    versions: { homes: version },
+    digest: `of ${version}`,
+  }));
   const withHomes = (features: readonly string[]): Topology => {
-    return { ...founded, groups: founded.groups.map((group) => ({ ...group, features: [...group.features, ...features] })) };
+    return {
+      ...founded,
+      groups: founded.groups.map((group) => ({ ...group, features: [...group.features, ...features] })),
+    };
   };
   const found = { ...world(withHomes(['homes', 'nests'])), own: after, stock };
   const others = [{ topology: withHomes(['homes']), own: before, stock }];
@@ -69,5 +85,8 @@ test('a machine goes back to its former features as long as another one runs the
   assert.equal(asBefore(upgraded, { own: before, stock }), upgraded);
   // The same for another release without features of a studio's.
   const newer = { ...world(withHomes(['dungeons'])), stock: { holdings: 3, dungeons: 1 } };
-  assert.deepEqual(asBefore({ ...newer, others: [{ topology: founded, stock }] }, { own: undefined, stock }).topology, founded);
+  assert.deepEqual(
+    asBefore({ ...newer, others: [{ topology: founded, stock }] }, { own: undefined, stock }).topology,
+    founded,
+  );
 });

@@ -5,7 +5,13 @@ import { appendFileSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSyn
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test, { type TestContext } from 'node:test';
-import { BackupPart, HOLD_MS_MAX, KEPT_MS_MAX, type PartAnswer, type PartQuestion } from '../../src/host/backup/part.ts';
+import {
+  BackupPart,
+  HOLD_MS_MAX,
+  KEPT_MS_MAX,
+  type PartAnswer,
+  type PartQuestion,
+} from '../../src/host/backup/part.ts';
 import type { NodeFacts } from '../../src/host/view.ts';
 import { VirtualClock } from '../support/virtual-clock.ts';
 import { waitUntil } from '../support/wait-until.ts';
@@ -30,7 +36,14 @@ function machine(t: TestContext): Machine {
   for (const [name, text] of Object.entries(files)) writeFileSync(join(folder, 'global-1', name), text);
   const child = spawn('sleep', ['600']);
   t.after(() => child.kill('SIGKILL'));
-  const facts = { name: 'global-1', condition: 'up', pid: child.pid, selfExits: 0, outsideEnds: 0, cause: undefined } as NodeFacts;
+  const facts = {
+    name: 'global-1',
+    condition: 'up',
+    pid: child.pid,
+    selfExits: 0,
+    outsideEnds: 0,
+    cause: undefined,
+  } as NodeFacts;
   const clock = new VirtualClock();
   const part = new BackupPart({ folder, clock, facts: () => [facts] });
   part.start();
@@ -44,32 +57,40 @@ function machine(t: TestContext): Machine {
   };
 }
 
-test('nodes stand still while their files are set apart, and what they write later is not in them', { skip }, async (t) => {
-  const { apart, ask, until } = machine(t);
-  assert.deepEqual(await ask('hold'), { kind: 'held', nodes: ['global-1'] });
-  await until('still');
-  const cut = await ask('cut');
-  assert.ok(cut?.kind === 'cut');
-  const files = cut.files.map(({ path, bytes }) => `${path} ${bytes}`);
-  assert.deepEqual(files, ['global-1/books-auth.bin 4', 'global-1/journal-0000000000000001.log 3']);
-  assert.equal((await ask('release'))?.kind, 'released');
-  await until('running');
-  appendFileSync(join(apart, '..', '..', 'global-1', 'books-auth.bin'), 'more');
-  assert.equal((await ask('read'))?.kind, 'refused', 'no file is named');
-  assert.equal(cut.files[0]?.bytes, 4);
-  await ask('drop');
-  assert.equal(existsSync(apart), false);
-});
+test(
+  'nodes stand still while their files are set apart, and what they write later is not in them',
+  { skip },
+  async (t) => {
+    const { apart, ask, until } = machine(t);
+    assert.deepEqual(await ask('hold'), { kind: 'held', nodes: ['global-1'] });
+    await until('still');
+    const cut = await ask('cut');
+    assert.ok(cut?.kind === 'cut');
+    const files = cut.files.map(({ path, bytes }) => `${path} ${bytes}`);
+    assert.deepEqual(files, ['global-1/books-auth.bin 4', 'global-1/journal-0000000000000001.log 3']);
+    assert.equal((await ask('release'))?.kind, 'released');
+    await until('running');
+    appendFileSync(join(apart, '..', '..', 'global-1', 'books-auth.bin'), 'more');
+    assert.equal((await ask('read'))?.kind, 'refused', 'no file is named');
+    assert.equal(cut.files[0]?.bytes, 4);
+    await ask('drop');
+    assert.equal(existsSync(apart), false);
+  },
+);
 
-test('nodes go on by themselves when whoever holds them is gone, and there is no backup of that', { skip }, async (t) => {
-  const { ask, clock, until } = machine(t);
-  await ask('hold');
-  await until('still');
-  clock.advance(HOLD_MS_MAX);
-  await until('running');
-  assert.equal((await ask('cut'))?.kind, 'refused');
-  assert.equal((await ask('release'))?.kind, 'refused');
-});
+test(
+  'nodes go on by themselves when whoever holds them is gone, and there is no backup of that',
+  { skip },
+  async (t) => {
+    const { ask, clock, until } = machine(t);
+    await ask('hold');
+    await until('still');
+    clock.advance(HOLD_MS_MAX);
+    await until('running');
+    assert.equal((await ask('cut'))?.kind, 'refused');
+    assert.equal((await ask('release'))?.kind, 'refused');
+  },
+);
 
 test('one backup is taken at a time, and one whose taker is gone is forgotten', { skip }, async (t) => {
   const { apart, ask, clock } = machine(t);

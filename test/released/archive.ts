@@ -2,7 +2,16 @@
 //
 // Tests open them, `logs.ts` replays them, `pack.ts` and `pack-node.ts` make new ones. Archives are tar, compressed with zstd.
 import { execFileSync } from 'node:child_process';
-import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import {
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
 import { dirname, join } from 'node:path';
 import { constants, zstdCompressSync, zstdDecompressSync } from 'node:zlib';
 
@@ -33,9 +42,8 @@ export function worldNames(): readonly string[] {
 export function filesOf(world: string): Files {
   const tar = zstdDecompressSync(readFileSync(join(WORLDS, `${world}.tar.zst`)));
   const files = new Map<string, Uint8Array>();
-  for (let at = 0; at < tar.length; ) {
-    const field = (from: number, to: number): string =>
-      tar.toString('utf8', at + from, at + to).replace(/\0.*$/s, '');
+  for (let at = 0; at < tar.length;) {
+    const field = (from: number, to: number): string => tar.toString('utf8', at + from, at + to).replace(/\0.*$/s, '');
     const size = Number.parseInt(field(124, 136), 8) || 0;
     const start = at + BLOCK_BYTES;
     if (field(156, 157) === FILE) files.set(field(0, 100).replace(/^\.\//, ''), tar.subarray(start, start + size));

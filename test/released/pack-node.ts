@@ -22,7 +22,8 @@ function importedBy(first: string): ReadonlySet<string> {
   const files = new Set([first]);
   for (const file of files) {
     const text = readFileSync(join(checkout, file), 'utf8');
-    for (const [, path = ''] of text.matchAll(/(?:from |import\(|import |URL\()'(\.[^']+\.\w+)'/g)) files.add(join(dirname(file), path));
+    for (const [, path = ''] of text.matchAll(/(?:from |import\(|import |URL\()'(\.[^']+\.\w+)'/g))
+      files.add(join(dirname(file), path));
   }
   return files;
 }

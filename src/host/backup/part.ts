@@ -124,12 +124,15 @@ export class BackupPart {
   #release(id: string): PartAnswer {
     const { clock, facts } = this.#o;
     const hold = this.#hold;
-    if (hold?.id !== id) return refused(`the nodes went on after ${HOLD_MS_MAX / 1_000} s, because the disk was too slow`);
+    if (hold?.id !== id)
+      return refused(`the nodes went on after ${HOLD_MS_MAX / 1_000} s, because the disk was too slow`);
     this.#hold = undefined;
     hold.cancel();
     const now = facts().flatMap(({ pid }) => pid ?? []);
     for (const pid of hold.pids) signalProcess(pid, 'SIGCONT');
-    const areSame = now.every((pid) => hold.pids.includes(pid) || facts().some((each) => each.pid === pid && each.condition === 'paused'));
+    const areSame = now.every(
+      (pid) => hold.pids.includes(pid) || facts().some((each) => each.pid === pid && each.condition === 'paused'),
+    );
     if (!areSame) return refused('a node started meanwhile');
     return { kind: 'released', heldMs: clock.monotonicMs() - hold.sinceMs };
   }

@@ -83,7 +83,9 @@ async function askedHere(world: World, clock: Clock): Promise<BackupPeer> {
   const { folder, topology } = world;
   const living = livingNodes(world).map(({ name }) => name);
   if (living.length > 0) {
-    throw new StartError(`${living.join(', ')} run without a supervisor: stop them with ${toType('down', folder)} first.`);
+    throw new StartError(
+      `${living.join(', ')} run without a supervisor: stop them with ${toType('down', folder)} first.`,
+    );
   }
   const inUse = `A world was started in ${folder} at this moment: take the backup again.`;
   const claim = await serveControl({ folder, inUse }, async () => null);
@@ -110,7 +112,9 @@ function openApart(folder: string, others: Others, question: (step: PartQuestion
     },
     async askAll(step, hosts) {
       const all = hosts ?? [...machines.reports.keys()];
-      const answers = all.map(async (host) => [host, await machines.askOne(host, question(step), STEP_MS_MAX)] as const);
+      const answers = all.map(
+        async (host) => [host, await machines.askOne(host, question(step), STEP_MS_MAX)] as const,
+      );
       return new Map(await Promise.all(answers)) as ReadonlyMap<string, PartAnswer | undefined>;
     },
     fetch: ({ host, file }, into) =>

@@ -47,7 +47,9 @@ export async function takeBackup({ folder, into, isJson }: BackupWish, { clock, 
     const { world } = parts;
     const outside = world.topology.groups.find(({ log }) => log === 'etcd');
     if (outside !== undefined) {
-      throw new StartError(`The log of ${outside.name} is in etcd: stop the world, and back up its folder and etcd together.`);
+      throw new StartError(
+        `The log of ${outside.name} is in etcd: stop the world, and back up its folder and etcd together.`,
+      );
     }
     await calm(parts, clock);
     const moment = await cutAll(parts);
@@ -55,7 +57,15 @@ export async function takeBackup({ folder, into, isJson }: BackupWish, { clock, 
     publishJson(draft, UNFINISHED_FILE, {});
     const files = [...(await fetchAll(parts, moment, draft)), ...(await describe(parts, moment, draft))];
     const { heldMs, nodes, away } = moment;
-    const contents: BackupContents = { format: 1, world: world.topology.world, takenAtMs: clock.wallMs(), heldMs, nodes, away, files };
+    const contents: BackupContents = {
+      format: 1,
+      world: world.topology.world,
+      takenAtMs: clock.wallMs(),
+      heldMs,
+      nodes,
+      away,
+      files,
+    };
     publishJson(draft, CONTENTS_FILE, contents);
     readContents(draft);
     removeFile(draft, UNFINISHED_FILE);
@@ -171,7 +181,11 @@ function withAnother(topology: Topology, name: string): Topology {
 function notify(
   into: string,
   contents: BackupContents,
-  { isJson, isRunning, terminal }: { readonly isJson: boolean; readonly isRunning: boolean; readonly terminal: Terminal },
+  {
+    isJson,
+    isRunning,
+    terminal,
+  }: { readonly isJson: boolean; readonly isRunning: boolean; readonly terminal: Terminal },
 ): void {
   const { files, ...rest } = contents;
   const bytes = files.reduce((sum, file) => sum + file.bytes, 0);

@@ -17,16 +17,20 @@ export function withShards(topology: Topology, count: number): Topology {
     throw new InvalidInputError(`No group of the topology has the feature "${SHARDS}": add it to that of "holdings".`);
   }
   if (count < shards.length || count > SHARDS_MAX) {
-    throw new InvalidInputError(`The economy has ${shards.length} shards: it may have up to ${SHARDS_MAX}, and never fewer.`);
+    throw new InvalidInputError(
+      `The economy has ${shards.length} shards: it may have up to ${SHARDS_MAX}, and never fewer.`,
+    );
   }
-  const isInEach = ({ name, isSharded, isEverywhere }: Feature): boolean => isSharded === true || (isEverywhere === true && hub.features.includes(name));
+  const isInEach = ({ name, isSharded, isEverywhere }: Feature): boolean =>
+    isSharded === true || (isEverywhere === true && hub.features.includes(name));
   const features = stockFeatures.filter(isInEach).map(({ name }) => name);
   const taken = new Set([...groups, ...regions].map(({ number }) => number));
   const names = new Set(groups.map(({ name }) => name));
   const further: GroupPlan[] = [];
   for (let place = shards.length + 1; place <= count; place++) {
     const name = `${hub.name}-${place}`;
-    if (names.has(name)) throw new InvalidInputError(`There is a group ${name} that is no shard: give it another name.`);
+    if (names.has(name))
+      throw new InvalidInputError(`There is a group ${name} that is no shard: give it another name.`);
     const { members, reads, leaseDriftPerMille, log } = hub;
     const number = firstFree(taken);
     taken.add(number);
