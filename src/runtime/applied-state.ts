@@ -43,6 +43,8 @@ const STAGGER = 0.15;
 const RENEWED_EVERY_MS = 86_400_000;
 /** Entries applied in one go; the rest waits until what arrived meanwhile was read. */
 const APPLY_ENTRIES_MAX = 1_024;
+/** Applying also stops after this time, so that costly rules can't hold up heartbeats. */
+const APPLY_MS_MAX = 5;
 
 /** When states are saved and hashed, and how much log stays behind them; tests and the simulator make all of it small. */
 export interface StateLimits extends Partial<HashPlaces> {
@@ -206,7 +208,12 @@ export class AppliedState {
   apply(notify: Applied): boolean {
     if (this.#applied >= this.#log.commit) return false;
     const entries = this.#log.committedAfter(this.#applied, APPLY_ENTRIES_MAX);
-    for (const entry of entries) this.#applyOne(entry, notify);
+    const { clock } = this.#o;
+    const untilMs = clock.monotonicMs() + APPLY_MS_MAX;
+    for (const entry of entries) {
+      this.#applyOne(entry, notify);
+      if (clock.monotonicMs() >= untilMs) break;
+    }
     return entries.length > 0;
   }
 
@@ -247,9 +254,14 @@ export class AppliedState {
   }
 
   checkpointIfDue(): void {
-    const { clock, limits: { checkpointEveryMs } } = this.#o;
+    const {
+      clock,
+      limits: { checkpointEveryMs },
+    } = this.#o;
     if (this.#bytesSince === 0) return;
-    const isOld = checkpointEveryMs !== undefined && (clock.monotonicMs() - this.#checkpointMs >= checkpointEveryMs || this.#isStale);
+    const isOld =
+      checkpointEveryMs !== undefined &&
+      (clock.monotonicMs() - this.#checkpointMs >= checkpointEveryMs || this.#isStale);
     if (isOld || this.#bytesSince >= this.#dueBytes) this.takeCheckpoint();
   }
 
