@@ -146,9 +146,14 @@ export class StoreCopy implements Group {
     const { recovered, snapshot } = startingPoint(options, storage);
     this.#log = new EntryQueue(snapshot);
     const wake = (): void => this.#loop.wake();
-    this.#state = new AppliedState({ ...options, ...storage, machine: states, log: this.#log, limits, guarded, wake }, snapshot);
+    this.#state = new AppliedState(
+      { ...options, ...storage, machine: states, log: this.#log, limits, guarded, wake },
+      snapshot,
+    );
     this.#log.push(recovered.entries);
-    while (understood(`the log of ${this.name} behind entry ${this.#state.applied}`, () => this.#state.apply(() => {})));
+    while (
+      understood(`the log of ${this.name} behind entry ${this.#state.applied}`, () => this.#state.apply(() => {}))
+    );
     this.#afterFlush = new AfterFlush({ journal: storage.journal, done: (step) => step(), guarded });
     this.#gossip = new Gossip({
       others: copies.filter((node) => node !== self),

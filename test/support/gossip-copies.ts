@@ -5,7 +5,15 @@
 // disk has all that was done before. `gossip-guarantees.ts` is told of whatever somebody was answered.
 import { type NodeId, nodeId } from '../../src/base/id.ts';
 import { Random } from '../../src/base/random.ts';
-import { Context, decode, decodeContext, encode, encodeContext, ORSet, type State } from '../../src/protocols/crdt/index.ts';
+import {
+  Context,
+  decode,
+  decodeContext,
+  encode,
+  encodeContext,
+  ORSet,
+  type State,
+} from '../../src/protocols/crdt/index.ts';
 import { decodeMessage, encodeMessage, type Envelope } from '../../src/protocols/gossip/codec.ts';
 import { Gossip, type Level, type ReplicaContents } from '../../src/protocols/gossip/gossip.ts';
 import { EventQueue } from '../../src/sim/machine/queue.ts';
@@ -108,7 +116,15 @@ export class GossipCopies {
     this.#random = new Random(options.seed);
     this.lost = options.lost;
     const ids = Array.from({ length: options.size }, (_, i) => nodeId(i + 1));
-    this.copies = new Map(ids.map((id) => [id, new Copy(id, ids.filter((other) => other !== id))]));
+    this.copies = new Map(
+      ids.map((id) => [
+        id,
+        new Copy(
+          id,
+          ids.filter((other) => other !== id),
+        ),
+      ]),
+    );
     this.promises = new GossipGuarantees(this.copies);
     for (const id of ids) this.start(this.of(id));
   }
@@ -200,7 +216,10 @@ export class GossipCopies {
   picture(): string {
     return [...this.copies.values()]
       .map(({ id, isAlive, isLevel, isOpen, replica, set, gossip }) => {
-        const standing = gossip.standing().map(({ node, behind }) => `${node} -${behind}`).join(', ');
+        const standing = gossip
+          .standing()
+          .map(({ node, behind }) => `${node} -${behind}`)
+          .join(', ');
         return JSON.stringify({ id, isAlive, isLevel, isOpen, replica, size: set.size, standing });
       })
       .join('\n');
@@ -355,7 +374,10 @@ export class GossipCopies {
   }
 
   #parted(a: NodeId, b: NodeId): void {
-    for (const [self, other] of [[a, b], [b, a]] as const) {
+    for (const [self, other] of [
+      [a, b],
+      [b, a],
+    ] as const) {
       this.#breaks.set(link(self, other), (this.#breaks.get(link(self, other)) ?? 0) + 1);
       if (this.of(self).isAlive) this.of(self).gossip.lost(other);
     }

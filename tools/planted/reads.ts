@@ -32,8 +32,8 @@ export const inReads: readonly PlantedFault[] = [
     changes: [
       {
         file: 'protocols/raft/replication.ts',
-        from: `(s.progress.get(node)?.answeredRound ?? 0) >= round,`,
-        to: `(s.progress.get(node)?.answeredRound ?? 0) >= Math.min(round, 1),`,
+        from: `(s.progress.get(node)?.answeredRound ?? 0) >= round`,
+        to: `(s.progress.get(node)?.answeredRound ?? 0) >= Math.min(round, 1)`,
       },
     ],
   },

@@ -103,7 +103,11 @@ export class Gossip {
   #failed: number[] = [];
 
   /** `firstStream`: above 0, and no number that this node has given to a stream of late. */
-  constructor(o: { readonly others: readonly NodeId[]; readonly replica: ReplicaContents; readonly firstStream: number }) {
+  constructor(o: {
+    readonly others: readonly NodeId[];
+    readonly replica: ReplicaContents;
+    readonly firstStream: number;
+  }) {
     this.#replica = o.replica;
     this.#stream = o.firstStream;
     this.#peers = new Map(o.others.map((node) => [node, unheard()]));
@@ -291,11 +295,7 @@ export class Gossip {
     if (mark > 0) this.#send(node, { kind: 'held', stream, mark });
   }
 
-  #gather(
-    asked: Pick<Gathering, 'ticket' | 'part' | 'needs' | 'isRead'>,
-    nowMs: number,
-    session: number,
-  ): void {
+  #gather(asked: Pick<Gathering, 'ticket' | 'part' | 'needs' | 'isRead'>, nowMs: number, session: number): void {
     const { ticket, part } = asked;
     const gathering: Gathering = {
       ...asked,

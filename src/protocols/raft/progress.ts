@@ -49,8 +49,7 @@ export class Progress {
 
   get canSend(): boolean {
     const { length } = this.#inFlight;
-    const hasRoom =
-      length < this.#inFlightAppendsMax && this.#inFlightBytes < IN_FLIGHT_BYTES_MAX;
+    const hasRoom = length < this.#inFlightAppendsMax && this.#inFlightBytes < IN_FLIGHT_BYTES_MAX;
     return this.state === 'replicate' && hasRoom;
   }
 

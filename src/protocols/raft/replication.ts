@@ -24,8 +24,7 @@ export function becomeLeader(s: RaftState): void {
   s.lostLeader = undefined;
   s.campaigns = 0;
   s.votes.clear();
-  const fresh = (): Progress =>
-    new Progress(s.log.lastIndex + 1, s.nowMs, s.options.inFlightAppendsMax);
+  const fresh = (): Progress => new Progress(s.log.lastIndex + 1, s.nowMs, s.options.inFlightAppendsMax);
   s.progress = new Map(s.others.map((node) => [node, fresh()]));
   // Nothing of earlier terms commits by counting, so the term opens with an entry of its own.
   s.append('noop', NO_BYTES);
@@ -75,11 +74,7 @@ export function beginReads(s: RaftState): void {
   resolveReads(s);
 }
 
-export function onAppendReply(
-  s: RaftState,
-  from: NodeId,
-  message: Extract<Message, { kind: 'append-reply' }>,
-): void {
+export function onAppendReply(s: RaftState, from: NodeId, message: Extract<Message, { kind: 'append-reply' }>): void {
   const progress = heardMember(s, from, message);
   if (progress === undefined) return;
   const { result, digest, stateHash } = message;
@@ -120,8 +115,7 @@ export function onSnapshotReply(
 /** Commits what a majority of disks holds, if it is of this term. */
 export function advanceCommit(s: RaftState): void {
   if (s.role !== 'leader') return;
-  const reached = (node: NodeId): number =>
-    node === s.self ? s.durability.index : (s.progress.get(node)?.match ?? 0);
+  const reached = (node: NodeId): number => (node === s.self ? s.durability.index : (s.progress.get(node)?.match ?? 0));
   const index = committedIndex(s.membership, reached);
   if (index <= s.commit || s.log.termAt(index) !== s.term) return;
   for (let i = s.commit + 1; i <= index; i++) {
@@ -197,10 +191,7 @@ function resolveReads(s: RaftState): void {
   if (!s.reads.isConfirming) return;
   s.reads.resolve(
     (round) =>
-      hasQuorum(
-        s.membership,
-        (node) => node === s.self || (s.progress.get(node)?.answeredRound ?? 0) >= round,
-      ),
+      hasQuorum(s.membership, (node) => node === s.self || (s.progress.get(node)?.answeredRound ?? 0) >= round),
     (ticket, index) => s.answerRead(ticket, index),
   );
 }

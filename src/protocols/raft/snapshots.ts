@@ -46,19 +46,13 @@ export function sendSnapshot(s: RaftState, node: NodeId, progress: Progress): vo
 export function neededBySnapshots(s: RaftState): number {
   if (s.outgoing === undefined) return Number.POSITIVE_INFINITY;
   const sinceMs = s.nowMs - SNAPSHOT_SILENT_TIMEOUTS * s.electionMsMax;
-  const receiving = [...s.progress.values()].some(
-    ({ state, heardMs }) => state === 'snapshot' && heardMs >= sinceMs,
-  );
+  const receiving = [...s.progress.values()].some(({ state, heardMs }) => state === 'snapshot' && heardMs >= sinceMs);
   if (receiving) return s.outgoing.index;
   s.outgoing = undefined;
   return Number.POSITIVE_INFINITY;
 }
 
-export function onSnapshot(
-  s: RaftState,
-  from: NodeId,
-  message: Extract<Message, { kind: 'snapshot' }>,
-): void {
+export function onSnapshot(s: RaftState, from: NodeId, message: Extract<Message, { kind: 'snapshot' }>): void {
   const { term, round, mark, totalBytes } = message;
   if (term < s.term) {
     refuseOldLeader(s, from);

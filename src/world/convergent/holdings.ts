@@ -72,7 +72,8 @@ export class Holdings {
     const { feature, delta } = decodeUpdate(update);
     const holding = this.#awake.get(feature);
     const isOwn = nowMs === undefined;
-    if (holding === undefined || (isOwn && isOfAnotherType(holding, delta))) return this.#asleep.take(feature, delta, { isOwn });
+    if (holding === undefined || (isOwn && isOfAnotherType(holding, delta)))
+      return this.#asleep.take(feature, delta, { isOwn });
     const read = decode(holding.feature.type, delta, nowMs === undefined ? {} : { nowMs });
     if (read.kind === 'rejected') {
       throw new InvalidInputError(`an update of ${feature} is ${read.reason}: ${read.detail ?? ''}`);
@@ -195,14 +196,19 @@ function isOfAnotherType({ feature }: Holding, saved: Uint8Array | undefined): b
 }
 
 /** What was there before goes on under the code of today, if that keeps the same type. */
-function heldOf(features: readonly ConvergentFeature[], before: ReadonlyMap<string, Holding> = new Map()): ReadonlyMap<string, Holding> {
-  return new Map([errands, ...features].map((feature) => {
-    const former = before.get(feature.name);
-    const known = former !== undefined && isSameType(former.state.shape, feature.type.shape) ? former : undefined;
-    const state = known?.state ?? new State(feature.type.shape);
-    const recent = known?.recent ?? new RecentDeltas(state, RECENT_BYTES);
-    return [feature.name, { feature, state, view: feature.type.at(state), recent }];
-  }));
+function heldOf(
+  features: readonly ConvergentFeature[],
+  before: ReadonlyMap<string, Holding> = new Map(),
+): ReadonlyMap<string, Holding> {
+  return new Map(
+    [errands, ...features].map((feature) => {
+      const former = before.get(feature.name);
+      const known = former !== undefined && isSameType(former.state.shape, feature.type.shape) ? former : undefined;
+      const state = known?.state ?? new State(feature.type.shape);
+      const recent = known?.recent ?? new RecentDeltas(state, RECENT_BYTES);
+      return [feature.name, { feature, state, view: feature.type.at(state), recent }];
+    }),
+  );
 }
 
 function seenOf(all: readonly (readonly [string, Compared, ...unknown[]])[]): Uint8Array {
@@ -219,7 +225,8 @@ function joined({ recent, state }: Holding, delta: State, bytes: number): boolea
 
 function join(holding: Holding, version: number, parts: readonly Uint8Array[]): void {
   const { name, type, version: today } = holding.feature;
-  if (version !== today) throw new ForeignDataError(`${name} is saved in version ${version}, its code has version ${today}`);
+  if (version !== today)
+    throw new ForeignDataError(`${name} is saved in version ${version}, its code has version ${today}`);
   for (const part of parts) {
     const read = decode(type, part);
     if (read.kind === 'rejected') throw new CorruptionError(`the state of ${name} is ${read.reason}`);
@@ -279,7 +286,9 @@ class DisabledFeatures {
 
   #keep(feature: string, delta: Uint8Array, isOwn: boolean): boolean {
     if (!isOwn && this.#unreadBytes + delta.length > UNREAD_BYTES_MAX) {
-      throw new InvalidInputError(`${feature} is of a later release, and too many of its updates wait here: upgrade this node`);
+      throw new InvalidInputError(
+        `${feature} is of a later release, and too many of its updates wait here: upgrade this node`,
+      );
     }
     this.#unreadBytes += delta.length;
     this.#unread.set(feature, [...(this.#unread.get(feature) ?? []), delta.slice()]);

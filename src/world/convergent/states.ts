@@ -12,7 +12,13 @@ import { atOnce, type Slices } from '../../base/slices.ts';
 import { encode } from '../../protocols/crdt/codec.ts';
 import type { State } from '../../protocols/crdt/state.ts';
 import { exactlyOnce, FIRST_LIMITS, type SessionMachine, WIDE_LIMITS } from '../../protocols/sessions.ts';
-import { type Applied, type AppliedEntry, type Notice, slicesOf, type StateMachine } from '../../protocols/state-machine.ts';
+import {
+  type Applied,
+  type AppliedEntry,
+  type Notice,
+  slicesOf,
+  type StateMachine,
+} from '../../protocols/state-machine.ts';
 import { type CommandEnvelope, decodeCommand, decodeCommandHead, decodeQuery } from '../../wire/command.ts';
 import { deliverEvents, openEvent } from '../../wire/events.ts';
 import { mustBeNotice } from '../../wire/peer.ts';
@@ -124,7 +130,11 @@ export class ConvergentStates implements StateMachine {
     // What a query changes by mistake is changed nowhere.
     part.state.begin();
     try {
-      return replyOf(found, call.read(part.view, args, { player: playerId(query.player), nowMs: timeMs, order: index }), index);
+      return replyOf(
+        found,
+        call.read(part.view, args, { player: playerId(query.player), nowMs: timeMs, order: index }),
+        index,
+      );
     } catch (cause) {
       this.#o.failed({ log: this.#o.here.name, at: query.call, cause });
       return refusal('faulty-call', index);
@@ -267,11 +277,18 @@ export class ConvergentStates implements StateMachine {
   }
 
   /** Why the player may not make the call now. */
-  #barredBy({ call }: LocatedCall<Command>, asked: Omit<Attempt, 'forBanned'>, args: unknown): ReturnType<typeof barredBy> {
+  #barredBy(
+    { call }: LocatedCall<Command>,
+    asked: Omit<Attempt, 'forBanned'>,
+    args: unknown,
+  ): ReturnType<typeof barredBy> {
     const list = asked.player > 0 ? this.#o.sanctions?.() : undefined;
     if (list === undefined) return undefined;
     const isExempt = call.forMuted === true || call.forBanned === true;
-    return barredBy(list, { ...asked, forBanned: call.forBanned }) ?? mutedBy(list, asked, { schema: call.args, args, isExempt });
+    return (
+      barredBy(list, { ...asked, forBanned: call.forBanned }) ??
+      mutedBy(list, asked, { schema: call.args, args, isExempt })
+    );
   }
 
   /** What logs emitted. It is taken again if a copy that had taken it is gone, and never refused. */
@@ -370,7 +387,10 @@ export class ConvergentStates implements StateMachine {
     };
   }
 
-  #find<Kind extends 'commands' | 'queries'>(name: string, kind: Kind): LocatedCall<ConvergentFeature[Kind][string]> | undefined {
+  #find<Kind extends 'commands' | 'queries'>(
+    name: string,
+    kind: Kind,
+  ): LocatedCall<ConvergentFeature[Kind][string]> | undefined {
     const dot = name.lastIndexOf('.');
     const part = this.#holdings.awake.get(name.slice(0, dot));
     const calls = part?.feature[kind];
@@ -380,7 +400,11 @@ export class ConvergentStates implements StateMachine {
   }
 
   *#saving(): Slices {
-    const head = new ByteWriter().u8(FORMAT).varint(this.#replica).u8(this.#isLevel ? 1 : 0).finish();
+    const head = new ByteWriter()
+      .u8(FORMAT)
+      .varint(this.#replica)
+      .u8(this.#isLevel ? 1 : 0)
+      .finish();
     return [head, ...(yield* this.#holdings.saving())];
   }
 

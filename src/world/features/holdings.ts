@@ -15,15 +15,7 @@ import {
   openHoldings,
 } from '../../wire/calls.ts';
 import type { EventShape } from '../../wire/events.ts';
-import {
-  command,
-  type CommandContext,
-  type EventContext,
-  type Feature,
-  query,
-  taker,
-  travelling,
-} from '../feature.ts';
+import { command, type CommandContext, type EventContext, type Feature, query, taker, travelling } from '../feature.ts';
 import { bookedAs } from './booked.ts';
 import {
   ALREADY_MADE,
@@ -159,12 +151,17 @@ function readOf(ledger: Ledger, player: number): Decision<HoldingsView, 'not-ope
   const standing = there.items.map((item) => ({ ...item, locked: true }));
   // What comes from other shards is let in above the limits.
   const items = [...here.items, ...standing].slice(0, HELD_ITEMS_MAX);
-  const [gold, goldLocked] = [here.gold, here.goldLocked + there.gold].map((sum) => Math.min(sum, GOLD_MAX)) as [number, number];
+  const [gold, goldLocked] = [here.gold, here.goldLocked + there.gold].map((sum) => Math.min(sum, GOLD_MAX)) as [
+    number,
+    number,
+  ];
   return done({ gold, goldLocked, items });
 }
 
 function viewOf({ rows }: Ledger, player: number): HoldingsView {
   const { gold = 0, goldLocked = 0 } = rows.balance(player) ?? {};
-  const items = rows.itemsOf(player).map(({ id, kind, lockedIn }) => ({ id, kind: toldKind(kind), locked: lockedIn !== 0 }));
+  const items = rows
+    .itemsOf(player)
+    .map(({ id, kind, lockedIn }) => ({ id, kind: toldKind(kind), locked: lockedIn !== 0 }));
   return { gold, goldLocked, items };
 }

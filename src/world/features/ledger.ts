@@ -23,7 +23,15 @@ import { createTable } from '../tables/of-tables.ts';
 import { SingleRow } from '../tables/single-row.ts';
 import type { Table } from '../tables/table.ts';
 import { type Undoable, UndoLog } from '../tables/undo-log.ts';
-import { type Account, type BalanceRow, type HeldItem, type HeldRows, type Holder, HolderView, itemView } from './holder-view.ts';
+import {
+  type Account,
+  type BalanceRow,
+  type HeldItem,
+  type HeldRows,
+  type Holder,
+  HolderView,
+  itemView,
+} from './holder-view.ts';
 
 export type { Account, HeldItem, Holder } from './holder-view.ts';
 
@@ -96,7 +104,11 @@ export class Ledger {
   readonly mint: Account;
   readonly #minted = new SingleRow({ name: 'minted', columns: { gold: number }, first: { gold: 0 } }, this.undoLog);
   readonly #totals = new SingleRow(
-    { name: 'totals', columns: { itemsMinted: number, itemsConsumed: number }, first: { itemsMinted: 0, itemsConsumed: 0 } },
+    {
+      name: 'totals',
+      columns: { itemsMinted: number, itemsConsumed: number },
+      first: { itemsMinted: 0, itemsConsumed: 0 },
+    },
     this.undoLog,
   );
   /** Numbers of consumed items that have not become anything yet. */
@@ -106,7 +118,13 @@ export class Ledger {
     this.undoLog,
   );
   readonly #items = createTable(
-    { ...OWN, name: 'items', columns: { id: number, kind: kindText, owner: number, lockedIn: number }, key: 'id', by: ['owner'] },
+    {
+      ...OWN,
+      name: 'items',
+      columns: { id: number, kind: kindText, owner: number, lockedIn: number },
+      key: 'id',
+      by: ['owner'],
+    },
     this.undoLog,
   ) as unknown as Table<HeldItem, number>;
   /** For features that only look. */
@@ -294,7 +312,9 @@ export class Ledger {
 
   noteAll(): void {
     const vault = this.#balances.get(VAULT);
-    this.facts.note('balances', this.mint.player, { gold: this.mint.balance + (vault === undefined ? 0 : sumOf(vault)) });
+    this.facts.note('balances', this.mint.player, {
+      gold: this.mint.balance + (vault === undefined ? 0 : sumOf(vault)),
+    });
     for (const balance of this.#balances) {
       const { player } = balance;
       if (player !== VAULT) this.facts.note('balances', player, { gold: sumOf(balance) });
@@ -314,7 +334,11 @@ export class Ledger {
     const head = new ByteWriter();
     this.#saveHead(head);
     const [balances, items] = [this.#balances.snapshot(), this.#items.snapshot(['owner'])];
-    const parts = yield* savedInSlices(head, balances.rows(), holderWriter((player) => items.by('owner', player)));
+    const parts = yield* savedInSlices(
+      head,
+      balances.rows(),
+      holderWriter((player) => items.by('owner', player)),
+    );
     balances.end();
     items.end();
     return parts;
@@ -356,7 +380,11 @@ export class Ledger {
     this.#items.insert({ id, kind: loadKind(reader, kinds), owner, lockedIn });
   }
 
-  #pay(from: Account, to: Account, { amount, isLocked }: { readonly amount: number; readonly isLocked: boolean }): void {
+  #pay(
+    from: Account,
+    to: Account,
+    { amount, isLocked }: { readonly amount: number; readonly isLocked: boolean },
+  ): void {
     invariant(Number.isSafeInteger(amount) && amount >= 0, 'gold is moved in whole amounts');
     if (amount === 0) return;
     this.#add(from, -amount);
@@ -420,14 +448,19 @@ export function toldKind(kind: string): string {
 }
 
 /** Behind each player stand their items. There are few kinds and many items: a kind is spelled out where it comes first. */
-function holderWriter(itemsOf: (player: number) => readonly HeldItem[]): (writer: ByteWriter, balance: BalanceRow) => void {
+function holderWriter(
+  itemsOf: (player: number) => readonly HeldItem[],
+): (writer: ByteWriter, balance: BalanceRow) => void {
   const kinds = new Map<string, number>();
   return (writer, { player, gold, goldLocked }) => {
     const items = itemsOf(player);
     writer.varint(player).varint(gold).varint(goldLocked).varint(items.length);
     for (const { id, lockedIn, kind } of items) {
       const known = kinds.get(kind);
-      writer.varint(id).varint(lockedIn).varint(known ?? kinds.size);
+      writer
+        .varint(id)
+        .varint(lockedIn)
+        .varint(known ?? kinds.size);
       if (known !== undefined) continue;
       kinds.set(kind, kinds.size);
       writer.text(kind);

@@ -4,7 +4,17 @@
 // Invariant: one name per player, hence no more names than players; no name is granted that could be taken for
 // another's (`names/name-forms`). A last-writer-wins register would grant a name twice.
 // Another rule for what is a name, or for what looks alike, needs another version: logs are replayed by theirs.
-import { call, column, feature, reject, schemaOf, type StockFeature, stockFeature, t, table } from '../../authoring/index.ts';
+import {
+  call,
+  column,
+  feature,
+  reject,
+  schemaOf,
+  type StockFeature,
+  stockFeature,
+  t,
+  table,
+} from '../../authoring/index.ts';
 import { shape } from '../../wire/call-shape.ts';
 import { text } from '../../wire/schema.ts';
 import { FOUND_MAX } from './accounts.ts';
@@ -39,12 +49,15 @@ const calls = claimed
   .savedAs(2, { claims: { name: 'names', ordered: [] } })
   .commands({
     /** Players who claim their own name again keep it as it is spelled. */
-    claim: call({ takes: named, returns: { name }, refuses: ['name-taken', 'has-a-name'] }, ({ claims, player }, { name }) => {
-      const [own, alike] = [claims.get(player), namesAlike(claims, name)];
-      if (own !== undefined && alike.some((claim) => claim.player === player)) return own;
-      if (alike.length > 0) return reject('name-taken');
-      return own === undefined ? claims.insert({ player, name }) : reject('has-a-name');
-    }),
+    claim: call(
+      { takes: named, returns: { name }, refuses: ['name-taken', 'has-a-name'] },
+      ({ claims, player }, { name }) => {
+        const [own, alike] = [claims.get(player), namesAlike(claims, name)];
+        if (own !== undefined && alike.some((claim) => claim.player === player)) return own;
+        if (alike.length > 0) return reject('name-taken');
+        return own === undefined ? claims.insert({ player, name }) : reject('has-a-name');
+      },
+    ),
     release: call({ refuses: ['no-name'] }, ({ claims, player }) => {
       if (!claims.delete(player)) return reject('no-name');
     }),
@@ -55,19 +68,35 @@ const calls = claimed
       const found = alike.find((claim) => isSpelledAlike(claim.name, name)) ?? alike[0];
       return { player: found?.player ?? null };
     }),
-    of: call({ takes: player, returns: called }, ({ claims }, { player }) => ({ name: claims.get(player)?.name ?? null })),
+    of: call({ takes: player, returns: called }, ({ claims }, { player }) => ({
+      name: claims.get(player)?.name ?? null,
+    })),
   })
   .queriesBy('operator', {
     /** Players whose names look like this one, and those with these numbers. */
     find: call(
-      { takes: { name: named.name.optional, players: t.list(t.player, FOUND_MAX) }, returns: t.list(t.object({ ...player, name }), 2 * FOUND_MAX) },
-      ({ claims }, { name, players }) => [...(name === null ? [] : namesAlike(claims, name).slice(0, FOUND_MAX)), ...players.flatMap((each) => claims.get(each) ?? [])],
+      {
+        takes: { name: named.name.optional, players: t.list(t.player, FOUND_MAX) },
+        returns: t.list(t.object({ ...player, name }), 2 * FOUND_MAX),
+      },
+      ({ claims }, { name, players }) => [
+        ...(name === null ? [] : namesAlike(claims, name).slice(0, FOUND_MAX)),
+        ...players.flatMap((each) => claims.get(each) ?? []),
+      ],
     ),
     /** The players with these names, each as it was asked: letters may differ in case, and nothing else. */
     named: call(
-      { takes: { names: t.list(t.text(NAME_BYTES_MAX), NAMED_MAX) }, returns: t.list(t.object({ ...player, name }), NAMED_MAX) },
+      {
+        takes: { names: t.list(t.text(NAME_BYTES_MAX), NAMED_MAX) },
+        returns: t.list(t.object({ ...player, name }), NAMED_MAX),
+      },
       ({ claims }, { names: asked }) =>
-        asked.flatMap((text) => namesAlike(claims, text).filter((claim) => isSpelledAlike(claim.name, text)).slice(0, 1).map((claim) => ({ player: claim.player, name: text }))),
+        asked.flatMap((text) =>
+          namesAlike(claims, text)
+            .filter((claim) => isSpelledAlike(claim.name, text))
+            .slice(0, 1)
+            .map((claim) => ({ player: claim.player, name: text })),
+        ),
     ),
     /** Out of the names themselves, not of the index by which they are granted. */
     audit: call({ returns: counts }, ({ claims }) => {
