@@ -63,11 +63,26 @@ export class DevFolder {
   readonly #control: ControlServer;
   #world: World | undefined;
 
-  private constructor({ path, basePort, control, found }: { path: string; basePort: number; control: ControlServer; found: World | undefined }) {
+  private constructor({
+    path,
+    basePort,
+    control,
+    found,
+  }: {
+    path: string;
+    basePort: number;
+    control: ControlServer;
+    found: World | undefined;
+  }) {
     this.path = path;
     this.#basePort = basePort;
     this.#control = control;
-    this.#world = found && { ...found, folder: path, basePort, topology: movedBy(found.topology, basePort - found.basePort) };
+    this.#world = found && {
+      ...found,
+      folder: path,
+      basePort,
+      topology: movedBy(found.topology, basePort - found.basePort),
+    };
     this.key = loadOrCreateWorldKey(`${path}/${KEY_FILE}`);
   }
 
@@ -118,7 +133,13 @@ export class DevFolder {
 
   /** The next run goes on with this save. */
   keep({ file, topology }: Save): void {
-    const world = { folder: this.path, basePort: this.#basePort, topology, own: remembered(file), stock: todaysStock() };
+    const world = {
+      folder: this.path,
+      basePort: this.#basePort,
+      topology,
+      own: remembered(file),
+      stock: todaysStock(),
+    };
     publishWorld(world);
     this.#world = { ...world, file };
   }
@@ -129,7 +150,9 @@ export class DevFolder {
     return incarnationFile(folder);
   }
 
-  doorsOf({ name }: NodePlan): Pick<NodeDoors, 'openStorage' | 'openCopy' | 'openStore' | 'setCopyAside' | 'setStoreAside'> {
+  doorsOf({
+    name,
+  }: NodePlan): Pick<NodeDoors, 'openStorage' | 'openCopy' | 'openStore' | 'setCopyAside' | 'setStoreAside'> {
     const folder = `${this.path}/${name}`;
     return {
       openStorage: () => openCopy(folder),
@@ -147,7 +170,11 @@ export class DevFolder {
 
 function openCopy(folder: string): CopyStorage {
   const disk = openUnsynced(folder);
-  return { disk, ...Journal.open(disk, { segmentBytes: SEGMENT_BYTES }), checkpoints: new Checkpoints(disk, { keep: CHECKPOINTS_KEPT }) };
+  return {
+    disk,
+    ...Journal.open(disk, { segmentBytes: SEGMENT_BYTES }),
+    checkpoints: new Checkpoints(disk, { keep: CHECKPOINTS_KEPT }),
+  };
 }
 
 // The nodes of a world that runs in one process: three for all groups, three for all regions. Groups and regions are

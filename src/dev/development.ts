@@ -78,11 +78,17 @@ export class Development {
   async start(): Promise<void> {
     const { basePort, file, notify } = this.#o;
     const { nodes } = devTopology(basePort);
-    const taken = await takenPort(HOST, nodes.map(({ httpPort }) => httpPort));
+    const taken = await takenPort(
+      HOST,
+      nodes.map(({ httpPort }) => httpPort),
+    );
     if (taken !== undefined) {
-      throw new StartError(`Port ${taken} is in use: end the world that runs there, or choose another first port with --port.`);
+      throw new StartError(
+        `Port ${taken} is in use: end the world that runs there, or choose another first port with --port.`,
+      );
     }
-    const answer = async (question: unknown): Promise<unknown> => this.#page?.answer(question) ?? { kind: 'refused', sentence: 'The world is starting.' };
+    const answer = async (question: unknown): Promise<unknown> =>
+      this.#page?.answer(question) ?? { kind: 'refused', sentence: 'The world is starting.' };
     const folder = await DevFolder.open({ ...this.#o, answer });
     this.#open.push(() => folder.release());
     const world = this.#worldIn(folder);
@@ -94,8 +100,16 @@ export class Development {
     this.#page = await openDevPage(world, { kept: () => folder.world ?? notBegun(), clock });
     const page = this.#page;
     // Players hear from their nodes that they are to go, before the ports close.
-    this.#open.push(() => page.close(), () => world.stop());
-    notify({ kind: 'ready', address: `ws://${HOST}:${basePort + GATEWAY}`, page: page.operatorAddress, folder: folder.path });
+    this.#open.push(
+      () => page.close(),
+      () => world.stop(),
+    );
+    notify({
+      kind: 'ready',
+      address: `ws://${HOST}:${basePort + GATEWAY}`,
+      page: page.operatorAddress,
+      folder: folder.path,
+    });
     if (isInForce) this.#checkTypes();
     else if (read !== undefined) await this.#take(world, file);
     this.#watch(world);
@@ -200,7 +214,11 @@ function notBegun(): never {
 // it. The page and its looks are those of `bluemarble up`.
 
 /** Closes the port. Throws `StartError` where it is taken. */
-async function openNodeDoor(world: DevWorld, { id, host, httpPort }: NodePlan, key: Uint8Array): Promise<() => Promise<void>> {
+async function openNodeDoor(
+  world: DevWorld,
+  { id, host, httpPort }: NodePlan,
+  key: Uint8Array,
+): Promise<() => Promise<void>> {
   const node = world.node(id);
   const door = await openHttp({
     host,
@@ -221,7 +239,10 @@ interface DevPage extends Pick<OpenedPage, 'operatorAddress' | 'close'> {
 }
 
 /** Throws `StartError` where no port is to be had for it. */
-async function openDevPage(world: DevWorld, { kept, clock }: { kept(): World; readonly clock: Clock }): Promise<DevPage> {
+async function openDevPage(
+  world: DevWorld,
+  { kept, clock }: { kept(): World; readonly clock: Clock },
+): Promise<DevPage> {
   const answer = async (question: unknown): Promise<Answer> => {
     const { kind }: { readonly kind?: unknown } = { ...(question as object | null) };
     if (kind === 'page') return { kind, address: page.operatorAddress };
@@ -254,7 +275,8 @@ async function openDevPage(world: DevWorld, { kept, clock }: { kept(): World; re
   };
 }
 
-const ONE_PROCESS = 'This world runs in one process, so no server of it can be killed or cut off. Start it with `bluemarble up` for that.';
+const ONE_PROCESS =
+  'This world runs in one process, so no server of it can be killed or cut off. Start it with `bluemarble up` for that.';
 
 function factsOf(name: string): NodeFacts {
   return { name, condition: 'up', pid: process.pid, selfExits: 0, outsideEnds: 0, cause: undefined };

@@ -4,7 +4,13 @@
 // reaches a world that runs. A log that replays entries of before a change asks for the code of then. Beside the code lies
 // its description, and machines of one world send each other what they keep.
 import {
-  DESCRIPTION, descriptionMark, keepModule, keptModules, loadKept, packKept, type PackedModule,
+  DESCRIPTION,
+  descriptionMark,
+  keepModule,
+  keptModules,
+  loadKept,
+  packKept,
+  type PackedModule,
 } from '../adapters/node/kept-module.ts';
 import { publishJson, readJson } from '../adapters/node/process-files.ts';
 import { StartError } from '../adapters/node/start-error.ts';
@@ -32,7 +38,10 @@ export function codeFolder(worldFolder: string): string {
   return `${worldFolder}/code`;
 }
 
-export function keepCode(worldFolder: string, { digest, file, sources }: Pick<WorldFile, 'file' | 'digest' | 'sources'>): void {
+export function keepCode(
+  worldFolder: string,
+  { digest, file, sources }: Pick<WorldFile, 'file' | 'digest' | 'sources'>,
+): void {
   const folder = codeFolder(worldFolder);
   keepModule(folder, digest, sources);
   const described = readDescription('', descriptionOf(file));
@@ -56,7 +65,14 @@ export function keptFeatures(worldFolder: string, digest: string): readonly Feat
 export function keptFile(worldFolder: string, { file, digest }: Pick<WorldFile, 'file' | 'digest'>): WorldFile {
   const loaded = loadKept(codeFolder(worldFolder), digest);
   const { retired = [] } = loaded;
-  return { file, digest, features: featuresIn(loaded), retired: retired as WorldFile['retired'], logIns: logInsIn(loaded), sources: [] };
+  return {
+    file,
+    digest,
+    features: featuresIn(loaded),
+    retired: retired as WorldFile['retired'],
+    logIns: logInsIn(loaded),
+    sources: [],
+  };
 }
 
 /** By which other services players log in, by that code. Throws as `keptFeatures` does, and `InvalidInputError` if this machine's environment lacks a part. */
@@ -135,7 +151,9 @@ export function knownCode(worldFolder: string): readonly string[] {
 /** Some code that is kept here and not among these, or described otherwise; `undefined` where there is no more. */
 export function codeBesides(worldFolder: string, known: readonly string[]): PackedModule | undefined {
   const folder = codeFolder(worldFolder);
-  const digest = keptModules(folder).find((each) => !known.includes(each) || !known.includes(descriptionMark(folder, each) ?? each));
+  const digest = keptModules(folder).find(
+    (each) => !known.includes(each) || !known.includes(descriptionMark(folder, each) ?? each),
+  );
   return digest === undefined ? undefined : packKept(folder, digest);
 }
 
@@ -157,7 +175,11 @@ export function isLater(one: PublishedCode | undefined, other: PublishedCode | u
 }
 
 /** What follows on `last` when these features are published in a world that went by `before`. */
-export function publishedAfter(last: PublishedCode | undefined, own: OwnFeatures, before: OwnFeatures | undefined): PublishedCode {
+export function publishedAfter(
+  last: PublishedCode | undefined,
+  own: OwnFeatures,
+  before: OwnFeatures | undefined,
+): PublishedCode {
   const passed = [...(last?.former ?? []), last?.own.digest, before?.digest];
   const former = new Set(passed.filter((digest) => digest !== undefined && digest !== own.digest));
   return { number: (last?.number ?? 0) + 1, own, former: [...former].slice(-FORMER_MAX) as readonly string[] };
@@ -194,7 +216,10 @@ export interface PublishedTo {
 }
 
 /** Why it can't; `undefined` when it's done. A step that was done before does no harm. */
-export async function takePublished({ step, digest, logs }: PublishStep, { folder, live, node }: PublishedTo): Promise<string | undefined> {
+export async function takePublished(
+  { step, digest, logs }: PublishStep,
+  { folder, live, node }: PublishedTo,
+): Promise<string | undefined> {
   try {
     if (!isCodeKept(folder, digest)) throw new StartError(`the code ${digest} is not in ${folder}`);
     const next = { features: worldFeatures(keptFeatures(folder, digest)), digest, logs: new Map(logs) };
@@ -228,7 +253,9 @@ export function writeDescription(file: string, description: DescribedFile): stri
 
 /** What the compiler knew of the code; `undefined` where nobody had asked it. */
 function answersOf(description: DescribedFile | undefined): CallAnswers | undefined {
-  return description && Object.fromEntries(Object.entries(description.features).map(([name, { calls }]) => [name, calls]));
+  return (
+    description && Object.fromEntries(Object.entries(description.features).map(([name, { calls }]) => [name, calls]))
+  );
 }
 
 function descriptionOf(file: string): string {
@@ -243,7 +270,9 @@ function readDescription(folder: string, name: string): DescribedFile | undefine
 
 function isDescription(found: unknown): found is DescribedFile {
   const { code, features } = fieldsOf(found);
-  const calls = Object.values(fieldsOf(features)).flatMap((feature) => Object.values(fieldsOf(fieldsOf(feature)['calls'])));
+  const calls = Object.values(fieldsOf(features)).flatMap((feature) =>
+    Object.values(fieldsOf(fieldsOf(feature)['calls'])),
+  );
   return typeof code === 'string' && calls.every(isCall);
 }
 

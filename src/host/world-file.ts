@@ -35,7 +35,11 @@ export interface DrawnWorldFile extends WorldFile {
 }
 
 /** Throws `StartError` with what to change in the file; `absent` is what to do when it is not there. */
-export async function readWorldFile(file: string, absent: string = ABSENT, options: LoadOptions = {}): Promise<WorldFile> {
+export async function readWorldFile(
+  file: string,
+  absent: string = ABSENT,
+  options: LoadOptions = {},
+): Promise<WorldFile> {
   const world = worldFileOf(file, await loadModule(file, absent, options));
   // Before a world starts or takes the file: a gateway could only refuse players.
   if (Object.values(world.logIns).some((logIn) => typeof logIn !== 'function')) await issuerPackages();
@@ -50,7 +54,8 @@ export async function readDrawnWorldFile(file: string): Promise<DrawnWorldFile> 
   const world = worldFileOf(file, loaded);
   if (typeof drawDeed === 'function') return { ...world, drawDeed: drawDeed as DrawDeed };
   if (drawDeed !== undefined) throw new StartError(`${file} exports a drawDeed or nextAction that isn't a function`);
-  const missing = (why: string): string => `${file} must export a function nextAction, which says what players do: ${why}`;
+  const missing = (why: string): string =>
+    `${file} must export a function nextAction, which says what players do: ${why}`;
   return { ...world, drawDeed: orRefuse(() => drawnCalls(world.features), missing) };
 }
 
@@ -65,7 +70,10 @@ function worldFileOf(file: string, { exports, digest, sources, isAwaiting }: Loa
   if (!Array.isArray(retired) || !retired.every((name) => typeof name === 'string')) {
     throw new StartError(`${file} must export retired as a list of names of features (${GUIDE})`);
   }
-  const logIns = orRefuse(() => readLogIns(exports['logIns']), (why) => `${file} can't be run: ${why}`);
+  const logIns = orRefuse(
+    () => readLogIns(exports['logIns']),
+    (why) => `${file} can't be run: ${why}`,
+  );
   const features = featuresIn(file, exports['default'], Object.keys(logIns).length > 0);
   const both = features.find(({ name }) => retired.includes(name));
   if (both !== undefined) {
@@ -81,7 +89,10 @@ function featuresIn(file: string, given: unknown, mayBeNone: boolean): readonly 
   }
   const features: readonly Feature[] = given.map((each) => (isInOtherWords(each) ? asFeature(each) : each));
   if (mayBeNone && features.length === 0) return features;
-  orRefuse(() => refuseUnsound(features), (why) => `${file} can't be run: ${why} (${GUIDE})`);
+  orRefuse(
+    () => refuseUnsound(features),
+    (why) => `${file} can't be run: ${why} (${GUIDE})`,
+  );
   return features;
 }
 

@@ -170,10 +170,9 @@ function listenPrivately(server: Server, path: string): Promise<void> {
     server.once('error', (cause) => {
       const code = 'code' in cause ? String(cause.code) : cause.message;
       reject(
-        new StartError(
-          `The control socket ${path} can't be made (${code}): choose another folder with --data.`,
-          { cause },
-        ),
+        new StartError(`The control socket ${path} can't be made (${code}): choose another folder with --data.`, {
+          cause,
+        }),
       );
     });
     // The socket is made within `listen`: at no moment may others connect to it.

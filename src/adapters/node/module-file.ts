@@ -51,7 +51,11 @@ export interface LoadOptions {
  * Loads the module. Throws `StartError` when there is none, with `absent` as what to do, and for whatever it
  * throws: that is its author's to mend.
  */
-export async function loadModule(file: string, absent: string, { save = 0, found: notify }: LoadOptions = {}): Promise<LoadedModule> {
+export async function loadModule(
+  file: string,
+  absent: string,
+  { save = 0, found: notify }: LoadOptions = {},
+): Promise<LoadedModule> {
   const found = statSync(file, { throwIfNoEntry: false });
   if (found === undefined) throw new StartError(`${file} does not exist: ${absent}`);
   if (found.isDirectory()) throw new StartError(`${file} is a folder: name a module in it`);
@@ -66,7 +70,9 @@ export async function loadModule(file: string, absent: string, { save = 0, found
       const parent = theirs.get(withoutSave(context.parentURL ?? ''));
       if (parent === undefined || !imported.url.startsWith('file:')) return imported;
       if (OURS !== SOURCES && imported.url.startsWith(SOURCES)) {
-        throw new Error(`"${specifier}" is a source of this clone: import "bluemarble/feature", or start with npm run bluemarble`);
+        throw new Error(
+          `"${specifier}" is a source of this clone: import "bluemarble/feature", or start with npm run bluemarble`,
+        );
       }
       parent.imports.set(specifier, imported.url);
       const isTheirs = !imported.url.startsWith(OURS) && !theirs.has(imported.url);
@@ -84,9 +90,7 @@ export async function loadModule(file: string, absent: string, { save = 0, found
       // Node takes UTF-8 alone, and some editors and shells of Windows save UTF-16.
       const isForeign = bytes !== undefined && encodingOf(bytes) !== 'utf-8';
       const format = url.endsWith('ts') ? 'module-typescript' : 'module';
-      const loaded = isForeign
-        ? { format, source: decodeText(bytes), shortCircuit: true }
-        : next(address, context);
+      const loaded = isForeign ? { format, source: decodeText(bytes), shortCircuit: true } : next(address, context);
       if (source !== undefined) source.format = loaded.format ?? undefined;
       return loaded;
     },

@@ -91,7 +91,9 @@ export async function testProject(file: string): Promise<TestsOfProject> {
 
 function isTestedByUs(manifest: string): boolean {
   try {
-    const { scripts } = JSON.parse(readFileSync(manifest, 'utf8')) as { readonly scripts?: { readonly test?: unknown } };
+    const { scripts } = JSON.parse(readFileSync(manifest, 'utf8')) as {
+      readonly scripts?: { readonly test?: unknown };
+    };
     return typeof scripts?.test === 'string' && scripts.test.includes(OURS);
   } catch {
     // npm says what is wrong with it, and no command of ours needs it.
@@ -103,7 +105,12 @@ function runTests(folder: string): Promise<TestsOfProject> {
   const words = [...process.execArgv, '--test', '--test-reporter=spec', join(folder, '**/*.test.?(c|m)[jt]s')];
   // A runner of tests that runs us would be told of these instead.
   const { NODE_TEST_CONTEXT: _, ...env } = process.env;
-  const child = spawn(process.execPath, words, { cwd: folder, env, stdio: ['ignore', 'pipe', 'pipe'], timeout: RUN_MS_MAX });
+  const child = spawn(process.execPath, words, {
+    cwd: folder,
+    env,
+    stdio: ['ignore', 'pipe', 'pipe'],
+    timeout: RUN_MS_MAX,
+  });
   let text = '';
   for (const stream of [child.stdout, child.stderr]) {
     stream.setEncoding('utf8').on('data', (part: string) => (text = (text + part).slice(-KEPT_CHARS)));
@@ -120,7 +127,10 @@ function runTests(folder: string): Promise<TestsOfProject> {
 
 function failuresIn(text: string): string {
   const at = text.lastIndexOf(FAILURES);
-  const [shown, cut] = at < 0 ? [text.slice(-SHOWN_CHARS), false] : [text.slice(at + FAILURES.length, at + SHOWN_CHARS), text.length > at + SHOWN_CHARS];
+  const [shown, cut] =
+    at < 0
+      ? [text.slice(-SHOWN_CHARS), false]
+      : [text.slice(at + FAILURES.length, at + SHOWN_CHARS), text.length > at + SHOWN_CHARS];
   return `${shown.trim()}${cut ? '\n…' : ''}`;
 }
 
