@@ -131,7 +131,9 @@ export function strandedIn({ groups, nodes }: Topology, statuses: Statuses): rea
     // A replaced member counts until its successor votes, and will not come back.
     const voters = survivors.filter(({ status }) => status.role !== 'learner');
     if (plan.log === 'etcd' || isLed || voters.length >= majority(plan.members.length)) return [];
-    const silent = nodes.filter(({ id, name }) => plan.members.includes(id) && !answering.some(({ node }) => node === name));
+    const silent = nodes.filter(
+      ({ id, name }) => plan.members.includes(id) && !answering.some(({ node }) => node === name),
+    );
     if (silent.length === 0) return [];
     const decided = Math.max(0, ...survivors.map(({ status }) => status.decided));
     return [{ group: plan.name, size: plan.members.length, survivors, silent, decided }];

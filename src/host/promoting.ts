@@ -29,7 +29,8 @@ export async function promoteCopy(world: ChangeableWorld, promotion: Promotion):
   invariant(placed !== undefined && target !== undefined, 'the region and the node are there');
   const hindrance = hindranceOf(view, placed, promotion);
   if (hindrance !== undefined) return refused(hindrance);
-  if (witness === undefined) return refused('No global node runs, so no primary can be chosen. Start the global nodes first.');
+  if (witness === undefined)
+    return refused('No global node runs, so no primary can be chosen. Start the global nodes first.');
   const kind = acceptLoss ? 'force' : 'promote';
   world.nodeControl(witness.name)?.notify({ kind, group: region, nodes: [target.id] });
   const isPrimary = async (): Promise<boolean> => {
@@ -49,9 +50,9 @@ function hindranceOf(
   { region, node, acceptLoss }: Promotion,
 ): string | undefined {
   const { copies, primary, isSought } = placed;
-  const hasFailed = (name: string): boolean =>
-    nodes.some((each) => each.name === name && each.standing === 'failed');
-  if (hasFailed(node)) return `Can't promote ${node}, because the global nodes can't reach it. Check it with \`bluemarble status\`.`;
+  const hasFailed = (name: string): boolean => nodes.some((each) => each.name === name && each.standing === 'failed');
+  if (hasFailed(node))
+    return `Can't promote ${node}, because the global nodes can't reach it. Check it with \`bluemarble status\`.`;
   if (primary === node && !isSought) return `${node} is already the primary of ${region}.`;
   const living = copies.filter(({ name, last }) => last !== undefined && !hasFailed(name)).length;
   const isMajority = living >= majority(copies.length);
@@ -110,8 +111,12 @@ async function rescue(world: ChangeableWorld, { group, node, acceptLoss }: Rescu
   const stranded = strandedIn(topology, statuses);
   const wanted = stranded.find((each) => each.group === group);
   const leader = groups.find((each) => each.group === group)?.leader;
-  if (leader !== undefined) return refused(`${group} has a leader, ${leader}, so you don't need to lose anything. To change the leader, use \`bluemarble transfer\`.`);
-  if (wanted === undefined) return refused(`A majority of ${group} answers: it elects a leader in a moment, and nothing needs to be lost.`);
+  if (leader !== undefined)
+    return refused(
+      `${group} has a leader, ${leader}, so you don't need to lose anything. To change the leader, use \`bluemarble transfer\`.`,
+    );
+  if (wanted === undefined)
+    return refused(`A majority of ${group} answers: it elects a leader in a moment, and nothing needs to be lost.`);
   const hindrance = olderHindrance(unteachableIn(statuses)) ?? rescueHindrance(wanted, nodes, node);
   if (hindrance !== undefined) return refused(hindrance);
   // Whoever is lost is lost to all groups.
@@ -124,10 +129,19 @@ async function rescue(world: ChangeableWorld, { group, node, acceptLoss }: Rescu
   return elsewhere === undefined ? goOnWithout(world, lost, concerned) : refused(busyWith(elsewhere));
 }
 
-async function goOnWithout(world: ChangeableWorld, gone: readonly NodePlan[], concerned: readonly StrandedGroup[]): Promise<ChangeResult> {
+async function goOnWithout(
+  world: ChangeableWorld,
+  gone: readonly NodePlan[],
+  concerned: readonly StrandedGroup[],
+): Promise<ChangeResult> {
   const topology = world.topology();
   if (world.home === undefined) return refused("Members of this world can't be changed.");
-  world.home.publish(withLost(topology, gone.map(({ id }) => id)));
+  world.home.publish(
+    withLost(
+      topology,
+      gone.map(({ id }) => id),
+    ),
+  );
   const rescued = concerned.filter(({ survivors }) => survivors.length > 0).map(({ group }) => group);
   const leaders = new Map<string, string>();
   const isDone = await pauseIn(world, RESCUE_MS_MAX, async () => {
@@ -151,7 +165,11 @@ export function withLost(topology: Topology, ids: readonly NodeId[]): Topology {
   return { ...topology, lost: [...lost, ...ids.filter((id) => !lost.includes(id))] };
 }
 
-function rescueHindrance({ group, silent, survivors }: StrandedGroup, nodes: readonly NodeView[], named: string | undefined): string | undefined {
+function rescueHindrance(
+  { group, silent, survivors }: StrandedGroup,
+  nodes: readonly NodeView[],
+  named: string | undefined,
+): string | undefined {
   const [best] = survivors;
   if (best === undefined) {
     return (
@@ -178,7 +196,8 @@ function olderHindrance(older: readonly string[]): string | undefined {
 function cureOf(name: string, condition: NodeView['condition'] | undefined): string | undefined {
   if (condition === 'paused') return `${name} is paused, and \`bluemarble resume ${name}\` continues it`;
   if (condition === 'starting' || condition === 'restarting') return `${name} is starting`;
-  if (condition === 'silent' || condition === 'up') return `${name} runs but doesn't answer: \`bluemarble restart ${name}\``;
+  if (condition === 'silent' || condition === 'up')
+    return `${name} runs but doesn't answer: \`bluemarble restart ${name}\``;
   return undefined;
 }
 

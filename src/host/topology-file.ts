@@ -9,7 +9,14 @@ import { isLoopback } from '../base/host.ts';
 import { withHistory } from '../services/topology/lineage.ts';
 import { withAllFeatures } from '../services/topology/own-features.ts';
 import { addressFaults, soundTopology, validateTopology } from '../services/topology/topology-rules.ts';
-import { type GroupPlan, type NodePlan, parseTopology, type RegionPlan, seedTopology, type Topology } from '../services/topology/topology.ts';
+import {
+  type GroupPlan,
+  type NodePlan,
+  parseTopology,
+  type RegionPlan,
+  seedTopology,
+  type Topology,
+} from '../services/topology/topology.ts';
 import { worldFeatures } from '../world/catalogue.ts';
 import type { Feature } from '../world/feature.ts';
 import { orRefuse } from './refusals.ts';
@@ -41,7 +48,10 @@ export function readPlaces(file: string): Topology {
 
 function read(file: string, judge: (json: unknown) => Topology): Topology {
   const json = readTopologyFile(file);
-  return orRefuse(() => judge(json), (why) => `${file} doesn't describe a world that can run: ${why}`);
+  return orRefuse(
+    () => judge(json),
+    (why) => `${file} doesn't describe a world that can run: ${why}`,
+  );
 }
 
 /**
@@ -97,11 +107,7 @@ function itemFaults(list: string, items: readonly unknown[], sound: Fields): rea
 }
 
 /** Of each field alone, and then of one that is missing. */
-function faultsOf(
-  item: unknown,
-  sound: Fields,
-  judge: (item: unknown) => readonly string[],
-): readonly string[] {
+function faultsOf(item: unknown, sound: Fields, judge: (item: unknown) => readonly string[]): readonly string[] {
   if (!isFields(item)) return judge(item);
   const wrong = Object.keys(item).filter((field) => judge({ ...sound, [field]: item[field] }).length > 0);
   const mended = Object.entries({ ...item, ...sound }).filter(([field]) => field in item && field in sound);
@@ -192,7 +198,7 @@ export function asGrown(before: { folder: string; topology: Topology }, own: Own
   if (isSame && added.every(({ kind }) => kind === 'region')) return withHistory(own.topology, before.topology);
   throw new StartError(
     `The world in ${before.folder} has another topology than ${own.file}, and a world takes nothing from a ` +
-      'file but further gateways (nodes of kind region in no region\'s copies), and reads and ' +
+      "file but further gateways (nodes of kind region in no region's copies), and reads and " +
       'leaseDriftPerMille of its groups: leave --topology out to ' +
       'continue with the world as it is, or choose another folder with --data.',
   );

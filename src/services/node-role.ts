@@ -7,7 +7,20 @@ import type { Checkpoints } from '../runtime/checkpoints.ts';
 import type { CopyStorage } from '../runtime/copy-journal.ts';
 import type { Journal } from '../runtime/journal.ts';
 import type { Troubles } from '../runtime/troubles.ts';
-import type { Cache, Clock, CommandLog, DiskRoom, Entropy, Issuers, Logger, Peers, PlayerListener, Secrets, Streams, Tap } from '../runtime/ports.ts';
+import type {
+  Cache,
+  Clock,
+  CommandLog,
+  DiskRoom,
+  Entropy,
+  Issuers,
+  Logger,
+  Peers,
+  PlayerListener,
+  Secrets,
+  Streams,
+  Tap,
+} from '../runtime/ports.ts';
 import type { AuditLine } from '../wire/audit-log.ts';
 import type { Place } from '../wire/calls.ts';
 import type { BrowserAnswer, BrowserRequest } from '../wire/log-ins.ts';

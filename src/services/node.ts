@@ -108,7 +108,8 @@ export function startWorldNode(given: GivenSetting, version: string): WorldNode 
     operate: (message) => role.operated(message),
     ...{ share, read, moveLog, call, logInPages, hold, become },
     prepare: () => preparations.prepare(),
-    describedCalls: () => (role.players === undefined ? undefined : describedWorld({ topology: known.now, ...codeNow(given) })),
+    describedCalls: () =>
+      role.players === undefined ? undefined : describedWorld({ topology: known.now, ...codeNow(given) }),
     worldEnds: () => role.worldEnds?.(),
     adopt(later) {
       const gone = known.learn(later);
@@ -137,7 +138,10 @@ export function startWorldNode(given: GivenSetting, version: string): WorldNode 
 function codeNow(given: GivenSetting): Omit<DescribedWorld, 'topology'> {
   const { studio } = given;
   const { digest } = studio?.live ?? studio ?? {};
-  return { features: featuresNow(given), answers: () => (digest === undefined ? undefined : studio?.answers?.(digest)) };
+  return {
+    features: featuresNow(given),
+    answers: () => (digest === undefined ? undefined : studio?.answers?.(digest)),
+  };
 }
 
 function statusOf(
@@ -219,11 +223,17 @@ function releasesFor(
 
 function preparationsFor(
   { clock, fail, peers }: NodeSetting['doors'],
-  { self, known, releases }: { readonly self: NodeId; readonly known: KnownTopology; readonly releases: Releases | undefined },
+  {
+    self,
+    known,
+    releases,
+  }: { readonly self: NodeId; readonly known: KnownTopology; readonly releases: Releases | undefined },
 ): Preparations {
   const holders = (log: number): readonly NodeId[] => {
     const { groups, regions } = known.now;
-    return groups.find(({ number }) => number === log)?.members ?? regions.find(({ number }) => number === log)?.copies ?? [];
+    return (
+      groups.find(({ number }) => number === log)?.members ?? regions.find(({ number }) => number === log)?.copies ?? []
+    );
   };
   return new Preparations({ self, clock, fail, peers, releases, holders });
 }
@@ -316,7 +326,9 @@ function watchArchive({ doors, troubles }: NodeSetting, role: NodeRole): Archive
     troubles,
     about: ABOUT,
     notify: () => archiving.leads(led()),
-    trouble: () => archiving.trouble && `can't write to the archive: ${archiving.trouble}. Players are not affected, and the archive catches up later`,
+    trouble: () =>
+      archiving.trouble &&
+      `can't write to the archive: ${archiving.trouble}. Players are not affected, and the archive catches up later`,
   });
   watch.start();
   return {

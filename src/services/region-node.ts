@@ -34,17 +34,37 @@ import { ShardCalls } from './calls/shard-calls.ts';
 import { Spaces } from './space/spaces.ts';
 import { Store } from './store/store.ts';
 import { featuresNow, openLogIns } from './topology/log-rules.ts';
-import { DEFAULT_HOME_AFTER_MS, foundationOf, type GroupPlan, type RegionPlan, type Topology, withLogFeatures } from './topology/topology.ts';
+import {
+  DEFAULT_HOME_AFTER_MS,
+  foundationOf,
+  type GroupPlan,
+  type RegionPlan,
+  type Topology,
+  withLogFeatures,
+} from './topology/topology.ts';
 import { type EngineWatch, watchEngine } from './watch-engine.ts';
 
 type IsLand = ReturnType<NodeSetting['doors']['loadLand']>;
 
 export function openRegionNode(setting: NodeSetting): NodeRole {
-  const { topology, features, doors, doors: { clock, logger, peers } } = setting;
+  const {
+    topology,
+    features,
+    doors,
+    doors: { clock, logger, peers },
+  } = setting;
   const sender = new BatchedSender(clock, peers);
   const route = openRoute(setting, sender, (node) => appointments.isDoubted(node));
   const events = openEvents(setting, route);
-  const copies = new RegionCopies(setting, events.events, {}, spaceOf(() => spaces, (place) => isLand(place)));
+  const copies = new RegionCopies(
+    setting,
+    events.events,
+    {},
+    spaceOf(
+      () => spaces,
+      (place) => isLand(place),
+    ),
+  );
   const store = new Store(setting, { sender, route, sanctions: () => gateway.parts.sanctions.list });
   const asked = { ask: (ask: Ask): void => (ask.group === STORE ? store : route).ask(ask) };
   const calls = new GroupCalls({ route: asked, logger, topology, features, releases: setting.releases });
@@ -53,7 +73,12 @@ export function openRegionNode(setting: NodeSetting): NodeRole {
   const { gateway, fromOutside, identities } = openGateway(setting, { asked, calls, spaces, store, isLand });
   /** Since a supervisor has asked. */
   let sharing: Sharing | undefined;
-  const appointments = openAppointments(setting, { sender, calls, copies, placed: placedFor(topology.regions, { route, spaces, gateway }) });
+  const appointments = openAppointments(setting, {
+    sender,
+    calls,
+    copies,
+    placed: placedFor(topology.regions, { route, spaces, gateway }),
+  });
   const reach = new Reach(route, topology.groups);
   const watches = [watchCache(setting), watchLogIns(setting, gateway), watchIdentities(setting, identities)];
   return {
@@ -83,7 +108,8 @@ export function openRegionNode(setting: NodeSetting): NodeRole {
     groups: () => [],
     audit: (fresh) => copies.auditor.audit(fresh),
     spaces: () => spaces.status(),
-    share: (question) => (sharing ??= new Sharing({ clock, spaces, serves: (player) => gateway.serves(player) })).answer(question),
+    share: (question) =>
+      (sharing ??= new Sharing({ clock, spaces, serves: (player) => gateway.serves(player) })).answer(question),
     ...fromOutside,
     copies: () => copies.statuses(),
     store: () => store.status(),
@@ -122,7 +148,10 @@ export function spaceOf(spaces: () => Spaces, isLand: CopiedSpace['isLand']): Co
 }
 
 /** What concerns the players who are linked here. */
-function playedAt(setting: NodeSetting, gateway: Gateway): Pick<NodeRole, 'players' | 'gateway' | 'outcomes' | 'hold' | 'become'> {
+function playedAt(
+  setting: NodeSetting,
+  gateway: Gateway,
+): Pick<NodeRole, 'players' | 'gateway' | 'outcomes' | 'hold' | 'become'> {
   return {
     players: gateway,
     gateway: () => gateway.status(),
@@ -137,7 +166,11 @@ function playedAt(setting: NodeSetting, gateway: Gateway): Pick<NodeRole, 'playe
 
 function openSpaces(
   { topology, node: self, doors, releases }: NodeSetting,
-  { sender, isLand, copies }: { readonly sender: BatchedSender; readonly isLand: IsLand; readonly copies: RegionCopies },
+  {
+    sender,
+    isLand,
+    copies,
+  }: { readonly sender: BatchedSender; readonly isLand: IsLand; readonly copies: RegionCopies },
 ): Spaces {
   const { clock, logger } = doors;
   return new Spaces({
@@ -156,8 +189,18 @@ function openSpaces(
 function openGateway(
   setting: NodeSetting,
   o: { asked: AskingRoute; calls: GroupCalls; spaces: Spaces; store: Store; isLand: IsLand },
-): { readonly gateway: Gateway; readonly fromOutside: Pick<NodeRole, 'call' | 'logInPages'>; readonly identities: Identities } {
-  const { asked, calls, isLand, spaces: { presences, sights }, store } = o;
+): {
+  readonly gateway: Gateway;
+  readonly fromOutside: Pick<NodeRole, 'call' | 'logInPages'>;
+  readonly identities: Identities;
+} {
+  const {
+    asked,
+    calls,
+    isLand,
+    spaces: { presences, sights },
+    store,
+  } = o;
   const { topology, node: self, doors } = setting;
   const { clock, logger, secrets } = doors;
   const { regions } = topology;
@@ -178,16 +221,48 @@ function openGateway(
   const rows = new RowCalls({ topology, features: () => featuresNow(setting), clock });
   const sanctions = new Sanctions({ clock, calls, logs: [...topology.groups, ...regions].map(({ number }) => number) });
   const outside = new OutsideCalls({ calls, regions, secrets, clock, logger, survey, shards, profiles, rows });
-  const gateway = new Gateway({ clock, logger, calls, regional, accounts, shards, presences, sights, profiles, arrive, survey, live, visits, sanctions });
-  return { gateway, identities, fromOutside: { call: (asked) => outside.ask(asked), logInPages: (request) => browser.answer(request) } };
+  const gateway = new Gateway({
+    clock,
+    logger,
+    calls,
+    regional,
+    accounts,
+    shards,
+    presences,
+    sights,
+    profiles,
+    arrive,
+    survey,
+    live,
+    visits,
+    sanctions,
+  });
+  return {
+    gateway,
+    identities,
+    fromOutside: { call: (asked) => outside.ask(asked), logInPages: (request) => browser.answer(request) },
+  };
 }
 
 /** Log-ins by other services, such as Google or Steam. */
-function openIdentities(setting: NodeSetting, cache: Cache): { readonly identities: Identities; readonly browser: BrowserLogIns } {
+function openIdentities(
+  setting: NodeSetting,
+  cache: Cache,
+): { readonly identities: Identities; readonly browser: BrowserLogIns } {
   const { clock, entropy, issuers, logger, secrets } = setting.doors;
   const logIns = openLogIns(setting);
   const browser = new BrowserLogIns({ clock, entropy, secrets, cache, logIns, issuers });
-  return { browser, identities: new Identities({ clock, logger, secrets, logIns, issuers, broughtBack: (ticket) => browser.redeem(ticket) }) };
+  return {
+    browser,
+    identities: new Identities({
+      clock,
+      logger,
+      secrets,
+      logIns,
+      issuers,
+      broughtBack: (ticket) => browser.redeem(ticket),
+    }),
+  };
 }
 
 function watchCache({ doors: { cache, clock }, troubles }: NodeSetting): EngineWatch {
@@ -201,7 +276,13 @@ function watchLogIns({ doors: { clock }, troubles }: NodeSetting, { parts }: Gat
 }
 
 function watchIdentities({ doors: { clock }, troubles }: NodeSetting, identities: Identities): EngineWatch {
-  return watchEngine({ clock, troubles, about: 'log-in services', notify: () => identities.renew(), trouble: () => identities.trouble() });
+  return watchEngine({
+    clock,
+    troubles,
+    about: 'log-in services',
+    notify: () => identities.renew(),
+    trouble: () => identities.trouble(),
+  });
 }
 
 /** The node's side of placement: its copies, the way to the witnesses and to `placement`. */
@@ -209,7 +290,11 @@ export function openAppointments(
   setting: NodeSetting,
   o: { readonly calls: GroupCalls; readonly copies: RegionCopies } & Pick<AppointmentsOptions, 'sender' | 'placed'>,
 ): Appointments {
-  const { topology, node: self, doors: { clock, logger, peers } } = setting;
+  const {
+    topology,
+    node: self,
+    doors: { clock, logger, peers },
+  } = setting;
   return new Appointments({
     ...o,
     self,

@@ -101,7 +101,14 @@ export const stockFeatures: readonly Feature[] = [
 export const loggedFeatures: readonly Feature[] = stockFeatures.filter((feature) => !isConvergent(feature));
 
 /** Which feature does what another one asks of it by events or outbox tasks, and must be the stock world's too. */
-const ERRANDS_TO: Readonly<Record<string, string>> = { moderation: 'sanctions', quests: 'rewards', roster: 'registrar', wilds: 'spoils', forges: 'spoils', reports: 'cases' };
+const ERRANDS_TO: Readonly<Record<string, string>> = {
+  moderation: 'sanctions',
+  quests: 'rewards',
+  roster: 'registrar',
+  wilds: 'spoils',
+  forges: 'spoils',
+  reports: 'cases',
+};
 
 /** The names that have to be the stock world's where this feature is: its own, and those of the features that work for it. */
 export function standsOn({ name, needs }: Pick<Feature, 'name' | 'needs'>): readonly string[] {

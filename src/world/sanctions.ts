@@ -29,12 +29,17 @@ export interface Attempt {
 type Refusal = Extract<Decision<never, SanctionRefusal>, { readonly kind: 'rejected' }>;
 
 /** `undefined` where nothing speaks against it. Whether the player is muted, `mutedBy` says. */
-export function barredBy(list: SanctionList, { player, session, nowMs, call, forBanned }: Attempt): Refusal | undefined {
+export function barredBy(
+  list: SanctionList,
+  { player, session, nowMs, call, forBanned }: Attempt,
+): Refusal | undefined {
   const own = list.of(player);
   if (hasEnded(own, session, nowMs)) return rejected('session-expired', SIGNED_OUT);
   const ban = forBanned === true ? undefined : inForce(own, 'ban', nowMs);
   if (ban !== undefined) return rejected('player-banned', ban.reason);
-  const closed = list.of(0).find((each) => isInForce(each, nowMs) && (call === each.call || call.startsWith(`${each.call}.`)));
+  const closed = list
+    .of(0)
+    .find((each) => isInForce(each, nowMs) && (call === each.call || call.startsWith(`${each.call}.`)));
   return closed && rejected('call-closed', closed.reason);
 }
 
@@ -42,7 +47,11 @@ export function barredBy(list: SanctionList, { player, session, nowMs, call, for
 export function mutedBy(
   list: SanctionList,
   { player, nowMs }: Pick<Attempt, 'player' | 'nowMs'>,
-  { schema, args, isExempt }: { readonly schema: Pick<Schema<unknown>, 'form'>; readonly args: unknown; readonly isExempt: boolean },
+  {
+    schema,
+    args,
+    isExempt,
+  }: { readonly schema: Pick<Schema<unknown>, 'form'>; readonly args: unknown; readonly isExempt: boolean },
 ): Refusal | undefined {
   const mute = isExempt ? undefined : inForce(list.of(player), 'mute', nowMs);
   return mute !== undefined && showsText(formOf(schema), args) ? rejected('player-muted', mute.reason) : undefined;
@@ -50,7 +59,12 @@ export function mutedBy(
 
 /** Whether a session was ended before its time. */
 export function hasEnded(own: readonly Sanction[], session: number, nowMs: number): boolean {
-  return own.some((each) => isInForce(each, nowMs) && ((each.kind === 'signed-out' && sessionPlace(session) < each.session) || (each.kind === 'ended' && session === each.session)));
+  return own.some(
+    (each) =>
+      isInForce(each, nowMs) &&
+      ((each.kind === 'signed-out' && sessionPlace(session) < each.session) ||
+        (each.kind === 'ended' && session === each.session)),
+  );
 }
 
 export function inForce(own: readonly Sanction[], kind: SanctionKind, nowMs: number): Sanction | undefined {

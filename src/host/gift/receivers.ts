@@ -50,10 +50,13 @@ function dayMeant(to: string, nowMs: number): number | undefined {
 
 async function playersOn(day: number, world: World, doors: Doors): Promise<Receivers | undefined> {
   const players: number[] = [];
-  for (let [from, more] = [0, true]; more; ) {
+  for (let [from, more] = [0, true]; more;) {
     const page = await doneAsOperator(world, { call: 'attendance.on', args: { day, from } }, doors);
     if (page === undefined) return undefined;
-    const { parts, ...rest } = page.value as { readonly parts: readonly { readonly part: number; readonly players: string }[]; readonly more: boolean };
+    const { parts, ...rest } = page.value as {
+      readonly parts: readonly { readonly part: number; readonly players: string }[];
+      readonly more: boolean;
+    };
     for (const { part, players: bits } of parts) players.push(...playersIn({ part, players: fromBase64Url(bits) }));
     [from, more] = [(parts.at(-1)?.part ?? 0) + 1, rest.more];
   }
@@ -63,14 +66,16 @@ async function playersOn(day: number, world: World, doors: Doors): Promise<Recei
 /** The archive may be some moments behind the world. */
 async function selected(select: string, all: number, { folder, topology }: World): Promise<Receivers | string> {
   const address = topology.engines?.archive;
-  if (address === undefined) return 'This world has no archive to query. Give it one with `bluemarble up --engine archive=sqlite:`.';
+  if (address === undefined)
+    return 'This world has no archive to query. Give it one with `bluemarble up --engine archive=sqlite:`.';
   const archive = await openArchive(address, { folder, world: topology.world });
   try {
     const answer = await archive.numbers(select);
     if (answer.kind !== 'done') return `The archive refused the query: ${answer.why}.`;
     const players = [...new Set(answer.value)].filter((player) => player !== 0);
     const strange = players.find((player) => !Number.isSafeInteger(player) || player < 0 || player > all);
-    if (strange !== undefined) return `The first column of the query must have the numbers of players, and ${strange} is none. Write "select player from …".`;
+    if (strange !== undefined)
+      return `The first column of the query must have the numbers of players, and ${strange} is none. Write "select player from …".`;
     return { players, words: 'found by the query' };
   } finally {
     await archive.close();
@@ -82,7 +87,12 @@ interface Found {
   readonly players: readonly number[];
 }
 
-async function named(texts: readonly string[], { all, file }: { readonly all: number; readonly file: string }, world: World, doors: Doors): Promise<Receivers | string | undefined> {
+async function named(
+  texts: readonly string[],
+  { all, file }: { readonly all: number; readonly file: string },
+  world: World,
+  doors: Doors,
+): Promise<Receivers | string | undefined> {
   const found: Found[] = [];
   const names: string[] = [];
   for (const text of texts) {
@@ -94,13 +104,30 @@ async function named(texts: readonly string[], { all, file }: { readonly all: nu
     const asked = names.slice(first, first + NAMED_MAX);
     const players = await playersNamed(asked, world, doors);
     if (players === undefined) return undefined;
-    found.push(...asked.map((text) => ({ text, players: [...new Set(players.filter(({ name }) => name === text).map(({ player }) => player))] })));
+    found.push(
+      ...asked.map((text) => ({
+        text,
+        players: [...new Set(players.filter(({ name }) => name === text).map(({ player }) => player))],
+      })),
+    );
   }
-  const [unknown, unclear] = [found.filter(({ players }) => players.length === 0), found.filter(({ players }) => players.length > 1)];
+  const [unknown, unclear] = [
+    found.filter(({ players }) => players.length === 0),
+    found.filter(({ players }) => players.length > 1),
+  ];
   if (unknown.length + unclear.length > 0) {
-    const lines = [...unknown.map(({ text }) => `  ${plainText(text)}: nobody is called that`), ...unclear.map(({ text, players }) => `  ${plainText(text)}: fits the players ${players.join(' and ')}, so write the number`)];
+    const lines = [
+      ...unknown.map(({ text }) => `  ${plainText(text)}: nobody is called that`),
+      ...unclear.map(
+        ({ text, players }) => `  ${plainText(text)}: fits the players ${players.join(' and ')}, so write the number`,
+      ),
+    ];
     const more = lines.length > LISTED_MAX ? [`  and ${lines.length - LISTED_MAX} more`] : [];
-    return [`Nothing was sent, because ${file} names players who can't be found:`, ...lines.slice(0, LISTED_MAX), ...more].join('\n');
+    return [
+      `Nothing was sent, because ${file} names players who can't be found:`,
+      ...lines.slice(0, LISTED_MAX),
+      ...more,
+    ].join('\n');
   }
   return { players: [...new Set(found.flatMap(({ players }) => players))], words: `from ${file}` };
 }
@@ -115,7 +142,11 @@ interface Account {
 }
 
 /** By log-in and by the name in the game, as the texts have them. */
-async function playersNamed(names: readonly string[], world: World, doors: Doors): Promise<readonly NamedPlayer[] | undefined> {
+async function playersNamed(
+  names: readonly string[],
+  world: World,
+  doors: Doors,
+): Promise<readonly NamedPlayer[] | undefined> {
   const [logIns, inGame] = await Promise.all([
     doneAsOperator(world, { call: 'accounts.named', args: { names } }, doors),
     doneAsOperator(world, { call: 'names.named', args: { names } }, doors),

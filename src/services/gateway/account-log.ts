@@ -28,7 +28,11 @@ export interface AccountLogOptions {
 /** Finds out who a player is at another service, such as Google or Steam. */
 export interface ProvesIdentities {
   /** Rejects as `unknown-service` or `ticket-refused`. */
-  prove(service: string, ticket: string, nonce: string | null): Promise<Outcome<{ readonly issuer: string; readonly subject: string }>>;
+  prove(
+    service: string,
+    ticket: string,
+    nonce: string | null,
+  ): Promise<Outcome<{ readonly issuer: string; readonly subject: string }>>;
 }
 
 /** A session as the log opened it. Earlier rules say nothing of guests. */
@@ -49,7 +53,9 @@ export class AccountLog {
   /** What a log-in comes to that needs proofs, where there are none. */
   get withoutProofs(): Outcome<never> {
     const isComing = this.#o.calls.find('proofs.open') !== undefined;
-    return isComing ? { kind: 'unavailable', retryAfterMs: UPGRADING_RETRY_MS } : rejected(UNKNOWN, 'players of this world log in by name and password');
+    return isComing
+      ? { kind: 'unavailable', retryAfterMs: UPGRADING_RETRY_MS }
+      : rejected(UNKNOWN, 'players of this world log in by name and password');
   }
 
   ask<Args, Value>(name: string, shape: Shape<Args, Value>, args: Args): Promise<Outcome<Value>> {
@@ -58,10 +64,14 @@ export class AccountLog {
 
   /** Logs a player in whom the gateway has checked. */
   async open(player: number, device: NewDevice | null): Promise<Outcome<LoggedIn>> {
-    const opened = this.hasProofs ? await this.ask('proofs.open', openWithDevice, { player, device: this.hashed(device) }) : rejected(UNKNOWN);
+    const opened = this.hasProofs
+      ? await this.ask('proofs.open', openWithDevice, { player, device: this.hashed(device) })
+      : rejected(UNKNOWN);
     // The log gets its new rules some moments after the last node.
     const isUnknown = opened.kind === 'rejected' && opened.reason === UNKNOWN;
-    return isUnknown ? this.withToken(await this.ask('accounts.openSession', openSession, { player })) : this.withToken(opened, device !== null);
+    return isUnknown
+      ? this.withToken(await this.ask('accounts.openSession', openSession, { player }))
+      : this.withToken(opened, device !== null);
   }
 
   async withToken(opened: Outcome<Opened>, isRemembered = false): Promise<Outcome<LoggedIn>> {

@@ -8,7 +8,15 @@ import { type Outcome, rejected } from '../../base/errors.ts';
 import type { Pace } from '../../base/pace.ts';
 import type { Cache, Clock } from '../../runtime/ports.ts';
 import { readCode } from '../../wire/access-code.ts';
-import { type DeviceProof, type LoggedIn, type LogIn, logInCalls, newDevice, type NewDevice, type Ticket } from '../../wire/calls.ts';
+import {
+  type DeviceProof,
+  type LoggedIn,
+  type LogIn,
+  logInCalls,
+  newDevice,
+  type NewDevice,
+  type Ticket,
+} from '../../wire/calls.ts';
 import type { Shape } from '../../wire/call-shape.ts';
 import type { CommonRefusal } from '../../wire/player.ts';
 import { type Infer, nullable } from '../../wire/schema.ts';
@@ -111,15 +119,21 @@ export class Accounts {
 
   async #register(who: LogIn, { nonce, caller, device }: Known): Promise<Outcome<LoggedIn>> {
     const missing: CommonRefusal = 'command-id-missing';
-    if (nonce.length < NONCE_LENGTH_MIN) return rejected(missing, 'commandId must be 128 random bits as text, the same for every repeat');
+    if (nonce.length < NONCE_LENGTH_MIN)
+      return rejected(missing, 'commandId must be 128 random bits as text, the same for every repeat');
     const { name, password } = who;
     return this.#inTurn('register', { who, caller }, async (turn) => {
       const known = await this.#log.ask('accounts.readCredential', readCredential, { name });
       if (known.kind !== 'done' && known.kind !== 'rejected') return known;
       // Of a name that is taken it is either its own repeat or `name-taken`: no hash would be stored, so none is made.
-      const credential = known.kind === 'done' ? known.value.credential : (turn.credential ??= await this.#o.secrets.hashPassword(password));
+      const credential =
+        known.kind === 'done'
+          ? known.value.credential
+          : (turn.credential ??= await this.#o.secrets.hashPassword(password));
       const made = await this.#log.ask('accounts.register', registerAccount, { name, nonce, credential });
-      return made.kind === 'done' && device !== null && this.#log.hasProofs ? this.#log.open(made.value.player, device) : this.#log.withToken(made);
+      return made.kind === 'done' && device !== null && this.#log.hasProofs
+        ? this.#log.open(made.value.player, device)
+        : this.#log.withToken(made);
     });
   }
 
@@ -148,7 +162,10 @@ export class Accounts {
       const early = await this.#o.cache.charge('guests', GUESTS);
       // Without an answer of the cache the gateway's line is the limit.
       if (early.kind === 'done' && early.value > 0) return { kind: 'unavailable', retryAfterMs: early.value };
-      return this.#log.withToken(await this.#log.ask('proofs.enterAsGuest', enterAsGuest, this.#log.hashed(device)), true);
+      return this.#log.withToken(
+        await this.#log.ask('proofs.enterAsGuest', enterAsGuest, this.#log.hashed(device)),
+        true,
+      );
     });
   }
 
@@ -169,25 +186,44 @@ export class Accounts {
     if (proven.kind !== 'done') return proven;
     const { issuer, subject } = proven.value;
     return this.#quickly(`${issuer} ${subject}`, caller, async () =>
-      this.#log.withToken(await this.#log.ask('proofs.identify', identify, { issuer, subject, device: this.#log.hashed(device) }), device !== null),
+      this.#log.withToken(
+        await this.#log.ask('proofs.identify', identify, { issuer, subject, device: this.#log.hashed(device) }),
+        device !== null,
+      ),
     );
   }
 
-  async #logInByCode({ code: typed, name, password }: Infer<typeof logInCalls.logInByCode.args>, { caller, device }: Known): Promise<Outcome<LoggedIn>> {
+  async #logInByCode(
+    { code: typed, name, password }: Infer<typeof logInCalls.logInByCode.args>,
+    { caller, device }: Known,
+  ): Promise<Outcome<LoggedIn>> {
     const code = readCode(typed);
     if (!this.#log.hasProofs) return this.#log.withoutProofs;
     if (code === undefined) return rejected('wrong-code');
     const { player } = code;
-    return this.#inTurn('log-in', { who: { name: `#${player}`, password: code.code + password }, caller }, async (turn) => {
-      const known = await this.#log.ask('proofs.account', readAccount, { player });
-      if (known.kind !== 'done') return known.kind === 'rejected' ? rejected('wrong-code') : known;
-      turn.credential ??= await this.#o.secrets.hashPassword(password);
-      const asked = { player, code: this.#o.secrets.digest(code.code), name, credential: turn.credential, device: this.#log.hashed(device) };
-      const used = await this.#log.ask('proofs.useCode', useCode, asked);
-      const isLate = used.kind === 'rejected' && used.reason === 'wrong-code' && (await this.#o.secrets.verifyPassword(password, known.value.credential));
-      // The answer to the first attempt was lost, and the code is used up.
-      return isLate ? this.#log.open(player, device) : this.#log.withToken(used, device !== null);
-    });
+    return this.#inTurn(
+      'log-in',
+      { who: { name: `#${player}`, password: code.code + password }, caller },
+      async (turn) => {
+        const known = await this.#log.ask('proofs.account', readAccount, { player });
+        if (known.kind !== 'done') return known.kind === 'rejected' ? rejected('wrong-code') : known;
+        turn.credential ??= await this.#o.secrets.hashPassword(password);
+        const asked = {
+          player,
+          code: this.#o.secrets.digest(code.code),
+          name,
+          credential: turn.credential,
+          device: this.#log.hashed(device),
+        };
+        const used = await this.#log.ask('proofs.useCode', useCode, asked);
+        const isLate =
+          used.kind === 'rejected' &&
+          used.reason === 'wrong-code' &&
+          (await this.#o.secrets.verifyPassword(password, known.value.credential));
+        // The answer to the first attempt was lost, and the code is used up.
+        return isLate ? this.#log.open(player, device) : this.#log.withToken(used, device !== null);
+      },
+    );
   }
 
   /** `key`: nobody else can send it. */
@@ -228,6 +264,10 @@ export class Accounts {
 
 const mayBeDevice = nullable(newDevice);
 
-function way<Args>({ args }: Pick<Shape<Args, unknown>, 'args'>, run: (args: Args, entrant: Known) => Promise<Outcome<LoggedIn>>): Way {
-  return (given, entrant) => run(args.parse(given, 'args'), { ...entrant, device: mayBeDevice.parse(entrant.device, 'device') });
+function way<Args>(
+  { args }: Pick<Shape<Args, unknown>, 'args'>,
+  run: (args: Args, entrant: Known) => Promise<Outcome<LoggedIn>>,
+): Way {
+  return (given, entrant) =>
+    run(args.parse(given, 'args'), { ...entrant, device: mayBeDevice.parse(entrant.device, 'device') });
 }

@@ -8,7 +8,15 @@ import type { Clock } from '../../runtime/ports.ts';
 import type { LoggedIn, OpenedSession } from '../../wire/calls.ts';
 import { serviceQuery } from '../../wire/command.ts';
 import { type CloseName, SIGNED_OUT } from '../../wire/player.ts';
-import { aboutOf, knownSanctions, MODERATION, type Sanction, type SanctionKind, SANCTIONS_AT_ONCE, sanctionsPage } from '../../wire/sanction-calls.ts';
+import {
+  aboutOf,
+  knownSanctions,
+  MODERATION,
+  type Sanction,
+  type SanctionKind,
+  SANCTIONS_AT_ONCE,
+  sanctionsPage,
+} from '../../wire/sanction-calls.ts';
 import { schemaOf } from '../../wire/columns.ts';
 import { barredBy, hasEnded, inForce, type SanctionList } from '../../world/sanctions.ts';
 import type { GroupCall, GroupCalls } from '../calls/group-calls.ts';
@@ -89,7 +97,9 @@ export class Sanctions {
   resumed(outcome: Outcome<LoggedIn>): Outcome<LoggedIn> {
     if (outcome.kind !== 'done') return outcome;
     const { player, session } = outcome.value;
-    return hasEnded(this.#known.of(player), session, this.#o.clock.wallMs()) ? rejected('token-expired', SIGNED_OUT) : outcome;
+    return hasEnded(this.#known.of(player), session, this.#o.clock.wallMs())
+      ? rejected('token-expired', SIGNED_OUT)
+      : outcome;
   }
 
   /** Why a query that the player wants to watch isn't asked. */
@@ -99,7 +109,10 @@ export class Sanctions {
   }
 
   /** Why a call isn't made that no log decides, such as a query. */
-  refusalOf({ player, session }: Player, { name: call, forBanned }: Pick<GroupCall, 'name' | 'forBanned'>): ReturnType<typeof barredBy> {
+  refusalOf(
+    { player, session }: Player,
+    { name: call, forBanned }: Pick<GroupCall, 'name' | 'forBanned'>,
+  ): ReturnType<typeof barredBy> {
     const { list } = this;
     return list && barredBy(list, { player, session, call, forBanned, nowMs: this.#o.clock.wallMs() });
   }
@@ -122,13 +135,20 @@ export class Sanctions {
     if (call === undefined || this.#timers.isStopped) return;
     const { shape } = knownSanctions;
     const body = serviceQuery(knownSanctions, { after: this.#upTo });
-    this.#o.calls.ask({ call, value: shape.value, body, log, bound: BOUND, settle: (outcome) => {
-      if (outcome.kind !== 'done') return unanswered();
-      const { list } = outcome.value;
-      this.#upTo = Math.max(this.#upTo, list.at(-1)?.change ?? 0);
-      this.#take(list);
-      if (list.length === SANCTIONS_AT_ONCE) this.#ask(log, unanswered);
-    } });
+    this.#o.calls.ask({
+      call,
+      value: shape.value,
+      body,
+      log,
+      bound: BOUND,
+      settle: (outcome) => {
+        if (outcome.kind !== 'done') return unanswered();
+        const { list } = outcome.value;
+        this.#upTo = Math.max(this.#upTo, list.at(-1)?.change ?? 0);
+        this.#take(list);
+        if (list.length === SANCTIONS_AT_ONCE) this.#ask(log, unanswered);
+      },
+    });
   }
 
   #take(list: readonly Sanction[]): void {

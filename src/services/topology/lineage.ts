@@ -5,7 +5,15 @@
 // each studio's file put into the logs is no matter of this: machines are upgraded one after the other.
 import { InvalidInputError } from '../../base/errors.ts';
 import type { NodeId } from '../../base/id.ts';
-import { type GroupPlan, type LogFeatures, type NodePlan, parseTopology, type RegionPlan, type Topology, withLogFeatures } from './topology.ts';
+import {
+  type GroupPlan,
+  type LogFeatures,
+  type NodePlan,
+  parseTopology,
+  type RegionPlan,
+  type Topology,
+  withLogFeatures,
+} from './topology.ts';
 
 export type Lineage =
   | { readonly kind: 'same' | 'earlier' | 'later' }

@@ -145,12 +145,7 @@ export function seedTopology(options: SeedOptions): Topology {
     peerPort: basePort + 50 + id,
     httpPort: basePort + id,
   });
-  const group = (
-    number: number,
-    name: string,
-    members: readonly number[],
-    features: readonly string[],
-  ): GroupPlan => {
+  const group = (number: number, name: string, members: readonly number[], features: readonly string[]): GroupPlan => {
     const founders = members.map(nodeId);
     return { number, name, members: founders, founders, features, ...READ_DEFAULTS };
   };
@@ -257,7 +252,10 @@ export function parseTopology(input: unknown): Topology {
   const { engines: named, operatorPort, lost = [], ...parsed } = topology.parse(filled(input), 'topology');
   const used = named !== undefined && Object.keys(named).length > 0 ? { engines: named } : {};
   const heard = operatorPort === undefined || operatorPort === OPERATOR_PORT ? {} : { operatorPort };
-  const plans = { groups: parsed.groups.map(unmoved).map(unchanged), regions: parsed.regions.map(onLand).map(unchanged) };
+  const plans = {
+    groups: parsed.groups.map(unmoved).map(unchanged),
+    regions: parsed.regions.map(onLand).map(unchanged),
+  };
   return { ...parsed, ...plans, ...used, ...heard, ...(lost.length === 0 ? {} : { lost }) };
 }
 
@@ -309,7 +307,10 @@ export function logFeaturesOf({ groups, regions }: Pick<Topology, 'groups' | 're
 }
 
 export function withLogFeatures(topology: Topology, logs: LogFeatures): Topology {
-  const now = <Plan extends GroupPlan | RegionPlan>(plan: Plan): Plan => ({ ...plan, features: logs.get(plan.number) ?? plan.features });
+  const now = <Plan extends GroupPlan | RegionPlan>(plan: Plan): Plan => ({
+    ...plan,
+    features: logs.get(plan.number) ?? plan.features,
+  });
   return { ...topology, groups: topology.groups.map(now), regions: topology.regions.map(now) };
 }
 

@@ -6,7 +6,18 @@
 // numbered from 1 without gaps; a session's id is the place in this log that opened it, hence unique.
 import type { Capability } from '../../authoring/capability.ts';
 import type { FeatureState } from '../../authoring/feature-state.ts';
-import { call, column, type ContextOf, feature, reject, schemaOf, type StockFeature, stockFeature, t, table } from '../../authoring/index.ts';
+import {
+  call,
+  column,
+  type ContextOf,
+  feature,
+  reject,
+  schemaOf,
+  type StockFeature,
+  stockFeature,
+  t,
+  table,
+} from '../../authoring/index.ts';
 import { shape } from '../../wire/call-shape.ts';
 import { loginName, type OpenedSession } from '../../wire/calls.ts';
 import { NAMED_MAX } from '../../wire/player-sets.ts';
@@ -36,19 +47,24 @@ export const openSession = shape(schemaOf(player), schemaOf(session), ['no-such-
 
 const book = feature('linearizable', {
   accounts: table({ player: t.player.key, name: t.text(1, 64).unique, ...credential, nonce: t.text(1, 64) }),
-}).savedAs(1, { accounts: { name: 'accounts', told: ['name'], ordered: [], columns: () => ({ player: placeFromOne() }) } });
+}).savedAs(1, {
+  accounts: { name: 'accounts', told: ['name'], ordered: [], columns: () => ({ player: placeFromOne() }) },
+});
 
 const calls = book
   .commandsBy('service', {
     /** The same nonce is the same registration, whose first answer was lost: it opens a new session. */
-    register: call({ takes: registration, returns: session, refuses: registerAccount.refusals }, (state, { name, credential, nonce }) => {
-      const { accounts } = state;
-      const [known] = accounts.by('name', name);
-      if (known !== undefined && known.nonce !== nonce) return reject('name-taken');
-      if (known === undefined && accounts.count >= ACCOUNTS_MAX) return reject('world-full');
-      const { player } = known ?? accounts.insert({ player: accounts.count + 1, name, credential, nonce });
-      return sessionOf(player, state);
-    }),
+    register: call(
+      { takes: registration, returns: session, refuses: registerAccount.refusals },
+      (state, { name, credential, nonce }) => {
+        const { accounts } = state;
+        const [known] = accounts.by('name', name);
+        if (known !== undefined && known.nonce !== nonce) return reject('name-taken');
+        if (known === undefined && accounts.count >= ACCOUNTS_MAX) return reject('world-full');
+        const { player } = known ?? accounts.insert({ player: accounts.count + 1, name, credential, nonce });
+        return sessionOf(player, state);
+      },
+    ),
     openSession: call({ takes: player, returns: session, refuses: openSession.refusals }, (state, { player }) =>
       state.accounts.get(player) === undefined ? reject('no-such-account') : sessionOf(player, state),
     ),
@@ -62,12 +78,25 @@ const calls = book
   .queriesBy('operator', {
     /** Those with this log-in name, and those with these numbers. */
     find: call(
-      { takes: { text: t.text(64), players: t.list(t.player, FOUND_MAX) }, returns: t.list(t.object({ ...player, logIn: t.text(64) }), FOUND_MAX + 1) },
+      {
+        takes: { text: t.text(64), players: t.list(t.player, FOUND_MAX) },
+        returns: t.list(t.object({ ...player, logIn: t.text(64) }), FOUND_MAX + 1),
+      },
       ({ accounts }, { text, players }) =>
-        [...accounts.by('name', text), ...players.flatMap((each) => accounts.get(each) ?? [])].map((found) => ({ player: found.player, logIn: found.name })),
+        [...accounts.by('name', text), ...players.flatMap((each) => accounts.get(each) ?? [])].map((found) => ({
+          player: found.player,
+          logIn: found.name,
+        })),
     ),
-    named: call({ takes: { names: t.list(t.text(64), NAMED_MAX) }, returns: t.list(t.object({ ...player, logIn: t.text(64) }), NAMED_MAX) }, ({ accounts }, { names }) =>
-      names.flatMap((each) => accounts.by('name', each)).map((found) => ({ player: found.player, logIn: found.name })),
+    named: call(
+      {
+        takes: { names: t.list(t.text(64), NAMED_MAX) },
+        returns: t.list(t.object({ ...player, logIn: t.text(64) }), NAMED_MAX),
+      },
+      ({ accounts }, { names }) =>
+        names
+          .flatMap((each) => accounts.by('name', each))
+          .map((found) => ({ player: found.player, logIn: found.name })),
     ),
     count: call({ returns: { players: t.int } }, ({ accounts }) => ({ players: accounts.count })),
   });
@@ -112,7 +141,9 @@ function bookOf(accounts: Rows): AccountBook {
     has: (name) => accounts.countBy('name', name) > 0,
     open() {
       const player = accounts.count + 1;
-      return player > ACCOUNTS_MAX ? undefined : accounts.insert({ player, name: `#${player}`, credential: new Uint8Array(0), nonce: NO_NONCE });
+      return player > ACCOUNTS_MAX
+        ? undefined
+        : accounts.insert({ player, name: `#${player}`, credential: new Uint8Array(0), nonce: NO_NONCE });
     },
     change: (player, changes) => void accounts.update(player, { ...changes, nonce: NO_NONCE }),
   };

@@ -3,11 +3,33 @@
 // It decides, in the log of accounts. Every other log learns of it at once, and refuses by its own copy (`sanctions.ts`).
 // Promise: linearizable. The number of a change rises with the log's time, too: so it is above all that other logs have, even if
 // this one was put back to an older checkpoint.
-import { type ContextOf, call, eventTo, feature, push, reject, type StockFeature, stockFeature, t, table } from '../../authoring/index.ts';
+import {
+  type ContextOf,
+  call,
+  eventTo,
+  feature,
+  push,
+  reject,
+  type StockFeature,
+  stockFeature,
+  t,
+  table,
+} from '../../authoring/index.ts';
 import type { Capability } from '../../authoring/capability.ts';
 import type { Call } from '../../authoring/entry.ts';
 import type { FeatureState } from '../../authoring/feature-state.ts';
-import { ABOUT_MAX, aboutOf, isInForce, MODERATION, type Sanction, sanctionColumns, type SanctionKind, SANCTION_REASON_MAX, sanctionsAfter, sanctionsPage } from '../../wire/sanction-calls.ts';
+import {
+  ABOUT_MAX,
+  aboutOf,
+  isInForce,
+  MODERATION,
+  type Sanction,
+  sanctionColumns,
+  type SanctionKind,
+  SANCTION_REASON_MAX,
+  sanctionsAfter,
+  sanctionsPage,
+} from '../../wire/sanction-calls.ts';
 import { staffName } from '../../wire/staff-calls.ts';
 import { hasEnded } from '../sanctions.ts';
 import { accountBook, SESSION_OPEN_MS } from './accounts.ts';
@@ -62,7 +84,8 @@ export const desk = feature('linearizable', {
 export type Desk = Pick<ContextOf<typeof desk>, 'list' | 'now' | 'order' | 'tell'>;
 type Row = ReturnType<Desk['list']['insert']>;
 
-interface Imposed extends Pick<Row, 'kind' | 'reason' | 'by'>, Partial<Pick<Row, 'player' | 'session' | 'call' | 'note' | 'report'>> {
+interface Imposed
+  extends Pick<Row, 'kind' | 'reason' | 'by'>, Partial<Pick<Row, 'player' | 'session' | 'call' | 'note' | 'report'>> {
   /** `null` for good. */
   readonly forMs: number | null;
 }
@@ -77,13 +100,24 @@ export function impose({ list, now, tell }: Desk, { forMs, ...said }: Imposed): 
   // One ban after the other is one ban to the guild.
   const keptUntilMs = former !== undefined && isInForce(former, now) ? former.guildKeptUntilMs : now + GUILD_KEPT_MS;
   const guildKeptUntilMs = row.kind === 'ban' ? keptUntilMs : null;
-  const put = list.put({ about, ...row, guildKeptUntilMs, atMs: now, untilMs, change: nextChange(list, now), forgottenAtMs });
+  const put = list.put({
+    about,
+    ...row,
+    guildKeptUntilMs,
+    atMs: now,
+    untilMs,
+    change: nextChange(list, now),
+    forgottenAtMs,
+  });
   if (isShown(put.kind)) tell(put.player, 'changed', put);
   return put;
 }
 
 /** False where there is none in force. */
-export function lift({ list, now, tell }: Desk, of: Pick<Sanction, 'kind'> & Partial<Pick<Sanction, 'player' | 'session' | 'call'>>): boolean {
+export function lift(
+  { list, now, tell }: Desk,
+  of: Pick<Sanction, 'kind'> & Partial<Pick<Sanction, 'player' | 'session' | 'call'>>,
+): boolean {
   const about = aboutOf({ player: 0, session: 0, call: '', ...of });
   const row = list.get(about);
   if (row === undefined || !isInForce(row, now)) return false;
@@ -98,7 +132,10 @@ export function signOut(state: Desk, player: number, by: string): Row {
 }
 
 /** Ends one session. */
-export function endSession(state: Desk, { player, session, by }: { readonly player: number; readonly session: number; readonly by: string }): Row {
+export function endSession(
+  state: Desk,
+  { player, session, by }: { readonly player: number; readonly session: number; readonly by: string },
+): Row {
   return impose(state, { kind: 'ended', player, session, reason: '', by, forMs: SESSION_OPEN_MS });
 }
 
@@ -119,11 +156,13 @@ export const sessionEnder: Capability<SessionEnder, 'linearizable'> = {
     const list = parts['list'] as Desk['list'];
     const change = (by: string, end: (state: Desk) => unknown): void => {
       (call as Call).lendTo(own);
-      if (by !== THE_PLAYER || list.count < SANCTIONS_MAX) end({ list, now: own.nowMs, order: call.order, tell: () => undefined });
+      if (by !== THE_PLAYER || list.count < SANCTIONS_MAX)
+        end({ list, now: own.nowMs, order: call.order, tell: () => undefined });
     };
     return {
       signOut: (player, by = THE_PLAYER) => change(by, (state) => signOut(state, player, by)),
-      endSession: (player, session) => change(THE_PLAYER, (state) => endSession(state, { player, session, by: THE_PLAYER })),
+      endSession: (player, session) =>
+        change(THE_PLAYER, (state) => endSession(state, { player, session, by: THE_PLAYER })),
       hasEnded: (player, session) => hasEnded(list.by('player', player), session, (call as Call).nowMs),
     };
   },
@@ -137,7 +176,13 @@ const wish = { ...who, ...why, ...untilWhen, report: t.int(1).optional };
 const ended = { number: t.int, untilMs: imposed.untilMs };
 const closing = { call: t.text(1, 64) };
 const { change: _change, forgottenAtMs: _forgotten, guildKeptUntilMs: _kept, ...listed } = imposed;
-const shown = { kind: imposed.kind, reason: imposed.reason, atMs: imposed.atMs, untilMs: imposed.untilMs, number: t.int };
+const shown = {
+  kind: imposed.kind,
+  reason: imposed.reason,
+  atMs: imposed.atMs,
+  untilMs: imposed.untilMs,
+  number: t.int,
+};
 
 type Wish = Omit<Imposed, 'kind'> & { readonly player: number };
 
@@ -150,54 +195,81 @@ function imposing(kind: SanctionKind) {
 
 const calls = desk
   .commandsBy('operator', {
-    ban: call({ takes: wish, returns: ended, refuses: ['no-such-player', 'too-long'], role: 'moderator' }, (state, said) => {
-      if (isLong(said.forMs) || hasLongBan(state, said.player)) return reject('too-long', 'a lead decides about bans of more than 30 days, with moderation.banLonger');
-      return imposing('ban')(state, said);
-    }),
+    ban: call(
+      { takes: wish, returns: ended, refuses: ['no-such-player', 'too-long'], role: 'moderator' },
+      (state, said) => {
+        if (isLong(said.forMs) || hasLongBan(state, said.player))
+          return reject('too-long', 'a lead decides about bans of more than 30 days, with moderation.banLonger');
+        return imposing('ban')(state, said);
+      },
+    ),
     banLonger: call({ takes: wish, returns: ended, refuses: ['no-such-player'], role: 'lead' }, imposing('ban')),
     mute: call({ takes: wish, returns: ended, refuses: ['no-such-player'], role: 'moderator' }, imposing('mute')),
     hold: call({ takes: wish, returns: ended, refuses: ['no-such-player'], role: 'moderator' }, imposing('hold')),
     unban: call({ takes: who, refuses: ['not-banned', 'too-long'], role: 'moderator' }, (state, { player }) => {
-      if (hasLongBan(state, player)) return reject('too-long', 'a lead decides about bans of more than 30 days, with moderation.unbanLonger');
+      if (hasLongBan(state, player))
+        return reject('too-long', 'a lead decides about bans of more than 30 days, with moderation.unbanLonger');
       return lift(state, { kind: 'ban', player }) ? undefined : reject('not-banned');
     }),
-    unbanLonger: call({ takes: who, refuses: ['not-banned'], role: 'lead' }, (state, { player }) => (lift(state, { kind: 'ban', player }) ? undefined : reject('not-banned'))),
-    unmute: call({ takes: who, refuses: ['not-muted'], role: 'moderator' }, (state, { player }) => (lift(state, { kind: 'mute', player }) ? undefined : reject('not-muted'))),
-    release: call({ takes: who, refuses: ['not-held'], role: 'moderator' }, (state, { player }) => (lift(state, { kind: 'hold', player }) ? undefined : reject('not-held'))),
-    close: call({ takes: { ...closing, ...why }, refuses: ['always-open'], role: 'lead' }, (state, { call: name, ...said }) => {
-      if (ALWAYS_OPEN.some((each) => name === each || name.startsWith(`${each}.`))) return reject('always-open');
-      impose(state, { kind: 'closed', call: name, forMs: null, ...said });
-    }),
+    unbanLonger: call({ takes: who, refuses: ['not-banned'], role: 'lead' }, (state, { player }) =>
+      lift(state, { kind: 'ban', player }) ? undefined : reject('not-banned'),
+    ),
+    unmute: call({ takes: who, refuses: ['not-muted'], role: 'moderator' }, (state, { player }) =>
+      lift(state, { kind: 'mute', player }) ? undefined : reject('not-muted'),
+    ),
+    release: call({ takes: who, refuses: ['not-held'], role: 'moderator' }, (state, { player }) =>
+      lift(state, { kind: 'hold', player }) ? undefined : reject('not-held'),
+    ),
+    close: call(
+      { takes: { ...closing, ...why }, refuses: ['always-open'], role: 'lead' },
+      (state, { call: name, ...said }) => {
+        if (ALWAYS_OPEN.some((each) => name === each || name.startsWith(`${each}.`))) return reject('always-open');
+        impose(state, { kind: 'closed', call: name, forMs: null, ...said });
+      },
+    ),
     decideAppeal: call(decision, (state, said) => decideAppeal(state, said, (of) => void lift(state, of))),
-    open: call({ takes: closing, refuses: ['not-closed'], role: 'lead' }, (state, { call: name }) => (lift(state, { kind: 'closed', call: name }) ? undefined : reject('not-closed'))),
+    open: call({ takes: closing, refuses: ['not-closed'], role: 'lead' }, (state, { call: name }) =>
+      lift(state, { kind: 'closed', call: name }) ? undefined : reject('not-closed'),
+    ),
   })
   .commands(appealCommands)
   .commandsBy('service', {
     /** For erasures. Staff use `proofs.signOut`, which signs devices out, too. */
-    signOut: call({ takes: { ...who, by: staffName }, refuses: ['no-such-player', 'too-many'] }, (state, { player, by }) => {
-      if (state.accounts.of(player) === undefined) return reject('no-such-player');
-      if (state.list.count >= SANCTIONS_MAX) return reject('too-many');
-      signOut(state, player, by);
-    }),
+    signOut: call(
+      { takes: { ...who, by: staffName }, refuses: ['no-such-player', 'too-many'] },
+      (state, { player, by }) => {
+        if (state.accounts.of(player) === undefined) return reject('no-such-player');
+        if (state.list.count >= SANCTIONS_MAX) return reject('too-many');
+        signOut(state, player, by);
+      },
+    ),
   })
   .queriesBy('operator', {
     ...appealQueries,
     /** What is in force: closed calls, then the newest about players; `player`: of that player alone, and what was before. */
-    list: call({ takes: { player: t.player.optional }, returns: t.list(t.object(listed), LISTED_MAX) }, ({ list, now }, { player }) => {
-      if (player !== null) return list.by('player', player).slice(0, LISTED_MAX);
-      const [closed, ...others] = LISTED.map((kind) => list.by('kind', kind).filter((each) => isInForce(each, now)));
-      const newest = others.flat().sort((a, b) => b.change - a.change);
-      return [...(closed ?? []), ...newest].slice(0, LISTED_MAX);
-    }),
+    list: call(
+      { takes: { player: t.player.optional }, returns: t.list(t.object(listed), LISTED_MAX) },
+      ({ list, now }, { player }) => {
+        if (player !== null) return list.by('player', player).slice(0, LISTED_MAX);
+        const [closed, ...others] = LISTED.map((kind) => list.by('kind', kind).filter((each) => isInForce(each, now)));
+        const newest = others.flat().sort((a, b) => b.change - a.change);
+        return [...(closed ?? []), ...newest].slice(0, LISTED_MAX);
+      },
+    ),
   })
   .queriesBy('service', {
-    changes: call({ takes: sanctionsAfter, returns: sanctionsPage }, ({ list }, { after }) => ({ list: changesAfter(list, after) })),
+    changes: call({ takes: sanctionsAfter, returns: sanctionsPage }, ({ list }, { after }) => ({
+      list: changesAfter(list, after),
+    })),
   })
   .queries({
     ...ownAppeals,
     /** What is in force against the player who asks. */
     mine: call({ returns: t.list(t.object(shown), LISTED_MAX), forBanned: true }, ({ list, now, player }) =>
-      list.by('player', player).filter((each) => isShown(each.kind) && isInForce(each, now)).slice(0, LISTED_MAX),
+      list
+        .by('player', player)
+        .filter((each) => isShown(each.kind) && isInForce(each, now))
+        .slice(0, LISTED_MAX),
     ),
   })
   .at('list.forgottenAtMs', ({ list }, { about }) => void list.delete(about))

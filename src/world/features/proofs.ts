@@ -10,7 +10,19 @@
 // 3. A player whom only devices can prove is a guest, until they have a password or an identity. Guests can't give goods away, since
 //    each begins with some and costs nothing. Their sessions say so (`BOUND_SESSIONS`), and every log refuses by that.
 // 4. A session that has ended changes nothing here, though its gateway may not have heard of the end yet.
-import { call, column, type ContextOf, feature, type ObjectOf, reject, schemaOf, type StockFeature, stockFeature, t, table } from '../../authoring/index.ts';
+import {
+  call,
+  column,
+  type ContextOf,
+  feature,
+  type ObjectOf,
+  reject,
+  schemaOf,
+  type StockFeature,
+  stockFeature,
+  t,
+  table,
+} from '../../authoring/index.ts';
 import type { Rejection } from '../../wire/offer.ts';
 import { loginName } from '../../wire/calls.ts';
 import { shape } from '../../wire/call-shape.ts';
@@ -65,7 +77,12 @@ const proofsShown = {
 const desk = feature('linearizable', {
   accounts: accountBook,
   sessions: sessionEnder,
-  identities: table({ issuer: identity.issuer.key, subject: identity.subject.key.index, player: t.player.index, linkedAtMs: t.int }),
+  identities: table({
+    issuer: identity.issuer.key,
+    subject: identity.subject.key.index,
+    player: t.player.index,
+    linkedAtMs: t.int,
+  }),
   devices: table({
     number: t.id,
     player: t.player.index,
@@ -96,8 +113,17 @@ type NewDevice = ObjectOf<typeof newDevice>;
 
 /** As gateways ask them. */
 export const identify = shape(schemaOf({ ...identity, ...withDevice }), schemaOf(session), ['world-full']);
-export const linkIdentity = shape(schemaOf({ ...inSession, ...identity }), nothing, ['session-ended', 'no-such-account', 'taken', 'too-many-identities']);
-export const unlinkIdentity = shape(schemaOf({ ...inSession, issuer: identity.issuer }), nothing, ['session-ended', 'not-linked', 'last-proof']);
+export const linkIdentity = shape(schemaOf({ ...inSession, ...identity }), nothing, [
+  'session-ended',
+  'no-such-account',
+  'taken',
+  'too-many-identities',
+]);
+export const unlinkIdentity = shape(schemaOf({ ...inSession, issuer: identity.issuer }), nothing, [
+  'session-ended',
+  'not-linked',
+  'last-proof',
+]);
 export const openWithDevice = shape(schemaOf({ ...player, ...withDevice }), schemaOf(session), ['no-such-account']);
 export const enterAsGuest = shape(schemaOf(newDevice), schemaOf(session), ['world-full', 'device-known']);
 const mayBeOut = { session: t.object(session).optional };
@@ -105,120 +131,189 @@ const keys = { device: digest, key: digest, keyNumber: t.int(1), next: digest };
 export const logInByDevice = shape(schemaOf(keys), schemaOf(mayBeOut), ['unknown-device', 'signed-out', 'other-key']);
 export const endDevice = shape(schemaOf({ ...inSession, ...number }), nothing, ['session-ended', 'no-such-device']);
 const newPassword = { ...player, name: column(loginName).optional, credential, ...withDevice };
-export const setPassword = shape(schemaOf({ ...newPassword, ...inSession }), schemaOf(session), ['session-ended', 'no-such-account', 'name-taken', 'name-missing']);
-export const useCode = shape(schemaOf({ ...newPassword, code: digest }), schemaOf(session), ['wrong-code', 'name-taken', 'name-missing']);
+export const setPassword = shape(schemaOf({ ...newPassword, ...inSession }), schemaOf(session), [
+  'session-ended',
+  'no-such-account',
+  'name-taken',
+  'name-missing',
+]);
+export const useCode = shape(schemaOf({ ...newPassword, code: digest }), schemaOf(session), [
+  'wrong-code',
+  'name-taken',
+  'name-missing',
+]);
 export const readAccount = shape(schemaOf(player), schemaOf(found), ['no-such-account']);
 export const proofsOf = shape(schemaOf(player), schemaOf(proofsShown), ['no-such-account']);
 
 const calls = desk
   .commandsBy('service', {
     /** The player with this identity. A new identity makes a new player. */
-    identify: call({ takes: { ...identity, ...withDevice }, returns: session, refuses: identify.refusals }, (state, { issuer, subject, device }) => {
-      const { identities, accounts, now: linkedAtMs } = state;
-      const player = identities.get({ issuer, subject })?.player ?? accounts.open()?.player;
-      if (player === undefined) return reject('world-full');
-      identities.put({ issuer, subject, player, linkedAtMs });
-      return opened(state, player, device);
-    }),
+    identify: call(
+      { takes: { ...identity, ...withDevice }, returns: session, refuses: identify.refusals },
+      (state, { issuer, subject, device }) => {
+        const { identities, accounts, now: linkedAtMs } = state;
+        const player = identities.get({ issuer, subject })?.player ?? accounts.open()?.player;
+        if (player === undefined) return reject('world-full');
+        identities.put({ issuer, subject, player, linkedAtMs });
+        return opened(state, player, device);
+      },
+    ),
     /** The gateway has seen proof of both, so the refusal may name the other player. */
-    link: call({ takes: { ...inSession, ...identity }, refuses: linkIdentity.refusals }, ({ identities, accounts, sessions, now: linkedAtMs }, { player, session, issuer, subject }) => {
-      if (sessions.hasEnded(player, session)) return reject('session-ended');
-      const owner = identities.get({ issuer, subject })?.player ?? player;
-      if (accounts.of(player) === undefined) return reject('no-such-account');
-      if (owner !== player) return reject('taken', `player ${owner} has it`);
-      if (identities.get({ issuer, subject }) === undefined && identities.countBy('player', player) >= IDENTITIES_MAX) return reject('too-many-identities');
-      identities.put({ issuer, subject, player, linkedAtMs });
-    }),
-    unlink: call({ takes: { ...inSession, issuer: identity.issuer }, refuses: unlinkIdentity.refusals }, ({ identities, accounts, sessions }, { player, session, issuer }) => {
-      if (sessions.hasEnded(player, session)) return reject('session-ended');
-      const all = identities.by('player', player);
-      const gone = all.filter((each) => each.issuer === issuer);
-      if (gone.length === 0) return reject('not-linked');
-      // A device can be lost, and proves nobody elsewhere.
-      if (gone.length === all.length && !hasPassword(accounts.of(player))) return reject('last-proof');
-      for (const { subject } of gone) identities.delete({ issuer, subject });
-    }),
+    link: call(
+      { takes: { ...inSession, ...identity }, refuses: linkIdentity.refusals },
+      ({ identities, accounts, sessions, now: linkedAtMs }, { player, session, issuer, subject }) => {
+        if (sessions.hasEnded(player, session)) return reject('session-ended');
+        const owner = identities.get({ issuer, subject })?.player ?? player;
+        if (accounts.of(player) === undefined) return reject('no-such-account');
+        if (owner !== player) return reject('taken', `player ${owner} has it`);
+        if (identities.get({ issuer, subject }) === undefined && identities.countBy('player', player) >= IDENTITIES_MAX)
+          return reject('too-many-identities');
+        identities.put({ issuer, subject, player, linkedAtMs });
+      },
+    ),
+    unlink: call(
+      { takes: { ...inSession, issuer: identity.issuer }, refuses: unlinkIdentity.refusals },
+      ({ identities, accounts, sessions }, { player, session, issuer }) => {
+        if (sessions.hasEnded(player, session)) return reject('session-ended');
+        const all = identities.by('player', player);
+        const gone = all.filter((each) => each.issuer === issuer);
+        if (gone.length === 0) return reject('not-linked');
+        // A device can be lost, and proves nobody elsewhere.
+        if (gone.length === all.length && !hasPassword(accounts.of(player))) return reject('last-proof');
+        for (const { subject } of gone) identities.delete({ issuer, subject });
+      },
+    ),
     /** For a player whose password the gateway has checked. */
-    open: call({ takes: { ...player, ...withDevice }, returns: session, refuses: openWithDevice.refusals }, (state, { player, device }) =>
-      state.accounts.of(player) === undefined ? reject('no-such-account') : opened(state, player, device),
+    open: call(
+      { takes: { ...player, ...withDevice }, returns: session, refuses: openWithDevice.refusals },
+      (state, { player, device }) =>
+        state.accounts.of(player) === undefined ? reject('no-such-account') : opened(state, player, device),
     ),
     /** Makes a player whom nothing but this device can prove. A repeat with the same key finds the same player. */
     enterAsGuest: call({ takes: newDevice, returns: session, refuses: enterAsGuest.refusals }, (state, device) => {
       const [known] = state.devices.by('device', device.device);
-      if (known !== undefined) return known.key === device.key && !known.isEnded ? opened(state, known.player, null) : reject('device-known');
+      if (known !== undefined)
+        return known.key === device.key && !known.isEnded ? opened(state, known.player, null) : reject('device-known');
       const player = state.accounts.open()?.player;
       return player === undefined ? reject('world-full') : opened(state, player, device);
     }),
     /** Returns no session if this signs the device out: a refusal would take that back. */
-    logInByDevice: call({ takes: keys, returns: mayBeOut, refuses: logInByDevice.refusals }, (state, { device, key, keyNumber, next }) => {
-      const { devices, now: nowMs } = state;
-      const [known] = devices.by('device', device);
-      if (known === undefined) return reject('unknown-device');
-      if (known.isEnded) return reject('signed-out');
-      const { number, player } = known;
-      const isPresent = known.key === key && known.keyNumber === keyNumber;
-      const isFormer = known.formerKey === key && known.keyNumber === keyNumber + 1;
-      if (isPresent || isFormer) {
-        const session = sessionOf(state, player);
-        devices.update(number, { key: next, keyNumber: keyNumber + 1, formerKey: key, sessions: openedBy(known, session), seenAtMs: nowMs, endsAtMs: endOf(known, nowMs) });
-        return { session };
-      }
-      if (keyNumber > known.keyNumber || nowMs < known.seenAtMs + LATE_KEY_MS) return reject('other-key', String(known.keyNumber));
-      devices.update(number, { isEnded: true });
-      state.sessions.signOut(player);
-      return { session: null };
-    }),
-    endDevice: call({ takes: { ...inSession, ...number }, refuses: endDevice.refusals }, ({ devices, sessions }, { player, session, number }) => {
-      if (sessions.hasEnded(player, session)) return reject('session-ended');
-      const device = devices.get(number);
-      if (device?.player !== player || device.isEnded) return reject('no-such-device');
-      devices.update(number, { isEnded: true });
-      for (const each of device.sessions) sessions.endSession(player, each);
-    }),
+    logInByDevice: call(
+      { takes: keys, returns: mayBeOut, refuses: logInByDevice.refusals },
+      (state, { device, key, keyNumber, next }) => {
+        const { devices, now: nowMs } = state;
+        const [known] = devices.by('device', device);
+        if (known === undefined) return reject('unknown-device');
+        if (known.isEnded) return reject('signed-out');
+        const { number, player } = known;
+        const isPresent = known.key === key && known.keyNumber === keyNumber;
+        const isFormer = known.formerKey === key && known.keyNumber === keyNumber + 1;
+        if (isPresent || isFormer) {
+          const session = sessionOf(state, player);
+          devices.update(number, {
+            key: next,
+            keyNumber: keyNumber + 1,
+            formerKey: key,
+            sessions: openedBy(known, session),
+            seenAtMs: nowMs,
+            endsAtMs: endOf(known, nowMs),
+          });
+          return { session };
+        }
+        if (keyNumber > known.keyNumber || nowMs < known.seenAtMs + LATE_KEY_MS)
+          return reject('other-key', String(known.keyNumber));
+        devices.update(number, { isEnded: true });
+        state.sessions.signOut(player);
+        return { session: null };
+      },
+    ),
+    endDevice: call(
+      { takes: { ...inSession, ...number }, refuses: endDevice.refusals },
+      ({ devices, sessions }, { player, session, number }) => {
+        if (sessions.hasEnded(player, session)) return reject('session-ended');
+        const device = devices.get(number);
+        if (device?.player !== player || device.isEnded) return reject('no-such-device');
+        devices.update(number, { isEnded: true });
+        for (const each of device.sessions) sessions.endSession(player, each);
+      },
+    ),
     /** Signs all other devices out. */
-    setPassword: call({ takes: { ...newPassword, ...inSession }, returns: session, refuses: setPassword.refusals }, (state, { player, session, ...asked }) => {
-      if (state.sessions.hasEnded(player, session)) return reject('session-ended');
-      return state.accounts.of(player) === undefined ? reject('no-such-account') : withPassword(state, player, asked);
-    }),
-    useCode: call({ takes: { ...newPassword, code: digest }, returns: session, refuses: useCode.refusals }, (state, { player, code, ...asked }) => {
-      const { codes, cautions, now: nowMs } = state;
-      const known = codes.get(player);
-      if (known?.code !== code || known.endsAtMs <= nowMs) return reject('wrong-code');
-      codes.delete(player);
-      if (known.isOfStaff) cautions.put({ player, endsAtMs: nowMs + CAUTION_MS });
-      return withPassword(state, player, asked);
-    }),
+    setPassword: call(
+      { takes: { ...newPassword, ...inSession }, returns: session, refuses: setPassword.refusals },
+      (state, { player, session, ...asked }) => {
+        if (state.sessions.hasEnded(player, session)) return reject('session-ended');
+        return state.accounts.of(player) === undefined ? reject('no-such-account') : withPassword(state, player, asked);
+      },
+    ),
+    useCode: call(
+      { takes: { ...newPassword, code: digest }, returns: session, refuses: useCode.refusals },
+      (state, { player, code, ...asked }) => {
+        const { codes, cautions, now: nowMs } = state;
+        const known = codes.get(player);
+        if (known?.code !== code || known.endsAtMs <= nowMs) return reject('wrong-code');
+        codes.delete(player);
+        if (known.isOfStaff) cautions.put({ player, endsAtMs: nowMs + CAUTION_MS });
+        return withPassword(state, player, asked);
+      },
+    ),
   })
   .commandsBy('operator', {
     /** On all devices, which then need another proof than their key. */
-    signOut: call({ takes: { ...player, by: staffName }, refuses: ['no-such-account'], role: 'support' }, (state, { player, by }) => {
-      if (state.accounts.of(player) === undefined) return reject('no-such-account');
-      endDevices(state, player);
-      state.sessions.signOut(player, by);
-    }),
+    signOut: call(
+      { takes: { ...player, by: staffName }, refuses: ['no-such-account'], role: 'support' },
+      (state, { player, by }) => {
+        if (state.accounts.of(player) === undefined) return reject('no-such-account');
+        endDevices(state, player);
+        state.sessions.signOut(player, by);
+      },
+    ),
     /** Staff hand the code itself to the player. It replaces an earlier one. */
-    addCode: call({ takes: { ...player, code: digest }, returns: { endsAtMs: t.int }, refuses: ['no-such-account'], role: 'support' }, ({ accounts, codes, now: nowMs }, { player, code }) => {
-      if (accounts.of(player) === undefined) return reject('no-such-account');
-      return codes.put({ player, code, isOfStaff: true, endsAtMs: nowMs + CODE_MS });
-    }),
+    addCode: call(
+      {
+        takes: { ...player, code: digest },
+        returns: { endsAtMs: t.int },
+        refuses: ['no-such-account'],
+        role: 'support',
+      },
+      ({ accounts, codes, now: nowMs }, { player, code }) => {
+        if (accounts.of(player) === undefined) return reject('no-such-account');
+        return codes.put({ player, code, isOfStaff: true, endsAtMs: nowMs + CODE_MS });
+      },
+    ),
     /** For a game in which players begin with nothing. It counts from each guest's next log-in. */
-    letGuestsGive: call({ takes: { may: t.flag }, role: 'lead' }, ({ rules }, { may }) => void rules.put({ rule: ONLY, mayGuestsGive: may })),
+    letGuestsGive: call(
+      { takes: { may: t.flag }, role: 'lead' },
+      ({ rules }, { may }) => void rules.put({ rule: ONLY, mayGuestsGive: may }),
+    ),
   })
   .queriesBy('service', {
-    account: call({ takes: player, returns: found, refuses: readAccount.refusals }, ({ accounts }, { player }) => accounts.of(player) ?? reject('no-such-account')),
+    account: call(
+      { takes: player, returns: found, refuses: readAccount.refusals },
+      ({ accounts }, { player }) => accounts.of(player) ?? reject('no-such-account'),
+    ),
   })
   .queriesBy('operator', {
     /** Whom any issuer calls so. */
-    find: call({ takes: { subject: identity.subject }, returns: t.list(t.player, IDENTITIES_MAX) }, ({ identities }, { subject }) =>
-      identities.by('subject', subject, { max: IDENTITIES_MAX }).map(({ player }) => player),
+    find: call(
+      { takes: { subject: identity.subject }, returns: t.list(t.player, IDENTITIES_MAX) },
+      ({ identities }, { subject }) =>
+        identities.by('subject', subject, { max: IDENTITIES_MAX }).map(({ player }) => player),
     ),
     /** By what a player can log in. */
-    of: call({ takes: player, returns: proofsShown, refuses: proofsOf.refusals }, ({ accounts, identities, devices }, { player }) => {
-      const account = accounts.of(player);
-      if (account === undefined) return reject('no-such-account');
-      const open = devices.by('player', player).filter(({ isEnded }) => !isEnded);
-      return { name: account.name, hasPassword: hasPassword(account), identities: identities.by('player', player), devices: open };
-    }),
+    of: call(
+      { takes: player, returns: proofsShown, refuses: proofsOf.refusals },
+      ({ accounts, identities, devices }, { player }) => {
+        const account = accounts.of(player);
+        if (account === undefined) return reject('no-such-account');
+        const open = devices.by('player', player).filter(({ isEnded }) => !isEnded);
+        return {
+          name: account.name,
+          hasPassword: hasPassword(account),
+          identities: identities.by('player', player),
+          devices: open,
+        };
+      },
+    ),
   })
   .at('devices.endsAtMs', ({ devices }, { number }) => void devices.delete(number))
   .at('codes.endsAtMs', ({ codes }, { player }) => void codes.delete(player))
@@ -248,13 +343,27 @@ function remember({ devices, now: seenAtMs }: Desk, session: Session, device: Ne
   if (known !== undefined) devices.delete(known.number);
   const all = devices.by('player', player);
   if (all.length >= DEVICES_MAX) {
-    const [oldest] = all.toSorted((a, b) => Number(b.isEnded) - Number(a.isEnded) || a.seenAtMs - b.seenAtMs || a.number - b.number);
+    const [oldest] = all.toSorted(
+      (a, b) => Number(b.isEnded) - Number(a.isEnded) || a.seenAtMs - b.seenAtMs || a.number - b.number,
+    );
     if (oldest !== undefined) devices.delete(oldest.number);
   }
-  devices.insert({ ...device, player, keyNumber: 1, formerKey: '', sessions: openedBy(known?.player === player ? known : undefined, session), seenAtMs, isEnded: false, endsAtMs: endOf(device, seenAtMs) });
+  devices.insert({
+    ...device,
+    player,
+    keyNumber: 1,
+    formerKey: '',
+    sessions: openedBy(known?.player === player ? known : undefined, session),
+    seenAtMs,
+    isEnded: false,
+    endsAtMs: endOf(device, seenAtMs),
+  });
 }
 
-function openedBy(device: { readonly sessions: readonly number[] } | undefined, { session }: Session): readonly number[] {
+function openedBy(
+  device: { readonly sessions: readonly number[] } | undefined,
+  { session }: Session,
+): readonly number[] {
   return [session, ...(device?.sessions ?? [])].slice(0, SESSIONS_MAX);
 }
 
@@ -273,7 +382,11 @@ interface NewPassword {
   readonly device: NewDevice | null;
 }
 
-function withPassword(state: Desk, player: number, { name, credential, device }: NewPassword): Session | Rejection<'name-taken' | 'name-missing'> {
+function withPassword(
+  state: Desk,
+  player: number,
+  { name, credential, device }: NewPassword,
+): Session | Rejection<'name-taken' | 'name-missing'> {
   const { accounts, sessions } = state;
   const own = accounts.of(player)?.name ?? '';
   const isNamed = !own.startsWith('#');
