@@ -16,7 +16,10 @@ export function failedFeatures({ doors, troubles }: NodeSetting): (fault: Fault)
   return ({ log, at, cause }) => {
     const about = `${at} in ${log}`;
     const what = textOf(cause);
-    troubles.report(about, `your feature code failed in ${at}: ${what}. The call was rolled back. Fix the code and publish it. The stack trace is in log.jsonl, event feature-threw`);
+    troubles.report(
+      about,
+      `your feature code failed in ${at}: ${what}. The call was rolled back. Fix the code and publish it. The stack trace is in log.jsonl, event feature-threw`,
+    );
     const nowMs = clock.monotonicMs();
     if (nowMs < (silentUntilMs.get(about) ?? 0)) return;
     silentUntilMs.set(about, nowMs + LOG_EVERY_MS);

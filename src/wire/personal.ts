@@ -62,7 +62,10 @@ function jsonText<Value>(max: number): Schema<Value> {
   return {
     form: { kind: 'any', isText: true },
     parse: (input) => input as Value,
-    encode: (writer, value) => void writer.text(JSON.stringify(value, (_name, each: unknown) => (each instanceof Uint8Array ? { [BYTES]: [...each] } : each))),
+    encode: (writer, value) =>
+      void writer.text(
+        JSON.stringify(value, (_name, each: unknown) => (each instanceof Uint8Array ? { [BYTES]: [...each] } : each)),
+      ),
     decode(reader) {
       const text = reader.text(max);
       try {

@@ -46,27 +46,38 @@ export class RowCalls {
     const nowMs = this.#o.clock.wallMs();
     const features = this.#o.features();
     if (!areEdits(args)) return 'args must be a list of { of, key, was, set }';
-    return args.map(({ of, was, set }) => faultOf(features, of, { before: was, set, nowMs })).find((fault) => fault !== undefined);
+    return args
+      .map(({ of, was, set }) => faultOf(features, of, { before: was, set, nowMs }))
+      .find((fault) => fault !== undefined);
   }
 
   /** Whom corrected rows are about; `undefined` for all other calls. */
   playersIn(name: string, args: unknown): readonly number[] | undefined {
     if (name !== EDIT_ROWS || !areEdits(args)) return undefined;
     const features = this.#o.features();
-    return [...new Set(args.flatMap(({ of, was }) => {
-      const { feature, table } = located(features, of);
-      return feature?.playersIn(table, was) ?? [];
-    }))];
+    return [
+      ...new Set(
+        args.flatMap(({ of, was }) => {
+          const { feature, table } = located(features, of);
+          return feature?.playersIn(table, was) ?? [];
+        }),
+      ),
+    ];
   }
 }
 
 function faultOf(features: readonly Feature[], of: string, correction: Omit<Correction, 'table'>): string | undefined {
   const { feature, table } = located(features, of);
-  return feature === undefined ? `rows of ${of} are corrected by calls, such as holdings.give, and not by hand` : feature.editFault({ table, ...correction });
+  return feature === undefined
+    ? `rows of ${of} are corrected by calls, such as holdings.give, and not by hand`
+    : feature.editFault({ table, ...correction });
 }
 
 /** `of`: as `feature.table`. */
-function located(features: readonly Feature[], of: string): { readonly feature: Correctable | undefined; readonly table: string } {
+function located(
+  features: readonly Feature[],
+  of: string,
+): { readonly feature: Correctable | undefined; readonly table: string } {
   const [name = '', table = ''] = of.split('.', 2);
   const feature = features.find((each) => each.name === name);
   // A stock feature throws at rows that it could not have written, which would end every node of its log.

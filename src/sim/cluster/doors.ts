@@ -28,7 +28,11 @@ const BYTES_MAX = 256;
 export type SharedClock = Pick<CommonClock, 'clock' | 'start' | 'up' | 'received'>;
 
 /** The clock that a shipped node would go by. */
-export function commonClockOf({ plan, topology }: World, { node, clock: own }: VirtualProcess, peers: Peers): SharedClock {
+export function commonClockOf(
+  { plan, topology }: World,
+  { node, clock: own }: VirtualProcess,
+  peers: Peers,
+): SharedClock {
   if (plan.hasOneClock === true) return { clock: own, start() {}, up() {}, received: () => false };
   const others = topology.nodes.map(({ id }) => id).filter((id) => id !== node);
   return new CommonClock({ own, peers, others, troubles: new Troubles(own) });
@@ -64,7 +68,8 @@ export function settingOf(
     entropy: { bytes: (count) => Uint8Array.from({ length: count }, () => random.integer(0, BYTES_MAX - 1)) },
     logger: {
       log(_level, event, { log, at, stack } = {}) {
-        if (event === 'feature-threw') world.failed?.({ log: String(log), at: String(at), cause: thrownWith(String(stack)) });
+        if (event === 'feature-threw')
+          world.failed?.({ log: String(log), at: String(at), cause: thrownWith(String(stack)) });
       },
     },
     peers,

@@ -26,15 +26,7 @@ import {
 } from '../../wire/regional-calls.ts';
 import { type Infer, integer, list, object } from '../../wire/schema.ts';
 import { RowChanges } from '../row-changes.ts';
-import {
-  atPace,
-  command,
-  type CommandContext,
-  type EventContext,
-  type Feature,
-  query,
-  taker,
-} from '../feature.ts';
+import { atPace, command, type CommandContext, type EventContext, type Feature, query, taker } from '../feature.ts';
 
 export const REGION_CHANNEL = 'region';
 export const WORLD_CHANNEL = 'world';
@@ -153,7 +145,10 @@ function byTime(a: ChatMessage, b: ChatMessage): number {
 /** As they are saved, before the speakers. */
 const channels = object({
   region: chatHistory.value,
-  world: list(object({ origin: integer(0, Number.MAX_SAFE_INTEGER), history: chatHistory.value }), Number.MAX_SAFE_INTEGER),
+  world: list(
+    object({ origin: integer(0, Number.MAX_SAFE_INTEGER), history: chatHistory.value }),
+    Number.MAX_SAFE_INTEGER,
+  ),
 });
 
 /** The channels are short; speakers may be many. */
@@ -166,7 +161,8 @@ function* slices({ region, world, paidAtMs }: Chat): Slices {
 function* load(reader: ByteReader): Loading<Chat> {
   const { region, world } = channels.decode(reader);
   const state: Chat = { ...create(), region, world: new Map(world.map(({ origin, history }) => [origin, history])) };
-  if (state.world.size < world.length) throw new CorruptionError('what a region said on the world channel is saved twice');
+  if (state.world.size < world.length)
+    throw new CorruptionError('what a region said on the world channel is saved twice');
   yield* loadedInSlices(reader, reader.varint(), () => {
     state.paidAtMs.set(reader.varint(), reader.varint());
   });

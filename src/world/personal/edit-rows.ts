@@ -25,16 +25,25 @@ export function editsIn(command: CommandEnvelope): readonly RowEdit[] | undefine
 
 /** An edit of nothing: the log has no row of the player any more, and its audit log says so. */
 export function erasuresIn(edits: readonly RowEdit[], parts: readonly HeldFeature[]): readonly Fact[] {
-  return edits.flatMap(({ of, key }) => (of === ERASED && typeof key === 'number' ? [{ of, key, row: writtenColumns(parts) }] : []));
+  return edits.flatMap(({ of, key }) =>
+    of === ERASED && typeof key === 'number' ? [{ of, key, row: writtenColumns(parts) }] : [],
+  );
 }
 
 /** The feature that has the table; `undefined` where none of these has. */
-export function holderOf<Part extends HeldFeature>(parts: readonly Part[], { of }: Pick<RowEdit, 'of'>): Part | undefined {
+export function holderOf<Part extends HeldFeature>(
+  parts: readonly Part[],
+  { of }: Pick<RowEdit, 'of'>,
+): Part | undefined {
   return parts.find((part) => part.feature.name === of || tablesOf(part).some(({ name }) => name === of));
 }
 
 /** Whether the row has changed. `log`: its name. `failed` hears of what a studio's own functions throw at the new values. */
-export function editRow(part: HeldFeature, edit: RowEdit, { log, failed }: { readonly log: string; readonly failed: (cause: unknown) => void }): boolean {
+export function editRow(
+  part: HeldFeature,
+  edit: RowEdit,
+  { log, failed }: { readonly log: string; readonly failed: (cause: unknown) => void },
+): boolean {
   const table = tablesOf(part).find(({ name }) => name === edit.of);
   if (table === undefined) return editStockRow(part, edit, log);
   const key = edit.key as Value;
@@ -53,5 +62,7 @@ export function editRow(part: HeldFeature, edit: RowEdit, { log, failed }: { rea
 }
 
 function isStill(row: Row, was: Row): boolean {
-  return Object.entries(was).every(([name, value]) => row[name] === value || JSON.stringify(row[name]) === JSON.stringify(value));
+  return Object.entries(was).every(
+    ([name, value]) => row[name] === value || JSON.stringify(row[name]) === JSON.stringify(value),
+  );
 }

@@ -28,16 +28,26 @@ interface Source {
 }
 
 /** The answer to `$personal`, which only our own services ask. */
-export function personalReply({ player, args: bytes }: Pick<QueryEnvelope, 'player' | 'args'>, parts: readonly HeldFeature[], index: number): Uint8Array {
+export function personalReply(
+  { player, args: bytes }: Pick<QueryEnvelope, 'player' | 'args'>,
+  parts: readonly HeldFeature[],
+  index: number,
+): Uint8Array {
   if (!mayAsk('service', player > 0)) return refusal('not-allowed', index);
   const args = argsOf(findPersonal.args, bytes);
   if (args instanceof InvalidInputError) return refusal('invalid-input', index, args.message);
   return valueReply(findPersonal.value, done(personalPage(parts, args)), index);
 }
 
-function personalPage(parts: readonly HeldFeature[], { player, from }: { readonly player: number; readonly from: PersonalPlace | null }): PersonalPage {
+function personalPage(
+  parts: readonly HeldFeature[],
+  { player, from }: { readonly player: number; readonly from: PersonalPlace | null },
+): PersonalPage {
   const sources = parts.flatMap((part) => sourcesOf(part, player));
-  const first = Math.max(0, sources.findIndex(({ of }) => of === from?.of));
+  const first = Math.max(
+    0,
+    sources.findIndex(({ of }) => of === from?.of),
+  );
   const rows: PersonalRow[] = [];
   let characters = 0;
   for (const [at, source] of sources.slice(first).entries()) {
@@ -46,7 +56,8 @@ function personalPage(parts: readonly HeldFeature[], { player, from }: { readonl
     characters += lengthOf(found.rows);
     if (found.next !== null) return { rows, next: { of: source.of, after: found.next } };
     const following = sources[first + at + 1];
-    if (following !== undefined && (rows.length >= ROWS_MAX || characters >= CHARACTERS_MAX)) return { rows, next: { of: following.of, after: null } };
+    if (following !== undefined && (rows.length >= ROWS_MAX || characters >= CHARACTERS_MAX))
+      return { rows, next: { of: following.of, after: null } };
   }
   return { rows, next: null };
 }
@@ -58,18 +69,31 @@ export function tablesOf({ feature, state }: HeldFeature): readonly Table[] {
 function sourcesOf(part: HeldFeature, player: number): readonly Source[] {
   const tables = tablesOf(part);
   const { name } = part.feature;
-  const known = (): readonly PersonalRow[] => stockRowsOf(name, new Map(tables.map((table) => [table.name, table])), part.state, player);
-  return [{ of: `${name}.`, read: (after) => pageOf(known(), after) }, ...tables.flatMap((table) => sourceIn(table, player))];
+  const known = (): readonly PersonalRow[] =>
+    stockRowsOf(name, new Map(tables.map((table) => [table.name, table])), part.state, player);
+  return [
+    { of: `${name}.`, read: (after) => pageOf(known(), after) },
+    ...tables.flatMap((table) => sourceIn(table, player)),
+  ];
 }
 
 function sourceIn(table: Table, player: number): readonly Source[] {
   const marks = marksOf(table);
-  const naming = Object.entries(marks).flatMap(([name, mark]) => (namesPlayers(mark) ? [{ name, isPlain: mark.kind === 'player' }] : []));
+  const naming = Object.entries(marks).flatMap(([name, mark]) =>
+    namesPlayers(mark) ? [{ name, isPlain: mark.kind === 'player' }] : [],
+  );
   if (naming.length === 0) return [];
   const told = (row: Row): PersonalRow => shown(table, marks, { row, player });
   const isFound = naming.every(({ name, isPlain }) => isPlain && isIndexed(table, name));
-  if (!isFound) return [{ of: table.name, read: (after) => scanned(table, after, (row) => (isAbout(marks, row, player) ? [told(row)] : [])) }];
-  const all = (): readonly PersonalRow[] => [...new Set(naming.flatMap(({ name }) => rowsBy(table, name, player)))].map(told);
+  if (!isFound)
+    return [
+      {
+        of: table.name,
+        read: (after) => scanned(table, after, (row) => (isAbout(marks, row, player) ? [told(row)] : [])),
+      },
+    ];
+  const all = (): readonly PersonalRow[] =>
+    [...new Set(naming.flatMap(({ name }) => rowsBy(table, name, player)))].map(told);
   return [{ of: table.name, read: (after) => pageOf(all(), after) }];
 }
 
@@ -116,16 +140,25 @@ function fitting(rows: readonly PersonalRow[]): readonly PersonalRow[] {
   return end < 0 ? rows : rows.slice(0, end);
 }
 
-function shown(table: Table, marks: PersonalMarks, { row, player }: { readonly row: Row; readonly player: number }): PersonalRow {
+function shown(
+  table: Table,
+  marks: PersonalMarks,
+  { row, player }: { readonly row: Row; readonly player: number },
+): PersonalRow {
   const key = table.keyOf(row);
   const told = { of: table.name, key, row: readableBy(marks, row, player) };
   const changes = blankedIn(marks, row, player);
   const names = Object.keys(changes);
   if (areDeleted(table)) return { ...told, erased: { was: {}, set: null } };
   if (names.length === 0) return told;
-  const was = Object.fromEntries(Object.entries(marks).flatMap(([name, { kind }]) => (kind === 'player' ? [[name, row[name]]] : [])));
+  const was = Object.fromEntries(
+    Object.entries(marks).flatMap(([name, { kind }]) => (kind === 'player' ? [[name, row[name]]] : [])),
+  );
   // A key never changes, and is all that its row is found by.
   if (names.some((name) => keysOf(table.plan).includes(name))) return { ...told, erased: { was, set: null } };
   const unique = names.filter((name) => table.plan.unique?.includes(name) === true && changes[name] !== null);
-  return { ...told, erased: { was, set: { ...changes, ...Object.fromEntries(unique.map((name) => [name, `#${String(key)}`])) } } };
+  return {
+    ...told,
+    erased: { was, set: { ...changes, ...Object.fromEntries(unique.map((name) => [name, `#${String(key)}`])) } },
+  };
 }

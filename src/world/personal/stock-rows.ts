@@ -50,7 +50,10 @@ type RowsOf = (tables: ReadonlyMap<string, Table>, state: unknown, player: numbe
 const ROWS: Readonly<Record<string, RowsOf>> = {
   /** The log-in name is free again. Nobody can type the one that takes its place. */
   accounts: (tables, _state, player) =>
-    rowOf(tables.get('accounts'), player, ({ name }) => ({ name: `#${player}`, ...(name === `#${player}` ? {} : { credential: new Uint8Array(0), nonce: '-' }) })),
+    rowOf(tables.get('accounts'), player, ({ name }) => ({
+      name: `#${player}`,
+      ...(name === `#${player}` ? {} : { credential: new Uint8Array(0), nonce: '-' }),
+    })),
   names: (tables, _state, player) => rowOf(tables.get('names'), player, () => null),
   /** What a guild is called belongs to all of its members. */
   guilds(tables, _state, player) {
@@ -63,12 +66,20 @@ const ROWS: Readonly<Record<string, RowsOf>> = {
     const [balance, items] = [rows.balance(player), rows.itemsOf(player)];
     return [
       ...(balance === undefined ? [] : [{ of: 'balances', key: player, row: { ...balance } }]),
-      ...items.map(({ id, kind, lockedIn }) => ({ of: 'items', key: id, row: { item: id, kind, isLocked: lockedIn !== 0 } })),
+      ...items.map(({ id, kind, lockedIn }) => ({
+        of: 'items',
+        key: id,
+        row: { item: id, kind, isLocked: lockedIn !== 0 },
+      })),
     ];
   },
   trade(_tables, state, player) {
     const { offers } = state as Trade;
-    return [...offers.by('from', player), ...offers.by('to', player)].map((offer) => ({ of: 'offers', key: offer.offer, row: { ...offer } }));
+    return [...offers.by('from', player), ...offers.by('to', player)].map((offer) => ({
+      of: 'offers',
+      key: offer.offer,
+      row: { ...offer },
+    }));
   },
   chat: (_tables, state, player) =>
     messagesIn(state as Chat)
@@ -87,12 +98,18 @@ export function stockRowsOf(feature: string, ...held: Parameters<RowsOf>): reado
 }
 
 /** `blank`: the columns as they are to be once the player is erased, or `null` if the row goes. */
-function rowOf(table: Table | undefined, key: number, blank: (row: Readonly<Record<string, unknown>>) => RowEdit['set']): readonly PersonalRow[] {
+function rowOf(
+  table: Table | undefined,
+  key: number,
+  blank: (row: Readonly<Record<string, unknown>>) => RowEdit['set'],
+): readonly PersonalRow[] {
   const found = table?.get(key) as Readonly<Record<string, unknown>> | undefined;
   if (table === undefined || found === undefined) return [];
   const set = blank(found);
   const isSame = set !== null && Object.entries(set).every(([name, value]) => found[name] === value);
-  const row = Object.fromEntries(Object.entries(found).filter(([name, value]) => name !== 'nonce' && !(value instanceof Uint8Array)));
+  const row = Object.fromEntries(
+    Object.entries(found).filter(([name, value]) => name !== 'nonce' && !(value instanceof Uint8Array)),
+  );
   return [{ of: table.name, key, row, ...(isSame ? {} : { erased: { was: {}, set } }) }];
 }
 
@@ -106,10 +123,12 @@ export function editStockRow({ feature, state }: HeldFeature, { of, key, set }: 
   const chat = state as Chat;
   const text = set['text'];
   const [region, number] = String(key).split('/');
-  const isMeant = (message: Chat['region'][number]): boolean => message.region === region && message.number === Number(number);
+  const isMeant = (message: Chat['region'][number]): boolean =>
+    message.region === region && message.number === Number(number);
   const found = messagesIn(chat).find(isMeant);
   if (found === undefined) return false;
-  const edited = (history: Chat['region']): Chat['region'] => (history.some(isMeant) ? history.map((each) => (isMeant(each) ? { ...each, text } : each)) : history);
+  const edited = (history: Chat['region']): Chat['region'] =>
+    history.some(isMeant) ? history.map((each) => (isMeant(each) ? { ...each, text } : each)) : history;
   chat.region = edited(chat.region);
   for (const [origin, history] of chat.world) chat.world.set(origin, edited(history));
   // The archive has each message by the region in which it was said.
