@@ -37,7 +37,12 @@ export class Proposals {
 
   add(
     level: AckLevel,
-    o: { readonly position: Position; readonly bytes: number; readonly sinceMs: number; answer(answer: GroupAnswer): void },
+    o: {
+      readonly position: Position;
+      readonly bytes: number;
+      readonly sinceMs: number;
+      answer(answer: GroupAnswer): void;
+    },
   ): void {
     const waiting: Waiting = { ...o, answer: (answer) => o.answer(answer), reply: undefined };
     this.#byLevel[level].push(waiting);

@@ -78,7 +78,8 @@ export class RaftGroup implements OperatedGroup, RuledLog {
   }
 
   propose(command: Uint8Array, answer: Answer): void {
-    if (this.#proposals.size >= PROPOSALS_WAITING_MAX) return answer({ kind: 'unavailable', retryAfterMs: RETRY_AFTER_MS });
+    if (this.#proposals.size >= PROPOSALS_WAITING_MAX)
+      return answer({ kind: 'unavailable', retryAfterMs: RETRY_AFTER_MS });
     if (this.isLeader && this.#rulesBarrier.holdsBack(command, 'command')) {
       return this.#wait({ request: command, answer, askAgain: () => this.propose(command, answer) });
     }

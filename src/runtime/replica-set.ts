@@ -84,7 +84,10 @@ export class ReplicaSet implements Group, RuledLog {
   readonly #lostTails: LostTails;
   readonly #afterFlush: AfterFlush<Written>;
   readonly #proposals = new Proposals();
-  readonly #reads = new Map<number, { readonly request: Uint8Array; readonly answer: Answer; readonly at: ReadPlace | ReadBound }>();
+  readonly #reads = new Map<
+    number,
+    { readonly request: Uint8Array; readonly answer: Answer; readonly at: ReadPlace | ReadBound }
+  >();
   readonly #promises = new Map<number, (promised: Promised) => void>();
   readonly #notices = new HeldNotices();
   readonly #loop: WakeLoop;
@@ -124,7 +127,10 @@ export class ReplicaSet implements Group, RuledLog {
     const guarded = (work: () => void): void => this.#loop.guarded(work);
     const { limits = COPY_LIMITS } = options;
     const log = logOfCopy(this.#copy);
-    this.#state = new AppliedState({ ...options, ...storage, log, limits, guarded, wake: () => this.#loop.wake() }, snapshot);
+    this.#state = new AppliedState(
+      { ...options, ...storage, log, limits, guarded, wake: () => this.#loop.wake() },
+      snapshot,
+    );
     this.#afterFlush = new AfterFlush({
       journal: storage.journal,
       done: (written) => this.#durable(written),
@@ -157,11 +163,7 @@ export class ReplicaSet implements Group, RuledLog {
     this.#loop.wake();
   }
 
-  query(
-    request: Uint8Array,
-    answer: Answer,
-    at: ReadPlace | ReadBound = { kind: 'primary' },
-  ): void {
+  query(request: Uint8Array, answer: Answer, at: ReadPlace | ReadBound = { kind: 'primary' }): void {
     if (this.#reads.size >= WAITING_MAX || this.#loop.isStopped) {
       answer({ kind: 'unavailable', retryAfterMs: RETRY_AFTER_MS });
       return;
@@ -459,10 +461,7 @@ class HeldNotices {
 }
 
 /** What the driver adds to what the core knows. */
-type Driven = Pick<
-  CopyStatus,
-  'region' | 'waiting' | 'stateHash' | 'hashedSequence' | 'oldestMs' | 'lostTails'
->;
+type Driven = Pick<CopyStatus, 'region' | 'waiting' | 'stateHash' | 'hashedSequence' | 'oldestMs' | 'lostTails'>;
 
 /** What a copy tells of itself and of the others, in the words of the status that operators read. */
 function copyStatus(self: NodeId, copy: RegionCopyStatus, driven: Driven): CopyStatus {

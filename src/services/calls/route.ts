@@ -320,10 +320,7 @@ export class Route {
 
   #expire(open: OpenAsk): void {
     const surelyNothing = open.unsettled === 0;
-    this.#end(
-      open,
-      surelyNothing ? { kind: 'unavailable', retryAfterMs: BUSY_RETRY_MS } : { kind: 'uncertain' },
-    );
+    this.#end(open, surelyNothing ? { kind: 'unavailable', retryAfterMs: BUSY_RETRY_MS } : { kind: 'uncertain' });
   }
 
   #again(open: OpenAsk, nowMs: number): void {
@@ -367,9 +364,20 @@ function isHopeless({ target, unsettled, leaderlessSinceMs }: OpenAsk, nowMs: nu
 }
 
 /** The way from a node to every log of the world; both roles of nodes open one. */
-export function openRoute({ topology, doors }: NodeSetting, sender: BatchedSender, isDoubted?: (node: NodeId) => boolean): Route {
+export function openRoute(
+  { topology, doors }: NodeSetting,
+  sender: BatchedSender,
+  isDoubted?: (node: NodeId) => boolean,
+): Route {
   const { clock, entropy, peers } = doors;
-  return new Route({ clock, peers, sender, isDoubted, groups: routedLogs(topology), firstNumber: randomNumber(entropy.bytes(6)) });
+  return new Route({
+    clock,
+    peers,
+    sender,
+    isDoubted,
+    groups: routedLogs(topology),
+    firstNumber: randomNumber(entropy.bytes(6)),
+  });
 }
 
 /** All that can be asked, with those who hold it. */

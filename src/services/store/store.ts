@@ -51,7 +51,15 @@ export class Store {
 
   constructor(
     setting: NodeSetting,
-    { sender, route, sanctions }: { readonly sender: BatchedSender; readonly route: Pick<Route, 'ask'>; readonly sanctions?: ConvergentStatesOptions['sanctions'] },
+    {
+      sender,
+      route,
+      sanctions,
+    }: {
+      readonly sender: BatchedSender;
+      readonly route: Pick<Route, 'ask'>;
+      readonly sanctions?: ConvergentStatesOptions['sanctions'];
+    },
     tuning: StoreTuning = {},
   ) {
     const { node: self, doors } = setting;
@@ -60,13 +68,15 @@ export class Store {
     const firstNumber = randomNumber(doors.entropy.bytes(6));
     this.#forwarding = new Forwarding({ clock: doors.clock, sender, firstNumber });
     this.copy = this.#copies.includes(self) ? openCopy(setting, { sender, tuning, sanctions }) : undefined;
-    this.#tasks = this.copy && new StoreOutbox({
-      clock: doors.clock,
-      copy: this.copy,
-      route,
-      homeOf: (feature) => homeIn(setting.topology, feature),
-      unknown: (call) => doors.logger.log('error', 'errand-dropped', { call }),
-    });
+    this.#tasks =
+      this.copy &&
+      new StoreOutbox({
+        clock: doors.clock,
+        copy: this.copy,
+        route,
+        homeOf: (feature) => homeIn(setting.topology, feature),
+        unknown: (call) => doors.logger.log('error', 'errand-dropped', { call }),
+      });
     this.#dispatcher = new Dispatcher(doors.clock, this.#tasks === undefined ? [] : [this.#tasks]);
   }
 
@@ -168,7 +178,14 @@ function openFolder(setting: NodeSetting, { sender, tuning, sanctions }: CopyOpt
   };
   const areNodesAlike = (): boolean => setting.releases?.areAlike !== false;
   const secret = (): Uint8Array => entropy.bytes(KEY_BYTES);
-  const states = new ConvergentStates({ features: storeFeatures(featuresNow(setting)), here, failed: failedFeatures(setting), areNodesAlike, secret, sanctions });
+  const states = new ConvergentStates({
+    features: storeFeatures(featuresNow(setting)),
+    here,
+    failed: failedFeatures(setting),
+    areNodesAlike,
+    secret,
+    sanctions,
+  });
   studio?.live?.watch(() => states.become(storeFeatures(featuresNow(setting))));
   tuning.watched?.(states);
   return new StoreCopy({
