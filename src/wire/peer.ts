@@ -11,14 +11,7 @@ import { ByteReader, ByteWriter } from '../base/bytes.ts';
 import { InvalidInputError } from '../base/errors.ts';
 import { type NodeId, nodeId } from '../base/id.ts';
 import { type KnownNode, knownNodes } from './incarnation.ts';
-import {
-  type AckLevel,
-  type ReadBound,
-  readBound,
-  readLevel,
-  writeBound,
-  writeLevel,
-} from './levels.ts';
+import { type AckLevel, type ReadBound, readBound, readLevel, writeBound, writeLevel } from './levels.ts';
 
 const NOTICE_BYTES_MAX: number = 64 * 1024;
 const PUSH_NAME_MAX = 64;
@@ -109,11 +102,7 @@ const RELEASE = 42;
 const PREPARED = 43;
 
 /** Throws for something to tell a player that could not be carried, or would be read as another thing. */
-export function mustBeNotice(o: {
-  readonly player: number;
-  readonly push: string;
-  readonly value: unknown;
-}): void {
+export function mustBeNotice(o: { readonly player: number; readonly push: string; readonly value: unknown }): void {
   const { player, push } = o;
   if (!Number.isSafeInteger(player) || player < 0) throw new InvalidInputError(`no player is ${player}`);
   const value = JSON.stringify(o.value) ?? 'null';
@@ -179,7 +168,10 @@ type AskMessage = Extract<PeerMessage, { kind: 'ask' }>;
 
 function encodeAsk(writer: ByteWriter, message: AskMessage): Uint8Array {
   const isCommand = message.mode === 'command';
-  writer.u8(isCommand ? ASK_COMMAND : ASK_QUERY).varint(message.number).varint(message.group);
+  writer
+    .u8(isCommand ? ASK_COMMAND : ASK_QUERY)
+    .varint(message.number)
+    .varint(message.group);
   if (isCommand) writeLevel(writer, message.level);
   else writeBound(writer, message.bound);
   writer.u8(message.isForwarded === true ? 1 : 0);
@@ -210,7 +202,12 @@ function encodeAnswer(writer: ByteWriter, number: number, answer: GroupAnswer): 
         .bytes(answer.reply)
         .finish();
     case 'moved':
-      return writer.u8(MOVED).varint(number).varint(answer.leader ?? 0).varint(answer.term).finish();
+      return writer
+        .u8(MOVED)
+        .varint(number)
+        .varint(answer.leader ?? 0)
+        .varint(answer.term)
+        .finish();
     case 'unavailable':
       return writer.u8(UNAVAILABLE).varint(number).varint(answer.retryAfterMs).finish();
     case 'uncertain':
