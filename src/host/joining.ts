@@ -6,6 +6,7 @@
 // time, or from nothing: then this machine's word is enough, and the next ones compare.
 import { StartError } from '../adapters/node/start-error.ts';
 import { goneSince, lineageOf, withHistory } from '../services/topology/lineage.ts';
+import { shardsOf, withShardsOf } from '../services/topology/shards.ts';
 import type { Topology } from '../services/topology/topology.ts';
 import { fetchCode } from './catching-up.ts';
 import { isCodeKept, isLater } from './kept-code.ts';
@@ -49,7 +50,12 @@ export function knownWorld({ folder, keyMark, here, found, given, heard }: Joini
         `The world.key in ${folder} is not that of ${host}: all machines of a world have the same one, so copy it from there.`,
       );
     }
-    known = laterOf(known, report, { folder, host, given });
+    if (known !== undefined) {
+      refuseFewerShards(known.topology, [report]);
+      const topology = withShardsOf(known.topology, report.topology);
+      if (topology !== known.topology) known = { ...known, topology };
+    }
+    known = laterOf(known, report, { folder, host, given: given && withShardsOf(given, report.topology) });
   }
   const moved = here.find((name) => found !== undefined && hostOf(found, name) !== hostOf(known, name));
   if (moved === undefined)
@@ -70,6 +76,22 @@ export function asBefore(known: KnownWorld, wanted: Pick<SharedWorld, 'own' | 's
   return { ...known, ...wanted, topology: withHistory(known.topology, other.topology) };
 }
 
+/**
+ * Throws `StartError` if a running machine has fewer shards than `topology`. Running nodes can't add a shard, and nodes with
+ * different shards would route players' gold differently.
+ */
+export function refuseFewerShards(topology: Topology, others: readonly SharedWorld[] = []): void {
+  const countOf = (each: Topology): number => Math.max(1, shardsOf(each).length);
+  const count = countOf(topology);
+  const fewer = others.find((other) => countOf(other.topology) < count);
+  if (fewer === undefined) return;
+  throw new StartError(
+    `This machine would have ${count} shards, but other machines run with ${countOf(fewer.topology)}. Nothing was changed. ` +
+      'To add shards, stop all machines with `bluemarble down --all`. ' +
+      `Then start this one first, with \`--shards ${count}\`. The others take the shards over when they start.`,
+  );
+}
+
 function isSameCode(one: Pick<SharedWorld, 'own' | 'stock'>, other: Pick<SharedWorld, 'own' | 'stock'>): boolean {
   const [mine, theirs] = [one.stock ?? {}, other.stock ?? {}];
   const names = Object.keys({ ...mine, ...theirs });
@@ -82,7 +104,7 @@ function hostOf(world: World | undefined, name: string): string | undefined {
 
 /** Whether a file that a start names says nothing new of the world: it may be older than its last replacement. */
 export function isKnown(given: Topology, world: World): boolean {
-  const { kind } = lineageOf(given, world.topology);
+  const { kind } = lineageOf(withShardsOf(given, world.topology), world.topology);
   return kind === 'same' || kind === 'earlier';
 }
 

@@ -13,7 +13,7 @@ import { EXIT_USAGE } from './ask.ts';
 import { onceBooted, requireHosts } from './booting.ts';
 import { type ChangeToTry, type ChangeTrial, logLines, refusalOf, tryChange } from './change-trial.ts';
 import { claimWorld } from './claim.ts';
-import { asBefore, type AskOthers, askOthers, isKnown } from './joining.ts';
+import { asBefore, type AskOthers, askOthers, isKnown, type KnownWorld, refuseFewerShards } from './joining.ts';
 import { keptFile, remembered, rememberedFile, todaysStock } from './kept-code.ts';
 import { printResult } from './lines.ts';
 import { toType, unknownName } from './refusals.ts';
@@ -157,7 +157,7 @@ export async function planUp(wish: UpWish, entropy: Entropy, askOthers: AskOther
     topologyFile === undefined ? undefined : readOwnTopology(topologyFile, features, here);
   const first = found === undefined ? topologyWith(named?.features)?.topology : undefined;
   refuseHere(here, found?.topology ?? first, wish);
-  const reported = here === undefined ? found : await askOthers({ found, given: first, here });
+  const reported: KnownWorld | undefined = here === undefined ? found : await askOthers({ found, given: first, here });
   const published =
     reported?.published && isSaidBefore(reported, named) ? keptFile(folder, reported.published.own) : undefined;
   const file = published ?? named ?? (await rememberedFile(found));
@@ -167,6 +167,7 @@ export async function planUp(wish: UpWish, entropy: Entropy, askOthers: AskOther
   // On several machines the same words start a world for years.
   const isOld = here !== undefined && former !== undefined && given !== undefined && isKnown(given.topology, former);
   const world = planWorld({ ...wish, here, former, own: isOld ? undefined : given, file, entropy });
+  refuseFewerShards(world.topology, reported?.others);
   const { lines, logs } = former === undefined ? { lines: [], logs: [] } : changeBy(former, file);
   const code = file === undefined ? undefined : { file: file.file, digest: file.digest };
   const toTry = { folder, topology: world.topology, logs, own: code };

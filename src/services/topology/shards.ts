@@ -11,7 +11,7 @@ import type { GroupPlan, Topology } from './topology.ts';
 /** The topology with so many shards: a world may get more, never fewer. Throws `InvalidInputError`. */
 export function withShards(topology: Topology, count: number): Topology {
   const { groups, regions } = topology;
-  const shards = groups.filter(({ features }) => features.includes(SHARDS));
+  const shards = shardsOf(topology);
   const [hub] = shards;
   if (hub === undefined) {
     throw new InvalidInputError(`No group of the topology has the feature "${SHARDS}": add it to that of "holdings".`);
@@ -46,6 +46,22 @@ export function withShards(topology: Topology, count: number): Topology {
     });
   }
   return { ...topology, groups: [...groups, ...further] };
+}
+
+/** The groups that share the economy, the hub first. A world from before shards existed has none. */
+export function shardsOf({ groups }: Topology): readonly GroupPlan[] {
+  return groups.filter(({ features }) => features.includes(SHARDS));
+}
+
+/** The topology with the shards that `other` has added since. They get the members that the hub has in `topology`. */
+export function withShardsOf(topology: Topology, other: Topology): Topology {
+  const [first, ...further] = shardsOf(other);
+  const hub = topology.groups.find(({ name }) => name === first?.name);
+  const isNew = (shard: GroupPlan): boolean =>
+    topology.groups.every(({ name, number }) => name !== shard.name && number !== shard.number);
+  const added = further.filter(isNew);
+  if (hub === undefined || added.length === 0) return topology;
+  return { ...topology, groups: [...topology.groups, ...added.map((shard) => ({ ...shard, members: hub.members }))] };
 }
 
 function firstFree(taken: ReadonlySet<number>): number {
