@@ -101,6 +101,12 @@ interface RestoreOptions extends AskOptions {
   readonly force: boolean;
 }
 
+const UNFINISHED_RESTORE = {
+  whenStopped:
+    'The restore continues, because it must start the nodes again. Press Ctrl-C again to let it finish in the background.',
+  whenKilled: 'The restore was killed, so nodes may be down. Run the same command again to finish it.',
+};
+
 /** Whole states of regions on disk. */
 export function checkpointCommands(program: Command): void {
   withJson(withData(program.command('checkpoint')), 'print one line of JSON')
@@ -143,7 +149,8 @@ Its log then continues with new positions. A position or time after the end of t
 Times without a zone are UTC, as in the output of \`checkpoints\`.
 
 With --force, all nodes with a copy of the region restart. Their players are disconnected, and other
-regions pause for two to six seconds. To avoid that, stop the world first.
+regions pause for two to six seconds. To avoid that, stop the world first. A restore with --force
+continues after Ctrl-C, and after its terminal has closed.
 
 Examples:
   bluemarble checkpoints eu
@@ -153,7 +160,11 @@ ${EXIT_HELP}`,
     )
     .action(async (region: string, { data, json: isJson, to, force }: RestoreOptions) => {
       const { restore } = await import('../host/checkpoint-commands.ts');
-      process.exitCode = await restore({ folder: data, isJson, region, target: to, isForced: force }, openTerminal());
+      const { runLasting } = await import('../adapters/node/lasting-command.ts');
+      const terminal = openTerminal();
+      const work = (): Promise<number> =>
+        restore({ folder: data, isJson, region, target: to, isForced: force }, terminal);
+      process.exitCode = await (force ? runLasting(work, terminal, UNFINISHED_RESTORE) : work());
     });
 }
 

@@ -9,6 +9,7 @@ import {
   BackupPart,
   HOLD_MS_MAX,
   KEPT_MS_MAX,
+  SILENT_MS_MAX,
   type PartAnswer,
   type PartQuestion,
 } from '../../src/host/backup/part.ts';
@@ -102,5 +103,19 @@ test('one backup is taken at a time, and one whose taker is gone is forgotten', 
   clock.advance(KEPT_MS_MAX);
   assert.equal(existsSync(apart), false);
   assert.equal((await ask('hold', 'tuesday'))?.kind, 'held');
+  await ask('release', 'tuesday');
+});
+
+test('a backup whose command is silent gives way to the next, and a slow one does not', { skip }, async (t) => {
+  const { ask, clock } = machine(t);
+  for (const step of ['hold', 'cut', 'release'] as const) await ask(step);
+  for (let passedMs = 0; passedMs < 2 * KEPT_MS_MAX; passedMs += SILENT_MS_MAX - 1) {
+    clock.advance(SILENT_MS_MAX - 1);
+    assert.match(JSON.stringify(await ask('hold', 'tuesday')), /If its command was killed, try again in 15 s/);
+    assert.equal((await ask('keep'))?.kind, 'kept');
+  }
+  clock.advance(SILENT_MS_MAX);
+  assert.equal((await ask('hold', 'tuesday'))?.kind, 'held');
+  assert.equal((await ask('keep'))?.kind, 'refused');
   await ask('release', 'tuesday');
 });

@@ -7,6 +7,7 @@
 import { type ChildProcess, execFile, spawn } from 'node:child_process';
 import { closeSync, openSync, readSync, statSync } from 'node:fs';
 import { stripVTControlCharacters } from 'node:util';
+import { guardPaused } from './pause-guard.ts';
 
 /** How much of a child's last words is kept for the operator. */
 const TAIL_BYTES = 4096;
@@ -75,11 +76,20 @@ export function startChild(start: ChildStart, listener: ChildListener): Child {
 }
 
 /** Runs a command of ours as an operator does, to its end or until `ending` is aborted: its exit code and all that it said. */
-export function runCommand(script: string, args: readonly string[], ending: AbortSignal): Promise<{ readonly code: number | null; readonly said: string }> {
+export function runCommand(
+  script: string,
+  args: readonly string[],
+  ending: AbortSignal,
+): Promise<{ readonly code: number | null; readonly said: string }> {
   return new Promise((resolve) => {
-    const child = execFile(process.execPath, [...process.execArgv, script, ...args], { signal: ending }, (_failure, out, complaint) => {
-      resolve({ code: child.exitCode, said: `${out}${complaint}`.trim() });
-    });
+    const child = execFile(
+      process.execPath,
+      [...process.execArgv, script, ...args],
+      { signal: ending },
+      (_failure, out, complaint) => {
+        resolve({ code: child.exitCode, said: `${out}${complaint}`.trim() });
+      },
+    );
   });
 }
 
@@ -116,32 +126,14 @@ function launch(start: ChildStart, listener: ChildListener): Child {
   return {
     pid: child.pid,
     signal: (signal) => {
-      if (signal === 'SIGSTOP' && child.pid !== undefined) unguard = guardPaused(child.pid);
-      else if (signal === 'SIGCONT') unguard();
+      if (signal === 'SIGSTOP' && child.pid !== undefined) unguard = guardPaused([child.pid]);
       child.kill(signal);
+      if (signal === 'SIGCONT') unguard();
     },
     notify: (message) => {
       if (child.connected) child.send(message, () => {});
     },
   };
-}
-
-/**
- * Wakes a paused child should this process die in whatever way, since by itself it would not notice and
- * stay for ever: a shell that reads from us, gets nothing, and finds us gone.
- */
-function guardPaused(pid: number): () => void {
-  const words = ['-c', 'read -r nothing; kill -CONT "$1"', 'sh', String(pid)];
-  try {
-    const guard = spawn('sh', words, { stdio: ['pipe', 'ignore', 'ignore'], detached: true });
-    // Without a guard the next start, or `bluemarble down`, wakes what was left paused.
-    guard.on('error', () => undefined);
-    guard.stdin.on('error', () => undefined);
-    return () => guard.stdin.end();
-  } catch (cause) {
-    if (!(cause instanceof Error && 'code' in cause)) throw cause;
-    return () => {};
-  }
 }
 
 export interface ParentLink {

@@ -2,10 +2,12 @@
 //
 // `run.ts` has one and hands it the questions of `take.ts`, from this machine or another. In order: `hold` stops the
 // nodes, `cut` sets their files apart, `release` lets the nodes go on, `read` gives the files away, `drop` forgets them.
+// Between these, `keep` says that the command is still alive.
 // Invariants: nodes stand still for no longer than `HOLD_MS_MAX`, whoever dies meanwhile; a cut counts only if they stood
 // still all the time, which `release` returns.
 import { signalProcess } from '../../adapters/node/children.ts';
 import { type CutFile, cutFolders, readPiece } from '../../adapters/node/backup-files.ts';
+import { guardPaused } from '../../adapters/node/pause-guard.ts';
 import { namesIn, removeFolder } from '../../adapters/node/process-files.ts';
 import type { Clock } from '../../runtime/ports.ts';
 import type { NodeFacts } from '../view.ts';
@@ -14,6 +16,8 @@ import type { NodeFacts } from '../view.ts';
 export const HOLD_MS_MAX = 5_000;
 /** If nobody asks for the files of a backup for so long, the process that takes it is dead. */
 export const KEPT_MS_MAX = 600_000;
+/** A backup whose command was silent for so long gives way to a new one. A live command asks every few seconds. */
+export const SILENT_MS_MAX = 15_000;
 export const PIECE_BYTES: number = 8 * 1024 * 1024;
 /** What the logs of a studio's features are replayed with. */
 const CODE = 'code';
@@ -22,7 +26,7 @@ const SET_APART = '.backup';
 
 export interface PartQuestion {
   readonly kind: 'backup';
-  readonly step: 'hold' | 'cut' | 'release' | 'read' | 'drop';
+  readonly step: 'hold' | 'cut' | 'release' | 'read' | 'keep' | 'drop';
   /** Of this backup: a second one that is started meanwhile has another. */
   readonly id: string;
   /** Of `read`: the file, and from which byte on. */
@@ -38,6 +42,7 @@ export type PartAnswer =
   | { readonly kind: 'released'; readonly heldMs: number }
   /** In base64; empty at the end. */
   | { readonly kind: 'piece'; readonly bytes: string }
+  | { readonly kind: 'kept' }
   | { readonly kind: 'dropped' }
   | { readonly kind: 'refused'; readonly sentence: string };
 
@@ -54,6 +59,7 @@ interface Hold {
   readonly pids: readonly number[];
   readonly sinceMs: number;
   readonly cancel: () => void;
+  readonly dismissGuard: () => void;
 }
 
 export class BackupPart {
@@ -62,6 +68,8 @@ export class BackupPart {
   /** Whose files are set apart, and which. */
   #kept: { readonly id: string; files: readonly CutFile[] } | undefined;
   #forget: () => void = () => {};
+  /** When the command last asked for the kept files. */
+  #askedAtMs = 0;
 
   constructor(options: PartOptions) {
     this.#o = options;
@@ -76,6 +84,8 @@ export class BackupPart {
   async answer(asked: unknown): Promise<PartAnswer | undefined> {
     if (typeof asked !== 'object' || asked === null || !('kind' in asked) || asked.kind !== 'backup') return undefined;
     const { step, id, path = '', from = 0 } = asked as PartQuestion;
+    if (this.#kept?.id === id) this.#keep(id);
+    if (step === 'keep' && this.#kept?.id === id) return { kind: 'kept' };
     if (step === 'hold') return this.#holdAll(id);
     if (step === 'cut' && this.#hold?.id === id) return this.#cut(id);
     if (step === 'release') return this.#release(id);
@@ -95,23 +105,29 @@ export class BackupPart {
 
   #holdAll(id: string): PartAnswer {
     const { clock, facts, folder } = this.#o;
-    if (this.#hold !== undefined || this.#kept !== undefined) return refused('another backup is being taken');
+    if (this.#kept !== undefined && clock.monotonicMs() - this.#askedAtMs >= SILENT_MS_MAX) this.#drop(this.#kept.id);
+    if (this.#hold !== undefined || this.#kept !== undefined) {
+      return refused(
+        `another backup is being taken. If its command was killed, try again in ${SILENT_MS_MAX / 1_000} s`,
+      );
+    }
     const there = namesIn(folder);
     // A node that an operator has paused stands still already, and must stay so.
     const pids = facts().flatMap(({ pid, condition }) => (pid === undefined || condition === 'paused' ? [] : pid));
+    const dismissGuard = guardPaused(pids);
     for (const pid of pids) signalProcess(pid, 'SIGSTOP');
     const sinceMs = clock.monotonicMs();
     const cancel = clock.wakeAt(sinceMs + HOLD_MS_MAX, () => void this.#release(id));
-    this.#hold = { id, pids, sinceMs, cancel };
+    this.#hold = { id, pids, sinceMs, cancel, dismissGuard };
     return { kind: 'held', nodes: facts().flatMap(({ name }) => (there.includes(name) ? name : [])) };
   }
 
   async #cut(id: string): Promise<PartAnswer> {
-    const { clock, facts, folder } = this.#o;
+    const { facts, folder } = this.#o;
     const here = facts().map(({ name }) => name);
     const kept = { id, files: [] as readonly CutFile[] };
     this.#kept = kept;
-    this.#forget = clock.wakeAt(clock.monotonicMs() + KEPT_MS_MAX, () => void this.#drop(id));
+    this.#keep(id);
     try {
       const names = namesIn(folder).filter((name) => name === CODE || here.includes(name));
       kept.files = await cutFolders(folder, names, this.#folder);
@@ -119,6 +135,13 @@ export class BackupPart {
     } catch (cause) {
       return refused(`the files can't be copied (${cause instanceof Error ? cause.message : String(cause)})`);
     }
+  }
+
+  #keep(id: string): void {
+    const { clock } = this.#o;
+    this.#askedAtMs = clock.monotonicMs();
+    this.#forget();
+    this.#forget = clock.wakeAt(this.#askedAtMs + KEPT_MS_MAX, () => void this.#drop(id));
   }
 
   #release(id: string): PartAnswer {
@@ -130,6 +153,7 @@ export class BackupPart {
     hold.cancel();
     const now = facts().flatMap(({ pid }) => pid ?? []);
     for (const pid of hold.pids) signalProcess(pid, 'SIGCONT');
+    hold.dismissGuard();
     const areSame = now.every(
       (pid) => hold.pids.includes(pid) || facts().some((each) => each.pid === pid && each.condition === 'paused'),
     );

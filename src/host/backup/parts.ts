@@ -2,7 +2,7 @@
 //
 // `take.ts` opens them. A world on one machine is asked at its control socket, and its files are read where they are. A
 // world that does not run is claimed meanwhile, so that nobody starts it.
-import { copySummed, type CutFile, type SummedFile, writeSummed } from '../../adapters/node/backup-files.ts';
+import { type CutFile, readPiece } from '../../adapters/node/backup-files.ts';
 import { askControl, serveControl } from '../../adapters/node/control.ts';
 import { systemEntropy } from '../../adapters/node/secrets.ts';
 import { StartError } from '../../adapters/node/start-error.ts';
@@ -14,7 +14,7 @@ import { basePortOf } from '../topology-file.ts';
 import { toType } from '../refusals.ts';
 import type { WorldView } from '../view.ts';
 import { findWorld, livingNodes, type World } from '../world-folder.ts';
-import { BackupPart, type PartAnswer, type PartQuestion } from './part.ts';
+import { BackupPart, type PartAnswer, type PartQuestion, PIECE_BYTES } from './part.ts';
 
 /** For the last segments of a machine's journals to be copied: longer than its nodes may stand still. */
 const STEP_MS_MAX = 10_000;
@@ -38,8 +38,8 @@ export interface Parts {
   view(): Promise<WorldView | undefined>;
   /** What each machine answers, or those named; `undefined` where nobody does. */
   askAll(step: PartQuestion['step'], hosts?: readonly string[]): Promise<ReadonlyMap<string, PartAnswer | undefined>>;
-  /** Copies a file that was set apart into the folder. */
-  fetch(file: FetchedFile, into: string): Promise<SummedFile>;
+  /** Reads the next piece of a file that was set apart. */
+  read(file: FetchedFile, from: number): Promise<Uint8Array>;
   close(): Promise<void>;
 }
 
@@ -59,7 +59,7 @@ export async function openParts(folder: string, clock: Clock): Promise<Parts> {
     isRunning,
     view: async () => (isRunning ? viewIn(await askControl(folder, { kind: 'status' })) : undefined),
     askAll: async (step) => new Map([[HERE, await asked.ask(question(step))]]),
-    fetch: ({ cut, file }, into) => copySummed(cut.folder, into, file),
+    read: async ({ cut, file }, from) => readPiece(`${cut.folder}/${file.path}`, from, PIECE_BYTES),
     close: asked.close,
   };
 }
@@ -117,13 +117,12 @@ function openApart(folder: string, others: Others, question: (step: PartQuestion
       );
       return new Map(await Promise.all(answers)) as ReadonlyMap<string, PartAnswer | undefined>;
     },
-    fetch: ({ host, file }, into) =>
-      writeSummed(into, file, async (from) => {
-        const asked = { ...question('read'), path: file.path, from };
-        const piece = (await machines.askOne(host, asked, PIECE_MS_MAX)) as PartAnswer | undefined;
-        if (piece?.kind === 'piece') return Buffer.from(piece.bytes, 'base64');
-        throw new StartError(`${host} stopped answering while its files were fetched: take the backup again.`);
-      }),
+    async read({ host, file }, from) {
+      const asked = { ...question('read'), path: file.path, from };
+      const piece = (await machines.askOne(host, asked, PIECE_MS_MAX)) as PartAnswer | undefined;
+      if (piece?.kind === 'piece') return Buffer.from(piece.bytes, 'base64');
+      throw new StartError(`${host} stopped answering while its files were fetched: take the backup again.`);
+    },
     close: async () => caller.close(),
   };
 }

@@ -5,7 +5,14 @@
 // every world starts from that. Then the files are fetched. A machine that does not answer is left out, where every group
 // and region has a majority without it.
 // Invariants: nothing is copied unless all nodes stood still at the same time; the folder gets its name when all is in it.
-import { copySummed, filesBelow, finishFolder, type SummedFile, summed } from '../../adapters/node/backup-files.ts';
+import {
+  copySummed,
+  filesBelow,
+  finishFolder,
+  type SummedFile,
+  summed,
+  writeSummed,
+} from '../../adapters/node/backup-files.ts';
 import { makeFolder, namesIn, publishJson, removeFile, removeFolder } from '../../adapters/node/process-files.ts';
 import { StartError } from '../../adapters/node/start-error.ts';
 import type { Terminal } from '../../adapters/node/terminal.ts';
@@ -15,16 +22,21 @@ import type { Topology } from '../../services/topology/topology.ts';
 import type { Doors } from '../ask.ts';
 import { printResult } from '../lines.ts';
 import type { WorldView } from '../view.ts';
-import { pauseUntil } from '../waits.ts';
+import { pauseUntil, repeat, waitFor } from '../waits.ts';
 import { KEY_FILE, publishWorld } from '../world-folder.ts';
 import { CONTENTS_FILE, type BackupContents, readContents, whatLacks } from './contents.ts';
-import { openParts, type Parts } from './parts.ts';
+import { type FetchedFile, openParts, type Parts } from './parts.ts';
 import type { PartAnswer } from './part.ts';
 
 /** A region whose primary has just died has another one by then. */
 const CALM_MS_MAX = 15_000;
 /** Of a world on one machine. On several, each machine is given its own by `bluemarble certs`. */
 const KEYS = [KEY_FILE, 'operator.key', 'certs'];
+
+/** Well below the silence after which a supervisor lets another backup begin. */
+const KEEP_EVERY_MS = 2_000;
+/** As a shell reports a process that Ctrl-C ended. */
+const EXIT_STOPPED = 130;
 
 /** In the folder of a backup until it is whole. */
 const UNFINISHED_FILE = 'unfinished.json';
@@ -38,7 +50,33 @@ export interface BackupWish {
 }
 
 /** The exit code. Throws `StartError` for what a person must change first; there is no backup then. */
-export async function takeBackup({ folder, into, isJson }: BackupWish, { clock, terminal }: Doors): Promise<number> {
+export async function takeBackup(wish: BackupWish, doors: Doors): Promise<number> {
+  const { terminal } = doors;
+  const stopping = new AbortController();
+  // A second Ctrl-C ends the process immediately. The supervisors then notice the silence.
+  const stopListening = terminal.onStop(() => {
+    stopListening();
+    stopping.abort(new StartError('Stopped. No backup was made, and the world is unchanged.'));
+  });
+  try {
+    await writeBackup(wish, { ...doors, stopped: stopping.signal });
+    return 0;
+  } catch (cause) {
+    if (!(cause instanceof StartError) || cause !== stopping.signal.reason) throw cause;
+    terminal.note(`${cause.message}\n`);
+    return EXIT_STOPPED;
+  } finally {
+    stopListening();
+  }
+}
+
+interface StoppableDoors extends Doors {
+  /** Aborted by Ctrl-C. */
+  readonly stopped: AbortSignal;
+}
+
+async function writeBackup({ folder, into, isJson }: BackupWish, doors: StoppableDoors): Promise<void> {
+  const { clock, terminal } = doors;
   if (namesIn(into).length > 0) throw new StartError(`${into} is not empty: name a new folder for the backup.`);
   const draft = `${into}.partial`;
   removeUnfinished(draft);
@@ -51,16 +89,16 @@ export async function takeBackup({ folder, into, isJson }: BackupWish, { clock, 
         `The log of ${outside.name} is in etcd: stop the world, and back up its folder and etcd together.`,
       );
     }
-    await calm(parts, clock);
-    const moment = await cutAll(parts);
+    await calm(parts, doors);
+    const moment = await cutAll(parts, clock);
     makeFolder(draft);
     publishJson(draft, UNFINISHED_FILE, {});
-    const files = [...(await fetchAll(parts, moment, draft)), ...(await describe(parts, moment, draft))];
-    const { heldMs, nodes, away } = moment;
+    const files = [...(await fetchAll(parts, moment, draft, doors)), ...(await describe(parts, moment, draft))];
+    const { takenAtMs, heldMs, nodes, away } = moment;
     const contents: BackupContents = {
       format: 1,
       world: world.topology.world,
-      takenAtMs: clock.wallMs(),
+      takenAtMs,
       heldMs,
       nodes,
       away,
@@ -72,7 +110,6 @@ export async function takeBackup({ folder, into, isJson }: BackupWish, { clock, 
     removeFolder(into);
     finishFolder(draft, into);
     notify(into, contents, { isJson, isRunning: parts.isRunning, terminal });
-    return 0;
   } finally {
     await parts.askAll('drop');
     await parts.close();
@@ -90,10 +127,11 @@ function removeUnfinished(draft: string): void {
 }
 
 /** Copies of regions follow their primaries: one that is left out must not be the only one that knows its region's end. */
-async function calm({ view }: Parts, clock: Clock): Promise<void> {
+async function calm({ view }: Parts, { clock, stopped }: StoppableDoors): Promise<void> {
   let hindrance: string | undefined;
   await pauseUntil(clock, CALM_MS_MAX, async () => {
     hindrance = hindranceIn(await view());
+    stopped.throwIfAborted();
     return hindrance === undefined;
   });
   if (hindrance !== undefined) throw new StartError(hindrance);
@@ -114,14 +152,17 @@ type Cut = Extract<PartAnswer, { kind: 'cut' }>;
 /** The files of all nodes at one moment. */
 interface Moment {
   readonly cuts: ReadonlyMap<string, Cut>;
+  /** A time at which all nodes were paused (Unix). */
+  readonly takenAtMs: number;
   readonly heldMs: number;
   readonly nodes: readonly string[];
   readonly away: readonly string[];
 }
 
-async function cutAll(parts: Parts): Promise<Moment> {
+async function cutAll(parts: Parts, clock: Clock): Promise<Moment> {
   const { topology } = parts.world;
   const held = await parts.askAll('hold');
+  const takenAtMs = clock.wallMs();
   let cut: ReadonlyMap<string, PartAnswer | undefined> = new Map();
   let released: ReadonlyMap<string, PartAnswer | undefined> = new Map();
   const hosts = [...held].flatMap(([host, answer]) => (answer?.kind === 'held' ? host : []));
@@ -141,7 +182,7 @@ async function cutAll(parts: Parts): Promise<Moment> {
   if (silent !== undefined) throw new StartError(`${silent} stopped answering meanwhile: take the backup again.`);
   const heldMs = Math.max(...[...released.values()].map((answer) => (answer?.kind === 'released' ? answer.heldMs : 0)));
   const away = topology.nodes.map(({ name }) => name).filter((name) => !nodes.includes(name));
-  return { cuts, heldMs: Math.round(heldMs), nodes, away };
+  return { cuts, takenAtMs, heldMs: Math.round(heldMs), nodes, away };
 }
 
 function refuse(answers: ReadonlyMap<string, PartAnswer | undefined>): void {
@@ -150,13 +191,30 @@ function refuse(answers: ReadonlyMap<string, PartAnswer | undefined>): void {
   }
 }
 
-async function fetchAll(parts: Parts, { cuts }: Moment, draft: string): Promise<readonly SummedFile[]> {
+async function fetchAll(
+  parts: Parts,
+  { cuts }: Moment,
+  draft: string,
+  { clock, stopped }: StoppableDoors,
+): Promise<readonly SummedFile[]> {
   const fetched = new Map<string, SummedFile>();
-  for (const [host, cut] of cuts) {
-    for (const file of cut.files) {
-      // The code of a studio's features is the same on all machines.
-      if (!fetched.has(file.path)) fetched.set(file.path, await parts.fetch({ host, cut, file }, draft));
+  const read = async (file: FetchedFile, from: number): Promise<Uint8Array> => {
+    // Local files are copied without a turn of the event loop, which signals and timers need.
+    await waitFor(clock, 0).over;
+    stopped.throwIfAborted();
+    return parts.read(file, from);
+  };
+  const keeping = repeat(clock, KEEP_EVERY_MS, () => parts.askAll('keep', [...cuts.keys()]));
+  try {
+    for (const [host, cut] of cuts) {
+      for (const file of cut.files) {
+        // The code of a studio's features is the same on all machines.
+        if (fetched.has(file.path)) continue;
+        fetched.set(file.path, await writeSummed(draft, file, (from) => read({ host, cut, file }, from)));
+      }
     }
+  } finally {
+    await keeping.stop();
   }
   return [...fetched.values()];
 }
