@@ -23,7 +23,14 @@ import { CorruptionError, ForeignDataError } from '../base/errors.ts';
 import { startArchiving } from '../host/archive/archiving.ts';
 import { startForgetting } from '../host/forgetting.ts';
 import { landWhenAsked, onceBooted, openProofs, type Proofs, requireHosts } from '../host/booting.ts';
-import { isCodeKept, keptFeatures, type PublishedTo, type PublishStep, studioCode, takePublished } from '../host/kept-code.ts';
+import {
+  isCodeKept,
+  keptFeatures,
+  type PublishedTo,
+  type PublishStep,
+  studioCode,
+  takePublished,
+} from '../host/kept-code.ts';
 import { forSupervisors, routesOf } from '../host/page/ask-node.ts';
 import { readTopology } from '../host/topology-file.ts';
 import { readWorldFile } from '../host/world-file.ts';
@@ -35,6 +42,7 @@ import {
   type CopyStorage,
   RESTORED,
 } from '../runtime/copy-journal.ts';
+import { OUTCOMES_FOLDER } from '../runtime/outcomes/outcome-files.ts';
 import { Journal } from '../runtime/journal.ts';
 import type { LogStep } from '../services/calls/operation.ts';
 import type { NodeDoors, Storage } from '../services/node-role.ts';
@@ -107,7 +115,14 @@ function whyNot({ data }: NodeOptions, cause: unknown): string | undefined {
   return `The data in ${data} is damaged (${cause.message}): see "A folder is damaged" in docs/operate/runbook.md.`;
 }
 
-type FolderDoors = 'openStorage' | 'openCopy' | 'openBooks' | 'openStore' | 'setStoreAside' | 'setCopyAside';
+type FolderDoors =
+  | 'openStorage'
+  | 'openCopy'
+  | 'openBooks'
+  | 'openOutcomes'
+  | 'openStore'
+  | 'setStoreAside'
+  | 'setCopyAside';
 
 async function start(options: NodeOptions, parent: ParentLink | undefined): Promise<void> {
   const { topology, live, ...code } = await readWorld(options);
@@ -171,7 +186,10 @@ async function start(options: NodeOptions, parent: ParentLink | undefined): Prom
 }
 
 /** What comes by HTTP besides players. */
-function fromOutside({ call: outside, logInPages }: WorldNode, { trustProxy = [] }: NodeOptions): Pick<HttpOptions, 'outside' | 'logInPages' | 'proxies'> {
+function fromOutside(
+  { call: outside, logInPages }: WorldNode,
+  { trustProxy = [] }: NodeOptions,
+): Pick<HttpOptions, 'outside' | 'logInPages' | 'proxies'> {
   return { outside, logInPages, proxies: proxiesAt(trustProxy) };
 }
 
@@ -185,7 +203,11 @@ function machineOf({ data }: NodeOptions, proofs: Proofs): NodeDoors['machine'] 
   };
 }
 
-function proofsOf(topology: Topology, plan: NodePlan, o: NodeOptions & { readonly isSupervised: boolean }): Promise<Proofs> {
+function proofsOf(
+  topology: Topology,
+  plan: NodePlan,
+  o: NodeOptions & { readonly isSupervised: boolean },
+): Promise<Proofs> {
   const folder = dirname(resolve(o.topologyFile));
   const prove = async (): Promise<Proofs> => {
     await requireHosts([plan]);
@@ -198,14 +220,25 @@ function proofsOf(topology: Topology, plan: NodePlan, o: NodeOptions & { readonl
 type EngineDoors = 'archiving' | 'cache' | 'openLog' | 'streams';
 
 /** The servers of a studio that the world uses. Each adapter is loaded where it is wanted. */
-async function enginesOf(topology: Topology, options: NodeOptions, logger: OwnedLogger): Promise<Pick<NodeDoors, EngineDoors>> {
+async function enginesOf(
+  topology: Topology,
+  options: NodeOptions,
+  logger: OwnedLogger,
+): Promise<Pick<NodeDoors, EngineDoors>> {
   const { engines: { archive, cache, events, log } = {}, world } = topology;
   const task = { worldFolder: dirname(resolve(options.topologyFile)), world, folder: resolve(options.data) };
   const etcd = log === undefined ? undefined : new (await import('../adapters/log/etcd.ts')).Etcd(log, 'awaited');
   return {
-    archiving: archive === undefined ? undefined : startArchiving({ ...task, address: archive }, { clock: systemClock, logger }),
-    cache: cache === undefined ? undefined : await (await import('../adapters/cache/redis.ts')).openRedisCache(cache, world, 'awaited'),
-    streams: events === undefined ? undefined : await (await import('../adapters/streams/kafka.ts')).openKafkaStreams(events, world, 'awaited'),
+    archiving:
+      archive === undefined ? undefined : startArchiving({ ...task, address: archive }, { clock: systemClock, logger }),
+    cache:
+      cache === undefined
+        ? undefined
+        : await (await import('../adapters/cache/redis.ts')).openRedisCache(cache, world, 'awaited'),
+    streams:
+      events === undefined
+        ? undefined
+        : await (await import('../adapters/streams/kafka.ts')).openKafkaStreams(events, world, 'awaited'),
     ...(etcd === undefined ? {} : { openLog: (group) => etcd.log(world, group) }),
   };
 }
@@ -217,6 +250,7 @@ function foldersOf(folder: string, world: string, logger: OwnedLogger): Pick<Nod
     openCopy: (region) => openCopy({ folder, world, logger }, region),
     openBooks: (group) =>
       openAuditLog(folder, group, (cause) => logger.log('error', 'books-not-written', { group, cause: String(cause) })),
+    openOutcomes: () => openFolder(join(folder, OUTCOMES_FOLDER), (sentence) => endBroken(logger, sentence)),
     openStore: () => openCopyFolder(join(folder, STORE_NAME), STORE_NAME, { world, logger }),
     setStoreAside: () => setAside(folder, STORE_NAME),
     setCopyAside: (region) => setAside(join(folder, COPIES_FOLDER), region),
@@ -244,11 +278,16 @@ async function readWorld({
   code,
 }: NodeOptions): Promise<WorldCode & { readonly topology: Topology; readonly live: LiveFeatures }> {
   const folder = dirname(resolve(topologyFile));
-  const known = (features: readonly Feature[], digest: string, logIns?: LogIns): WorldCode & { readonly live: LiveFeatures } => {
+  const known = (
+    features: readonly Feature[],
+    digest: string,
+    logIns?: LogIns,
+  ): WorldCode & { readonly live: LiveFeatures } => {
     const live = new LiveFeatures(features, digest);
     const studio = studioCode(folder, digest);
     // Of a file that is not kept.
-    const logInsBy = (code: string): LogIns => (code === digest && logIns !== undefined ? logIns : (studio.logIns?.(code) ?? {}));
+    const logInsBy = (code: string): LogIns =>
+      code === digest && logIns !== undefined ? logIns : (studio.logIns?.(code) ?? {});
     return { features, studio: { ...studio, logIns: logInsBy, live }, live };
   };
   if (worldFile === undefined) return { topology: readTopology(topologyFile, undefined), ...known(stockFeatures, '') };
@@ -275,7 +314,9 @@ function heard(
   if (typeof message !== 'object' || message === null || !('kind' in message)) return;
   if (message.kind === 'publish') {
     const step = message as PublishStep & { readonly number: number };
-    return void takePublished(step, published).then((answer) => parent.report({ kind: 'answer', number: step.number, answer: answer ?? null }));
+    return void takePublished(step, published).then((answer) =>
+      parent.report({ kind: 'answer', number: step.number, answer: answer ?? null }),
+    );
   }
   if (message.kind === 'topology' && 'topology' in message) return adopt(node, peers, message.topology);
   if (message.kind === 'log-step') return void stepLog(node, parent, message as LogStep & { readonly number: number });
@@ -290,7 +331,11 @@ function adopt(node: WorldNode, peers: OpenedPeers, later: unknown): void {
   if (adopted !== undefined) peers.adopt(plansOf(adopted));
 }
 
-async function stepLog(node: WorldNode, parent: ParentLink, step: LogStep & { readonly number: number }): Promise<void> {
+async function stepLog(
+  node: WorldNode,
+  parent: ParentLink,
+  step: LogStep & { readonly number: number },
+): Promise<void> {
   parent.report({ kind: 'answer', number: step.number, answer: await node.moveLog?.(step) });
 }
 
@@ -331,7 +376,9 @@ function openLinks(o: {
 
 /** Whoever is lost is let in by nobody. */
 function plansOf({ nodes, lost = [] }: Topology): readonly PeerPlan[] {
-  return nodes.filter(({ id }) => !lost.includes(id)).map(({ id, name, host, peerPort }) => ({ id, name, host, port: peerPort }));
+  return nodes
+    .filter(({ id }) => !lost.includes(id))
+    .map(({ id, name, host, peerPort }) => ({ id, name, host, port: peerPort }));
 }
 
 interface DataFolder {
@@ -359,25 +406,16 @@ function openCopy({ folder, world, logger }: DataFolder, region: string): CopySt
   return openCopyFolder(copy, region, { world, logger });
 }
 
-function openCopyFolder(
-  folder: string,
-  region: string,
-  { world, logger }: Omit<DataFolder, 'folder'>,
-): CopyStorage {
+function openCopyFolder(folder: string, region: string, { world, logger }: Omit<DataFolder, 'folder'>): CopyStorage {
   const disk = openFolder(folder, (sentence) => endBroken(logger, sentence));
   const { journal, recovered } = Journal.open(disk, { segmentBytes: COPY_SEGMENT_BYTES });
-  const damaged = (cause: string): void =>
-    logger.log('error', 'checkpoint-damaged', { region, cause });
+  const damaged = (cause: string): void => logger.log('error', 'checkpoint-damaged', { region, cause });
   const options = { keep: COPY_CHECKPOINTS_KEPT, world, damaged };
   return { disk, journal, recovered, checkpoints: new Checkpoints(disk, options) };
 }
 
 /** Whatever asks the process to end, it ends once; what hangs does not keep it. */
-function endInOrder(
-  logger: OwnedLogger,
-  parent: ParentLink | undefined,
-  stop: () => Promise<void>,
-): void {
+function endInOrder(logger: OwnedLogger, parent: ParentLink | undefined, stop: () => Promise<void>): void {
   let isEnding = false;
   const end = (cause: string): void => {
     if (isEnding) return;

@@ -2,12 +2,14 @@
 //
 // `node.ts` starts it. Game state lives here and nowhere else; players never connect here, so that
 // their traffic and its garbage delay no consensus.
+import type { NodeId } from '../base/id.ts';
 import { hasQuorum } from '../base/quorum.ts';
 import { Random } from '../base/random.ts';
 import type { OperatedGroup } from '../runtime/group.ts';
 import { GroupLoop, type NewGroup } from '../runtime/group-loop.ts';
 import { type AuditLine, RESUMED } from '../wire/audit-log.ts';
 import { STORE } from '../wire/levels.ts';
+import type { PeerMessage } from '../wire/peer.ts';
 import type { GroupStatus } from '../wire/status.ts';
 import type { Feature } from '../world/feature.ts';
 import type { FeatureRegistry } from '../world/feature-versions.ts';
@@ -51,9 +53,13 @@ const NO_REGIONS = {
 } as const;
 
 export function openGlobalNode(setting: NodeSetting): NodeRole {
-  const { doors, doors: { clock, peers } } = setting;
+  const { doors } = setting;
+  const { clock, peers } = doors;
   const storage = doors.openStorage();
-  const groupLoop = openGroupLoop(setting, storage, { requestServer: () => requestServer, turned: () => dispatcher.turned() });
+  const groupLoop = openGroupLoop(setting, storage, {
+    requestServer: () => requestServer,
+    turned: () => dispatcher.turned(),
+  });
   const auditor = new Auditor(clock);
   const logged = new ExternalLogGroups(setting, storage.checkpoints, () => requestServer);
   const moving = openGroups(setting, { storage, groupLoop, logged, auditor });
@@ -64,6 +70,7 @@ export function openGlobalNode(setting: NodeSetting): NodeRole {
   const requestServer = openGlobal(setting, { groups, sender, changed: (group) => dispatcher.changed(group) });
   const clusterJoin = new ClusterJoin(setting, sender);
   const witness = openWitness(setting, { groups, sender, route });
+  const receivers = { groupLoop, logged, requestServer, route, witness, clusterJoin };
   const readiness = new Readiness();
   const statuses = (): GroupStatus[] => Array.from(groups.values(), (group) => group.status());
   return {
@@ -72,14 +79,7 @@ export function openGlobalNode(setting: NodeSetting): NodeRole {
       clusterJoin.start(() => [groupLoop, logged].forEach((part) => part.start()));
       for (const part of [dispatcher, witness]) part.start();
     },
-    received(from, message) {
-      if (message.kind === 'raft') (groupLoop.get(message.group) === undefined ? logged : groupLoop).receive(message.group, from, message.body);
-      else if (message.kind === 'ask') requestServer.asked(from, message);
-      else if (message.kind === 'answer') route.answered(from, message);
-      else if (message.kind === 'leads') route.led(from, message);
-      else if (message.kind === 'beat') witness.heard(from, message);
-      else if (message.kind === 'incarnations') clusterJoin.received(from, message);
-    },
+    received: (from, message) => deliver(from, message, receivers),
     up(node) {
       clusterJoin.up(node);
       groupLoop.peerUp(node);
@@ -111,13 +111,40 @@ export function openGlobalNode(setting: NodeSetting): NodeRole {
   };
 }
 
+interface Receivers {
+  readonly groupLoop: GroupLoop;
+  readonly logged: ExternalLogGroups;
+  readonly requestServer: GroupRequestServer;
+  readonly route: ReturnType<typeof openRoute>;
+  readonly witness: ReturnType<typeof openWitness>;
+  readonly clusterJoin: ClusterJoin;
+}
+
+/** Hands another node's message to the part that it is for. */
+function deliver(from: NodeId, message: PeerMessage, to: Receivers): void {
+  if (message.kind === 'raft') {
+    const groups = to.groupLoop.get(message.group) === undefined ? to.logged : to.groupLoop;
+    groups.receive(message.group, from, message.body);
+  } else if (message.kind === 'ask') to.requestServer.asked(from, message);
+  else if (message.kind === 'answer') to.route.answered(from, message);
+  else if (message.kind === 'leads') to.route.led(from, message);
+  else if (message.kind === 'beat') to.witness.heard(from, message);
+  else if (message.kind === 'incarnations') to.clusterJoin.received(from, message);
+}
+
 /** By the links to the other witnesses; the groups judge for themselves, by what is answered. */
 function seesMajority({ topology, doors: { peers } }: NodeSetting): boolean {
   return hasQuorum({ incoming: foundationOf(topology).witnesses, outgoing: [] }, (witness) => peers.connected(witness));
 }
 
-function openGlobal(setting: NodeSetting, o: Pick<GroupRequestServerOptions, 'groups' | 'sender' | 'changed'>): GroupRequestServer {
-  const { doors: { clock }, topology } = setting;
+function openGlobal(
+  setting: NodeSetting,
+  o: Pick<GroupRequestServerOptions, 'groups' | 'sender' | 'changed'>,
+): GroupRequestServer {
+  const {
+    doors: { clock },
+    topology,
+  } = setting;
   return new GroupRequestServer({
     ...o,
     regionNodes: regionNodesOf(topology),
@@ -164,7 +191,10 @@ export function openGroupOutboxes(
   const logs = [STORE, ...[...topology.groups, ...topology.regions].map(({ number }) => number)];
   const { events } = openEvents(setting, route);
   const [toAll, toOthers] = [toLogs(events), toLogs(events, shards)];
-  const amongShards = toShards(new PeerEvents(route), logs.filter((number) => !shards.includes(number)));
+  const amongShards = toShards(
+    new PeerEvents(route),
+    logs.filter((number) => !shards.includes(number)),
+  );
   const former: SagaOutboxOptions['former'] = (began) => {
     const feature = setting.studio?.former({ ...began, isAsleep: false });
     return feature !== undefined && isSagaFeature(feature) ? feature : undefined;
@@ -175,7 +205,12 @@ export function openGroupOutboxes(
     const features = () => featuresNow(setting).filter(isAsking).filter(isHere);
     const sagas = new SagaOutbox(log, { route, outside, features, former });
     const ways = shards.includes(number) ? [toOthers, amongShards] : [toAll];
-    const sanctions = new SanctionsOutbox(log, { clock: doors.clock, route, troubles: setting.troubles, logs: [...topology.groups, ...topology.regions] });
+    const sanctions = new SanctionsOutbox(log, {
+      clock: doors.clock,
+      route,
+      troubles: setting.troubles,
+      logs: [...topology.groups, ...topology.regions],
+    });
     return [sagas, sanctions, ...erasuresOf(setting, log, route), ...ways.map((way) => new EventOutbox(log, way))];
   });
   return new Dispatcher(doors.clock, outboxes.flat());
@@ -183,24 +218,50 @@ export function openGroupOutboxes(
 
 /** In the log that keeps them. */
 function erasuresOf(setting: NodeSetting, log: LedLog, route: Route): readonly ErasureOutbox[] {
-  const { topology: { groups, regions }, doors: { clock }, releases } = setting;
+  const {
+    topology: { groups, regions },
+    doors: { clock },
+    releases,
+  } = setting;
   if (homeIn(setting.topology, erasures.name) !== log.number) return [];
   const numbers = (logs: readonly { readonly number: number }[]): readonly number[] => logs.map(({ number }) => number);
   const merging = () => storeFeatures(featuresNow(setting));
-  return [new ErasureOutbox(log, { clock, route, groups: numbers(groups), regions: numbers(regions), merging, areNodesAlike: () => releases?.areAlike !== false })];
+  return [
+    new ErasureOutbox(log, {
+      clock,
+      route,
+      groups: numbers(groups),
+      regions: numbers(regions),
+      merging,
+      areNodesAlike: () => releases?.areAlike !== false,
+    }),
+  ];
 }
 
 /** The groups that this node is a member of, by number. */
 function openGroups(
   setting: NodeSetting,
-  o: { readonly storage: Storage; readonly groupLoop: GroupLoop; readonly logged: ExternalLogGroups; readonly auditor: Auditor },
+  o: {
+    readonly storage: Storage;
+    readonly groupLoop: GroupLoop;
+    readonly logged: ExternalLogGroups;
+    readonly auditor: Auditor;
+  },
 ): MovingLogs {
   const { topology, node, doors } = setting;
   const machines = new Map<number, VersionedMachine>();
-  const moving = new MovingLogs({ ...o, clock: doors.clock, openLog: doors.openLog, open: opener(setting, { ...o, machines }) });
+  const moving = new MovingLogs({
+    ...o,
+    clock: doors.clock,
+    openLog: doors.openLog,
+    open: opener(setting, { ...o, machines }),
+  });
   for (const plan of topology.groups.filter(({ members }) => members.includes(node))) {
     moving.add(plan);
-    o.auditor.add(() => moving.groupOf(plan), () => machines.get(plan.number)?.features() ?? []);
+    o.auditor.add(
+      () => moving.groupOf(plan),
+      () => machines.get(plan.number)?.features() ?? [],
+    );
   }
   return moving;
 }
@@ -208,22 +269,37 @@ function openGroups(
 /** Makes a group of what is on disk, wherever its log is: at the start, and when that has moved. */
 function opener(
   setting: NodeSetting,
-  { groupLoop, logged, machines }: { readonly groupLoop: GroupLoop; readonly logged: ExternalLogGroups; readonly machines: Map<number, VersionedMachine> },
+  {
+    groupLoop,
+    logged,
+    machines,
+  }: {
+    readonly groupLoop: GroupLoop;
+    readonly logged: ExternalLogGroups;
+    readonly machines: Map<number, VersionedMachine>;
+  },
 ): MovingLogsOptions['open'] {
   const { topology, doors } = setting;
   const failed = failedFeatures(setting);
   const kept = new Map<number, Pick<NewGroup, 'auditLog'> & { readonly rules: FeatureRegistry }>();
   return (plan, home, recovered) => {
     const { number, name, founders: members = plan.members, leaseDriftPerMille = 0 } = plan;
-    const { rules, auditLog } = kept.get(number) ?? { rules: openRules(setting, plan), auditLog: doors.openBooks?.(name) };
-    kept.set(number, { rules, auditLog });
+    const checked = setting.outcomeChecks?.of(plan);
+    const { rules, auditLog: write } = kept.get(number) ?? {
+      rules: openRules(setting, plan),
+      auditLog: doors.openBooks?.(name),
+    };
+    kept.set(number, { rules, auditLog: write });
+    const auditLog = checked?.listener(write) ?? write;
     const versionedMachine = createVersionedMachine(rules, surroundingsOf(topology, number), failed, auditLog);
-    const { machine } = versionedMachine;
+    const machine = checked?.guard(versionedMachine.machine) ?? versionedMachine.machine;
     machines.set(number, versionedMachine);
     const raft = leaseDriftPerMille === 0 ? {} : { leaseDriftPerMille };
     const { begun, notify } = lateAuditLog(auditLog, versionedMachine);
     const isOutside = home === 'etcd';
-    const group = isOutside ? logged.add(plan, machine, notify) : groupLoop.add({ number, name, members, machine, auditLog: notify, raft }, recovered);
+    const group = isOutside
+      ? logged.add(plan, machine, notify)
+      : groupLoop.add({ number, name, members, machine, auditLog: notify, raft }, recovered);
     setting.preparations?.of(number).begin(versionedMachine, () => group.changeRules());
     begun();
     return group;
@@ -264,7 +340,10 @@ interface LateAuditLog {
  * `global-node` opens groups with them. Only a group that is restored at a start tells it; one that is given a state
  * while it serves would hold everybody up, and others have what it lacks.
  */
-export function lateAuditLog(auditLog: WriteAuditLine | undefined, { facts }: Pick<VersionedMachine, 'facts'>): LateAuditLog {
+export function lateAuditLog(
+  auditLog: WriteAuditLine | undefined,
+  { facts }: Pick<VersionedMachine, 'facts'>,
+): LateAuditLog {
   let hasBegun = false;
   const notify: WriteAuditLine = (line) => {
     if (hasBegun || line.call !== RESUMED) return auditLog?.(line);

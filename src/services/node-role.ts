@@ -12,6 +12,7 @@ import type {
   Clock,
   CommandLog,
   DiskRoom,
+  Disk,
   Entropy,
   Issuers,
   Logger,
@@ -39,6 +40,7 @@ import type {
   StoreStatus,
 } from '../wire/status.ts';
 import type { LogStep, LogStepDone } from './calls/operation.ts';
+import type { OutcomeChecks } from './outcome-checks.ts';
 import type { Preparations } from './preparations.ts';
 import type { Releases } from './releases.ts';
 import type { Incarnations } from './topology/incarnations.ts';
@@ -91,6 +93,8 @@ export interface NodeDoors {
   setCopyAside(region: string): void;
   /** Opens the audit log of a group or region. Absent: none is kept. */
   openBooks?(log: string): (line: AuditLine) => void;
+  /** Opens the folder for the checksums of outcomes. Without it, replays aren't checked. */
+  openOutcomes?(): Disk;
   /** The log of a group that others keep; asked by global nodes where a topology says so. */
   openLog?(group: string): CommandLog;
   /** What gateways have in common; absent where each keeps its own. */
@@ -128,6 +132,8 @@ export interface NodeSetting extends GivenSetting {
   readonly releases?: Releases | undefined;
   /** Absent where copies do nothing before their logs change: all of it waits for the change. */
   readonly preparations?: Preparations | undefined;
+  /** Absent in simulated worlds, which compare their copies themselves. */
+  readonly outcomeChecks?: OutcomeChecks | undefined;
   /** Where anything of this node tells the operator what is wrong. */
   readonly troubles: Troubles;
 }

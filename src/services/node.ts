@@ -15,6 +15,7 @@ import { openGlobalNode } from './global-node.ts';
 import { metricsText } from './metrics.ts';
 import { describedWorld, type DescribedWorld } from './calls/described-world.ts';
 import { AuditRoom } from './audit-room.ts';
+import { OutcomeChecks } from './outcome-checks.ts';
 import { Preparations } from './preparations.ts';
 import { Releases } from './releases.ts';
 import type { GivenSetting, NodeRole, NodeSetting } from './node-role.ts';
@@ -73,19 +74,8 @@ export interface WorldNode {
 
 /** The topology must be one that `validateTopology` finds no fault with. */
 export function startWorldNode(given: GivenSetting, version: string): WorldNode {
-  const { node } = given;
-  const own = given.doors.clock;
-  const known = new KnownTopology(given.topology, node);
-  const live = given.studio?.live;
-  // Before all else that follows it: they read the topology.
-  live?.watch(() => known.hold(live.logs));
-  const peers = withOwnLink({ self: node, ...given.doors });
-  const troubles = new Troubles(own);
-  const common = commonClock({ own, peers, troubles }, known);
-  const doors = { ...given.doors, peers, clock: common.clock };
-  const releases = releasesFor(given, { peers, known, release: version });
-  const preparations = preparationsFor(doors, { self: node, known, releases });
-  const setting = settingOf({ ...given, doors, troubles, releases, preparations }, known);
+  const { setting, known, common, preparations, outcomeChecks } = sharedParts(given, version);
+  const { node, doors, troubles, releases } = setting;
   const { clock } = doors;
   const { name, kind } = nodePlan(known.now, node);
   const role = kind === 'global' ? openGlobalNode(setting) : openRegionNode(setting);
@@ -97,6 +87,7 @@ export function startWorldNode(given: GivenSetting, version: string): WorldNode 
   listenToPeers(setting, role, common);
   common.start();
   role.start();
+  outcomeChecks.start();
   audit?.start();
   const status = (): NodeStatus => statusOf(setting, role, { known, lateness, archive, audit, version, startedAtMs });
   return {
@@ -115,6 +106,7 @@ export function startWorldNode(given: GivenSetting, version: string): WorldNode 
       const gone = known.learn(later);
       if (gone === undefined) return undefined;
       for (const id of [...gone, ...(known.now.lost ?? [])]) troubles.end(`link ${id}`);
+      for (const id of gone) outcomeChecks.forget(id);
       if (lostIn(known.now).some(({ id }) => id === node)) doors.fail(new CorruptionError(lostSentence(name)));
       doors.incarnations.adopt(known.now);
       role.adopt();
@@ -129,9 +121,37 @@ export function startWorldNode(given: GivenSetting, version: string): WorldNode 
       preparations.stop();
       common.stop();
       await role.stop();
-      await peers.close();
+      outcomeChecks.stop();
+      await doors.peers.close();
     },
   };
+}
+
+interface SharedParts {
+  readonly setting: NodeSetting;
+  readonly known: KnownTopology;
+  readonly common: CommonClock;
+  readonly preparations: Preparations;
+  readonly outcomeChecks: OutcomeChecks;
+}
+
+/** Makes the parts that every kind of node has, and that its role needs. */
+function sharedParts(given: GivenSetting, version: string): SharedParts {
+  const { node } = given;
+  const own = given.doors.clock;
+  const known = new KnownTopology(given.topology, node);
+  const live = given.studio?.live;
+  // Before all else that follows it: they read the topology.
+  live?.watch(() => known.hold(live.logs));
+  const peers = withOwnLink({ self: node, ...given.doors });
+  const troubles = new Troubles(own);
+  const common = commonClock({ own, peers, troubles }, known);
+  const doors = { ...given.doors, peers, clock: common.clock };
+  const releases = releasesFor(given, { peers, known, release: version });
+  const preparations = preparationsFor(doors, { self: node, known, releases });
+  const outcomeChecks = outcomeChecksFor(doors, { self: node, known, troubles });
+  const setting = settingOf({ ...given, doors, troubles, releases, preparations, outcomeChecks }, known);
+  return { setting, known, common, preparations, outcomeChecks };
 }
 
 /** What players call now, and what is known of its code. */
@@ -229,13 +249,22 @@ function preparationsFor(
     releases,
   }: { readonly self: NodeId; readonly known: KnownTopology; readonly releases: Releases | undefined },
 ): Preparations {
-  const holders = (log: number): readonly NodeId[] => {
-    const { groups, regions } = known.now;
-    return (
-      groups.find(({ number }) => number === log)?.members ?? regions.find(({ number }) => number === log)?.copies ?? []
-    );
-  };
-  return new Preparations({ self, clock, fail, peers, releases, holders });
+  return new Preparations({ self, clock, fail, peers, releases, holders: (log) => holdersOf(known.now, log) });
+}
+
+function outcomeChecksFor(
+  { clock, fail, logger, openOutcomes: openDisk, peers }: NodeSetting['doors'],
+  { self, known, troubles }: { readonly self: NodeId; readonly known: KnownTopology; readonly troubles: Troubles },
+): OutcomeChecks {
+  const holders = (log: number): readonly NodeId[] => holdersOf(known.now, log);
+  const nameOf = (id: NodeId): string => nodePlan(known.now, id).name;
+  return new OutcomeChecks({ self, clock, fail, logger, openDisk, peers, troubles, holders, nameOf });
+}
+
+function holdersOf({ groups, regions }: Topology, log: number): readonly NodeId[] {
+  return (
+    groups.find(({ number }) => number === log)?.members ?? regions.find(({ number }) => number === log)?.copies ?? []
+  );
 }
 
 function troublesOf({ trouble }: NodeSetting['doors']['machine']): NodeStatus['troubles'] {
@@ -253,6 +282,7 @@ function listenToPeers(setting: NodeSetting, role: NodeRole, common: CommonClock
         if (message.kind === 'clock' || message.kind === 'clock-asked') common.received(from, message);
         else if (message.kind === 'release') setting.releases?.received(from, message);
         else if (message.kind === 'prepared') setting.preparations?.received(from, message);
+        else if (message.kind === 'outcomes') setting.outcomeChecks?.received(from, message);
         else role.received(from, message);
       } catch (cause) {
         if (!(cause instanceof InvalidInputError)) throw cause;
@@ -263,6 +293,7 @@ function listenToPeers(setting: NodeSetting, role: NodeRole, common: CommonClock
       troubles.end(`link ${node}`);
       common.up(node);
       setting.releases?.up(node);
+      setting.outcomeChecks?.up(node);
       role.up(node);
     },
     lost(node) {

@@ -73,7 +73,14 @@ export class RegionCopies {
     this.#tuning = tuning;
     this.#space = space;
     this.#turns = space && new Turns(setting.doors.clock, space);
-    this.#nature = space && new Nature({ clock: setting.doors.clock, entropy: setting.doors.entropy, space, isLand: (place) => space.isLand(place) });
+    this.#nature =
+      space &&
+      new Nature({
+        clock: setting.doors.clock,
+        entropy: setting.doors.entropy,
+        space,
+        isLand: (place) => space.isLand(place),
+      });
     this.#failed = failedFeatures(setting);
     const { topology, node: self, doors } = setting;
     const { clock, entropy, peers } = doors;
@@ -83,11 +90,17 @@ export class RegionCopies {
     for (const plan of topology.regions.filter(({ copies }) => copies.includes(self))) {
       const { name } = plan;
       const setAside = (): void => doors.setCopyAside(name);
-      sets.set(plan.number, openWhole({ logger: doors.logger, name, setAside }, () => this.#openFolder(setting, plan)));
+      sets.set(
+        plan.number,
+        openWhole({ logger: doors.logger, name, setAside }, () => this.#openFolder(setting, plan)),
+      );
     }
     this.sets = sets;
     const way = toLogs(events);
-    this.#dispatcher = new Dispatcher(clock, Array.from(sets.values(), (set) => new EventOutbox(ledRegion(set), way)));
+    this.#dispatcher = new Dispatcher(
+      clock,
+      Array.from(sets.values(), (set) => new EventOutbox(ledRegion(set), way)),
+    );
     const firstNumber = new ByteReader(entropy.bytes(4)).u32() * 2 ** 20;
     this.#forwarding = new Forwarding({ clock, sender, firstNumber });
     this.#asked = new GroupRequestServer({
@@ -179,9 +192,11 @@ export class RegionCopies {
     const rules = openRules(setting, plan);
     const write = doors.openBooks?.(name);
     const held = write === undefined ? undefined : new HeldLines(write);
-    const auditLog = held === undefined ? undefined : (line: AuditLine): void => held.hold(line);
+    const hold = held === undefined ? undefined : (line: AuditLine): void => held.hold(line);
+    const checked = setting.outcomeChecks?.of(plan);
+    const auditLog = checked?.listener(hold) ?? hold;
     const versionedMachine = createVersionedMachine(rules, surroundingsOf(topology, number), this.#failed, auditLog);
-    const { machine } = versionedMachine;
+    const machine = checked?.guard(versionedMachine.machine) ?? versionedMachine.machine;
     const set: ReplicaSet = new ReplicaSet({
       number,
       name,
@@ -215,7 +230,10 @@ export class RegionCopies {
       troubles: setting.troubles,
     });
     setting.preparations?.of(number).begin(versionedMachine, () => set.changeRules());
-    this.auditor.add(() => set, () => versionedMachine.features());
+    this.auditor.add(
+      () => set,
+      () => versionedMachine.features(),
+    );
     this.#turns?.add(set, versionedMachine);
     this.#nature?.add(set, () => versionedMachine.features());
     return set;
@@ -224,7 +242,11 @@ export class RegionCopies {
 
 /** Opens a copy. If its folder is damaged, that is set aside, and the copy begins with an empty one. */
 export function openWhole<Copy>(
-  { logger, name: region, setAside }: { readonly logger: Logger; readonly name: string; readonly setAside: (() => void) | undefined },
+  {
+    logger,
+    name: region,
+    setAside,
+  }: { readonly logger: Logger; readonly name: string; readonly setAside: (() => void) | undefined },
   open: () => Copy,
 ): Copy {
   try {

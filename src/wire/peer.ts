@@ -12,6 +12,7 @@ import { InvalidInputError } from '../base/errors.ts';
 import { type NodeId, nodeId } from '../base/id.ts';
 import { type KnownNode, knownNodes } from './incarnation.ts';
 import { type AckLevel, type ReadBound, readBound, readLevel, writeBound, writeLevel } from './levels.ts';
+import { type OutcomeRun, readRun, writeRun } from './outcomes.ts';
 
 const NOTICE_BYTES_MAX: number = 64 * 1024;
 const PUSH_NAME_MAX = 64;
@@ -78,7 +79,9 @@ export type PeerMessage =
   /** `rules`: what each log is to have, as JSON: see `services/releases.ts`. Releases without it say nothing. */
   | { readonly kind: 'release'; readonly release: string; readonly rules: string }
   /** Sent only to nodes that know the same rules: earlier releases can't read it. */
-  | { readonly kind: 'prepared'; readonly log: number };
+  | { readonly kind: 'prepared'; readonly log: number }
+  /** What the newest entries of a log came to: see `services/outcome-checks.ts`. */
+  | { readonly kind: 'outcomes'; readonly format: number; readonly log: number; readonly run: OutcomeRun };
 
 const RAFT = 1;
 const ASK_COMMAND = 2;
@@ -100,6 +103,7 @@ const CLOCK_ASKED = 40;
 const CLOCK = 41;
 const RELEASE = 42;
 const PREPARED = 43;
+const OUTCOMES = 60;
 
 /** Throws for something to tell a player that could not be carried, or would be read as another thing. */
 export function mustBeNotice(o: { readonly player: number; readonly push: string; readonly value: unknown }): void {
@@ -150,6 +154,8 @@ export function encodePeerMessage(message: PeerMessage): Uint8Array {
       return writer.u8(RELEASE).text(message.release).text(message.rules).finish();
     case 'prepared':
       return writer.u8(PREPARED).varint(message.log).finish();
+    case 'outcomes':
+      return writeRun(writer.u8(OUTCOMES).u8(message.format).varint(message.log), message.run).finish();
   }
 }
 
@@ -221,6 +227,11 @@ function readNotice(reader: ByteReader): PeerMessage {
   return { kind: 'notice', player, ...(region === 0 ? {} : { region }), ...said };
 }
 
+function readMoved(reader: ByteReader): PeerMessage {
+  const [number, leader, term] = [reader.varint(), reader.varint(), reader.varint()];
+  return { kind: 'answer', number, answer: { kind: 'moved', leader: leader === 0 ? undefined : nodeId(leader), term } };
+}
+
 function decodeBody(reader: ByteReader): PeerMessage {
   const tag = reader.u8();
   switch (tag) {
@@ -240,14 +251,8 @@ function decodeBody(reader: ByteReader): PeerMessage {
       const answer = { kind: 'answered', reply } as const;
       return { kind: 'answer', number, answer: epoch === 0 ? answer : { ...answer, epoch } };
     }
-    case MOVED: {
-      const [number, leader, term] = [reader.varint(), reader.varint(), reader.varint()];
-      return {
-        kind: 'answer',
-        number,
-        answer: { kind: 'moved', leader: leader === 0 ? undefined : nodeId(leader), term },
-      };
-    }
+    case MOVED:
+      return readMoved(reader);
     case UNAVAILABLE: {
       const [number, retryAfterMs] = [reader.varint(), Math.min(reader.varint(), RETRY_AFTER_MS_MAX)];
       return { kind: 'answer', number, answer: { kind: 'unavailable', retryAfterMs } };
@@ -273,6 +278,8 @@ function decodeBody(reader: ByteReader): PeerMessage {
       return { kind: 'release', release: reader.text(RELEASE_MAX), rules: reader.text(RULES_BYTES_MAX) };
     case PREPARED:
       return { kind: 'prepared', log: reader.varint() };
+    case OUTCOMES:
+      return { kind: 'outcomes', format: reader.u8(), log: reader.varint(), run: readRun(reader) };
     case BEAT:
       return readBeat(reader);
     case BEAT_HEARD:

@@ -10,6 +10,7 @@ import { inCopies, inStream } from './copies.ts';
 import type { PlantedFault, SoughtFault, Worlds } from './fault.ts';
 import { inLogs } from './logs.ts';
 import { inMemberships } from './members.ts';
+import { inOutcomes } from './outcomes.ts';
 import { inRareItems } from './rare.ts';
 import { inLeases, inReads } from './reads.ts';
 import { inFencing, inService } from './regions.ts';
@@ -35,7 +36,7 @@ export const plantedFaults: readonly SoughtFault[] = [
   ...sought('shards', betweenShards),
   ...sought('new-code', inRules),
   ...sought('stores', inSpread, inStores),
-  ...sought('steps', inSagas, inLocks, inStaffCalls, inStaffLimits, inSanctions, inShards),
+  ...sought('steps', inSagas, inLocks, inStaffCalls, inStaffLimits, inSanctions, inOutcomes, inShards),
 ];
 
 function sought(worlds: Worlds, ...lists: readonly (readonly PlantedFault[])[]): readonly SoughtFault[] {

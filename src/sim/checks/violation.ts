@@ -30,6 +30,7 @@
  *   no item or two; `LEG` a player is shown a thing as no majority has it, or as it was before.
  * - `REPLAY` a log that is replayed from its beginning comes to something else; `KEEP` a change of code loses
  *   what players had.
+ * - `OUTCOME` a copy goes on after its replay contradicts its record, or after it contradicts most other copies.
  * - `DIE` a process ends for no reason that the faults give; `FORGET` a start that lost memory.
  * - `LEAD` `SERVE` `CHANGE` `CONVERGE` `CALM`: liveness once faults have ended, or in spite of those allowed.
  *   `PLACE` who is in the world stands in one region then, and `GHOST` is seen where he is, by those near.
@@ -37,13 +38,58 @@
  *   `ROT` who has become something else than the other members stops by himself.
  */
 export type Invariant =
-  | 'ES' | 'OWN' | 'MV' | 'CFG' | 'LM' | 'LC' | 'CI' | 'CQ' | 'SMS' | 'EO' | 'MT' | 'MC' | 'MA' | 'ORD'
-  | 'TIME' | 'BND' | 'GOLD' | 'TRUTH' | 'LIN' | 'DIE' | 'FORGET'
-  | 'STALE' | 'BOUND' | 'TAIL' | 'EFFECT' | 'EVENT' | 'HOP' | 'STAY' | 'SPEED' | 'RARE' | 'GUILD'
-  | 'SAGA' | 'LOCK' | 'STAFF' | 'ABUSE' | 'SANCTION'
-  | 'LOOK' | 'TAKEN' | 'LEG'
-  | 'REPLAY' | 'KEEP'
-  | 'LEAD' | 'SERVE' | 'CHANGE' | 'CONVERGE' | 'CALM' | 'PLACE' | 'GHOST' | 'SEEN' | 'TURN' | 'ROT';
+  | 'ES'
+  | 'OWN'
+  | 'MV'
+  | 'CFG'
+  | 'LM'
+  | 'LC'
+  | 'CI'
+  | 'CQ'
+  | 'SMS'
+  | 'EO'
+  | 'MT'
+  | 'MC'
+  | 'MA'
+  | 'ORD'
+  | 'TIME'
+  | 'BND'
+  | 'GOLD'
+  | 'TRUTH'
+  | 'LIN'
+  | 'DIE'
+  | 'FORGET'
+  | 'STALE'
+  | 'BOUND'
+  | 'TAIL'
+  | 'EFFECT'
+  | 'EVENT'
+  | 'HOP'
+  | 'STAY'
+  | 'SPEED'
+  | 'RARE'
+  | 'GUILD'
+  | 'SAGA'
+  | 'LOCK'
+  | 'STAFF'
+  | 'ABUSE'
+  | 'SANCTION'
+  | 'LOOK'
+  | 'TAKEN'
+  | 'LEG'
+  | 'OUTCOME'
+  | 'REPLAY'
+  | 'KEEP'
+  | 'LEAD'
+  | 'SERVE'
+  | 'CHANGE'
+  | 'CONVERGE'
+  | 'CALM'
+  | 'PLACE'
+  | 'GHOST'
+  | 'SEEN'
+  | 'TURN'
+  | 'ROT';
 
 const LIVENESS: readonly Invariant[] = [
   'LEAD',

@@ -1,26 +1,10 @@
-// A state machine that somebody watches: in all else it is the one that is watched.
+// A state machine whose replies and states are compared with those of the other copies.
 //
 // The checkers of groups and of regions hand them to the shipped drivers.
 import { crc32c } from '../../base/crc32c.ts';
-import { restoredInSlices, slicesOf, type StateMachine } from '../../protocols/state-machine.ts';
+import type { StateMachine } from '../../protocols/state-machine.ts';
+import { watchedMachine } from '../../runtime/watched-machine.ts';
 import type { LogHistory } from './log-history.ts';
-
-export function watchedMachine(
-  machine: StateMachine,
-  watch: Pick<StateMachine, 'apply'> & Partial<Pick<StateMachine, 'query'>>,
-): StateMachine {
-  return {
-    dueMs: (lastMs) => machine.dueMs?.(lastMs),
-    opening: () => machine.opening?.(),
-    isForeign: (request, kind) => machine.isForeign?.(request, kind) ?? false,
-    query: (request, index, timeMs) => machine.query(request, index, timeMs),
-    snapshot: () => machine.snapshot(),
-    slices: () => slicesOf(machine),
-    restore: (snapshot) => machine.restore(snapshot),
-    restoreInSlices: (snapshot) => restoredInSlices(machine, snapshot),
-    ...watch,
-  };
-}
 
 export interface Compared {
   readonly node: number;
@@ -36,7 +20,10 @@ export interface Compared {
 }
 
 /** A copy's machine: what it replies and becomes is held against the other copies of its log. */
-export function comparedMachine(machine: StateMachine, { node, history, every, smallBytes, ...on }: Compared): StateMachine {
+export function comparedMachine(
+  machine: StateMachine,
+  { node, history, every, smallBytes, ...on }: Compared,
+): StateMachine {
   // All copies know it from the same places, so that they look at the same entries.
   let bytes = 0;
   return watchedMachine(machine, {

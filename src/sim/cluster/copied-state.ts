@@ -5,7 +5,7 @@
 // order, stay unique.
 import { decodeReply, encodeReply } from '../../wire/command.ts';
 import type { Applied, StateMachine } from '../../protocols/state-machine.ts';
-import { watchedMachine } from '../checks/watched-machine.ts';
+import { watchedMachine } from '../../runtime/watched-machine.ts';
 
 /** More entries than any log has. */
 export const BEHIND: number = 2 ** 40;

@@ -6,6 +6,7 @@ import { DECLINED_CENTS, NAMELESS, UNKNOWN_CENTS } from '../play/shop.ts';
 import { abuseScenario } from './abuse-scenario.ts';
 import { banScenario } from './ban-scenario.ts';
 import { lockScenario } from './lock-scenario.ts';
+import { outcomeScenario } from './outcome-scenario.ts';
 import { giftScenario, offerScenario, refusedScenario } from './shard-scenario.ts';
 import { sagaScenario } from './saga-scenario.ts';
 import { shardSagaScenarios } from './shard-saga-scenario.ts';
@@ -26,6 +27,7 @@ export const scenarios: readonly Scenario[] = [
   staffScenario,
   abuseScenario,
   banScenario,
+  outcomeScenario,
   giftScenario,
   refusedScenario,
   offerScenario,

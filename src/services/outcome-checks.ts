@@ -1,0 +1,174 @@
+// Compares what the entries of each log came to here with the other copies of that log.
+//
+// `node.ts` has one, and the roles put its check around each state machine. Twice a second, a node sends its newest
+// checksums to the other copies. Any difference shows in `status`. A copy that contradicts a majority stops.
+// Earlier releases can't read these messages, so a node greets each link once, and sends more only if it hears back.
+import { CorruptionError } from '../base/errors.ts';
+import type { NodeId } from '../base/id.ts';
+import { Digests } from '../protocols/raft/digests.ts';
+import { CheckedLog, type Difference, RECENT_OUTCOMES } from '../runtime/outcomes/checked-log.ts';
+import { CHECKSUM_FORMAT } from '../runtime/outcomes/checksum.ts';
+import type { Clock, Disk, Logger, Peers } from '../runtime/ports.ts';
+import type { Troubles } from '../runtime/troubles.ts';
+import { emptyRun, type OutcomeRun } from '../wire/outcomes.ts';
+import { encodePeerMessage, type PeerMessage } from '../wire/peer.ts';
+
+export const COMPARE_EVERY_MS = 500;
+/** So many runs of each copy wait until this copy has applied their entries. Later ones are dropped. */
+const WAITING_RUNS_MAX = 16;
+/** No log has this number. */
+const GREETING = 0;
+
+export interface OutcomeChecksOptions {
+  readonly self: NodeId;
+  readonly clock: Clock;
+  readonly peers: Pick<Peers, 'send' | 'flush'>;
+  readonly logger: Logger;
+  readonly troubles: Pick<Troubles, 'report' | 'end'>;
+  readonly fail: (cause: unknown) => void;
+  /** Opens the folder for the checksums. Without it, replays aren't checked. */
+  readonly openDisk: (() => Disk) | undefined;
+  /** The nodes that hold a copy of the log now. */
+  readonly holders: (log: number) => readonly NodeId[];
+  readonly nameOf: (node: NodeId) => string;
+}
+
+interface OtherCopy {
+  sentIndex: number;
+  /** The oldest comes first. */
+  readonly waiting: OutcomeRun[];
+  /** After the first difference, later ones only follow from it. */
+  isDifferent: boolean;
+}
+
+interface ComparedLog {
+  readonly number: number;
+  readonly checked: CheckedLog;
+  readonly others: Map<NodeId, OtherCopy>;
+  readonly differences: Digests;
+}
+
+export class OutcomeChecks {
+  readonly #o: OutcomeChecksOptions;
+  readonly #logs = new Map<number, ComparedLog>();
+  /** The nodes that understand these messages, as heard over their present link. */
+  readonly #comparing = new Set<NodeId>();
+  #disk: Disk | undefined;
+  #cancel: (() => void) | undefined;
+
+  constructor(options: OutcomeChecksOptions) {
+    this.#o = options;
+  }
+
+  /** The check of one log. It stays the same if the log is opened again. */
+  of({ number, name }: { readonly number: number; readonly name: string }): CheckedLog {
+    const known = this.#logs.get(number);
+    if (known !== undefined) return known.checked;
+    this.#disk ??= this.#o.openDisk?.();
+    const checked = new CheckedLog({ name, clock: this.#o.clock, disk: this.#disk });
+    this.#logs.set(number, { number, checked, others: new Map(), differences: new Digests() });
+    return checked;
+  }
+
+  start(): void {
+    const { clock, peers } = this.#o;
+    for (const log of this.#logs.values()) this.#exchange(log);
+    peers.flush();
+    this.#cancel = clock.wakeAt(clock.monotonicMs() + COMPARE_EVERY_MS, () => this.start());
+  }
+
+  stop(): void {
+    this.#cancel?.();
+    for (const { checked } of this.#logs.values()) checked.close();
+  }
+
+  /** The node may be a new process, so the comparison with it begins again. */
+  up(node: NodeId): void {
+    this.forget(node);
+    this.#greet(node);
+  }
+
+  /** Ends the comparison with a node, and what `status` says of it. */
+  forget(node: NodeId): void {
+    this.#comparing.delete(node);
+    for (const log of this.#logs.values()) {
+      log.others.delete(node);
+      this.#o.troubles.end(troubleOf(log, node));
+    }
+  }
+
+  received(from: NodeId, { format, log: number, run }: Extract<PeerMessage, { kind: 'outcomes' }>): void {
+    if (format !== CHECKSUM_FORMAT) return;
+    if (!this.#comparing.has(from)) this.#greet(from);
+    this.#comparing.add(from);
+    const log = this.#logs.get(number);
+    if (log === undefined) return;
+    const { waiting } = otherCopy(log, from);
+    if (waiting.length < WAITING_RUNS_MAX) waiting.push(run);
+  }
+
+  #greet(node: NodeId): void {
+    this.#send(node, GREETING, emptyRun());
+    this.#o.peers.flush();
+  }
+
+  #send(node: NodeId, log: number, run: OutcomeRun): void {
+    this.#o.peers.send(node, encodePeerMessage({ kind: 'outcomes', format: CHECKSUM_FORMAT, log, run }));
+  }
+
+  #exchange(log: ComparedLog): void {
+    const nodes = this.#o.holders(log.number).filter((node) => this.#comparing.has(node));
+    for (const node of nodes) {
+      const other = otherCopy(log, node);
+      // After a failover, a region's copy may go back to an earlier entry.
+      const run = log.checked.outcomesAfter(Math.min(other.sentIndex, log.checked.lastIndex), RECENT_OUTCOMES);
+      other.sentIndex = run.indexes.at(-1) ?? Math.min(other.sentIndex, log.checked.lastIndex);
+      if (run.indexes.length > 0) this.#send(node, log.number, run);
+    }
+    // The others learn of a difference, even if this copy stops now.
+    this.#o.peers.flush();
+    for (const node of nodes) this.#compare(log, node);
+  }
+
+  #compare(log: ComparedLog, node: NodeId): void {
+    const other = otherCopy(log, node);
+    for (let run = other.waiting[0]; run !== undefined; run = other.waiting[0]) {
+      const difference = other.isDifferent ? undefined : log.checked.firstDifference(run);
+      if (difference !== undefined) {
+        other.isDifferent = true;
+        this.#judge(log, node, difference);
+      }
+      if ((run.indexes.at(-1) ?? 0) > log.checked.lastIndex) return;
+      other.waiting.shift();
+    }
+  }
+
+  #judge(log: ComparedLog, node: NodeId, { index, entry, ours, theirs }: Difference): void {
+    const { self, holders, nameOf, logger, troubles, fail } = this.#o;
+    const { name } = log.checked;
+    const advice = 'A rule depends on something beside the log. See "Copies disagree" in docs/operate/runbook.md';
+    const what = `${name}: ${nameOf(node)} decided ${entry} differently from ${nameOf(self)}. ${advice}`;
+    logger.log('error', 'copies-disagree', { what });
+    troubles.report(troubleOf(log, node), what);
+    log.differences.note(self, { index, value: ours });
+    log.differences.note(node, { index, value: theirs });
+    const outvoted = log.differences.divergent({ incoming: holders(log.number), outgoing: [] }, index);
+    if (!outvoted.includes(self)) return;
+    const stops = 'This node stops, so that no player gets its results';
+    fail(
+      new CorruptionError(
+        `${name}: ${nameOf(self)} decided ${entry} differently from most copies. ${stops}. ${advice}.`,
+      ),
+    );
+  }
+}
+
+function otherCopy({ others }: ComparedLog, node: NodeId): OtherCopy {
+  const other = others.get(node) ?? { sentIndex: 0, waiting: [], isDifferent: false };
+  others.set(node, other);
+  return other;
+}
+
+function troubleOf({ checked }: ComparedLog, node: NodeId): string {
+  return `outcomes of ${checked.name} at node ${node}`;
+}
