@@ -41,19 +41,36 @@ Examples:
   bluemarble call holdings.give '{"player":7,"gold":50}' --why "ticket 812" --preview
 ${EXIT_HELP}`,
     )
-    .action(async (name: string, args: string | undefined, { data, json: isJson, preview: isPreview, id, region, why }: CallOptions) => {
-      const { makeCall } = await import('../host/calls.ts');
-      process.exitCode = await makeCall({ call: name, args, id, region, why, isPreview }, { folder: data, isJson }, { terminal: openTerminal(), clock });
-    });
+    .action(
+      async (
+        name: string,
+        args: string | undefined,
+        { data, json: isJson, preview: isPreview, id, region, why }: CallOptions,
+      ) => {
+        const { makeCall } = await import('../host/calls.ts');
+        process.exitCode = await makeCall(
+          { call: name, args, id, region, why, isPreview },
+          { folder: data, isJson },
+          { terminal: openTerminal(), clock },
+        );
+      },
+    );
   withJson(withData(program.command('confirm')), 'print the whole outcome as one line of JSON')
     .summary("confirm another person's call")
-    .description('Confirms a call that needs two people. It is then made at once. Without a number, it lists the calls that wait.')
+    .description(
+      'Confirms a call that needs two people. It is then made at once. Without a number, it lists the calls that wait.',
+    )
     .argument('[staff-call]', 'its number, as `call` printed it', wholeNumber(1, Number.MAX_SAFE_INTEGER))
     .addHelpText('after', `\nExamples:\n  bluemarble confirm\n  bluemarble confirm 4711\n${EXIT_HELP}`)
     .action(async (confirms: number | undefined, { data, json: isJson }: AskOptions) => {
       const { confirmCall, listWaiting } = await import('../host/confirm.ts');
-      const [options, doors] = [{ folder: data, isJson }, { terminal: openTerminal(), clock }];
-      process.exitCode = await (confirms === undefined ? listWaiting(options, doors) : confirmCall(confirms, options, doors));
+      const [options, doors] = [
+        { folder: data, isJson },
+        { terminal: openTerminal(), clock },
+      ];
+      process.exitCode = await (confirms === undefined
+        ? listWaiting(options, doors)
+        : confirmCall(confirms, options, doors));
     });
   const key = withData(program.command('key'))
     .summary('create a key for a service, such as a web shop')
@@ -76,17 +93,25 @@ Example:
   bluemarble key web-shop shop.grant shop.refund --days 90
 ${EXIT_HELP}`,
     )
-    .action(async (name: string, calls: readonly string[], { data, json: isJson, days, all: isOperator }: KeyOptions) => {
-      const { makeKey } = await import('../host/calls.ts');
-      process.exitCode = makeKey({ name, calls, days, isOperator }, { folder: data, isJson }, { terminal: openTerminal(), clock });
-    });
+    .action(
+      async (name: string, calls: readonly string[], { data, json: isJson, days, all: isOperator }: KeyOptions) => {
+        const { makeKey } = await import('../host/calls.ts');
+        process.exitCode = makeKey(
+          { name, calls, days, isOperator },
+          { folder: data, isJson },
+          { terminal: openTerminal(), clock },
+        );
+      },
+    );
 }
 
 export function auditCommand(program: Command): void {
   const command = withData(program.command('audit'));
   withJson(command, 'print one line of JSON')
     .summary('show the history of a player or an item, or what staff did')
-    .description('Lists every change to the gold and items of a player, or to the owner of an item, with the command that made it.')
+    .description(
+      'Lists every change to the gold and items of a player, or to the owner of an item, with the command that made it.',
+    )
     .usage('[options] <kind> <id>')
     .addArgument(new Argument('<kind>', 'what to look up').choices(['player', 'item']))
     .argument('<id>', 'its number; for a player any name, while the world runs')
@@ -149,5 +174,7 @@ export function locksCommand(program: Command): void {
     .description('Lists the locks that players hold. Those with the longest queue come first.')
     .argument('[name]', 'show only this one')
     .addHelpText('after', `\nExamples:\n  bluemarble locks\n  bluemarble locks boss\n${EXIT_HELP}`)
-    .action((name: string | undefined, options: AskOptions) => askWorld({ kind: 'locks', name: name ?? null }, options));
+    .action((name: string | undefined, options: AskOptions) =>
+      askWorld({ kind: 'locks', name: name ?? null }, options),
+    );
 }

@@ -9,7 +9,15 @@ import { done } from '../base/errors.ts';
 import type { Archive, LoggedLine } from '../runtime/ports.ts';
 import { SERVICE_SESSIONS } from '../wire/command.ts';
 import { type AskOptions, type Doors, EXIT_NOT_DONE, EXIT_USAGE } from './ask.ts';
-import { describeMove, type GroupAuditLine, type Places, storyIn, storyOf, type Subject, withoutJourneys } from './audit-lines.ts';
+import {
+  describeMove,
+  type GroupAuditLine,
+  type Places,
+  storyIn,
+  storyOf,
+  type Subject,
+  withoutJourneys,
+} from './audit-lines.ts';
 import { askFolders, NOTHING, openOthers, type Others, whatIsMissing } from './far-world.ts';
 import { playerMeant } from './find-player.ts';
 import { printResult } from './lines.ts';
@@ -32,7 +40,11 @@ export interface AuditWish {
   readonly of: string | undefined;
 }
 
-export async function showAudit({ kind, of }: AuditWish, { folder, isJson }: AskOptions, doors: Doors): Promise<number> {
+export async function showAudit(
+  { kind, of }: AuditWish,
+  { folder, isJson }: AskOptions,
+  doors: Doors,
+): Promise<number> {
   const { terminal } = doors;
   const world = findWorld(folder);
   const others = await openOthers(folder);
@@ -42,7 +54,11 @@ export async function showAudit({ kind, of }: AuditWish, { folder, isJson }: Ask
   }
   const subject = await subjectOf({ kind, of }, world, doors);
   if (typeof subject === 'number') return subject;
-  const { told, silent } = await storyAbout(subject, { folder, others, topology: world?.topology ?? others?.topology }, terminal);
+  const { told, silent } = await storyAbout(
+    subject,
+    { folder, others, topology: world?.topology ?? others?.topology },
+    terminal,
+  );
   const none = `The audit log has nothing about ${kind}${subject.kind === 'staff' ? '' : ` ${subject.id}`}.`;
   printResult(terminal, isJson, told, told.length === 0 ? [none] : told.map(textOf));
   return whatIsMissing(silent, terminal);
@@ -51,21 +67,35 @@ export async function showAudit({ kind, of }: AuditWish, { folder, isJson }: Ask
 /** All that the audit logs of all machines and the archive have. `silent`: the machines that didn't answer. */
 export async function storyAbout(
   subject: Subject,
-  { folder, others, topology }: { readonly folder: string; readonly others: Others | undefined; readonly topology: Topology | undefined },
+  {
+    folder,
+    others,
+    topology,
+  }: { readonly folder: string; readonly others: Others | undefined; readonly topology: Topology | undefined },
   terminal: Terminal,
 ): Promise<{ readonly told: readonly ToldLine[]; readonly silent: readonly string[] }> {
   const { lines, after, staff: archived } = await archivedStory(subject, { folder, topology }, terminal);
-  const { reported, silent } = others === undefined ? NOTHING : await askFolders(others, { kind: 'books', subject, after });
+  const { reported, silent } =
+    others === undefined ? NOTHING : await askFolders(others, { kind: 'books', subject, after });
   const elsewhere = reported.flatMap((found) => (found.kind === 'books' ? [found] : []));
   const here = storyIn(folder, subject, after);
-  const story = withoutJourneys(storyOf(subject, [here, ...elsewhere].reduce((all, found) => [...all, ...found.lines], lines)));
+  const story = withoutJourneys(
+    storyOf(
+      subject,
+      [here, ...elsewhere].reduce((all, found) => [...all, ...found.lines], lines),
+    ),
+  );
   const history = new StaffHistory();
   for (const { staff = [] } of [{ staff: archived }, here, ...elsewhere]) for (const call of staff) history.add(call);
   return { told: withStaff(story, history.of(subject, story)), silent };
 }
 
 /** An exit code where nobody is meant, which it says. */
-async function subjectOf({ kind, of = '' }: AuditWish, world: World | undefined, doors: Doors): Promise<Subject | number> {
+async function subjectOf(
+  { kind, of = '' }: AuditWish,
+  world: World | undefined,
+  doors: Doors,
+): Promise<Subject | number> {
   if (kind === 'staff') return { kind, id: 0 };
   const number = Number(/^#?(\d{1,15})$/.exec(of)?.[1] ?? 0);
   if (number > 0) return { kind, id: number };
@@ -87,9 +117,20 @@ export function withStaff(story: readonly GroupAuditLine[], staff: readonly Staf
     shown.add(call);
     return { ...line, staff: call };
   });
-  const others = staff.filter((call) => !shown.has(call)).map((call): ToldLine => {
-    return { group: '', order: 0, atMs: call.atMs, call: call.call, player: 0, commandId: call.command, moves: [], staff: call };
-  });
+  const others = staff
+    .filter((call) => !shown.has(call))
+    .map((call): ToldLine => {
+      return {
+        group: '',
+        order: 0,
+        atMs: call.atMs,
+        call: call.call,
+        player: 0,
+        commandId: call.command,
+        moves: [],
+        staff: call,
+      };
+    });
   return [...told, ...others].toSorted((one, other) => one.atMs - other.atMs);
 }
 
@@ -129,13 +170,28 @@ async function archivedStory(
 }
 
 /** `undefined` where the archive doesn't answer. */
-async function archivedStaff(archive: Archive, { kind, id }: Subject, story: readonly LoggedLine[]): Promise<readonly StaffCall[] | undefined> {
+async function archivedStaff(
+  archive: Archive,
+  { kind, id }: Subject,
+  story: readonly LoggedLine[],
+): Promise<readonly StaffCall[] | undefined> {
   // Players' own commands have lower sessions.
-  const commands = story.flatMap(({ line }) => line.commandId.split(' ')).filter((command) => Number(command.split('.', 1)[0]) >= SERVICE_SESSIONS);
-  const all = [[STAFF_CALLS, 'by', ['']], [LOOKS, 'by', ['']]] as const;
-  const ofPlayer = [[STAFF_CALLS, 'shownArgs', [`"player":${id}`]], [LOOKS, 'player', [String(id)]]] as const;
+  const commands = story
+    .flatMap(({ line }) => line.commandId.split(' '))
+    .filter((command) => Number(command.split('.', 1)[0]) >= SERVICE_SESSIONS);
+  const all = [
+    [STAFF_CALLS, 'by', ['']],
+    [LOOKS, 'by', ['']],
+  ] as const;
+  const ofPlayer = [
+    [STAFF_CALLS, 'shownArgs', [`"player":${id}`]],
+    [LOOKS, 'player', [String(id)]],
+  ] as const;
   const history = new StaffHistory();
-  for (const [of, column, texts] of [[STAFF_CALLS, 'command', commands] as const, ...(kind === 'staff' ? all : kind === 'player' ? ofPlayer : [])]) {
+  for (const [of, column, texts] of [
+    [STAFF_CALLS, 'command', commands] as const,
+    ...(kind === 'staff' ? all : kind === 'player' ? ofPlayer : []),
+  ]) {
     const found = texts.length === 0 ? done([]) : await archive.things(of, column, texts);
     if (found.kind !== 'done') return undefined;
     for (const fact of found.value) history.note(fact);

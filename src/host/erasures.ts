@@ -30,7 +30,11 @@ interface EraseWish {
   readonly isCancelled: boolean;
 }
 
-export async function erasePlayer({ player: text, why, days, isCancelled }: EraseWish, { folder, isJson }: AskOptions, doors: Doors): Promise<number> {
+export async function erasePlayer(
+  { player: text, why, days, isCancelled }: EraseWish,
+  { folder, isJson }: AskOptions,
+  doors: Doors,
+): Promise<number> {
   const { terminal, clock } = doors;
   const world = worldIn(folder, terminal);
   if (world === undefined) return EXIT_NOT_DONE;
@@ -39,32 +43,54 @@ export async function erasePlayer({ player: text, why, days, isCancelled }: Eras
   const { player, name, logIn } = found;
   const who = `${player} (${name ?? logIn})`;
   if (isCancelled) {
-    const kept = await doneAsOperator(world, { call: 'erasures.keep', args: { player }, why }, doors, reasonFor(player));
+    const kept = await doneAsOperator(
+      world,
+      { call: 'erasures.keep', args: { player }, why },
+      doors,
+      reasonFor(player),
+    );
     if (kept !== undefined) printResult(terminal, isJson, { player, isCancelled }, [`Player ${who} stays.`]);
     return kept === undefined ? EXIT_NOT_DONE : 0;
   }
-  const outcome = await callAsOperator(world, { call: 'erasures.erase', args: JSON.stringify({ player, days }), region: undefined, why }, clock);
+  const outcome = await callAsOperator(
+    world,
+    { call: 'erasures.erase', args: JSON.stringify({ player, days }), region: undefined, why },
+    clock,
+  );
   if (isJson) terminal.print(`${JSON.stringify(outcome)}\n`);
   else terminal.note(`${sentenceOf(outcome, player, who)}\n`);
   return outcome.kind === 'waiting' || outcome.kind === 'done' ? 0 : EXIT_NOT_DONE;
 }
 
 function sentenceOf(outcome: StaffAnswer, player: number, who: string): string {
-  if (outcome.kind === 'waiting') return `The erasure of player ${who} needs a second person. Nothing happens before somebody else runs \`bluemarble confirm ${outcome.staffCall}\`.`;
-  if (outcome.kind === 'done') return `Player ${who} will be erased. Until then, \`bluemarble erase ${player} --cancel --why …\` calls it off.`;
-  if (outcome.kind !== 'rejected') return 'The world has not decided it: `bluemarble status` says why. Repeat the command.';
-  return reasonFor(player)(outcome.reason) ?? `The erasure was refused: ${outcome.reason}${outcome.detail === undefined ? '' : ` (${outcome.detail})`}.`;
+  if (outcome.kind === 'waiting')
+    return `The erasure of player ${who} needs a second person. Nothing happens before somebody else runs \`bluemarble confirm ${outcome.staffCall}\`.`;
+  if (outcome.kind === 'done')
+    return `Player ${who} will be erased. Until then, \`bluemarble erase ${player} --cancel --why …\` calls it off.`;
+  if (outcome.kind !== 'rejected')
+    return 'The world has not decided it: `bluemarble status` says why. Repeat the command.';
+  return (
+    reasonFor(player)(outcome.reason) ??
+    `The erasure was refused: ${outcome.reason}${outcome.detail === undefined ? '' : ` (${outcome.detail})`}.`
+  );
 }
 
 function reasonFor(player: number): (reason: string) => string | undefined {
   return (reason) => {
-    if (reason === 'already-erased') return `Player ${player} is erased already: \`bluemarble erasures\` shows how far that is.`;
-    return reason === 'no-erasure' ? `No erasure of player ${player} waits for its day. If one still needs a second person, nobody should confirm it.` : undefined;
+    if (reason === 'already-erased')
+      return `Player ${player} is erased already: \`bluemarble erasures\` shows how far that is.`;
+    return reason === 'no-erasure'
+      ? `No erasure of player ${player} waits for its day. If one still needs a second person, nobody should confirm it.`
+      : undefined;
   };
 }
 
 /** `list`: what `bluemarble erasures --json` printed before the world went back. */
-export async function repeatErasures({ list, why }: { readonly list: string; readonly why: string }, { folder }: Pick<AskOptions, 'folder'>, { terminal, clock }: Doors): Promise<number> {
+export async function repeatErasures(
+  { list, why }: { readonly list: string; readonly why: string },
+  { folder }: Pick<AskOptions, 'folder'>,
+  { terminal, clock }: Doors,
+): Promise<number> {
   const world = worldIn(folder, terminal);
   if (world === undefined) return EXIT_NOT_DONE;
   const players = erasedIn(list);
@@ -79,7 +105,9 @@ export async function repeatErasures({ list, why }: { readonly list: string; rea
       terminal.note('The world has not decided it: `bluemarble status` says why. Repeat the command.\n');
       return EXIT_NOT_DONE;
     }
-    terminal.note(`This needs a second person. Nothing happens before somebody else runs \`bluemarble confirm ${outcome.staffCall}\`.\n`);
+    terminal.note(
+      `This needs a second person. Nothing happens before somebody else runs \`bluemarble confirm ${outcome.staffCall}\`.\n`,
+    );
   }
   return 0;
 }
@@ -87,7 +115,9 @@ export async function repeatErasures({ list, why }: { readonly list: string; rea
 function erasedIn(list: string): readonly number[] | undefined {
   const all = jsonIn(list);
   if (!Array.isArray(all)) return undefined;
-  const erased = (all as readonly Partial<ShownErasure>[]).flatMap(({ player, state }) => (state === 'waiting' ? [] : [player]));
+  const erased = (all as readonly Partial<ShownErasure>[]).flatMap(({ player, state }) =>
+    state === 'waiting' ? [] : [player],
+  );
   return erased.every((player) => typeof player === 'number') ? erased : undefined;
 }
 
@@ -126,7 +156,7 @@ export async function listErasures({ folder, isJson }: AskOptions, doors: Doors)
   const erasures: ListedErasure[] = [];
   let logs: Erasures['logs'] = [];
   // People want the latest, programs all. The first page may be full of those that wait.
-  for (let before: number | null = null; before !== 0; ) {
+  for (let before: number | null = null; before !== 0;) {
     const found = await doneAsOperator(world, { call: 'erasures.list', args: { before } }, doors);
     if (found === undefined) return EXIT_NOT_DONE;
     const page = found.value as Erasures;
@@ -136,13 +166,22 @@ export async function listErasures({ folder, isJson }: AskOptions, doors: Doors)
     before = before === null ? Number.MAX_SAFE_INTEGER : (page.erasures.at(-1)?.number ?? 0);
   }
   const shown = shownErasures({ erasures, logs }, world, await oldestFiles(world));
-  printResult(terminal, isJson, shown, shown.length === 0 ? ['No player is erased or due to be. `bluemarble confirm` lists requests that wait for a second person.'] : shown.map(lineFor));
+  printResult(
+    terminal,
+    isJson,
+    shown,
+    shown.length === 0
+      ? ['No player is erased or due to be. `bluemarble confirm` lists requests that wait for a second person.']
+      : shown.map(lineFor),
+  );
   return 0;
 }
 
 /** By node: the time of the oldest state on its disk. A node that doesn't answer may have any. */
 async function oldestFiles({ topology }: World): Promise<ReadonlyMap<string, number>> {
-  const statuses = await Promise.all(topology.nodes.map((node) => readJsonOf(node, '/v1/status', ANSWER_MS_MAX) as Promise<NodeStatus | undefined>));
+  const statuses = await Promise.all(
+    topology.nodes.map((node) => readJsonOf(node, '/v1/status', ANSWER_MS_MAX) as Promise<NodeStatus | undefined>),
+  );
   return new Map(topology.nodes.map(({ name }, place) => [name, oldestOf(statuses[place])]));
 }
 
@@ -152,12 +191,18 @@ function oldestOf(status: NodeStatus | undefined): number {
   return Math.min(...all.map(({ oldestMs }) => oldestMs ?? 0));
 }
 
-export function shownErasures({ erasures, logs }: Erasures, { topology }: Pick<World, 'topology'>, oldest: ReadonlyMap<string, number>): readonly ShownErasure[] {
+export function shownErasures(
+  { erasures, logs }: Erasures,
+  { topology }: Pick<World, 'topology'>,
+  oldest: ReadonlyMap<string, number>,
+): readonly ShownErasure[] {
   const names = [...topology.groups, ...topology.regions];
   return erasures.map((erasure) => {
     const { number, dueAtMs } = erasure;
     if (number === 0) return { ...erasure, state: 'waiting', left: [] };
-    const behind = names.filter(({ number: log }) => (logs.find((each) => each.log === log)?.upTo ?? 0) < number).map(({ name }) => name);
+    const behind = names
+      .filter(({ number: log }) => (logs.find((each) => each.log === log)?.upTo ?? 0) < number)
+      .map(({ name }) => name);
     if (behind.length > 0) return { ...erasure, state: 'erasing', left: behind };
     // Answers to the player's last calls are remembered for a day.
     const old = [...oldest].flatMap(([node, ms]) => (ms < dueAtMs + DAY_MS ? [node] : []));
@@ -169,7 +214,8 @@ function lineFor({ player, state, left, by, dueAtMs }: ShownErasure): string {
   const date = new Date(dueAtMs).toISOString().slice(0, 16).replace('T', ' ');
   const who = by === '' ? 'asked by the player' : `asked by ${by}`;
   if (state === 'waiting') return `player ${player}  waits until ${date} UTC, ${who}`;
-  if (state === 'erasing') return `player ${player}  is being erased; these logs still have something: ${left.join(', ')}`;
+  if (state === 'erasing')
+    return `player ${player}  is being erased; these logs still have something: ${left.join(', ')}`;
   if (state === 'done') return `player ${player}  erased ${date} UTC, ${who}`;
   return `player ${player}  erased ${date} UTC; files from before go within 4 days at ${left.join(', ')}`;
 }

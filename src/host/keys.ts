@@ -24,20 +24,37 @@ export interface KeyWish {
 }
 
 /** Prints the key, once: nobody can read it again. */
-export async function addKey({ days, ...wish }: KeyWish, { folder, isJson }: AskOptions, doors: Doors): Promise<number> {
+export async function addKey(
+  { days, ...wish }: KeyWish,
+  { folder, isJson }: AskOptions,
+  doors: Doors,
+): Promise<number> {
   const { terminal, clock } = doors;
   const { name, may } = wish;
   const endsAtMs = clock.wallMs() + days * DAY_MS;
   const caller = { ...wish, role: 'program', endsAtMs, players: [] } as const;
-  const key = await makeKnown(caller, folder, doors, `"${name}" has a key already. Revoke that first with \`bluemarble keys revoke ${name}\`, or choose another name.`);
+  const key = await makeKnown(
+    caller,
+    folder,
+    doors,
+    `"${name}" has a key already. Revoke that first with \`bluemarble keys revoke ${name}\`, or choose another name.`,
+  );
   if (key === undefined) return EXIT_NOT_DONE;
   printResult(terminal, isJson, { ...wish, endsAtMs, key }, [key]);
-  if (!isJson) terminal.note(`Keep this key, because it isn't shown again. It is for https://…${CALLS_PATH}${may[0]} and ends on ${dayOf(endsAtMs)}.\n`);
+  if (!isJson)
+    terminal.note(
+      `Keep this key, because it isn't shown again. It is for https://…${CALLS_PATH}${may[0]} and ends on ${dayOf(endsAtMs)}.\n`,
+    );
   return 0;
 }
 
 /** Makes a key for a program or a person, and has the world know it. If it doesn't, a sentence says why, and there is no key. */
-export async function makeKnown(caller: Omit<NewCaller, 'keyNumber'>, folder: string, doors: Doors, nameIsTaken: string): Promise<string | undefined> {
+export async function makeKnown(
+  caller: Omit<NewCaller, 'keyNumber'>,
+  folder: string,
+  doors: Doors,
+  nameIsTaken: string,
+): Promise<string | undefined> {
   const world = signingWorld(folder, doors);
   if (world === undefined) return undefined;
   const { name } = caller;
@@ -50,7 +67,11 @@ export async function makeKnown(caller: Omit<NewCaller, 'keyNumber'>, folder: st
 }
 
 /** Prints another key in place of one that works. */
-export async function renewKey({ name, days }: Pick<KeyWish, 'name' | 'days'>, { folder, isJson }: AskOptions, doors: Doors): Promise<number> {
+export async function renewKey(
+  { name, days }: Pick<KeyWish, 'name' | 'days'>,
+  { folder, isJson }: AskOptions,
+  doors: Doors,
+): Promise<number> {
   const { terminal, clock } = doors;
   const world = signingWorld(folder, doors);
   if (world === undefined) return EXIT_NOT_DONE;
@@ -62,7 +83,10 @@ export async function renewKey({ name, days }: Pick<KeyWish, 'name' | 'days'>, {
   );
   if (isRenewed === undefined) return EXIT_NOT_DONE;
   printResult(terminal, isJson, { name, endsAtMs, key }, [key]);
-  if (!isJson) terminal.note(`Keep this key, because it isn't shown again. It ends on ${dayOf(endsAtMs)}. The old key works for one more day.\n`);
+  if (!isJson)
+    terminal.note(
+      `Keep this key, because it isn't shown again. It ends on ${dayOf(endsAtMs)}. The old key works for one more day.\n`,
+    );
   return 0;
 }
 
@@ -80,9 +104,11 @@ function newKey({ folder }: Pick<World, 'folder'>, name: string): ReturnType<typ
 export async function revokeKey(name: string, { folder, isJson }: AskOptions, doors: Doors): Promise<number> {
   const world = worldIn(folder, doors.terminal);
   const order = { call: 'staff.revokeCaller', args: { name }, why: `the key of ${name} is revoked` };
-  const isRevoked = world && (await doneAsOperator(world, order, doors, (reason) =>
-    reason === 'no-such-caller' ? `There is no key for "${name}". \`bluemarble keys\` lists them.` : undefined,
-  ));
+  const isRevoked =
+    world &&
+    (await doneAsOperator(world, order, doors, (reason) =>
+      reason === 'no-such-caller' ? `There is no key for "${name}". \`bluemarble keys\` lists them.` : undefined,
+    ));
   if (isRevoked === undefined) return EXIT_NOT_DONE;
   printResult(doors.terminal, isJson, { name, isRevoked: true }, [`The key of ${name} opens nothing any more.`]);
   return 0;
@@ -96,7 +122,12 @@ export async function listKeys({ folder, isJson }: AskOptions, doors: Doors): Pr
   const nowMs = doors.clock.wallMs();
   const none = 'There are no keys. Make one with `bluemarble keys add NAME --may CALL`.';
   const lines = keys.length === 0 ? [none] : keys.map((key) => lineOf(key, nowMs));
-  printResult(doors.terminal, isJson, keys.map(({ keyNumber: _, ...key }) => key), lines);
+  printResult(
+    doors.terminal,
+    isJson,
+    keys.map(({ keyNumber: _, ...key }) => key),
+    lines,
+  );
   return 0;
 }
 
@@ -105,7 +136,13 @@ function lineOf({ name, may, isRevoked, endsAtMs, ...used }: ShownCaller, nowMs:
   return [name, may.join(', '), usedToday(used), endOf({ isRevoked, endsAtMs }, nowMs)].join('  ');
 }
 
-export function usedToday({ callsToday, goldToday, goldADay, itemsToday, itemsADay }: Omit<ShownCaller, 'name' | 'may' | 'isRevoked' | 'endsAtMs'>): string {
+export function usedToday({
+  callsToday,
+  goldToday,
+  goldADay,
+  itemsToday,
+  itemsADay,
+}: Omit<ShownCaller, 'name' | 'may' | 'isRevoked' | 'endsAtMs'>): string {
   return `today ${grouped(callsToday)} calls, ${grouped(goldToday)} of ${grouped(goldADay)} gold, ${grouped(itemsToday)} of ${grouped(itemsADay)} items`;
 }
 

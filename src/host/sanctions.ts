@@ -24,7 +24,12 @@ type Imposed = Extract<SanctionKind, 'ban' | 'mute' | 'hold'>;
 const WORDS = {
   ban: { done: 'is banned', lifted: "isn't banned any more", lift: 'unban', none: "isn't banned" },
   mute: { done: 'is muted', lifted: "isn't muted any more", lift: 'unmute', none: "isn't muted" },
-  hold: { done: 'is held: nothing leaves their holdings', lifted: "isn't held any more", lift: 'release', none: "isn't held" },
+  hold: {
+    done: 'is held: nothing leaves their holdings',
+    lifted: "isn't held any more",
+    lift: 'release',
+    none: "isn't held",
+  },
 } as const;
 
 export interface Imposing {
@@ -37,18 +42,32 @@ export interface Imposing {
   readonly report: number | undefined;
 }
 
-export async function imposeOn({ kind, player: text, report, ...said }: Imposing, options: AskOptions, doors: Doors): Promise<number> {
+export async function imposeOn(
+  { kind, player: text, report, ...said }: Imposing,
+  options: AskOptions,
+  doors: Doors,
+): Promise<number> {
   const { forMs, reason, note } = said;
   return about(text, options, doors, async (world, found) => {
     const reported = report === undefined ? undefined : (await caseNumbered(report, world, doors))?.case;
     if (report !== undefined && reported === undefined) return undefined;
     if (reported !== undefined && reported.player !== found.player) {
-      doors.terminal.note(`Report ${report} is about player ${reported.player}, and ${named(found)} is another, so nothing was done.\n`);
+      doors.terminal.note(
+        `Report ${report} is about player ${reported.player}, and ${named(found)} is another, so nothing was done.\n`,
+      );
       return undefined;
     }
     const isLonger = kind === 'ban' && (isLong(forMs) || (await hasLongBan(found.player, world, doors)));
     const why = (note === '' ? reason : `${reason}. ${note}`).slice(0, WHY_MAX).toWellFormed();
-    const done = await doneAsOperator(world, { call: `moderation.${isLonger ? 'banLonger' : kind}`, args: { ...said, player: found.player, report: report ?? null }, why }, doors);
+    const done = await doneAsOperator(
+      world,
+      {
+        call: `moderation.${isLonger ? 'banLonger' : kind}`,
+        args: { ...said, player: found.player, report: report ?? null },
+        why,
+      },
+      doors,
+    );
     if (done === undefined) return undefined;
     const { untilMs } = done.value as { readonly untilMs: number | null };
     const lines = [`${named(found)} ${WORDS[kind].done}, ${untilWhen(untilMs)}: ${plainText(reason)}`];
@@ -57,26 +76,47 @@ export async function imposeOn({ kind, player: text, report, ...said }: Imposing
     if (report === undefined || reported?.isOpen !== true) return { result, lines };
     // One command prints one result.
     const quiet = { ...doors, terminal: { ...doors.terminal, print: () => {} } };
-    const isHalf = (await closeCase({ case: report, note: `${kind}: ${reason}`, isActedOn: true }, options, quiet)) !== 0;
+    const isHalf =
+      (await closeCase({ case: report, note: `${kind}: ${reason}`, isActedOn: true }, options, quiet)) !== 0;
     return { result, lines: isHalf ? lines : [...lines, `Report ${report} is closed.`], isHalf };
   });
 }
 
-export async function liftFrom({ kind, player: text, why }: { readonly kind: Imposed; readonly player: string; readonly why: string }, options: AskOptions, doors: Doors): Promise<number> {
+export async function liftFrom(
+  { kind, player: text, why }: { readonly kind: Imposed; readonly player: string; readonly why: string },
+  options: AskOptions,
+  doors: Doors,
+): Promise<number> {
   const { lift, lifted, none } = WORDS[kind];
   return about(text, options, doors, async (world, found) => {
     const { player } = found;
     const isLonger = kind === 'ban' && (await hasLongBan(player, world, doors));
-    const done = await doneAsOperator(world, { call: `moderation.${lift}${isLonger ? 'Longer' : ''}`, args: { player }, why }, doors, (reason) => (reason.startsWith('not-') ? `${named(found)} ${none}.` : undefined));
+    const done = await doneAsOperator(
+      world,
+      { call: `moderation.${lift}${isLonger ? 'Longer' : ''}`, args: { player }, why },
+      doors,
+      (reason) => (reason.startsWith('not-') ? `${named(found)} ${none}.` : undefined),
+    );
     return done && { result: { player, kind, staffCall: done.staffCall }, lines: [`${named(found)} ${lifted}.`] };
   });
 }
 
-export async function signOut({ player: text, why }: { readonly player: string; readonly why: string }, options: AskOptions, doors: Doors): Promise<number> {
+export async function signOut(
+  { player: text, why }: { readonly player: string; readonly why: string },
+  options: AskOptions,
+  doors: Doors,
+): Promise<number> {
   return about(text, options, doors, async (world, found) => {
     const { player } = found;
     const done = await doneAsOperator(world, { call: 'proofs.signOut', args: { player }, why }, doors);
-    return done && { result: { player, staffCall: done.staffCall }, lines: [`${named(found)} is signed out on all devices, and needs a password, a linked account or a code of \`bluemarble reset\` to come back.`] };
+    return (
+      done && {
+        result: { player, staffCall: done.staffCall },
+        lines: [
+          `${named(found)} is signed out on all devices, and needs a password, a linked account or a code of \`bluemarble reset\` to come back.`,
+        ],
+      }
+    );
   });
 }
 
@@ -87,27 +127,44 @@ export interface Closing {
 }
 
 /** One after the other. What is refused keeps none of the others: a command that was stopped opens the rest when it is run again. */
-export async function closeCalls({ calls, why, isClosed }: Closing, { folder, isJson }: AskOptions, doors: Doors): Promise<number> {
+export async function closeCalls(
+  { calls, why, isClosed }: Closing,
+  { folder, isJson }: AskOptions,
+  doors: Doors,
+): Promise<number> {
   const { terminal } = doors;
   const world = worldIn(folder, terminal);
   if (world === undefined) return EXIT_NOT_DONE;
   const known = isClosed ? await callsOf(world) : undefined;
   const unknown = known && calls.find((call) => !known.has(call));
   if (unknown !== undefined) {
-    terminal.note(`Players of this world have no call "${plainText(unknown)}", so nothing was done. Name a feature or one of its calls: ${near(unknown, known ?? new Set())}.\n`);
+    terminal.note(
+      `Players of this world have no call "${plainText(unknown)}", so nothing was done. Name a feature or one of its calls: ${near(unknown, known ?? new Set())}.\n`,
+    );
     return EXIT_USAGE;
   }
   const refused = new Set<string>();
-  const explain = (call: string) => (reason: string): string | undefined => {
-    refused.add(call);
-    if (reason === 'always-open') return `${call} can't be closed, since players could not log in, or read why they can't play.`;
-    return reason === 'not-closed' ? `${call} isn't closed. \`bluemarble sanctions\` lists closed calls by the names that closed them.` : undefined;
-  };
+  const explain =
+    (call: string) =>
+    (reason: string): string | undefined => {
+      refused.add(call);
+      if (reason === 'always-open')
+        return `${call} can't be closed, since players could not log in, or read why they can't play.`;
+      return reason === 'not-closed'
+        ? `${call} isn't closed. \`bluemarble sanctions\` lists closed calls by the names that closed them.`
+        : undefined;
+    };
   for (const call of calls) {
     const args = isClosed ? { call, reason: why.slice(0, SANCTION_REASON_MAX).toWellFormed() } : { call };
-    const done = await doneAsOperator(world, { call: `moderation.${isClosed ? 'close' : 'open'}`, args, why }, doors, explain(call));
+    const done = await doneAsOperator(
+      world,
+      { call: `moderation.${isClosed ? 'close' : 'open'}`, args, why },
+      doors,
+      explain(call),
+    );
     if (done === undefined && !refused.has(call)) return EXIT_NOT_DONE;
-    if (done !== undefined && !isJson) terminal.print(`${call} is ${isClosed ? 'closed for all players' : 'open again'}.\n`);
+    if (done !== undefined && !isJson)
+      terminal.print(`${call} is ${isClosed ? 'closed for all players' : 'open again'}.\n`);
   }
   if (isJson) terminal.print(`${JSON.stringify({ calls: calls.filter((call) => !refused.has(call)), isClosed })}\n`);
   return refused.size === 0 ? 0 : EXIT_NOT_DONE;
@@ -130,16 +187,26 @@ export async function listSanctions(options: AskOptions, doors: Doors): Promise<
   const done = world && (await doneAsOperator(world, { call: 'moderation.list', args: { player: null } }, doors));
   if (world === undefined || done === undefined) return EXIT_NOT_DONE;
   const list = done.value as readonly Listed[];
-  const names = await namesOf(world, list.flatMap(({ player }) => (player === 0 ? [] : [player])), doors);
+  const names = await namesOf(
+    world,
+    list.flatMap(({ player }) => (player === 0 ? [] : [player])),
+    doors,
+  );
   const lines = list.map(({ kind, player, call, reason, note, by, untilMs }) => {
     const what = kind === 'closed' ? call : `${called(player, names)}, ${untilWhen(untilMs)}`;
     return `${kind}  ${what}  by ${plainText(by)}: ${plainText(note === '' ? reason : `${reason} (${note})`)}`;
   });
   // People with a key of their own reach gateways alone.
   const status = world.topology.nodes.length === 0 ? undefined : await ask(options, { kind: 'status' }, terminal);
-  const behind = status?.kind === 'status' ? (status.view.troubles ?? []).filter((each) => each.about.startsWith('sanctions of ')).map(({ text }) => text) : [];
+  const behind =
+    status?.kind === 'status'
+      ? (status.view.troubles ?? []).filter((each) => each.about.startsWith('sanctions of ')).map(({ text }) => text)
+      : [];
   const none = lines.length === 0 ? ['Nobody is banned, muted or held, and no call is closed.'] : [];
-  const more = lines.length < LISTED_MAX ? [] : [`These are the newest ${LISTED_MAX}. \`bluemarble who\` shows what is in force against a player.`];
+  const more =
+    lines.length < LISTED_MAX
+      ? []
+      : [`These are the newest ${LISTED_MAX}. \`bluemarble who\` shows what is in force against a player.`];
   printResult(terminal, options.isJson, { list, behind }, [...none, ...lines, ...more, ...behind]);
   return 0;
 }
@@ -151,7 +218,9 @@ function isLong(forMs: number | null): boolean {
 /** Leads decide about such a ban, and their calls have another name. */
 async function hasLongBan(player: number, world: World, doors: Doors): Promise<boolean> {
   const done = await doneAsOperator(world, { call: 'moderation.list', args: { player } }, doors);
-  return ((done?.value ?? []) as readonly Listed[]).some(({ kind, atMs, untilMs }) => kind === 'ban' && untilMs !== 0 && isLong(untilMs && untilMs - atMs));
+  return ((done?.value ?? []) as readonly Listed[]).some(
+    ({ kind, atMs, untilMs }) => kind === 'ban' && untilMs !== 0 && isLong(untilMs && untilMs - atMs),
+  );
 }
 
 interface Told {
@@ -162,7 +231,12 @@ interface Told {
 }
 
 /** Finds the player, and prints what `work` has done. */
-async function about(text: string, { folder, isJson }: AskOptions, doors: Doors, work: (world: World, found: FoundPlayer) => Promise<Told | undefined>): Promise<number> {
+async function about(
+  text: string,
+  { folder, isJson }: AskOptions,
+  doors: Doors,
+  work: (world: World, found: FoundPlayer) => Promise<Told | undefined>,
+): Promise<number> {
   const world = worldIn(folder, doors.terminal);
   if (world === undefined) return EXIT_NOT_DONE;
   const found = await playerMeant(world, text, doors);
@@ -182,10 +256,16 @@ async function callsOf({ topology }: World): Promise<ReadonlySet<string> | undef
   for (const { host, httpPort, kind } of topology.nodes) {
     if (kind !== 'region') continue;
     try {
-      const answer = await fetch(`http://${atHost(host, httpPort)}/v1/calls`, { signal: AbortSignal.timeout(DESCRIBED_MS_MAX) });
+      const answer = await fetch(`http://${atHost(host, httpPort)}/v1/calls`, {
+        signal: AbortSignal.timeout(DESCRIBED_MS_MAX),
+      });
       if (!answer.ok) continue;
       const { features } = (await answer.json()) as WorldDescription;
-      return new Set(Object.entries(features).flatMap(([name, { calls }]) => Object.keys(calls).flatMap((call) => [name, `${name}.${call}`])));
+      return new Set(
+        Object.entries(features).flatMap(([name, { calls }]) =>
+          Object.keys(calls).flatMap((call) => [name, `${name}.${call}`]),
+        ),
+      );
     } catch (cause) {
       if (!(cause instanceof TypeError || cause instanceof DOMException || cause instanceof SyntaxError)) throw cause;
     }
