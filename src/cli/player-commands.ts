@@ -72,6 +72,10 @@ ${EXIT_HELP}`,
         ? listWaiting(options, doors)
         : confirmCall(confirms, options, doors));
     });
+  keyCommand(program);
+}
+
+function keyCommand(program: Command): void {
   const key = withData(program.command('key'))
     .summary('create a key for a service, such as a web shop')
     .description('Prints a key that lets a service of yours make the calls that you name.')
