@@ -1,17 +1,18 @@
 // Features by what `world({ … })` calls them: a feature does not know its own name.
 import { InvalidInputError } from '../base/errors.ts';
-import { keptSchema } from '../wire/columns.ts';
 import type { EventShape } from '../wire/events.ts';
-import type { Schema } from '../wire/schema.ts';
+import { eventSchema } from './event-schema.ts';
 import type { SomeFeature } from './plan.ts';
 import { partNamed } from './push.ts';
 
 export class Names {
   readonly #names: ReadonlyMap<object, string>;
+  readonly #features: Readonly<Record<string, SomeFeature>>;
   /** One shape for all who send or take an event. */
   readonly #events = new Map<string, EventShape<unknown>>();
 
   constructor(features: Readonly<Record<string, SomeFeature>>) {
+    this.#features = features;
     // The steps of a feature share their parts.
     this.#names = new Map(Object.entries(features).map(([name, { parts }]) => [parts, name]));
   }
@@ -20,16 +21,20 @@ export class Names {
   of({ parts }: Pick<SomeFeature, 'parts'>, asker: string): string {
     const name = this.#names.get(parts);
     if (name === undefined) {
-      throw new InvalidInputError(`"${asker}" works with a feature that is not in this world: add that feature to world({ … })`);
+      throw new InvalidInputError(
+        `"${asker}" works with a feature that is not in this world: add that feature to world({ … })`,
+      );
     }
     return name;
   }
 
   event(from: Pick<SomeFeature, 'parts'>, event: string, asker: string): EventShape<unknown> {
-    const name = `${this.of(from, asker)}.${event}`;
+    const sender = this.of(from, asker);
+    const name = `${sender}.${event}`;
     const known = this.#events.get(name);
     if (known !== undefined) return known;
-    const shape = { name, args: keptSchema(partNamed(from.parts, event, 'event')) as Schema<unknown> };
+    const { apiLevel } = (this.#features[sender] as SomeFeature)['~plan'];
+    const shape = { name, args: eventSchema(partNamed(from.parts, event, 'event'), apiLevel) };
     this.#events.set(name, shape);
     return shape;
   }

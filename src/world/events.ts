@@ -13,6 +13,7 @@ import {
   deliverAfter,
   deliverEvents,
   type EventBatch,
+  type EventShape,
   openEvent,
   pendingEvents,
   trimEvents,
@@ -44,7 +45,12 @@ export interface EventState {
 }
 
 const count = integer(0, Number.MAX_SAFE_INTEGER);
-const cursorsPlan = { name: 'cursors', columns: { origin: count, upTo: count }, key: 'origin', isFrozen: false } as const;
+const cursorsPlan = {
+  name: 'cursors',
+  columns: { origin: count, upTo: count },
+  key: 'origin',
+  isFrozen: false,
+} as const;
 
 /** A taker together with how to get at its feature's state of the moment. */
 export interface BoundTaker {
@@ -142,30 +148,41 @@ function answering(origin: number, context: CommandContext): Emit {
   };
 }
 
-/** What this world does not know, or can't read, is skipped: a newer one emitted it. */
-function take(
-  takers: ReadonlyMap<string, BoundTaker>,
-  body: Uint8Array,
-  context: Taking,
-): void {
-  const read = readEvent(takers, body);
-  read?.bound.taker.take(read.bound.state(), read.args, context);
+/**
+ * Skips an event that no feature takes, and reports one that its taker can't read. An event that the log's next rules can read
+ * doesn't get here before they apply: see `early-events.ts`.
+ */
+function take(takers: ReadonlyMap<string, BoundTaker>, body: Uint8Array, context: Taking): void {
+  const read = readEvent(body, (name) => takers.get(name)?.taker.event);
+  if (read.kind === 'read') {
+    const bound = takers.get(read.name);
+    bound?.taker.take(bound.state(), read.args, context);
+  } else if (read.kind === 'unreadable') {
+    const why = `an event that other rules sent was skipped: ${read.why}. Give each new column of an event a default`;
+    nestedContextOf(context).failed(read.name, new InvalidInputError(why));
+  }
 }
 
-function readEvent(
-  takers: ReadonlyMap<string, BoundTaker>,
-  body: Uint8Array,
-): { readonly bound: BoundTaker; readonly args: unknown } | undefined {
+/** `unknown`: no feature takes the event. `unreadable`: its taker expects other values. */
+export type ReadEvent =
+  | { readonly kind: 'read'; readonly name: string; readonly args: unknown }
+  | { readonly kind: 'unreadable'; readonly name: string; readonly why: string }
+  | { readonly kind: 'unknown' };
+
+/** Reads an event in the shape that its taker expects. */
+export function readEvent(body: Uint8Array, shapeOf: (name: string) => EventShape<unknown> | undefined): ReadEvent {
+  let name: string | undefined;
   try {
-    const { name, args: reader } = openEvent(body);
-    const bound = takers.get(name);
-    if (bound === undefined) return undefined;
-    const args = bound.taker.event.args.decode(reader);
-    reader.end();
-    return { bound, args };
+    const opened = openEvent(body);
+    const shape = shapeOf(opened.name);
+    if (shape === undefined) return { kind: 'unknown' };
+    ({ name } = opened);
+    const args = shape.args.decode(opened.args);
+    opened.args.end();
+    return { kind: 'read', name, args };
   } catch (cause) {
     if (!(cause instanceof InvalidInputError)) throw cause;
-    return undefined;
+    return name === undefined ? { kind: 'unknown' } : { kind: 'unreadable', name, why: cause.message };
   }
 }
 

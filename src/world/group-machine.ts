@@ -42,6 +42,7 @@ import {
   wantedOf,
 } from './feature-versions.ts';
 import { isOwnFeature } from './catalogue.ts';
+import { deliversEarly } from './early-events.ts';
 import { EntryWork, type EntryWorkOptions, type Fault } from './entry-work.ts';
 import { Faults } from './faults.ts';
 import { FeatureReads } from './feature-reads.ts';
@@ -242,9 +243,13 @@ class FeatureMachine implements StateMachine {
     if (this.#drawsChance && this.#secret === undefined && this.#offer.isMade && this.#mayDraw(request, kind))
       return true;
     if (wanted === undefined) return false;
-    const asked = readable<{ readonly call: string }>(request, kind === 'query' ? decodeQuery : decodeCommand);
+    const asked = readable<Pick<CommandEnvelope, 'call' | 'args'>>(
+      request,
+      kind === 'query' ? decodeQuery : decodeCommand,
+    );
     if (asked === undefined) return false;
     const both = [wanted, this.featureVersions] as const;
+    if (deliversEarly(asked, both, this.#rules)) return true;
     const isLong = this.#rules.mayChange?.() === false || (this.#isRefused && this.#isOfTables(asked.call));
     if (isLong) return !isAskedAlike(asked.call, both, this.#rules);
     const [feature = ''] = asked.call.split('.');

@@ -3,35 +3,11 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { withAllFeatures } from '../../../src/services/topology/own-features.ts';
 import { seedTopology } from '../../../src/services/topology/topology.ts';
-import type { Place } from '../../../src/wire/calls.ts';
 import { placeAt } from '../../../src/wire/spot.ts';
 import type { SeenThing } from '../../../src/wire/things.ts';
 import { SeedWorld } from '../../support/seed-world.ts';
+import { seeThing, walkTo } from '../../support/wild-walks.ts';
 import { PARIS, WorldWalker } from '../../support/world-walker.ts';
-
-async function near(seed: SeedWorld, who: WorldWalker, of: string): Promise<SeenThing> {
-  for (let seconds = 0; seconds < 300; seconds++) {
-    await seed.clock.live(800);
-    // A client also says so while its player stands still.
-    await who.goTo(who.place);
-    const found = who.things.find((thing) => `${thing.of} ${String(thing.row['kind'])}`.includes(of));
-    if (found !== undefined) return found;
-  }
-  return assert.fail(`no ${of} in five minutes`);
-}
-
-/** Walks there as fast as players may. */
-async function walk(seed: SeedWorld, who: WorldWalker, to: () => Place): Promise<void> {
-  for (let steps = 0; steps < 200; steps++) {
-    const { lat, lon } = to();
-    const [north, east] = [lat - who.place.lat, lon - who.place.lon];
-    const far = Math.max(Math.abs(north), Math.abs(east));
-    if (far < 60) return;
-    const share = Math.min(1, 90 / far);
-    await who.goTo({ lat: who.place.lat + Math.round(north * share), lon: who.place.lon + Math.round(east * share) });
-  }
-  await seed.clock.live(100);
-}
 
 test('a guest of a lair comes back into it, though it lies in the sea, and to where they were once they go out', async () => {
   const seed = new SeedWorld(withAllFeatures(seedTopology({ world: 'seed' }), []));
@@ -60,26 +36,31 @@ test('herbs grow where a player is; picked, one becomes an item, and beasts can 
   await seed.ready();
   const ann = await WorldWalker.enter(seed, 'ann', PARIS);
   assert.equal((await ann.ask('holdings.open', null))['kind'], 'done');
-  const find = await near(seed, ann, 'wilds.finds');
+  const find = await seeThing(seed, ann, 'wilds.finds');
   assert.equal((await ann.ask('wilds.pick', { find: find.key }))['reason'], 'too-far');
-  await walk(seed, ann, () => find.place);
+  await walkTo(seed, ann, () => find.place);
   assert.deepEqual((await ann.ask('wilds.pick', { find: find.key }))['value'], { kind: find.row['kind'] });
   await seed.clock.live(1_000);
-  const { items } = (await ann.ask('holdings.mine', null))['value'] as { readonly items: readonly { readonly kind: string }[] };
-  assert.deepEqual(items.map(({ kind }) => kind), ['lantern', 'compass', 'rope', find.row['kind']]);
-  const wolf = await near(seed, ann, 'wilds.beasts wolf');
+  const { items } = (await ann.ask('holdings.mine', null))['value'] as {
+    readonly items: readonly { readonly kind: string }[];
+  };
+  assert.deepEqual(
+    items.map(({ kind }) => kind),
+    ['lantern', 'compass', 'rope', find.row['kind']],
+  );
+  const wolf = await seeThing(seed, ann, 'wilds.beasts wolf');
   const wolfNow = (): SeenThing | undefined => ann.things.find(({ of, key }) => of === wolf.of && key === wolf.key);
   let health = 8;
   for (let blows = 0; blows < 400 && health > 0; blows++) {
     const at = wolfNow();
     if (at === undefined) break;
-    await walk(seed, ann, () => placeAt(wolfNow()?.place ?? ann.place, seed.clock.monotonicMs()));
+    await walkTo(seed, ann, () => placeAt(wolfNow()?.place ?? ann.place, seed.clock.monotonicMs()));
     const blow = await ann.ask('wilds.strike', { beast: wolf.key });
     if (blow['kind'] === 'done') health = (blow['value'] as { health: number }).health;
     await seed.clock.live(200);
   }
   assert.equal(health, 0);
   assert.ok(ann.link.frames.some((frame) => frame['push'] === 'wilds.bitten'));
-  assert.equal((await near(seed, ann, 'wilds.finds fang')).row['kind'], 'fang');
+  assert.equal((await seeThing(seed, ann, 'wilds.finds fang')).row['kind'], 'fang');
   assert.deepEqual(seed.failures, []);
 });

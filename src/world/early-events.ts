@@ -1,0 +1,38 @@
+// Finds events that reach a log before the rules that can take them.
+//
+// `group-machine.ts` asks before the leader appends a delivery. A log skips an event that its rules can't read, and the sender
+// then forgets it. So the leader answers `unavailable`, and the event stays in the sender's outbox until the rules change.
+// The delivery never enters the log, so replays and older nodes decide as before.
+import { InvalidInputError } from '../base/errors.ts';
+import { deliverAfter, deliverEvents, type NumberedEvent } from '../wire/events.ts';
+import type { Schema } from '../wire/schema.ts';
+import { EVENTS, readEvent } from './events.ts';
+import type { FeatureRegistry, FeatureVersions } from './feature-versions.ts';
+import { argsOf } from './replies.ts';
+
+const DELIVERIES = new Map<string, Schema<{ readonly events: readonly NumberedEvent[] }>>([
+  [`${EVENTS}.deliver`, deliverEvents.args],
+  [`${EVENTS}.deliverToFull`, deliverEvents.args],
+  [`${EVENTS}.deliverAfter`, deliverAfter.args],
+]);
+
+type Registry = Pick<FeatureRegistry, 'find'>;
+
+/** Whether the call delivers an event that the wanted rules can read, and the rules in force can't. */
+export function deliversEarly(
+  { call, args }: { readonly call: string; readonly args: Uint8Array },
+  [wanted, inForce]: readonly [FeatureVersions, FeatureVersions],
+  registry: Registry,
+): boolean {
+  const schema = DELIVERIES.get(call);
+  const batch = schema && argsOf(schema, args);
+  if (batch === undefined || batch instanceof InvalidInputError) return false;
+  const [canReadNow, canReadLater] = [readerBy(inForce, registry), readerBy(wanted, registry)];
+  return batch.events.some(({ body }) => !canReadNow(body) && canReadLater(body));
+}
+
+function readerBy(rules: FeatureVersions, registry: Registry): (body: Uint8Array) => boolean {
+  const takers = rules.flatMap((rule) => (rule.isAsleep ? [] : (registry.find(rule)?.events ?? [])));
+  const shapes = new Map(takers.map(({ event }) => [event.name, event]));
+  return (body) => readEvent(body, (name) => shapes.get(name)).kind === 'read';
+}
