@@ -24,7 +24,9 @@ export function testCommand(program: Command): void {
   program
     .command('test')
     .summary('run your tests')
-    .description('Runs the named test files, or every *.test.ts in this folder, with the same version of Node.js as the world.')
+    .description(
+      'Runs the named test files, or every *.test.ts in this folder, with the same version of Node.js as the world.',
+    )
     .argument('[words...]', 'files, and options of `node --test`')
     .passThroughOptions()
     .allowUnknownOption()
@@ -82,7 +84,10 @@ export function gatewaysOf(data: string): string {
   if (found.kind !== 'json') return '';
   try {
     const { nodes } = parseTopology(found.value);
-    return nodes.filter(({ kind }) => kind === 'region').map(playersAddress).join();
+    return nodes
+      .filter(({ kind }) => kind === 'region')
+      .map(playersAddress)
+      .join();
   } catch (cause) {
     // Of a later release, or damaged: `up` says so, and a program that names its world runs all the same.
     if (cause instanceof InvalidInputError) return '';
@@ -94,7 +99,9 @@ export function describeCommand(program: Command): void {
   program
     .command('describe')
     .summary('write a JSON description of your calls')
-    .description('Writes the arguments, results and refusals of your calls into a JSON file, for clients in other languages.')
+    .description(
+      'Writes the arguments, results and refusals of your calls into a JSON file, for clients in other languages.',
+    )
     .argument('[file]', 'the module whose default export lists your features', folder, folder('world.ts'))
     .addHelpText(
       'after',
@@ -146,14 +153,19 @@ Examples:
   bluemarble publish world.ts
 ${EXIT_HELP}`,
     )
-    .action(async (file: string, { data, dryRun: isDryRun, json: isJson, trialLimit: trialMs, ...words }: PublishOptions) => {
-      const { publishFile } = await import('../host/publish.ts');
-      const { rehearseChange } = await import('../dev/rehearsal.ts');
-      const { systemClock: clock } = await import('../adapters/node/clock.ts');
-      const terminal = openTerminal();
-      const note = (text: string): void => terminal.note(`${text}\n`);
-      const trials = { hasTests: words.tests, hasSimulation: words.simulation, limitMs: trialMs, note };
-      const rehearse = (change: ChangeToTry): Promise<readonly string[]> => rehearseChange(change, trials);
-      process.exitCode = await publishFile({ folder: data, file, isDryRun, isJson, trialMs, rehearse }, { terminal, clock });
-    });
+    .action(
+      async (file: string, { data, dryRun: isDryRun, json: isJson, trialLimit: trialMs, ...words }: PublishOptions) => {
+        const { publishFile } = await import('../host/publish.ts');
+        const { rehearseChange } = await import('../dev/rehearsal.ts');
+        const { systemClock: clock } = await import('../adapters/node/clock.ts');
+        const terminal = openTerminal();
+        const note = (text: string): void => terminal.note(`${text}\n`);
+        const trials = { hasTests: words.tests, hasSimulation: words.simulation, limitMs: trialMs, note };
+        const rehearse = (change: ChangeToTry): Promise<readonly string[]> => rehearseChange(change, trials);
+        process.exitCode = await publishFile(
+          { folder: data, file, isDryRun, isJson, trialMs, rehearse },
+          { terminal, clock },
+        );
+      },
+    );
 }

@@ -136,7 +136,8 @@ export class MachineCaller {
     const key = JSON.stringify([to.host, to.port, to.world, to.names]);
     const known = this.#agents.get(key);
     if (known !== undefined) return known;
-    const checkServerIdentity = (_name: string, certificate: PeerCertificate): Error | undefined => judged(to, certificate);
+    const checkServerIdentity = (_name: string, certificate: PeerCertificate): Error | undefined =>
+      judged(to, certificate);
     const agent = new Agent({ keepAlive: true, checkServerIdentity });
     this.#agents.set(key, agent);
     return agent;
