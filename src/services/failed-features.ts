@@ -1,4 +1,4 @@
-// What a studio's features throw, as a node reports it: in its log with the stack, and as a trouble, which `status` shows.
+// What features throw, as a node reports it: in its log with the stack, and as a trouble, which `status` shows.
 //
 // The roles of nodes hand it to the state machines of their logs. Players can make a call throw as often as they
 // ask it, so each is logged once in a while; how often it threw stands in the trouble.
@@ -13,19 +13,25 @@ export function failedFeatures({ doors, troubles }: NodeSetting): (fault: Fault)
   const { clock, logger } = doors;
   /** As many as there are calls in the logs of this node. */
   const silentUntilMs = new Map<string, number>();
-  return ({ log, at, cause }) => {
+  return ({ log, at, cause, isStock }) => {
     const about = `${at} in ${log}`;
     const what = textOf(cause);
-    troubles.report(
-      about,
-      `your feature code failed in ${at}: ${what}. The call was rolled back. Fix the code and publish it. The stack trace is in log.jsonl, event feature-threw`,
-    );
+    troubles.report(about, isStock === true ? stockTrouble(at, what) : studioTrouble(at, what));
     const nowMs = clock.monotonicMs();
     if (nowMs < (silentUntilMs.get(about) ?? 0)) return;
     silentUntilMs.set(about, nowMs + LOG_EVERY_MS);
     const stack = cause instanceof Error ? (cause.stack ?? what) : what;
-    logger.log('error', 'feature-threw', { log, at, stack });
+    if (isStock === true) logger.log('error', 'stock-feature-threw', { log, at, stack });
+    else logger.log('error', 'feature-threw', { log, at, stack });
   };
+}
+
+function studioTrouble(at: string, what: string): string {
+  return `your feature code failed in ${at}: ${what}. The call was rolled back. Fix the code and publish it. The stack trace is in log.jsonl, event feature-threw`;
+}
+
+function stockTrouble(at: string, what: string): string {
+  return `BlueMarble's own code failed in ${at}: ${what}. The call was rolled back, and other calls go on. Report this bug with the stack trace from log.jsonl, event stock-feature-threw`;
 }
 
 /** Anything can be thrown, also what has no text. */

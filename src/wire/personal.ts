@@ -7,8 +7,9 @@ import { shape } from './call-shape.ts';
 import { column, schemaOf, t } from './columns.ts';
 import { COMMAND_BYTES_MAX } from './command.ts';
 import { InvalidInputError } from '../base/errors.ts';
+import { checkedFields, checkedKey, isObject } from './json-checks.ts';
 import type { PersonalMarks } from './personal-marks.ts';
-import { nothing, type Schema } from './schema.ts';
+import { list, nothing, nullable, object, type Schema, text } from './schema.ts';
 
 /** Calls of each log that no feature has: our own services make them. */
 export const FIND_PERSONAL = '$personal';
@@ -56,20 +57,22 @@ export interface PersonalPage {
 }
 
 const BYTES = '~bytes';
+/** Of a feature's name and a table's together. */
+const TABLE_NAME_MAX = 256;
 
-/** As the text of JSON, with bytes in it. */
-function jsonText<Value>(max: number): Schema<Value> {
+/** Travels as the text of its JSON, with bytes in it. `parse` checks what callers send; answers need none. */
+function jsonText<Value>(max: number, parse: Schema<Value>['parse'] = (input) => input as Value): Schema<Value> {
   return {
     form: { kind: 'any', isText: true },
-    parse: (input) => input as Value,
+    parse,
     encode: (writer, value) =>
       void writer.text(
         JSON.stringify(value, (_name, each: unknown) => (each instanceof Uint8Array ? { [BYTES]: [...each] } : each)),
       ),
     decode(reader) {
-      const text = reader.text(max);
+      const json = reader.text(max);
       try {
-        return JSON.parse(text, (_name, each: unknown) => bytesIn(each)) as Value;
+        return JSON.parse(json, (_name, each: unknown) => bytesIn(each)) as Value;
       } catch (cause) {
         throw new InvalidInputError('the text is no JSON', { cause });
       }
@@ -82,15 +85,35 @@ function bytesIn(value: unknown): unknown {
   return isBytes ? Uint8Array.from(value[BYTES] as readonly number[]) : value;
 }
 
+const tableName = text(1, TABLE_NAME_MAX);
+const rowKey = jsonText(COMMAND_BYTES_MAX, checkedKey);
+const rowValues = jsonText(COMMAND_BYTES_MAX, checkedFields);
+const place = nullable(
+  object({ of: tableName, after: jsonText(COMMAND_BYTES_MAX, (input, path) => checkedKey(input ?? null, path)) }),
+);
+const placeAsText = jsonText<PersonalPlace | null>(COMMAND_BYTES_MAX, place.parse);
+/** The log checks it too, because a gateway of an earlier release hands on any JSON. */
+const checkedPlace: typeof placeAsText = {
+  ...placeAsText,
+  decode: (reader) => place.parse(placeAsText.decode(reader), 'from'),
+};
+/** A `set` that is left out must not delete the row. */
+const changes = jsonText(COMMAND_BYTES_MAX, (input, path) => (input === null ? null : checkedFields(input, path)));
+const rowEdits = list(object({ of: tableName, key: rowKey, was: rowValues, set: changes }), EDITS_MAX);
+
 /** All rows that name a player, page by page. A page may be empty and not the last. */
 export const findPersonal = shape(
-  schemaOf({ player: t.player, from: column(jsonText<PersonalPlace | null>(COMMAND_BYTES_MAX)) }),
+  schemaOf({ player: t.player, from: column(checkedPlace) }),
   jsonText<PersonalPage>(Number.MAX_SAFE_INTEGER),
   [],
 );
 
 /** Changes rows as people or our services want it. Which rows, and what becomes of them, stands in the command: so all copies do the same. */
-export const editRows = shape(jsonText<readonly RowEdit[]>(COMMAND_BYTES_MAX), schemaOf({ edited: t.int }), []);
+export const editRows = shape(
+  jsonText<readonly RowEdit[]>(COMMAND_BYTES_MAX, rowEdits.parse),
+  schemaOf({ edited: t.int }),
+  [],
+);
 
 export const erasePlayer = shape(schemaOf({ player: t.player }), nothing, []);
 /** All rows of such a feature that name the player who asks. */
@@ -116,6 +139,7 @@ export function erasedBy({ facts = [] }: Pick<AuditLine, 'facts'>): readonly num
   return facts.flatMap(({ of, key }) => (of === ERASED ? [Number(key)] : []));
 }
 
+/** The log's own check. It's looser than the schema, and must stay so: old entries replay by it. */
 export function areEdits(edits: unknown): edits is readonly RowEdit[] {
   return Array.isArray(edits) && edits.length <= EDITS_MAX && edits.every(isEdit);
 }
@@ -124,8 +148,4 @@ function isEdit(edit: unknown): boolean {
   if (!isObject(edit)) return false;
   const { of, was, set } = edit;
   return typeof of === 'string' && isObject(was) && (set === null || isObject(set));
-}
-
-function isObject(value: unknown): value is Readonly<Record<string, unknown>> {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
 }

@@ -11,6 +11,8 @@ export class EntryEffects {
   /** The entry's command counts as not asked. */
   isUndone = false;
 
+  readonly #clear = (): void => this.begin();
+
   begin(): void {
     this.notices = [];
     this.late = [];
@@ -22,6 +24,8 @@ export class EntryEffects {
   /** Marks this moment: the answer takes back what came after it. */
   mark(): () => void {
     const { notices, late, attribution, isUndone } = this;
+    // Every entry sets a mark in each scope, mostly before any effect. That mark allocates nothing.
+    if (notices.length === 0 && late.length === 0 && !attribution.isUsed && !isUndone) return this.#clear;
     const [reported, answered, undoAttribution] = [notices.length, late.length, attribution.mark()];
     return () => {
       notices.length = reported;

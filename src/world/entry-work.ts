@@ -1,10 +1,9 @@
 // What one entry of a log does: due work first, then its command, and what follows when a feature throws.
 //
-// `group-machine` hands it each entry, scope by scope. A call, an event or due work at which a studio's feature throws is
-// left out, counted for the log (`faults.ts`) and reported to the node. Nothing of it has happened: the undo logs take it
-// back, or, if it could reach a state without one, the rollback scope loads its states and does the entry again without it. Both
-// ways end in the same states. Features whose states no studio's feature can reach are not guarded: their exception means
-// that this copy's memory or our own code is wrong, and ends the process.
+// `group-machine` hands it each entry, scope by scope. A call, an event or due work that throws is left out (`blame.ts`),
+// counted for the log (`faults.ts`) and reported to the node. That holds for stock features and a studio's alike.
+// The undo logs roll it back. If it could reach a state without one, the rollback scope loads its states again instead.
+// Both ways end in the same states. Stock features rarely throw, so a scope of them alone sets one mark for the whole entry.
 import { type Decision, InvalidInputError, invariant, rejected } from '../base/errors.ts';
 import { playerId } from '../base/id.ts';
 import type { Notice } from '../protocols/state-machine.ts';
@@ -14,6 +13,7 @@ import { encodeEvent, encodeExactEvent, type EventShape } from '../wire/events.t
 import { LATER, numberOf, SHARDS } from '../wire/journeys.ts';
 import { mustBeNotice } from '../wire/peer.ts';
 import type { RowEdit } from '../wire/personal.ts';
+import { Blame } from './blame.ts';
 import { isOwnFeature } from './catalogue.ts';
 import { EntryChance } from './chance.ts';
 import { EntryEffects } from './entry-effects.ts';
@@ -35,11 +35,13 @@ import type { Table } from './tables/table.ts';
 import type { NestedCommand, NestedCommandContext } from './nested-context.ts';
 import { type GoodsAsked, mayHaveToStay, refusedAfter, refusedBefore } from './taken-goods.ts';
 
-/** What a studio's feature threw, and at what: `feature.call`, an event, or its `advance`, say. */
+/** What a feature threw, and at what: `feature.call`, an event, or its `advance`, say. */
 export interface Fault {
   readonly log: string;
   readonly at: string;
   readonly cause: unknown;
+  /** No studio's code can have caused it, so it's a bug in BlueMarble. */
+  readonly isStock?: boolean;
 }
 
 export interface EntryWorkOptions {
@@ -82,11 +84,9 @@ export class EntryWork {
   readonly effects: EntryEffects = new EntryEffects();
   /** How many rows the last scope with edits has changed. */
   edited = 0;
-  /** Whose work is under way, so that an exception can be reported and left out. */
+  readonly #blame: Blame;
   #step: Step | undefined;
   #scope: RollbackScope | undefined;
-  #advancing: Feature | undefined;
-  #taking: { readonly event: string; readonly place: number } | undefined;
   #eventsTaken = 0;
   #decidedWithin = 0;
   #chance: EntryChance | undefined;
@@ -119,17 +119,19 @@ export class EntryWork {
       const mark = this.#mark();
       return () => invariant(this.#undo(mark), 'what is taken back has reached states with undo logs alone');
     },
-    failed: (at, cause) => this.#o.failed({ log: this.#o.here.name, at, cause }),
+    failed: (at, cause) => this.#report(at, cause),
   };
 
   constructor(options: EntryWorkOptions) {
     this.#o = options;
+    this.#blame = new Blame({ faults: options.faults, report: (at, cause) => this.#report(at, cause) });
   }
 
   /** Returns the reply; empty where nothing was asked of this rollback scope. */
   do(scope: RollbackScope, step: Step): Uint8Array {
     this.#scope = scope;
-    const reply = scope.isGuarded ? this.#guarded(scope, step) : this.#attempt(step);
+    const reply = this.#guarded(scope, step);
+    this.#blame.end(step);
     scope.did(step);
     return reply;
   }
@@ -167,16 +169,14 @@ export class EntryWork {
   }
 
   #guarded(scope: RollbackScope, step: Step): Uint8Array {
-    // Each time round something more is left out.
+    // Each round leaves out more, until the entry succeeds.
     for (;;) {
       const mark = this.#mark();
       try {
         return this.#attempt(step);
       } catch (cause) {
-        this.#leaveOut(step, cause);
-        if (this.#undo(mark)) continue;
-        if (!scope.isReloaded) throw cause;
-        this.#reload(scope, mark);
+        this.#blame.leaveOut(step, cause);
+        if (!this.#undo(mark)) this.#reload(scope, mark);
       }
     }
   }
@@ -214,7 +214,7 @@ export class EntryWork {
 
   /** Whether what is told and emitted is held to what can travel: a studio's feature may say anything. */
   get #isChecked(): boolean {
-    return this.#scope?.isGuarded === true;
+    return this.#scope?.hasStudioCode === true;
   }
 
   get #parts(): RollbackScope['parts'] {
@@ -242,14 +242,14 @@ export class EntryWork {
       event,
       take: (...words) => {
         this.#eventsTaken += 1;
-        const [place, outer] = [this.#eventsTaken, this.#taking];
+        const [place, outer] = [this.#eventsTaken, this.#blame.taking];
         if (this.#step?.lost.has(place) === true) return spoiled?.(...words);
-        this.#taking = { event: event.name, place };
+        this.#blame.taking = { event: event.name, place };
         const isTaken = this.#orNothing(() => {
           this.#reaches(feature);
           take(...words);
         });
-        this.#taking = outer;
+        this.#blame.taking = outer;
         if (isTaken) this.effects.attribution.eventTaken(this.#moved(), name);
         else spoiled?.(...words);
       },
@@ -259,7 +259,7 @@ export class EntryWork {
   #begin(scope: RollbackScope | undefined, step: Step): void {
     this.#scope = scope;
     this.#step = step;
-    this.#taking = undefined;
+    this.#blame.begin();
     this.#eventsTaken = 0;
     this.#decidedWithin = 0;
     this.#chance = undefined;
@@ -272,17 +272,21 @@ export class EntryWork {
     for (const advanced of this.#scope?.advanced ?? []) {
       const { feature } = advanced.part;
       if (step.idle.size > 0 && step.idle.has(feature.name)) continue;
-      this.#advancing = feature;
-      // Of the stock world's nothing is expected to throw, and each is asked at each entry.
+      this.#blame.advancing = feature;
+      // Each entry asks each stock feature, so these run without a mark of their own.
       if (advanced.isOfStudio) this.#orNothing(() => this.#advance(advanced, step));
       else if (!advanced.takesContext || isDue(advanced.part, step)) this.#advance(advanced, step);
     }
-    this.#advancing = undefined;
+    this.#blame.advancing = undefined;
     this.effects.attribution.timePassed(this.#moved());
     const { asked, command } = step;
     const reply = asked === undefined || command === undefined ? NO_REPLY : this.#answer(step, asked, command);
     if (step.edits !== undefined) this.#edit(step.edits);
-    for (const { feature, state } of this.#parts) feature.after?.(state, this.#contextOf(step, NO_COMMAND));
+    for (const { feature, state } of this.#parts) {
+      if (feature.after === undefined || step.unfinished?.has(feature.name) === true) continue;
+      this.#blame.finishing = feature;
+      feature.after(state, this.#contextOf(step, NO_COMMAND));
+    }
     return reply;
   }
 
@@ -291,22 +295,24 @@ export class EntryWork {
     for (const edit of edits) {
       const part = holderOf(this.#parts, edit);
       if (part === undefined) continue;
-      this.#reaches(part.feature);
-      const log = this.#o.here.name;
-      const failed = (cause: unknown): void => this.#o.failed({ log, at: `an edit of ${edit.of}`, cause });
-      if (editRow(part, edit, { log, failed })) this.edited += 1;
+      this.#blame.editing = edit;
+      this.#orNothing(() => {
+        this.#reaches(part.feature);
+        if (editRow(part, edit, this.#o.here.name)) this.edited += 1;
+      });
     }
+    this.#blame.editing = undefined;
   }
 
-  #advance({ part: { feature, state }, isUndone, takesContext }: Advanced, step: Step): void {
-    if (!isUndone) this.#notUndone += 1;
+  #advance({ part: { feature, state }, isRolledBack, takesContext }: Advanced, step: Step): void {
+    if (!isRolledBack) this.#notUndone += 1;
     const context = takesContext ? this.#contextOf(step, NO_COMMAND) : undefined;
     feature.advance(state, step.timeMs, this.#notify, this.#o.here, context);
   }
 
   /** A feature's own code runs next. */
   #reaches(feature: Feature): void {
-    if (this.#scope?.isUndone(feature) !== true) this.#notUndone += 1;
+    if (this.#scope?.isRolledBack(feature) !== true) this.#notUndone += 1;
   }
 
   /** False where it threw, and nothing of it has happened. What can't be undone here throws on. */
@@ -319,7 +325,7 @@ export class EntryWork {
       return true;
     } catch (cause) {
       if (step === undefined || mark === undefined || !this.#undo(mark)) throw cause;
-      this.#leaveOut(step, cause);
+      this.#blame.leaveOut(step, cause);
       return false;
     }
   }
@@ -452,25 +458,8 @@ export class EntryWork {
     return this.#o.events().outboxes.emit(to, body, { keep, isAnswer, order, nowMs });
   }
 
-  #leaveOut(step: Step, cause: unknown): void {
-    const { faults, failed, here } = this.#o;
-    const { command, timeMs } = step;
-    let at: string;
-    if (this.#advancing !== undefined) {
-      const { name } = this.#advancing;
-      at = `${name}.advance`;
-      step.idle = new Set([...step.idle, name]);
-      faults().advanceFailed(name, timeMs);
-    } else if (this.#taking !== undefined) {
-      at = this.#taking.event;
-      step.lost = new Set([...step.lost, this.#taking.place]);
-    } else {
-      invariant(command !== undefined && !step.isFaulty, 'what threw is left out');
-      at = command.call;
-      step.isFaulty = true;
-      faults().callFailed(command, timeMs);
-    }
-    failed({ log: here.name, at, cause });
+  #report(at: string, cause: unknown): void {
+    this.#o.failed({ log: this.#o.here.name, at, cause, isStock: !this.#isChecked });
   }
 
   #say(notice: Notice): void {

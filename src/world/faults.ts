@@ -82,6 +82,11 @@ export class Faults {
   }
 }
 
+/** For tests and simulations: a real node survives a bug in a stock feature, but these must not overlook it. */
+export function throwIfStock({ isStock, cause }: { readonly isStock?: boolean; readonly cause: unknown }): void {
+  if (isStock === true) throw cause;
+}
+
 function keyOf({ player, call }: FailedCall): string {
   return `${player} ${call}`;
 }

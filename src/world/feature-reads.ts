@@ -1,9 +1,10 @@
 // Reads a log's features between entries: answers queries, and finds the time of the next due work.
 //
 // `group-machine` calls it. A read changes no state, so only the copy that is asked runs it.
+// An exception in a read costs that read, whoever wrote the feature.
 import { InvalidInputError, rejected } from '../base/errors.ts';
 import { playerId } from '../base/id.ts';
-import { decodeQuery, encodeReply } from '../wire/command.ts';
+import { decodeQuery, encodeReply, type QueryEnvelope } from '../wire/command.ts';
 import { ELSEWHERE, SHARDS } from '../wire/journeys.ts';
 import { FIND_PERSONAL } from '../wire/personal.ts';
 import { PREVIEW } from '../wire/preview.ts';
@@ -40,10 +41,19 @@ export class FeatureReads {
 
   /** Returns the encoded reply. `index` is the last applied entry. */
   answer(request: Uint8Array, index: number, timeMs: number): Uint8Array {
-    const { here, work, failed } = this.#o;
-    const parts = this.#o.parts();
     const query = readable(request, decodeQuery);
     if (query === undefined) return refusal('unreadable-command', index);
+    try {
+      return this.#read(query, index, timeMs);
+    } catch (cause) {
+      this.#report(query.call, cause, this.#o.parts().query(query.call)?.part);
+      return refusal('faulty-call', index);
+    }
+  }
+
+  #read(query: QueryEnvelope, index: number, timeMs: number): Uint8Array {
+    const { work } = this.#o;
+    const parts = this.#o.parts();
     if (query.call === PREVIEW)
       return previewOf(query, { work, parts, scopes: this.#o.scopes(), index: index + 1, timeMs });
     if (query.call === FIND_PERSONAL) return personalReply(query, parts.all, index);
@@ -56,13 +66,7 @@ export class FeatureReads {
     const home = call.isAtHome === true ? this.#homeOf(query.player) : undefined;
     if (home !== undefined) return encodeReply({ ...rejected(ELSEWHERE, String(home)), order: index });
     const context = { player: playerId(query.player), nowMs: timeMs, order: index };
-    try {
-      return replyOf(found, call.read(part.state, args, context), index);
-    } catch (cause) {
-      if (!isOwnFeature(part.feature)) throw cause;
-      failed({ log: here.name, at: query.call, cause });
-      return refusal('faulty-call', index);
-    }
+    return replyOf(found, call.read(part.state, args, context), index);
   }
 
   /** The earliest time at which a feature has work. `lastMs` is the time of the last entry. */
@@ -84,7 +88,8 @@ export class FeatureReads {
   }
 
   /** An `advance` without parameters sees neither state nor time, so it never has work. */
-  #dueOf({ feature, state }: Part, lastMs: number): number | undefined {
+  #dueOf(part: Part, lastMs: number): number | undefined {
+    const { feature, state } = part;
     const idleUntilMs = this.#o.faults().idleUntilMs(feature.name);
     if (idleUntilMs !== undefined) return idleUntilMs;
     const unsaidMs = feature.advance.length === 0 ? undefined : lastMs + UNSAID_DUE_MS;
@@ -92,9 +97,14 @@ export class FeatureReads {
     try {
       return feature.due(state);
     } catch (cause) {
-      if (!isOwnFeature(feature)) throw cause;
-      this.#o.failed({ log: this.#o.here.name, at: `${feature.name}.due`, cause });
+      this.#report(`${feature.name}.due`, cause, part);
       return unsaidMs;
     }
+  }
+
+  /** `part` is `undefined` for a query of the log itself. */
+  #report(at: string, cause: unknown, part: Part | undefined): void {
+    const { failed, here } = this.#o;
+    failed({ log: here.name, at, cause, isStock: part === undefined || !isOwnFeature(part.feature) });
   }
 }

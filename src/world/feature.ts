@@ -264,6 +264,11 @@ export interface Feature<State = unknown> {
    * feature of a rollback scope has one, a call that throws costs its own undo, and no copy of the states is kept for it.
    */
   undoLog?(state: State): UndoLog;
+  /**
+   * An undo log that serves exceptions alone, for a stock feature that was released without `undoLog`. Such a feature
+   * can't gain one, because the rule for held goods would then decide its old entries differently.
+   */
+  faultUndoLog?(state: State): UndoLog;
   /** Where all of the state is in tables: these. When rules change, their rows go over in memory, and nobody writes `migrate`. */
   tables?(state: State): readonly Table[];
   /** What it tells players without being asked, by name, where that is described. */

@@ -3,7 +3,7 @@
 //
 // The roles of nodes make one per log and copy, the log drives it. Whatever the bytes of a
 // command say is answered: what can't be read, is unknown, or is asked by the wrong caller, is a
-// decided refusal; so is a call at which a studio's feature throws. Bytes of a snapshot: the sessions, the log's
+// decided refusal; so is a call at which a feature throws. Bytes of a snapshot: the sessions, the log's
 // secret, if it has one, what has thrown of late, if anything has, then each feature's name, version, length and
 // state, in the group's order; each feature answers for the order within its own.
 import { ByteWriter } from '../base/bytes.ts';
@@ -44,7 +44,7 @@ import {
 import { isOwnFeature } from './catalogue.ts';
 import { deliversEarly } from './early-events.ts';
 import { EntryWork, type EntryWorkOptions, type Fault } from './entry-work.ts';
-import { Faults } from './faults.ts';
+import { Faults, throwIfStock } from './faults.ts';
 import { FeatureReads } from './feature-reads.ts';
 import type { Feature, Surroundings } from './feature.ts';
 import { type LogSecret, NEW_SECRET, newSecret, SecretOffer } from './chance.ts';
@@ -72,12 +72,12 @@ const ALONE: Surroundings = {
 
 /**
  * Features that work on others come after those; anything else is a mistake of the caller's. `failed` hears of
- * what a studio's feature throws; of the same again when a process replays it.
+ * what a feature throws, and again when a process replays it. Without `failed`, a bug in BlueMarble is thrown to the caller.
  */
 export function createGroupMachine(
   features: readonly Feature[],
   here: Surroundings = ALONE,
-  failed: (fault: Fault) => void = () => {},
+  failed: (fault: Fault) => void = throwIfStock,
 ): StateMachine {
   return createVersionedMachine(onlyThese(features), here, failed).machine;
 }

@@ -1,7 +1,7 @@
 // A rollback scope: features of one log that can change each other's states, and are rolled back together after an exception.
 //
 // `group-machine` sorts a log's features into rollback scopes: those that need each other, and those that emit or take
-// events, stand in one. Where a studio's feature is among them an exception costs what threw it and nothing else.
+// events, stand in one. An exception costs the work that threw it and nothing else.
 // Undo logs take it back, if all states that it can have changed have one (`entry-work.ts`). Otherwise the rollback scope is built
 // anew out of the bytes in which its states were saved last and of what it did since. That is what every copy does at a
 // start, so all of them come to the same, wherever they begin. Bounded by what drivers save: each checkpoint, hash and
@@ -36,7 +36,7 @@ export interface Step {
   /** `undefined` where the entry asks nothing of this rollback scope. */
   readonly asked: LocatedCall<Command> | undefined;
   /** Rows of this rollback scope that the entry edits; absent in nearly all. */
-  readonly edits?: readonly RowEdit[];
+  edits?: readonly RowEdit[];
   /** The command is answered as faulty and not run. */
   isFaulty: boolean;
   /** Features that are not advanced, by name. */
@@ -45,13 +45,15 @@ export interface Step {
   readonly secret: Uint8Array | undefined;
   /** Events of the command that are taken to no effect, counted from 1. */
   lost: ReadonlySet<number>;
+  /** Features whose `after` is left out, by name; absent in nearly all. */
+  unfinished?: ReadonlySet<string>;
 }
 
 /** A feature whose due work each entry does, and what there is to know of it then. */
 export interface Advanced {
   readonly part: Part;
   readonly isOfStudio: boolean;
-  readonly isUndone: boolean;
+  readonly isRolledBack: boolean;
   readonly takesContext: boolean;
 }
 
@@ -59,41 +61,53 @@ export type SavedStates = ReadonlyMap<Part, readonly Uint8Array[]>;
 
 export class RollbackScope {
   readonly parts: readonly Part[];
-  /** Whether an exception is undone here; else it ends the process. */
-  readonly isGuarded: boolean;
+  /** Whether a studio's feature is among the parts. Pushes and events are then checked before they leave. */
+  readonly hasStudioCode: boolean;
   /** Of its states, each once. Others may take their place when `goBack` returns. */
   undoLogs: readonly UndoLog[];
-  /** Whether an exception may be undone by reloading the states: a studio's feature can change some without an undo log. */
+  /** Whether an exception may be undone by reloading the states: a feature can change some without an undo log. */
   readonly isReloaded: boolean;
   /** Without the stock features that never have due work. */
   readonly advanced: readonly Advanced[];
   readonly #hasDueWork: boolean;
   readonly #undone: ReadonlySet<string>;
+  readonly #rolledBack: ReadonlySet<string>;
   /** What was never saved is as it was created. */
   #saved: SavedStates = new Map();
   readonly #since: Step[] = [];
 
-  constructor(parts: readonly Part[], isGuarded: boolean) {
+  constructor(parts: readonly Part[]) {
     this.parts = parts;
-    this.isGuarded = isGuarded;
+    this.hasStudioCode = parts.some(({ feature }) => isStudios(feature));
     this.undoLogs = undoLogsOf(parts);
     this.#commit();
     this.#hasDueWork = parts.some(({ feature }) => feature.advance.length > 0);
-    this.#undone = undoneOf(parts);
-    this.isReloaded = parts.some(({ feature }) => mayThrow(feature) && !this.#undone.has(feature.name));
+    this.#undone = withUndoLogs(parts, (feature) => feature.undoLog);
+    this.#rolledBack = withUndoLogs(parts, anyUndoLog);
+    this.isReloaded = parts.some(({ feature }) => !this.#rolledBack.has(feature.name));
     this.advanced = parts.flatMap((part) => {
       const { feature } = part;
-      const [isOfStudio, { length }] = [mayThrow(feature), feature.advance];
+      const [isOfStudio, { length }] = [isStudios(feature), feature.advance];
       if (!isOfStudio && length === 0) return [];
       return [
-        { part, isOfStudio, isUndone: this.#undone.has(feature.name), takesContext: length > ARGUMENTS_BEFORE_CONTEXT },
+        {
+          part,
+          isOfStudio,
+          isRolledBack: this.#rolledBack.has(feature.name),
+          takesContext: length > ARGUMENTS_BEFORE_CONTEXT,
+        },
       ];
     });
   }
 
-  /** Whether undo logs take back all that this feature can change. */
+  /** Whether undo logs take back all that this feature can change. Previews and the rule for held goods depend on it. */
   isUndone({ name }: Feature): boolean {
     return this.#undone.has(name);
+  }
+
+  /** The same after an exception, where a `faultUndoLog` counts too. */
+  isRolledBack({ name }: Feature): boolean {
+    return this.#rolledBack.has(name);
   }
 
   /** It is part of the states from now on. */
@@ -169,14 +183,21 @@ function readerOf(parts: readonly Uint8Array[]): ByteReader {
 }
 
 function undoLogsOf(parts: readonly Part[]): readonly UndoLog[] {
-  return [...new Set(parts.flatMap(({ feature, state }) => feature.undoLog?.(state) ?? []))];
+  return [
+    ...new Set(parts.flatMap(({ feature, state }) => feature.undoLog?.(state) ?? feature.faultUndoLog?.(state) ?? [])),
+  ];
+}
+
+function anyUndoLog(feature: Feature): unknown {
+  return feature.undoLog ?? feature.faultUndoLog;
 }
 
 /** Features with an undo log, if all that they need have one, too. */
-function undoneOf(parts: readonly Part[]): ReadonlySet<string> {
+function withUndoLogs(parts: readonly Part[], undoLogOf: (feature: Feature) => unknown): ReadonlySet<string> {
   const undone = new Set<string>();
   for (const { feature } of parts) {
-    if (feature.undoLog !== undefined && feature.needs.every((needed) => undone.has(needed))) undone.add(feature.name);
+    if (undoLogOf(feature) !== undefined && feature.needs.every((needed) => undone.has(needed)))
+      undone.add(feature.name);
   }
   return undone;
 }
@@ -189,17 +210,11 @@ export function rollbackScopesOf(parts: readonly Part[]): readonly RollbackScope
     for (const set of joined) sets.splice(sets.indexOf(set), 1);
     sets.push(new Set([...joined.flatMap((set) => [...set]), part]));
   }
-  return sets.map((set) => {
-    const own = parts.filter((part) => set.has(part));
-    return new RollbackScope(
-      own,
-      own.some(({ feature }) => mayThrow(feature)),
-    );
-  });
+  return sets.map((set) => new RollbackScope(parts.filter((part) => set.has(part))));
 }
 
 /** A studio's, or whoever's. */
-function mayThrow(feature: Feature): boolean {
+function isStudios(feature: Feature): boolean {
   return feature.name !== EVENTS && isOwnFeature(feature);
 }
 

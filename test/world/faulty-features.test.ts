@@ -16,21 +16,26 @@ import { type Answer, AskedGroup, reasonOf, serviceCommand } from '../support/as
 import { faultyWays, fragile, poked, type Way } from '../support/fragile-feature.ts';
 
 /** Either its undo log takes back what threw, or all states are loaded again. */
-const economy = (isLogged: boolean): readonly Feature[] => [holdings, trade, fragile({ needs: true, isLogged }) as Feature];
+const economy = (isLogged: boolean): readonly Feature[] => [
+  holdings,
+  trade,
+  fragile({ needs: true, isLogged }) as Feature,
+];
 
-for (const isLogged of [true, false]) test(`a call that throws is refused, and nothing that it did, said or emitted is left, ${isLogged ? 'on tables' : 'without an undo log'}`, () => {
-  const group = new AskedGroup(economy(isLogged));
-  group.ask(1, 'holdings.open');
-  group.serve('fragile.serve', { key: 5, how: 'not' });
-  const before = group.machine.snapshot();
-  for (const how of faultyWays) {
-    assert.equal(reasonOf(group.serve('fragile.serve', { key: 6, how })), 'faulty-call', how);
-    assert.deepEqual(group.notices, [], how);
-    assert.deepEqual(group.machine.snapshot(), before, how);
-  }
-  assert.equal(reasonOf(group.serve('fragile.serve', { key: 6, how: 'not' })), 'done');
-  assert.notDeepEqual(group.machine.snapshot(), before);
-});
+for (const isLogged of [true, false])
+  test(`a call that throws is refused, and nothing that it did, said or emitted is left, ${isLogged ? 'on tables' : 'without an undo log'}`, () => {
+    const group = new AskedGroup(economy(isLogged));
+    group.ask(1, 'holdings.open');
+    group.serve('fragile.serve', { key: 5, how: 'not' });
+    const before = group.machine.snapshot();
+    for (const how of faultyWays) {
+      assert.equal(reasonOf(group.serve('fragile.serve', { key: 6, how })), 'faulty-call', how);
+      assert.deepEqual(group.notices, [], how);
+      assert.deepEqual(group.machine.snapshot(), before, how);
+    }
+    assert.equal(reasonOf(group.serve('fragile.serve', { key: 6, how: 'not' })), 'done');
+    assert.notDeepEqual(group.machine.snapshot(), before);
+  });
 
 test('copies come to the same state wherever they begin, whatever throws, and however it is undone', () => {
   const deed = fc.record({
@@ -114,22 +119,22 @@ test('who makes a call throw again and again is refused without it being run, ot
   assert.equal(reasonOf(group.ask(1, 'fragile.add', { key: 1, how: 'not' })), 'done');
 });
 
-test('an exception that no studio can have caused ends the process', () => {
-  const broken = { ...holdings, advance: (_state: unknown) => assert.fail('broken') } as Feature;
-  const group = new AskedGroup([broken, { ...fragile(), events: undefined } as unknown as Feature]);
-  assert.throws(() => group.ask(1, 'holdings.open'), /broken/);
-});
-
 test('a call that answers with a promise is refused, and told as one', () => {
   const asked = fragile();
   const later = { ...asked.commands['serve'], apply: () => Promise.resolve({ kind: 'done', value: null }) };
   const feature = { ...asked, commands: { serve: later } } as unknown as Feature;
   const causes: unknown[] = [];
   const machine = createGroupMachine([feature], undefined, ({ cause }) => causes.push(cause));
-  const command = serviceCommand('fragile.serve', encodeWith(asked.commands['serve']?.args as Schema<unknown>, { key: 1, how: 'not' }));
+  const command = serviceCommand(
+    'fragile.serve',
+    encodeWith(asked.commands['serve']?.args as Schema<unknown>, { key: 1, how: 'not' }),
+  );
   const { reply } = machine.apply({ index: 1, timeMs: 1, command });
   assert.equal(reasonOf(decodeReply(reply) as Answer), 'faulty-call');
-  assert.match(String(causes[0]), /it returned a promise, and neither done\(\.\.\.\) nor rejected\(\.\.\.\): it must decide at once/);
+  assert.match(
+    String(causes[0]),
+    /it returned a promise, and neither done\(\.\.\.\) nor rejected\(\.\.\.\): it must decide at once/,
+  );
 });
 
 function deliverPokes(pokes: readonly (readonly [number, number])[]): Uint8Array {

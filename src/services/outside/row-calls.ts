@@ -80,7 +80,7 @@ function located(
 ): { readonly feature: Correctable | undefined; readonly table: string } {
   const [name = '', table = ''] = of.split('.', 2);
   const feature = features.find((each) => each.name === name);
-  // A stock feature throws at rows that it could not have written, which would end every node of its log.
+  // A stock feature throws at rows that it could not have written.
   const isCorrectable = feature !== undefined && isOwnFeature(feature) && 'editFault' in feature;
   return { feature: isCorrectable ? (feature as Feature & Correctable) : undefined, table };
 }

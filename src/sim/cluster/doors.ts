@@ -68,6 +68,8 @@ export function settingOf(
     entropy: { bytes: (count) => Uint8Array.from({ length: count }, () => random.integer(0, BYTES_MAX - 1)) },
     logger: {
       log(_level, event, { log, at, stack } = {}) {
+        // A real node goes on after a bug of ours. A simulated run must fail at it.
+        if (event === 'stock-feature-threw') throw thrownWith(String(stack));
         if (event === 'feature-threw')
           world.failed?.({ log: String(log), at: String(at), cause: thrownWith(String(stack)) });
       },

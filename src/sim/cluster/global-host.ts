@@ -22,6 +22,7 @@ import { logRules } from '../../services/topology/log-rules.ts';
 import { surroundingsOf } from '../../services/topology/surroundings.ts';
 import { openWitness, type Witness } from '../../services/placement/witness.ts';
 import { decodePeerMessage, type GroupAnswer } from '../../wire/peer.ts';
+import { throwIfStock } from '../../world/faults.ts';
 import { createVersionedMachine } from '../../world/group-machine.ts';
 import { isSagaFeature } from '../../world/sagas/feature.ts';
 import { goingOn } from './copied-state.ts';
@@ -153,7 +154,10 @@ export class GlobalHost {
       const random = this.#random.split(`secrets of ${name} at ${this.#world.queue.nowUs}`);
       const entropy = (count: number): Uint8Array => Uint8Array.from({ length: count }, () => random.integer(0, 255));
       const rules = logRules(group, this.#world, { entropy });
-      const own = createVersionedMachine(rules, surroundingsOf(topology, number), this.#world.failed).machine;
+      const own = createVersionedMachine(rules, surroundingsOf(topology, number), (fault) => {
+        throwIfStock(fault);
+        this.#world.failed?.(fault);
+      }).machine;
       const machine = invariants.watched(this.node, group, goingOn(own, number, this.#world.copied));
       this.machines.set(number, machine);
       const added = groupLoop.add({ number, name, members, machine: this.#inMemory(machine) });

@@ -11,10 +11,9 @@
 // Written by hand, as the ledger is. On tables a message costs a region's log a sixth more. And a player who is refused as too fast
 // has others forgotten who have been silent, while a studio's rule changes nothing when it refuses.
 import { type ByteReader, ByteWriter } from '../../base/bytes.ts';
-import { CowMap } from '../../base/cow-map.ts';
 import { CorruptionError, type Decision, done, rejected } from '../../base/errors.ts';
-import { earlyMs, type Pace, paidAfter } from '../../base/pace.ts';
-import { atOnce, loadedInSlices, type Loading, savedMap, type Slices } from '../../base/slices.ts';
+import type { Pace } from '../../base/pace.ts';
+import { atOnce, type Loading, type Slices } from '../../base/slices.ts';
 import type { EventShape } from '../../wire/events.ts';
 import {
   CHAT_HISTORY_MAX,
@@ -27,24 +26,21 @@ import {
 import { type Infer, integer, list, object } from '../../wire/schema.ts';
 import { RowChanges } from '../row-changes.ts';
 import { atPace, command, type CommandContext, type EventContext, type Feature, query, taker } from '../feature.ts';
+import { UndoLog } from '../tables/undo-log.ts';
+import { Speakers } from './chat-speakers.ts';
 
 export const REGION_CHANNEL = 'region';
 export const WORLD_CHANNEL = 'world';
 export const SAY_PACE: Pace = { everyMs: 1_000, burst: 5 };
-/** Players who spoke a moment ago; beyond it nobody else may until some have been silent. */
-const SPEAKERS_MAX = 100_000;
 
 type History = readonly ChatMessage[];
 
 export interface Chat {
   region: History;
   /** By the number of the region that it was said in, this one's among them. */
-  readonly world: Map<number, History>;
-  /**
-   * When each player will have paid for what he said, at `SAY_PACE`. Who has paid is forgotten; the
-   * order is that of their last messages.
-   */
-  readonly paidAtMs: CowMap<number, number>;
+  world: Map<number, History>;
+  readonly speakers: Speakers;
+  readonly undoLog: UndoLog;
   readonly facts: RowChanges;
 }
 
@@ -67,6 +63,7 @@ export const chat: Feature<Chat> = {
   events: [taker(chatHeard, hear)],
   create,
   advance() {},
+  faultUndoLog: ({ undoLog }) => undoLog,
   save(state, writer) {
     for (const part of atOnce(slices(state))) writer.raw(part);
   },
@@ -81,7 +78,9 @@ export function messagesIn({ region, world }: Chat): readonly (readonly ChatMess
 }
 
 function create(): Chat {
-  return { region: [], world: new Map(), paidAtMs: new CowMap(), facts: new RowChanges() };
+  const undoLog = new UndoLog();
+  const speakers = new Speakers(SAY_PACE, undoLog);
+  return { region: [], world: new Map(), speakers, undoLog, facts: new RowChanges(undoLog) };
 }
 
 function applySay(
@@ -91,7 +90,8 @@ function applySay(
 ): Decision<SentMessage, 'unknown-channel' | 'too-fast'> {
   if (channel !== REGION_CHANNEL && channel !== WORLD_CHANNEL) return rejected('unknown-channel');
   const { player, order: number, nowMs: timeMs, here, tellRegion, emit } = context;
-  if (!maySpeak(state.paidAtMs, player, timeMs)) return rejected('too-fast');
+  if (!state.speakers.maySpeak(player, timeMs)) return rejected('too-fast');
+  noteHistories(state);
   const message: ChatMessage = { channel, region: here.name, number, player, text, timeMs };
   if (channel === REGION_CHANNEL) {
     state.region = lengthened(state.region, message);
@@ -106,21 +106,16 @@ function applySay(
 }
 
 function hear(state: Chat, message: ChatMessage, { origin, tellRegion }: EventContext): void {
+  noteHistories(state);
   remember(state.world, origin, message);
   tellRegion('chat', message);
 }
 
-function maySpeak(paidAtMs: CowMap<number, number>, player: number, nowMs: number): boolean {
-  for (const [speaker, paid] of paidAtMs) {
-    if (paid > nowMs) break;
-    paidAtMs.delete(speaker);
-  }
-  const known = paidAtMs.get(player);
-  if (known === undefined && paidAtMs.size >= SPEAKERS_MAX) return false;
-  if (earlyMs(SAY_PACE, known ?? 0, nowMs) > 0) return false;
-  paidAtMs.delete(player);
-  paidAtMs.set(player, paidAfter(SAY_PACE, known ?? 0, nowMs));
-  return true;
+/** Call it before a history changes. Histories never change in place, so references are enough to restore them. */
+export function noteHistories(state: Chat): void {
+  const [region, world] = [state.region, new Map(state.world)];
+  state.undoLog.begin({ undo: () => void Object.assign(state, { region, world }) }, 0, undefined);
+  state.undoLog.end();
 }
 
 function remember(world: Map<number, History>, origin: number, message: ChatMessage): void {
@@ -152,10 +147,10 @@ const channels = object({
 });
 
 /** The channels are short; speakers may be many. */
-function* slices({ region, world, paidAtMs }: Chat): Slices {
+function* slices({ region, world, speakers }: Chat): Slices {
   const writer = new ByteWriter();
   channels.encode(writer, { region, world: Array.from(world, ([origin, history]) => ({ origin, history })) });
-  return yield* savedMap(writer, paidAtMs, (each, [player, atMs]) => void each.varint(player).varint(atMs));
+  return yield* speakers.slices(writer);
 }
 
 function* load(reader: ByteReader): Loading<Chat> {
@@ -163,8 +158,6 @@ function* load(reader: ByteReader): Loading<Chat> {
   const state: Chat = { ...create(), region, world: new Map(world.map(({ origin, history }) => [origin, history])) };
   if (state.world.size < world.length)
     throw new CorruptionError('what a region said on the world channel is saved twice');
-  yield* loadedInSlices(reader, reader.varint(), () => {
-    state.paidAtMs.set(reader.varint(), reader.varint());
-  });
+  yield* state.speakers.load(reader);
   return state;
 }

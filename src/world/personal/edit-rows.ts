@@ -2,12 +2,11 @@
 //
 // `entry-work` has it done for each rollback scope. The command names each row and its new values, so all copies do the same, whatever their
 // release would look for. Gold and items aren't rows here: only the ledger moves them.
-// Invariant: an edit that doesn't fit its table changes nothing, and never throws.
+// Invariant: an edit that doesn't fit its table changes nothing.
 import { InvalidInputError } from '../../base/errors.ts';
 import type { CommandEnvelope } from '../../wire/command.ts';
 import type { Fact } from '../../wire/audit-log.ts';
 import { areEdits, EDIT_ROWS, editRows, ERASED, type RowEdit } from '../../wire/personal.ts';
-import { isOwnFeature } from '../catalogue.ts';
 import type { Value } from '../tables/slots.ts';
 import { argsOf, mayCommand } from '../replies.ts';
 import { tablesOf } from './find-rows.ts';
@@ -38,12 +37,8 @@ export function holderOf<Part extends HeldFeature>(
   return parts.find((part) => part.feature.name === of || tablesOf(part).some(({ name }) => name === of));
 }
 
-/** Whether the row has changed. `log`: its name. `failed` hears of what a studio's own functions throw at the new values. */
-export function editRow(
-  part: HeldFeature,
-  edit: RowEdit,
-  { log, failed }: { readonly log: string; readonly failed: (cause: unknown) => void },
-): boolean {
+/** Whether the row has changed. `log` is the log's name. If this throws, `entry-work` rolls the edit back. */
+export function editRow(part: HeldFeature, edit: RowEdit, log: string): boolean {
   const table = tablesOf(part).find(({ name }) => name === edit.of);
   if (table === undefined) return editStockRow(part, edit, log);
   const key = edit.key as Value;
@@ -55,9 +50,7 @@ export function editRow(
   } catch (cause) {
     // Tables look at all of it before they change anything.
     if (cause instanceof InvalidInputError) return false;
-    if (!isOwnFeature(part.feature)) throw cause;
-    failed(cause);
-    return false;
+    throw cause;
   }
 }
 

@@ -4,7 +4,7 @@
 import type { PersonalMark, PersonalMarks } from '../../wire/personal-marks.ts';
 import type { PersonalRow, RowEdit } from '../../wire/personal.ts';
 import type { Feature } from '../feature.ts';
-import type { Chat } from '../features/chat.ts';
+import { type Chat, noteHistories } from '../features/chat.ts';
 import type { Ledger } from '../features/ledger.ts';
 import type { Trade } from '../features/trade.ts';
 import type { Table } from '../tables/table.ts';
@@ -129,6 +129,7 @@ export function editStockRow({ feature, state }: HeldFeature, { of, key, set }: 
   if (found === undefined) return false;
   const edited = (history: Chat['region']): Chat['region'] =>
     history.some(isMeant) ? history.map((each) => (isMeant(each) ? { ...each, text } : each)) : history;
+  noteHistories(chat);
   chat.region = edited(chat.region);
   for (const [origin, history] of chat.world) chat.world.set(origin, edited(history));
   // The archive has each message by the region in which it was said.
