@@ -1,6 +1,7 @@
 // `npm run bench -- JOURNEY [ROUNDS] [CAUSES]`: measures one journey on this machine and prints the figures.
 import { rmSync } from 'node:fs';
 import { endLeft, markStarted } from '../tools/end-left.ts';
+import { benchAccounts } from './accounts.ts';
 import { benchArchive } from './archive.ts';
 import { benchBan } from './ban.ts';
 import { benchCheckpoints } from './checkpoints.ts';
@@ -45,6 +46,8 @@ interface Journey {
 
 const [journey = '', rounds = '', ...words] = process.argv.slice(2);
 const journeys: Record<string, Journey> = {
+  /** Its words are numbers of accounts. */
+  accounts: { rounds: 1, run: benchAccounts },
   archive: { rounds: 3, run: benchArchive },
   /** Its rounds are bans in each case. Its words are cases: see there. */
   ban: { rounds: 5, run: benchBan },

@@ -88,6 +88,7 @@ export class TablePlans {
                   ...former(part, each.formerly),
                   isFrozen: plan.isStock !== true,
                   isOrdered: plan.isStock !== true,
+                  ...plan.storage?.[part],
                 },
                 plan.saved?.tables[part],
               ),

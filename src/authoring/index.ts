@@ -7,6 +7,6 @@ export { holdings, ledger } from './holdings.ts';
 export { playerNames } from './player-names.ts';
 export { event, eventTo, push } from './push.ts';
 export { reject } from './reject.ts';
-export { type StockFeature, stockFeature } from './stock-feature.ts';
+export { type StockFeature, stockFeature, storedAs } from './stock-feature.ts';
 export { table } from './table.ts';
 export { column, keptSchema, type ObjectOf, schemaOf, t } from '../wire/columns.ts';

@@ -3,7 +3,7 @@
 // `feature.ts` collects it step by step, `world.ts` makes today's `Feature` of it.
 import type { EventShape } from '../wire/events.ts';
 import type { NeededStates } from '../world/feature.ts';
-import type { Fields } from '../world/tables/plan.ts';
+import type { Fields, Plan } from '../world/tables/plan.ts';
 import type { Answered } from './call.ts';
 import type { Guarantee, Parts } from './context.ts';
 import type { Spending, Taken } from './takes.ts';
@@ -73,7 +73,12 @@ export interface SavedState {
   readonly duePerEntry?: number | undefined;
 }
 
+/** How a stock feature keeps a table in memory. This changes neither its answers nor its saved bytes. */
+export type Storage = Pick<Plan<Fields>, 'isPacked' | 'ordered'>;
+
 export interface FeaturePlan {
+  /** By table. Only stock features have it. */
+  readonly storage?: Readonly<Record<string, Storage>>;
   /** Says which corrections apply to the feature: see `base/api-level.ts`. */
   readonly apiLevel: number;
   readonly guarantee: Guarantee;

@@ -12,7 +12,7 @@ import type { Described } from './logged-calls.ts';
 import { loggedFeature } from './logged-feature.ts';
 import { mergingFeature } from './merging-feature.ts';
 import { Names } from './names.ts';
-import type { SomeFeature } from './plan.ts';
+import type { SomeFeature, Storage } from './plan.ts';
 
 /** The type says what it offers players. */
 export type StockFeature<F> = (F extends { readonly guarantee: Merging } ? ConvergentFeature : Feature<FeatureState>) &
@@ -25,6 +25,14 @@ export function stockFeature<F extends SomeFeature>(
   methods?: (parts: ReadParts<F['parts']>) => object,
 ): StockFeature<F> {
   return made(name, feature, methods) as unknown as StockFeature<F>;
+}
+
+/** The same feature, with some of its tables kept in less memory. */
+export function storedAs<F extends SomeFeature>(
+  feature: F,
+  storage: { readonly [Table in keyof F['parts']]?: Storage },
+): F {
+  return { ...feature, '~plan': { ...feature['~plan'], storage } };
 }
 
 function made(name: string, feature: SomeFeature, methods: Described['methods']): unknown {

@@ -61,6 +61,8 @@ export interface Plan<Columns, Key extends keyof Columns = keyof Columns> {
    * features. Their authors know this, and their hot path saves 0.1 microseconds a row.
    */
   readonly isFrozen?: boolean;
+  /** Saves memory, and makes each read slower: see `row-packing.ts`. Only for rows that aren't frozen. */
+  readonly isPacked?: boolean;
 }
 
 /** The columns of the key. */

@@ -59,8 +59,21 @@ export class RowForm {
     return this.isFrozen && column.isNested ? deepFrozen(checked) : checked;
   }
 
+  /** The numbers and texts that the archive keeps of a row. */
+  archived(row: AnyRow): Record<string, number | string> {
+    const values: Record<string, number | string> = {};
+    for (const { name, isTold, isKey } of this.columns) {
+      const value = row[name];
+      if (!isTold || isKey || value === null) continue;
+      values[name] = typeof value === 'number' || typeof value === 'string' ? value : JSON.stringify(value);
+    }
+    return values;
+  }
+
   #noColumn(name: string): InvalidInputError {
-    return new InvalidInputError(`${this.#table} has no column ${shown(name)}: it has ${[...this.#byName.keys()].join(', ')}`);
+    return new InvalidInputError(
+      `${this.#table} has no column ${shown(name)}: it has ${[...this.#byName.keys()].join(', ')}`,
+    );
   }
 }
 
@@ -106,15 +119,24 @@ const FOUND_BY = ['integer', 'text', 'word', 'flag'];
 export function columnsOf(plan: Plan<Fields>): readonly Column[] {
   const { name: table, unique = [], by = [], ordered = [], timer, told, many, manyOf } = plan;
   const keys = keysOf(plan);
-  const indexed = new Set<string>([...keys, ...unique, ...by, ...ordered, ...(timer === undefined ? [] : [timer.column, timer.of])]);
+  const indexed = new Set<string>([
+    ...keys,
+    ...unique,
+    ...by,
+    ...ordered,
+    ...(timer === undefined ? [] : [timer.column, timer.of]),
+  ]);
   for (const name of indexed) {
-    if (!Object.hasOwn(plan.columns, name)) throw new InvalidInputError(`${table} has no column "${name}" to find rows by`);
+    if (!Object.hasOwn(plan.columns, name))
+      throw new InvalidInputError(`${table} has no column "${name}" to find rows by`);
   }
   return Object.entries(plan.columns).map(([name, schema]) => {
     const form = formOf(schema);
     const isIndexed = indexed.has(name);
     if (isIndexed && !FOUND_BY.includes(unwrapped(form).kind)) {
-      throw new InvalidInputError(`rows of ${table} can't be found by "${name}": it must be a number, text, word or flag`);
+      throw new InvalidInputError(
+        `rows of ${table} can't be found by "${name}": it must be a number, text, word or flag`,
+      );
     }
     return {
       ...columnOf(table, name, schema),
@@ -129,24 +151,39 @@ export function columnsOf(plan: Plan<Fields>): readonly Column[] {
 
 /** One that nobody finds rows by. */
 export function columnOf(table: string, name: string, schema: Schema<unknown>): Column {
-  if (name in Object.prototype) throw new InvalidInputError(`a column of ${table} can't be named "${name}": choose another name`);
+  if (name in Object.prototype)
+    throw new InvalidInputError(`a column of ${table} can't be named "${name}": choose another name`);
   const form = formOf(schema);
   const { min, max } = form.kind === 'integer' ? form : { min: 1, max: 0 };
   const isNested = ['list', 'object', 'any'].includes(unwrapped(form).kind);
-  return { name, path: `${table}.${name}`, schema, isKey: false, isIndexed: false, isUnique: false, isInMany: false, isTold: true, isNested, min, max };
+  return {
+    name,
+    path: `${table}.${name}`,
+    schema,
+    isKey: false,
+    isIndexed: false,
+    isUnique: false,
+    isInMany: false,
+    isTold: true,
+    isNested,
+    min,
+    max,
+  };
 }
 
 /** The value as the column keeps it; throws `InvalidInputError` for one that would be saved as another. */
 export function valueIn(column: Column, value: unknown): unknown {
   // Adding zero turns -0 into 0.
-  if (typeof value === 'number' && value >= column.min && value <= column.max && Number.isSafeInteger(value)) return value + 0;
+  if (typeof value === 'number' && value >= column.min && value <= column.max && Number.isSafeInteger(value))
+    return value + 0;
   return column.schema.parse(value, column.path);
 }
 
 /** With everything within it. Bytes can't be frozen, so rows of studios don't have them. */
 export function deepFrozen<Thing>(thing: Thing): Thing {
   if (typeof thing !== 'object' || thing === null || Object.isFrozen(thing)) return thing;
-  if (ArrayBuffer.isView(thing)) throw new InvalidInputError('bytes can be changed in place: keep them as text or as a list of numbers');
+  if (ArrayBuffer.isView(thing))
+    throw new InvalidInputError('bytes can be changed in place: keep them as text or as a list of numbers');
   for (const inner of Object.values(thing)) deepFrozen(inner);
   return Object.freeze(thing);
 }

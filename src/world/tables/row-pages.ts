@@ -2,6 +2,8 @@
 //
 // A snapshot keeps the list of pages. From then on the first write to a page copies it, so a snapshot never changes. When a
 // table's columns change, its rows take no time: a page that is touched gets today's columns, and `renew` does the others.
+import type { RowPacking } from './row-packing.ts';
+
 export const PAGE_BITS = 8;
 const PAGE: number = 1 << PAGE_BITS;
 const PAGE_MASK: number = PAGE - 1;
@@ -13,7 +15,9 @@ interface Page {
   readonly changes: number;
   /** The slot of the next row; -1 behind the last. */
   readonly next: number[];
-  readonly rows: (object | undefined)[];
+  readonly rows: (object | string | undefined)[];
+  /** If the page has one, its rows are packed by it. */
+  readonly packing: RowPacking | undefined;
 }
 
 /** What a row of former columns is under those that came next. */
@@ -23,6 +27,7 @@ export class RowPages<Row extends object> {
   #pages: Page[] = [];
   #changes: readonly ChangedRow[] = [];
   readonly #isFrozen: boolean;
+  readonly #packing: RowPacking | undefined;
   #snapshots = 0;
   /** Snapshots that are still read. */
   #readers = 0;
@@ -30,7 +35,8 @@ export class RowPages<Row extends object> {
   #keptBelow = 0;
 
   /** `isFrozen`: rows that get a new column are frozen like all others. */
-  constructor(isFrozen: boolean) {
+  constructor(isFrozen: boolean, packing?: RowPacking) {
+    this.#packing = packing;
     this.#isFrozen = isFrozen;
   }
 
@@ -39,7 +45,7 @@ export class RowPages<Row extends object> {
   }
 
   row(slot: number): Row {
-    return this.#page(slot >>> PAGE_BITS).rows[slot & PAGE_MASK] as Row;
+    return rowIn(this.#page(slot >>> PAGE_BITS), slot) as Row;
   }
 
   next(slot: number): number {
@@ -47,7 +53,8 @@ export class RowPages<Row extends object> {
   }
 
   setRow(slot: number, row: Row | undefined): void {
-    this.#writable(slot >>> PAGE_BITS).rows[slot & PAGE_MASK] = row;
+    const { rows, packing } = this.#writable(slot >>> PAGE_BITS);
+    rows[slot & PAGE_MASK] = packing === undefined || row === undefined ? row : packing.pack(row);
   }
 
   setNext(slot: number, next: number): void {
@@ -59,7 +66,7 @@ export class RowPages<Row extends object> {
     while (slot >= this.slots) {
       const next = new Array<number>(PAGE).fill(-1);
       const rows = new Array<undefined>(PAGE).fill(undefined);
-      this.#pages.push({ since: this.#snapshots, changes: this.#changes.length, next, rows });
+      this.#pages.push({ since: this.#snapshots, changes: this.#changes.length, next, rows, packing: this.#packing });
     }
   }
 
@@ -68,7 +75,7 @@ export class RowPages<Row extends object> {
    * the other. A snapshot of these that is still read stays whole.
    */
   successor(isFrozen: boolean, change?: ChangedRow): RowPages<Row> {
-    const next = new RowPages<Row>(isFrozen);
+    const next = new RowPages<Row>(isFrozen, change === undefined ? this.#packing : undefined);
     next.#pages = this.#pages.slice();
     next.#changes = change === undefined ? this.#changes : [...this.#changes, change];
     next.#snapshots = this.#snapshots;
@@ -103,13 +110,12 @@ export class RowPages<Row extends object> {
       return (pages[place] = this.#renewed(page, changes));
     };
     return {
-      row: (slot) => pageOf(slot).rows[slot & PAGE_MASK] as Row,
+      row: (slot) => rowIn(pageOf(slot), slot) as Row,
       *rowsFrom(first) {
-        for (let slot = first; slot >= 0; ) {
-          const { rows, next } = pageOf(slot);
-          const at = slot & PAGE_MASK;
-          yield rows[at] as Row;
-          slot = next[at] as number;
+        for (let slot = first; slot >= 0;) {
+          const page = pageOf(slot);
+          yield rowIn(page, slot) as Row;
+          slot = page.next[slot & PAGE_MASK] as number;
         }
       },
       end: () => {
@@ -128,19 +134,27 @@ export class RowPages<Row extends object> {
   #writable(place: number): Page {
     const page = this.#page(place);
     if (page.since >= this.#keptBelow) return page;
-    const { changes, next, rows } = page;
-    return (this.#pages[place] = { since: this.#snapshots, changes, next: next.slice(), rows: rows.slice() });
+    const { changes, next, rows, packing } = page;
+    return (this.#pages[place] = { since: this.#snapshots, changes, next: next.slice(), rows: rows.slice(), packing });
   }
 
-  #renewed({ since, changes, next, rows }: Page, to: number): Page {
+  /** The new page is not packed, because the packing knows only the former columns. */
+  #renewed(page: Page, to: number): Page {
+    const { since, changes, next, rows } = page;
     const due = this.#changes.slice(changes, to);
-    const renewed = rows.map((row) => {
+    const renewed = rows.map((_, at) => {
+      const row = rowIn(page, at);
       if (row === undefined) return undefined;
       const today = due.reduce((former, change) => change(former), row);
       return this.#isFrozen ? Object.freeze(today) : today;
     });
-    return { since, changes: to, next, rows: renewed };
+    return { since, changes: to, next, rows: renewed, packing: undefined };
   }
+}
+
+function rowIn({ rows, packing }: Page, slot: number): object | undefined {
+  const row = rows[slot & PAGE_MASK];
+  return typeof row === 'string' ? packing?.unpack(row) : row;
 }
 
 export interface PagesSnapshot<Row> {

@@ -3,6 +3,7 @@ import { InvalidInputError } from '../../base/errors.ts';
 import { type ChangedColumn, withKey } from './changed-columns.ts';
 import type { ComingIndexes, ComingPlan } from './coming-indexes.ts';
 import { RowKey } from './compound-key.ts';
+import { HashedIndex } from './hashed-index.ts';
 import { OrderedIndex } from './ordered-index.ts';
 import { type Fields, keyName, keysOf, ordersOf, type Plan } from './plan.ts';
 import { RingIndex } from './ring-index.ts';
@@ -14,6 +15,10 @@ type Row = Readonly<Record<string, Value>>;
 export type ManyValues = readonly (readonly Value[])[];
 
 const NONE: ManyValues = [];
+
+interface RowsBySlot {
+  row(slot: number): object;
+}
 
 interface IndexedColumn {
   readonly name: string;
@@ -40,7 +45,11 @@ export class TableIndexes {
   readonly #key: RowKey;
   readonly #columns: readonly IndexedColumn[];
   readonly #ordered: OrderedColumn[];
-  readonly #many: readonly { readonly name: string; readonly valuesOf: (row: never) => readonly Value[]; readonly index: ManyIndex }[];
+  readonly #many: readonly {
+    readonly name: string;
+    readonly valuesOf: (row: never) => readonly Value[];
+    readonly index: ManyIndex;
+  }[];
   readonly #turnOf: TurnOf;
   /** Hears of each change, and answers nobody yet. */
   coming: ComingIndexes | undefined;
@@ -54,12 +63,23 @@ export class TableIndexes {
     this.#key = new RowKey(keysOf(plan));
     this.#turnOf = turnOf;
     this.#columns = [
-      ...unique.map((name) => ({ name, index: given?.value('unique', name) ?? new UniqueIndex() })),
-      ...by.filter((name) => !unique.includes(name)).map((name) => ({ name, index: given?.value('by', name) ?? new RingIndex(turnOf) })),
+      ...unique.map((name) => ({ name, index: given?.value('unique', name) ?? uniqueIndexOf(plan) })),
+      ...by
+        .filter((name) => !unique.includes(name))
+        .map((name) => ({ name, index: given?.value('by', name) ?? new RingIndex(turnOf) })),
     ];
-    const inOrderOf = (name: string, of: string): OrderedColumn => ({ name, of, index: given?.ordered(name, of) ?? new OrderedIndex() });
+    const inOrderOf = (name: string, of: string): OrderedColumn => ({
+      name,
+      of,
+      index: given?.ordered(name, of) ?? new OrderedIndex(),
+    });
     const timed = timer === undefined ? [] : [inOrderOf(timer.column, timer.of)];
-    this.#ordered = [...timed, ...ordersOf(plan).filter((name) => name !== timer?.column).map((name) => inOrderOf(name, this.#keyName))];
+    this.#ordered = [
+      ...timed,
+      ...ordersOf(plan)
+        .filter((name) => name !== timer?.column)
+        .map((name) => inOrderOf(name, this.#keyName)),
+    ];
     this.#many = Object.entries(many).map(([name, valuesOf]) => {
       return { name, valuesOf, index: given?.many(name) ?? new ManyIndex(turnOf) };
     });
@@ -129,14 +149,21 @@ export class TableIndexes {
   }
 
   /** The slots of rows with a value, in the order of the rows. */
-  slots(name: string, value: Value): readonly number[] {
+  slots(name: string, value: Value, rows: RowsBySlot): readonly number[] {
     const index = this.#valueIndex(name);
+    if (index instanceof HashedIndex)
+      return index.slots(value).filter((slot) => (rows.row(slot) as Row)[name] === value);
     if (index !== undefined) return index.slots(value);
-    return this.ordered(name).equal(value).sort((a, b) => this.#turnOf(a) - this.#turnOf(b));
+    return this.ordered(name)
+      .equal(value)
+      .sort((a, b) => this.#turnOf(a) - this.#turnOf(b));
   }
 
-  count(name: string, value: Value): number {
-    return this.#valueIndex(name)?.count(value) ?? this.slots(name, value).length;
+  count(name: string, value: Value, rows: RowsBySlot): number {
+    const index = this.#valueIndex(name);
+    return index === undefined || index instanceof HashedIndex
+      ? this.slots(name, value, rows).length
+      : index.count(value);
   }
 
   ordered(name: string): OrderedIndex {
@@ -177,7 +204,8 @@ export class TableIndexes {
     turnOf: TurnOf,
     { columns, coming }: { readonly columns: readonly ChangedColumn[]; readonly coming: ComingIndexes },
   ): TableIndexes {
-    const sourceOf = (name: string): string | undefined => withKey(columns, plan).find((column) => column.name === name)?.source;
+    const sourceOf = (name: string): string | undefined =>
+      withKey(columns, plan).find((column) => column.name === name)?.source;
     const isManySame = Object.entries(plan.many ?? {}).every(([name, valuesOf]) => {
       return this.#many.some((each) => each.name === name && each.valuesOf === valuesOf);
     });
@@ -245,4 +273,8 @@ const FEW_MAX = 8;
 function distinct(values: readonly Value[]): readonly Value[] {
   const isDistinct = values.length <= FEW_MAX && values.every((value, at) => values.indexOf(value) === at);
   return isDistinct ? values : [...new Set(values)];
+}
+
+function uniqueIndexOf({ isPacked }: Plan<Fields>): ValueIndex {
+  return isPacked === true ? new HashedIndex() : new UniqueIndex();
 }

@@ -17,6 +17,7 @@ import type { Bounds } from './ordered-index.ts';
 import { type Fields, keyName, keysOf, type Plan } from './plan.ts';
 import { type AnyRow, RowForm, shown } from './row-form.ts';
 import { RowOrder, type RowPlace } from './row-order.ts';
+import { packingOf } from './row-packing.ts';
 import { RowPages } from './row-pages.ts';
 import { Slots, type Value } from './slots.ts';
 import { TableBytes } from './table-bytes.ts';
@@ -91,7 +92,7 @@ export class Table<Row extends object = object, Key extends Value = Value> {
     this.#undoLog = undoLog;
     this.#form = new RowForm(plan);
     this.#isTold = plan.told?.length !== 0;
-    this.#pages = new RowPages(this.#form.isFrozen);
+    this.#pages = new RowPages(this.#form.isFrozen, packingOf(plan, this.#form.blank));
     this.#order = new RowOrder(this.#pages as RowPages<object>);
     this.#indexes = new TableIndexes(plan, this.#order.turnOf);
     this.#bytes = new TableBytes(plan, this.#form.blank);
@@ -183,7 +184,7 @@ export class Table<Row extends object = object, Key extends Value = Value> {
 
   /** Rows with a value, in the order of all rows; with `part` some of them. */
   by(index: string, value: Value, part?: PartOfRows<Row>): Row[] {
-    const all = this.#indexes.slots(index, value);
+    const all = this.#indexes.slots(index, value, this.#pages);
     if (part === undefined) return all.map((slot) => this.#pages.row(slot));
     const { from = () => true, max } = part;
     let [low, high] = [0, all.length];
@@ -196,7 +197,7 @@ export class Table<Row extends object = object, Key extends Value = Value> {
   }
 
   count(index: string, value: Value): number {
-    return this.#indexes.count(index, value);
+    return this.#indexes.count(index, value, this.#pages);
   }
 
   /** Rows from one value to another, both included, by value; equal ones by key. */
@@ -263,7 +264,7 @@ export class Table<Row extends object = object, Key extends Value = Value> {
     return {
       of: this.name,
       key: this.#key.shown(key),
-      row: row === undefined ? null : (this.plan.archived?.(row as never) ?? this.#archived(row as AnyRow)),
+      row: row === undefined ? null : (this.plan.archived?.(row as never) ?? this.#form.archived(row as AnyRow)),
     };
   }
 
@@ -289,7 +290,7 @@ export class Table<Row extends object = object, Key extends Value = Value> {
     if (column === undefined) return;
     const isKey = of === keyName(this.plan);
     yield* this.#bytes.loadTimers(reader, (subject, atMs) => {
-      const slot = isKey ? this.#keys.get(subject) : (this.#indexes.slots(of, subject)[0] ?? -1);
+      const slot = isKey ? this.#keys.get(subject) : (this.#indexes.slots(of, subject, this.#pages)[0] ?? -1);
       if (slot < 0) throw new CorruptionError(`${this.name} has a timer of ${subject}, which it doesn't have`);
       const before = this.#pages.row(slot) as AnyRow;
       const row = { ...before, [column]: atMs };
@@ -350,16 +351,6 @@ export class Table<Row extends object = object, Key extends Value = Value> {
     };
   }
 
-  #archived(row: AnyRow): Fact['row'] {
-    const values: Record<string, number | string> = {};
-    for (const { name, isTold, isKey } of this.#form.columns) {
-      const value = row[name];
-      if (!isTold || isKey || value === null) continue;
-      values[name] = typeof value === 'number' || typeof value === 'string' ? value : JSON.stringify(value);
-    }
-    return values;
-  }
-
   #timers(): ReturnType<TableIndexes['ordered']> | undefined {
     return this.plan.timer === undefined ? undefined : this.#indexes.ordered(this.plan.timer.column);
   }
@@ -410,7 +401,7 @@ export class Table<Row extends object = object, Key extends Value = Value> {
   }
 
   #mustBeFree({ name, path }: Column, value: Value): void {
-    if (value === null || this.#indexes.count(name, value) === 0) return;
+    if (value === null || this.#indexes.count(name, value, this.#pages) === 0) return;
     throw new InvalidInputError(`another row has the ${path} ${shown(value)} already: look with by() first`);
   }
 
