@@ -43,6 +43,7 @@ import {
   RESTORED,
 } from '../runtime/copy-journal.ts';
 import { OUTCOMES_FOLDER } from '../runtime/outcomes/outcome-files.ts';
+import { watchHeap } from '../adapters/node/heap.ts';
 import { Journal } from '../runtime/journal.ts';
 import type { LogStep } from '../services/calls/operation.ts';
 import type { NodeDoors, Storage } from '../services/node-role.ts';
@@ -198,6 +199,7 @@ function machineOf({ data }: NodeOptions, proofs: Proofs): NodeDoors['machine'] 
   return {
     pid: process.pid,
     residentBytes: () => process.memoryUsage.rss(),
+    heap: watchHeap(),
     disk: () => diskRoom(data),
     trouble: () => proofs.trouble(),
   };

@@ -161,6 +161,11 @@ export class AppliedState {
     return this.#checkpoint?.index ?? 0;
   }
 
+  /** The size of the state when it was last saved, loaded or hashed. */
+  get stateBytes(): number {
+    return this.#stateBytes;
+  }
+
   /** By the log's time of this moment, which never runs back here. */
   query(request: Uint8Array): TappedQuery {
     this.#shownTimeMs = Math.max(this.#shownTimeMs, this.#appliedTimeMs, this.#logTimeMs);

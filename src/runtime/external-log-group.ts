@@ -41,7 +41,10 @@ const TOLD_BYTES_MAX: number = 64 * 1024;
 
 type Answer = (answer: GroupAnswer) => void;
 
-export interface ExternalLogGroupOptions extends Omit<AppliedStateOptions, 'wake' | 'guarded' | 'journal' | 'limits' | 'log'> {
+export interface ExternalLogGroupOptions extends Omit<
+  AppliedStateOptions,
+  'wake' | 'guarded' | 'journal' | 'limits' | 'log'
+> {
   /** As they are at each moment: nodes are replaced. */
   readonly members: readonly NodeId[];
   readonly log: CommandLog;
@@ -98,7 +101,14 @@ export class ExternalLogGroup implements OperatedGroup, RuledLog {
     const guarded = (work: () => void): void => this.#loop.guarded(work);
     const journal = { compact: (): void => {}, renew: (): void => {} };
     this.#state = new AppliedState(
-      { ...options, limits: options.limits ?? GROUP_LIMITS, journal, log: this.#entries, guarded, wake: () => this.#loop.wake() },
+      {
+        ...options,
+        limits: options.limits ?? GROUP_LIMITS,
+        journal,
+        log: this.#entries,
+        guarded,
+        wake: () => this.#loop.wake(),
+      },
       restored,
     );
     this.#states = new StateTransfers({
@@ -177,7 +187,8 @@ export class ExternalLogGroup implements OperatedGroup, RuledLog {
 
   changeRules(): boolean {
     const { leads } = this.#head;
-    const isUnderWay = leads > 0 && this.#rulesBarrier.appendIn(leads, (command, answer) => this.#enter(command, answer));
+    const isUnderWay =
+      leads > 0 && this.#rulesBarrier.appendIn(leads, (command, answer) => this.#enter(command, answer));
     if (isUnderWay) this.#loop.wake();
     return isUnderWay;
   }
@@ -230,6 +241,7 @@ export class ExternalLogGroup implements OperatedGroup, RuledLog {
       snapshot: this.#entries.saved,
       stateHash: this.#state.stateHash,
       hashedIndex: this.#state.hashedIndex,
+      stateBytes: this.#state.stateBytes,
       oldestMs: this.#state.oldestMs,
       waiting: this.#calls.waiting,
       reads: this.#readsServed,

@@ -61,9 +61,7 @@ export interface PeerListener {
 }
 
 /** How a batch fared. `unknown`: it may still arrive, and must be published again. */
-export type Published =
-  | { readonly kind: 'taken'; readonly upTo: number }
-  | { readonly kind: 'unknown' };
+export type Published = { readonly kind: 'taken'; readonly upTo: number } | { readonly kind: 'unknown' };
 
 /**
  * Carries events from one log of the world to another: at least once, and in order as long as the caller
@@ -97,6 +95,14 @@ export interface ArchiveBatch {
   readonly lines: readonly AuditLine[];
   /** No member had all lines between: some may be missing. */
   readonly hasGap?: boolean;
+}
+
+/** The JavaScript heap of a node's process. */
+export interface HeapUse {
+  /** Garbage doesn't count. */
+  readonly liveBytes: number;
+  /** The process ends if it needs more. */
+  readonly limitBytes: number;
 }
 
 /** On the disk where a node keeps its data. */
@@ -140,9 +146,15 @@ export interface Archive {
   /** The lines with moves of the next entries beyond a place, in the order of the log; none at its end. */
   lines(log: string, after: number): Promise<EngineAnswer<readonly AuditLine[]>>;
   /** What players had at a place with so many moves between it and a time; place 0 where there are fewer. */
-  balancesBefore(log: string, before: { readonly atMs: number; readonly moves: number }): Promise<EngineAnswer<ArchivedBalances>>;
+  balancesBefore(
+    log: string,
+    before: { readonly atMs: number; readonly moves: number },
+  ): Promise<EngineAnswer<ArchivedBalances>>;
   /** All lines with moves of an item or a player, in no order; of other moves in them nothing is said. */
-  story(subject: { readonly kind: 'player' | 'item'; readonly id: number }): Promise<EngineAnswer<readonly LoggedLine[]>>;
+  story(subject: {
+    readonly kind: 'player' | 'item';
+    readonly id: number;
+  }): Promise<EngineAnswer<readonly LoggedLine[]>>;
   /** The first column of a query that somebody typed: whatever it says, it changes nothing. */
   numbers(select: string): Promise<EngineAnswer<readonly number[]>>;
   /** Rows of a feature's own table, named as `feature.table`, in which one of these texts stands in the column. */
@@ -352,7 +364,11 @@ export interface Issuers {
   /** The issuer's page on which the player logs in. */
   pageFor(logIn: IssuerLogIn, began: BrowserLogIn): Promise<Outcome<string>>;
   /** Who came back from that page. `address`: where the browser was sent, with the issuer's code in it. */
-  identityBack(logIn: IssuerLogIn, began: BrowserLogIn, back: { readonly address: string; readonly atMs: number }): Promise<Outcome<Identity>>;
+  identityBack(
+    logIn: IssuerLogIn,
+    began: BrowserLogIn,
+    back: { readonly address: string; readonly atMs: number },
+  ): Promise<Outcome<Identity>>;
   /** Renews the issuer's keys when it is time. Call it often: players then never wait for them. */
   renew(logIn: IssuerLogIn): void;
   /** What an operator should know of the issuer; `undefined` while it answers. */

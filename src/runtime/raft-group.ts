@@ -230,6 +230,7 @@ export class RaftGroup implements OperatedGroup, RuledLog {
       snapshot: raft.snapshot.index,
       stateHash: this.#state.stateHash,
       hashedIndex: this.#state.hashedIndex,
+      stateBytes: this.#state.stateBytes,
       oldestMs: this.#state.oldestMs,
       waiting: this.#proposals.size + this.#reads.size,
       reads: this.#readsServed,

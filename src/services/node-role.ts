@@ -14,6 +14,7 @@ import type {
   DiskRoom,
   Disk,
   Entropy,
+  HeapUse,
   Issuers,
   Logger,
   Peers,
@@ -41,6 +42,7 @@ import type {
 } from '../wire/status.ts';
 import type { LogStep, LogStepDone } from './calls/operation.ts';
 import type { OutcomeChecks } from './outcome-checks.ts';
+import type { PlayerRoom } from './player-room.ts';
 import type { Preparations } from './preparations.ts';
 import type { Releases } from './releases.ts';
 import type { Incarnations } from './topology/incarnations.ts';
@@ -77,6 +79,8 @@ export interface NodeDoors {
   readonly machine: {
     readonly pid: number;
     residentBytes(): number;
+    /** Absent where nodes share a process. */
+    readonly heap?: () => HeapUse;
     /** `undefined` where the disk does not say; absent where there is none. */
     readonly disk?: () => DiskRoom | undefined;
     /** What is wrong with what the machine was given for this node, for its operator. */
@@ -134,6 +138,8 @@ export interface NodeSetting extends GivenSetting {
   readonly preparations?: Preparations | undefined;
   /** Absent in simulated worlds, which compare their copies themselves. */
   readonly outcomeChecks?: OutcomeChecks | undefined;
+  /** Absent in simulated worlds, which never fill up. */
+  readonly playerRoom?: PlayerRoom | undefined;
   /** Where anything of this node tells the operator what is wrong. */
   readonly troubles: Troubles;
 }

@@ -16,6 +16,8 @@ import { metricsText } from './metrics.ts';
 import { describedWorld, type DescribedWorld } from './calls/described-world.ts';
 import { AuditRoom } from './audit-room.ts';
 import { OutcomeChecks } from './outcome-checks.ts';
+import { nodeSizes } from './node-sizes.ts';
+import { PlayerRoom } from './player-room.ts';
 import { Preparations } from './preparations.ts';
 import { Releases } from './releases.ts';
 import type { GivenSetting, NodeRole, NodeSetting } from './node-role.ts';
@@ -24,7 +26,7 @@ import { RecentMax } from '../base/recent-max.ts';
 import { openRegionNode } from './region-node.ts';
 import { KnownTopology, lostSentence } from './topology/lineage.ts';
 import { featuresNow } from './topology/log-rules.ts';
-import { ageOf, lostIn, nodePlan, type Topology } from './topology/topology.ts';
+import { ageOf, lostIn, nodePlan, regionNodesOf, type Topology } from './topology/topology.ts';
 import { watchEngine } from './watch-engine.ts';
 
 const READY_POLL_MS = 10;
@@ -74,7 +76,7 @@ export interface WorldNode {
 
 /** The topology must be one that `validateTopology` finds no fault with. */
 export function startWorldNode(given: GivenSetting, version: string): WorldNode {
-  const { setting, known, common, preparations, outcomeChecks } = sharedParts(given, version);
+  const { setting, known, common, preparations, outcomeChecks, playerRoom } = sharedParts(given, version);
   const { node, doors, troubles, releases } = setting;
   const { clock } = doors;
   const { name, kind } = nodePlan(known.now, node);
@@ -88,6 +90,7 @@ export function startWorldNode(given: GivenSetting, version: string): WorldNode 
   common.start();
   role.start();
   outcomeChecks.start();
+  playerRoom.start(() => nodeSizes(setting, role));
   audit?.start();
   const status = (): NodeStatus => statusOf(setting, role, { known, lateness, archive, audit, version, startedAtMs });
   return {
@@ -118,6 +121,7 @@ export function startWorldNode(given: GivenSetting, version: string): WorldNode 
       lateness.stop();
       archive?.stop();
       audit?.stop();
+      playerRoom.stop();
       preparations.stop();
       common.stop();
       await role.stop();
@@ -133,6 +137,7 @@ interface SharedParts {
   readonly common: CommonClock;
   readonly preparations: Preparations;
   readonly outcomeChecks: OutcomeChecks;
+  readonly playerRoom: PlayerRoom;
 }
 
 /** Makes the parts that every kind of node has, and that its role needs. */
@@ -150,8 +155,9 @@ function sharedParts(given: GivenSetting, version: string): SharedParts {
   const releases = releasesFor(given, { peers, known, release: version });
   const preparations = preparationsFor(doors, { self: node, known, releases });
   const outcomeChecks = outcomeChecksFor(doors, { self: node, known, troubles });
-  const setting = settingOf({ ...given, doors, troubles, releases, preparations, outcomeChecks }, known);
-  return { setting, known, common, preparations, outcomeChecks };
+  const playerRoom = new PlayerRoom({ ...doors, troubles, gateways: () => gatewaysToTell(known.now, node) });
+  const setting = settingOf({ ...given, doors, troubles, releases, preparations, outcomeChecks, playerRoom }, known);
+  return { setting, known, common, preparations, outcomeChecks, playerRoom };
 }
 
 /** What players call now, and what is known of its code. */
@@ -177,6 +183,7 @@ function statusOf(
   },
 ): NodeStatus {
   const { now, others } = o.known;
+  const heap = machine.heap?.();
   const { name, kind } = nodePlan(now, node);
   return {
     node,
@@ -188,6 +195,8 @@ function statusOf(
     uptimeMs: clock.monotonicMs() - o.startedAtMs,
     ready: role.isReady(),
     residentBytes: machine.residentBytes(),
+    heapBytes: heap?.liveBytes,
+    heapBytesMax: heap?.limitBytes,
     auditLogBytes: o.audit?.room?.auditLogBytes,
     diskFreeBytes: o.audit?.room?.freeBytes,
     loopLateMsMax: o.lateness.read(),
@@ -261,6 +270,11 @@ function outcomeChecksFor(
   return new OutcomeChecks({ self, clock, fail, logger, openDisk, peers, troubles, holders, nameOf });
 }
 
+/** Only global nodes hold what every new player adds to. */
+function gatewaysToTell(topology: Topology, self: NodeId): readonly NodeId[] {
+  return nodePlan(topology, self).kind === 'global' ? regionNodesOf(topology) : [];
+}
+
 function holdersOf({ groups, regions }: Topology, log: number): readonly NodeId[] {
   return (
     groups.find(({ number }) => number === log)?.members ?? regions.find(({ number }) => number === log)?.copies ?? []
@@ -283,6 +297,7 @@ function listenToPeers(setting: NodeSetting, role: NodeRole, common: CommonClock
         else if (message.kind === 'release') setting.releases?.received(from, message);
         else if (message.kind === 'prepared') setting.preparations?.received(from, message);
         else if (message.kind === 'outcomes') setting.outcomeChecks?.received(from, message);
+        else if (message.kind === 'full') setting.playerRoom?.heardFull();
         else role.received(from, message);
       } catch (cause) {
         if (!(cause instanceof InvalidInputError)) throw cause;

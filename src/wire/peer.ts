@@ -80,6 +80,8 @@ export type PeerMessage =
   | { readonly kind: 'release'; readonly release: string; readonly rules: string }
   /** Sent only to nodes that know the same rules: earlier releases can't read it. */
   | { readonly kind: 'prepared'; readonly log: number }
+  /** The sender has no room for more players: see `services/player-room.ts`. Earlier releases can't read it. */
+  | { readonly kind: 'full' }
   /** What the newest entries of a log came to: see `services/outcome-checks.ts`. */
   | { readonly kind: 'outcomes'; readonly format: number; readonly log: number; readonly run: OutcomeRun };
 
@@ -104,6 +106,7 @@ const CLOCK = 41;
 const RELEASE = 42;
 const PREPARED = 43;
 const OUTCOMES = 60;
+const FULL = 61;
 
 /** Throws for something to tell a player that could not be carried, or would be read as another thing. */
 export function mustBeNotice(o: { readonly player: number; readonly push: string; readonly value: unknown }): void {
@@ -154,6 +157,8 @@ export function encodePeerMessage(message: PeerMessage): Uint8Array {
       return writer.u8(RELEASE).text(message.release).text(message.rules).finish();
     case 'prepared':
       return writer.u8(PREPARED).varint(message.log).finish();
+    case 'full':
+      return writer.u8(FULL).finish();
     case 'outcomes':
       return writeRun(writer.u8(OUTCOMES).u8(message.format).varint(message.log), message.run).finish();
   }
@@ -278,6 +283,8 @@ function decodeBody(reader: ByteReader): PeerMessage {
       return { kind: 'release', release: reader.text(RELEASE_MAX), rules: reader.text(RULES_BYTES_MAX) };
     case PREPARED:
       return { kind: 'prepared', log: reader.varint() };
+    case FULL:
+      return { kind: 'full' };
     case OUTCOMES:
       return { kind: 'outcomes', format: reader.u8(), log: reader.varint(), run: readRun(reader) };
     case BEAT:

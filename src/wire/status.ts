@@ -42,6 +42,8 @@ export interface GroupStatus {
   /** CRC-32C of the state right after `hashedIndex`: equal on all replicas at an equal index. */
   readonly stateHash: number;
   readonly hashedIndex: number;
+  /** The size of the state when it was last saved or hashed. Earlier releases don't report it. */
+  readonly stateBytes?: number;
   /** The log's time of the oldest state on this disk; absent where there is none, and in earlier releases. */
   readonly oldestMs?: number | undefined;
   /** Commands and queries that wait for their answer here. */
@@ -199,6 +201,9 @@ export interface NodeStatus {
   readonly uptimeMs: number;
   readonly ready: boolean;
   readonly residentBytes: number;
+  /** The JavaScript heap without its garbage, and its limit. Earlier releases don't report them. */
+  readonly heapBytes?: number | undefined;
+  readonly heapBytesMax?: number | undefined;
   /** What its audit log takes on its disk, and what is free there; absent where the disk does not say. */
   readonly auditLogBytes?: number | undefined;
   readonly diskFreeBytes?: number | undefined;

@@ -38,7 +38,7 @@ export type { Account, HeldItem, Holder } from './holder-view.ts';
 /** Nobody's number: the holder whose locked gold belongs to guilds. */
 const VAULT: PlayerId = playerId(0);
 /** Some 2 GB with a few items each. */
-const HOLDERS_MAX = 4_000_000;
+export const HOLDERS_MAX = 4_000_000;
 const NOTHING = { gold: 0, items: 0 } as const;
 /** Of the kind of an item: every answer and event that tells one has room for so many characters. */
 export const KIND_MAX = 32;

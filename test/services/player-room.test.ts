@@ -1,0 +1,53 @@
+import assert from 'node:assert/strict';
+import test from 'node:test';
+import { nodeId } from '../../src/base/id.ts';
+import { Troubles } from '../../src/runtime/troubles.ts';
+import { CLOSED_MS, LOOK_EVERY_MS, type NodeSizes, PlayerRoom } from '../../src/services/player-room.ts';
+import { decodePeerMessage } from '../../src/wire/peer.ts';
+import { VirtualClock } from '../support/virtual-clock.ts';
+
+const MIB = 2 ** 20;
+const SMALL: NodeSizes = { heap: { liveBytes: 50 * MIB, limitBytes: 1_000 * MIB }, states: [], players: undefined };
+
+/** A global node and a gateway that hears it. */
+function world() {
+  const clock = new VirtualClock();
+  const troubles = new Troubles(clock);
+  const silent = { send() {}, flush() {} };
+  const gateway = new PlayerRoom({ clock, troubles: new Troubles(clock), peers: silent, gateways: () => [] });
+  const send = (_to: number, frame: Uint8Array) => decodePeerMessage(frame).kind === 'full' && gateway.heardFull();
+  let sizes = SMALL;
+  new PlayerRoom({ clock, troubles, peers: { ...silent, send }, gateways: () => [nodeId(6)] }).start(() => sizes);
+  return (changed: Partial<NodeSizes>, forMs = LOOK_EVERY_MS) => {
+    sizes = { ...SMALL, ...changed };
+    clock.advance(forMs);
+    return { said: troubles.list()[0]?.text ?? '', isClosed: gateway.isClosed };
+  };
+}
+
+const LIMITS: Record<string, (percent: number) => Partial<NodeSizes>> = {
+  heap: (percent) => ({ heap: { liveBytes: percent * 10 * MIB, limitBytes: 1_000 * MIB } }),
+  'state of auth': (percent) => ({ states: [{ name: 'auth', bytes: percent * 10.24 * MIB }] }),
+};
+
+for (const [what, at] of Object.entries(LIMITS)) {
+  test(`a growing ${what} is reported early, closes the world at 70 %, and opens it when there is room again`, () => {
+    const look = world();
+    assert.deepEqual(look(at(40)), { said: '', isClosed: false });
+    const warned = look(at(50));
+    assert.match(warned.said, new RegExp(`The ${what} takes \\d+ of \\d+ MiB. Players notice nothing yet`));
+    assert.equal(warned.isClosed, false);
+    const full = look(at(71), 3 * CLOSED_MS);
+    assert.match(full.said, /New players are refused/);
+    assert.equal(full.isClosed, true);
+    assert.deepEqual(look(at(30), CLOSED_MS), { said: '', isClosed: false });
+  });
+}
+
+test('a world takes players up to the last one who can hold goods, and warns long before', () => {
+  const look = world();
+  const nearly = look({ players: { count: 3_999_999, max: 4_000_000 } });
+  assert.match(nearly.said, /3999999 of 4000000 players/);
+  assert.equal(nearly.isClosed, false);
+  assert.equal(look({ players: { count: 4_000_000, max: 4_000_000 } }).isClosed, true);
+});
