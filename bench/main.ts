@@ -17,6 +17,7 @@ import { benchGift } from './gift.ts';
 import { benchLogIns } from './log-ins.ts';
 import { benchLogs } from './logs.ts';
 import { benchMinority } from './minority.ts';
+import { benchOutcomes } from './outcomes.ts';
 import { benchPageFrames } from './page-frames.ts';
 import { benchPageWatchers } from './page-watchers.ts';
 import { benchPromotion } from './promotion.ts';
@@ -61,6 +62,7 @@ const journeys: Record<string, Journey> = {
   csharp: { rounds: 1, run: benchCSharp },
   /** Its words are numbers of clients. */
   sagas: { rounds: 5, run: benchSagas },
+  outcomes: { rounds: 7, run: benchOutcomes },
   saves: { rounds: 10, run: benchSaves },
   sim: { rounds: 5, run: benchSim },
   simulate: { rounds: 5, run: benchSimulate },
