@@ -16,6 +16,7 @@ import type { Notice } from '../protocols/state-machine.ts';
 import type { ReadBound } from '../wire/levels.ts';
 import type { GroupAnswer } from '../wire/peer.ts';
 import type { GroupStatus, MemberStatus } from '../wire/status.ts';
+import { Admission } from './admission.ts';
 import { AppliedState, type AppliedStateOptions, GROUP_LIMITS, type StateLimits, TIME_ENTRY } from './applied-state.ts';
 import type { Inspection, OperatedGroup, ReadPlace, RuledLog } from './group.ts';
 import { BUSY, WaitingAnswers, WaitingCalls } from './external-log-calls.ts';
@@ -67,6 +68,7 @@ export class ExternalLogGroup implements OperatedGroup, RuledLog {
   readonly #state: AppliedState;
   readonly #states: StateTransfers;
   readonly #rulesBarrier: RulesBarrier;
+  readonly #admission: Admission;
   readonly #loop: WakeLoop;
   readonly #calls = new WaitingCalls();
   readonly #answers: WaitingAnswers;
@@ -118,6 +120,11 @@ export class ExternalLogGroup implements OperatedGroup, RuledLog {
       arrived: (state) => this.#install(state),
     });
     this.#rulesBarrier = new RulesBarrier(machine);
+    this.#admission = new Admission({
+      clock,
+      applied: () => this.#state.applied,
+      applicable: () => this.#entries.commit,
+    });
     this.#standings = new MemberProgress(options);
     this.#answers = new WaitingAnswers(this.name, clock, options.troubles);
     this.#head = this.#openHead();
@@ -151,7 +158,9 @@ export class ExternalLogGroup implements OperatedGroup, RuledLog {
     if (this.#rulesBarrier.holdsBack(command, 'command')) {
       return this.#wait({ request: command, answer, askAgain: () => this.propose(command, answer) });
     }
-    this.#calls.command({ body: command, answer });
+    const admitted = this.#admission.admit(command, answer);
+    if (admitted === undefined) return;
+    this.#calls.command({ body: command, answer: admitted.answer });
     this.#loop.wake();
   }
 
@@ -305,13 +314,17 @@ export class ExternalLogGroup implements OperatedGroup, RuledLog {
     });
   }
 
-  #turn(): boolean {
+  #apply(): void {
     this.#state.apply((entry, notices, reply) => {
       this.#tap(entry, reply);
       // As in `raft-group.ts`: an earlier leader may have told the others.
       if (entry.term === this.#head.leads && notices.length > 0) this.#o.onNotices(notices);
       this.#calls.applied(entry, reply);
     });
+  }
+
+  #turn(): boolean {
+    this.#admission.measure(() => this.#apply());
     this.#state.checkpointIfDue();
     this.#serveReads();
     this.#rulesBarrier.askAgain();

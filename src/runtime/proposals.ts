@@ -16,6 +16,8 @@ interface Waiting {
   readonly bytes: number;
   readonly sinceMs: number;
   readonly answer: (answer: GroupAnswer) => void;
+  /** Called when the command is applied, which may be long before it reaches its level. */
+  readonly applied?: () => void;
   /** Known once the command is applied. */
   reply: Uint8Array | undefined;
 }
@@ -35,16 +37,8 @@ export class Proposals {
     return this.#bytes;
   }
 
-  add(
-    level: AckLevel,
-    o: {
-      readonly position: Position;
-      readonly bytes: number;
-      readonly sinceMs: number;
-      answer(answer: GroupAnswer): void;
-    },
-  ): void {
-    const waiting: Waiting = { ...o, answer: (answer) => o.answer(answer), reply: undefined };
+  add(level: AckLevel, o: Omit<Waiting, 'reply'>): void {
+    const waiting: Waiting = { ...o, reply: undefined };
     this.#byLevel[level].push(waiting);
     this.#bytes += waiting.bytes;
     this.#bySequence.set(o.position.sequence, waiting);
@@ -52,7 +46,9 @@ export class Proposals {
 
   applied(sequence: number, reply: Uint8Array): void {
     const waiting = this.#bySequence.get(sequence);
-    if (waiting !== undefined) waiting.reply = reply;
+    if (waiting === undefined) return;
+    waiting.reply = reply;
+    waiting.applied?.();
   }
 
   /** Answers what has been applied and has reached its level. */

@@ -16,14 +16,14 @@ import type { Notice } from '../protocols/state-machine.ts';
 import type { ReadBound } from '../wire/levels.ts';
 import type { GroupAnswer } from '../wire/peer.ts';
 import type { GroupStatus, MemberStatus } from '../wire/status.ts';
+import { Admission, type AdmissionLimits } from './admission.ts';
 import { AppliedState, type AppliedStateOptions, TIME_ENTRY } from './applied-state.ts';
 import type { Inspection, OperatedGroup, ReadPlace, RuledLog } from './group.ts';
 import type { Tap } from './ports.ts';
 import { wentBackText } from './troubles.ts';
 import { RulesBarrier, type WaitingCall } from './rules-barrier.ts';
+import { WorkLine } from './work-line.ts';
 
-/** Commands that wait for their commit here; more are refused, since their answers would be late. */
-export const PROPOSALS_WAITING_MAX = 65_536;
 const RETRY_AFTER_MS = 50;
 
 type Answer = (answer: GroupAnswer) => void;
@@ -35,6 +35,7 @@ interface Proposal {
 
 export interface RaftGroupOptions extends Omit<AppliedStateOptions, 'wake' | 'log'> {
   readonly node: RaftNode;
+  readonly limits: AppliedStateOptions['limits'] & AdmissionLimits;
   /** Tells the loop that this group has something to do. */
   readonly wake: (group: RaftGroup) => void;
   readonly notify: (notices: readonly Notice[]) => void;
@@ -50,6 +51,8 @@ export class RaftGroup implements OperatedGroup, RuledLog {
   readonly #options: RaftGroupOptions;
   readonly #state: AppliedState;
   readonly #rulesBarrier: RulesBarrier;
+  readonly #admission: Admission;
+  readonly #playerReads: WorkLine;
   readonly #proposals: Map<number, Proposal> = new Map();
   readonly #reads: Map<number, { readonly request: Uint8Array; readonly answer: Answer }> = new Map();
   /** Confirmed reads, by the index that must be applied first, in rising order. */
@@ -67,6 +70,9 @@ export class RaftGroup implements OperatedGroup, RuledLog {
     const wake = (): void => options.wake(this);
     this.#state = new AppliedState({ ...options, log: options.node, wake }, restored);
     this.#rulesBarrier = new RulesBarrier(options.machine);
+    const { clock, guarded, limits } = options;
+    this.#admission = new Admission({ clock, limits, applied: () => this.applied, applicable: () => this.node.commit });
+    this.#playerReads = new WorkLine(clock, guarded);
   }
 
   get applied(): number {
@@ -78,11 +84,15 @@ export class RaftGroup implements OperatedGroup, RuledLog {
   }
 
   propose(command: Uint8Array, answer: Answer): void {
-    if (this.#proposals.size >= PROPOSALS_WAITING_MAX)
-      return answer({ kind: 'unavailable', retryAfterMs: RETRY_AFTER_MS });
-    if (this.isLeader && this.#rulesBarrier.holdsBack(command, 'command')) {
+    if (!this.isLeader) return answer(this.#moved());
+    if (this.#rulesBarrier.holdsBack(command, 'command')) {
       return this.#wait({ request: command, answer, askAgain: () => this.propose(command, answer) });
     }
+    const admitted = this.#admission.admit(command, answer);
+    if (admitted !== undefined) this.#append(command, admitted.answer);
+  }
+
+  #append(command: Uint8Array, answer: Answer): void {
     const proposed = this.node.propose(command, this.#options.clock.wallMs());
     if (proposed.kind === 'not-leader') {
       answer(this.#moved());
@@ -176,6 +186,7 @@ export class RaftGroup implements OperatedGroup, RuledLog {
     this.#abandonProposals();
     for (const ticket of [...this.#reads.keys()]) this.#refuseRead(ticket);
     this.#confirmed = [];
+    this.#playerReads.refuseAll();
     this.#rulesBarrier.refuseAll();
   }
 
@@ -202,11 +213,7 @@ export class RaftGroup implements OperatedGroup, RuledLog {
     }
     // What an earlier leader committed it may have told already: players are told at most once.
     const term = this.isLeader ? this.node.term : undefined;
-    this.#state.apply((entry, notices, reply) => {
-      this.#tap(entry, reply);
-      if (entry.term === term && notices.length > 0) this.#options.notify(notices);
-      this.#answer(entry, reply);
-    });
+    this.#admission.measure(() => this.#apply(term));
     this.#serveReads();
     if (effects.snapshotWanted) this.#state.provide();
     this.#state.checkpointIfDue();
@@ -232,10 +239,19 @@ export class RaftGroup implements OperatedGroup, RuledLog {
       hashedIndex: this.#state.hashedIndex,
       stateBytes: this.#state.stateBytes,
       oldestMs: this.#state.oldestMs,
-      waiting: this.#proposals.size + this.#reads.size,
+      waiting: this.#proposals.size + this.#reads.size + this.#playerReads.length,
       reads: this.#readsServed,
       members: this.#members(raft),
     };
+  }
+
+  /** `term`: the one that this copy leads. */
+  #apply(term: number | undefined): void {
+    this.#state.apply((entry, notices, reply) => {
+      this.#tap(entry, reply);
+      if (entry.term === term && notices.length > 0) this.#options.notify(notices);
+      this.#answer(entry, reply);
+    });
   }
 
   #reportRollback(): void {
@@ -299,15 +315,20 @@ export class RaftGroup implements OperatedGroup, RuledLog {
       const read = this.#reads.get(oldest.ticket);
       this.#reads.delete(oldest.ticket);
       if (read === undefined) continue;
-      if (this.#rulesBarrier.holdsBack(read.request, 'query')) {
-        this.#wait({ ...read, askAgain: () => this.query(read.request, read.answer) });
-        continue;
-      }
-      this.#readsServed += 1;
-      const query = this.#state.query(read.request);
-      this.#options.tap?.(this.name, query);
-      read.answer({ kind: 'answered', reply: query.asked.reply });
+      const { request, answer } = read;
+      this.#playerReads.offerQuery(request, answer, () => this.#serveRead(request, answer));
     }
+  }
+
+  /** A confirmed read may be served at any later time: the state only gets newer. */
+  #serveRead(request: Uint8Array, answer: Answer): void {
+    if (this.#rulesBarrier.holdsBack(request, 'query')) {
+      return this.#wait({ request, answer, askAgain: () => this.query(request, answer) });
+    }
+    this.#readsServed += 1;
+    const query = this.#state.query(request);
+    this.#options.tap?.(this.name, query);
+    answer({ kind: 'answered', reply: query.asked.reply });
   }
 
   #refuseRead(ticket: number): void {

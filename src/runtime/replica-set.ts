@@ -8,23 +8,27 @@
 import { InvalidInputError } from '../base/errors.ts';
 import type { NodeId } from '../base/id.ts';
 import { decodeMessage, encodeMessage } from '../protocols/primary/codec.ts';
-import { type CopySummary, type Effects, RegionCopy, type RegionCopyStatus } from '../protocols/primary/copy.ts';
+import { type CopySummary, type Effects, RegionCopy } from '../protocols/primary/copy.ts';
 import type { Appointment } from '../protocols/primary/fencing.ts';
 import type { Envelope, Promised } from '../protocols/primary/messages.ts';
 import { COPY_DEFAULTS, type CopyOptions } from '../protocols/primary/state.ts';
 import type { Entry, Notice, StateMachine } from '../protocols/state-machine.ts';
 import type { AckLevel, ReadBound } from '../wire/levels.ts';
 import { encodePeerMessage, type GroupAnswer } from '../wire/peer.ts';
-import type { CopyPlace, CopyStatus } from '../wire/status.ts';
+import type { CopyStatus } from '../wire/status.ts';
+import { Admission, type AdmissionLimits } from './admission.ts';
 import { AfterFlush } from './journal.ts';
 import { AppliedState, type AppliedStateOptions, COPY_LIMITS, type StateLimits, TIME_ENTRY } from './applied-state.ts';
 import { type CopyStorage, logOfCopy, LostTails, startOfCopy, toJournalMark, toLogWrite } from './copy-journal.ts';
+import { copyStatus } from './copy-status.ts';
+import { HeldNotices } from './held-notices.ts';
 import type { Group, Inspection, ReadPlace, RuledLog } from './group.ts';
 import type { Clock, Logger, Peers, Tap } from './ports.ts';
 import { Proposals } from './proposals.ts';
 import { RulesBarrier, type WaitingCall } from './rules-barrier.ts';
 import { type Troubles, wentBackText } from './troubles.ts';
 import { WakeLoop } from './wake-loop.ts';
+import { TURN_MS_MAX, WorkLine } from './work-line.ts';
 
 /** Commands and reads that wait here; more are refused, since their answers would be late. */
 const WAITING_MAX = 65_536;
@@ -48,7 +52,7 @@ export interface ReplicaSetOptions {
   readonly logger: Logger;
   /** Drawn anew for each start of the process; above 0. */
   readonly life: number;
-  readonly limits?: StateLimits;
+  readonly limits?: StateLimits & AdmissionLimits;
   readonly timing?: Partial<CopyOptions>;
   /** `always`: epoch 1 needs no lease, where no witnesses are there to give one. */
   readonly lease: 'granted' | 'always';
@@ -83,6 +87,8 @@ export class ReplicaSet implements Group, RuledLog {
   readonly #rulesBarrier: RulesBarrier;
   readonly #lostTails: LostTails;
   readonly #afterFlush: AfterFlush<Written>;
+  readonly #admission: Admission;
+  readonly #playerReads: WorkLine;
   readonly #proposals = new Proposals();
   readonly #reads = new Map<
     number,
@@ -131,6 +137,13 @@ export class ReplicaSet implements Group, RuledLog {
       { ...options, ...storage, log, limits, guarded, wake: () => this.#loop.wake() },
       snapshot,
     );
+    this.#admission = new Admission({
+      clock,
+      limits: options.limits,
+      applied: () => this.#state.applied,
+      applicable: () => this.#copy.applicable,
+    });
+    this.#playerReads = new WorkLine(clock, guarded);
     this.#afterFlush = new AfterFlush({
       journal: storage.journal,
       done: (written) => this.#durable(written),
@@ -151,19 +164,26 @@ export class ReplicaSet implements Group, RuledLog {
     const { bytes, size } = this.#proposals;
     const isFull = size >= WAITING_MAX || bytes + command.length > WAITING_BYTES_MAX;
     if (isFull || this.#loop.isStopped) return answer({ kind: 'unavailable', retryAfterMs: RETRY_AFTER_MS });
-    if (this.#copy.isPrimary && this.#rulesBarrier.holdsBack(command, 'command')) {
+    if (!this.#copy.isPrimary) return answer(this.#moved());
+    if (this.#rulesBarrier.holdsBack(command, 'command')) {
       return this.#wait({ request: command, answer, askAgain: () => this.propose(command, answer, level) });
     }
-    const looked = this.#copy.isPrimary ? (this.#options.look?.(command) ?? command) : command;
+    const looked = this.#options.look?.(command) ?? command;
     if ('kind' in looked) return answer(looked);
+    const admitted = this.#admission.admit(command, answer, level);
+    if (admitted === undefined) return;
     const proposed = this.#copy.propose(looked, this.#now());
-    if (proposed.kind === 'not-primary') return answer(this.#moved());
+    if (proposed.kind === 'not-primary') return admitted.answer(this.#moved());
     const sinceMs = this.#options.clock.monotonicMs();
-    this.#proposals.add(level, { position: proposed.position, bytes: command.length, sinceMs, answer });
+    this.#proposals.add(level, { position: proposed.position, bytes: command.length, sinceMs, ...admitted });
     this.#loop.wake();
   }
 
   query(request: Uint8Array, answer: Answer, at: ReadPlace | ReadBound = { kind: 'primary' }): void {
+    this.#playerReads.offerQuery(request, answer, () => this.#beginRead(request, answer, at));
+  }
+
+  #beginRead(request: Uint8Array, answer: Answer, at: ReadPlace | ReadBound): void {
     if (this.#reads.size >= WAITING_MAX || this.#loop.isStopped) {
       answer({ kind: 'unavailable', retryAfterMs: RETRY_AFTER_MS });
       return;
@@ -245,7 +265,7 @@ export class ReplicaSet implements Group, RuledLog {
   status(): CopyStatus {
     return copyStatus(this.#options.self, this.#copy.status, {
       region: this.name,
-      waiting: this.#proposals.size + this.#reads.size,
+      waiting: this.#proposals.size + this.#reads.size + this.#playerReads.length,
       stateHash: this.#state.stateHash,
       hashedSequence: this.#state.hashedIndex,
       oldestMs: this.#state.oldestMs,
@@ -271,8 +291,11 @@ export class ReplicaSet implements Group, RuledLog {
 
   /** A durable write is a step like any other: with a synchronous disk its effects are done at once. */
   #turn(): boolean {
-    let isMore = true;
-    while (isMore) isMore = this.#doEffects(this.#copy.collect());
+    const { clock } = this.#options;
+    const untilMs = clock.monotonicMs() + TURN_MS_MAX;
+    while (this.#doEffects(this.#copy.collect())) {
+      if (clock.monotonicMs() >= untilMs) return true;
+    }
     return this.#state.applied < this.#copy.applicable;
   }
 
@@ -301,16 +324,20 @@ export class ReplicaSet implements Group, RuledLog {
     if (effects.install !== undefined) this.#state.install(toJournalMark(effects.install.mark), effects.install.parts);
     if (effects.stateWanted) this.#state.provide();
     this.#showAll();
-    const applied = this.#state.apply((entry, notices, reply) => {
-      this.#tap(entry, reply);
-      if (reply !== undefined) this.#proposals.applied(entry.index, reply);
-      if (this.#copy.isPrimary && !this.#notices.hold(entry.index, notices)) this.#shownIn = 0;
-    });
+    const applied = this.#admission.measure(() => this.#apply());
     if (applied) this.#copy.noteApplied(this.#state.applied);
     this.#proposals.settle((level) => this.#copy.reached(level));
     this.#notices.notify(this.#copy.reached('quorum'), this.#options.onNotices);
     this.#state.checkpointIfDue();
     return this.#rulesBarrier.askAgain() || applied;
+  }
+
+  #apply(): boolean {
+    return this.#state.apply((entry, notices, reply) => {
+      this.#tap(entry, reply);
+      if (reply !== undefined) this.#proposals.applied(entry.index, reply);
+      if (this.#copy.isPrimary && !this.#notices.hold(entry.index, notices)) this.#shownIn = 0;
+    });
   }
 
   /**
@@ -419,81 +446,4 @@ export class ReplicaSet implements Group, RuledLog {
   #wait(call: WaitingCall): void {
     this.#rulesBarrier.wait(call, this.changeRules());
   }
-}
-
-/** Entries with notices that wait; of more the oldest are forgotten. */
-const HELD_MAX = 10_000;
-
-/**
- * What players are to be told, held until a majority of a region's copies has the entry that says so.
- * A notice is sent at most once. It is dropped if another copy becomes primary first, or if too many wait.
- */
-class HeldNotices {
-  #held: { readonly sequence: number; readonly notices: readonly Notice[] }[] = [];
-
-  get isFull(): boolean {
-    return this.#held.length >= HELD_MAX;
-  }
-
-  /** In the order of the log. False if another one was forgotten for it. */
-  hold(sequence: number, notices: readonly Notice[]): boolean {
-    if (notices.length === 0) return true;
-    this.#held.push({ sequence, notices });
-    if (this.#held.length <= HELD_MAX) return true;
-    this.#held.shift();
-    return false;
-  }
-
-  /** Lets go of everything up to the committed sequence. */
-  notify(committed: number, notify: (notices: readonly Notice[]) => void): void {
-    let reported = 0;
-    for (const { sequence, notices } of this.#held) {
-      if (sequence > committed) break;
-      notify(notices);
-      reported += 1;
-    }
-    if (reported > 0) this.#held.splice(0, reported);
-  }
-
-  forget(): void {
-    this.#held = [];
-  }
-}
-
-/** What the driver adds to what the core knows. */
-type Driven = Pick<CopyStatus, 'region' | 'waiting' | 'stateHash' | 'hashedSequence' | 'oldestMs' | 'lostTails'>;
-
-/** What a copy tells of itself and of the others, in the words of the status that operators read. */
-function copyStatus(self: NodeId, copy: RegionCopyStatus, driven: Driven): CopyStatus {
-  const copies = copy.copies.map((lag): CopyPlace => {
-    const { node, at, entries, isHealthy } = lag;
-    return {
-      node,
-      last: at?.last.sequence,
-      applied: at?.applied,
-      // JSON knows no infinity: what can't be told is left out.
-      lagEntries: entries === Number.POSITIVE_INFINITY ? undefined : entries,
-      lagMs: at === undefined || at.lagMs < 0 ? undefined : at.lagMs,
-      isHealthy,
-      isBlank: at?.isBlank ?? true,
-    };
-  });
-  const own = copies.find(({ node }) => node === self);
-  return {
-    ...driven,
-    role: copy.role,
-    epoch: copy.promised,
-    primary: copy.primary,
-    isServing: copy.isServing,
-    isDeserted: copy.isDeserted,
-    isHealthy: own?.isHealthy ?? copy.isHealthy,
-    last: copy.last.sequence,
-    durable: copy.durable,
-    committed: copy.committed,
-    applied: copy.applied,
-    checkpoint: copy.checkpoint.sequence,
-    lagEntries: own?.lagEntries,
-    lagMs: own?.lagMs,
-    copies,
-  };
 }

@@ -24,14 +24,21 @@ const RETRY_AFTER_MS_MAX = 60_000;
  * - `answered`: decided; the bytes are the state machine's reply. A region adds the epoch of its primary,
  *   so that the reply's place in the log can be told from that of a log that was lost.
  * - `moved`: not the leader, nothing happened; `leader` led `term`, as far as is known there.
- * - `unavailable`: nothing happened (no quorum, too much waiting, leaving).
+ * - `unavailable`: nothing happened (no quorum, too much waiting, leaving). `isOverloaded`: the log has more work than it
+ *   can answer in time, so the asker should send less.
  * - `uncertain`: proposed, and the outcome is not known there. The same command may be asked again.
  */
 export type GroupAnswer =
   | { readonly kind: 'answered'; readonly reply: Uint8Array; readonly epoch?: number }
   | { readonly kind: 'moved'; readonly leader: NodeId | undefined; readonly term: number }
-  | { readonly kind: 'unavailable'; readonly retryAfterMs: number }
+  | { readonly kind: 'unavailable'; readonly retryAfterMs: number; readonly isOverloaded?: true }
   | { readonly kind: 'uncertain' };
+
+type Unavailable = Extract<GroupAnswer, { kind: 'unavailable' }>;
+
+export function overloaded(retryAfterMs: number): Unavailable {
+  return { kind: 'unavailable', retryAfterMs, isOverloaded: true };
+}
 
 export type PeerMessage =
   | LivenessMessage
@@ -220,10 +227,24 @@ function encodeAnswer(writer: ByteWriter, number: number, answer: GroupAnswer): 
         .varint(answer.term)
         .finish();
     case 'unavailable':
-      return writer.u8(UNAVAILABLE).varint(number).varint(answer.retryAfterMs).finish();
+      return writer.u8(UNAVAILABLE).varint(number).varint(packRefusal(answer)).finish();
     case 'uncertain':
       return writer.u8(UNCERTAIN).varint(number).finish();
   }
+}
+
+/**
+ * The lowest bit of the time says whether the log is overloaded. Earlier releases refuse a message with another field,
+ * and read this one as a time that is a millisecond longer.
+ */
+function packRefusal({ retryAfterMs, isOverloaded }: Unavailable): number {
+  const evenMs = 2 * Math.ceil(Math.min(retryAfterMs, RETRY_AFTER_MS_MAX) / 2);
+  return isOverloaded === true ? evenMs + 1 : evenMs;
+}
+
+function unpackRefusal(packed: number): Unavailable {
+  const retryAfterMs = Math.min(packed - (packed % 2), RETRY_AFTER_MS_MAX);
+  return packed % 2 === 1 ? overloaded(retryAfterMs) : { kind: 'unavailable', retryAfterMs };
 }
 
 function readNotice(reader: ByteReader): PeerMessage {
@@ -258,10 +279,8 @@ function decodeBody(reader: ByteReader): PeerMessage {
     }
     case MOVED:
       return readMoved(reader);
-    case UNAVAILABLE: {
-      const [number, retryAfterMs] = [reader.varint(), Math.min(reader.varint(), RETRY_AFTER_MS_MAX)];
-      return { kind: 'answer', number, answer: { kind: 'unavailable', retryAfterMs } };
-    }
+    case UNAVAILABLE:
+      return { kind: 'answer', number: reader.varint(), answer: unpackRefusal(reader.varint()) };
     case UNCERTAIN:
       return { kind: 'answer', number: reader.varint(), answer: { kind: 'uncertain' } };
     case SPACE:

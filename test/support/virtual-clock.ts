@@ -44,6 +44,11 @@ export class VirtualClock implements Clock {
     return this.#timers.length;
   }
 
+  /** Work takes so long: time passes, and nothing else runs meanwhile. */
+  spend(ms: number): void {
+    this.#nowMs += ms;
+  }
+
   /** Runs what was deferred, and what that defers. */
   settle(): void {
     while (this.#deferred.length > 0) {
@@ -74,7 +79,7 @@ export class VirtualClock implements Clock {
       this.#nowMs = Math.max(this.#nowMs, next.atMs);
       next.wake();
     }
-    this.#nowMs = untilMs;
+    this.#nowMs = Math.max(this.#nowMs, untilMs);
   }
 
   /** As on a machine that slept: nothing runs on the way, and all that fell due runs at the end. */

@@ -3,7 +3,13 @@ import test from 'node:test';
 import fc from 'fast-check';
 import { InvalidInputError } from '../../src/base/errors.ts';
 import { nodeId } from '../../src/base/id.ts';
-import { decodePeerMessage, encodePeerMessage, type PeerMessage } from '../../src/wire/peer.ts';
+import {
+  decodePeerMessage,
+  encodePeerMessage,
+  type PeerMessage,
+  type GroupAnswer,
+  overloaded,
+} from '../../src/wire/peer.ts';
 
 const body = Uint8Array.of(1, 2, 3);
 const messages: readonly PeerMessage[] = [
@@ -66,6 +72,15 @@ test('nobody can be told to wait for ever', () => {
     number: 1,
     answer: { kind: 'unavailable', retryAfterMs: 60_000 },
   });
+});
+
+test('a refusal says whether its log is overloaded, in bytes that earlier releases read as a time', () => {
+  const sent = (answer: GroupAnswer): Uint8Array => encodePeerMessage({ kind: 'answer', number: 1, answer });
+  const read = (answer: GroupAnswer): unknown => decodePeerMessage(sent(answer));
+  assert.deepEqual(read(overloaded(40)), { kind: 'answer', number: 1, answer: overloaded(40) });
+  const plain = { kind: 'unavailable', retryAfterMs: 42 } as const;
+  assert.deepEqual(read({ ...plain, retryAfterMs: 41 }), { kind: 'answer', number: 1, answer: plain });
+  assert.deepEqual([...sent(overloaded(40))], [...sent(plain).subarray(0, -1), 41]);
 });
 
 test('no bytes do anything but decode or be refused', () => {

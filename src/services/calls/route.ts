@@ -7,6 +7,7 @@
 // 2. A member that doesn't answer in time counts as silent, and the next one is asked (`log-members.ts`). An answer that
 //    comes later counts too.
 // 3. Queries that any member answers go to the members in turn. Such an answer doesn't tell who leads.
+// 4. Commands of players wait here while their log is overloaded (`ask-window.ts`).
 // Invariant: `unavailable` means that the receiver of every attempt has refused it. An attempt without an answer may have
 // happened, and then the ask ends as `uncertain`.
 import { ByteReader } from '../../base/bytes.ts';
@@ -15,6 +16,8 @@ import type { NodeId } from '../../base/id.ts';
 import type { Clock, Peers } from '../../runtime/ports.ts';
 import { type AckLevel, type ReadBound, STORE } from '../../wire/levels.ts';
 import { encodePeerMessage, type GroupAnswer, type PeerMessage } from '../../wire/peer.ts';
+import { isFromPlayer } from '../../wire/senders.ts';
+import { AskWindow } from './ask-window.ts';
 import type { BatchedSender } from './batched-sender.ts';
 import { LogMembers } from './log-members.ts';
 import type { NodeSetting } from '../node-role.ts';
@@ -63,6 +66,7 @@ export interface Ask {
 
 interface OpenAsk {
   readonly ask: Ask;
+  readonly ended: (answer: RouteAnswer) => void;
   readonly home: LogMembers;
   readonly number: number;
   readonly frame: Uint8Array;
@@ -104,6 +108,7 @@ export interface RouteOptions {
 export class Route {
   readonly #o: RouteOptions;
   readonly #homes: ReadonlyMap<number, LogMembers>;
+  readonly #windows: ReadonlyMap<number, AskWindow>;
   readonly #open = new Map<number, OpenAsk>();
   #nextNumber: number;
   #sweeping = false;
@@ -114,6 +119,7 @@ export class Route {
     this.#nextNumber = options.firstNumber;
     const known = { ...options, isDoubted: options.isDoubted ?? (() => false) };
     this.#homes = new Map(options.groups.map((plan) => [plan.number, new LogMembers(plan, known)]));
+    this.#windows = new Map(options.groups.map(({ number }) => [number, new AskWindow(options.clock)]));
   }
 
   /** Nodes were replaced: these are the members now. */
@@ -125,25 +131,36 @@ export class Route {
   stop(): void {
     this.#isOver = true;
     this.#open.clear();
+    for (const window of this.#windows.values()) window.stop();
   }
 
   ask(ask: Ask): void {
     if (this.#isOver) return;
+    const { group, mode, body, deadlineMs } = ask;
+    const window = mode === 'command' && isFromPlayer(mode, body) ? this.#windows.get(group) : undefined;
+    const answer = (ended: RouteAnswer): void => ask.answer(withoutLoad(ended));
+    if (window === undefined) return this.#begin(ask, ask.deadlineMs, answer);
+    window.ask({ send: (waitedMs, ended) => this.#begin(ask, deadlineMs - waitedMs, ended), answer });
+  }
+
+  #begin(ask: Ask, leftMs: number, ended: OpenAsk['ended']): void {
+    if (this.#isOver) return;
     const { group, mode, body, level, bound } = ask;
     const home = this.#homes.get(group);
     invariant(home !== undefined, `group ${group} is in the topology`);
-    if (this.#open.size >= OPEN_ASKS_MAX) {
-      ask.answer({ kind: 'unavailable', retryAfterMs: BUSY_RETRY_MS });
+    if (this.#open.size >= OPEN_ASKS_MAX || leftMs < 0) {
+      ended({ kind: 'unavailable', retryAfterMs: BUSY_RETRY_MS });
       return;
     }
     const number = this.#nextNumber++;
     const nowMs = this.#o.clock.monotonicMs();
     const open: OpenAsk = {
       ask,
+      ended,
       home,
       number,
       frame: encodePeerMessage({ kind: 'ask', number, group, mode, body, level, bound }),
-      endsAtMs: nowMs + ask.deadlineMs,
+      endsAtMs: nowMs + leftMs,
       prefer: ask.prefer ?? (isSpread(ask, home) ? home.next() : undefined),
       target: undefined,
       sentAtMs: nowMs,
@@ -185,7 +202,8 @@ export class Route {
         return;
       case 'unavailable':
         this.#refused(open);
-        open.refusals += 1;
+        // Asking an overloaded log again would only add to its load.
+        open.refusals += answer.isOverloaded === true ? REFUSALS_MAX : 1;
         if (open.refusals >= REFUSALS_MAX && open.unsettled === 0) this.#end(open, answer);
         else this.#pause(open, from, Math.max(answer.retryAfterMs, NO_LEADER_PAUSE_MS));
         return;
@@ -297,7 +315,7 @@ export class Route {
 
   #end(open: OpenAsk, answer: RouteAnswer): void {
     this.#open.delete(open.number);
-    open.ask.answer(answer);
+    open.ended(answer);
   }
 
   /** One timer for all asks, and none while nothing is open. */
@@ -337,6 +355,11 @@ export class Route {
     open.hops = 0;
     this.#attempt(open, nowMs);
   }
+}
+
+/** Callers hand answers on to players, who need only the time. */
+function withoutLoad(answer: RouteAnswer): RouteAnswer {
+  return answer.kind === 'unavailable' ? { kind: 'unavailable', retryAfterMs: answer.retryAfterMs } : answer;
 }
 
 /** Of the first attempt alone. */

@@ -6,7 +6,9 @@ import { KEY_BYTES } from '../../base/keyed-hash.ts';
 import type { NodeId } from '../../base/id.ts';
 import type { StateLimits } from '../../runtime/applied-state.ts';
 import { StoreCopy } from '../../runtime/store-copy.ts';
+import { WorkLine } from '../../runtime/work-line.ts';
 import { encodePeerMessage, type GroupAnswer, type PeerMessage } from '../../wire/peer.ts';
+import { isFromPlayer } from '../../wire/senders.ts';
 import type { StoreStatus } from '../../wire/status.ts';
 import { STORE } from '../../wire/levels.ts';
 import { ConvergentStates, type ConvergentStatesOptions } from '../../world/convergent/states.ts';
@@ -40,6 +42,7 @@ interface CopyOptions extends Pick<ConvergentStatesOptions, 'sanctions'> {
 }
 
 type AskMessage = Extract<PeerMessage, { kind: 'ask' }>;
+type StoreCall = Pick<Ask, 'mode' | 'body' | 'level' | 'bound'>;
 
 export class Store {
   readonly copy: StoreCopy | undefined;
@@ -48,6 +51,8 @@ export class Store {
   readonly #forwarding: Forwarding;
   readonly #tasks: StoreOutbox | undefined;
   readonly #dispatcher: Dispatcher;
+  /** The copy decides a call as it arrives, so calls of players wait in front of it. */
+  readonly #playerCalls: WorkLine;
 
   constructor(
     setting: NodeSetting,
@@ -65,6 +70,7 @@ export class Store {
     const { node: self, doors } = setting;
     this.#copies = storeCopies(setting.topology);
     this.#sender = sender;
+    this.#playerCalls = new WorkLine(doors.clock, (work) => work());
     const firstNumber = randomNumber(doors.entropy.bytes(6));
     this.#forwarding = new Forwarding({ clock: doors.clock, sender, firstNumber });
     this.copy = this.#copies.includes(self) ? openCopy(setting, { sender, tuning, sanctions }) : undefined;
@@ -94,7 +100,7 @@ export class Store {
   /** As a route does, for what is asked of `STORE`. */
   ask(ask: Ask): void {
     const { mode, body, level, bound, answer } = ask;
-    if (this.copy !== undefined) return answerHere(this.copy, ask, answer);
+    if (this.copy !== undefined) return this.#answerInTurn(this.copy, ask, answer);
     const asked: AskMessage = { kind: 'ask', number: 0, group: STORE, mode, body, level, bound };
     const notify = (said: GroupAnswer): void => answer(said.kind === 'moved' ? UNAVAILABLE : said);
     if (this.#copies.some((node) => this.#forwarding.forward(node, asked, notify))) return;
@@ -126,7 +132,9 @@ export class Store {
 
   status(): StoreStatus | undefined {
     const status = this.copy?.status();
-    return status && { ...status, errands: this.#tasks?.pending ?? 0 };
+    return (
+      status && { ...status, waiting: status.waiting + this.#playerCalls.length, errands: this.#tasks?.pending ?? 0 }
+    );
   }
 
   stop(): void {
@@ -139,7 +147,13 @@ export class Store {
       this.#sender.send(from, encodePeerMessage({ kind: 'answer', number: ask.number, answer: said }));
     };
     if (this.copy === undefined) answer(UNAVAILABLE);
-    else answerHere(this.copy, ask, answer);
+    else this.#answerInTurn(this.copy, ask, answer);
+  }
+
+  #answerInTurn(copy: StoreCopy, call: StoreCall, answer: Ask['answer']): void {
+    const run = (): void => answerHere(copy, call, answer);
+    if (!isFromPlayer(call.mode, call.body)) return run();
+    this.#playerCalls.offer(run, (retryAfterMs) => answer({ kind: 'unavailable', retryAfterMs }));
   }
 }
 
@@ -147,7 +161,7 @@ const UNAVAILABLE = { kind: 'unavailable', retryAfterMs: RETRY_AFTER_MS } as con
 
 function answerHere(
   copy: StoreCopy,
-  { mode, body, level, bound }: Pick<Ask, 'mode' | 'body' | 'level' | 'bound'>,
+  { mode, body, level, bound }: StoreCall,
   answer: (answer: Exclude<GroupAnswer, { kind: 'moved' }>) => void,
 ): void {
   const notify = (said: GroupAnswer): void => answer(said.kind === 'moved' ? UNAVAILABLE : said);

@@ -1,0 +1,85 @@
+// Calls that wait for their turn, oldest first, for a limited time.
+//
+// `work-line.ts` and a gateway's `ask-window.ts` have one each. A short line is a burst, and its calls may wait long. A
+// line that doesn't end is overload: waiting longer would serve nobody more, so calls are refused early.
+// Source: CoDel for servers, in Ben Maurer, "Fail at Scale" (2015).
+
+/** How long a call may wait in a burst. A line that stands for longer is overload. */
+export const BURST_MS_MAX = 2_000;
+/** How long a call may wait under overload. */
+export const OVERLOAD_WAIT_MS_MAX = 250;
+/** More calls are refused at once. */
+export const LINE_CALLS_MAX = 10_000;
+const RETRY_AFTER_MS_MAX = 3_000;
+/** The load is that of about so many calls that joined last. */
+const COUNTED_MAX = 4_096;
+
+export interface WaitingCall {
+  readonly sinceMs: number;
+  /** The call didn't happen. */
+  readonly refuse: (retryAfterMs: number) => void;
+}
+
+export class WaitingLine<Call extends WaitingCall> {
+  readonly #calls: Call[] = [];
+  #formedMs = 0;
+  #joined = 0;
+  #served = 0;
+
+  get length(): number {
+    return this.#calls.length;
+  }
+
+  /** Puts the call at the end, or refuses it if the line is full. */
+  join(call: Call): void {
+    if (this.#calls.length === 0) this.#form(call.sinceMs);
+    this.#joined += 1;
+    if (this.#joined > COUNTED_MAX) {
+      this.#joined /= 2;
+      this.#served /= 2;
+    }
+    if (this.#calls.length < LINE_CALLS_MAX) this.#calls.push(call);
+    else call.refuse(this.#retryAfterMs);
+  }
+
+  /** A call that had its turn and wasn't served goes back before all younger calls. */
+  rejoin(call: Call, nowMs: number): void {
+    if (this.#calls.length === 0) this.#form(nowMs);
+    else this.#served = Math.max(0, this.#served - 1);
+    const younger = this.#calls.findIndex(({ sinceMs }) => sinceMs > call.sinceMs);
+    this.#calls.splice(younger < 0 ? this.#calls.length : younger, 0, call);
+  }
+
+  next(): Call | undefined {
+    const call = this.#calls.shift();
+    if (call !== undefined) this.#served += 1;
+    return call;
+  }
+
+  refuseOverdue(nowMs: number): void {
+    const waitMsMax = nowMs - this.#formedMs < BURST_MS_MAX ? BURST_MS_MAX : OVERLOAD_WAIT_MS_MAX;
+    const inTime = this.#calls.findIndex(({ sinceMs }) => nowMs - sinceMs < waitMsMax);
+    if (inTime !== 0) this.#refuse(inTime < 0 ? this.#calls.length : inTime);
+  }
+
+  refuseAll(): void {
+    this.#refuse(this.#calls.length);
+  }
+
+  #form(nowMs: number): void {
+    this.#formedMs = nowMs;
+    this.#joined = 0;
+    this.#served = 0;
+  }
+
+  #refuse(count: number): void {
+    const retryAfterMs = this.#retryAfterMs;
+    for (const { refuse } of this.#calls.splice(0, count)) refuse(retryAfterMs);
+  }
+
+  /** Grows with the number of calls that come for each one that is served. */
+  get #retryAfterMs(): number {
+    const load = Math.max(1, this.#joined / Math.max(1, this.#served));
+    return Math.min(Math.round(OVERLOAD_WAIT_MS_MAX * load), RETRY_AFTER_MS_MAX);
+  }
+}
