@@ -11,6 +11,7 @@ import type { PlantedFault, SoughtFault, Worlds } from './fault.ts';
 import { inLogs } from './logs.ts';
 import { inMemberships } from './members.ts';
 import { inOutcomes } from './outcomes.ts';
+import { inOverload } from './overload.ts';
 import { inRareItems } from './rare.ts';
 import { inLeases, inReads } from './reads.ts';
 import { inFencing, inService } from './regions.ts';
@@ -28,6 +29,7 @@ import { inLooks, inScenes } from './wilds.ts';
 
 export const plantedFaults: readonly SoughtFault[] = [
   ...sought('groups', inElections, inLogs, inReads, inJournal, inSnapshots, inStates, inAnswers),
+  ...sought('overload', inOverload),
   ...sought('members', inMemberships),
   ...sought('leases', inLeases),
   ...sought('regions', inFencing, inStream, inCopies, inService, inRareItems),

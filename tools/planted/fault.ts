@@ -15,9 +15,21 @@ export interface PlantedFault {
  * A fault is looked for in those runs that reach what it changes, so that no time is lost on others: where
  * regions live, all of them, those where players walk, also among things and beasts, or all with an economy of several logs; where none do, all,
  * those whose members may change, or those that read by lease; or where features without one order live, or the
- * code of the world changes, whoever lives there. `steps`: in no world, but in conversations of logs with a fault at every step.
+ * code of the world changes, whoever lives there. `overload`: where leaders admit few commands.
+ * `steps`: in no world, but in conversations of logs with a fault at every step.
  */
-export type Worlds = 'groups' | 'members' | 'leases' | 'regions' | 'walkers' | 'wilds' | 'shards' | 'stores' | 'new-code' | 'steps';
+export type Worlds =
+  | 'groups'
+  | 'members'
+  | 'leases'
+  | 'regions'
+  | 'walkers'
+  | 'wilds'
+  | 'shards'
+  | 'stores'
+  | 'new-code'
+  | 'overload'
+  | 'steps';
 
 export interface SoughtFault extends PlantedFault {
   readonly worlds: Worlds;

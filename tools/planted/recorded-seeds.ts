@@ -68,6 +68,8 @@ function isOf(plan: Plan, worlds: Worlds): boolean {
       return plan.hasStore === true;
     case 'new-code':
       return hasNewCode(plan);
+    case 'overload':
+      return plan.limits.admittedMax !== undefined;
     case 'steps':
       return false;
   }

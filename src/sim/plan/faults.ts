@@ -22,7 +22,7 @@ import {
 } from './plan.ts';
 import { drawMotion } from './motion-plan.ts';
 import { type CodeChanges, drawNewCode } from './new-code.ts';
-import { drawRegions, drawStore, type StoreShare } from './region-faults.ts';
+import { drawRegions, drawStore, type StoreShare, type RegionDraw } from './region-faults.ts';
 import { inWilds } from '../wilds/wild-plan.ts';
 
 /** `region-faults.ts` and `new-code.ts` have the others. */
@@ -67,13 +67,7 @@ const HUNTS = ['power', 'old-regime', 'old-regime', 'isolated', 'deaf', 'mute', 
 /** The last shows something the least often. */
 const STRIKES = ['none', 'learning', 'joint', 'joint', ...Array<'unaware'>(4).fill('unaware')] as const;
 /** Where clocks are far apart, silence besides. Lost links show something the most often. */
-const EDGE_DRILLS: readonly EdgeDrill[] = [
-  'lost-links',
-  'late-answers',
-  'late-answers',
-  'handover',
-  'handover',
-];
+const EDGE_DRILLS: readonly EdgeDrill[] = ['lost-links', 'late-answers', 'late-answers', 'handover', 'handover'];
 /** Clocks that run so far apart show in silence alone what a lease owes to them. */
 const FAR_APART_PER_MILLE = 500;
 /** Before the drill that strains a lease to the full, clocks run apart by no more than twice this. */
@@ -163,18 +157,30 @@ function drawWithoutMarket({ seed, topology, chaosMs, codeChanges = 'never', sto
     // A lease is put to the test by who asks its holder.
     readsAnywhere: leasePpmMax === undefined && random.split('reads').chance(1, 5),
     faults: inOrder([...faults, ...(regions?.faults ?? []), ...(store?.faults ?? []), ...newCode]),
-    drill: {
-      ...drawDrill(random.split('drill'), topology, isMobile),
-      edge: drawEdge(random.split('edge'), leaseDriftPerMille),
-      depose: regions?.depose,
-      losesCopyOf: regions?.losesCopyOf,
-      comesBack: random.split('comeback').chance(1, 4),
-      rotsMemory: random.split('rot').chance(1, 4),
-      putsBack: random.split('older folder').chance(1, 3),
-    },
+    drill: drawDrills(random, topology, { isMobile, leaseDriftPerMille, regions }),
   };
-  const drawn = { ...plan, thinkMsMax: Math.max(plan.thinkMsMax, leastThinkMs(plan)) };
+  const drawn = {
+    ...withOverload(plan, random.split('overload')),
+    thinkMsMax: Math.max(plan.thinkMsMax, leastThinkMs(plan)),
+  };
   return newCode.length === 0 ? drawn : { ...drawn, ...undrilled(plan) };
+}
+
+function drawDrills(
+  random: Random,
+  topology: Topology,
+  o: { isMobile: boolean; leaseDriftPerMille: number | undefined; regions: RegionDraw | undefined },
+): Plan['drill'] {
+  const { isMobile, leaseDriftPerMille, regions } = o;
+  return {
+    ...drawDrill(random.split('drill'), topology, isMobile),
+    edge: drawEdge(random.split('edge'), leaseDriftPerMille),
+    depose: regions?.depose,
+    losesCopyOf: regions?.losesCopyOf,
+    comesBack: random.split('comeback').chance(1, 4),
+    rotsMemory: random.split('rot').chance(1, 4),
+    putsBack: random.split('older folder').chance(1, 3),
+  };
 }
 
 /**
@@ -202,6 +208,17 @@ function drawLimits(random: Random, faults: readonly Fault[]): Plan['limits'] {
   return {
     checkpointBytesMin: rots ? Math.min(...CHECKPOINT_BYTES) : checkpointBytesMin,
     trailingEntries: pick(random, [0, 5, 50, 5_000]),
+  };
+}
+
+/** Applying takes no virtual time. So in some runs leaders admit so few commands that a handful of players overloads them. */
+function withOverload(plan: Plan, random: Random): Plan {
+  if (!random.chance(1, 8)) return plan;
+  const admittedMax = random.integer(1, 2);
+  return {
+    ...plan,
+    limits: { ...plan.limits, admittedMax },
+    regions: plan.regions && { ...plan.regions, admittedMax },
   };
 }
 

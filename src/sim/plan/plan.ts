@@ -3,6 +3,7 @@
 // `faults.ts` draws a plan from a seed, `nemesis.ts` carries it out, `minimise.ts` makes it smaller. A
 // plan and a seed together give one history, so a failing one is printed and can be read.
 import type { RaftTuning } from '../../protocols/raft/state.ts';
+import type { AdmissionLimits } from '../../runtime/admission.ts';
 import { COPY_LIMITS, type StateLimits } from '../../runtime/applied-state.ts';
 import type { MotionPlan } from './motion-plan.ts';
 
@@ -10,24 +11,29 @@ import type { MotionPlan } from './motion-plan.ts';
 const LATENCY_US = 200;
 const SYNC_US_MAX = 500;
 /** Whom a fault strikes: a node by its id, or who leads a group or is a region's primary at that moment. */
-export type Target =
-  | { readonly node: number }
-  | { readonly leaderOf: number }
-  | { readonly primaryOf: number };
+export type Target = { readonly node: number } | { readonly leaderOf: number } | { readonly primaryOf: number };
 
 export type CutShape =
   /** All links of the target, or only those that lead to it, or away from it. */
-  | 'isolated' | 'deaf' | 'mute'
+  | 'isolated'
+  | 'deaf'
+  | 'mute'
   /** The links from the other global nodes. */
   | 'deaf-to-peers'
   /** The target and half of the gateways on one side, everybody else on the other. */
   | 'old-regime'
   /** Two sides; each node with its two neighbours; two sides and one node that reaches both. */
-  | 'halves' | 'ring' | 'bridge'
+  | 'halves'
+  | 'ring'
+  | 'bridge'
   /** The target and its neighbour on one side; the links between the two; only towards the neighbour. */
-  | 'couple' | 'pair' | 'one-way'
+  | 'couple'
+  | 'pair'
+  | 'one-way'
   /** The links of a region node to all global nodes; those that lead there, those from there. */
-  | 'no-witnesses' | 'mute-to-witnesses' | 'deaf-to-witnesses'
+  | 'no-witnesses'
+  | 'mute-to-witnesses'
+  | 'deaf-to-witnesses'
   /** Its links to the other region nodes: to their copies and gateways. */
   | 'no-copies'
   /** All its links but that to one other region node. */
@@ -132,11 +138,11 @@ export interface Plan {
   readonly hasOneClock?: true;
   readonly segmentBytes: number;
   /** Each step of saving or taking over a state is a piece, so that all else happens in between. */
-  readonly limits: Pick<StateLimits, 'checkpointBytesMin' | 'trailingEntries'>;
+  readonly limits: Pick<StateLimits, 'checkpointBytesMin' | 'trailingEntries'> & AdmissionLimits;
   /** How Raft differs from what is shipped: lengths that no run would reach otherwise, and leases. */
   readonly raft: Partial<RaftTuning>;
   /** When copies of regions save checkpoints; `undefined` where no regions live. */
-  readonly regions: Omit<StateLimits, 'pieceMs'> | undefined;
+  readonly regions: (Omit<StateLimits, 'pieceMs'> & AdmissionLimits) | undefined;
   /** Features without one order live, too: only where regions do. */
   readonly hasStore?: true;
   /** Players buy and fight by sagas and locks: only where regions live, and no features without one order. */
@@ -249,9 +255,7 @@ export function describeFault(fault: Fault): string {
 
 function describeTarget(target: Target): string {
   if ('node' in target) return `node ${target.node}`;
-  return 'leaderOf' in target
-    ? `leader of group ${target.leaderOf}`
-    : `primary of region ${target.primaryOf}`;
+  return 'leaderOf' in target ? `leader of group ${target.leaderOf}` : `primary of region ${target.primaryOf}`;
 }
 
 // A world in which nothing goes wrong by itself: quick links and disks, right clocks, no players and no faults.
