@@ -18,6 +18,7 @@ import { benchLogIns } from './log-ins.ts';
 import { benchLogs } from './logs.ts';
 import { benchMinority } from './minority.ts';
 import { benchOutcomes } from './outcomes.ts';
+import { benchOverload } from './overload.ts';
 import { benchPageFrames } from './page-frames.ts';
 import { benchPageWatchers } from './page-watchers.ts';
 import { benchPromotion } from './promotion.ts';
@@ -97,6 +98,8 @@ const journeys: Record<string, Journey> = {
   detection: { rounds: 40, run: benchDetection },
   /** Its rounds are minutes. */
   suspicions: { rounds: 10, run: benchSuspicions },
+  /** Its rounds are the seconds of the peak. Its words are `group`, `region` and `store`, all when there are none. */
+  overload: { rounds: 60, run: benchOverload },
   'page-frames': { rounds: 5, run: benchPageFrames },
   'page-watchers': { rounds: 3, run: benchPageWatchers },
   /** As failover. */
