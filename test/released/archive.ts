@@ -74,6 +74,16 @@ export function sourcesOf(commit: string): string {
   return folder;
 }
 
+/** The folder of a release as a studio installs it, built once by its own tool. Releases since 418a08b have one. */
+export function packageOf(commit: string): string {
+  const folder = sourcesOf(commit);
+  const built = join(folder, 'built');
+  if (existsSync(built)) return folder;
+  execFileSync(process.execPath, [join(folder, 'tools/build-program.ts')]);
+  writeFileSync(built, '');
+  return folder;
+}
+
 export function unpackFiles(files: Files, folder: string): void {
   for (const [path, bytes] of files) {
     const file = join(folder, path);

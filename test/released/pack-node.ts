@@ -1,7 +1,7 @@
-// Packs the sources of a release's node, with all that they import: `pack-node.ts CHECKOUT COMMIT`. See README.md.
-import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+// Packs the sources of a release, and the tool that builds its program: `pack-node.ts CHECKOUT COMMIT`. See README.md.
+import { cpSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { dirname, join } from 'node:path';
+import { join } from 'node:path';
 import { pack } from './archive.ts';
 
 const START = `// One node of this release: \`run-node.ts TOPOLOGY NAME FOLDER\`.
@@ -13,17 +13,8 @@ await runNode({ topologyFile, name, data, worldFile: undefined, code: undefined,
 const [checkout = '', commit = ''] = process.argv.slice(2);
 const folder = mkdtempSync(join(tmpdir(), 'bm-node-'));
 writeFileSync(join(folder, 'run-node.ts'), START);
-for (const file of ['package.json', ...importedBy('src/cli/node.ts')]) cpSync(join(checkout, file), join(folder, file));
+for (const path of ['package.json', 'src', 'tools/build-program.ts']) {
+  cpSync(join(checkout, path), join(folder, path), { recursive: true });
+}
 pack(folder, `../nodes/${commit}`);
 rmSync(folder, { recursive: true });
-
-/** The file itself, and all that it leads to. */
-function importedBy(first: string): ReadonlySet<string> {
-  const files = new Set([first]);
-  for (const file of files) {
-    const text = readFileSync(join(checkout, file), 'utf8');
-    for (const [, path = ''] of text.matchAll(/(?:from |import\(|import |URL\()'(\.[^']+\.\w+)'/g))
-      files.add(join(dirname(file), path));
-  }
-  return files;
-}

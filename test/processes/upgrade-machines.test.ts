@@ -1,0 +1,86 @@
+// A studio's world on three machines is upgraded from 418a08b as the manual says, and its machines go back.
+//
+// The former release is real, with its own `up`: `test/released/nodes/` has its sources.
+import assert from 'node:assert/strict';
+import test from 'node:test';
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { Client } from '../../src/client/index.ts';
+import type { WorldView } from '../../src/host/view.ts';
+import { packageOf } from '../released/archive.ts';
+import { type Computer, loopbackWorld, TODAY, whyNoLoopbackMachines } from '../support/loopback-machines.ts';
+import { untilNight } from '../support/nightly.ts';
+import { valueOf } from '../support/players.ts';
+import { until } from '../support/real-world.ts';
+import { TIPS_CALLS, TIPS_WORLD } from '../support/tips-world.ts';
+import { waitUntil } from '../support/wait-until.ts';
+import { isWhole } from '../support/world-on-machines.ts';
+
+const skip = whyNoLoopbackMachines || untilNight;
+const TIP_EVERY_MS = 50;
+const GOLD = 1_000;
+
+const isWell = (view: WorldView): boolean => isWhole(view) && view.troubles.length === 0;
+const onlyWaits = (view: WorldView): boolean =>
+  isWhole(view) && view.troubles.every(({ text }) => text.includes('upgrade in progress'));
+
+interface Tipping {
+  /** How many tips each player has given. */
+  rounds: number;
+  isOver: boolean;
+}
+
+/** Two players tip each other in turn. Each reply must count exactly one more tip. */
+async function tip(ann: Client, bob: Client, tipping: Tipping): Promise<void> {
+  while (!tipping.isOver) {
+    assert.equal(valueOf(await ann.call('tips.give', { to: bob.player })), tipping.rounds + 1);
+    assert.equal(valueOf(await bob.call('tips.give', { to: ann.player })), tipping.rounds + 1);
+    tipping.rounds += 1;
+    await sleep(TIP_EVERY_MS);
+  }
+}
+
+test('machines go back to 418a08b under play until the last one is upgraded', { skip }, async (t) => {
+  const former = packageOf('418a08b');
+  const { machines, player, start } = await loopbackWorld(t, TIPS_WORLD, former);
+  const [first, second, third] = machines;
+  for (const world of machines.map(start)) await until(world, isWell);
+  const [ann, bob] = [await player('ann', TIPS_CALLS), await player('bob', TIPS_CALLS)];
+  for (const each of [ann, bob]) valueOf(await each.call('holdings.open', null));
+  const tipping = { rounds: 0, isOver: false };
+  t.after(() => (tipping.isOver = true));
+  const tipped = tip(ann, bob, tipping);
+  const change = async (machine: Computer, release: string, isReady: (view: WorldView) => boolean): Promise<void> => {
+    await machine.stop();
+    machine.install(release);
+    await until(start(machine), isReady);
+    const { rounds } = tipping;
+    await Promise.race([tipped, waitUntil('players tip again', () => tipping.rounds > rounds + 2)]);
+  };
+
+  await change(first, TODAY, onlyWaits);
+  await change(second, TODAY, onlyWaits);
+  // New leaders write entries and new nodes write checkpoints, which the former release must read.
+  for (const group of ['auth', 'economy', 'guild', 'world']) {
+    await waitUntil(`global-1 leads ${group}`, async () => {
+      const { out, err } = await first.run('transfer', group, 'global-1');
+      return `${out}${err}`.includes(`global-1 leads ${group}`);
+    });
+  }
+  const cid = await player('cid', TIPS_CALLS);
+  valueOf(await cid.call('holdings.open', null));
+  await waitUntil('all copies have saved', async () => (await first.run('checkpoint')).code === 0);
+  await change(first, former, onlyWaits);
+  await change(second, former, isWell);
+  await change(third, former, isWell);
+  assert.equal((await player('cid', TIPS_CALLS)).player, cid.player);
+
+  await change(first, TODAY, onlyWaits);
+  await change(second, TODAY, onlyWaits);
+  await change(third, TODAY, isWell);
+  tipping.isOver = true;
+  await tipped;
+  for (const each of [ann, bob]) {
+    assert.equal(valueOf(await each.call('tips.mine', null)), tipping.rounds);
+    assert.equal(valueOf(await each.call('holdings.mine', null)).gold, GOLD);
+  }
+});

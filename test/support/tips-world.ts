@@ -1,0 +1,27 @@
+// A studio's world file for tests on several machines: players tip each other, and a table counts the tips.
+//
+// It uses only what 418a08b exports, so that release runs it too.
+import type { OwnCalls } from '../../src/client/index.ts';
+
+export const TIPS_WORLD = `
+import { feature, holdings, reject, t, table, takes, world } from 'bluemarble';
+
+const tips = feature('linearizable', { holdings, given: table({ player: t.player.key, count: t.int }) })
+  .commands({
+    give: takes({ to: t.player }, ({ given, holdings, player }, { to }) => {
+      const refused = holdings.hold(player, { gold: 1 }) ?? holdings.pass(player, to, { gold: 1 });
+      if (refused) return reject(refused);
+      const count = (given.get(player)?.count ?? 0) + 1;
+      given.put({ player, count });
+      return count;
+    }),
+  })
+  .queries({ mine: ({ given, player }) => given.get(player)?.count ?? 0 });
+
+export default world({ tips });
+`;
+
+export const TIPS_CALLS: OwnCalls = {
+  'tips.give': { kind: 'command', promise: 'linearizable' },
+  'tips.mine': { kind: 'query', promise: 'linearizable' },
+};
