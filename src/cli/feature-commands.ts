@@ -120,6 +120,9 @@ ${EXIT_HELP}`,
     });
 }
 
+/** As a shell reports a process that Ctrl-C ended. */
+const EXIT_STOPPED = 130;
+
 interface PublishOptions extends AskOptions {
   readonly dryRun: boolean;
   readonly trialLimit?: number;
@@ -145,7 +148,7 @@ The change is first tried on a copy of the world's state. Then your project's te
 published. Players stay connected.
 To take a change back, publish the former file. If the command is cut off, run it again.
 Nodes that restart load what was published. On one machine, the next \`bluemarble up\` reads the published file again. On
-several machines, run the command once, on any of them.
+several machines, run the command once, on any of them or with --data keys/operator.
 To remove a feature, add \`export const retired = ['name']\` to the file. Its data is kept.
 
 Examples:
@@ -162,9 +165,10 @@ ${EXIT_HELP}`,
         const note = (text: string): void => terminal.note(`${text}\n`);
         const trials = { hasTests: words.tests, hasSimulation: words.simulation, limitMs: trialMs, note };
         const rehearse = (change: ChangeToTry): Promise<readonly string[]> => rehearseChange(change, trials);
-        process.exitCode = await publishFile(
-          { folder: data, file, isDryRun, isJson, trialMs, rehearse },
-          { terminal, clock },
+        const { withWorldState } = await import('../host/far-publish.ts');
+        const doors = { terminal, clock, exit: () => process.exit(EXIT_STOPPED) };
+        process.exitCode = await withWorldState(data, doors, (state) =>
+          publishFile({ folder: state, file, isDryRun, isJson, trialMs, rehearse }, doors),
         );
       },
     );

@@ -100,7 +100,7 @@ ${EXIT_HELP}`,
     .action(
       async (name: string, calls: readonly string[], { data, json: isJson, days, all: isOperator }: KeyOptions) => {
         const { makeKey } = await import('../host/calls.ts');
-        process.exitCode = makeKey(
+        process.exitCode = await makeKey(
           { name, calls, days, isOperator },
           { folder: data, isJson },
           { terminal: openTerminal(), clock },

@@ -22,6 +22,7 @@ import { askFolders, NOTHING, openOthers, type Others, whatIsMissing } from './f
 import { playerMeant } from './find-player.ts';
 import { printResult } from './lines.ts';
 import { LOOKS, madeBy, STAFF_CALLS, type StaffCall, StaffHistory, staffLine } from './staff-history.ts';
+import { operatedWorld } from './operators-folder.ts';
 import { findWorld, type World } from './world-folder.ts';
 
 /** Commands that came together are one entry. */
@@ -52,7 +53,7 @@ export async function showAudit(
     terminal.note(`There is no world in ${folder}: name its folder with --data.\n`);
     return EXIT_NOT_DONE;
   }
-  const subject = await subjectOf({ kind, of }, world, doors);
+  const subject = await subjectOf({ kind, of }, operatedWorld(folder), doors);
   if (typeof subject === 'number') return subject;
   const { told, silent } = await storyAbout(
     subject,

@@ -1,6 +1,7 @@
 // `bluemarble call` and `bluemarble key`: calls that only operators and a studio's services may make.
 //
-// The command asks a region node by HTTP, as a service does, with a key made out of the world's for this one time. A call
+// The command asks a region node by HTTP, as a service does, with a key made out of the world's for this one time. From an
+// operator's own folder, a supervisor does that (`operators-folder.ts`). A call
 // without a decision is repeated under the same id, at another node where there is one.
 import { openSecrets, systemEntropy } from '../adapters/node/secrets.ts';
 import { type StaffKey, staffKey } from '../adapters/node/staff-key.ts';
@@ -17,8 +18,10 @@ import type { Preview } from '../wire/preview.ts';
 import { type AskOptions, type Doors, EXIT_NOT_DONE, EXIT_USAGE, noWorld } from './ask.ts';
 import { describeMove } from './audit-lines.ts';
 import { plainText, printResult } from './lines.ts';
+import { isOperatorsFolder, operatedWorld, relay, relayedValue } from './operators-folder.ts';
+import type { RelayedCall } from './relayed-questions.ts';
 import { waitFor } from './waits.ts';
-import { findWorld, KEY_FILE, type World } from './world-folder.ts';
+import { KEY_FILE, type World } from './world-folder.ts';
 
 /** Longer than an election, or the restart of a node. */
 const DECIDED_MS_MAX = 20_000;
@@ -88,11 +91,10 @@ export function callAsOperator(
 ): Promise<StaffAnswer> {
   const own = staffKey();
   if (own !== undefined) return decided([() => askGateway(own, { ...wish, id })], clock);
-  const key = keyOf(world, { name: 'operator', endsAtMs: clock.wallMs() + KEY_MS, calls: undefined });
   return decided(
     world.topology.nodes
       .filter(({ kind }) => kind === 'region')
-      .map((node) => () => askNode(node, { ...wish, id, key })),
+      .map((node) => () => askNode(world.folder, node, requestOf({ ...wish, id }, ANSWER_MS_MAX), clock)),
     clock,
   );
 }
@@ -104,9 +106,10 @@ export async function callEachRegionNode(
   clock: Clock,
 ): Promise<readonly StaffAnswer[]> {
   if (staffKey() !== undefined) return [await callAsOperator(world, wish, clock)];
-  const key = keyOf(world, { name: 'operator', endsAtMs: clock.wallMs() + KEY_MS, calls: undefined });
   const nodes = world.topology.nodes.filter(({ kind }) => kind === 'region');
-  const answers = await Promise.all(nodes.map((node) => askNode(node, { ...wish, id: newId(), key }, NEAR_MS_MAX)));
+  const answers = await Promise.all(
+    nodes.map((node) => askNode(world.folder, node, requestOf({ ...wish, id: newId() }, NEAR_MS_MAX), clock)),
+  );
   return answers.filter((answer) => answer !== undefined);
 }
 
@@ -156,11 +159,11 @@ interface KeyWish {
 }
 
 /** Prints a key for a service that may make these calls, or for a tool of an operator's. */
-export function makeKey(
+export async function makeKey(
   { name, calls, days, isOperator }: KeyWish,
   { folder, isJson }: AskOptions,
   { terminal, clock }: Doors,
-): number {
+): Promise<number> {
   const fault = faultOf({ name, calls, isOperator });
   if (fault !== undefined) {
     terminal.note(`${fault}\n`);
@@ -169,7 +172,7 @@ export function makeKey(
   const world = worldIn(folder, terminal);
   if (world === undefined) return EXIT_NOT_DONE;
   const endsAtMs = clock.wallMs() + days * DAY_MS;
-  const key = keyOf(world, { name, endsAtMs, calls: isOperator ? undefined : calls });
+  const key = await serviceKeyOf(world, { name, endsAtMs, calls: isOperator ? undefined : calls });
   printResult(terminal, isJson, { name, calls: isOperator ? 'all' : calls, endsAtMs, key }, [key]);
   return 0;
 }
@@ -189,9 +192,19 @@ function faultOf({ name, calls, isOperator }: Omit<KeyWish, 'days'>): string | u
 
 /** `undefined` where there is none, which it says. A person with a key of their own needs no folder. */
 export function worldIn(folder: string, terminal: Terminal): World | undefined {
-  const world = staffKey() === undefined ? findWorld(folder) : { ...ELSEWHERE, folder };
+  const world = staffKey() === undefined ? operatedWorld(folder) : { ...ELSEWHERE, folder };
   if (world === undefined) terminal.note(`${noWorld(folder)}\n`);
   return world;
+}
+
+/** Signs a key with `world.key`, or has a supervisor sign it. */
+export async function serviceKeyOf(
+  { folder }: Pick<World, 'folder'>,
+  key: Parameters<typeof issueKey>[1],
+): Promise<string> {
+  if (!isOperatorsFolder(folder)) return keyOf({ folder }, key);
+  const { name, endsAtMs, calls = null } = key;
+  return String(await relayedValue(folder, { kind: 'relay-service-key', name, endsAtMs, calls }, NEAR_MS_MAX));
 }
 
 function keyOf({ folder }: Pick<World, 'folder'>, key: Parameters<typeof issueKey>[1]): string {
@@ -211,8 +224,10 @@ const ELSEWHERE: Omit<World, 'folder'> = { topology: { world: '', nodes: [], gro
 
 interface Sent extends Omit<CallWish, 'id'> {
   readonly id: string;
-  readonly key: string;
 }
+
+/** A call as HTTP carries it, before it's signed. */
+type UnsignedCall = Omit<RelayedCall, 'kind' | 'node'>;
 
 /** Asks one after the other until one has a decision. */
 async function decided(asks: readonly (() => Promise<StaffAnswer | undefined>)[], clock: Clock): Promise<StaffAnswer> {
@@ -229,11 +244,30 @@ async function decided(asks: readonly (() => Promise<StaffAnswer | undefined>)[]
 }
 
 /** `undefined` where nobody was reached. */
-function askNode(
-  { host, httpPort }: NodePlan,
-  { call, args, id, key, ...said }: Sent,
-  answerMs?: number,
+async function askNode(
+  folder: string,
+  node: NodePlan,
+  call: UnsignedCall,
+  clock: Clock,
 ): Promise<StaffAnswer | undefined> {
+  if (!isOperatorsFolder(folder)) return postSigned(folder, node, call, clock);
+  const reply = await relay(folder, { kind: 'relay-call', node: node.name, ...call }, call.answerMs);
+  if (reply.kind === 'lost') return { kind: 'uncertain' };
+  return reply.kind === 'answered' ? (reply.value as StaffAnswer | undefined) : undefined;
+}
+
+/** Signs the call with the `world.key` in this folder, and sends it. `undefined` where the node wasn't reached. */
+export function postSigned(
+  folder: string,
+  { host, httpPort }: NodePlan,
+  { call, query, id, body, answerMs }: UnsignedCall,
+  clock: Clock,
+): Promise<StaffAnswer | undefined> {
+  const key = keyOf({ folder }, { name: 'operator', endsAtMs: clock.wallMs() + KEY_MS, calls: undefined });
+  return post(`http://${atHost(host, httpPort)}${CALL_PATH}${encodeURI(call)}?${query}`, { key, id, body }, answerMs);
+}
+
+function requestOf({ call, args, id, ...said }: Sent, answerMs: number): UnsignedCall {
   const { region, why, isPreview, confirms, as } = said;
   const words = Object.entries({
     region,
@@ -243,17 +277,13 @@ function askNode(
     confirms: confirms?.toString(),
     as: as?.toString(),
   });
-  const query = `?${new URLSearchParams(words.filter((word): word is [string, string] => word[1] !== undefined)).toString()}`;
-  return post(
-    `http://${atHost(host, httpPort)}${CALL_PATH}${encodeURI(call)}${query}`,
-    { key, id, body: args ?? '' },
-    answerMs,
-  );
+  const query = new URLSearchParams(words.filter((word): word is [string, string] => word[1] !== undefined));
+  return { call, query: query.toString(), id, body: args ?? '', answerMs };
 }
 
 function askGateway(
   { url, key }: StaffKey,
-  { call, args = 'null', id, isPreview: preview, ...said }: Omit<Sent, 'key'>,
+  { call, args = 'null', id, isPreview: preview, ...said }: Sent,
 ): Promise<StaffAnswer | undefined> {
   const body = JSON.stringify({ ...said, args: JSON.parse(args), preview });
   return post(`${url}${CALLS_PATH}${encodeURI(call)}`, { key, id, body });

@@ -8,15 +8,15 @@ import { type AskOptions, type Doors, EXIT_NOT_DONE, EXIT_USAGE, noWorld } from 
 import { callAsOperator, doneAsOperator, worldIn } from './calls.ts';
 import { playerMeant } from './find-player.ts';
 import { printResult } from './lines.ts';
-import { readJsonOf } from './page/ask-node.ts';
-import { findWorld, type World } from './world-folder.ts';
+import { operatedWorld, readNodePage } from './operators-folder.ts';
+import type { World } from './world-folder.ts';
 
 const DAY_MS = 86_400_000;
 const ANSWER_MS_MAX = 2_000;
 
 /** With its logs and nodes, which people with nothing but a key don't have. */
 export function wholeWorldIn(folder: string, terminal: Doors['terminal']): World | undefined {
-  const world = findWorld(folder);
+  const world = operatedWorld(folder);
   if (world === undefined) terminal.note(`${noWorld(folder)}\n`);
   return world;
 }
@@ -178,9 +178,11 @@ export async function listErasures({ folder, isJson }: AskOptions, doors: Doors)
 }
 
 /** By node: the time of the oldest state on its disk. A node that doesn't answer may have any. */
-async function oldestFiles({ topology }: World): Promise<ReadonlyMap<string, number>> {
+async function oldestFiles({ folder, topology }: World): Promise<ReadonlyMap<string, number>> {
   const statuses = await Promise.all(
-    topology.nodes.map((node) => readJsonOf(node, '/v1/status', ANSWER_MS_MAX) as Promise<NodeStatus | undefined>),
+    topology.nodes.map(
+      (node) => readNodePage(folder, node, '/v1/status', ANSWER_MS_MAX) as Promise<NodeStatus | undefined>,
+    ),
   );
   return new Map(topology.nodes.map(({ name }, place) => [name, oldestOf(statuses[place])]));
 }

@@ -8,7 +8,8 @@ import { MachineCaller } from '../adapters/node/machine-server.ts';
 import { publishJson, readTopologyFile } from '../adapters/node/process-files.ts';
 import type { Terminal } from '../adapters/node/terminal.ts';
 import { atHost } from '../base/host.ts';
-import { lineageOf } from '../services/topology/lineage.ts';
+import { type Lineage, lineageOf } from '../services/topology/lineage.ts';
+import { withShardsOf } from '../services/topology/shards.ts';
 import { parseTopology, type Topology } from '../services/topology/topology.ts';
 import type { FolderQuestion, MachineAnswer } from './machine-questions.ts';
 import { addressesOf, Machines } from './machines.ts';
@@ -62,14 +63,20 @@ export async function openOthers(folder: string, here?: readonly string[]): Prom
   const machines = new Machines({ caller, topology: () => topology, here: () => own });
   await machines.look(LOOK_MS_MAX);
   const heard = [...machines.reports.values()].map((report) => report.topology);
-  const later = heard.find((each) => lineageOf(topology, each).kind === 'earlier');
-  if (later !== undefined) {
-    topology = later;
-    // An operator's folder has no other memory.
-    if (world === undefined) publishJson(folder, TOPOLOGY_FILE, later);
-    await machines.look(LOOK_MS_MAX);
-  }
+  const later = heard.find((each) => relationOf(topology, each) === 'earlier');
+  // An operator's folder begins with the topology file, which lacks the features, shards and history of the logs.
+  const fuller = world === undefined ? heard.find((each) => relationOf(topology, each) === 'same') : undefined;
+  const known = later ?? fuller ?? topology;
+  if (world === undefined && JSON.stringify(known) !== JSON.stringify(topology))
+    publishJson(folder, TOPOLOGY_FILE, known);
+  topology = known;
+  if (later !== undefined) await machines.look(LOOK_MS_MAX);
   return { topology, machines, caller };
+}
+
+/** How the topology here relates to a reported one, whatever shards were added meanwhile. */
+function relationOf(mine: Topology, reported: Topology): Lineage['kind'] {
+  return lineageOf(withShardsOf(mine, reported), reported).kind;
 }
 
 /** Of a world on one machine. */

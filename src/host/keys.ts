@@ -10,9 +10,11 @@ import type { NewCaller, ShownCaller } from '../world/features/staff-callers.ts'
 import { type AskOptions, type Doors, EXIT_NOT_DONE, noWorld } from './ask.ts';
 import { doneAsOperator, worldIn } from './calls.ts';
 import { grouped, printResult } from './lines.ts';
-import { findWorld, KEY_FILE, type World } from './world-folder.ts';
+import { isOperatorsFolder, operatedWorld, relayedValue } from './operators-folder.ts';
+import { KEY_FILE, type World } from './world-folder.ts';
 
 const DAY_MS = 86_400_000;
+const SIGN_MS_MAX = 5_000;
 
 export interface KeyWish {
   readonly name: string;
@@ -58,7 +60,7 @@ export async function makeKnown(
   const world = signingWorld(folder, doors);
   if (world === undefined) return undefined;
   const { name } = caller;
-  const { number: keyNumber, text: key } = newKey(world, name);
+  const { number: keyNumber, text: key } = await newKey(world, name);
   const order = { call: ADD_CALLER, args: { ...caller, keyNumber }, why: `a key for ${name}` };
   const isAdded = await doneAsOperator(world, order, doors, (reason, detail) =>
     reason === 'name-taken' ? nameIsTaken : reason === 'bad-arguments' ? `No key was made: ${detail}.` : undefined,
@@ -75,7 +77,7 @@ export async function renewKey(
   const { terminal, clock } = doors;
   const world = signingWorld(folder, doors);
   if (world === undefined) return EXIT_NOT_DONE;
-  const { number: keyNumber, text: key } = newKey(world, name);
+  const { number: keyNumber, text: key } = await newKey(world, name);
   const endsAtMs = clock.wallMs() + days * DAY_MS;
   const order = { call: 'staff.renewCaller', args: { name, keyNumber, endsAtMs }, why: `another key for ${name}` };
   const isRenewed = await doneAsOperator(world, order, doors, (reason) =>
@@ -90,14 +92,19 @@ export async function renewKey(
   return 0;
 }
 
-/** Keys are signed with the key of the world, which is in its folder alone. */
+/** Keys are signed with the key of the world, so a person's own key isn't enough to make one. */
 function signingWorld(folder: string, { terminal }: Doors): World | undefined {
-  const world = findWorld(folder);
+  const world = operatedWorld(folder);
   if (world === undefined) terminal.note(`${noWorld(folder)}\n`);
   return world;
 }
 
-function newKey({ folder }: Pick<World, 'folder'>, name: string): ReturnType<typeof makeCallerKey> {
+type NewKey = ReturnType<typeof makeCallerKey>;
+
+/** Signs a key with `world.key`, or has a supervisor sign it. */
+export async function newKey({ folder }: Pick<World, 'folder'>, name: string): Promise<NewKey> {
+  if (isOperatorsFolder(folder))
+    return (await relayedValue(folder, { kind: 'relay-caller-key', name }, SIGN_MS_MAX)) as NewKey;
   return makeCallerKey(openSecrets(loadWorldKey(`${folder}/${KEY_FILE}`)), systemEntropy, name);
 }
 

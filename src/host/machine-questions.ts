@@ -91,6 +91,8 @@ export interface MachineReport extends SharedWorld {
   readonly inHand?: string | undefined;
   /** Carries replacements on by itself; absent in earlier releases. */
   readonly finishes?: boolean | undefined;
+  /** Answers the questions of `relayed-questions.ts`; absent in earlier releases. */
+  readonly relays?: boolean | undefined;
 }
 
 export interface AskedMachine {

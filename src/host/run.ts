@@ -27,6 +27,7 @@ import { kindOf } from './page/happenings.ts';
 import { openCopies, type OpenedPage, openPage } from './page/open-page.ts';
 import { type Findings, type Report, reportOf } from './report.ts';
 import { withLost } from './promoting.ts';
+import { answerRelayed } from './relay.ts';
 import { Show, type ShowOptions } from './show.ts';
 import { Stops } from './stops.ts';
 import { Supervisor } from './supervisor.ts';
@@ -165,6 +166,8 @@ export class Run {
     if (part !== undefined) return part;
     const said = this.#apart && (await answerMachine(this.#asked(this.#apart), question));
     if (said !== undefined) return said;
+    const relayed = this.#apart && (await answerRelayed(this.#world, question, this.#doors));
+    if (relayed !== undefined) return relayed;
     const watch = this.#watch;
     if (watch === undefined) {
       return { kind: 'refused', sentence: 'The world is still starting: try again in a second.' };
@@ -288,7 +291,18 @@ export class Run {
         const { topology, own, stock, published } = this.#world;
         const { facts: nodes } = this.#supervisor;
         const inHand = this.#inHand.work;
-        return { kind: 'machine', keyMark, nodes, inHand, finishes: true, topology, own, stock, published };
+        return {
+          kind: 'machine',
+          keyMark,
+          nodes,
+          inHand,
+          finishes: true,
+          relays: true,
+          topology,
+          own,
+          stock,
+          published,
+        };
       },
       nodeControl: (name) => this.#supervisor.nodeControl(name),
       network: this.#network,

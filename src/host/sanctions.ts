@@ -1,7 +1,6 @@
 // `bluemarble ban` and its like: what staff do about players, as calls of the feature `moderation`.
 //
 // The log of accounts decides, and every other log and gateway learns of it at once. `sanctions` names those that haven't yet.
-import { atHost } from '../base/host.ts';
 import { SANCTION_REASON_MAX, type SanctionKind } from '../wire/sanction-calls.ts';
 import type { FoundPlayer } from '../wire/support-questions.ts';
 import type { WorldDescription } from '../wire/world-description.ts';
@@ -10,6 +9,7 @@ import { doneAsOperator, worldIn } from './calls.ts';
 import { called, caseNumbered, closeCase, namesOf } from './cases.ts';
 import { playerMeant } from './find-player.ts';
 import { plainText, printResult, untilWhen } from './lines.ts';
+import { readNodePage } from './operators-folder.ts';
 import type { World } from './world-folder.ts';
 
 /** As `moderation` has it. */
@@ -252,23 +252,15 @@ function named({ player, name, logIn }: FoundPlayer): string {
 }
 
 /** All that players of a running world may call, and the features; `undefined` where no gateway says so. */
-async function callsOf({ topology }: World): Promise<ReadonlySet<string> | undefined> {
-  for (const { host, httpPort, kind } of topology.nodes) {
-    if (kind !== 'region') continue;
-    try {
-      const answer = await fetch(`http://${atHost(host, httpPort)}/v1/calls`, {
-        signal: AbortSignal.timeout(DESCRIBED_MS_MAX),
-      });
-      if (!answer.ok) continue;
-      const { features } = (await answer.json()) as WorldDescription;
-      return new Set(
-        Object.entries(features).flatMap(([name, { calls }]) =>
-          Object.keys(calls).flatMap((call) => [name, `${name}.${call}`]),
-        ),
-      );
-    } catch (cause) {
-      if (!(cause instanceof TypeError || cause instanceof DOMException || cause instanceof SyntaxError)) throw cause;
-    }
+async function callsOf({ folder, topology }: World): Promise<ReadonlySet<string> | undefined> {
+  for (const node of topology.nodes.filter(({ kind }) => kind === 'region')) {
+    const described = (await readNodePage(folder, node, '/v1/calls', DESCRIBED_MS_MAX)) as WorldDescription | undefined;
+    if (described === undefined) continue;
+    return new Set(
+      Object.entries(described.features).flatMap(([name, { calls }]) =>
+        Object.keys(calls).flatMap((call) => [name, `${name}.${call}`]),
+      ),
+    );
   }
   return undefined;
 }

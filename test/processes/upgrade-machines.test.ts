@@ -32,8 +32,8 @@ interface Tipping {
 /** Two players tip each other in turn. Each reply must count exactly one more tip. */
 async function tip(ann: Client, bob: Client, tipping: Tipping): Promise<void> {
   while (!tipping.isOver) {
-    assert.equal(valueOf(await ann.call('tips.give', { to: bob.player })), tipping.rounds + 1);
-    assert.equal(valueOf(await bob.call('tips.give', { to: ann.player })), tipping.rounds + 1);
+    assert.equal(valueOf(await ann.ask('tips.give', { to: bob.player })), tipping.rounds + 1);
+    assert.equal(valueOf(await bob.ask('tips.give', { to: ann.player })), tipping.rounds + 1);
     tipping.rounds += 1;
     await sleep(TIP_EVERY_MS);
   }
@@ -80,7 +80,7 @@ test('machines go back to 418a08b under play until the last one is upgraded', { 
   tipping.isOver = true;
   await tipped;
   for (const each of [ann, bob]) {
-    assert.equal(valueOf(await each.call('tips.mine', null)), tipping.rounds);
+    assert.equal(valueOf(await each.ask('tips.mine', null)), tipping.rounds);
     assert.equal(valueOf(await each.call('holdings.mine', null)).gold, GOLD);
   }
 });

@@ -11,7 +11,7 @@ import type { ControlAnswer } from './control.ts';
 import { listen } from './listen.ts';
 
 const VERSION = 'TLSv1.3';
-const QUESTION_BYTES_MAX: number = 4 * 1024 * 1024;
+export const QUESTION_BYTES_MAX: number = 4 * 1024 * 1024;
 const ANSWER_BYTES_MAX: number = 64 * 1024 * 1024;
 const CONNECTIONS_MAX = 256;
 /** Supervisors ask each other every second: their connections stay. */

@@ -100,9 +100,9 @@ async function askedHere(world: World, clock: Clock): Promise<BackupPeer> {
 function openApart(folder: string, others: Others, question: (step: PartQuestion['step']) => PartQuestion): Parts {
   const { caller, machines, topology } = others;
   const [shared] = machines.reports.values();
-  const { own, stock } = shared ?? {};
+  const { own, stock, published } = shared ?? {};
   return {
-    world: { folder, topology, own, stock, basePort: basePortOf(topology.nodes) },
+    world: { folder, topology, own, stock, inForce: published?.former, basePort: basePortOf(topology.nodes) },
     isApart: true,
     isRunning: true,
     async view() {

@@ -1,0 +1,29 @@
+// The commands that the runbook prints, for a test that must run every one of them.
+import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+
+const RUNBOOK = join(import.meta.dirname, '../../docs/operate/runbook.md');
+
+export class RunbookCommands {
+  readonly #all: readonly string[];
+  readonly #used = new Set<string>();
+
+  constructor() {
+    const found = readFileSync(RUNBOOK, 'utf8').matchAll(/\bbluemarble ([a-z][^`#\n]*)/g);
+    this.#all = [...new Set(Array.from(found, ([, command = '']) => command.trim()))];
+  }
+
+  /** The commands that nobody has asked for. */
+  get unused(): readonly string[] {
+    return this.#all.filter((command) => !this.#used.has(command));
+  }
+
+  /** The words of a command that the runbook has. `names` replaces the runbook's example names by the test's. */
+  words(command: string, names: Readonly<Record<string, string>> = {}): readonly string[] {
+    assert.ok(this.#all.includes(command), `the runbook has \`bluemarble ${command}\``);
+    this.#used.add(command);
+    const words = Array.from(command.matchAll(/"([^"]*)"|\S+/g), ([word, quoted]) => quoted ?? word);
+    return words.map((word) => names[word] ?? word);
+  }
+}
