@@ -22,7 +22,7 @@ const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
   verify: ['base'],
   crowd: BELOW_DRILLS,
   host: [...BELOW_DRILLS, 'crowd'],
-  sim: BELOW_DRILLS.filter((room) => room !== 'adapters'),
+  sim: [...BELOW_DRILLS.filter((room) => room !== 'adapters'), 'authoring'],
   chaos: [...BELOW_DRILLS, 'host', 'crowd'],
   dev: [...BELOW_DRILLS, 'host', 'sim'],
   cli: [...BELOW_DRILLS, 'host', 'crowd', 'sim', 'chaos', 'dev'],
@@ -46,7 +46,10 @@ function filesOf(rooms: readonly string[]): string[] {
 }
 
 /** `files`: those that may import the rooms in `more` as well. */
-function restrictImports(room: string, { files = filesOf([room]), more = [] as readonly string[] } = {}): OxlintOverride {
+function restrictImports(
+  room: string,
+  { files = filesOf([room]), more = [] as readonly string[] } = {},
+): OxlintOverride {
   const others = ROOMS.filter((other) => ![room, ...(MAY_IMPORT[room] ?? []), ...more].includes(other));
   const patterns: object[] = [
     {
@@ -61,7 +64,10 @@ function restrictImports(room: string, { files = filesOf([room]), more = [] as r
     });
   }
   if (room === 'client') {
-    patterns.push({ group: ['**/world/*', '!**/world/stock-offer.ts'], message: 'Clients know the types alone that stock features offer.' });
+    patterns.push({
+      group: ['**/world/*', '!**/world/stock-offer.ts'],
+      message: 'Clients know the types alone that stock features offer.',
+    });
   }
   if (room === 'adapters') {
     patterns.push({ group: ['**/runtime/*', '!**/ports.ts'], message: 'Adapters know the ports alone.' });

@@ -1,6 +1,7 @@
 // The state of a feature in its log: a table for each of its parts, and two that no author sees.
 //
 // `logged-feature.ts` has it created. Commands get `parts`, queries `reading`, other features of the log `beside`.
+import { CORRECTED_TABLES } from '../base/api-level.ts';
 import { InvalidInputError } from '../base/errors.ts';
 import { type AnyColumn, type Columns, personalMarks, type Trait } from '../wire/columns.ts';
 import { markOfFields } from '../wire/personal-marks.ts';
@@ -12,7 +13,7 @@ import { describedVersion } from '../world/feature-versions.ts';
 import type { NeededStates } from '../world/feature.ts';
 import { idIn } from '../wire/journeys.ts';
 import { createTable, type TablesState } from '../world/tables/of-tables.ts';
-import type { Fields, Plan } from '../world/tables/plan.ts';
+import type { Fields, InnerFields, Plan } from '../world/tables/plan.ts';
 import type { Table as Stored } from '../world/tables/table.ts';
 import { UndoLog } from '../world/tables/undo-log.ts';
 import {
@@ -25,6 +26,7 @@ import {
   TimedRows,
 } from './due-rows.ts';
 import { Call } from './entry.ts';
+import { type HiddenTables, NAME_MAX } from './hidden-names.ts';
 import type { Names } from './names.ts';
 import type { FeaturePlan, SavedTable } from './plan.ts';
 import { cellsOf, NEAR } from './near-rows.ts';
@@ -49,12 +51,12 @@ export interface FeatureState extends TablesState {
   readonly changes: PartChanges;
   /** What the archive keeps of deleted rows. */
   readonly last: RowChanges;
+  /** Absent in a feature that saves its tables and nothing else. */
+  readonly hidden: HiddenTables | undefined;
 }
 
 /** Of the tables that no author sees, and of how values are written: another number for another way. */
 const FORMAT = 1;
-/** Longer names than authors give. */
-const NAME_MAX = 256;
 /** Of a row, as JSON. */
 const KEY_MAX = 65_536;
 const MAX: number = Number.MAX_SAFE_INTEGER;
@@ -129,7 +131,7 @@ export class TablePlans {
     }));
     const undoLogs = new Map<string, UndoLog | undefined>(tables.map(({ part }) => [part, undoLog]));
     const last = new RowChanges(undoLog);
-    const { due, tables: own, followingOf } = this.#remembered(tables, { undoLog, call, last });
+    const { due, tables: own, hidden, followingOf } = this.#remembered(tables, { undoLog, call, last });
     for (const { part, table, stored } of tables) {
       Object.assign(parts as object, {
         [part]: new WrittenRows(stored, table.columns, followingOf({ part, table, stored })),
@@ -165,6 +167,7 @@ export class TablePlans {
       beside: beside as Context,
       changes,
       last,
+      hidden,
     };
   }
 
@@ -184,14 +187,40 @@ export class TablePlans {
           if (kept !== undefined) last.note(stored.name, stored.keyOf(row) as Fact['key'], kept);
         },
       });
-      return { due: new TimedRows(columns), tables: [], followingOf: savedRows };
+      return { due: new TimedRows(columns), tables: [], hidden: undefined, followingOf: savedRows };
     }
     const reachedTable = createTable(this.#reached, undoLog) as unknown as Stored<ReachedRow>;
     const againTable = createTable(this.#again, undoLog) as unknown as Stored<AgainRow>;
     const reached = new Reached(reachedTable);
     const due = new DueRows(columns, reached, againTable);
     const all = [reachedTable, againTable] as unknown as readonly Stored[];
-    return { due, tables: all, followingOf: (of) => followingOf({ ...of, call, due, reached }) };
+    return {
+      due,
+      tables: all,
+      hidden: { reached: reachedTable, again: againTable, aliases: this.#aliases() },
+      followingOf: (of) => followingOf({ ...of, call, due, reached, names: this.#namesOf(of.part, of.table.formerly) }),
+    };
+  }
+
+  /** Code of the first API level may find its hidden state under a former name. Newer code always finds it moved. */
+  #namesOf(name: string, formerly: string | undefined): readonly string[] {
+    return formerly === undefined || this.#plan.apiLevel >= CORRECTED_TABLES ? [name] : [name, formerly];
+  }
+
+  #columnNames(part: string, { formerly, columns }: Table, column: string): readonly string[] {
+    const ofColumn = this.#namesOf(column, columns[column]?.['~column'].formerly);
+    return this.#namesOf(part, formerly).flatMap((name) => ofColumn.map((each) => `${name}.${each}`));
+  }
+
+  #aliases(): HiddenTables['aliases'] {
+    const all = this.#of.flatMap(({ part, table }) => [
+      this.#namesOf(part, table.formerly),
+      ...Object.keys(table.columns).map((column) => this.#columnNames(part, table, column)),
+    ]);
+    const inUse = new Set(all.map(([name]) => name));
+    return new Map(
+      all.flatMap(([name = '', ...former]) => former.filter((each) => !inUse.has(each)).map((each) => [each, name])),
+    );
   }
 
   #dueColumns(tables: readonly OwnTable[], isSeeing: boolean): readonly DueColumn[] {
@@ -199,25 +228,18 @@ export class TablePlans {
       ({ sees, metres }) => metres === undefined && (sees !== undefined) === isSeeing,
     );
     return timed.map(({ at }) => {
-      const { part, column, formerly } = this.#timeColumn(at);
+      const { part, column } = this.#timeColumn(at);
       const { table, stored } = tables.find((each) => each.part === part) as OwnTable;
-      const names = namesOf(part, table.formerly).flatMap((name) =>
-        namesOf(column, formerly).map((each) => `${name}.${each}`),
-      );
-      return { names, table: stored, column };
+      return { names: this.#columnNames(part, table, column), table: stored, column };
     });
   }
 
-  #timeColumn(at: string): { readonly part: string; readonly column: string; readonly formerly: string | undefined } {
+  #timeColumn(at: string): { readonly part: string; readonly column: string } {
     const [part = '', column = ''] = at.split('.');
     const found = this.#of.find((each) => each.part === part)?.table.columns[column]?.['~column'];
-    if (found?.traits.includes('time') === true) return { part, column, formerly: found.formerly };
+    if (found?.traits.includes('time') === true) return { part, column };
     throw new InvalidInputError(`"${this.#name}" waits for ${at}, which is no column of time: make it t.time`);
   }
-}
-
-function namesOf(name: string, formerly: string | undefined): readonly string[] {
-  return formerly === undefined ? [name] : [name, formerly];
 }
 
 interface OwnTable {
@@ -229,14 +251,19 @@ interface OwnTable {
 interface Remembered {
   readonly due: DueWork;
   readonly tables: readonly Stored[];
+  readonly hidden: HiddenTables | undefined;
   followingOf(table: OwnTable): Following;
 }
 
 function followingOf(
-  o: OwnTable & { readonly call: Call; readonly due: DueRows; readonly reached: Reached },
+  o: OwnTable & {
+    readonly call: Call;
+    readonly due: DueRows;
+    readonly reached: Reached;
+    readonly names: readonly string[];
+  },
 ): Following {
-  const { part, table, stored, call, due, reached } = o;
-  const names = namesOf(part, table.formerly);
+  const { part, names, stored, call, due, reached } = o;
   return {
     nextId() {
       const count = (reached.of(names)?.count ?? 0) + 1;
@@ -273,6 +300,7 @@ function tablePlan(name: string, { columns, found }: Table): Plan<Fields> {
     isOrdered: true,
     defaults: Object.fromEntries(defaults) as Row,
     was: Object.fromEntries(was) as Readonly<Record<string, string>>,
+    inner: Object.fromEntries(facts.map(([column, { fields }]) => [column, innerFields(fields)])),
     ...(personal?.kind === 'fields' ? { personal: personal.of } : {}),
   };
 }
@@ -309,6 +337,14 @@ function boundTo(
     columns: { ...plan.columns, ...(typeof columns === 'function' ? columns(needed) : columns) },
   };
   return archived === undefined ? bound : { ...bound, archived: (row) => archived(row as never, reading as never) };
+}
+
+function innerFields(fields: Columns | undefined): InnerFields | undefined {
+  if (fields === undefined) return undefined;
+  const described = Object.entries(fields).map(([name, { '~column': facts }]) => {
+    return [name, { was: facts.formerly, initial: facts.initial, inner: innerFields(facts.fields) }] as const;
+  });
+  return Object.fromEntries(described);
 }
 
 function fieldsOf(columns: Columns): Fields {

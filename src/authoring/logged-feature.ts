@@ -1,4 +1,5 @@
 // A feature whose calls stand in a log, `linearizable` or `regional`, as the `Feature` that groups and regions run.
+import { CORRECTED_TABLES } from '../base/api-level.ts';
 import type { Fact } from '../wire/audit-log.ts';
 import { TURN } from '../wire/turns.ts';
 import { VISITS } from '../wire/visit-calls.ts';
@@ -7,6 +8,7 @@ import type { Feature } from '../world/feature.ts';
 import { SHOWN_PUSH } from '../world/shown-rows.ts';
 import { factsOf, ofTables } from '../world/tables/of-tables.ts';
 import { type FeatureState, TablePlans } from './feature-state.ts';
+import { renamingOf } from './hidden-names.ts';
 import { commandOf, type Described, dueWork, optionsOf, queryOf, takerOf } from './logged-calls.ts';
 import { pushesOf } from './push.ts';
 import { editFaultIn, playersIn } from './row-edits.ts';
@@ -58,6 +60,7 @@ export function loggedFeature(o: Described): Feature<FeatureState> & Correctable
     },
     ...(hasEvents ? { events: taken.map((each) => takerOf(o, each)) } : {}),
     tables: (state) => state.tables,
+    ...(plan.isStock === true ? {} : { renaming: renamingOf(plan.apiLevel >= CORRECTED_TABLES) }),
     pushes: pushesOf(parts),
     shownTables: tablesShown(parts, 'operator', (table) => shown.columnsOf(`${name}.${table}`)),
     editFault: (edit) => editFaultIn(parts, edit),

@@ -246,6 +246,22 @@ export function logLines({ log, entry, waitMs, features }: LogTrial): readonly s
   ];
 }
 
+/** Names the values that a change deletes, summed over all logs. */
+export function lossLines(logs: readonly LogTrial[]): readonly string[] {
+  return [
+    ...Map.groupBy(
+      logs.flatMap(({ lost }) => lost),
+      ({ name }) => name,
+    ),
+  ].map(([name, all]) => {
+    const count = all.reduce((sum, { rows }) => sum + rows, 0);
+    const rows = count === 1 ? '1 row' : `${grouped(count)} rows`;
+    return all[0]?.kind === 'table'
+      ? `This change deletes the table ${name} with its ${rows}. The previous file won't bring them back.`
+      : `This change deletes the values of ${name} in ${rows}. If you renamed it, write .was('${name.split('.').at(-1)}') behind the new name.`;
+  });
+}
+
 function featureLines({ name, before, after }: FeatureTrial): readonly string[] {
   const size = (kept: Kept | undefined): string => (kept === undefined ? 'nothing' : byteCount(kept.bytes));
   const counts = (when: string, kept: Kept | undefined): readonly string[] =>

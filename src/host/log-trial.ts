@@ -11,6 +11,7 @@ import { factsOf } from '../services/auditor.ts';
 import { type FeatureRegistry, type FeatureVersions, isSameRule } from '../world/feature-versions.ts';
 import type { Feature, Surroundings } from '../world/feature.ts';
 import { createVersionedMachine, type VersionedMachine } from '../world/group-machine.ts';
+import type { LostValues } from '../world/tables/renaming.ts';
 
 /** So many entries are replayed between two signs of life. */
 const SIGN_ENTRIES = 1_000;
@@ -36,6 +37,8 @@ export interface LogTrial {
   readonly features: readonly FeatureTrial[];
   /** So long no call of this log is answered. */
   readonly waitMs: number;
+  /** The tables and columns whose values the change deletes. */
+  readonly lost: readonly LostValues[];
 }
 
 export interface LogToTry {
@@ -58,9 +61,11 @@ export function tryLog(log: LogToTry): LogTrial | undefined {
   const { stored, here, clock } = log;
   let refusal: string | undefined;
   const book = log.rules((sentence) => (refusal = sentence));
+  const heard: LostValues[] = [];
   // Rules are asked for each feature right before its state is made: so it is known who is at work.
   const rules: FeatureRegistry = {
     ...book,
+    loses: (each) => heard.push(...each),
     find: (ruled) => {
       log.at(ruled.name);
       return book.find(ruled);
@@ -82,7 +87,10 @@ export function tryLog(log: LogToTry): LogTrial | undefined {
   const chores = first.chores();
   if (chores !== undefined) atOnce(chores);
   const beganMs = clock.monotonicMs();
+  // The replay has reported earlier changes.
+  heard.length = 0;
   change(first);
+  const lost = [...heard];
   const waitMs = clock.monotonicMs() - beganMs;
   const states = first.states();
   const second = createVersionedMachine(rules, here);
@@ -95,7 +103,13 @@ export function tryLog(log: LogToTry): LogTrial | undefined {
   );
   second.machine.restore(first.machine.snapshot());
   mustBeSame(states, second.states(), "`load` doesn't return the state that `save` wrote");
-  return { log: here.name, entry: end.index, waitMs, features: changed(before, keptIn(first, rules, end.timeMs)) };
+  return {
+    log: here.name,
+    entry: end.index,
+    waitMs,
+    lost,
+    features: changed(before, keptIn(first, rules, end.timeMs)),
+  };
 }
 
 /** Brings a new machine to the state that was stored. */

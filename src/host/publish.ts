@@ -4,7 +4,7 @@
 // supervisor is asked (`publishing.ts`), again and again until all logs have the new rules.
 import { StartError } from '../adapters/node/start-error.ts';
 import { ask, type AskOptions, type Doors, EXIT_NOT_DONE, refuse } from './ask.ts';
-import { type ChangeToTry, logLines, refusalOf, tryChange } from './change-trial.ts';
+import { type ChangeToTry, logLines, lossLines, refusalOf, tryChange } from './change-trial.ts';
 import { keepCode } from './kept-code.ts';
 import { printResult } from './lines.ts';
 import { changeInPlace, type Published } from './publishing.ts';
@@ -52,7 +52,7 @@ export async function publishFile(options: PublishOptions, { terminal, clock }: 
     const lines =
       changes.length === 0
         ? ['The world has this file already.']
-        : [...changes, ...logs.flatMap(logLines), ...rehearsed];
+        : [...changes, ...logs.flatMap(logLines), ...lossLines(logs), ...rehearsed];
     printResult(terminal, isJson, { changes, logs, rehearsed, published }, [
       ...lines,
       ...(published === undefined ? [] : [published.text]),

@@ -11,7 +11,7 @@ import type { Topology } from '../services/topology/topology.ts';
 import type { Feature } from '../world/feature.ts';
 import { EXIT_USAGE } from './ask.ts';
 import { onceBooted, requireHosts } from './booting.ts';
-import { type ChangeToTry, type ChangeTrial, logLines, refusalOf, tryChange } from './change-trial.ts';
+import { type ChangeToTry, type ChangeTrial, logLines, lossLines, refusalOf, tryChange } from './change-trial.ts';
 import { claimWorld } from './claim.ts';
 import { asBefore, type AskOthers, askOthers, isKnown, type KnownWorld, refuseFewerShards } from './joining.ts';
 import { keptFile, remembered, rememberedFile, todaysStock } from './kept-code.ts';
@@ -116,7 +116,12 @@ function reportOf({ world, former, changes }: PlannedWorld, { logs, refusal }: C
 function linesOf({ world, former, changes }: PlannedWorld, { logs }: ChangeTrial): readonly string[] {
   if (former === undefined) return [`There is no world in ${world.folder} yet. The next start creates one.`];
   if (changes.length === 0) return ['The next start changes nothing.'];
-  return ['The next start changes this world:', ...changes.map((line) => `  ${line}`), ...logs.flatMap(logLines)];
+  return [
+    'The next start changes this world:',
+    ...changes.map((line) => `  ${line}`),
+    ...logs.flatMap(logLines),
+    ...lossLines(logs),
+  ];
 }
 
 export interface UpWish {

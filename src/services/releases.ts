@@ -11,7 +11,13 @@ import type { Peers } from '../runtime/ports.ts';
 import { encodePeerMessage, type PeerMessage } from '../wire/peer.ts';
 import { STORE } from '../wire/levels.ts';
 import { isOwnFeature } from '../world/catalogue.ts';
-import { type FeatureVersions, featureVersions, isAskedAlike, MANY_SESSIONS, SAGAS_KEEP_CODE, versionOfFeature } from '../world/feature-versions.ts';
+import {
+  type FeatureVersions,
+  featureVersions,
+  isAskedAlike,
+  LOG_RULES,
+  versionOfFeature,
+} from '../world/feature-versions.ts';
 import { storeFeatures } from './store/store-plan.ts';
 import { featuresNow, logRules, type WorldCode } from './topology/log-rules.ts';
 import type { GroupPlan, NodePlan, Topology } from './topology/topology.ts';
@@ -101,12 +107,14 @@ export class Releases {
     if (known !== undefined) return known;
     const plan = holdersOf(this.#o).find(({ number }) => number === log);
     const others = [...this.#said.values()].filter(({ rules }) => rules !== this.#rules);
-    const isMisread = plan !== undefined && others.some(({ versionsByLog }) => {
-      // Former releases say nothing of the store.
-      if (log === STORE && !versionsByLog.has(STORE)) return false;
-      const { find, wanted = [] } = logRules(plan, this.#o);
-      return !isAskedAlike(call, [wanted, versionsByLog.get(log) ?? []], { find });
-    });
+    const isMisread =
+      plan !== undefined &&
+      others.some(({ versionsByLog }) => {
+        // Former releases say nothing of the store.
+        if (log === STORE && !versionsByLog.has(STORE)) return false;
+        const { find, wanted = [] } = logRules(plan, this.#o);
+        return !isAskedAlike(call, [wanted, versionsByLog.get(log) ?? []], { find });
+      });
     this.#misread.set(call, isMisread);
     return isMisread;
   }
@@ -140,11 +148,19 @@ export class Releases {
 }
 
 /** What a log may ask for by itself. Under a number that no log has, where the former release reads it and passes it over. */
-const OF_ANY_LOG: readonly [number, FeatureVersions] = [0, [MANY_SESSIONS, SAGAS_KEEP_CODE].map((name) => versionOfFeature({ name, version: 1 }))];
+const OF_ANY_LOG: readonly [number, FeatureVersions] = [
+  0,
+  LOG_RULES.map((name) => versionOfFeature({ name, version: 1 })),
+];
 
 /** All logs, and the store, of which a studio's features are told: no copy of it can be asked what only others know. */
-function holdersOf({ topology: { groups, regions }, ...code }: ReleasesOptions): readonly Pick<GroupPlan, 'number' | 'features'>[] {
-  const inStore = storeFeatures(featuresNow(code)).filter(isOwnFeature).map(({ name }) => name);
+function holdersOf({
+  topology: { groups, regions },
+  ...code
+}: ReleasesOptions): readonly Pick<GroupPlan, 'number' | 'features'>[] {
+  const inStore = storeFeatures(featuresNow(code))
+    .filter(isOwnFeature)
+    .map(({ name }) => name);
   return [...groups, ...regions, ...(inStore.length === 0 ? [] : [{ number: STORE, features: inStore }])];
 }
 
@@ -161,7 +177,8 @@ function versionsIn(rules: string): ReadonlyMap<number, FeatureVersions> {
     return new Map(logs.map(([number, each]) => [number, featureVersions.parse(each, 'edition')]));
   } catch (cause) {
     // A later release may say it otherwise: it is not ours then, and all that counts.
-    if (!(cause instanceof InvalidInputError || cause instanceof SyntaxError || cause instanceof TypeError)) throw cause;
+    if (!(cause instanceof InvalidInputError || cause instanceof SyntaxError || cause instanceof TypeError))
+      throw cause;
     return new Map();
   }
 }

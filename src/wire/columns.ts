@@ -40,6 +40,8 @@ export interface ColumnFacts<Value = unknown> {
   readonly formerly: string | undefined;
   /** What its values say of players. */
   readonly personal: PersonalMark | undefined;
+  /** The fields of its object, or of the objects in its list. */
+  readonly fields?: Columns | undefined;
 }
 
 /** The type of a column, with its default and its index. */
@@ -126,9 +128,9 @@ const SET_MAX = 1_000;
 /** A column out of its check and its bytes. */
 export function column<Value, Traits extends Trait = never>(
   schema: Schema<Value>,
-  { kept = schema, traits = [], initial, formerly, personal }: Partial<Omit<ColumnFacts, 'schema'>> = {},
+  { kept = schema, traits = [], initial, formerly, personal, fields }: Partial<Omit<ColumnFacts, 'schema'>> = {},
 ): Column<Value, Traits> {
-  return described({}, { schema, kept, traits, initial, formerly, personal }) as Column<Value, Traits>;
+  return described({}, { schema, kept, traits, initial, formerly, personal, fields }) as Column<Value, Traits>;
 }
 
 function described(target: object, facts: ColumnFacts): object {
@@ -152,6 +154,7 @@ function described(target: object, facts: ColumnFacts): object {
       get: () =>
         column(nullable(schema), {
           ...{ kept: nullable(kept), traits: [...traits, 'optional'], initial: null, formerly: facts.formerly },
+          fields: facts.fields,
           personal: personal?.kind === 'text' ? { ...personal, blank: null } : personal,
         }),
     },
@@ -243,10 +246,14 @@ export const t = {
     }),
   /** At most `max` values. */
   list: <Value>(of: Column<Value>, max: number): Column<readonly Value[]> =>
-    column(list(of['~column'].schema, max), { kept: list(of['~column'].kept, max), personal: listMark(of) }),
+    column(list(of['~column'].schema, max), {
+      kept: list(of['~column'].kept, max),
+      personal: listMark(of),
+      fields: of['~column'].fields,
+    }),
   /** An object with these fields. */
   object: <C extends Columns>(fields: C): Column<ObjectOf<C>> =>
-    column(schemaOf(fields), { kept: keptSchema(fields), personal: markOfFields(personalMarks(fields)) }),
+    column(schemaOf(fields), { kept: keptSchema(fields), personal: markOfFields(personalMarks(fields)), fields }),
 };
 
 function listMark({ '~column': { personal } }: Pick<AnyColumn, '~column'>): PersonalMark | undefined {

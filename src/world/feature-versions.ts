@@ -8,6 +8,7 @@ import { crc32c } from '../base/crc32c.ts';
 import { type Shape, shape } from '../wire/call-shape.ts';
 import { boolean, integer, isWrittenAlike, list, object, type Schema, text } from '../wire/schema.ts';
 import type { Command, Feature } from './feature.ts';
+import type { LostValues } from './tables/renaming.ts';
 
 /** More than any log holds. */
 const FEATURES_MAX = 256;
@@ -21,6 +22,15 @@ export const MANY_SESSIONS = 'sessions of a million players a day';
 
 /** The same of the rule by which sagas that run while the code changes end by the code that they began with (`sagas/saga-states.ts`). */
 export const SAGAS_KEEP_CODE = 'sagas end by the code that they began with';
+
+/**
+ * The rule by which code of the first API level follows renames as newer code does (`handed-over.ts`). Changes without it replay as
+ * earlier releases decided them.
+ */
+export const RENAMES_FOLLOW = 'values and hidden state follow each rename';
+
+/** The rules that a log asks for by itself. */
+export const LOG_RULES: readonly string[] = [MANY_SESSIONS, SAGAS_KEEP_CODE, RENAMES_FOLLOW];
 
 /** A feature and the rules that it has. */
 export interface FeatureVersion {
@@ -69,20 +79,29 @@ export interface FeatureRegistry {
   crowded?(isHeldBack: boolean): void;
   /** Told when other rules are in force, from this place of the log on. */
   changed?(since: number): void;
+  /** Hears what a change of rules deletes, even if a later feature then refuses the change. */
+  loses?(lost: readonly LostValues[]): void;
   find(featureVersion: FeatureVersion): Feature | undefined;
   /** All features of a studio's by this code of it, those of other logs, too; absent where the code never changes. */
   allBy?(code: string): readonly Feature[] | undefined;
 }
 
 /** What becomes of a log in which `inForce` decides, for a world that wants others. `formerly`: whose states go over to wanted ones. */
-export function wantedOf(wanted: readonly FeatureVersion[], formerly: ReadonlySet<string>, inForce: FeatureVersions): FeatureVersions {
+export function wantedOf(
+  wanted: readonly FeatureVersion[],
+  formerly: ReadonlySet<string>,
+  inForce: FeatureVersions,
+): FeatureVersions {
   const stays = (name: string): boolean => wanted.some((each) => each.name === name) || formerly.has(name);
-  const own = inForce.filter(({ name }) => [MANY_SESSIONS, SAGAS_KEEP_CODE].includes(name));
+  const own = inForce.filter(({ name }) => LOG_RULES.includes(name));
   const others = inForce.filter((featureVersion) => !stays(featureVersion.name) && !own.includes(featureVersion));
   return [...wanted, ...own, ...others.map((featureVersion) => ({ ...featureVersion, isAsleep: true }))];
 }
 
-export function versionOfFeature({ name, version }: Pick<Feature, 'name' | 'version'>, code: string = ''): FeatureVersion {
+export function versionOfFeature(
+  { name, version }: Pick<Feature, 'name' | 'version'>,
+  code: string = '',
+): FeatureVersion {
   return { name, version, code, isAsleep: false };
 }
 
@@ -95,13 +114,21 @@ export function onlyThese(features: readonly Feature[]): FeatureRegistry {
 }
 
 /** Whether a feature's calls are decided alike in both, also where it is asked by a former name of it. */
-export function isRuledAlike(name: string, both: readonly [FeatureVersions, FeatureVersions], rules: Pick<FeatureRegistry, 'find'>): boolean {
+export function isRuledAlike(
+  name: string,
+  both: readonly [FeatureVersions, FeatureVersions],
+  rules: Pick<FeatureRegistry, 'find'>,
+): boolean {
   const [one, other] = both.map((each) => ruleOf(name, each, rules));
   return one === undefined ? other === undefined : isSameRule(one, other);
 }
 
 /** Whether a call is understood by both: rules that differ may be asked in the same words. */
-export function isAskedAlike(call: string, both: readonly [FeatureVersions, FeatureVersions], rules: Pick<FeatureRegistry, 'find'>): boolean {
+export function isAskedAlike(
+  call: string,
+  both: readonly [FeatureVersions, FeatureVersions],
+  rules: Pick<FeatureRegistry, 'find'>,
+): boolean {
   const [feature = '', name = ''] = call.split('.');
   if (isRuledAlike(feature, both, rules)) return true;
   const { find } = rules;
@@ -112,12 +139,22 @@ export function isAskedAlike(call: string, both: readonly [FeatureVersions, Feat
   return isWrittenAlike(mine.args, theirs.args) && isWrittenAlike(mine.value, theirs.value);
 }
 
-function ruleOf(name: string, all: FeatureVersions, { find }: Pick<FeatureRegistry, 'find'>): FeatureVersion | undefined {
-  return all.find((featureVersion) => featureVersion.name === name) ?? all.find((featureVersion) => find(featureVersion)?.formerly === name);
+function ruleOf(
+  name: string,
+  all: FeatureVersions,
+  { find }: Pick<FeatureRegistry, 'find'>,
+): FeatureVersion | undefined {
+  return (
+    all.find((featureVersion) => featureVersion.name === name) ??
+    all.find((featureVersion) => find(featureVersion)?.formerly === name)
+  );
 }
 
 function describedIn(feature: Feature | undefined, call: string): Pick<Command, 'args' | 'value'> | undefined {
-  const calls: Readonly<Record<string, Pick<Command, 'args' | 'value'>>> = { ...feature?.commands, ...feature?.queries };
+  const calls: Readonly<Record<string, Pick<Command, 'args' | 'value'>>> = {
+    ...feature?.commands,
+    ...feature?.queries,
+  };
   return Object.hasOwn(calls, call) ? calls[call] : undefined;
 }
 

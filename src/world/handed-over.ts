@@ -1,9 +1,15 @@
-// A state of tables under the next rules of its log: the rows go over in memory, however many there are.
+// Hands a state of tables over to the next rules of its log. The rows go over in memory, however many there are.
 //
-// `parts.ts` asks for it when rules change, and beforehand for what can be built until then. Tables are found by name, then by the
-// name that they had before. Nothing of the former state changes, so a log that refuses the rules goes on with it.
+// `parts.ts` calls it when the rules change, and beforehand for what can be built until then. Nothing of the former state changes,
+// so a log that refuses the rules goes on with it.
+//
+// A studio's tables are matched by `matched-tables.ts`. Stock features, and entries that earlier releases wrote, use the first
+// way: a table or column is found by its name, then by its `.was`.
 import { InvalidInputError } from '../base/errors.ts';
 import type { Feature, NeededStates } from './feature.ts';
+import { changedColumns } from './tables/changed-columns.ts';
+import { type MatchedTables, matchTables, type NamedTables } from './tables/matched-tables.ts';
+import type { LostValues } from './tables/renaming.ts';
 import type { Table } from './tables/table.ts';
 
 /** A feature with its state, both of former rules. */
@@ -12,40 +18,49 @@ export interface FormerState {
   readonly state: unknown;
 }
 
+export interface HandOver {
+  readonly needed: NeededStates;
+  readonly former: FormerState;
+  /** Whether the next rules include `RENAMES_FOLLOW`. */
+  readonly followsRenames: boolean;
+}
+
 /** Whether both keep their state in tables, and nobody wrote a migration. */
 export function isHandedOver(from: Feature, to: Feature): boolean {
   return from.tables !== undefined && to.tables !== undefined && to.migrate?.[from.version] === undefined;
 }
 
 /** Throws `InvalidInputError` with a sentence for the author where the rows don't fit. */
-export function handedOver(feature: Feature, needed: NeededStates, former: FormerState): unknown {
+export function handedOver(
+  feature: Feature,
+  handOver: HandOver,
+): { readonly state: unknown; readonly lost: readonly LostValues[] } {
+  const { needed, former } = handOver;
   const state = feature.create(needed);
-  const left = new Set(tablesOf(former));
-  for (const { table, source } of pairsOf({ feature, state }, former)) {
-    if (source === undefined) continue;
-    table.takeOver(source);
-    left.delete(source);
-  }
-  const removed = feature.removed?.map((name) => partOf(feature, name));
+  const matched = match({ feature, state }, handOver);
+  if (matched.faults.length > 0) throw new InvalidInputError(matched.faults.join('. '));
+  for (const { table, source, columns } of matched.pairs) table.takeOver(source, columns);
+  const left = matched.left.filter(({ size }) => size > 0);
   for (const { name: full, size } of left) {
     const name = partOf(former.feature, full);
-    if (size === 0 || removed?.includes(name) === true) continue;
+    if (removedBy(feature).includes(name)) continue;
     throw new InvalidInputError(
       `${full} is gone, and ${size === 1 ? 'a row is' : `${size} rows are`} in it: put the table back, write .was('${name}') behind ` +
         `the one that has its rows now, or delete them with \`${name}: removed\``,
     );
   }
-  return state;
+  if (isFollowing(feature, handOver)) {
+    feature.renaming?.follow(state, former.state, matched);
+    feature.undoLog?.(state).commit();
+  }
+  const lostTables = left.map(({ name, size }): LostValues => ({ kind: 'table', name, rows: size }));
+  return { state, lost: [...lostTables, ...matched.lostColumns] };
 }
 
 /** What can be done before the rows go over, for each table that has something. */
-export function preparations(
-  feature: Feature,
-  needed: NeededStates,
-  former: FormerState,
-): readonly Generator<undefined, undefined>[] {
-  const state = feature.create(needed);
-  return pairsOf({ feature, state }, former).flatMap(({ table, source }) => source?.preparing(table) ?? []);
+export function preparations(feature: Feature, handOver: HandOver): readonly Generator<undefined, undefined>[] {
+  const { pairs } = match({ feature, state: feature.create(handOver.needed) }, handOver);
+  return pairs.flatMap(({ table, source, columns }) => source.preparing(table, columns) ?? []);
 }
 
 /** What is left to do behind a change: rows that nobody has touched since have former columns. */
@@ -53,15 +68,37 @@ export function renewals(part: FormerState): readonly Generator<undefined, undef
   return tablesOf(part).flatMap((table) => table.renewing() ?? []);
 }
 
-function pairsOf(
-  today: FormerState,
-  former: FormerState,
-): readonly { readonly table: Table; readonly source: Table | undefined }[] {
-  const before = new Map(tablesOf(former).map((table) => [partOf(former.feature, table.name), table]));
-  return tablesOf(today).map((table) => {
-    const [name, wasNamed] = [table.name, table.plan.wasNamed ?? ''].map((each) => partOf(today.feature, each));
-    return { table, source: before.get(name ?? '') ?? before.get(wasNamed ?? '') };
+function isFollowing({ renaming }: Feature, { former, followsRenames }: HandOver): boolean {
+  return renaming !== undefined && former.feature.renaming !== undefined && (renaming.isCorrected || followsRenames);
+}
+
+function match(next: FormerState, handOver: HandOver): MatchedTables {
+  const { former } = handOver;
+  if (!isFollowing(next.feature, handOver)) return matchTheFirstWay(next, former);
+  return matchTables(authorsTables(former), authorsTables(next), {
+    removed: removedBy(next.feature),
+    earlierNames: (path) => former.feature.renaming?.earlierNames(former.state, path) ?? [],
   });
+}
+
+function matchTheFirstWay(next: FormerState, former: FormerState): MatchedTables {
+  const before = new Map(tablesOf(former).map((table) => [partOf(former.feature, table.name), table]));
+  const pairs = tablesOf(next).flatMap((table) => {
+    const [name, wasNamed] = [table.name, table.plan.wasNamed ?? ''].map((each) => partOf(next.feature, each));
+    const source = before.get(name ?? '') ?? before.get(wasNamed ?? '');
+    return source === undefined ? [] : [{ table, source, columns: changedColumns(source.plan, table.plan) }];
+  });
+  const left = tablesOf(former).filter((table) => !pairs.some(({ source }) => source === table));
+  return { pairs, left, moves: new Map(), earlier: new Map(), lostColumns: [], faults: [] };
+}
+
+function authorsTables(part: FormerState): NamedTables {
+  const named = tablesOf(part).map((table) => [partOf(part.feature, table.name), table] as const);
+  return { feature: part.feature.name, tables: new Map(named.filter(([name]) => !name.startsWith('$'))) };
+}
+
+function removedBy(feature: Feature): readonly string[] {
+  return feature.removed?.map((name) => partOf(feature, name)) ?? [];
 }
 
 /** A table's name without that of its feature, which may have another one by now. */

@@ -13,6 +13,7 @@ import {
   type FeatureVersion,
   type FeatureVersions,
   isSameRule,
+  RENAMES_FOLLOW,
   SAGAS_KEEP_CODE,
   versionOfFeature,
 } from './feature-versions.ts';
@@ -22,11 +23,10 @@ import { handedOver, isHandedOver, preparations, renewals } from './handed-over.
 import { SagaStates } from './sagas/saga-states.ts';
 import { DisabledFeature } from './disabled-feature.ts';
 import { callName } from './named-calls.ts';
+import { changedHead, foundedHead, mustBeWhole } from './saved-heads.ts';
 
 const FOUNDED = 1;
 const CHANGED = 2;
-const NAME_MAX = 64;
-const CODE_MAX = 64;
 
 /** One feature in its log; a restore replaces the state. */
 export interface Part {
@@ -109,6 +109,7 @@ export class Parts {
   changed(to: FeatureVersions, since: number, o: { readonly rules: FeatureRegistry; readonly number: number }): Parts {
     const states = new Map<string, unknown>();
     const keepsSagas = to.some(({ name }) => name === SAGAS_KEEP_CODE);
+    const followsRenames = to.some(({ name }) => name === RENAMES_FOLLOW);
     const parts = this.#successors(to, o.rules).map(({ feature, featureVersion, former, isRenewed }): Part => {
       const part =
         former === undefined || isRenewed
@@ -116,7 +117,7 @@ export class Parts {
               feature,
               featureVersion,
               since,
-              state: this.#stateFor(feature, { former, states, rules: o.rules, keepsSagas }),
+              state: this.#stateFor(feature, { former, states, rules: o.rules, keepsSagas, followsRenames }),
             }
           : former;
       states.set(featureVersion.name, part.state);
@@ -130,25 +131,33 @@ export class Parts {
   /** What can be built before the rules become those, so that the entry that changes them need not. */
   preparations(to: FeatureVersions, rules: FeatureRegistry): readonly Chore[] {
     const states = new Map<string, unknown>();
+    const followsRenames = to.some(({ name }) => name === RENAMES_FOLLOW);
     return this.#successors(to, rules).flatMap(({ feature, featureVersion, former, isRenewed }) => {
       const needed = neededBy(feature, states);
       states.set(featureVersion.name, former === undefined || isRenewed ? feature.create(needed) : former.state);
-      if (former === undefined) return this.#waking(feature, { needed, states, rules });
-      return isRenewed && isHandedOver(former.feature, feature) ? preparations(feature, needed, former) : [];
+      if (former === undefined) return this.#waking(feature, { needed, states, rules, followsRenames });
+      return isRenewed && isHandedOver(former.feature, feature)
+        ? preparations(feature, { needed, former, followsRenames })
+        : [];
     });
   }
 
   /** What can be done before a feature returns that was taken out. */
   #waking(
     feature: Feature,
-    o: { readonly needed: NeededStates; readonly states: NeededStates; readonly rules: FeatureRegistry },
+    o: {
+      readonly needed: NeededStates;
+      readonly states: NeededStates;
+      readonly rules: FeatureRegistry;
+      readonly followsRenames: boolean;
+    },
   ): readonly Chore[] {
     const slept = this.#sleeperOf(feature);
     const before = slept?.codeIn(o.rules);
     if (slept === undefined || before === undefined || !isHandedOver(before, feature)) return [];
     const waking = function* (): Chore {
       const state = yield* slept.load(before, o.states);
-      for (const chore of preparations(feature, o.needed, { feature: before, state })) yield* chore;
+      for (const chore of preparations(feature, { ...o, former: { feature: before, state } })) yield* chore;
       return undefined;
     };
     return [waking()];
@@ -290,6 +299,7 @@ export class Parts {
       readonly states: ReadonlyMap<string, unknown>;
       readonly rules: FeatureRegistry;
       readonly keepsSagas: boolean;
+      readonly followsRenames: boolean;
     },
   ): unknown {
     const needed = neededBy(feature, o.states);
@@ -300,7 +310,10 @@ export class Parts {
       'bytes' in former ? o.states : new Map(this.all.map(({ featureVersion, state }) => [featureVersion.name, state]));
     if (isHandedOver(before, feature)) {
       const state = 'bytes' in former ? former.wake(before, own) : former.state;
-      return refusing(() => handedOver(feature, needed, { feature: before, state }));
+      const handOver = { needed, former: { feature: before, state }, followsRenames: o.followsRenames };
+      const next = refusing(() => handedOver(feature, handOver));
+      o.rules.loses?.(next.lost);
+      return next.state;
     }
     const bytes = 'bytes' in former ? former.bytes : savedWhole(former);
     const state = carried(feature, needed, {
@@ -374,7 +387,7 @@ function carried(
 }
 
 /** Rows that don't fit are a refusal, which names their table. */
-function refusing(work: () => unknown): unknown {
+function refusing<Result>(work: () => Result): Result {
   try {
     return work();
   } catch (cause) {
@@ -449,26 +462,6 @@ function loadWhole(feature: Feature, bytes: Uint8Array, needed: ReadonlyMap<stri
   return state;
 }
 
-function foundedHead(
-  reader: ByteReader,
-  { founding }: FeatureRegistry,
-): { featureVersion: FeatureVersion; since: number } {
-  const name = reader.text(NAME_MAX);
-  const version = reader.varint();
-  const founder = founding.find((each) => each.name === name);
-  const featureVersion = founder ?? { name, version, code: '', isAsleep: false };
-  if (featureVersion.version !== version) {
-    const expected = `${name} version ${featureVersion.version}`;
-    throw new CorruptionError(`${name} version ${version} is saved where ${expected} must be`);
-  }
-  return { featureVersion, since: 0 };
-}
-
-function changedHead(reader: ByteReader): { featureVersion: FeatureVersion; since: number } {
-  const featureVersion = { name: reader.text(NAME_MAX), version: reader.varint(), code: reader.text(CODE_MAX) };
-  return { featureVersion: { ...featureVersion, isAsleep: false }, since: reader.varint() };
-}
-
 function* stateIn(
   reader: ByteReader,
   length: number,
@@ -480,13 +473,4 @@ function* stateIn(
     throw new CorruptionError(`the state of ${feature.name} is not ${length} bytes long`);
   }
   return state;
-}
-
-/** Nothing of what the log began with is missing, and nothing stands there besides. */
-function mustBeWhole(parts: readonly Part[], rules: FeatureRegistry): void {
-  const hasEvents = parts.some(({ feature }) => feature.events !== undefined);
-  const expected = [...rules.founding.map(({ name }) => name), ...(hasEvents ? [EVENTS] : [])];
-  const found = parts.map(({ featureVersion }) => featureVersion.name);
-  if (found.join() === expected.join()) return;
-  throw new CorruptionError(`the features ${found.join(', ')} are saved, ${expected.join(', ')} are expected`);
 }

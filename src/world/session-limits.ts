@@ -4,13 +4,21 @@
 // half as many sessions its leader asks for the wide ones, by a `rules.change` as for any other rule. So a log of many
 // players needs nodes of this release, and all others do not notice. `group-machine.ts` asks here.
 import { FIRST_LIMITS, type SessionLimits, WIDE_LIMITS } from '../protocols/sessions.ts';
-import { type FeatureRegistry, type FeatureVersions, MANY_SESSIONS, SAGAS_KEEP_CODE, versionOfFeature } from './feature-versions.ts';
+import {
+  type FeatureRegistry,
+  type FeatureVersions,
+  LOG_RULES,
+  MANY_SESSIONS,
+  RENAMES_FOLLOW,
+  SAGAS_KEEP_CODE,
+  versionOfFeature,
+} from './feature-versions.ts';
 import type { Feature } from './feature.ts';
 import type { Part } from './parts.ts';
 import { isSagaFeature } from './sagas/feature.ts';
 
 /** Rules without calls or state. */
-const [manySessions, sagasKeepCode] = [MANY_SESSIONS, SAGAS_KEEP_CODE].map((name): Feature => ({
+const logRules = LOG_RULES.map((name): Feature => ({
   name,
   promise: 'linearizable',
   version: 1,
@@ -21,12 +29,14 @@ const [manySessions, sagasKeepCode] = [MANY_SESSIONS, SAGAS_KEEP_CODE].map((name
   advance() {},
   save() {},
   *load() {},
-})) as [Feature, Feature];
+}));
 
 /** The rules of a log with these. */
 export function withSessionRule(rules: FeatureRegistry): FeatureRegistry {
   const find: FeatureRegistry['find'] = (featureVersion) => {
-    const own = [manySessions, sagasKeepCode].find(({ name, version }) => featureVersion.name === name && featureVersion.version === version);
+    const own = logRules.find(
+      ({ name, version }) => featureVersion.name === name && featureVersion.version === version,
+    );
     return own ?? rules.find(featureVersion);
   };
   return Object.create(rules, { find: { value: find } }) as FeatureRegistry;
@@ -38,11 +48,24 @@ export function limitsBy(parts: readonly Part[]): SessionLimits {
 
 /** The next rules of a log in which sagas may run. */
 export function withSagaRule(to: FeatureVersions, parts: readonly Part[]): FeatureVersions {
-  const isAsked = parts.some(({ feature }) => isSagaFeature(feature)) && !to.some(({ name }) => name === SAGAS_KEEP_CODE);
-  return isAsked ? [...to, versionOfFeature(sagasKeepCode)] : to;
+  const isAsked =
+    parts.some(({ feature }) => isSagaFeature(feature)) && !to.some(({ name }) => name === SAGAS_KEEP_CODE);
+  return isAsked ? [...to, ruleNamed(SAGAS_KEEP_CODE)] : to;
+}
+
+/** The next rules of a log that gets a studio's code of the first API level. */
+export function withRenameRule(to: FeatureVersions, rules: Pick<FeatureRegistry, 'find'>): FeatureVersions {
+  const isAsked =
+    !to.some(({ name }) => name === RENAMES_FOLLOW) &&
+    to.some((each) => !each.isAsleep && rules.find(each)?.renaming?.isCorrected === false);
+  return isAsked ? [...to, ruleNamed(RENAMES_FOLLOW)] : to;
+}
+
+function ruleNamed(name: string): FeatureVersions[number] {
+  return versionOfFeature({ name, version: 1 });
 }
 
 /** `undefined` where the wide limits are in force. */
 export function withWideLimits(inForce: FeatureVersions): FeatureVersions | undefined {
-  return inForce.some(({ name }) => name === MANY_SESSIONS) ? undefined : [...inForce, versionOfFeature(manySessions)];
+  return inForce.some(({ name }) => name === MANY_SESSIONS) ? undefined : [...inForce, ruleNamed(MANY_SESSIONS)];
 }

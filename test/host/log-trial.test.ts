@@ -59,6 +59,7 @@ test('what a change makes of a feature is told by its size and by what its opera
     log: 'economy',
     entry: 0,
     waitMs: 0,
+    lost: [],
     features: [
       {
         name: 'sign',
@@ -92,11 +93,7 @@ const refused: readonly (readonly [what: string, Partial<Feature<Sign>>, RegExp]
     { migrate: { 1: () => ({ text: String((calls += 1)) }) } },
     /^sign: returns a different state each time/,
   ],
-  [
-    "leaves what `load` can't read",
-    { migrate: { 1: () => ({ text: 'x'.repeat(41) }) } },
-    /^sign, migrate\[1\]: /,
-  ],
+  ["leaves what `load` can't read", { migrate: { 1: () => ({ text: 'x'.repeat(41) }) } }, /^sign, migrate\[1\]: /],
   [
     'is not what `load` brings back',
     {
@@ -111,11 +108,14 @@ const refused: readonly (readonly [what: string, Partial<Feature<Sign>>, RegExp]
 
 for (const [what, change, sentence] of refused) {
   test(`a change that ${what} is refused with its feature and its cause`, () => {
-    assert.throws(() => tried(raised(change)), (error) => {
-      assert.ok(error instanceof ChangeRefused, String(error));
-      assert.match(error.message, sentence);
-      return true;
-    });
+    assert.throws(
+      () => tried(raised(change)),
+      (error) => {
+        assert.ok(error instanceof ChangeRefused, String(error));
+        assert.match(error.message, sentence);
+        return true;
+      },
+    );
   });
 }
 
@@ -123,23 +123,31 @@ test('rows of tables are tried as copies get them: prepared and not, and rows th
   const plan = drawPlan(new Random('trial'));
   const level: Schema<unknown> = integer(0, 9);
   const columns = { ...plan.plan.columns, level };
-  const next = (defaults: object): Feature => shopFeature({ ...plan, plan: { ...plan.plan, columns, by: ['level'] as never, defaults } }, { version: 7 });
+  const next = (defaults: object): Feature =>
+    shopFeature({ ...plan, plan: { ...plan.plan, columns, by: ['level'] as never, defaults } }, { version: 7 });
   const shop = shopFeature(plan);
-  const trialOf = (today: Feature): LogTrial | undefined => tryLog({
-    isRegion: false,
-    stored: { snapshot: undefined, entries: [entryOf(1), entryOf(2)] },
-    here: { number: 1, name: 'economy', otherRegions: [], homeOf: () => undefined },
-    clock: { monotonicMs: () => 0 },
-    rules: (refused) => ({
-      founding: [versionOfFeature(shop)],
-      wanted: [versionOfFeature(today)],
-      find: ({ version }) => (version === 7 ? today : shop),
-      refused,
-    }),
-    at: () => {},
-  });
-  assert.deepEqual(trialOf(next({ ...plan.plan.defaults, level: 3 }))?.features.map(({ name }) => name), ['shop']);
-  assert.throws(() => trialOf(next(plan.plan.defaults ?? {})), (cause) => cause instanceof ChangeRefused && /shop\.lots\.level is new/.test(cause.message));
+  const trialOf = (today: Feature): LogTrial | undefined =>
+    tryLog({
+      isRegion: false,
+      stored: { snapshot: undefined, entries: [entryOf(1), entryOf(2)] },
+      here: { number: 1, name: 'economy', otherRegions: [], homeOf: () => undefined },
+      clock: { monotonicMs: () => 0 },
+      rules: (refused) => ({
+        founding: [versionOfFeature(shop)],
+        wanted: [versionOfFeature(today)],
+        find: ({ version }) => (version === 7 ? today : shop),
+        refused,
+      }),
+      at: () => {},
+    });
+  assert.deepEqual(
+    trialOf(next({ ...plan.plan.defaults, level: 3 }))?.features.map(({ name }) => name),
+    ['shop'],
+  );
+  assert.throws(
+    () => trialOf(next(plan.plan.defaults ?? {})),
+    (cause) => cause instanceof ChangeRefused && /shop\.lots\.level is new/.test(cause.message),
+  );
 });
 
 function entryOf(index: number): NonNullable<Parameters<typeof tryLog>[0]['stored']>['entries'][number] {

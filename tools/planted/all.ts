@@ -15,6 +15,7 @@ import { inOverload } from './overload.ts';
 import { inRareItems } from './rare.ts';
 import { inLeases, inReads } from './reads.ts';
 import { inFencing, inService } from './regions.ts';
+import { inRenames } from './renames.ts';
 import { inRules } from './rules.ts';
 import { inLocks, inSagas } from './sagas.ts';
 import { inSanctions } from './sanctions.ts';
@@ -38,7 +39,7 @@ export const plantedFaults: readonly SoughtFault[] = [
   ...sought('shards', betweenShards),
   ...sought('new-code', inRules),
   ...sought('stores', inSpread, inStores),
-  ...sought('steps', inSagas, inLocks, inStaffCalls, inStaffLimits, inSanctions, inOutcomes, inShards),
+  ...sought('steps', inSagas, inLocks, inStaffCalls, inStaffLimits, inSanctions, inOutcomes, inShards, inRenames),
 ];
 
 function sought(worlds: Worlds, ...lists: readonly (readonly PlantedFault[])[]): readonly SoughtFault[] {

@@ -31,6 +31,8 @@
  * - `REPLAY` a log that is replayed from its beginning comes to something else; `KEEP` a change of code loses
  *   what players had.
  * - `OUTCOME` a copy goes on after its replay contradicts its record, or after it contradicts most other copies.
+  | 'BACK'
+  | 'TIMER'
  * - `DIE` a process ends for no reason that the faults give; `FORGET` a start that lost memory.
  * - `LEAD` `SERVE` `CHANGE` `CONVERGE` `CALM`: liveness once faults have ended, or in spite of those allowed.
  *   `PLACE` who is in the world stands in one region then, and `GHOST` is seen where he is, by those near.
@@ -80,6 +82,8 @@ export type Invariant =
   | 'OUTCOME'
   | 'REPLAY'
   | 'KEEP'
+  | 'BACK'
+  | 'TIMER'
   | 'LEAD'
   | 'SERVE'
   | 'CHANGE'

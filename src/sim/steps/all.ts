@@ -8,6 +8,7 @@ import { banScenario } from './ban-scenario.ts';
 import { lockScenario } from './lock-scenario.ts';
 import { outcomeScenario } from './outcome-scenario.ts';
 import { giftScenario, offerScenario, refusedScenario } from './shard-scenario.ts';
+import { renameScenarios } from './rename-scenario.ts';
 import { sagaScenario } from './saga-scenario.ts';
 import { shardSagaScenarios } from './shard-saga-scenario.ts';
 import { staffScenario } from './staff-scenario.ts';
@@ -32,6 +33,7 @@ export const scenarios: readonly Scenario[] = [
   refusedScenario,
   offerScenario,
   ...shardSagaScenarios,
+  ...renameScenarios,
 ];
 
 /** First some of each, since most faults show soon. All steps unless said. */

@@ -9,6 +9,7 @@ import { featureVersionsOf } from '../../services/topology/log-rules.ts';
 import type { Shape } from '../../wire/call-shape.ts';
 import { decodeReply, encodeCommand, encodeQuery, SERVICE_SESSION_END_MS } from '../../wire/command.ts';
 import { decodeWith, encodeWith } from '../../wire/schema.ts';
+import type { FeatureVersion } from '../../world/feature-versions.ts';
 import type { Feature, Surroundings } from '../../world/feature.ts';
 import { createVersionedMachine } from '../../world/group-machine.ts';
 import type { VirtualProcess } from '../machine/process.ts';
@@ -40,6 +41,8 @@ export class SteppedGroup {
   #leader: VirtualProcess | undefined;
   #answered: () => void = () => {};
   #code = '';
+  /** The features of each code that `publish` has brought. */
+  readonly #published = new Map<string, readonly Feature[]>();
   #index = 0;
   #timeMs = 0;
 
@@ -53,7 +56,16 @@ export class SteppedGroup {
 
   /** From the next leader on it is decided by other code, which does the same. */
   changeCode(): void {
-    this.#code = 'changed';
+    const features = this.#featuresOf(this.#code);
+    this.#code = `${this.#code}changed`;
+    this.#published.set(this.#code, features);
+  }
+
+  /** The log changes to other features at once. */
+  publish(features: readonly Feature[]): void {
+    this.#code = `file ${this.#published.size}`;
+    this.#published.set(this.#code, features);
+    this.#takeCode();
   }
 
   /** What its log begins with, before anybody leads it. */
@@ -129,13 +141,21 @@ export class SteppedGroup {
   #lead(life: VirtualProcess): void {
     this.term += 1;
     this.#leader = life;
+    this.#takeCode();
+    this.#tick(life);
+    this.#answered = this.#o.leads?.(life) ?? (() => {});
+  }
+
+  #takeCode(): void {
     const machine = this.#newMachine();
     machine.restore(this.#machine.snapshot());
     this.#machine = machine;
     const opening = machine.opening?.();
     if (opening !== undefined) this.#apply(opening);
-    this.#tick(life);
-    this.#answered = this.#o.leads?.(life) ?? (() => {});
+  }
+
+  #featuresOf(code: string): readonly Feature[] {
+    return this.#published.get(code) ?? this.#o.features;
   }
 
   #tick(life: VirtualProcess): void {
@@ -146,8 +166,12 @@ export class SteppedGroup {
 
   #newMachine(): StateMachine {
     const { features, here } = this.#o;
-    const find = ({ name }: { readonly name: string }): Feature | undefined => features.find((each) => each.name === name);
-    const [founding, wanted] = [featureVersionsOf(features), featureVersionsOf(features, this.#code)];
+    const find = ({ name, code }: FeatureVersion): Feature | undefined =>
+      this.#featuresOf(code).find((each) => each.name === name);
+    const [founding, wanted] = [
+      featureVersionsOf(features),
+      featureVersionsOf(this.#featuresOf(this.#code), this.#code),
+    ];
     return createVersionedMachine({ founding, wanted, find }, here, ({ cause }) => {
       throw cause;
     }).machine;
@@ -156,7 +180,15 @@ export class SteppedGroup {
 
 /** A player's command, in a session that never ends. */
 export function playersCommand(player: number, number: number, call: string, args: Uint8Array): Uint8Array {
-  return encodeCommand({ session: player, sessionExpiresAtMs: SERVICE_SESSION_END_MS, number, answeredBelow: number, player, call, args });
+  return encodeCommand({
+    session: player,
+    sessionExpiresAtMs: SERVICE_SESSION_END_MS,
+    number,
+    answeredBelow: number,
+    player,
+    call,
+    args,
+  });
 }
 
 /** Calls `answer` once: with what is said to it, or that nobody knows. */
@@ -189,7 +221,10 @@ interface Carried {
 }
 
 /** Returns what is to be called whenever somebody was answered. */
-export function dispatchFor(life: VirtualProcess, { groups, number, feature, outside = NOBODY, outboxes = () => [] }: Carried): () => void {
+export function dispatchFor(
+  life: VirtualProcess,
+  { groups, number, feature, outside = NOBODY, outboxes = () => [] }: Carried,
+): () => void {
   const group = groups.get(number) as SteppedGroup;
   const { term } = group;
   const log: LedLog = {
@@ -199,10 +234,15 @@ export function dispatchFor(life: VirtualProcess, { groups, number, feature, out
     propose: (command, answer) => group.propose(command, answer),
   };
   const route: Pick<Route, 'ask'> = {
-    ask: ({ group: to, mode, body, answer }) => (mode === 'query' ? groups.get(to)?.query(life, body, answer) : groups.get(to)?.ask(life, body, answer)),
+    ask: ({ group: to, mode, body, answer }) =>
+      mode === 'query' ? groups.get(to)?.query(life, body, answer) : groups.get(to)?.ask(life, body, answer),
   };
   const sagas = new SagaOutbox(log, { route, outside, features: () => (feature === undefined ? [] : [feature]) });
-  const dispatcher = new Dispatcher(life.clock, [sagas, new EventOutbox(log, toShards(new PeerEvents(route))), ...outboxes(log, route)]);
+  const dispatcher = new Dispatcher(life.clock, [
+    sagas,
+    new EventOutbox(log, toShards(new PeerEvents(route))),
+    ...outboxes(log, route),
+  ]);
   dispatcher.start();
   return () => dispatcher.changed(number);
 }

@@ -1,10 +1,11 @@
 // What becomes of rows when their table gets another plan: for each column, where its values come from.
 //
-// `Table` asks before it takes over rows. A column is found by its name, then by the name that it had before. Its values stay as
-// they are: where its type takes no longer all of them, each row is checked (`coming-indexes.ts`).
+// `handed-over.ts` asks before a table takes over rows. If a column's type no longer takes all former values, each row is checked
+// (`coming-indexes.ts`).
 import { type Form, formOf, type Schema } from '../../wire/schema.ts';
 import { type Column, columnsOf, deepFrozen, valueIn } from './row-form.ts';
 import { compoundKey } from './compound-key.ts';
+import { type Convert, required } from './inner-values.ts';
 import { type Fields, keyName, keysOf, type Plan } from './plan.ts';
 
 export interface ChangedColumn extends Column {
@@ -16,32 +17,48 @@ export interface ChangedColumn extends Column {
   readonly fits: 'all' | 'some' | 'other';
   /** Of a key that is made of several columns: those that have its values so far. */
   readonly parts?: readonly string[];
+  /** Turns a former value into one of this column, where the fields of its objects change. */
+  readonly convert?: Convert;
+  /** Equal for equal conversions of the same column. */
+  readonly conversion?: string;
+  /** Whether a value must pass the check of an insert. Else it only has to survive a save. */
+  readonly isParsed?: boolean;
 }
 
 type AnyRow = Readonly<Record<string, unknown>>;
 
-/** In the order of the new plan. */
+/** Finds each column by its name, then by its `.was`. Stock features and entries of earlier releases go by this. */
 export function changedColumns(from: Plan<Fields>, to: Plan<Fields>): readonly ChangedColumn[] {
-  const [formerNames, defaults] = [to.was ?? {}, to.defaults ?? {}] as readonly AnyRow[];
+  return columnsFrom(from, to, (name) =>
+    [name, to.was?.[name]].find((each) => each !== undefined && Object.hasOwn(from.columns, each)),
+  );
+}
+
+/** In the order of the new plan. */
+export function columnsFrom(
+  from: Plan<Fields>,
+  to: Plan<Fields>,
+  sourceOf: (name: string) => string | undefined,
+): readonly ChangedColumn[] {
+  const defaults: AnyRow | undefined = to.defaults;
   return columnsOf(to).map((column) => {
     const { name, schema } = column;
-    const source = [name, formerNames?.[name]].find(
-      (each) => typeof each === 'string' && Object.hasOwn(from.columns, each),
-    );
+    const source = sourceOf(name);
     const initial = defaults?.[name];
     return {
       ...column,
-      source: source as string | undefined,
+      source,
       initial: initial === undefined ? undefined : deepFrozen(valueIn(column, initial)),
-      fits: source === undefined ? 'all' : fitOf(schema, from.columns[source as string] as Schema<unknown>),
+      fits: source === undefined ? 'all' : fitOf(schema, from.columns[source] as Schema<unknown>),
     };
   });
 }
 
 /** The value that a former row has in a column of the new plan. */
-export function valueOf({ source, initial, parts }: ChangedColumn, row: AnyRow): unknown {
+export function valueOf({ source, initial, parts, convert }: ChangedColumn, row: AnyRow): unknown {
   if (parts !== undefined) return compoundKey(row, parts);
-  return source === undefined ? initial : row[source];
+  if (source === undefined) return initial;
+  return convert === undefined ? row[source] : convert(row[source]);
 }
 
 /** The columns, and behind them the key if several of them make it. */
@@ -57,7 +74,8 @@ export function withKey(columns: readonly ChangedColumn[], plan: Plan<Fields>): 
 export function areSameRows(from: Plan<Fields>, columns: readonly ChangedColumn[]): boolean {
   const names = Object.keys(from.columns);
   return (
-    names.length === columns.length && columns.every(({ name, source }, at) => name === names[at] && source === name)
+    names.length === columns.length &&
+    columns.every(({ name, source, convert }, at) => name === names[at] && source === name && convert === undefined)
   );
 }
 
@@ -117,10 +135,6 @@ function fitOf(schema: Schema<unknown>, former: Schema<unknown>): ChangedColumn[
   const [form, other] = [formOf(schema), formOf(former)];
   if (takes(form, other)) return 'all';
   return required(form).kind === required(other).kind ? 'some' : 'other';
-}
-
-function required(form: Form): Form {
-  return form.kind === 'optional' ? required(form.of) : form;
 }
 
 /** Whether every value of the former one is also one of this. */

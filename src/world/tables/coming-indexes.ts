@@ -60,7 +60,10 @@ export class ComingIndexes {
       const { name } = column;
       const from = column.source ?? JSON.stringify(column.initial);
       if (column.fits === 'some')
-        this.#all.set(`${name} fits ${JSON.stringify(column.schema.form)}`, new Misfits(column));
+        this.#all.set(
+          `${name} fits ${JSON.stringify([column.schema.form, from, column.conversion, column.isParsed])}`,
+          new Misfits(column),
+        );
       const kind = unique.includes(name) ? 'unique' : 'by';
       if ((kind === 'unique' || by.includes(name)) && !has(kind, column)) {
         const index = kind === 'unique' ? new UniqueIndex() : new RingIndex(rows.turnOf);
@@ -218,10 +221,11 @@ class Misfits implements Coming {
   }
 
   #fits(row: AnyRow): boolean {
-    const { schema } = this.#column;
+    const { schema, isParsed, path } = this.#column;
     const value = valueOf(this.#column, row);
     if (value === null) return schema.form?.kind === 'optional';
     try {
+      if (isParsed === true) schema.parse(value, path);
       encodeExactly(schema, value);
       return true;
     } catch {

@@ -8,6 +8,16 @@ export type Fields = Readonly<Record<string, Schema<unknown>>>;
 export type RowOf<Columns> = { readonly [Name in keyof Columns]: Infer<Columns[Name]> };
 type NameIn<Columns> = Extract<keyof Columns, string>;
 
+/** The fields of an object, or of the objects in a list, by name. */
+export type InnerFields = Readonly<Record<string, InnerField>>;
+
+export interface InnerField {
+  readonly was: string | undefined;
+  /** The value in objects that are older than the field. */
+  readonly initial: unknown;
+  readonly inner: InnerFields | undefined;
+}
+
 export interface Plan<Columns, Key extends keyof Columns = keyof Columns> {
   readonly name: string;
   /** In the order in which they are saved. */
@@ -56,6 +66,8 @@ export interface Plan<Columns, Key extends keyof Columns = keyof Columns> {
   /** The names that columns had before, and that of the table: their values stay. */
   readonly was?: Partial<Readonly<Record<NameIn<Columns>, string>>>;
   readonly wasNamed?: string;
+  /** The fields of the objects in a column. */
+  readonly inner?: Readonly<Record<string, InnerFields | undefined>>;
   /**
    * Whether rows are frozen, with lists and objects in them, so that nobody can change one in place: always, except in stock
    * features. Their authors know this, and their hot path saves 0.1 microseconds a row.

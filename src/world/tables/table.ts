@@ -302,8 +302,8 @@ export class Table<Row extends object = object, Key extends Value = Value> {
    * Builds what `next` will need of these rows, slice by slice, while they go on being changed; `undefined` where that is
    * nothing. Without it, or before its end, `takeOver` does the rest.
    */
-  preparing(next: Table): Generator<undefined, undefined> | undefined {
-    const coming = this.#comingFor(next.plan, changedColumns(this.plan, next.plan));
+  preparing(next: Table, columns?: readonly ChangedColumn[]): Generator<undefined, undefined> | undefined {
+    const coming = this.#comingFor(next.plan, columns ?? changedColumns(this.plan, next.plan));
     this.#indexes.coming = coming.isEmpty ? undefined : coming;
     return coming.isEmpty ? undefined : coming.build();
   }
@@ -312,8 +312,7 @@ export class Table<Row extends object = object, Key extends Value = Value> {
    * Takes over the rows of a table that former rules made: in memory, and without touching one. `former` is as it was if this
    * throws `InvalidInputError`, with sentences for the author about rows that don't fit. Else nobody may use it any more.
    */
-  takeOver(former: Table): void {
-    const columns = changedColumns(former.plan, this.plan);
+  takeOver(former: Table, columns: readonly ChangedColumn[] = changedColumns(former.plan, this.plan)): void {
     const coming = former.#comingFor(this.plan, columns);
     atOnce(coming.build());
     const faults = former.size === 0 ? [] : [...columnFaults(former.plan, this.plan, columns), ...coming.faults()];

@@ -1,0 +1,70 @@
+// Moves a feature's hidden state to the new names when its tables or columns are renamed.
+//
+// `logged-feature.ts` hands it to the log, which calls it when the rules change. The hidden state is the last number of each
+// `t.id`, the progress of each `.at`, the rows to try again, and the names that tables and columns had before.
+// The former state never changes: a log that refuses the new rules goes on with it.
+import type { MovedNames, Renaming } from '../world/tables/renaming.ts';
+import type { Table } from '../world/tables/table.ts';
+import type { AgainRow, ReachedRow } from './due-rows.ts';
+
+/** Longer names than authors give. */
+export const NAME_MAX = 256;
+/** Begins the name of a row in `reached` that lists earlier names. No table's name begins so. */
+const EARLIER = '$was ';
+
+export interface HiddenTables {
+  readonly reached: Table<ReachedRow>;
+  readonly again: Table<AgainRow>;
+  /** Former names under which code of the first API level may have left rows, each with today's name. */
+  readonly aliases: ReadonlyMap<string, string>;
+}
+
+interface WithHidden {
+  readonly hidden: HiddenTables | undefined;
+}
+
+export function renamingOf(isCorrected: boolean): Renaming<WithHidden> {
+  return {
+    isCorrected,
+    earlierNames({ hidden }, path) {
+      const row = hidden?.reached.get(EARLIER + path);
+      return row === undefined ? [] : (JSON.parse(row.key) as readonly string[]);
+    },
+    follow({ hidden }, { hidden: former }, names) {
+      if (hidden === undefined || former === undefined) return;
+      moveReached(hidden.reached, former, names);
+      moveAgain(hidden.again, former, names);
+    },
+  };
+}
+
+function moveReached(
+  next: Table<ReachedRow>,
+  { reached, aliases }: HiddenTables,
+  { moves, earlier }: MovedNames,
+): void {
+  const targets = new Set(moves.values());
+  for (const row of reached) {
+    if (row.name.startsWith(EARLIER) || aliases.has(row.name)) continue;
+    const name = moves.get(row.name);
+    // A deleted table keeps its row, so that it never repeats a number if it returns.
+    if (name !== undefined || !targets.has(row.name)) next.put({ ...row, name: name ?? row.name });
+  }
+  for (const [alias, formerName] of aliases) {
+    const [row, name] = [reached.get(alias), moves.get(formerName) ?? formerName];
+    if (row !== undefined && !next.has(name)) next.insert({ ...row, name });
+  }
+  for (const [path, names] of earlier) {
+    const name = EARLIER + path;
+    if (names.length > 0 && name.length <= NAME_MAX) next.insert({ name, count: 0, key: JSON.stringify(names) });
+  }
+}
+
+function moveAgain(next: Table<AgainRow>, { again, aliases }: HiddenTables, { moves }: MovedNames): void {
+  const isRenamed = aliases.size > 0 || [...moves].some(([from, to]) => from !== to);
+  if (!isRenamed) return next.takeOver(again as unknown as Table);
+  for (const row of again) {
+    const at = moves.get(aliases.get(row.at) ?? row.at);
+    if (at !== undefined) next.put({ ...row, at });
+  }
+}

@@ -1,0 +1,29 @@
+// What a change of rules tells a feature about renames, and the operator about lost values.
+//
+// `handed-over.ts` fills these in, and `authoring/hidden-names.ts` implements `Renaming`.
+
+/** How a studio's feature keeps hidden state by the names of its tables. Hidden tables have names that begin with `$`. */
+export interface Renaming<State = unknown> {
+  /** Whether its code is new enough to follow renames in a log without the rule `RENAMES_FOLLOW`. */
+  readonly isCorrected: boolean;
+  /** Returns the names that a table, column or field had before, the latest first. */
+  earlierNames(state: State, path: string): readonly string[];
+  /** Fills the hidden tables of a new state from those of the former one. */
+  follow(state: State, former: State, names: MovedNames): void;
+}
+
+/** Paths are `table`, `table.column` and `table.column.field`. */
+export interface MovedNames {
+  /** The next path of each former path that stays. */
+  readonly moves: ReadonlyMap<string, string>;
+  /** The names that each next path had before, the latest first. */
+  readonly earlier: ReadonlyMap<string, readonly string[]>;
+}
+
+/** Values that a change of rules deletes. */
+export interface LostValues {
+  readonly kind: 'table' | 'column';
+  /** With the feature's name, such as `hero.heroes.xp`. A field of an object counts as a column. */
+  readonly name: string;
+  readonly rows: number;
+}

@@ -1,0 +1,113 @@
+// A log that takes one world file after another, with a copy that replays it and one that restarts.
+import assert from 'node:assert/strict';
+import { decodeReply, encodeCommand, encodeQuery } from '../../src/wire/command.ts';
+import { decodeWith, encodeWith } from '../../src/wire/schema.ts';
+import { TIME_ENTRY } from '../../src/runtime/applied-state.ts';
+import {
+  changeRules,
+  type FeatureRegistry,
+  type FeatureVersions,
+  RULES_CHANGE,
+  versionOfFeature,
+} from '../../src/world/feature-versions.ts';
+import type { Feature } from '../../src/world/feature.ts';
+import { holdings } from '../../src/world/features/holdings.ts';
+import { createVersionedMachine, type VersionedMachine } from '../../src/world/group-machine.ts';
+import type { LostValues } from '../../src/world/tables/renaming.ts';
+
+const HERE = { number: 2, name: 'economy', otherRegions: [], homeOf: () => undefined };
+const STOCK = [holdings as Feature];
+
+export class ChangingLog {
+  /** What the last change has deleted. */
+  lost: LostValues[] = [];
+  readonly #files: (readonly Feature[])[];
+  readonly #entries: { readonly index: number; readonly timeMs: number; readonly command: Uint8Array }[] = [];
+  #live: VersionedMachine;
+  #inForce = 0;
+  #timeMs = 1_000;
+
+  constructor(first: readonly Feature[]) {
+    this.#files = [first];
+    this.#live = this.#machine(0);
+  }
+
+  /** Returns the sentence of a refusal. */
+  publish(file: readonly Feature[]): string | undefined {
+    const next = this.#files.push(file) - 1;
+    const leader = this.#machine(next);
+    leader.machine.restore(this.#live.machine.snapshot());
+    return this.#change(next, leader.machine.opening?.() ?? assert.fail('nothing changes'));
+  }
+
+  /** Writes the entry as releases did that had no rule for renames. */
+  publishAsReleased(file: readonly Feature[]): string | undefined {
+    const next = this.#files.push(file) - 1;
+    const args = encodeWith(changeRules.args, this.#versionsOf(next));
+    return this.#change(next, this.#envelope(0, RULES_CHANGE, args));
+  }
+
+  /** Returns the value, or the reason of a refusal. Player 0 is an operator. */
+  ask(player: number, call: string, said: unknown = null): unknown {
+    const [of, name = ''] = call.split('.');
+    const feature = [...STOCK, ...(this.#files[this.#inForce] ?? [])].find((each) => each.name === of);
+    const { args: schema, value } = feature?.commands[name] ?? feature?.queries[name] ?? assert.fail(call);
+    const args = encodeWith(schema, said);
+    const reply = decodeReply(
+      feature?.commands[name] === undefined
+        ? this.#live.machine.query(encodeQuery({ player, call, args }), this.#entries.length, this.#timeMs)
+        : this.#apply(this.#envelope(player, call, args)),
+    );
+    return reply.kind === 'done' ? decodeWith(value, reply.value) : reply.reason;
+  }
+
+  pass(ms: number): void {
+    this.#timeMs += ms;
+    this.#apply(TIME_ENTRY);
+  }
+
+  /** Goes on from a snapshot, which must equal that of a copy that replays the log. */
+  restart(): void {
+    const [replayed, restarted] = [this.#machine(this.#inForce), this.#machine(this.#inForce)];
+    for (const entry of this.#entries) replayed.machine.apply(entry);
+    const snapshot = this.#live.machine.snapshot();
+    assert.deepEqual(replayed.machine.snapshot(), snapshot);
+    restarted.machine.restore(snapshot);
+    this.#live = restarted;
+  }
+
+  #change(next: number, command: Uint8Array): string | undefined {
+    this.lost = [];
+    const reply = decodeReply(this.#apply(command));
+    if (reply.kind !== 'done') return reply.detail ?? reply.reason;
+    this.#inForce = next;
+    return undefined;
+  }
+
+  #envelope(player: number, call: string, args: Uint8Array): Uint8Array {
+    const number = this.#entries.length + 1;
+    const session = { session: player, sessionExpiresAtMs: 9e12, number, answeredBelow: number };
+    return encodeCommand({ ...session, player, call, args });
+  }
+
+  #apply(command: Uint8Array): Uint8Array {
+    const entry = { index: this.#entries.length + 1, timeMs: this.#timeMs, command };
+    this.#entries.push(entry);
+    return this.#live.machine.apply(entry).reply;
+  }
+
+  #versionsOf(file: number): FeatureVersions {
+    const own = (this.#files[file] ?? []).map((each) => versionOfFeature(each, String(file)));
+    return [...STOCK.map((each) => versionOfFeature(each)), ...own];
+  }
+
+  #machine(wanted: number): VersionedMachine {
+    const rules: FeatureRegistry = {
+      founding: this.#versionsOf(0),
+      wanted: this.#versionsOf(wanted),
+      find: ({ name, code }) => (code === '' ? STOCK : this.#files[Number(code)])?.find((each) => each.name === name),
+      loses: (lost) => this.lost.push(...lost),
+    };
+    return createVersionedMachine(rules, HERE);
+  }
+}
