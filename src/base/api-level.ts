@@ -20,11 +20,17 @@ export function loadingApiLevel(): number {
 
 /** Runs `load`, so that each feature that it makes has this level. */
 export function atApiLevel<Loaded>(level: number, load: () => Loaded): Loaded {
-  const before = levelOfLoad;
-  levelOfLoad = level;
+  const leave = enterApiLevel(level);
   try {
     return load();
   } finally {
-    levelOfLoad = before;
+    leave();
   }
+}
+
+/** As `atApiLevel`, for a load that takes several turns. Call the result when the load has ended. */
+export function enterApiLevel(level: number): () => void {
+  const before = levelOfLoad;
+  levelOfLoad = level;
+  return () => void (levelOfLoad = before);
 }

@@ -29,7 +29,9 @@ export function devCommand(program: Command): void {
   program
     .command('dev')
     .summary('run your features, and reload them when you save')
-    .description('Runs a small world until Ctrl-C. When you save a file, the world uses it at once, and players stay connected.')
+    .description(
+      'Runs a small world until Ctrl-C. When you save a file, the world uses it at once, and players stay connected.',
+    )
     .argument('[file]', 'a module whose default export lists your features', folder, folder('world.ts'))
     .option('--port <n>', 'the first of the 100 ports that the world uses', wholeNumber(PORT_MIN, PORT_MAX), PORT)
     .option('--page <folder>', "serve your game's web page from this folder", folder)
@@ -71,7 +73,8 @@ async function run(file: string, { port, page, data, reset: isAnew, json: isJson
       process.exit(EXIT_FAULT);
     },
   });
-  for (const event of ['uncaughtException', 'unhandledRejection']) process.on(event, (cause: unknown) => development.strayed(cause));
+  for (const event of ['uncaughtException', 'unhandledRejection'])
+    process.on(event, (cause: unknown) => development.strayed(cause));
   const undo = terminal.onStop(() => ended.resolve(0));
   let closePage: (() => Promise<void>) | undefined;
   try {
@@ -104,6 +107,7 @@ function sentenceOf(news: News): string {
       return `${here(news.file)} changed nothing, and the world goes on as it was: ${news.why}`;
     case 'threw':
       return `${news.call} threw ${news.error}${news.place === undefined ? '' : ` (${here(news.place)})`}`;
+    case 'not-kept':
     case 'type-error':
       return news.text;
   }

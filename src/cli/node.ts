@@ -28,12 +28,13 @@ import {
   keptFeatures,
   type PublishedTo,
   type PublishStep,
+  settleCode,
   studioCode,
   takePublished,
 } from '../host/kept-code.ts';
 import { forSupervisors, routesOf } from '../host/page/ask-node.ts';
 import { readTopology } from '../host/topology-file.ts';
-import { readWorldFile } from '../host/world-file.ts';
+import { readAsDigest } from '../host/code-levels.ts';
 import { Checkpoints } from '../runtime/checkpoints.ts';
 import {
   COPIES_FOLDER,
@@ -293,10 +294,11 @@ async function readWorld({
     return { features, studio: { ...studio, logIns: logInsBy, live }, live };
   };
   if (worldFile === undefined) return { topology: readTopology(topologyFile, undefined), ...known(stockFeatures, '') };
+  await settleCode(folder);
   const isKept = code !== undefined && isCodeKept(folder, code);
   const own = isKept
     ? { file: worldFile, features: keptFeatures(folder, code), digest: code, logIns: undefined }
-    : await readWorldFile(worldFile);
+    : await readAsDigest(worldFile, code);
   if (code !== undefined && own.digest !== code) {
     throw new StartError(
       `${worldFile}, or a module that it imports, is not what this world was started with, and copies that ` +

@@ -6,7 +6,7 @@ import { systemClock } from '../adapters/node/clock.ts';
 import { keptFeatures } from '../host/kept-code.ts';
 import { type ChangeToTry, type ChangedLog, changedLogs } from '../host/change-trial.ts';
 import { replay } from '../host/log-trial.ts';
-import { codeOf } from '../host/kept-code.ts';
+import { codeOf } from '../host/remembered-code.ts';
 import type { OwnFeatures } from '../host/world-change.ts';
 import type { World } from '../host/world-folder.ts';
 import { endOfState } from '../runtime/stored-log.ts';
@@ -46,7 +46,11 @@ interface CopiedLog {
 }
 
 /** `world`: as it is before the change. `alive` is called while entries are applied. Throws `StartError` where its code can't be loaded, and what its files throw. */
-export async function copiedWorld(world: World & { readonly own: OwnFeatures }, change: ChangeToTry, alive: () => void): Promise<Copy> {
+export async function copiedWorld(
+  world: World & { readonly own: OwnFeatures },
+  change: ChangeToTry,
+  alive: () => void,
+): Promise<Copy> {
   const code = await codeOf(world);
   const logs = new Map<number, CopiedLog>();
   for (const log of changedLogs({ ...change, topology: world.topology })) {
@@ -54,8 +58,14 @@ export async function copiedWorld(world: World & { readonly own: OwnFeatures }, 
   }
   const copies = [...logs.values()];
   const { digest } = world.own;
-  const earlier = new Set(copies.flatMap(({ featureVersions }) => featureVersions.map((ruled) => ruled.code)).filter((each) => each !== '' && each !== digest));
-  const rows = copies.flatMap(({ tables, isWhole }) => tables.map(({ size }) => ({ size, copied: isWhole ? size : Math.min(size, ROWS_MAX) })));
+  const earlier = new Set(
+    copies
+      .flatMap(({ featureVersions }) => featureVersions.map((ruled) => ruled.code))
+      .filter((each) => each !== '' && each !== digest),
+  );
+  const rows = copies.flatMap(({ tables, isWhole }) =>
+    tables.map(({ size }) => ({ size, copied: isWhole ? size : Math.min(size, ROWS_MAX) })),
+  );
   return {
     world: {
       topology: asSimulated(world.topology, logs),
@@ -84,8 +94,11 @@ async function copyOf(
   const { timeMs } = stored === undefined ? { timeMs: 0 } : endOfState(stored);
   const tables = whole.ownTables();
   const bytes = [...whole.ruled.states().values()].reduce((sum, { length }) => sum + length, 0);
-  if (bytes <= STATE_BYTES_MAX) return { state: whole.ruled.machine.snapshot(), featureVersions, timeMs, isWhole: true, tables };
-  const few = new OpenMachine({ ...logRules(plan, code), founding: featureVersions }, (rules) => createVersionedMachine(rules, here));
+  if (bytes <= STATE_BYTES_MAX)
+    return { state: whole.ruled.machine.snapshot(), featureVersions, timeMs, isWhole: true, tables };
+  const few = new OpenMachine({ ...logRules(plan, code), founding: featureVersions }, (rules) =>
+    createVersionedMachine(rules, here),
+  );
   for (const table of few.ownTables()) {
     const former = tables.find(({ name }) => name === table.name);
     for (const row of former?.newest(ROWS_MAX) ?? []) table.insert(row);

@@ -10,13 +10,14 @@ import { authorsPlace } from '../adapters/node/module-file.ts';
 import { checkTypes, SavedFiles, type TypeCheck } from '../adapters/node/studio-project.ts';
 import { StartError } from '../adapters/node/start-error.ts';
 import { landWhenAsked } from '../host/booting.ts';
+import { settleCode } from '../host/kept-code.ts';
 import type { Answer } from '../host/operator.ts';
 import { forSupervisors, routesOf } from '../host/page/ask-node.ts';
 import { type OpenedPage, openPage } from '../host/page/open-page.ts';
 import type { NodeFacts } from '../host/view.ts';
 import { repeat } from '../host/waits.ts';
 import { Watch } from '../host/watch.ts';
-import { readWorldFile, type WorldFile } from '../host/world-file.ts';
+import { proveKept, readWorldFile, unkeptNotes, type WorldFile } from '../host/world-file.ts';
 import type { World } from '../host/world-folder.ts';
 import type { Clock } from '../runtime/ports.ts';
 import type { NodePlan } from '../services/topology/topology.ts';
@@ -41,6 +42,8 @@ export type News =
   | { readonly kind: 'saved'; readonly file: string; readonly tookMs: number; readonly players: number }
   | { readonly kind: 'refused'; readonly file: string; readonly why: string }
   | { readonly kind: 'threw'; readonly call: string; readonly error: string; readonly place: string | undefined }
+  /** The code reads a file that the world doesn't keep, such as a secret. */
+  | { readonly kind: 'not-kept'; readonly text: string }
   | { readonly kind: 'type-error'; readonly text: string };
 
 export interface DevelopmentOptions {
@@ -65,7 +68,8 @@ export class Development {
   /** What `stop` closes, the last one first. */
   readonly #open: (() => Promise<void>)[] = [];
   #page: DevPage | undefined;
-  #loads = 0;
+  /** The author was told that a save failed, and waits to hear of the next one. */
+  #isRefused = false;
   #digest = '';
   #types: TypeCheck | undefined;
   #isOver = false;
@@ -91,6 +95,7 @@ export class Development {
       this.#page?.answer(question) ?? { kind: 'refused', sentence: 'The world is starting.' };
     const folder = await DevFolder.open({ ...this.#o, answer });
     this.#open.push(() => folder.release());
+    await settleCode(folder.path);
     const world = this.#worldIn(folder);
     const read = await this.#read().catch((cause: unknown) => this.#refused(cause, folder.world !== undefined));
     this.#open.push(() => world.stop());
@@ -146,14 +151,20 @@ export class Development {
   /** A world that there is goes on by its last file. */
   #refused(cause: unknown, isThere: boolean): undefined {
     if (!(cause instanceof StartError) || !isThere) throw cause;
+    this.#isRefused = true;
     this.#files.addFolders();
     this.#o.notify({ kind: 'refused', file: this.#o.file, why: cause.message });
   }
 
-  #read(): Promise<WorldFile> {
+  /** Throws `StartError` for a file that doesn't load, or whose kept copy wouldn't load at the next start. */
+  async #read(): Promise<WorldFile> {
     const found = (path: string): void => this.#files.add(path);
     found(this.#o.file);
-    return readWorldFile(this.#o.file, undefined, { save: this.#loads++, found });
+    const read = await readWorldFile(this.#o.file, undefined, { found });
+    if (read.digest === this.#digest) return read;
+    await proveKept(read);
+    for (const text of unkeptNotes(read)) this.#o.notify({ kind: 'not-kept', text });
+    return read;
   }
 
   /** One save after the other. One that is still being written is taken when it has been the same for a moment. */
@@ -172,15 +183,17 @@ export class Development {
     this.#types?.stop();
     try {
       const read = await this.#read();
-      if (read.digest === this.#digest) return;
+      if (read.digest === this.#digest && !this.#isRefused) return;
       this.#shown.clear();
-      await world.take(read);
+      if (read.digest !== this.#digest) await world.take(read);
       if (this.#isOver) return;
+      this.#isRefused = false;
       this.#digest = read.digest;
       notify({ kind: 'saved', file, tookMs: clock.monotonicMs() - beganMs, players: world.connected });
       this.#checkTypes();
     } catch (cause) {
       if (!(cause instanceof StartError)) throw cause;
+      this.#isRefused = true;
       // What it imports may not be there yet.
       this.#files.addFolders();
       notify({ kind: 'refused', file, why: cause.message });

@@ -13,7 +13,7 @@ import { type ChangeToTry, featuresToTry, tryInThread } from '../host/change-tri
 import { spanOf } from '../host/duration.ts';
 import { keptFeatures } from '../host/kept-code.ts';
 import { grouped } from '../host/lines.ts';
-import { readWorldFile } from '../host/world-file.ts';
+import { readAsDigest } from '../host/code-levels.ts';
 import { findWorld } from '../host/world-folder.ts';
 import type { Victim } from '../sim/simulate/places.ts';
 import { type PlayedCode, rehearse } from '../sim/simulate/rehearse.ts';
@@ -55,7 +55,8 @@ export async function rehearseChange(change: ChangeToTry, options: RehearsalOpti
   const lines: string[] = [];
   if (hasTests) note("Running your project's tests …");
   const tests = hasTests ? await testProject(file) : undefined;
-  if (tests?.kind === 'failed') throw notPublished(`the tests of your project fail.\n${tests.text}`, file, '--no-tests');
+  if (tests?.kind === 'failed')
+    throw notPublished(`the tests of your project fail.\n${tests.text}`, file, '--no-tests');
   if (tests?.kind === 'passed') lines.push(`Your project's tests pass: ${tests.count}`);
   if (hasSimulation) {
     note('Simulating the change …');
@@ -87,14 +88,16 @@ function simulated(change: ChangeToTry, limitMs: number): Promise<Ended> {
       failed(
         `the simulator has made no headway for ${spanOf(limitMs)}. A rule may never end, or this machine is busy: then allow more with --trial-limit.`,
       ),
-    ended: (cause) => failed(`the simulator ended in the middle of it${cause === undefined ? '' : `: ${String(cause)}`}.`),
+    ended: (cause) =>
+      failed(`the simulator ended in the middle of it${cause === undefined ? '' : `: ${String(cause)}`}.`),
   });
 }
 
 /** In the thread. */
 async function simulateAll(change: ChangeToTry, say: (said: RehearsalMessage) => void): Promise<void> {
   const world = findWorld(change.folder);
-  if (world?.own === undefined || change.own === undefined) return say({ kind: 'passed', lines: ['The simulator has nothing of yours to try.'] });
+  if (world?.own === undefined || change.own === undefined)
+    return say({ kind: 'passed', lines: ['The simulator has nothing of yours to try.'] });
   const alive = (): void => say({ kind: 'alive' });
   const copy = await copiedWorld({ ...world, own: world.own }, change, alive);
   const { digest } = change.own;
@@ -103,7 +106,10 @@ async function simulateAll(change: ChangeToTry, say: (said: RehearsalMessage) =>
     playedCode(await featuresToTry(change.folder, change.own), digest, copy.values),
   ];
   if (before === undefined || after === undefined) {
-    return say({ kind: 'passed', lines: ['The simulator tried nothing: no call of yours says what its arguments look like.'] });
+    return say({
+      kind: 'passed',
+      lines: ['The simulator tried nothing: no call of yours says what its arguments look like.'],
+    });
   }
   const { groups, regions } = world.topology;
   const isChanged = ({ name }: { readonly name: string }): boolean => change.logs.includes(name);
@@ -120,7 +126,8 @@ async function simulateAll(change: ChangeToTry, say: (said: RehearsalMessage) =>
     const former = await rehearse(run);
     const changed = await rehearse({ ...run, after: { ...after, logs: logFeaturesOf(change.topology) } });
     const [fault] = [...changed.faults].filter(([name]) => !former.faults.has(name));
-    if (fault !== undefined) return say({ kind: 'failed', why: whyOf(fault[1], await placesOfCalls(change.own.file, after.features)) });
+    if (fault !== undefined)
+      return say({ kind: 'failed', why: whyOf(fault[1], await placesOfCalls(change.own, after.features)) });
     for (const [name, error] of former.faults) known.set(name, error);
     decided += changed.decided;
   }
@@ -128,7 +135,9 @@ async function simulateAll(change: ChangeToTry, say: (said: RehearsalMessage) =>
   const line =
     `Simulated with ${share} of your ${grouped(copy.rows)} rows: in ${seed} worlds with failing servers, ` +
     `${grouped(decided)} calls found no new fault`;
-  const old = [...known.values()].slice(0, OLD_FAULTS_MAX).map((error) => `The rules in force have this fault, too: ${whyOf(error).split('\n', 1)[0]}`);
+  const old = [...known.values()]
+    .slice(0, OLD_FAULTS_MAX)
+    .map((error) => `The rules in force have this fault, too: ${whyOf(error).split('\n', 1)[0]}`);
   say({ kind: 'passed', lines: [line, ...old] });
 }
 
@@ -153,8 +162,11 @@ function whyOf(error: Error, places: Places = new Map()): string {
 }
 
 /** Where the file writes its calls down, as far as that can be seen. */
-async function placesOfCalls(file: string, features: readonly Feature[]): Promise<Places> {
-  const { sources } = await readWorldFile(file);
+async function placesOfCalls(
+  { file, digest }: NonNullable<ChangeToTry['own']>,
+  features: readonly Feature[],
+): Promise<Places> {
+  const sources = (await readAsDigest(file, digest)).code?.sources ?? [];
   const texts = sources.map(({ url, text }) => ({ url, lines: new TextDecoder().decode(text).split('\n') }));
   const places = new Map<string, string>();
   for (const { name: call } of namedCalls(features)) {

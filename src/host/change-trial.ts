@@ -18,12 +18,12 @@ import { type GroupPlan, nodePlan, type Topology } from '../services/topology/to
 import { stockFeatures, worldFeatures } from '../world/catalogue.ts';
 import type { Feature } from '../world/feature.ts';
 import { isSagas } from './audits.ts';
+import { readAsDigest } from './code-levels.ts';
 import { spanOf } from './duration.ts';
-import { isCodeKept, keptFeatures, studioCode } from './kept-code.ts';
+import { isCodeKept, keptFeatures, settleCode, studioCode } from './kept-code.ts';
 import { byteCount, grouped } from './lines.ts';
 import { ChangeRefused, type FeatureTrial, type Kept, type LogTrial, tryLog } from './log-trial.ts';
 import { copiesOf, whileWritten } from './restoring.ts';
-import { readWorldFile } from './world-file.ts';
 
 /** A log stands still while it changes: whoever needs longer than this should know it. */
 const TRIAL_MS_MAX = 60_000;
@@ -161,8 +161,9 @@ async function codeOf({ folder, own }: ChangeToTry): Promise<WorldCode> {
 
 /** The studio's. What is kept may come from another machine, where its file lay. Throws `ChangeRefused` for a file that was changed since. */
 export async function featuresToTry(folder: string, own: NonNullable<ChangeToTry['own']>): Promise<readonly Feature[]> {
+  await settleCode(folder);
   if (isCodeKept(folder, own.digest)) return keptFeatures(folder, own.digest);
-  const { features, digest } = await readWorldFile(own.file);
+  const { features, digest } = await readAsDigest(own.file, own.digest);
   if (digest !== own.digest) throw new ChangeRefused(`${own.file} was changed during the test: run the command again`);
   return features;
 }

@@ -10,6 +10,7 @@ import {
   keptModules,
   loadKept,
   packKept,
+  settleKept,
   type PackedModule,
 } from '../adapters/node/kept-module.ts';
 import { publishJson, readJson } from '../adapters/node/process-files.ts';
@@ -17,14 +18,14 @@ import { StartError } from '../adapters/node/start-error.ts';
 import { DESCRIPTION_BYTES_MAX } from '../services/calls/described-world.ts';
 import type { WorldNode } from '../services/node.ts';
 import type { LiveFeatures } from '../services/topology/live-features.ts';
-import type { StudioCode, WorldCode } from '../services/topology/log-rules.ts';
+import type { StudioCode } from '../services/topology/log-rules.ts';
 import { type LogIns, readLogIns } from '../wire/log-ins.ts';
 import type { CallAnswers, WorldDescription } from '../wire/world-description.ts';
 import { asOwn, stockFeatures, worldFeatures } from '../world/catalogue.ts';
 import type { FeatureVersion } from '../world/feature-versions.ts';
 import { asFeature, type Feature, type GivenFeature } from '../world/feature.ts';
-import { changeBy, type FormerWorld, type OwnFeatures } from './world-change.ts';
-import { readWorldFile, type WorldFile } from './world-file.ts';
+import type { OwnFeatures } from './world-change.ts';
+import type { WorldFile } from './world-file.ts';
 
 /** Of code that was in force: nobody goes farther back. */
 export const FORMER_MAX = 100;
@@ -40,12 +41,20 @@ export function codeFolder(worldFolder: string): string {
 
 export function keepCode(
   worldFolder: string,
-  { digest, file, sources }: Pick<WorldFile, 'file' | 'digest' | 'sources'>,
+  { digest, file, code }: Pick<WorldFile, 'file' | 'digest' | 'code'>,
 ): void {
   const folder = codeFolder(worldFolder);
-  keepModule(folder, digest, sources);
+  if (code !== undefined) keepModule(folder, digest, code);
   const described = readDescription('', descriptionOf(file));
-  if (described?.code === digest) publishJson(`${folder}/${digest}`, DESCRIPTION, described);
+  // The calls of the same files are the same at each level.
+  const digests = [digest, ...(code?.digests.byLevel ?? []), ...(code?.digests.released ?? [])];
+  if (described === undefined || !digests.includes(described.code)) return;
+  publishJson(`${folder}/${digest}`, DESCRIPTION, { ...described, code: digest });
+}
+
+/** Call it before logs are replayed: kept code that reads files asynchronously has its answers afterwards. */
+export function settleCode(worldFolder: string): Promise<void> {
+  return settleKept(codeFolder(worldFolder));
 }
 
 export function keptDigests(worldFolder: string): readonly string[] {
@@ -71,7 +80,6 @@ export function keptFile(worldFolder: string, { file, digest }: Pick<WorldFile, 
     features: featuresIn(loaded),
     retired: retired as WorldFile['retired'],
     logIns: logInsIn(loaded),
-    sources: [],
   };
 }
 
@@ -112,32 +120,6 @@ export function todaysStock(): Readonly<Record<string, number>> {
 /** As a world remembers them from now on. */
 export function remembered({ file, features, digest }: Pick<WorldFile, 'file' | 'features' | 'digest'>): OwnFeatures {
   return { file, versions: Object.fromEntries(features.map(({ name, version }) => [name, version])), digest };
-}
-
-/** The world file that the world remembers, read; `undefined` for a stock world. */
-export async function rememberedFile(world: FormerWorld | undefined): Promise<WorldFile | undefined> {
-  if (world?.own === undefined) return undefined;
-  const cure =
-    `the world in ${world.folder} has its features from there, so put it back, or name it where it is now ` +
-    'with `bluemarble up --world`';
-  return readWorldFile(world.own.file, cure);
-}
-
-/** What the logs in a world's folder are replayed with. Throws `StartError` where that is not to be had. */
-export async function codeOf(world: FormerWorld): Promise<WorldCode> {
-  const { folder, own } = world;
-  if (own === undefined) {
-    changeBy(world, undefined);
-    return { features: stockFeatures };
-  }
-  const studio = studioCode(folder, own.digest);
-  if (isCodeKept(folder, own.digest)) return { features: worldFeatures(keptFeatures(folder, own.digest)), studio };
-  const file = await rememberedFile(world);
-  const { lines } = changeBy(world, file);
-  if (file === undefined || lines.length > 0) {
-    throw new StartError(`${own.file} has changed since the world in ${folder} last ran: start the world first.`);
-  }
-  return { features: worldFeatures(file.features), studio };
 }
 
 // Between the machines of a world.
@@ -224,6 +206,7 @@ export async function takePublished(
     if (!isCodeKept(folder, digest)) throw new StartError(`the code ${digest} is not in ${folder}`);
     const next = { features: worldFeatures(keptFeatures(folder, digest)), digest, logs: new Map(logs) };
     if (step === 'prepare') {
+      await settleCode(folder);
       if (live.expect(next)) await node.prepare();
     } else if (step === 'hold') await node.hold?.(next);
     else if (step === 'decide') live.want(next);

@@ -80,6 +80,8 @@ export interface SharedWorld {
   readonly own?: OwnFeatures | undefined;
   readonly stock?: Readonly<Record<string, number>> | undefined;
   readonly published?: PublishedCode | undefined;
+  /** The highest API level that the machine can run; absent in earlier releases. */
+  readonly apiLevel?: number | undefined;
 }
 
 export interface MachineReport extends SharedWorld {

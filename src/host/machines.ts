@@ -5,11 +5,17 @@
 // Invariant: what another machine says of its nodes is as old as the latest `look`; one that does not answer says nothing.
 import { Certificates } from '../adapters/node/certificates.ts';
 import type { ControlAnswer } from '../adapters/node/control.ts';
-import { type MachineAddress, MachineCaller, type MachineServer, openMachineServer } from '../adapters/node/machine-server.ts';
+import {
+  type MachineAddress,
+  MachineCaller,
+  type MachineServer,
+  openMachineServer,
+} from '../adapters/node/machine-server.ts';
 import { loadWorldKey, markOfKey } from '../adapters/node/world-key.ts';
 import { atHost } from '../base/host.ts';
 import { lineageOf } from '../services/topology/lineage.ts';
 import { ageOf, OPERATOR_PORT, type Topology } from '../services/topology/topology.ts';
+import { commonLevel } from './code-levels.ts';
 import { isLater, type PublishedCode } from './kept-code.ts';
 import type { Did, MachineQuestion, MachineReport } from './machine-questions.ts';
 import type { NodeAction, NodeControl } from './node-process.ts';
@@ -64,7 +70,9 @@ export class Machines {
   get facts(): readonly NodeFacts[] {
     const { topology, here } = this.#options;
     const own = here();
-    return topology().nodes.filter(({ name }) => !own.includes(name)).map(({ name }) => this.#factsOf(name));
+    return topology()
+      .nodes.filter(({ name }) => !own.includes(name))
+      .map(({ name }) => this.#factsOf(name));
   }
 
   /** The clause that says what is done elsewhere to the members of groups, and where. */
@@ -90,6 +98,11 @@ export class Machines {
       if (report === undefined) return `no supervisor answers at ${host}`;
       return isLater(published, report.published) ? `${host} has not got the file yet` : [];
     });
+  }
+
+  /** The highest API level that all machines can run, by the latest look. */
+  get apiLevel(): number {
+    return commonLevel(this.#others().map(({ host }) => this.#reports.get(host)));
   }
 
   /** Whether no machine before this one, in the order of the topology, carries replacements on. */
@@ -170,7 +183,8 @@ export class Machines {
   }
 
   #factsOf(name: string): NodeFacts {
-    const { host = '', port = 0 } = addressesOf(this.#options.topology()).find(({ names }) => names.includes(name)) ?? {};
+    const { host = '', port = 0 } =
+      addressesOf(this.#options.topology()).find(({ names }) => names.includes(name)) ?? {};
     const reported = this.#reports.get(host)?.nodes.find((node) => node.name === name);
     if (reported !== undefined) return reported;
     const at = atHost(host, port);

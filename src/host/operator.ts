@@ -2,6 +2,7 @@
 //
 // `run.ts` answers the control socket with it, the CLI's commands ask. Questions come from outside: a
 // malformed one gets a sentence, never an exception.
+import { API_LEVEL } from '../base/api-level.ts';
 import { StartError } from '../adapters/node/start-error.ts';
 import { InvalidInputError, invariant } from '../base/errors.ts';
 import type { Clock } from '../runtime/ports.ts';
@@ -58,7 +59,8 @@ export type Question =
   | { readonly kind: 'skip-undo'; readonly saga: string; readonly why: string };
 
 export type Answer =
-  | { readonly kind: 'status'; readonly view: WorldView }
+  /** `apiLevel`: the highest that all nodes can run; absent in earlier releases. */
+  | { readonly kind: 'status'; readonly view: WorldView; readonly apiLevel?: number }
   /** With the operator's key in it. */
   | { readonly kind: 'page'; readonly address: string }
   | { readonly kind: 'sagas'; readonly sagas: readonly NamedSaga[] }
@@ -85,7 +87,7 @@ export interface Operated extends SagaSources {
   /** Absent where the world has none, as in a drill. */
   readonly pageAddress?: string | undefined;
   /** Absent in a world on one machine. */
-  readonly machines?: Pick<Machines, 'notifyAll'> | undefined;
+  readonly machines?: Pick<Machines, 'notifyAll' | 'apiLevel'> | undefined;
   /** Absent where members stay as they are, as in a drill. */
   readonly changeable?: ChangeableWorld;
 }
@@ -95,26 +97,34 @@ type Asked = Readonly<Record<string, unknown>>;
 
 type Answering<World> = (world: World, asked: Asked) => Answer | Promise<Answer>;
 
-const ANSWERS: ReadonlyMap<string, Answering<Operated>> = new Map(Object.entries<Answering<Operated>>({
-  status: async ({ view }) => ({ kind: 'status', view: await view() }),
-  page,
-  heal,
-  partition,
-  checkpoint,
-  sagas: async (world, { saga }) => ({ kind: 'sagas', sagas: await sagas(world, saga) }),
-  locks,
-  shards: async ({ counted }) => ({ kind: 'shards', shards: shardsIn(await counted()) }),
-  move,
-  'skip-undo': skip,
-}));
+const ANSWERS: ReadonlyMap<string, Answering<Operated>> = new Map(
+  Object.entries<Answering<Operated>>({
+    status: async ({ view, machines }) => ({
+      kind: 'status',
+      view: await view(),
+      apiLevel: machines?.apiLevel ?? API_LEVEL,
+    }),
+    page,
+    heal,
+    partition,
+    checkpoint,
+    sagas: async (world, { saga }) => ({ kind: 'sagas', sagas: await sagas(world, saga) }),
+    locks,
+    shards: async ({ counted }) => ({ kind: 'shards', shards: shardsIn(await counted()) }),
+    move,
+    'skip-undo': skip,
+  }),
+);
 
-const CHANGES: ReadonlyMap<string, Answering<ChangeableWorld>> = new Map(Object.entries<Answering<ChangeableWorld>>({
-  transfer,
-  replace,
-  promote,
-  publish,
-  'move-log': carryLog,
-}));
+const CHANGES: ReadonlyMap<string, Answering<ChangeableWorld>> = new Map(
+  Object.entries<Answering<ChangeableWorld>>({
+    transfer,
+    replace,
+    promote,
+    publish,
+    'move-log': carryLog,
+  }),
+);
 
 export async function answerOperator(world: Operated, question: unknown): Promise<Answer> {
   if (typeof question !== 'object' || question === null || !('kind' in question)) {
@@ -124,10 +134,14 @@ export async function answerOperator(world: Operated, question: unknown): Promis
   const asked: Asked = { ...question };
   const [answer, change] = [ANSWERS.get(kind), CHANGES.get(kind)];
   if (answer !== undefined) return answer(world, asked);
-  if (change !== undefined) return world.changeable === undefined ? refused("Members of this world can't be changed.") : change(world.changeable, asked);
+  if (change !== undefined)
+    return world.changeable === undefined
+      ? refused("Members of this world can't be changed.")
+      : change(world.changeable, asked);
   const action = NODE_ACTIONS.find((each) => each === kind);
   const selectors = asked['nodes'];
-  if (action === undefined || !isSelectors(selectors)) return refused('The question is not one that this version knows.');
+  if (action === undefined || !isSelectors(selectors))
+    return refused('The question is not one that this version knows.');
   const selection = selectNodes(await world.view(), selectors);
   if (selection.kind !== 'nodes') return refusedFor(selection);
   const nodeControls = selection.names.flatMap((name) => world.nodeControl(name) ?? []);
@@ -180,7 +194,9 @@ async function locks({ copies }: Operated, { name = null }: Asked): Promise<Answ
   if (name !== null && typeof name !== 'string') return refused('A lock has a name.');
   const named = callOf<{ readonly name: string | null }, readonly LockedName[]>(lockKeeper, 'named');
   const [found] = (await copies?.read(named.name, named.shape, [{ player: 0, args: { name } }])) ?? [];
-  return found === undefined ? refused("The locks can't be read now: `bluemarble status` says why.") : { kind: 'locks', locks: found };
+  return found === undefined
+    ? refused("The locks can't be read now: `bluemarble status` says why.")
+    : { kind: 'locks', locks: found };
 }
 
 /** Nodes only hear a wish: what came of it is read from their copies. */
@@ -197,16 +213,19 @@ async function skip(world: Operated, { saga, why }: Asked): Promise<Answer> {
   await notifyNodes(world, { kind: 'skip-undo', feature: found.feature, saga: found.saga, why });
   await pauseUntil(world.clock, SKIP_MS_MAX, async () => (await find())?.state !== 'stuck');
   const now = (await find())?.state ?? 'undone';
-  if (now === 'stuck') return refused(`${saga} is still stuck, because its group has no leader or another undo step fails.`);
+  if (now === 'stuck')
+    return refused(`${saga} is still stuck, because its group has no leader or another undo step fails.`);
   return acted(saga, { done: true, text: `${saga} is ${now}` });
 }
 
 /** Players move from one shard of the economy to another; resolves when all live there. */
 async function move(world: Operated, { from, upTo, shard }: Asked): Promise<Answer> {
-  if (typeof from !== 'number' || typeof upTo !== 'number' || typeof shard !== 'string') return refused('Name players and a shard.');
+  if (typeof from !== 'number' || typeof upTo !== 'number' || typeof shard !== 'string')
+    return refused('Name players and a shard.');
   const look = async (): Promise<readonly ShardView[]> => shardsIn(await world.counted());
   const before = await look();
-  if (before.length === 0) return refused('No shards answer: `bluemarble status` says why. An economy of one log gets more by `up --shards`.');
+  if (before.length === 0)
+    return refused('No shards answer: `bluemarble status` says why. An economy of one log gets more by `up --shards`.');
   if (!before.some((each) => each.shard === shard)) {
     return misused(`There is no shard ${shard}: there are ${before.map((each) => each.shard).join(', ')}.`);
   }
@@ -230,9 +249,13 @@ async function move(world: Operated, { from, upTo, shard }: Asked): Promise<Answ
 }
 
 async function publish(world: ChangeableWorld, { file, digest, over }: Asked): Promise<Answer> {
-  if (typeof file !== 'string' || typeof digest !== 'string') return refused('Name the file, and the digest of its code.');
+  if (typeof file !== 'string' || typeof digest !== 'string')
+    return refused('Name the file, and the digest of its code.');
   try {
-    return { kind: 'published', published: await publishCode(world, { file, digest, over: typeof over === 'string' ? over : undefined }) };
+    return {
+      kind: 'published',
+      published: await publishCode(world, { file, digest, over: typeof over === 'string' ? over : undefined }),
+    };
   } catch (cause) {
     if (cause instanceof StartError) return misused(cause.message);
     throw cause;
@@ -248,7 +271,8 @@ async function transfer(world: ChangeableWorld, { group, node }: Asked): Promise
 }
 
 function carryLog(world: ChangeableWorld, { group, to }: Asked): Answer {
-  if (typeof group !== 'string' || (to !== 'embedded' && to !== 'etcd')) return refused('Name a group, and embedded or etcd.');
+  if (typeof group !== 'string' || (to !== 'embedded' && to !== 'etcd'))
+    return refused('Name a group, and embedded or etcd.');
   return misnamedIn(world, { group }) ?? acted(group, beginLogMove(world, group, to));
 }
 
@@ -258,11 +282,17 @@ async function promote(world: ChangeableWorld, { region, node, acceptLoss = fals
   const isGroup = groups.some(({ name }) => name === region) && !regions.some(({ name }) => name === region);
   const isNamed = typeof region === 'string' && (typeof node === 'string' || (isGroup && node === undefined));
   if (!isNamed || typeof acceptLoss !== 'boolean') {
-    return refused(isGroup ? 'Name a group, and the node that continues it.' : 'A promotion needs a region and a node.');
+    return refused(
+      isGroup ? 'Name a group, and the node that continues it.' : 'A promotion needs a region and a node.',
+    );
   }
-  const misnamed = misnamedIn(world, { [isGroup ? 'group' : 'region']: region, ...(node === undefined ? {} : { node }) });
+  const misnamed = misnamedIn(world, {
+    [isGroup ? 'group' : 'region']: region,
+    ...(node === undefined ? {} : { node }),
+  });
   if (misnamed !== undefined) return misnamed;
-  if (isGroup || node === undefined) return acted(region, await rescueGroup(world, { group: region, node, acceptLoss }));
+  if (isGroup || node === undefined)
+    return acted(region, await rescueGroup(world, { group: region, node, acceptLoss }));
   return acted(node, await promoteCopy(world, { region, node, acceptLoss }));
 }
 
@@ -274,7 +304,10 @@ async function replace(world: ChangeableWorld, { node, host }: Asked): Promise<A
   if (misnamed !== undefined) return misnamed;
   const sentence = await beginReplacement(world, node, host);
   const next = host === undefined ? '' : `. Start it on ${host} with \`bluemarble up --only ${node}\``;
-  return acted(node, { done: sentence === undefined, text: sentence ?? `${node} gets a new identity, and no other node restarts${next}` });
+  return acted(node, {
+    done: sentence === undefined,
+    text: sentence ?? `${node} gets a new identity, and no other node restarts${next}`,
+  });
 }
 
 async function partition({ network, view, machines }: Operated, { sides, fault }: Asked): Promise<Answer> {

@@ -3,14 +3,16 @@
 // The change is tried here, on a copy of what the nodes have on disk, so that the supervisor goes on with its work. Then the
 // supervisor is asked (`publishing.ts`), again and again until all logs have the new rules.
 import { StartError } from '../adapters/node/start-error.ts';
+import { API_LEVEL, FIRST_API_LEVEL } from '../base/api-level.ts';
 import { ask, type AskOptions, type Doors, EXIT_NOT_DONE, refuse } from './ask.ts';
 import { type ChangeToTry, logLines, lossLines, refusalOf, tryChange } from './change-trial.ts';
+import { fileForPublish, isSameFiles, levelOf } from './code-levels.ts';
 import { keepCode } from './kept-code.ts';
 import { printResult } from './lines.ts';
 import { changeInPlace, type Published } from './publishing.ts';
 import { waitFor } from './waits.ts';
-import { readWorldFile } from './world-file.ts';
-import { findWorld } from './world-folder.ts';
+import { proveKept, unkeptNotes, type WorldFile } from './world-file.ts';
+import { findWorld, type World } from './world-folder.ts';
 
 /** A log without a majority may need an operator first. */
 const PUBLISH_MS_MAX = 60_000;
@@ -36,10 +38,12 @@ export async function publishFile(options: PublishOptions, { terminal, clock }: 
       `${folder} has no state to try the change on: run \`bluemarble publish\` on a machine of the world, with its --data folder.`,
     );
   }
-  const read = await readWorldFile(file);
-  const isWayBack = world.inForce?.includes(read.digest) === true;
+  const read = await fileForPublish(world, file, status.apiLevel ?? FIRST_API_LEVEL);
+  await proveKept(read);
+  for (const line of [...unkeptNotes(read), ...levelNotes(world, read)]) terminal.note(`${line}\n`);
+  const isWayBack = world.inForce?.some((digest) => isSameFiles(folder, read, digest)) === true;
   const { topology, lines: changes, logs: changing } = changeInPlace(world, read, isWayBack);
-  if (isWayBack && changes.length > 0) {
+  if (isWayBack && changes.length > 0 && !isSameFiles(folder, read, world.own?.digest ?? '')) {
     terminal.note(
       `This world had ${file} before. Publishing it again takes later changes back:\n${changes.map((line) => `  ${line}\n`).join('')}`,
     );
@@ -79,4 +83,17 @@ export async function publishFile(options: PublishOptions, { terminal, clock }: 
     notify(published);
     return published.kind === 'in-force' ? 0 : EXIT_NOT_DONE;
   }
+}
+
+function levelNotes(world: World, { code }: WorldFile): readonly string[] {
+  const [from, to = API_LEVEL] = [levelOf(world), code?.apiLevel];
+  if (to < API_LEVEL) {
+    return [
+      `Your features stay at API level ${to}, because a machine is unreachable or runs an earlier release. Publish again when all run this one.`,
+    ];
+  }
+  if (from === undefined || from === to) return [];
+  return [
+    `This raises your features from API level ${from} to ${to}. The world can't go back to an earlier release afterwards.`,
+  ];
 }

@@ -23,7 +23,7 @@ import { crafting } from '../world/features/crafting.ts';
 import type { Feature } from '../world/feature.ts';
 import { createVersionedMachine } from '../world/group-machine.ts';
 import { callOf } from '../world/named-calls.ts';
-import { codeOf } from './kept-code.ts';
+import { codeOf } from './remembered-code.ts';
 import type { NodeControl } from './node-process.ts';
 import { notThere } from './refusals.ts';
 import type { WorldView } from './view.ts';
@@ -99,11 +99,7 @@ export function holdersOf(folder: string, region: string): readonly string[] {
  * What `restoreRegion` would find. Touches nothing, and nodes may run: a file that is in the list and gone
  * when it is read was of no use any more.
  */
-export function findRestorable(
-  folder: string,
-  region: string,
-  wanted: Wanted,
-): Restorable {
+export function findRestorable(folder: string, region: string, wanted: Wanted): Restorable {
   return whileWritten(() => {
     const world = worldIn(folder);
     return findIn(world, regionIn(world, region), wanted);

@@ -5,6 +5,7 @@
 // Invariant: whatever happens in between, every child has ended when `toItsEnd` does.
 import { type Child, type ChildListener, type Ended, startChild } from '../adapters/node/children.ts';
 import { StartError } from '../adapters/node/start-error.ts';
+import { API_LEVEL } from '../base/api-level.ts';
 import type { CrowdResult } from '../crowd/messages.ts';
 import type { Entropy } from '../runtime/ports.ts';
 import { isOfRules } from '../services/open-rules.ts';
@@ -298,6 +299,7 @@ export class Run {
           inHand,
           finishes: true,
           relays: true,
+          apiLevel: API_LEVEL,
           topology,
           own,
           stock,

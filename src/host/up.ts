@@ -14,13 +14,15 @@ import { onceBooted, requireHosts } from './booting.ts';
 import { type ChangeToTry, type ChangeTrial, logLines, lossLines, refusalOf, tryChange } from './change-trial.ts';
 import { claimWorld } from './claim.ts';
 import { asBefore, type AskOthers, askOthers, isKnown, type KnownWorld, refuseFewerShards } from './joining.ts';
-import { keptFile, remembered, rememberedFile, todaysStock } from './kept-code.ts';
+import { fileForStart, isSameFiles, readAsInWorld } from './code-levels.ts';
+import { isCodeKept, keptFile, remembered, todaysStock } from './kept-code.ts';
 import { printResult } from './lines.ts';
 import { toType, unknownName } from './refusals.ts';
+import { rememberedFile } from './remembered-code.ts';
 import { Run, type RunDoors, type RunOptions } from './run.ts';
 import { type OwnTopology, readOwnTopology, readPlaces, spreadBy } from './topology-file.ts';
 import { changeBy } from './world-change.ts';
-import { readWorldFile, type WorldFile } from './world-file.ts';
+import { proveKept, unkeptNotes, type WorldFile } from './world-file.ts';
 import { findWorld, livingNodes, planWorld, withFolder, type World } from './world-folder.ts';
 
 export interface UpOptions extends RunOptions, UpWish {
@@ -49,6 +51,7 @@ export async function runUp(options: UpOptions, doors: RunDoors): Promise<number
   refuseLoss(planned, options.acceptsLossOf);
   const world = withFolder(planned);
   for (const line of changes) terminal.note(`This world changes: ${line}.\n`);
+  for (const line of world.file === undefined ? [] : unkeptNotes(world.file)) terminal.note(`${line}\n`);
   if (passedOver !== undefined) {
     terminal.note(
       `${passedOver} is older than the published features, so this machine uses those. To go back, publish the file.\n`,
@@ -157,7 +160,7 @@ export async function planUp(wish: UpWish, entropy: Entropy, askOthers: AskOther
   const { folder, topologyFile, worldFile, only } = wish;
   const found = spread(findWorld(folder, only), wish);
   const here = only ?? found?.here;
-  const named = worldFile === undefined ? undefined : await readWorldFile(worldFile);
+  const named = worldFile === undefined ? undefined : await readAsInWorld(found, worldFile);
   const topologyWith = (features: readonly Feature[] = []): OwnTopology | undefined =>
     topologyFile === undefined ? undefined : readOwnTopology(topologyFile, features, here);
   const first = found === undefined ? topologyWith(named?.features)?.topology : undefined;
@@ -165,7 +168,9 @@ export async function planUp(wish: UpWish, entropy: Entropy, askOthers: AskOther
   const reported: KnownWorld | undefined = here === undefined ? found : await askOthers({ found, given: first, here });
   const published =
     reported?.published && isSaidBefore(reported, named) ? keptFile(folder, reported.published.own) : undefined;
-  const file = published ?? named ?? (await rememberedFile(found));
+  const read = published ?? named ?? (await rememberedFile(found));
+  const file = read && (await fileForStart(reported, read, here === undefined));
+  if (file !== undefined && !isCodeKept(folder, file.digest)) await proveKept(file);
   const given = topologyWith(file?.features);
   const isTaken = reported === undefined || mayChange(reported, file);
   const former = isTaken ? reported : asBefore(reported, { own: file && remembered(file), stock: todaysStock() });
@@ -190,9 +195,11 @@ function spread(found: World | undefined, { only, topologyFile }: UpWish): World
 }
 
 /** Whether a start goes by what was published: it names no file, or an old one. A new one is a wish for a change. */
-function isSaidBefore({ own, published }: World, named: WorldFile | undefined): boolean {
+function isSaidBefore({ folder, own, published }: World, named: WorldFile | undefined): boolean {
   if (named === undefined) return own?.digest === published?.own.digest;
-  return published?.former.includes(named.digest) === true;
+  const isNamed = (digest: string): boolean => isSameFiles(folder, named, digest);
+  // A file that was published again at a higher level is among the former ones, too.
+  return published !== undefined && !isNamed(published.own.digest) && published.former.some(isNamed);
 }
 
 /** What else would be refused may be the way back to what other machines still run by. */

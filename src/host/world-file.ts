@@ -4,7 +4,8 @@
 // are drawn only (`world/deed.ts` describes it); without one, calls are drawn out of their descriptions. Whatever would leave a feature out of a world is refused:
 // its promise would seem to be kept.
 import { issuerPackages } from '../adapters/issuers/known-issuer.ts';
-import { type LoadedModule, loadModule, type LoadOptions, type ModuleSource } from '../adapters/node/module-file.ts';
+import { type LoadedModule, loadModule, type LoadOptions, type ModuleCode } from '../adapters/node/module-file.ts';
+import { tryKept } from '../adapters/node/kept-module.ts';
 import { StartError } from '../adapters/node/start-error.ts';
 import { refuseUnsound } from '../services/topology/own-features.ts';
 import { type LogIns, readLogIns } from '../wire/log-ins.ts';
@@ -24,10 +25,10 @@ export interface WorldFile {
   readonly retired: readonly string[];
   /** By which other services players log in. */
   readonly logIns: LogIns;
-  /** Of the code of the file and of all that it imports: other code, another digest. */
+  /** Counts the file, all that it imports, the files that they read while they load, and the API level. */
   readonly digest: string;
-  /** That code. */
-  readonly sources: readonly ModuleSource[];
+  /** What is kept of it. Absent if it comes from kept code. */
+  readonly code?: ModuleCode;
 }
 
 export interface DrawnWorldFile extends WorldFile {
@@ -59,13 +60,35 @@ export async function readDrawnWorldFile(file: string): Promise<DrawnWorldFile> 
   return { ...world, drawDeed: orRefuse(() => drawnCalls(world.features), missing) };
 }
 
-function worldFileOf(file: string, { exports, digest, sources, isAwaiting }: LoadedModule): WorldFile {
-  if (isAwaiting) {
-    throw new StartError(
-      `${file}, or a module that it imports, awaits something on its top level: a world loads its past code at ` +
-        `once, in the middle of a log, so write what it awaits into the module (${GUIDE})`,
-    );
-  }
+/** Throws `StartError` unless a kept copy of the file loads and has the same features. Nodes run that copy. */
+export async function proveKept({ file, features, code }: WorldFile): Promise<void> {
+  if (code === undefined) return;
+  const cure = 'Import what it needs, or read it with readFileSync while the file loads (docs/build/change.md).';
+  const exports = await tryKept(code).catch((cause: unknown) => {
+    if (cause instanceof Error && 'code' in cause && cause.code === 'ERR_REQUIRE_ASYNC_MODULE') throw awaiting(file);
+    const [why] = String(cause).split('\n');
+    throw new StartError(`${file} loads here, but the copy that servers would run doesn't: ${why}. ${cure}`, { cause });
+  });
+  const shown = (list: readonly Feature[]): string => list.map(({ name, version }) => `${name} ${version}`).join();
+  if (shown(featuresIn(file, exports['default'], true)) === shown(features)) return;
+  throw new StartError(`${file} has other features or tables in the copy that servers would run. ${cure}`);
+}
+
+/** A sentence for each file that the code reads, and that the world doesn't keep. */
+export function unkeptNotes({ code }: WorldFile): readonly string[] {
+  const advice = 'Each server reads it from its own disk, so no rule may depend on it.';
+  return code?.reads.leftOut.map((sentence) => `${sentence} ${advice}`) ?? [];
+}
+
+function awaiting(file: string): StartError {
+  return new StartError(
+    `${file}, or a module that it imports, awaits something on its top level: a world loads its past code at ` +
+      `once, in the middle of a log, so write what it awaits into the module (${GUIDE})`,
+  );
+}
+
+function worldFileOf(file: string, { exports, digest, isAwaiting, ...code }: LoadedModule): WorldFile {
+  if (isAwaiting) throw awaiting(file);
   const { retired = [] } = exports;
   if (!Array.isArray(retired) || !retired.every((name) => typeof name === 'string')) {
     throw new StartError(`${file} must export retired as a list of names of features (${GUIDE})`);
@@ -79,7 +102,7 @@ function worldFileOf(file: string, { exports, digest, sources, isAwaiting }: Loa
   if (both !== undefined) {
     throw new StartError(`${file} has "${both.name}" in its list and in retired: take it out of one of them`);
   }
-  return { file, features, retired, logIns, digest, sources };
+  return { file, features, retired, logIns, digest, code };
 }
 
 /** `mayBeNone`: the file says something else of the world. */

@@ -7,7 +7,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { systemClock } from '../../src/adapters/node/clock.ts';
 import { claimWorld } from '../../src/host/claim.ts';
 import { keptFeatures } from '../../src/host/kept-code.ts';
-import { rememberedFile } from '../../src/host/kept-code.ts';
+import { rememberedFile } from '../../src/host/remembered-code.ts';
 import { readWorldFile, type WorldFile } from '../../src/host/world-file.ts';
 import { findWorld, openWorld, publishWorld, type World } from '../../src/host/world-folder.ts';
 import { EndingDisk } from '../support/ending-disk.ts';

@@ -21,9 +21,7 @@ const WORLD = readFileSync(new URL('../../bin/new-game/world.ts', import.meta.ur
 /** What the saved files come to, for the types of the calls alone. */
 const waves = feature('linearizable', { counts: table({ player: type.player.key, count: type.int }) })
   .commands({ wave: ({ counts, player }) => counts.put({ player, count: 1 }) })
-  .queries({ mine: ({ counts, player }) => counts.get(player)?.count ?? 0,
-    best: ({ counts }) => counts.all(),
-  });
+  .queries({ mine: ({ counts, player }) => counts.get(player)?.count ?? 0, best: ({ counts }) => counts.all() });
 const _saved = world({ waves, claps: waves, cheers: waves });
 
 async function developing(t: TestContext) {
@@ -50,7 +48,10 @@ function running(t: TestContext, folder: string, options: readonly string[]) {
   const next = <Kind extends News['kind']>(kind: Kind): Promise<Extract<News, { kind: Kind }>> =>
     waitUntil(`the world says "${kind}"`, () => {
       assert.equal(child.exitCode, null, text);
-      const all = text.split('\n').slice(0, -1).map((line) => JSON.parse(line) as News);
+      const all = text
+        .split('\n')
+        .slice(0, -1)
+        .map((line) => JSON.parse(line) as News);
       const place = all.findIndex((news, at) => at >= heard && news.kind === kind);
       if (place < 0) return undefined;
       heard = place + 1;
@@ -66,7 +67,9 @@ function running(t: TestContext, folder: string, options: readonly string[]) {
 /** A slow machine may not answer the first time. */
 async function entered(t: TestContext, address: string) {
   const entrance = connect<typeof _saved>(address);
-  const me = await waitUntil('ann is in the world', () => entrance.enter({ name: 'ann', password: 'long enough' }).catch(() => undefined));
+  const me = await waitUntil('ann is in the world', () =>
+    entrance.enter({ name: 'ann', password: 'long enough' }).catch(() => undefined),
+  );
   t.after(() => me.session.close());
   return me;
 }
@@ -89,11 +92,25 @@ test('players, sessions and rows are there after a restart, and gone after a res
   const question = { method: 'POST', body: JSON.stringify({ kind: 'rows', table: 'waves.counts' }) };
   const [site = '', key] = page.split('#');
   const shown = await fetch(`${site}v1/operate`, { ...question, headers: { authorization: `Bearer ${key}` } });
-  assert.deepEqual(((await shown.json()) as { outcome: { value: unknown } }).outcome.value, [{ player: 1, count: 1 }], 'the page shows rows');
+  assert.deepEqual(
+    ((await shown.json()) as { outcome: { value: unknown } }).outcome.value,
+    [{ player: 1, count: 1 }],
+    'the page shows rows',
+  );
   assert.equal((await fetch(`${site}v1/operate`, question)).status, 401, 'to nobody without the key');
   save('world.ts', WORLD.replace('world({ waves })', 'world({ waves, claps: waves })'));
   assert.equal((await first.next('saved')).players, 1, 'players stay while a feature comes');
-  assert.equal((await waitUntil('the new feature is there', () => me.claps.wave().orThrow().catch(() => undefined))).count, 1);
+  assert.equal(
+    (
+      await waitUntil('the new feature is there', () =>
+        me.claps
+          .wave()
+          .orThrow()
+          .catch(() => undefined),
+      )
+    ).count,
+    1,
+  );
   save('world.ts', WORLD.replace('world({ waves })', "world({ waves, cheers: waves.was('claps') })"));
   assert.equal((await first.next('saved')).players, 1, 'while it gets another name');
   assert.equal((await me.cheers.wave().orThrow()).count, 2, 'and its rows stay, too');
@@ -125,61 +142,76 @@ test('players, sessions and rows are there after a restart, and gone after a res
   await third.end();
 });
 
-test('a saved file is in force while a player stays connected, and a broken one changes nothing', { skip: untilNight }, async (t) => {
-  const { save, run } = await developing(t);
-  const { next, end } = run();
-  const { address } = await next('ready');
-  const me = await entered(t, address);
-  const count = async (): Promise<number> => (await me.waves.wave().orThrow()).count;
-  let best: readonly { readonly count: number }[] = [];
-  me.waves.best.watch((rows) => (best = rows));
-  assert.equal(await count(), 1);
-  await waitUntil('the watched list shows the call', () => best[0]?.count === 1);
+test(
+  'a saved file is in force while a player stays connected, and a broken one changes nothing',
+  { skip: untilNight },
+  async (t) => {
+    const { save, run } = await developing(t);
+    const { next, end } = run();
+    const { address } = await next('ready');
+    const me = await entered(t, address);
+    const count = async (): Promise<number> => (await me.waves.wave().orThrow()).count;
+    let best: readonly { readonly count: number }[] = [];
+    me.waves.best.watch((rows) => (best = rows));
+    assert.equal(await count(), 1);
+    await waitUntil('the watched list shows the call', () => best[0]?.count === 1);
 
-  const byTen = WAVES.replace('?? 0) + 1', '?? 0) + 10');
-  save('waves.ts', byTen);
-  assert.equal((await next('saved')).players, 1);
-  assert.equal(await count(), 11, 'the new rule goes on with the row of the old one');
-  await waitUntil('the list is still watched', () => best[0]?.count === 11);
+    const byTen = WAVES.replace('?? 0) + 1', '?? 0) + 10');
+    save('waves.ts', byTen);
+    assert.equal((await next('saved')).players, 1);
+    assert.equal(await count(), 11, 'the new rule goes on with the row of the old one');
+    await waitUntil('the list is still watched', () => best[0]?.count === 11);
 
-  save('waves.ts', byTen.slice(0, byTen.length / 2));
-  assert.match((await next('refused')).why, /waves\.ts:\d+/);
-  assert.equal(await count(), 21);
+    save('waves.ts', byTen.slice(0, byTen.length / 2));
+    assert.match((await next('refused')).why, /waves\.ts:\d+/);
+    assert.equal(await count(), 21);
 
-  const withLevel = (level: string): string => byTen.replace('t.int.index', `t.int.index, level: ${level}`);
-  save('waves.ts', withLevel('t.int'));
-  assert.match((await next('refused')).why, /^waves\.counts\.level is new, and the rows that are there have no value for it/);
-  assert.equal(await count(), 31, 'the former rule goes on');
-  save('waves.ts', `${withLevel('t.int')}\n`);
-  assert.match((await next('refused')).why, /level is new/, 'it is said again');
-  save('world.ts', WORLD.replace('world({ waves })', 'world({ waves, claps: waves })'));
-  assert.match((await next('refused')).why, /level is new/, 'also with a further feature');
-  save('world.ts', WORLD);
-  save('waves.ts', withLevel('t.int.default(1).index'));
-  await next('saved');
+    const withLevel = (level: string): string => byTen.replace('t.int.index', `t.int.index, level: ${level}`);
+    save('waves.ts', withLevel('t.int'));
+    assert.match(
+      (await next('refused')).why,
+      /^waves\.counts\.level is new, and the rows that are there have no value for it/,
+    );
+    assert.equal(await count(), 31, 'the former rule goes on');
+    save('waves.ts', `${withLevel('t.int')}\n`);
+    assert.match((await next('refused')).why, /level is new/, 'it is said again');
+    save('world.ts', WORLD.replace('world({ waves })', 'world({ waves, claps: waves })'));
+    assert.match((await next('refused')).why, /level is new/, 'also with a further feature');
+    save('world.ts', WORLD);
+    save('waves.ts', withLevel('t.int.default(1).index'));
+    await next('saved');
 
-  save('waves.ts', byTen.replace('.queries({', '.queries({\n    mine: ({ counts, player }) => counts.get(player)?.count ?? 0,'));
-  assert.equal((await next('saved')).players, 1);
-  assert.equal(await me.waves.mine().orThrow(), 31, 'the player can make the new call over the same link');
+    save(
+      'waves.ts',
+      byTen.replace('.queries({', '.queries({\n    mine: ({ counts, player }) => counts.get(player)?.count ?? 0,'),
+    );
+    assert.equal((await next('saved')).players, 1);
+    assert.equal(await me.waves.mine().orThrow(), 31, 'the player can make the new call over the same link');
 
-  save('waves.ts', byTen.replace('({ counts, player }) => counts.put', '({ counts, player }) => counts.nothing.put'));
-  await next('saved');
-  await assert.rejects(() => count(), /threw an exception, and nothing was changed/);
-  const { call, place = '' } = await next('threw');
-  assert.equal(call, 'waves.wave');
-  assert.match(place, /waves\.ts:\d+:\d+$/);
+    save('waves.ts', byTen.replace('({ counts, player }) => counts.put', '({ counts, player }) => counts.nothing.put'));
+    await next('saved');
+    await assert.rejects(() => count(), /threw an exception, and nothing was changed/);
+    const { call, place = '' } = await next('threw');
+    assert.equal(call, 'waves.wave');
+    assert.match(place, /waves\.ts:\d+:\d+$/);
 
-  save('waves.ts', byTen);
-  await next('saved');
-  save('world.ts', WORLD.replace('world({ waves })', 'world({ waves, claps: waves })'));
-  await next('saved');
-  await waitUntil('the player is back, and hears of the new feature', () => me.claps.best().then(({ kind }) => kind === 'done', () => false));
-  assert.equal((await me.claps.wave().orThrow()).count, 10, 'a new feature is there');
-  assert.equal(await count(), 41, 'and the rows of the others are, too');
-  await waitUntil('the list is watched again', () => best[0]?.count === 41);
+    save('waves.ts', byTen);
+    await next('saved');
+    save('world.ts', WORLD.replace('world({ waves })', 'world({ waves, claps: waves })'));
+    await next('saved');
+    await waitUntil('the player is back, and hears of the new feature', () =>
+      me.claps.best().then(
+        ({ kind }) => kind === 'done',
+        () => false,
+      ),
+    );
+    assert.equal((await me.claps.wave().orThrow()).count, 10, 'a new feature is there');
+    assert.equal(await count(), 41, 'and the rows of the others are, too');
+    await waitUntil('the list is watched again', () => best[0]?.count === 41);
 
-  await end();
-});
+    await end();
+  },
+);
 
 test('a type check that nobody waits for ends, whatever signals its compiler blocks', async (t) => {
   const folder = studioFolder(t);
@@ -212,3 +244,32 @@ test('files count as saved when they are written, replaced, made or removed', (t
   assert.ok([one, two].includes(files.look() ?? ''));
   assert.equal(files.look(), undefined, 'one look sees all that was saved');
 });
+
+test(
+  'dev notices the save that fixes a data file, and replays old calls with the old data',
+  { skip: untilNight },
+  async (t) => {
+    const { save, run } = await developing(t);
+    const step =
+      "import { readFileSync } from 'node:fs';\nconst STEP = JSON.parse(readFileSync(new URL('step.txt', import.meta.url), 'utf8'));\n";
+    save('step.txt', '1');
+    save('waves.ts', step + WAVES.replace('?? 0) + 1', '?? 0) + STEP'));
+    const first = run();
+    const me = await entered(t, (await first.next('ready')).address);
+    save('step.txt', 'ten');
+    await first.next('refused');
+    assert.equal(await countOf(me), 1, 'the previous rules go on');
+    save('step.txt', '1');
+    await first.next('saved');
+    save('step.txt', '10');
+    await first.next('saved');
+    assert.equal(await countOf(me), 11);
+    await first.end();
+    save('waves.ts', WAVES);
+    save('step.txt', '');
+    const second = run();
+    await second.next('saved');
+    assert.equal(await countOf(me), 12);
+    await second.end();
+  },
+);

@@ -30,9 +30,9 @@ test('kept code runs as it was, with all that it imported, when the studio has c
   const digests = [];
   for (const rule of [1, 2]) {
     const home = studioOf(t, rule);
-    const { digest, sources } = await loadModule(join(home, 'my-world.ts'), '');
-    keepModule(kept, digest, sources);
-    keepModule(kept, digest, sources);
+    const { digest, ...code } = await loadModule(join(home, 'my-world.ts'), '');
+    keepModule(kept, digest, code);
+    keepModule(kept, digest, code);
     digests.push(digest);
     rmSync(home, { recursive: true });
   }
@@ -47,8 +47,8 @@ test('code that was kept by the built program is run by the sources, and the oth
   const { InvalidInputError } = await import('../../src/base/errors.ts');
   const home = studioOf(t, 3);
   const kept = join(home, 'code');
-  const { digest, sources } = await loadModule(join(home, 'my-world.ts'), '');
-  keepModule(kept, digest, sources);
+  const { digest, ...code } = await loadModule(join(home, 'my-world.ts'), '');
+  keepModule(kept, digest, code);
   const contents = join(kept, digest, 'module.json');
   const asBuilt = readFileSync(contents, 'utf8').replace('base/errors.ts', 'base/errors.js');
   assert.match(asBuilt, /errors\.js/);

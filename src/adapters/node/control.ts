@@ -5,7 +5,7 @@
 // proof that its process is alive: process ids are reused, and a pid file outlives its process. So
 // `host/players` holds one as well, by another name, and nobody else plays its players meanwhile.
 import { createHash } from 'node:crypto';
-import { rmSync } from 'node:fs';
+import { existsSync, realpathSync, rmSync } from 'node:fs';
 import { createConnection, createServer, type Server, type Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -188,9 +188,11 @@ function pointerFile(name: string): string {
 }
 
 function socketPath(folder: string, name: string): string {
-  const digest = createHash('sha256').update(`${folder} ${name}`).digest('hex').slice(0, 16);
+  // Each spelling of a folder must lead to the same socket, or two worlds could claim it.
+  const real = existsSync(folder) ? realpathSync.native(folder) : folder;
+  const digest = createHash('sha256').update(`${real} ${name}`).digest('hex').slice(0, 16);
   if (process.platform === 'win32') return `\\\\.\\pipe\\bluemarble-${digest}`;
-  const inside = join(folder, `${name}.sock`);
+  const inside = join(real, `${name}.sock`);
   if (Buffer.byteLength(inside) <= SOCKET_PATH_BYTES_MAX) return inside;
   return join(tmpdir(), `bluemarble-${digest}.sock`);
 }

@@ -4,17 +4,27 @@
 // The host keeps them in the world's folder, one folder for each digest; the nodes load them.
 // Imports of this package are not kept: they lead to the one that runs, whose face therefore only grows.
 import { createHash } from 'node:crypto';
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
-import { createRequire, registerHooks } from 'node:module';
+import { existsSync, mkdtempSync, readdirSync, readFileSync, realpathSync, writeFileSync } from 'node:fs';
+import { createRequire, type RegisterHooksOptions, registerHooks } from 'node:module';
+import { tmpdir } from 'node:os';
 import { extname, join } from 'node:path';
+import { setImmediate as nextTurn } from 'node:timers/promises';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { API_LEVEL, atApiLevel, FIRST_API_LEVEL } from '../../base/api-level.ts';
-import { decodeText, encodingOf, makeWithParents, removeFolder, setAside } from './process-files.ts';
-import { guardRules, type ModuleSource, OURS } from './module-file.ts';
+import { plainText } from './code-digest.ts';
+import { contentNames, portablePath, type ReadRecord, recordedReader } from './file-reads.ts';
+import { OURS } from './import-trace.ts';
+import { guardRules, type ModuleCode } from './module-file.ts';
+import { makeWithParents, removeFolder, setAside } from './process-files.ts';
+import { withReader } from './routed-reads.ts';
 import { publishFile, syncFolder } from './publish.ts';
 import { StartError } from './start-error.ts';
 
 const CONTENTS = 'module.json';
+/** Absent if the code read no file, or if an earlier release kept it. */
+const READS = 'reads.json';
+/** No such folder exists. Modules have addresses below it, so that paths between them are as in the studio's project. */
+const ROOT = 'at';
 /** Says more of the module, and may come later than it, or anew. */
 export const DESCRIPTION = 'calls.json';
 const load: (path: string) => unknown = createRequire(import.meta.url);
@@ -23,13 +33,20 @@ const load: (path: string) => unknown = createRequire(import.meta.url);
 interface Contents {
   /** Absent in code that was kept before there were levels. */
   readonly apiLevel?: number;
-  readonly files: readonly {
-    readonly name: string;
-    readonly format: string | undefined;
-    /** By what the import says: a kept file, or one of this package's by its path. */
-    readonly imports: Readonly<Record<string, { readonly kept: string } | { readonly ours: string }>>;
-  }[];
+  readonly files: readonly KeptSource[];
 }
+
+interface KeptSource {
+  readonly name: string;
+  /** The portable path that it had. Absent in code that an earlier release kept. */
+  readonly place?: string;
+  readonly format: string | undefined;
+  /** By what the import says: a kept file, or one of this package's by its path. */
+  readonly imports: Readonly<Record<string, { readonly kept: string } | { readonly ours: string }>>;
+}
+
+type NamedContent = readonly [string, string | Uint8Array];
+type Exports = Readonly<Record<string, unknown>>;
 
 /** A kept module on its way to another machine. */
 export interface PackedModule {
@@ -38,12 +55,23 @@ export interface PackedModule {
   readonly files: Readonly<Record<string, string>>;
 }
 
-/** Keeps a module under its digest, whole or not at all; does nothing where it is kept already. */
-export function keepModule(folder: string, digest: string, sources: readonly ModuleSource[]): void {
-  if (keptModules(folder).includes(digest)) return;
+/**
+ * Keeps a module under its digest, whole or not at all. Code that an earlier release kept gets the files that it reads,
+ * so that later edits don't reach it.
+ */
+export function keepModule(folder: string, digest: string, code: ModuleCode): void {
+  if (!keptModules(folder).includes(digest)) return keepWhole(folder, digest, filesOf(code));
+  if (keptReads(folder, digest) !== undefined) return;
+  for (const [name, content] of readFilesOf(code)) publishFile(join(folder, digest, name), [content], 0o600);
+}
+
+function filesOf(code: ModuleCode): readonly NamedContent[] {
+  const { sources, apiLevel } = code;
   const nameOf = new Map(sources.map(({ url }, place) => [url, `${place}${extname(fileURLToPath(url))}`]));
   const files = sources.map(({ url, format, imports }) => ({
     name: nameOf.get(url) ?? '',
+    // The system opens a native addon, and needs its real path.
+    ...(url.endsWith('.node') ? {} : { place: portablePath(fileURLToPath(url)) }),
     format,
     imports: Object.fromEntries(
       [...imports].map(([specifier, target]) => {
@@ -52,10 +80,43 @@ export function keepModule(folder: string, digest: string, sources: readonly Mod
       }),
     ),
   }));
-  const texts = sources.map(({ url, text }) => {
-    return [nameOf.get(url) ?? '', encodingOf(text) === 'utf-8' ? text : decodeText(text)] as const;
-  });
-  keepWhole(folder, digest, [...texts, [CONTENTS, `${JSON.stringify({ apiLevel: API_LEVEL, files }, null, 2)}\n`]]);
+  const texts = sources.map(({ url, text }) => [nameOf.get(url) ?? '', plainText(text)] as const);
+  return [...texts, ...readFilesOf(code), [CONTENTS, `${JSON.stringify({ apiLevel, files }, null, 2)}\n`]];
+}
+
+/** The record comes last: it counts only once all contents are there. */
+function readFilesOf({ reads: { cwd, reads, isLate, contents } }: ModuleCode): readonly NamedContent[] {
+  return reads.length === 0 ? [] : [...contents, [READS, `${JSON.stringify({ cwd, reads, isLate }, null, 2)}\n`]];
+}
+
+/** Loads a copy of the code as nodes would, and keeps nothing. Throws whatever the code throws. */
+export async function tryKept(code: ModuleCode): Promise<Exports> {
+  const home = realpathSync(mkdtempSync(join(tmpdir(), 'bluemarble-code-')));
+  try {
+    for (const [name, content] of filesOf(code)) writeFileSync(join(home, name), content);
+    const exports = loadFrom(home);
+    await nextTurn();
+    return exports;
+  } finally {
+    removeFolder(home);
+  }
+}
+
+/** The API level of kept code. Throws `StartError` if it isn't kept. */
+export function keptLevel(folder: string, digest: string): number {
+  return contentsOf(join(folder, digest)).apiLevel ?? FIRST_API_LEVEL;
+}
+
+/** What kept code read while it loaded; `undefined` if nothing is recorded. */
+export function keptReads(folder: string, digest: string): ReadRecord | undefined {
+  return readsIn(join(folder, digest));
+}
+
+/** Loads all kept code that reads files asynchronously, and lets those reads end. A replay can't wait for them later. */
+export async function settleKept(folder: string): Promise<void> {
+  const late = keptModules(folder).filter((digest) => keptReads(folder, digest)?.isLate === true);
+  for (const digest of late) loadKept(folder, digest);
+  if (late.length > 0) await nextTurn();
 }
 
 /** All files that are kept under a digest, in Base64, for another machine to keep. */
@@ -89,7 +150,7 @@ export function unpackKept(folder: string, { digest, files }: PackedModule): voi
   );
 }
 
-function keepWhole(folder: string, digest: string, files: readonly (readonly [string, string | Uint8Array])[]): void {
+function keepWhole(folder: string, digest: string, files: readonly NamedContent[]): void {
   const draft = `${digest}.draft`;
   removeFolder(join(folder, draft));
   makeWithParents(join(folder, draft));
@@ -112,31 +173,62 @@ export function keptModules(folder: string): readonly string[] {
  * What the module exports, at once: a log may need it in the middle of its replay. Throws `StartError` when it
  * is not kept there, or can't be loaded so; a module that awaits something on its top level can't.
  */
-export function loadKept(folder: string, digest: string): Readonly<Record<string, unknown>> {
+export function loadKept(folder: string, digest: string): Exports {
   const home = join(folder, digest);
+  try {
+    // Node names modules by their real paths, and the folder may be behind a symbolic link.
+    return loadFrom(existsSync(home) ? realpathSync(home) : home);
+  } catch (cause) {
+    if (cause instanceof StartError) throw cause;
+    throw new StartError(`The code kept in ${home} can't be loaded: ${String(cause)}`, { cause });
+  }
+}
+
+function loadFrom(home: string): Exports {
   const { apiLevel = FIRST_API_LEVEL, files } = contentsOf(home);
-  const hrefOf = (name: string): string => pathToFileURL(join(home, name)).href;
-  const byUrl = new Map(files.map((file) => [hrefOf(file.name), file]));
-  const hooks = registerHooks({
-    resolve(specifier, context, next) {
-      const target = byUrl.get(context.parentURL ?? '')?.imports[specifier];
-      if (target === undefined) return next(specifier, context);
-      const url = 'kept' in target ? hrefOf(target.kept) : new URL(asHere(target.ours), OURS).href;
-      return { url, shortCircuit: true };
-    },
-    load(url, context, next) {
-      const format = byUrl.get(url)?.format;
-      return next(url, format === undefined ? context : { ...context, format });
-    },
-  });
+  if (apiLevel > API_LEVEL) {
+    throw new StartError(
+      `The code kept in ${home} has API level ${apiLevel}. Start this world with a newer BlueMarble.`,
+    );
+  }
+  const record = readsIn(home) ?? { cwd: '/', reads: [], isLate: false };
+  const lost = contentNames(record).find((name) => !existsSync(join(home, name)));
+  if (lost !== undefined) throw unreadable(join(home, lost), undefined);
+  const [first = { name: '' }] = files;
+  const isRouted = record.reads.length > 0 || 'place' in first;
+  const reader = isRouted ? recordedReader(record, { home, root: join(home, ROOT) }) : undefined;
+  const hooks = registerHooks(hooksFor(home, files));
   guardRules();
   try {
-    return atApiLevel(apiLevel, () => load(join(home, files[0]?.name ?? ''))) as Readonly<Record<string, unknown>>;
-  } catch (cause) {
-    throw new StartError(`The code kept in ${home} can't be loaded: ${String(cause)}`, { cause });
+    return atApiLevel(apiLevel, () => withReader(reader, () => load(pathOf(home, first)))) as Exports;
   } finally {
     hooks.deregister();
   }
+}
+
+function pathOf(home: string, { name, place }: Pick<KeptSource, 'name' | 'place'>): string {
+  return place === undefined ? join(home, name) : join(home, ROOT, place);
+}
+
+function hooksFor(home: string, files: readonly KeptSource[]): RegisterHooksOptions {
+  const urls = new Map(files.map((file) => [file.name, pathToFileURL(pathOf(home, file)).href]));
+  const byUrl = new Map(files.map((file) => [urls.get(file.name), file]));
+  const entry = pathOf(home, files[0] ?? { name: '' });
+  return {
+    resolve(specifier, context, next) {
+      if (specifier === entry) return { url: pathToFileURL(entry).href, shortCircuit: true };
+      const target = byUrl.get(context.parentURL)?.imports[specifier];
+      if (target === undefined) return withReader(undefined, () => next(specifier, context));
+      const url = 'kept' in target ? (urls.get(target.kept) ?? '') : new URL(asHere(target.ours), OURS).href;
+      return { url, shortCircuit: true };
+    },
+    load: (url, context, next) =>
+      withReader(undefined, () => {
+        const { name = '', place, format } = byUrl.get(url) ?? {};
+        if (place !== undefined) return { format, source: readFileSync(join(home, name)), shortCircuit: true };
+        return next(url, format === undefined ? context : { ...context, format });
+      }),
+  };
 }
 
 /** A module of this package has the same place in the sources and as it is built, with the ending of either. */
@@ -145,12 +237,21 @@ function asHere(place: string): string {
 }
 
 function contentsOf(home: string): Contents {
+  return jsonIn(join(home, CONTENTS)) as Contents;
+}
+
+function readsIn(home: string): ReadRecord | undefined {
+  return existsSync(join(home, READS)) ? (jsonIn(join(home, READS)) as ReadRecord) : undefined;
+}
+
+function jsonIn(path: string): unknown {
   try {
-    return JSON.parse(readFileSync(join(home, CONTENTS), 'utf8')) as Contents;
+    return JSON.parse(readFileSync(path, 'utf8'));
   } catch (cause) {
-    throw new StartError(
-      `${join(home, CONTENTS)} can't be read, and logs of this world need that code: restore the folder.`,
-      { cause },
-    );
+    throw unreadable(path, cause);
   }
+}
+
+function unreadable(path: string, cause: unknown): StartError {
+  return new StartError(`${path} can't be read, and logs of this world need that code: restore the folder.`, { cause });
 }

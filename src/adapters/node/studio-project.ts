@@ -59,7 +59,7 @@ export function checkTypes(file: string): TypeCheck {
 }
 
 function errorsIn(text: string): readonly string[] {
-  const lines = text.split('\n').filter((line) => /\berror TS\d+:/.test(line));
+  const lines = text.split(/\r?\n/).filter((line) => /\berror TS\d+:/.test(line));
   const more = lines.length - LINES_MAX;
   return more > 0 ? [...lines.slice(0, LINES_MAX), `and ${more} more`] : lines;
 }
@@ -102,7 +102,8 @@ function isTestedByUs(manifest: string): boolean {
 }
 
 function runTests(folder: string): Promise<TestsOfProject> {
-  const words = [...process.execArgv, '--test', '--test-reporter=spec', join(folder, '**/*.test.?(c|m)[jt]s')];
+  // The pattern must not contain the folder: in a name such as `game [v2]`, the brackets would match nothing.
+  const words = [...process.execArgv, '--test', '--test-reporter=spec', '**/*.test.?(c|m)[jt]s'];
   // A runner of tests that runs us would be told of these instead.
   const { NODE_TEST_CONTEXT: _, ...env } = process.env;
   const child = spawn(process.execPath, words, {
