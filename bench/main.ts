@@ -30,6 +30,7 @@ import { benchShards } from './shards.ts';
 import { benchSim } from './sim.ts';
 import { benchSimulate } from './simulate.ts';
 import { benchStart } from './start.ts';
+import { benchStoreReturn } from './store-return.ts';
 import { benchStore } from './store.ts';
 import { benchSuspicions } from './suspicions.ts';
 import { benchTables } from './tables.ts';
@@ -70,6 +71,8 @@ const journeys: Record<string, Journey> = {
   start: { rounds: 5, run: benchStart },
   /** Its words are `calls`, `latency` and `cut`, all when there are none. */
   store: { rounds: 5, run: benchStore },
+  /** Its rounds are thousands of players. */
+  'store-return': { rounds: 100, run: benchStoreReturn },
   /** Its words are parts of what is measured, such as `gift`. */
   tables: { rounds: 7, run: benchTables },
   'thrown-calls': { rounds: 7, run: benchThrownCalls },

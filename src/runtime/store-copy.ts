@@ -9,8 +9,9 @@
 // T2. A copy that holds less than it has acknowledged answers nobody until others have brought it level.
 import { InvalidInputError, understood } from '../base/errors.ts';
 import type { NodeId } from '../base/id.ts';
+import { atOnce } from '../base/slices.ts';
 import type { Entry, Notice, StateMachine } from '../protocols/state-machine.ts';
-import { decodeMessage, encodeMessage, type Envelope, MessageParts } from '../protocols/gossip/codec.ts';
+import { decodeMessage, encodeMessage, type Envelope, type Message, MessageParts } from '../protocols/gossip/codec.ts';
 import { Gossip, type Level, type ReplicaContents } from '../protocols/gossip/gossip.ts';
 import type { ReadBound } from '../wire/levels.ts';
 import { encodePeerMessage, type GroupAnswer } from '../wire/peer.ts';
@@ -22,6 +23,7 @@ import type { Group, Inspection, ReadPlace } from './group.ts';
 import { startingPoint } from './checkpoints.ts';
 import type { Clock, Logger, Peers, Tap } from './ports.ts';
 import { EntryQueue } from './state-log.ts';
+import { StoreInbox } from './store-inbox.ts';
 import type { Troubles } from './troubles.ts';
 import { WakeLoop } from './wake-loop.ts';
 
@@ -53,7 +55,7 @@ export interface StoreStates extends StateMachine, Omit<ReplicaContents, 'take' 
     readonly changed: { readonly record: Uint8Array; readonly updates: readonly Uint8Array[] } | undefined;
   };
   /** False when all of it was known; throws `InvalidInputError` for what no copy tells honestly. */
-  take(update: Uint8Array, nowMs: number): boolean;
+  takeInSlices(update: Uint8Array, nowMs: number): Generator<undefined, boolean>;
   did(
     record:
       | { readonly kind: 'session'; readonly session: Uint8Array }
@@ -123,6 +125,11 @@ export class StoreCopy implements Group {
   readonly #reading = new Map<number, Reading>();
   readonly #arriving = new Map<number, () => void>();
   readonly #parts = new MessageParts();
+  readonly #inbox = new StoreInbox({
+    take: (update) => this.#take(update),
+    deliver: (from, message) => this.#deliver(from, message),
+    refusing: (from, work) => this.#refusing(from, work),
+  });
   #isStaged = false;
   #startedMs = 0;
   /** It knows under which replica it changes states. */
@@ -201,7 +208,8 @@ export class StoreCopy implements Group {
 
   query(request: Uint8Array, answer: Answer, at?: ReadPlace | ReadBound): void {
     const level = typeof at === 'object' && at.kind === 'copies' ? at.level : 'one';
-    if (this.#refuses(level)) return answer({ kind: 'unavailable', retryAfterMs: RETRY_AFTER_MS });
+    const isBehind = this.#gossip.readable < this.#gossip.needed(level);
+    if (isBehind || this.#refuses(level)) return answer({ kind: 'unavailable', retryAfterMs: RETRY_AFTER_MS });
     if (level === 'one') {
       const reply = this.#show(request);
       this.#steps.push(() => answer({ kind: 'answered', reply }));
@@ -226,11 +234,13 @@ export class StoreCopy implements Group {
   }
 
   up(node: NodeId): void {
+    this.#inbox.forget(node);
     this.#gossip.up(node, this.#nowMs);
     this.#loop.wake();
   }
 
   lost(node: NodeId): void {
+    this.#inbox.forget(node);
     this.#gossip.lost(node);
   }
 
@@ -260,12 +270,25 @@ export class StoreCopy implements Group {
   }
 
   #heard(from: NodeId, body: Uint8Array): void {
-    try {
+    this.#refusing(from, () => {
       const whole = this.#parts.join(from, body);
-      if (whole === undefined) return;
-      const message = decodeMessage(whole);
-      this.#gossip.receive(from, message, this.#nowMs);
-      if (message.kind === 'told' && message.isLevel) this.#o.troubles?.end(`store of node ${from}`);
+      if (whole !== undefined) this.#inbox.add(from, decodeMessage(whole));
+    });
+  }
+
+  *#take(update: Uint8Array): Generator<undefined, void> {
+    const { states, clock } = this.#o;
+    if (yield* states.takeInSlices(update, clock.wallMs() + AHEAD_MS_MAX)) this.#stage(states.recordOf(update));
+  }
+
+  #deliver(from: NodeId, message: Message): void {
+    this.#gossip.receive(from, message, this.#nowMs);
+    if (message.kind === 'told' && message.isLevel) this.#o.troubles?.end(`store of node ${from}`);
+  }
+
+  #refusing(from: NodeId, work: () => void): void {
+    try {
+      work();
     } catch (cause) {
       if (!(cause instanceof InvalidInputError)) throw cause;
       this.#o.logger.log('warn', 'store-message-refused', { from, cause: cause.message });
@@ -293,7 +316,7 @@ export class StoreCopy implements Group {
   }
 
   #holdings(): ReplicaContents {
-    const { states, clock } = this.#o;
+    const { states } = this.#o;
     const isOpen = (): boolean => this.#isOpen;
     return {
       get isLevel() {
@@ -305,11 +328,11 @@ export class StoreCopy implements Group {
       seen: (part) => states.seen(part),
       seenLike: (seen) => states.seenLike(seen),
       since: (seen) => states.since(seen),
+      sinceInSlices: (seen) => states.sinceInSlices(seen),
+      isFarBehind: (seen) => states.isFarBehind(seen),
       isAllIn: (seen) => states.isAllIn(seen),
       remembered: (session) => states.remembered(session),
-      take: (update) => {
-        if (states.take(update, clock.wallMs() + AHEAD_MS_MAX)) this.#stage(states.recordOf(update));
-      },
+      take: (update) => atOnce(this.#take(update)),
       learn: (session) => this.#stage(states.did({ kind: 'session', session })),
       gathered: (ticket) => this.#gathered(ticket),
     };
@@ -359,7 +382,22 @@ export class StoreCopy implements Group {
     return { index: this.#log.last + 1, timeMs: this.#log.timeMs(this.#o.clock.wallMs()) };
   }
 
+  /** Feeds other copies, and takes what they feed this one, for one piece of time. */
+  #workOnePiece(): void {
+    if (!this.#hasWork) return;
+    const untilMs = this.#nowMs + (this.#o.limits ?? COPY_LIMITS).pieceMs;
+    do {
+      this.#inbox.work();
+      this.#gossip.work(this.#nowMs);
+    } while (this.#hasWork && this.#nowMs < untilMs);
+  }
+
+  get #hasWork(): boolean {
+    return this.#inbox.hasWork || this.#gossip.hasWork;
+  }
+
   #turn(): boolean {
+    this.#workOnePiece();
     if (!this.#isOpen) this.#openIfSure();
     const { envelopes, settled, failed } = this.#gossip.collect();
     for (const ticket of failed) this.#answerRead(ticket, false);
@@ -372,7 +410,7 @@ export class StoreCopy implements Group {
     if (isStaged) this.#afterFlush.flush(steps);
     else if (steps.length > 0) this.#afterFlush.join(steps);
     this.#state.checkpointIfDue();
-    return this.#steps.length > 0;
+    return this.#steps.length > 0 || this.#hasWork;
   }
 
   #tick(): void {

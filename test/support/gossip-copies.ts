@@ -21,6 +21,7 @@ import { GossipGuarantees } from './gossip-guarantees.ts';
 
 const TICK_MS = 100;
 const COMPANY_MS_MAX = 1_000;
+const FAR_BYTES = 60;
 const NONE: Uint8Array = new Uint8Array(0);
 
 /** What a disk keeps, in the order in which it was written. */
@@ -64,6 +65,8 @@ export interface CopiesOptions {
   readonly lost: number;
   /** Messages of one link may overtake each other. */
   readonly isUnordered: boolean;
+  /** Copies feed each other dot by dot, so that changes and faults fall between the slices. */
+  readonly isSliced?: boolean;
   readonly faults?: PlantedFaults | undefined;
 }
 
@@ -257,6 +260,8 @@ export class GossipCopies {
       seen: () => encodeContext(state.context),
       seenLike: () => encodeContext(state.context),
       since,
+      sinceInSlices: (seen) => (this.#o.isSliced === true ? slicesSince(state, contextOf(seen)) : since(seen).values()),
+      isFarBehind: (seen) => this.#o.isSliced === true && since(seen).some(({ length }) => length > FAR_BYTES),
       isAllIn: (seen) => contextOf(seen).covers(state.context),
       take: (bytes) => {
         if (state.join(stateOf(bytes))) copy.staged.push({ kind: 'delta', bytes });
@@ -271,6 +276,7 @@ export class GossipCopies {
   }
 
   #turn(copy: Copy): void {
+    copy.gossip.work(this.queue.nowMs);
     if (!copy.isOpen) this.#openIfSure(copy);
     const { envelopes, settled, failed } = copy.gossip.collect();
     for (const ticket of failed) copy.reading.delete(ticket);
@@ -392,6 +398,11 @@ function redo(copy: Copy, written: Written): void {
   if (written.kind === 'delta') copy.set.state.join(stateOf(written.bytes));
   else if (written.kind === 'life') copy.replica = written.replica;
   else copy.isLevel = written.isLevel;
+}
+
+function* slicesSince(state: State, seen: Context): Generator<Uint8Array | undefined, void> {
+  if (seen.covers(state.context)) return;
+  for (const piece of state.piecesSince(seen, 1)) yield* [encode(piece), undefined];
 }
 
 function stateOf(bytes: Uint8Array): State {

@@ -10,7 +10,7 @@ const LEVELS: readonly Level[] = ['one', 'quorum', 'quorum', 'all'];
 /** Lost messages are found out by the next comparison. */
 const LEVEL_MS_MAX = 30_000;
 
-export function runRandomFaults(seed: number, faults?: PlantedFaults): GossipCopies {
+export function runRandomFaults(seed: number, faults?: PlantedFaults, isSliced: boolean = false): GossipCopies {
   const random = new Random(`spread ${seed}`);
   const copies = new GossipCopies({
     size: random.pick([3, 4, 4, 5]) ?? 3,
@@ -20,6 +20,7 @@ export function runRandomFaults(seed: number, faults?: PlantedFaults): GossipCop
     lost: random.pick([0, 0, 20, 150]) ?? 0,
     isUnordered: random.chance(1, 4),
     faults,
+    isSliced,
   });
   copies.run(1_500);
   slowDown(copies, random);

@@ -115,6 +115,11 @@ export class Dots {
   /** The first of the rows that nobody needs. */
   #free: Row = NO_DOT;
 
+  /** The most dots that it has held at one time. */
+  get peak(): number {
+    return this.#values.length - 1;
+  }
+
   replica(row: Row): number {
     return this.#cells[row * WIDTH + REPLICA] as number;
   }

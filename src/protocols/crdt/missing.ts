@@ -2,45 +2,71 @@
 //
 // Nothing tells which dots a copy still holds that are gone here. So it is told the numbers of all that is
 // gone, and looks for them; of what stands it is told only what it has not seen.
-import { Context } from './context.ts';
+import { atOnce } from '../../base/slices.ts';
+import type { Context } from './context.ts';
 import { type LocationIn, NO_DOT, type Root, type Row, rowOf, Under } from './dot-store.ts';
+import { NumberSet } from './number-set.ts';
+
+/** Looking at so many places takes about a millisecond. */
+const PLACES_PER_SLICE = 1_000;
 
 export function findMissing(state: Root, seen: Context, delta: Root): void {
-  const known = new NumberList();
-  for (const found of unseenIn(state, seen, known)) copyTo(delta, state, found);
-  delta.context.join(state.context.without(known.toContext()));
+  const known = new NumberSet();
+  for (const found of unseenIn(state, seen, known)) if (found !== undefined) copyTo(delta, state, found);
+  delta.context.join(state.context.without(atOnce(known.toContext())));
 }
 
 /**
  * Pieces of about so many dots, and a last one with the numbers of all that is gone. Only with that are
  * changes seen as a whole; the others say what was written, but not what it replaced.
- * A change between two pieces may be in them or not: it comes with its own delta.
+ * Yields `undefined` between two slices of work.
+ * A change between two slices may be in the pieces or not: it comes with its own delta.
  */
 export function* missingPieces<Delta extends Root>(
   state: Root,
   seen: Context,
   { dotsMax, create }: { readonly dotsMax: number; create(listsRemoved: boolean): Delta },
-): Generator<Delta, void> {
+): Generator<Delta | undefined, void> {
   const before = state.context.copy();
-  const known = new NumberList();
-  let delta = create(true);
-  let sent = new NumberList();
+  const known = new NumberSet();
+  let [delta, sent, dots] = [create(true), new NumberSet(), 0];
   for (const found of unseenIn(state, seen, known)) {
+    if (found === undefined) {
+      yield undefined;
+      continue;
+    }
     copyTo(delta, state, found);
     for (const row of found.rows) {
-      for (const list of [sent, known]) list.add(state.dots.replica(row), state.dots.number(row));
+      for (const set of [sent, known]) set.add(state.dots.replica(row), state.dots.number(row));
     }
-    if (sent.size < dotsMax) continue;
-    delta.context.join(sent.toContext());
+    dots += found.rows.length;
+    if (dots < dotsMax) continue;
+    delta.context.join(yield* sent.toContext());
     yield delta;
-    delta = create(true);
-    sent = new NumberList();
+    [delta, sent, dots] = [create(true), new NumberSet(), 0];
   }
-  delta.context.join(sent.toContext());
-  if (sent.size > 0) yield delta;
+  delta.context.join(yield* sent.toContext());
+  if (dots > 0) yield delta;
   const last = create(false);
-  last.context.join(before.without(known.toContext()));
+  last.context.join(before.without(yield* known.toContext()));
   yield last;
+}
+
+/**
+ * Lists in `delta` each place where `holder` has a dot that the delta has seen. A join then needs to look only at
+ * the listed places. Yields between two slices of work.
+ */
+export function* listSeenPlaces(holder: Root, delta: Root): Generator<undefined, void> {
+  const { dots } = holder;
+  let places = 0;
+  for (const place of leavesOf(holder)) {
+    for (let row = rowOf(place.store); row !== NO_DOT; row = dots.next(row)) {
+      if (!delta.context.has(dots.replica(row), dots.number(row))) continue;
+      const listed = place.in(delta);
+      if (listed.store === undefined) listed.put(NO_DOT);
+    }
+    if (++places % PLACES_PER_SLICE === 0) yield undefined;
+  }
 }
 
 interface MissingRows {
@@ -54,8 +80,9 @@ function copyTo(delta: Root, { dots }: Root, { place, rows }: MissingRows): void
 }
 
 /** The dots that a copy has not seen. What it knows of those that it has goes into `known`. */
-function* unseenIn(state: Root, seen: Context, known: NumberList): Generator<MissingRows, void> {
+function* unseenIn(state: Root, seen: Context, known: NumberSet): Generator<MissingRows | undefined, void> {
   const { dots } = state;
+  let places = 0;
   for (const place of leavesOf(state)) {
     const rows: Row[] = [];
     for (let row = rowOf(place.store); row !== NO_DOT; row = dots.next(row)) {
@@ -64,6 +91,7 @@ function* unseenIn(state: Root, seen: Context, known: NumberList): Generator<Mis
       else for (const each of [number, number + 1]) if (seen.has(replica, each)) known.add(replica, each);
     }
     if (rows.length > 0) yield { place, rows };
+    if (++places % PLACES_PER_SLICE === 0) yield undefined;
   }
 }
 
@@ -72,31 +100,4 @@ function* leavesOf(place: LocationIn<unknown>): Generator<LocationIn<unknown>, v
   const { store } = place;
   if (store instanceof Map) for (const key of [...store.keys()]) yield* leavesOf(new Under(place, key));
   else yield place;
-}
-
-/** Gathers the numbers of changes in any order and makes a context of them. One by one, each would move those behind it. */
-class NumberList {
-  readonly #numbers = new Map<number, number[]>();
-  size = 0;
-
-  add(replica: number, number: number): void {
-    const numbers = this.#numbers.get(replica);
-    if (numbers === undefined) this.#numbers.set(replica, [number]);
-    else numbers.push(number);
-    this.size += 1;
-  }
-
-  toContext(): Context {
-    const rows = [...this.#numbers].map(([replica, numbers]) => ({ replica, spans: spansOf(numbers) }));
-    return new Context(rows.sort((a, b) => a.replica - b.replica));
-  }
-}
-
-function spansOf(numbers: readonly number[]): number[] {
-  const spans: number[] = [];
-  for (const number of Float64Array.from(numbers).sort()) {
-    if (spans.length > 0 && number <= (spans.at(-1) as number) + 1) spans[spans.length - 1] = number;
-    else spans.push(number, number);
-  }
-  return spans;
 }

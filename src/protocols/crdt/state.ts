@@ -4,9 +4,10 @@
 // states writes a delta to disk before it acknowledges the change or sends it on: a replica that forgets a
 // change would give its numbers to another.
 import { InvalidInputError } from '../../base/errors.ts';
+import { atOnce } from '../../base/slices.ts';
 import { Context, REPLICAS_MAX } from './context.ts';
 import { Dots, joinStores, type LocationIn, type Store } from './dot-store.ts';
-import { findMissing, missingPieces } from './missing.ts';
+import { findMissing, listSeenPlaces, missingPieces } from './missing.ts';
 import type { Value } from './scalars.ts';
 import { Transaction } from './transaction.ts';
 
@@ -45,6 +46,8 @@ export class State implements StateLocation {
   /** It names every key under which it removes something, as the delta of a change does. */
   #listsRemoved: boolean;
   #transaction: Transaction<State> | undefined;
+  /** The deltas for which `listRemovals` is under way. */
+  #listings: Set<State> | undefined;
 
   constructor(shape: Shape, seen: { readonly context?: Context; readonly listsRemoved?: boolean } = {}) {
     this.shape = shape;
@@ -122,8 +125,9 @@ export class State implements StateLocation {
   /**
    * Takes in what the other has, a state or a delta of the same type. False when it had all of it. Throws
    * `InvalidInputError`, and changes nothing, when the types differ or there would be too many replicas.
+   * `isListed`: `listRemovals` has just finished for it.
    */
-  join(other: State): boolean {
+  join(other: State, isListed: boolean = other.#listsRemoved): boolean {
     if (!isSameType(this.shape, other.shape)) throw new InvalidInputError('a delta of another type');
     if (this.#transaction !== undefined) throw new InvalidInputError('a join within a transaction');
     if (this.context.covers(other.context)) return false;
@@ -132,10 +136,27 @@ export class State implements StateLocation {
       throw new InvalidInputError(`more than ${REPLICAS_MAX} replicas`);
     }
     this.#listsRemoved &&= other.#listsRemoved;
-    const join = { mine: this, theirs: other, isThorough: !other.#listsRemoved, keepsEmpty: this.#listsRemoved };
+    const join = { mine: this, theirs: other, isThorough: !isListed, keepsEmpty: this.#listsRemoved };
     this.#store = joinStores(join, this.#store, other.#store);
     this.context.join(other.context);
+    // A listing may have passed the places of the new dots already.
+    if (this.#listings !== undefined) for (const delta of this.#listings) atOnce(listSeenPlaces(other, delta));
     return true;
+  }
+
+  /**
+   * Prepares the join of a delta that doesn't say where it removes something. Such a join walks the whole state.
+   * This walks it in slices instead, and lists the places in the delta. The state may change between two slices.
+   * The list fits only this state, and only until its next change.
+   */
+  *listRemovals(delta: State): Generator<undefined, void> {
+    if (delta.#listsRemoved || this.context.covers(delta.context)) return;
+    const listings = (this.#listings ??= new Set()).add(delta);
+    try {
+      yield* listSeenPlaces(this, delta);
+    } finally {
+      listings.delete(delta);
+    }
   }
 
   /**
@@ -153,7 +174,12 @@ export class State implements StateLocation {
    * again; until the last one has come, former values may stand beside new ones. The state may change
    * between two of them: what was changed since the first one comes with its own deltas.
    */
-  piecesSince(seen: Context, dotsMax: number): Generator<State, void> {
+  *piecesSince(seen: Context, dotsMax: number): Generator<State, void> {
+    for (const piece of this.slicesSince(seen, dotsMax)) if (piece !== undefined) yield piece;
+  }
+
+  /** The same pieces, with `undefined` between two slices of work. A long walk may find no piece at all. */
+  slicesSince(seen: Context, dotsMax: number): Generator<State | undefined, void> {
     return missingPieces(this, seen, { dotsMax, create: (listsRemoved) => new State(this.shape, { listsRemoved }) });
   }
 
@@ -205,9 +231,14 @@ export class RecentDeltas {
     }
   }
 
+  /** Whether a copy that has seen so much lacks nothing older than these deltas. */
+  reaches(seen: Context): boolean {
+    return seen.covers(this.#before);
+  }
+
   /** As `since` of the state, or undefined when older deltas would be needed: then the state itself has it. */
   since(seen: Context): State | undefined {
-    if (!seen.covers(this.#before)) return undefined;
+    if (!this.reaches(seen)) return undefined;
     const missing = new State(this.#state.shape, { listsRemoved: true });
     const reached = seen.copy();
     for (const { delta } of this.#deltas) {

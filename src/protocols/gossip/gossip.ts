@@ -9,13 +9,13 @@
 //     waited for what the others know.
 // S3. A read at a level shows what so many copies hold, before it is answered: no later read at that level, by
 //     whomever, can miss it.
+// S4. A copy that lacks much is fed in slices (`feed.ts`). Until the last one, its stream carries no mark.
 // Source: the write-back of Attiya, Bar-Noy, Dolev, "Sharing memory robustly in message-passing systems" (1995).
 import type { NodeId } from '../../base/id.ts';
 import { majority } from '../../base/quorum.ts';
 import type { Envelope, Message } from './codec.ts';
+import { Feed, type UpdateSlices } from './feed.ts';
 
-/** A message carries about so much, so that nobody waits long behind it. */
-const TOLD_BYTES: number = 128 * 1024;
 /** Lost messages show by the next one of their stream; the last one of all shows by this. */
 const COMPARE_EVERY_MS = 5_000;
 /** Longer than the way there and back takes anywhere. */
@@ -24,6 +24,15 @@ const ASK_AGAIN_MS = 1_000;
 const READ_MS_MAX = 3_000;
 /** Who does not say in this time what it knows of a session is taken to be away. */
 const RECALL_MS_MAX = 500;
+/**
+ * A feed asks for a receipt with an empty `repair`, which every release confirms. These tickets lie above those
+ * of all questions.
+ */
+const FIRST_RECEIPT: number = 2 ** 48;
+/** No question has this ticket. */
+const NO_TICKET = 0;
+/** No part has this name. */
+const NO_PART = '';
 const NONE: Uint8Array = new Uint8Array(0);
 
 /** How many copies: one, a majority, or all. */
@@ -35,6 +44,10 @@ export interface ReplicaContents {
   seen(part?: string): Uint8Array;
   /** Updates with all that is lacking where no more was seen; none when nothing is. */
   since(seen: Uint8Array): readonly Uint8Array[];
+  /** The same, made slice by slice while the contents change. */
+  sinceInSlices(seen: Uint8Array): UpdateSlices;
+  /** Whether `since` would take too long for one turn. */
+  isFarBehind(seen: Uint8Array): boolean;
   /** Whether nothing is lacking there, of the parts that it names. */
   isAllIn(seen: Uint8Array): boolean;
   /** What was seen here, of the parts that it names. */
@@ -57,9 +70,13 @@ interface Peer {
   outStream: number;
   outNumber: number;
   holds: number;
+  /** Set while it's being sent what it lacks. */
+  feed: Feed | undefined;
   /** What it tells. */
   inStream: number;
   inNumber: number;
+  /** It's in the middle of sending what this copy lacks. */
+  isFeeding: boolean;
   /** Since it is up, it has told all that was lacking here. */
   hasLevelled: boolean;
   /** It had lost something itself when it did. */
@@ -97,6 +114,7 @@ export class Gossip {
   #stream: number;
   /** 1: all that was here when this began. */
   #mark = 1;
+  #receipt = FIRST_RECEIPT;
   #changes: Uint8Array[] = [];
   #envelopes: Envelope[] = [];
   #settled: number[] = [];
@@ -144,7 +162,18 @@ export class Gossip {
 
   /** How many copies can be counted on now, with this one. */
   get reachable(): number {
-    return 1 + [...this.#peers.values()].filter(isFed).length;
+    return 1 + [...this.#peers.values()].filter(isCounted).length;
+  }
+
+  /** How many copies can answer a read now, with this one. A copy that feeds this one may be too far ahead. */
+  get readable(): number {
+    return 1 + [...this.#peers.values()].filter((peer) => isCounted(peer) && !peer.isFeeding).length;
+  }
+
+  /** Whether `work` has something to do. */
+  get hasWork(): boolean {
+    for (const { feed } of this.#peers.values()) if (feed?.hasRoom === true) return true;
+    return false;
   }
 
   /** How far each of the others holds what was changed here. */
@@ -199,7 +228,7 @@ export class Gossip {
     peer.isUp = true;
     switch (message.kind) {
       case 'lacks':
-        return this.#feed(from, peer, message);
+        return this.#beginFeed(from, peer, message, nowMs);
       case 'told':
         return this.#received(from, peer, message, nowMs);
       case 'held':
@@ -213,13 +242,20 @@ export class Gossip {
         for (const update of message.updates) this.#replica.take(update);
         return this.#send(from, { kind: 'repaired', ticket: message.ticket });
       case 'repaired':
+        if (message.ticket > FIRST_RECEIPT) return peer.feed?.takeReceipt(message.ticket);
         return this.#holdsIt(message.ticket, from);
     }
+  }
+
+  /** Does one slice of work for each copy that is being fed, if its link has room. */
+  work(nowMs: number): void {
+    for (const [node, peer] of this.#peers) this.#continueFeed(node, peer, nowMs);
   }
 
   tick(nowMs: number): void {
     for (const [node, peer] of this.#peers) {
       if (peer.isUp && nowMs - peer.comparedMs >= COMPARE_EVERY_MS) this.#ask(node, peer, nowMs);
+      this.#keepFeedAlive(node, peer, nowMs);
     }
     for (const gathering of this.#gatherings.values()) {
       if (nowMs < gathering.untilMs) continue;
@@ -244,7 +280,8 @@ export class Gossip {
     const updates = this.#changes;
     this.#changes = [];
     for (const [node, peer] of this.#peers) {
-      if (isFed(peer)) this.#publish(node, peer, { updates, mark: this.#mark, isLevel: false });
+      if (isFed(peer))
+        this.#publish(node, peer, { updates, mark: peer.feed === undefined ? this.#mark : 0, isLevel: false });
     }
   }
 
@@ -257,16 +294,42 @@ export class Gossip {
     this.#send(node, { kind: 'lacks', stream: peer.inStream, seen: this.#replica.seen() });
   }
 
-  #feed(node: NodeId, peer: Peer, { stream, seen }: Extract<Message, { kind: 'lacks' }>): void {
+  #beginFeed(node: NodeId, peer: Peer, { stream, seen }: Extract<Message, { kind: 'lacks' }>, nowMs: number): void {
+    // Earlier releases ask again every few seconds, so a walk that began anew each time might never end.
+    // A copy takes the updates of an abandoned stream too, and keeps asking.
+    if (peer.feed !== undefined) return;
     // What was changed and not yet told is in the state already.
     if (this.#changes.length > 0) this.#sendChanges();
-    const parts = inParts(this.#replica.since(seen));
+    peer.feed = new Feed(this.#replica.sinceInSlices(seen));
     peer.outStream = stream;
     peer.outNumber = 0;
-    for (const [place, updates] of parts.entries()) {
-      const isLevel = place === parts.length - 1;
-      this.#publish(node, peer, { updates, mark: isLevel ? this.#mark : 0, isLevel });
+    this.#continueFeed(node, peer, nowMs);
+  }
+
+  #continueFeed(node: NodeId, peer: Peer, nowMs: number): void {
+    const { feed } = peer;
+    const part = feed?.hasRoom === true ? feed.step() : undefined;
+    if (feed === undefined || part === undefined) return;
+    const { updates, isLast } = part;
+    if (isLast) {
+      // The mark covers the changes that were made during the feed, so they go first.
+      if (this.#changes.length > 0) this.#sendChanges();
+      peer.feed = undefined;
+      return this.#publish(node, peer, { updates, mark: this.#mark, isLevel: true });
     }
+    this.#publish(node, peer, { updates, mark: 0, isLevel: false });
+    feed.sentMs = nowMs;
+    feed.expectReceipt(++this.#receipt);
+    this.#send(node, { kind: 'repair', ticket: this.#receipt, updates: [] });
+  }
+
+  /** A long walk may find nothing to send, and a receipt may be lost. */
+  #keepFeedAlive(node: NodeId, peer: Peer, nowMs: number): void {
+    const { feed } = peer;
+    if (feed === undefined || nowMs - feed.sentMs < ASK_AGAIN_MS) return;
+    feed.sentMs = nowMs;
+    this.#publish(node, peer, { updates: [], mark: 0, isLevel: false });
+    if (feed.lastAwaited !== undefined) this.#send(node, { kind: 'repair', ticket: feed.lastAwaited, updates: [] });
   }
 
   #publish(
@@ -292,6 +355,9 @@ export class Gossip {
     if (number !== peer.inNumber + 1) return this.#ask(node, peer, nowMs);
     peer.inNumber = number;
     if (isLevel) Object.assign(peer, { hasLevelled: true, isBlank });
+    peer.isFeeding = mark === 0;
+    // Comparing again would only abandon a feed that makes progress.
+    if (peer.isFeeding) peer.comparedMs = nowMs;
     if (mark > 0) this.#send(node, { kind: 'held', stream, mark });
   }
 
@@ -305,9 +371,12 @@ export class Gossip {
       isGathered: false,
     };
     this.#gatherings.set(ticket, gathering);
-    const seen = this.#replica.seen(part);
+    let seen: Uint8Array | undefined;
     for (const [node, peer] of this.#peers) {
-      if (isFed(peer)) this.#send(node, { kind: 'asked', ticket, session, seen });
+      if (!isCounted(peer) || (peer.isFeeding && asked.isRead)) continue;
+      // Its feed brings the updates, so it's asked only for the session.
+      const known = peer.isFeeding ? this.#replica.seen(NO_PART) : (seen ??= this.#replica.seen(part));
+      this.#send(node, { kind: 'asked', ticket, session, seen: known });
     }
     this.#advance(gathering);
   }
@@ -315,13 +384,14 @@ export class Gossip {
   #askedBy(node: NodeId, { ticket, session, seen }: Extract<Message, { kind: 'asked' }>): void {
     const replica = this.#replica;
     if (!replica.isOpen) return;
-    this.#send(node, {
-      kind: 'answered',
-      ticket,
-      seen: replica.seenLike(seen),
-      session: session === 0 ? NONE : replica.remembered(session),
-      updates: replica.since(seen),
-    });
+    const remembered = session === 0 ? NONE : replica.remembered(session);
+    if (!replica.isFarBehind(seen)) {
+      const updates = replica.since(seen);
+      this.#send(node, { kind: 'answered', ticket, seen: replica.seenLike(seen), session: remembered, updates });
+    } else if (remembered.length > 0) {
+      // Only a feed can bring so much. Without the updates, this must not count as an answer.
+      this.#send(node, { kind: 'answered', ticket: NO_TICKET, seen: NONE, session: remembered, updates: [] });
+    }
   }
 
   #answeredBy(node: NodeId, message: Extract<Message, { kind: 'answered' }>): void {
@@ -347,7 +417,9 @@ export class Gossip {
 
   #secure({ ticket }: Gathering, node: NodeId, seen: Uint8Array): void {
     if (this.#replica.isAllIn(seen)) this.#holdsIt(ticket, node);
-    else this.#send(node, { kind: 'repair', ticket, updates: this.#replica.since(seen) });
+    else if (!this.#replica.isFarBehind(seen)) {
+      this.#send(node, { kind: 'repair', ticket, updates: this.#replica.since(seen) });
+    }
   }
 
   #holdsIt(ticket: number, node: NodeId): void {
@@ -374,8 +446,10 @@ function unheard(): Peer {
     outStream: 0,
     outNumber: 0,
     holds: 0,
+    feed: undefined,
     inStream: 0,
     inNumber: 0,
+    isFeeding: false,
     hasLevelled: false,
     isBlank: false,
     comparedMs: 0,
@@ -387,17 +461,7 @@ function isFed({ outStream }: Peer): boolean {
   return outStream > 0;
 }
 
-/** At least one part, perhaps an empty one. */
-function inParts(updates: readonly Uint8Array[]): readonly (readonly Uint8Array[])[] {
-  const parts: Uint8Array[][] = [[]];
-  let bytes = 0;
-  for (const update of updates) {
-    if (bytes > TOLD_BYTES) {
-      parts.push([]);
-      bytes = 0;
-    }
-    parts.at(-1)?.push(update);
-    bytes += update.length;
-  }
-  return parts;
+/** It has been sent all that it lacked, so it can confirm a change. */
+function isCounted(peer: Peer): boolean {
+  return isFed(peer) && peer.feed === undefined;
 }

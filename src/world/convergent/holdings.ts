@@ -18,6 +18,8 @@ const FEATURE_NAME_MAX = 64;
 const RECENT_BYTES: number = 1024 * 1024;
 /** Some 100 KB of small values. */
 const DOTS_PER_UPDATE = 5_000;
+/** Joining an update of this size takes about a millisecond. */
+const SMALL_UPDATE_BYTES: number = 8 * 1024;
 /** The version of what sleeps in a saved copy: nobody here has its code. */
 const ASLEEP = 0;
 /** An empty one. */
@@ -32,6 +34,8 @@ export interface Holding {
 
 /** What copies compare. Of a feature that sleeps nobody has the last changes at hand. */
 type Compared = Pick<Holding, 'state'> & Partial<Pick<Holding, 'recent'>>;
+/** A feature's name, what is here of it, and what another copy has seen of it. */
+type Comparison = readonly [string, Compared, Context];
 const NEVER_HEARD: Compared = { state: new State({ codes: [], holds: 'nothing' }) };
 
 export class Holdings {
@@ -72,13 +76,24 @@ export class Holdings {
     const { feature, delta } = decodeUpdate(update);
     const holding = this.#awake.get(feature);
     const isOwn = nowMs === undefined;
-    if (holding === undefined || (isOwn && isOfAnotherType(holding, delta)))
+    if (holding === undefined || (isOwn && isOfAnotherType(holding, delta))) {
       return this.#asleep.take(feature, delta, { isOwn });
-    const read = decode(holding.feature.type, delta, nowMs === undefined ? {} : { nowMs });
-    if (read.kind === 'rejected') {
-      throw new InvalidInputError(`an update of ${feature} is ${read.reason}: ${read.detail ?? ''}`);
     }
-    return joined(holding, read.value, delta.length);
+    return joined(holding, deltaOf(holding, delta, nowMs), delta.length);
+  }
+
+  /** See `ConvergentStates.takeInSlices`. */
+  *takeInSlices(update: Uint8Array, nowMs: number): Generator<undefined, boolean> {
+    if (update.length > SMALL_UPDATE_BYTES) yield undefined;
+    const { feature, delta: bytes } = decodeUpdate(update);
+    const holding = this.#awake.get(feature);
+    if (holding === undefined) return this.take(update, nowMs);
+    const delta = deltaOf(holding, bytes, nowMs);
+    if (!isLarge(holding.state)) return joined(holding, delta, bytes.length);
+    yield* holding.state.listRemovals(delta);
+    // The feature may have fallen asleep meanwhile.
+    if (this.#awake.get(feature)?.state !== holding.state) return this.take(update, nowMs);
+    return joined(holding, delta, bytes.length, true);
   }
 
   /** All that was seen here of a feature, or of all: others compare it with what they have. */
@@ -99,12 +114,20 @@ export class Holdings {
 
   /** The updates that a copy lacks which has seen no more; throws `InvalidInputError` for what `seen` did not make. */
   since(seen: Uint8Array): readonly Uint8Array[] {
-    return this.#comparedTo(seen).flatMap(([feature, { recent, state }, context]) => {
-      if (context.covers(state.context)) return [];
-      const missing = recent?.since(context);
-      const deltas = missing === undefined ? [...state.piecesSince(context, DOTS_PER_UPDATE)] : [missing];
-      return deltas.map((delta) => encodeUpdate({ feature, delta: encode(delta) }));
-    });
+    return [...this.sinceInSlices(seen)].filter((update) => update !== undefined);
+  }
+
+  /** See `ConvergentStates.sinceInSlices`. */
+  sinceInSlices(seen: Uint8Array): Generator<Uint8Array | undefined, void> {
+    return missingUpdates(this.#comparedTo(seen));
+  }
+
+  /** See `ConvergentStates.isFarBehind`. */
+  isFarBehind(seen: Uint8Array): boolean {
+    return this.#comparedTo(seen).some(
+      ([, { recent, state }, context]) =>
+        isLarge(state) && recent?.reaches(context) !== true && !context.covers(state.context),
+    );
   }
 
   /** Updates that make of nothing what is awake. */
@@ -125,8 +148,8 @@ export class Holdings {
     const written = [new ByteWriter().varint(awake.length + asleep.length).finish()];
     for (const [name, { feature, state }] of awake) {
       written.push(new ByteWriter().text(name).varint(feature.version).finish());
-      for (const piece of piecesOf(state)) {
-        written.push(new ByteWriter().bytes(encode(piece)).finish());
+      for (const piece of state.slicesSince(new Context(), DOTS_PER_UPDATE)) {
+        if (piece !== undefined) written.push(new ByteWriter().bytes(encode(piece)).finish());
         yield undefined;
       }
       written.push(NO_MORE_PARTS);
@@ -162,7 +185,7 @@ export class Holdings {
     return new Map<string, Compared>([...asleep, ...this.#awake]);
   }
 
-  #comparedTo(seen: Uint8Array): readonly (readonly [string, Compared, Context])[] {
+  #comparedTo(seen: Uint8Array): readonly Comparison[] {
     const [reader, all] = [new ByteReader(seen), this.#compared];
     const compared = Array.from({ length: reader.varint() }, () => {
       const name = reader.text(FEATURE_NAME_MAX);
@@ -183,6 +206,27 @@ export class Holdings {
       else joined(holding, read.value, part.length);
     }
   }
+}
+
+function* missingUpdates(comparisons: readonly Comparison[]): Generator<Uint8Array | undefined, void> {
+  for (const [feature, { recent, state }, context] of comparisons) {
+    if (context.covers(state.context)) continue;
+    const missing = recent?.since(context);
+    for (const delta of missing === undefined ? state.slicesSince(context, DOTS_PER_UPDATE) : [missing]) {
+      yield delta && encodeUpdate({ feature, delta: encode(delta) });
+    }
+  }
+}
+
+/** Whether a walk over the whole state is too long for one turn. */
+function isLarge({ dots }: State): boolean {
+  return dots.peak > DOTS_PER_UPDATE;
+}
+
+function deltaOf({ feature }: Holding, bytes: Uint8Array, nowMs: number | undefined): State {
+  const read = decode(feature.type, bytes, nowMs === undefined ? {} : { nowMs });
+  if (read.kind === 'done') return read.value;
+  throw new InvalidInputError(`an update of ${feature.name} is ${read.reason}: ${read.detail ?? ''}`);
 }
 
 function piecesOf(state: State): Generator<State, void> {
@@ -217,8 +261,8 @@ function seenOf(all: readonly (readonly [string, Compared, ...unknown[]])[]): Ui
   return writer.finish();
 }
 
-function joined({ recent, state }: Holding, delta: State, bytes: number): boolean {
-  const isNews = state.join(delta);
+function joined({ recent, state }: Holding, delta: State, bytes: number, isListed?: boolean): boolean {
+  const isNews = state.join(delta, isListed);
   if (isNews) recent.add(delta, bytes);
   return isNews;
 }

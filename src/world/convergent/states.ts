@@ -151,6 +151,11 @@ export class ConvergentStates implements StateMachine {
     return this.#holdings.take(update, nowMs);
   }
 
+  /** The same, and yields between two slices of work. Only the last slice changes the state. */
+  takeInSlices(update: Uint8Array, nowMs: number): Generator<undefined, boolean> {
+    return this.#holdings.takeInSlices(update, nowMs);
+  }
+
   recordOf(update: Uint8Array): Uint8Array {
     return encodeRecord({ kind: 'taken', update });
   }
@@ -169,6 +174,16 @@ export class ConvergentStates implements StateMachine {
   /** The updates that a copy lacks which has seen no more; throws `InvalidInputError` for what `seen` did not make. */
   since(seen: Uint8Array): readonly Uint8Array[] {
     return this.#holdings.since(seen);
+  }
+
+  /** The same updates, with `undefined` between two slices of work. It throws at once, or never. */
+  sinceInSlices(seen: Uint8Array): Generator<Uint8Array | undefined, void> {
+    return this.#holdings.sinceInSlices(seen);
+  }
+
+  /** Whether `since` would walk a large state. */
+  isFarBehind(seen: Uint8Array): boolean {
+    return this.#holdings.isFarBehind(seen);
   }
 
   /** Records that make of new states what these are, but for sessions. */

@@ -20,3 +20,9 @@ test('no mix of faults loses what was acknowledged, hides what was shown, or kee
   }
   assert.ok(answered > SEEDS && read > SEEDS, `${answered} changes and ${read} reads were answered`);
 });
+
+test('the same holds where copies feed each other in slices', () => {
+  for (let seed = FIRST; seed < FIRST + SEEDS / 4; seed++) {
+    assert.doesNotThrow(() => runRandomFaults(seed, undefined, true), `seed ${seed}`);
+  }
+});
