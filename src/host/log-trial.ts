@@ -7,7 +7,7 @@
 import { atOnce } from '../base/slices.ts';
 import { stateWithoutHead } from '../runtime/copy-journal.ts';
 import { endOfState, type StoredState } from '../runtime/stored-log.ts';
-import { factsOf } from '../services/auditor.ts';
+import { factsOf } from '../services/audit-facts.ts';
 import { type FeatureRegistry, type FeatureVersions, isSameRule } from '../world/feature-versions.ts';
 import type { Feature, Surroundings } from '../world/feature.ts';
 import { createVersionedMachine, type VersionedMachine } from '../world/group-machine.ts';

@@ -6,6 +6,7 @@
 import type { CrowdStats } from '../crowd/messages.ts';
 import { ALL_CALLS } from '../crowd/tally.ts';
 import { problemsOf, troublesOf } from '../wire/troubles.ts';
+import { ageNote } from './audits.ts';
 import { formatDuration } from './duration.ts';
 import {
   byteCount,
@@ -52,11 +53,7 @@ const TONES = {
 } as const satisfies Record<NodeCondition, Piece['tone']>;
 
 /** `events` come latest last. */
-export function renderScreen(
-  view: WorldView,
-  events: readonly string[],
-  size: ScreenSize,
-): readonly Line[] {
+export function renderScreen(view: WorldView, events: readonly string[], size: ScreenSize): readonly Line[] {
   const regions = regionLines(view.regions, size.columns);
   const body: Line[] = [
     titleLine(view),
@@ -164,7 +161,11 @@ function groupWidths(groups: readonly GroupView[], columns: number): GroupWidths
   const name = roomForNames(columns - GROUP_FIGURES.length, (max) => {
     const { group, leader } = at(max);
     const followers = groups.map((each) => {
-      return rowWidth(each.members.map((member) => shortName(member.name)), max, FOLLOWER_LAG_WIDTH);
+      return rowWidth(
+        each.members.map((member) => shortName(member.name)),
+        max,
+        FOLLOWER_LAG_WIDTH,
+      );
     });
     return group + leader + Math.max(0, ...followers);
   });
@@ -249,7 +250,7 @@ function outcomeLines(view: WorldView): readonly Line[] {
     ],
   ];
   const { crowd, holdings } = view;
-  if (holdings !== undefined) lines.push(holdingsLine(holdings), ...asideLines(holdings));
+  if (holdings !== undefined) lines.push(holdingsLine(holdings), ...ageLines(holdings), ...asideLines(holdings));
   if (crowd === undefined) return lines;
   const busiest = crowd.calls
     .filter(({ call }) => call !== ALL_CALLS)
@@ -268,8 +269,19 @@ function outcomeLines(view: WorldView): readonly Line[] {
   ];
 }
 
+/** On a line of its own, because large totals fill theirs. */
+function ageLines({ ageMs }: HoldingsTotals): readonly Line[] {
+  const note = ageNote(ageMs);
+  return note === '' ? [] : [[piece(`     ${note}`, 'faint')]];
+}
+
 function holdingsLine({ gold, items, between }: HoldingsTotals): Line {
-  return ([['GOLD', gold], ['ITEMS', items]] as const).flatMap(([name, totals]): Line => {
+  return (
+    [
+      ['GOLD', gold],
+      ['ITEMS', items],
+    ] as const
+  ).flatMap(([name, totals]): Line => {
     const { expected, counted } = totals;
     const isWhole = counted === expected && (between?.miscounts ?? 0) === 0;
     const text = `${grouped(expected)} expected, ${grouped(counted)} counted   `;
@@ -315,8 +327,13 @@ function troubleLines(view: WorldView, size: { columns: number; rows: number }):
   const width = Math.max(TEXT_WIDTH_MIN, size.columns - HEAD.length);
   const entries = new Set(problems.map(({ entry }) => entry));
   const lines = [
-    ...problems.flatMap(({ text }) => wrapped(text, width).map((part, at): Line => [piece(at === 0 ? HEAD : blank, 'bad'), piece(part)])),
-    ...wrapped(`${RUNBOOK}: ${[...entries].join('; ')}`, width).map((part, at): Line => [piece(at === 0 ? HELP : blank, 'faint'), piece(part)]),
+    ...problems.flatMap(({ text }) =>
+      wrapped(text, width).map((part, at): Line => [piece(at === 0 ? HEAD : blank, 'bad'), piece(part)]),
+    ),
+    ...wrapped(`${RUNBOOK}: ${[...entries].join('; ')}`, width).map((part, at): Line => [
+      piece(at === 0 ? HELP : blank, 'faint'),
+      piece(part),
+    ]),
   ];
   if (size.rows === Infinity || lines.length <= SCREEN_LINES_MAX) return lines;
   const more: Line = [piece(blank), piece('... and more: see `bluemarble status`', 'faint')];

@@ -21,7 +21,7 @@ import type {
   TrustState,
   WorldView,
 } from '../wire/world-view.ts';
-import { holdingsTotals, stuckSagas } from './audits.ts';
+import { agedTroubles, holdingsTotals, stuckSagas } from './audits.ts';
 import { waitingGifts } from './gift/waiting-gifts.ts';
 import { unfinishedPlans } from './undo/unfinished.ts';
 
@@ -48,12 +48,8 @@ export interface Surroundings {
   readonly crowd: CrowdStats | undefined;
 }
 
-export function viewOf(
-  topology: Topology,
-  now: Sample,
-  before: Sample | undefined,
-  around: Surroundings,
-): WorldView {
+export function viewOf(topology: Topology, now: Sample, before: Sample | undefined, around: Surroundings): WorldView {
+  const audited = [...now.audits.values()].flatMap(({ groups }) => groups);
   return {
     world: topology.world,
     upMs: around.upMs,
@@ -74,9 +70,7 @@ export function viewOf(
     store: storeView(topology, now.statuses),
     troubles: [
       ...(around.troubles ?? []),
-      ...stuckSagas([...now.audits.values()].flatMap(({ groups: audited }) => audited)),
-      ...unfinishedPlans([...now.audits.values()].flatMap(({ groups: audited }) => audited)),
-      ...waitingGifts([...now.audits.values()].flatMap(({ groups: audited }) => audited)),
+      ...[stuckSagas, unfinishedPlans, waitingGifts].flatMap((find) => agedTroubles(audited, find)),
       ...[...now.statuses].flatMap(([node, { troubles }]) => troubles.map((trouble) => ({ node, ...trouble }))),
     ],
     archive: [...now.statuses.values()].flatMap(({ archive }) => archive ?? []),
@@ -116,7 +110,10 @@ function nodeView(topology: Topology, facts: NodeFacts, now: Sample): NodeView {
     ...(isAlone ? { condition: 'up', pid: status.pid, cause: undefined } : {}),
     ...(isSilent ? { condition: 'silent' } : {}),
     kind: plan?.kind ?? 'global',
-    playersAt: plan?.kind === 'region' ? playersAddress({ host: plan.host, httpPort: status?.playersPort ?? plan.httpPort }) : undefined,
+    playersAt:
+      plan?.kind === 'region'
+        ? playersAddress({ host: plan.host, httpPort: status?.playersPort ?? plan.httpPort })
+        : undefined,
     residentBytes: status?.residentBytes,
     loopLateMsMax: status?.loopLateMsMax,
     standing: standingOf(topology, facts.name, now.statuses),
@@ -124,16 +121,9 @@ function nodeView(topology: Topology, facts: NodeFacts, now: Sample): NodeView {
   };
 }
 
-function groupView(
-  topology: Topology,
-  group: string,
-  members: readonly number[],
-  now: Sample,
-): GroupView {
+function groupView(topology: Topology, group: string, members: readonly number[], now: Sample): GroupView {
   const leader = leaderStatus(now, group);
-  const statuses = [...now.statuses.values()].flatMap((status) =>
-    status.groups.filter((each) => each.group === group),
-  );
+  const statuses = [...now.statuses.values()].flatMap((status) => status.groups.filter((each) => each.group === group));
   const highest = (pick: (status: GroupStatus) => number): number =>
     statuses.reduce((most, status) => Math.max(most, pick(status)), 0);
   return {
@@ -216,29 +206,19 @@ function answerTimes(now: Sample, before: Sample | undefined): Pick<WorldView, '
  * How fast a counter of the node grew each second, by its own clock: it may have missed the last looks. A
  * process that began anew counts from nothing.
  */
-function rate(
-  node: string,
-  counter: (status: NodeStatus) => number,
-  now: Sample,
-  before: Sample | undefined,
-): number {
+function rate(node: string, counter: (status: NodeStatus) => number, now: Sample, before: Sample | undefined): number {
   const [status, former] = [now.statuses.get(node), before?.statuses.get(node)];
   if (status === undefined || former === undefined) return 0;
   const [count, formerCount] = [counter(status), counter(former)];
   const isAnew = status.uptimeMs < former.uptimeMs || count < formerCount;
-  const [grown, ms] = isAnew
-    ? [count, status.uptimeMs]
-    : [count - formerCount, status.uptimeMs - former.uptimeMs];
+  const [grown, ms] = isAnew ? [count, status.uptimeMs] : [count - formerCount, status.uptimeMs - former.uptimeMs];
   return ms === 0 ? 0 : (grown * 1_000) / ms;
 }
 
 // How far the copies of the store trail: the features that have no one order, and so no leader to ask. Pure.
 
 /** Each copy is judged by the others: by the one whose changes it lacks most of. */
-export function storeView(
-  { nodes, regions }: Topology,
-  statuses: Statuses,
-): readonly StoreCopyView[] {
+export function storeView({ nodes, regions }: Topology, statuses: Statuses): readonly StoreCopyView[] {
   const stores = [...statuses.values()].flatMap(({ store }) => store ?? []);
   if (stores.length === 0) return [];
   const holders = nodes.filter(({ id }) => regions.some(({ copies }) => copies.includes(id)));

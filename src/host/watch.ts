@@ -12,18 +12,14 @@ import { awaitedTroubles, lostTroubles } from './awaited-members.ts';
 import { Agreement, type ReplicaStanding } from './agreement.ts';
 import { readJsonOf } from './page/ask-node.ts';
 import { Primaries } from './primaries.ts';
-import {
-  leaderStatus,
-  type NodeFacts,
-  type Sample,
-  viewOf,
-  type WorldView,
-} from './view.ts';
+import { leaderStatus, type NodeFacts, type Sample, viewOf, type WorldView } from './view.ts';
 import type { HoldingsTotals } from '../wire/world-view.ts';
 import { holdingsTotals } from './audits.ts';
 
 const ANSWER_MS_MAX = 400;
 const RECOUNT_MS_MAX = 5_000;
+/** A large state gets longer: a node finishes the count under way, and then makes another. */
+const RECOUNT_TIMES = 3;
 /** Rates over shorter spans would be noise: a look so soon after another one shares its span. */
 const RATE_MS_MIN = 500;
 
@@ -49,6 +45,8 @@ export class Watch {
   readonly #members = new Map<string, readonly NodeId[]>();
   /** What rates are compared with. */
   #before: Sample | undefined;
+  /** Of all counts that nodes have reported. */
+  #longestCountMs = 0;
   #sample: Sample;
   #view: WorldView;
 
@@ -105,7 +103,7 @@ export class Watch {
   async look(recount: boolean = false): Promise<readonly Noticed[]> {
     const { topology } = this.#options;
     const audit = recount
-      ? { path: '/v1/audit?fresh', answerMs: RECOUNT_MS_MAX }
+      ? { path: '/v1/audit?fresh', answerMs: RECOUNT_MS_MAX + RECOUNT_TIMES * this.#longestCountMs }
       : { path: '/v1/audit', answerMs: ANSWER_MS_MAX };
     const [sample] = await Promise.all([this.#ask(audit), this.#options.lookElsewhere?.()]);
     const groups = topology.groups.map(({ name }) => name);
@@ -113,6 +111,9 @@ export class Watch {
     const differences = noticed('broken', this.#agreement.note(sample));
     if (sample.atMs - this.#sample.atMs >= RATE_MS_MIN) this.#before = this.#sampleWithFormer();
     this.#sample = sample;
+    for (const { tookMs = 0 } of [...sample.audits.values()].flatMap((each) => each.groups)) {
+      this.#longestCountMs = Math.max(this.#longestCountMs, tookMs);
+    }
     for (const group of groups) this.#members.set(group, this.membersOf(group) ?? this.#members.get(group) ?? []);
     this.#view = this.#viewNow();
     return [...elections, ...differences, ...noticed('promotion', this.#primaries.note(this.#view.regions))];
@@ -139,7 +140,11 @@ export class Watch {
     const { topology, facts, linkFaults, inHand, crowd } = this.#options;
     const { statuses } = this.#sample;
     const running = [...statuses.values()].map(({ node }) => node);
-    const known = { statuses, membersOf: (group: string) => this.#members.get(group), isUp: (node: NodeId) => running.includes(node) };
+    const known = {
+      statuses,
+      membersOf: (group: string) => this.#members.get(group),
+      isUp: (node: NodeId) => running.includes(node),
+    };
     return viewOf(topology, this.#sample, this.#before, {
       upMs: this.#sample.atMs - this.#readyAtMs,
       nodes: facts(),

@@ -1,112 +1,135 @@
-// Counts a node's copies through for its operator: how far they are, their hash, and what the features count.
+// Counts a node's copies for its operator: how far they are, their hash, and what the features count.
 //
 // `global-node.ts` and `region-copies.ts` own one each. It reads each copy as it stands, without asking the group, so
-// that copies can be compared; comparing is the asker's business. A count walks over whole states, so the latest one is given
-// again for a while. A new one is then made bit by bit, and the latest stays until it is there. Only the first count of a
-// process, and one that an operator insists on, is made at once and holds the loop up meanwhile.
-import type { Group } from '../runtime/group.ts';
+// that the asker can compare copies. A count walks over a whole state, so it runs in slices and is kept for a while.
+// Invariants: the hash and the facts of a count are of one moment; each count says how old that moment is.
+import type { Group, Inspection } from '../runtime/group.ts';
+import { inPieces, pauseFor } from '../runtime/in-pieces.ts';
 import type { Clock } from '../runtime/ports.ts';
-import { decodeReply, encodeQuery } from '../wire/command.ts';
-import { decodeWith, encodeWith, nothing, type Schema } from '../wire/schema.ts';
 import type { GroupAudit } from '../wire/status.ts';
-import type { Feature } from '../world/feature.ts';
+import { type AuditedPart, countFacts } from './audit-facts.ts';
 
-/** A count that was made at once stays good for its cost in ms, squared, times this. */
-const GOOD_FOR_MS = 10;
-/** One that was made bit by bit stays good for so many times as long as it took. */
-const GOOD_FOR_TIMES = 20;
-
-interface AuditedFact {
-  readonly call: string;
-  readonly value: Schema<unknown>;
-}
-
-interface Audited {
-  readonly group: () => Group;
-  readonly features: () => readonly Feature[];
-}
+/** A finished count is kept for so many times as long as it took. */
+const KEPT_TIMES = 20;
+/** The limit of that. A count may have been slow only because the machine was busy. */
+export const KEPT_MS_MAX = 10_000;
+/** The state can't be saved during a count. So even counts that an operator insists on leave a gap. */
+const REST_MS_MAX = 250;
+/** A question waits so long for the count that it began. Small states are counted by then. */
+const SHORT_WAIT_MS = 20;
+const PIECE_MS = 1;
+/** A count can't begin while the state is being saved. It tries again at this interval, for a limited time. */
+const RETRY_MS = 50;
+const RETRIES_MAX = 600;
+/** Questions that wait for a count. Further ones get the latest count at once. */
+const WAITING_MAX = 256;
 
 export class Auditor {
   readonly #clock: Clock;
-  readonly #audited: Audited[] = [];
-  #latest: readonly GroupAudit[] | undefined;
-  /** When the latest one was begun that was made at once. */
-  #countedAtMs: number = Number.NEGATIVE_INFINITY;
-  #isCounting = false;
-  #goodUntilMs: number = Number.NEGATIVE_INFINITY;
+  readonly #counters: CopyCounter[] = [];
+  #waiting = 0;
 
   constructor(clock: Clock) {
     this.#clock = clock;
   }
 
-  /** `features`: those that decide in this copy at the moment. */
-  add(group: () => Group, features: () => readonly Feature[]): void {
-    this.#audited.push({ group, features });
+  /** `parts`: the features that decide in this copy at the moment, with their states. */
+  add(group: () => Group, parts: () => readonly AuditedPart[]): void {
+    this.#counters.push(new CopyCounter(this.#clock, group, parts));
   }
 
-  /** The latest count. Begins another one if that has become old. */
-  audit(fresh: boolean): readonly GroupAudit[] {
-    const beganMs = this.#clock.monotonicMs();
-    if (this.#latest !== undefined && !fresh) {
-      if (beganMs >= this.#goodUntilMs && !this.#isCounting) this.#countInPieces(beganMs, []);
-      return this.#latest;
+  /**
+   * The latest count of each copy. Begins another one where that is old.
+   * `fresh`: waits for counts that begin after this call.
+   */
+  async audit(fresh: boolean): Promise<readonly GroupAudit[]> {
+    if (this.#waiting < WAITING_MAX) {
+      this.#waiting += 1;
+      try {
+        await Promise.all(this.#counters.map((counter) => (fresh ? counter.countAgain() : counter.countIfOld())));
+      } finally {
+        this.#waiting -= 1;
+      }
     }
-    this.#countedAtMs = beganMs;
-    this.#latest = this.#audited.map((audited) => count(audited));
-    const costMs = this.#clock.monotonicMs() - beganMs;
-    this.#goodUntilMs = beganMs + costMs * costMs * GOOD_FOR_MS;
-    return this.#latest;
+    return this.#counters.flatMap((counter) => counter.latest ?? []);
+  }
+}
+
+/** Makes the counts of one copy, one at a time. */
+class CopyCounter {
+  readonly #clock: Clock;
+  readonly #group: () => Group;
+  readonly #parts: () => readonly AuditedPart[];
+  #latest: { readonly audit: GroupAudit; readonly beganMs: number } | undefined;
+  #keptUntilMs = Number.NEGATIVE_INFINITY;
+  #restsUntilMs = Number.NEGATIVE_INFINITY;
+  #running: Promise<void> | undefined;
+
+  constructor(clock: Clock, group: () => Group, parts: () => readonly AuditedPart[]) {
+    this.#clock = clock;
+    this.#group = group;
+    this.#parts = parts;
   }
 
-  /** One copy after the other. Where one can't be read now, the next question begins anew. */
-  #countInPieces(beganMs: number, counted: readonly GroupAudit[]): void {
-    const next = this.#audited[counted.length];
-    this.#isCounting = next !== undefined;
-    if (next === undefined) {
-      // An operator has insisted on a newer one meanwhile.
-      if (beganMs < this.#countedAtMs) return;
-      const nowMs = this.#clock.monotonicMs();
-      this.#latest = counted;
-      this.#goodUntilMs = nowMs + (nowMs - beganMs) * GOOD_FOR_TIMES;
+  get latest(): GroupAudit | undefined {
+    const latest = this.#latest;
+    return latest && { ...latest.audit, ageMs: Math.round(this.#clock.monotonicMs() - latest.beganMs) };
+  }
+
+  /** Waits long only for the first count. */
+  async countIfOld(): Promise<void> {
+    if (this.#latest === undefined) return this.#join();
+    if (this.#running !== undefined || this.#clock.monotonicMs() < this.#keptUntilMs) return;
+    await Promise.race([this.#join(), pauseFor(this.#clock, SHORT_WAIT_MS)]);
+  }
+
+  async countAgain(): Promise<void> {
+    // A count that is under way shows an earlier moment.
+    if (this.#running !== undefined) await this.#running;
+    await this.#join();
+  }
+
+  #join(): Promise<void> {
+    return (this.#running ??= this.#count().finally(() => (this.#running = undefined)));
+  }
+
+  async #count(): Promise<void> {
+    const clock = this.#clock;
+    if (clock.monotonicMs() < this.#restsUntilMs) await pauseFor(clock, this.#restsUntilMs - clock.monotonicMs());
+    for (let retries = 0; retries < RETRIES_MAX; retries++) {
+      const [group, beganMs] = [this.#group(), clock.monotonicMs()];
+      const inspecting = inspect(group);
+      if (inspecting === undefined) {
+        await pauseFor(clock, RETRY_MS);
+        continue;
+      }
+      const [inspection, facts] = await Promise.all([inspecting, finish(countFacts(this.#parts(), group), clock)]);
+      const tookMs = Math.round(clock.monotonicMs() - beganMs);
+      this.#latest = { audit: { group: group.name, ...inspection, facts, tookMs }, beganMs };
+      this.#keptUntilMs = clock.monotonicMs() + Math.min(tookMs * KEPT_TIMES, KEPT_MS_MAX);
+      this.#restsUntilMs = clock.monotonicMs() + Math.min(tookMs, REST_MS_MAX);
       return;
     }
-    const group = next.group();
-    const facts = factsOf(next.features(), group);
-    const isBegun = group.inspectInPieces?.((inspection) => {
-      this.#countInPieces(beganMs, [...counted, { group: group.name, ...inspection, epoch: inspection.epoch, facts }]);
-    });
-    if (isBegun === undefined) this.#countInPieces(beganMs, [...counted, count(next)]);
-    else if (!isBegun) this.#isCounting = false;
   }
 }
 
-/** What the features' own operator queries without arguments say, by call. */
-export function factsOf(features: readonly Feature[], asked: Pick<Group, 'read'>): Readonly<Record<string, unknown>> {
-  const facts: Record<string, unknown> = {};
-  for (const auditedFact of factsAuditedIn(features)) {
-    const fact = read(asked, auditedFact);
-    if (fact !== undefined) facts[auditedFact.call] = fact;
-  }
-  return facts;
+/** `undefined` while something else walks over the state. */
+function inspect(group: Group): Promise<Inspection> | undefined {
+  if (group.inspectInPieces === undefined) return Promise.resolve(group.inspect());
+  const { promise, resolve } = Promise.withResolvers<Inspection>();
+  return group.inspectInPieces(resolve) ? promise : undefined;
 }
 
-function factsAuditedIn(features: readonly Feature[]): readonly AuditedFact[] {
-  return features.flatMap((feature) =>
-    Object.entries(feature.queries)
-      .filter(([, { by, args }]) => by === 'operator' && args === nothing)
-      .map(([name, { value }]) => ({ call: `${feature.name}.${name}`, value })),
-  );
-}
-
-function count({ group: find, features }: Audited): GroupAudit {
-  const group = find();
-  const { applied, epoch, stateHash } = group.inspect();
-  return { group: group.name, applied, epoch, stateHash, facts: factsOf(features(), group) };
-}
-
-/** `undefined` where a studio's feature refuses to say. */
-function read(group: Pick<Group, 'read'>, { call, value }: AuditedFact): unknown {
-  const args = encodeWith(nothing, null);
-  const reply = decodeReply(group.read(encodeQuery({ player: 0, call, args })));
-  return reply.kind === 'done' ? decodeWith(value, reply.value) : undefined;
+/** Takes the first step at once. A count that throws fails the question, and the node goes on. */
+function finish<Value>(work: Generator<undefined, Value>, clock: Clock): Promise<Value> {
+  return new Promise((resolve, reject) => {
+    const guarded = (piece: () => void): void => {
+      try {
+        piece();
+      } catch (cause) {
+        reject(cause);
+      }
+    };
+    inPieces(work, { clock, pieceMs: PIECE_MS, guarded }, resolve);
+  });
 }

@@ -260,7 +260,7 @@ function openGroups(
     moving.add(plan);
     o.auditor.add(
       () => moving.groupOf(plan),
-      () => machines.get(plan.number)?.features() ?? [],
+      () => machines.get(plan.number)?.parts() ?? [],
     );
   }
   return moving;

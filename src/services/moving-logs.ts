@@ -173,7 +173,7 @@ export class MovingLogs {
 
   async #sure<Value>(ask: () => Promise<EngineAnswer<Value>>): Promise<Value> {
     const { clock } = this.#o;
-    for (const untilMs = clock.monotonicMs() + ETCD_MS_MAX; ; ) {
+    for (const untilMs = clock.monotonicMs() + ETCD_MS_MAX; ;) {
       const answer = await ask();
       if (answer.kind === 'done') return answer.value;
       if (clock.monotonicMs() > untilMs) throw new NotDone(`etcd does not answer: ${answer.why}`);
@@ -191,7 +191,9 @@ export class MovingLogs {
 /** Each of one term. */
 function batchesOf(entries: readonly Entry[]): readonly (readonly Entry[])[] {
   const terms = Map.groupBy(entries, ({ term }) => term);
-  return [...terms.values()].flatMap((each) => inBatches(each, { bytesMax: BATCH_BYTES_MAX, bytesOf: ({ data }) => data.length }));
+  return [...terms.values()].flatMap((each) =>
+    inBatches(each, { bytesMax: BATCH_BYTES_MAX, bytesOf: ({ data }) => data.length }),
+  );
 }
 
 const BUSY: GroupAnswer = { kind: 'unavailable', retryAfterMs: 50 };
@@ -204,6 +206,7 @@ function closedGroup(group: OperatedGroup): OperatedGroup {
     propose: refuse,
     query: refuse,
     inspect: () => group.inspect(),
+    ...(group.inspectInPieces && { inspectInPieces: group.inspectInPieces.bind(group) }),
     read: (request) => group.read(request),
     transfer: (to) => group.transfer(to),
     reconfigure: (voters) => group.reconfigure(voters),

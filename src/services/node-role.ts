@@ -161,8 +161,8 @@ export interface NodeRole {
   moveLog?(step: LogStep): Promise<LogStepDone>;
   isReady(): boolean;
   groups(): readonly GroupStatus[];
-  /** Costs a walk over all state that is held here: bit by bit, unless it is to be `fresh`. */
-  audit(fresh: boolean): readonly GroupAudit[];
+  /** Costs a walk over all state that is held here, slice by slice. `fresh`: waits for a new count. */
+  audit(fresh: boolean): Promise<readonly GroupAudit[]>;
   gateway(): GatewayStatus | undefined;
   spaces(): readonly SpaceStatus[];
   /** What a page that watches the world shows of the players here; global nodes have none. */

@@ -48,8 +48,8 @@ export interface WorldNode {
   readonly share: NodeRole['share'];
   /** For a supervisor too; `undefined` where no groups are. */
   readonly read: NodeRole['read'];
-  /** `fresh`: counted now, whatever it costs; else perhaps a while ago. */
-  audit(fresh: boolean): NodeAudit;
+  /** `fresh`: waits for a new count. Otherwise the latest one, which says its age. */
+  audit(fresh: boolean): Promise<NodeAudit>;
   /**
    * Goes on with a later topology of this world, in which other nodes took the places of some that are gone for good. What
    * it knows from then on; `undefined`, with nothing changed, where `later` is no such topology.
@@ -116,7 +116,7 @@ export function startWorldNode(given: GivenSetting, version: string): WorldNode 
       releases?.adopt();
       return known.now;
     },
-    audit: (fresh) => ({ name, world: given.topology.world, groups: role.audit(fresh) }),
+    audit: async (fresh) => ({ name, world: given.topology.world, groups: await role.audit(fresh) }),
     async stop() {
       lateness.stop();
       archive?.stop();

@@ -232,7 +232,7 @@ export class RegionCopies {
     setting.preparations?.of(number).begin(versionedMachine, () => set.changeRules());
     this.auditor.add(
       () => set,
-      () => versionedMachine.features(),
+      () => versionedMachine.parts(),
     );
     this.#turns?.add(set, versionedMachine);
     this.#nature?.add(set, () => versionedMachine.features());

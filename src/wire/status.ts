@@ -244,6 +244,9 @@ export interface GroupAudit {
   readonly stateHash: number;
   /** What the features' operator queries without arguments answer, by call. */
   readonly facts: Readonly<Record<string, unknown>>;
+  /** How long ago the copy was as counted, and how long the count took. Absent in earlier releases. */
+  readonly ageMs?: number;
+  readonly tookMs?: number;
 }
 
 /** What a node answers at `/v1/audit`. Made anew at most a few times a minute when it is dear to make. */

@@ -9,8 +9,7 @@ import type { ArchivedStatus, NodeStatus, OutcomeCounts, TroubleStatus } from '.
  * again in a moment. `down`: an operator killed it. `failed`: it said why it can't run. `away`: the supervisor of
  * its machine does not answer.
  */
-export type NodeCondition =
-  'starting' | 'up' | 'paused' | 'silent' | 'restarting' | 'down' | 'failed' | 'away';
+export type NodeCondition = 'starting' | 'up' | 'paused' | 'silent' | 'restarting' | 'down' | 'failed' | 'away';
 
 /** What the supervisor knows of a node's process. */
 export interface NodeFacts {
@@ -131,6 +130,8 @@ export interface HoldingsTotals {
   readonly items: Totals;
   /** Of an economy with several shards. */
   readonly between?: Between;
+  /** How old the oldest of the counts is. Absent if no node says. */
+  readonly ageMs?: number;
 }
 
 export interface Between {

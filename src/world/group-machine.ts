@@ -88,6 +88,8 @@ export interface VersionedMachine {
   featureVersions(): FeatureVersions;
   /** Those that decide at the last entry that was applied. */
   features(): readonly Feature[];
+  /** The same with their states, for counts that only read them. */
+  parts(): readonly Part[];
   /** What each feature that is awake would be saved as, by name. */
   states(): ReadonlyMap<string, Uint8Array>;
   /** All things that features tell an archive of, as they are now. */
@@ -124,6 +126,7 @@ export function createVersionedMachine(
     machine,
     featureVersions: () => inner.featureVersions,
     features: () => inner.features,
+    parts: () => inner.parts,
     states: () => inner.states,
     facts: () => inner.allFacts(),
     space: inner.space,
@@ -213,6 +216,10 @@ class FeatureMachine implements StateMachine {
 
   get features(): readonly Feature[] {
     return this.#parts.all.map(({ feature }) => feature);
+  }
+
+  get parts(): readonly Part[] {
+    return this.#parts.all;
   }
 
   get states(): ReadonlyMap<string, Uint8Array> {

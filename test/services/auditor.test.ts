@@ -2,48 +2,66 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { rejected } from '../../src/base/errors.ts';
+import { atOnce } from '../../src/base/slices.ts';
 import type { Inspection } from '../../src/runtime/group.ts';
-import { Auditor } from '../../src/services/auditor.ts';
+import { countFacts, factsOf } from '../../src/services/audit-facts.ts';
+import { Auditor, KEPT_MS_MAX } from '../../src/services/auditor.ts';
 import { encodeCommand } from '../../src/wire/command.ts';
 import { encodeWith, nothing } from '../../src/wire/schema.ts';
 import { findFeature, loggedFeatures } from '../../src/world/catalogue.ts';
+import { onlyThese } from '../../src/world/feature-versions.ts';
 import { type Feature, query } from '../../src/world/feature.ts';
-import { createGroupMachine } from '../../src/world/group-machine.ts';
+import { createVersionedMachine } from '../../src/world/group-machine.ts';
 import { SoloGroup } from '../support/tiny-world.ts';
 import { VirtualClock } from '../support/virtual-clock.ts';
 
-function economy(clock: VirtualClock): { group: SoloGroup; features: readonly Feature[] } {
-  const features = [findFeature('holdings'), findFeature('trade')].flatMap((each) => each ?? []);
-  const none = { notify: () => {} };
-  const machine = createGroupMachine(features);
-  return { group: new SoloGroup('economy', machine, clock, () => none as never), features };
+const HERE = { number: 1, name: 'economy', otherRegions: [], homeOf: () => undefined };
+
+function stock(...names: readonly string[]): readonly Feature[] {
+  return names.map((name) => findFeature(name) ?? assert.fail(name));
 }
 
-function open(group: SoloGroup, player: number): void {
-  const command = encodeCommand({
-    session: player,
-    sessionExpiresAtMs: Number.MAX_SAFE_INTEGER,
-    number: 1,
-    answeredBelow: 1,
-    player,
-    call: 'holdings.open',
-    args: encodeWith(nothing, null),
-  });
-  group.propose(command, () => {});
-}
-
-test('an audit says how far a copy is, what its state hashes to, and what its books say', () => {
+function audited(features: readonly Feature[] = stock('holdings', 'trade')) {
   const clock = new VirtualClock();
-  const { group, features } = economy(clock);
-  open(group, 1);
-  open(group, 2);
+  const versioned = createVersionedMachine(onlyThese(features), HERE);
+  const group = new SoloGroup('economy', versioned.machine, clock, () => ({ notify: () => {} }) as never);
   const auditor = new Auditor(clock);
-  auditor.add(() => group, () => features);
-  const [audit] = auditor.audit(false);
-  assert.equal(audit?.group, 'economy');
-  assert.equal(audit?.applied, 2);
-  assert.equal(audit?.stateHash, group.inspect().stateHash);
-  assert.deepEqual(audit?.facts['holdings.audit'], {
+  auditor.add(() => group, versioned.parts);
+  let number = 0;
+  const play = (player: number, call: string, args: unknown = null): void => {
+    const [name, word = ''] = call.split('.');
+    const schema = features.find((each) => each.name === name)?.commands[word]?.args ?? assert.fail(call);
+    number += 1;
+    const head = { session: player, sessionExpiresAtMs: Number.MAX_SAFE_INTEGER, number, answeredBelow: number };
+    group.propose(encodeCommand({ ...head, player, call, args: encodeWith(schema, args) }), () => {});
+  };
+  /** The answer, as soon as there is one. */
+  const ask = async (fresh: boolean = false) => {
+    const answers: Awaited<ReturnType<Auditor['audit']>>[] = [];
+    void auditor.audit(fresh).then((answer) => answers.push(answer));
+    while (answers.length === 0) await clock.live(1);
+    return answers[0]?.[0] ?? assert.fail();
+  };
+  return { clock, group, parts: versioned.parts, play, ask };
+}
+
+/** From now on a hash of the copy takes so long, and can't begin before `freeAtMs`. */
+function slowDown({ clock, group }: ReturnType<typeof audited>, ms: number, freeAtMs: number = 0): void {
+  const inspectInPieces = (done: (inspection: Inspection) => void): boolean => {
+    if (clock.monotonicMs() < freeAtMs) return false;
+    const inspection = group.inspect();
+    clock.wakeAt(clock.monotonicMs() + ms, () => done(inspection));
+    return true;
+  };
+  Object.assign(group, { inspectInPieces });
+}
+
+test('an audit says how far a copy is, what its state hashes to, and what its books say', async () => {
+  const { group, play, ask } = audited();
+  for (const player of [1, 2]) play(player, 'holdings.open');
+  const audit = await ask();
+  assert.deepEqual([audit.group, audit.applied, audit.stateHash], ['economy', 2, group.inspect().stateHash]);
+  assert.deepEqual(audit.facts['holdings.audit'], {
     players: 2,
     goldMinted: 2_000,
     goldHeld: 2_000,
@@ -55,92 +73,82 @@ test('an audit says how far a copy is, what its state hashes to, and what its bo
   });
 });
 
-test('a feature that refuses to tell its operator what it holds is left out of the audit', () => {
-  const clock = new VirtualClock();
+test('a feature that refuses to tell its operator what it holds is left out of the audit', async () => {
   const holdings = findFeature('holdings') ?? assert.fail();
   const shape = { args: nothing, value: nothing, refusals: ['not-yet'] as const };
-  const shy: Feature = { ...holdings, name: 'shy', events: [], commands: {}, queries: {
-    count: query('operator', shape, () => rejected('not-yet')),
-  } };
-  const group = new SoloGroup('economy', createGroupMachine([shy]), clock, () => assert.fail());
-  const auditor = new Auditor(clock);
-  auditor.add(() => group, () => [shy]);
-  assert.deepEqual(auditor.audit(false)[0]?.facts, {});
+  const queries = { count: query('operator', shape, () => rejected('not-yet')) };
+  const { ask } = audited([{ ...holdings, name: 'shy', events: [], commands: {}, queries }]);
+  assert.deepEqual((await ask()).facts, {});
 });
 
-test('an audit that is dear to make is not made again at once', () => {
-  const clock = new VirtualClock();
-  const { group, features } = economy(clock);
-  const inspect = group.inspect.bind(group);
-  group.inspect = (): Inspection => {
-    clock.advance(50);
-    return inspect();
-  };
-  const auditor = new Auditor(clock);
-  auditor.add(() => group, () => features);
-  assert.equal(auditor.audit(false)[0]?.applied, 0);
-  open(group, 1);
-  clock.advance(20_000);
-  assert.equal(auditor.audit(false)[0]?.applied, 0);
-  clock.advance(5_000);
-  assert.equal(auditor.audit(false)[0]?.applied, 1);
+test('a slow count says its age, and is replaced within a limit', async () => {
+  const copy = audited();
+  slowDown(copy, 2_000);
+  await copy.ask();
+  copy.play(1, 'holdings.open');
+  copy.clock.advance(KEPT_MS_MAX - 100);
+  const kept = await copy.ask();
+  assert.equal(kept.applied, 0);
+  assert.ok((kept.ageMs ?? 0) >= 2_000 + KEPT_MS_MAX - 100);
+  copy.clock.advance(100);
+  assert.equal((await copy.ask()).applied, 0, 'the count before stays until the next is there');
+  copy.play(2, 'holdings.open');
+  await copy.clock.live(2_000);
+  const { applied, facts } = await copy.ask();
+  assert.deepEqual([applied, (facts['holdings.audit'] as { players: number }).players], [1, 1]);
 });
 
-/** The copy is counted from the question until `finish`. */
-function inPieces<Copy extends { inspect(): Inspection }>(group: Copy) {
-  let end = (): void => assert.fail();
-  const inspectInPieces = (done: (inspection: Inspection) => void): boolean => {
-    const inspection = group.inspect();
-    end = () => done(inspection);
-    return true;
-  };
-  return { copy: Object.assign(group, { inspectInPieces }), finish: () => end() };
+test('an operator who insists gets a count that began after the question', async () => {
+  const copy = audited();
+  slowDown(copy, 100);
+  const first = copy.ask();
+  copy.play(1, 'holdings.open');
+  assert.equal((await copy.ask(true)).applied, 1);
+  await first;
+});
+
+test('a count waits while the state is being saved', async () => {
+  const copy = audited();
+  slowDown(copy, 1, 500);
+  const asked = copy.ask();
+  copy.play(1, 'holdings.open');
+  assert.equal((await asked).applied, 1);
+});
+
+for (const [call, features] of [
+  ['holdings.open', ['holdings']],
+  ['names.claim', ['names']],
+  ['guilds.found', ['names', 'guilds']],
+] as const) {
+  test(`the count after many calls of ${call} pauses, and shows the moment at which it began`, () => {
+    const { group, parts, play } = audited(stock(...features));
+    const letters = (player: number): string => String(player).replace(/\d/g, (digit) => 'abdefghkpt'.charAt(+digit));
+    const join = (player: number): void => {
+      play(player, call, call === 'holdings.open' ? null : { name: `Ann${letters(player)}` });
+    };
+    for (let player = 1; player <= 2_100; player++) join(player);
+    const before = factsOf(stock(...features), group);
+    const counting = countFacts(parts(), group);
+    assert.equal(counting.next().done, false);
+    join(2_101);
+    assert.deepEqual(atOnce(counting), before);
+    assert.notDeepEqual(factsOf(stock(...features), group), before);
+  });
 }
-
-test('a later count is made bit by bit, and the one before stays until it is there', () => {
-  const clock = new VirtualClock();
-  const { group, features } = economy(clock);
-  const { copy, finish } = inPieces(group);
-  const auditor = new Auditor(clock);
-  auditor.add(() => copy, () => features);
-  assert.equal(auditor.audit(false)[0]?.applied, 0);
-  open(group, 1);
-  assert.equal(auditor.audit(false)[0]?.applied, 0);
-  open(group, 2);
-  finish();
-  const [audit] = auditor.audit(false);
-  assert.equal(audit?.applied, 1);
-  assert.deepEqual((audit?.facts['holdings.audit'] as { players: number }).players, 1, 'facts and hash are of one moment');
-});
-
-test('a fresh count stays when an older one that was under way is done', () => {
-  const clock = new VirtualClock();
-  const { group, features } = economy(clock);
-  const { copy, finish } = inPieces(group);
-  const auditor = new Auditor(clock);
-  auditor.add(() => copy, () => features);
-  auditor.audit(false);
-  auditor.audit(false);
-  open(group, 1);
-  clock.advance(10);
-  assert.equal(auditor.audit(true)[0]?.applied, 1);
-  finish();
-  assert.equal(auditor.audit(false)[0]?.applied, 1);
-});
-
-test('an operator who insists gets a fresh count at once', () => {
-  const clock = new VirtualClock();
-  const { group, features } = economy(clock);
-  const auditor = new Auditor(clock);
-  auditor.add(() => group, () => features);
-  assert.equal(auditor.audit(false)[0]?.applied, 0);
-  open(group, 1);
-  assert.equal(auditor.audit(true)[0]?.applied, 1);
-});
 
 test('whoever asks without a key learns totals of the stock features, and nothing that players have said', () => {
   const shown = loggedFeatures.flatMap(({ name, queries }) =>
-    Object.entries(queries).flatMap(([query, { by, args }]) => (by === 'operator' && args === nothing && query !== 'row-counts' ? [`${name}.${query}`] : [])),
+    Object.entries(queries).flatMap(([query, { by, args }]) =>
+      by === 'operator' && args === nothing && query !== 'row-counts' ? [`${name}.${query}`] : [],
+    ),
   );
-  assert.deepEqual(shown, ['accounts.count', 'names.audit', 'guilds.audit', 'holdings.audit', 'shards.audit', 'gifts.sent', 'undo.unfinished']);
+  assert.deepEqual(shown, [
+    'accounts.count',
+    'names.audit',
+    'guilds.audit',
+    'holdings.audit',
+    'shards.audit',
+    'gifts.sent',
+    'undo.unfinished',
+  ]);
 });

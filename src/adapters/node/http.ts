@@ -36,7 +36,7 @@ export interface HttpRoutes {
   status(): unknown;
   /** The same in Prometheus' text format. */
   metrics(): string;
-  /** All that is held here, counted through: now (`?fresh`), or the latest count. */
+  /** All that is held here, counted through: now (`?fresh`), or the latest count. May be a promise. */
   audit(fresh: boolean): unknown;
   /** What players may call, as JSON; `undefined` where that is not described. */
   calls?(): string | undefined;
@@ -76,9 +76,7 @@ export type ToldAnswer = (query: string) => Uint8Array;
  * Resolves once connections are accepted; rejects with `StartError` when the port can't be opened.
  * `close` asks players to go, and resolves when the last connection is gone: within about a second.
  */
-export async function openHttp(
-  options: HttpOptions,
-): Promise<{ readonly port: number; close(): Promise<void> }> {
+export async function openHttp(options: HttpOptions): Promise<{ readonly port: number; close(): Promise<void> }> {
   const { logger, players: listener } = options;
   const limits = { ...PLAYER_LIMITS, ...options.limits };
   const server = http.createServer(
@@ -155,19 +153,29 @@ function answerer(
   const noSuchPath = refusal(404, `no such path: there are ${[...pages.keys()].join(', ')}`);
   return (request, response) => {
     const [path = '', query = ''] = (request.url ?? '').split('?', 2);
-    if (outside !== undefined && isCallPath(path)) return void answerCall({ request, response, logger: rare, proxies }, outside);
-    if (logInPages !== undefined && isLogInPath(path)) return void answerLogIn({ request, response, logger: rare, proxies }, logInPages);
+    if (outside !== undefined && isCallPath(path))
+      return void answerCall({ request, response, logger: rare, proxies }, outside);
+    if (logInPages !== undefined && isLogInPath(path))
+      return void answerLogIn({ request, response, logger: rare, proxies }, logInPages);
+    const failed = (cause: unknown): void => {
+      rare.log('error', 'http-route-failed', { path, error: cause });
+      answer(request, response, refusal(500, 'internal error'));
+    };
+    const send = (reply: Reply | Promise<Reply>): void => {
+      if (reply instanceof Promise) reply.then(send).catch(failed);
+      else answer(request, response, reply);
+    };
     try {
       const isRead = request.method === 'GET' || request.method === 'HEAD';
       const page = pages.get(path);
       const reported = supervisors?.answers.get(path);
-      if (page !== undefined) answer(request, response, isRead ? page(routes, query) : READ_ONLY);
-      else if (reported !== undefined) answer(request, response, describe(reported, { request, query, word: supervisors?.word ?? '' }));
+      if (page !== undefined) send(isRead ? page(routes, query) : READ_ONLY);
+      else if (reported !== undefined)
+        answer(request, response, describe(reported, { request, query, word: supervisors?.word ?? '' }));
       else if (path !== PLAYERS_PATH) answer(request, response, noSuchPath);
       else answer(request, response, hasPlayers ? PLAYERS_ONLY : NO_PLAYERS);
     } catch (cause) {
-      rare.log('error', 'http-route-failed', { path, error: cause });
-      answer(request, response, refusal(500, 'internal error'));
+      failed(cause);
     }
   };
 }
@@ -179,18 +187,20 @@ interface Reply {
   readonly headers?: Readonly<Record<string, string>>;
 }
 
-type Page = (routes: HttpRoutes, query: string) => Reply;
+type Page = (routes: HttpRoutes, query: string) => Reply | Promise<Reply>;
 
 const PAGES: ReadonlyMap<string, Page> = new Map<string, Page>([
   ['/healthz', (routes) => check(routes.health())],
   ['/readyz', (routes) => check(routes.ready())],
   ['/v1/status', (routes) => json(200, routes.status())],
-  ['/v1/audit', (routes, query) => json(200, routes.audit(query === 'fresh'))],
+  ['/v1/audit', async (routes, query) => json(200, await routes.audit(query === 'fresh'))],
   ['/v1/calls', (routes) => described(routes.calls?.())],
   ['/metrics', (routes) => ({ code: 200, body: routes.metrics(), type: EXPOSITION_TYPE })],
 ]);
 /** All that players, load balancers and makers of clients need. */
-const PUBLIC_PAGES: typeof PAGES = new Map([...PAGES].filter(([path]) => ['/healthz', '/readyz', '/v1/calls'].includes(path)));
+const PUBLIC_PAGES: typeof PAGES = new Map(
+  [...PAGES].filter(([path]) => ['/healthz', '/readyz', '/v1/calls'].includes(path)),
+);
 const READ_ONLY: Reply = refusal(405, 'only GET and HEAD', { Allow: 'GET, HEAD' });
 const NO_PLAYERS: Reply = refusal(404, 'players connect to region nodes, and this is none');
 const PLAYERS_ONLY: Reply = refusal(426, 'players connect here by WebSocket', { Upgrade: 'websocket' });

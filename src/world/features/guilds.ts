@@ -6,15 +6,29 @@
 // 2. Only players who outrank a member act on them.
 // 3. Gold lies in the economy, which decides by an event whether it moves. Gold on its way has its room in the treasury, so it can
 //    always come back. A guild with gold, or with some on its way, isn't disbanded, so each answer finds its guild.
-import { call, type ContextOf, eventTo, feature, playerNames, push, reject, type StockFeature, stockFeature, table } from '../../authoring/index.ts';
+import {
+  call,
+  type ContextOf,
+  eventTo,
+  feature,
+  playerNames,
+  push,
+  reject,
+  type StockFeature,
+  stockFeature,
+  table,
+} from '../../authoring/index.ts';
 import { invariant } from '../../base/errors.ts';
+import { atOnce } from '../../base/slices.ts';
 import { GOLD_MAX } from '../../wire/calls.ts';
 import { column, keptSchema, type ObjectOf, t } from '../../wire/columns.ts';
 import type { Rejection } from '../../wire/offer.ts';
 import { type Schema, text } from '../../wire/schema.ts';
 import { STORE } from '../../wire/levels.ts';
+import { withCountedAudit } from '../counting.ts';
 import { formsOf, namesAlike } from '../names/name-forms.ts';
 import { NAME_BYTES_MAX, worldName } from '../names/world-name.ts';
+import { countGuilds, guildTotals, sumOf, treasury, type Treasury } from './guild-treasury.ts';
 import { GONE, guildRanks, memberChanged, type Membership } from './roster-events.ts';
 import { type AnsweredGold, collectGold, goldCollected, goldPaid, payGold } from './treasury-events.ts';
 
@@ -42,8 +56,6 @@ const guild = { guild: t.int, name, leader: t.object(person), members: t.int, fo
 /** `joined` grows from each player who joined to the next, in all guilds, and `order` with each change of a membership. */
 const member = { ...person, rank: t.word(...guildRanks), joined: t.int, order: t.int };
 const invitation = { ...person, guild: t.int, guildName: name, by: t.object(person), expiresAtMs: t.int };
-/** `gold` may be withdrawn. `arriving` was asked of members, `leaving` is on its way to them. */
-const treasury = { gold: t.int, arriving: t.int, leaving: t.int };
 /** What the economy answers is booked as it is, whatever it says: so did the logs of earlier releases. */
 const booked: Schema<unknown> = { ...keptSchema(treasury), parse: (input) => input };
 /** `reason`: why nothing was moved; empty when it was. */
@@ -57,8 +69,14 @@ const some = { gold: t.int(1, GOLD_MAX) };
 /** Of guilds and of the registrar, which works on the same tables. */
 export const hall = feature('linearizable', {
   names: playerNames,
-  guilds: table({ guild: t.id, ...named, leader: t.int, foundedAtMs: t.int, banned: t.list(t.int, GUILD_BANS_MAX), treasury: t.object(treasury) })
-    .foundBy({ form: (row) => formsOf(row.name) }),
+  guilds: table({
+    guild: t.id,
+    ...named,
+    leader: t.int,
+    foundedAtMs: t.int,
+    banned: t.list(t.int, GUILD_BANS_MAX),
+    treasury: t.object(treasury),
+  }).foundBy({ form: (row) => formsOf(row.name) }),
   members: table({ player: t.int.key, guild: t.int.index, isOfficer: t.flag, joined: t.int, order: t.int }),
   invitations: table({ number: t.id, guild: t.int.index, player: t.int.index, by: t.int, expiresAtMs: t.time }),
   invited: push(invitation),
@@ -73,14 +91,16 @@ export const hall = feature('linearizable', {
 export type Guilds = ContextOf<typeof hall>;
 type Row<Name extends 'guilds' | 'members' | 'invitations'> = ReturnType<Guilds[Name]['insert']>;
 /** What queries have, too. */
-type Seen = Pick<Guilds, 'names'> & { readonly [Name in 'guilds' | 'members' | 'invitations']: Pick<Guilds[Name], 'get' | 'by' | 'countBy'> };
+type Seen = Pick<Guilds, 'names'> & {
+  readonly [Name in 'guilds' | 'members' | 'invitations']: Pick<Guilds[Name], 'get' | 'by' | 'countBy'>;
+};
 export type GuildRank = (typeof guildRanks)[number];
 export type Member = Row<'members'> & { readonly rank: GuildRank; readonly of: Row<'guilds'> };
 
 export type Guild = ObjectOf<typeof guild>;
 export type GuildMember = ObjectOf<typeof member>;
 export type GuildInvitation = ObjectOf<typeof invitation>;
-export type Treasury = ObjectOf<typeof treasury>;
+export type { Treasury };
 
 /** Why somebody can't do what only some ranks may, and why they can't act on another. */
 const byRank = ['no-guild', 'rank-too-low'] as const;
@@ -89,15 +109,24 @@ const onMember = ['no-guild', 'not-a-member', 'rank-too-low'] as const;
 /** The registrar goes by some of them, too. Each refuses before it changes anything. */
 export const rules = {
   /** The founder leads the guild. Its name is judged as a player's, among those of guilds. */
-  found: call({ takes: named, returns: guild, refuses: ['in-a-guild', 'name-taken', 'world-full'] }, (state: Guilds, { name }) => {
-    const { guilds, members, player, now } = state;
-    if (members.get(player)) return reject('in-a-guild');
-    if (namesAlike(guilds, name).length > 0) return reject('name-taken');
-    if (guilds.count >= GUILDS_MAX) return reject('world-full');
-    const founded = guilds.insert({ name, leader: player, foundedAtMs: now, banned: [], treasury: { gold: 0, arriving: 0, leaving: 0 } });
-    join(state, founded.guild);
-    return shown(state, founded);
-  }),
+  found: call(
+    { takes: named, returns: guild, refuses: ['in-a-guild', 'name-taken', 'world-full'] },
+    (state: Guilds, { name }) => {
+      const { guilds, members, player, now } = state;
+      if (members.get(player)) return reject('in-a-guild');
+      if (namesAlike(guilds, name).length > 0) return reject('name-taken');
+      if (guilds.count >= GUILDS_MAX) return reject('world-full');
+      const founded = guilds.insert({
+        name,
+        leader: player,
+        foundedAtMs: now,
+        banned: [],
+        treasury: { gold: 0, arriving: 0, leaving: 0 },
+      });
+      join(state, founded.guild);
+      return shown(state, founded);
+    },
+  ),
   rename: call(
     { takes: named, returns: guild, refuses: [...byRank, 'name-taken'] },
     ranked('leader', (state, { guild }, { name }) => {
@@ -126,8 +155,14 @@ export const rules = {
       return shown(state, led);
     }),
   ),
-  promote: call({ takes: other, returns: member, refuses: [...onMember, 'already-officer'] }, ranking('officer', reject('already-officer'))),
-  demote: call({ takes: other, returns: member, refuses: [...onMember, 'not-an-officer'] }, ranking('member', reject('not-an-officer'))),
+  promote: call(
+    { takes: other, returns: member, refuses: [...onMember, 'already-officer'] },
+    ranking('officer', reject('already-officer')),
+  ),
+  demote: call(
+    { takes: other, returns: member, refuses: [...onMember, 'not-an-officer'] },
+    ranking('member', reject('not-an-officer')),
+  ),
   /** A player who was kicked or banned, or has left, comes back by a later invitation alone: members have none. */
   kick: call(
     { takes: other, returns: guild, refuses: onMember },
@@ -144,13 +179,19 @@ export const rules = {
     dismiss(state, asker);
   }),
   invite: call(
-    { takes: other, returns: invitation, refuses: [...byRank, 'in-a-guild', 'banned', 'already-invited', 'too-many-invitations'] },
+    {
+      takes: other,
+      returns: invitation,
+      refuses: [...byRank, 'in-a-guild', 'banned', 'already-invited', 'too-many-invitations'],
+    },
     ranked('officer', (state, { guild, of }, { player }) => {
       const { invitations, now, player: by } = state;
       if (state.members.get(player)) return reject('in-a-guild');
       if (of.banned.includes(player)) return reject('banned');
       if (invitationOf(state, guild, player)) return reject('already-invited');
-      const isFull = invitations.countBy('guild', guild) >= GUILD_INVITATIONS_MAX || invitations.countBy('player', player) >= RECEIVED_INVITATIONS_MAX;
+      const isFull =
+        invitations.countBy('guild', guild) >= GUILD_INVITATIONS_MAX ||
+        invitations.countBy('player', player) >= RECEIVED_INVITATIONS_MAX;
       if (isFull) return reject('too-many-invitations');
       const expiresAtMs = Math.ceil((now + INVITATION_OPEN_MS) / MINUTE_MS) * MINUTE_MS;
       const sent = invitationShown(state, invitations.insert({ guild, player, by, expiresAtMs }));
@@ -162,17 +203,22 @@ export const rules = {
     { takes: other, refuses: [...byRank, 'not-invited'] },
     ranked('officer', (state, { guild }, { player }) => uninvite(state, guild, player)),
   ),
-  accept: call({ takes: numbered, returns: guild, refuses: ['not-invited', 'in-a-guild', 'guild-full'] }, (state: Guilds, { guild }) => {
-    const { guilds, members, player } = state;
-    const joined = guilds.get(guild);
-    if (joined === undefined || !invitationOf(state, guild, player)) return reject('not-invited');
-    if (members.get(player)) return reject('in-a-guild');
-    if (members.countBy('guild', guild) >= GUILD_MEMBERS_MAX) return reject('guild-full');
-    uninvite(state, guild, player);
-    join(state, guild);
-    return shown(state, joined);
-  }),
-  decline: call({ takes: numbered, refuses: ['not-invited'] }, (state: Guilds, { guild }) => uninvite(state, guild, state.player)),
+  accept: call(
+    { takes: numbered, returns: guild, refuses: ['not-invited', 'in-a-guild', 'guild-full'] },
+    (state: Guilds, { guild }) => {
+      const { guilds, members, player } = state;
+      const joined = guilds.get(guild);
+      if (joined === undefined || !invitationOf(state, guild, player)) return reject('not-invited');
+      if (members.get(player)) return reject('in-a-guild');
+      if (members.countBy('guild', guild) >= GUILD_MEMBERS_MAX) return reject('guild-full');
+      uninvite(state, guild, player);
+      join(state, guild);
+      return shown(state, joined);
+    },
+  ),
+  decline: call({ takes: numbered, refuses: ['not-invited'] }, (state: Guilds, { guild }) =>
+    uninvite(state, guild, state.player),
+  ),
   /** Takes a member out of the guild as well, and any invitation back. */
   ban: call(
     { takes: other, returns: guild, refuses: [...byRank, 'already-banned', 'too-many-bans'] },
@@ -196,15 +242,18 @@ export const rules = {
     }),
   ),
   /** Asks the economy for gold of the player, who gets `collected` once that is decided. */
-  deposit: call({ takes: some, returns: treasury, refuses: ['no-guild', 'too-much-gold', 'too-busy'] }, (state: Guilds, { gold }) => {
-    const { guilds, player, send } = state;
-    const of = memberOf(state, player)?.of;
-    if (of === undefined) return reject('no-guild');
-    const { guild, treasury } = of;
-    if (sumOf(treasury) + gold > GOLD_MAX) return reject('too-much-gold');
-    send('collect', { guild, player, gold });
-    return guilds.update(guild, { treasury: { ...treasury, arriving: treasury.arriving + gold } }).treasury;
-  }),
+  deposit: call(
+    { takes: some, returns: treasury, refuses: ['no-guild', 'too-much-gold', 'too-busy'] },
+    (state: Guilds, { gold }) => {
+      const { guilds, player, send } = state;
+      const of = memberOf(state, player)?.of;
+      if (of === undefined) return reject('no-guild');
+      const { guild, treasury } = of;
+      if (sumOf(treasury) + gold > GOLD_MAX) return reject('too-much-gold');
+      send('collect', { guild, player, gold });
+      return guilds.update(guild, { treasury: { ...treasury, arriving: treasury.arriving + gold } }).treasury;
+    },
+  ),
   /** Sends it to the player, who gets `paid` once that is decided. Gold that does not fit comes back. */
   withdraw: call(
     { takes: some, returns: treasury, refuses: [...byRank, 'not-enough-gold', 'too-busy'] },
@@ -229,23 +278,38 @@ const calls = hall
         columns: { treasury: booked },
         archived: ({ name, leader, treasury: { gold } }) => ({ name, leader, gold }),
       },
-      members: { name: 'guild_members', ordered: [], archived: ({ player, guild }, state) => ({ guild, rank: memberOf(state, player)?.rank ?? GONE }) },
+      members: {
+        name: 'guild_members',
+        ordered: [],
+        archived: ({ player, guild }, state) => ({ guild, rank: memberOf(state, player)?.rank ?? GONE }),
+      },
       invitations: { name: 'invitations', told: [], ordered: ['expiresAtMs'] },
     },
     EXPIRED_PER_ENTRY,
   )
   .commands(rules)
   .queries({
-    get: call({ takes: numbered, returns: guild, refuses: ['no-such-guild'] }, (state, { guild }) => shownOr(state, state.guilds.get(guild))),
-    named: call({ takes: named, returns: guild, refuses: ['no-such-guild'] }, (state, { name }) => shownOr(state, namesAlike(state.guilds, name)[0])),
+    get: call({ takes: numbered, returns: guild, refuses: ['no-such-guild'] }, (state, { guild }) =>
+      shownOr(state, state.guilds.get(guild)),
+    ),
+    named: call({ takes: named, returns: guild, refuses: ['no-such-guild'] }, (state, { name }) =>
+      shownOr(state, namesAlike(state.guilds, name)[0]),
+    ),
     /** `null` for a player who is in none. */
-    of: call({ takes: other, returns: t.object({ guild: t.object(guild), member: t.object(member) }).optional }, (state, { player }) => {
-      const found = memberOf(state, player);
-      return found === undefined ? null : { guild: shown(state, found.of), member: memberShown(state, found) };
-    }),
+    of: call(
+      { takes: other, returns: t.object({ guild: t.object(guild), member: t.object(member) }).optional },
+      (state, { player }) => {
+        const found = memberOf(state, player);
+        return found === undefined ? null : { guild: shown(state, found.of), member: memberShown(state, found) };
+      },
+    ),
     /** In the order in which they joined, from the one after `after` on. `more` says whether others follow. */
     members: call(
-      { takes: { ...numbered, after: t.int }, returns: { members: t.list(t.object(member), MEMBERS_PER_PAGE), more: t.flag }, refuses: ['no-such-guild'] },
+      {
+        takes: { ...numbered, after: t.int },
+        returns: { members: t.list(t.object(member), MEMBERS_PER_PAGE), more: t.flag },
+        refuses: ['no-such-guild'],
+      },
       (state, { guild, after }) => {
         if (!state.guilds.get(guild)) return reject('no-such-guild');
         const left = state.members.by('guild', guild).filter(({ joined }) => joined > after);
@@ -254,7 +318,9 @@ const calls = hall
       },
     ),
     /** To the player, oldest first. */
-    invitations: call({ returns: t.list(t.object(invitation), RECEIVED_INVITATIONS_MAX) }, (state) => open(state, 'player', state.player)),
+    invitations: call({ returns: t.list(t.object(invitation), RECEIVED_INVITATIONS_MAX) }, (state) =>
+      open(state, 'player', state.player),
+    ),
     /** By the player's guild, oldest first. */
     invited: call({ returns: t.list(t.object(invitation), GUILD_INVITATIONS_MAX), refuses: ['no-guild'] }, (state) => {
       const guild = state.members.get(state.player)?.guild;
@@ -265,21 +331,22 @@ const calls = hall
       return memberOf(state, state.player)?.of.banned.map((each) => personOf(state, each)) ?? reject('no-guild');
     }),
     /** Of the player's guild. */
-    treasury: call({ returns: treasury, refuses: ['no-guild'] }, (state) => memberOf(state, state.player)?.of.treasury ?? reject('no-guild')),
+    treasury: call(
+      { returns: treasury, refuses: ['no-guild'] },
+      (state) => memberOf(state, state.player)?.of.treasury ?? reject('no-guild'),
+    ),
   })
   .queriesBy('operator', {
     /** Of all guilds. Their gold is a part of what the audit of holdings counts as locked. */
-    audit: call({ returns: { guilds: t.int, members: t.int, ...treasury } }, ({ guilds, members }) => {
-      const sums = { gold: 0, arriving: 0, leaving: 0 };
-      for (const { treasury } of guilds.oldest(guilds.count)) for (const way of ['gold', 'arriving', 'leaving'] as const) sums[way] += treasury[way];
-      return { guilds: guilds.count, members: members.count, ...sums };
-    }),
+    audit: call({ returns: { guilds: t.int, members: t.int, ...treasury } }, ({ guilds, members }) =>
+      atOnce(guildTotals(guilds.oldest(guilds.count), members.count)),
+    ),
   })
   .at('invitations.expiresAtMs', ({ invitations }, { number }) => void invitations.delete(number))
   .onEvent(goldCollected, (state, answer) => settle(state, answer, 'arriving'))
   .onEvent(goldPaid, (state, answer) => settle(state, answer, 'leaving'));
 
-export const guilds: StockFeature<typeof calls> = stockFeature('guilds', calls);
+export const guilds: StockFeature<typeof calls> = withCountedAudit(stockFeature('guilds', calls), countGuilds);
 
 /** For calls that need a rank. */
 function ranked<Args, Result>(least: GuildRank, run: (state: Guilds, asker: Member, args: Args) => Result) {
@@ -292,11 +359,16 @@ function ranked<Args, Result>(least: GuildRank, run: (state: Guilds, asker: Memb
 
 /** For calls that act on a member of the asker's guild. */
 function outranking<Result>(least: GuildRank, run: (state: Guilds, member: Member) => Result) {
-  return (state: Guilds, { player }: { readonly player: number }): Result | Rejection<'no-guild'> | Rejection<'not-a-member'> | Rejection<'rank-too-low'> => {
+  return (
+    state: Guilds,
+    { player }: { readonly player: number },
+  ): Result | Rejection<'no-guild'> | Rejection<'not-a-member'> | Rejection<'rank-too-low'> => {
     const [asker, acted] = [memberOf(state, state.player), memberOf(state, player)];
     if (asker === undefined) return reject('no-guild');
     if (acted?.guild !== asker.guild) return reject('not-a-member');
-    return isAbove(asker, acted) && heightOf(asker.rank) >= heightOf(least) ? run(state, acted) : reject('rank-too-low');
+    return isAbove(asker, acted) && heightOf(asker.rank) >= heightOf(least)
+      ? run(state, acted)
+      : reject('rank-too-low');
   };
 }
 
@@ -347,11 +419,24 @@ function notify(state: Guilds, guild: number, player: number): void {
 export function membershipNow(state: Seen & Pick<Guilds, 'now' | 'order'>, player: number): Membership {
   const { now: atMs, order: entry } = state;
   const { guild, rank, joined, order } = memberOf(state, player) ?? { guild: 0, rank: GONE, joined: 0, order: entry };
-  return { player, guild, rank, name: state.names.of(player), joined, order, atMs, at: 2 * entry + (rank === GONE ? 1 : 0) };
+  return {
+    player,
+    guild,
+    rank,
+    name: state.names.of(player),
+    joined,
+    order,
+    atMs,
+    at: 2 * entry + (rank === GONE ? 1 : 0),
+  };
 }
 
 /** An open one. What is due isn't open any more, even if it isn't forgotten yet. */
-export function invitationOf({ invitations, now }: Pick<Guilds, 'now'> & Pick<Seen, 'invitations'>, guild: number, player: number): Row<'invitations'> | undefined {
+export function invitationOf(
+  { invitations, now }: Pick<Guilds, 'now'> & Pick<Seen, 'invitations'>,
+  guild: number,
+  player: number,
+): Row<'invitations'> | undefined {
   return invitations.by('player', player).find((each) => each.guild === guild && each.expiresAtMs > now);
 }
 
@@ -361,18 +446,20 @@ function uninvite(state: Guilds, guild: number, player: number): Rejection<'not-
   state.invitations.delete(found.number);
 }
 
-function sumOf({ gold, arriving, leaving }: Treasury): number {
-  return gold + arriving + leaving;
-}
-
 /** Gold that was on its way is there, or back. */
-function settle({ guilds, tell }: Pick<Guilds, 'guilds' | 'tell'>, answer: AnsweredGold, way: 'arriving' | 'leaving'): void {
+function settle(
+  { guilds, tell }: Pick<Guilds, 'guilds' | 'tell'>,
+  answer: AnsweredGold,
+  way: 'arriving' | 'leaving',
+): void {
   const { guild, player, gold, reason } = answer;
   const found = guilds.get(guild);
   invariant(found !== undefined, 'a guild that waits for gold stays');
   const { treasury } = found;
   const isOurs = (reason === '') === (way === 'arriving');
-  guilds.update(guild, { treasury: { ...treasury, [way]: treasury[way] - gold, gold: treasury.gold + (isOurs ? gold : 0) } });
+  guilds.update(guild, {
+    treasury: { ...treasury, [way]: treasury[way] - gold, gold: treasury.gold + (isOurs ? gold : 0) },
+  });
   tell(player, way === 'arriving' ? 'collected' : 'paid', answer);
 }
 
@@ -393,9 +480,18 @@ function memberShown(state: Seen, { player, rank, joined, order }: Member): Guil
 }
 
 function invitationShown(state: Seen, { guild, player, by, expiresAtMs }: Row<'invitations'>): GuildInvitation {
-  return { ...personOf(state, player), guild, guildName: state.guilds.get(guild)?.name ?? '', by: personOf(state, by), expiresAtMs };
+  return {
+    ...personOf(state, player),
+    guild,
+    guildName: state.guilds.get(guild)?.name ?? '',
+    by: personOf(state, by),
+    expiresAtMs,
+  };
 }
 
 function open(state: Seen & Pick<Guilds, 'now'>, column: 'guild' | 'player', value: number): GuildInvitation[] {
-  return state.invitations.by(column, value).filter(({ expiresAtMs }) => expiresAtMs > state.now).map((each) => invitationShown(state, each));
+  return state.invitations
+    .by(column, value)
+    .filter(({ expiresAtMs }) => expiresAtMs > state.now)
+    .map((each) => invitationShown(state, each));
 }

@@ -15,6 +15,7 @@ import {
   openHoldings,
 } from '../../wire/calls.ts';
 import type { EventShape } from '../../wire/events.ts';
+import type { CountedQuery } from '../counting.ts';
 import { command, type CommandContext, type EventContext, type Feature, query, taker, travelling } from '../feature.ts';
 import { bookedAs } from './booked.ts';
 import {
@@ -33,6 +34,11 @@ import { collectGold, goldCollected, goldPaid, payGold } from './treasury-events
 export const FIRST_GOLD = 1_000;
 export const FIRST_ITEMS: readonly string[] = ['lantern', 'compass', 'rope'];
 
+const countedAudit: CountedQuery<Ledger> = {
+  ...query('operator', audit, (ledger: Ledger) => done(ledger.audit())),
+  count: (ledger) => ledger.count(),
+};
+
 /** The stock feature that keeps players' gold and items. */
 export const holdings: Feature<Ledger> = {
   name: 'holdings',
@@ -49,7 +55,7 @@ export const holdings: Feature<Ledger> = {
       isAtHome: true,
     },
     of: query('operator', holdingsOf, (ledger: Ledger, { player }) => readOf(ledger, player)),
-    audit: query('operator', audit, (ledger: Ledger) => done(ledger.audit())),
+    audit: countedAudit,
   },
   events: [
     taker(consumeItem, (ledger: Ledger, wish, context) => {

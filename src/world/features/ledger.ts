@@ -12,11 +12,12 @@
 import { type ByteReader, ByteWriter } from '../../base/bytes.ts';
 import { CorruptionError, InvalidInputError, invariant } from '../../base/errors.ts';
 import { itemId, type PlayerId, playerId } from '../../base/id.ts';
-import { loadedInSlices, type Loading, savedInSlices, type Slices } from '../../base/slices.ts';
+import { atOnce, loadedInSlices, type Loading, savedInSlices, type Slices } from '../../base/slices.ts';
 import type { Move } from '../../wire/audit-log.ts';
 import { type Audit, GOLD_MAX, HELD_ITEMS_MAX } from '../../wire/calls.ts';
 import type { EventShape } from '../../wire/events.ts';
 import { integer, type Schema } from '../../wire/schema.ts';
+import { type Counting, eachInSlices } from '../counting.ts';
 import type { NeededStates } from '../feature.ts';
 import { RowChanges } from '../row-changes.ts';
 import { createTable } from '../tables/of-tables.ts';
@@ -298,16 +299,22 @@ export class Ledger {
 
   /** What was minted, as the mint and the totals have it; what is held and locked, counted from every holder. */
   audit(): Audit {
+    return atOnce(this.count());
+  }
+
+  /** The same in slices. */
+  *count(): Counting<Audit> {
+    const [balances, items] = [this.#balances.snapshot(), this.#items.snapshot()];
+    const [players, goldMinted, totals] = [this.players, 0 - this.mint.balance, { ...this.#totals.get() }];
     let [goldHeld, goldLocked, itemsLocked] = [0, 0, 0];
-    for (const balance of this.#balances) {
+    yield* eachInSlices(balances.rows(), (balance) => {
       goldHeld += balance.gold;
       goldLocked += balance.goldLocked;
-    }
-    for (const { lockedIn } of this.#items) itemsLocked += Number(lockedIn !== 0);
-    const { players } = this;
-    const goldMinted = 0 - this.mint.balance;
-    const itemsHeld = this.#items.size - itemsLocked;
-    return { players, goldMinted, goldHeld, goldLocked, ...this.#totals.get(), itemsHeld, itemsLocked };
+    });
+    yield* eachInSlices(items.rows(), ({ lockedIn }) => (itemsLocked += Number(lockedIn !== 0)));
+    balances.end();
+    items.end();
+    return { players, goldMinted, goldHeld, goldLocked, ...totals, itemsHeld: items.size - itemsLocked, itemsLocked };
   }
 
   noteAll(): void {

@@ -15,10 +15,13 @@ import {
   t,
   table,
 } from '../../authoring/index.ts';
+import { SegmentedMap } from '../../base/segmented-map.ts';
+import { atOnce } from '../../base/slices.ts';
 import { shape } from '../../wire/call-shape.ts';
 import { text } from '../../wire/schema.ts';
 import { FOUND_MAX } from './accounts.ts';
 import { NAMED_MAX } from '../../wire/player-sets.ts';
+import { type Counting, eachInSlices, overFrozen, tableNamed, withCountedAudit, type WithTables } from '../counting.ts';
 import type { Names1 } from '../former/names-1.ts';
 import { formsOf, isSpelledAlike, namesAlike } from '../names/name-forms.ts';
 import { NAME_BYTES_MAX, worldName } from '../names/world-name.ts';
@@ -99,11 +102,18 @@ const calls = claimed
         ),
     ),
     /** Out of the names themselves, not of the index by which they are granted. */
-    audit: call({ returns: counts }, ({ claims }) => {
-      const all = claims.oldest(claims.count);
-      return { names: all.length, spellings: new Set(all.map((claim) => claim.name)).size };
-    }),
+    audit: call({ returns: counts }, ({ claims }) => atOnce(countNames(claims.oldest(claims.count)))),
   });
+
+function* countNames(claims: Iterable<{ readonly name: string }>): Counting<{ names: number; spellings: number }> {
+  const spellings = new SegmentedMap<string, true>();
+  let all = 0;
+  yield* eachInSlices(claims, (claim) => {
+    all += 1;
+    spellings.set(claim.name, true);
+  });
+  return { names: all, spellings: spellings.size };
+}
 
 /** What features of the same log find in the state of `names`. */
 export interface Names {
@@ -113,7 +123,9 @@ export interface Names {
 const today = stockFeature('names', calls, ({ claims }): Names => ({ nameOf: (player) => claims.get(player)?.name }));
 
 export const names: StockFeature<typeof calls> = {
-  ...today,
+  ...withCountedAudit(today, (state: WithTables) =>
+    overFrozen(tableNamed<{ name: string }>(state, 'names'), countNames),
+  ),
   migrate: {
     // Names that are the same by now stay with all who have them.
     1: (former: Names1) => {
