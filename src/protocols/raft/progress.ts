@@ -7,6 +7,7 @@
 // what it had acknowledged.
 import { invariant } from '../../base/errors.ts';
 import { IN_FLIGHT_APPENDS_MAX, IN_FLIGHT_BYTES_MAX } from './messages.ts';
+import { SnapshotWindow } from './snapshot-window.ts';
 
 /** Election timeouts are at least so many round trips. */
 const ROUND_TRIPS_MIN = 10;
@@ -28,8 +29,7 @@ export class Progress {
   nearSinceMs: number | undefined;
   sentMs: number;
   /** Where the snapshot transfer stands. */
-  snapshotOffset = 0;
-  snapshotSentMs: number = Number.NEGATIVE_INFINITY;
+  snapshotWindow: SnapshotWindow = new SnapshotWindow();
   /** The round trip to the member and back, as far as it is known. */
   roundTripMs: number | undefined;
   /** When the newest of our appends that it has answered was sent. */
@@ -112,8 +112,7 @@ export class Progress {
   needsSnapshot(): void {
     this.state = 'snapshot';
     this.#forgetSent();
-    this.snapshotOffset = 0;
-    this.snapshotSentMs = Number.NEGATIVE_INFINITY;
+    this.snapshotWindow = new SnapshotWindow();
   }
 
   #forgetSent(): void {

@@ -104,8 +104,7 @@ export function onSnapshotReply(
       const still = [...s.progress.values()].some((other) => other.state === 'snapshot');
       if (!still) s.outgoing = undefined;
     } else if (message.index === snapshot.index) {
-      progress.snapshotOffset = message.nextOffset;
-      progress.snapshotSentMs = Number.NEGATIVE_INFINITY;
+      progress.snapshotWindow.answered(message.nextOffset, s.nowMs);
       sendSnapshot(s, from, progress);
     }
   }

@@ -13,30 +13,24 @@ import type { Message, SnapshotMark } from './messages.ts';
 import type { Progress } from './progress.ts';
 import type { RaftState } from './state.ts';
 
-/** A chunk without an answer is sent again after so many heartbeats. */
+/** A chunk without an answer is sent again after so many heartbeats and a round trip. */
 const RESEND_HEARTBEATS = 6;
 /** A receiver that was silent for so many election timeouts is no longer waited for. */
 const SNAPSHOT_SILENT_TIMEOUTS = 10;
 
-/** Sends the next chunk, unless one is on its way or the driver has not brought the state yet. */
+/** Sends the chunks that the window has room for, unless the driver has not brought the state yet. */
 export function sendSnapshot(s: RaftState, node: NodeId, progress: Progress): void {
-  const snapshot = s.outgoing;
-  if (snapshot === undefined) return;
-  const waitedMs = s.nowMs - progress.snapshotSentMs;
-  if (waitedMs < RESEND_HEARTBEATS * s.options.heartbeatMs) return;
-  progress.snapshotSentMs = s.nowMs;
-  progress.sentMs = s.nowMs;
-  const offset = Math.min(progress.snapshotOffset, snapshot.state.length);
-  const { state, ...mark } = snapshot;
-  s.sendNow(node, {
-    kind: 'snapshot',
-    term: s.term,
-    round: s.reads.round,
-    mark,
-    offset,
-    totalBytes: state.length,
-    chunk: state.subarray(offset, offset + s.options.snapshotChunkBytes),
-  });
+  if (s.outgoing === undefined) return;
+  const { state, ...mark } = s.outgoing;
+  const { term, nowMs } = s;
+  const totalBytes = state.length;
+  const chunkBytes = s.options.snapshotChunkBytes;
+  const silentMsMax = RESEND_HEARTBEATS * s.options.heartbeatMs + (progress.roundTripMs ?? 0);
+  for (const offset of progress.snapshotWindow.take({ totalBytes, chunkBytes, nowMs, silentMsMax })) {
+    progress.sentMs = nowMs;
+    const chunk = state.subarray(offset, offset + chunkBytes);
+    s.sendNow(node, { kind: 'snapshot', term, round: s.reads.round, mark, offset, totalBytes, chunk });
+  }
 }
 
 /**
