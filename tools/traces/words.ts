@@ -19,7 +19,9 @@ export const wordsOfOne: Words = {
     '#args': "checks the arguments against the call's description",
     '#answer': 'answers the player',
   },
-  'src/services/calls/group-calls.ts': { commandBody: "adds the player and the session, which the link's log-in proved" },
+  'src/services/calls/group-calls.ts': {
+    commandBody: "adds the player and the session, which the link's log-in proved",
+  },
   'src/services/gateway/gateway.ts': { notify: 'passes the push on, if its player is linked here' },
   'src/services/calls/region-calls.ts': { '#command': 'chooses the region: the one that the player is in' },
   'src/services/calls/log-members.ts': { choose: 'finds the node that leads the log, and asks it' },
@@ -36,7 +38,10 @@ export const wordsOfOne: Words = {
   'src/protocols/session-table.ts': { remember: 'keeps the answer for a repeat' },
   'src/world/features/trade.ts': { applyGive: 'looks at both sides, then moves everything or nothing' },
   'src/world/features/ledger.ts': { move: 'moves the gold', consume: 'takes the lantern away' },
-  'src/world/features/crafting.ts': { start: 'takes the bricks, and notes the job', claimed: 'begins to work on the job' },
+  'src/world/features/crafting.ts': {
+    start: 'takes the bricks, and notes the job',
+    claimed: 'begins to work on the job',
+  },
   'src/world/outboxes.ts': { emit: 'puts an event for the other log into the outbox' },
   'src/world/events.ts': { takeAll: 'takes the event, unless it is a repeat' },
   'src/services/events/event-outbox.ts': { publish: 'sends the event to the other log, as a command' },
@@ -50,6 +55,6 @@ export const wordsOfMany: Words = {
   'src/protocols/gossip/gossip.ts': { '#received': 'see whether they have missed anything before this change' },
   'src/protocols/raft/following.ts': { takeEntries: 'append the entry, if their logs are the same before it' },
   'src/protocols/primary/replica.ts': { takeEntries: 'append the entry, if their logs are the same before it' },
-  'src/world/convergent/states.ts': { take: 'join the change with all that they have' },
+  'src/world/convergent/states.ts': { takeInSlices: 'join the change with all that they have' },
   'src/runtime/journal.ts': { '#write': 'write it to disk, and sync' },
 };
