@@ -165,7 +165,9 @@ export class ExternalLogGroup implements OperatedGroup, RuledLog {
   }
 
   query(request: Uint8Array, answer: Answer, at: ReadPlace | ReadBound = 'leader'): void {
-    if (this.#head.leads === 0 && at !== 'here') return answer(this.#head.moved);
+    // Nobody can take the lead of a log that takes no writes. Any member may read, since each read looks at the head.
+    const isServed = this.#head.leads > 0 || at === 'here' || this.#answers.isAway('write');
+    if (!isServed) return answer(this.#head.moved);
     if (this.#answers.isAway('read')) return answer(BUSY);
     this.#calls.read({ body: request, answer });
     this.#loop.wake();

@@ -10,12 +10,12 @@ import { EtcdMembers } from '../../src/adapters/log/etcd-members.ts';
 import { encodeUser } from '../../src/adapters/log/etcd-grpc.ts';
 import { issue } from '../../src/adapters/pki/authority.ts';
 import { etcd, startEtcd } from '../../src/adapters/servers/etcd.ts';
-import type { CommandLog } from '../../src/runtime/ports.ts';
+import type { CommandLog, EngineAnswer, LogHead } from '../../src/runtime/ports.ts';
 import { authority } from '../support/certificates.ts';
 import { openCutLink } from '../support/cut-link.ts';
 import { withEngine } from '../support/engines.ts';
 import { testLogContract } from '../support/log-contract.ts';
-import { ExternalLogCluster, propose } from '../support/external-log-cluster.ts';
+import { ask, ExternalLogCluster, propose } from '../support/external-log-cluster.ts';
 import { folderOf } from '../support/real-world.ts';
 import { forServersAlone } from '../support/server-certificate.ts';
 import { testTlsContract } from '../support/tls-contract.ts';
@@ -32,7 +32,11 @@ await withEngine(etcd, (started) => {
   after(() => secured.close());
   testLogContract('etcd by TLS', () => open(secured));
   // Worlds that began without the driver of gRPC go on without it.
-  const byGateway = new Etcd('', 'refused', new EtcdMembers(started.secured, 'refused', async (tls) => new EtcdGateway(tls)));
+  const byGateway = new Etcd(
+    '',
+    'refused',
+    new EtcdMembers(started.secured, 'refused', async (tls) => new EtcdGateway(tls)),
+  );
   after(() => byGateway.close());
   testLogContract('etcd by its JSON gateway', () => open(byGateway));
   testTlsContract('etcd', started, async (at) => {
@@ -42,7 +46,10 @@ await withEngine(etcd, (started) => {
 
   test('a certificate that has expired, and one of ours that is missing, are told of', async (t) => {
     const by = await authority();
-    const proof = { authority: by.certificate, ...(await issue(by, { title: 'an old one', dnsName: 'localhost', days: -0.01 })) };
+    const proof = {
+      authority: by.certificate,
+      ...(await issue(by, { title: 'an old one', dnsName: 'localhost', days: -0.01 })),
+    };
     const old = await startEtcd(folderOf(t), 1, {}, proof);
     t.after(() => old.crash());
     const unknown = started.secured.replace(/cert=.*/, '');
@@ -60,7 +67,12 @@ await withEngine(etcd, (started) => {
     const by = await authority();
     const server = await forServersAlone(by, await issue(by, { title: 'a server', dnsName: 'localhost', days: 1 }));
     const folder = folderOf(t);
-    const engine = await startEtcd(folder, 1, { 'enable-grpc-gateway': false }, { authority: by.certificate, ...server });
+    const engine = await startEtcd(
+      folder,
+      1,
+      { 'enable-grpc-gateway': false },
+      { authority: by.certificate, ...server },
+    );
     t.after(() => engine.crash());
     const world = await issue(by, { title: 'world', dnsName: 'world', days: 1 });
     const [cert, key] = [join(folder, 'world.crt'), join(folder, 'world.key')];
@@ -85,7 +97,10 @@ await withEngine(etcd, (started) => {
 
   test('a command whose link is cut on the way is done once, whichever way it was cut', async (t) => {
     groups += 1;
-    const ports = address.replace('etcd://', '').split(',').map((host) => Number(host.split(':')[1]));
+    const ports = address
+      .replace('etcd://', '')
+      .split(',')
+      .map((host) => Number(host.split(':')[1]));
     const links = await Promise.all(ports.map((port) => openCutLink(t, port)));
     const far = new Etcd(`etcd://${links.map(({ port }) => `127.0.0.1:${port}`).join(',')}`);
     t.after(() => far.close());
@@ -125,7 +140,10 @@ await withEngine(etcd, (started) => {
     await started.resume();
     await cluster.say('three');
     const all = await cluster.agree();
-    assert.deepEqual(all.filter((word) => word !== 'late'), ['one', 'two', 'three']);
+    assert.deepEqual(
+      all.filter((word) => word !== 'late'),
+      ['one', 'two', 'three'],
+    );
   });
 
   test('a full etcd is told of, and takes more once an operator has made room', async (t) => {
@@ -143,15 +161,50 @@ await withEngine(etcd, (started) => {
     await waitUntil('it is full', async () => 'error' in (await operate(full.address, 'kv/put', { key, value })));
     await waitUntil('callers are refused', async () => (await propose(group, 'late')).kind === 'unavailable');
     assert.match([...cluster.troubles.values()].join(), /^etcd rejects writes for roll: .*database space exceeded/);
+    const read = async (): Promise<string | undefined> => {
+      for (const member of cluster.alive.values()) {
+        const answer = await ask((answered) => member.group.query(new Uint8Array(0), answered));
+        if (answer.kind === 'answered') return Buffer.from(answer.reply).toString();
+      }
+      return undefined;
+    };
+    assert.match(await waitUntil('the leader reads', read), /^one/);
+    cluster.kill((await cluster.leader()).id);
+    assert.match(await waitUntil('a member reads, though none can lead', read), /^one/);
     // What an operator does with etcdctl: compact, defrag, alarm disarm.
     const { header } = await operate(full.address, 'kv/range', { key });
-    await operate(full.address, 'kv/compaction', { revision: (header as { revision: string }).revision, physical: true });
+    await operate(full.address, 'kv/compaction', {
+      revision: (header as { revision: string }).revision,
+      physical: true,
+    });
     await operate(full.address, 'maintenance/defragment', {});
     const { alarms } = await operate(full.address, 'maintenance/alarm', { action: 'GET' });
-    for (const alarm of alarms as object[]) await operate(full.address, 'maintenance/alarm', { action: 'DEACTIVATE', ...alarm });
+    for (const alarm of alarms as object[])
+      await operate(full.address, 'maintenance/alarm', { action: 'DEACTIVATE', ...alarm });
     await cluster.say('two');
-    assert.deepEqual((await cluster.agree()).filter((word) => word !== 'late'), ['one', 'two']);
+    assert.deepEqual(
+      (await cluster.agree()).filter((word) => word !== 'late'),
+      ['one', 'two'],
+    );
   });
+
+  for (const way of ['gRPC', 'its JSON gateway'])
+    test(`an append that a full etcd refuses is not in the log, which is still read and trimmed, by ${way}`, async (t) => {
+      const full = await startEtcd(folderOf(t), 1, { 'quota-backend-bytes': 1024 * 1024 });
+      t.after(() => full.crash());
+      const wire = way === 'gRPC' ? undefined : async () => new EtcdGateway(undefined);
+      const own = new Etcd('', 'refused', new EtcdMembers(full.address, 'refused', wire));
+      t.after(() => own.close());
+      // Many logs write at once, so that some writes pass etcd's first check of the quota, and fail its second.
+      const logs = Array.from({ length: 12 }, () => open(own));
+      const heads = await Promise.all(logs.map(appendUntilFull));
+      for (const [at, log] of logs.entries()) {
+        const page = await waitUntil('the log is read', async () => valueOf(await log.read(0)));
+        assert.deepEqual([page.head, page.batches.length > 0], [heads[at], page.head.last > 0]);
+        await waitUntil('the log is trimmed', async () => (await log.trim(page.head.last)).kind === 'done');
+        assert.deepEqual((await waitUntil('the log is read', async () => valueOf(await log.read(0)))).batches, []);
+      }
+    });
 
   test('a wrong password is told of, and the right one lets in, also once it is another one', async (t) => {
     await addUsers(address, { root: 'right' });
@@ -160,7 +213,10 @@ await withEngine(etcd, (started) => {
       t.after(() => opened.close());
       return opened;
     };
-    for (const [who, sentence] of [['', 'user name is empty'], ['root:wrong@', 'authentication failed']] as const) {
+    for (const [who, sentence] of [
+      ['', 'user name is empty'],
+      ['root:wrong@', 'authentication failed'],
+    ] as const) {
       await waitUntil('it is told', async () => (await whyNot(as(who)))?.includes(sentence));
     }
     const known = as('root:right@');
@@ -182,10 +238,16 @@ async function addUsers(address: string, users: Readonly<Record<string, string>>
   const client = new Client(address.replace('etcd://', '').split(',')[0] ?? '', credentials.createInsecure());
   // Those messages have the fields of a user, or less.
   const ask = (path: string, name = '', password = ''): Promise<true> =>
-    waitUntil(`${path} is done`, () => new Promise((resolve) => {
-      const [bytes, question] = [(each: Uint8Array) => Buffer.from(each), encodeUser({ name, password })];
-      client.makeUnaryRequest(`/etcdserverpb.Auth/${path}`, bytes, bytes, question, (fault) => resolve(fault === null || /already/.test(fault.details)));
-    }));
+    waitUntil(
+      `${path} is done`,
+      () =>
+        new Promise((resolve) => {
+          const [bytes, question] = [(each: Uint8Array) => Buffer.from(each), encodeUser({ name, password })];
+          client.makeUnaryRequest(`/etcdserverpb.Auth/${path}`, bytes, bytes, question, (fault) =>
+            resolve(fault === null || /already/.test(fault.details)),
+          );
+        }),
+    );
   await ask('RoleAdd', 'root');
   for (const [name, password] of Object.entries(users)) {
     await ask('UserAdd', name, password);
@@ -196,10 +258,33 @@ async function addUsers(address: string, users: Readonly<Record<string, string>>
 }
 
 /** As an operator does by the gateway: again where no answer came. */
-async function operate(address: string, path: string, question: object, token?: string): Promise<Readonly<Record<string, unknown>>> {
+async function operate(
+  address: string,
+  path: string,
+  question: object,
+  token?: string,
+): Promise<Readonly<Record<string, unknown>>> {
   return waitUntil(`${path} is answered`, async () => {
     const url = `${address.replace('etcd://', 'http://').split(',')[0]}/v3/${path}`;
-    const answer = await fetch(url, { method: 'POST', body: JSON.stringify(question), headers: token === undefined ? {} : { authorization: token } }).catch(() => undefined);
+    const answer = await fetch(url, {
+      method: 'POST',
+      body: JSON.stringify(question),
+      headers: token === undefined ? {} : { authorization: token },
+    }).catch(() => undefined);
     return (await answer?.json()) as Readonly<Record<string, unknown>> | undefined;
   });
+}
+
+/** Returns the last head that was answered as written. An uncertain append is repeated until its fate is known. */
+async function appendUntilFull(log: CommandLog): Promise<LogHead> {
+  let head: LogHead = { epoch: 0, leader: 0, last: 0 };
+  for (;;) {
+    const answer = await log.advance(head, { epoch: 1, leader: 1, last: head.last + 1 }, new Uint8Array(30_000));
+    if (answer.kind === 'done') head = answer.value;
+    else if (answer.kind === 'unavailable' && answer.why.includes('database space exceeded')) return head;
+  }
+}
+
+function valueOf<Value>(answer: EngineAnswer<Value>): Value | undefined {
+  return answer.kind === 'done' ? answer.value : undefined;
 }

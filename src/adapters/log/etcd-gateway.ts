@@ -9,16 +9,30 @@ import type { Socket } from 'node:net';
 import { TLSSocket } from 'node:tls';
 import type { Server } from '../../base/engine-address.ts';
 import { type EngineTls, reasonOf } from '../node/engine-tls.ts';
-import { type EtcdAnswer, type EtcdOutcome, type EtcdStep, type EtcdTransaction, type EtcdUser, type EtcdWire, failureOf, type RequestOptions } from './etcd-wire.ts';
+import {
+  type EtcdAnswer,
+  type EtcdOutcome,
+  type EtcdStep,
+  type EtcdTransaction,
+  type EtcdUser,
+  type EtcdWire,
+  failureOf,
+  type LoneStep,
+  type RequestOptions,
+} from './etcd-wire.ts';
 
 const STEPS = { range: 'request_range', put: 'request_put', remove: 'request_delete_range' } as const;
 const OTHER_WAY = 'perhaps its JSON gateway is the cause: `npm install @grpc/grpc-js` avoids it';
 
 type Reply = Readonly<Record<string, unknown>>;
 
+interface Ranged {
+  readonly kvs?: readonly { readonly value?: string }[];
+}
+
 interface Transacted {
   readonly succeeded?: boolean;
-  readonly responses?: readonly { readonly response_range?: { readonly kvs?: readonly { readonly value?: string }[] } }[];
+  readonly responses?: readonly { readonly response_range?: Ranged }[];
 }
 
 export class EtcdGateway implements EtcdWire {
@@ -33,25 +47,46 @@ export class EtcdGateway implements EtcdWire {
   }
 
   async logIn(member: Server, question: EtcdUser, asked: RequestOptions): Promise<EtcdAnswer<string>> {
-    return replied(await this.#ask(member, { path: '/v3/auth/authenticate', question, ...asked }), ({ token }) => String(token));
+    return replied(await this.#ask(member, { path: '/v3/auth/authenticate', question, ...asked }), ({ token }) =>
+      String(token),
+    );
   }
 
-  async transact(member: Server, { when, steps, otherwise = [] }: EtcdTransaction, asked: RequestOptions): Promise<EtcdAnswer<EtcdOutcome>> {
-    const question = { compare: when === undefined ? [] : [comparison(when)], success: steps.map(stepOf), failure: otherwise.map(stepOf) };
+  async transact(
+    member: Server,
+    { when, steps, otherwise = [] }: EtcdTransaction,
+    asked: RequestOptions,
+  ): Promise<EtcdAnswer<EtcdOutcome>> {
+    const question = {
+      compare: when === undefined ? [] : [comparison(when)],
+      success: steps.map(stepOf),
+      failure: otherwise.map(stepOf),
+    };
     return replied(await this.#ask(member, { path: '/v3/kv/txn', question, ...asked }), (reply) => {
       const { succeeded, responses = [] } = reply as Transacted;
-      const found = responses.map(({ response_range: range }) => (range?.kvs ?? []).map(({ value = '' }) => bytesOf(value)));
+      const found = responses.map(({ response_range: range = {} }) => valuesIn(range));
       return { isMet: succeeded === true, found };
     });
+  }
+
+  async perform(member: Server, step: LoneStep, asked: RequestOptions): Promise<EtcdAnswer<readonly Uint8Array[]>> {
+    const path = step.kind === 'range' ? '/v3/kv/range' : '/v3/kv/deleterange';
+    return replied(await this.#ask(member, { path, question: requestOf(step), ...asked }), valuesIn);
   }
 
   close(): void {
     this.#agent.destroy();
   }
 
-  #ask(member: Server, { path, question, token, patienceMs }: RequestOptions & { readonly path: string; readonly question?: object }): Promise<EtcdAnswer<Reply>> {
+  #ask(
+    member: Server,
+    { path, question, token, patienceMs }: RequestOptions & { readonly path: string; readonly question?: object },
+  ): Promise<EtcdAnswer<Reply>> {
     const body = question === undefined ? '' : JSON.stringify(question);
-    const headers = { 'content-length': Buffer.byteLength(body), ...(token === undefined ? {} : { authorization: token }) };
+    const headers = {
+      'content-length': Buffer.byteLength(body),
+      ...(token === undefined ? {} : { authorization: token }),
+    };
     const [method, agent] = [question === undefined ? 'GET' : 'POST', this.#agent];
     const protocol = agent instanceof TlsAgent ? 'https:' : 'http:';
     return new Promise((resolve) => {
@@ -94,7 +129,8 @@ function answerIn(status: number, text: string): EtcdAnswer<Reply> {
     const value = JSON.parse(text) as Reply;
     if (status === 200) return { kind: 'reply', value };
     const { code, message = `status ${status}` } = value;
-    return failureOf(Number(code), `${String(message)}; ${OTHER_WAY}`);
+    const failure = failureOf(Number(code), String(message));
+    return failure.kind === 'full' ? failure : failureOf(Number(code), `${String(message)}; ${OTHER_WAY}`);
   } catch {
     return { kind: 'lost', why: `status ${status} without an answer that can be read; ${OTHER_WAY}` };
   }
@@ -109,10 +145,19 @@ function comparison({ key, value }: NonNullable<EtcdTransaction['when']>): objec
   return { key: base64(key), result: 'EQUAL', ...wanted };
 }
 
+function valuesIn({ kvs = [] }: Ranged): readonly Uint8Array[] {
+  return kvs.map(({ value = '' }) => bytesOf(value));
+}
+
 function stepOf(step: EtcdStep): object {
-  const rest = step.kind === 'put' ? { value: base64(step.value) } : step.end === undefined ? {} : { range_end: base64(step.end) };
+  return { [STEPS[step.kind]]: requestOf(step) };
+}
+
+function requestOf(step: EtcdStep): object {
+  const rest =
+    step.kind === 'put' ? { value: base64(step.value) } : step.end === undefined ? {} : { range_end: base64(step.end) };
   const limit = step.kind === 'range' && step.limit !== undefined ? { limit: step.limit } : {};
-  return { [STEPS[step.kind]]: { key: base64(step.key), ...rest, ...limit } };
+  return { key: base64(step.key), ...rest, ...limit };
 }
 
 function base64(value: string | Uint8Array): string {

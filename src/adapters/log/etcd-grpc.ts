@@ -18,6 +18,7 @@ import {
   type EtcdUser,
   type EtcdWire,
   failureOf,
+  type LoneStep,
   type RequestOptions,
 } from './etcd-wire.ts';
 import { ByteReader, ByteWriter, copyOf, joined } from '../../base/bytes.ts';
@@ -67,15 +68,36 @@ export class EtcdGrpc implements EtcdWire {
   }
 
   version(member: Server, asked: RequestOptions): Promise<EtcdAnswer<string>> {
-    return this.#ask(member, { path: '/etcdserverpb.Maintenance/Status', question: new Uint8Array(0), decode: decodeText }, asked);
+    return this.#ask(
+      member,
+      { path: '/etcdserverpb.Maintenance/Status', question: new Uint8Array(0), decode: decodeText },
+      asked,
+    );
   }
 
   logIn(member: Server, user: EtcdUser, asked: RequestOptions): Promise<EtcdAnswer<string>> {
-    return this.#ask(member, { path: '/etcdserverpb.Auth/Authenticate', question: encodeUser(user), decode: decodeText }, asked);
+    return this.#ask(
+      member,
+      { path: '/etcdserverpb.Auth/Authenticate', question: encodeUser(user), decode: decodeText },
+      asked,
+    );
   }
 
   transact(member: Server, transaction: EtcdTransaction, asked: RequestOptions): Promise<EtcdAnswer<EtcdOutcome>> {
-    return this.#ask(member, { path: '/etcdserverpb.KV/Txn', question: encodeTransaction(transaction), decode: decodeOutcome }, asked);
+    return this.#ask(
+      member,
+      { path: '/etcdserverpb.KV/Txn', question: encodeTransaction(transaction), decode: decodeOutcome },
+      asked,
+    );
+  }
+
+  perform(member: Server, step: LoneStep, asked: RequestOptions): Promise<EtcdAnswer<readonly Uint8Array[]>> {
+    const question = encodeRequest(step);
+    const call =
+      step.kind === 'range'
+        ? { path: '/etcdserverpb.KV/Range', question, decode: decodeValues }
+        : { path: '/etcdserverpb.KV/DeleteRange', question, decode: () => [] };
+    return this.#ask(member, call, asked);
   }
 
   close(): void {
@@ -83,7 +105,11 @@ export class EtcdGrpc implements EtcdWire {
     for (const member of this.#links.keys()) this.#part(member);
   }
 
-  async #ask<Reply>(member: Server, { path, question, decode }: Call<Reply>, { token, patienceMs }: RequestOptions): Promise<EtcdAnswer<Reply>> {
+  async #ask<Reply>(
+    member: Server,
+    { path, question, decode }: Call<Reply>,
+    { token, patienceMs }: RequestOptions,
+  ): Promise<EtcdAnswer<Reply>> {
     const link = await this.#linkTo(member, patienceMs);
     if (typeof link === 'string') return { kind: 'away', why: link };
     const metadata = new this.#driver.Metadata();
@@ -104,7 +130,8 @@ export class EtcdGrpc implements EtcdWire {
   async #linkTo(member: Server, patienceMs: number): Promise<Client | string> {
     const link = this.#links.get(member);
     if (link?.getChannel().getConnectivityState(false) === this.#driver.connectivityState.READY) return link;
-    const opening = this.#opening.get(member) ?? this.#open(member, patienceMs).finally(() => this.#opening.delete(member));
+    const opening =
+      this.#opening.get(member) ?? this.#open(member, patienceMs).finally(() => this.#opening.delete(member));
     this.#opening.set(member, opening);
     return opening;
   }
@@ -114,7 +141,9 @@ export class EtcdGrpc implements EtcdWire {
     const why = await whyNot(member, this.#tls, patienceMs);
     if (why !== undefined) return why;
     const client = new this.#driver.Client(`dns:${hostOf(member)}`, this.#credentialsFor(member), optionsFor(member));
-    const isOpen = await new Promise((resolve) => client.waitForReady(Date.now() + patienceMs, (fault) => resolve(fault === undefined)));
+    const isOpen = await new Promise((resolve) =>
+      client.waitForReady(Date.now() + patienceMs, (fault) => resolve(fault === undefined)),
+    );
     if (isOpen && !this.#isClosed) {
       this.#links.set(member, client);
       return client;
@@ -128,7 +157,10 @@ export class EtcdGrpc implements EtcdWire {
     const { credentials } = this.#driver;
     if (this.#tls === undefined) return credentials.createInsecure();
     const { rejectUnauthorized, ...files } = this.#tls;
-    const options = { rejectUnauthorized, checkServerIdentity: (_name: string, certificate: PeerCertificate) => checkServerIdentity(host, certificate) };
+    const options = {
+      rejectUnauthorized,
+      checkServerIdentity: (_name: string, certificate: PeerCertificate) => checkServerIdentity(host, certificate),
+    };
     return credentials.createFromSecureContext(createSecureContext(files), options);
   }
 
@@ -157,7 +189,11 @@ async function whyNot(member: Server, tls: EngineTls | undefined, patienceMs: nu
   session.once('remoteSettings', () => resolve(undefined));
   // If the server refuses our certificate, Node reports that only on the socket.
   for (const each of [session, session.socket]) each.on('error', (cause) => resolve(reasonOf(cause)));
-  session.once('close', () => resolve(`it closes connections at once${tls === undefined ? ': if it needs TLS, write etcds:// in the address' : ''}`));
+  session.once('close', () =>
+    resolve(
+      `it closes connections at once${tls === undefined ? ': if it needs TLS, write etcds:// in the address' : ''}`,
+    ),
+  );
   const timer = setTimeout(() => resolve(`no answer within ${patienceMs} ms`), patienceMs);
   const why = await promise;
   clearTimeout(timer);
@@ -187,9 +223,13 @@ function decodeOutcome(reply: Uint8Array): EtcdOutcome {
   const { numbers, chunks } = fieldsOf(reply);
   const found = chunksOf(chunks, 3).map((step) => {
     const [range] = chunksOf(fieldsOf(step).chunks, STEPS.range);
-    return range === undefined ? [] : chunksOf(fieldsOf(range).chunks, 2).map(valueOf);
+    return range === undefined ? [] : decodeValues(range);
   });
   return { isMet: numbers.get(2) === 1, found };
+}
+
+function decodeValues(range: Uint8Array): readonly Uint8Array[] {
+  return chunksOf(fieldsOf(range).chunks, 2).map(valueOf);
 }
 
 /** Of the answers to a log-in and to a question for the state of a member. */
@@ -203,11 +243,15 @@ function encodeComparison({ key, value }: NonNullable<EtcdTransaction['when']>):
 }
 
 function encodeStep(step: EtcdStep): Uint8Array {
+  return chunk(STEPS[step.kind], encodeRequest(step));
+}
+
+function encodeRequest(step: EtcdStep): Uint8Array {
   const fields = [chunk(1, step.key)];
   if (step.kind === 'put') fields.push(chunk(2, step.value));
   else if (step.end !== undefined) fields.push(chunk(2, step.end));
   if (step.kind === 'range' && step.limit !== undefined) fields.push(number(3, step.limit));
-  return chunk(STEPS[step.kind], joined(fields));
+  return joined(fields);
 }
 
 /** A copy: what lies around it may be large. */
@@ -216,7 +260,10 @@ function valueOf(pair: Uint8Array): Uint8Array {
 }
 
 function number(field: number, value: number): Uint8Array {
-  return new ByteWriter().varint(field * 8 + NUMBER).varint(value).finish();
+  return new ByteWriter()
+    .varint(field * 8 + NUMBER)
+    .varint(value)
+    .finish();
 }
 
 function chunk(field: number, value: string | Uint8Array): Uint8Array {
@@ -247,7 +294,7 @@ function fieldsOf(message: Uint8Array): Fields {
 /** A log reads a yes or no alone. Other numbers may have 64 bits, which no number here holds. */
 function firstBits(reader: ByteReader): number {
   const first = reader.u8();
-  for (let byte = first; byte >= GOES_ON; ) byte = reader.u8();
+  for (let byte = first; byte >= GOES_ON;) byte = reader.u8();
   return first;
 }
 

@@ -10,14 +10,16 @@ import { EtcdMembers } from './etcd-members.ts';
 const PAGE_BATCHES_MAX = 16;
 const PLACE_DIGITS = 16;
 const NOBODY: LogHead = { epoch: 0, leader: 0, last: 0 };
-/** Beyond all batches: the character after the separator. */
-const AFTER_SEPARATOR = '0';
 
 /** The servers of an address `etcd://HOST:PORT,HOST:PORT`, or `etcds://` for TLS, shared by all logs of a node. */
 export class Etcd {
   readonly #members: EtcdMembers;
 
-  constructor(address: string, faulty: FaultyFiles = 'refused', members: EtcdMembers = new EtcdMembers(address, faulty)) {
+  constructor(
+    address: string,
+    faulty: FaultyFiles = 'refused',
+    members: EtcdMembers = new EtcdMembers(address, faulty),
+  ) {
     this.#members = members;
   }
 
@@ -40,14 +42,20 @@ class EtcdLog implements CommandLog {
     this.#prefix = prefix;
   }
 
+  /**
+   * Reads the head, then the batches up to it. A transaction would fail while etcd is full, and none is needed:
+   * batches never change. A trim between the two steps looks like a trim before them.
+   */
   async read(after: number): Promise<EngineAnswer<LogPage>> {
-    const batches = { key: this.#batchKey(after + 1), end: `${this.#prefix}log${AFTER_SEPARATOR}`, limit: this.#pageBatches } as const;
-    const answer = await this.#members.transact({ steps: [{ kind: 'range', key: this.#headKey }, { kind: 'range', ...batches }] });
+    const standing = await this.#head();
+    if (standing.kind !== 'done') return standing;
+    const head = standing.value;
+    if (head.last <= after) return { kind: 'done', value: { head, batches: [] } };
+    const [key, end] = [this.#batchKey(after + 1), this.#batchKey(head.last + 1)];
+    const answer = await this.#members.perform({ kind: 'range', key, end, limit: this.#pageBatches });
     // A page may be too large for what lies between, or for the time that it has.
     this.#pageBatches = answer.kind === 'done' ? Math.min(PAGE_BATCHES_MAX, 2 * this.#pageBatches) : 1;
-    if (answer.kind !== 'done') return answer;
-    const [head, found = []] = answer.value.found;
-    return { kind: 'done', value: { head: headIn(head), batches: found } };
+    return answer.kind === 'done' ? { kind: 'done', value: { head, batches: answer.value } } : answer;
   }
 
   async advance(from: LogHead, to: LogHead, batch?: Uint8Array): Promise<EngineAnswer<LogHead>> {
@@ -60,14 +68,30 @@ class EtcdLog implements CommandLog {
       ],
       otherwise: [{ kind: 'range', key }],
     });
-    if (answer.kind !== 'done') return answer;
+    if (answer.kind !== 'done') return answer.isFinal === true ? this.#afterNoSpace(from, answer.why) : answer;
     const { isMet, found } = answer.value;
     return { kind: 'done', value: isMet ? to : headIn(found[0]) };
   }
 
   async trim(upTo: number): Promise<EngineAnswer<null>> {
-    const answer = await this.#members.transact({ steps: [{ kind: 'remove', key: this.#batchKey(0), end: this.#batchKey(upTo + 1) }] });
+    const answer = await this.#members.perform({
+      kind: 'remove',
+      key: this.#batchKey(0),
+      end: this.#batchKey(upTo + 1),
+    });
     return answer.kind === 'done' ? { kind: 'done', value: null } : answer;
+  }
+
+  /** A full etcd may have stored the change that it refused. Only the head can tell; without it, the answer is uncertain. */
+  async #afterNoSpace(from: LogHead, why: string): Promise<EngineAnswer<LogHead>> {
+    const standing = await this.#head();
+    if (standing.kind !== 'done') return { kind: 'uncertain', why };
+    return Buffer.compare(encodeHead(standing.value), encodeHead(from)) === 0 ? { kind: 'unavailable', why } : standing;
+  }
+
+  async #head(): Promise<EngineAnswer<LogHead>> {
+    const answer = await this.#members.perform({ kind: 'range', key: this.#headKey });
+    return answer.kind === 'done' ? { kind: 'done', value: headIn(answer.value) } : answer;
   }
 
   get #headKey(): string {
