@@ -2,9 +2,10 @@
 //
 // Gateways describe them. Operators look into them: `bluemarble call auction.rows-of '{"table":"lots"}'`, and how many rows
 // there are, which `/v1/audit` shows of each copy.
-import { done, rejected } from '../base/errors.ts';
-import { formOf, integer, nothing, nullable, object, text } from '../wire/schema.ts';
+import { type Decision, done, InvalidInputError, rejected } from '../base/errors.ts';
+import { formOf, type Infer, integer, nothing, nullable, object, type Schema, text } from '../wire/schema.ts';
 import type { Trait } from '../wire/columns.ts';
+import { checkedKeyOrColumns, parsedJson } from '../wire/json-checks.ts';
 import type { ShownTable } from '../wire/world-description.ts';
 import { type Query, query } from '../world/feature.ts';
 import { anything, plain } from './answer.ts';
@@ -15,25 +16,40 @@ import type { Table } from './table.ts';
 
 const ROWS = 100;
 const ROWS_MAX = 1_000;
+const rowKey: Schema<unknown> = {
+  ...anything,
+  parse: checkedKeyOrColumns,
+  decode: (reader) => checkedKeyOrColumns(parsedJson(reader.text(), 'after'), 'after'),
+};
 /** `after`: the key of the last row that was shown. */
-const page = object({ table: text(1, 64), after: nullable(anything), max: nullable(integer(1, ROWS_MAX)) });
+const page = object({ table: text(1, 64), after: nullable(rowKey), max: nullable(integer(1, ROWS_MAX)) });
 
 export const shownTables: Readonly<Record<string, Query<FeatureState>>> = {
   'row-counts': query('operator', { args: nothing, value: anything, refusals: [] }, (state: FeatureState) =>
     done(Object.fromEntries([...tablesIn(state)].map(([name, { count }]) => [name, count]))),
   ),
-  'rows-of': query('operator', { args: page, value: anything, refusals: ['no-such-table'] }, (state: FeatureState, { table, after, max }) => {
-    const tables = tablesIn(state);
-    const rows = tables.get(table);
-    if (rows === undefined) return rejected('no-such-table', `there are ${[...tables.keys()].join(', ')}`);
-    return done(plain(rows.all((after ?? undefined) as Key | undefined, max ?? ROWS).map(withoutBytes)));
-  }),
+  'rows-of': { by: 'operator', args: page, value: anything, refusals: ['no-such-table'], read: rowsOf },
 };
+
+function rowsOf(state: FeatureState, { table, after, max }: Infer<typeof page>): Decision<unknown> {
+  const tables = tablesIn(state);
+  const rows = tables.get(table);
+  if (rows === undefined) return rejected('no-such-table', `there are ${[...tables.keys()].join(', ')}`);
+  try {
+    return done(plain(rows.all((after ?? undefined) as Key | undefined, max ?? ROWS).map(withoutBytes)));
+  } catch (cause) {
+    // The key doesn't fit this table, or the page is too long. The caller can fix both.
+    if (!(cause instanceof InvalidInputError)) throw cause;
+    return rejected('invalid-input', cause.message);
+  }
+}
 
 /** Raw bytes say nothing to people, and may be long. */
 function withoutBytes(row: object): object {
   const fields = Object.entries(row);
-  return fields.some(([, value]) => value instanceof Uint8Array) ? Object.fromEntries(fields.filter(([, value]) => !(value instanceof Uint8Array))) : row;
+  return fields.some(([, value]) => value instanceof Uint8Array)
+    ? Object.fromEntries(fields.filter(([, value]) => !(value instanceof Uint8Array)))
+    : row;
 }
 
 /** `readBy`: whether the feature has the queries above. `seenOf`: the columns that players see of a table's things. */
@@ -43,7 +59,9 @@ export function tablesShown(
   seenOf: (table: string) => ShownTable['seen'] = () => undefined,
 ): Readonly<Record<string, ShownTable>> {
   return Object.fromEntries(
-    Object.entries(parts).flatMap(([name, part]): [string, ShownTable][] => (part.kind === 'table' ? [[name, shownTable(part, readBy, seenOf(name))]] : [])),
+    Object.entries(parts).flatMap(([name, part]): [string, ShownTable][] =>
+      part.kind === 'table' ? [[name, shownTable(part, readBy, seenOf(name))]] : [],
+    ),
   );
 }
 
@@ -62,5 +80,7 @@ function shownTable({ columns }: Table, readBy: ShownTable['readBy'], seen: Show
 }
 
 function tablesIn({ reading }: FeatureState): ReadonlyMap<string, ReadRows> {
-  return new Map(Object.entries(reading).flatMap(([name, part]) => (part instanceof ReadRows ? [[name, part] as const] : [])));
+  return new Map(
+    Object.entries(reading).flatMap(([name, part]) => (part instanceof ReadRows ? [[name, part] as const] : [])),
+  );
 }

@@ -2,9 +2,12 @@
 //
 // The roles of `node.ts` hand in the `ask` messages. Pushes of groups and regions go to every region node, since only
 // gateways know which players are connected. So does the notice that this node was elected.
+import { rejected } from '../base/errors.ts';
 import type { NodeId } from '../base/id.ts';
 import type { Notice } from '../protocols/state-machine.ts';
 import type { Group } from '../runtime/group.ts';
+import { decodeReply, encodeReply } from '../wire/command.ts';
+import { FRAME_BYTES_MAX } from '../wire/frame.ts';
 import { encodePeerMessage, type GroupAnswer, type PeerMessage } from '../wire/peer.ts';
 import type { Forwarding } from './calls/forwarding.ts';
 import type { LateAnswers } from './calls/late-answers.ts';
@@ -13,6 +16,8 @@ import { type BatchedSender, notifyPlayers } from './calls/batched-sender.ts';
 /** Asks of one node that are under work; as many as its route may have open altogether. */
 const ASKS_PER_NODE_MAX = 20_000;
 const BUSY_RETRY_MS = 100;
+/** Leaves room for the rest of the frame. */
+const REPLY_BYTES_MAX: number = FRAME_BYTES_MAX - 64;
 
 type AskMessage = Extract<PeerMessage, { kind: 'ask' }>;
 
@@ -53,7 +58,8 @@ export class GroupRequestServer {
     const group = groups.get(asked);
     const inWork = this.#inWork.get(from) ?? 0;
     if (group === undefined) return this.#answer(from, number, { kind: 'moved', leader: undefined, term: 0 });
-    if (inWork >= ASKS_PER_NODE_MAX) return this.#answer(from, number, { kind: 'unavailable', retryAfterMs: BUSY_RETRY_MS });
+    if (inWork >= ASKS_PER_NODE_MAX)
+      return this.#answer(from, number, { kind: 'unavailable', retryAfterMs: BUSY_RETRY_MS });
     this.#inWork.set(from, inWork + 1);
     const end = (answer: GroupAnswer): void => {
       this.#inWork.set(from, (this.#inWork.get(from) ?? 0) - 1);
@@ -99,6 +105,14 @@ export class GroupRequestServer {
   }
 
   #answer(to: NodeId, number: number, answer: GroupAnswer): void {
-    this.#o.sender.send(to, encodePeerMessage({ kind: 'answer', number, answer }));
+    this.#o.sender.send(to, encodePeerMessage({ kind: 'answer', number, answer: fitting(answer) }));
   }
+}
+
+/** A frame that is too long would end this node, and then each other node that the caller asks. */
+function fitting(answer: GroupAnswer): GroupAnswer {
+  if (answer.kind !== 'answered' || answer.reply.length <= REPLY_BYTES_MAX) return answer;
+  const detail = `the answer has ${answer.reply.length} bytes, and ${REPLY_BYTES_MAX} are the most: return it in pages`;
+  const { order } = decodeReply(answer.reply);
+  return { ...answer, reply: encodeReply({ ...rejected('answer-too-long', detail), order }) };
 }

@@ -1,16 +1,33 @@
 // Checks JSON whose shape isn't known beforehand, such as the key or the columns of a row.
 //
-// `personal.ts` builds the arguments of its calls from these checks. Each returns its input, or throws `InvalidInputError`.
+// `personal.ts` builds the arguments of its calls from these checks, and gateways read pushes with them.
+// All of them throw `InvalidInputError` for what doesn't fit.
 import { InvalidInputError } from '../base/errors.ts';
 
 /** Deeper than any column. `JSON.stringify` overflows the stack at a few thousand levels. */
 export const JSON_DEPTH_MAX = 64;
+
+/** As `JSON.parse`, for a text that another node sent. */
+export function parsedJson(json: string, what: string): unknown {
+  try {
+    return JSON.parse(json);
+  } catch (cause) {
+    throw new InvalidInputError(`${what} must be JSON`, { cause });
+  }
+}
 
 /** A key of a row, or a position between rows. */
 export function checkedKey(input: unknown, path: string): number | string | boolean | null {
   if (input === null || typeof input === 'boolean' || typeof input === 'string') return input;
   if (typeof input === 'number' && Number.isFinite(input)) return input;
   throw new InvalidInputError(`${path} must be a number, a text, true, false or null`);
+}
+
+/** The same, or the columns of a key that has several. */
+export function checkedKeyOrColumns(input: unknown, path: string): unknown {
+  if (!isObject(input)) return checkedKey(input, path);
+  for (const value of Object.values(input)) checkedKey(value, `each column of ${path}`);
+  return input;
 }
 
 /** An object with any fields, which aren't nested too deeply. */

@@ -119,7 +119,7 @@ export class EntryWork {
       const mark = this.#mark();
       return () => invariant(this.#undo(mark), 'what is taken back has reached states with undo logs alone');
     },
-    failed: (at, cause) => this.#report(at, cause),
+    failed: (at, cause) => this.#o.failed({ log: this.#o.here.name, at, cause }),
   };
 
   constructor(options: EntryWorkOptions) {

@@ -6,8 +6,9 @@ import type { Group } from '../../src/runtime/group.ts';
 import { GroupRequestServer } from '../../src/services/group-request-server.ts';
 import { BatchedSender } from '../../src/services/calls/batched-sender.ts';
 import { LateAnswers } from '../../src/services/calls/late-answers.ts';
-import { decodeCommand, encodeCommand, encodeReply, serviceCommand } from '../../src/wire/command.ts';
+import { decodeCommand, decodeReply, encodeCommand, encodeReply, serviceCommand } from '../../src/wire/command.ts';
 import { deliverAfter, encodeEvent } from '../../src/wire/events.ts';
+import { FRAME_BYTES_MAX } from '../../src/wire/frame.ts';
 import { CARRY, LATER, SHARDS } from '../../src/wire/journeys.ts';
 import { decodePeerMessage, type GroupAnswer, type PeerMessage } from '../../src/wire/peer.ts';
 import type { GroupStatus } from '../../src/wire/status.ts';
@@ -70,7 +71,11 @@ function open(readHere: readonly number[] = []): {
   return { global, clock, heard, waiting, asked, place };
 }
 
-function ask(number: number, group: number = 2, mode: 'command' | 'query' = 'command'): {
+function ask(
+  number: number,
+  group: number = 2,
+  mode: 'command' | 'query' = 'command',
+): {
   kind: 'ask';
   number: number;
   group: number;
@@ -89,6 +94,19 @@ test('an ask is answered to its asker under its number', () => {
   clock.advance(5);
   assert.deepEqual(heard.get(GATEWAY), [{ kind: 'answer', number: 4, answer: REPLY }]);
   assert.deepEqual(heard.get(OTHER), [{ kind: 'answer', number: 5, answer: REPLY }]);
+});
+
+test('an answer that no frame can carry is replaced by a refusal, so that it ends no node', () => {
+  const { global, clock, heard, waiting } = open();
+  global.asked(GATEWAY, ask(4, 2, 'query'));
+  waiting[0]?.({
+    kind: 'answered',
+    reply: encodeReply({ kind: 'done', order: 9, value: new Uint8Array(FRAME_BYTES_MAX) }),
+  });
+  clock.advance(5);
+  const [message] = heard.get(GATEWAY) ?? [];
+  assert.ok(message?.kind === 'answer' && message.answer.kind === 'answered');
+  assert.partialDeepStrictEqual(decodeReply(message.answer.reply), { reason: 'answer-too-long', order: 9 });
 });
 
 test('a query of a group that is read anywhere is answered here, whoever leads', () => {
@@ -170,15 +188,29 @@ test('a command that was held back goes to the group as it is by then, though it
   });
   const groups = new Map([[2, groupAt('here')]]);
   const late = LateAnswers.open(clock, { groups: shards });
-  const server = new GroupRequestServer({ groups, sender: new BatchedSender(clock, network.join(SELF)), regionNodes: [], late });
+  const server = new GroupRequestServer({
+    groups,
+    sender: new BatchedSender(clock, network.join(SELF)),
+    regionNodes: [],
+    late,
+  });
   const player = { session: 5, number: 1, player: 3 };
-  const carried = encodeCommand({ ...player, sessionExpiresAtMs: 1, answeredBelow: 1, call: CARRY, args: new Uint8Array() });
+  const carried = encodeCommand({
+    ...player,
+    sessionExpiresAtMs: 1,
+    answeredBelow: 1,
+    call: CARRY,
+    args: new Uint8Array(),
+  });
   server.asked(GATEWAY, { ...ask(1), body: carried });
   answers[0]?.({ kind: 'answered', reply: encodeReply({ kind: 'rejected', order: 1, reason: LATER }) });
   // It brings nothing but an answer that is given at once, so the log has time for it.
   const event = { ...player, entry: 2, reply: new Uint8Array(), isUndone: false, isAll: true, partner: 0 };
   const events = [{ number: 1, body: encodeEvent(answered, event) }];
-  const delivery = serviceCommand({ name: 'events.deliverAfter', shape: deliverAfter }, { origin: 3, after: 0, events });
+  const delivery = serviceCommand(
+    { name: 'events.deliverAfter', shape: deliverAfter },
+    { origin: 3, after: 0, events },
+  );
   server.asked(OTHER, { ...ask(2), body: delivery });
   assert.deepEqual(asked, ['shards.carry here']);
   groups.set(2, groupAt('there'));

@@ -15,6 +15,8 @@ export class MemoryNetwork {
   readonly #silent = new Set<NodeId>();
   /** How long a frame is under way. */
   travelMs: number = 1;
+  /** Hears each frame that is sent. */
+  overhear: ((from: NodeId, to: NodeId, frame: Uint8Array) => void) | undefined;
 
   constructor(clock: VirtualClock) {
     this.#clock = clock;
@@ -82,7 +84,13 @@ export class MemoryNetwork {
     this.#silent.add(node);
   }
 
+  /** Hands a node a frame at once, as if the other one had sent it. */
+  inject(from: NodeId, to: NodeId, frame: Uint8Array): void {
+    this.#ends.get(to)?.listener?.received(from, frame);
+  }
+
   #carry(from: NodeId, to: NodeId, frame: Uint8Array): void {
+    this.overhear?.(from, to, frame);
     this.#clock.wakeAt(this.#clock.monotonicMs() + this.travelMs, () => {
       if (!this.#linked(from, to) || this.#deaf.has(to)) return;
       this.#ends.get(to)?.listener?.received(from, frame);

@@ -78,6 +78,7 @@ export class SeedWorld {
           openCopy: (region) => this.#openCopy(`${id}/${region}`),
           setCopyAside: (region) => this.copyDisks.delete(`${id}/${region}`),
           loadLand: () => () => true,
+          parcelOf: () => '8a2a1072b59ffff',
           fail: (cause) => this.failures.push(cause),
         },
       },
@@ -136,13 +137,23 @@ export class SeedWorld {
     return this.#enter(at, 'account.logIn', name);
   }
 
-  async #enter(at: NodeId, call: string, name: string): Promise<{ link: TestLink; session: number }> {
+  /** A link whose player hasn't logged in. */
+  link(at: NodeId = REGION): TestLink {
     const { players } = this.node(at);
     assert.ok(players !== undefined);
     const link = new TestLink(1, { clock: this.clock, players });
     players.opened(link);
+    return link;
+  }
+
+  async #enter(at: NodeId, call: string, name: string): Promise<{ link: TestLink; session: number }> {
+    const link = this.link(at);
     const who = { name, password: 'long enough' };
-    const outcome = await link.call(call, who, call === 'account.register' ? `sixteen or more characters: ${name}` : undefined);
+    const outcome = await link.call(
+      call,
+      who,
+      call === 'account.register' ? `sixteen or more characters: ${name}` : undefined,
+    );
     assert.equal(outcome['kind'], 'done');
     return { link, session: (outcome['value'] as { session: number }).session };
   }

@@ -7,7 +7,8 @@ import { InvariantError, type Outcome } from '../../base/errors.ts';
 import { type PlayerId, playerId } from '../../base/id.ts';
 import type { PlayerLink, PlayerListener } from '../../runtime/ports.ts';
 import type { PeerMessage } from '../../wire/peer.ts';
-import type { Place } from '../../wire/calls.ts';
+import { parsedJson } from '../../wire/json-checks.ts';
+import { enter } from '../../wire/position-calls.ts';
 import { CALLS_PUSH } from '../../wire/described-calls.ts';
 import { formatPush } from '../../wire/player.ts';
 import { SANCTIONS_PUSH } from '../../wire/sanction-calls.ts';
@@ -81,7 +82,8 @@ export class Gateway implements PlayerListener, SessionGateway {
   /** Tells a player something, or all who are in a region, if they are connected here and read it. */
   notify({ player, region, push, value }: Extract<PeerMessage, { kind: 'notice' }>): void {
     if (push === SANCTIONS_PUSH) return this.parts.sanctions.heard(value);
-    if (push === MOVED_PUSH) return this.parts.presences.put(playerId(player), JSON.parse(value) as Place);
+    if (push === MOVED_PUSH)
+      return this.parts.presences.put(playerId(player), enter.args.parse(parsedJson(value, push), push));
     const frame = formatPush(push, value);
     if (player > 0) this.#players.get(playerId(player))?.offer(frame);
     else if (region !== undefined) this.#notifyRegion(region, frame);

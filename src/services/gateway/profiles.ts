@@ -10,6 +10,7 @@ import type { Whereabouts } from '../../wire/position-calls.ts';
 import { encodeQuery } from '../../wire/command.ts';
 import { keptSchema } from '../../wire/columns.ts';
 import { encodeWith } from '../../wire/schema.ts';
+import { parsedJson } from '../../wire/json-checks.ts';
 import type { PeerMessage } from '../../wire/peer.ts';
 import { isOwnFeature } from '../../world/catalogue.ts';
 import { nameChange, nameOf } from '../../world/features/names.ts';
@@ -73,7 +74,7 @@ export class Profiles {
     const { feature } = this.#o.calls.find('names.of') ?? {};
     // A studio may have names of its own, and say something else by it.
     if (push !== NAME_CHANGED || (feature !== undefined && isOwnFeature(feature))) return;
-    const { name, order } = change.parse(JSON.parse(value), push);
+    const { name, order } = change.parse(parsedJson(value, push), push);
     this.#keep([named(player, name ?? NAMELESS, order)]);
   }
 

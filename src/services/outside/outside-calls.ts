@@ -7,6 +7,7 @@ import { ByteReader, ByteWriter } from '../../base/bytes.ts';
 import { done, InvalidInputError, type Outcome } from '../../base/errors.ts';
 import type { Clock, Logger, Secrets } from '../../runtime/ports.ts';
 import { encodeCommand, encodeQuery, OF_A_SERVICE } from '../../wire/command.ts';
+import { isTooDeep, JSON_DEPTH_MAX } from '../../wire/json-checks.ts';
 import type { OutsideCall, OutsideRefusal, StaffAnswer } from '../../wire/outside-call.ts';
 import { encodeWith, formOf } from '../../wire/schema.ts';
 import { whereabouts } from '../../wire/position-calls.ts';
@@ -89,19 +90,25 @@ export class OutsideCalls {
 
   async ask(asked: OutsideCall): Promise<StaffAnswer> {
     const { clock, secrets } = this.#o;
+    if (isTooDeep(asked.args)) return refused('bad-arguments', `args must have at most ${JSON_DEPTH_MAX} levels`);
     const own = readCallerKey(secrets, asked.key);
     if (own !== undefined) return this.#askedByOwnKey(own, asked);
     const key = readKey(secrets, asked.key);
     if (key === undefined) return refused('wrong-key', 'this world did not make this key');
-    if (key.endsAtMs <= clock.wallMs()) return refused('wrong-key', `the key of ${key.name} has ended: make another with \`bluemarble key\``);
+    if (key.endsAtMs <= clock.wallMs())
+      return refused('wrong-key', `the key of ${key.name} has ended: make another with \`bluemarble key\``);
     if (key.calls !== undefined) return this.#askedByService(key, asked);
     return this.#askedByStaff(asked, { by: asked.by || key.name, scope: key.name, keyNumber: 0 });
   }
 
   /** The key of a person or a program. The log of staff calls decides what it opens. */
   async #askedByOwnKey({ name, number: keyNumber }: CallerKey, asked: OutsideCall): Promise<StaffAnswer> {
-    if (!this.#staff.isThere) return refused('not-allowed', 'this world is being upgraded, and takes such keys once all its nodes are');
-    return this.#paces.tooFast(name, CALLER_PACE, this.#o.clock.wallMs()) ?? this.#askedByStaff(asked, { by: name, scope: name, keyNumber });
+    if (!this.#staff.isThere)
+      return refused('not-allowed', 'this world is being upgraded, and takes such keys once all its nodes are');
+    return (
+      this.#paces.tooFast(name, CALLER_PACE, this.#o.clock.wallMs()) ??
+      this.#askedByStaff(asked, { by: name, scope: name, keyNumber })
+    );
   }
 
   async #askedByStaff(asked: OutsideCall, caller: StaffCaller): Promise<StaffAnswer> {
@@ -109,21 +116,32 @@ export class OutsideCalls {
     if (asked.confirms !== undefined) return explained(await this.#staff.confirm(asked.confirms, caller), by);
     if (asked.call === WHEREABOUTS) return (await this.#barred(caller, asked)) ?? this.#whereabouts(asked);
     // Nodes of earlier releases know no call of rows: their copies of a log would come to differ from others.
-    const call = this.#o.calls.find(asked.call) ?? (this.#staff.isThere ? this.#o.rows?.find(asked.call, asked.region) : undefined);
+    const call =
+      this.#o.calls.find(asked.call) ??
+      (this.#staff.isThere ? this.#o.rows?.find(asked.call, asked.region) : undefined);
     if (call === undefined) return refused('unknown-call', `this world has no call ${asked.call}`);
-    if (asked.as !== undefined) return (await this.#barred(caller, asked)) ?? this.#asPlayer(call, asked, { player: asked.as, by });
+    if (asked.as !== undefined)
+      return (await this.#barred(caller, asked)) ?? this.#asPlayer(call, asked, { player: asked.as, by });
     if (!mayMake(OPERATOR, call)) return refused('not-allowed', whyNot(OPERATOR, call));
     const prepared = this.#prepared(call, asked, by);
     if ('kind' in prepared) return (await this.#barred(caller, asked, call)) ?? prepared;
     const { log, args, players } = prepared;
-    if (call.mode === 'query') return (await this.#barred(caller, asked, call)) ?? (await this.#unnoted(call.name === FIND_PERSONAL ? players : [], asked, by)) ?? this.#send(call, log, encodeQuery({ player: 0, call: call.name, args }));
+    if (call.mode === 'query')
+      return (
+        (await this.#barred(caller, asked, call)) ??
+        (await this.#unnoted(call.name === FIND_PERSONAL ? players : [], asked, by)) ??
+        this.#send(call, log, encodeQuery({ player: 0, call: call.name, args }))
+      );
     if (asked.isPreview === true) return (await this.#barred(caller, asked, call)) ?? this.#preview(call, log, args);
     const fault = faultIn(call, asked) ?? this.#faultInKey(call, asked);
     if (fault !== undefined) return fault;
     const { scope, keyNumber } = caller;
-    const outcome = await (this.#staff.isThere ? this.#recorded(call, asked, { ...prepared, ...caller }) : this.#command(call, { log, args, session: this.#sessionOf(scope, asked) }));
+    const outcome = await (this.#staff.isThere
+      ? this.#recorded(call, asked, { ...prepared, ...caller })
+      : this.#command(call, { log, args, session: this.#sessionOf(scope, asked) }));
     // People, not services: so few that each can have a line.
-    if (keyNumber === 0) this.#o.logger.log('info', 'operator-call', { by: scope, call: call.name, id: asked.id, outcome: outcome.kind });
+    if (keyNumber === 0)
+      this.#o.logger.log('info', 'operator-call', { by: scope, call: call.name, id: asked.id, outcome: outcome.kind });
     return outcome;
   }
 
@@ -143,10 +161,20 @@ export class OutsideCalls {
   }
 
   /** Why somebody may not do what nobody records. Programs see neither previews nor what a player sees. */
-  async #barred({ by, keyNumber }: StaffCaller, asked: OutsideCall, call?: GroupCall): Promise<StaffAnswer | undefined> {
+  async #barred(
+    { by, keyNumber }: StaffCaller,
+    asked: OutsideCall,
+    call?: GroupCall,
+  ): Promise<StaffAnswer | undefined> {
     if (keyNumber === 0) return undefined;
     const isForPeople = call === undefined || asked.isPreview === true;
-    const allowed = await this.#staff.mayAsk({ by, keyNumber, call: asked.call, role: call === undefined ? 'support' : leastRole(call), isForPeople });
+    const allowed = await this.#staff.mayAsk({
+      by,
+      keyNumber,
+      call: asked.call,
+      role: call === undefined ? 'support' : leastRole(call),
+      isForPeople,
+    });
     return allowed.kind === 'done' ? undefined : explained(allowed, by, asked.call);
   }
 
@@ -155,7 +183,9 @@ export class OutsideCalls {
     const { profiles } = this.#o;
     try {
       const { players } = whereabouts.args.parse(args, 'args');
-      return new Promise((settle) => (profiles === undefined ? settle(done([])) : profiles.of(players, (value) => settle(done(value)))));
+      return new Promise((settle) =>
+        profiles === undefined ? settle(done([])) : profiles.of(players, (value) => settle(done(value))),
+      );
     } catch (cause) {
       if (!(cause instanceof InvalidInputError)) throw cause;
       return Promise.resolve(refused('bad-arguments', cause.message));
@@ -164,12 +194,19 @@ export class OutsideCalls {
 
   /** Nothing is shown of a player while nobody can write down who has looked. */
   async #unnoted([player]: readonly number[], { why = '' }: OutsideCall, by: string): Promise<StaffAnswer | undefined> {
-    return player === undefined || (await this.#looks.note({ player, by, why })) ? undefined : { kind: 'unavailable', retryAfterMs: AGAIN_MS };
+    return player === undefined || (await this.#looks.note({ player, by, why }))
+      ? undefined
+      : { kind: 'unavailable', retryAfterMs: AGAIN_MS };
   }
 
   /** What the player would be shown. Nobody acts as a player: commands are refused. */
-  async #asPlayer(call: GroupCall, asked: OutsideCall, { player, by }: { readonly player: number; readonly by: string }): Promise<StaffAnswer> {
-    if (call.mode !== 'query' || call.by !== 'player') return refused('not-allowed', `${call.name} is no query of players, and nobody else makes their commands`);
+  async #asPlayer(
+    call: GroupCall,
+    asked: OutsideCall,
+    { player, by }: { readonly player: number; readonly by: string },
+  ): Promise<StaffAnswer> {
+    if (call.mode !== 'query' || call.by !== 'player')
+      return refused('not-allowed', `${call.name} is no query of players, and nobody else makes their commands`);
     const prepared = this.#prepared(call, asked, by);
     if ('kind' in prepared) return prepared;
     const unnoted = await this.#unnoted([player], asked, by);
@@ -188,7 +225,12 @@ export class OutsideCalls {
       const parsed = call.args.parse(call.isSurveyed === true ? this.#o.survey(given) : given, 'args');
       const fault = this.#o.rows?.faultIn(call.name, parsed);
       if (fault !== undefined) return refused('bad-arguments', fault);
-      return { log, args: encodeWith(call.args, parsed), ...givenAway(parsed), players: this.#o.rows?.playersIn(call.name, parsed) ?? playersIn(parsed) };
+      return {
+        log,
+        args: encodeWith(call.args, parsed),
+        ...givenAway(parsed),
+        players: this.#o.rows?.playersIn(call.name, parsed) ?? playersIn(parsed),
+      };
     } catch (cause) {
       if (!(cause instanceof InvalidInputError)) throw cause;
       return refused('bad-arguments', cause.message);
@@ -203,7 +245,12 @@ export class OutsideCalls {
       return call === undefined || !isForPrograms(call);
     });
     if (wrong === undefined) return undefined;
-    return refused('bad-arguments', this.#o.calls.find(wrong) === undefined ? `this world has no call ${wrong}` : `programs can't make the call ${wrong}`);
+    return refused(
+      'bad-arguments',
+      this.#o.calls.find(wrong) === undefined
+        ? `this world has no call ${wrong}`
+        : `programs can't make the call ${wrong}`,
+    );
   }
 
   #regionsOf({ region, call }: OutsideCall): string {
@@ -213,22 +260,42 @@ export class OutsideCalls {
 
   async #recorded(call: GroupCall, asked: OutsideCall, o: Prepared & StaffCaller): Promise<StaffAnswer> {
     const { scope, args, ...rest } = o;
-    if (args.length > STAFF_BYTES_MAX) return refused('bad-arguments', `args have ${args.length} bytes, and ${STAFF_BYTES_MAX} are the most`);
+    if (args.length > STAFF_BYTES_MAX)
+      return refused('bad-arguments', `args have ${args.length} bytes, and ${STAFF_BYTES_MAX} are the most`);
     const shownArgs = (JSON.stringify(asked.args) ?? '').slice(0, SHOWN_ARGS_MAX).toWellFormed();
     const needsSecond = call.needsSecond === true || rest.players.length > PLAYERS_MAX;
-    const wanted = { ...rest, args, shownArgs, why: asked.why ?? '', call: call.name, role: leastRole(call), needsSecond, players: rest.players.slice(0, PLAYERS_MAX) };
-    return explained(await this.#staff.make({ ...wanted, key: `${scope}/${call.name}/${asked.id}` }), rest.by, call.name);
+    const wanted = {
+      ...rest,
+      args,
+      shownArgs,
+      why: asked.why ?? '',
+      call: call.name,
+      role: leastRole(call),
+      needsSecond,
+      players: rest.players.slice(0, PLAYERS_MAX),
+    };
+    return explained(
+      await this.#staff.make({ ...wanted, key: `${scope}/${call.name}/${asked.id}` }),
+      rest.by,
+      call.name,
+    );
   }
 
   #preview(call: GroupCall, log: number, args: Uint8Array): Promise<Outcome<unknown>> {
     const command = encodeCommand({ ...OF_A_SERVICE, call: call.name, args });
     const query = { ...call, name: PREVIEW, mode: 'query' as const, value: previewCall.value };
-    return this.#send(query, log, encodeQuery({ player: 0, call: PREVIEW, args: encodeWith(previewCall.args, command) }));
+    return this.#send(
+      query,
+      log,
+      encodeQuery({ player: 0, call: PREVIEW, args: encodeWith(previewCall.args, command) }),
+    );
   }
 
   /** 52 bits that nobody can make equal on purpose. */
   #sessionOf(name: string, { call, id = '' }: OutsideCall): number {
-    const tag = new ByteReader(this.#o.secrets.sign(new ByteWriter().u8(COMMAND_ID).text(name).text(call).text(id).finish()));
+    const tag = new ByteReader(
+      this.#o.secrets.sign(new ByteWriter().u8(COMMAND_ID).text(name).text(call).text(id).finish()),
+    );
     return OUTSIDE_SESSIONS + (tag.u32() % 2 ** 20) * 2 ** 32 + tag.u32();
   }
 
@@ -236,7 +303,10 @@ export class OutsideCalls {
    * Sessions end by the day, so that a repeat names the same end. One that was first asked on another day, or at a node
    * whose clock has begun the next, has another.
    */
-  async #command(call: GroupCall, o: { readonly log: number; readonly args: Uint8Array; readonly session: number }): Promise<Outcome<unknown>> {
+  async #command(
+    call: GroupCall,
+    o: { readonly log: number; readonly args: Uint8Array; readonly session: number },
+  ): Promise<Outcome<unknown>> {
     const { log, args, session } = o;
     const endMs = (Math.floor(this.#o.clock.wallMs() / DAY_MS) + 2) * DAY_MS;
     let outcome: Outcome<unknown> = { kind: 'uncertain' };
@@ -252,8 +322,16 @@ export class OutsideCalls {
   }
 
   #send(call: GroupCall, log: number, body: Uint8Array): Promise<Outcome<unknown>> {
-    const ofStore = { bound: { kind: 'copies', level: call.feature.promise === 'convergent' ? 'one' : (call.ack ?? 'quorum') } } as const;
-    const how = isOfStore(call) ? ofStore : call.group !== undefined ? {} : call.mode === 'command' ? { level: call.ack } : { bound: { kind: 'primary' } as const };
+    const ofStore = {
+      bound: { kind: 'copies', level: call.feature.promise === 'convergent' ? 'one' : (call.ack ?? 'quorum') },
+    } as const;
+    const how = isOfStore(call)
+      ? ofStore
+      : call.group !== undefined
+        ? {}
+        : call.mode === 'command'
+          ? { level: call.ack }
+          : { bound: { kind: 'primary' } as const };
     return new Promise((settle) => {
       this.#o.calls.ask({ call, value: call.value, body, log, ...how, settle: (outcome) => settle(outcome) });
     });
@@ -272,12 +350,18 @@ function signed({ args, role }: GroupCall, given: unknown, by: string): unknown 
 function givenAway(args: unknown): Pick<Prepared, 'gold' | 'items'> {
   const { gold, items, item } = (args ?? {}) as Readonly<Record<string, unknown>>;
   // A studio's own schema may let anything through.
-  const amount = (said: unknown): number => (typeof said === 'number' && said > 0 ? Math.min(AMOUNT_MAX, Math.ceil(said)) : 0);
-  return { gold: amount(gold), items: (Array.isArray(items) ? items.length : amount(items)) + Number(typeof item === 'string') };
+  const amount = (said: unknown): number =>
+    typeof said === 'number' && said > 0 ? Math.min(AMOUNT_MAX, Math.ceil(said)) : 0;
+  return {
+    gold: amount(gold),
+    items: (Array.isArray(items) ? items.length : amount(items)) + Number(typeof item === 'string'),
+  };
 }
 
 /** By the names that calls use. */
 function playersIn(args: unknown): readonly number[] {
   const { player, to, players } = (args ?? {}) as Readonly<Record<string, unknown>>;
-  return [...new Set([player, to, ...(Array.isArray(players) ? players : [])])].filter((each) => Number.isSafeInteger(each) && Number(each) > 0) as readonly number[];
+  return [...new Set([player, to, ...(Array.isArray(players) ? players : [])])].filter(
+    (each) => Number.isSafeInteger(each) && Number(each) > 0,
+  ) as readonly number[];
 }

@@ -321,7 +321,8 @@ export class ConvergentStates implements StateMachine {
   }
 
   #takeEvent(body: Uint8Array, context: UpdateEventContext): void {
-    const { name } = openEvent(body);
+    const name = readable(body, openEvent)?.name;
+    if (name === undefined) return;
     for (const part of this.#holdings.awake.values()) {
       const taker = part.feature.events?.find(({ event }) => event.name === name);
       if (taker === undefined) continue;
