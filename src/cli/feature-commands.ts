@@ -18,6 +18,8 @@ import { type AskOptions, duration, EXIT_HELP, folder, withData, withJson, world
 const VARIABLE = 'BLUEMARBLE_URL';
 /** As `host/world-folder.ts` writes it; that would load the whole world. */
 const TOPOLOGY_FILE = 'topology.json';
+/** Options of Node whose value is a path, and no pattern. */
+const TAKES_FILE = /^(?:-r|--require|--import|--env-file[\w-]*|--test-(?:reporter[\w-]*|global-setup|rerun-failures))$/;
 
 /** The tests are found, run and reported by Node's own runner, on the Node that the world runs on. */
 export function testCommand(program: Command): void {
@@ -40,7 +42,11 @@ Examples:
 Exit codes: 0 all passed; 1 some failed.`,
     )
     .action(async (words: readonly string[]) => {
-      const runner = spawn(process.execPath, ['--test', ...words], { stdio: 'inherit' });
+      const { asTestPattern } = await import('../adapters/node/studio-project.ts');
+      const patterns = words.map((word, place) =>
+        TAKES_FILE.test(words[place - 1] ?? '') ? word : asTestPattern(word),
+      );
+      const runner = spawn(process.execPath, ['--test', ...patterns], { stdio: 'inherit' });
       const [code] = (await once(runner, 'exit')) as [number | null];
       process.exitCode = code ?? 1;
     });

@@ -1,5 +1,6 @@
 // What a world file imports and reads while it loads is kept with its code, and counts in its digest. Secrets don't.
 import assert from 'node:assert/strict';
+import { spawnSync } from 'node:child_process';
 import { cpSync, mkdirSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import test, { type TestContext } from 'node:test';
@@ -7,6 +8,7 @@ import { keepModule, loadKept, packKept, settleKept, unpackKept } from '../../sr
 import { type LoadedModule, loadModule } from '../../src/adapters/node/module-file.ts';
 import { testProject } from '../../src/adapters/node/studio-project.ts';
 import { proveKept, readWorldFile } from '../../src/host/world-file.ts';
+import { PROGRAM } from '../support/program.ts';
 import { studioFolder } from '../support/studio-folder.ts';
 
 const HEAD = `import fs, { readFileSync } from 'node:fs';
@@ -15,7 +17,7 @@ import { join } from 'node:path';
 const beside = (name) => new URL(name, import.meta.url);
 `;
 
-function projectOf(t: TestContext, files: Readonly<Record<string, string>>, name: string = 'game [v2] (new)') {
+function projectOf(t: TestContext, files: Readonly<Record<string, string>>, name: string = 'game [v2] (new) {a,b}') {
   const studio = studioFolder(t);
   const [home, kept] = [join(studio, name), join(studio, 'code')];
   const write = (file: string, text: string): void => {
@@ -190,11 +192,17 @@ test('line ends, a byte order mark and the folder of the project leave the diges
 });
 
 test('a failing test fails in a folder whose name has brackets', async (t) => {
-  const { file } = projectOf(t, {
+  const { home, file } = projectOf(t, {
     'package.json': '{ "scripts": { "test": "bluemarble test" } }',
     'price.test.mjs':
       "import test from 'node:test'; test('the price is right', () => { throw new Error('too dear'); });",
   });
   const tests = await testProject(file);
   assert.match(tests.kind === 'failed' ? tests.text : tests.kind, /too dear/);
+  const { NODE_TEST_CONTEXT: _, ...env } = process.env;
+  const named = spawnSync(process.execPath, [...PROGRAM, 'test', join(home, 'price.test.mjs')], {
+    env,
+    encoding: 'utf8',
+  });
+  assert.match(named.stdout, /too dear/, 'also if its whole path is named');
 });

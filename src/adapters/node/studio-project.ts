@@ -126,6 +126,13 @@ function runTests(folder: string): Promise<TestsOfProject> {
   });
 }
 
+/** Node's runner reads each word as a pattern, and passes if it matches nothing. This makes a file's path match that file. */
+export function asTestPattern(word: string): string {
+  if (word.startsWith('-') || !/[[*?({]/.test(word) || !existsSync(word)) return word;
+  // A brace can't be escaped, so any character may stand in its place.
+  return word.replace(/[[*?(]/g, '[$&]').replaceAll('{', '?');
+}
+
 function failuresIn(text: string): string {
   const at = text.lastIndexOf(FAILURES);
   const [shown, cut] =
