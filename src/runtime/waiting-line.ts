@@ -10,7 +10,12 @@ export const BURST_MS_MAX = 2_000;
 export const OVERLOAD_WAIT_MS_MAX = 250;
 /** More calls are refused at once. */
 export const LINE_CALLS_MAX = 10_000;
-const RETRY_AFTER_MS_MAX = 3_000;
+/** A line that ends for less time after a refusal is still the same overload. */
+const CALM_MS = 1_000;
+/** After a burst, clients have time to ask again. */
+const RETRY_BY_LOAD_MS_MAX = 2_000;
+/** Clients give a call up by then. In a long overload their repeats would only cost time, and outlast the peak. */
+const RETRY_AFTER_MS_MAX = 5_000;
 /** The load is that of about so many calls that joined last. */
 const COUNTED_MAX = 4_096;
 
@@ -23,6 +28,7 @@ export interface WaitingCall {
 export class WaitingLine<Call extends WaitingCall> {
   readonly #calls: Call[] = [];
   #formedMs = 0;
+  #refusedMs = Number.NEGATIVE_INFINITY;
   #joined = 0;
   #served = 0;
 
@@ -39,7 +45,7 @@ export class WaitingLine<Call extends WaitingCall> {
       this.#served /= 2;
     }
     if (this.#calls.length < LINE_CALLS_MAX) this.#calls.push(call);
-    else call.refuse(this.#retryAfterMs);
+    else call.refuse(this.#retryAfterMs(call.sinceMs));
   }
 
   /** A call that had its turn and wasn't served goes back before all younger calls. */
@@ -59,27 +65,31 @@ export class WaitingLine<Call extends WaitingCall> {
   refuseOverdue(nowMs: number): void {
     const waitMsMax = nowMs - this.#formedMs < BURST_MS_MAX ? BURST_MS_MAX : OVERLOAD_WAIT_MS_MAX;
     const inTime = this.#calls.findIndex(({ sinceMs }) => nowMs - sinceMs < waitMsMax);
-    if (inTime !== 0) this.#refuse(inTime < 0 ? this.#calls.length : inTime);
+    if (inTime !== 0) this.#refuse(inTime < 0 ? this.#calls.length : inTime, nowMs);
   }
 
-  refuseAll(): void {
-    this.#refuse(this.#calls.length);
+  refuseAll(nowMs: number): void {
+    this.#refuse(this.#calls.length, nowMs);
   }
 
   #form(nowMs: number): void {
+    if (nowMs - this.#refusedMs < CALM_MS) return;
     this.#formedMs = nowMs;
     this.#joined = 0;
     this.#served = 0;
   }
 
-  #refuse(count: number): void {
-    const retryAfterMs = this.#retryAfterMs;
+  #refuse(count: number, nowMs: number): void {
+    if (count === 0) return;
+    this.#refusedMs = nowMs;
+    const retryAfterMs = this.#retryAfterMs(nowMs);
     for (const { refuse } of this.#calls.splice(0, count)) refuse(retryAfterMs);
   }
 
-  /** Grows with the number of calls that come for each one that is served. */
-  get #retryAfterMs(): number {
+  /** Grows with the number of calls that come for each one that is served, and with the age of the overload. */
+  #retryAfterMs(nowMs: number): number {
     const load = Math.max(1, this.#joined / Math.max(1, this.#served));
-    return Math.min(Math.round(OVERLOAD_WAIT_MS_MAX * load), RETRY_AFTER_MS_MAX);
+    const byLoadMs = Math.min(OVERLOAD_WAIT_MS_MAX * load, RETRY_BY_LOAD_MS_MAX);
+    return Math.round(Math.min(Math.max(byLoadMs, (nowMs - this.#formedMs) / 2), RETRY_AFTER_MS_MAX));
   }
 }

@@ -45,7 +45,7 @@ export class WorkLine {
   }
 
   refuseAll(): void {
-    this.#line.refuseAll();
+    this.#line.refuseAll(this.#clock.monotonicMs());
   }
 
   #runTimed(run: Work['run']): void {

@@ -88,15 +88,27 @@ test('under lasting overload the gateway refuses early, and the log stays busy w
   assert.equal(log.ended[4_800]?.answer.kind, 'answered');
 });
 
-test('the higher the load, the longer a refused player is asked to wait', () => {
-  const [light, heavy] = [2, 6].map((load) => {
+test('the higher the load and the longer it lasts, the longer a refused player is asked to wait', () => {
+  const retryAfterMs = (load: number, forMs: number): number => {
     const log = new SlowLeader();
-    log.offer(load, 3_000);
+    log.offer(load, forMs);
     const { answer } = log.ended.findLast((each) => each.answer.kind === 'unavailable') ?? {};
     assert.deepEqual(Object.keys(answer ?? {}), ['kind', 'retryAfterMs']);
     return answer?.kind === 'unavailable' ? answer.retryAfterMs : 0;
-  });
-  assert.ok(light !== undefined && heavy !== undefined && light >= 400 && heavy > 2 * light, `${light}, ${heavy}`);
+  };
+  assert.ok(retryAfterMs(2, 2_200) < 1_200);
+  assert.equal(retryAfterMs(10, 2_200), 2_000);
+  assert.equal(retryAfterMs(2, 10_500), 5_000);
+});
+
+test('a pause of the gateway under overload does not make the next calls wait as in a burst', () => {
+  const log = new SlowLeader();
+  log.offer(3, 3_000);
+  log.world.clock.skip(300);
+  log.world.clock.advance(200);
+  const before = log.ended.length;
+  log.offer(3, 1_500);
+  assert.ok(log.ended.slice(before).every(({ tookMs }) => tookMs < 400));
 });
 
 test("the world's own commands pass the players who wait at a gateway", () => {
