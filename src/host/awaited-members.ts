@@ -154,6 +154,8 @@ export function takeOversIn(topology: Topology, all: Statuses): readonly TakeOve
   const { lost = [] } = topology;
   const statuses = withoutLostIn(topology, all);
   if (lost.length === 0 || toTeach(topology, statuses).length > 0 || unteachableIn(statuses).length > 0) return [];
+  // Such a log-in would get the number of a lost player.
+  if ([...statuses.values()].some(({ staleLogIns = 0 }) => staleLogIns > 0)) return [];
   return strandedIn(topology, statuses).flatMap(({ group, silent, survivors: [first] }) => {
     if (first === undefined || silent.some(({ id }) => !lost.includes(id))) return [];
     return [{ group, node: first.node, lost: silent.map(({ id }) => id) }];
@@ -168,6 +170,11 @@ export function withoutLostIn({ lost = [], retired = [] }: Topology, statuses: S
 /** Nodes of an earlier release: they would go on hearing the lost ones, and do not report how much they have. */
 export function unteachableIn(statuses: Statuses): readonly string[] {
   return [...statuses].flatMap(([name, { replaced }]) => (replaced === undefined ? [name] : []));
+}
+
+/** Nodes of an earlier release: they can't learn that a loss ends all sessions. */
+export function keepingSessionsIn(statuses: Statuses): readonly string[] {
+  return [...statuses].flatMap(([name, { staleLogIns }]) => (staleLogIns === undefined ? [name] : []));
 }
 
 /**

@@ -5,8 +5,9 @@
 import type { NodeId } from '../base/id.ts';
 import { invariant } from '../base/errors.ts';
 import { majority } from '../base/quorum.ts';
+import { rewindByLoss } from '../services/topology/rewind.ts';
 import type { NodePlan, Topology } from '../services/topology/topology.ts';
-import { type StrandedGroup, strandedIn, unteachableIn, withoutLostIn } from './awaited-members.ts';
+import { type StrandedGroup, keepingSessionsIn, strandedIn, withoutLostIn } from './awaited-members.ts';
 import { type ChangeableWorld, type ChangeResult, pauseIn } from './changeable-world.ts';
 import type { NodeView, RegionView, WorldView } from './view.ts';
 import { pauseUntil } from './waits.ts';
@@ -78,7 +79,7 @@ function lossOf({ region, copies, heard }: RegionView, node: string): string {
 }
 
 /** A machine learns of it within a second, its nodes a second later. An operator is answered within 15 s. */
-const RESCUE_MS_MAX = 12_000;
+const RESCUE_MS_MAX = 13_000;
 
 /** What a log had before its first command bears no time of day. */
 const FIRST_MS = 1_000_000_000_000;
@@ -117,7 +118,7 @@ async function rescue(world: ChangeableWorld, { group, node, acceptLoss }: Rescu
     );
   if (wanted === undefined)
     return refused(`A majority of ${group} answers: it elects a leader in a moment, and nothing needs to be lost.`);
-  const hindrance = olderHindrance(unteachableIn(statuses)) ?? rescueHindrance(wanted, nodes, node);
+  const hindrance = olderHindrance(keepingSessionsIn(statuses)) ?? rescueHindrance(wanted, nodes, node);
   if (hindrance !== undefined) return refused(hindrance);
   // Whoever is lost is lost to all groups.
   const lost = wanted.silent;
@@ -140,6 +141,7 @@ async function goOnWithout(
     withLost(
       topology,
       gone.map(({ id }) => id),
+      world.clock.wallMs(),
     ),
   );
   const rescued = concerned.filter(({ survivors }) => survivors.length > 0).map(({ group }) => group);
@@ -160,9 +162,11 @@ async function goOnWithout(
 }
 
 /** The topology of a world that goes on without these nodes. */
-export function withLost(topology: Topology, ids: readonly NodeId[]): Topology {
+export function withLost(topology: Topology, ids: readonly NodeId[], nowMs: number): Topology {
   const { lost = [] } = topology;
-  return { ...topology, lost: [...lost, ...ids.filter((id) => !lost.includes(id))] };
+  const more = ids.filter((id) => !lost.includes(id));
+  if (more.length === 0) return topology;
+  return { ...topology, lost: [...lost, ...more], rewind: rewindByLoss(topology.rewind, nowMs) };
 }
 
 function rescueHindrance(
@@ -189,7 +193,7 @@ function rescueHindrance(
 function olderHindrance(older: readonly string[]): string | undefined {
   if (older.length === 0) return undefined;
   const [names, run] = [older.join(', '), older.length === 1 ? 'runs' : 'run'];
-  return `${names} ${run} an earlier release, which would let lost nodes in again: upgrade the machine first.`;
+  return `${names} ${run} an earlier release, which would let lost nodes or old sessions in again: upgrade the machine first.`;
 }
 
 /** What brings a node back that is not gone. */

@@ -238,6 +238,7 @@ export class Run {
       withLost(
         this.#world.topology,
         lost.map(({ id }) => id),
+        this.#doors.clock.wallMs(),
       ),
     );
     this.#show.event(`the world continues without ${names.join(' and ')}. Data that only they had is lost`);

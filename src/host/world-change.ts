@@ -6,7 +6,8 @@
 import { StartError } from '../adapters/node/start-error.ts';
 import { withOwnFeatures } from '../services/topology/own-features.ts';
 import type { GroupPlan, RegionPlan, Topology } from '../services/topology/topology.ts';
-import { foundingVersions, standsOn, stockFeatures } from '../world/catalogue.ts';
+import { formerFeatures, foundingVersions, isOwnFeature, standsOn, stockFeatures } from '../world/catalogue.ts';
+import { isHandedOver } from '../world/handed-over.ts';
 import { areSameVersions, type FeatureVersions, isDescribed, versionOfFeature } from '../world/feature-versions.ts';
 import { isConvergent } from '../world/convergent/feature.ts';
 import type { Feature } from '../world/feature.ts';
@@ -73,14 +74,20 @@ class Change {
     this.#file = file;
     // One that makes way for a studio's, which may be older.
     const isStudios = (name: string): boolean =>
-      Object.hasOwn(world.own?.versions ?? {}, name) || file?.features.some((feature) => feature.name === name) === true;
-    this.#stock = stock.filter((feature) => !(isConvergent(feature) ? [feature.name, ...feature.needs] : standsOn(feature)).some(isStudios));
+      Object.hasOwn(world.own?.versions ?? {}, name) ||
+      file?.features.some((feature) => feature.name === name) === true;
+    this.#stock = stock.filter(
+      (feature) => !(isConvergent(feature) ? [feature.name, ...feature.needs] : standsOn(feature)).some(isStudios),
+    );
     const named = (plans: readonly { readonly features: readonly string[] }[]): readonly string[] =>
       plans.flatMap(({ features }) => features);
     const grouped = named(world.topology.groups);
     // What is everywhere stands in both, and is linearizable.
     const regional = named(world.topology.regions).filter((name) => !grouped.includes(name));
-    this.#before = new Map([...grouped.map((name) => [name, 'linearizable'] as const), ...regional.map((name) => [name, 'regional'] as const)]);
+    this.#before = new Map([
+      ...grouped.map((name) => [name, 'linearizable'] as const),
+      ...regional.map((name) => [name, 'regional'] as const),
+    ]);
   }
 
   losses(): readonly string[] {
@@ -112,12 +119,13 @@ class Change {
     const kept = <Plan extends GroupPlan | RegionPlan>(plan: Plan): Plan => ({
       ...plan,
       began: plan.began ?? this.#beganWith(plan),
-      features: plan.features
-        .filter((name) => !this.#gone.includes(name))
-        .map((name) => renamed.get(name) ?? name),
+      features: plan.features.filter((name) => !this.#gone.includes(name)).map((name) => renamed.get(name) ?? name),
     });
     const moved = { ...topology, groups: topology.groups.map(kept), regions: topology.regions.map(kept) };
-    return withOwnFeatures(moved, this.#today.filter((feature) => this.#isIn(feature)));
+    return withOwnFeatures(
+      moved,
+      this.#today.filter((feature) => this.#isIn(feature)),
+    );
   }
 
   /** Of that topology: which have other features than they had, or the same by other rules. */
@@ -128,9 +136,14 @@ class Change {
       const featureVersions = this.#today
         .filter((feature) => features.includes(feature.name))
         .map((feature) => versionOfFeature(feature, this.#isOwn(feature.name) ? this.#file?.digest : ''));
-      return { name, featureVersions: featureVersions.toSorted((a, b) => features.indexOf(a.name) - features.indexOf(b.name)) };
+      return {
+        name,
+        featureVersions: featureVersions.toSorted((a, b) => features.indexOf(a.name) - features.indexOf(b.name)),
+      };
     });
-    return after.filter(({ featureVersions }, place) => !areSameVersions(featureVersions, before[place] ?? [])).map(({ name }) => name);
+    return after
+      .filter(({ featureVersions }, place) => !areSameVersions(featureVersions, before[place] ?? []))
+      .map(({ name }) => name);
   }
 
   /**
@@ -154,7 +167,8 @@ class Change {
 
   get #gone(): readonly string[] {
     const { features = [], retired = [] } = this.#file ?? {};
-    const isUnnamed = (name: string): boolean => this.#file !== undefined && isOfOurs(name) && !features.some((each) => each.name === name);
+    const isUnnamed = (name: string): boolean =>
+      this.#file !== undefined && isOfOurs(name) && !features.some((each) => each.name === name);
     return [...this.#before.keys()].filter((name) => retired.includes(name) || isUnnamed(name));
   }
 
@@ -253,12 +267,18 @@ class Change {
       const cure = this.#isOwn(name) ? `put version ${from} back` : 'start it with a newer BlueMarble';
       return [`"${name}" is at version ${from} ${there} and at ${version} ${here}: ${cure}.`];
     }
-    if (from === version || migrate?.[from] !== undefined) return [];
+    if (from === version || migrate?.[from] !== undefined || takesRowsOver(feature, from)) return [];
     return [
       `"${name}" is at version ${from} ${there} and at ${version} ${here}: add migrate[${from}], which makes ` +
         `today's state out of that of version ${from}.`,
     ];
   }
+}
+
+/** Whether a stock feature gets the rows of its former version in memory, and so needs no migration. */
+function takesRowsOver(feature: Feature, from: number): boolean {
+  const former = formerFeatures.find(({ name, version }) => name === feature.name && version === from);
+  return former !== undefined && !isOwnFeature(feature) && isHandedOver(former, feature);
 }
 
 /** What `world()` adds for features that hear of players, say: no author names it. */

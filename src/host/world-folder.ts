@@ -5,13 +5,7 @@
 // reads it), `world.key`, the control socket, and one folder for each node.
 // A folder that is not ours is never written to; one that a newer BlueMarble made is left alone.
 import { holderOf, ownerOf } from '../adapters/node/data-folder.ts';
-import {
-  makeFolder,
-  namesIn,
-  publishJson,
-  readJson,
-  setAside,
-} from '../adapters/node/process-files.ts';
+import { makeFolder, namesIn, publishJson, readJson, setAside } from '../adapters/node/process-files.ts';
 import { StartError } from '../adapters/node/start-error.ts';
 import { InvalidInputError } from '../base/errors.ts';
 import type { Entropy } from '../runtime/ports.ts';
@@ -21,7 +15,16 @@ import { withShards } from '../services/topology/shards.ts';
 import { validateTopology } from '../services/topology/topology-rules.ts';
 import { worldFeatures } from '../world/catalogue.ts';
 import { asGrown, asNew, movedBy, type OwnTopology } from './topology-file.ts';
-import { codeFolder, FORMER_MAX, isCodeKept, keepCode, keptDigests, type PublishedCode, remembered, todaysStock } from './kept-code.ts';
+import {
+  codeFolder,
+  FORMER_MAX,
+  isCodeKept,
+  keepCode,
+  keptDigests,
+  type PublishedCode,
+  remembered,
+  todaysStock,
+} from './kept-code.ts';
 import { orRefuse } from './refusals.ts';
 import { changeBy, type OwnFeatures } from './world-change.ts';
 import type { WorldFile } from './world-file.ts';
@@ -29,7 +32,7 @@ import type { WorldFile } from './world-file.ts';
 export const TOPOLOGY_FILE = 'topology.json';
 export const KEY_FILE = 'world.key';
 export const BASE_PORT = 7400;
-const WORLD_FILE = 'world.json';
+export const WORLD_FILE = 'world.json';
 /** Hidden files are the system's; the others are what a start that was cut off may leave. */
 const LEFT_BY_A_START = /^\.|\.(?:draft|tmp)$|^control\.(?:sock|json)$|^topology\.json$|^code$|^certs$|^world\.key$/;
 /** Of a world whose logs have the rules that they began with: the first release reads it. */
@@ -108,7 +111,17 @@ export function planWorld(o: WorldWish): World {
  * Writes down what the world is, with the code of its features, so that nodes and later starts find it. Where
  * that is cut off the world is as it was, or as it is to be, and the next start tells a half from an edited one.
  */
-export function publishWorld({ folder, basePort, topology, own, stock, file: opened, here, published, inForce: known = [] }: World): void {
+export function publishWorld({
+  folder,
+  basePort,
+  topology,
+  own,
+  stock,
+  file: opened,
+  here,
+  published,
+  inForce: known = [],
+}: World): void {
   if (opened !== undefined) keepCode(folder, opened);
   const hasChanged = [...topology.groups, ...topology.regions].some(({ began }) => began !== undefined);
   const file = readJson(folder, WORLD_FILE);
@@ -136,7 +149,11 @@ export interface NodeWishes {
 }
 
 /** The words of the command that runs a node of the world. */
-export function nodeCommand(world: World, name: string, { letsOpenLinks, playersPort, trustProxy = [] }: NodeWishes = {}): readonly string[] {
+export function nodeCommand(
+  world: World,
+  name: string,
+  { letsOpenLinks, playersPort, trustProxy = [] }: NodeWishes = {},
+): readonly string[] {
   const { folder, own, here } = world;
   const words = ['--topology', `${folder}/${TOPOLOGY_FILE}`, '--name', name, '--data', `${folder}/${name}`];
   const apart = here === undefined ? [] : ['--apart'];
@@ -204,14 +221,11 @@ export function findWorld(folder: string, nodes: readonly string[] = []): World 
   if (file.kind === 'absent') {
     const strange = namesIn(folder).find((name) => !LEFT_BY_A_START.test(name) && !nodes.includes(name));
     if (strange === undefined) return undefined;
-    throw new StartError(
-      `The folder ${folder} holds "${strange}" and no world: choose another one with --data.`,
-    );
+    throw new StartError(`The folder ${folder} holds "${strange}" and no world: choose another one with --data.`);
   }
   if (file.kind === 'unreadable') {
     throw new StartError(
-      `${WORLD_FILE} in ${folder} can't be read (${file.cause}): restore it or choose another folder with ` +
-        '--data.',
+      `${WORLD_FILE} in ${folder} can't be read (${file.cause}): restore it or choose another folder with ` + '--data.',
     );
   }
   return parseWorld(folder, file.value);
@@ -291,7 +305,13 @@ function grownWorld(former: World, own: OwnTopology | undefined): World {
 
 function sharded(world: World, count: number | undefined): World {
   if (count === undefined) return world;
-  return { ...world, topology: orRefuse(() => withShards(world.topology, count), (why) => why) };
+  return {
+    ...world,
+    topology: orRefuse(
+      () => withShards(world.topology, count),
+      (why) => why,
+    ),
+  };
 }
 
 function moved(world: World, basePort: number): World {
@@ -302,14 +322,23 @@ function moved(world: World, basePort: number): World {
 function withEngines(world: World, wanted: WorldWish['engines']): World {
   if (wanted === undefined) return world;
   const engines = { ...world.topology.engines, ...wanted };
-  return { ...world, topology: orRefuse(() => parseTopology({ ...world.topology, engines }), (why) => `${why}.`) };
+  return {
+    ...world,
+    topology: orRefuse(
+      () => parseTopology({ ...world.topology, engines }),
+      (why) => `${why}.`,
+    ),
+  };
 }
 
 /** The logs of a new world are where it has a server for them. */
 function withLogsOutside(world: World): World {
   const { topology } = world;
   if (topology.engines?.log === undefined) return world;
-  return { ...world, topology: parseTopology({ ...topology, groups: topology.groups.map((group) => ({ ...group, log: 'etcd' })) }) };
+  return {
+    ...world,
+    topology: parseTopology({ ...topology, groups: topology.groups.map((group) => ({ ...group, log: 'etcd' })) }),
+  };
 }
 
 /** `publishWorld` writes the same topology into both files: another one is a person's, and not to be lost. */
@@ -334,9 +363,7 @@ function isTopology(value: unknown, topology: Topology): boolean {
 
 function parseWorld(folder: string, value: unknown): World {
   if (!isObject(value) || typeof value['format'] !== 'number') {
-    throw new StartError(
-      `${WORLD_FILE} in ${folder} is not one of ours: choose another folder with --data.`,
-    );
+    throw new StartError(`${WORLD_FILE} in ${folder} is not one of ours: choose another folder with --data.`);
   }
   if (value['format'] > CHANGED) {
     throw new StartError(
@@ -344,7 +371,8 @@ function parseWorld(folder: string, value: unknown): World {
         'start it with a newer BlueMarble.',
     );
   }
-  const damaged = (why: string): string => `${WORLD_FILE} in ${folder} is damaged: ${why}; restore it or choose another folder.`;
+  const damaged = (why: string): string =>
+    `${WORLD_FILE} in ${folder} is damaged: ${why}; restore it or choose another folder.`;
   return orRefuse((): World => {
     const topology = parseTopology(value['topology']);
     const basePort = typeof value['basePort'] === 'number' ? value['basePort'] : BASE_PORT;

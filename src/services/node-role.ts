@@ -164,6 +164,8 @@ export interface NodeRole {
   /** Costs a walk over all state that is held here, slice by slice. `fresh`: waits for a new count. */
   audit(fresh: boolean): Promise<readonly GroupAudit[]>;
   gateway(): GatewayStatus | undefined;
+  /** How many log-ins from before the latest loss still wait for their log. */
+  staleLogIns?(): number;
   spaces(): readonly SpaceStatus[];
   /** What a page that watches the world shows of the players here; global nodes have none. */
   share?(question: ShareQuestion): Share;

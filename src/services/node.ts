@@ -202,6 +202,7 @@ function statusOf(
     loopLateMsMax: o.lateness.read(),
     peersConnected: others.filter((other) => peers.connected(other)),
     replaced: ageOf(now),
+    staleLogIns: role.staleLogIns?.() ?? 0,
     groups: role.groups(),
     gateway: role.gateway(),
     spaces: role.spaces(),

@@ -47,38 +47,11 @@ import { type EngineWatch, watchEngine } from './watch-engine.ts';
 type IsLand = ReturnType<NodeSetting['doors']['loadLand']>;
 
 export function openRegionNode(setting: NodeSetting): NodeRole {
-  const {
-    topology,
-    features,
-    doors,
-    doors: { clock, logger, peers },
-  } = setting;
-  const sender = new BatchedSender(clock, peers);
-  const route = openRoute(setting, sender, (node) => appointments.isDoubted(node));
-  const events = openEvents(setting, route);
-  const copies = new RegionCopies(
-    setting,
-    events.events,
-    {},
-    spaceOf(
-      () => spaces,
-      (place) => isLand(place),
-    ),
-  );
-  const store = new Store(setting, { sender, route, sanctions: () => gateway.parts.sanctions.list });
-  const asked = { ask: (ask: Ask): void => (ask.group === STORE ? store : route).ask(ask) };
-  const calls = new GroupCalls({ route: asked, logger, topology, features, releases: setting.releases });
-  const isLand = groundOf(topology, doors.loadLand());
-  const spaces = openSpaces(setting, { sender, isLand, copies });
-  const { gateway, fromOutside, identities } = openGateway(setting, { asked, calls, spaces, store, isLand });
+  const { topology } = setting;
+  const { clock } = setting.doors;
+  const { route, events, copies, store, spaces, gateway, fromOutside, identities, appointments } = openParts(setting);
   /** Since a supervisor has asked. */
   let sharing: Sharing | undefined;
-  const appointments = openAppointments(setting, {
-    sender,
-    calls,
-    copies,
-    placed: placedFor(topology.regions, { route, spaces, gateway }),
-  });
   const reach = new Reach(route, topology.groups);
   const watches = [watchCache(setting), watchLogIns(setting, gateway), watchIdentities(setting, identities)];
   return {
@@ -101,7 +74,7 @@ export function openRegionNode(setting: NodeSetting): NodeRole {
     lost: (node) => [copies, store, appointments, route].forEach((part) => part.lost(node)),
     adopt() {
       route.adopt(routedLogs(setting.topology));
-      for (const part of [copies, store, appointments]) part.adopt(setting.topology);
+      for (const part of [copies, store, appointments, gateway]) part.adopt(setting.topology);
     },
     operated: (message) => copies.operated(message),
     isReady: () => reach.isDone && copies.areRestored,
@@ -121,6 +94,45 @@ export function openRegionNode(setting: NodeSetting): NodeRole {
       for (const part of [appointments, gateway, spaces, events, copies, store, ...watches, route]) part.stop();
     },
   };
+}
+
+interface RegionParts extends ReturnType<typeof openGateway> {
+  readonly route: Route;
+  readonly events: ReturnType<typeof openEvents>;
+  readonly copies: RegionCopies;
+  readonly store: Store;
+  readonly spaces: Spaces;
+  readonly appointments: Appointments;
+}
+
+function openParts(setting: NodeSetting): RegionParts {
+  const { topology, features, doors } = setting;
+  const { clock, logger, peers } = doors;
+  const sender = new BatchedSender(clock, peers);
+  const route = openRoute(setting, sender, (node) => appointments.isDoubted(node));
+  const events = openEvents(setting, route);
+  const copies = new RegionCopies(
+    setting,
+    events.events,
+    {},
+    spaceOf(
+      () => spaces,
+      (place) => isLand(place),
+    ),
+  );
+  const store = new Store(setting, { sender, route, sanctions: () => gateway.parts.sanctions.list });
+  const asked = { ask: (ask: Ask): void => (ask.group === STORE ? store : route).ask(ask) };
+  const calls = new GroupCalls({ route: asked, logger, topology, features, releases: setting.releases });
+  const isLand = groundOf(topology, doors.loadLand());
+  const spaces = openSpaces(setting, { sender, isLand, copies });
+  const { gateway, fromOutside, identities } = openGateway(setting, { asked, calls, spaces, store, isLand });
+  const appointments = openAppointments(setting, {
+    sender,
+    calls,
+    copies,
+    placed: placedFor(topology.regions, { route, spaces, gateway }),
+  });
+  return { route, events, copies, store, spaces, gateway, fromOutside, identities, appointments };
 }
 
 /** What a log tells a player, or all in a region. */
@@ -151,10 +163,11 @@ export function spaceOf(spaces: () => Spaces, isLand: CopiedSpace['isLand']): Co
 function playedAt(
   setting: NodeSetting,
   gateway: Gateway,
-): Pick<NodeRole, 'players' | 'gateway' | 'outcomes' | 'hold' | 'become'> {
+): Pick<NodeRole, 'players' | 'gateway' | 'staleLogIns' | 'outcomes' | 'hold' | 'become'> {
   return {
     players: gateway,
     gateway: () => gateway.status(),
+    staleLogIns: () => gateway.parts.accounts.guard.staleLogIns,
     outcomes: () => gateway.outcomes(),
     hold: ({ features, logs }) => gateway.parts.calls.hold(withLogFeatures(setting.topology, logs), features),
     become() {
@@ -209,7 +222,8 @@ function openGateway(
   const cache = doors.cache ?? new MemoryCache(clock);
   const profiles = new Profiles({ cache, clock, calls, presences });
   const { identities, browser } = openIdentities(setting, cache);
-  const accounts = new Accounts({ cache, calls, secrets, clock, region: home, shards, identities });
+  const rewind = (): Topology['rewind'] => setting.topology.rewind;
+  const accounts = new Accounts({ cache, calls, secrets, clock, region: home, shards, identities, rewind });
   const standsIn = (player: PlayerId): string | undefined => presences.regionOf(player)?.name;
   const regional = new RegionCalls({ calls, self, regions, home, standsIn });
   const arrive: Store['arrive'] = (session, welcome) => store.arrive(session, welcome);

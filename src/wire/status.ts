@@ -212,6 +212,8 @@ export interface NodeStatus {
   readonly peersConnected: readonly NodeId[];
   /** Of how many replaced nodes it knows; absent in releases that learn of them only by starting again. */
   readonly replaced?: number | undefined;
+  /** Log-ins from before an accepted loss that still wait. Absent in releases whose sessions outlive a loss. */
+  readonly staleLogIns?: number | undefined;
   /** The digest of the studio's code that it has taken; absent in worlds without, and in earlier releases. */
   readonly code?: string | undefined;
   /** Where players alone are served; absent where they come by the port of operators, and in earlier releases. */

@@ -3,7 +3,7 @@
 // `services/topology` names them per group; `services/node` finds them here.
 import { isConvergent } from './convergent/feature.ts';
 import type { Feature } from './feature.ts';
-import { accounts } from './features/accounts.ts';
+import { accounts, accounts1 } from './features/accounts.ts';
 import { attendance } from './features/attendance.ts';
 import { auctions } from './features/auctions.ts';
 import { avatars } from './features/avatars.ts';
@@ -38,6 +38,7 @@ import { reports } from './features/reports.ts';
 import { rewards } from './features/rewards.ts';
 import { roster } from './features/roster.ts';
 import { sanctions } from './features/sanctions.ts';
+import { sessions } from './features/sessions.ts';
 import { spawns } from './features/spawns.ts';
 import { spoils } from './features/spoils.ts';
 import { staff } from './features/staff.ts';
@@ -55,6 +56,7 @@ export const stockFeatures: readonly Feature[] = [
   sanctions,
   moderation,
   proofs,
+  sessions,
   staff,
   looks,
   erasures,
@@ -142,7 +144,7 @@ export function isOwnFeature(feature: Pick<Feature, 'name'>): boolean {
 }
 
 /** Earlier versions of stock features: the logs of their time are replayed by them. */
-export const formerFeatures: readonly Feature[] = [names1 as Feature];
+export const formerFeatures: readonly Feature[] = [names1 as Feature, accounts1 as Feature];
 
 /** What stock features began with in 0.1.0. */
 export const firstVersions: Readonly<Record<string, number>> = {
@@ -158,7 +160,8 @@ const WITH_GUILDS: Readonly<Record<string, number>> = { ...firstVersions, names:
 
 /** By which versions a log of these features began, if nothing else says it: its features tell how old it is. */
 export function foundingVersions(features: readonly string[]): Readonly<Record<string, number>> {
-  return features.includes('guilds') ? WITH_GUILDS : firstVersions;
+  const versions = features.includes('guilds') ? WITH_GUILDS : firstVersions;
+  return features.includes('sessions') ? { ...versions, accounts: 2 } : versions;
 }
 
 /** Asked at each call. */

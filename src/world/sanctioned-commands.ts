@@ -13,8 +13,7 @@ export function refusalBySanctions(
   asked: Attempt,
   args: unknown,
 ): ReturnType<typeof barredBy> {
-  if (call.by !== 'player')
-    return hasEnded(list.of(asked.player), asked.session, asked.nowMs) ? rejected('session-expired') : undefined;
+  if (call.by !== 'player') return hasEnded(list, asked) ? rejected('session-expired') : undefined;
   const isExempt = call.forMuted === true || call.forBanned === true;
   const named = todaysName(asked.call, part.feature);
   return (

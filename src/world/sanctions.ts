@@ -9,8 +9,11 @@ import { formOf, type Schema } from '../wire/schema.ts';
 import { showsText } from '../wire/visible-text.ts';
 import type { Feature } from './feature.ts';
 
+/** Stands for the player in sanctions that concern all players: closed calls, and the end of all sessions. */
+export const EVERYBODY = 0;
+
 export interface SanctionList {
-  /** Those of a player, in force or not. Of player 0: closed calls. */
+  /** Those of a player or of `EVERYBODY`, in force or not. */
   of(player: number): readonly Sanction[];
   /** How many there are. */
   count(): number;
@@ -34,11 +37,11 @@ export function barredBy(
   { player, session, nowMs, call, forBanned }: Attempt,
 ): Refusal | undefined {
   const own = list.of(player);
-  if (hasEnded(own, session, nowMs)) return rejected('session-expired', SIGNED_OUT);
+  if (hasEnded(list, { player, session, nowMs })) return rejected('session-expired', SIGNED_OUT);
   const ban = forBanned === true ? undefined : inForce(own, 'ban', nowMs);
   if (ban !== undefined) return rejected('player-banned', ban.reason);
   const closed = list
-    .of(0)
+    .of(EVERYBODY)
     .find((each) => isInForce(each, nowMs) && (call === each.call || call.startsWith(`${each.call}.`)));
   return closed && rejected('call-closed', closed.reason);
 }
@@ -58,13 +61,13 @@ export function mutedBy(
 }
 
 /** Whether a session was ended before its time. */
-export function hasEnded(own: readonly Sanction[], session: number, nowMs: number): boolean {
-  return own.some(
-    (each) =>
-      isInForce(each, nowMs) &&
-      ((each.kind === 'signed-out' && sessionPlace(session) < each.session) ||
-        (each.kind === 'ended' && session === each.session)),
-  );
+export function hasEnded(list: Pick<SanctionList, 'of'>, { player, session, nowMs }: Omit<Attempt, 'call'>): boolean {
+  const ends = (each: Sanction): boolean =>
+    isInForce(each, nowMs) &&
+    ((each.kind === 'signed-out' && sessionPlace(session) < each.session) ||
+      (each.kind === 'ended' && session === each.session));
+  // Our own services ask as no player.
+  return player !== EVERYBODY && (list.of(player).some(ends) || list.of(EVERYBODY).some(ends));
 }
 
 export function inForce(own: readonly Sanction[], kind: SanctionKind, nowMs: number): Sanction | undefined {

@@ -26,12 +26,26 @@ type Logs = Readonly<Record<string, Log>>;
 
 function statusesOf(topology: Topology, logs: Logs): ReadonlyMap<string, NodeStatus> {
   const { groups, nodes } = topology;
-  return new Map(nodes.filter(({ name }) => logs[name] !== undefined).map(({ id, name }) => {
-    const { last, lastTerm = 1, decided = 0, role = 'follower' } = logs[name] ?? { last: 0 };
-    const held = groups.filter(({ members }) => members.includes(id));
-    const statuses = held.map(({ name: group }) => ({ group, last, lastTerm, decided, role, lastTimeMs: 1_700_000_000_000 }));
-    return [name, { node: id, groups: statuses, replaced: ageOf(topology) } as unknown as NodeStatus];
-  }));
+  return new Map(
+    nodes
+      .filter(({ name }) => logs[name] !== undefined)
+      .map(({ id, name }) => {
+        const { last, lastTerm = 1, decided = 0, role = 'follower' } = logs[name] ?? { last: 0 };
+        const held = groups.filter(({ members }) => members.includes(id));
+        const statuses = held.map(({ name: group }) => ({
+          group,
+          last,
+          lastTerm,
+          decided,
+          role,
+          lastTimeMs: 1_700_000_000_000,
+        }));
+        return [
+          name,
+          { node: id, groups: statuses, replaced: ageOf(topology), staleLogIns: 0 } as unknown as NodeStatus,
+        ];
+      }),
+  );
 }
 
 interface Told {
@@ -53,11 +67,16 @@ async function rescue(wish: Partial<Rescue>, reported: Told): Promise<ChangeResu
   const inHand = new InHand();
   const statusesNow = (): ReadonlyMap<string, NodeStatus> => {
     const statuses = [...statusesOf(topology, logs)];
-    return new Map(statuses.map(([name, status]) => [name, name === older ? { ...status, replaced: undefined } : status]));
+    return new Map(
+      statuses.map(([name, status]) => [name, name === older ? { ...status, staleLogIns: undefined } : status]),
+    );
   };
   const view = (): WorldView => {
     const statuses = statusesNow();
-    const nodes = topology.nodes.map(({ name }) => ({ name, condition: logs[name] ? 'up' : (conditions[name] ?? 'away') }));
+    const nodes = topology.nodes.map(({ name }) => ({
+      name,
+      condition: logs[name] ? 'up' : (conditions[name] ?? 'away'),
+    }));
     const led = new Map(takeOversIn(topology, statuses).map(({ group, node }) => [group, node]));
     const groups = topology.groups.map(({ name }) => ({ group: name, leader: led.get(name) }));
     return { nodes, groups } as unknown as WorldView;
@@ -75,7 +94,12 @@ async function rescue(wish: Partial<Rescue>, reported: Told): Promise<ChangeResu
     membersOf: () => undefined,
     nodeControl: () => undefined,
     adopt: () => assert.fail('nobody is replaced by it'),
-    home: { folder: '', world: () => ({ folder: '', basePort: 0, topology }), nodeControl: () => undefined, publish: (next) => void (topology = next) },
+    home: {
+      folder: '',
+      world: () => ({ folder: '', basePort: 0, topology }),
+      nodeControl: () => undefined,
+      publish: (next) => void (topology = next),
+    },
     event: () => {},
     inHand,
     isEnding: () => false,
@@ -88,10 +112,16 @@ const TWO_LEFT: Told = { logs: { 'global-4': { last: 80, decided: 85 }, 'global-
 test('it first says of each group how many members answer, whose log is the longest, and what is lost', async () => {
   const { done, text, topology } = await rescue({}, TWO_LEFT);
   assert.deepEqual([done, topology], [false, founded]);
-  assert.match(text, /^economy: 2 of 5 members answer; global-5 has all up to entry 90, made at 2023-11-14T22:13:20\.000Z$/m);
+  assert.match(
+    text,
+    /^economy: 2 of 5 members answer; global-5 has all up to entry 90, made at 2023-11-14T22:13:20\.000Z$/m,
+  );
   assert.match(text, /^auth: none of its 3 members answers: nothing is left of it, and only a backup brings it back$/m);
   assert.doesNotMatch(text, /guild/, 'it has a majority');
-  assert.match(text, /^Nothing is changed\. Bring global-1 or global-2 or global-3 back.*add --accept-loss: what only/m);
+  assert.match(
+    text,
+    /^Nothing is changed\. Bring global-1 or global-2 or global-3 back.*add --accept-loss: what only/m,
+  );
   const known = await rescue({}, { logs: { 'global-4': { last: 80, decided: 85 } } });
   assert.match(known.text, /entries 81 to 85 are lost/);
 });
@@ -99,6 +129,7 @@ test('it first says of each group how many members answer, whose log is the long
 test('with the loss accepted the topology says who is lost, and whoever has most leads', async () => {
   const { text, topology } = await rescue({ acceptLoss: true }, TWO_LEFT);
   assert.deepEqual(topology.lost, [1, 2, 3].map(nodeId));
+  assert.equal(topology.rewind?.cause, 'loss');
   assert.match(text, /^global-5 leads economy:/m);
   assert.match(text, /`bluemarble replace global-1`, `bluemarble replace global-2`/);
 });
@@ -116,12 +147,20 @@ test('nothing is given up while a majority answers, or while a silent node can b
   assert.match((await rescue({ acceptLoss: true }, { logs })).text, /^A majority of economy answers/);
   const led = { ...TWO_LEFT, conditions: { 'global-2': 'paused' } } as const;
   assert.match((await rescue({ acceptLoss: true }, led)).text, /global-2 is paused, and `bluemarble resume global-2`/);
-  assert.match((await rescue({ acceptLoss: true }, { logs: {} })).text, /^No member of economy answers.*only a backup helps/);
+  assert.match(
+    (await rescue({ acceptLoss: true }, { logs: {} })).text,
+    /^No member of economy answers.*only a backup helps/,
+  );
 });
 
 test('a group that lost a second member before the first one had a successor goes on, too', async () => {
   const { topology: before, id } = replaceNode(founded, nodeId(1));
-  const logs = { 'global-1': { last: 0, lastTerm: 0 }, 'global-3': { last: 90 }, 'global-4': { last: 9 }, 'global-5': { last: 9 } };
+  const logs = {
+    'global-1': { last: 0, lastTerm: 0 },
+    'global-3': { last: 90 },
+    'global-4': { last: 9 },
+    'global-5': { last: 9 },
+  };
   const first = await rescue({ group: 'auth' }, { logs, before });
   assert.match(first.text, /^auth: 1 of 3 members answers; global-3 has all up to entry 90/);
   const { text, topology } = await rescue({ group: 'auth', acceptLoss: true }, { logs, before });
@@ -139,7 +178,10 @@ test('nothing is given up while a node runs an earlier release, which would let 
 });
 
 test('of two machines that change the members at the same moment at most one does', async () => {
-  const { text, topology } = await rescue({ acceptLoss: true }, { ...TWO_LEFT, elsewhere: 'global-1 is being replaced from mars-2' });
+  const { text, topology } = await rescue(
+    { acceptLoss: true },
+    { ...TWO_LEFT, elsewhere: 'global-1 is being replaced from mars-2' },
+  );
   assert.match(text, /^global-1 is being replaced from mars-2: try again/);
   assert.equal(topology, founded);
 });
@@ -151,7 +193,10 @@ test('a lost node that runs again where nobody can tell it to stop keeps no surv
   const back = statuses.get('global-3') ?? assert.fail('it answers');
   for (const replaced of [0, undefined]) {
     const all = new Map([...statuses, ['global-3', { ...back, replaced }] as const]);
-    assert.deepEqual(takeOversIn(topology, all).map(({ group, node }) => `${group} ${node}`), ['economy global-4', 'world global-4']);
+    assert.deepEqual(
+      takeOversIn(topology, all).map(({ group, node }) => `${group} ${node}`),
+      ['economy global-4', 'world global-4'],
+    );
   }
 });
 
@@ -160,11 +205,20 @@ test('every supervisor chooses the same survivor, and nobody while another one i
   const chosen = (logs: Logs): readonly string[] => {
     return takeOversIn(topology, statusesOf(topology, logs)).map(({ group, node }) => `${group} ${node}`);
   };
-  assert.deepEqual(chosen({ 'global-4': { last: 90 }, 'global-5': { last: 90 } }), ['economy global-4', 'world global-4']);
+  assert.deepEqual(chosen({ 'global-4': { last: 90 }, 'global-5': { last: 90 } }), [
+    'economy global-4',
+    'world global-4',
+  ]);
   assert.deepEqual(chosen({ 'global-4': { last: 90 }, 'global-5': { last: 8, lastTerm: 2 } })[0], 'economy global-5');
   // What a disk has lost is gone already; what is left of it may be all that anybody has of a decision.
-  assert.deepEqual(chosen({ 'global-4': { last: 8 }, 'global-5': { last: 90, role: 'healing' } })[0], 'economy global-5');
-  assert.deepEqual(chosen({ 'global-4': { last: 90, role: 'healing' }, 'global-5': { last: 90 } })[0], 'economy global-5');
+  assert.deepEqual(
+    chosen({ 'global-4': { last: 8 }, 'global-5': { last: 90, role: 'healing' } })[0],
+    'economy global-5',
+  );
+  assert.deepEqual(
+    chosen({ 'global-4': { last: 90, role: 'healing' }, 'global-5': { last: 90 } })[0],
+    'economy global-5',
+  );
   assert.deepEqual(chosen({ 'global-4': { last: 90 } }), []);
   assert.deepEqual(chosen({ 'global-4': { last: 90, role: 'leader' }, 'global-5': { last: 8 } }), []);
   assert.deepEqual(takeOversIn(founded, statusesOf(founded, TWO_LEFT.logs)), [], 'nobody has accepted a loss');
@@ -172,5 +226,8 @@ test('every supervisor chooses the same survivor, and nobody while another one i
   assert.ok(first && second);
   const unaware = new Map([first, [second[0], { ...second[1], replaced: 0 }]]);
   assert.deepEqual(takeOversIn(topology, unaware), [], 'a node would still let in the lost ones');
-  assert.match(lostTroubles(topology)[0]?.text ?? '', /^auth, economy, world continue without it, .*`bluemarble replace global-1`/);
+  assert.match(
+    lostTroubles(topology)[0]?.text ?? '',
+    /^auth, economy, world continue without it, .*`bluemarble replace global-1`/,
+  );
 });

@@ -5,7 +5,9 @@
 // `test/released/README.md`.
 import assert from 'node:assert/strict';
 import type { AuditLine, Fact } from '../../src/wire/audit-log.ts';
-import { stockFeatures } from '../../src/world/catalogue.ts';
+import { stockFeatures as todaysFeatures } from '../../src/world/catalogue.ts';
+import type { Feature } from '../../src/world/feature.ts';
+import { accounts1 } from '../../src/world/features/accounts.ts';
 import { onlyThese } from '../../src/world/feature-versions.ts';
 import type { Surroundings } from '../../src/world/feature.ts';
 import { createVersionedMachine } from '../../src/world/group-machine.ts';
@@ -13,6 +15,8 @@ import type { StockCode } from '../released/former-code.ts';
 import { type Answer, AskedGroup, reasonOf, serviceCommand } from './asked-group.ts';
 import { NOWHERE } from './entry-context.ts';
 
+/** The logs of releases have the first version of `accounts`. */
+const stockFeatures = todaysFeatures.map((each) => (each.name === accounts1.name ? (accounts1 as Feature) : each));
 const TODAY: StockCode = { stockFeatures, onlyThese, createVersionedMachine };
 
 /** With what its audit log says. */
@@ -32,10 +36,12 @@ class AuditedLog extends AskedGroup {
   takeAuditLog(): { readonly moves: readonly unknown[]; readonly changed: readonly string[] } {
     const lines = this.#lines;
     this.#lines = [];
-    const changed = lines.flatMap(({ facts = [] }) => facts).map(({ of, key, row }) => {
-      this.things.set(`${of} ${key}`, row);
-      return `${of} ${key}`;
-    });
+    const changed = lines
+      .flatMap(({ facts = [] }) => facts)
+      .map(({ of, key, row }) => {
+        this.things.set(`${of} ${key}`, row);
+        return `${of} ${key}`;
+      });
     const moves = lines.filter((line) => line.moves.length > 0).map(({ facts: _facts, ...line }) => line);
     return { moves, changed };
   }
@@ -53,7 +59,12 @@ export class ComparedLogs {
   /** Each call with what it came to, and each push. */
   readonly seen: Set<string>;
 
-  constructor(o: { readonly former: StockCode; readonly features: readonly string[]; readonly seen: Set<string>; readonly here?: Surroundings }) {
+  constructor(o: {
+    readonly former: StockCode;
+    readonly features: readonly string[];
+    readonly seen: Set<string>;
+    readonly here?: Surroundings;
+  }) {
     const { former, features, here = NOWHERE } = o;
     this.seen = o.seen;
     this.today = new AuditedLog(TODAY, features, here);
@@ -79,7 +90,11 @@ export class ComparedLogs {
 
   /** `player` 0 is an operator. */
   look(player: number, call: string, args: unknown = null): void {
-    assert.deepEqual(this.today.query(player, call, args), this.#opened.query(player, call, args), `${call} after entry ${this.today.index}`);
+    assert.deepEqual(
+      this.today.query(player, call, args),
+      this.#opened.query(player, call, args),
+      `${call} after entry ${this.today.index}`,
+    );
   }
 
   /** What is looked up next is compared with what the release finds in today's bytes. */
@@ -98,7 +113,10 @@ export class ComparedLogs {
   }
 
   #apply(call: string, command: Uint8Array): Answer {
-    const [answer, before] = [this.today, this.#former].map((log) => log.answer(call, log.apply(command))) as [Answer, Answer];
+    const [answer, before] = [this.today, this.#former].map((log) => log.answer(call, log.apply(command))) as [
+      Answer,
+      Answer,
+    ];
     assert.deepEqual(answer, before, `entry ${this.today.index}: ${call}`);
     this.#mustBeAlike(call);
     this.seen.add(`${call} ${reasonOf(answer)}`);

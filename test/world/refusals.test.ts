@@ -10,6 +10,7 @@ import { stockFeatures } from '../../src/world/catalogue.ts';
 import type { Feature } from '../../src/world/feature.ts';
 import { CLAIM_GOLD, type Parcel } from '../../src/wire/land-calls.ts';
 import { auctions, LOTS_MAX } from '../../src/world/features/auctions.ts';
+import { JUMPS_MAX } from '../../src/world/features/account-numbers.ts';
 import { accounts, ACCOUNTS_MAX } from '../../src/world/features/accounts.ts';
 import { SAY_PACE } from '../../src/world/features/chat.ts';
 import { hunting, huntingFor } from '../../src/world/features/hunting.ts';
@@ -72,7 +73,10 @@ test('the reasons of calls and those of groups are different words', () => {
   const common: ReadonlySet<string> = new Set(groupRefusals);
   for (const { commands, queries } of stockFeatures) {
     for (const { refusals } of [...Object.values(commands), ...Object.values(queries)]) {
-      assert.deepEqual(refusals.filter((reason) => common.has(reason)), []);
+      assert.deepEqual(
+        refusals.filter((reason) => common.has(reason)),
+        [],
+      );
       assert.equal(new Set(refusals).size, refusals.length);
     }
   }
@@ -102,7 +106,12 @@ function refuseAuctions(seen: Seen): void {
   bid(buyer, lot, 9);
   bid(buyer, lot, 1_000_000);
   bid(buyer, lot, 10);
-  for (const [player, number] of [[seller, 0], [buyer, lot], [seller, lot], [seller, unsold]] as const) {
+  for (const [player, number] of [
+    [seller, 0],
+    [buyer, lot],
+    [seller, lot],
+    [seller, unsold],
+  ] as const) {
     seen.ask(player, 'auctions.cancel', { lot: number });
   }
   seen.query(buyer, 'auctions.lot', { lot });
@@ -158,7 +167,11 @@ function refuseMail(seen: Seen): void {
   seen.ask(taker, 'mail.take', { letter });
   seen.ask(taker, 'mail.return', { letter });
   seen.ask(taker, 'mail.return', { letter: other });
-  for (const [call, args] of [['mail.mine', null], ['mail.list', { after: 0 }]] as const) seen.query(taker, call, args);
+  for (const [call, args] of [
+    ['mail.mine', null],
+    ['mail.list', { after: 0 }],
+  ] as const)
+    seen.query(taker, call, args);
   for (let i = 0; i <= 100; i++) send(sender, taker);
   const ledger = new Ledger();
   const [from, to] = [ledger.open(playerId(1)), ledger.open(playerId(2))];
@@ -238,8 +251,14 @@ function refuseFreight(seen: Seen): void {
   const state = stash.create(new Map());
   const [stashes] = state.tables as readonly [Table];
   const other = item + 1;
-  stashes.insert({ player: 1, items: [item, other].map((each) => ({ item: each, kind: 'rope', passage: 1, isLeaving: false })) });
-  const send = (region: string, { item: sent = item, isLinked = true }: { item?: number; isLinked?: boolean } = {}): void =>
+  stashes.insert({
+    player: 1,
+    items: [item, other].map((each) => ({ item: each, kind: 'rope', passage: 1, isLeaving: false })),
+  });
+  const send = (
+    region: string,
+    { item: sent = item, isLinked = true }: { item?: number; isLinked?: boolean } = {},
+  ): void =>
     seen.apply(stash as Feature, 'send', { state, args: { item: sent, region, to: null }, player: 1, isLinked });
   send('asia', { item: 99 });
   send('atlantis');
@@ -291,9 +310,13 @@ function refuseAccounts(seen: Seen): void {
   seen.query(0, 'accounts.find', { text: 'ada', players: [1] });
   seen.query(0, 'accounts.named', { names: ['ada'] });
   seen.query(0, 'accounts.count');
+  seen.query(0, 'accounts.ranges', { from: 1 });
+  seen.serve('accounts.jumpNumbers', { rewind: 'first' });
   const state = accounts.create(new Map());
   Object.defineProperty(state.parts['accounts'], 'count', { value: ACCOUNTS_MAX });
   seen.apply(accounts as Feature, 'register', { state, args: ada });
+  Object.defineProperty(state.parts['jumps'], 'count', { value: JUMPS_MAX });
+  seen.apply(accounts as Feature, 'jumpNumbers', { state, args: { rewind: 'last' } });
 }
 
 function refuseNames(seen: Seen): void {
@@ -466,6 +489,10 @@ function refuseChat(seen: Seen): void {
 
 function refuseHunting(seen: Seen): void {
   for (const quarry of ['dragon', 'bear', 'bear']) seen.ask(1, 'hunting.hunt', { quarry });
-  seen.apply(huntingFor(0) as Feature, 'hunt', { state: hunting.create(new Map()), args: { quarry: 'boar' }, player: 1 });
+  seen.apply(huntingFor(0) as Feature, 'hunt', {
+    state: hunting.create(new Map()),
+    args: { quarry: 'boar' },
+    player: 1,
+  });
   seen.query(1, 'hunting.mine');
 }

@@ -18,6 +18,7 @@ import { inFencing, inService } from './regions.ts';
 import { inRenames } from './renames.ts';
 import { inRules } from './rules.ts';
 import { inLocks, inSagas } from './sagas.ts';
+import { inRewinds } from './rewinds.ts';
 import { inSanctions } from './sanctions.ts';
 import { betweenShards, inShards } from './shards.ts';
 import { inGhosts, inHandOver } from './space.ts';
@@ -39,7 +40,18 @@ export const plantedFaults: readonly SoughtFault[] = [
   ...sought('shards', betweenShards),
   ...sought('new-code', inRules),
   ...sought('stores', inSpread, inStores),
-  ...sought('steps', inSagas, inLocks, inStaffCalls, inStaffLimits, inSanctions, inOutcomes, inShards, inRenames),
+  ...sought(
+    'steps',
+    inSagas,
+    inLocks,
+    inStaffCalls,
+    inStaffLimits,
+    inSanctions,
+    inOutcomes,
+    inShards,
+    inRenames,
+    inRewinds,
+  ),
 ];
 
 function sought(worlds: Worlds, ...lists: readonly (readonly PlantedFault[])[]): readonly SoughtFault[] {

@@ -1,7 +1,14 @@
 // What a backup says of itself: `backup.json` in its folder, written last. Without it there is no backup.
 //
 // `take.ts` writes it, `bluemarble up --backup` begins worlds from it, and `bluemarble backup --check` compares it with the files.
-import { copySummed, digestOf, faultOfSummed, finishFolder, moveInto, type SummedFile } from '../../adapters/node/backup-files.ts';
+import {
+  copySummed,
+  digestOf,
+  faultOfSummed,
+  finishFolder,
+  moveInto,
+  type SummedFile,
+} from '../../adapters/node/backup-files.ts';
 import { formerIn, keepFormer } from '../../adapters/node/data-folder.ts';
 import { makeFolder, namesIn, publishJson, readJson, removeFolder } from '../../adapters/node/process-files.ts';
 import { StartError } from '../../adapters/node/start-error.ts';
@@ -10,6 +17,7 @@ import { majority } from '../../base/quorum.ts';
 import type { Topology } from '../../services/topology/topology.ts';
 import { FORMER_MAX, INCARNATION_BYTES, type KnownNode, knownNodes } from '../../wire/incarnation.ts';
 import { integer, list, object, type Schema, text } from '../../wire/schema.ts';
+import { noteRewind } from '../backup-rewind.ts';
 import { orRefuse } from '../refusals.ts';
 import { findWorld } from '../world-folder.ts';
 
@@ -52,8 +60,12 @@ export function readContents(folder: string): BackupContents {
   if (file.kind === 'absent') {
     throw new StartError(`${folder} is not a complete backup: it has no ${CONTENTS_FILE}, which is written last.`);
   }
-  if (file.kind === 'unreadable') throw new StartError(`${CONTENTS_FILE} in ${folder} can't be read (${file.cause}): take another backup.`);
-  return orRefuse(() => contents.parse(file.value, 'backup'), (why) => `${CONTENTS_FILE} in ${folder} can't be used: ${why}.`);
+  if (file.kind === 'unreadable')
+    throw new StartError(`${CONTENTS_FILE} in ${folder} can't be read (${file.cause}): take another backup.`);
+  return orRefuse(
+    () => contents.parse(file.value, 'backup'),
+    (why) => `${CONTENTS_FILE} in ${folder} can't be used: ${why}.`,
+  );
 }
 
 /** What is wrong with the files of a backup; empty when all are as they were written. */
@@ -75,13 +87,17 @@ export function whatLacks({ groups, nodes: plans, regions }: Topology, nodes: re
 }
 
 /** The exit code. Throws `StartError` for a folder that is no whole backup. */
-export function checkBackup(folder: string, { isJson, terminal }: { readonly isJson: boolean; readonly terminal: Terminal }): number {
+export function checkBackup(
+  folder: string,
+  { isJson, terminal }: { readonly isJson: boolean; readonly terminal: Terminal },
+): number {
   const contents = readContents(folder);
   const faults = faultsOf(folder, contents);
   const { files, ...rest } = contents;
   const takenAt = new Date(contents.takenAtMs).toISOString();
   if (isJson) terminal.print(`${JSON.stringify({ folder, ...rest, files: files.length, faults })}\n`);
-  else if (faults.length === 0) terminal.print(`${folder} is whole: ${contents.world} as it was at ${takenAt}, ${files.length} files\n`);
+  else if (faults.length === 0)
+    terminal.print(`${folder} is whole: ${contents.world} as it was at ${takenAt}, ${files.length} files\n`);
   else terminal.note(`${folder} is damaged: ${faults.join('; ')}. Keep another backup.\n`);
   return faults.length === 0 ? 0 : 1;
 }
@@ -117,7 +133,9 @@ export async function beginFromBackup({ backup, folder, only }: BeginWish): Prom
   const there = namesIn(folder);
   if (!there.includes(WHOLE)) {
     if (findWorld(folder) !== undefined) {
-      throw new StartError(`${folder} has a world already: leave --backup out to continue that world, or name a new folder with --data.`);
+      throw new StartError(
+        `${folder} has a world already: leave --backup out to continue that world, or name a new folder with --data.`,
+      );
     }
     const faults = faultsOf(backup, contents);
     if (faults.length > 0) throw new StartError(`${backup} is damaged, so no world was started: ${faults.join('; ')}.`);
@@ -127,7 +145,9 @@ export async function beginFromBackup({ backup, folder, only }: BeginWish): Prom
     const wanted = contents.files.filter(({ path }) => !others.includes(path.split('/')[0] ?? ''));
     for (const file of wanted) await copySummed(backup, `${folder}/${DRAFT}`, file);
     const former = contents.nodes.flatMap((name) => knownIn(`${backup}/${name}`)).map(({ incarnation }) => incarnation);
-    for (const name of contents.nodes.filter((each) => !others.includes(each))) renew(`${folder}/${DRAFT}/${name}`, contents, former);
+    for (const name of contents.nodes.filter((each) => !others.includes(each)))
+      renew(`${folder}/${DRAFT}/${name}`, contents, former);
+    noteRewind(`${folder}/${DRAFT}`, contents.takenAtMs);
     finishFolder(`${folder}/${DRAFT}`, `${folder}/${WHOLE}`);
   }
   moveInto(`${folder}/${WHOLE}`, folder, WORLD_FILE);

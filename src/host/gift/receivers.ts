@@ -6,6 +6,7 @@ import { readTextFile } from '../../adapters/node/process-files.ts';
 import { fromBase64Url } from '../../base/base64url.ts';
 import { DAY_MS, dayOf } from '../../wire/attendance-calls.ts';
 import { NAMED_MAX, playersIn } from '../../wire/player-sets.ts';
+import type { PlayerRange } from '../../world/features/account-numbers.ts';
 import type { Doors } from '../ask.ts';
 import { doneAsOperator } from '../calls.ts';
 import { plainText } from '../lines.ts';
@@ -23,10 +24,12 @@ export interface Receivers {
 
 /** A sentence for what can't be understood; `undefined` while the world doesn't answer, which was said then. */
 export async function receiversOf(to: string, world: World, doors: Doors): Promise<Receivers | string | undefined> {
-  const count = await doneAsOperator(world, { call: 'accounts.count', args: null }, doors);
-  if (count === undefined) return undefined;
-  const { players: all } = count.value as { readonly players: number };
-  if (to === 'all') return { players: Array.from({ length: all }, (_, place) => place + 1), words: 'everybody' };
+  const all = await allPlayers(world, doors);
+  if (all === undefined) return undefined;
+  if (to === 'all') {
+    const players = all.flatMap(({ first, count }) => Array.from({ length: count }, (_, place) => first + place));
+    return { players, words: 'everybody' };
+  }
   const day = dayMeant(to, doors.clock.wallMs());
   if (day !== undefined) return playersOn(day, world, doors);
   if (/^\s*(?:select|with)\s/i.test(to)) return selected(to, all, world);
@@ -36,6 +39,26 @@ export async function receiversOf(to: string, world: World, doors: Doors): Promi
   }
   const texts = playersInFile(text);
   return typeof texts === 'string' ? `${to}: ${texts}.` : named(texts, { all, file: to }, world, doors);
+}
+
+type AllPlayers = readonly PlayerRange[];
+
+async function allPlayers(world: World, doors: Doors): Promise<AllPlayers | undefined> {
+  const counted = await doneAsOperator(world, { call: 'accounts.count', args: null }, doors);
+  if (counted === undefined) return undefined;
+  const { players: count } = counted.value as { readonly players: number };
+  if (count === 0) return [];
+  // Earlier releases know no ranges. The numbers have a gap exactly if no player has the count as their number.
+  const last = await doneAsOperator(world, { call: 'accounts.find', args: { text: '', players: [count] } }, doors);
+  if (last === undefined) return undefined;
+  if ((last.value as readonly unknown[]).length > 0) return [{ first: 1, count }];
+  return (await doneAsOperator(world, { call: 'accounts.ranges', args: { from: 1 } }, doors))?.value as
+    | AllPlayers
+    | undefined;
+}
+
+function isAmong(all: AllPlayers, player: number): boolean {
+  return all.some(({ first, count }) => player >= first && player < first + count);
 }
 
 /** The number of a day, from `online yesterday`, `online today` or `online 2026-12-24`. */
@@ -64,7 +87,7 @@ async function playersOn(day: number, world: World, doors: Doors): Promise<Recei
 }
 
 /** The archive may be some moments behind the world. */
-async function selected(select: string, all: number, { folder, topology }: World): Promise<Receivers | string> {
+async function selected(select: string, all: AllPlayers, { folder, topology }: World): Promise<Receivers | string> {
   const address = topology.engines?.archive;
   if (address === undefined)
     return 'This world has no archive to query. Give it one with `bluemarble up --engine archive=sqlite:`.';
@@ -73,7 +96,7 @@ async function selected(select: string, all: number, { folder, topology }: World
     const answer = await archive.numbers(select);
     if (answer.kind !== 'done') return `The archive refused the query: ${answer.why}.`;
     const players = [...new Set(answer.value)].filter((player) => player !== 0);
-    const strange = players.find((player) => !Number.isSafeInteger(player) || player < 0 || player > all);
+    const strange = players.find((player) => !Number.isSafeInteger(player) || !isAmong(all, player));
     if (strange !== undefined)
       return `The first column of the query must have the numbers of players, and ${strange} is none. Write "select player from …".`;
     return { players, words: 'found by the query' };
@@ -89,7 +112,7 @@ interface Found {
 
 async function named(
   texts: readonly string[],
-  { all, file }: { readonly all: number; readonly file: string },
+  { all, file }: { readonly all: AllPlayers; readonly file: string },
   world: World,
   doors: Doors,
 ): Promise<Receivers | string | undefined> {
@@ -97,7 +120,7 @@ async function named(
   const names: string[] = [];
   for (const text of texts) {
     const number = Number(NUMBER.exec(text)?.[1] ?? 0);
-    if (number > 0) found.push({ text, players: number <= all ? [number] : [] });
+    if (number > 0) found.push({ text, players: isAmong(all, number) ? [number] : [] });
     else names.push(text);
   }
   for (let first = 0; first < names.length; first += NAMED_MAX) {

@@ -9,16 +9,15 @@ import type { GroupRefusal } from '../../wire/command.ts';
 import type { CommonRefusal } from '../../wire/player.ts';
 import { openSession } from '../../world/features/accounts.ts';
 import { openWithDevice } from '../../world/features/proofs.ts';
-import type { GroupCalls } from '../calls/group-calls.ts';
 import type { ShardCalls } from '../calls/shard-calls.ts';
-import { issueToken, readToken } from './token.ts';
+import { RewindGuard, type RewindGuardOptions } from './rewind-guard.ts';
+import { issueToken, readToken, readTokenSince, signingAfter, type TokenFacts } from './token.ts';
 
 /** Machines are upgraded within minutes. */
 const UPGRADING_RETRY_MS = 1_000;
 const UNKNOWN: GroupRefusal & CommonRefusal = 'unknown-call';
 
-export interface AccountLogOptions {
-  readonly calls: Pick<GroupCalls, 'find' | 'isInForce' | 'serve'>;
+export interface AccountLogOptions extends RewindGuardOptions {
   readonly secrets: Secrets;
   /** The gateway's own. */
   readonly region: string;
@@ -39,10 +38,12 @@ export interface ProvesIdentities {
 export type Opened = OpenedSession & { readonly isGuest?: boolean };
 
 export class AccountLog {
+  readonly guard: RewindGuard;
   readonly #o: AccountLogOptions;
 
   constructor(options: AccountLogOptions) {
     this.#o = options;
+    this.guard = new RewindGuard(options);
   }
 
   /** Worlds of the first releases have accounts alone, until their last node is upgraded. */
@@ -59,7 +60,7 @@ export class AccountLog {
   }
 
   ask<Args, Value>(name: string, shape: Shape<Args, Value>, args: Args): Promise<Outcome<Value>> {
-    return new Promise((settle) => this.#o.calls.serve(name, shape, args, settle));
+    return new Promise((settle) => this.guard.serve(name, shape, args, settle));
   }
 
   /** Logs a player in whom the gateway has checked. */
@@ -77,14 +78,21 @@ export class AccountLog {
   async withToken(opened: Outcome<Opened>, isRemembered = false): Promise<Outcome<LoggedIn>> {
     if (opened.kind !== 'done') return opened;
     const { player, session, expiresAtMs, isGuest = false } = opened.value;
+    // The world may accept a loss while the shard is looked up.
+    const secrets = signingAfter(this.#o.secrets, this.guard.rewind?.id);
     const shard = (await this.#o.shards?.homeOf(player)) ?? 0;
-    const token = issueToken(this.#o.secrets, { player, session, expiresAtMs, shard, isGuest });
+    const token = issueToken(secrets, { player, session, expiresAtMs, shard, isGuest });
     return { ...opened, value: { player, session, expiresAtMs, token, region: this.#o.region, isGuest, isRemembered } };
   }
 
-  /** The session of a token that this world made. */
+  /** What a token says that this world made since its latest rewind. */
+  factsIn(token: string): TokenFacts | undefined {
+    return readToken(signingAfter(this.#o.secrets, this.guard.rewind?.id), token);
+  }
+
+  /** The session of a token that players may still resume with. */
   read(token: string): LoggedIn | undefined {
-    const facts = readToken(this.#o.secrets, token);
+    const facts = readTokenSince(this.#o.secrets, token, this.guard.rewind);
     if (facts === undefined) return undefined;
     const { player, session, expiresAtMs, isGuest = false } = facts;
     return { player, session, expiresAtMs, token, region: this.#o.region, isGuest, isRemembered: false };

@@ -6,7 +6,7 @@
 import { ByteWriter, isEqual } from '../../base/bytes.ts';
 import { type Outcome, rejected } from '../../base/errors.ts';
 import type { Pace } from '../../base/pace.ts';
-import type { Cache, Clock } from '../../runtime/ports.ts';
+import type { Cache } from '../../runtime/ports.ts';
 import { readCode } from '../../wire/access-code.ts';
 import {
   type DeviceProof,
@@ -25,7 +25,8 @@ import { enterAsGuest, identify, logInByDevice, readAccount, useCode } from '../
 import { AccountLog, type AccountLogOptions, type ProvesIdentities } from './account-log.ts';
 import { type Caller, LogInLine, type Turn } from './log-in-line.ts';
 import { OwnAccount } from './own-account.ts';
-import { readToken, toBase64Url } from './token.ts';
+import type { RewindGuard } from './rewind-guard.ts';
+import { toBase64Url } from './token.ts';
 
 /** Passwords for one name, at whichever gateway: who guesses them does not get far by many links. */
 const GUESSES: Pace = { everyMs: 2_000, burst: 30 };
@@ -42,7 +43,6 @@ const NONCE_LENGTH_MIN = 16;
 
 export interface AccountsOptions extends AccountLogOptions {
   readonly cache: Cache;
-  readonly clock: Clock;
   /** Finds out who a player is at another service; absent where none can be asked. */
   readonly identities?: ProvesIdentities | undefined;
 }
@@ -90,6 +90,10 @@ export class Accounts {
     ]);
   }
 
+  get guard(): RewindGuard {
+    return this.#log.guard;
+  }
+
   /** How many players wait in line to be let in. */
   waiting(): number {
     return this.#line.count() + this.#quick.count();
@@ -98,7 +102,7 @@ export class Accounts {
   /** What an operator should know while many players wait to be let in; `undefined` while few do. */
   trouble(): string | undefined {
     const waiting = this.waiting();
-    if (waiting < LONG_LINE) return undefined;
+    if (waiting < LONG_LINE) return this.guard.trouble();
     return `${waiting} players wait in line to log in, and all get in one after another. More gateways, on cores of their own, shorten the wait`;
   }
 
@@ -114,7 +118,7 @@ export class Accounts {
 
   /** Where the session's commands about gold and items go; 0 for the log that has all or knows where the others are. */
   shardIn(token: string): number {
-    return readToken(this.#o.secrets, token)?.shard ?? 0;
+    return this.#log.factsIn(token)?.shard ?? 0;
   }
 
   async #register(who: LogIn, { nonce, caller, device }: Known): Promise<Outcome<LoggedIn>> {

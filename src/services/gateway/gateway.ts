@@ -12,6 +12,7 @@ import { enter } from '../../wire/position-calls.ts';
 import { CALLS_PUSH } from '../../wire/described-calls.ts';
 import { formatPush } from '../../wire/player.ts';
 import { SANCTIONS_PUSH } from '../../wire/sanction-calls.ts';
+import { EVERYBODY } from '../../world/sanctions.ts';
 import { MOVED_PUSH } from '../../world/shown-rows.ts';
 import type { GatewayStatus, OutcomeCounts } from '../../wire/status.ts';
 import { AnswerTimes } from './answer-times.ts';
@@ -36,13 +37,17 @@ export class Gateway implements PlayerListener, SessionGateway {
   readonly #appointed = new Map<string, AppointedRegion>();
   readonly #answers = new AnswerTimes();
   readonly #outcomes = { done: 0, rejected: 0, unavailable: 0, uncertain: 0 };
+  /** The rewind under which the players here have logged in. */
+  #rewind: string | undefined;
   #bytesIn = 0;
   #bytesOut = 0;
 
   constructor(parts: GatewayOptions) {
     this.parts = parts;
+    this.#rewind = parts.accounts.guard.rewind?.id;
     this.motionLimits = motionLimits(parts.presences.tickMsMin);
     parts.sanctions.onChanged = (players) => {
+      if (players.has(EVERYBODY)) for (const session of this.#players.values()) session.sanctioned();
       for (const player of players) {
         this.#players.get(playerId(player))?.sanctioned();
         // A ban was lifted while its player read the reason.
@@ -116,6 +121,17 @@ export class Gateway implements PlayerListener, SessionGateway {
     this.parts.profiles.start();
     this.parts.visits?.start();
     this.parts.sanctions.start();
+    this.parts.accounts.guard.start();
+  }
+
+  /** The topology is a later one. If the world has accepted a loss, all sessions end. */
+  adopt(): void {
+    const { guard } = this.parts.accounts;
+    if (guard.rewind?.id === this.#rewind) return;
+    this.#rewind = guard.rewind?.id;
+    guard.start();
+    // After `signed-out`, clients would ask for the password. After this they try their token, then log in again.
+    for (const session of this.#sessions.values()) session.close('node-leaving');
   }
 
   /** Closes every link: the players resume at another node. */
@@ -124,6 +140,7 @@ export class Gateway implements PlayerListener, SessionGateway {
     this.parts.visits?.stop();
     this.parts.live.stop();
     this.parts.sanctions.stop();
+    this.parts.accounts.guard.stop();
     for (const session of this.#sessions.values()) session.close('node-leaving');
   }
 

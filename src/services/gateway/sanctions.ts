@@ -79,14 +79,14 @@ export class Sanctions {
   /** Why the player's link ends, if it does. */
   closingOf({ player, session }: Player): CloseName | undefined {
     const [own, nowMs] = [this.#known.of(player), this.#o.clock.wallMs()];
-    if (hasEnded(own, session, nowMs)) return 'signed-out';
+    if (hasEnded(this.#known, { player, session, nowMs })) return 'signed-out';
     return inForce(own, 'ban', nowMs) === undefined ? undefined : 'banned';
   }
 
   /** Whether the session has ended, at its time or before it. */
   isOver({ player, session, expiresAtMs }: OpenedSession): boolean {
     const nowMs = this.#o.clock.wallMs();
-    return expiresAtMs <= nowMs || hasEnded(this.#known.of(player), session, nowMs);
+    return expiresAtMs <= nowMs || hasEnded(this.#known, { player, session, nowMs });
   }
 
   isBanned(player: number): boolean {
@@ -97,7 +97,7 @@ export class Sanctions {
   resumed(outcome: Outcome<LoggedIn>): Outcome<LoggedIn> {
     if (outcome.kind !== 'done') return outcome;
     const { player, session } = outcome.value;
-    return hasEnded(this.#known.of(player), session, this.#o.clock.wallMs())
+    return hasEnded(this.#known, { player, session, nowMs: this.#o.clock.wallMs() })
       ? rejected('token-expired', SIGNED_OUT)
       : outcome;
   }

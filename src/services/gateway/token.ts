@@ -7,15 +7,21 @@ import { ByteReader, ByteWriter } from '../../base/bytes.ts';
 import { InvalidInputError } from '../../base/errors.ts';
 import type { Secrets } from '../../runtime/ports.ts';
 import type { OpenedSession } from '../../wire/calls.ts';
+import { SESSION_OPEN_MS } from '../../world/features/accounts.ts';
+import type { Rewind } from '../topology/rewind.ts';
 
 const TOKEN_VERSION = 1;
 /** With the shard of the economy in which the player lived at log-in. */
 const SHARD_VERSION = 2;
 /** The same, of a guest. Between them are other texts that are signed with the same key. */
 const GUEST_VERSION = 7;
+/** Stands before the facts when the tag is computed, in a world that was rewound. */
+const AFTER_REWIND = 17;
 const FACTS_BYTES_MAX = 64;
 
 export { toBase64Url };
+
+type Signer = Pick<Secrets, 'sign' | 'verify'>;
 
 /** A session, and the log that all its commands about gold and items are asked of, where there are several. */
 export interface TokenFacts extends OpenedSession {
@@ -23,7 +29,7 @@ export interface TokenFacts extends OpenedSession {
   readonly isGuest?: boolean;
 }
 
-export function issueToken(secrets: Secrets, { shard = 0, isGuest = false, ...session }: TokenFacts): string {
+export function issueToken(secrets: Signer, { shard = 0, isGuest = false, ...session }: TokenFacts): string {
   const writer = new ByteWriter(FACTS_BYTES_MAX)
     .u8(isGuest ? GUEST_VERSION : shard === 0 ? TOKEN_VERSION : SHARD_VERSION)
     .varint(session.player)
@@ -33,18 +39,36 @@ export function issueToken(secrets: Secrets, { shard = 0, isGuest = false, ...se
 }
 
 /** `undefined` for any text that `issueToken` did not make with this world's key. */
-export function readToken(secrets: Secrets, token: string): TokenFacts | undefined {
+export function readToken(secrets: Signer, token: string): TokenFacts | undefined {
   const facts = unseal(secrets, token);
   return facts === undefined ? undefined : readFacts(facts);
 }
 
+/**
+ * Returns secrets whose tags are valid for one rewind alone, so that a restore ends all tokens. A world that was never
+ * rewound signs as earlier releases did.
+ */
+export function signingAfter(secrets: Signer, rewind: string | undefined): Signer {
+  if (rewind === undefined) return secrets;
+  const bound = (facts: Uint8Array): Uint8Array => new ByteWriter().u8(AFTER_REWIND).text(rewind).raw(facts).finish();
+  return { sign: (facts) => secrets.sign(bound(facts)), verify: (facts, tag) => secrets.verify(bound(facts), tag) };
+}
+
+/** As `readToken`, and `undefined` also for a token from before the rewind. */
+export function readTokenSince(secrets: Signer, token: string, rewind: Rewind | undefined): TokenFacts | undefined {
+  const facts = readToken(signingAfter(secrets, rewind?.id), token);
+  if (facts === undefined || rewind?.cause !== 'backup') return facts;
+  // An earlier restore of the same backup has signed alike, so only the time tells its tokens apart.
+  return facts.expiresAtMs - SESSION_OPEN_MS < rewind.atMs ? undefined : facts;
+}
+
 /** Text that only this world can have made; the first byte of the facts says what it is. */
-export function seal(secrets: Secrets, facts: Uint8Array): string {
+export function seal(secrets: Signer, facts: Uint8Array): string {
   return toBase64Url(new ByteWriter().bytes(facts).raw(secrets.sign(facts)).finish());
 }
 
 /** `undefined` for any text that `seal` did not make with this world's key. */
-export function unseal(secrets: Secrets, text: string, bytesMax: number = FACTS_BYTES_MAX): Uint8Array | undefined {
+export function unseal(secrets: Signer, text: string, bytesMax: number = FACTS_BYTES_MAX): Uint8Array | undefined {
   try {
     const reader = new ByteReader(fromBase64Url(text));
     const facts = reader.bytes(bytesMax);
@@ -64,7 +88,8 @@ function readFacts(bytes: Uint8Array): TokenFacts | undefined {
     session: reader.varint(),
     expiresAtMs: reader.varint(),
   };
-  const facts = version === TOKEN_VERSION ? session : { ...session, shard: reader.varint(), isGuest: version === GUEST_VERSION };
+  const facts =
+    version === TOKEN_VERSION ? session : { ...session, shard: reader.varint(), isGuest: version === GUEST_VERSION };
   reader.end();
   return facts;
 }

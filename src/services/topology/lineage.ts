@@ -5,6 +5,7 @@
 // each studio's file put into the logs is no matter of this: machines are upgraded one after the other.
 import { InvalidInputError } from '../../base/errors.ts';
 import type { NodeId } from '../../base/id.ts';
+import { laterRewind } from './rewind.ts';
 import {
   type GroupPlan,
   type LogFeatures,
@@ -36,7 +37,7 @@ export function lineageOf(one: Topology, other: Topology): Lineage {
   return { kind: added.length > 0 ? 'later' : 'earlier' };
 }
 
-/** The topology with what the logs of the same world have in `before`, and began with. */
+/** The topology with what the logs of the same world have in `before`, and began with. It keeps the later rewind. */
 export function withHistory(topology: Topology, before: Topology): Topology {
   const known = [...before.groups, ...before.regions];
   const old = <Plan extends GroupPlan | RegionPlan>(plan: Plan): Plan => {
@@ -44,7 +45,9 @@ export function withHistory(topology: Topology, before: Topology): Topology {
     const { features = plan.features, began } = known.find(({ number }) => number === plan.number) ?? plan;
     return { ...rest, features, ...(began === undefined ? {} : { began }) } as Plan;
   };
-  return { ...topology, groups: topology.groups.map(old), regions: topology.regions.map(old) };
+  const rewind = laterRewind(before.rewind, topology.rewind);
+  const logs = { groups: topology.groups.map(old), regions: topology.regions.map(old) };
+  return { ...topology, ...logs, ...(rewind === undefined ? {} : { rewind }) };
 }
 
 /** The nodes of the earlier one whose ids are retired in the later one. */

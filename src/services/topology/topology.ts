@@ -8,9 +8,10 @@ import { type NodeId, nodeId } from '../../base/id.ts';
 import { stated } from '../../base/json-text.ts';
 import { COPY_DEFAULTS } from '../../protocols/primary/state.ts';
 import type { Foundation } from '../../wire/placement.ts';
-import { integer, list, object, oneOf, type Schema, text } from '../../wire/schema.ts';
+import { integer, list, nullable, object, oneOf, type Schema, text } from '../../wire/schema.ts';
 import { type FeatureVersions, featureVersions } from '../../world/feature-versions.ts';
 import { type Engines, engines } from './engines.ts';
+import { type Rewind, rewind } from './rewind.ts';
 import { SIGHT_METRES_MAX, SIGHT_METRES_MIN } from '../../world/space/cells.ts';
 import { DEFAULT_SIGHT_METRES, DEFAULT_TICK_MS } from '../../world/space/region.ts';
 
@@ -116,6 +117,8 @@ export interface Topology {
   readonly retired?: readonly NodeId[];
   /** Ids of members that the world goes on without, by `promote --accept-loss`. Nobody hears them any more. */
   readonly lost?: readonly NodeId[];
+  /** When the world last began from a backup or accepted a loss. Earlier releases can't read a topology with it. */
+  readonly rewind?: Rewind;
   readonly engines?: Engines;
   /** Where the supervisor of each machine hears the others, if there are several machines; 7399 by default. */
   readonly operatorPort?: number;
@@ -197,7 +200,7 @@ const reads: Schema<NonNullable<GroupPlan['reads']>> = oneOf(['leader', 'any']);
 const keptBy: Schema<NonNullable<GroupPlan['log']>> = oneOf(['embedded', 'etcd']);
 const ground: Schema<NonNullable<RegionPlan['ground']>> = oneOf(['land', 'everywhere']);
 const meridian = integer(-HALF_GLOBE, HALF_GLOBE);
-const topology: Schema<Topology> = object({
+const topology: Schema<Omit<Topology, 'rewind'> & { readonly rewind: Rewind | null }> = object({
   world: name,
   nodes: list(
     object({
@@ -243,20 +246,28 @@ const topology: Schema<Topology> = object({
   lagEntriesMax: integer(LAG_ENTRIES_MIN, LAG_ENTRIES_MAX),
   retired: list(node, RETIRED_MAX),
   lost: list(node, RETIRED_MAX),
+  rewind: nullable(rewind),
   engines,
   operatorPort: port,
 });
 
 /** A topology out of JSON from outside; throws `InvalidInputError` that names the wrong field. */
 export function parseTopology(input: unknown): Topology {
-  const { engines: named, operatorPort, lost = [], ...parsed } = topology.parse(filled(input), 'topology');
+  const {
+    engines: named,
+    operatorPort,
+    lost = [],
+    rewind: last,
+    ...parsed
+  } = topology.parse(filled(input), 'topology');
   const used = named !== undefined && Object.keys(named).length > 0 ? { engines: named } : {};
   const heard = operatorPort === undefined || operatorPort === OPERATOR_PORT ? {} : { operatorPort };
   const plans = {
     groups: parsed.groups.map(unmoved).map(unchanged),
     regions: parsed.regions.map(onLand).map(unchanged),
   };
-  return { ...parsed, ...plans, ...used, ...heard, ...(lost.length === 0 ? {} : { lost }) };
+  const past = { ...(lost.length === 0 ? {} : { lost }), ...(last === null ? {} : { rewind: last }) };
+  return { ...parsed, ...plans, ...used, ...heard, ...past };
 }
 
 /** What never changed is not mentioned: an older release then reads the topology too. */

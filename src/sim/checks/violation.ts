@@ -23,6 +23,7 @@
  * - `STAFF` a call by staff is made twice, not at all, or before a second person has confirmed it.
  * - `ABUSE` staff take more than there is, or act without a reason, as a player, on their own player, above their role, or alone beyond a limit.
  * - `SANCTION` a log accepts what it knows to be forbidden, or never learns of it.
+ * - `IDENTITY` after a restore or a loss, a number of a player or session is given out again, or an old token works.
  * - `STAY` a player is had by a region under what his gateway did not give it, under less than before, or
  *   after the end of it; or is let go before another one has him. `SPEED` he is had where he can't have
  *   gone since he last leapt, or is put back as too fast and was not, where nothing is wrong.
@@ -76,6 +77,7 @@ export type Invariant =
   | 'STAFF'
   | 'ABUSE'
   | 'SANCTION'
+  | 'IDENTITY'
   | 'LOOK'
   | 'TAKEN'
   | 'LEG'

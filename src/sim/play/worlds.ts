@@ -46,7 +46,26 @@ export interface WorldUnderTest {
 /** Things and creatures need players who walk, and nobody does in these worlds. */
 export const IN_SPACE: readonly string[] = ['wilds', 'forges', 'spoils', 'spawns', 'avatars'];
 /** Worlds without people who act on players: recorded seeds replay only in the logs that they had. */
-export const OF_STAFF: readonly string[] = ['sanctions', 'moderation', 'staff', 'cases', 'reports', 'proofs', 'undo', 'gifts', 'attendance', 'looks', 'holdings-staff', 'mail-staff', 'land-staff', 'names-staff', 'erasures', 'erased', 'succession'];
+export const OF_STAFF: readonly string[] = [
+  'sanctions',
+  'moderation',
+  'staff',
+  'cases',
+  'reports',
+  'proofs',
+  'sessions',
+  'undo',
+  'gifts',
+  'attendance',
+  'looks',
+  'holdings-staff',
+  'mail-staff',
+  'land-staff',
+  'names-staff',
+  'erasures',
+  'erased',
+  'succession',
+];
 
 const CHANGELESS = { studio: undefined, later: [], codeChanges: 'never', stores: 'never', hasMarkets: false } as const;
 const FIRST: Topology = seedTopology({ world: 'simulated' });
@@ -68,11 +87,20 @@ export const stockWorld: WorldUnderTest = {
 };
 
 /** The stock world with things and creatures: for players who walk. */
-export const wildWorld: WorldUnderTest = { ...stockWorld, ...CHANGELESS, topology: simulated(withAllFeatures(FIRST, []), [SHARDS]), hasOwnMint: true };
+export const wildWorld: WorldUnderTest = {
+  ...stockWorld,
+  ...CHANGELESS,
+  topology: simulated(withAllFeatures(FIRST, []), [SHARDS]),
+  hasOwnMint: true,
+};
 
 /** The stock world, whose players live in so many logs. */
 export function shardedWorld(shards: number): WorldUnderTest {
-  return { ...stockWorld, ...CHANGELESS, topology: withShards(simulated(withAllFeatures(FIRST, []), IN_SPACE), shards) };
+  return {
+    ...stockWorld,
+    ...CHANGELESS,
+    topology: withShards(simulated(withAllFeatures(FIRST, []), IN_SPACE), shards),
+  };
 }
 
 /**
@@ -80,18 +108,18 @@ export function shardedWorld(shards: number): WorldUnderTest {
  * its players do, `topology` where they stand, unless that is where a new world has them. Throws `InvalidInputError` for features that could not be simulated, since a run without
  * them would keep every promise.
  */
-export function worldOf(
-  features: readonly Feature[],
-  drawDeed: DrawDeed,
-  placed?: Topology,
-): WorldUnderTest {
+export function worldOf(features: readonly Feature[], drawDeed: DrawDeed, placed?: Topology): WorldUnderTest {
   return worldMadeOf(features, { drawDeed, placed, made: quickened });
 }
 
 /** The same; `made` says what each feature of the world, a stock one or a studio's, is replaced by. */
 export function worldMadeOf(
   features: readonly Feature[],
-  o: { readonly drawDeed: DrawDeed; readonly placed?: Topology | undefined; readonly made: (feature: Feature) => Feature },
+  o: {
+    readonly drawDeed: DrawDeed;
+    readonly placed?: Topology | undefined;
+    readonly made: (feature: Feature) => Feature;
+  },
 ): WorldUnderTest {
   const { drawDeed, placed, made } = o;
   refuseUnsound(features);
@@ -170,9 +198,16 @@ export const fiveReplicas: WorldUnderTest = {
 };
 
 /** Without these features, and without those by which people act on players unless `staffed`. */
-export function simulated({ groups, regions, ...rest }: Topology, without: readonly string[] = [SHARDS, ...IN_SPACE], staffed = false): Topology {
+export function simulated(
+  { groups, regions, ...rest }: Topology,
+  without: readonly string[] = [SHARDS, ...IN_SPACE],
+  staffed = false,
+): Topology {
   const out = staffed ? without : [...without, ...OF_STAFF];
-  const plain = <Plan extends GroupPlan | RegionPlan>(plan: Plan): Plan => ({ ...plan, features: plan.features.filter((name) => !out.includes(name)) });
+  const plain = <Plan extends GroupPlan | RegionPlan>(plan: Plan): Plan => ({
+    ...plan,
+    features: plan.features.filter((name) => !out.includes(name)),
+  });
   return { ...rest, groups: groups.map(plain), regions: regions.map(plain) };
 }
 

@@ -9,6 +9,7 @@ import { lockScenario } from './lock-scenario.ts';
 import { outcomeScenario } from './outcome-scenario.ts';
 import { giftScenario, offerScenario, refusedScenario } from './shard-scenario.ts';
 import { renameScenarios } from './rename-scenario.ts';
+import { rewindScenario } from './rewind-scenario.ts';
 import { sagaScenario } from './saga-scenario.ts';
 import { shardSagaScenarios } from './shard-saga-scenario.ts';
 import { staffScenario } from './staff-scenario.ts';
@@ -28,6 +29,7 @@ export const scenarios: readonly Scenario[] = [
   staffScenario,
   abuseScenario,
   banScenario,
+  rewindScenario,
   outcomeScenario,
   giftScenario,
   refusedScenario,

@@ -26,7 +26,15 @@ const AGAIN_MS = 60;
 
 type Answer = (answer: RouteAnswer) => void;
 
+/** A log as it stood at one moment. */
+export interface SavedLog {
+  readonly snapshot: Uint8Array;
+  readonly index: number;
+}
+
 export interface GroupOptions {
+  /** The log goes on from there; absent for an empty one. */
+  readonly from?: SavedLog | undefined;
   readonly here: Surroundings;
   readonly features: readonly Feature[];
   /** More that its leader does; returns what is called whenever somebody was answered. */
@@ -50,6 +58,8 @@ export class SteppedGroup {
     this.#harness = harness;
     this.#o = options;
     this.#machine = this.#newMachine();
+    if (options.from !== undefined) this.#machine.restore(options.from.snapshot);
+    this.#index = options.from?.index ?? 0;
     harness.join(this.#log, () => {});
     harness.join(options.here.name, (life) => this.#lead(life));
   }
@@ -66,6 +76,10 @@ export class SteppedGroup {
     this.#code = `file ${this.#published.size}`;
     this.#published.set(this.#code, features);
     this.#takeCode();
+  }
+
+  save(): SavedLog {
+    return { snapshot: this.#machine.snapshot(), index: this.#index };
   }
 
   /** What its log begins with, before anybody leads it. */

@@ -2,8 +2,8 @@
 //
 // The log-in service asks; players never do so directly. Passwords stay outside: what is stored is a
 // hash that the service made and will check.
-// Promise: linearizable. Invariants: a log-in name belongs to one player, until that player is erased; players are
-// numbered from 1 without gaps; a session's id is the place in this log that opened it, hence unique.
+// Promise: linearizable. Invariants: a log-in name belongs to one player, until that player is erased; no
+// number of a player or session is given out twice, even after a restore (`account-numbers.ts`).
 import type { Capability } from '../../authoring/capability.ts';
 import type { FeatureState } from '../../authoring/feature-state.ts';
 import {
@@ -21,12 +21,21 @@ import {
 import { shape } from '../../wire/call-shape.ts';
 import { loginName, type OpenedSession } from '../../wire/calls.ts';
 import { NAMED_MAX } from '../../wire/player-sets.ts';
-import { integer, octets, type Schema } from '../../wire/schema.ts';
+import { integer, nothing, octets, type Schema } from '../../wire/schema.ts';
+import type { Feature } from '../feature.ts';
+import {
+  jumpParts,
+  JUMPS_MAX,
+  nextJump,
+  nextPlayer,
+  type Numbering,
+  playerRanges,
+  sessionAt,
+} from './account-numbers.ts';
 
 /** From the log-in by the log's time; then the player logs in again. */
 export const SESSION_OPEN_MS: number = 24 * 60 * 60 * 1000;
-/** One more is refused as `world-full`. */
-export const ACCOUNTS_MAX = 10_000_000;
+export { ACCOUNTS_MAX } from './account-numbers.ts';
 /** Players who are looked up at once. */
 export const FOUND_MAX = 100;
 
@@ -45,76 +54,116 @@ export const registerAccount = shape(schemaOf(registration), schemaOf(session), 
 export const readCredential = shape(schemaOf(name), schemaOf({ ...player, ...credential }), ['no-such-account']);
 export const openSession = shape(schemaOf(player), schemaOf(session), ['no-such-account']);
 
-const book = feature('linearizable', {
+const rewind = { rewind: t.text(1, 64) };
+export const JUMP_NUMBERS = 'accounts.jumpNumbers';
+export const jumpNumbers = shape(schemaOf(rewind), nothing, ['too-many-jumps']);
+
+const parts = {
   accounts: table({ player: t.player.key, name: t.text(1, 64).unique, ...credential, nonce: t.text(1, 64) }),
-}).savedAs(1, {
-  accounts: { name: 'accounts', told: ['name'], ordered: [], columns: () => ({ player: placeFromOne() }) },
-});
-
-const calls = book
-  .commandsBy('service', {
-    /** The same nonce is the same registration, whose first answer was lost: it opens a new session. */
-    register: call(
-      { takes: registration, returns: session, refuses: registerAccount.refusals },
-      (state, { name, credential, nonce }) => {
-        const { accounts } = state;
-        const [known] = accounts.by('name', name);
-        if (known !== undefined && known.nonce !== nonce) return reject('name-taken');
-        if (known === undefined && accounts.count >= ACCOUNTS_MAX) return reject('world-full');
-        const { player } = known ?? accounts.insert({ player: accounts.count + 1, name, credential, nonce });
-        return sessionOf(player, state);
-      },
-    ),
-    openSession: call({ takes: player, returns: session, refuses: openSession.refusals }, (state, { player }) =>
-      state.accounts.get(player) === undefined ? reject('no-such-account') : sessionOf(player, state),
-    ),
-  })
-  .queriesBy('service', {
-    readCredential: call(
-      { takes: name, returns: { ...player, ...credential }, refuses: readCredential.refusals },
-      ({ accounts }, { name }) => accounts.by('name', name)[0] ?? reject('no-such-account'),
-    ),
-  })
-  .queriesBy('operator', {
-    /** Those with this log-in name, and those with these numbers. */
-    find: call(
-      {
-        takes: { text: t.text(64), players: t.list(t.player, FOUND_MAX) },
-        returns: t.list(t.object({ ...player, logIn: t.text(64) }), FOUND_MAX + 1),
-      },
-      ({ accounts }, { text, players }) =>
-        [...accounts.by('name', text), ...players.flatMap((each) => accounts.get(each) ?? [])].map((found) => ({
-          player: found.player,
-          logIn: found.name,
-        })),
-    ),
-    named: call(
-      {
-        takes: { names: t.list(t.text(64), NAMED_MAX) },
-        returns: t.list(t.object({ ...player, logIn: t.text(64) }), NAMED_MAX),
-      },
-      ({ accounts }, { names }) =>
-        names
-          .flatMap((each) => accounts.by('name', each))
-          .map((found) => ({ player: found.player, logIn: found.name })),
-    ),
-    count: call({ returns: { players: t.int } }, ({ accounts }) => ({ players: accounts.count })),
-  });
-
-/** Those that show no hash of a password. */
-const SHOWN: readonly string[] = ['readCredential', 'find', 'named', 'count'];
-
-const { queries, ...rest } = stockFeature('accounts', calls);
-
-/** Without the queries by which operators look into tables: nobody is shown the hashes of passwords. */
-export const accounts: StockFeature<typeof calls> = {
-  ...rest,
-  shownTables: {},
-  queries: Object.fromEntries(Object.entries(queries).filter(([name]) => SHOWN.includes(name))),
 };
+const saved = { name: 'accounts', told: ['name'], ordered: [] };
+const book = feature('linearizable', { ...parts, ...jumpParts }).savedAs(2, {
+  accounts: saved,
+  jumps: { name: 'accounts.jumps', told: [], ordered: [] },
+});
 
 type Rows = ContextOf<typeof book>['accounts'];
 export type Account = Exclude<ReturnType<Rows['get']>, undefined>;
+/** What both versions have. */
+type Desk = Pick<ContextOf<typeof book>, 'accounts' | 'order' | 'now'> & Numbering;
+type Seen = { readonly accounts: Pick<Rows, 'get' | 'by' | 'count'> };
+
+const serviceCommands = {
+  /** The same nonce is the same registration, whose first answer was lost: it opens a new session. */
+  register: call(
+    { takes: registration, returns: session, refuses: registerAccount.refusals },
+    (state: Desk, { name, credential, nonce }) => {
+      const [known] = state.accounts.by('name', name);
+      if (known !== undefined) return known.nonce === nonce ? sessionOf(known.player, state) : reject('name-taken');
+      const player = nextPlayer(state);
+      if (player === undefined) return reject('world-full');
+      state.accounts.insert({ player, name, credential, nonce });
+      return sessionOf(player, state);
+    },
+  ),
+  openSession: call({ takes: player, returns: session, refuses: openSession.refusals }, (state: Desk, { player }) =>
+    state.accounts.get(player) === undefined ? reject('no-such-account') : sessionOf(player, state),
+  ),
+};
+
+const serviceQueries = {
+  readCredential: call(
+    { takes: name, returns: { ...player, ...credential }, refuses: readCredential.refusals },
+    ({ accounts }: Seen, { name }) => accounts.by('name', name)[0] ?? reject('no-such-account'),
+  ),
+};
+
+const operatorQueries = {
+  /** Those with this log-in name, and those with these numbers. */
+  find: call(
+    {
+      takes: { text: t.text(64), players: t.list(t.player, FOUND_MAX) },
+      returns: t.list(t.object({ ...player, logIn: t.text(64) }), FOUND_MAX + 1),
+    },
+    ({ accounts }: Seen, { text, players }) =>
+      [...accounts.by('name', text), ...players.flatMap((each) => accounts.get(each) ?? [])].map((found) => ({
+        player: found.player,
+        logIn: found.name,
+      })),
+  ),
+  named: call(
+    {
+      takes: { names: t.list(t.text(64), NAMED_MAX) },
+      returns: t.list(t.object({ ...player, logIn: t.text(64) }), NAMED_MAX),
+    },
+    ({ accounts }: Seen, { names }) =>
+      names.flatMap((each) => accounts.by('name', each)).map((found) => ({ player: found.player, logIn: found.name })),
+  ),
+  count: call({ returns: { players: t.int } }, ({ accounts }: Seen) => ({ players: accounts.count })),
+};
+
+const calls = book
+  .commandsBy('service', serviceCommands)
+  .commandsBy('operator', {
+    /** Leaves out the numbers that a lost history may have used. A repeat with the same `rewind` changes nothing. */
+    jumpNumbers: call({ takes: rewind, refuses: jumpNumbers.refusals, role: 'operator' }, (state, { rewind }) => {
+      if (state.jumps.countBy('rewind', rewind) > 0) return;
+      if (state.jumps.count >= JUMPS_MAX) return reject('too-many-jumps');
+      state.jumps.insert(nextJump(state, rewind, state.now));
+    }),
+  })
+  .queriesBy('service', serviceQueries)
+  .queriesBy('operator', {
+    ...operatorQueries,
+    /** The numbers of all players, in the ranges that begin at `from` or later. */
+    ranges: call(
+      { takes: { from: t.player }, returns: t.list(t.object({ first: t.player, count: t.int }), JUMPS_MAX + 1) },
+      (state, { from }) => playerRanges(state).filter(({ first }) => first >= from),
+    ),
+  });
+
+/** Those that show no hash of a password. */
+const SHOWN: readonly string[] = ['readCredential', 'find', 'named', 'count', 'ranges'];
+
+/** Drops the queries by which operators look into tables: nobody is shown the hashes of passwords. */
+function withoutTables<Made extends Feature<FeatureState>>(made: Made): Made {
+  const queries = Object.fromEntries(Object.entries(made.queries).filter(([name]) => SHOWN.includes(name)));
+  return { ...made, shownTables: {}, queries };
+}
+
+export const accounts: StockFeature<typeof calls> = withoutTables(stockFeature('accounts', calls));
+
+/** The first version, whose players are numbered from 1 without gaps. It replays the entries of its time. */
+export const accounts1: Feature<FeatureState> = withoutTables(
+  stockFeature(
+    'accounts',
+    feature('linearizable', parts)
+      .savedAs(1, { accounts: { ...saved, columns: () => ({ player: placeFromOne() }) } })
+      .commandsBy('service', serviceCommands)
+      .queriesBy('service', serviceQueries)
+      .queriesBy('operator', operatorQueries),
+  ),
+);
 
 /** The accounts, for features of their log that make players, or change how a player logs in. */
 export interface AccountBook {
@@ -123,6 +172,8 @@ export interface AccountBook {
   has(name: string): boolean;
   /** A new player without a password, whose log-in name nobody can type; `undefined` in a full world. */
   open(): Account | undefined;
+  /** The number of the session that the entry at `order` opens. All earlier sessions have lower ones. */
+  sessionAt(order: number): number;
   /** Whoever registered the account can't come in by a repeat of that from then on. */
   change(player: number, changes: Pick<Account, 'name' | 'credential'>): void;
 }
@@ -131,20 +182,22 @@ export const accountBook: Capability<AccountBook, 'linearizable'> = {
   kind: 'capability',
   of: 'accounts',
   guarantee: 'linearizable',
-  open: (state) => bookOf((state as FeatureState).parts['accounts'] as Rows),
-  look: (state) => bookOf((state as FeatureState).reading['accounts'] as Rows),
+  open: (state) => bookOf((state as FeatureState).parts),
+  look: (state) => bookOf((state as FeatureState).reading),
 };
 
-function bookOf(accounts: Rows): AccountBook {
+function bookOf(tables: FeatureState['parts']): AccountBook {
+  const state = { accounts: tables['accounts'] as Rows, jumps: tables['jumps'] as Numbering['jumps'] };
+  const { accounts } = state;
   return {
     of: (player) => accounts.get(player),
     has: (name) => accounts.countBy('name', name) > 0,
     open() {
-      const player = accounts.count + 1;
-      return player > ACCOUNTS_MAX
-        ? undefined
-        : accounts.insert({ player, name: `#${player}`, credential: new Uint8Array(0), nonce: NO_NONCE });
+      const player = nextPlayer(state);
+      if (player === undefined) return undefined;
+      return accounts.insert({ player, name: `#${player}`, credential: new Uint8Array(0), nonce: NO_NONCE });
     },
+    sessionAt: (order) => sessionAt(state, order),
     change: (player, changes) => void accounts.update(player, { ...changes, nonce: NO_NONCE }),
   };
 }
@@ -155,6 +208,6 @@ function placeFromOne(): Schema<number> {
   return { ...integer(1, Number.MAX_SAFE_INTEGER), encode() {}, decode: () => (loaded += 1) };
 }
 
-function sessionOf(player: number, { order, now }: Pick<ContextOf<typeof book>, 'order' | 'now'>): OpenedSession {
-  return { player, session: order, expiresAtMs: now + SESSION_OPEN_MS };
+function sessionOf(player: number, state: Desk): OpenedSession {
+  return { player, session: sessionAt(state, state.order), expiresAtMs: state.now + SESSION_OPEN_MS };
 }

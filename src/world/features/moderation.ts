@@ -32,7 +32,7 @@ import {
 } from '../../wire/sanction-calls.ts';
 import { staffName } from '../../wire/staff-calls.ts';
 import { hasEnded } from '../sanctions.ts';
-import { accountBook, SESSION_OPEN_MS } from './accounts.ts';
+import { type AccountBook, accountBook, SESSION_OPEN_MS } from './accounts.ts';
 import { appealCommands, appealParts, appealQueries, decideAppeal, decision, ownAppeals } from './appeals.ts';
 import { changesAfter, lastChange } from './sanctions.ts';
 import { bannedForLong } from './succession.ts';
@@ -127,8 +127,9 @@ export function lift(
 }
 
 /** Ends all sessions that the player has by now. */
-export function signOut(state: Desk, player: number, by: string): Row {
-  return impose(state, { kind: 'signed-out', player, session: state.order, reason: '', by, forMs: SESSION_OPEN_MS });
+export function signOut(state: Desk & { readonly accounts: AccountBook }, player: number, by: string): Row {
+  const session = state.accounts.sessionAt(state.order);
+  return impose(state, { kind: 'signed-out', player, session, reason: '', by, forMs: SESSION_OPEN_MS });
 }
 
 /** Ends one session. */
@@ -154,16 +155,18 @@ export const sessionEnder: Capability<SessionEnder, 'linearizable'> = {
   open(state, call) {
     const { parts, call: own } = state as FeatureState;
     const list = parts['list'] as Desk['list'];
-    const change = (by: string, end: (state: Desk) => unknown): void => {
+    const accounts = parts['accounts'] as AccountBook;
+    const sanctions = { of: (player: number) => list.by('player', player) };
+    const change = (by: string, end: (state: Parameters<typeof signOut>[0]) => unknown): void => {
       (call as Call).lendTo(own);
       if (by !== THE_PLAYER || list.count < SANCTIONS_MAX)
-        end({ list, now: own.nowMs, order: call.order, tell: () => undefined });
+        end({ list, accounts, now: own.nowMs, order: call.order, tell: () => undefined });
     };
     return {
       signOut: (player, by = THE_PLAYER) => change(by, (state) => signOut(state, player, by)),
       endSession: (player, session) =>
         change(THE_PLAYER, (state) => endSession(state, { player, session, by: THE_PLAYER })),
-      hasEnded: (player, session) => hasEnded(list.by('player', player), session, (call as Call).nowMs),
+      hasEnded: (player, session) => hasEnded(sanctions, { player, session, nowMs: (call as Call).nowMs }),
     };
   },
   look: () => ({}),

@@ -329,7 +329,8 @@ function sessionOf(state: Desk, player: number): Session {
   const { accounts, identities, cautions, rules, order, now } = state;
   const isGuest = !hasPassword(accounts.of(player)) && identities.countBy('player', player) === 0;
   const isBound = (isGuest && rules.get(ONLY)?.mayGuestsGive !== true) || cautions.get(player) !== undefined;
-  return { player, session: isBound ? order + BOUND_SESSIONS : order, expiresAtMs: now + SESSION_OPEN_MS, isGuest };
+  const session = accounts.sessionAt(order);
+  return { player, session: isBound ? session + BOUND_SESSIONS : session, expiresAtMs: now + SESSION_OPEN_MS, isGuest };
 }
 
 function hasPassword(account: Pick<Account, 'credential'> | undefined): boolean {

@@ -90,10 +90,34 @@ test('operators count players, and find those of a list by their log-in names', 
   for (const name of ['ada', 'bob', 'cid']) group.serve('accounts.register', { ...ada, name });
   assert.deepEqual(valueOf(group.query(0, 'accounts.count')), { players: 3 });
   const found = group.query(0, 'accounts.named', { names: ['cid', 'nobody', 'ada'] });
-  assert.deepEqual(valueOf(found), [{ player: 3, logIn: 'cid' }, { player: 1, logIn: 'ada' }]);
+  assert.deepEqual(valueOf(found), [
+    { player: 3, logIn: 'cid' },
+    { player: 1, logIn: 'ada' },
+  ]);
 });
 
 test('operators look into no table of accounts, where the hashes of passwords are', () => {
-  assert.deepEqual(Object.keys(accounts.queries), ['readCredential', 'find', 'named', 'count']);
+  assert.deepEqual(Object.keys(accounts.queries), ['readCredential', 'find', 'named', 'count', 'ranges']);
   assert.deepEqual(accounts.shownTables, {});
+});
+
+test('after a jump, players and sessions get numbers that no earlier history had, and a repeat changes nothing', () => {
+  const group = new AskedGroup([accounts]);
+  const registered = (name: string) =>
+    valueOf(group.serve('accounts.register', { ...ada, name })) as { player: number; session: number };
+  registered('ada');
+  group.serve('accounts.jumpNumbers', { rewind: 'first' });
+  const ben = registered('ben');
+  assert.ok(ben.player > ACCOUNTS_MAX && ben.session > 2 ** 32);
+  group.timeMs += 60_000;
+  group.serve('accounts.jumpNumbers', { rewind: 'first' });
+  assert.equal(registered('cat').player, ben.player + 1);
+  group.serve('accounts.jumpNumbers', { rewind: 'nobody came' });
+  group.serve('accounts.jumpNumbers', { rewind: 'third' });
+  const dan = registered('dan');
+  assert.deepEqual(valueOf(group.query(0, 'accounts.ranges', { from: 1 })), [
+    { first: 1, count: 1 },
+    { first: ben.player, count: 2 },
+    { first: dan.player, count: 1 },
+  ]);
 });

@@ -1,0 +1,20 @@
+// Notes in a world's files that the world begins from a backup.
+//
+// `backup/contents.ts` calls it on the copied files, before they become the world. So no node ever starts without it.
+import { systemClock } from '../adapters/node/clock.ts';
+import { publishJson, readJson } from '../adapters/node/process-files.ts';
+import { StartError } from '../adapters/node/start-error.ts';
+import { rewindToBackup } from '../services/topology/rewind.ts';
+import { findWorld, TOPOLOGY_FILE, WORLD_FILE } from './world-folder.ts';
+
+/** Throws `StartError` if the folder has no world. */
+export function noteRewind(folder: string, takenAtMs: number): void {
+  const world = findWorld(folder);
+  const file = readJson(folder, WORLD_FILE);
+  if (world === undefined || file.kind !== 'json') {
+    throw new StartError(`The backup has no ${WORLD_FILE}, so no world was started. Use another backup.`);
+  }
+  const topology = { ...world.topology, rewind: rewindToBackup(takenAtMs, systemClock.wallMs()) };
+  publishJson(folder, TOPOLOGY_FILE, topology);
+  publishJson(folder, WORLD_FILE, { ...(file.value as object), topology });
+}

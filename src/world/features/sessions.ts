@@ -1,0 +1,17 @@
+// Ends the sessions of all players at once, for example after tokens have leaked.
+//
+// `bluemarble sign-out --all` calls it. It adds one sanction, so every log and gateway learns of it as of a ban.
+// Devices stay known, because a guest has no other way back in.
+// It's a feature of its own so that no log sees such a sanction before every node can read it.
+import { call, feature, type StockFeature, stockFeature } from '../../authoring/index.ts';
+import { staffName } from '../../wire/staff-calls.ts';
+import { EVERYBODY } from '../sanctions.ts';
+import { sessionEnder } from './moderation.ts';
+
+const calls = feature('linearizable', { sessions: sessionEnder }).commandsBy('operator', {
+  endAll: call({ takes: { by: staffName }, role: 'operator' }, ({ sessions }, { by }) =>
+    sessions.signOut(EVERYBODY, by),
+  ),
+});
+
+export const sessions: StockFeature<typeof calls> = stockFeature('sessions', calls);
