@@ -12,6 +12,7 @@ import { archiveCommand, enginesCommand, moveLogCommand } from './engines.ts';
 import { describeCommand, publishCommand, runCommand, testCommand } from './feature-commands.ts';
 import { giftCommand } from './gift-command.ts';
 import { keysCommand } from './key-commands.ts';
+import { leakCommands } from './leak-commands.ts';
 import { newCommand } from './new.ts';
 import { backupCommand, certsCommand, nodeCommand, shardCommands, topologyCommand } from './operating-commands.ts';
 import { EXIT_HELP } from './options.ts';
@@ -76,6 +77,7 @@ export function makeProgram(script: string, first?: string): Command {
   nodeActions(program);
   memberCommands(program);
   checkpointCommands(program);
+  leakCommands(program);
   program.commandsGroup('To test a world:');
   playersCommand(program);
   partitionCommands(program);

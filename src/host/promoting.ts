@@ -9,6 +9,7 @@ import { rewindByLoss } from '../services/topology/rewind.ts';
 import type { NodePlan, Topology } from '../services/topology/topology.ts';
 import { type StrandedGroup, keepingSessionsIn, strandedIn, withoutLostIn } from './awaited-members.ts';
 import { type ChangeableWorld, type ChangeResult, pauseIn } from './changeable-world.ts';
+import { failedCopies } from './lone-primaries.ts';
 import type { NodeView, RegionView, WorldView } from './view.ts';
 import { pauseUntil } from './waits.ts';
 
@@ -39,7 +40,7 @@ export async function promoteCopy(world: ChangeableWorld, promotion: Promotion):
     return now?.primary === node && now.epoch > placed.epoch;
   };
   if (await pauseUntil(world.clock, PROMOTE_MS_MAX, isPrimary)) {
-    const loss = acceptLoss ? `; ${lossOf(placed, node)}` : '';
+    const loss = acceptLoss ? `; ${lossOf(placed, node)}${nextSteps(view, placed)}` : '';
     return { done: true, text: `${node} is primary of ${region}${loss}` };
   }
   return refused(`${node} didn't become primary of ${region}. It is too far behind, or doesn't answer.`);
@@ -54,9 +55,9 @@ function hindranceOf(
   const hasFailed = (name: string): boolean => nodes.some((each) => each.name === name && each.standing === 'failed');
   if (hasFailed(node))
     return `Can't promote ${node}, because the global nodes can't reach it. Check it with \`bluemarble status\`.`;
-  if (primary === node && !isSought) return `${node} is already the primary of ${region}.`;
   const living = copies.filter(({ name, last }) => last !== undefined && !hasFailed(name)).length;
   const isMajority = living >= majority(copies.length);
+  if (isMajority && primary === node && !isSought) return `${node} is already the primary of ${region}.`;
   if (isMajority && acceptLoss) {
     const lives = `${living} of ${copies.length} copies of ${region} run`;
     return `${lives}, so you don't need to lose anything: leave --accept-loss out.`;
@@ -67,6 +68,12 @@ function hindranceOf(
     `Refused: only ${living} of ${copies.length} copies of ${region} run, and ${majority(copies.length)} are needed. Start another copy. ` +
     `If the others are gone for good, repeat this with --accept-loss. Then ${lossOf(placed, node)}.`
   );
+}
+
+/** One copy can't confirm writes, whoever is primary. */
+function nextSteps({ nodes }: WorldView, placed: RegionView): string {
+  const commands = failedCopies(placed, nodes).map((name) => `\`bluemarble replace ${name}\``);
+  return commands.length === 0 ? '' : `. Writes that need a quorum wait for a second copy: run ${commands.join(', ')}`;
 }
 
 /** What is known to be lost if the copy goes on alone; who is gone may have had more than was heard of. */

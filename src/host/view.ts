@@ -23,6 +23,7 @@ import type {
 } from '../wire/world-view.ts';
 import { agedTroubles, holdingsTotals, stuckSagas } from './audits.ts';
 import { waitingGifts } from './gift/waiting-gifts.ts';
+import { lonePrimaries } from './lone-primaries.ts';
 import { unfinishedPlans } from './undo/unfinished.ts';
 
 export type * from '../wire/world-view.ts';
@@ -50,17 +51,19 @@ export interface Surroundings {
 
 export function viewOf(topology: Topology, now: Sample, before: Sample | undefined, around: Surroundings): WorldView {
   const audited = [...now.audits.values()].flatMap(({ groups }) => groups);
+  const nodes = around.nodes.map((facts) => nodeView(topology, facts, now));
+  const regions = topology.regions.map((plan) => {
+    const [first] = plan.copies;
+    const home = first === undefined ? '' : nameOf(topology, first);
+    const placed = placedView(topology, plan, now.statuses);
+    return { ...regionView(plan.name, home, now, before), ...placed };
+  });
   return {
     world: topology.world,
     upMs: around.upMs,
-    nodes: around.nodes.map((facts) => nodeView(topology, facts, now)),
+    nodes,
     groups: topology.groups.map((plan) => groupView(topology, plan.name, plan.members, now)),
-    regions: topology.regions.map((plan) => {
-      const [first] = plan.copies;
-      const home = first === undefined ? '' : nameOf(topology, first);
-      const placed = placedView(topology, plan, now.statuses);
-      return { ...regionView(plan.name, home, now, before), ...placed };
-    }),
+    regions,
     gateways: topology.nodes
       .filter(({ id, kind }) => kind === 'region' && topology.regions.every(({ copies }) => copies[0] !== id))
       .map(({ name }) => gatewayView(name, now, before)),
@@ -70,6 +73,7 @@ export function viewOf(topology: Topology, now: Sample, before: Sample | undefin
     store: storeView(topology, now.statuses),
     troubles: [
       ...(around.troubles ?? []),
+      ...lonePrimaries(regions, nodes),
       ...[stuckSagas, unfinishedPlans, waitingGifts].flatMap((find) => agedTroubles(audited, find)),
       ...[...now.statuses].flatMap(([node, { troubles }]) => troubles.map((trouble) => ({ node, ...trouble }))),
     ],

@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { NodeProcess } from '../../src/host/node-process.ts';
 import type { PlacedView } from '../../src/wire/world-view.ts';
+import { lonePrimaries } from '../../src/host/lone-primaries.ts';
 import { promoteCopy, type Promotion } from '../../src/host/promoting.ts';
 import { viewOf, type WorldView } from '../../src/host/view.ts';
 import { type ChangeResult, InHand } from '../../src/host/changeable-world.ts';
@@ -60,7 +61,10 @@ function promote(view: WorldView, promotion: Promotion): Promise<ChangeResult> {
 test('a copy that would go on alone is refused first, with what is known to be lost', async () => {
   const { done, text } = await promote(worldView({ asia: 450 }, { heard: 455, isSought: true }), TO_ASIA);
   assert.equal(done, false);
-  assert.match(text, /^Refused: only 1 of 3 copies of eu run, and 2 are needed\. .*--accept-loss\. Then .* lose entries 451 to 455, and possibly newer ones\.$/);
+  assert.match(
+    text,
+    /^Refused: only 1 of 3 copies of eu run, and 2 are needed\. .*--accept-loss\. Then .* lose entries 451 to 455, and possibly newer ones\.$/,
+  );
   const nothing = await promote(worldView({ asia: 450 }, { heard: 450 }), TO_ASIA);
   assert.match(nothing.text, /the log ends at entry 450, and you lose newer entries if there were any/);
   const blank = await promote(worldView({}, { heard: 455 }), TO_ASIA);
@@ -82,7 +86,22 @@ test('nothing need be accepted while a majority of the copies lives', async () =
   const sought = await promote(worldView(places, { isSought: true }), TO_ASIA);
   assert.match(sought.text, /^eu is choosing a new primary: try again/);
   for (const acceptLoss of [false, true]) {
-    const already = await promote(worldView({ eu: 450 }), { region: 'eu', node: 'eu', acceptLoss });
+    const already = await promote(worldView({ eu: 450, asia: 450 }), { region: 'eu', node: 'eu', acceptLoss });
     assert.match(already.text, /^eu is already the primary of eu/);
   }
+});
+
+test('a primary that is the last copy of its region is a trouble, and goes on when the loss is accepted', async () => {
+  const view = worldView({ eu: 450 });
+  const standingOf = (name: string) => (name === 'eu' ? ('trusted' as const) : ('failed' as const));
+  const alone = { ...view, nodes: view.nodes.map((node) => ({ ...node, standing: standingOf(node.name) })) };
+  const [trouble] = lonePrimaries(alone.regions, alone.nodes).filter(({ about }) => about === 'copies of eu');
+  assert.match(trouble?.text ?? '', /^only 1 of 3 copies of eu run.*`bluemarble replace /);
+  const two = worldView({ eu: 450, asia: 450 });
+  assert.deepEqual(lonePrimaries(two.regions, two.nodes), []);
+  const asked = await promote(alone, { region: 'eu', node: 'eu', acceptLoss: false });
+  assert.match(asked.text, /^Refused: only 1 of 3 copies of eu run/);
+  const { done, text } = await promote(alone, { region: 'eu', node: 'eu', acceptLoss: true });
+  assert.ok(done);
+  assert.match(text, /^eu is primary of eu.*`bluemarble replace asia`/);
 });

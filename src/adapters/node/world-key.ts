@@ -4,7 +4,17 @@
 // each other and tokens are signed, so whoever reads it can be any node and any player. The operator's opens the
 // drills of the page, and nothing else.
 import { createHash, createHmac, randomBytes, randomFillSync, timingSafeEqual } from 'node:crypto';
-import { closeSync, fstatSync, linkSync, openSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import {
+  closeSync,
+  existsSync,
+  fstatSync,
+  linkSync,
+  openSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
 import { dirname } from 'node:path';
 
 import { shellWord } from '../../base/shell-word.ts';
@@ -68,6 +78,24 @@ export function copyWorldKey(from: string, to: string): void {
   else if (!timingSafeEqual(found, key)) {
     throw new StartError(`${to} is another key than ${from}: remove the one that is not the world's.`);
   }
+}
+
+/** Writes one new key into all these files. Throws `StartError` if one can't be written. */
+export function replaceWorldKeys(files: readonly string[]): void {
+  const key = randomFillSync(new Uint8Array(KEY_BYTES));
+  for (const file of files) {
+    try {
+      publishFile(file, [key], OWNER_ONLY);
+    } catch (cause) {
+      throw new StartError(`${file} can't be written. Make room or allow it, and run the command again.`, { cause });
+    }
+  }
+}
+
+/** Returns the files of this name in the folders directly below `folder`. */
+export function worldKeysBelow(folder: string, name: string): readonly string[] {
+  const files = readdirSync(folder).map((each) => `${folder}/${each}/${name}`);
+  return files.filter((file) => existsSync(file)).sort();
 }
 
 function readKey(file: string, whose: string = 'world'): Uint8Array | undefined {

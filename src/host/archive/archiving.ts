@@ -10,6 +10,7 @@ import { type StartedThread, startThread, workInThread } from '../../adapters/no
 import type { ArchivedLog, Clock, Logger } from '../../runtime/ports.ts';
 import type { Archiving } from '../../services/node-role.ts';
 import { waitFor } from '../waits.ts';
+import { LostHistory, rewoundAtMsIn } from './lost-history.ts';
 import { type LogProgress, Projector } from './projector.ts';
 
 /** What is written down within it is entered together. */
@@ -38,7 +39,10 @@ type ArchiverMessage =
   | { readonly kind: 'away'; readonly why: string }
   | { readonly kind: 'well' };
 
-export function startArchiving(task: ArchivingTask, { clock, logger }: { readonly clock: Clock; readonly logger: Logger }): Archiving {
+export function startArchiving(
+  task: ArchivingTask,
+  { clock, logger }: { readonly clock: Clock; readonly logger: Logger },
+): Archiving {
   const standing = new Map<string, LogProgress>();
   let [trouble, leads, isStopped]: [string | undefined, readonly string[], boolean] = [undefined, [], false];
   let heardMs = clock.monotonicMs();
@@ -76,7 +80,9 @@ export function startArchiving(task: ArchivingTask, { clock, logger }: { readonl
     },
     get trouble() {
       const silentMs = clock.monotonicMs() - heardMs;
-      return trouble ?? (silentMs > SILENT_MS ? `it has not answered for ${Math.round(silentMs / 1_000)} s` : undefined);
+      return (
+        trouble ?? (silentMs > SILENT_MS ? `it has not answered for ${Math.round(silentMs / 1_000)} s` : undefined)
+      );
     },
     stop() {
       isStopped = true;
@@ -109,6 +115,7 @@ workInThread(import.meta.url, async (given, say, hear) => {
     const projector = new Projector({
       archive: await openArchive(address, { folder: worldFolder, world }),
       readers: [new AuditLogReader(folder)],
+      lostHistory: new LostHistory([new AuditLogReader(folder)], () => rewoundAtMsIn(worldFolder)),
       isOurs: (log, at) => leads.includes(log) || still.msOf(log, at) >= ABANDONED_MS,
       mayPassGap: (log, at) => still.msOf(log, at) >= MISSING_MS,
       notify: (progress) => notify({ kind: 'stands', progress }),

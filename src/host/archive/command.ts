@@ -18,6 +18,7 @@ import { EXIT_NOT_DONE } from '../ask.ts';
 import { byteCount, grouped, printResult } from '../lines.ts';
 import { toType } from '../refusals.ts';
 import { booksIn, findWorld, type World } from '../world-folder.ts';
+import { LostHistory } from './lost-history.ts';
 import { type LogProgress, Projector } from './projector.ts';
 
 const TOLD_EVERY_MS = 1_000;
@@ -58,7 +59,12 @@ export async function fillArchive(wish: ArchiveWish, terminal: Terminal): Promis
       terminal.note(`The archive could not be brought up to date: ${filled.why}.\n`);
       return EXIT_NOT_DONE;
     }
-    printResult(terminal, isJson, filled.value, filled.value.map(({ log, place }) => `${log}: has all up to entry ${grouped(place)}`));
+    printResult(
+      terminal,
+      isJson,
+      filled.value,
+      filled.value.map(({ log, place }) => `${log}: has all up to entry ${grouped(place)}`),
+    );
     return 0;
   } finally {
     await archive.close();
@@ -67,7 +73,11 @@ export async function fillArchive(wish: ArchiveWish, terminal: Terminal): Promis
 
 async function trim(
   world: World,
-  { trims, address, isJson }: { readonly trims: true | number; readonly address: string | undefined; readonly isJson: boolean },
+  {
+    trims,
+    address,
+    isJson,
+  }: { readonly trims: true | number; readonly address: string | undefined; readonly isJson: boolean },
   terminal: Terminal,
 ): Promise<number> {
   const { folder, topology } = world;
@@ -95,9 +105,11 @@ async function trim(
 /** Until there is no more, or what comes is entered by the nodes. */
 async function fill(archive: Archive, world: World, terminal: Terminal): Promise<EngineAnswer<readonly LogProgress[]>> {
   let reportedAtMs = systemClock.monotonicMs();
+  const readers = (): readonly AuditLogReader[] => booksIn(world).map((folder) => new AuditLogReader(folder));
   const projector = new Projector({
     archive,
-    readers: booksIn(world).map((folder) => new AuditLogReader(folder)),
+    readers: readers(),
+    lostHistory: new LostHistory(readers(), () => world.topology.rewind?.atMs),
     isOurs: () => true,
     // All audit logs that there are have been asked.
     mayPassGap: () => true,

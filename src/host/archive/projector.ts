@@ -7,6 +7,7 @@ import type { AuditLogPage, AuditLogReader } from '../../adapters/node/audit-log
 import type { Archive, ArchivedLog, EngineAnswer } from '../../runtime/ports.ts';
 import { type AuditLine, markOf, RESUMED } from '../../wire/audit-log.ts';
 import { erasedBy } from '../../wire/personal.ts';
+import type { LostHistory } from './lost-history.ts';
 
 /** A transaction of so many lines, or a page of a few more, costs little for each. */
 const LINES_AT_ONCE = 10_000;
@@ -29,6 +30,7 @@ export interface ProjectorOptions {
   readonly isOurs: (log: string, standing: ArchivedLog) => boolean;
   /** Whether lines may be left out that no member here has: others may still have them. */
   readonly mayPassGap: (log: string, standing: ArchivedLog) => boolean;
+  readonly lostHistory?: Pick<LostHistory, 'faultIn'>;
   readonly notify?: (progress: LogProgress) => void;
 }
 
@@ -46,7 +48,9 @@ interface ReadLines {
 function upToErasure(found: ReadLines): ReadLines {
   const next = found.lines.findIndex((line, place) => place > 0 && erasedBy(line).length > 0);
   const last = found.lines[next - 1];
-  return last === undefined ? found : { ...found, lines: found.lines.slice(0, next), upTo: last.order, atMs: last.atMs };
+  return last === undefined
+    ? found
+    : { ...found, lines: found.lines.slice(0, next), upTo: last.order, atMs: last.atMs };
 }
 
 export class Projector {
@@ -73,6 +77,9 @@ export class Projector {
     let standing = from;
     for (;;) {
       const found = this.#next(log, standing);
+      // After the read, so that the check sees every line that would be entered.
+      const why = standing === from ? this.#o.lostHistory?.faultIn(log, from) : undefined;
+      if (why !== undefined) return { kind: 'unavailable', why };
       const isBehind = found !== undefined;
       const next = isBehind ? { nextAtMs: found.lines[0]?.atMs ?? found.atMs } : {};
       const progress = { log, ...standing, isBehind, ...next };
@@ -106,7 +113,11 @@ export class Projector {
     return { upTo, atMs, lines: facts === undefined ? [] : [{ ...markOf(RESUMED, upTo, atMs), facts }], hasGap: true };
   }
 
-  #lengthened(reader: Pick<AuditLogReader, 'after'>, log: string, first: Extract<AuditLogPage, { kind: 'lines' }>): ReadLines {
+  #lengthened(
+    reader: Pick<AuditLogReader, 'after'>,
+    log: string,
+    first: Extract<AuditLogPage, { kind: 'lines' }>,
+  ): ReadLines {
     const lines = [...first.lines];
     let last = first;
     while (lines.length < LINES_AT_ONCE) {
