@@ -4,8 +4,8 @@
 // imports again. So each load gets fresh copies, of packages too: they may read files, or make features at this load's level.
 import { readFileSync } from 'node:fs';
 import { createRequire, type LoadHookSync, Module, type ResolveHookSync } from 'node:module';
-import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
+import { isAbsolute, join } from 'node:path';
+import { fileURLToPath, pathToFileURL } from 'node:url';
 import { decodeText, encodingOf } from './process-files.ts';
 import { withReader } from './routed-reads.ts';
 
@@ -116,6 +116,28 @@ export class ImportTrace {
       lastTraced.set(url, source);
       return loaded;
     });
+
+  /**
+   * In Node.js 24, an imported CommonJS module resolves each `require` itself, and the hooks only get the result.
+   * This records what the module asked for. Call the result when the load has ended.
+   */
+  watchRequires(): () => void {
+    const original = Reflect.get(Module, '_resolveFilename') as (...words: readonly unknown[]) => string;
+    const asked: { readonly parent: string; readonly specifier: string; readonly path: string }[] = [];
+    Reflect.set(Module, '_resolveFilename', (specifier: string, parent: Module | null, ...rest: readonly unknown[]) => {
+      const path = original.call(Module, specifier, parent, ...rest);
+      if (parent?.filename && isAbsolute(path)) asked.push({ parent: parent.filename, specifier, path });
+      return path;
+    });
+    return () => {
+      Reflect.set(Module, '_resolveFilename', original);
+      for (const { parent, specifier, path } of asked) {
+        const imports = this.#theirs.get(pathToFileURL(parent).href)?.imports;
+        const target = imports?.get(pathToFileURL(path).href);
+        if (target !== undefined) imports?.set(specifier, target);
+      }
+    };
+  }
 
   /** The module itself first, then all that it imports besides this package. */
   sources(): readonly ModuleSource[] {

@@ -213,10 +213,12 @@ function pathOf(home: string, { name, place }: Pick<KeptSource, 'name' | 'place'
 function hooksFor(home: string, files: readonly KeptSource[]): RegisterHooksOptions {
   const urls = new Map(files.map((file) => [file.name, pathToFileURL(pathOf(home, file)).href]));
   const byUrl = new Map(files.map((file) => [urls.get(file.name), file]));
-  const entry = pathOf(home, files[0] ?? { name: '' });
+  const byPath = new Map(files.map((file) => [pathOf(home, file), urls.get(file.name)]));
   return {
     resolve(specifier, context, next) {
-      if (specifier === entry) return { url: pathToFileURL(entry).href, shortCircuit: true };
+      // The first module is asked for by its path. Node.js 24 does the same for each CommonJS module that is imported.
+      const known = byPath.get(specifier);
+      if (known !== undefined) return { url: known, shortCircuit: true };
       const target = byUrl.get(context.parentURL)?.imports[specifier];
       if (target === undefined) return withReader(undefined, () => next(specifier, context));
       const url = 'kept' in target ? (urls.get(target.kept) ?? '') : new URL(asHere(target.ours), OURS).href;

@@ -68,6 +68,7 @@ async function loadTraced(path: string, options: LoadOptions): Promise<LoadedMod
   const hooks = registerHooks({ resolve: trace.resolve, load: trace.load });
   const leaveLevel = enterApiLevel(apiLevel);
   const showCommonJs = hideCommonJs();
+  const endWatch = trace.watchRequires();
   guardRules();
   try {
     const exports = (await withReader(recorder, () => import(trace.entry))) as Readonly<Record<string, unknown>>;
@@ -78,6 +79,7 @@ async function loadTraced(path: string, options: LoadOptions): Promise<LoadedMod
     const digest = digests.byLevel[apiLevel - 1] ?? '';
     return { exports, sources, reads, apiLevel, digests, digest, isAwaiting: trace.isFirst && isAwaiting(trace.entry) };
   } finally {
+    endWatch();
     showCommonJs();
     leaveLevel();
     hooks.deregister();
