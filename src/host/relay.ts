@@ -5,8 +5,8 @@
 import { unpackKept } from '../adapters/node/kept-module.ts';
 import { StartError } from '../adapters/node/start-error.ts';
 import { InvalidInputError } from '../base/errors.ts';
+import type { Clock } from '../runtime/ports.ts';
 import type { NodePlan } from '../services/topology/topology.ts';
-import type { Doors } from './ask.ts';
 import { postSigned, serviceKeyOf } from './calls.ts';
 import { codeFolder } from './kept-code.ts';
 import { newKey } from './keys.ts';
@@ -21,11 +21,11 @@ import {
 } from './relayed-questions.ts';
 import type { World } from './world-folder.ts';
 
-type Answering = (world: World, question: unknown, doors: Doors) => Promise<unknown>;
+type Answering = (world: World, question: unknown, clock: Clock) => Promise<unknown>;
 
 const ANSWERS: ReadonlyMap<unknown, Answering> = new Map(
   Object.entries<Answering>({
-    async 'relay-call'(world, question, { clock }) {
+    async 'relay-call'(world, question, clock) {
       const call = relayedCall.parse(question, 'question');
       return postSigned(world.folder, nodeNamed(world, call.node), call, clock);
     },
@@ -50,11 +50,11 @@ const ANSWERS: ReadonlyMap<unknown, Answering> = new Map(
 );
 
 /** Returns `undefined` for a question of another kind. */
-export async function answerRelayed(world: World, question: unknown, doors: Doors): Promise<RelayedAnswer | undefined> {
+export async function answerRelayed(world: World, question: unknown, clock: Clock): Promise<RelayedAnswer | undefined> {
   const answer = typeof question === 'object' && question !== null && 'kind' in question && ANSWERS.get(question.kind);
   if (!answer) return undefined;
   try {
-    return { kind: 'relayed', value: await answer(world, question, doors) };
+    return { kind: 'relayed', value: await answer(world, question, clock) };
   } catch (cause) {
     if (!(cause instanceof InvalidInputError || cause instanceof StartError)) throw cause;
     return { kind: 'refused', sentence: cause.message };

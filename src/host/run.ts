@@ -167,7 +167,7 @@ export class Run {
     if (part !== undefined) return part;
     const said = this.#apart && (await answerMachine(this.#asked(this.#apart), question));
     if (said !== undefined) return said;
-    const relayed = this.#apart && (await answerRelayed(this.#world, question, this.#doors));
+    const relayed = this.#apart && (await answerRelayed(this.#world, question, this.#doors.clock));
     if (relayed !== undefined) return relayed;
     const watch = this.#watch;
     if (watch === undefined) {
