@@ -8,7 +8,7 @@ import { encodeQuery } from '../wire/command.ts';
 import { PLACEMENT_PUSH } from '../wire/placement.ts';
 import { STORE } from '../wire/levels.ts';
 import { regionAt } from '../world/space/region-map.ts';
-import { Accounts } from './gateway/accounts.ts';
+import { Accounts, type AccountsOptions } from './gateway/accounts.ts';
 import { BrowserLogIns } from './gateway/browser-log-ins.ts';
 import { Appointments, type AppointmentsOptions } from './placement/appointments.ts';
 import { MemoryCache } from './cache/memory-cache.ts';
@@ -222,8 +222,7 @@ function openGateway(
   const cache = doors.cache ?? new MemoryCache(clock);
   const profiles = new Profiles({ cache, clock, calls, presences });
   const { identities, browser } = openIdentities(setting, cache);
-  const rewind = (): Topology['rewind'] => setting.topology.rewind;
-  const accounts = new Accounts({ cache, calls, secrets, clock, region: home, shards, identities, rewind });
+  const accounts = openAccounts(setting, { cache, calls, region: home, shards, identities });
   const standsIn = (player: PlayerId): string | undefined => presences.regionOf(player)?.name;
   const regional = new RegionCalls({ calls, self, regions, home, standsIn });
   const arrive: Store['arrive'] = (session, welcome) => store.arrive(session, welcome);
@@ -256,6 +255,14 @@ function openGateway(
     identities,
     fromOutside: { call: (asked) => outside.ask(asked), logInPages: (request) => browser.answer(request) },
   };
+}
+
+function openAccounts(
+  setting: NodeSetting,
+  parts: Omit<AccountsOptions, 'clock' | 'secrets' | 'rewind' | 'room'>,
+): Accounts {
+  const { clock, secrets } = setting.doors;
+  return new Accounts({ ...parts, clock, secrets, rewind: () => setting.topology.rewind, room: setting.playerRoom });
 }
 
 /** Log-ins by other services, such as Google or Steam. */

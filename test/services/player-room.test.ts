@@ -3,7 +3,10 @@ import test from 'node:test';
 import { nodeId } from '../../src/base/id.ts';
 import { Troubles } from '../../src/runtime/troubles.ts';
 import { CLOSED_MS, LOOK_EVERY_MS, type NodeSizes, PlayerRoom } from '../../src/services/player-room.ts';
+import { withAllFeatures } from '../../src/services/topology/own-features.ts';
+import { seedTopology } from '../../src/services/topology/topology.ts';
 import { decodePeerMessage } from '../../src/wire/peer.ts';
+import { SeedWorld } from '../support/seed-world.ts';
 import { VirtualClock } from '../support/virtual-clock.ts';
 
 const MIB = 2 ** 20;
@@ -50,4 +53,30 @@ test('a world takes players up to the last one who can hold goods, and warns lon
   assert.match(nearly.said, /3999999 of 4000000 players/);
   assert.equal(nearly.isClosed, false);
   assert.equal(look({ players: { count: 4_000_000, max: 4_000_000 } }).isClosed, true);
+});
+
+test('while one global node is nearly full, newcomers are refused and players with an account get in', async () => {
+  const seed = new SeedWorld(withAllFeatures(seedTopology({ world: 'seed' }), []));
+  await seed.ready();
+  await seed.player('ada');
+  const enter = async (call: string, args: unknown): Promise<unknown> => {
+    const outcome = await seed.link().call(call, args, 'a nonce that is long enough');
+    return outcome['reason'] ?? outcome['kind'];
+  };
+  const guest = { device: 'a'.repeat(32), key: 'b'.repeat(64), name: 'phone', isKept: true };
+  const bob = { name: 'bob', password: 'long enough' };
+  seed.heapPercents.set(nodeId(2), 75);
+  await seed.clock.live(2 * LOOK_EVERY_MS);
+  assert.match(seed.node(nodeId(2)).status().troubles[0]?.text ?? '', /New players are refused/);
+  assert.deepEqual(
+    [await enter('account.register', bob), await enter('account.enterAsGuest', guest)],
+    ['world-full', 'world-full'],
+  );
+  await seed.logIn('ada');
+  seed.heapPercents.clear();
+  await seed.clock.live(CLOSED_MS + LOOK_EVERY_MS);
+  assert.deepEqual(
+    [await enter('account.register', bob), await enter('account.enterAsGuest', guest)],
+    ['done', 'done'],
+  );
 });

@@ -36,6 +36,8 @@ export class SeedWorld {
   /** By node and region. */
   readonly copyDisks: Map<string, VirtualDisk> = new Map();
   readonly nodes: Map<NodeId, WorldNode> = new Map();
+  /** How full the heap of a node is. */
+  readonly heapPercents: Map<NodeId, number> = new Map();
   readonly failures: unknown[] = [];
   readonly lines: LogLine[] = [];
   #seed = 0;
@@ -73,7 +75,11 @@ export class SeedWorld {
           peers: this.network.join(id),
           incarnations: bornIn(topology, id, ++this.#seed, this.#storeOf(id)),
           secrets: plainSecrets(),
-          machine: { pid: id, residentBytes: () => 1 },
+          machine: {
+            pid: id,
+            residentBytes: () => 1,
+            heap: () => ({ liveBytes: this.heapPercents.get(id) ?? 1, limitBytes: 100 }),
+          },
           openStorage: () => ({ ...Journal.open(disk), checkpoints: new Checkpoints(disk) }),
           openCopy: (region) => this.#openCopy(`${id}/${region}`),
           setCopyAside: (region) => this.copyDisks.delete(`${id}/${region}`),

@@ -21,7 +21,10 @@ import type { Shape } from '../../wire/call-shape.ts';
 import type { CommonRefusal } from '../../wire/player.ts';
 import { type Infer, nullable } from '../../wire/schema.ts';
 import { readCredential, registerAccount } from '../../world/features/accounts.ts';
-import { enterAsGuest, identify, logInByDevice, readAccount, useCode } from '../../world/features/proofs.ts';
+import { enterAsGuest, identify, logInByDevice, proofs, readAccount, useCode } from '../../world/features/proofs.ts';
+import type { PlayerRoom } from '../player-room.ts';
+import type { Feature } from '../../world/feature.ts';
+import { callOf } from '../../world/named-calls.ts';
 import { AccountLog, type AccountLogOptions, type ProvesIdentities } from './account-log.ts';
 import { type Caller, LogInLine, type Turn } from './log-in-line.ts';
 import { OwnAccount } from './own-account.ts';
@@ -41,8 +44,13 @@ const ATTEMPT = 4;
 /** Who repeats a registration with its nonce is taken for the one who began it: it can't be short. */
 const NONCE_LENGTH_MIN = 16;
 
+/** Returns the players whom any issuer calls so. */
+const FIND = callOf<{ readonly subject: string }, readonly number[]>(proofs as Feature, 'find');
+
 export interface AccountsOptions extends AccountLogOptions {
   readonly cache: Cache;
+  /** Says when the world has no room for new players. */
+  readonly room?: Pick<PlayerRoom, 'isClosed'> | undefined;
   /** Finds out who a player is at another service; absent where none can be asked. */
   readonly identities?: ProvesIdentities | undefined;
 }
@@ -129,6 +137,7 @@ export class Accounts {
     return this.#inTurn('register', { who, caller }, async (turn) => {
       const known = await this.#log.ask('accounts.readCredential', readCredential, { name });
       if (known.kind !== 'done' && known.kind !== 'rejected') return known;
+      if (known.kind === 'rejected' && this.#isFull) return rejected('world-full');
       // Of a name that is taken it is either its own repeat or `name-taken`: no hash would be stored, so none is made.
       const credential =
         known.kind === 'done'
@@ -163,6 +172,7 @@ export class Accounts {
   /** A repeat with the same key finds the same player, since the client has made it. */
   #enterAsGuest(device: NewDevice, { caller }: Known): Promise<Outcome<LoggedIn>> {
     return this.#quickly(device.device, caller, async () => {
+      if (this.#isFull) return rejected('world-full');
       const early = await this.#o.cache.charge('guests', GUESTS);
       // Without an answer of the cache the gateway's line is the limit.
       if (early.kind === 'done' && early.value > 0) return { kind: 'unavailable', retryAfterMs: early.value };
@@ -189,12 +199,23 @@ export class Accounts {
     if (proven === undefined) return rejected('unknown-service', 'players of this world log in by password');
     if (proven.kind !== 'done') return proven;
     const { issuer, subject } = proven.value;
-    return this.#quickly(`${issuer} ${subject}`, caller, async () =>
-      this.#log.withToken(
-        await this.#log.ask('proofs.identify', identify, { issuer, subject, device: this.#log.hashed(device) }),
-        device !== null,
-      ),
-    );
+    return this.#quickly(`${issuer} ${subject}`, caller, async () => {
+      if (this.#isFull) {
+        const known = await this.#log.ask(FIND.name, FIND.shape, { subject });
+        if (known.kind !== 'done') return known;
+        if (known.value.length === 0) return rejected('world-full');
+      }
+      const opened = await this.#log.ask('proofs.identify', identify, {
+        issuer,
+        subject,
+        device: this.#log.hashed(device),
+      });
+      return this.#log.withToken(opened, device !== null);
+    });
+  }
+
+  get #isFull(): boolean {
+    return this.#o.room?.isClosed === true;
   }
 
   async #logInByCode(

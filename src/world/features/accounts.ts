@@ -15,6 +15,7 @@ import {
   schemaOf,
   type StockFeature,
   stockFeature,
+  storedAs,
   t,
   table,
 } from '../../authoring/index.ts';
@@ -151,7 +152,9 @@ function withoutTables<Made extends Feature<FeatureState>>(made: Made): Made {
   return { ...made, shownTables: {}, queries };
 }
 
-export const accounts: StockFeature<typeof calls> = withoutTables(stockFeature('accounts', calls));
+export const accounts: StockFeature<typeof calls> = withoutTables(
+  stockFeature('accounts', storedAs(calls, { accounts: { isPacked: true } })),
+);
 
 /** The first version, whose players are numbered from 1 without gaps. It replays the entries of its time. */
 export const accounts1: Feature<FeatureState> = withoutTables(

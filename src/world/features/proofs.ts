@@ -20,6 +20,7 @@ import {
   schemaOf,
   type StockFeature,
   stockFeature,
+  storedAs,
   t,
   table,
 } from '../../authoring/index.ts';
@@ -401,7 +402,11 @@ function withPassword(
 }
 
 const SHOWN: readonly string[] = ['account', 'of', 'find'];
-const made = stockFeature('proofs', calls);
+/** There is a row for every player, and only log-ins read it. No rule asks for a range of these rows, but for their timers. */
+const made = stockFeature(
+  'proofs',
+  storedAs(calls, { devices: { isPacked: true, ordered: ['endsAtMs'] }, identities: { isPacked: true, ordered: [] } }),
+);
 
 /**
  * Without the queries by which operators look into tables, and with no line in the audit log for each log-in: proofs say less to
