@@ -5,7 +5,12 @@ import { InvalidInputError } from '../../base/errors.ts';
 import type { LogIns } from '../../wire/log-ins.ts';
 import type { CallAnswers } from '../../wire/world-description.ts';
 import { formerFeatures, foundingVersions, isOwnFeature } from '../../world/catalogue.ts';
-import { type FeatureRegistry, type FeatureVersion, type FeatureVersions, versionOfFeature } from '../../world/feature-versions.ts';
+import {
+  type FeatureRegistry,
+  type FeatureVersion,
+  type FeatureVersions,
+  versionOfFeature,
+} from '../../world/feature-versions.ts';
 import type { Feature } from '../../world/feature.ts';
 import { featuresNamed } from './surroundings.ts';
 import type { GroupPlan, LogFeatures } from './topology.ts';
@@ -84,7 +89,10 @@ function logInsBy(digest: string, studio: StudioCode | undefined): KnownLogIns {
 }
 
 /** Who hears how a log comes to its rules. */
-export type RulesListener = Pick<FeatureRegistry, 'mayChange' | 'entropy' | 'refused' | 'settled' | 'crowded' | 'changed'>;
+export type RulesListener = Pick<
+  FeatureRegistry,
+  'mayChange' | 'entropy' | 'refused' | 'settled' | 'crowded' | 'changed'
+>;
 
 /** Of a group or region. */
 export function logRules(
@@ -92,7 +100,8 @@ export function logRules(
   { features, studio }: WorldCode,
   listener: RulesListener = {},
 ): FeatureRegistry {
-  const wanted = studio?.live?.wanted(plan) ?? featureVersionsOf(featuresNamed(plan.features, features), studio?.digest);
+  const wanted =
+    studio?.live?.wanted(plan) ?? featureVersionsOf(featuresNamed(plan.features, features), studio?.digest);
   return {
     founding: plan.began ?? foundingOf(wanted),
     get wanted() {
@@ -106,7 +115,8 @@ export function logRules(
       const stock = featureVersion.code === '' ? formerFeatures.find((each) => isOf(each, featureVersion)) : undefined;
       if (stock !== undefined) return stock;
       const today = features.find((each) => isOf(each, featureVersion));
-      const isToday = today !== undefined && featureVersionsOf([today], studio?.digest)[0]?.code === featureVersion.code;
+      const isToday =
+        today !== undefined && featureVersionsOf([today], studio?.digest)[0]?.code === featureVersion.code;
       return isToday ? today : studio?.former(featureVersion);
     },
     allBy: (code) => studio?.featuresOf?.(code),
@@ -123,10 +133,12 @@ function isOf({ name, version }: Feature, featureVersion: FeatureVersion): boole
 }
 
 /** Of a log that never changed, as far as is known: stock features may be newer than it. */
-function foundingOf(wanted: FeatureVersions): FeatureVersions {
+export function foundingOf(wanted: FeatureVersions): FeatureVersions {
   const versions = foundingVersions(wanted.filter(({ code }) => code === '').map(({ name }) => name));
   return wanted.map((featureVersion) => {
-    return featureVersion.code === '' ? { ...featureVersion, version: versions[featureVersion.name] ?? featureVersion.version } : featureVersion;
+    return featureVersion.code === ''
+      ? { ...featureVersion, version: versions[featureVersion.name] ?? featureVersion.version }
+      : featureVersion;
   });
 }
 

@@ -8,7 +8,7 @@ import type { Random } from '../../base/random.ts';
 import { mapOf, type ORMap } from '../../protocols/crdt/or-map.ts';
 import { LWWRegister } from '../../protocols/crdt/registers.ts';
 import { refuseUnsound, withAllFeatures } from '../../services/topology/own-features.ts';
-import { featureVersionsOf, type StudioCode } from '../../services/topology/log-rules.ts';
+import { featureVersionsOf, foundingOf, type StudioCode } from '../../services/topology/log-rules.ts';
 import { withShards } from '../../services/topology/shards.ts';
 import { featuresNamed } from '../../services/topology/surroundings.ts';
 import { type GroupPlan, type RegionPlan, seedTopology, type Topology } from '../../services/topology/topology.ts';
@@ -170,7 +170,10 @@ export function beganAs(
   const founders = [...world.topology.groups, ...world.topology.regions];
   const founded = <Plan extends GroupPlan | RegionPlan>(plan: Plan): Plan => {
     const { features = [] } = founders.find(({ number }) => number === plan.number) ?? {};
-    return { ...plan, began: plan.began ?? featureVersionsOf(featuresNamed(features, world.features), digest) };
+    return {
+      ...plan,
+      began: plan.began ?? foundingOf(featureVersionsOf(featuresNamed(features, world.features), digest)),
+    };
   };
   return { ...topology, groups: topology.groups.map(founded), regions: topology.regions.map(founded) };
 }
