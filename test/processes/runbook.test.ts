@@ -167,5 +167,7 @@ test('every command of the runbook works on three machines with features of thei
   await waitUntil('the first machine has stopped', () => first.world.process.exitCode !== null);
   const refused = await first.run(...runbook.words('up --accept-loss global-2,global-3'));
   assert.match(refused.err, /several machines starts without its lost members.*bluemarble promote/);
+  await until(first.up(...runbook.words('up').slice(1)), ({ nodes }) => nodes.length > 0);
+  await first.stop();
   assert.deepEqual(runbook.unused, []);
 });
