@@ -1,5 +1,6 @@
 // What a feature can do with a stock feature of its log: typed methods, and no state to break.
 import type { EventShape } from '../wire/events.ts';
+import type { HeldTable } from '../world/held-rows.ts';
 
 declare const API: unique symbol;
 
@@ -10,8 +11,8 @@ export interface Capability<Api, Needs extends string> {
   readonly of: string;
   readonly guarantee: Needs;
   readonly [API]?: Api;
-  /** For commands. `state` is the stock feature's. */
-  open(state: unknown, call: CallUnderWay): Api;
+  /** For commands. `state` is the stock feature's. `held` records what the feature sets aside. */
+  open(state: unknown, call: CallUnderWay, held?: HeldTable): Api;
   /** For queries: what changes nothing. */
   look(state: unknown): Partial<Api>;
 }

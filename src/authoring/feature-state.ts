@@ -2,6 +2,7 @@
 //
 // `logged-feature.ts` has it created. Commands get `parts`, queries `reading`, other features of the log `beside`.
 import { CORRECTED_TABLES } from '../base/api-level.ts';
+import { ByteWriter } from '../base/bytes.ts';
 import { InvalidInputError } from '../base/errors.ts';
 import { type AnyColumn, type Columns, personalMarks, type Trait } from '../wire/columns.ts';
 import { markOfFields } from '../wire/personal-marks.ts';
@@ -11,6 +12,8 @@ import type { Fact } from '../wire/audit-log.ts';
 import { RowChanges } from '../world/row-changes.ts';
 import { describedVersion } from '../world/feature-versions.ts';
 import type { NeededStates } from '../world/feature.ts';
+import type { Ledger } from '../world/features/ledger.ts';
+import { createHeldTable, type GoodsRecord, heldPlan, type HeldTable } from '../world/held-rows.ts';
 import { idIn } from '../wire/journeys.ts';
 import { createTable, type TablesState } from '../world/tables/of-tables.ts';
 import type { Fields, InnerFields, Plan } from '../world/tables/plan.ts';
@@ -26,7 +29,9 @@ import {
   TimedRows,
 } from './due-rows.ts';
 import { Call } from './entry.ts';
+import { giveBack } from './held-record.ts';
 import { type HiddenTables, NAME_MAX } from './hidden-names.ts';
+import { holdings } from './holdings.ts';
 import type { Names } from './names.ts';
 import type { FeaturePlan, SavedTable } from './plan.ts';
 import { cellsOf, NEAR } from './near-rows.ts';
@@ -53,6 +58,8 @@ export interface FeatureState extends TablesState {
   readonly last: RowChanges;
   /** Absent in a feature that saves its tables and nothing else. */
   readonly hidden: HiddenTables | undefined;
+  /** What it has set aside, if it keeps a record of that. */
+  readonly held: HeldTable | undefined;
 }
 
 /** Of the tables that no author sees, and of how values are written: another number for another way. */
@@ -110,16 +117,43 @@ export class TablePlans {
   /** Another number for other bytes, and for nothing else. */
   get version(): number {
     if (this.#plan.saved !== undefined) return this.#plan.saved.version;
-    const tables = [...this.#of.map(({ plan }) => plan), this.#reached, this.#again].map(({ name, columns }) => {
+    const held = this.#recordsGoods ? [heldPlan(this.#name)] : [];
+    const tables = [...held, ...this.#otherPlans].map(({ name, columns }) => {
       const layouts = Object.entries(columns).map(([column, schema]) => [column, layoutOf(formOf(schema))]);
       return [name.slice(this.#name.length), layouts];
     });
     return describedVersion(JSON.stringify([FORMAT, tables]));
   }
 
+  get goods(): GoodsRecord<FeatureState> | undefined {
+    if (!this.#recordsGoods) return undefined;
+    return {
+      keeper: holdings.of,
+      rowsOf: ({ held }) => held as HeldTable,
+      giveBack: (ledger, row) => giveBack(ledger as Ledger, row),
+      saveAlone: (rows) => {
+        const writer = new ByteWriter();
+        for (const table of [rows, ...this.#otherPlans.map((plan) => createTable(plan, new UndoLog()))])
+          table.save(writer);
+        return writer.finish();
+      },
+    };
+  }
+
+  get #recordsGoods(): boolean {
+    const { apiLevel, saved, parts } = this.#plan;
+    return apiLevel >= CORRECTED_TABLES && saved === undefined && Object.values(parts).includes(holdings);
+  }
+
+  /** All but the record of goods, in the order in which they are saved. */
+  get #otherPlans(): readonly Plan<Fields>[] {
+    return [...this.#of.map(({ plan }) => plan), this.#reached, this.#again];
+  }
+
   create(needed: NeededStates): FeatureState {
     const undoLog = new UndoLog();
     const call = new Call();
+    const held = this.#recordsGoods ? createHeldTable(this.#name, undoLog) : undefined;
     const [parts, reading, beside]: Record<string, unknown>[] = [{}, {}, {}] as const;
     const tables = this.#of.map(({ part, table, plan }) => ({
       part,
@@ -143,7 +177,7 @@ export class TablePlans {
     }
     for (const [part, each] of Object.entries(this.#plan.parts)) {
       if (each.kind === 'capability') {
-        Object.assign(parts as object, { [part]: each.open(needed.get(each.of), call) });
+        Object.assign(parts as object, { [part]: each.open(needed.get(each.of), call, held) });
         Object.assign(reading as object, { [part]: each.look(needed.get(each.of)) });
         undoLogs.set(part, (needed.get(each.of) as Partial<TablesState>).undoLog);
       } else if (each.kind === 'feature') {
@@ -152,7 +186,7 @@ export class TablePlans {
         undoLogs.set(part, other.undoLog);
       }
     }
-    const all = [...tables.map(({ stored }) => stored), ...own] as unknown as readonly Stored[];
+    const all = [held ?? [], tables.map(({ stored }) => stored), own].flat() as unknown as readonly Stored[];
     const changes = new PartChanges(undoLogs);
     call.sees(parts as Context, hasPlaces(this.#plan.parts));
     const turns = new TimedRows(this.#dueColumns(tables, true));
@@ -168,6 +202,7 @@ export class TablePlans {
       changes,
       last,
       hidden,
+      held,
     };
   }
 

@@ -3,6 +3,7 @@
 // `logged-feature.ts` hands it to the log, which calls it when the rules change. The hidden state is the last number of each
 // `t.id`, the progress of each `.at`, the rows to try again, and the names that tables and columns had before.
 // The former state never changes: a log that refuses the new rules goes on with it.
+import type { HeldTable } from '../world/held-rows.ts';
 import type { MovedNames, Renaming } from '../world/tables/renaming.ts';
 import type { Table } from '../world/tables/table.ts';
 import type { AgainRow, ReachedRow } from './due-rows.ts';
@@ -21,6 +22,7 @@ export interface HiddenTables {
 
 interface WithHidden {
   readonly hidden: HiddenTables | undefined;
+  readonly held: HeldTable | undefined;
 }
 
 export function renamingOf(isCorrected: boolean): Renaming<WithHidden> {
@@ -30,7 +32,8 @@ export function renamingOf(isCorrected: boolean): Renaming<WithHidden> {
       const row = hidden?.reached.get(EARLIER + path);
       return row === undefined ? [] : (JSON.parse(row.key) as readonly string[]);
     },
-    follow({ hidden }, { hidden: former }, names) {
+    follow({ hidden, held }, { hidden: former, held: formerHeld }, names) {
+      if (formerHeld !== undefined) held?.takeOver(formerHeld as unknown as Table);
       if (hidden === undefined || former === undefined) return;
       moveReached(hidden.reached, former, names);
       moveAgain(hidden.again, former, names);

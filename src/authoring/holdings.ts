@@ -1,7 +1,9 @@
 // `holdings` as a part of a feature: gold and items of players, changed in one step with the feature's own tables.
 import { InvalidInputError } from '../base/errors.ts';
 import type { Holder, Ledger } from '../world/features/ledger.ts';
+import type { HeldTable } from '../world/held-rows.ts';
 import type { CallUnderWay, Capability } from './capability.ts';
+import { noteFreed, noteHeld } from './held-record.ts';
 
 /** Gold and items that a feature takes or gives at once. */
 export interface Stake {
@@ -64,7 +66,7 @@ export const holdings: Capability<Holdings, 'linearizable'> = {
   kind: 'capability',
   of: 'holdings',
   guarantee: 'linearizable',
-  open: (ledger, call) => new LedgerHoldings(ledger as Ledger, call) as Holdings,
+  open: (ledger, call, held) => new LedgerHoldings(ledger as Ledger, call, held) as Holdings,
   look: (ledger) => ({
     ...ONLY_LOOKS,
     of: (player) => heldBy(ledger as Ledger, player),
@@ -110,8 +112,10 @@ type Reason =
 class LedgerHoldings {
   readonly #ledger: Ledger;
   readonly #call: CallUnderWay;
+  readonly #held: HeldTable | undefined;
 
-  constructor(ledger: Ledger, call: CallUnderWay) {
+  constructor(ledger: Ledger, call: CallUnderWay, held: HeldTable | undefined) {
+    this.#held = held;
     this.#ledger = ledger;
     this.#call = call;
   }
@@ -136,6 +140,7 @@ class LedgerHoldings {
     if (refusal !== undefined) return this.#call.refuse('holdings.hold', refusal);
     this.#ledger.move(holder.gold, holder.goldLocked, gold);
     for (const id of items) this.#ledger.lock(id, this.#call.order);
+    if (this.#held !== undefined) noteHeld(this.#held, player, { gold, items }, this.#call.order);
     return undefined;
   }
 
@@ -144,6 +149,7 @@ class LedgerHoldings {
     const holder = this.#heldAside(player, { gold, items });
     this.#ledger.move(holder.goldLocked, holder.gold, gold);
     for (const id of items) this.#ledger.lock(id, 0);
+    if (this.#held !== undefined) noteFreed(this.#held, player, { gold, items });
   }
 
   pass(from: number, to: number, stake: Stake): Reason | undefined {
@@ -154,6 +160,7 @@ class LedgerHoldings {
     if (refusal !== undefined) return this.#call.refuse('holdings.pass', refusal);
     this.#ledger.move(giver.goldLocked, taker.gold, gold);
     for (const id of items) this.#ledger.pass(id, taker);
+    if (this.#held !== undefined) noteFreed(this.#held, from, { gold, items });
     return undefined;
   }
 

@@ -60,7 +60,7 @@ export function loggedFeature(o: Described): Feature<FeatureState> & Correctable
     },
     ...(hasEvents ? { events: taken.map((each) => takerOf(o, each)) } : {}),
     tables: (state) => state.tables,
-    ...(plan.isStock === true ? {} : { renaming: renamingOf(plan.apiLevel >= CORRECTED_TABLES) }),
+    ...(plan.isStock === true ? {} : ofStudios(plan, tables)),
     pushes: pushesOf(parts),
     shownTables: tablesShown(parts, 'operator', (table) => shown.columnsOf(`${name}.${table}`)),
     editFault: (edit) => editFaultIn(parts, edit),
@@ -78,6 +78,14 @@ export function loggedFeature(o: Described): Feature<FeatureState> & Correctable
       return ofDeleted.length === 0 ? facts : [...facts, ...ofDeleted];
     },
   };
+}
+
+/** What a log needs to change or remove a studio's feature. */
+function ofStudios(
+  { apiLevel }: Described['plan'],
+  { goods }: TablePlans,
+): Pick<Feature<FeatureState>, 'renaming' | 'goods'> {
+  return { renaming: renamingOf(apiLevel >= CORRECTED_TABLES), ...(goods === undefined ? {} : { goods }) };
 }
 
 /** Players see rows of it. */

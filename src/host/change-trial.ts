@@ -23,6 +23,7 @@ import { spanOf } from './duration.ts';
 import { isCodeKept, keptFeatures, settleCode, studioCode } from './kept-code.ts';
 import { byteCount, grouped } from './lines.ts';
 import { ChangeRefused, type FeatureTrial, type Kept, type LogTrial, tryLog } from './log-trial.ts';
+import { heldLines } from './removed-goods.ts';
 import { copiesOf, whileWritten } from './restoring.ts';
 
 /** A log stands still while it changes: whoever needs longer than this should know it. */
@@ -247,8 +248,13 @@ export function logLines({ log, entry, waitMs, features }: LogTrial): readonly s
   ];
 }
 
-/** Names the values that a change deletes, summed over all logs. */
+/** Names the values that a change deletes, and the goods that it leaves locked. */
 export function lossLines(logs: readonly LogTrial[]): readonly string[] {
+  return [...deletedLines(logs), ...heldLines(logs)];
+}
+
+/** Sums the rows over all logs. */
+function deletedLines(logs: readonly LogTrial[]): readonly string[] {
   return [
     ...Map.groupBy(
       logs.flatMap(({ lost }) => lost),

@@ -8,8 +8,11 @@ import { atOnce } from '../base/slices.ts';
 import { stateWithoutHead } from '../runtime/copy-journal.ts';
 import { endOfState, type StoredState } from '../runtime/stored-log.ts';
 import { factsOf } from '../services/audit-facts.ts';
+import { heldByRemoved } from '../services/held-goods-fact.ts';
+import type { HeldByFeature } from '../wire/held-goods.ts';
 import { type FeatureRegistry, type FeatureVersions, isSameRule } from '../world/feature-versions.ts';
 import type { Feature, Surroundings } from '../world/feature.ts';
+import { holdings } from '../world/features/holdings.ts';
 import { createVersionedMachine, type VersionedMachine } from '../world/group-machine.ts';
 import type { LostValues } from '../world/tables/renaming.ts';
 
@@ -39,6 +42,10 @@ export interface LogTrial {
   readonly waitMs: number;
   /** The tables and columns whose values the change deletes. */
   readonly lost: readonly LostValues[];
+  /** What the features that the change removes still hold. */
+  readonly held: readonly HeldByFeature[];
+  /** The removed features that use gold or items and keep no record of them. */
+  readonly unrecorded: readonly string[];
 }
 
 export interface LogToTry {
@@ -105,10 +112,28 @@ export function tryLog(log: LogToTry): LogTrial | undefined {
   mustBeSame(states, second.states(), "`load` doesn't return the state that `save` wrote");
   return {
     log: here.name,
+    ...goodsOfRemoved(first, before, end.timeMs),
     entry: end.index,
     waitMs,
     lost,
     features: changed(before, keptIn(first, rules, end.timeMs)),
+  };
+}
+
+/** `before`: the features that decided until the change. */
+function goodsOfRemoved(
+  { machine, featureVersions }: VersionedMachine,
+  before: readonly KeptFeature[],
+  timeMs: number,
+): Pick<LogTrial, 'held' | 'unrecorded'> {
+  const asleep = featureVersions().flatMap(({ name, isAsleep }) => (isAsleep ? [name] : []));
+  const removed = before.map(({ feature }) => feature).filter(({ name }) => asleep.includes(name));
+  const held = heldByRemoved({ read: (request) => machine.query(request, 0, timeMs) });
+  return {
+    held: held.filter(({ feature }) => removed.some(({ name }) => name === feature)),
+    unrecorded: removed.flatMap(({ name, needs, goods }) =>
+      goods === undefined && needs.includes(holdings.name) ? [name] : [],
+    ),
   };
 }
 

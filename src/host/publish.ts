@@ -7,9 +7,10 @@ import { API_LEVEL, FIRST_API_LEVEL } from '../base/api-level.ts';
 import { ask, type AskOptions, type Doors, EXIT_NOT_DONE, refuse } from './ask.ts';
 import { type ChangeToTry, logLines, lossLines, refusalOf, tryChange } from './change-trial.ts';
 import { fileForPublish, isSameFiles, levelOf } from './code-levels.ts';
+import { hiddenValueLines } from './hidden-values.ts';
 import { keepCode } from './kept-code.ts';
 import { printResult } from './lines.ts';
-import { changeInPlace, type Published } from './publishing.ts';
+import { changeInPlace, formerFeaturesOf, type Published } from './publishing.ts';
 import { waitFor } from './waits.ts';
 import { proveKept, unkeptNotes, type WorldFile } from './world-file.ts';
 import { findWorld, type World } from './world-folder.ts';
@@ -52,12 +53,13 @@ export async function publishFile(options: PublishOptions, { terminal, clock }: 
   const { logs, refusal } = await tryChange(toTry, { clock, limitMs });
   if (refusal !== undefined) throw new StartError(refusalOf(refusal));
   const rehearsed = changing.length === 0 ? [] : ((await options.rehearse?.(toTry)) ?? []);
+  const losses = [...lossLines(logs), ...hiddenValueLines(formerFeaturesOf(world), read.features)];
   const notify = (published?: Published): void => {
     const lines =
       changes.length === 0
         ? ['The world has this file already.']
-        : [...changes, ...logs.flatMap(logLines), ...lossLines(logs), ...rehearsed];
-    printResult(terminal, isJson, { changes, logs, rehearsed, published }, [
+        : [...changes, ...logs.flatMap(logLines), ...losses, ...rehearsed];
+    printResult(terminal, isJson, { changes, logs, losses, rehearsed, published }, [
       ...lines,
       ...(published === undefined ? [] : [published.text]),
     ]);

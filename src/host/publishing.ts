@@ -12,8 +12,17 @@ import { worldFeatures } from '../world/catalogue.ts';
 import type { Feature } from '../world/feature.ts';
 import { type ChangeableWorld, pauseIn, type WorldHome } from './changeable-world.ts';
 import {
-  isCodeKept, isLater, keptFeatures, keptFile, markOfDescription, PUBLISH_STEPS, type PublishedCode, publishedAfter, type PublishStep,
-  remembered, todaysStock,
+  isCodeKept,
+  isLater,
+  keptFeatures,
+  keptFile,
+  markOfDescription,
+  PUBLISH_STEPS,
+  type PublishedCode,
+  publishedAfter,
+  type PublishStep,
+  remembered,
+  todaysStock,
 } from './kept-code.ts';
 import type { Machines } from './machines.ts';
 import { waitFor } from './waits.ts';
@@ -39,7 +48,8 @@ export function changeInPlace(world: FormerWorld, file: NamedFeatures, wasInForc
 }
 
 function takenBack(file: NamedFeatures, today: readonly Feature[]): NamedFeatures {
-  const isAmong = (features: readonly Feature[], name: string): boolean => features.some((each) => each.name === name || each.formerly === name);
+  const isAmong = (features: readonly Feature[], name: string): boolean =>
+    features.some((each) => each.name === name || each.formerly === name);
   const features = file.features.map((feature): Feature => {
     const heir = today.find(({ name, formerly }) => formerly === feature.name && !isAmong(file.features, name));
     if (heir === undefined || today.some(({ name }) => name === feature.name)) return feature;
@@ -60,14 +70,20 @@ export async function publishCode(
 ): Promise<Published> {
   const { home, inHand } = world;
   if (home === undefined || !isCodeKept(home.folder, digest)) {
-    return { kind: 'refused', text: `This world has no code ${digest} here: run \`bluemarble publish\` on a machine on which it runs.` };
+    return {
+      kind: 'refused',
+      text: `This world has no code ${digest} here: run \`bluemarble publish\` on a machine on which it runs.`,
+    };
   }
   const starting = startingAt(world, home);
   if (starting.length > 0) return { kind: 'later', text: `Not published: ${starting.join(', ')} is starting.` };
   const published = await inHand.during('a changed file is published', async (): Promise<Published> => {
     const current = home.world().own?.digest ?? '';
     if (over !== undefined && ![over, digest].includes(current)) {
-      return { kind: 'refused', text: 'Not published: the world got other features while this change was tried. Publish again, and it is tried with them.' };
+      return {
+        kind: 'refused',
+        text: 'Not published: the world got other features while this change was tried. Publish again, and it is tried with them.',
+      };
     }
     const next = keptFile(home.folder, { file, digest });
     const { topology } = changeInPlace(home.world(), next, true);
@@ -79,7 +95,11 @@ export async function publishCode(
     if (restarted.length > 0) return { kind: 'later', text: `Not published: ${restarted.join(', ')} is starting.` };
     // First, so that nodes which start from now on have it.
     const own = remembered(next);
-    home.publish(topology, { own, stock: todaysStock(), published: world.machines && publishedNow(world.machines, home, own) });
+    home.publish(topology, {
+      own,
+      stock: todaysStock(),
+      published: world.machines && publishedNow(world.machines, home, own),
+    });
     void notifyOthers(world, home, { step: 'take' });
     return (await giveToNodes(world, home, digest)) ?? (await inForce(world, home));
   });
@@ -112,7 +132,10 @@ function stepWith(topology: Topology, step: Pick<PublishStep, 'step' | 'digest'>
 }
 
 function preparing(who: readonly string[]): Published {
-  return { kind: 'later', text: `Not in force yet, since nodes still prepare for the new rules: ${who.join(', ')}. Publish again in a while.` };
+  return {
+    kind: 'later',
+    text: `Not in force yet, since nodes still prepare for the new rules: ${who.join(', ')}. Publish again in a while.`,
+  };
 }
 
 /** Returns the hosts of those that have not done it. They find out by themselves what was published. */
@@ -121,7 +144,10 @@ async function notifyOthers(
   home: WorldHome,
   what: { readonly step: 'keep' | 'take'; readonly digest?: string },
 ): Promise<readonly string[]> {
-  const { here, topology: { nodes } } = home.world();
+  const {
+    here,
+    topology: { nodes },
+  } = home.world();
   const host = nodes.find(({ name }) => here?.includes(name))?.host ?? '';
   return (await machines?.notifyAll({ kind: 'published', host, ...what })) ?? [];
 }
@@ -133,7 +159,11 @@ export function startingAt(world: ChangeableWorld, home: WorldHome): readonly st
 }
 
 /** Has the nodes of this machine take code that is written down here; why they have not. */
-export async function giveToNodes(world: ChangeableWorld, home: WorldHome, digest: string): Promise<Published | undefined> {
+export async function giveToNodes(
+  world: ChangeableWorld,
+  home: WorldHome,
+  digest: string,
+): Promise<Published | undefined> {
   for (const step of PUBLISH_STEPS) {
     const hindrance = await askNodes(world, home, stepWith(home.world().topology, { step, digest }));
     if (hindrance !== undefined) return hindrance;
@@ -148,7 +178,11 @@ interface HeldCode {
 }
 
 /** The clause that says why a world on several machines is not published to at this moment. */
-async function hindranceElsewhere(world: ChangeableWorld, home: WorldHome, next: HeldCode): Promise<string | undefined> {
+async function hindranceElsewhere(
+  world: ChangeableWorld,
+  home: WorldHome,
+  next: HeldCode,
+): Promise<string | undefined> {
   // Taken in hand before: of two machines at most one finds nothing in the way.
   const { nodes, troubles } = await world.view();
   const { published, topology } = home.world();
@@ -169,13 +203,19 @@ async function hindranceElsewhere(world: ChangeableWorld, home: WorldHome, next:
 /** What is published now: the same again for whoever repeats the command, unless a machine has gone its own way since. */
 function publishedNow({ reports }: Pick<Machines, 'reports'>, home: WorldHome, own: OwnFeatures): PublishedCode {
   const { own: before, published } = home.world();
-  const goBy = [before, ...[...reports.values()].filter((report) => !isLater(published, report.published)).map((report) => report.own)];
+  const goBy = [
+    before,
+    ...[...reports.values()].filter((report) => !isLater(published, report.published)).map((report) => report.own),
+  ];
   const described = markOfDescription(home.folder, own.digest);
-  const isRepeated = published?.own.digest === own.digest && published.described === described && goBy.every((each) => each?.digest === own.digest);
+  const isRepeated =
+    published?.own.digest === own.digest &&
+    published.described === described &&
+    goBy.every((each) => each?.digest === own.digest);
   return isRepeated ? published : { ...publishedAfter(published, own, before), described };
 }
 
-function formerFeaturesOf({ folder, own }: FormerWorld): readonly Feature[] {
+export function formerFeaturesOf({ folder, own }: FormerWorld): readonly Feature[] {
   return own !== undefined && isCodeKept(folder, own.digest) ? keptFeatures(folder, own.digest) : [];
 }
 
@@ -193,10 +233,14 @@ async function askNodes(world: ChangeableWorld, home: WorldHome, step: PublishSt
   const limit = waitFor(world.clock, STEP_MS_MAX);
   await Promise.race([limit.over, Promise.all(asked.map(({ answered }) => answered))]);
   limit.cut();
-  const faults = [...answers].flatMap(([name, answer]) => (typeof answer === 'string' ? [`${name} can't take the file: ${answer}`] : []));
+  const faults = [...answers].flatMap(([name, answer]) =>
+    typeof answer === 'string' ? [`${name} can't take the file: ${answer}`] : [],
+  );
   if (faults.length > 0) return { kind: 'refused', text: faults.join('\n') };
   if (silent().length === 0) return undefined;
-  return step.step === 'prepare' ? preparing(silent()) : { kind: 'later', text: `${silent().join(', ')} has not answered yet.` };
+  return step.step === 'prepare'
+    ? preparing(silent())
+    : { kind: 'later', text: `${silent().join(', ')} has not answered yet.` };
 }
 
 async function inForce(world: ChangeableWorld, home: WorldHome): Promise<Published> {

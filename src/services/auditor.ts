@@ -8,6 +8,7 @@ import { inPieces, pauseFor } from '../runtime/in-pieces.ts';
 import type { Clock } from '../runtime/ports.ts';
 import type { GroupAudit } from '../wire/status.ts';
 import { type AuditedPart, countFacts } from './audit-facts.ts';
+import { heldGoodsFact } from './held-goods-fact.ts';
 
 /** A finished count is kept for so many times as long as it took. */
 const KEPT_TIMES = 20;
@@ -103,9 +104,10 @@ class CopyCounter {
         await pauseFor(clock, RETRY_MS);
         continue;
       }
+      const held = heldGoodsFact(group);
       const [inspection, facts] = await Promise.all([inspecting, finish(countFacts(this.#parts(), group), clock)]);
       const tookMs = Math.round(clock.monotonicMs() - beganMs);
-      this.#latest = { audit: { group: group.name, ...inspection, facts, tookMs }, beganMs };
+      this.#latest = { audit: { group: group.name, ...inspection, facts: { ...facts, ...held }, tookMs }, beganMs };
       this.#keptUntilMs = clock.monotonicMs() + Math.min(tookMs * KEPT_TIMES, KEPT_MS_MAX);
       this.#restsUntilMs = clock.monotonicMs() + Math.min(tookMs, REST_MS_MAX);
       return;

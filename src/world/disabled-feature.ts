@@ -5,8 +5,10 @@
 // state is loaded in the same way.
 import { ByteReader, ByteWriter } from '../base/bytes.ts';
 import { atOnce, type Loading, type Slices } from '../base/slices.ts';
+import type { GoodsCount } from '../wire/held-goods.ts';
 import type { FeatureRegistry, FeatureVersion } from './feature-versions.ts';
 import type { Feature, NeededStates } from './feature.ts';
+import { countHeld, type HeldTable, loadHeldTable } from './held-rows.ts';
 
 const NAME_MAX = 64;
 const CODE_MAX = 64;
@@ -19,21 +21,39 @@ export class DisabledFeature {
   /** Since it was loaded, in a box: any value may be a state. */
   #loaded: { readonly state: unknown } | undefined;
 
-  constructor(featureVersion: FeatureVersion, state: Uint8Array | Slices) {
+  #held: HeldTable | undefined;
+  #heldCount: GoodsCount | undefined;
+
+  constructor(featureVersion: FeatureVersion, state: Uint8Array | Slices, held?: HeldTable) {
+    this.#held = held;
     this.featureVersion = { ...featureVersion, isAsleep: true };
     if (state instanceof Uint8Array) this.#bytes = state;
     else this.#saving = state;
   }
 
-  static of({ feature, featureVersion, state }: { readonly feature: Feature; readonly featureVersion: FeatureVersion; readonly state: unknown }): DisabledFeature {
-    if (feature.tables !== undefined && feature.slices !== undefined) return new DisabledFeature(featureVersion, feature.slices(state));
+  static of({
+    feature,
+    featureVersion,
+    state,
+  }: {
+    readonly feature: Feature;
+    readonly featureVersion: FeatureVersion;
+    readonly state: unknown;
+  }): DisabledFeature {
+    if (feature.tables !== undefined && feature.slices !== undefined)
+      return new DisabledFeature(featureVersion, feature.slices(state), feature.goods?.rowsOf(state));
     const writer = new ByteWriter(1024);
     feature.save(state, writer);
     return new DisabledFeature(featureVersion, writer.finish());
   }
 
   static read(reader: ByteReader): DisabledFeature {
-    const featureVersion = { name: reader.text(NAME_MAX), version: reader.varint(), code: reader.text(CODE_MAX), isAsleep: true };
+    const featureVersion = {
+      name: reader.text(NAME_MAX),
+      version: reader.varint(),
+      code: reader.text(CODE_MAX),
+      isAsleep: true,
+    };
     return new DisabledFeature(featureVersion, reader.bytes());
   }
 
@@ -44,7 +64,7 @@ export class DisabledFeature {
 
   /** Loads its state by the code that it had, slice by slice, so that `wake` need not. */
   *load(code: Feature, needed: NeededStates): Loading<unknown> {
-    for (const saving = this.slices(); saving.next().done !== true; ) yield undefined;
+    for (const saving = this.slices(); saving.next().done !== true;) yield undefined;
     if (this.#loaded !== undefined) return this.#loaded.state;
     const reader = new ByteReader(this.bytes);
     const state = yield* code.load(reader, needed);
@@ -58,6 +78,15 @@ export class DisabledFeature {
     const state = atOnce(this.load(code, needed));
     this.#loaded = undefined;
     return state;
+  }
+
+  /** What it has set aside. Ask only if its code has `goods`. */
+  get held(): HeldTable {
+    return (this.#held ??= loadHeldTable(this.featureVersion.name, this.bytes));
+  }
+
+  get heldCount(): GoodsCount {
+    return (this.#heldCount ??= countHeld(this.held));
   }
 
   /** Its state, as it was saved or is now. */

@@ -2,20 +2,23 @@
 //
 // `group-machine` calls it. A read changes no state, so only the copy that is asked runs it.
 // An exception in a read costs that read, whoever wrote the feature.
-import { InvalidInputError, rejected } from '../base/errors.ts';
+import { done, InvalidInputError, rejected } from '../base/errors.ts';
 import { playerId } from '../base/id.ts';
 import { decodeQuery, encodeReply, type QueryEnvelope } from '../wire/command.ts';
+import { HELD_GOODS, heldGoods } from '../wire/held-goods.ts';
 import { ELSEWHERE, SHARDS } from '../wire/journeys.ts';
 import { FIND_PERSONAL } from '../wire/personal.ts';
 import { PREVIEW } from '../wire/preview.ts';
 import { isOwnFeature } from './catalogue.ts';
 import type { EntryWork, Fault } from './entry-work.ts';
 import type { Faults } from './faults.ts';
+import type { FeatureRegistry } from './feature-versions.ts';
 import type { Surroundings } from './feature.ts';
 import type { Part, Parts } from './parts.ts';
 import { personalReply } from './personal/find-rows.ts';
 import { previewOf } from './preview.ts';
-import { argsOf, mayAsk, readable, refusal, replyOf } from './replies.ts';
+import { goodsOfRemoved } from './removed-goods.ts';
+import { argsOf, mayAsk, readable, refusal, replyOf, valueReply } from './replies.ts';
 import type { RollbackScope } from './rollback-scope.ts';
 import { homeElsewhere, type Shards } from './shards/state.ts';
 
@@ -26,6 +29,7 @@ const UNSAID_DUE_MS = 1_000;
 export interface FeatureReadsOptions {
   readonly here: Surroundings;
   readonly work: EntryWork;
+  readonly rules: Pick<FeatureRegistry, 'find'>;
   readonly parts: () => Parts;
   readonly scopes: () => readonly RollbackScope[];
   readonly faults: () => Faults;
@@ -57,6 +61,8 @@ export class FeatureReads {
     if (query.call === PREVIEW)
       return previewOf(query, { work, parts, scopes: this.#o.scopes(), index: index + 1, timeMs });
     if (query.call === FIND_PERSONAL) return personalReply(query, parts.all, index);
+    if (query.call === HELD_GOODS && query.player === 0)
+      return valueReply(heldGoods.value, done(goodsOfRemoved(parts, this.#o.rules)), index);
     const found = parts.query(query.call);
     if (found === undefined) return refusal('unknown-call', index);
     const { part, call } = found;

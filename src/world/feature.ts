@@ -21,6 +21,7 @@ import type { ShownTable } from '../wire/world-description.ts';
 import type { Chance } from './chance.ts';
 import type { LookingRules } from './looking.ts';
 import type { ShownRow } from './shown-rows.ts';
+import type { GoodsRecord } from './held-rows.ts';
 import type { Renaming } from './tables/renaming.ts';
 import type { Table } from './tables/table.ts';
 import type { UndoLog } from './tables/undo-log.ts';
@@ -280,6 +281,8 @@ export interface Feature<State = unknown> {
   readonly shownTables?: Readonly<Record<string, ShownTable>>;
   /** Of a studio's tables: what follows a rename besides the rows. */
   readonly renaming?: Renaming<State>;
+  /** Of a studio's feature that records the gold and items that it sets aside. */
+  readonly goods?: GoodsRecord<State>;
   /** Tables that it had before, whose rows are deleted when these rules come into force. */
   readonly removed?: readonly string[];
   /** What has become of its things since this was asked last (`row-changes.ts`): the archive's rows are made of them. */

@@ -51,6 +51,7 @@ import { type LogSecret, NEW_SECRET, newSecret, SecretOffer } from './chance.ts'
 import { headOf, savedHead } from './log-head.ts';
 import { type Chore, type Part, Parts, RulesRefused, savedWhole } from './parts.ts';
 import { editsIn, erasuresIn, holderOf } from './personal/edit-rows.ts';
+import { releaseIn } from './removed-goods.ts';
 import { SagaStates } from './sagas/saga-states.ts';
 import type { SanctionList } from './sanctions.ts';
 import { argsOf, mayCommand, readable, refusal, valueReply } from './replies.ts';
@@ -186,7 +187,7 @@ class FeatureMachine implements StateMachine {
       sanctions: () => this.#knownSanctions,
     });
     const [parts, scopes] = [() => this.#parts, () => this.#scopes];
-    this.#reads = new FeatureReads({ here, work: this.#work, parts, scopes, faults, failed });
+    this.#reads = new FeatureReads({ here, work: this.#work, rules, parts, scopes, faults, failed });
     this.#rules = withSessionRule(this.#work.taking(rules));
     this.#offer = new SecretOffer(rules.entropy);
     this.#parts = Parts.founded(this.#rules, here.number);
@@ -289,7 +290,8 @@ class FeatureMachine implements StateMachine {
     this.#work.effects.begin();
     this.#faults.expire(timeMs);
     const command = this.#commandIn(bytes);
-    const asked = command === undefined ? undefined : this.#parts.command(command.call);
+    const release = command && releaseIn(command, this.#parts, this.#rules);
+    const asked = release ?? (command && this.#parts.command(command.call));
     const isFaulty = command !== undefined && this.#faults.isTooOften(command, timeMs);
     const { idle } = this.#faults;
     const secret = this.#secret?.bytes;
@@ -322,6 +324,7 @@ class FeatureMachine implements StateMachine {
     reply ??= this.#answerItself(command, { order: index, atMs: timeMs });
     this.#keepBooks(command, { order: index, atMs: timeMs });
     const { notices, late, isUndone } = this.#work.effects;
+    if (release !== undefined && !isUndone && decodeReply(reply).kind === 'done') this.#parts = release.after();
     if (late.length === 0 && !isUndone) return { reply, notices };
     const reported = late.map((value) => ({
       player: 0,

@@ -87,6 +87,18 @@ export class Parts {
     return [...awake, ...this.#disabled.map(({ featureVersion }) => featureVersion)];
   }
 
+  get disabled(): readonly DisabledFeature[] {
+    return this.#disabled;
+  }
+
+  /** The same parts, with another state of one disabled feature. */
+  withDisabled(next: DisabledFeature): Parts {
+    const disabled = this.#disabled.map((each) =>
+      each.featureVersion.name === next.featureVersion.name ? next : each,
+    );
+    return new Parts(this.all, disabled, this.#isFounded);
+  }
+
   /** What the log has emitted and taken. */
   get events(): EventState {
     const part = this.all.find(({ featureVersion }) => featureVersion.name === EVENTS);

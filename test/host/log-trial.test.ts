@@ -60,6 +60,8 @@ test('what a change makes of a feature is told by its size and by what its opera
     entry: 0,
     waitMs: 0,
     lost: [],
+    held: [],
+    unrecorded: [],
     features: [
       {
         name: 'sign',

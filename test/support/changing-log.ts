@@ -1,6 +1,7 @@
 // A log that takes one world file after another, with a copy that replays it and one that restarts.
 import assert from 'node:assert/strict';
 import { decodeReply, encodeCommand, encodeQuery } from '../../src/wire/command.ts';
+import { HELD_GOODS, heldGoods, RELEASE_GOODS, releaseGoods } from '../../src/wire/held-goods.ts';
 import { decodeWith, encodeWith } from '../../src/wire/schema.ts';
 import { TIME_ENTRY } from '../../src/runtime/applied-state.ts';
 import {
@@ -59,6 +60,18 @@ export class ChangingLog {
         : this.#apply(this.#envelope(player, call, args)),
     );
     return reply.kind === 'done' ? decodeWith(value, reply.value) : reply.reason;
+  }
+
+  heldGoods(): unknown {
+    const query = encodeQuery({ player: 0, call: HELD_GOODS, args: new Uint8Array(0) });
+    const reply = decodeReply(this.#live.machine.query(query, this.#entries.length, this.#timeMs));
+    return reply.kind === 'done' ? decodeWith(heldGoods.value, reply.value) : reply.reason;
+  }
+
+  release(feature: string, player = 0): unknown {
+    const args = encodeWith(releaseGoods.args, { feature });
+    const reply = decodeReply(this.#apply(this.#envelope(player, RELEASE_GOODS, args)));
+    return reply.kind === 'done' ? decodeWith(releaseGoods.value, reply.value) : reply.reason;
   }
 
   pass(ms: number): void {

@@ -16,7 +16,7 @@ export const inRenames: readonly PlantedFault[] = [
       {
         file: 'authoring/hidden-names.ts',
         from: `const name = moves.get(row.name);`,
-        to: `const name = row.name.includes('.') ? undefined : moves.get(row.name);`,
+        to: `const name = row.name.includes('.') ? row.name : moves.get(row.name);`,
       },
     ],
   },

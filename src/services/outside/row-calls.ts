@@ -1,8 +1,10 @@
-// Calls that every log answers by itself: which rows say something of a player, and corrections of rows by staff.
+// Calls that every log answers by itself: which rows say something of a player, corrections of rows by staff, and
+// the release of goods that a removed feature holds.
 //
 // `outside-calls.ts` finds them here. Their caller names the log, a group or a region. Staff correct only rows of the studio's own features,
 // and only if these are still as they were seen.
 import type { Clock } from '../../runtime/ports.ts';
+import { RELEASE_GOODS, releaseGoods } from '../../wire/held-goods.ts';
 import { areEdits, EDIT_ROWS, editRows, FIND_PERSONAL, findPersonal } from '../../wire/personal.ts';
 import { isOwnFeature } from '../../world/catalogue.ts';
 import type { Correctable, Correction } from '../../world/corrections.ts';
@@ -20,6 +22,7 @@ const common = { feature: { name: '$rows', promise: 'linearizable' }, by: 'opera
 const CALLS: ReadonlyMap<string, Omit<GroupCall, 'group'>> = new Map([
   [FIND_PERSONAL, { ...common, ...findPersonal, name: FIND_PERSONAL, mode: 'query', role: 'support' }],
   [EDIT_ROWS, { ...common, ...editRows, name: EDIT_ROWS, mode: 'command', role: 'lead' }],
+  [RELEASE_GOODS, { ...common, ...releaseGoods, name: RELEASE_GOODS, mode: 'command', role: 'operator' }],
 ] as [string, Omit<GroupCall, 'group'>][]);
 
 /** Without its log. */

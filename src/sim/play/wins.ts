@@ -23,7 +23,11 @@ const WAIT_MS_MAX = 1_000;
 export function winsFile(names: WinNames): readonly Feature[] {
   // The compiler sees one set of names, and the world gets the given ones.
   const [part, time, paid] = [names.table as 'wins', names.time as 'paysAt', (names.paid ?? 'paid') as 'paid'];
-  const wins = table({ id: t.id, [time]: renamed(t.time, names.timeWas), [paid]: renamed(t.counter, names.paidWas) });
+  const wins = table({
+    id: t.id,
+    [time]: renamed(t.time, names.timeWas),
+    [paid]: renamed(t.int.default(0), names.paidWas),
+  });
   const lottery = feature('linearizable', { [part]: renamed(wins, names.tableWas) })
     .commands({
       win: takes(
@@ -32,7 +36,7 @@ export function winsFile(names: WinNames): readonly Feature[] {
       ),
     })
     .queries({ paid: (call) => call[part].all().map((row) => row[paid]) })
-    .at(`${part}.${time}`, (call, row) => void call[part].add(row.id, { [paid]: 1 }));
+    .at(`${part}.${time}`, (call, row) => void call[part].update(row.id, { [paid]: row[paid] + 1 }));
   return world({ lottery });
 }
 

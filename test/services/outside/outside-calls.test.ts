@@ -1,7 +1,7 @@
 // Calls by operators and a studio's services, at the gateway of a tiny world.
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { feature, table, t, world as studioWorld } from 'bluemarble';
+import { feature, holdings, table, t, world as studioWorld } from 'bluemarble';
 import { call } from '../../../src/authoring/index.ts';
 import { done, rejected } from '../../../src/base/errors.ts';
 import type { Secrets } from '../../../src/runtime/ports.ts';
@@ -34,7 +34,11 @@ function shopOf(name: string, promise: 'linearizable' | 'regional'): Feature<{ s
     promise,
     version: 1,
     needs: [],
-    commands: { grant: command('service', grant, apply), fine: command('operator', grant, apply), beg: command('player', grant, apply) },
+    commands: {
+      grant: command('service', grant, apply),
+      fine: command('operator', grant, apply),
+      beg: command('player', grant, apply),
+    },
     queries: { total: query('operator', shape(nothing, sum, []), (state: { sum: number }) => done(state.sum)) },
     create: () => ({ sum: 0 }),
     advance() {},
@@ -49,7 +53,8 @@ const PLAIN = plainSecrets();
 /** Tags as long as real ones. */
 const SECRETS: Secrets = {
   ...PLAIN,
-  sign: (bytes) => Uint8Array.from({ length: 16 }, (_, place) => PLAIN.sign(Uint8Array.of(place, ...bytes))[1 + (place % 4)] ?? 0),
+  sign: (bytes) =>
+    Uint8Array.from({ length: 16 }, (_, place) => PLAIN.sign(Uint8Array.of(place, ...bytes))[1 + (place % 4)] ?? 0),
   verify: (bytes, tag) => String(SECRETS.sign(bytes)) === String(tag),
 };
 const SHOPS = [shopOf('shop', 'linearizable'), shopOf('stall', 'regional')] as unknown as readonly Feature[];
@@ -93,21 +98,32 @@ test('staff see what a player sees, and nobody acts as the player', async () => 
   const seen = await ask('holdings.mine', null, { as: player, by: 'mara', why: 'ticket 812' });
   assert.equal(seen.kind === 'done' && (seen.value as { readonly gold: number }).gold, 1_000);
   assert.equal(reasonOf(await ask('holdings.mine', null, { as: player + 1 })), 'not-open');
-  for (const call of ['trade.give', 'shop.total']) assert.equal(reasonOf(await ask(call, null, { as: player })), 'not-allowed');
-  assert.equal(reasonOf(await ask('holdings.mine', null, { as: player, key: keyFor('web-shop', ['shop.grant']) })), 'not-allowed');
+  for (const call of ['trade.give', 'shop.total'])
+    assert.equal(reasonOf(await ask(call, null, { as: player })), 'not-allowed');
+  assert.equal(
+    reasonOf(await ask('holdings.mine', null, { as: player, key: keyFor('web-shop', ['shop.grant']) })),
+    'not-allowed',
+  );
   assert.equal(reasonOf(await ask('holdings.mine', null)), 'not-allowed');
 });
 
-test('staff correct rows of the studio\'s features, if these are still as they were seen', async () => {
+test("staff correct rows of the studio's features, if these are still as they were seen", async () => {
   const heroes = feature('linearizable', {
-    heroes: table({ player: t.player.key, level: t.int(1, 60), restsUntilMs: t.time, prize: t.int }).checkedBy((before, after) => (after?.prize === before.prize ? undefined : 'the prize is set aside')),
-  }).commands({ train: call({ returns: { level: t.int } }, ({ heroes: all, player, now }) => all.put({ player, level: (all.get(player)?.level ?? 0) + 1, restsUntilMs: now + 60_000, prize: 5 })) });
+    heroes: table({ player: t.player.key, level: t.int(1, 60), restsUntilMs: t.time, prize: t.int }).checkedBy(
+      (before, after) => (after?.prize === before.prize ? undefined : 'the prize is set aside'),
+    ),
+  }).commands({
+    train: call({ returns: { level: t.int } }, ({ heroes: all, player, now }) =>
+      all.put({ player, level: (all.get(player)?.level ?? 0) + 1, restsUntilMs: now + 60_000, prize: 5 }),
+    ),
+  });
   const { world, ask } = openWorld(studioWorld({ heroes }));
   const { link, player, session } = await world.loggedIn('ada');
   await link.call('heroes.train', null, `${session}.1`);
   const why = { region: 'economy', why: 'ticket 812', by: 'mara' };
   const found = await ask('$personal', { player, from: null }, why);
-  const [seen] = found.kind === 'done' ? (found.value as PersonalPage).rows.filter(({ of }) => of === 'heroes.heroes') : [];
+  const [seen] =
+    found.kind === 'done' ? (found.value as PersonalPage).rows.filter(({ of }) => of === 'heroes.heroes') : [];
   assert.ok(seen !== undefined, JSON.stringify(found));
   assert.equal(seen.row['level'], 1);
   const edit = async (set: object | null, of = seen.of): Promise<unknown> => {
@@ -123,22 +139,52 @@ test('staff correct rows of the studio\'s features, if these are still as they w
   assert.deepEqual(await edit({ level: 12 }), { edited: 1 });
   // Somebody else has seen the same, and comes too late.
   assert.deepEqual(await edit({ level: 2 }), { edited: 0 });
-  assert.equal(((await link.call('heroes.train', null, `${session}.2`))['value'] as { readonly level: number }).level, 13);
+  assert.equal(
+    ((await link.call('heroes.train', null, `${session}.2`))['value'] as { readonly level: number }).level,
+    13,
+  );
   // Who has looked at the player is written down once for each case, and nobody corrects rows of a player of their own.
   const looks = await ask('looks.rows-of', { table: 'looks', after: null, max: null });
-  assert.deepEqual(looks.kind === 'done' && (looks.value as readonly object[]).map((look) => ({ ...look, atMs: 0, forgottenAtMs: 0 })), [{ look: 1, player, by: 'mara', why: 'ticket 812', atMs: 0, forgottenAtMs: 0 }]);
-  const mara = { name: 'mara', role: 'lead', may: [], keyNumber: 5, goldADay: 0, itemsADay: 0, callsAMinute: 60, endsAtMs: world.clock.wallMs() + DAY_MS, players: [player] };
+  assert.deepEqual(
+    looks.kind === 'done' && (looks.value as readonly object[]).map((look) => ({ ...look, atMs: 0, forgottenAtMs: 0 })),
+    [{ look: 1, player, by: 'mara', why: 'ticket 812', atMs: 0, forgottenAtMs: 0 }],
+  );
+  const mara = {
+    name: 'mara',
+    role: 'lead',
+    may: [],
+    keyNumber: 5,
+    goldADay: 0,
+    itemsADay: 0,
+    callsAMinute: 60,
+    endsAtMs: world.clock.wallMs() + DAY_MS,
+    players: [player],
+  };
   assert.equal(reasonOf(await ask('staff.addCaller', mara, why)), 'done');
   assert.match(String(await edit({ level: 2 })), /this is a player of mara/);
 });
 
 test('rows are found and corrected only once all nodes of an upgraded world know how', async () => {
   const clock = new VirtualClock(0);
-  const calls = { find: () => undefined, isInForce: () => false, ask: () => assert.fail('no log is asked'), serve: () => assert.fail('no log is asked') };
+  const calls = {
+    find: () => undefined,
+    isInForce: () => false,
+    ask: () => assert.fail('no log is asked'),
+    serve: () => assert.fail('no log is asked'),
+  };
   const rows = new RowCalls({ topology: { groups: [] }, features: () => [], clock });
-  const outside = new OutsideCalls({ calls, rows, regions: [], secrets: SECRETS, clock, logger: { log: () => {} }, survey: () => assert.fail('no place') });
+  const outside = new OutsideCalls({
+    calls,
+    rows,
+    regions: [],
+    secrets: SECRETS,
+    clock,
+    logger: { log: () => {} },
+    survey: () => assert.fail('no place'),
+  });
   const key = issueKey(SECRETS, { name: 'operator', endsAtMs: 2 ** 43, calls: undefined });
-  for (const call of ['$edit-rows', '$personal']) assert.equal(reasonOf(await outside.ask({ call, args: [], key, id: '1', region: 'economy' })), 'unknown-call');
+  for (const call of ['$edit-rows', '$personal'])
+    assert.equal(reasonOf(await outside.ask({ call, args: [], key, id: '1', region: 'economy' })), 'unknown-call');
 });
 
 test('a player makes none of these calls', async () => {
@@ -162,14 +208,18 @@ test('the calls of our own services are nobody else’s', async () => {
   const { ask, keyFor } = openWorld();
   const args = { player: 1 };
   assert.equal(reasonOf(await ask('accounts.openSession', args)), 'not-allowed');
-  assert.equal(reasonOf(await ask('accounts.openSession', args, { key: keyFor('thief', ['accounts.openSession']) })), 'not-allowed');
+  assert.equal(
+    reasonOf(await ask('accounts.openSession', args, { key: keyFor('thief', ['accounts.openSession']) })),
+    'not-allowed',
+  );
 });
 
 test('a key that is over, changed or none is refused', async () => {
   const { world, ask } = openWorld();
   const over = issueKey(SECRETS, { name: 'old', endsAtMs: world.clock.wallMs(), calls: undefined });
   const changed = `${over.slice(0, 8)}A${over.slice(9)}`;
-  for (const key of [over, changed, '', 'a key']) assert.equal(reasonOf(await ask('shop.grant', { gold: 5 }, { key })), 'wrong-key');
+  for (const key of [over, changed, '', 'a key'])
+    assert.equal(reasonOf(await ask('shop.grant', { gold: 5 }, { key })), 'wrong-key');
 });
 
 test('a command that comes again under its id is done once, and has its first answer', async () => {
@@ -177,7 +227,10 @@ test('a command that comes again under its id is done once, and has its first an
   const first = await ask('shop.grant', { gold: 5 }, { id: 'order 7' });
   assert.deepEqual(await ask('shop.grant', { gold: 5 }, { id: 'order 7' }), first);
   // Others count their orders, too.
-  assert.notDeepEqual(await ask('shop.grant', { gold: 5 }, { id: 'order 7', key: keyFor('web-shop', ['shop.grant']) }), first);
+  assert.notDeepEqual(
+    await ask('shop.grant', { gold: 5 }, { id: 'order 7', key: keyFor('web-shop', ['shop.grant']) }),
+    first,
+  );
   const total = await ask('shop.total', null);
   assert.equal(total.kind === 'done' && total.value, 10);
 });
@@ -198,13 +251,25 @@ test('a command is known for a day, also where one gateway has begun the next da
         settle(outcomeOf({ kind: 'answered', reply }, value));
       },
     };
-    const outside = new OutsideCalls({ calls, regions: [], secrets: SECRETS, clock, logger: { log: () => {} }, survey: () => assert.fail('no place') });
+    const outside = new OutsideCalls({
+      calls,
+      regions: [],
+      secrets: SECRETS,
+      clock,
+      logger: { log: () => {} },
+      survey: () => assert.fail('no place'),
+    });
     const key = issueKey(SECRETS, { name: 'operator', endsAtMs: 2 ** 43, calls: undefined });
     return outside.ask({ call: 'shop.grant', args: { gold: 5 }, key, id: 'order 7' });
   };
   const first = await askAt(0.9);
   assert.equal(first.kind, 'done');
-  for (const [dayPart, logPart] of [[1.1, 1.1], [1.89, 1.89], [0.95, 1.01]] as const) assert.deepEqual(await askAt(dayPart, logPart), first);
+  for (const [dayPart, logPart] of [
+    [1.1, 1.1],
+    [1.89, 1.89],
+    [0.95, 1.01],
+  ] as const)
+    assert.deepEqual(await askAt(dayPart, logPart), first);
   // The day after is another order.
   assert.notDeepEqual(await askAt(2.1), first);
 });
@@ -217,21 +282,45 @@ test("what can't be understood is refused with a sentence that helps", async () 
   };
   assert.equal(await detailOf('shop.gift', null), 'unknown-call: this world has no call shop.gift');
   assert.match((await detailOf('shop.grant', { gold: -1 })) ?? '', /^bad-arguments: args\.gold must be/);
-  assert.equal(await detailOf('stall.grant', { gold: 5 }), 'bad-arguments: stall.grant is regional: name one of na-west, na-east, eu, asia');
+  assert.equal(
+    await detailOf('stall.grant', { gold: 5 }),
+    'bad-arguments: stall.grant is regional: name one of na-west, na-east, eu, asia',
+  );
   assert.match((await detailOf('stall.grant', { gold: 5 }, { region: 'moon' })) ?? '', /there is no region "moon"/);
 });
 
 test('a program makes what its key names, until the key is revoked', async () => {
   const { world, ask } = openWorld();
-  const { number: keyNumber, text: key } = makeCallerKey(SECRETS, { bytes: (count) => new Uint8Array(count).fill(7) }, 'web-shop');
-  const added = { name: 'web-shop', role: 'program', keyNumber, goldADay: 100, itemsADay: 0, callsAMinute: 60, endsAtMs: world.clock.wallMs() + DAY_MS };
-  const add = (...may: readonly string[]): Promise<StaffAnswer> => ask('staff.addCaller', { ...added, may }, { why: 'a test' });
-  const detailOf = (outcome: StaffAnswer): string => (outcome.kind === 'rejected' ? `${outcome.reason}: ${outcome.detail}` : outcome.kind);
-  const order = (call: string, args: object | null, more: object = {}): Promise<StaffAnswer> => ask(call, args, { key, ...more });
+  const { number: keyNumber, text: key } = makeCallerKey(
+    SECRETS,
+    { bytes: (count) => new Uint8Array(count).fill(7) },
+    'web-shop',
+  );
+  const added = {
+    name: 'web-shop',
+    role: 'program',
+    keyNumber,
+    goldADay: 100,
+    itemsADay: 0,
+    callsAMinute: 60,
+    endsAtMs: world.clock.wallMs() + DAY_MS,
+  };
+  const add = (...may: readonly string[]): Promise<StaffAnswer> =>
+    ask('staff.addCaller', { ...added, may }, { why: 'a test' });
+  const detailOf = (outcome: StaffAnswer): string =>
+    outcome.kind === 'rejected' ? `${outcome.reason}: ${outcome.detail}` : outcome.kind;
+  const order = (call: string, args: object | null, more: object = {}): Promise<StaffAnswer> =>
+    ask(call, args, { key, ...more });
 
-  assert.match(detailOf(await order('shop.grant', { gold: 5 })), /^wrong-key: the key of web-shop was revoked or has ended/);
+  assert.match(
+    detailOf(await order('shop.grant', { gold: 5 })),
+    /^wrong-key: the key of web-shop was revoked or has ended/,
+  );
   assert.equal(detailOf(await add('shop.gift')), 'bad-arguments: this world has no call shop.gift');
-  assert.equal(detailOf(await add('accounts.openSession')), "bad-arguments: programs can't make the call accounts.openSession");
+  assert.equal(
+    detailOf(await add('accounts.openSession')),
+    "bad-arguments: programs can't make the call accounts.openSession",
+  );
   assert.equal(detailOf(await add('staff.addCaller')), "bad-arguments: programs can't make the call staff.addCaller");
   assert.equal(reasonOf(await add('shop.grant', 'shop.fine', 'shop.total')), 'done');
 
@@ -239,14 +328,24 @@ test('a program makes what its key names, until the key is revoked', async () =>
   assert.equal(first.kind === 'done' && first.value, 60);
   assert.deepEqual(await order('shop.grant', { gold: 60 }, { id: 'order 7' }), first);
   assert.equal(reasonOf(await order('shop.grant', { gold: 61 }, { id: 'order 7' })), 'key-reused');
-  assert.match(detailOf(await order('shop.grant', { gold: 41 })), /^over-limit: web-shop may give 100 gold a day, and has given 60 today/);
+  assert.match(
+    detailOf(await order('shop.grant', { gold: 41 })),
+    /^over-limit: web-shop may give 100 gold a day, and has given 60 today/,
+  );
   // A call for operators, and a query.
   assert.equal(reasonOf(await order('shop.fine', { gold: 1 })), 'done');
   const total = await order('shop.total', null);
   assert.equal(total.kind === 'done' && total.value, 61);
-  assert.match(detailOf(await order('shop.grant', { gold: 1 }, { id: undefined })), /^id-missing: send a header Idempotency-Key/);
-  assert.match(detailOf(await order('stall.grant', { gold: 1 }, { region: 'eu' })), /^not-allowed: the key of web-shop doesn't name stall\.grant/);
-  for (const call of ['shop.beg', 'accounts.openSession', 'staff.revokeCaller']) assert.equal(reasonOf(await order(call, {})), 'not-allowed', call);
+  assert.match(
+    detailOf(await order('shop.grant', { gold: 1 }, { id: undefined })),
+    /^id-missing: send a header Idempotency-Key/,
+  );
+  assert.match(
+    detailOf(await order('stall.grant', { gold: 1 }, { region: 'eu' })),
+    /^not-allowed: the key of web-shop doesn't name stall\.grant/,
+  );
+  for (const call of ['shop.beg', 'accounts.openSession', 'staff.revokeCaller'])
+    assert.equal(reasonOf(await order(call, {})), 'not-allowed', call);
   assert.equal(reasonOf(await order('shop.fine', { gold: 1 }, { isPreview: true })), 'not-allowed');
   assert.equal(reasonOf(await ask('', null, { key, confirms: 1 })), 'not-allowed');
 
@@ -258,8 +357,15 @@ test('a program makes what its key names, until the key is revoked', async () =>
 
 test('a call that takes the name of its caller gets that of the key, whatever its arguments say', async () => {
   const notes = shape(object({ text: text(0, 40), by: text(1, 64) }), text(0, 140), []);
-  const said = (_: unknown, { text: note, by }: { readonly text: string; readonly by: string }) => done(`${note}, ${by}`);
-  const desk = { ...shopOf('desk', 'linearizable'), commands: { sign: { ...command('operator', notes, said), role: 'support' }, quote: command('operator', notes, said) } };
+  const said = (_: unknown, { text: note, by }: { readonly text: string; readonly by: string }) =>
+    done(`${note}, ${by}`);
+  const desk = {
+    ...shopOf('desk', 'linearizable'),
+    commands: {
+      sign: { ...command('operator', notes, said), role: 'support' },
+      quote: command('operator', notes, said),
+    },
+  };
   const { ask } = openWorld([desk as unknown as Feature]);
   const valueOf = async (call: string, args: object): Promise<unknown> => {
     const outcome = await ask(call, args, { by: 'mara', why: 'a test' });
@@ -280,4 +386,10 @@ test('a preview says what a call would do, and nothing of it happens', async () 
   assert.equal(reasonOf(preview), 'no-preview');
   const total = await ask('shop.total', null);
   assert.equal(total.kind === 'done' && total.value, 0);
+});
+
+test("an operator's release of goods reaches the log, which refuses it for a feature that still runs", async () => {
+  const { ask } = openWorld(studioWorld({ pawn: feature('linearizable', { holdings }) }));
+  const outcome = await ask('$release-goods', { feature: 'pawn' }, { region: 'economy', why: 'removed' });
+  assert.equal(reasonOf(outcome), 'not-removed');
 });

@@ -1,0 +1,69 @@
+// The record of the gold and items that one feature has set aside.
+//
+// `authoring/held-record.ts` writes it, and `removed-goods.ts` reads it once the feature is removed. It is a hidden table. It is
+// saved first, so that it can be read without the feature's other rows.
+import { ByteReader } from '../base/bytes.ts';
+import { atOnce } from '../base/slices.ts';
+import type { GoodsCount } from '../wire/held-goods.ts';
+import { integer } from '../wire/schema.ts';
+import { compoundKey } from './tables/compound-key.ts';
+import type { Fields, Plan } from './tables/plan.ts';
+import type { Value } from './tables/slots.ts';
+import { Table } from './tables/table.ts';
+import { UndoLog } from './tables/undo-log.ts';
+
+/** Stands for gold in the column `item`. */
+export const GOLD = 0;
+const KEY = ['player', 'item'];
+
+export interface HeldRow {
+  readonly player: number;
+  readonly item: number;
+  /** The amount of gold, or the number of the entry that locked the item. */
+  readonly held: number;
+  /** Gold that the feature has freed or passed on beyond its record. Another feature may have set it aside. */
+  readonly beyond: number;
+}
+
+export type HeldTable = Table<HeldRow>;
+
+/** What a feature with such a record offers its log. */
+export interface GoodsRecord<State = unknown> {
+  /** The feature that has the players' gold and items. */
+  readonly keeper: string;
+  rowsOf(state: State): HeldTable;
+  /** Returns the bytes of a state that has this record and no other row. */
+  saveAlone(rows: HeldTable): Uint8Array;
+  /** Frees what is still locked as the row says. Returns the gold, or 1 for an item. */
+  giveBack(keeperState: unknown, row: HeldRow): number;
+}
+
+export function heldPlan(feature: string): Plan<Fields> {
+  const number = integer(0, Number.MAX_SAFE_INTEGER);
+  const columns = { player: number, item: number, held: number, beyond: number };
+  return { name: `${feature}.$held`, columns, key: KEY, told: [], isFrozen: false };
+}
+
+export function heldKey(player: number, item: number): Value {
+  return compoundKey({ player, item }, KEY) as Value;
+}
+
+export function createHeldTable(feature: string, undoLog: UndoLog = new UndoLog()): HeldTable {
+  return new Table<HeldRow>(heldPlan(feature), undoLog);
+}
+
+/** `state`: the bytes of a whole feature. */
+export function loadHeldTable(feature: string, state: Uint8Array): HeldTable {
+  const rows = createHeldTable(feature);
+  atOnce(rows.load(new ByteReader(state)));
+  return rows;
+}
+
+export function countHeld(rows: Iterable<HeldRow>): GoodsCount {
+  let [gold, items] = [0, 0];
+  for (const { item, held } of rows) {
+    if (item === GOLD) gold += held;
+    else items += 1;
+  }
+  return { gold: Math.min(gold, Number.MAX_SAFE_INTEGER), items };
+}
