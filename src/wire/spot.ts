@@ -48,21 +48,38 @@ export const spot: Schema<Spot> = {
     const { lat, lon, up, way } = said.parse(input, path);
     if (way === null) return { lat, lon, up: up ?? 0 };
     if (way.until < way.since || way.until - way.since > WAY_MS_MAX) {
-      throw new InvalidInputError(`${path} has a way of ${way.until - way.since} ms: let a thing walk for ${WAY_MS_MAX} ms at most, and then on`);
+      throw new InvalidInputError(
+        `${path} has a way of ${way.until - way.since} ms: let a thing walk for ${WAY_MS_MAX} ms at most, and then on`,
+      );
     }
     const metres = Math.round((groundSpeed(way, lat) * (way.until - way.since)) / 1_000);
-    if (metres > WAY_METRES_MAX) throw new InvalidInputError(`${path} has a way of ${metres} metres: let a thing walk ${WAY_METRES_MAX} metres at most, and then on`);
+    if (metres > WAY_METRES_MAX)
+      throw new InvalidInputError(
+        `${path} has a way of ${metres} metres: let a thing walk ${WAY_METRES_MAX} metres at most, and then on`,
+      );
     return { lat, lon, up: up ?? 0, way };
   },
   encode(writer, { lat, lon, up = 0, way }) {
-    writer.u8(way ? WALKS : STANDS).i32(lat).i32(lon).i32(up);
-    if (way) writer.u16(way.north).u16(way.east).varint(way.since).varint(way.until - way.since);
+    writer
+      .u8(way ? WALKS : STANDS)
+      .i32(lat)
+      .i32(lon)
+      .i32(up);
+    if (way)
+      writer
+        .u16(way.north)
+        .u16(way.east)
+        .varint(way.since)
+        .varint(way.until - way.since);
   },
   decode(reader) {
     const form = reader.u8();
     if (form !== STANDS && form !== WALKS) throw new InvalidInputError(`a place of form ${form}`);
     const place = { lat: reader.i32(), lon: reader.i32(), up: reader.i32() };
-    if (Math.abs(place.lat) > LAT_MAX || Math.abs(place.lon) > LON_HALF_TURN) throw new InvalidInputError('no place on Earth');
+    if (Math.abs(place.lat) > LAT_MAX || Math.abs(place.lon) > LON_HALF_TURN)
+      throw new InvalidInputError('no place on Earth');
+    if (Math.abs(place.up) > UP_MAX)
+      throw new InvalidInputError(`a place is at most ${UP_MAX} cm above or below the ground`);
     if (form === STANDS) return place;
     const [north, east, since] = [readI16(reader), readI16(reader), reader.varint()];
     return { ...place, way: { north, east, since, until: since + reader.varint() } };
@@ -88,7 +105,11 @@ export function spotFrom(spot: Spot, nowMs: number, atMs: number): Spot {
   const { up = 0, way } = spot;
   const place = placeAt(spot, nowMs);
   if (!way || way.until <= nowMs) return { ...place, up };
-  return { ...place, up, way: { north: way.north, east: way.east, since: atMs, until: atMs + way.until - Math.max(nowMs, way.since) } };
+  return {
+    ...place,
+    up,
+    way: { north: way.north, east: way.east, since: atMs, until: atMs + way.until - Math.max(nowMs, way.since) },
+  };
 }
 
 export function readI16(reader: ByteReader): number {
@@ -98,12 +119,19 @@ export function readI16(reader: ByteReader): number {
 /** As frames have it: the way is what is left of it, in units of 10 ms. */
 export function writeSeen(writer: ByteWriter, spot: Spot, nowMs: number): void {
   const { lat, lon, up = 0, way } = spotFrom(spot, nowMs, 0);
-  writer.i32(lat).i32(lon).i32(up).u16(way?.north ?? 0).u16(way?.east ?? 0).u16(Math.ceil((way?.until ?? 0) / 10));
+  writer
+    .i32(lat)
+    .i32(lon)
+    .i32(up)
+    .u16(way?.north ?? 0)
+    .u16(way?.east ?? 0)
+    .u16(Math.ceil((way?.until ?? 0) / 10));
 }
 
 export function readSeen(reader: ByteReader, nowMs: number): Spot {
   const place = { lat: reader.i32(), lon: reader.i32(), up: reader.i32() };
-  if (Math.abs(place.lat) > LAT_MAX || Math.abs(place.lon) > LON_HALF_TURN) throw new InvalidInputError('no place on Earth');
+  if (Math.abs(place.lat) > LAT_MAX || Math.abs(place.lon) > LON_HALF_TURN)
+    throw new InvalidInputError('no place on Earth');
   const [north, east, lasts] = [readI16(reader), readI16(reader), reader.u16()];
   return lasts === 0 ? place : { ...place, way: { north, east, since: nowMs, until: nowMs + lasts * 10 } };
 }

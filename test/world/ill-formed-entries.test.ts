@@ -7,7 +7,8 @@ import { featuresNamed, surroundingsOf } from '../../src/services/topology/surro
 import { decodeReply, encodeQuery } from '../../src/wire/command.ts';
 import { deliverEvents, encodeEvent, EVENT_BYTES_MAX } from '../../src/wire/events.ts';
 import { EDIT_ROWS, editRows, FIND_PERSONAL, findPersonal } from '../../src/wire/personal.ts';
-import { encodeWith, formOf, type Schema } from '../../src/wire/schema.ts';
+import { decodeWith, encodeWith, formOf, type Schema } from '../../src/wire/schema.ts';
+import { spot } from '../../src/wire/spot.ts';
 import { stockFeatures } from '../../src/world/catalogue.ts';
 import { isConvergent } from '../../src/world/convergent/feature.ts';
 import { ConvergentStates } from '../../src/world/convergent/states.ts';
@@ -52,6 +53,10 @@ test('the CRDT store answers every call and event, whatever its arguments', () =
   assert.deepEqual(described(faults), []);
   deliverEveryEvent(log, random);
   log.restart();
+});
+
+test('the bytes of a place that is too high are refused before a rule gets them', () => {
+  assert.throws(() => decodeWith(spot, encodeWith(spot, { lat: 0, lon: 0, up: 2 ** 30 })), InvalidInputError);
 });
 
 function askEveryCall(log: AskedGroup, random: Random): void {
