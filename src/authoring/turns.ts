@@ -50,21 +50,31 @@ function dueRow({ turns, tables }: FeatureState, { at, metres }: DueRun, key: Va
 export function lookingRules({ name, plan }: Described): LookingRules<FeatureState> | undefined {
   const looking = plan.due.filter(({ sees }) => sees !== undefined);
   if (looking.length === 0) return undefined;
-  if (plan.guarantee !== 'regional') throw new InvalidInputError(`"${name}" has a rule that looks around, but players stand in regions: make it regional`);
+  if (plan.guarantee !== 'regional')
+    throw new InvalidInputError(
+      `"${name}" has a rule that looks around, but players stand in regions: make it regional`,
+    );
   for (const { metres = 0, sees = metres } of looking) {
     const far = Math.max(metres, sees);
-    if (!(far <= LOOK_METRES_MAX)) throw new InvalidInputError(`"${name}" has a rule that looks ${far} metres around: ${LOOK_METRES_MAX} are the most`);
+    if (!(far <= LOOK_METRES_MAX))
+      throw new InvalidInputError(
+        `"${name}" has a rule that looks ${far} metres around: ${LOOK_METRES_MAX} are the most`,
+      );
   }
   const placeOf = new Map(looking.map(({ at }) => [at, partWith(plan.parts, at, 'place')]));
   const met = looking.flatMap(({ at, metres, sees = 0 }) => {
     if (metres === undefined) return [];
-    if (metres < MET_METRES_MIN) throw new InvalidInputError(`"${name}" is met within ${metres} metres: say ${MET_METRES_MIN} or more, since players run`);
+    if (metres < MET_METRES_MIN)
+      throw new InvalidInputError(
+        `"${name}" is met within ${metres} metres: say ${MET_METRES_MIN} or more, since players run`,
+      );
     partWith(plan.parts, at, 'seen');
     mustHaveOneKey(plan.parts, at);
     return [{ at, of: `${name}.${at.split('.')[0]}`, metres, sees }];
   });
   return {
     met,
+    nextMs: (state) => state.turns.nextMs,
     due(state, nowMs) {
       return state.turns.all(nowMs, DUE_MAX).flatMap(({ at, key, row }): readonly WantedLook[] => {
         const rule = looking.find((each) => each.at === at);

@@ -23,6 +23,7 @@ import { spawns } from '../world/features/spawns.ts';
 import { wilds } from '../world/features/wilds.ts';
 import { callOf } from '../world/named-calls.ts';
 import { shownNotice } from '../world/shown-rows.ts';
+import type { SpaceRules } from '../world/space-rules.ts';
 import { Auditor } from './auditor.ts';
 import { Dispatcher, type LedLog } from './dispatcher.ts';
 import { EventOutbox, toLogs } from './events/event-outbox.ts';
@@ -45,7 +46,7 @@ const keptAt = callOf<{ readonly player: number; readonly place: Place }, Place 
 export interface CopyTuning {
   readonly limits?: StateLimits | undefined;
   /** Stands between a copy and its state machine. */
-  watched?(region: RegionPlan, machine: StateMachine): StateMachine;
+  watched?(region: RegionPlan, machine: StateMachine, space: SpaceRules): StateMachine;
 }
 
 /** The space of this node's regions, as their logs need it. */
@@ -202,7 +203,7 @@ export class RegionCopies {
       name,
       self,
       copies,
-      machine: watched?.(plan, machine) ?? machine,
+      machine: watched?.(plan, machine, versionedMachine.space) ?? machine,
       auditLog,
       ...(limits === undefined ? {} : { limits }),
       storage: doors.openCopy(name),

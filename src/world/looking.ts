@@ -25,6 +25,8 @@ export interface MetRule {
 
 export interface LookingRules<State> {
   readonly met: readonly MetRule[];
+  /** The earliest time of any row, which may have passed. */
+  nextMs(state: State): number | undefined;
   /** The rows whose time has come, the first ones first. */
   due(state: State, nowMs: number): readonly WantedLook[];
 }

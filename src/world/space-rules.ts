@@ -39,7 +39,9 @@ export class SpaceRules {
   seeing(bytes: Uint8Array): CommandEnvelope | undefined {
     if (!this.#seesPlaces) return undefined;
     const command = readable(bytes, decodeCommand);
-    return command !== undefined && this.#parts().command(command.call)?.part.feature.seesPlaces === true ? command : undefined;
+    return command !== undefined && this.#parts().command(command.call)?.part.feature.seesPlaces === true
+      ? command
+      : undefined;
   }
 
   /** Of each feature with such rules: the rows that wait for a look by now. */
@@ -49,9 +51,24 @@ export class SpaceRules {
     );
   }
 
+  /** For each feature that has such rows, the earliest time at which one waits for a look. */
+  turnsDueMs(): readonly number[] {
+    return this.#parts().all.flatMap(({ feature, state }) => feature.looking?.nextMs(state) ?? []);
+  }
+
+  /** The shown rows that have a rule for players who come near. */
+  meetable(): readonly ShownRow[] {
+    return this.#parts().all.flatMap(({ feature, state }) => {
+      const tables = feature.looking?.met.map(({ of }) => of) ?? [];
+      return tables.length === 0 ? [] : [...(feature.shown?.(state) ?? [])].filter(({ of }) => tables.includes(of));
+    });
+  }
+
   /** All rows that players in sight are shown; `undefined` where no feature shows any. */
   shown(): readonly ShownRow[] | undefined {
     const showing = this.#parts().all.filter(({ feature }) => feature.shown !== undefined);
-    return showing.length === 0 ? undefined : showing.flatMap(({ feature, state }) => [...(feature.shown?.(state) ?? [])]);
+    return showing.length === 0
+      ? undefined
+      : showing.flatMap(({ feature, state }) => [...(feature.shown?.(state) ?? [])]);
   }
 }

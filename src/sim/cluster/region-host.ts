@@ -32,6 +32,7 @@ import { Drive } from '../machine/drive.ts';
 import type { VirtualProcess } from '../machine/process.ts';
 import type { StoreStatus } from '../../wire/status.ts';
 import type { Feature } from '../../world/feature.ts';
+import type { SpaceRules } from '../../world/space-rules.ts';
 import type { World } from './setting.ts';
 import { StoreHost } from './store-host.ts';
 
@@ -70,6 +71,8 @@ export class RegionHost {
   readonly store: StoreHost | undefined;
   /** The states of its copies, by region, as its last process had them. */
   readonly machines: Map<number, StateMachine> = new Map();
+  /** By the number of the region. */
+  readonly spaceRules: Map<number, SpaceRules> = new Map();
   readonly #world: World;
   #running: Running | undefined;
   /** All by which its process knows the world's calls. */
@@ -133,7 +136,11 @@ export class RegionHost {
     const common = commonClockOf(this.#world, life, peers);
     const links = { peers, clock: common.clock };
     const running = isWhole ? this.#openWhole(life, links) : this.#openGateway(life, links);
-    const visits = new Visits({ clock: gatewayClockOf(this.#world, links.clock), node: this.node, calls: running.calls });
+    const visits = new Visits({
+      clock: gatewayClockOf(this.#world, links.clock),
+      node: this.node,
+      calls: running.calls,
+    });
     this.#running = { ...running, visits, live: this.#openLive(running, links.clock) };
     const { appointments, copies, route, spaces, store } = running;
     regionInvariants.lives(this.node, this.sets);
@@ -259,14 +266,24 @@ export class RegionHost {
     });
     const sender = new BatchedSender(clock, peers);
     const route = openRoute(setting, sender, (node) => appointments.isDoubted(node));
-    const copies = new RegionCopies(setting, new PeerEvents(route), {
-      limits: plan.regions && { ...plan.regions, pieceMs: 0 },
-      watched: (region, machine) => {
-        const watched = regionInvariants.watched(this.node, region, goingOn(machine, region.number, this.#world.copied));
-        this.machines.set(region.number, watched);
-        return watched;
+    const copies = new RegionCopies(
+      setting,
+      new PeerEvents(route),
+      {
+        limits: plan.regions && { ...plan.regions, pieceMs: 0 },
+        watched: (region, machine, space) => {
+          const watched = regionInvariants.watched(
+            this.node,
+            region,
+            goingOn(machine, region.number, this.#world.copied),
+          );
+          this.machines.set(region.number, watched);
+          this.spaceRules.set(region.number, space);
+          return watched;
+        },
       },
-    }, this.#spaceOf(() => spaces));
+      this.#spaceOf(() => spaces),
+    );
     const store = this.store?.open(setting, { sender, route });
     const heard = {
       ask: (ask: Ask): void =>
@@ -294,7 +311,16 @@ export class RegionHost {
   #spaceOf(spaces: () => Spaces | undefined): CopiedSpace | undefined {
     const { thingInvariants, virtualSpace } = this.#world;
     const isHere = (region: number, player: PlayerId): boolean => spaces()?.residentsOf(region)?.has(player) === true;
-    return thingInvariants?.watched(this.node, spaceOf(() => spaces() as Spaces, () => true), isHere) ?? virtualSpace;
+    return (
+      thingInvariants?.watched(
+        this.node,
+        spaceOf(
+          () => spaces() as Spaces,
+          () => true,
+        ),
+        isHere,
+      ) ?? virtualSpace
+    );
   }
 
   #openSpaces(life: VirtualProcess, links: Links, copies: RegionCopies): Spaces | undefined {
@@ -305,11 +331,7 @@ export class RegionHost {
     return openSpaces(this.#world, life, { ...links, links: plan.motion.links, touched, ...spawns });
   }
 
-  #moves(
-    { spaces }: Running,
-    from: NodeId,
-    { region, body }: Extract<PeerMessage, { kind: 'space' }>,
-  ): void {
+  #moves({ spaces }: Running, from: NodeId, { region, body }: Extract<PeerMessage, { kind: 'space' }>): void {
     const { spaceInvariants } = this.#world;
     spaceInvariants.touched(this.node);
     spaceInvariants.heard(this.node, from, region, body);

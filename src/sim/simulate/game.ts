@@ -11,7 +11,13 @@ import { type OpenedSession, register } from '../../wire/calls.ts';
 import { groupCalls, misreadCalls } from '../../services/calls/group-calls.ts';
 import type { StudioCode } from '../../services/topology/log-rules.ts';
 import { SavedCode } from '../../services/topology/saved-code.ts';
-import { type LogFeatures, logFeaturesOf, type RegionPlan, type Topology, withLogFeatures } from '../../services/topology/topology.ts';
+import {
+  type LogFeatures,
+  logFeaturesOf,
+  type RegionPlan,
+  type Topology,
+  withLogFeatures,
+} from '../../services/topology/topology.ts';
 import type { Place } from '../../wire/calls.ts';
 import { decodeWith } from '../../wire/schema.ts';
 import { VISITS } from '../../wire/visit-calls.ts';
@@ -28,7 +34,8 @@ import { calmPlan } from '../plan/plan.ts';
 import { askUntilDecided, callFromOutside, type OutsideCall, serviceCall, settleIn } from '../play/session-calls.ts';
 import { beganAs, worldMadeOf } from '../play/worlds.ts';
 import { positionIn } from './position.ts';
-import { msOf, passTime, type Span, VirtualTime } from './virtual-time.ts';
+import { passTime } from './pass-time.ts';
+import { msOf, type Span, VirtualTime } from './virtual-time.ts';
 import { placeOf, type Region, regionOf, type Victim } from './places.ts';
 import { HeldCalls, TestPlayer } from './player.ts';
 import { describeOutcome, describeViolation, Story } from './story.ts';
@@ -149,11 +156,25 @@ export class SimulatedGame {
     this.#mustLive();
     const region = regionOf(at, this.#judged.cluster.world.topology);
     if (this.#players.get(name)?.isClosed === false) {
-      throw new InvalidInputError(`there is a player "${name}" already: keep what game.player('${name}') gave you, or choose another name`);
+      throw new InvalidInputError(
+        `there is a player "${name}" already: keep what game.player('${name}') gave you, or choose another name`,
+      );
     }
     const opened = await this.#register(name, region);
-    const surrounding = { judged: this.#judged, time: this.#time, story: this.#story, rules: this.#rules, held: this.#held, random: this.#random };
-    const player = new TestPlayer(surrounding, { name, region, opened, shard: await this.#settle(opened.player, region) });
+    const surrounding = {
+      judged: this.#judged,
+      time: this.#time,
+      story: this.#story,
+      rules: this.#rules,
+      held: this.#held,
+      random: this.#random,
+    };
+    const player = new TestPlayer(surrounding, {
+      name,
+      region,
+      opened,
+      shard: await this.#settle(opened.player, region),
+    });
     this.#players.set(name, player);
     this.#story.happens(name, `enters in ${at}`);
     // The gateway notifies features that hear of players.
@@ -165,7 +186,10 @@ export class SimulatedGame {
       watch: (...words: Parameters<TestPlayer['watch']>) => player.watch(...words),
       failed: (error: Error) => this.#story.addTo(error),
     };
-    return facing(carrier, { session: { player: opened.player, close: () => player.close() }, position: positionIn(this.#space, playerId(opened.player)) });
+    return facing(carrier, {
+      session: { player: opened.player, close: () => player.close() },
+      position: positionIn(this.#space, playerId(opened.player)),
+    });
   }
 
   /** A call of an operator, or of a service of the studio's: `feature.call`. */
@@ -190,7 +214,9 @@ export class SimulatedGame {
     if (node === undefined) {
       const role = kind === 'group' ? 'leader' : 'primary';
       throw this.#story.addTo(
-        new InvalidInputError(`${name} has no ${role} to kill at this moment: await game.heal() first, or game.pass('5 s')`),
+        new InvalidInputError(
+          `${name} has no ${role} to kill at this moment: await game.heal() first, or game.pass('5 s')`,
+        ),
       );
     }
     this.#story.happens('world', `the ${victim} is killed: node ${node}`);
@@ -243,7 +269,8 @@ export class SimulatedGame {
     this.#held.release();
     const isOver = (): boolean => this.#code.refusal !== undefined || areLogsOpen(cluster);
     const isInTime = await this.#time.untilTrue(isOver, SERVE_MS_MAX);
-    const why = this.#code.refusal ?? (isInTime ? undefined : `no log took the changed rules within ${SERVE_MS_MAX / 1_000} s`);
+    const why =
+      this.#code.refusal ?? (isInTime ? undefined : `no log took the changed rules within ${SERVE_MS_MAX / 1_000} s`);
     if (why !== undefined) throw this.#story.addTo(new Error(why));
     this.#story.happens('world', 'the changed rules decide');
   }
@@ -272,7 +299,9 @@ export class SimulatedGame {
   async #askFromOutside(asked: OutsideCall): Promise<Outcome<unknown>> {
     this.#mustLive();
     const notify = this.#story.calls('operator', asked.name, asked.args);
-    const outcome = await this.#time.until<Outcome<unknown>>((settle) => callFromOutside(this.#judged.workload, asked, settle));
+    const outcome = await this.#time.until<Outcome<unknown>>((settle) =>
+      callFromOutside(this.#judged.workload, asked, settle),
+    );
     const cause = this.#rules.thrownBy(asked.name, outcome);
     notify(describeOutcome(outcome, cause));
     if (cause !== undefined) throw cause;
@@ -299,12 +328,21 @@ export class SimulatedGame {
     const call = serviceCall(workload, plan, { name, credential: new Uint8Array(1), nonce: `of ${name}` });
     return this.#time.until((settle, fail) => {
       queue.after(REGISTER_MS_MAX * 1_000, () => {
-        fail(new InvalidInputError(`"${name}" can't register in ${region.name} while so much of the world is down: await game.heal() first`));
+        fail(
+          new InvalidInputError(
+            `"${name}" can't register in ${region.name} while so much of the world is down: await game.heal() first`,
+          ),
+        );
       });
-      askUntilDecided(workload, () => region.copies[0] ?? 0, call, (reply) => {
-        if (reply.kind === 'done') settle(decodeWith(plan.value, reply.value) as OpenedSession);
-        else fail(new InvalidInputError(`"${name}" can't register: ${reply.reason}`));
-      });
+      askUntilDecided(
+        workload,
+        () => region.copies[0] ?? 0,
+        call,
+        (reply) => {
+          if (reply.kind === 'done') settle(decodeWith(plan.value, reply.value) as OpenedSession);
+          else fail(new InvalidInputError(`"${name}" can't register: ${reply.reason}`));
+        },
+      );
     });
   }
 
@@ -319,7 +357,9 @@ export class SimulatedGame {
     const { cluster, store } = this.#judged;
     const { groups } = cluster.world.topology;
     const isServed = (): boolean =>
-      groups.every(({ number }) => isGroupLevel(cluster, number)) && areRegionsLevel(cluster) && store?.invariants.areLevel !== false;
+      groups.every(({ number }) => isGroupLevel(cluster, number)) &&
+      areRegionsLevel(cluster) &&
+      store?.invariants.areLevel !== false;
     if (await this.#time.untilTrue(isServed, SERVE_MS_MAX)) return;
     throw this.#story.addTo(new Error(`the world did not ${what} within ${SERVE_MS_MAX / 1_000} s of its time`));
   }
@@ -337,7 +377,10 @@ export class SimulatedGame {
 
   #whyOver(): Error {
     const { first } = this.#judged.verdicts;
-    if (first === undefined) return new InvalidInputError('this game is over: open another one with simulate(), and await all calls before its test ends');
+    if (first === undefined)
+      return new InvalidInputError(
+        'this game is over: open another one with simulate(), and await all calls before its test ends',
+      );
     return this.#story.addTo(new Error(describeViolation(first)));
   }
 

@@ -1,0 +1,80 @@
+// One long `game.pass` gives the same game as many short ones.
+import assert from 'node:assert/strict';
+import test from 'node:test';
+import { event, feature, flat, t, table, world } from 'bluemarble';
+import { simulate } from 'bluemarble/test';
+
+const SPLITS = [
+  [10, '1 s'],
+  [1, '10 s'],
+] as const;
+
+const field = feature('regional', {
+  wolves: table({ id: t.id, place: t.place.seen, turnsAt: t.time }),
+  scouts: table({ id: t.id, place: t.place.seen }),
+  bells: table({ id: t.id, ringsAt: t.time }),
+  deeds: table({ id: t.id, atMs: t.int }),
+  rung: event({}),
+})
+  .commands({
+    wolf: ({ wolves, now }) => void wolves.insert({ place: flat(0, 0), turnsAt: now }),
+    scout: ({ scouts, walk }) => void scouts.insert({ place: walk(flat(-35, 0), flat(35, 0), 10) }),
+    bell: ({ bells, now }) => void bells.insert({ ringsAt: now }),
+  })
+  .at(
+    'wolves.turnsAt',
+    ({ wolves, deeds, near, now }, { id, place }) => {
+      if (near(place, 5).length > 0) deeds.insert({ atMs: now });
+      wolves.update(id, { turnsAt: now + 500 });
+    },
+    { sees: 5 },
+  )
+  .met('scouts.place', 15, ({ deeds, now }) => void deeds.insert({ atMs: now }))
+  .at('bells.ringsAt', ({ bells, send, now }, { id }) => {
+    send('rung', {});
+    bells.update(id, { ringsAt: now + 4_300 });
+  })
+  .queries({ times: ({ deeds }) => deeds.all().map(({ atMs }) => atMs) });
+
+const town = feature('linearizable', { heard: table({ id: t.id, atMs: t.int }) })
+  .on(field, 'rung', ({ heard, now }) => void heard.insert({ atMs: now }))
+  .queries({ times: ({ heard }) => heard.all().map(({ atMs }) => atMs) });
+
+/** For each way to split 10 seconds, the times at which something happened. */
+async function timesAfter(call: 'wolf' | 'scout' | 'bell'): Promise<readonly (readonly number[])[]> {
+  const runs: (readonly number[])[] = [];
+  for (const [times, span] of SPLITS) {
+    const run = await simulate(world({ field, town }), {}, async (game) => {
+      const ann = await game.player('ann', 'eu');
+      ann.position.enter(flat(1, 0));
+      await ann.field[call]().orThrow();
+      for (let time = 0; time < times; time++) await game.pass(span);
+      return [...(await ann.field.times().orThrow()), ...(await ann.town.times().orThrow())];
+    });
+    runs.push(run);
+  }
+  return runs;
+}
+
+/** Messages take a few milliseconds more or less from run to run. */
+function assertSameTimes(runs: readonly (readonly number[])[], count: number): void {
+  for (const run of runs) {
+    assert.equal(run.length, count);
+    assert.ok(
+      run.every((atMs, place) => Math.abs(atMs - (runs[0]?.[place] ?? 0)) <= 10),
+      runs.join('\n'),
+    );
+  }
+}
+
+test('a wolf bites twice a second, however a test splits the time', async () => {
+  assertSameTimes(await timesAfter('wolf'), 20);
+});
+
+test('a scout that walks past a player meets them, however a test splits the time', async () => {
+  assertSameTimes(await timesAfter('scout'), 1);
+});
+
+test('a timer rings and its event arrives at the same times, however a test splits the time', async () => {
+  assertSameTimes(await timesAfter('bell'), 3);
+});
