@@ -168,7 +168,7 @@ export class TablePlans {
     const { due, tables: own, hidden, followingOf } = this.#remembered(tables, { undoLog, call, last });
     for (const { part, table, stored } of tables) {
       Object.assign(parts as object, {
-        [part]: new WrittenRows(stored, table.columns, followingOf({ part, table, stored })),
+        [part]: new WrittenRows(stored, table.columns, followingOf({ part, table, stored }), this.#plan.apiLevel),
       });
       Object.assign(reading as object, { [part]: new ReadRows(stored, 'a query only reads, so make it a command') });
       Object.assign(beside as object, {

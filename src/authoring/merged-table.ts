@@ -2,8 +2,10 @@
 //
 // A counter adds up, a set keeps what was added, any other column keeps the last write. A row is a struct under its key
 // (`protocols/crdt`). Where there are counters no row can be removed: a count from another copy would bring it back.
+import { CORRECTED_TABLES } from '../base/api-level.ts';
 import { InvalidInputError } from '../base/errors.ts';
-import type { Finding, PartOfRows, Table } from './table.ts';
+import { mustFitStore, storedKey, valueOfKey } from './merged-columns.ts';
+import { type Finding, nullKeyError, type PartOfRows, type Table } from './table.ts';
 import type { GMap } from '../protocols/crdt/or-map.ts';
 import {
   type AnyKind,
@@ -18,9 +20,10 @@ import {
   structOf,
 } from '../protocols/crdt/index.ts';
 import type { Key, Value } from '../protocols/crdt/scalars.ts';
-import { type AnyColumn, type Columns, personalMarks, type Trait } from '../wire/columns.ts';
+import { type AnyColumn, type Columns, personalMarks, type Trait, validated } from '../wire/columns.ts';
 import { blankedIn, isAbout, markOfFields, type PersonalMarks, readableBy } from '../wire/personal-marks.ts';
 import { formOf } from '../wire/schema.ts';
+import { compoundKey } from '../world/tables/compound-key.ts';
 
 /** A field of every row, so that a row exists of which nothing but the key was said. */
 const EXISTS = '$';
@@ -32,6 +35,14 @@ type Rows = GMap<Struct<Fields>, Key> | ORMap<Struct<Fields>, Key>;
 export interface Changer {
   readonly replica: number;
   readonly nowMs: number;
+}
+
+interface MergedTableOptions extends Pick<Table, 'columns' | 'found'> {
+  readonly name: string;
+  readonly rows: unknown;
+  readonly apiLevel: number;
+  /** Missing in a query. */
+  readonly changer?: Changer | undefined;
 }
 
 export function mergedType(columns: Columns): AnyKind<unknown> {
@@ -50,10 +61,10 @@ export class MergedTable {
   readonly #found: Finding;
   readonly #keys: readonly string[];
   readonly #changer: Changer | undefined;
+  readonly #isCorrected: boolean;
 
-  constructor(
-    o: Pick<Table, 'columns' | 'found'> & { readonly name: string; readonly rows: unknown; readonly changer?: Changer },
-  ) {
+  constructor(o: MergedTableOptions) {
+    this.#isCorrected = o.apiLevel >= CORRECTED_TABLES;
     this.#name = o.name;
     this.#rows = o.rows as Rows;
     this.#columns = o.columns;
@@ -67,6 +78,7 @@ export class MergedTable {
   }
 
   get(key: unknown): Row | undefined {
+    if (this.#isImpossible(key)) return undefined;
     const id = this.#idOf(key);
     return this.#rows.has(id) ? this.#rowAt(id) : undefined;
   }
@@ -124,7 +136,10 @@ export class MergedTable {
   put(row: Row): Row {
     const id = this.#idOf(row);
     for (const [name, column] of valuesIn(this.#columns)) {
-      if (hasTrait(column, 'counter')) continue;
+      if (hasTrait(column, 'counter')) {
+        this.#mustKeepCounter(id, name, row[name]);
+        continue;
+      }
       const value = row[name] === undefined ? column['~column'].initial : row[name];
       if (hasTrait(column, 'set')) this.#replaceMembers(id, name, value as readonly Key[]);
       else this.#write(id, name, value);
@@ -137,7 +152,11 @@ export class MergedTable {
     if (!this.#rows.has(id))
       throw new InvalidInputError(`${this.#name} has no row ${String(id)} to update: look with get() first`);
     for (const [name, value] of Object.entries(changes)) {
-      if (value !== undefined) this.#write(id, name, value);
+      if (value === undefined) continue;
+      const column = this.#column(name);
+      if (this.#isCorrected && hasTrait(column, 'counter')) this.#mustKeepCounter(id, name, value);
+      else if (this.#isCorrected && hasTrait(column, 'set')) this.#replaceMembers(id, name, value as readonly Key[]);
+      else this.#write(id, name, value);
     }
     return this.#rowAt(id);
   }
@@ -145,10 +164,12 @@ export class MergedTable {
   add(key: unknown, more: Row): Row {
     const id = this.#idOf(key);
     const { replica } = this.#changing();
+    if (this.#isCorrected && !this.#rows.has(id)) this.#beginSets(id);
     for (const [name, value] of Object.entries(more)) {
+      if (this.#isCorrected && value === undefined) continue;
       const column = this.#column(name);
       if (hasTrait(column, 'counter')) (this.#field(id, name) as PNCounter).add(replica, value as number);
-      else if (hasTrait(column, 'set')) (this.#field(id, name) as ORSet).add(replica, this.#member(name, value));
+      else if (hasTrait(column, 'set')) this.#addMember(id, name, value);
       else this.#write(id, name, value);
     }
     return this.#mark(id);
@@ -159,12 +180,14 @@ export class MergedTable {
     const { replica } = this.#changing();
     if (!this.#rows.has(id))
       throw new InvalidInputError(`${this.#name} has no row ${String(id)}: look with get() first`);
-    for (const [name, member] of Object.entries(members))
-      (this.#field(id, name) as ORSet).remove(replica, member as Key);
+    for (const [name, member] of Object.entries(members)) {
+      if (member !== undefined) (this.#field(id, name) as ORSet).remove(replica, this.#stored(member));
+    }
     return this.#rowAt(id);
   }
 
   delete(key: unknown): boolean {
+    if (this.#isImpossible(key)) return false;
     const id = this.#idOf(key);
     const { replica } = this.#changing();
     if (!(this.#rows instanceof ORMap))
@@ -223,14 +246,40 @@ export class MergedTable {
     return this.#rows.at(id).at(name);
   }
 
-  #member(name: string, value: unknown): Key {
-    const [member] = this.#column(name)['~column'].kept.parse([value], `${this.#name}.${name}`) as readonly Key[];
-    return member as Key;
+  #stored(value: unknown): Key {
+    return this.#isCorrected ? storedKey(value) : (value as Key);
+  }
+
+  /** Two copies that both set a counter would each add the difference. */
+  #mustKeepCounter(id: Key, name: string, given: unknown): void {
+    if (!this.#isCorrected || given === undefined || given === (this.#field(id, name) as PNCounter).value) return;
+    throw new InvalidInputError(
+      `${this.#name}.${name} is a counter, and copies that change apart can't set it: leave it out, and use add()`,
+    );
+  }
+
+  #beginSets(id: Key): void {
+    for (const [name, column] of valuesIn(this.#columns)) {
+      if (hasTrait(column, 'set')) this.#replaceMembers(id, name, column['~column'].initial as readonly Key[]);
+    }
+  }
+
+  #addMember(id: Key, name: string, value: unknown): void {
+    const { kept } = this.#column(name)['~column'];
+    const [given] = kept.parse([value], `${this.#name}.${name}`) as readonly unknown[];
+    const member = this.#stored(given);
+    const set = this.#field(id, name) as ORSet;
+    const form = formOf(kept);
+    if (this.#isCorrected && form.kind === 'list' && set.size >= form.max && !set.has(member)) {
+      throw new InvalidInputError(`${this.#name}.${name} has ${form.max} members, which is the most: remove one first`);
+    }
+    set.add(this.#changing().replica, member);
   }
 
   #replaceMembers(id: Key, name: string, given: readonly Key[]): void {
     const { replica } = this.#changing();
-    const members = this.#column(name)['~column'].kept.parse(given, `${this.#name}.${name}`) as readonly Key[];
+    const values = this.#column(name)['~column'].kept.parse(given, `${this.#name}.${name}`) as readonly unknown[];
+    const members = values.map((value) => this.#stored(value));
     const set = this.#field(id, name) as ORSet;
     for (const member of set.members()) if (!members.includes(member)) set.remove(replica, member);
     for (const member of members) if (!set.has(member)) set.add(replica, member);
@@ -242,11 +291,9 @@ export class MergedTable {
     if (this.#keys.includes(name))
       throw new InvalidInputError(`the key of a row stays, and ${this.#name}.${name} is in it`);
     const value = column['~column'].kept.parse(given, `${this.#name}.${name}`);
-    (this.#field(id, name) as LWWRegister).set(
-      replica,
-      isScalar(column) ? (value as Value) : JSON.stringify(value),
-      nowMs,
-    );
+    const stored = isScalar(column) ? (value as Value) : JSON.stringify(value);
+    mustFitStore(stored, `${this.#name}.${name}`);
+    (this.#field(id, name) as LWWRegister).set(replica, stored, nowMs);
   }
 
   #mark(id: Key): Row {
@@ -257,7 +304,7 @@ export class MergedTable {
   }
 
   #rowAt(id: Key): Row {
-    const keys = this.#keys.length === 1 ? [id] : (JSON.parse(String(id)) as readonly unknown[]);
+    const keys = this.#keyValuesOf(id);
     const row: Record<string, unknown> = {};
     for (const [name, column] of Object.entries(this.#columns)) {
       const place = this.#keys.indexOf(name);
@@ -266,8 +313,19 @@ export class MergedTable {
     return Object.freeze(row);
   }
 
+  #keyValuesOf(id: Key): readonly unknown[] {
+    if (this.#keys.length > 1) return JSON.parse(String(id)) as readonly unknown[];
+    return [valueOfKey(id, formOf(this.#column(this.#keys[0] as string)['~column'].kept))];
+  }
+
   #valueOf(id: Key, name: string, column: AnyColumn): unknown {
-    if (hasTrait(column, 'set')) return (this.#field(id, name) as ORSet).members();
+    if (hasTrait(column, 'set')) {
+      const form = formOf(column['~column'].kept);
+      return (this.#field(id, name) as ORSet)
+        .members()
+        .map((member) => valueOfKey(member, form))
+        .sort(compared);
+    }
     const { value } = this.#field(id, name) as LWWRegister | PNCounter;
     if (value === undefined) return column['~column'].initial ?? null;
     return isScalar(column) ? value : JSON.parse(String(value));
@@ -275,12 +333,13 @@ export class MergedTable {
 
   #inOrder(): Row[] {
     const rows = this.#rows.keys().map((id) => this.#rowAt(id));
-    return this.#keys.length === 1 ? rows : rows.sort((a, b) => this.#compare(a, b));
+    return rows.sort((a, b) => this.#compare(a, b));
   }
 
   #compare(a: Row, b: Row): number {
     for (const name of this.#keys) {
-      const order = compared(a[name], b[name]);
+      const hasNull = this.#isCorrected && (a[name] === null || b[name] === null);
+      const order = hasNull ? compared(compoundKey(a, [name]), compoundKey(b, [name])) : compared(a[name], b[name]);
       if (order !== 0) return order;
     }
     return 0;
@@ -290,13 +349,24 @@ export class MergedTable {
     return typeof key === 'object' && key !== null ? (key as Row) : { [this.#keys[0] as string]: key };
   }
 
+  /** Whether the key columns can't have these values, so that no row has them. */
+  #isImpossible(key: unknown): boolean {
+    if (!this.#isCorrected) return false;
+    const row = this.#keyRow(key);
+    // A key without all its columns is a mistake, which `#idOf` names.
+    if (this.#keys.some((name) => row[name] === undefined)) return false;
+    if (key === null) return true;
+    return this.#keys.some((name) => 'issues' in validated(this.#column(name)['~column'].kept, row[name]));
+  }
+
   #idOf(key: unknown): Key {
     const row = this.#keyRow(key);
     const values = this.#keys.map((name) =>
       this.#column(name)['~column'].kept.parse(row[name], `${this.#name}.${name}`),
     );
     const [only] = values;
-    return values.length === 1 ? (only as Key) : JSON.stringify(values);
+    if (this.#isCorrected && values.length === 1 && only === null) throw nullKeyError(this.#name);
+    return values.length === 1 ? this.#stored(only) : JSON.stringify(values);
   }
 }
 

@@ -1,4 +1,5 @@
 // A feature whose copies are changed apart, `convergent` or `tunable`, over the convergent types.
+import { CORRECTED_TABLES } from '../base/api-level.ts';
 import { type Decision, done, InvalidInputError } from '../base/errors.ts';
 import { playerId } from '../base/id.ts';
 import { Random } from '../base/random.ts';
@@ -18,6 +19,7 @@ import { ERASE_PLAYER, erasePlayer, FIND_PERSONAL, findMerged } from '../wire/pe
 import { type Command, type EventTaker, type Query, query, type QueryContext } from '../world/feature.ts';
 import { answerOf, asDescribed, shapeOf } from './arguments.ts';
 import type { Crdt, PersonalCopy } from './crdt.ts';
+import { mustBeMergeable } from './merged-columns.ts';
 import { type Changer, MergedTable, mergedType } from './merged-table.ts';
 import type { FeaturePlan, Run, TakenRun } from './plan.ts';
 import { decide } from './rule.ts';
@@ -32,7 +34,7 @@ interface View {
 }
 
 export function mergingFeature(name: string, promise: ConvergentPromise, plan: FeaturePlan): ConvergentFeature<View> {
-  const { type, opened, personal } = keptBy(plan);
+  const { type, opened, personal } = keptBy(name, plan);
   const place = { name, plan, opened, pushes: sentPushes(name, plan.parts) };
   const commands = Object.entries(plan.commands).map(([call, run]) => [call, commandOf(place, call, run)]);
   const queries = Object.entries(plan.queries).map(([call, run]) => [call, queryOf(place, call, run)]);
@@ -78,13 +80,15 @@ interface Kept {
 }
 
 /** A convergent type of the author's, or else a struct of merged tables. */
-function keptBy({ parts }: FeaturePlan): Kept {
+function keptBy(feature: string, { parts, apiLevel }: FeaturePlan): Kept {
   const named = Object.entries(parts);
   const own = named.find((each): each is [string, Crdt<View>] => each[1].kind === 'crdt');
   const tables = named.filter((each): each is [string, Table] => each[1].kind === 'table');
   if (own === undefined) {
+    if (apiLevel >= CORRECTED_TABLES)
+      for (const [part, { columns }] of tables) mustBeMergeable(`${feature}.${part}`, columns);
     const type = structOf(Object.fromEntries(tables.map(([part, { columns }]) => [part, mergedType(columns)])));
-    const open: Kept['opened'] = (view, changer) => openTables(tables, view as Struct<Fields>, changer);
+    const open: Kept['opened'] = (view, changer) => openTables(tables, view as Struct<Fields>, { apiLevel, changer });
     return { type, opened: open, personal: personalTables(open) };
   }
   const [name, { type, personal = { rows: () => [], erase() {} } }] = own;
@@ -107,15 +111,13 @@ function personalTables(open: Kept['opened']): PersonalCopy<View> {
 function openTables(
   tables: readonly (readonly [string, Table])[],
   state: Struct<Fields>,
-  changer?: Changer,
+  { apiLevel, changer }: { readonly apiLevel: number; readonly changer: Changer | undefined },
 ): Readonly<Record<string, unknown>> {
   return Object.fromEntries(
-    tables.map(([name, { columns, found }]) => {
-      return [
-        name,
-        new MergedTable({ name, columns, found, rows: state.at(name), ...(changer === undefined ? {} : { changer }) }),
-      ];
-    }),
+    tables.map(([name, { columns, found }]) => [
+      name,
+      new MergedTable({ name, columns, found, rows: state.at(name), apiLevel, changer }),
+    ]),
   );
 }
 

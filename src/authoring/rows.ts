@@ -2,6 +2,7 @@
 //
 // `table.ts` describes both to the compiler; here is what they do. Rows come in the order of a column, equal ones in that
 // of their keys, and rows with one value in the order in which they were inserted: the same on every copy.
+import { CORRECTED_TABLES } from '../base/api-level.ts';
 import { InvalidInputError } from '../base/errors.ts';
 import type { Columns, Trait } from '../wire/columns.ts';
 import type { Spot } from '../wire/spot.ts';
@@ -11,6 +12,7 @@ import { keysOf } from '../world/tables/plan.ts';
 import type { Value } from '../world/tables/slots.ts';
 import type { PartOfRows, Table } from '../world/tables/table.ts';
 import { rowsNear } from './near-rows.ts';
+import { nullKeyError } from './table.ts';
 
 export type Row = Readonly<Record<string, unknown>>;
 /** Of one column, or of several. */
@@ -140,9 +142,15 @@ export class WrittenRows extends ReadRows {
   readonly #id: string | undefined;
   readonly #place: string | undefined;
   readonly #following: Following;
+  readonly #isCorrected: boolean;
+  /** Columns in which a written `null` stays, though they have a default. */
+  readonly #nullable: ReadonlySet<string>;
+  /** Further columns that count up, which get the same number as `#id`. */
+  readonly #moreIds: readonly string[];
 
-  constructor(table: Table<Row>, columns: Columns, following: Following) {
+  constructor(table: Table<Row>, columns: Columns, following: Following, apiLevel: number) {
     super(table, '');
+    this.#isCorrected = apiLevel >= CORRECTED_TABLES;
     const facts = Object.entries(columns).map(([name, { '~column': column }]) => ({ name, ...column }));
     const having = (trait: Trait): ReadonlySet<string> =>
       new Set(facts.flatMap(({ name, traits }) => (traits.includes(trait) ? [name] : [])));
@@ -150,6 +158,8 @@ export class WrittenRows extends ReadRows {
     this.#sets = having('set');
     this.#defaults = facts.flatMap(({ name, initial }) => (initial === undefined ? [] : [[name, initial] as const]));
     this.#id = facts.find(({ traits }) => traits.includes('auto'))?.name;
+    this.#nullable = this.#isCorrected ? having('optional') : new Set();
+    this.#moreIds = this.#isCorrected ? [...having('auto')].slice(1) : [];
     this.#place = facts.find(({ traits }) => traits.includes('place'))?.name;
     this.#following = following;
   }
@@ -189,9 +199,11 @@ export class WrittenRows extends ReadRows {
 
   override add(key: Key, more: Row): Row {
     const former = this.get(key);
-    const begun = former ?? (typeof key === 'object' && key !== null ? key : { [this.keys[0] as string]: key });
+    const begun = former ?? this.#begun(key);
     const changes: Record<string, unknown> = {};
-    for (const name of Object.keys(more)) changes[name] = this.#sum(name, begun[name], more[name]);
+    for (const name of Object.keys(more)) {
+      if (!this.#isCorrected || more[name] !== undefined) changes[name] = this.#sum(name, begun[name], more[name]);
+    }
     return former === undefined ? this.insert({ ...begun, ...changes }) : this.update(key, changes);
   }
 
@@ -211,12 +223,30 @@ export class WrittenRows extends ReadRows {
     return row !== undefined && this.table.delete(this.keyOf(key));
   }
 
+  /** The row that `add` begins with where the key has none. */
+  #begun(key: Key): Row {
+    const given = typeof key === 'object' && key !== null ? key : { [this.keys[0] as string]: key };
+    if (!this.#isCorrected) return given;
+    const id = [this.#id, ...this.#moreIds].find((name) => name !== undefined && this.keys.includes(name));
+    if (id !== undefined) {
+      throw new InvalidInputError(
+        `${this.table.name} has no row ${String(given[id])} to add to: the world numbers new rows, so insert one first`,
+      );
+    }
+    return Object.fromEntries([...this.#defaults, ...this.keys.map((name) => [name, given[name]])]) as Row;
+  }
+
   /** With defaults, and with the next number in `id`. */
   #whole(row: Row, id: string | undefined): Row {
     if (id === undefined && this.#defaults.length === 0) return row;
     const whole: Record<string, unknown> = { ...row };
-    for (const [name, initial] of this.#defaults) whole[name] ??= initial;
+    for (const [name, initial] of this.#defaults) {
+      if (whole[name] !== null || !this.#nullable.has(name)) whole[name] ??= initial;
+    }
     if (id !== undefined) whole[id] = this.#following.nextId();
+    if (id !== undefined) for (const name of this.#moreIds) whole[name] = whole[id];
+    if (this.#isCorrected && this.keys.length === 1 && whole[this.keys[0] as string] === null)
+      throw nullKeyError(this.table.name);
     return whole;
   }
 

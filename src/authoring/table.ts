@@ -28,7 +28,9 @@ export interface Table<Row = unknown, Key = unknown, Free = unknown, Found = unk
    * Staff can correct rows by hand. Return a sentence for a change that would break what the row promises, such as gold that is set aside
    * for it. `after`: missing for a row that is to be deleted. Without this, nobody corrects rows of a feature that uses `holdings`.
    */
-  checkedBy(check: (before: Readonly<Row>, after: Readonly<Row> | undefined) => string | void): Table<Row, Key, Free, Found, Marks>;
+  checkedBy(
+    check: (before: Readonly<Row>, after: Readonly<Row> | undefined) => string | void,
+  ): Table<Row, Key, Free, Found, Marks>;
 }
 /** Says why a row can't be changed so. */
 export type Check = (before: never, after: never) => string | void;
@@ -55,7 +57,9 @@ export function table<C extends Columns>(
   return described({ columns: given, formerly: undefined, found: {}, check: undefined });
 }
 
-function described(facts: Pick<Table, 'columns' | 'formerly' | 'found' | 'check'>): Table<never, never, never, never, never> {
+function described(
+  facts: Pick<Table, 'columns' | 'formerly' | 'found' | 'check'>,
+): Table<never, never, never, never, never> {
   return {
     kind: 'table',
     ...facts,
@@ -104,7 +108,11 @@ export interface Reading<Row, Key, Found> extends Iterable<Readonly<Row>> {
   /** At most `max` rows that were inserted first, the oldest before the others. */
   oldest(max: number): readonly Readonly<Row>[];
   /** The rows with this value in a column with an index. */
-  by<Name extends Found>(column: Name, value: FoundValue<Row, Name>, part?: PartOfRows<Readonly<Row>>): readonly Readonly<Row>[];
+  by<Name extends Found>(
+    column: Name,
+    value: FoundValue<Row, Name>,
+    part?: PartOfRows<Readonly<Row>>,
+  ): readonly Readonly<Row>[];
   /** How many rows `by` would return. */
   countBy<Name extends Found>(column: Name, value: FoundValue<Row, Name>): number;
   /**
@@ -137,7 +145,7 @@ export interface Rows<Row, Key, Free, Found, Marks> extends Reading<Row, Key, Fo
   ): Readonly<Row>;
   /** Adds a row, or replaces the one with its key. */
   put(row: New<Row, Free, Marks>): Readonly<Row>;
-  /** Adds to counters and sets. If there is no row with this key, adds one. */
+  /** Adds to counters and sets. If there is no row with this key, adds one, unless the key is a `t.id`. */
   add(
     key: KeyOf<Row, Key>,
     more: Amounts<Row, Marks> & Omit<New<Row, Free, Marks>, (Key & string) | Marked<Marks, 'counter' | 'set'>>,
@@ -149,8 +157,12 @@ export interface Rows<Row, Key, Free, Found, Marks> extends Reading<Row, Key, Fo
 }
 
 /** The same where copies are changed apart. */
-export interface Merged<Row, Key, Free, Found, Marks>
-  extends Omit<Rows<Row, Key, Free, Found, Marks>, 'insert' | 'delete' | 'newest' | 'oldest' | 'near'> {
+export interface Merged<Row, Key, Free, Found, Marks> extends Omit<
+  Rows<Row, Key, Free, Found, Marks>,
+  'insert' | 'delete' | 'newest' | 'oldest' | 'near' | 'put'
+> {
+  /** Adds a row, or replaces the one with its key. Its counters stay: only `add` changes them. */
+  put(row: New<Omit<Row, Marked<Marks, 'counter'>>, Free, Marks>): Readonly<Row>;
   newest: Impossible<'copies that change apart insert rows in no common order: use range with a column of time'>;
   oldest: Impossible<'copies that change apart insert rows in no common order: use range with a column of time'>;
   delete: [Marked<Marks, 'counter'>] extends [never]
@@ -176,11 +188,18 @@ export interface Impossible<Because extends string> {
   readonly [WHY]: Because;
 }
 
+/** For a rule that writes a row whose only key column is `null`. */
+export function nullKeyError(name: string): InvalidInputError {
+  return new InvalidInputError(`null can't be the key of a row of ${name}: give the key column a value`);
+}
+
 /** Node runs world files without checking their types. Throws `InvalidInputError` with a sentence for the author. */
 export function mustBeColumns(given: unknown): Columns {
-  if (typeof given !== 'object' || given === null) throw new InvalidInputError('give an object with columns, such as { gold: t.int }');
+  if (typeof given !== 'object' || given === null)
+    throw new InvalidInputError('give an object with columns, such as { gold: t.int }');
   for (const [name, column] of Object.entries(given)) {
-    const isColumn = (typeof column === 'object' || typeof column === 'function') && column !== null && '~column' in column;
+    const isColumn =
+      (typeof column === 'object' || typeof column === 'function') && column !== null && '~column' in column;
     if (!isColumn) throw new InvalidInputError(`"${name}" is no column: t has ${Object.keys(t).join(', ')}`);
   }
   return given as Columns;

@@ -173,7 +173,8 @@ function blankOf(kept: Schema<unknown>): string | null {
   return '-'.repeat(form.min);
 }
 
-function validated<Value>(schema: Schema<Value>, value: unknown): Validated<Value> {
+/** The value as the schema reads it, or why it doesn't fit. */
+export function validated<Value>(schema: Schema<Value>, value: unknown): Validated<Value> {
   try {
     return { value: schema.parse(value, 'it') };
   } catch (cause) {

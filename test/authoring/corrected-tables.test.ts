@@ -1,0 +1,57 @@
+// What tables refuse with a sentence, and what code of the first API level still does, so that its logs replay.
+import assert from 'node:assert/strict';
+import test from 'node:test';
+import { feature, t, table, takes, world } from 'bluemarble';
+import { API_LEVEL, atApiLevel, FIRST_API_LEVEL } from '../../src/base/api-level.ts';
+import type { AnyColumn } from '../../src/wire/columns.ts';
+import type { ConvergentFeature } from '../../src/world/convergent/feature.ts';
+import type { Feature } from '../../src/world/feature.ts';
+import { AskedCopies } from '../support/asked-copies.ts';
+import { AuthoredGroup } from '../support/authored-group.ts';
+
+function answersAt(level: number): readonly unknown[] {
+  const lots = atApiLevel(level, () =>
+    feature('linearizable', { rows: table({ id: t.id, bids: t.counter, limit: t.int.optional.default(5) }) }).commands({
+      add: ({ rows }) => rows.add(7, { bids: 1 }).id,
+      unlimited: ({ rows }) => rows.insert({ limit: null }).limit,
+    }),
+  );
+  const ask = new AuthoredGroup(world({ lots })).player(1);
+  return [ask('lots.add'), ask('lots.unlimited')];
+}
+
+test('code that a release kept decides as it did then, and new code gets the corrections', () => {
+  assert.deepEqual(answersAt(FIRST_API_LEVEL), [1, 5]);
+  assert.deepEqual(answersAt(API_LEVEL), ['faulty-call', null]);
+});
+
+test("new code with a convergent column that copies can't merge doesn't load, and kept code still does", () => {
+  const refused: readonly (readonly [AnyColumn, RegExp])[] = [
+    [t.text(15_000), /notes.rows.value allows 15000 characters, and a convergent column holds 4096/],
+    [t.object({ lines: t.list(t.text(5_000), 2) }).optional, /allows 5000 characters/],
+    [t.counter.default(5), /begins at 0/],
+    [t.set(t.player).optional, /can't be null/],
+  ];
+  for (const [column, sentence] of refused) {
+    const value = column as typeof t.flag;
+    const load = () => world({ notes: feature('convergent', { rows: table({ player: t.player.key, value }) }) });
+    assert.throws(load, sentence);
+    assert.equal(atApiLevel(FIRST_API_LEVEL, load).length, 1);
+  }
+});
+
+test('a convergent list or set that grows too large names its column and the limit', () => {
+  const columns = { player: t.player.key, lines: t.list(t.text(99), 99).default([]), seen: t.set(t.int) };
+  const notes = feature('convergent', { rows: table(columns) }).commands({
+    write: ({ rows, player }) => void rows.put({ player, lines: Array.from({ length: 99 }, () => 'x'.repeat(99)) }),
+    see: takes({ count: t.int }, ({ rows, player }, { count }) => {
+      rows.put({ player, seen: Array.from({ length: count - 1 }, (_, place) => place) });
+      return rows.add(player, { seen: count }).seen.length;
+    }),
+  });
+  const features: readonly Feature[] = world({ notes });
+  const copies = new AskedCopies(features as readonly ConvergentFeature[]);
+  assert.throws(() => copies.ask(0, 1, 'notes.write'), /rows.lines takes 10099 characters as JSON.* holds 4096/);
+  assert.equal(copies.value(0, 1, 'notes.see', { count: 1_000 }), 1_000);
+  assert.throws(() => copies.ask(0, 1, 'notes.see', { count: 1_001 }), /rows.seen has 1000 members/);
+});
