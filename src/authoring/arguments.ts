@@ -1,8 +1,9 @@
 // What a call takes and answers, as the log and the gateway know it.
 import { type Decision, done, InvalidInputError } from '../base/errors.ts';
 import type { Shape } from '../wire/call-shape.ts';
-import { saidSchema, t } from '../wire/columns.ts';
-import { nothing, type Schema } from '../wire/schema.ts';
+import { saidSchema } from '../wire/columns.ts';
+import { parcelsIn } from '../wire/parcel-arguments.ts';
+import { formOf, nothing, type Schema } from '../wire/schema.ts';
 import { type Command, surveyed } from '../world/feature.ts';
 import { anything, plain } from './answer.ts';
 import type { Run } from './plan.ts';
@@ -39,7 +40,7 @@ export function argsSchema(args: Taken | undefined): Schema<unknown> {
 
 /** Whether callers name a place, for which the gateway finds the parcel. */
 function isSurveyed(args: Taken | undefined): boolean {
-  return args !== undefined && !isStandard(args) && args['at'] === t.parcel;
+  return args !== undefined && !isStandard(args) && parcelsIn(formOf(saidSchema(args))).length > 0;
 }
 
 function isStandard(args: Taken): args is StandardSchema {

@@ -4,6 +4,7 @@
 import type { NodeId } from '../../base/id.ts';
 import { type GroupCall, groupCalls } from '../../services/calls/group-calls.ts';
 import type { RegionPlan, Topology } from '../../services/topology/topology.ts';
+import { placesFor } from '../../wire/parcel-arguments.ts';
 import { formOf } from '../../wire/schema.ts';
 import type { GroupAudit, NodeStatus } from '../../wire/status.ts';
 import type { CallFacts, FeatureFacts, RegionStanding, UnderWay, WorldFacts } from '../../wire/watch.ts';
@@ -21,11 +22,7 @@ export interface WorldFeatures {
   readonly own: readonly Feature[];
 }
 
-export function factsOf(
-  topology: Topology,
-  features: WorldFeatures,
-  build: string,
-): WorldFacts {
+export function factsOf(topology: Topology, features: WorldFeatures, build: string): WorldFacts {
   return {
     kind: 'world',
     build,
@@ -35,7 +32,9 @@ export function factsOf(
     features: [...featuresOf(topology, features), POSITIONS],
     calls: callsOf(topology, features),
     // Without the rest of the address, in which passwords may stand.
-    engines: Object.fromEntries(Object.entries(topology.engines ?? {}).map(([server, address]) => [server, address.split(':')[0] ?? ''])),
+    engines: Object.fromEntries(
+      Object.entries(topology.engines ?? {}).map(([server, address]) => [server, address.split(':')[0] ?? '']),
+    ),
   };
 }
 
@@ -52,9 +51,19 @@ function callsOf(topology: Topology, { all, own }: WorldFeatures): readonly Call
   const isOwn = ({ feature }: GroupCall): boolean => own.some(({ name }) => name === feature.name);
   const calls = playerCallsOf(topology, all);
   return [...calls.filter(isOwn), ...calls.filter((call) => !isOwn(call))].map((call) => {
-    const { name, mode: kind, feature: { promise }, args, isSurveyed = false } = call;
+    const {
+      name,
+      mode: kind,
+      feature: { promise },
+      args,
+      isSurveyed = false,
+    } = call;
     const isRegional = promise === 'regional';
-    return { name, kind, promise, isRegional, args: formOf(args), isSurveyed, isOwn: isOwn(call) };
+    const form = formOf(args);
+    const places = isSurveyed && form.kind === 'object' ? placesFor(form) : {};
+    const said = form.kind === 'object' ? { ...form, fields: { ...form.fields, ...places } } : form;
+    // The page fills in `at` with the place where the player stands.
+    return { name, kind, promise, isRegional, args: said, isSurveyed: 'at' in places, isOwn: isOwn(call) };
   });
 }
 
@@ -119,7 +128,11 @@ function reachIn(topology: Topology, { statuses }: Pick<Sample, 'statuses'>): Re
 }
 
 /** The first of the region's nodes that answers, as its players' clients try them; else any gateway. */
-function gatewayOf({ nodes }: Topology, { copies }: RegionPlan, { statuses }: Pick<Sample, 'statuses'>): NodeStatus | undefined {
+function gatewayOf(
+  { nodes }: Topology,
+  { copies }: RegionPlan,
+  { statuses }: Pick<Sample, 'statuses'>,
+): NodeStatus | undefined {
   const gateways = nodes.filter(({ kind }) => kind === 'region');
   const nearest = copies.flatMap((id) => gateways.find((node) => node.id === id) ?? []);
   return [...nearest, ...gateways].map(({ name }) => statuses.get(name)).find((status) => status !== undefined);

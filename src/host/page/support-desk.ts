@@ -7,7 +7,7 @@ import { groupCalls } from '../../services/calls/group-calls.ts';
 import type { StaffAnswer } from '../../wire/outside-call.ts';
 import { EDIT_ROWS, FIND_PERSONAL, type PersonalPage, type PersonalPlace, type RowEdit } from '../../wire/personal.ts';
 import type { Preview } from '../../wire/preview.ts';
-import { enter } from '../../wire/position-calls.ts';
+import { placesFor } from '../../wire/parcel-arguments.ts';
 import { type Form, formOf } from '../../wire/schema.ts';
 import type { ShownRow, ShownStaffCall, SupportAnswer, SupportQuestion } from '../../wire/support-questions.ts';
 import { worldFeatures } from '../../world/catalogue.ts';
@@ -65,7 +65,15 @@ async function rowsAbout(player: number, { world, own, clock }: SupportDesk): Pr
         const outcome: StaffAnswer = await callAsOperator(world(), asked, clock);
         if (outcome.kind !== 'done') return { rows, isWhole: false };
         const page = outcome.value as PersonalPage;
-        rows.push(...page.rows.map(({ of, key, row }) => ({ log, of, key, row, isCorrectable: names.includes(of.split('.', 1)[0] ?? '') })));
+        rows.push(
+          ...page.rows.map(({ of, key, row }) => ({
+            log,
+            of,
+            key,
+            row,
+            isCorrectable: names.includes(of.split('.', 1)[0] ?? ''),
+          })),
+        );
         from = page.next;
         if (from === null) return { rows, isWhole: true };
       }
@@ -73,15 +81,28 @@ async function rowsAbout(player: number, { world, own, clock }: SupportDesk): Pr
     }),
   );
   // A feature may say the same of a row as its table does.
-  const rows = new Map(found.flatMap((each) => each.rows.map((row) => [JSON.stringify([row.log, row.of, row.key]), row] as const)));
+  const rows = new Map(
+    found.flatMap((each) => each.rows.map((row) => [JSON.stringify([row.log, row.of, row.key]), row] as const)),
+  );
   return { kind: 'rows-about', rows: [...rows.values()], isWhole: found.every(({ isWhole }) => isWhole) };
 }
 
-async function correctRow({ row, set, why, id }: Extract<SupportQuestion, { kind: 'correct-row' }>, { world, clock }: SupportDesk): Promise<SupportAnswer> {
+async function correctRow(
+  { row, set, why, id }: Extract<SupportQuestion, { kind: 'correct-row' }>,
+  { world, clock }: SupportDesk,
+): Promise<SupportAnswer> {
   const edit: RowEdit = { of: row.of, key: row.key, was: row.row, set };
-  const outcome = await callAsOperator(world(), { call: EDIT_ROWS, args: JSON.stringify([edit]), region: row.log, why: String(why), id: String(id) }, clock);
+  const outcome = await callAsOperator(
+    world(),
+    { call: EDIT_ROWS, args: JSON.stringify([edit]), region: row.log, why: String(why), id: String(id) },
+    clock,
+  );
   const isUnchanged = outcome.kind === 'done' && (outcome.value as { readonly edited?: number } | null)?.edited === 0;
-  return { kind: 'staff-call', outcome: isUnchanged ? rejected('changed-since', 'The row is not as it was seen any more.') : outcome, changes: [] };
+  return {
+    kind: 'staff-call',
+    outcome: isUnchanged ? rejected('changed-since', 'The row is not as it was seen any more.') : outcome,
+    changes: [],
+  };
 }
 
 /** Those that name a player, in the order of the features. */
@@ -89,7 +110,8 @@ function staffCalls({ world, own }: SupportDesk): readonly ShownStaffCall[] {
   const calls = [...groupCalls(world().topology, worldFeatures(own())).values()];
   return calls.flatMap(({ name, by, mode, args, isSurveyed, needsSecond = false }): readonly ShownStaffCall[] => {
     const form = formOf(args);
-    if (by !== 'operator' || mode !== 'command' || form.kind !== 'object' || !Object.hasOwn(form.fields, 'player')) return [];
+    if (by !== 'operator' || mode !== 'command' || form.kind !== 'object' || !Object.hasOwn(form.fields, 'player'))
+      return [];
     return [{ name, needsSecond, args: saidForm(form, isSurveyed === true) }];
   });
 }
@@ -97,10 +119,13 @@ function staffCalls({ world, own }: SupportDesk): readonly ShownStaffCall[] {
 /** Without who makes the call, which the gateway knows. People name a place, and the gateway finds its parcel. */
 function saidForm(form: Extract<Form, { kind: 'object' }>, isSurveyed: boolean): Form {
   const { by: _by, ...fields } = form.fields;
-  return { ...form, fields: isSurveyed ? { ...fields, at: formOf(enter.args) } : fields };
+  return { ...form, fields: isSurveyed ? { ...fields, ...placesFor(form) } : fields };
 }
 
-async function makeCall({ call, args, why, id }: Extract<SupportQuestion, { kind: 'staff-call' }>, { world, clock }: SupportDesk): Promise<SupportAnswer> {
+async function makeCall(
+  { call, args, why, id }: Extract<SupportQuestion, { kind: 'staff-call' }>,
+  { world, clock }: SupportDesk,
+): Promise<SupportAnswer> {
   const isPreview = id === undefined;
   const wish = { call: String(call), args: JSON.stringify(args), region: undefined, why: String(why), isPreview };
   const outcome = await callAsOperator(world(), isPreview ? wish : { ...wish, id: String(id) }, clock);

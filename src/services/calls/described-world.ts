@@ -6,10 +6,19 @@ import { crc32c } from '../../base/crc32c.ts';
 import { accountCalls } from '../../wire/calls.ts';
 import type { PromiseKind } from '../../wire/feature-calls.ts';
 import { LOOK } from '../../wire/live-queries.ts';
-import { enter, positionCalls } from '../../wire/position-calls.ts';
+import { placesFor } from '../../wire/parcel-arguments.ts';
+import { positionCalls } from '../../wire/position-calls.ts';
 import { type Form, formOf, isTextOfJson, type Schema } from '../../wire/schema.ts';
 import { shortPushes } from '../../wire/stock-pushes.ts';
-import type { CallAnswer, CallAnswers, ShownCall, ShownFeature, ShownForm, ShownTable, WorldDescription } from '../../wire/world-description.ts';
+import type {
+  CallAnswer,
+  CallAnswers,
+  ShownCall,
+  ShownFeature,
+  ShownForm,
+  ShownTable,
+  WorldDescription,
+} from '../../wire/world-description.ts';
 import { isOwnFeature } from '../../world/catalogue.ts';
 import type { Caller, Feature } from '../../world/feature.ts';
 import type { Topology } from '../topology/topology.ts';
@@ -33,7 +42,9 @@ const known = new WeakMap<readonly Feature[], { readonly text: string | undefine
 /** `undefined` for a world whose description would be too long, even without tables and without what the compiler knows. */
 export function describedWorld(world: DescribedWorld): string | undefined {
   const { features } = world;
-  const found = known.get(features) ?? { text: textOf(featuresOf(world, world.answers?.() ?? {})) ?? textOf(featuresOf(world, undefined)) };
+  const found = known.get(features) ?? {
+    text: textOf(featuresOf(world, world.answers?.() ?? {})) ?? textOf(featuresOf(world, undefined)),
+  };
   known.set(features, found);
   return found.text;
 }
@@ -47,22 +58,38 @@ function textOf(features: WorldDescription['features']): string | undefined {
 }
 
 /** Without `answers`, only calls and pushes. */
-function featuresOf({ topology, features }: DescribedWorld, answers: CallAnswers | undefined): WorldDescription['features'] {
+function featuresOf(
+  { topology, features }: DescribedWorld,
+  answers: CallAnswers | undefined,
+): WorldDescription['features'] {
   const held = groupCalls(topology, features);
   const placed = new Set([...held.values()].map(({ feature }) => feature.name));
   for (const plan of [...topology.groups, ...topology.regions]) for (const name of plan.features) placed.add(name);
   const acting = features.filter(({ name, pushesUnder }) => pushesUnder !== undefined && placed.has(name));
   const shown = features.flatMap((feature): [string, ShownFeature][] => {
     const { name, promise: guarantee, shownTables, pushesUnder } = feature;
-    const tables = answers && shownTables && mapped(shownTables, (table): ShownTable => ({ ...table, columns: mapped(table.columns, shownForm) }));
+    const tables =
+      answers &&
+      shownTables &&
+      mapped(shownTables, (table): ShownTable => ({ ...table, columns: mapped(table.columns, shownForm) }));
     const answered = answers !== undefined && Object.hasOwn(answers, name) ? answers[name] : undefined;
-    const calls = callsOf(feature, { tables, answered }).filter(([call]) => refusedToPlayers(held.get(`${name}.${call}`)) === undefined);
-    const pushes = pushesUnder === undefined ? pushesOf(feature, acting.filter((each) => each.pushesUnder === name)) : { pushes: undefined };
+    const calls = callsOf(feature, { tables, answered }).filter(
+      ([call]) => refusedToPlayers(held.get(`${name}.${call}`)) === undefined,
+    );
+    const pushes =
+      pushesUnder === undefined
+        ? pushesOf(
+            feature,
+            acting.filter((each) => each.pushesUnder === name),
+          )
+        : { pushes: undefined };
     if (calls.length > 0) return [[name, { guarantee, tables, calls: Object.fromEntries(calls), ...pushes }]];
     // Players call nothing of it, but may get its pushes or see its things. Its other tables stay private.
     const seen = Object.entries(tables ?? {}).filter(([, table]) => table.seen !== undefined);
     const reachesPlayers = placed.has(name) && seen.length + Object.keys(pushes.pushes ?? {}).length > 0;
-    return reachesPlayers ? [[name, { guarantee, tables: tables && Object.fromEntries(seen), calls: {}, ...pushes }]] : [];
+    return reachesPlayers
+      ? [[name, { guarantee, tables: tables && Object.fromEntries(seen), calls: {}, ...pushes }]]
+      : [];
   });
   const account = ofGateway('account', accountCalls.promise, accountCalls.account);
   const position = ofGateway('position', positionCalls.promise, positionCalls.position);
@@ -70,7 +97,11 @@ function featuresOf({ topology, features }: DescribedWorld, answers: CallAnswers
 }
 
 /** Calls that gateways answer themselves. */
-function ofGateway(kind: 'account' | 'position', guarantee: PromiseKind, calls: Readonly<Record<string, Described>>): ShownFeature {
+function ofGateway(
+  kind: 'account' | 'position',
+  guarantee: PromiseKind,
+  calls: Readonly<Record<string, Described>>,
+): ShownFeature {
   return { guarantee, tables: undefined, calls: mapped(calls, (call) => shownCall(kind, call)), pushes: undefined };
 }
 
@@ -97,13 +128,21 @@ function callsOf({ commands, queries }: Feature, { tables = {}, answered = {} }:
       call.by === 'player' ? [[name, shownCall(kind, call, answerTo(name))]] : [],
     );
   const isWatchable = Object.hasOwn(queries, LOOK);
-  return [...shown('command', commands), ...shown('query', queries).map(([name, call]): [string, ShownCall] => [name, { ...call, isWatchable }])];
+  return [
+    ...shown('command', commands),
+    ...shown('query', queries).map(([name, call]): [string, ShownCall] => [name, { ...call, isWatchable }]),
+  ];
 }
 
-function shownCall(kind: ShownCall['kind'], { args, value, refusals, isSurveyed = false }: Described, answer?: CallAnswer): ShownCall {
+function shownCall(
+  kind: ShownCall['kind'],
+  { args, value, refusals, isSurveyed = false }: Described,
+  answer?: CallAnswer,
+): ShownCall {
   const taken = formOf(args);
   // Players name a place, and the gateway makes a parcel of it.
-  const said: Form = isSurveyed && taken.kind === 'object' ? { ...taken, fields: { ...taken.fields, at: formOf(enter.args) } } : taken;
+  const said: Form =
+    isSurveyed && taken.kind === 'object' ? { ...taken, fields: { ...taken.fields, ...placesFor(taken) } } : taken;
   const shown = { kind, args: (said.kind === 'any' ? answer?.args : undefined) ?? shownForm(said) };
   if (!isTextOfJson(value)) return { ...shown, value: shownForm(formOf(value)), refusals };
   return { ...shown, value: answer?.value ?? { kind: 'any' }, refusals: answer?.refusals };
@@ -113,14 +152,20 @@ function shownCall(kind: ShownCall['kind'], { args, value, refusals, isSurveyed 
 function pushesOf(feature: Feature, acting: readonly Feature[]): Pick<ShownFeature, 'pushes' | 'renamedPushes'> {
   const described = [feature, ...acting].flatMap(({ pushes }) => (pushes === undefined ? [] : [pushes]));
   if (described.length === 0) return { pushes: undefined };
-  const all = described.flatMap((pushes) => Object.entries(pushes)).map(([name, schema]) => ({
-    name,
-    value: shownForm(formOf(schema)),
-    sentAs: isOwnFeature(feature) ? undefined : shortPushes[`${feature.name}.${name}`],
-  }));
-  const pushes = Object.fromEntries(all.flatMap(({ name, value, sentAs }) => (sentAs === undefined ? [[name, value]] : [])));
+  const all = described
+    .flatMap((pushes) => Object.entries(pushes))
+    .map(([name, schema]) => ({
+      name,
+      value: shownForm(formOf(schema)),
+      sentAs: isOwnFeature(feature) ? undefined : shortPushes[`${feature.name}.${name}`],
+    }));
+  const pushes = Object.fromEntries(
+    all.flatMap(({ name, value, sentAs }) => (sentAs === undefined ? [[name, value]] : [])),
+  );
   // A push that is sent as another feature's is described there.
-  const renamed = all.flatMap(({ name, value, sentAs }) => (sentAs === undefined || sentAs.includes('.') ? [] : [[name, { sentAs, value }] as const]));
+  const renamed = all.flatMap(({ name, value, sentAs }) =>
+    sentAs === undefined || sentAs.includes('.') ? [] : [[name, { sentAs, value }] as const],
+  );
   return renamed.length === 0 ? { pushes } : { pushes, renamedPushes: Object.fromEntries(renamed) };
 }
 
@@ -153,7 +198,9 @@ function withRows(form: ShownForm, tables: Readonly<Record<string, ShownTable>>)
     case 'either':
       return { ...form, of: form.of.map((each) => withRows(each, tables)) };
     case 'object': {
-      const row = Object.keys(tables).find((name) => isAlike(form, { kind: 'object', fields: tables[name]?.columns ?? {} }));
+      const row = Object.keys(tables).find((name) =>
+        isAlike(form, { kind: 'object', fields: tables[name]?.columns ?? {} }),
+      );
       const fields = mapped(form.fields, (each) => withRows(each, tables));
       return { ...form, fields, ...(row === undefined ? {} : { row }) };
     }
@@ -180,7 +227,10 @@ function typeOf(form: ShownForm): string {
     case 'either':
       return `either ${form.of.map(typeOf).join(' ')}`;
     case 'object':
-      return `{${Object.keys(form.fields).toSorted().map((name) => `${JSON.stringify(name)}:${typeOf(form.fields[name] as ShownForm)}`).join()}}`;
+      return `{${Object.keys(form.fields)
+        .toSorted()
+        .map((name) => `${JSON.stringify(name)}:${typeOf(form.fields[name] as ShownForm)}`)
+        .join()}}`;
     default:
       return form.kind;
   }

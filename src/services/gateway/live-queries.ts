@@ -22,7 +22,7 @@ import {
   watchArgs,
   type WatchRefusal,
 } from '../../wire/live-queries.ts';
-import type { Surveyed } from '../../wire/land-calls.ts';
+import type { Survey } from './survey.ts';
 import type { CommonRefusal } from '../../wire/player.ts';
 import { encodeWith, type Infer, type Schema } from '../../wire/schema.ts';
 import { type GroupCall, type GroupCalls, isOfStore, refusedToPlayers } from '../calls/group-calls.ts';
@@ -63,7 +63,7 @@ export interface LiveQueriesOptions {
   /** The region of that name, or the one that the player is in; `undefined` if there is none. */
   regionFor(player: PlayerId, name: string | null): number | undefined;
   /** Puts the parcel into the arguments of a query about a place. */
-  readonly survey: (args: unknown) => Surveyed;
+  readonly survey: Survey;
 }
 
 type Settle = (outcome: Outcome<null>) => void;
@@ -113,11 +113,15 @@ export class LiveQueries {
     }
   }
 
-  #watch(watcher: Watcher, { as, call: name, args: said, region, state }: Infer<typeof watchArgs>, settle: Settle): void {
+  #watch(
+    watcher: Watcher,
+    { as, call: name, args: said, region, state }: Infer<typeof watchArgs>,
+    settle: Settle,
+  ): void {
     const call = this.#o.calls.find(name);
     const refusal = refusedToPlayers(call);
     if (call === undefined || refusal !== undefined) return settle(refused(refusal ?? UNKNOWN, `no query ${name}`));
-    const surveyed = call.isSurveyed === true ? this.#o.survey(said) : said;
+    const surveyed = call.isSurveyed === true ? this.#o.survey(said, call.args) : said;
     const args = call.args.parse(surveyed, 'args');
     const source = this.#sourceOf(call, watcher.player, region);
     if (source === undefined) return settle(refused('not-watchable', `players can't watch ${name}`));
@@ -126,8 +130,10 @@ export class LiveQueries {
     if (this.#watches.get(watcher)?.get(as)?.asked.key === asked.key) this.#unwatch(watcher, as);
     const mine = this.#watches.get(watcher) ?? new Map<number, Watch>();
     const isKnown = mine.has(as) || [...mine.values()].some((watch) => watch.asked.key === asked.key);
-    if (isKnown) return settle(refused('already-watched', 'a link watches a query once, and each under a number of its own'));
-    if (mine.size >= WATCHES_MAX) return settle(refused('too-many-watches', `a link watches ${WATCHES_MAX} queries at most`));
+    if (isKnown)
+      return settle(refused('already-watched', 'a link watches a query once, and each under a number of its own'));
+    if (mine.size >= WATCHES_MAX)
+      return settle(refused('too-many-watches', `a link watches ${WATCHES_MAX} queries at most`));
     const watch: Watch = { as, watcher, asked, knows: state, query: undefined, settle };
     this.#watches.set(watcher, mine.set(as, watch));
     this.#join(watch, asked.key);
@@ -166,10 +172,14 @@ export class LiveQueries {
   /** `undefined` for a query that says nothing of what it reads. */
   #sourceOf(call: GroupCall, player: PlayerId, region: string | null): LiveSource | undefined {
     const { calls } = this.#o;
-    const { feature: { name: feature }, group } = call;
+    const {
+      feature: { name: feature },
+      group,
+    } = call;
     const log = group === undefined ? this.#o.regionFor(player, region) : undefined;
     const [looks, changed] = [calls.find(`${feature}.${LOOK}`), calls.find(`${feature}.${CHANGES}`)];
-    if (call.mode !== 'query' || looks === undefined || changed === undefined || (group ?? log) === undefined) return undefined;
+    if (call.mode !== 'query' || looks === undefined || changed === undefined || (group ?? log) === undefined)
+      return undefined;
     const key = `${feature} ${log}`;
     const source = this.#sources.get(key) ?? new LiveSource({ feature, log, look: looks, changes: changed });
     this.#sources.set(key, source);
@@ -271,7 +281,11 @@ export class LiveQueries {
       return this.#send(query, query.show({ refused: OTHER_ARGUMENTS, isList: false, rows: [] }));
     }
     const name = call.name.slice(call.feature.name.length + 1);
-    const body = encodeQuery({ player: 0, call: source.look.name, args: encodeWith(look.args, { player, call: name, args }) });
+    const body = encodeQuery({
+      player: 0,
+      call: source.look.name,
+      args: encodeWith(look.args, { player, call: name, args }),
+    });
     this.#ask({ source, call: source.look, value: look.value, body }, (outcome, epoch) => {
       query.isUnderWay = false;
       if (this.#queries.get(query.key) !== query) return;
@@ -321,7 +335,10 @@ export class LiveQueries {
    * Where the result belongs that the query came to for `player`: to all who ask the same, or to that player alone. Everybody
    * else then has a query of their own. `undefined` if the player watches no more.
    */
-  #placed(query: LiveQuery, { isOwn, player }: { readonly isOwn: boolean; readonly player: PlayerId }): LiveQuery | undefined {
+  #placed(
+    query: LiveQuery,
+    { isOwn, player }: { readonly isOwn: boolean; readonly player: PlayerId },
+  ): LiveQuery | undefined {
     const { key } = query.asked;
     if (isOwn === (query.key !== key)) return query;
     const watches = [...query.watches];
@@ -346,11 +363,25 @@ export class LiveQueries {
   }
 
   #ask<Value>(
-    o: { readonly source: LiveSource; readonly call: GroupCall; readonly value: Schema<Value>; readonly body: Uint8Array },
+    o: {
+      readonly source: LiveSource;
+      readonly call: GroupCall;
+      readonly value: Schema<Value>;
+      readonly body: Uint8Array;
+    },
     settle: (outcome: Outcome<Value>, epoch?: number) => void,
   ): void {
-    const { source: { log }, call, value, body } = o;
-    const bound = isOfStore(call) ? { kind: 'copies', level: 'one' } as const : log === undefined ? undefined : ({ kind: 'primary' } as const);
+    const {
+      source: { log },
+      call,
+      value,
+      body,
+    } = o;
+    const bound = isOfStore(call)
+      ? ({ kind: 'copies', level: 'one' } as const)
+      : log === undefined
+        ? undefined
+        : ({ kind: 'primary' } as const);
     this.#o.calls.ask({ call, value, body, bound, ...(log === undefined ? {} : { log }), settle });
   }
 }

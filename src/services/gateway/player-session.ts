@@ -6,13 +6,12 @@
 import { done, InvalidInputError, type Outcome, rejected } from '../../base/errors.ts';
 import { type PlayerId, playerId } from '../../base/id.ts';
 import type { PlaceAtOne } from '../../base/acked-at-one.ts';
-import type { Clock, Logger, PlayerLink } from '../../runtime/ports.ts';
+import type { PlayerLink } from '../../runtime/ports.ts';
 import { type LoggedIn, type OpenedSession, resume } from '../../wire/calls.ts';
 import { type Entered, enter, leave, scene, whereabouts } from '../../wire/position-calls.ts';
 import { encodeQuery, type GroupRefusal } from '../../wire/command.ts';
 import { CALLS_PUSH } from '../../wire/described-calls.ts';
 import { CARRY } from '../../wire/journeys.ts';
-import type { Surveyed } from '../../wire/land-calls.ts';
 import {
   type CloseName,
   closings,
@@ -30,19 +29,16 @@ import {
 } from '../../wire/player.ts';
 import { encodeWith, type Schema } from '../../wire/schema.ts';
 import { UNWATCH, WATCH } from '../../wire/live-queries.ts';
-import type { Accounts, Entrant } from './accounts.ts';
+import type { Entrant } from './accounts.ts';
 import { Arrival } from './arrival.ts';
+import type { GatewayParts } from './gateway-parts.ts';
 import { type BucketLimits, CallPaces, TokenBucket } from './token-bucket.ts';
-import { commandBody, type GroupCall, type GroupCalls, isOfStore, misplacedIn, refusedToPlayers } from '../calls/group-calls.ts';
-import type { LiveQueries } from './live-queries.ts';
+import { commandBody, type GroupCall, isOfStore, misplacedIn, refusedToPlayers } from '../calls/group-calls.ts';
 import { type AppointedRegion, LostNotices } from './lost-notices.ts';
-import type { Presences, Viewer } from '../space/presences.ts';
+import type { Viewer } from '../space/presences.ts';
 import type { OwnCall } from './own-account.ts';
-import { NAMING_CALLS, type Profiles } from './profiles.ts';
-import type { Sanctions } from './sanctions.ts';
-import type { Sights } from '../space/sights.ts';
-import { type RegionCalls, SeenPlaces } from '../calls/region-calls.ts';
-import type { ShardCalls } from '../calls/shard-calls.ts';
+import { NAMING_CALLS } from './profiles.ts';
+import { SeenPlaces } from '../calls/region-calls.ts';
 
 /** A person needs a few calls a second and a busy tool hundreds; neither may starve the others. */
 const CALL_LIMITS: BucketLimits = { perSecond: 1_000, burst: 2_000, debtMax: 4_000 };
@@ -59,27 +55,7 @@ const SLOW_MOTION_BYTES: number = 16 * 1024;
  */
 const UNREAD_BYTES_MAX: number = 512 * 1024;
 
-/** What all sessions of a gateway ask. */
-export interface GatewayParts {
-  readonly clock: Clock;
-  readonly logger: Logger;
-  readonly calls: GroupCalls;
-  readonly regional: RegionCalls;
-  readonly accounts: Accounts;
-  /** Where several shards share the economy. */
-  readonly shards?: ShardCalls | undefined;
-  readonly presences: Presences;
-  /** Things that players see. */
-  readonly sights: Pick<Sights, 'watch' | 'unwatch'>;
-  readonly profiles: Profiles;
-  /** Queries that players watch. */
-  readonly live: LiveQueries;
-  readonly sanctions: Sanctions;
-  /** Puts the parcel into the arguments of a call about a place; throws `InvalidInputError` where they name none. */
-  readonly survey: (args: unknown) => Surveyed;
-  /** Learns what other nodes know of a session, then calls `welcome`. */
-  arrive(session: number, welcome: () => void): void;
-}
+export type { GatewayParts };
 
 /** What a session needs of its gateway. */
 export interface SessionGateway {
@@ -173,7 +149,10 @@ export class PlayerSession implements Viewer {
   }
 
   /** Sends what may be lost; false when the player has left more than `unreadMax` bytes unread. */
-  offer(frame: string | Uint8Array, unreadMax: number = typeof frame === 'string' ? SLOW_BYTES : SLOW_MOTION_BYTES): boolean {
+  offer(
+    frame: string | Uint8Array,
+    unreadMax: number = typeof frame === 'string' ? SLOW_BYTES : SLOW_MOTION_BYTES,
+  ): boolean {
     if (this.#isEnded || this.#link.queuedBytes() > unreadMax) return false;
     const isText = typeof frame === 'string';
     this.#gateway.sent(frame.length);
@@ -284,7 +263,8 @@ export class PlayerSession implements Viewer {
   #askStore(call: GroupCall, frame: PlayerFrame, body: Uint8Array, settle: (outcome: Outcome<unknown>) => void): void {
     const level = call.feature.promise === 'convergent' ? 'one' : (frame.ack ?? call.ack ?? 'quorum');
     const how = call.mode === 'command' ? { level } : { bound: { kind: 'copies', level } as const };
-    const ask = (): void => this.#gateway.parts.calls.ask({ call, value: call.value, body, ...how, settle: (outcome) => settle(outcome) });
+    const ask = (): void =>
+      this.#gateway.parts.calls.ask({ call, value: call.value, body, ...how, settle: (outcome) => settle(outcome) });
     if (this.#arrival === undefined) ask();
     else this.#arrival.after(ask);
   }
@@ -329,7 +309,8 @@ export class PlayerSession implements Viewer {
     if (frame.call === 'position.of') {
       const asked = this.#args(frame, whereabouts.args);
       if (asked?.value.players.length === 0) return this.#heartbeat(id);
-      if (asked !== undefined) this.#gateway.parts.profiles.of(asked.value.players, (value) => this.#answer(id, done(value)));
+      if (asked !== undefined)
+        this.#gateway.parts.profiles.of(asked.value.players, (value) => this.#answer(id, done(value)));
       return;
     }
     if (frame.call === 'position.scene') {
@@ -407,7 +388,10 @@ export class PlayerSession implements Viewer {
   }
 
   /** `undefined` when the frame was refused already. */
-  #begun<Value>(frame: PlayerFrame, begin: (entrant: Entrant) => Promise<Outcome<Value>> | undefined): Promise<Outcome<Value>> | undefined {
+  #begun<Value>(
+    frame: PlayerFrame,
+    begin: (entrant: Entrant) => Promise<Outcome<Value>> | undefined,
+  ): Promise<Outcome<Value>> | undefined {
     const { commandId: nonce = '', device, slip = this.#slip } = frame;
     try {
       return begin({ nonce, device, caller: { isThere: () => !this.#isEnded, slip } });
@@ -434,7 +418,8 @@ export class PlayerSession implements Viewer {
       const { player, session, expiresAtMs } = outcome.value;
       this.#identity = { player, session, expiresAtMs };
       this.#slip = undefined;
-      if (this.#gateway.parts.shards !== undefined) this.#shard = this.#gateway.parts.accounts.shardIn(outcome.value.token);
+      if (this.#gateway.parts.shards !== undefined)
+        this.#shard = this.#gateway.parts.accounts.shardIn(outcome.value.token);
       this.#cancelDeadline?.();
       this.#cancelDeadline = undefined;
       this.#gateway.admitted(this.player, this);
@@ -464,7 +449,7 @@ export class PlayerSession implements Viewer {
     survey?: GatewayParts['survey'],
   ): { readonly value: Args } | undefined {
     try {
-      return { value: schema.parse(survey === undefined ? args : survey(args), 'args') };
+      return { value: schema.parse(survey === undefined ? args : survey(args, schema), 'args') };
     } catch (cause) {
       if (!(cause instanceof InvalidInputError)) throw cause;
       this.#refuse(id, 'bad-arguments', cause.message);

@@ -222,7 +222,7 @@ export class OutsideCalls {
     if (log === undefined) return refused('bad-arguments', this.#regionsOf(asked));
     try {
       const given = signed(call, asked.args, by);
-      const parsed = call.args.parse(call.isSurveyed === true ? this.#o.survey(given) : given, 'args');
+      const parsed = call.args.parse(call.isSurveyed === true ? this.#o.survey(given, call.args) : given, 'args');
       const fault = this.#o.rows?.faultIn(call.name, parsed);
       if (fault !== undefined) return refused('bad-arguments', fault);
       return {

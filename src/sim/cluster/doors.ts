@@ -10,9 +10,8 @@ import type { NodeDoors, NodeSetting } from '../../services/node-role.ts';
 import { withLogFeatures } from '../../services/topology/topology.ts';
 import type { VirtualProcess } from '../machine/process.ts';
 import type { World } from './setting.ts';
-import { openSurvey } from '../../services/gateway/survey.ts';
+import { openSurvey, type Survey } from '../../services/gateway/survey.ts';
 import type { Place } from '../../wire/calls.ts';
-import type { Surveyed } from '../../wire/land-calls.ts';
 import type { NodeId } from '../../base/id.ts';
 import { BatchedSender } from '../../services/calls/batched-sender.ts';
 import { Spaces, type SpacesOptions } from '../../services/space/spaces.ts';
@@ -116,7 +115,7 @@ function locked(): never {
 // The parcel at a place, for tests: a grid of squares on a world that is all land. Gateways use the real grid and coasts,
 // which need packages that the simulator doesn't have.
 
-export const survey: (args: unknown) => Surveyed = openSurvey({ cellOf, isLand: () => true });
+export const survey: Survey = openSurvey({ cellOf, isLand: () => true });
 
 function cellOf({ lat, lon }: Place): string {
   const row = Math.floor((lat + 900_000_000) / SIDE);

@@ -17,7 +17,15 @@ import { parseCommandId, parsePlayerFrame, type PlayerFrame } from '../../wire/p
 import { decodeWith } from '../../wire/schema.ts';
 import type { Call } from '../checks/answer-checker.ts';
 import type { JudgedWorld } from '../judged-world.ts';
-import { askUntilDecided, commandCall, type Identity, noteUndecided, queryCall, serviceCall, type Where } from '../play/session-calls.ts';
+import {
+  askUntilDecided,
+  commandCall,
+  type Identity,
+  noteUndecided,
+  queryCall,
+  serviceCall,
+  type Where,
+} from '../play/session-calls.ts';
 import type { Ended } from '../play/stage.ts';
 import { describeOutcome, describeValue, type Story } from './story.ts';
 import { survey } from '../cluster/doors.ts';
@@ -84,10 +92,18 @@ export class TestPlayer implements Carrier {
     this.#o = surrounding;
     this.#identity = { ...opened, client: opened.player, shard };
     const chance = surrounding.random.split(name);
-    this.#book = new CallBook(LIMITS, () => ++this.#frame, () => chance.integer(0, 999) / 1_000);
+    this.#book = new CallBook(
+      LIMITS,
+      () => ++this.#frame,
+      () => chance.integer(0, 999) / 1_000,
+    );
     this.#book.home = region.name;
     this.#book.beginSession(opened.session, 1);
-    this.#watched = new WatchedLink({ judged: surrounding.judged, player: playerId(opened.player), gateway: () => this.gateway });
+    this.#watched = new WatchedLink({
+      judged: surrounding.judged,
+      player: playerId(opened.player),
+      gateway: () => this.gateway,
+    });
   }
 
   get player(): number {
@@ -148,7 +164,12 @@ export class TestPlayer implements Carrier {
   }
 
   watch(call: string, args: unknown, listener: (shown: Shown) => void): Stop {
-    const { judged: { workload }, time, story, rules } = this.#o;
+    const {
+      judged: { workload },
+      time,
+      story,
+      rules,
+    } = this.#o;
     let isTold = false;
     const notify = (shown: Shown): void => {
       isTold = true;
@@ -189,7 +210,12 @@ export class TestPlayer implements Carrier {
     }
   }
 
-  #askFor(plan: GroupCall, args: unknown, notify: Waiting['notify'], options: CallOptions = {}): Promise<Outcome<unknown>> {
+  #askFor(
+    plan: GroupCall,
+    args: unknown,
+    notify: Waiting['notify'],
+    options: CallOptions = {},
+  ): Promise<Outcome<unknown>> {
     const { judged, time } = this.#o;
     const { name: call, mode: kind, feature } = plan;
     return time.until((settle, fail) => {
@@ -237,7 +263,8 @@ export class TestPlayer implements Carrier {
       this.#goOn();
     };
     if (plan === undefined) return judged.workload.after(0, () => answer(rejected('unknown-call')));
-    if (held.isHeld(frame.call)) return judged.workload.after(0, () => answer({ kind: 'unavailable', retryAfterMs: HELD_RETRY_MS }));
+    if (held.isHeld(frame.call))
+      return judged.workload.after(0, () => answer({ kind: 'unavailable', retryAfterMs: HELD_RETRY_MS }));
     let call: Call;
     try {
       call = this.#callOf(frame, plan);
@@ -265,9 +292,12 @@ export class TestPlayer implements Carrier {
   }
 
   /** As a gateway reads the frame. Throws `InvalidInputError` for arguments that the call can't have. */
-  #callOf({ call: name, args: given, commandId, answeredBelow, region, ack, bound }: PlayerFrame, plan: GroupCall): Call {
+  #callOf(
+    { call: name, args: given, commandId, answeredBelow, region, ack, bound }: PlayerFrame,
+    plan: GroupCall,
+  ): Call {
     const { workload } = this.#o.judged;
-    const args = plan.args.parse(plan.isSurveyed === true ? survey(given) : given, 'args');
+    const args = plan.args.parse(plan.isSurveyed === true ? survey(given, plan.args) : given, 'args');
     const asked = { plan, args, ack, where: this.#whereOf(plan, { region, ack, bound }) };
     const { number } = parseCommandId(commandId ?? '') ?? {};
     if (number === undefined) return queryCall(workload, this.#identity, asked);
@@ -283,7 +313,10 @@ export class TestPlayer implements Carrier {
     return known;
   }
 
-  #whereOf({ group }: GroupCall, { region: name, ack, bound }: Pick<PlayerFrame, 'region' | 'ack' | 'bound'>): Where | undefined {
+  #whereOf(
+    { group }: GroupCall,
+    { region: name, ack, bound }: Pick<PlayerFrame, 'region' | 'ack' | 'bound'>,
+  ): Where | undefined {
     if (group !== undefined) return undefined;
     const { regions } = this.#o.judged.cluster.world.topology;
     const region = regions.find((each) => each.name === name);
@@ -297,15 +330,20 @@ export class TestPlayer implements Carrier {
     const plan = workload.calls.get('accounts.openSession');
     if (plan === undefined) return;
     const call = serviceCall(workload, plan, { player: this.player });
-    askUntilDecided(workload, () => this.gateway, call, (reply) => {
-      if (reply.kind !== 'done') return;
-      const opened = decodeWith(plan.value, reply.value) as OpenedSession;
-      this.#identity = { ...this.#identity, ...opened };
-      this.#commands.clear();
-      this.#isOver = false;
-      this.#book.beginSession(opened.session, 1);
-      this.#goOn();
-    });
+    askUntilDecided(
+      workload,
+      () => this.gateway,
+      call,
+      (reply) => {
+        if (reply.kind !== 'done') return;
+        const opened = decodeWith(plan.value, reply.value) as OpenedSession;
+        this.#identity = { ...this.#identity, ...opened };
+        this.#commands.clear();
+        this.#isOver = false;
+        this.#book.beginSession(opened.session, 1);
+        this.#goOn();
+      },
+    );
   }
 }
 

@@ -1,13 +1,17 @@
 // What a gateway finds where a player points.
 import assert from 'node:assert/strict';
 import test from 'node:test';
+import { feature, t, takes, world } from 'bluemarble';
 import { cellOf, PARCEL_RESOLUTION } from '../../../src/adapters/earth/land.ts';
 import { openSurvey } from '../../../src/services/gateway/survey.ts';
+import type { Surveyed } from '../../../src/wire/land-calls.ts';
+import { nothing } from '../../../src/wire/schema.ts';
 
-const survey = openSurvey({
+const surveyBy = openSurvey({
   cellOf: (place) => cellOf(place, PARCEL_RESOLUTION),
   isLand: ({ lat }) => lat > 0,
 });
+const survey = (args: unknown): Surveyed => surveyBy(args, nothing) as Surveyed;
 const cellAt = (lat: number, lon: number): string => survey({ at: { lat, lon } }).at.cell;
 
 test('a place has one parcel, however it is written: at the poles and across the antimeridian', () => {
@@ -25,6 +29,19 @@ test('what a player says about the parcel himself counts for nothing', () => {
 });
 
 test('what is no place is refused with the field that is wrong', () => {
-  for (const args of [undefined, null, 5, 'at', {}, { at: null }]) assert.throws(() => survey(args), /args\.at must be/);
+  for (const args of [undefined, null, 5, 'at', {}, { at: null }])
+    assert.throws(() => survey(args), /args\.at must be/);
   assert.throws(() => survey({ at: { lat: 900_000_001, lon: 0 } }), /args\.at\.lat must be/);
+});
+
+test('a parcel can have any name, be optional, and stand beside another one', () => {
+  const build = takes({ from: t.parcel, to: t.parcel.optional, at: t.int }, () => {});
+  const call = world({ roads: feature('linearizable', {}).commands({ build }) })[0]?.commands['build'];
+  assert.ok(call?.isSurveyed === true);
+  const said = (args: unknown): unknown => call.args.parse(surveyBy(args, call.args), 'args');
+  const place = { lat: 5, lon: 5 };
+  const parcel = { cell: cellAt(5, 5), isLand: true, place };
+  assert.deepEqual(said({ from: place, to: place, at: 1 }), { from: parcel, to: parcel, at: 1 });
+  assert.deepEqual(said({ from: place, at: 1 }), { from: parcel, to: null, at: 1 });
+  assert.throws(() => said({ from: place, to: parcel, at: 1 }), /args\.to/);
 });

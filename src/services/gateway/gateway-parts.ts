@@ -1,0 +1,34 @@
+// The parts of a node that all sessions of its gateway share. `gateway.ts` hands them to each `PlayerSession`.
+import type { Clock, Logger } from '../../runtime/ports.ts';
+import type { GroupCalls } from '../calls/group-calls.ts';
+import type { RegionCalls } from '../calls/region-calls.ts';
+import type { ShardCalls } from '../calls/shard-calls.ts';
+import type { Presences } from '../space/presences.ts';
+import type { Sights } from '../space/sights.ts';
+import type { Accounts } from './accounts.ts';
+import type { LiveQueries } from './live-queries.ts';
+import type { Profiles } from './profiles.ts';
+import type { Sanctions } from './sanctions.ts';
+import type { Survey } from './survey.ts';
+
+/** What all sessions of a gateway ask. */
+export interface GatewayParts {
+  readonly clock: Clock;
+  readonly logger: Logger;
+  readonly calls: GroupCalls;
+  readonly regional: RegionCalls;
+  readonly accounts: Accounts;
+  /** Where several shards share the economy. */
+  readonly shards?: ShardCalls | undefined;
+  readonly presences: Presences;
+  /** Things that players see. */
+  readonly sights: Pick<Sights, 'watch' | 'unwatch'>;
+  readonly profiles: Profiles;
+  /** Queries that players watch. */
+  readonly live: LiveQueries;
+  readonly sanctions: Sanctions;
+  /** Puts the parcel into the arguments of a call about a place; throws `InvalidInputError` where they name none. */
+  readonly survey: Survey;
+  /** Learns what other nodes know of a session, then calls `welcome`. */
+  arrive(session: number, welcome: () => void): void;
+}
