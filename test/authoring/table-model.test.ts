@@ -28,6 +28,10 @@ type Guarantee = (typeof GUARANTEES)[number];
 type Samples = Readonly<Record<string, ColumnSample>>;
 type Operation = readonly [name: string, ...args: unknown[]];
 
+function oneOf<Item>(random: Random, items: readonly Item[]): Item {
+  return random.pick(items) ?? assert.fail('there is nothing to pick');
+}
+
 function isMerged(guarantee: Guarantee): boolean {
   return guarantee === 'convergent' || guarantee === 'tunable';
 }
@@ -36,14 +40,14 @@ function isMerged(guarantee: Guarantee): boolean {
 function keysFor(guarantee: Guarantee, random: Random): readonly Samples[] {
   const scalars = [...Object.values(SCALARS), optional(SCALARS['int signed'] as ColumnSample)];
   const single = scalars.map((sample) => ({ k: keyed(sample) }));
-  const compound = single.map((key) => ({ ...key, l: keyed(random.pick(scalars)) }));
+  const compound = single.map((key) => ({ ...key, l: keyed(oneOf(random, scalars)) }));
   return [...single, ...compound, ...(isMerged(guarantee) ? [] : [{ k: ORDERED['id'] as ColumnSample }])];
 }
 
 /** One column of each type, with random traits. */
 function columnsFor(guarantee: Guarantee, random: Random): Samples {
   const varied = (sample: ColumnSample): ColumnSample =>
-    random.pick([sample, optional(sample), withDefault(sample), withDefault(optional(sample))]);
+    oneOf(random, [sample, optional(sample), withDefault(sample), withDefault(optional(sample))]);
   const adding = [...Object.values(ADDING), ...(isMerged(guarantee) ? [] : Object.values(ORDERED))];
   const samples = [
     ...Object.values(SCALARS).map((sample) => indexed(varied(sample))),
@@ -71,10 +75,13 @@ function drawOperation(samples: Samples, guarantee: Guarantee, random: Random): 
   const anyKey = keyBy(({ values, beyond = [] }) => random.pick([...values, ...beyond]));
   const [key, max] = [keyBy(one), random.pick([undefined, 0, 1, 3])];
   const row = some(({ isAuto }) => isAuto !== true, orNothing(whole));
-  const [column, found] = random.pick(all.filter(([, { isIndexed }]) => isIndexed));
+  const [column, found] = oneOf(
+    random,
+    all.filter(([, { isIndexed }]) => isIndexed),
+  );
   const bound = (): unknown => (random.chance(1, 3) ? undefined : (one(found) ?? undefined));
   const hasCounters = all.some(([, { adds }]) => adds === 'counter');
-  return random.pick<Operation>([
+  return oneOf<Operation>(random, [
     ['put', row],
     ['add', key, some(isWritten, orNothing(one))],
     ['update', key, some((sample) => isWritten(sample) && sample.adds !== 'counter' && random.chance(1, 4), whole)],
@@ -172,7 +179,11 @@ function play(samples: Samples, guarantee: Guarantee, random: Random): void {
       expected = [perform(model, operation), model.count];
     } catch (cause) {
       const { message } = cause as Error;
-      assert.throws(ask, (error) => error instanceof InvalidInputError && new RegExp(message).test(error.message), what);
+      assert.throws(
+        ask,
+        (error) => error instanceof InvalidInputError && new RegExp(message).test(error.message),
+        what,
+      );
       continue;
     }
     assert.deepEqual(withSortedSets(ask(), samples), withSortedSets(expected, samples), what);

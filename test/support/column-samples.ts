@@ -41,7 +41,7 @@ export const NESTED: Readonly<Record<string, ColumnSample>> = {
   parcel: { column: t.parcel, values: [{ cell: '8928308280fffff', isLand: true, place: PLACE }] },
   items: { column: t.items(3), values: [[], [3, 1]] },
   distinct: { column: t.distinct(t.text(9), 20), values: [[], TEXTS] },
-  list: { column: t.list(t.int(-9, 9).optional, 3), values: [[], [null, -1, -1]] },
+  list: { column: t.list(t.int(-9, 9), 3), values: [[], [0, -1, -1]] },
   object: {
     column: t.object({ a: t.flag, b: t.list(t.text(9), 20).optional }),
     values: [
