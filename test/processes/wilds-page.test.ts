@@ -17,8 +17,10 @@ import { decodeUpdate } from '../../src/wire/motion.ts';
 import { decodeThings, type SeenThing, THINGS } from '../../src/wire/things.ts';
 import { openBrowser, openWindow, withoutBrowser } from '../support/browser.ts';
 import { REGION, SeedWorld } from '../support/seed-world.ts';
+import tame from '../support/tame-world.ts';
 import { waitUntil } from '../support/wait-until.ts';
-import { METRE, PARIS, WorldWalker } from '../support/world-walker.ts';
+import { plant } from '../support/wild-walks.ts';
+import { METRE, PARIS } from '../support/world-walker.ts';
 
 const GAME = join(import.meta.dirname, '../../examples/wilds');
 /** Rules see players who appear from nowhere after ten seconds: these pass faster. */
@@ -26,9 +28,6 @@ const UNSEEN_MS = 10_000;
 const HASTE = 10;
 /** Pixels of a metre, as the page has them. */
 const SCALE = 10;
-
-const FINDS = ['herb', 'wood', 'stone'];
-const BEASTS = ['deer', 'wolf'];
 
 /** What the browser was sent and has sent. */
 class Eyes {
@@ -42,8 +41,12 @@ class Eyes {
   }
 
   /** The nearest of these kinds, and how many metres east and south of the player. */
-  find(...kinds: readonly string[]): { readonly thing: SeenThing; readonly east: number; readonly south: number } | undefined {
-    const found = [...this.#things.at(performance.now()).values()].filter(({ row }) => kinds.includes(String(row['kind'])));
+  find(
+    ...kinds: readonly string[]
+  ): { readonly thing: SeenThing; readonly east: number; readonly south: number } | undefined {
+    const found = [...this.#things.at(performance.now()).values()].filter(({ row }) =>
+      kinds.includes(String(row['kind'])),
+    );
     const narrow = Math.cos((this.place.lat / 1e7 / 180) * Math.PI);
     const placed = found.map((thing) => ({
       thing,
@@ -54,14 +57,11 @@ class Eyes {
   }
 }
 
-/** A world in which some things lie and live near where the game begins. */
+/** A world with one herb and one wolf near where the game begins, and nothing else. */
 async function grown(): Promise<SeedWorld> {
-  const seed = new SeedWorld(withAllFeatures(seedTopology({ world: 'seed' }), []));
+  const seed = new SeedWorld(withAllFeatures(seedTopology({ world: 'seed' }), tame), tame);
   await seed.ready();
-  const scout = await WorldWalker.enter(seed, 'scout', PARIS);
-  const isThere = (...kinds: readonly string[]): boolean => scout.things.some(({ row }) => kinds.includes(String(row['kind'])));
-  for (let looks = 0; looks < 100 && !(isThere(...FINDS) && isThere(...BEASTS)); looks++) await seed.clock.live(1_000);
-  await scout.leave();
+  await plant(seed, { herb: -12 }, { wolf: 20 });
   return seed;
 }
 
@@ -91,7 +91,9 @@ async function opened(t: TestContext, seed: SeedWorld, eyes: Eyes): Promise<stri
   let [isOver, thenMs] = [false, performance.now()];
   const goOn = async (): Promise<void> => {
     const nowMs = performance.now();
-    await seed.clock.live(Math.round(Math.min(100, nowMs - thenMs) * (seed.clock.monotonicMs() < eyes.hurriesUntilMs ? HASTE : 1)));
+    await seed.clock.live(
+      Math.round(Math.min(100, nowMs - thenMs) * (seed.clock.monotonicMs() < eyes.hurriesUntilMs ? HASTE : 1)),
+    );
     thenMs = nowMs;
     if (!isOver) setTimeout(goOn, 10);
   };
@@ -109,7 +111,11 @@ async function press(page: Page, eyes: Eyes, kinds: readonly string[], says: Reg
   const { width, height } = page.viewportSize() ?? assert.fail();
   await waitUntil(`the page says ${says}`, async () => {
     const { east, south } = eyes.find(...kinds) ?? { east: 0, south: 0 };
-    const over = Math.max(1, (Math.abs(east) * SCALE) / (width / 2 - 10), (Math.abs(south) * SCALE) / (height / 2 - 60));
+    const over = Math.max(
+      1,
+      (Math.abs(east) * SCALE) / (width / 2 - 10),
+      (Math.abs(south) * SCALE) / (height / 2 - 60),
+    );
     await page.mouse.click(width / 2 + (east * SCALE) / over, height / 2 + ((south - 1) * SCALE) / over);
     return says.test(await page.locator('#news').innerText());
   });
@@ -125,10 +131,13 @@ test('a player of the example game walks, gathers, fights and loots', { skip: wi
   await page.getByText('Press where to go').waitFor();
   eyes.hurriesUntilMs = seed.clock.monotonicMs() + UNSEEN_MS;
   await waitUntil('rules see the player', () => seed.clock.monotonicMs() >= eyes.hurriesUntilMs);
-  await press(page, eyes, BEASTS, /^You felled the (deer|wolf)/);
-  await press(page, eyes, ['hide', 'fang'], /^You take the (hide|fang)\.$/);
-  await press(page, eyes, FINDS, /^You take the (herb|wood|stone)\.$/);
-  await page.locator('#bag').getByText(/(hide|fang).*(herb|wood|stone)/).waitFor();
+  await press(page, eyes, ['wolf'], /^You felled the wolf/);
+  await press(page, eyes, ['fang'], /^You take the fang\.$/);
+  await press(page, eyes, ['herb'], /^You take the herb\.$/);
+  await page
+    .locator('#bag')
+    .getByText(/fang.*herb/)
+    .waitFor();
   assert.deepEqual(errors, []);
   assert.deepEqual(seed.failures, []);
 });

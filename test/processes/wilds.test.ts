@@ -1,8 +1,10 @@
 // Two players in the wilds of a real world, by the client that games use.
 import assert from 'node:assert/strict';
+import { execFile } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test, { type TestContext } from 'node:test';
+import { promisify } from 'node:util';
 import { distanceMm } from '../../src/base/earth.ts';
 import { Random } from '../../src/base/random.ts';
 import { connect, type Player, type SeenThing } from '../../src/client/index.ts';
@@ -10,11 +12,15 @@ import { Walker } from '../../src/crowd/walker.ts';
 import type { Place } from '../../src/wire/calls.ts';
 import { freeBasePort } from '../support/free-base-port.ts';
 import { untilNight } from '../support/nightly.ts';
+import { PROGRAM } from '../support/program.ts';
 import { allUp, folderOf, order, until, up, type Up } from '../support/real-world.ts';
 import { smallTopology } from '../support/small-topology.ts';
 import { PATIENCE_MS, waitUntil } from '../support/wait-until.ts';
 
 const PARIS: Place = { lat: 488_566_000, lon: 23_522_000 };
+/** No beast appears there by chance, so only the bear of a lair bites. */
+const TAME_WORLD = join(import.meta.dirname, '../support/tame-world.ts');
+const HERB = { kind: 'herb', place: { lat: PARIS.lat + 1_350, lon: PARIS.lon } };
 const LAIR_HEALTH = 120;
 
 class Hunter {
@@ -70,22 +76,32 @@ class Hunter {
 const isBear = ({ row, place }: SeenThing): boolean => row['kind'] === 'bear' && place.lat < 0;
 
 /** All stand in Paris, in the region of the node `east`, through which they came. */
-async function enter(t: TestContext, ...others: readonly string[]): Promise<{ readonly world: Up; readonly ann: Hunter; readonly bob: Hunter; readonly all: readonly Hunter[] }> {
+async function enter(
+  t: TestContext,
+  ...others: readonly string[]
+): Promise<{ readonly world: Up; readonly ann: Hunter; readonly bob: Hunter; readonly all: readonly Hunter[] }> {
   const [folder, basePort] = [folderOf(t), await freeBasePort()];
   const small = smallTopology({ basePort, gateways: 0 });
-  const groups = small.groups.map((group) => (group.name === 'economy' ? { ...group, features: [...group.features, 'spoils'] } : group));
+  const groups = small.groups.map((group) =>
+    group.name === 'economy' ? { ...group, features: [...group.features, 'spoils'] } : group,
+  );
   const regions = small.regions.map((region) => ({ ...region, features: [...region.features, 'wilds'] }));
   const file = join(folder, '..', 'wild.json');
   writeFileSync(file, JSON.stringify({ ...small, groups, regions }));
-  const world = up(t, folder, '--topology', file);
+  const world = up(t, folder, '--topology', file, '--world', TAME_WORLD);
   await until(world, allUp);
-  const entrance = connect([5, 6, 4].map((node) => `ws://127.0.0.1:${basePort + node}`), { deadlineMs: PATIENCE_MS, unavailableMs: PATIENCE_MS });
-  const all = await Promise.all(['ann', 'bob', ...others].map(async (name) => {
-    const me = await entrance.enter({ name, password: 'long enough' });
-    t.after(() => me.session.close());
-    await me.position.enter(PARIS).orThrow();
-    return new Hunter(me);
-  }));
+  const entrance = connect(
+    [5, 6, 4].map((node) => `ws://127.0.0.1:${basePort + node}`),
+    { deadlineMs: PATIENCE_MS, unavailableMs: PATIENCE_MS },
+  );
+  const all = await Promise.all(
+    ['ann', 'bob', ...others].map(async (name) => {
+      const me = await entrance.enter({ name, password: 'long enough' });
+      t.after(() => me.session.close());
+      await me.position.enter(PARIS).orThrow();
+      return new Hunter(me);
+    }),
+  );
   const [ann, bob] = all;
   assert.ok(ann !== undefined && bob !== undefined);
   return { world, ann, bob, all };
@@ -93,13 +109,26 @@ async function enter(t: TestContext, ...others: readonly string[]): Promise<{ re
 
 test('one of two players has the herb, and both fight on in a lair when their gateway and its region’s primary die', async (t) => {
   const { world, ann, bob } = await enter(t);
+  const grow = [
+    'call',
+    'wilds.grow',
+    JSON.stringify({ finds: [HERB], beasts: [] }),
+    '--region',
+    'east',
+    '--why',
+    'a test',
+  ];
+  await promisify(execFile)(process.execPath, [...PROGRAM, ...grow, '--data', world.folder]);
   const find = await waitUntil('something lies there', () => ann.sees(({ of }) => of === 'wilds.finds'));
   const taken = { find: Number(find.key) };
   const early = await ann.me.wilds.pick(taken);
   assert.equal(early.kind === 'rejected' && early.reason, 'too-far');
   await Promise.all([ann.goTo(find), bob.goTo(find)]);
   const picked = await Promise.all([ann, bob].map(({ me }) => me.wilds.pick(taken)));
-  assert.deepEqual(picked.map((outcome) => (outcome.kind === 'rejected' ? outcome.reason : outcome.kind)).sort(), ['done', 'gone']);
+  assert.deepEqual(picked.map((outcome) => (outcome.kind === 'rejected' ? outcome.reason : outcome.kind)).sort(), [
+    'done',
+    'gone',
+  ]);
   const taker = picked[0]?.kind === 'done' ? ann : bob;
   await waitUntil('its taker has it', () => taker.has(String(find.row['kind'])));
 

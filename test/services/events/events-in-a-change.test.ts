@@ -7,11 +7,10 @@ import { withAllFeatures } from '../../../src/services/topology/own-features.ts'
 import { SavedCode } from '../../../src/services/topology/saved-code.ts';
 import { logFeaturesOf } from '../../../src/services/topology/topology.ts';
 import type { Columns } from '../../../src/wire/columns.ts';
-import type { SeenThing } from '../../../src/wire/things.ts';
 import { worldFeatures } from '../../../src/world/catalogue.ts';
 import type { Feature } from '../../../src/world/feature.ts';
 import { SeedWorld } from '../../support/seed-world.ts';
-import { seeThing, walkTo } from '../../support/wild-walks.ts';
+import { plant, seeThing } from '../../support/wild-walks.ts';
 import { PARIS, WorldWalker } from '../../support/world-walker.ts';
 
 interface WorldFile {
@@ -25,9 +24,13 @@ interface WorldFile {
 
 function fileOf({ sends = 'picked', columns = {}, values = {}, refusedBy }: WorldFile): readonly Feature[] {
   const lacking = (log: string): object => (refusedBy === log ? { rank: t.int } : {});
+  // Nothing grows by chance in a world whose features have places.
   // The names differ from file to file, so the compiler is told of one.
   const parts = { [sends]: event({ player: t.player, ...columns }) } as { picked: ReturnType<typeof pickedEvent> };
-  const field = feature('regional', { picks: table({ id: t.id, ...lacking('region') }), ...parts }).commands({
+  const field = feature('regional', {
+    picks: table({ id: t.id, place: t.place.optional, ...lacking('region') }),
+    ...parts,
+  }).commands({
     pick({ picks, send, player }) {
       picks.insert({});
       send(sends as 'picked', { player, ...values });
@@ -90,17 +93,13 @@ async function pickTwice(first: readonly Feature[], refused: WorldFile) {
   return { seed, ann, bagAfter };
 }
 
-/** Waits until something has grown, and walks there in steps that the region accepts. */
-async function walkToFind(seed: SeedWorld, ann: WorldWalker): Promise<SeenThing> {
-  const find = await seeThing(seed, ann, 'wilds.finds');
-  await walkTo(seed, ann, () => find.place);
-  return find;
-}
-
 test('a herb that is picked while the economy refuses new rules arrives with the corrected file', async () => {
   const { seed, ann, bagAfter } = await pickTwice(fileOf({}), { refusedBy: 'economy' });
   await ann.ask('holdings.open', null);
-  const { key, row } = await walkToFind(seed, ann);
+  await plant(seed, { herb: 1 });
+  // Rules see a player who appears from nowhere after ten seconds.
+  await seed.clock.live(10_000);
+  const { key, row } = await seeThing(seed, ann, 'wilds.finds');
   assert.equal((await ann.ask('wilds.pick', { find: key }))['kind'], 'done');
   await seed.clock.live(1_000);
   await bagAfter({});

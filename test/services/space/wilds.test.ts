@@ -6,7 +6,8 @@ import { seedTopology } from '../../../src/services/topology/topology.ts';
 import { placeAt } from '../../../src/wire/spot.ts';
 import type { SeenThing } from '../../../src/wire/things.ts';
 import { SeedWorld } from '../../support/seed-world.ts';
-import { seeThing, walkTo } from '../../support/wild-walks.ts';
+import tame from '../../support/tame-world.ts';
+import { plant, seeThing, walkTo } from '../../support/wild-walks.ts';
 import { PARIS, WorldWalker } from '../../support/world-walker.ts';
 
 test('a guest of a lair comes back into it, though it lies in the sea, and to where they were once they go out', async () => {
@@ -30,11 +31,22 @@ test('a guest of a lair comes back into it, though it lies in the sea, and to wh
   assert.deepEqual(seed.failures, []);
 });
 
-test('herbs grow where a player is; picked, one becomes an item, and beasts can be felled', async () => {
-  const topology = withAllFeatures(seedTopology({ world: 'seed' }), []);
-  const seed = new SeedWorld(topology);
+test('things grow where a player is', async () => {
+  const seed = new SeedWorld(withAllFeatures(seedTopology({ world: 'seed' }), []));
   await seed.ready();
   const ann = await WorldWalker.enter(seed, 'ann', PARIS);
+  await seeThing(seed, ann, 'wilds.finds');
+  await seeThing(seed, ann, 'wilds.beasts');
+  assert.deepEqual(seed.failures, []);
+});
+
+test('a herb that is picked becomes an item, and a wolf can be felled', async () => {
+  const seed = new SeedWorld(withAllFeatures(seedTopology({ world: 'seed' }), tame), tame);
+  await seed.ready();
+  await plant(seed, { herb: 15 }, { wolf: 40 });
+  const ann = await WorldWalker.enter(seed, 'ann', PARIS);
+  // Rules see a player who appears from nowhere after ten seconds.
+  await seed.clock.live(10_000);
   assert.equal((await ann.ask('holdings.open', null))['kind'], 'done');
   const find = await seeThing(seed, ann, 'wilds.finds');
   assert.equal((await ann.ask('wilds.pick', { find: find.key }))['reason'], 'too-far');
