@@ -186,12 +186,11 @@ export class EntryWork {
     this.#isAgain = true;
     scope.goBack((before) => {
       this.#attempt(before);
-      // It is in the audit log. Shards look at all moves of an entry, and would take these for moves of the next one.
-      for (const { feature, state } of scope.parts) {
-        feature.moves?.(state);
-        feature.facts?.(state);
-      }
+      // Shards look at all moves of an entry, and would take these for moves of the next one.
+      dropReports(scope);
     });
+    // Tables report the rows of the last step only after its commit.
+    dropReports(scope);
     this.#isAgain = false;
     undoEffects();
   }
@@ -466,6 +465,14 @@ export class EntryWork {
     // Rows that players see don't travel as notices, and an entry may change more of them than one has room for.
     if (this.#isChecked && notice.push !== SHOWN_PUSH) mustBeNotice(notice);
     this.effects.notices.push(notice);
+  }
+}
+
+/** Discards the moves and rows of repeated steps. The audit log and the checksums have them already. */
+function dropReports({ parts }: RollbackScope): void {
+  for (const { feature, state } of parts) {
+    feature.moves?.(state);
+    feature.facts?.(state);
   }
 }
 
