@@ -34,7 +34,7 @@ import {
 } from '../host/kept-code.ts';
 import { forSupervisors, routesOf } from '../host/page/ask-node.ts';
 import { readTopology } from '../host/topology-file.ts';
-import { readAsDigest } from '../host/code-levels.ts';
+import { readAsDigest, readAsKept } from '../host/code-levels.ts';
 import { Checkpoints } from '../runtime/checkpoints.ts';
 import {
   COPIES_FOLDER,
@@ -298,7 +298,7 @@ async function readWorld({
   const isKept = code !== undefined && isCodeKept(folder, code);
   const own = isKept
     ? { file: worldFile, features: keptFeatures(folder, code), digest: code, logIns: undefined }
-    : await readAsDigest(worldFile, code);
+    : await (code === undefined ? readAsKept(folder, worldFile) : readAsDigest(worldFile, code));
   if (code !== undefined && own.digest !== code) {
     throw new StartError(
       `${worldFile}, or a module that it imports, is not what this world was started with, and copies that ` +

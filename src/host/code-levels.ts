@@ -85,6 +85,13 @@ export async function readAsDigest(file: string, digest: string | undefined): Pr
   return apiLevel === 0 ? readAsReleased(file, digest) : readWorldFile(file, undefined, { apiLevel });
 }
 
+/** For a node that is given no digest. If the folder keeps these files, they have the highest level that is kept there. */
+export async function readAsKept(folder: string, file: string): Promise<WorldFile> {
+  const released = await readAsReleased(file, undefined);
+  const digest = released.code?.digests.byLevel.findLast((each) => isCodeKept(folder, each));
+  return digest === undefined || digest === released.digest ? released : readAsDigest(file, digest);
+}
+
 async function readAsReleased(file: string, wanted: string | undefined): Promise<WorldFile> {
   const read = await readWorldFile(file, undefined, { apiLevel: FIRST_API_LEVEL });
   const digest = read.code?.digests.released.find((each) => wanted === undefined || each === wanted);

@@ -7,7 +7,7 @@ import test, { type TestContext } from 'node:test';
 import { loadKept } from '../../src/adapters/node/kept-module.ts';
 import { systemEntropy as entropy } from '../../src/adapters/node/secrets.ts';
 import { API_LEVEL } from '../../src/base/api-level.ts';
-import { commonLevel, fileForPublish, fileForStart, readAsDigest } from '../../src/host/code-levels.ts';
+import { commonLevel, fileForPublish, fileForStart, readAsDigest, readAsKept } from '../../src/host/code-levels.ts';
 import { codeFolder } from '../../src/host/kept-code.ts';
 import { planUp } from '../../src/host/up.ts';
 import { readWorldFile, type WorldFile } from '../../src/host/world-file.ts';
@@ -79,7 +79,9 @@ test('publish raises the level of the same file only when every machine answers 
   assert.equal(levelIn(raised), API_LEVEL);
   assert.notEqual(raised.digest, digest);
   const next = openWorld({ folder: world.folder, basePort: undefined, entropy, file: raised });
+  assert.equal((await readAsKept(world.folder, file)).digest, digest);
   publishWorld(next);
+  assert.equal((await readAsKept(world.folder, file)).digest, raised.digest, 'a node without a digest follows');
   assert.equal((await fileForPublish(next, file, 1)).digest, raised.digest, 'the level never falls');
   assert.equal(loadKept(codeFolder(world.folder), digest)['level'], 1, 'old entries keep their level');
 });
