@@ -54,7 +54,7 @@ export class RowPages<Row extends object> {
 
   setRow(slot: number, row: Row | undefined): void {
     const { rows, packing } = this.#writable(slot >>> PAGE_BITS);
-    rows[slot & PAGE_MASK] = packing === undefined || row === undefined ? row : packing.pack(row);
+    rows[slot & PAGE_MASK] = kept(row, packing);
   }
 
   setNext(slot: number, next: number): void {
@@ -71,11 +71,11 @@ export class RowPages<Row extends object> {
   }
 
   /**
-   * The same rows for another table, changed by `change` where it is given. Whoever goes on with one of both must let go of
+   * The same rows for the table that has `empty`, changed by `change` where it is given. Whoever goes on with one of both must let go of
    * the other. A snapshot of these that is still read stays whole.
    */
-  successor(isFrozen: boolean, change?: ChangedRow): RowPages<Row> {
-    const next = new RowPages<Row>(isFrozen, change === undefined ? this.#packing : undefined);
+  successor(empty: RowPages<Row>, change?: ChangedRow): RowPages<Row> {
+    const next = new RowPages<Row>(empty.#isFrozen, empty.#packing);
     next.#pages = this.#pages.slice();
     next.#changes = change === undefined ? this.#changes : [...this.#changes, change];
     next.#snapshots = this.#snapshots;
@@ -133,9 +133,18 @@ export class RowPages<Row extends object> {
 
   #writable(place: number): Page {
     const page = this.#page(place);
-    if (page.since >= this.#keptBelow) return page;
-    const { changes, next, rows, packing } = page;
-    return (this.#pages[place] = { since: this.#snapshots, changes, next: next.slice(), rows: rows.slice(), packing });
+    const packing = this.#packing;
+    if (page.since >= this.#keptBelow && page.packing === packing) return page;
+    // A page from a former table is packed again, since that table's columns may not fit a new row.
+    const rows =
+      page.packing === packing ? page.rows.slice() : page.rows.map((_, at) => kept(rowIn(page, at), packing));
+    return (this.#pages[place] = {
+      since: this.#snapshots,
+      changes: page.changes,
+      next: page.next.slice(),
+      rows,
+      packing,
+    });
   }
 
   /** The new page is not packed, because the packing knows only the former columns. */
@@ -150,6 +159,10 @@ export class RowPages<Row extends object> {
     });
     return { since, changes: to, next, rows: renewed, packing: undefined };
   }
+}
+
+function kept(row: object | undefined, packing: RowPacking | undefined): object | string | undefined {
+  return packing === undefined || row === undefined ? row : packing.pack(row);
 }
 
 function rowIn({ rows, packing }: Page, slot: number): object | undefined {

@@ -235,7 +235,8 @@ export class TableIndexes {
 
   #indexOn(kind: 'unique' | 'by', name: string | undefined): ValueIndex | undefined {
     const found = this.#columns.find((column) => column.name === name)?.index;
-    return found instanceof (kind === 'unique' ? UniqueIndex : RingIndex) ? found : undefined;
+    const isUnique = found instanceof UniqueIndex || found instanceof HashedIndex;
+    return (kind === 'unique' ? isUnique : found instanceof RingIndex) ? found : undefined;
   }
 
   #orderedOn(name: string | undefined, of: string | undefined): OrderedIndex | undefined {

@@ -318,7 +318,7 @@ export class Table<Row extends object = object, Key extends Value = Value> {
     const faults = former.size === 0 ? [] : [...columnFaults(former.plan, this.plan, columns), ...coming.faults()];
     if (faults.length > 0) throw new InvalidInputError(faults.join('. '));
     const change = areSameRows(former.plan, columns) ? undefined : changedRow(columns, this.#form.blank);
-    this.#pages = former.#pages.successor(this.#form.isFrozen, change) as unknown as RowPages<Row>;
+    this.#pages = (former.#pages as RowPages<Row>).successor(this.#pages, change);
     this.#order = former.#order.successor(this.#pages as RowPages<object>);
     this.#keys = former.#keys;
     this.#free = former.#free;

@@ -58,3 +58,16 @@ test('a packed table answers, undoes and saves as a plain one does, even for nam
   assert.ok(plain?.some(({ counts }) => counts[0] === 1 && counts[1] === 1));
   assert.deepEqual(packed, plain);
 });
+
+test('a packed table takes over the rows of a former one, and then holds what only its own columns allow', () => {
+  for (const wasPacked of [false, true]) {
+    const former = open(wasPacked);
+    const ann = former.table.insert({ id: 1, name: 'ann', owner: 0, secret: Uint8Array.of(1), marks: [] });
+    former.undoLog.commit();
+    const plan = { ...former.table.plan, columns: { ...columns, name: text(1, 64) }, isPacked: true };
+    const table = createTable(plan, new UndoLog());
+    table.takeOver(former.table as never);
+    const long = table.insert({ ...ann, id: 2, name: 'x'.repeat(64) });
+    assert.deepEqual([...table.by('name', 'ann'), ...table.by('name', 'x'.repeat(64))], [ann, long]);
+  }
+});
