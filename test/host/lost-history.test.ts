@@ -36,3 +36,14 @@ test('an archive that has nothing beyond the backup goes on', () => {
     assert.equal(historyOf(lines, REWOUND_AT_MS).faultIn('economy', { place, atMs: place * 100 }), undefined);
   }
 });
+
+test('an archive is refused whose last line the restored log has passed without one', () => {
+  const history = historyOf(
+    [
+      [2, 1_000],
+      [7, 6_000],
+    ],
+    REWOUND_AT_MS,
+  );
+  assert.match(history.faultIn('auth', { place: 3, atMs: 2_000 }) ?? '', /--rebuild/);
+});

@@ -2,7 +2,8 @@
 //
 // `projector.ts` asks before it enters a log. Such an archive would skip new entries that have the positions of lost
 // ones, and then mix two histories. A log's time never runs backwards. So the archive has another history if the audit
-// log has a later line at or before the archive's position.
+// log has a later line at or before the archive's position, or passes that position without a line. If the archive
+// only stands at another member's mark, that is a false alarm, which a rebuild ends.
 import type { AuditLogReader } from '../../adapters/node/audit-log-file.ts';
 import { readJson } from '../../adapters/node/process-files.ts';
 import type { ArchivedLog } from '../../runtime/ports.ts';
@@ -33,7 +34,7 @@ export class LostHistory {
     if (place === 0 || atMs >= (this.#rewoundAtMs() ?? 0)) return undefined;
     const known = this.#found.get(log);
     const isKnown = known?.place === place && known.atMs === atMs;
-    if (!isKnown && !this.#readers.some((each) => hasLaterLine(each, log, standing))) return undefined;
+    if (!isKnown && !this.#readers.some((each) => hasOtherLines(each, log, standing))) return undefined;
     this.#found.set(log, standing);
     return (
       `it has entries of ${log} that this world has lost, and takes no more. Copy it if you need those entries, ` +
@@ -48,7 +49,7 @@ export function rewoundAtMsIn(worldFolder: string): number | undefined {
   return file.kind === 'json' ? parseTopology(file.value).rewind?.atMs : undefined;
 }
 
-function hasLaterLine(
+function hasOtherLines(
   { reader, readUpTo }: { readonly reader: Reader; readonly readUpTo: Map<string, number> },
   log: string,
   { place, atMs }: ArchivedLog,
@@ -60,6 +61,7 @@ function hasLaterLine(
     if (page.kind === 'lines') {
       const lines = [...page.lines, { order: page.upTo, atMs: page.atMs }];
       if (lines.some((line) => line.order <= place && line.atMs > atMs)) return true;
+      if (page.upTo > place && !lines.some((line) => line.order === place)) return true;
     }
     from = Math.max(from + 1, page.upTo);
   }
