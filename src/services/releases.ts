@@ -10,8 +10,9 @@ import type { NodeId } from '../base/id.ts';
 import type { Peers } from '../runtime/ports.ts';
 import { encodePeerMessage, type PeerMessage } from '../wire/peer.ts';
 import { STORE } from '../wire/levels.ts';
-import { isOwnFeature } from '../world/catalogue.ts';
+import { isOwnFeature, sameCallsAs } from '../world/catalogue.ts';
 import {
+  areSameVersions,
   type FeatureVersions,
   featureVersions,
   isAskedAlike,
@@ -113,7 +114,7 @@ export class Releases {
         // Former releases say nothing of the store.
         if (log === STORE && !versionsByLog.has(STORE)) return false;
         const { find, wanted = [] } = logRules(plan, this.#o);
-        return !isAskedAlike(call, [wanted, versionsByLog.get(log) ?? []], { find });
+        return !isAskedAlike(call, [wanted, versionsByLog.get(-log) ?? versionsByLog.get(log) ?? []], { find });
       });
     this.#misread.set(call, isMisread);
     return isMisread;
@@ -167,8 +168,24 @@ function holdersOf({
 /** The same text wherever the same logs are to have the same rules. */
 function rulesOf(options: ReleasesOptions): string {
   const holders = holdersOf(options).toSorted((a, b) => a.number - b.number);
-  const versionsByLog = holders.map((plan) => [plan.number, logRules(plan, options).wanted]);
+  const versionsByLog = holders.flatMap((plan) => announced(plan.number, logRules(plan, options).wanted ?? []));
   return JSON.stringify([...versionsByLog, OF_ANY_LOG]);
+}
+
+/**
+ * An earlier release refuses all calls of a feature whose version it doesn't know, log-ins too. So it hears the version that
+ * has the same calls. The true versions follow under the log's negative number, which that release passes over.
+ */
+function announced(log: number, wanted: FeatureVersions): readonly (readonly [number, FeatureVersions])[] {
+  const known = wanted.map((rule) =>
+    rule.code === '' ? { ...rule, version: sameCallsAs[rule.name] ?? rule.version } : rule,
+  );
+  return areSameVersions(known, wanted)
+    ? [[log, wanted]]
+    : [
+        [log, known],
+        [-log, wanted],
+      ];
 }
 
 function versionsIn(rules: string): ReadonlyMap<number, FeatureVersions> {

@@ -146,6 +146,9 @@ export function isOwnFeature(feature: Pick<Feature, 'name'>): boolean {
 /** Earlier versions of stock features: the logs of their time are replayed by them. */
 export const formerFeatures: readonly Feature[] = [names1 as Feature, accounts1 as Feature];
 
+/** For stock features whose newest version takes all calls of an earlier one: that earlier version. */
+export const sameCallsAs: Readonly<Record<string, number>> = { accounts: 1 };
+
 /** What stock features began with in 0.1.0. */
 export const firstVersions: Readonly<Record<string, number>> = {
   accounts: 1,
