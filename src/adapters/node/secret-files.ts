@@ -8,7 +8,7 @@ const SECRET_PATHS: readonly RegExp[] = [
   /\/(?:\.npmrc|\.netrc|\.pgpass|id_rsa|id_ecdsa|id_ed25519)$/,
   // The word must come last: `secret-rooms.json` and `keys.csv` are a game's data.
   /[/._-](?:(?:api)?key|token|password|secrets?|credentials?)(?:\.(?:txt|json|ya?ml|toml|ini))?$/i,
-  /\/(?:\.ssh|\.aws|\.gnupg|\.kube|\.docker)\/|\/\.?(?:secrets|credentials)\/[^/]+$/i,
+  /\/(?:\.ssh|\.aws|\.gnupg|\.kube|\.docker)\/|\/\.?(?:secrets|credentials)(?:\/[^/]+){1,3}$/i,
   // The environment of a process can be read as a file.
   /^\/(?:proc|sys|dev|run\/secrets|run\/credentials)\//,
 ];
@@ -16,6 +16,9 @@ const SECRET_PATHS: readonly RegExp[] = [
 const SECRET_TEXTS: readonly RegExp[] = [
   /-----BEGIN [A-Z ]{0,20}PRIVATE KEY/,
   /(?:(?:api|private|secret|access)[_-]?key|client[_-]?secret|(?:access|auth)[_-]?token)["']? *[:=] *["']?[^\s"']{8}/i,
+  /password["']? *[:=] *["']?[^\s"']{8}/i,
+  // An address with a user and a password.
+  /:\/\/[^\s/:@]{0,128}:[^\s/@]{1,256}@/,
 ];
 
 /** `path` is absolute, with forward slashes. */
