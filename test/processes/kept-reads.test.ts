@@ -98,7 +98,7 @@ test('secrets are neither kept nor counted: kept code reads those of today', asy
     'apple.p8': value,
     'steam-key.txt': value,
     'secrets/steam': value,
-    'secrets/steam/prod.json': value,
+    'secrets/apple/prod.json': value,
     'mail.json': `{ "password": "${value}" }`,
     'archive.txt': `postgres://game:${value}@db/world`,
     'signer.txt': `-----BEGIN EC PRIVATE KEY-----\n${value}`,
