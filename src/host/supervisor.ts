@@ -5,6 +5,7 @@
 // does: the witnesses call nobody failed then, and each region has its primary again at the next start.
 import type { Child, ChildListener } from '../adapters/node/children.ts';
 import { StartError } from '../adapters/node/start-error.ts';
+import { REPLAY_ADVICE } from '../runtime/outcomes/checked-log.ts';
 import type { Clock } from '../runtime/ports.ts';
 import type { NodePlan, Topology } from '../services/topology/topology.ts';
 import { NodeProcess, type ProcessEvent } from './node-process.ts';
@@ -118,7 +119,7 @@ export class Supervisor {
     for (const nodeControl of this.#nodeControls.values()) {
       const { name, condition, cause } = nodeControl.facts;
       if (condition === 'failed' && !this.#canDoWithout(name) && !this.#isGivenUp(name)) {
-        return `${name} can't run: ${cause}${this.#wayOn()}`;
+        return `${name} can't run: ${cause}${cause?.endsWith(REPLAY_ADVICE) === true ? '' : this.#wayOn()}`;
       }
       const { failuresInRow: failures } = nodeControl;
       if (condition === 'restarting' && failures >= START_EXITS_MAX) {
@@ -154,7 +155,9 @@ export class Supervisor {
   #failedMembers(): readonly string[] {
     const { nodes } = this.#options.topology;
     const members = nodes.filter(({ kind }) => kind === 'global').map(({ name }) => name);
-    return this.facts.flatMap(({ condition, name }) => (condition === 'failed' && members.includes(name) ? [name] : []));
+    return this.facts.flatMap(({ condition, name }) =>
+      condition === 'failed' && members.includes(name) ? [name] : [],
+    );
   }
 
   #hasSurvivors(failed: readonly string[]): boolean {
@@ -165,7 +168,10 @@ export class Supervisor {
   #leftWithout(failed: readonly string[]): readonly { readonly left: number; readonly size: number }[] {
     const { groups, nodes } = this.#options.topology;
     const ids = nodes.filter(({ name }) => !failed.includes(name)).map(({ id }) => id);
-    return groups.map(({ members }) => ({ left: members.filter((node) => ids.includes(node)).length, size: members.length }));
+    return groups.map(({ members }) => ({
+      left: members.filter((node) => ids.includes(node)).length,
+      size: members.length,
+    }));
   }
 
   #lateness(): string {

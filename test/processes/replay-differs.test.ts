@@ -43,6 +43,7 @@ test('a world whose replay differs names the call and serves nobody, until the i
   const edited = up(t, world.folder);
   const said = await waitUntil('a node stops', () => stderrs().find((text) => text.includes('The replay')));
   if (edited.process.exitCode === null) await end(edited, 'SIGTERM');
+  assert.doesNotMatch(await edited.err, /--accept-loss/);
   assert.match(said, /The replay of economy differs at entry \d+ \(shop\.buy by player 1\)/);
 
   process.env['SWORD_PRICE'] = '5';

@@ -22,6 +22,9 @@ const RECENT_BYTES_MAX: number = 16 * 1024 * 1024;
 /** A start replays from the newest durable checkpoint or the one before it. A third may be under way. */
 const CHECKPOINTS_COVERED = 3;
 
+/** Ends the message of a node whose replay differs. Its supervisor then knows that no data is missing. */
+export const REPLAY_ADVICE = 'See "A replay differs" in docs/operate/runbook.md.';
+
 export interface CheckedLogOptions {
   readonly name: string;
   readonly clock: Clock;
@@ -163,7 +166,7 @@ export class CheckedLog {
         'A rule depends on something that has changed, such as a file or an environment variable. ' +
         'Put that back, and start the node again. ' +
         `To accept the new results instead, delete ${this.#files?.pattern} on every node. ` +
-        'See "A replay differs" in docs/operate/runbook.md.',
+        REPLAY_ADVICE,
     );
   }
 
