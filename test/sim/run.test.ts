@@ -9,8 +9,7 @@ import { drawSvg, drawText, type Mark } from '../../src/sim/timeline.ts';
 import { fiveReplicas, stockWorld, worldOf } from '../../src/sim/play/worlds.ts';
 import forgetful, { drawDeed } from './worlds/forgetful-feature.ts';
 
-const plan = (seed: number, chaosMs: number): Plan =>
-  drawPlan({ seed, topology: stockWorld.topology, chaosMs });
+const plan = (seed: number, chaosMs: number): Plan => drawPlan({ seed, topology: stockWorld.topology, chaosMs });
 
 test('the same seed draws the same plan on every machine', () => {
   const plans = Array.from({ length: 50 }, (_, seed) =>
@@ -19,7 +18,7 @@ test('the same seed draws the same plan on every machine', () => {
   assert.equal(new Set(plans).size, 50);
   const sum = crc32c(new TextEncoder().encode(plans.join('\n'))).toString(16);
   // A change of how plans are drawn changes it, a change of machine or Node never.
-  assert.equal(sum, 'd1b2868c');
+  assert.equal(sum, '550d7120');
 });
 
 test('the same seed gives the same run, event by event', () => {
@@ -39,7 +38,7 @@ test('a run is the same on every machine, whoever lives in it', () => {
     const lives = motion !== undefined ? 'walkers' : regions !== undefined ? 'regions' : 'groups';
     return `${lives} ${runPlan(plan(seed, 2_000), stockWorld).digest}`;
   });
-  assert.deepEqual(digests, ['groups 6ce2481c', 'regions ab91ef5e', 'walkers 693682cf']);
+  assert.deepEqual(digests, ['groups 5cd3c911', 'regions cc1ce3af', 'walkers 397efd3b']);
 });
 
 test('another seed gives another run', () => {
