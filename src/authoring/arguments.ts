@@ -31,11 +31,16 @@ export function answerOf({ answered }: Pick<Run, 'answered'>, result: unknown): 
   return done(answered === undefined ? plain(result) : result);
 }
 
+/** Two versions of a feature that share a call get one schema for it, so that an upgrade sees that they read it alike. */
+const schemas = new WeakMap<object, Schema<unknown>>();
+
 /** A schema of another library checks where a caller's frame comes in: the log has its result. */
 export function argsSchema(args: Taken | undefined): Schema<unknown> {
   if (args === undefined) return nothing as Schema<unknown>;
-  if (!isStandard(args)) return saidSchema(args) as Schema<unknown>;
-  return { ...anything, parse: (input, path) => checkedBy(args, input, path) };
+  if (isStandard(args)) return { ...anything, parse: (input, path) => checkedBy(args, input, path) };
+  const schema = schemas.get(args) ?? (saidSchema(args) as Schema<unknown>);
+  schemas.set(args, schema);
+  return schema;
 }
 
 /** Whether callers name a place, for which the gateway finds the parcel. */

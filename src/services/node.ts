@@ -154,7 +154,7 @@ function sharedParts(given: GivenSetting, version: string): SharedParts {
   const doors = { ...given.doors, peers, clock: common.clock };
   const releases = releasesFor(given, { peers, known, release: version });
   const preparations = preparationsFor(doors, { self: node, known, releases });
-  const outcomeChecks = outcomeChecksFor(doors, { self: node, known, troubles });
+  const outcomeChecks = outcomeChecksFor(doors, { self: node, known, troubles, releases });
   const playerRoom = new PlayerRoom({ ...doors, troubles, gateways: () => gatewaysToTell(known.now, node) });
   const setting = settingOf({ ...given, doors, troubles, releases, preparations, outcomeChecks, playerRoom }, known);
   return { setting, known, common, preparations, outcomeChecks, playerRoom };
@@ -264,11 +264,17 @@ function preparationsFor(
 
 function outcomeChecksFor(
   { clock, fail, logger, openOutcomes: openDisk, peers }: NodeSetting['doors'],
-  { self, known, troubles }: { readonly self: NodeId; readonly known: KnownTopology; readonly troubles: Troubles },
+  {
+    self,
+    known,
+    troubles,
+    releases,
+  }: Pick<NodeSetting, 'troubles' | 'releases'> & { readonly self: NodeId; readonly known: KnownTopology },
 ): OutcomeChecks {
   const holders = (log: number): readonly NodeId[] => holdersOf(known.now, log);
   const nameOf = (id: NodeId): string => nodePlan(known.now, id).name;
-  return new OutcomeChecks({ self, clock, fail, logger, openDisk, peers, troubles, holders, nameOf });
+  const canRead = (id: NodeId): boolean => releases?.isLike(id) ?? true;
+  return new OutcomeChecks({ canRead, self, clock, fail, logger, openDisk, peers, troubles, holders, nameOf });
 }
 
 /** Only global nodes hold what every new player adds to. */
@@ -309,7 +315,7 @@ function listenToPeers(setting: NodeSetting, role: NodeRole, common: CommonClock
       troubles.end(`link ${node}`);
       common.up(node);
       setting.releases?.up(node);
-      setting.outcomeChecks?.up(node);
+      setting.outcomeChecks?.forget(node);
       role.up(node);
     },
     lost(node) {

@@ -2,7 +2,6 @@
 //
 // `node.ts` has one, and the roles put its check around each state machine. Twice a second, a node sends its newest
 // checksums to the other copies. Any difference shows in `status`. A copy that contradicts a majority stops.
-// Earlier releases can't read these messages, so a node greets each link once, and sends more only if it hears back.
 import { CorruptionError } from '../base/errors.ts';
 import type { NodeId } from '../base/id.ts';
 import { Digests } from '../protocols/raft/digests.ts';
@@ -10,14 +9,12 @@ import { CheckedLog, type Difference, RECENT_OUTCOMES } from '../runtime/outcome
 import { CHECKSUM_FORMAT } from '../runtime/outcomes/checksum.ts';
 import type { Clock, Disk, Logger, Peers } from '../runtime/ports.ts';
 import type { Troubles } from '../runtime/troubles.ts';
-import { emptyRun, type OutcomeRun } from '../wire/outcomes.ts';
+import type { OutcomeRun } from '../wire/outcomes.ts';
 import { encodePeerMessage, type PeerMessage } from '../wire/peer.ts';
 
 export const COMPARE_EVERY_MS = 500;
 /** So many runs of each copy wait until this copy has applied their entries. Later ones are dropped. */
 const WAITING_RUNS_MAX = 16;
-/** No log has this number. */
-const GREETING = 0;
 
 export interface OutcomeChecksOptions {
   readonly self: NodeId;
@@ -30,6 +27,8 @@ export interface OutcomeChecksOptions {
   readonly openDisk: (() => Disk) | undefined;
   /** The nodes that hold a copy of the log now. */
   readonly holders: (log: number) => readonly NodeId[];
+  /** Earlier releases can't read checksums, so they are sent none. */
+  readonly canRead: (node: NodeId) => boolean;
   readonly nameOf: (node: NodeId) => string;
 }
 
@@ -51,8 +50,6 @@ interface ComparedLog {
 export class OutcomeChecks {
   readonly #o: OutcomeChecksOptions;
   readonly #logs = new Map<number, ComparedLog>();
-  /** The nodes that understand these messages, as heard over their present link. */
-  readonly #comparing = new Set<NodeId>();
   #disk: Disk | undefined;
   #cancel: (() => void) | undefined;
 
@@ -82,15 +79,8 @@ export class OutcomeChecks {
     for (const { checked } of this.#logs.values()) checked.close();
   }
 
-  /** The node may be a new process, so the comparison with it begins again. */
-  up(node: NodeId): void {
-    this.forget(node);
-    this.#greet(node);
-  }
-
-  /** Ends the comparison with a node, and what `status` says of it. */
+  /** Call this when a node is gone, or has a new link. It may be a new process, so the comparison starts over. */
   forget(node: NodeId): void {
-    this.#comparing.delete(node);
     for (const log of this.#logs.values()) {
       log.others.delete(node);
       this.#o.troubles.end(troubleOf(log, node));
@@ -99,17 +89,10 @@ export class OutcomeChecks {
 
   received(from: NodeId, { format, log: number, run }: Extract<PeerMessage, { kind: 'outcomes' }>): void {
     if (format !== CHECKSUM_FORMAT) return;
-    if (!this.#comparing.has(from)) this.#greet(from);
-    this.#comparing.add(from);
     const log = this.#logs.get(number);
     if (log === undefined) return;
     const { waiting } = otherCopy(log, from);
     if (waiting.length < WAITING_RUNS_MAX) waiting.push(run);
-  }
-
-  #greet(node: NodeId): void {
-    this.#send(node, GREETING, emptyRun());
-    this.#o.peers.flush();
   }
 
   #send(node: NodeId, log: number, run: OutcomeRun): void {
@@ -117,7 +100,7 @@ export class OutcomeChecks {
   }
 
   #exchange(log: ComparedLog): void {
-    const nodes = this.#o.holders(log.number).filter((node) => this.#comparing.has(node));
+    const nodes = this.#o.holders(log.number).filter((node) => node !== this.#o.self && this.#o.canRead(node));
     for (const node of nodes) {
       const other = otherCopy(log, node);
       // After a failover, a region's copy may go back to an earlier entry.

@@ -17,13 +17,23 @@ const FIELD_SHOWN_MAX = 64;
 export type Form =
   | { readonly kind: 'integer'; readonly min: number; readonly max: number }
   /** `isShown`: other players see it. */
-  | { readonly kind: 'text'; readonly min: number; readonly max: number; readonly rule?: string; readonly isShown?: true }
+  | {
+      readonly kind: 'text';
+      readonly min: number;
+      readonly max: number;
+      readonly rule?: string;
+      readonly isShown?: true;
+    }
   | { readonly kind: 'flag' | 'nothing' }
   | { readonly kind: 'word'; readonly words: readonly string[] }
   | { readonly kind: 'list'; readonly of: Form; readonly max: number; readonly isDistinct?: true }
   | { readonly kind: 'optional'; readonly of: Form }
   /** `defaults`: what fields have that a caller leaves out. */
-  | { readonly kind: 'object'; readonly fields: Readonly<Record<string, Form>>; readonly defaults?: Readonly<Record<string, unknown>> }
+  | {
+      readonly kind: 'object';
+      readonly fields: Readonly<Record<string, Form>>;
+      readonly defaults?: Readonly<Record<string, unknown>>;
+    }
   /**
    * Of a description that does not say: any JSON. `isText`: it travels as its text, so that every description reads it.
    * `looks`: the form for people and their programs, where the bytes are nobody else's business. `layout`: a name for these
@@ -45,9 +55,10 @@ export function formOf(schema: Pick<Schema<unknown>, 'form'>): Form {
 }
 
 /**
- * Whether the bytes of one are the other's, too, whatever each checks besides. Never of one that does not say its form.
+ * Whether the bytes of one are the other's, too, whatever each checks besides. One that doesn't say its form is only like itself.
  */
 export function isWrittenAlike(one: Schema<unknown>, other: Schema<unknown>): boolean {
+  if (one === other) return true;
   const layout = layoutOf(formOf(one));
   return !layout.includes(ANY) && layout === layoutOf(formOf(other));
 }
@@ -69,7 +80,9 @@ export function layoutOf(form: Form): string {
     case 'optional':
       return `${form.kind}(${layoutOf(form.of)})`;
     case 'object':
-      return `{${Object.entries(form.fields).map(([name, field]) => `${JSON.stringify(name)}:${layoutOf(field)}`).join()}}`;
+      return `{${Object.entries(form.fields)
+        .map(([name, field]) => `${JSON.stringify(name)}:${layoutOf(field)}`)
+        .join()}}`;
     case 'any':
       return form.isText === true ? 'text of JSON' : (form.layout ?? ANY);
     default:
@@ -221,9 +234,7 @@ export function list<Value>(of: Schema<Value>, max: number): Schema<readonly Val
 }
 
 /** A list of texts or numbers in which none stands twice. */
-export function distinct<Value extends string | number>(
-  of: Schema<readonly Value[]>,
-): Schema<readonly Value[]> {
+export function distinct<Value extends string | number>(of: Schema<readonly Value[]>): Schema<readonly Value[]> {
   const check = (values: readonly Value[], path: string): readonly Value[] => {
     if (values.length < 2 || new Set(values).size === values.length) return values;
     throw new InvalidInputError(`${path} must not name anything twice`);
@@ -329,8 +340,7 @@ export const nothing: Schema<null> = {
   form: { kind: 'nothing' },
   parse(input, path) {
     const isEmpty =
-      !isStated(input) ||
-      (typeof input === 'object' && !Array.isArray(input) && !Object.values(input).some(isStated));
+      !isStated(input) || (typeof input === 'object' && !Array.isArray(input) && !Object.values(input).some(isStated));
     if (!isEmpty) throw new InvalidInputError(`${path} must be empty`);
     return null;
   },

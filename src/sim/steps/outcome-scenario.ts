@@ -75,15 +75,13 @@ class Shop {
       fail: () => void (copy.isStopped = true),
       openDisk: () => copy.disk,
       holders: () => NODES,
+      canRead: () => true,
       nameOf,
     });
     copy.checks = checks;
     const checked = checks.of(LOG);
     const machine = checked.guard(selling(copy.price, checked.listener(undefined)));
-    for (const other of this.#copies.filter((each) => each !== copy)) {
-      checks.up(other.node);
-      other.checks?.forget(copy.node);
-    }
+    for (const other of this.#copies) other.checks?.forget(copy.node);
     checks.start();
     this.#buy(copy, life, machine);
   }

@@ -45,9 +45,7 @@ const NO_NONCE = '-';
 
 const name = { name: column(loginName) };
 const player = { player: t.player };
-const hash = octets(512);
-/** The layout has a name, so that nodes see that both versions read these calls alike during an upgrade. */
-const credential = { credential: column<Uint8Array>({ ...hash, form: { kind: 'any', layout: 'bytes' } }) };
+const credential = { credential: column(octets(512)) };
 /** `nonce` makes a repeat of the same registration the same registration. */
 const registration = { ...name, ...credential, nonce: t.text(1, 64) };
 const session = { ...player, session: t.int(1), expiresAtMs: t.int };
@@ -62,7 +60,7 @@ export const JUMP_NUMBERS = 'accounts.jumpNumbers';
 export const jumpNumbers = shape(schemaOf(rewind), nothing, ['too-many-jumps']);
 
 const parts = {
-  accounts: table({ player: t.player.key, name: t.text(1, 64).unique, credential: column(hash), nonce: t.text(1, 64) }),
+  accounts: table({ player: t.player.key, name: t.text(1, 64).unique, ...credential, nonce: t.text(1, 64) }),
 };
 const saved = { name: 'accounts', told: ['name'], ordered: [] };
 const book = feature('linearizable', { ...parts, ...jumpParts }).savedAs(2, {
