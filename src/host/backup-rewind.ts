@@ -14,7 +14,10 @@ export function noteRewind(folder: string, takenAtMs: number): void {
   if (world === undefined || file.kind !== 'json') {
     throw new StartError(`The backup has no ${WORLD_FILE}, so no world was started. Use another backup.`);
   }
-  const topology = { ...world.topology, rewind: rewindToBackup(takenAtMs, systemClock.wallMs()) };
+  const topology = {
+    ...world.topology,
+    rewind: rewindToBackup(takenAtMs, systemClock.wallMs(), world.topology.rewind),
+  };
   publishJson(folder, TOPOLOGY_FILE, topology);
   publishJson(folder, WORLD_FILE, { ...(file.value as object), topology });
 }

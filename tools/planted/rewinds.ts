@@ -30,6 +30,6 @@ export const inRewinds: readonly PlantedFault[] = [
   {
     name: 'token-of-first-restore',
     what: 'a token of the first restore of a backup works after the second',
-    changes: [{ file: 'services/gateway/token.ts', from: 'SESSION_OPEN_MS < rewind.atMs', to: 'SESSION_OPEN_MS < 0' }],
+    changes: [{ file: 'services/gateway/token.ts', from: 'fromMs: firstSessionMs(rewind)', to: 'fromMs: 0' }],
   },
 ];

@@ -11,7 +11,7 @@ import { openSession } from '../../world/features/accounts.ts';
 import { openWithDevice } from '../../world/features/proofs.ts';
 import type { ShardCalls } from '../calls/shard-calls.ts';
 import { RewindGuard, type RewindGuardOptions } from './rewind-guard.ts';
-import { issueToken, readToken, readTokenSince, signingAfter, type TokenFacts } from './token.ts';
+import { issueToken, readTokenSince, signingAfter, type TokenFacts } from './token.ts';
 
 /** Machines are upgraded within minutes. */
 const UPGRADING_RETRY_MS = 1_000;
@@ -85,14 +85,14 @@ export class AccountLog {
     return { ...opened, value: { player, session, expiresAtMs, token, region: this.#o.region, isGuest, isRemembered } };
   }
 
-  /** What a token says that this world made since its latest rewind. */
+  /** Reads a token of this world, unless a rewind has lost its session. */
   factsIn(token: string): TokenFacts | undefined {
-    return readToken(signingAfter(this.#o.secrets, this.guard.rewind?.id), token);
+    return readTokenSince(this.#o.secrets, token, this.guard.rewind);
   }
 
   /** The session of a token that players may still resume with. */
   read(token: string): LoggedIn | undefined {
-    const facts = readTokenSince(this.#o.secrets, token, this.guard.rewind);
+    const facts = this.factsIn(token);
     if (facts === undefined) return undefined;
     const { player, session, expiresAtMs, isGuest = false } = facts;
     return { player, session, expiresAtMs, token, region: this.#o.region, isGuest, isRemembered: false };

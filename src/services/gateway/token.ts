@@ -8,7 +8,7 @@ import { InvalidInputError } from '../../base/errors.ts';
 import type { Secrets } from '../../runtime/ports.ts';
 import type { OpenedSession } from '../../wire/calls.ts';
 import { SESSION_OPEN_MS } from '../../world/features/accounts.ts';
-import type { Rewind } from '../topology/rewind.ts';
+import { firstSessionMs, type KeptSessions, type Rewind } from '../topology/rewind.ts';
 
 const TOKEN_VERSION = 1;
 /** With the shard of the economy in which the player lived at log-in. */
@@ -45,7 +45,7 @@ export function readToken(secrets: Signer, token: string): TokenFacts | undefine
 }
 
 /**
- * Returns secrets whose tags are valid for one rewind alone, so that a restore ends all tokens. A world that was never
+ * Returns secrets whose tags are valid for one rewind alone, so that a restore can end tokens. A world that was never
  * rewound signs as earlier releases did.
  */
 export function signingAfter(secrets: Signer, rewind: string | undefined): Signer {
@@ -54,12 +54,15 @@ export function signingAfter(secrets: Signer, rewind: string | undefined): Signe
   return { sign: (facts) => secrets.sign(bound(facts)), verify: (facts, tag) => secrets.verify(bound(facts), tag) };
 }
 
-/** As `readToken`, and `undefined` also for a token from before the rewind. */
+/** As `readToken`, and `undefined` also for a token whose session the rewind has lost. */
 export function readTokenSince(secrets: Signer, token: string, rewind: Rewind | undefined): TokenFacts | undefined {
-  const facts = readToken(signingAfter(secrets, rewind?.id), token);
-  if (facts === undefined || rewind?.cause !== 'backup') return facts;
-  // An earlier restore of the same backup has signed alike, so only the time tells its tokens apart.
-  return facts.expiresAtMs - SESSION_OPEN_MS < rewind.atMs ? undefined : facts;
+  const read = ({ signedFor, fromMs, toMs }: KeptSessions): TokenFacts | undefined => {
+    const facts = readToken(signingAfter(secrets, signedFor ?? undefined), token);
+    const openedMs = Math.max(0, (facts?.expiresAtMs ?? 0) - SESSION_OPEN_MS);
+    return openedMs >= fromMs && openedMs <= toMs ? facts : undefined;
+  };
+  const since = read({ signedFor: rewind?.id ?? null, fromMs: firstSessionMs(rewind), toMs: Infinity });
+  return since ?? (rewind?.kept ? read(rewind.kept) : undefined);
 }
 
 /** Text that only this world can have made; the first byte of the facts says what it is. */

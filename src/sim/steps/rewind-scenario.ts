@@ -51,6 +51,8 @@ class Rewinding {
   #saved: (SavedLog & { readonly atMs: number }) | undefined;
   #rewind: Rewind | undefined;
   #history = 0;
+  /** The backup has the first so many players. */
+  #inBackup: { readonly players: number; readonly rewind?: Rewind | undefined } = { players: 0 };
   /** The position in `STORY`. */
   #at = 0;
 
@@ -96,6 +98,7 @@ class Rewinding {
     if (step === undefined) return;
     if (step === 'save') {
       this.#saved = { ...this.#auth.save(), atMs: this.#harness.wallMs };
+      this.#inBackup = { players: this.#entered.length, rewind: this.#rewind };
       return next();
     }
     if (step === 'restore' || step === 'lose') {
@@ -115,10 +118,16 @@ class Rewinding {
 
   #goBack(how: 'restore' | 'lose'): void {
     const { wallMs } = this.#harness;
-    this.#rewind = how === 'lose' ? rewindByLoss(this.#rewind, wallMs) : rewindToBackup(this.#saved?.atMs ?? 0, wallMs);
+    this.#rewind =
+      how === 'lose'
+        ? rewindByLoss(this.#rewind, wallMs)
+        : rewindToBackup(this.#saved?.atMs ?? 0, wallMs, this.#inBackup.rewind);
     this.#history += 1;
     this.#auth = this.#openAuth();
-    const outlived = this.#entered.find(({ token }) => this.#resumes(token));
+    const kept = how === 'restore' ? this.#inBackup.players : 0;
+    const ended = this.#entered.slice(0, kept).find(({ token }) => !this.#resumes(token));
+    if (ended !== undefined) this.#harness.broken ??= `the backup has ${ended.name}, whose token is refused`;
+    const outlived = this.#entered.slice(kept).find(({ token }) => this.#resumes(token));
     if (outlived !== undefined) this.#harness.broken ??= `the token of ${outlived.name} works after "${how}"`;
   }
 
