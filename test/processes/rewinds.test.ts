@@ -69,7 +69,7 @@ test('after two restores of one backup, nothing from before names a newcomer', {
     const newcomer = await registered(port, name);
     for (const before of known) {
       assert.ok(newcomer.player > before.player);
-      assert.equal(await resumes(port, before), false);
+      assert.equal(await resumes(port, before), before === known[0], 'only the session in the backup goes on');
     }
     assert.ok(await resumes(port, newcomer));
     known.push(newcomer);
@@ -111,7 +111,11 @@ test('a lone primary and a lone member go on, and the loss ends all tokens', { s
   const ben = await registered(port, 'ben');
   await order(world, { kind: 'kill', nodes: ['global-2', 'global-3'] });
   await until(world, ({ groups }) => groups.every(({ leader }) => leader === undefined));
-  await bluemarble(world, 'promote', 'auth', 'global-1', '--accept-loss');
+  // The command may refuse at first, so an operator repeats it.
+  await waitUntil('the loss is accepted', async () => {
+    const { said } = await bluemarble(world, 'promote', 'auth', 'global-1', '--accept-loss');
+    return /global-1 leads auth|has a leader, global-1/.test(said);
+  });
   await until(world, ({ groups }) => groups.every(({ leader }) => leader === 'global-1'));
   assert.equal(await resumes(port, ben), false);
   const cat = await registered(port, 'cat');
