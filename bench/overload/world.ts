@@ -1,4 +1,4 @@
-// A world whose one command takes about a millisecond, once for each guarantee.
+// A world whose one command takes some milliseconds, once for each guarantee.
 //
 // `bench/overload.ts` runs it. The rule is slow so that the log is the limit, and not the players' process or the gateway.
 import { feature, t, table, world } from 'bluemarble';
