@@ -2,17 +2,16 @@
 //
 // `connection.ts` opens one for each link.
 // G1. A list is sent only after the gateway has sent one. Released gateways would close the link for it.
-// G2. A frame waits for one microtask at most. Text, motion and the end keep their order, in both directions.
+// G2. A frame leaves after one microtask at most. Text, motion and the end keep their order, in both directions.
+// G3. A push that follows an answer in a list waits until no microtask is left. So the game has had the answer.
 import { InvalidInputError } from '../base/errors.ts';
 import { framesIn, LIST_FRAMES_MAX, PLAYER_FRAME_BYTES_MAX, READS_LISTS } from '../wire/player.ts';
+import { afterMicrotasks } from './after-microtasks.ts';
 
 /** In UTF-16 units, with brackets and commas. No unit takes more than three bytes. */
 const LIST_LENGTH_MAX = Math.floor(PLAYER_FRAME_BYTES_MAX / 3);
-/**
- * A push that follows an answer in a list waits for so many microtasks. An answer takes four to reach the game, and one
- * more for each async function that returns it. A timer would be exact, but browsers delay timers in hidden tabs.
- */
-const MICROTASKS_FOR_ANSWERS = 32;
+/** Above this, the oldest events are reported at once. They keep their order, but a push may overtake an answer. */
+const HELD_EVENTS_MAX = 4_096;
 const NO_FRAMES: readonly unknown[] = [];
 /** Its `then` queues a microtask. In Node.js, `queueMicrotask` also makes an async resource each time. */
 const RESOLVED: Promise<void> = Promise.resolve();
@@ -45,8 +44,9 @@ export class GatewaySocket {
   /** Frames that wait for the next microtask, with commas between them. */
   #unsent = '';
   #unsentCount = 0;
-  /** The rest of a list, which waits until the game has had the answers before it. */
-  #unread = NO_FRAMES;
+  /** The rest of a list and the socket's later events. They wait until the game has had the answers before them. */
+  readonly #held: (() => void)[] = [];
+  #isWaiting = false;
 
   constructor(Socket: SocketConstructor, url: string, listener: SocketListener) {
     const socket = new Socket(askingForLists(url));
@@ -54,17 +54,10 @@ export class GatewaySocket {
     this.#listener = listener;
     socket.binaryType = 'arraybuffer';
     socket.addEventListener('open', () => listener.opened());
-    socket.addEventListener('close', ({ code }) => {
-      this.#readRest();
-      listener.closed(code);
-    });
+    socket.addEventListener('close', ({ code }) => this.#reportInOrder(() => listener.closed(code)));
     // A `close` follows every error and says all that matters.
     socket.addEventListener('error', () => {});
-    socket.addEventListener('message', ({ data }) => {
-      this.#readRest();
-      if (typeof data === 'string') this.#received(data);
-      else if (data instanceof ArrayBuffer) listener.binary(new Uint8Array(data));
-    });
+    socket.addEventListener('message', ({ data }) => this.#reportInOrder(() => this.#received(data)));
   }
 
   get bufferedAmount(): number {
@@ -98,29 +91,37 @@ export class GatewaySocket {
     this.#socket.send(text);
   };
 
-  #received(text: string): void {
-    this.#takesLists ||= text.trimStart().startsWith('[');
-    this.#read(readFrames(text));
-    if (this.#unread.length > 0) void this.#readLater();
+  #reportInOrder(report: () => void): void {
+    if (this.#held.length === 0) return report();
+    this.#held.push(report);
+    while (this.#held.length > HELD_EVENTS_MAX) this.#held.shift()?.();
+  }
+
+  #received(data: unknown): void {
+    if (data instanceof ArrayBuffer) return this.#listener.binary(new Uint8Array(data));
+    if (typeof data !== 'string') return;
+    this.#takesLists ||= data.trimStart().startsWith('[');
+    this.#read(readFrames(data));
   }
 
   /** A listener must not hear a push before the game has had an earlier answer: the answer would undo the news. */
   #read(frames: readonly unknown[]): void {
     const end = frames.findIndex(isPushAfterAnswer);
-    this.#unread = end < 0 ? NO_FRAMES : frames.slice(end);
-    this.#listener.frames(end < 0 ? frames : frames.slice(0, end));
+    if (end < 0) return this.#listener.frames(frames);
+    this.#held.unshift(() => this.#read(frames.slice(end)));
+    this.#reportHeldLater();
+    this.#listener.frames(frames.slice(0, end));
   }
 
-  async #readLater(): Promise<void> {
-    while (this.#unread.length > 0) {
-      for (let left = MICROTASKS_FOR_ANSWERS; left > 0; left--) await RESOLVED;
-      if (this.#unread.length > 0) this.#read(this.#unread);
-    }
-  }
-
-  /** Some sockets report several events with no microtask between them. */
-  #readRest(): void {
-    while (this.#unread.length > 0) this.#read(this.#unread);
+  /** Reports one event at a time, because each may end with an answer. */
+  #reportHeldLater(): void {
+    if (this.#isWaiting) return;
+    this.#isWaiting = true;
+    afterMicrotasks(() => {
+      this.#isWaiting = false;
+      if (this.#held.length > 1) this.#reportHeldLater();
+      this.#held.shift()?.();
+    });
   }
 }
 

@@ -87,7 +87,17 @@ test('the rest of a list is read once, before later motion and before the end', 
   assert.deepEqual(heard, [...list, 'motion', ...list, 4006]);
 });
 
-test('a game gets the answers and pushes of a list in their order', async () => {
+test('a flood behind a list is reported at once and in order, so only 4,096 events wait', async () => {
+  const { receive, heard } = afterFirstList();
+  const pushes = Array.from({ length: 5_000 }, (_, push) => ({ push }));
+  receive([{ outcome: 1 }, pushes[0]]);
+  for (const push of pushes.slice(1)) receive(push);
+  assert.equal(heard.length, 1 + pushes.length - 4_096);
+  await nextTurn();
+  assert.deepEqual(heard, [{ outcome: 1 }, ...pushes]);
+});
+
+test('a game gets the answers and pushes of a list in their order, behind any number of microtasks', async () => {
   const { Scripted, dialed, sent, emit, receive } = scripted();
   const entering = connect<OfferedWorld>('ws://a', { WebSocket: Scripted }).resume({ token: 't', nextNumber: 1 });
   const done = (id: number, value: unknown = null) => ({ id, outcome: { kind: 'done', value } });
@@ -104,11 +114,15 @@ test('a game gets the answers and pushes of a list in their order', async () => 
   const me = await entering;
   const seen: string[] = [];
   me.auction.outbid.on(() => seen.push('push'));
-  const load = async (): Promise<unknown> => me.auction.lots().orThrow();
+  const load = async (): Promise<void> => {
+    await me.auction.lots().orThrow();
+    for (let step = 0; step < 1_000; step++) await Promise.resolve();
+  };
   for (const name of ['first', 'second']) void load().then(() => seen.push(name));
   await nextTurn();
   const outbid = { push: 'auction.outbid', value: { lot: 1, gold: 9 } };
-  receive([done(3), outbid, done(4), outbid]);
+  receive([done(3), outbid, done(4)]);
+  receive(outbid);
   await nextTurn();
   me.session.close();
   assert.deepEqual(
