@@ -1,5 +1,6 @@
 // Answers as they travel: plain data that describes itself, since only the compiler knows their types.
 import { InvalidInputError } from '../base/errors.ts';
+import { exact } from '../wire/exact-schemas.ts';
 import type { Schema } from '../wire/schema.ts';
 import { ANSWER_CHARACTERS_MAX } from '../wire/world-description.ts';
 
@@ -50,10 +51,9 @@ function tooLong(): InvalidInputError {
   );
 }
 
-export const anything: Schema<unknown> = {
+/** It's exact, because answers are copies that `plain` made. */
+export const anything: Schema<unknown> = exact<unknown>({
   form: { kind: 'any', isText: true },
-  // Answers are copies that `plain` made.
-  isExact: true,
   parse: plain,
   encode(writer, value) {
     // `JSON.stringify` takes long to start, and gives the same text for these.
@@ -63,4 +63,4 @@ export const anything: Schema<unknown> = {
     writer.text(text);
   },
   decode: (reader) => JSON.parse(reader.text()) as unknown,
-};
+});

@@ -44,8 +44,6 @@ export type Form =
 /** `parse` takes JSON values from outside; `encode` and `decode` are each other's inverse. */
 export interface Schema<Value> {
   readonly form?: Form;
-  /** `decode` reads every answer as `encode` got it, so nobody needs to check that. */
-  readonly isExact?: true;
   /** Returns the checked value as a copy, or throws `InvalidInputError` that names `path`. */
   parse(input: unknown, path: string): Value;
   encode(writer: ByteWriter, value: Value): void;
@@ -362,7 +360,6 @@ function unknownField(path: string, name: string): InvalidInputError {
 /** No arguments, or no value. */
 export const nothing: Schema<null> = {
   form: { kind: 'nothing' },
-  isExact: true,
   parse(input, path) {
     const isEmpty =
       !isStated(input) || (typeof input === 'object' && !Array.isArray(input) && !Object.values(input).some(isStated));

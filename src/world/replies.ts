@@ -11,6 +11,7 @@ import {
   SERVICE_SESSIONS,
 } from '../wire/command.ts';
 import type { SanctionRefusal } from '../wire/sanction-calls.ts';
+import { isExact } from '../wire/exact-schemas.ts';
 import { decodeWith, encodeExactly, type Schema } from '../wire/schema.ts';
 import type { Caller } from './feature.ts';
 import { isOwnFeature } from './catalogue.ts';
@@ -51,7 +52,7 @@ export function replyOf(
     decodeReply(reply);
     return reply;
   }
-  if (call.value.isExact === true) return encodeDone(order, call.value, decision.value);
+  if (isExact(call.value)) return encodeDone(order, call.value, decision.value);
   return encodeReply({ kind: 'done', order, value: encodeExactly(call.value, decision.value) });
 }
 
