@@ -154,7 +154,7 @@ export class TablePlans {
     const undoLog = new UndoLog();
     const call = new Call();
     const held = this.#recordsGoods ? createHeldTable(this.#name, undoLog) : undefined;
-    const [parts, reading, beside]: Record<string, unknown>[] = [{}, {}, {}] as const;
+    const [parts, reading, beside]: Record<string, unknown>[] = Array.from({ length: 3 }, () => this.#emptyContext());
     const tables = this.#of.map(({ part, table, plan }) => ({
       part,
       table,
@@ -204,6 +204,15 @@ export class TablePlans {
       hidden,
       held,
     };
+  }
+
+  /**
+   * A part named `__proto__` needs its field beforehand, or it would become the prototype. Rules of earlier API levels never
+   * got such a part, and their entries must replay as they were decided.
+   */
+  #emptyContext(): Record<string, unknown> {
+    const { apiLevel, parts } = this.#plan;
+    return apiLevel >= CORRECTED_TABLES && Object.hasOwn(parts, '__proto__') ? { ['__proto__']: undefined } : {};
   }
 
   /** What the state has besides its author's tables. */
