@@ -18,6 +18,7 @@ import type { GroupAnswer } from '../wire/peer.ts';
 import type { GroupStatus, MemberStatus } from '../wire/status.ts';
 import { Admission } from './admission.ts';
 import { AppliedState, type AppliedStateOptions, GROUP_LIMITS, type StateLimits, TIME_ENTRY } from './applied-state.ts';
+import { ConfirmedReads } from './confirmed-reads.ts';
 import type { Inspection, OperatedGroup, ReadPlace, RuledLog } from './group.ts';
 import { BUSY, WaitingAnswers, WaitingCalls } from './external-log-calls.ts';
 import { ExternalLogAppends, ExternalLogHead } from './external-log.ts';
@@ -34,7 +35,6 @@ import type { CommandLog, Tap } from './ports.ts';
 import { EntryQueue } from './state-log.ts';
 import type { Troubles } from './troubles.ts';
 import { WakeLoop } from './wake-loop.ts';
-import { WorkLine } from './work-line.ts';
 
 const TICK_MS = 50;
 const LEAVE_MS_MAX = 400;
@@ -72,13 +72,12 @@ export class ExternalLogGroup implements OperatedGroup, RuledLog {
   readonly #admission: Admission;
   readonly #loop: WakeLoop;
   readonly #calls = new WaitingCalls();
-  readonly #playerReads: WorkLine;
+  readonly #confirmedReads: ConfirmedReads;
   readonly #answers: WaitingAnswers;
   readonly #head: ExternalLogHead;
   readonly #appends: ExternalLogAppends;
   readonly #looks: ExternalLogReader;
   readonly #standings: MemberProgress;
-  #readsServed = 0;
 
   constructor(options: ExternalLogGroupOptions) {
     this.#o = options;
@@ -103,7 +102,6 @@ export class ExternalLogGroup implements OperatedGroup, RuledLog {
     };
     this.#entries = new EntryQueue(restored, { membership, provided: (state) => this.#states.provided(state) });
     const guarded = (work: () => void): void => this.#loop.guarded(work);
-    this.#playerReads = new WorkLine(clock, guarded);
     const journal = { compact: (): void => {}, renew: (): void => {} };
     this.#state = new AppliedState(
       {
@@ -123,6 +121,13 @@ export class ExternalLogGroup implements OperatedGroup, RuledLog {
       arrived: (state) => this.#install(state),
     });
     this.#rulesBarrier = new RulesBarrier(machine);
+    this.#confirmedReads = new ConfirmedReads({
+      ...options,
+      guarded,
+      state: this.#state,
+      rulesBarrier: this.#rulesBarrier,
+      group: this,
+    });
     this.#admission = new Admission({
       clock,
       applied: () => this.#state.applied,
@@ -152,7 +157,7 @@ export class ExternalLogGroup implements OperatedGroup, RuledLog {
     this.#loop.stop();
     this.#calls.deposed(0, this.#head.moved);
     for (const { answer } of this.#calls.takeReads()) answer(BUSY);
-    this.#playerReads.refuseAll();
+    this.#confirmedReads.refuseAll();
     this.#rulesBarrier.refuseAll();
   }
 
@@ -258,8 +263,8 @@ export class ExternalLogGroup implements OperatedGroup, RuledLog {
       hashedIndex: this.#state.hashedIndex,
       stateBytes: this.#state.stateBytes,
       oldestMs: this.#state.oldestMs,
-      waiting: this.#calls.waiting + this.#playerReads.length,
-      reads: this.#readsServed,
+      waiting: this.#calls.waiting + this.#confirmedReads.waiting,
+      reads: this.#confirmedReads.served,
       members: leads > 0 ? this.#standings.status(last) : [],
     };
   }
@@ -371,19 +376,8 @@ export class ExternalLogGroup implements OperatedGroup, RuledLog {
 
   #serveReads(): void {
     for (const { body, answer } of this.#calls.ready(this.#state.applied)) {
-      this.#playerReads.offerQuery(body, answer, () => this.#serveRead(body, answer));
+      this.#confirmedReads.offer(body, answer);
     }
-  }
-
-  /** A confirmed read may be served at any later time: the state only gets newer. */
-  #serveRead(request: Uint8Array, answer: Answer): void {
-    if (this.#rulesBarrier.holdsBack(request, 'query')) {
-      return this.#wait({ request, answer, askAgain: () => this.query(request, answer) });
-    }
-    this.#readsServed += 1;
-    const query = this.#state.query(request);
-    this.#o.tap?.(this.name, query);
-    answer({ kind: 'answered', reply: query.asked.reply });
   }
 
   #tap({ index, term: epoch, timeMs, data: command }: Entry, reply: Uint8Array | undefined): void {

@@ -18,11 +18,11 @@ import type { GroupAnswer } from '../wire/peer.ts';
 import type { GroupStatus, MemberStatus } from '../wire/status.ts';
 import { Admission, type AdmissionLimits } from './admission.ts';
 import { AppliedState, type AppliedStateOptions, TIME_ENTRY } from './applied-state.ts';
+import { ConfirmedReads } from './confirmed-reads.ts';
 import type { Inspection, OperatedGroup, ReadPlace, RuledLog } from './group.ts';
 import type { Tap } from './ports.ts';
 import { wentBackText } from './troubles.ts';
 import { RulesBarrier, type WaitingCall } from './rules-barrier.ts';
-import { WorkLine } from './work-line.ts';
 
 const RETRY_AFTER_MS = 50;
 
@@ -52,13 +52,12 @@ export class RaftGroup implements OperatedGroup, RuledLog {
   readonly #state: AppliedState;
   readonly #rulesBarrier: RulesBarrier;
   readonly #admission: Admission;
-  readonly #playerReads: WorkLine;
+  readonly #confirmedReads: ConfirmedReads;
   readonly #proposals: Map<number, Proposal> = new Map();
   readonly #reads: Map<number, { readonly request: Uint8Array; readonly answer: Answer }> = new Map();
   /** Confirmed reads, by the index that must be applied first, in rising order. */
   #confirmed: { readonly ticket: number; readonly index: number }[] = [];
   #nextTicket = 1;
-  #readsServed = 0;
   /** What was last told of a folder that went back in time. */
   #reportedBack = '';
 
@@ -72,7 +71,13 @@ export class RaftGroup implements OperatedGroup, RuledLog {
     this.#rulesBarrier = new RulesBarrier(options.machine);
     const { clock, guarded, limits } = options;
     this.#admission = new Admission({ clock, limits, applied: () => this.applied, applicable: () => this.node.commit });
-    this.#playerReads = new WorkLine(clock, guarded);
+    this.#confirmedReads = new ConfirmedReads({
+      ...options,
+      guarded,
+      state: this.#state,
+      rulesBarrier: this.#rulesBarrier,
+      group: this,
+    });
   }
 
   get applied(): number {
@@ -186,7 +191,7 @@ export class RaftGroup implements OperatedGroup, RuledLog {
     this.#abandonProposals();
     for (const ticket of [...this.#reads.keys()]) this.#refuseRead(ticket);
     this.#confirmed = [];
-    this.#playerReads.refuseAll();
+    this.#confirmedReads.refuseAll();
     this.#rulesBarrier.refuseAll();
   }
 
@@ -242,8 +247,8 @@ export class RaftGroup implements OperatedGroup, RuledLog {
       hashedIndex: this.#state.hashedIndex,
       stateBytes: this.#state.stateBytes,
       oldestMs: this.#state.oldestMs,
-      waiting: this.#proposals.size + this.#reads.size + this.#playerReads.length,
-      reads: this.#readsServed,
+      waiting: this.#proposals.size + this.#reads.size + this.#confirmedReads.waiting,
+      reads: this.#confirmedReads.served,
       members: this.#members(raft),
     };
   }
@@ -319,19 +324,8 @@ export class RaftGroup implements OperatedGroup, RuledLog {
       this.#reads.delete(oldest.ticket);
       if (read === undefined) continue;
       const { request, answer } = read;
-      this.#playerReads.offerQuery(request, answer, () => this.#serveRead(request, answer));
+      this.#confirmedReads.offer(request, answer);
     }
-  }
-
-  /** A confirmed read may be served at any later time: the state only gets newer. */
-  #serveRead(request: Uint8Array, answer: Answer): void {
-    if (this.#rulesBarrier.holdsBack(request, 'query')) {
-      return this.#wait({ request, answer, askAgain: () => this.query(request, answer) });
-    }
-    this.#readsServed += 1;
-    const query = this.#state.query(request);
-    this.#options.tap?.(this.name, query);
-    answer({ kind: 'answered', reply: query.asked.reply });
   }
 
   #refuseRead(ticket: number): void {
