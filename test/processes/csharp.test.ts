@@ -15,7 +15,11 @@ import { allUp, end, reportOf, until, upSmall } from '../support/real-world.ts';
 import { waitUntil } from '../support/wait-until.ts';
 
 const AUCTION = fileURLToPath(new URL('../../examples/auction.ts', import.meta.url));
-const FOREIGN_TOKEN = issueToken(openSecrets(new Uint8Array(32)), { player: 1, session: 1, expiresAtMs: Number.MAX_SAFE_INTEGER });
+const FOREIGN_TOKEN = issueToken(openSecrets(new Uint8Array(32)), {
+  player: 1,
+  session: 1,
+  expiresAtMs: Number.MAX_SAFE_INTEGER,
+});
 const FLOOD_FRAMES = 1_000;
 const OBJECT_BYTES_MIN = 16;
 
@@ -49,17 +53,33 @@ test('the C# client', { skip: withoutMono }, async (t) => {
         flooded = socket;
       });
     }
-    const isHeldBack = (): Promise<unknown> => waitUntil('the client reads no more', () => (flooded?.bufferedAmount ?? 0) > 0);
-    await report(own, await play(own, [program, 'sockets', plain.url, secure.url, `ws://127.0.0.1:${await freeBasePort()}`], isHeldBack));
+    const isHeldBack = (): Promise<unknown> =>
+      waitUntil('the client reads no more', () => (flooded?.bufferedAmount ?? 0) > 0);
+    await report(
+      own,
+      await play(
+        own,
+        [program, 'sockets', plain.url, secure.url, `ws://127.0.0.1:${await freeBasePort()}`],
+        isHeldBack,
+      ),
+    );
   });
 
-  await t.test('allocates nothing for a tick of 50 players and 50 wolves, and the measurement would show it', async (own) => {
-    const [clean, littering] = [await garbageOf(own, program, 'own'), await garbageOf(own, program, 'littering')];
-    const { changes = 0, allThreads = NaN, ...rest } = clean;
-    assert.deepEqual(rest, { gameThread: 0, players: 50, things: 50 });
-    assert.ok(allThreads < OBJECT_BYTES_MIN && changes > 50_000, JSON.stringify(clean));
-    assert.ok(Math.min(littering['gameThread'] ?? 0, littering['allThreads'] ?? 0) > OBJECT_BYTES_MIN, JSON.stringify(littering));
-  });
+  await t.test('treats lists like single frames', async (own) => report(own, await play(own, [program, 'lists'])));
+
+  await t.test(
+    'allocates nothing for a tick of 50 players and 50 wolves, and the measurement would show it',
+    async (own) => {
+      const [clean, littering] = [await garbageOf(own, program, 'own'), await garbageOf(own, program, 'littering')];
+      const { changes = 0, allThreads = NaN, ...rest } = clean;
+      assert.deepEqual(rest, { gameThread: 0, players: 50, things: 50 });
+      assert.ok(allThreads < OBJECT_BYTES_MIN && changes > 50_000, JSON.stringify(clean));
+      assert.ok(
+        Math.min(littering['gameThread'] ?? 0, littering['allThreads'] ?? 0) > OBJECT_BYTES_MIN,
+        JSON.stringify(littering),
+      );
+    },
+  );
 
   await t.test('plays in a real world', async (own) => {
     const { world, basePort } = await upSmall(own, '--world', AUCTION, '--json');
@@ -72,6 +92,9 @@ test('the C# client', { skip: withoutMono }, async (t) => {
     await report(own, crowd);
     assert.ok((crowd.figures['reconnections'] ?? 0) >= 8, JSON.stringify(crowd.figures));
     assert.equal(await end(world, 'SIGTERM'), 0);
-    assert.deepEqual((await reportOf(world)).invariants.filter(({ held }) => !held), []);
+    assert.deepEqual(
+      (await reportOf(world)).invariants.filter(({ held }) => !held),
+      [],
+    );
   });
 });

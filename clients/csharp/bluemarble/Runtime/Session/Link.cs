@@ -57,6 +57,13 @@ namespace BlueMarble
             if (!TakesLists) Flush();
         }
 
+        /// <summary>The wait for a heartbeat's or a log-in's answer begins now, so a slow listener must not hold its frame back.</summary>
+        public void SendNow(JsonValue frame)
+        {
+            Send(frame);
+            Flush();
+        }
+
         /// <summary>Sends the frames that wait, and returns their number. A lone frame leaves as it is.</summary>
         public int Flush()
         {

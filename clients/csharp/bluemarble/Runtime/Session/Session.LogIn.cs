@@ -83,7 +83,7 @@ namespace BlueMarble
             if (_login == null || _login.IsAwaiting || _login.RetryAtMs > nowMs) return;
             try
             {
-                link.Send(_login.Attempt(++_frame, nowMs, _slip, Calls.Version));
+                link.SendNow(_login.Attempt(++_frame, nowMs, _slip, Calls.Version));
             }
             catch (DeviceStoreException error)
             {

@@ -17,8 +17,8 @@ namespace BlueMarble
         public const string NotLoggedIn = "not-logged-in";
         public const string CanceledDetail = "the game canceled the call";
         private const int RetryAfterMs = 2000;
-        // A gateway that floods can't freeze a frame.
-        private const int MessagesPerPumpMax = 4096;
+        // A gateway that floods can't freeze the game. Each frame of a list counts, and a pump finishes the list that it has begun.
+        private const int FramesPerPumpMax = 4096;
         private const int CloseGoingAway = 1001;
         private const int CloseReplaced = 4003;
         private const int CloseNodeLeaving = 4006;
@@ -41,6 +41,7 @@ namespace BlueMarble
         private bool _isCallingBack;
         // During a pump, frames wait for its end and leave as one list.
         private bool _isPumping;
+        private int _framesInPump;
         private ClientState _reportedState;
         // The session is over: the answers under way are awaited, then the connection is given up.
         private bool _isOver;
@@ -134,13 +135,12 @@ namespace BlueMarble
         public void Pump()
         {
             _isPumping = true;
-            int count = 0;
-            for (; count < MessagesPerPumpMax && _link != null && _link.Socket.TryReceive(out SocketMessage message); count++)
+            for (_framesInPump = 0; _framesInPump < FramesPerPumpMax && _link != null && _link.Socket.TryReceive(out SocketMessage message); _framesInPump++)
             {
                 Receive(_link, message);
                 RunCallbacks();
             }
-            if (count < MessagesPerPumpMax) Expire(NowMs);
+            if (_framesInPump < FramesPerPumpMax) Expire(NowMs);
             Advance();
         }
 
@@ -197,7 +197,10 @@ namespace BlueMarble
             {
                 JsonValue message = JsonValue.Parse(text);
                 if (message.Kind == JsonKind.List) link.TakesLists = true;
-                foreach (JsonValue given in ServerFrame.FramesIn(message))
+                IReadOnlyList<JsonValue> frames = ServerFrame.FramesIn(message);
+                // `Pump` counts the first frame.
+                _framesInPump += frames.Count - 1;
+                foreach (JsonValue given in frames)
                 {
                     ServerFrame frame = ServerFrame.Of(given);
                     if (frame.Push != null) ReceivePush(link, frame.Push, frame.Value);
@@ -307,7 +310,7 @@ namespace BlueMarble
             if (link.HeartbeatDueAtMs(AwaitingSinceMs) > nowMs) return;
             // Gateways of every release answer this by themselves.
             link.HeartbeatSent(nowMs);
-            link.Send(JsonValue.Object().With("id", ++_frame).With("call", "position.of").With("args", JsonValue.Object().With("players", JsonValue.List())));
+            link.SendNow(JsonValue.Object().With("id", ++_frame).With("call", "position.of").With("args", JsonValue.Object().With("players", JsonValue.List())));
         }
 
         private void DropLink() => LinkLost(true);
