@@ -5,7 +5,7 @@ import { TURN } from '../wire/turns.ts';
 import { VISITS } from '../wire/visit-calls.ts';
 import type { Correctable } from '../world/corrections.ts';
 import type { Feature } from '../world/feature.ts';
-import { vouched } from '../world/idle-promise.ts';
+import { isIdle, vouched } from '../world/idle-promise.ts';
 import { SHOWN_PUSH } from '../world/shown-rows.ts';
 import { factsOf, ofTables } from '../world/tables/of-tables.ts';
 import { type FeatureState, TablePlans } from './feature-state.ts';
@@ -72,7 +72,7 @@ export function loggedFeature(o: Described): Feature<FeatureState> & Correctable
       if (context !== undefined && (state.due.nextMs ?? Infinity) <= nowMs) workOff(state, context);
     },
     due: ({ due: rows }) => rows.nextMs,
-    isIdle: () => true,
+    [isIdle]: () => true,
     facts({ undoLog, tables: all, last }) {
       if (!undoLog.hasFollowed) return NONE;
       // Nobody else writes into its undo log, so all that has changed is its own.

@@ -5,7 +5,7 @@
 import { isOwnFeature } from './catalogue.ts';
 import { EVENTS } from './events.ts';
 import type { Feature } from './feature.ts';
-import { promisesIdle } from './idle-promise.ts';
+import { isIdle, promisesIdle } from './idle-promise.ts';
 import type { Part } from './parts.ts';
 import type { UndoLog } from './tables/undo-log.ts';
 
@@ -52,7 +52,7 @@ export class Duties {
     const { feature, state } = this.part;
     const before = this.wakeMs;
     try {
-      this.wakeMs = feature.isIdle?.(state) === true ? (feature.due?.(state) ?? Infinity) : AWAKE;
+      this.wakeMs = feature[isIdle]?.(state) === true ? (feature.due?.(state) ?? Infinity) : AWAKE;
     } catch {
       // The log asks an awake feature again, and reports the exception then.
       this.wakeMs = AWAKE;

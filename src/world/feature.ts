@@ -25,6 +25,7 @@ import type { GoodsRecord } from './held-rows.ts';
 import type { Renaming } from './tables/renaming.ts';
 import type { Table } from './tables/table.ts';
 import type { UndoLog } from './tables/undo-log.ts';
+import type { isIdle } from './idle-promise.ts';
 
 /**
  * The caller of a call: a logged-in player, the player's gateway, our own services, or an operator. Everybody else:
@@ -248,7 +249,7 @@ export interface Feature<State = unknown> {
    * True promises that `advance`, `after`, `moves` and `facts` have nothing to do before `due`, unless the state changes.
    * Entries then skip the feature. With an `undoLog`, only the changes that this log notes count.
    */
-  isIdle?(state: State): boolean;
+  [isIdle]?(state: State): boolean;
   /** Equal states give equal bytes. */
   save(state: State, writer: ByteWriter): void;
   /**

@@ -4,25 +4,11 @@
 // `bluemarble sim --world` runs it.
 export { type ByteReader, ByteWriter } from '../base/bytes.ts';
 export { CowMap } from '../base/cow-map.ts';
-export {
-  CorruptionError,
-  type Decision,
-  done,
-  InvalidInputError,
-  invariant,
-  rejected,
-} from '../base/errors.ts';
+export { CorruptionError, type Decision, done, InvalidInputError, invariant, rejected } from '../base/errors.ts';
 export { type PlayerId, playerId } from '../base/id.ts';
 export { earlyMs, type Pace, paidAfter } from '../base/pace.ts';
 export type { Random } from '../base/random.ts';
-export {
-  firstOf,
-  loadedInSlices,
-  type Loading,
-  savedInSlices,
-  savedMap,
-  type Slices,
-} from '../base/slices.ts';
+export { firstOf, loadedInSlices, type Loading, savedInSlices, savedMap, type Slices } from '../base/slices.ts';
 export { type Shape, shape } from '../wire/call-shape.ts';
 export { askedBy, type CommandId, type EventShape } from '../wire/events.ts';
 export type { AckLevel } from '../wire/levels.ts';
@@ -90,7 +76,15 @@ export type { Locks } from './features/locks.ts';
 export { rewardOnce, rewardPaid } from './features/rewards.ts';
 export type { Fact } from '../wire/audit-log.ts';
 export { RowChanges as Facts } from './row-changes.ts';
+export { isIdle } from './idle-promise.ts';
 export { playerCalls } from './named-calls.ts';
 export { type OutsideCall, type SagaEnded, type SagaFeature, sagaFeature } from './sagas/feature.ts';
-export { type Known as KnownToSaga, Saga, saga, type SagaOptions, type StepCall, type StepOptions } from './sagas/saga.ts';
+export {
+  type Known as KnownToSaga,
+  Saga,
+  saga,
+  type SagaOptions,
+  type StepCall,
+  type StepOptions,
+} from './sagas/saga.ts';
 export { Timers } from './timers.ts';

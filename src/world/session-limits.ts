@@ -18,6 +18,7 @@ import {
 import type { Feature } from './feature.ts';
 import type { Part } from './parts.ts';
 import { isSagaFeature } from './sagas/feature.ts';
+import { isIdle } from './idle-promise.ts';
 
 /** Rules without calls or state. */
 const logRules = LOG_RULES.map((name): Feature => ({
@@ -29,7 +30,7 @@ const logRules = LOG_RULES.map((name): Feature => ({
   queries: {},
   create: () => undefined,
   advance() {},
-  isIdle: () => true,
+  [isIdle]: () => true,
   save() {},
   *load() {},
 }));

@@ -10,6 +10,7 @@ import { sagaFeature } from '../../src/world/sagas/feature.ts';
 import { saga } from '../../src/world/sagas/saga.ts';
 import { candle } from './candle-feature.ts';
 import { fragile } from './fragile-feature.ts';
+import { isIdle } from '../../src/world/idle-promise.ts';
 
 const PLAYERS = 4;
 const CURSED = 3;
@@ -62,7 +63,7 @@ const herbs = feature('regional', { herbs: table({ id: t.id, place: t.place.seen
 const charge = { name: 'charge', args: nothing, value: nothing, isOutside: true };
 const buy = saga('buy', 1, nothing, { withinMs: 2_000 }).step('payment', charge, () => null);
 const shop = sagaFeature({ name: 'shop', version: 1, sagas: [buy] }) as unknown as Feature;
-const idleCandle = { ...candle('linearizable', true), isIdle: () => true } as Feature;
+const idleCandle = { ...candle('linearizable', true), [isIdle]: () => true } as Feature;
 
 export const stock: readonly Feature[] = ['holdings', 'trade', 'shards', 'locks', 'auctions', 'mail'].map(
   (name) => findFeature(name) as Feature,

@@ -10,7 +10,7 @@ import { EDIT_ROWS, editRows } from '../../src/wire/personal.ts';
 import { encodeWith } from '../../src/wire/schema.ts';
 import { changeRules, RULES_CHANGE, versionOfFeature } from '../../src/world/feature-versions.ts';
 import type { Feature } from '../../src/world/feature.ts';
-import { promisesIdle } from '../../src/world/idle-promise.ts';
+import { isIdle, promisesIdle } from '../../src/world/idle-promise.ts';
 import { createGroupMachine, createVersionedMachine } from '../../src/world/group-machine.ts';
 import { AskedGroup, reasonOf } from '../support/asked-group.ts';
 import { anyCall, stock, worldFiles } from '../support/busy-features.ts';
@@ -30,7 +30,7 @@ function versionsOf(file: number) {
 function copyOf(visitsAll: boolean) {
   const told: (AuditLine | string)[] = [];
   const files = [stock, ...worldFiles].map((file) =>
-    file.map((each) => (visitsAll ? (Object.create(each, { isIdle: { value: undefined } }) as Feature) : each)),
+    file.map((each) => (visitsAll ? (Object.create(each, { [isIdle]: { value: undefined } }) as Feature) : each)),
   );
   const find = ({ name, code }: { readonly name: string; readonly code: string }) =>
     files[code === '' ? 0 : Number(code) + 1]?.find((each) => each.name === name);
@@ -98,14 +98,14 @@ test('a log that skips idle features replies, pushes, saves, audits and wakes li
   for (const each of [...pushes, ...faults, EDIT_ROWS, 'herbs.plant', 'trade.give']) assert.ok(seen.has(each), each);
 });
 
-const HOOKS = ['advance', 'after', 'due', 'isIdle', 'moves', 'moved', 'facts', 'undoLog'] as const;
+const HOOKS = ['advance', 'after', 'due', isIdle, 'moves', 'moved', 'facts', 'undoLog'] as const;
 
 /** Notes each call of the feature's hooks in `visits`. */
 function counted(made: Feature, visits: string[]): Feature {
   const hooks = HOOKS.filter((hook) => made[hook] !== undefined).map((hook) => {
     const work = made[hook] as (...words: unknown[]) => unknown;
     const noting = (...words: unknown[]): unknown => {
-      visits.push(`${made.name}.${hook}`);
+      visits.push(`${made.name}.${String(hook)}`);
       return work(...words);
     };
     return [hook, Object.defineProperty(noting, 'length', { value: work.length })];
@@ -153,6 +153,14 @@ test("every entry advances a hand-written feature that doesn't say that it's idl
   assert.deepEqual(visits, ['candle.advance', 'candle.advance', 'candle.advance']);
 });
 
+test('every entry advances a hand-written feature that has a method named isIdle for its own use', () => {
+  const visits: string[] = [];
+  const released = { ...candle('linearizable', true), isIdle: () => true } as Feature;
+  const machine = createGroupMachine([counted(released, visits)]);
+  for (const index of [1, 2, 3]) machine.apply({ index, timeMs: 1_000, command: TIME_ENTRY });
+  assert.deepEqual(visits, ['candle.advance', 'candle.advance', 'candle.advance']);
+});
+
 test('every entry advances a copy of a feature with tables, if the copy has an advance of its own', () => {
   const [made] = world({ clock: alarmClock({}) });
   const times: number[] = [];
@@ -162,15 +170,16 @@ test('every entry advances a copy of a feature with tables, if the copy has an a
 });
 
 test("a stock feature keeps its promise to be idle, and a copy with another hook doesn't inherit it", () => {
-  const idle = stockFeatures.filter((each) => each.isIdle !== undefined);
+  const idle = stockFeatures.filter((each) => each[isIdle] !== undefined);
   assert.ok(idle.length > 0);
   for (const each of idle) {
     assert.ok(promisesIdle(each), each.name);
-    assert.ok(promisesIdle({ ...each, version: 99 }), each.name);
+    const newer: Feature = { ...each, version: 99 };
+    assert.ok(promisesIdle(newer), each.name);
     for (const hook of ['advance', 'after', 'due', 'moves', 'facts']) {
       const copy: Feature = { ...each, [hook]: () => undefined };
       assert.ok(!promisesIdle(copy), `${each.name}.${hook}`);
-      assert.ok(promisesIdle({ ...copy, isIdle: () => true }), `${each.name}.${hook}`);
+      assert.ok(promisesIdle({ ...copy, [isIdle]: () => true }), `${each.name}.${hook}`);
     }
   }
 });

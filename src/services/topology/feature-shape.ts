@@ -3,11 +3,12 @@
 // `feature-faults` asks, and looks further at what is one.
 import { ackLevels } from '../../wire/levels.ts';
 import type { Feature } from '../../world/feature.ts';
+import { isIdle } from '../../world/idle-promise.ts';
 
 const CALLERS: readonly unknown[] = ['player', 'service', 'operator'];
 const LEVELS: readonly unknown[] = [undefined, ...ackLevels];
 
-const DUTIES = ['create', 'advance', 'after', 'due', 'isIdle', 'save', 'load', 'slices'] as const;
+const DUTIES = ['create', 'advance', 'after', 'due', 'save', 'load', 'slices'] as const;
 
 type Fields = Readonly<Record<string, unknown>>;
 
@@ -43,6 +44,7 @@ export function asyncIn(feature: Feature): readonly string[] {
     ...events.map(({ event, take }) => [`taker of "${event.name}"`, take] as const),
     ...Object.entries(migrate).map(([version, work]) => [`migrate[${version}]`, work] as const),
     ...DUTIES.map((duty) => [duty, feature[duty]] as const),
+    ['isIdle', feature[isIdle]],
   ];
   return functions.filter(([, work]) => isAsync(work)).map(([what]) => what);
 }

@@ -26,7 +26,7 @@ import {
 import { type Infer, integer, list, object } from '../../wire/schema.ts';
 import { RowChanges } from '../row-changes.ts';
 import { atPace, command, type CommandContext, type EventContext, type Feature, query, taker } from '../feature.ts';
-import { vouched } from '../idle-promise.ts';
+import { isIdle, vouched } from '../idle-promise.ts';
 import { UndoLog } from '../tables/undo-log.ts';
 import { Speakers } from './chat-speakers.ts';
 
@@ -68,7 +68,7 @@ export const chat: Feature<Chat> = vouched<Feature<Chat>>({
   events: [taker(chatHeard, hear)],
   create,
   advance() {},
-  isIdle: () => true,
+  [isIdle]: () => true,
   faultUndoLog: ({ undoLog }) => undoLog,
   save(state, writer) {
     for (const part of atOnce(slices(state))) writer.raw(part);

@@ -17,7 +17,7 @@ import {
 import type { EventShape } from '../../wire/events.ts';
 import type { CountedQuery } from '../counting.ts';
 import { command, type CommandContext, type EventContext, type Feature, query, taker, travelling } from '../feature.ts';
-import { vouched } from '../idle-promise.ts';
+import { isIdle, vouched } from '../idle-promise.ts';
 import { bookedAs } from './booked.ts';
 import {
   ALREADY_MADE,
@@ -100,7 +100,7 @@ export const holdings: Feature<Ledger> = vouched<Feature<Ledger>>({
   ],
   create: () => new Ledger(),
   advance() {},
-  isIdle: () => true,
+  [isIdle]: () => true,
   save: (ledger, writer) => ledger.save(writer),
   load: (reader) => Ledger.load(reader),
   slices: (ledger) => ledger.slices(),

@@ -23,7 +23,7 @@ import {
   type Tell,
   travelling,
 } from '../feature.ts';
-import { vouched } from '../idle-promise.ts';
+import { isIdle, vouched } from '../idle-promise.ts';
 import { createTable } from '../tables/of-tables.ts';
 import type { Table } from '../tables/table.ts';
 import { type Holder, type Ledger, ledgerOf, roomRefusals, type Stake, stakeRefusals } from './ledger.ts';
@@ -186,7 +186,7 @@ export const trade: Feature<Trade> = vouched<Feature<Trade>>({
   create,
   advance: expireOffers,
   due: ({ offers }) => offers.oldest?.expiresAtMs,
-  isIdle: () => true,
+  [isIdle]: () => true,
   undoLog: ({ ledger }) => ledger.undoLog,
   save: ({ offers }, writer) => offers.save(writer),
   *load(reader, needed) {

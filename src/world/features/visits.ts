@@ -12,7 +12,7 @@ import { firstOf } from '../../base/slices.ts';
 import { boolean, encodeWith, integer, list, oneOf } from '../../wire/schema.ts';
 import { JOINED, LEFT, tellVisits, VISITS, type VisitNews, visitor } from '../../wire/visit-calls.ts';
 import { command, type EntryContext, type Feature } from '../feature.ts';
-import { vouched } from '../idle-promise.ts';
+import { isIdle, vouched } from '../idle-promise.ts';
 import { createTable, ofTables } from '../tables/of-tables.ts';
 import type { RowOf } from '../tables/plan.ts';
 import type { Table } from '../tables/table.ts';
@@ -117,7 +117,7 @@ export function visitsBy(silentMs: number): Feature<State> {
     due(state) {
       return state.owed.size > 0 ? 0 : state.stays.dueMs;
     },
-    isIdle: () => true,
+    [isIdle]: () => true,
   });
 }
 

@@ -17,7 +17,7 @@ import {
   describeSaga,
 } from '../../wire/saga-calls.ts';
 import { type Command, command, type EntryContext, type Feature, query } from '../feature.ts';
-import { vouched } from '../idle-promise.ts';
+import { isIdle, vouched } from '../idle-promise.ts';
 import type { Saga } from './saga.ts';
 import type { RunningSaga } from './running-saga.ts';
 import { type SagaContext, SagaStates } from './saga-states.ts';
@@ -113,7 +113,7 @@ export function sagaFeature({ name, version, sagas: given, outside = {} }: SagaF
       }
     },
     due: ({ timers }) => timers.dueMs,
-    isIdle: () => true,
+    [isIdle]: () => true,
     undoLog: ({ undoLog }) => undoLog,
     save: (states, writer) => states.save(writer),
     load: (reader) => SagaStates.load(reader, sagas),

@@ -19,7 +19,7 @@ import {
   whereLives,
 } from '../../wire/shard-calls.ts';
 import { command, type EntryContext, type Feature, query, taker } from '../feature.ts';
-import { vouched } from '../idle-promise.ts';
+import { isIdle, vouched } from '../idle-promise.ts';
 import { ledgerOf } from '../features/ledger.ts';
 import { nestedContextOf } from '../nested-context.ts';
 import {
@@ -105,7 +105,7 @@ export const shards: Feature<Shards> = vouched<Feature<Shards>>({
   create: (needed) => new Shards(ledgerOf(needed)),
   advance() {},
   due: waitsUntilMs,
-  isIdle({ tables: { leaving, underWay: pending } }) {
+  [isIdle]({ tables: { leaving, underWay: pending } }) {
     const { wanted, seenMoves } = pending.get();
     return leaving.size + wanted.length + seenMoves === 0;
   },
