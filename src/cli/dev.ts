@@ -34,7 +34,7 @@ export function devCommand(program: Command): void {
     )
     .argument('[file]', 'a module whose default export lists your features', folder, folder('world.ts'))
     .option('--port <n>', 'the first of the 100 ports that the world uses', wholeNumber(PORT_MIN, PORT_MAX), PORT)
-    .option('--page <folder>', "serve your game's web page from this folder", folder)
+    .option('--page <folder>', "serve your game's web page from this folder, on --port minus 10", folder)
     .option('--data <folder>', 'where the world stores its data', folder, folder(DATA_FOLDER))
     .option('--reset', 'delete the data of earlier runs first', false)
     .option('--json', 'print events as lines of JSON', false)

@@ -73,7 +73,7 @@ export function upCommand(program: Command, script: string): void {
     .summary('start a world')
     .description('Starts a new world, or the one in the folder, and shows its state until Ctrl-C.')
     .option('--backup <folder>', 'create the world from a backup', folder)
-    .option('--page <folder>', "serve your game's web page from this folder", folder)
+    .option('--page <folder>', "serve your game's web page from this folder, on --port minus 10", folder)
     .option('--players <n>', 'simulated players who walk and trade', wholeNumber(0, PLAYERS_MAX), 0)
     .option('--for <span>', 'stop after this time and print a report: 30s, 5m', duration)
     .option('--json', 'print the report as JSON in the last line, and everything else to stderr', false)
