@@ -1,0 +1,200 @@
+// Lists all benchmarks by name, with what `--help` says about them.
+import { benchAccounts } from './accounts.ts';
+import { benchArchive } from './archive.ts';
+import { asNode } from './as-node.ts';
+import { benchBan } from './ban.ts';
+import { benchCheckpoints } from './checkpoints.ts';
+import { benchCrc32c } from './crc32c.ts';
+import { benchCrdt } from './crdt.ts';
+import { benchCreatures } from './creatures.ts';
+import { benchCSharp } from './csharp.ts';
+import { benchDetection } from './detection.ts';
+import { benchElections } from './elections.ts';
+import { benchFailover } from './failover.ts';
+import { benchFanOut } from './fan-out.ts';
+import { benchGift } from './gift.ts';
+import { benchIdle } from './idle.ts';
+import { benchLogIns } from './log-ins.ts';
+import { benchLogs } from './logs.ts';
+import { benchLongTurns } from './long-turns.ts';
+import { benchMinority } from './minority.ts';
+import { benchOutcomes } from './outcomes.ts';
+import { benchOverload } from './overload.ts';
+import { benchPageFrames } from './page-frames.ts';
+import { benchPageWatchers } from './page-watchers.ts';
+import { benchPromotion } from './promotion.ts';
+import { benchRulesChange } from './rules-change.ts';
+import { benchSagas } from './sagas.ts';
+import { benchSaves } from './saves.ts';
+import { benchSessions } from './sessions.ts';
+import { benchShards } from './shards.ts';
+import { benchSim } from './sim.ts';
+import { benchSimulate } from './simulate.ts';
+import { benchStart } from './start.ts';
+import { benchStoreReturn } from './store-return.ts';
+import { benchStore } from './store.ts';
+import { benchTables } from './tables.ts';
+import { benchTornGuilds } from './torn-guilds.ts';
+import { benchTrade } from './trade.ts';
+import { benchTransfers } from './transfers.ts';
+import { benchUndo } from './undo.ts';
+import { benchVerify } from './verify.ts';
+import { benchWatchers } from './watchers.ts';
+
+export interface Benchmark {
+  readonly measures: string;
+  /** It runs this many rounds unless the caller names a number. */
+  readonly rounds: number;
+  /** Says what the number counts, if it doesn't count rounds. */
+  readonly unit?: string;
+  /** Describes the words that it takes. A benchmark without it takes none. */
+  readonly words?: string;
+  run(rounds: number, words: readonly string[]): Promise<void>;
+}
+
+export const BENCHMARKS: ReadonlyMap<string, Benchmark> = new Map(
+  Object.entries<Benchmark>({
+    transfers: {
+      measures: "a studio's transfer, as players get it",
+      rounds: 3,
+      words: 'bluemarble, floor, postgres, or the folder of another checkout',
+      run: benchTransfers,
+    },
+    accounts: {
+      measures: 'the memory of accounts',
+      rounds: 1,
+      words: 'numbers of accounts',
+      run: asNode(benchAccounts),
+    },
+    archive: { measures: 'entries a second into the archive', rounds: 3, run: benchArchive },
+    ban: {
+      measures: 'the time from a ban to the last call that gets through',
+      rounds: 5,
+      unit: 'bans',
+      words: 'names of cases',
+      run: benchBan,
+    },
+    checkpoints: { measures: "a region's pauses while it saves its state", rounds: 3, run: asNode(benchCheckpoints) },
+    crc32c: { measures: "the checksum, beside Node's", rounds: 15, run: benchCrc32c },
+    crdt: {
+      measures: 'the convergent types, beside Yjs, Loro and Automerge',
+      rounds: 3,
+      words: 'parts of the names of cases',
+      run: benchCrdt,
+    },
+    creatures: {
+      measures: 'creatures among players',
+      rounds: 3,
+      words: 'numbers of players, creatures and players in a town; or delay',
+      run: asNode(benchCreatures),
+    },
+    csharp: {
+      measures: 'the C# client',
+      rounds: 1,
+      unit: 'minutes',
+      words: 'size, garbage, players, faults, or a number of players',
+      run: benchCSharp,
+    },
+    detection: { measures: 'false alarms of the failure detector', rounds: 40, unit: 'runs', run: benchDetection },
+    elections: { measures: 'elections that nobody forced', rounds: 10, unit: 'minutes', run: benchElections },
+    failover: {
+      measures: 'the pause after a leader fails',
+      rounds: 20,
+      unit: 'events',
+      words: 'causes, and a .txt file that keeps the figures',
+      run: benchFailover,
+    },
+    'fan-out': {
+      measures: 'players who see each other walk',
+      rounds: 1,
+      words: 'scenarios such as towns or towns:3000; or memory',
+      run: benchFanOut,
+    },
+    gift: { measures: 'a gift to many players', rounds: 5, words: 'numbers of players', run: asNode(benchGift) },
+    idle: {
+      measures: 'the processor time of a world without players',
+      rounds: 3,
+      unit: 'windows of 10 s',
+      words: 'a port',
+      run: benchIdle,
+    },
+    'log-ins': { measures: 'many log-ins at once', rounds: 1, words: 'numbers of players', run: benchLogIns },
+    logs: { measures: 'the embedded log, beside etcd', rounds: 5, run: benchLogs },
+    'long-turns': {
+      measures: 'turns that grow with the state',
+      rounds: 3,
+      words: 'parts of the names of cases',
+      run: asNode(benchLongTurns),
+    },
+    minority: { measures: 'the smaller side of a network split', rounds: 10, unit: 'events', run: benchMinority },
+    outcomes: { measures: 'the cost of comparing outcomes between copies', rounds: 7, run: asNode(benchOutcomes) },
+    overload: {
+      measures: 'a world at three times its capacity',
+      rounds: 60,
+      unit: 'seconds of the peak',
+      words: 'group, region, store',
+      run: benchOverload,
+    },
+    'page-frames': { measures: 'a frame of the dashboard', rounds: 5, run: benchPageFrames },
+    'page-watchers': { measures: 'what open dashboards cost a world', rounds: 3, run: benchPageWatchers },
+    promotion: {
+      measures: "the pause after a region's primary fails",
+      rounds: 10,
+      unit: 'events',
+      words: 'causes, and a .txt file that keeps the figures',
+      run: benchPromotion,
+    },
+    'rules-change': {
+      measures: 'the pause while a log changes its rules',
+      rounds: 5,
+      words: 'published, and then a number of rows',
+      run: asNode(benchRulesChange),
+    },
+    sagas: { measures: 'sagas a second', rounds: 5, words: 'numbers of players', run: benchSagas },
+    saves: { measures: 'how soon dev runs a saved file', rounds: 10, unit: 'saves', run: benchSaves },
+    sessions: {
+      measures: 'the memory and time of sessions',
+      rounds: 1,
+      words: 'numbers of sessions',
+      run: asNode(benchSessions),
+    },
+    shards: { measures: 'gifts inside a shard and between two', rounds: 5, run: benchShards },
+    sim: { measures: 'the speed of the simulator', rounds: 5, run: benchSim },
+    simulate: { measures: "the speed of a studio's tests", rounds: 5, run: benchSimulate },
+    start: { measures: 'the start and memory of nine nodes', rounds: 5, run: benchStart },
+    store: { measures: 'calls of the CRDT store', rounds: 5, words: 'calls, latency, cut', run: benchStore },
+    'store-return': {
+      measures: 'a copy of the CRDT store that catches up',
+      rounds: 100,
+      unit: 'thousands of players',
+      run: asNode(benchStoreReturn),
+    },
+    tables: {
+      measures: 'tables, beside states that are written by hand',
+      rounds: 7,
+      words: 'parts of the names of cases',
+      run: asNode(benchTables),
+    },
+    'torn-guilds': {
+      measures: 'guilds after a network split',
+      rounds: 60,
+      unit: 'seconds',
+      words: 'a number of players',
+      run: benchTornGuilds,
+    },
+    trade: { measures: 'the stock trade, without gateways', rounds: 5, run: benchTrade },
+    undo: {
+      measures: 'how much of an exploit an undo takes back',
+      rounds: 3,
+      words: 'logs, world, or numbers of lines',
+      run: benchUndo,
+    },
+    verify: { measures: 'the speed of checking histories', rounds: 5, run: benchVerify },
+    watchers: {
+      measures: 'players who watch a table, beside Colyseus',
+      rounds: 5,
+      words: 'servers and numbers of players, such as colyseus 1000',
+      run: benchWatchers,
+    },
+  }),
+);
