@@ -16,21 +16,30 @@ type ReturnedValue<R> = R extends AnyColumn ? ValueOf<R> : R extends Columns ? O
 /** Reason by reason, so that the compiler names the one that is not listed. */
 type Refused<Reason> = Reason extends string ? Rejection<Reason> : never;
 
-/** How a call is carried. */
+/** The options of a call: how safe it is, how often it may be made, and who may make it. */
 export interface Carried {
-  /** Of a regional or tunable feature: how many copies have a command, or are asked, before it is answered. A majority, unless you say. */
+  /**
+   * How many copies must store a command, or answer a query, before the caller gets the result. The default is a
+   * majority. It applies to regional and tunable features.
+   */
   readonly ack?: AckLevel;
-  /** How often a player may make it: beyond that gateways answer `unavailable`, at no cost to the log. */
+  /** How often a player may make the call. Gateways answer further calls with `unavailable`, at no cost to the log. */
   readonly pace?: Pace;
-  /** Of a call for operators: the staff who may make it, too. If it takes `by`, it gets the name of the person who makes it. */
+  /**
+   * The staff role that may also make this operator's call. If the call takes `by`, that argument gets the caller's
+   * name.
+   */
   readonly role?: StaffRole;
-  /** Of such a call: another person confirms it before it is made. */
+  /** Whether a second person must confirm this operator's call before it runs. */
   readonly needsSecond?: boolean;
-  /** `/v1/audit` shows the answer without a key. This applies to operators' queries without arguments. The default is true only for the name `audit`. */
+  /**
+   * Whether `/v1/audit` shows the answer without a key. This applies to operators' queries without arguments. The
+   * default is `true` only for a query named `audit`.
+   */
   readonly isPublic?: boolean;
-  /** Banned players may make it, too. */
+  /** Whether banned players may make the call, too. */
   readonly forBanned?: boolean;
-  /** Muted players may make it, though it takes text: only staff read that. */
+  /** Whether muted players may make the call although it takes text. Use it for text that only staff read. */
   readonly forMuted?: boolean;
 }
 
@@ -41,23 +50,29 @@ export interface Answered {
   readonly how: Carried;
 }
 
-/** What a call takes, returns and refuses. */
+/** The description that you pass to `call()`: the arguments, the result, the refusals and the options. */
 export interface CallShape<Args, R, Reason> extends Carried {
-  /** Nothing, unless you say. */
+  /** The arguments, as columns or as a Standard Schema. By default the call takes none. */
   readonly takes?: Args;
-  /** Nothing, unless you say. Fields that are not described stay on the server. */
+  /**
+   * The result, as one column or an object of columns. By default the call returns nothing. Fields that you don't list
+   * stay on the server.
+   */
   readonly returns?: R;
-  /** All reasons for which it rejects. */
+  /** Every reason that the call may pass to `reject`. */
   readonly refuses?: readonly Reason[];
-  /** What it needs of the player's gold and items: see `takes`. */
+  /** Returns the player's gold and items that the call needs. Set it if several shards share the economy. */
   readonly spends?: (args: ArgsOf<Args>) => Spending;
 }
 
-/** A call of a feature as your code and the world see it. */
+/** A call that `call()` has made. Pass it to `.commands()` or `.queries()`. */
 export type DescribedCall<Context, Args, Result> = ((context: Context, args?: ArgsOf<Args>) => Result) &
   (Args extends Taken ? { readonly args: Args } : unknown);
 
-/** A call with its arguments, its answer and its refusals. The compiler holds `run` to them. */
+/**
+ * Defines a call with its arguments, its result and its refusals. The compiler checks `run` against them. Gateways
+ * describe such a call to clients in any language.
+ */
 export function call<
   Context,
   const Reason extends string = never,

@@ -5,29 +5,35 @@ import type { Restriction } from '../wire/restriction-calls.ts';
 
 declare const API: unique symbol;
 
-/** Something that a feature can use besides its own tables, such as `holdings`. */
+/** A part that gives a feature typed access to a stock feature in the same log, such as `holdings`. */
 export interface Capability<Api, Needs extends string> {
   readonly kind: 'capability';
-  /** The stock feature. */
+  /** The name of the stock feature. */
   readonly of: string;
+  /** The guarantee that a feature needs to use this capability. */
   readonly guarantee: Needs;
   readonly [API]?: Api;
-  /** For commands. `state` is the stock feature's. `held` records what the feature sets aside. */
+  /**
+   * Returns the methods for a command. `state` belongs to the stock feature. `held` records the gold and items that the
+   * calling feature sets aside.
+   */
   open(state: unknown, call: CallUnderWay, held?: HeldTable): Api;
-  /** For queries: what changes nothing. */
+  /** Returns the methods for a query. They only read. */
   look(state: unknown): Partial<Api>;
 }
 
-/** The call under way, as a capability needs it. */
+/** The running call, as a capability sees it. */
 export interface CallUnderWay {
-  /** The number of the entry that it is. */
+  /** The position of the call's entry in the log. */
   readonly order: number;
-  /** An event of the feature that is called, by name. */
+  /** Returns the shape of the calling feature's event with this name. */
   event(name: string): EventShape<unknown>;
-  /** Why a player's goods may not go to others now. */
+  /** Returns why a player can't give gold or items away now, or `undefined` if they can. */
   restrictionOf(owner: number): Restriction | undefined;
-  /** Notes that goods leave an owner. If they must stay, the whole rule is rejected at its end. */
+  /** Records that gold or items leave an owner. If the owner is restricted, the whole rule is rejected when it ends. */
   takesFrom(owner: number, way: 'given' | 'otherwise'): void;
-  /** Refuses. An author who ignores that made a mistake: the call fails with a sentence. */
+  /**
+   * Records and returns a refusal. If the rule ignores the refusal, the call fails with an error that explains this.
+   */
   refuse<Reason extends string>(at: string, reason: Reason): Reason;
 }

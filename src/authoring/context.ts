@@ -7,45 +7,54 @@ import type { Event, Push, ToldValue } from './push.ts';
 import type { OwnSight, Sight } from './sight.ts';
 import type { Impossible, Merged, Removed, Rows, Table, ToRead } from './table.ts';
 
-/** What a feature keeps through crashes and network splits. */
+/**
+ * The consistency that a feature keeps through crashes and network splits. It decides where the feature lives.
+ *
+ * - `linearizable`: one order for the whole world, for gold, items and names.
+ * - `regional`: one order for each region, for creatures, crafting and chat.
+ * - `tunable`: copies merge their changes, and each call chooses how many copies it waits for.
+ * - `convergent`: one copy answers, and the copies merge their changes afterwards.
+ * - `ephemeral`: nothing is stored. Only positions use it, so `world()` refuses it.
+ */
 export type Guarantee = 'linearizable' | 'regional' | 'tunable' | 'convergent' | 'ephemeral';
-/** Copies are changed apart, and merge. */
+/** The guarantees whose copies change independently and merge afterwards. */
 export type Merging = 'tunable' | 'convergent';
 
-/** Another feature of the same log, whose tables this one reads. */
+/** Another feature in the same log, used as a part. Your rules can read its tables. */
 export interface Other<K = string, P = unknown> {
   readonly kind: 'feature';
   readonly guarantee: K;
   readonly parts: P;
 }
 export type Part = Table | Push | Event | Capability<unknown, string> | Crdt | Other | Removed;
-/** The tables and capabilities of a feature, by the names that its rules use. */
+/** The parts of a feature, such as tables, pushes, events and capabilities, under the names that its rules use. */
 export type Parts = Readonly<Record<string, Part>>;
 
-/** Chance that is the same on every copy. */
+/** The type of `context.random`. It draws the same random numbers on every copy. */
 export interface Chance {
-  /** A whole number from `min` to `max`, both included. */
+  /** Returns a whole number from `min` to `max`, both included. */
   int(min: number, max: number): number;
+  /** Returns a random element of `items`. */
   pick<Item>(items: readonly Item[]): Item;
 }
-/** Sends a player a push once the call is safe. A player who is away misses it. */
+/** The type of `context.tell`. It sends a push to a player once the call is durable. An offline player misses it. */
 export interface Tell<Pushes> {
   <Name extends keyof Pushes>(player: number, push: Name, value: Pushes[Name]): void;
 }
 /**
- * Sends an event, if the call ends well. While too many wait, the call is `unavailable`, and nothing of it has
- * happened.
+ * The type of `context.send`. It sends an event to another log if the call succeeds. If too many events are waiting,
+ * the call is `unavailable` and changes nothing.
  */
 export interface Send<Events> {
-  /** `to`: the number of the log that gets it, for an event that goes to a different one each time. */
+  /** `to` is the number of the receiving log. Pass it if the event's destination differs from call to call. */
   <Name extends keyof Events>(event: Name, value: Events[Name], to?: number): void;
 }
 
-/** Sends an event, and returns false if the queue to the other log is full. */
+/** The type of `context.trySend`. It sends an event, or returns `false` if the queue to the other log is full. */
 export interface TrySend<Events> {
   <Name extends keyof Events>(event: Name, value: Events[Name], to?: number): boolean;
 }
-/** Sends a message to all players of the region. */
+/** The type of `context.tellRegion`. It sends a push to all players in the region. */
 export interface TellRegion<Pushes> {
   <Name extends keyof Pushes>(push: Name, value: Pushes[Name]): void;
 }
@@ -83,45 +92,68 @@ type Read<P> =
           : never;
 
 type InContext = 'table' | 'capability' | 'crdt' | 'feature';
-/** What a query has of the parts of its feature. */
+/** The parts of a feature that a query can read. */
 export type ReadParts<P> = { readonly [Name in PartsThatAre<P, InContext>]: Read<P[Name]> };
 interface Changing<P> {
-  /** The world's time in Unix milliseconds, the same on every copy. */
+  /** The world's time in Unix milliseconds. It's the same on every copy. */
   readonly now: number;
+  /** Draws random numbers that are the same on every copy. Use it instead of `Math.random`. */
   readonly random: Chance;
   // Spelled out, and not by `ToldIn`: declarations of studios could not name that.
-  readonly tell: Tell<{ [Name in keyof P as P[Name] extends { readonly kind: 'push' } ? Name : never]: ToldValue<P[Name]> }>;
-  readonly send: Send<{ [Name in keyof P as P[Name] extends { readonly kind: 'event' } ? Name : never]: ToldValue<P[Name]> }>;
+  /** Sends a push to a player once the call is durable. An offline player misses it. */
+  readonly tell: Tell<{
+    [Name in keyof P as P[Name] extends { readonly kind: 'push' } ? Name : never]: ToldValue<P[Name]>;
+  }>;
+  /** Sends an event to another log if the call succeeds. If too many events are waiting, the call is `unavailable`. */
+  readonly send: Send<{
+    [Name in keyof P as P[Name] extends { readonly kind: 'event' } ? Name : never]: ToldValue<P[Name]>;
+  }>;
 }
 interface InLog<P> {
-  /** The number of the entry in its log: later ones have higher numbers. */
+  /** The position of this entry in its log. Later entries have higher numbers. */
   readonly order: number;
-  /** Where the log stands among the others of the world: `here.name` is that of its group or region. */
+  /** Describes the log that runs this rule. `here.name` is the name of its group or region. */
   readonly here: Surroundings;
-  /** As `send`. If there is no room, it returns `false` and the call goes on. */
-  readonly trySend: TrySend<{ [Name in keyof P as P[Name] extends { readonly kind: 'event' } ? Name : never]: ToldValue<P[Name]> }>;
+  /** Works like `send`, but returns `false` if too many events are waiting. The call then continues. */
+  readonly trySend: TrySend<{
+    [Name in keyof P as P[Name] extends { readonly kind: 'event' } ? Name : never]: ToldValue<P[Name]>;
+  }>;
 }
 interface InRegion<P> {
-  /** Sends a push to everybody in the region. */
-  readonly tellRegion: TellRegion<{ [Name in keyof P as P[Name] extends { readonly kind: 'push' } ? Name : never]: ToldValue<P[Name]> }>;
+  /** Sends a push to all players in the region. */
+  readonly tellRegion: TellRegion<{
+    [Name in keyof P as P[Name] extends { readonly kind: 'push' } ? Name : never]: ToldValue<P[Name]>;
+  }>;
 }
 type Standing<K, P> = K extends 'regional' ? Omit<Pick<OwnSight, 'isNear' | 'standsAt'>, keyof P> : unknown;
 type OfCopy<P> = [PartsThatAre<P, 'crdt'>] extends [never] ? unknown : ChangingCopy;
-/** Rules that don't look around get a sentence in place of `near`. */
+/** In a rule that doesn't set `sees`, the compiler shows an explanation in place of `near`. */
 type Looking<Sees> = Sees extends true
   ? Sight
-  : Omit<Sight, 'near'> & { readonly near: Impossible<'only rules of .at and .met look around, and say how far: { sees: 40 }. Calls ask isNear(place, metres)'> };
-/** Younger than some features, whose parts may have these names: then they mean the parts. */
-type Younger<K, P, Sees> = K extends Merging ? OfCopy<P> : Omit<K extends 'regional' ? InLog<P> & InRegion<P> & Looking<Sees> : InLog<P>, keyof P>;
-/** Of work at a time, and of an event that is taken. `Sees`: whether the rule says how far it looks. */
+  : Omit<Sight, 'near'> & {
+      readonly near: Impossible<'only rules of .at and .met look around, and say how far: { sees: 40 }. Calls ask isNear(place, metres)'>;
+    };
+/** Context fields that were added after the first release. If a part has the same name, the part wins. */
+type Younger<K, P, Sees> = K extends Merging
+  ? OfCopy<P>
+  : Omit<K extends 'regional' ? InLog<P> & InRegion<P> & Looking<Sees> : InLog<P>, keyof P>;
+/**
+ * The context of a timer, an event handler or an operator's command. It has no `player`. `Sees` is `true` if the rule
+ * sets `sees` and so can call `near`.
+ */
 export type DueContext<K, P, Sees = false> = Shown<
   { readonly [Name in PartsThatAre<P, InContext>]: Written<K, P[Name]> } & Changing<P> & Younger<K, P, Sees>
 >;
-/** `player` is the one who asks. */
+/**
+ * The first argument of a player's command: the feature's parts, `player`, `now`, `random`, `tell` and `send`. `player`
+ * is the number of the calling player.
+ */
 export type CommandContext<K, P> = Shown<
-  { readonly [Name in PartsThatAre<P, InContext>]: Written<K, P[Name]> } & { readonly player: number } & Changing<P> & Younger<K, P, false> & Standing<K, P>
+  { readonly [Name in PartsThatAre<P, InContext>]: Written<K, P[Name]> } & { readonly player: number } & Changing<P> &
+    Younger<K, P, false> &
+    Standing<K, P>
 >;
-/** Of a query that no player makes. */
+/** The context of a query by an operator or a service. It has no `player`. */
 export type OutsideQueryContext<P> = Shown<ReadParts<P> & { readonly now: number }>;
-/** What a query can read. */
+/** The first argument of a player's query: the feature's parts for reading, `player` and `now`. */
 export type QueryContext<P> = Shown<ReadParts<P> & { readonly player: number; readonly now: number }>;

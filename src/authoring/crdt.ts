@@ -6,18 +6,18 @@ import type { AnyKind } from '../protocols/crdt/or-map.ts';
 import type { State } from '../protocols/crdt/state.ts';
 import type { ErrandCall } from '../world/convergent/feature.ts';
 
-/** A convergent data type as a part of a feature. */
+/** A CRDT as a part of a feature. `crdt()` makes one. */
 export interface Crdt<View = unknown> {
   readonly kind: 'crdt';
   readonly type: AnyKind<View>;
   readonly personal: PersonalCopy<View> | undefined;
 }
 
-/** What such a type says of players: the world can't tell. */
+/** Finds a player's data in a CRDT, for exports and erasures. BlueMarble can't find it by itself. */
 export interface PersonalCopy<View> {
-  /** What it has of a player, for an export. */
+  /** Returns the player's data as rows, for an export. */
   rows(all: View, player: number): readonly Readonly<Record<string, unknown>>[];
-  /** Removes what a player wrote. `replica`: the copy that is asked. */
+  /** Removes what the player wrote. `replica` is the number of the copy that makes the change. */
   erase(all: View, player: number, replica: number): void;
 }
 
@@ -25,20 +25,26 @@ interface Viewed {
   readonly state: State;
 }
 
-/** All that a convergent or tunable feature keeps: it has no tables beside this. */
+/** Stores the whole state of a convergent or tunable feature in one CRDT. Such a feature can't have tables, too. */
 export function crdt<View extends Viewed>(type: AnyKind<View>, personal?: PersonalCopy<View>): Crdt<View>;
-/** With narrower keys and values than those of the type: `crdt<ORMap<ORSet<string>, number>>(mapOf(ORSet))`. */
+/**
+ * Stores a feature's whole state in one CRDT, with narrower types for its keys and values. For example:
+ * `crdt<ORMap<ORSet<string>, number>>(mapOf(ORSet))`.
+ */
 export function crdt<View extends Viewed>(type: AnyKind<Viewed>, personal?: PersonalCopy<View>): Crdt<View>;
 export function crdt(type: AnyKind<Viewed>, personal?: PersonalCopy<never>): Crdt<never> {
   return { kind: 'crdt', type: type as AnyKind<never>, personal };
 }
 
-/** What commands get besides, in a feature that keeps a convergent type. */
+/** The additional context of a command in a feature that stores a CRDT. */
 export interface ChangingCopy {
-  /** The copy that is asked: the first argument of whatever changes the type. */
+  /** The number of the copy that runs the command. Pass it as the first argument to methods that change the CRDT. */
   readonly replica: number;
-  /** The number of the change at this copy: later ones have higher numbers. */
+  /** The number of this change at this copy. Later changes have higher numbers. */
   readonly order: number;
-  /** Has a command of a feature in a log called until it is answered: at least once, so it must change nothing the second time. */
+  /**
+   * Makes a reliable call to a command of a feature in a log, and retries until it's answered. The command runs at
+   * least once, so a repeat must change nothing.
+   */
   errand<Args>(call: ErrandCall<Args>, args: Args): void;
 }

@@ -34,10 +34,14 @@ import type {
 import type { Marked, Table } from './table.ts';
 import type { Answer, SaidArgs } from './takes.ts';
 
-/** No union, so that the compiler shows the line that is wrong. */
+/**
+ * The functions that you pass to `.commands()` or `.queries()`, by the name of the call.
+ *
+ * This type is no union, so that the compiler points at the line with the mistake.
+ */
 export type Calls<Context> = Readonly<Record<string, (context: Context) => Answer>>;
 
-/** What remains of a call for those who make it: neither its context nor its code. */
+/** A call as its callers see it: its arguments and its result, without its context or code. */
 export type CallOf<Written> = Written extends (...context: never) => infer Result
   ? Call<Written extends { readonly args: infer Args } ? SaidArgs<Args> : null, Result>
   : never;
@@ -61,9 +65,12 @@ export type Standing<P> = {
   ]: RowIn<P[Name]>;
 };
 
-/** How far a rule looks around. */
+/** The options of `.at()` and `.met()`. They say how far a rule can see. */
 export interface LooksAround {
-  /** So many metres around the row `near` finds players. The row's time then has to change in the rule. */
+  /**
+   * The radius around the row within which `near` finds players, up to 5,000 metres. A timer rule that sets it must
+   * give its row a later time, or `null`.
+   */
   readonly sees?: number;
 }
 
@@ -73,7 +80,7 @@ export type OfferedBy<F> = F extends { readonly [OFFERED]?: infer O } ? Exclude<
 
 type None = Record<never, never>;
 
-/** Who has no one log can't be told in one order who was there first. */
+/** Only linearizable features get `joined` and `left`, because these need one order. */
 type Hearing<K, P> = K extends 'linearizable'
   ? (context: CommandContext<K, P>) => Answer
   : 'only a linearizable feature hears of players: send an event from one';
@@ -81,46 +88,53 @@ type ByOthers<K> = K extends Merging
   ? 'operators and services call linearizable and regional features only'
   : OutsideCaller;
 
-/** A feature that was made with `feature()`. */
+/** A feature that `feature()` has made. Each method returns a new feature, so you can chain them. */
 export interface Feature<
   K extends Guarantee = Guarantee,
   P extends Parts = Parts,
   C = unknown,
   Q = unknown,
 > extends SomeFeature {
+  /** The guarantee that you passed to `feature()`. */
   readonly guarantee: K;
+  /** The parts that you passed to `feature()`. */
   readonly parts: P;
   readonly [OFFERED]?: FeatureOffer<K, C, Q, ToldIn<P, 'push'>>;
-  /** Calls that change something. Each keeps its name's place, so that an editor finds where it was written. */
+  /** Adds commands: calls by which players change something. */
   commands<More extends Calls<CommandContext<K, P>>>(
     calls: More,
   ): Feature<K, P, C & { [Name in keyof More]: CallOf<More[Name]> }, Q>;
-  /** Calls that only read. Clients can watch them. */
+  /** Adds queries: calls by which players only read. Clients can watch them. */
   queries<More extends Calls<QueryContext<P>>>(
     calls: More,
   ): Feature<K, P, C, Q & { [Name in keyof More]: CallOf<More[Name]> }>;
   /**
-   * Calls that only operators may make (`bluemarble call`), or also services of yours, such as a web shop, with a key
-   * (`bluemarble key`). A player who tries gets `not-allowed`. There is no `player` in their context.
+   * Adds commands for operators (`bluemarble call`), or also for your own services with a key (`bluemarble key`). A
+   * player who calls one gets `not-allowed`. Their context has no `player`.
    */
   commandsBy<More extends Calls<DueContext<K, P>>>(caller: ByOthers<K>, calls: More): Feature<K, P, C, Q>;
-  /** The same for calls that only read. */
+  /** Adds queries for operators, or also for your own services. See `commandsBy`. */
   queriesBy<More extends Calls<OutsideQueryContext<P>>>(caller: ByOthers<K>, calls: More): Feature<K, P, C, Q>;
   /**
-   * Runs when `player` has entered the world: once, by whatever device, until `left`. If a link breaks for a few seconds,
-   * the player has not left.
+   * Adds a rule that runs when `player` enters the world. It runs once until `left`, however many devices the player
+   * uses. A connection that breaks for a few seconds doesn't count as leaving.
    */
   joined(run: Hearing<K, P>): Feature<K, P, C, Q>;
-  /** Runs when `player` has left with the last device: some seconds later, or half a minute if a server failed. */
+  /**
+   * Adds a rule that runs after the last device of `player` has left. It runs a few seconds later, or half a minute
+   * later if a server failed.
+   */
   left(run: Hearing<K, P>): Feature<K, P, C, Q>;
-  /** The name that the feature had before in its world: its tables stay, and calls by that name still find it. */
+  /** Names the feature's former name. The feature keeps its tables, and calls under the former name still work. */
   was(
     name: K extends Merging ? 'copies that change apart find a feature by its name alone' : string,
   ): Feature<K, P, C, Q>;
   /**
-   * Of a feature that was written by hand before: its state keeps the `version` and the bytes of then, so that worlds open. Each
-   * table was saved as the number of its rows, then their columns in this order. A number of `t.id` is then that of the call
-   * which inserts the row, one for each call, and a rule of `at` deletes its row or gives it a later time.
+   * Keeps the `version` and the saved bytes of a feature that used to write its own bytes, so existing worlds open.
+   *
+   * Each table is saved as its row count, followed by the rows' columns in order. A `t.id` gets the number of the call
+   * that inserts the row, so each call can insert only one. A rule of `at` must delete its row or give it a later time.
+   * `duePerEntry` limits how many due rows one log entry handles.
    */
   savedAs(
     version: K extends Merging ? 'copies that change apart keep what their tables say' : number,
@@ -128,8 +142,9 @@ export interface Feature<
     duePerEntry?: number,
   ): Feature<K, P, C, Q>;
   /**
-   * Does something when the time in a column has come, once for each time, whatever fails meanwhile. If you reject,
-   * nothing has happened, and it runs again a minute later.
+   * Adds a timer: a rule that runs when the time in a row's column has come. Name the column as `table.column`. The
+   * rule runs once for each time, even if servers fail. If it rejects, nothing changes and it runs again a minute
+   * later.
    */
   at<Column extends keyof Times<P>, Looks extends LooksAround = None>(
     column: K extends Merging ? 'copies that change apart have no time in common' : Column,
@@ -140,8 +155,8 @@ export interface Feature<
     options?: Looks,
   ): Feature<K, P, C, Q>;
   /**
-   * Runs when a player comes within so many metres of a row that nobody was near; after a server has failed, perhaps again.
-   * Rules see as far as that, unless you say more.
+   * Adds a rule that runs when a player comes within `metres` of a row that had nobody near it. It may run again after
+   * a server has failed. The rule sees `metres` far, unless `options.sees` is larger. `metres` must be at least 15.
    */
   met<Column extends keyof Standing<P>>(
     column: K extends 'regional' ? Column : 'players stand in regions: make the feature regional',
@@ -149,15 +164,15 @@ export interface Feature<
     run: (context: DueContext<K, P, true>, row: Standing<P>[Column]) => Answer,
     options?: LooksAround,
   ): Feature<K, P, C, Q>;
-  /** Takes the events that a feature in another log sends. */
+  /** Adds a handler for an event that a feature in another log sends. */
   on<Theirs extends Other, Name extends keyof ToldIn<Theirs['parts'], 'event'>>(
     from: K extends 'linearizable' ? Theirs : 'only a linearizable feature has one log that takes events',
     event: Name,
     run: (context: DueContext<K, P>, value: ToldIn<Theirs['parts'], 'event'>[Name]) => Answer,
   ): Feature<K, P, C, Q>;
   /**
-   * Takes an event by its shape, from a feature that was written by hand. `origin`: the number of the log that sent it. `by`:
-   * the call that led to it there, such as `stash.send`, for the audit log.
+   * Adds a handler for an event from a feature that writes its own bytes. `context.origin` is the number of the sending
+   * log. `by` names the call that caused the event, such as `stash.send`, for the audit log.
    */
   onEvent<Value>(
     shape: EventShape<Value>,
@@ -167,8 +182,8 @@ export interface Feature<
 }
 
 /**
- * Begins a feature with its guarantee and its parts: tables, pushes, events, `holdings`, and other features whose tables
- * it reads.
+ * Starts a feature with its guarantee and its parts. Parts are tables, pushes, events, `holdings`, and other features
+ * whose tables it reads. Add calls with `.commands()` and `.queries()`.
  */
 export function feature<const K extends Guarantee, P extends Parts>(
   guarantee: Supported<K>,
@@ -243,8 +258,8 @@ function built(plan: FeaturePlan): Steps {
 }
 
 /**
- * What the commands of a feature get first, for functions that stand by themselves: `ContextOf<typeof house>`, where
- * `house` is the feature before its calls.
+ * The context type of a feature's commands, for helper functions. Write `ContextOf<typeof house>`, where `house` is the
+ * feature before you add its calls.
  */
 export type ContextOf<F> = F extends { readonly guarantee: infer K; readonly parts: infer P }
   ? CommandContext<K, P>

@@ -5,65 +5,81 @@ import type { HeldTable } from '../world/held-rows.ts';
 import type { CallUnderWay, Capability } from './capability.ts';
 import { noteFreed, noteHeld } from './held-record.ts';
 
-/** Gold and items that a feature takes or gives at once. */
+/** An amount of gold and a list of items that `holdings` handles in one step. */
 export interface Stake {
+  /** A whole amount, 0 or more. The default is 0. */
   readonly gold?: number;
-  /** By their numbers. */
+  /** The IDs of the items. Name each item only once. */
   readonly items?: readonly number[];
 }
 /** An item that a player owns. */
 export interface HeldItem {
+  /** The item's ID. */
   readonly id: number;
+  /** The kind of the item, such as `lantern`. */
   readonly kind: string;
 }
 type OfGold<S, Reason> = S extends { readonly gold: number } ? Reason : never;
 type OfItems<S, Reason> = S extends { readonly items: readonly number[] } ? Reason : never;
 
-/** A method that can fail returns the reason, or `undefined`: `if (refused) return reject(refused);`. */
+/**
+ * The methods by which a rule reads and changes players' gold and items. A method that can fail returns the reason, or
+ * `undefined` on success. Check it: `if (refused) return reject(refused);`.
+ *
+ * `not-open` means that the player has no holdings. Queries can use only `of`, `has` and `kindsOf`.
+ */
 export interface Holdings {
-  /** What a player can spend; `undefined` for a player without holdings. */
+  /** Returns the gold and items that a player can spend, or `undefined` if the player has no holdings. */
   of(player: number): { readonly gold: number; readonly items: readonly HeldItem[] } | undefined;
-  /** Whether a player has holdings. */
+  /** Returns whether a player has holdings. */
   has(player: number): boolean;
+  /** Returns each of these item IDs with its kind. */
   kindsOf(items: readonly number[]): readonly HeldItem[];
-  /** Why a player's goods can't go to others now. A rule that gives them away all the same is rejected. Not for queries. */
+  /**
+   * Returns why a player can't give gold or items away now, or `undefined` if they can. A rule that gives them away
+   * anyway is rejected. Queries can't call this.
+   */
   restriction(player: number): 'goods-held' | 'may-not-give' | undefined;
-  /** Sets gold and items aside: they stay the player's, but can't be spent. */
+  /** Sets gold and items aside. The player still owns them, but can't spend them. */
   hold<const S extends Stake>(
     player: number,
     stake: S,
   ): 'not-open' | OfGold<S, 'not-enough-gold'> | OfItems<S, 'not-yours' | 'item-locked'> | undefined;
-  /** Gives back what was set aside. */
+  /** Makes gold and items that were set aside spendable again. Throws if they weren't set aside. */
   free(player: number, stake: Stake): void;
-  /** Gives what was set aside to another player. */
+  /** Gives gold and items that were set aside to another player. Throws if they weren't set aside. */
   pass<const S extends Stake>(
     from: number,
     to: number,
     stake: S,
   ): 'no-such-player' | OfGold<S, 'too-much-gold'> | OfItems<S, 'too-many-items'> | undefined;
-  /** Whether a player has room for so much more. */
+  /** Returns why a player can't take this much more gold and this many more items, or `undefined` if they can. */
   room(
     player: number,
     more: { readonly gold?: number; readonly items?: number },
   ): 'not-open' | 'too-much-gold' | 'too-many-items' | undefined;
-  /** Gives gold that is not set aside to another player. */
+  /** Gives spendable gold to another player. */
   pay(from: number, to: number, gold: number): 'not-open' | 'not-enough-gold' | 'too-much-gold' | undefined;
   /**
-   * For work at a time, where several shards share the economy: a rule finds no gold and no items of a player who lives in
-   * another shard. Returns whether they are on their way. The event of your feature comes with them: take it by `.on`.
+   * Fetches a player's gold and items from another shard of the economy, for a timer rule. Until they arrive, the rule
+   * can't find them. Returns whether they're on their way. Your feature's `event` arrives with them, so handle it with
+   * `.on`.
    */
   bring(player: number, stake: Stake, event: string, value: object): boolean;
-  /** Items leave the world. */
+  /** Destroys items of a player. */
   useUp(player: number, items: readonly number[]): 'not-open' | 'not-yours' | 'item-locked' | undefined;
-  /** Gold leaves the world. */
+  /** Takes gold from a player and removes it from the world. */
   spend(player: number, gold: number): 'not-open' | 'not-enough-gold' | undefined;
-  /** Gold comes into the world. */
+  /** Creates gold and gives it to a player. */
   earn(player: number, gold: number): 'not-open' | 'too-much-gold' | undefined;
-  /** Makes a new item for a player with room for it, and returns its number. Ask `room` first. */
+  /** Creates an item for a player and returns its ID. Throws if the player has no room, so call `room` first. */
   make(player: number, kind: string): number;
 }
 
-/** The gold and items of players, for features in the log of the economy. */
+/**
+ * The part that gives a feature access to players' gold and items. The feature must be linearizable, and it runs in the
+ * economy's log.
+ */
 export const holdings: Capability<Holdings, 'linearizable'> = {
   kind: 'capability',
   of: 'holdings',

@@ -41,26 +41,30 @@ export interface TakenRun {
   run(context: object, value: unknown): unknown;
 }
 
-/** How a table was saved before it was described by columns. */
+/** Describes to `savedAs` how a table was saved before it had columns. */
 export interface SavedTable<Row = never, Tables = never> {
-  /** Its name in the archive. */
+  /** The table's name in the archive. */
   readonly name: string;
-  /** The columns that the archive has besides the key: all, unless you say. */
+  /** The columns that the archive stores in addition to the key. The default is all columns. */
   readonly told?: readonly string[];
-  /** What the archive has of a row, if that is no column of it. */
+  /** Returns the values that the archive stores for a row, if they aren't the row's columns. */
   archived?(row: Row, tables: Tables): Readonly<Record<string, number | string>>;
-  /** What the archive keeps of a row that is deleted: nothing, unless you say. */
+  /** Returns the values that the archive keeps for a deleted row. By default it keeps nothing. */
   archivedLast?(row: Row): Readonly<Record<string, number | string>>;
-  /** The columns by which `range` is asked, besides the key and the timer: all with an index, unless you say. Each costs time. */
+  /**
+   * The columns that `range` uses, in addition to the key and the timer. Each one slows writes down. The default is all
+   * indexed columns.
+   */
   readonly ordered?: readonly string[];
-  /** The columns that `foundBy` reads, so that a change of others costs less: all, unless you say. */
+  /** The columns that `foundBy` reads. Changes of other columns are then cheaper. The default is all columns. */
   readonly manyOf?: readonly string[];
-  /** Saved as the values of its one row, without its key. Until it is written, they are the defaults. */
+  /** Saves the table as the values of its only row, without the key. An unwritten row has the defaults. */
   readonly isSingle?: boolean;
-  /** Those that were saved in other bytes than columns are, perhaps with what the features that this one needs know. */
+  /** The schemas of columns that were saved in a different encoding. A function gets the states of needed features. */
   readonly columns?: Fields | ((needed: NeededStates) => Fields);
   /**
-   * Its times are saved behind the rows, as `Timers` does, each with the number in `of`. `isInRow`: in the rows as well.
+   * Saves the times in `column` after the rows, as `Timers` does. The column `of` has each timer's subject. With
+   * `isInRow`, the rows contain the times, too.
    */
   readonly timer?: { readonly column: string; readonly of: string; readonly isInRow?: boolean };
 }

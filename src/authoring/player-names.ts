@@ -1,14 +1,23 @@
 // `playerNames` as a part of a feature: what players are called.
 import type { Capability } from './capability.ts';
 
-/** Finds players by name, and names by player. */
+/** The methods by which a rule looks up players' names. */
 export interface PlayerNames {
-  /** `null` for a player who has claimed no name. */
+  /** Returns a player's name, or `null` if the player hasn't claimed one. */
   of(player: number): string | null;
 }
 
-/** The names of players, for features in the log that has them. */
-export const playerNames: Capability<PlayerNames, 'linearizable'> = { kind: 'capability', of: 'names', guarantee: 'linearizable', open: namesIn, look: namesIn };
+/**
+ * The part that gives a feature access to players' names. The feature must be linearizable, and it runs in the log that
+ * stores the names.
+ */
+export const playerNames: Capability<PlayerNames, 'linearizable'> = {
+  kind: 'capability',
+  of: 'names',
+  guarantee: 'linearizable',
+  open: namesIn,
+  look: namesIn,
+};
 
 function namesIn(state: unknown): PlayerNames {
   const names = state as { nameOf(player: number): string | undefined };

@@ -12,50 +12,65 @@ declare const VALUE: unique symbol;
 /** A message that a feature sends to players. */
 export interface Push<Value = unknown> {
   readonly kind: 'push';
+  /** The fields of the message. */
   readonly columns: Columns;
   readonly [VALUE]?: Value;
 }
 
-/** Describes a message that players get without asking. */
+/** Defines a push: a message that players get without a request. Send it with `context.tell`. */
 export function push<C extends Columns>(columns: C): Push<{ [Name in keyof C]: ValueOf<C[Name]> }> {
   return { kind: 'push', columns: mustBeColumns(columns) };
 }
 
-/** A message that a feature sends to a feature of another log. */
+/** A message that a feature sends to a feature in another log. */
 export interface Event<Value = unknown> {
   readonly kind: 'event';
+  /** The fields of the message. */
   readonly columns: Columns;
-  /** Of an event that has its shape, and its takers, from elsewhere. */
+  /** The shape and destinations of an event that `eventTo` has made. */
   readonly route?: Route;
   readonly [VALUE]?: Value;
 }
 
-/** An event, and the numbers of the logs that get it. One that is `undefined` can't be reached. */
+/** The shape of an event, and the logs that receive it. */
 export interface Route {
   readonly shape: EventShape<unknown>;
-  /** `origin`: the log whose event is being taken. */
+  /**
+   * Returns the numbers of the receiving logs, with `undefined` for a log that can't be reached. In an event handler,
+   * `origin` is the log that sent the event being handled.
+   */
   readonly to: (here: Surroundings, origin: number | undefined) => readonly (number | undefined)[];
+  /** What happens if too many events are waiting for a destination. */
   readonly keep: Keep;
 }
 
-/** Describes a message to features in other logs: each gets it exactly once, and in order. */
+/**
+ * Defines an event: a message to features in other logs. Each receives it exactly once, and in order. Send it with
+ * `context.send`, and handle it with `.on`.
+ */
 export function event<C extends Columns>(columns: C): Event<{ [Name in keyof C]: ValueOf<C[Name]> }> {
   return { kind: 'event', columns: mustBeColumns(columns) };
 }
 
 /**
- * An event that a feature takes which was written by hand, in the bytes that it knows. Without `to` it goes to the feature that its
- * name begins with, or to the log that `send` names.
+ * Defines an event for a feature that writes its own bytes, in the `shape` that this feature reads. Without `to`, the
+ * event goes to the feature that its name begins with, or to the log that you pass to `send`.
  */
-export function eventTo<Value>(shape: EventShape<Value>, to: Route['to'] = ({ homeOf }) => [homeOf(shape.name.split('.')[0] ?? '')], keep: Keep = 'always'): Event<Value> {
+export function eventTo<Value>(
+  shape: EventShape<Value>,
+  to: Route['to'] = ({ homeOf }) => [homeOf(shape.name.split('.')[0] ?? '')],
+  keep: Keep = 'always',
+): Event<Value> {
   return { kind: 'event', columns: {}, route: { shape: shape as EventShape<unknown>, to, keep } };
 }
 
-/** Of a push or an event. */
+/** The type of the value of a push or an event. */
 export type ToldValue<Part> = Part extends { readonly [VALUE]?: infer Value } ? Exclude<Value, undefined> : never;
 
 /** The pushes among the parts of a feature, as its gateways describe them. */
-export function pushesOf(parts: Readonly<Record<string, { readonly kind: string }>>): Readonly<Record<string, Schema<unknown>>> {
+export function pushesOf(
+  parts: Readonly<Record<string, { readonly kind: string }>>,
+): Readonly<Record<string, Schema<unknown>>> {
   const pushes = Object.entries(parts).filter((part): part is [string, Push] => part[1].kind === 'push');
   return Object.fromEntries(pushes.map(([name, { columns }]) => [name, schemaOf(columns)]));
 }
@@ -117,6 +132,9 @@ export function picked(columns: Columns, value: unknown): Readonly<Record<string
 /** The columns of a push or event of a feature. */
 export function partNamed(parts: NamedParts, name: string, kind: 'push' | 'event'): Columns {
   const part = Object.hasOwn(parts, name) ? parts[name] : undefined;
-  if (part?.kind !== kind) throw new InvalidInputError(`there is no ${kind} "${name}": add it to the parts of the feature, with ${kind}({ … })`);
+  if (part?.kind !== kind)
+    throw new InvalidInputError(
+      `there is no ${kind} "${name}": add it to the parts of the feature, with ${kind}({ … })`,
+    );
   return (part as Push).columns;
 }

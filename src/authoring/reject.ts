@@ -20,16 +20,22 @@ const reserved: ReadonlySet<string> = new Set<Reserved>([
   'foreign-command-id',
 ]);
 
-/** Return it: the call is refused, and nothing of it has happened. */
+/**
+ * Refuses a call: write `return reject('too-low')`. The call changes nothing, and the caller gets `rejected` with your
+ * reason. Throws for a reason that BlueMarble itself uses, such as `bad-arguments`.
+ */
 export function reject<const Reason extends string>(
   reason: Reason extends Reserved ? `the world itself refuses with "${Reason}": choose another word` : Reason,
   detail?: string,
 ): Rejection<Reason> {
-  if (reserved.has(reason)) throw new InvalidInputError(`the world itself refuses with "${reason}": choose another word`);
+  if (reserved.has(reason))
+    throw new InvalidInputError(`the world itself refuses with "${reason}": choose another word`);
   const given = reason as Reason;
   return detail === undefined ? { kind: 'rejected', reason: given } : { kind: 'rejected', reason: given, detail };
 }
 
 export function isRejection(value: unknown): value is Rejection<string> {
-  return typeof value === 'object' && value !== null && 'reason' in value && 'kind' in value && value.kind === 'rejected';
+  return (
+    typeof value === 'object' && value !== null && 'reason' in value && 'kind' in value && value.kind === 'rejected'
+  );
 }

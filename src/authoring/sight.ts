@@ -11,30 +11,38 @@ import type { NearPlayer } from '../wire/turns.ts';
 import type { Tell } from '../world/feature.ts';
 import { MOVED_PUSH } from '../world/shown-rows.ts';
 
-/** A player near a place. */
+/** A player that `near` has found. */
 export interface Near {
+  /** The player's number. */
   readonly player: number;
+  /** Where the player stands. */
   readonly place: Place;
 }
 
-/** What any rule of a regional feature can do. */
+/**
+ * The methods by which a rule of a regional feature finds players and moves things. The feature needs a table with a
+ * `t.place` column.
+ */
 export interface Sight {
   /**
-   * The players within so many metres, the nearest first: at most 32, and only as far as the rule `sees`, as in
-   * `.at('wolves.turnsAt', rule, { sees: 40 })`.
+   * Returns up to 32 players within `metres` of a place, nearest first. Throws if `metres` exceeds the rule's `sees`,
+   * as in `.at('wolves.turnsAt', rule, { sees: 40 })`.
    */
   near(place: Spot, metres: number): readonly Near[];
-  /** A place that walks straight from one place to another, for a minute and 500 metres at most: write it into the row. */
+  /**
+   * Returns a place that moves in a straight line from `from` to `to`. Write it into the row. A walk ends after one
+   * minute or 500 metres at most. The highest speed is 100 metres per second.
+   */
   walk(from: Spot, to: Spot, metresPerSecond: number): Spot;
-  /** Has a player of the region stand elsewhere, also at sea: once the call is safe, if they are still there. */
+  /** Teleports a player once the call is durable, if the player is still in the region. The target may be at sea. */
   move(player: number, to: Spot): void;
 }
 
-/** What a rule can do that a player calls. */
+/** What a player's command in a regional feature knows about the player's position, in addition to `Sight`. */
 export interface OwnSight extends Sight {
-  /** Where the player stands; `undefined` in no region, or in another one. */
+  /** Where the player stands, or `undefined` if the player isn't in this region. */
   readonly standsAt: Place | undefined;
-  /** Whether the player stands within so many metres, as others see them. */
+  /** Returns whether the player stands within `metres` of a place. It uses the position that other players see. */
   isNear(place: Spot, metres: number): boolean;
 }
 
@@ -57,7 +65,11 @@ class NearestFirst {
   within(of: readonly NearPlayer[], from: Place, mm: number): readonly Near[] {
     if (of !== this.#of || from.lat !== this.#from.lat || from.lon !== this.#from.lon) {
       [this.#of, this.#from] = [of, from];
-      const all = of.map(({ player, lat, lon }) => ({ player, place: { lat, lon }, mm: distanceMm(from, { lat, lon }) }));
+      const all = of.map(({ player, lat, lon }) => ({
+        player,
+        place: { lat, lon },
+        mm: distanceMm(from, { lat, lon }),
+      }));
       this.#all = all.sort((a, b) => a.mm - b.mm || a.player - b.player);
     }
     const near: Near[] = [];
@@ -73,16 +85,24 @@ class NearestFirst {
 const SPEED_MAX = 100;
 
 const withoutPlaces = (): never => {
-  throw new InvalidInputError('no table of this feature has a place: add a column t.place, and its rules can ask who is near');
+  throw new InvalidInputError(
+    'no table of this feature has a place: add a column t.place, and its rules can ask who is near',
+  );
 };
 /** Of a feature without places. */
-export const NO_SIGHT: Omit<OwnSight, 'standsAt'> = { near: withoutPlaces, walk: withoutPlaces, move: withoutPlaces, isNear: withoutPlaces };
+export const NO_SIGHT: Omit<OwnSight, 'standsAt'> = {
+  near: withoutPlaces,
+  walk: withoutPlaces,
+  move: withoutPlaces,
+  isNear: withoutPlaces,
+};
 
 /** `entry`: that of the rule under way. */
 export function sightOf(entry: () => Seen): Omit<OwnSight, 'standsAt'> {
   const near = new NearestFirst();
   return {
-    move: (player, to) => entry().tell(playerId(player), MOVED_PUSH, placeAt(spot.parse(to, 'the place of move()'), entry().nowMs)),
+    move: (player, to) =>
+      entry().tell(playerId(player), MOVED_PUSH, placeAt(spot.parse(to, 'the place of move()'), entry().nowMs)),
     isNear(place, metres) {
       const { at, nowMs } = entry();
       return at !== undefined && distanceMm(at, placeAt(place, nowMs)) <= metres * 1_000;
@@ -91,13 +111,17 @@ export function sightOf(entry: () => Seen): Omit<OwnSight, 'standsAt'> {
       const { look, nowMs } = entry();
       if (look === undefined || metres > look.metres) {
         const reach = look === undefined ? 'does not look' : `looks ${look.metres} metres far`;
-        throw new InvalidInputError(`this rule ${reach}, and asks who is within ${metres}: say { sees: ${metres} } behind it`);
+        throw new InvalidInputError(
+          `this rule ${reach}, and asks who is within ${metres}: say { sees: ${metres} } behind it`,
+        );
       }
       return near.within(look.near, placeAt(place, nowMs), metres * 1_000);
     },
     walk(from, to, metresPerSecond) {
       if (!(metresPerSecond > 0 && metresPerSecond <= SPEED_MAX)) {
-        throw new InvalidInputError(`${metresPerSecond} is no speed: a thing walks at up to ${SPEED_MAX} metres a second`);
+        throw new InvalidInputError(
+          `${metresPerSecond} is no speed: a thing walks at up to ${SPEED_MAX} metres a second`,
+        );
       }
       const { nowMs } = entry();
       const [start, end] = [placeAt(from, nowMs), placeAt(to, nowMs)];

@@ -10,29 +10,37 @@ type MarkOf<C extends Columns, Kind extends Trait> = Kind extends Trait ? `${Kin
 /** The names with a mark of this kind. */
 export type Marked<Marks, Kind extends Trait> = Marks extends `${Kind}:${infer Name}` ? Name : never;
 
-/** A table as a part of a feature. */
+/** A table as a part of a feature. `table()` makes one. */
 export interface Table<Row = unknown, Key = unknown, Free = unknown, Found = unknown, Marks = unknown> {
   readonly kind: 'table';
+  /** The table's columns, by name. */
   readonly columns: Columns;
+  /** The table's former name, which `was` sets. */
   readonly formerly: string | undefined;
+  /** The computed indexes, which `foundBy` sets. */
   readonly found: Finding;
+  /** The check for corrections by staff, which `checkedBy` sets. */
   readonly check: Check | undefined;
   readonly [SHAPE]?: [Row, Key, Free, Found, Marks];
-  /** The name that the table had before in its feature: its rows stay. */
+  /** Names the table's former name in its feature. The table keeps its rows. */
   was(name: string): Table<Row, Key, Free, Found, Marks>;
-  /** Has `by` find rows by values that follow from them, by one or several each: `{ word: ({ text }) => text.split(' ') }`. */
+  /**
+   * Adds computed indexes that `by` can search. Each function returns the values under which a row is found:
+   * `{ word: ({ text }) => text.split(' ') }`.
+   */
   foundBy<const Names extends string>(found: {
     readonly [Name in Names]: (row: Readonly<Row>) => readonly (number | string)[];
   }): Table<Row, Key, Free, Found | Names, Marks>;
   /**
-   * Staff can correct rows by hand. Return a sentence for a change that would break what the row promises, such as gold that is set aside
-   * for it. `after`: missing for a row that is to be deleted. Without this, nobody corrects rows of a feature that uses `holdings`.
+   * Adds a check for rows that staff correct by hand. Return an explanation to refuse a change, for example if gold is
+   * set aside for the row. `after` is `undefined` if the row is being deleted. If the feature uses `holdings`, staff
+   * can only correct tables that have a check.
    */
   checkedBy(
     check: (before: Readonly<Row>, after: Readonly<Row> | undefined) => string | void,
   ): Table<Row, Key, Free, Found, Marks>;
 }
-/** Says why a row can't be changed so. */
+/** Returns why staff may not change a row in this way, or nothing if they may. */
 export type Check = (before: never, after: never) => string | void;
 /** The values by which a row is found, by name. */
 export type Finding = Readonly<Record<string, (row: never) => readonly (number | string)[]>>;
@@ -40,7 +48,7 @@ declare const SHAPE: unique symbol;
 
 const NO_KEY = 'a table needs a key: write .key behind a column, or t.id for a number that counts up';
 
-/** Describes a table by its columns. */
+/** Defines a table by its columns. It needs a key: write `.key` after a column, or use `t.id`. */
 export function table<C extends Columns>(
   columns: [Named<C, 'key'>] extends [never] ? typeof NO_KEY : C,
 ): Table<
@@ -69,18 +77,18 @@ function described(
   };
 }
 
-/** In the place of a table that the feature had before: its rows are deleted. */
+/** The type of `removed`, which marks a table that a feature no longer has. */
 export interface Removed {
   readonly kind: 'removed';
 }
-/** What `update` returns to remove a row. */
+/** Deletes a table with all its rows. Put it in the table's place among the feature's parts: `lots: removed`. */
 export const removed: Removed = { kind: 'removed' };
 
 type IsOne<Name, All = Name> = Name extends unknown ? ([All] extends [Name] ? true : false) : never;
 /** The value of the key column, or an object with the values of all key columns. */
 type KeyOf<Row, Key> =
   IsOne<Key> extends true ? Row[Key & keyof Row] : { readonly [Name in Key & keyof Row]: Row[Name] };
-/** What an author says of a new row: not what the world counts up, and what may be left out if need be. */
+/** The columns that you give for a new row. The world fills in numbers that count up, and defaults. */
 type New<Row, Free, Marks> = Shown<
   { [Name in Exclude<keyof Row, Free | Marked<Marks, 'auto'>>]: Row[Name] } & { [Name in Free & keyof Row]?: Row[Name] }
 >;
@@ -90,34 +98,41 @@ type Members<Row, Marks> = {
 };
 type Amounts<Row, Marks> = { readonly [Name in Marked<Marks, 'counter'>]?: number } & Members<Row, Marks>;
 
-/** At most `max` rows, in the order in which they were inserted. `from`: true of the first that you want and of all that follow. */
+/** Selects a page of the rows that `by` finds, in the order in which they were inserted. */
 export interface PartOfRows<Row> {
+  /** Marks the start of the page. It must return `true` for the first row that you want and for all later rows. */
   readonly from?: (row: Row) => boolean;
+  /** The largest number of rows to return. */
   readonly max: number;
 }
 type FoundValue<Row, Name> = Name extends keyof Row ? Row[Name] : number | string;
 
-/** What every call can do with a table. */
+/** The methods that read a table. Both commands and queries have them. */
 export interface Reading<Row, Key, Found> extends Iterable<Readonly<Row>> {
+  /** The number of rows. */
   readonly count: number;
+  /**
+   * Returns the row with this key, or `undefined`. If the table has several key columns, pass an object with all of
+   * them.
+   */
   get(key: KeyOf<Row, Key>): Readonly<Row> | undefined;
-  /** The rows in the order of their keys: all of them, or at most `max` after a key. */
+  /** Returns the rows in key order. To get a page, pass the last key that you have as `after`, and a limit as `max`. */
   all(after?: KeyOf<Row, Key>, max?: number): readonly Readonly<Row>[];
-  /** At most `max` rows that were inserted last, the newest behind the others. */
+  /** Returns the `max` rows that were inserted last. The newest row comes last. */
   newest(max: number): readonly Readonly<Row>[];
-  /** At most `max` rows that were inserted first, the oldest before the others. */
+  /** Returns the `max` rows that were inserted first. The oldest row comes first. */
   oldest(max: number): readonly Readonly<Row>[];
-  /** The rows with this value in a column with an index. */
+  /** Returns the rows that have `value` in an indexed column. `part` selects a page of them. */
   by<Name extends Found>(
     column: Name,
     value: FoundValue<Row, Name>,
     part?: PartOfRows<Readonly<Row>>,
   ): readonly Readonly<Row>[];
-  /** How many rows `by` would return. */
+  /** Returns how many rows `by` would return. */
   countBy<Name extends Found>(column: Name, value: FoundValue<Row, Name>): number;
   /**
-   * The rows in the order of a column with an index: at most `max` whose value is `from` or more, and less than `below`.
-   * With `descending` the highest come first.
+   * Returns rows in the order of an indexed column. `from` is the lowest value to include, and `below` is the first
+   * value to exclude. `max` limits the number of rows. With `descending`, the highest value comes first.
    */
   range<Name extends Found & keyof Row>(
     column: Name,
@@ -130,48 +145,63 @@ export interface Reading<Row, Key, Found> extends Iterable<Readonly<Row>> {
   ): readonly Readonly<Row>[];
 }
 
-/** What a command can do besides. Rows are values: a change makes a new row. */
+/**
+ * A table as a command sees it, with methods to read and write. Rows are immutable, so each change returns a new row.
+ */
 export interface Rows<Row, Key, Free, Found, Marks> extends Reading<Row, Key, Found> {
-  /** The rows within so many metres, 100 at most, the nearest first. */
+  /** Returns the rows within `metres` of a place, nearest first. `metres` can be 100 at most. */
   near: [Marked<Marks, 'place'>] extends [never]
     ? Impossible<'only commands find rows by place, in a table with a column t.place'>
     : (place: Spot, metres: number) => readonly Readonly<Row>[];
-  /** Adds a row; there must be none with its key. */
+  /** Adds a row and returns it. Throws if a row with its key exists. */
   insert(row: New<Row, Free, Marks>): Readonly<Row>;
-  /** Changes a row that exists. */
+  /** Changes columns of a row and returns the new row. Throws if no row has this key. */
   update(
     key: KeyOf<Row, Key>,
     changes: { readonly [Name in Exclude<keyof Row, Key | Marked<Marks, 'counter'>>]?: Row[Name] },
   ): Readonly<Row>;
-  /** Adds a row, or replaces the one with its key. */
+  /** Adds a row, or replaces the row with the same key. Returns the new row. */
   put(row: New<Row, Free, Marks>): Readonly<Row>;
-  /** Adds to counters and sets. If there is no row with this key, adds one, unless the key is a `t.id`. */
+  /**
+   * Adds to counters and sets, and returns the new row. If no row has this key, it inserts one, unless the key is a
+   * `t.id`.
+   */
   add(
     key: KeyOf<Row, Key>,
     more: Amounts<Row, Marks> & Omit<New<Row, Free, Marks>, (Key & string) | Marked<Marks, 'counter' | 'set'>>,
   ): Readonly<Row>;
-  /** Removes members from sets. */
+  /** Removes members from a row's sets, and returns the new row. Throws if no row has this key. */
   remove(key: KeyOf<Row, Key>, members: Members<Row, Marks>): Readonly<Row>;
-  /** Returns whether there was such a row. */
+  /** Deletes the row with this key. Returns whether it existed. */
   delete(key: KeyOf<Row, Key>): boolean;
 }
 
-/** The same where copies are changed apart. */
+/**
+ * A table as a command of a convergent or tunable feature sees it. Copies change independently and merge, so it has no
+ * `insert`, `newest`, `oldest` or `near`.
+ */
 export interface Merged<Row, Key, Free, Found, Marks> extends Omit<
   Rows<Row, Key, Free, Found, Marks>,
   'insert' | 'delete' | 'newest' | 'oldest' | 'near' | 'put'
 > {
-  /** Adds a row, or replaces the one with its key. Its counters stay: only `add` changes them. */
+  /**
+   * Adds a row, or replaces the row with the same key. Its counters keep their values, because only `add` changes them.
+   */
   put(row: New<Omit<Row, Marked<Marks, 'counter'>>, Free, Marks>): Readonly<Row>;
   newest: Impossible<'copies that change apart insert rows in no common order: use range with a column of time'>;
   oldest: Impossible<'copies that change apart insert rows in no common order: use range with a column of time'>;
+  /** Deletes the row with this key, and returns whether it existed. Rows with counters can't be deleted. */
   delete: [Marked<Marks, 'counter'>] extends [never]
     ? Rows<Row, Key, Free, Found, Marks>['delete']
     : Impossible<'a row with counters stays: a count from another copy would bring it back'>;
   insert: Impossible<'two copies can insert the same key at once: write put'>;
 }
 
-/** What a query can do with a table, and a sentence for the rest. An alias of it would be all that the compiler shows. */
+/**
+ * A table as a query sees it. If you call a method that writes, the compiler explains why you can't.
+ *
+ * It's an interface because the compiler would show only the name of an alias.
+ */
 export interface ToRead<Row, Key, Found> extends Reading<Row, Key, Found> {
   near: Impossible<'only commands find rows by place, in a table with a column t.place'>;
   insert: Impossible<'a query only reads: make it a command'>;
@@ -183,7 +213,10 @@ export interface ToRead<Row, Key, Found> extends Reading<Row, Key, Found> {
 }
 
 declare const WHY: unique symbol;
-/** A sentence in place of a type, where something can't be done: nothing is assignable to it, and it can't be called. */
+/**
+ * The type of something that you can't use here. The compiler's error shows the reason, `Because`. Nothing is
+ * assignable to it, and you can't call it.
+ */
 export interface Impossible<Because extends string> {
   readonly [WHY]: Because;
 }

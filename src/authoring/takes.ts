@@ -1,13 +1,13 @@
 // Calls with arguments: `takes({ gold: t.int }, (context, { gold }) => …)`.
 import type { Columns, ObjectOf, SaidOf } from '../wire/columns.ts';
 
-/** What a call may return: plain data. */
+/** The values that a call may return. They must be plain data, and never a promise. */
 export type Answer = void | null | boolean | number | string | (object & NoPromise);
 export interface NoPromise {
   readonly then?: "a call can't wait: every copy must come to the same result at once";
 }
 
-/** Any schema of zod, valibot, arktype and others. */
+/** A schema from any library that implements Standard Schema, such as zod, valibot or arktype. */
 export interface StandardSchema<Output = unknown> {
   readonly '~standard': {
     readonly version: 1;
@@ -16,42 +16,46 @@ export interface StandardSchema<Output = unknown> {
     readonly types?: { readonly input: unknown; readonly output: Output } | undefined;
   };
 }
-/** The arguments of a call: columns, or a schema of your own library. */
+/** The description of a call's arguments: either columns, or a schema from your own library. */
 export type Taken = Columns | StandardSchema;
 
-/** What the call gets. */
+/** The type of the arguments that the call's function receives. */
 export type ArgsOf<A> = A extends StandardSchema
   ? NonNullable<A['~standard']['types']>['output']
   : A extends Columns
     ? ObjectOf<A>
     : never;
-/** What a caller says: before defaults and transforms. */
+/** The type of the arguments that a caller passes, before defaults and transforms. */
 export type SaidArgs<A> = A extends StandardSchema
   ? NonNullable<A['~standard']['types']>['input']
   : A extends Columns
     ? SaidOf<A>
     : never;
 
-/** Of a player's gold and items, what a call needs at hand. */
+/** The player's gold and items that a call needs, in a world where several shards share the economy. */
 export interface Spending {
+  /** The amount of gold. */
   readonly gold?: number;
+  /** The IDs of the items. */
   readonly items?: readonly number[];
-  /** Less gold will do. */
+  /** Whether the call can run with less gold. It then gets all the gold that the player has. */
   readonly isAtMost?: boolean;
-  /** Of a call for operators or services: whose they are. */
+  /** The owner of the gold and items, if an operator or a service makes the call. */
   readonly player?: number;
 }
 
-/** A call that was given arguments. */
+/** A call that `takes()` has made. Pass it to `.commands()` or `.queries()`. */
 export interface Taking<Context, Args extends Taken, Result> {
   (context: Context, args?: ArgsOf<Args>): Result;
+  /** The description of the call's arguments. */
   readonly args: Args;
+  /** Returns the player's gold and items that the call needs. */
   readonly spends?: (args: ArgsOf<Args>) => Spending;
 }
 
 /**
- * A call with arguments: what it takes, and what it does. `spends` says what it needs of the player's gold and items,
- * for worlds where several shards share the economy.
+ * Defines a call with arguments. `args` describes them, and `run` gets them once they're checked. If several shards
+ * share the economy, `options.spends` returns the player's gold and items that the call needs.
  */
 export function takes<Context, Args extends Taken, Result extends Answer>(
   args: Args,

@@ -12,12 +12,14 @@ import { hearsOfPlayers } from './visits.ts';
 
 type Features = Readonly<Record<string, SomeFeature>>;
 
-/** The type says what the world offers its callers: see `wire/offer.ts`. */
-export interface World<F extends Features> extends ReadonlyArray<Feature>, Offering<{ readonly [Name in keyof F]: OfferedBy<F[Name]> }> {}
+/** The list of features that `world()` returns. Clients and tests take the types of their calls from it. */
+export interface World<F extends Features>
+  extends ReadonlyArray<Feature>, Offering<{ readonly [Name in keyof F]: OfferedBy<F[Name]> }> {}
 
 /**
- * Names the features of a world. A world file exports the result by default. Features of the older form, made by hand
- * or with `convergentFeature()` and `sagaFeature()`, follow them.
+ * Builds a world from features, and gives each feature its name. Make the result the default export of your world file.
+ * Pass features that write their own bytes, and those from `convergentFeature()` and `sagaFeature()`, as further
+ * arguments.
  */
 export function world<F extends Features>(features: F, ...others: readonly Feature[]): World<F> {
   const names = new Names(features);
@@ -26,21 +28,33 @@ export function world<F extends Features>(features: F, ...others: readonly Featu
   return [...(hears ? [visits as Feature] : []), ...all, ...others] as unknown as World<F>;
 }
 
-function featureOf(name: string, feature: SomeFeature, o: { readonly features: Features; readonly names: Names }): Feature {
+function featureOf(
+  name: string,
+  feature: SomeFeature,
+  o: { readonly features: Features; readonly names: Names },
+): Feature {
   const { '~plan': plan, guarantee } = feature;
   refuseNames(name, feature);
   if (guarantee === 'ephemeral') {
     throw new InvalidInputError(`"${name}" is ephemeral, but only positions are so far: make it regional`);
   }
-  if (hearsOfPlayers(plan) && guarantee !== 'linearizable') throw new InvalidInputError(`"${name}" is ${guarantee}: only a linearizable feature hears of players`);
+  if (hearsOfPlayers(plan) && guarantee !== 'linearizable')
+    throw new InvalidInputError(`"${name}" is ${guarantee}: only a linearizable feature hears of players`);
   const isMerging = guarantee === 'convergent' || guarantee === 'tunable';
   if (isMerging && Object.values(plan.callers).some((caller) => caller !== 'player')) {
-    throw new InvalidInputError(`"${name}" is ${guarantee}: operators and services call linearizable and regional features only`);
+    throw new InvalidInputError(
+      `"${name}" is ${guarantee}: operators and services call linearizable and regional features only`,
+    );
   }
   if (isMerging) return mergingFeature(name, guarantee, plan);
   const takersOf = (event: string): readonly string[] =>
-    Object.entries(o.features).flatMap(([taker, { '~plan': { taken } }]) =>
-      taken.some((each) => each.event === event && each.from?.parts === plan.parts) ? [taker] : [],
+    Object.entries(o.features).flatMap(
+      ([
+        taker,
+        {
+          '~plan': { taken },
+        },
+      ]) => (taken.some((each) => each.event === event && each.from?.parts === plan.parts) ? [taker] : []),
     );
   return loggedFeature({ name, plan, names: o.names, takersOf }) as Feature;
 }

@@ -36,7 +36,10 @@ let spare: Uint8Array = NO_BYTES;
 let spareBuffer: ArrayBufferLike = NO_BUFFER;
 let spareStart = 0;
 
-/** Writes numbers and texts as bytes. */
+/**
+ * Writes numbers, bytes and texts into a growing buffer. Fixed-size numbers are little-endian. `ByteReader` reads them
+ * back.
+ */
 export class ByteWriter {
   #bytes: Uint8Array = NO_BYTES;
   /** The buffer of `#bytes`. Asking the array for it is a call into the engine. */
@@ -45,35 +48,41 @@ export class ByteWriter {
   #start = 0;
   #end = 0;
 
+  /** Creates a writer with room for `sizeHint` bytes. It grows as needed. */
   constructor(sizeHint: number = 64) {
     if (sizeHint > 0) this.#moveOn(sizeHint);
   }
 
+  /** The number of bytes written so far. */
   get length(): number {
     return this.#end - this.#start;
   }
 
+  /** Writes an unsigned 8-bit integer. */
   u8(value: number): this {
     if (this.#end >= this.#bytes.length) this.#moveOn(1);
     this.#bytes[this.#end++] = value;
     return this;
   }
 
+  /** Writes an unsigned 16-bit integer. */
   u16(value: number): this {
     return this.u8(value).u8(value >>> 8);
   }
 
+  /** Writes an unsigned 32-bit integer. */
   u32(value: number): this {
     this.#reserve(4);
     this.#end += 4;
     return this.patchU32(this.length - 4, value);
   }
 
+  /** Writes a signed 32-bit integer. */
   i32(value: number): this {
     return this.u32(value);
   }
 
-  /** A non-negative safe integer in one to eight bytes (LEB128). */
+  /** Writes a non-negative safe integer in one to eight bytes (LEB128). */
   varint(value: number): this {
     if (this.#end + VARINT_BYTES_MAX > this.#bytes.length) this.#moveOn(VARINT_BYTES_MAX);
     const into = this.#bytes;
@@ -97,7 +106,7 @@ export class ByteWriter {
     return this;
   }
 
-  /** Bytes as they are, without a length. */
+  /** Writes bytes without their length. */
   raw(bytes: Uint8Array): this {
     const { length } = bytes;
     this.#reserve(length);
@@ -110,17 +119,17 @@ export class ByteWriter {
     return this;
   }
 
-  /** A varint length, then the bytes. */
+  /** Writes the length as a varint, then the bytes. */
   bytes(bytes: Uint8Array): this {
     return this.varint(bytes.length).raw(bytes);
   }
 
-  /** A varint length, then UTF-8. */
+  /** Writes the length in bytes as a varint, then the text as UTF-8. */
   text(text: string): this {
     return this.#shortAscii(text) ? this : this.bytes(encoder.encode(text));
   }
 
-  /** Overwrites four bytes written before, for lengths and checksums known only afterwards. */
+  /** Overwrites four bytes at `offset`. Use it for a length or a checksum that you only know afterwards. */
   patchU32(offset: number, value: number): this {
     const at = this.#start + offset;
     this.#bytes[at] = value;
@@ -131,8 +140,8 @@ export class ByteWriter {
   }
 
   /**
-   * Replaces the byte at `offset` by the varint length of all that follows it. The result equals that of `bytes`, and
-   * needs no second writer.
+   * Replaces the byte at `offset` with the varint length of everything after it. The result equals that of `bytes`,
+   * without a second writer.
    */
   patchLength(offset: number): this {
     const length = this.#end - this.#start - offset - 1;
@@ -150,12 +159,12 @@ export class ByteWriter {
     return this;
   }
 
-  /** What was written so far, without a copy: valid until the next write. */
+  /** Returns the bytes written so far, without copying them. The view is valid until the next write. */
   view(): Uint8Array {
     return new Uint8Array(this.#buffer, this.#start, this.#end - this.#start);
   }
 
-  /** Hands out what was written so far, which never changes; what is written next is another thing. */
+  /** Returns the bytes written so far, and empties the writer. Later writes don't change the returned bytes. */
   finish(): Uint8Array {
     const written = this.view();
     const left = this.#bytes.length - this.#end;
@@ -171,6 +180,7 @@ export class ByteWriter {
     return written;
   }
 
+  /** Discards the bytes written so far. */
   reset(): this {
     this.#end = this.#start;
     return this;
@@ -221,7 +231,7 @@ export class ByteWriter {
   }
 }
 
-/** Reads what `ByteWriter` wrote. Throws `InvalidInputError` for anything else. */
+/** Reads what a `ByteWriter` wrote. Its methods throw `InvalidInputError` if the bytes are invalid or end too early. */
 export class ByteReader {
   readonly #bytes: Uint8Array;
   #at: number;
@@ -233,34 +243,41 @@ export class ByteReader {
     this.#end = end;
   }
 
+  /** The position of the next byte to read. */
   get offset(): number {
     return this.#at;
   }
 
+  /** The number of unread bytes. */
   get remaining(): number {
     return this.#end - this.#at;
   }
 
+  /** Reads an unsigned 8-bit integer. */
   u8(): number {
     if (this.#at >= this.#end) throw this.#tooShort(1);
     return this.#bytes[this.#at++] ?? 0;
   }
 
+  /** Reads an unsigned 16-bit integer. */
   u16(): number {
     this.#need(2);
     return this.#next() | (this.#next() << 8);
   }
 
+  /** Reads an unsigned 32-bit integer. */
   u32(): number {
     return this.i32() >>> 0;
   }
 
+  /** Reads a signed 32-bit integer. */
   i32(): number {
     this.#need(4);
     const low = this.#next() | (this.#next() << 8);
     return low | (this.#next() << 16) | (this.#next() << 24);
   }
 
+  /** Reads a non-negative safe integer (LEB128). */
   varint(): number {
     const bytes = this.#bytes;
     // Four bytes stay a small integer, which takes no memory of its own.
@@ -290,6 +307,7 @@ export class ByteReader {
     throw new InvalidInputError('a varint is longer than eight bytes or beyond 2^53');
   }
 
+  /** Reads `length` bytes, and returns a copy. */
   raw(length: number): Uint8Array {
     this.#need(length);
     const copy = copyOf(this.#bytes, this.#at, this.#at + length);
@@ -297,11 +315,12 @@ export class ByteReader {
     return copy;
   }
 
+  /** Reads a varint length of at most `lengthMax`, then returns a copy of that many bytes. */
   bytes(lengthMax: number = this.remaining): Uint8Array {
     return this.raw(this.#length(lengthMax));
   }
 
-  /** Like `raw` without a copy: part of what is read, to be kept no longer than that should be. */
+  /** Works like `raw`, but returns a view instead of a copy. The view keeps the whole input in memory. */
   rawView(length: number): Uint8Array {
     this.#need(length);
     const view = new Uint8Array(this.#bytes.buffer, this.#bytes.byteOffset + this.#at, length);
@@ -309,11 +328,12 @@ export class ByteReader {
     return view;
   }
 
-  /** Like `bytes` without a copy. */
+  /** Works like `bytes`, but returns a view instead of a copy. */
   view(lengthMax: number = this.remaining): Uint8Array {
     return this.rawView(this.#length(lengthMax));
   }
 
+  /** Reads a varint length of at most `lengthMax` bytes, then a UTF-8 text. */
   text(lengthMax: number = this.remaining): string {
     const length = this.#length(lengthMax);
     if (length <= CUT_TEXT_MAX) this.#need(length);
@@ -326,7 +346,7 @@ export class ByteReader {
     }
   }
 
-  /** Throws unless everything was read: a message with a tail is not the message we know. */
+  /** Throws if any bytes are unread. Call it at the end of a message. */
   end(): void {
     if (this.#at !== this.#end) throw new InvalidInputError(`${this.remaining} bytes too many`);
   }

@@ -14,32 +14,39 @@ interface Change<Value> {
   readonly isAtEnd: boolean;
 }
 
-/** One moment of it. */
+/** The entries that a `CowMap` had when it was frozen. */
 export interface FrozenMap<Key, Value> extends Iterable<[Key, Value]> {
   readonly size: number;
 }
 
-/** A map that can be copied at no cost. */
+/**
+ * A copy-on-write map, for large states. It works like a `Map`, but `freeze` gives a snapshot that you can save while
+ * writes continue. Never change a value in place: set a new one.
+ */
 export class CowMap<Key, Value> {
   readonly #below: SegmentedMap<Key, Value> = new SegmentedMap();
   /** In the order in which new keys follow those below; `undefined` when nothing is frozen. */
   #above: Map<Key, Change<Value>> | undefined;
   #size = 0;
 
+  /** The number of entries. */
   get size(): number {
     return this.#size;
   }
 
+  /** Returns the value under a key, or `undefined`. */
   get(key: Key): Value | undefined {
     const change = this.#above?.get(key);
     return change === undefined ? this.#below.get(key) : change.value;
   }
 
+  /** Returns whether the map has this key. */
   has(key: Key): boolean {
     const change = this.#above?.get(key);
     return change === undefined ? this.#below.has(key) : !change.isRemoved;
   }
 
+  /** Sets the value under a key. */
   set(key: Key, value: Value): this {
     const above = this.#above;
     if (above === undefined) {
@@ -55,6 +62,7 @@ export class CowMap<Key, Value> {
     return this;
   }
 
+  /** Removes a key, and returns whether it existed. */
   delete(key: Key): boolean {
     const above = this.#above;
     if (!this.has(key)) return false;
@@ -65,6 +73,7 @@ export class CowMap<Key, Value> {
     return true;
   }
 
+  /** Iterates over the entries in insertion order. */
   *[Symbol.iterator](): Generator<[Key, Value]> {
     const above = this.#above;
     if (above === undefined) {
@@ -81,21 +90,22 @@ export class CowMap<Key, Value> {
     }
   }
 
+  /** Iterates over the values in insertion order. */
   *values(): Generator<Value> {
     for (const [, value] of this) yield value;
   }
 
-  /**
-   * The entries of this moment, however slowly they are read. One walk at a time: an earlier one that was
-   * not thawed must be thawed before.
-   */
+  /** Returns a snapshot of the entries that later writes don't change. It's valid until `thaw` or the next `freeze`. */
   freeze(): FrozenMap<Key, Value> {
     while (this.#above !== undefined) this.thaw(Number.MAX_SAFE_INTEGER);
     this.#above = new Map();
     return this.#below;
   }
 
-  /** Ends the walk and moves at most so many changes down; true when none is left. */
+  /**
+   * Ends the snapshot, and merges up to `changesMax` of the writes made since `freeze`. Returns `true` when none is
+   * left.
+   */
   thaw(changesMax: number): boolean {
     const above = this.#above;
     if (above === undefined) return true;

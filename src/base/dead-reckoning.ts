@@ -21,10 +21,11 @@ export const VELOCITY_MAX = 32_767;
  */
 export const PREDICTED_METRES_PER_SECOND_MAX = 15;
 
+/** A speed and a direction on the globe. */
 export interface Velocity {
-  /** Units of latitude per second. */
+  /** The change of latitude per second, in units of 1e-7 degree. */
   readonly north: number;
-  /** Units of longitude per second. */
+  /** The change of longitude per second, in units of 1e-7 degree. */
   readonly east: number;
 }
 

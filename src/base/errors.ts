@@ -5,15 +5,15 @@
 // A `bool` would hide four answers in two.
 
 /**
- * The contract that every call keeps.
+ * The result of a call: `done`, `rejected`, `unavailable` or `uncertain`.
  *
- * - `done` and `rejected` are decided and final. `order` is the place in the log of the group or region
- *   that decided them, so that anyone can check a history's claimed order. In a region's log, `epoch` is
- *   that of the primary which answered: the two together are the place of a state that has them.
- * - `unavailable` did not happen: the caller may ask again at will, best after `retryAfterMs`. A log-in that
- *   has to wait for others has a `place` in their line, 1 for the next. A `slip` keeps it at other gateways, too. `detail` says
- *   what can't be reached, where that is no node of the world.
- * - `uncertain` may have happened: ask again with the same command id, and the first answer comes.
+ * - `done` and `rejected` are final. `order` is the position in the log of the group or region that decided the call.
+ *   In a region, `epoch` is the epoch of the primary that answered. Together they identify a state that includes the
+ *   call.
+ * - `unavailable` means that the call didn't happen. You can retry it, best after `retryAfterMs`. If a log-in must
+ *   wait, `place` is its position in the queue, with 1 for the next. `slip` keeps that position at other gateways. If
+ *   an external service is unreachable, `detail` names it.
+ * - `uncertain` means that the call may have happened. Send it again with the same command ID to get the first answer.
  */
 export type Outcome<Value, Refusal extends string = string> =
   | { readonly kind: 'done'; readonly value: Value; readonly order?: number; readonly epoch?: number }
@@ -24,50 +24,60 @@ export type Outcome<Value, Refusal extends string = string> =
       readonly order?: number;
       readonly epoch?: number;
     }
-  | { readonly kind: 'unavailable'; readonly retryAfterMs: number; readonly place?: number; readonly slip?: string; readonly detail?: string }
+  | {
+      readonly kind: 'unavailable';
+      readonly retryAfterMs: number;
+      readonly place?: number;
+      readonly slip?: string;
+      readonly detail?: string;
+    }
   | { readonly kind: 'uncertain' };
 
-/** The two outcomes that a replicated state machine itself can decide. */
+/** The result of a rule: `done` with a value, or `rejected` with a reason. Unlike an `Outcome`, it's always final. */
 export type Decision<Value, Refusal extends string = string> =
   | { readonly kind: 'done'; readonly value: Value }
   | { readonly kind: 'rejected'; readonly reason: Refusal; readonly detail?: string };
 
-/** The result of a command or query that succeeded. */
+/** Returns the result of a command or query that succeeded. */
 export function done<Value>(value: Value): { readonly kind: 'done'; readonly value: Value } {
   return { kind: 'done', value };
 }
 
-/** The answer of a command or query that the rules refuse. */
+/** Returns the result of a command or query that the rules refuse. `detail` can explain the reason. */
 export function rejected<Refusal extends string>(
   reason: Refusal,
   detail?: string,
 ): { readonly kind: 'rejected'; readonly reason: Refusal; readonly detail?: string } {
-  return detail === undefined
-    ? { kind: 'rejected', reason }
-    : { kind: 'rejected', reason, detail };
+  return detail === undefined ? { kind: 'rejected', reason } : { kind: 'rejected', reason, detail };
 }
 
-/** Our own promise is broken: the process must end, restart and replay. Never for outside input. */
+/**
+ * Thrown when BlueMarble breaks one of its own invariants, and never for bad input. The process must restart and
+ * replay.
+ */
 export class InvariantError extends Error {
   override readonly name = 'InvariantError';
 }
 
-/** Stored bytes are not what was written: this copy stops until it is repaired from others. */
+/** Thrown when stored bytes are damaged. The affected copy stops until it's repaired from other copies. */
 export class CorruptionError extends Error {
   override readonly name = 'CorruptionError';
 }
 
-/** Stored bytes are whole, and of another program or world: they stay as they are, for who wrote them. */
+/** Thrown when stored bytes are intact, but belong to another program or world. They stay untouched. */
 export class ForeignDataError extends Error {
   override readonly name = 'ForeignDataError';
 }
 
-/** Bytes or values from outside are wrong. The text says what the sender must change. */
+/** Thrown when bytes or values from outside are invalid. The message says what the sender must change. */
 export class InvalidInputError extends Error {
   override readonly name = 'InvalidInputError';
 }
 
-/** Throws `InvariantError` unless `held`; the text names the promise that broke. */
+/**
+ * Asserts a condition that your own code guarantees. Throws `InvariantError` with the text `promise` if `held` is
+ * false. Never use it to check input.
+ */
 export function invariant(held: boolean, promise: string): asserts held {
   if (!held) throw new InvariantError(promise);
 }

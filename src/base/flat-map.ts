@@ -3,12 +3,14 @@
 // Games with a map of their own place things in metres. A map that is 100 km wide is true to 2 cm within sight.
 import { type LatLon, MM_PER_UNIT } from './earth.ts';
 
-/** So many metres east and north of the middle of a flat map. */
+/**
+ * Converts metres east and north of the centre of a flat map to `{ lat, lon }`. Use it if your game has its own map.
+ */
 export function flat(east: number, north: number): LatLon {
   return { lat: unitsOf(north), lon: unitsOf(east) };
 }
 
-/** Metres east and north of the middle. */
+/** Converts `{ lat, lon }` to metres east and north of the centre of a flat map. It's the inverse of `flat`. */
 export function metresOf({ lat, lon }: LatLon): { readonly east: number; readonly north: number } {
   return { east: (lon * MM_PER_UNIT) / 1_000, north: (lat * MM_PER_UNIT) / 1_000 };
 }

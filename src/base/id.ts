@@ -2,19 +2,19 @@
 //
 // All are safe non-negative integers. Zero is never issued, so a codec may use it for "none".
 
-/** The number of a node. */
+/** The number that identifies a node. `nodeId()` makes one. */
 export type NodeId = number & { readonly brand: 'NodeId' };
-/** The number of a player. */
+/** The number that identifies a player. `playerId()` makes one. */
 export type PlayerId = number & { readonly brand: 'PlayerId' };
 export type ItemId = number & { readonly brand: 'ItemId' };
 /** A log-in: the index of the log entry that opened it, hence unique in the whole world. */
 export type SessionId = number & { readonly brand: 'SessionId' };
 
-/** Takes a number for that of a node, without a check. */
+/** Casts a number to a `NodeId`. It doesn't check the number. */
 export function nodeId(value: number): NodeId {
   return value as NodeId;
 }
-/** Takes a number for that of a player, without a check. */
+/** Casts a number to a `PlayerId`. It doesn't check the number. */
 export function playerId(value: number): PlayerId {
   return value as PlayerId;
 }

@@ -5,18 +5,23 @@
 // for, at one per `everyMs`. Once that is in the past, it is as good as nothing.
 // Source: the generic cell rate algorithm, as virtual scheduling (ITU-T I.371, annex A).
 
-/** How often a player may make a call. */
+/** A rate limit: how often a player may make a call. */
 export interface Pace {
+  /** The sustained rate: one call in this many milliseconds. */
   readonly everyMs: number;
+  /** How many calls may be made at once after a pause. */
   readonly burst: number;
 }
 
-/** How long it is too early to do it once more; 0 when it may be done now. */
+/**
+ * Returns how many milliseconds a caller must still wait under a rate limit, or 0 if the call is allowed now.
+ * `paidAtMs` is the last result of `paidAfter` for this caller, or 0 at first.
+ */
 export function earlyMs({ everyMs, burst }: Pace, paidAtMs: number, nowMs: number): number {
   return Math.max(0, paidAtMs - everyMs * (burst - 1) - nowMs);
 }
 
-/** The new `paidAtMs` of who does it once more now. */
+/** Counts one call against a rate limit. Returns the caller's new `paidAtMs`, which you store and pass to `earlyMs`. */
 export function paidAfter({ everyMs }: Pace, paidAtMs: number, nowMs: number): number {
   return Math.max(paidAtMs, nowMs) + everyMs;
 }

@@ -5,9 +5,11 @@
 // Source: Raft, sections 3.4, 3.6 and 4.3 of Ongaro's thesis.
 import type { NodeId } from './id.ts';
 
-/** Who votes. `outgoing` is the old set while a change is under way, else empty. */
+/** The members of a group that vote. */
 export interface Voters {
+  /** The current voters. During a change of members, these are the new ones. */
   readonly incoming: readonly NodeId[];
+  /** The former voters during a change of members. Otherwise the list is empty. */
   readonly outgoing: readonly NodeId[];
 }
 

@@ -3,7 +3,7 @@
 // Election timeouts, the simulator and the crowd draw from it. Not for secrets: those come from the
 // `Entropy` port. The generator is sfc32 (Doty-Humphrey, PractRand), seeded by a 32-bit string hash.
 
-/** Random numbers from a seed: the same on every machine. */
+/** A seeded random number generator that gives the same numbers on every machine. Don't use it for secrets. */
 export class Random {
   #a: number;
   #b: number;
@@ -19,11 +19,12 @@ export class Random {
     for (let i = 0; i < 12; i++) this.uint32();
   }
 
-  /** A stream of its own, which depends on this one's seed and on `name`, not on what was drawn. */
+  /** Returns an independent generator. It depends on this one's seed and on `name`, but not on earlier draws. */
   split(name: string): Random {
     return new Random(`${this.#seed}/${name}`);
   }
 
+  /** Returns an integer from 0 to 2^32 - 1. */
   uint32(): number {
     const sum = (this.#a + this.#b + this.#counter) | 0;
     this.#counter = (this.#counter + 1) | 0;
@@ -33,16 +34,17 @@ export class Random {
     return sum >>> 0;
   }
 
-  /** An integer from `min` to `max`, both included. */
+  /** Returns an integer from `min` to `max`, both included. */
   integer(min: number, max: number): number {
     return min + (this.uint32() % (max - min + 1));
   }
 
-  /** True in `numerator` of `denominator` draws. */
+  /** Returns `true` with a probability of `numerator / denominator`. */
   chance(numerator: number, denominator: number): boolean {
     return this.uint32() % denominator < numerator;
   }
 
+  /** Returns a random element, or `undefined` if the list is empty. */
   pick<Item>(items: readonly Item[]): Item | undefined {
     return items.length === 0 ? undefined : items[this.uint32() % items.length];
   }

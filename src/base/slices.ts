@@ -11,15 +11,14 @@ const SLICE_BYTES: number = 32 * 1024;
 const CHANGES_PER_SLICE = 2_000;
 
 /**
- * A snapshot in the making. Each `next` works for a few milliseconds at most; the last one returns the
- * bytes in parts, which are those of the moment of the first `next`, whatever is applied in between.
- * One at a time; it must be brought to its end.
+ * A generator that saves a large state in steps of a few milliseconds. Its last step returns the bytes in parts. They
+ * show the state at the first step, even if it changes in between. Run only one at a time, and always to its end.
  */
 export type Slices = Generator<undefined, readonly Uint8Array[]>;
 
 /**
- * Something large that is being read. Each `next` works for a few milliseconds at most; the last one
- * returns it. To stop, just call it no more.
+ * A generator that loads a large value in steps of a few milliseconds. Its last step returns the value. To cancel, stop
+ * calling `next`.
  */
 export type Loading<Loaded> = Generator<undefined, Loaded>;
 
@@ -30,7 +29,10 @@ export function atOnce<Result>(work: Generator<undefined, Result>): Result {
   return step.value;
 }
 
-/** What `writer` holds, then each item, which must still be as it was at the first `next`. */
+/**
+ * Appends each item to `writer` with `write`, and yields about every 32 KiB. Returns all of the writer's bytes. The
+ * items must not change after the first step.
+ */
 export function* savedInSlices<Item>(
   writer: ByteWriter,
   items: Iterable<Item>,
@@ -47,7 +49,10 @@ export function* savedInSlices<Item>(
   return parts;
 }
 
-/** What `writer` holds, a count, then each entry. The values are never changed, only set anew. */
+/**
+ * Appends a `CowMap`'s size and entries to `writer`, in slices. The map may change meanwhile, as long as you don't
+ * change values in place.
+ */
 export function* savedMap<Key, Value>(
   writer: ByteWriter,
   map: CowMap<Key, Value>,
@@ -71,12 +76,11 @@ export function* savedTogether(works: readonly Slices[]): Slices {
   return parts;
 }
 
-/** Calls `load` so often, each time for what comes next. */
-export function* loadedInSlices(
-  reader: ByteReader,
-  count: number,
-  load: () => void,
-): Loading<undefined> {
+/**
+ * Calls `load` `count` times to read one item each, and yields about every 32 KiB. Use it with `yield*` in a feature's
+ * `load`.
+ */
+export function* loadedInSlices(reader: ByteReader, count: number, load: () => void): Loading<undefined> {
   let sliceEnd = reader.offset + SLICE_BYTES;
   for (let i = 0; i < count; i++) {
     load();
@@ -86,7 +90,7 @@ export function* loadedInSlices(
   }
 }
 
-/** The first so many, though more may be added behind them meanwhile. */
+/** Yields the first `count` items, even if more are appended meanwhile. */
 export function* firstOf<Item>(items: Iterable<Item>, count: number): Generator<Item> {
   let left = count;
   if (left === 0) return;

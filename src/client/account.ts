@@ -8,31 +8,40 @@ import type { Pending } from './world-calls.ts';
 import type { Outcome } from '../base/errors.ts';
 import type { LoggedIn, LogIn, OwnProofs, Ticket } from '../wire/calls.ts';
 
-/** What a service gave the game. `nonce`: the text whose SHA-256 the token has. */
+/**
+ * A ticket or ID token that a log-in service gave your game. If the token contains a hashed nonce, pass the original
+ * text as `nonce`.
+ */
 export type ShownTicket = string | { readonly ticket: string; readonly nonce?: string };
 type ServiceIn<World> = World extends { readonly logIns: infer Services } ? keyof Services & string : string;
-/** One ticket, by the name of its service in `logIns` of the world file: `{ steam: ticket }`. */
+/** One ticket under the name of its service in the world file's `logIns`, such as `{ steam: ticket }`. */
 export type ByService<World> = { readonly [Name in ServiceIn<World>]?: ShownTicket };
 
-/** `taken`: another player has this identity. */
-export type LinkRefusal = 'unknown-service' | 'ticket-refused' | 'taken' | 'too-many-identities' | 'name-taken' | 'wrong-credentials';
+/** The reasons for which `account.link` is rejected. `taken` means that another player has this identity. */
+export type LinkRefusal =
+  | 'unknown-service'
+  | 'ticket-refused'
+  | 'taken'
+  | 'too-many-identities'
+  | 'name-taken'
+  | 'wrong-credentials';
 
-/** How the player logs in. */
+/** The type of `me.account`. It manages the ways in which the player logs in. */
 export interface Account<World> {
-  /** Whether nothing but this device knows the player. Guests can't give gold or items away. */
+  /** Whether the player is a guest, who can log in only with a device's key. Guests can't give gold or items away. */
   readonly isGuest: boolean;
   /**
-   * The same player from any device from now on: by a name and password, or by a ticket of another service. `taken`: another player
-   * has this identity. Enter by it to play as them; nothing is merged.
+   * Adds a name and password, or a ticket from another service, so that the player can log in from any device. `taken`
+   * means that another player has this identity. Enter with it to play as them. Accounts are never merged.
    */
   link(by: LogIn | ByService<World>): Pending<null, LinkRefusal>;
-  /** `issuer`: as `proofs` has it. The last way to log in stays. */
+  /** Removes a linked service, named by its `issuer` in `proofs`. The player's last way to log in can't be removed. */
   unlink(identity: { readonly issuer: string }): Pending<null, 'not-linked' | 'last-proof'>;
-  /** Signs all other devices out. */
+  /** Changes the password, and signs all other devices out. */
   changePassword(change: { readonly old: string; readonly password: string }): Pending<null, 'wrong-credentials'>;
-  /** The player's log-in name, services and devices. */
+  /** Returns the player's log-in name, linked services and devices. */
   proofs(): Pending<OwnProofs, never>;
-  /** Signs one device out, by its number in `proofs`. */
+  /** Signs one device out, named by its number in `proofs`. */
   endDevice(device: { readonly number: number }): Pending<null, 'no-such-device'>;
 }
 
@@ -63,7 +72,9 @@ export function askAccount(own: Own, call: string, given: unknown): Promise<Outc
   const { client, keys } = own;
   switch (call) {
     case 'account.link':
-      return isLogIn(given) ? changePassword(own, { old: null, ...given }) : link(client, ticketIn(given as ByService<unknown>));
+      return isLogIn(given)
+        ? changePassword(own, { old: null, ...given })
+        : link(client, ticketIn(given as ByService<unknown>));
     case 'account.changePassword':
       return changePassword(own, { name: null, ...(given as { readonly old: string; readonly password: string }) });
     case 'account.proofs':
@@ -83,7 +94,10 @@ async function link(client: Client, ticket: Ticket): Promise<Outcome<unknown>> {
   return { ...outcome, value: null };
 }
 
-async function changePassword({ client, keys }: Own, change: { readonly old: string | null; readonly name: string | null; readonly password: string }): Promise<Outcome<unknown>> {
+async function changePassword(
+  { client, keys }: Own,
+  change: { readonly old: string | null; readonly name: string | null; readonly password: string },
+): Promise<Outcome<unknown>> {
   const device = keys.idFor(client.player) === undefined ? null : keys.make();
   const outcome = await client.askAccount('account.changePassword', { ...change, device });
   if (outcome.kind !== 'done') return outcome;

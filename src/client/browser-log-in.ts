@@ -5,18 +5,20 @@ import { gatewayAddress } from './world-addresses.ts';
 import { toBase64Url } from '../base/base64url.ts';
 import { LOG_IN_PATH } from '../wire/log-ins.ts';
 
-/** The page to open, and what only this game knows of the log-in. */
+/** A log-in that `browserLogIn` has started: the page to open, and a secret that only this game knows. */
 export interface BrowserLogIn {
+  /** The address to open in a browser. */
   readonly address: string;
-  /** Keep it until the browser is back, and enter with it. */
+  /** The secret. Keep it until the browser returns, and pass it to `enter`. */
   readonly nonce: string;
 }
 
 /**
- * Begins a log-in by a service of the world's `logIns`, such as `google`. Open `address` in a browser. It comes back to `to` with a
- * `ticket` in the address, or an `error`: then `enter({ google: { ticket, nonce } })`.
+ * Starts a log-in through a browser, with a service from the world's `logIns`, such as `google`. Open the returned
+ * `address` in a browser. The browser returns to `to` with a `ticket` or an `error` in its address. Then call
+ * `enter({ google: { ticket, nonce } })`.
  *
- * `to`: a page of the game that `returnTo` names in the world file, or a server of the game's own on the player's machine.
+ * `to` is a page that `returnTo` lists in the world file, or the game's own server on the player's machine.
  */
 export async function browserLogIn(gateway: string, service: string, to: string): Promise<BrowserLogIn> {
   const nonce = toBase64Url(crypto.getRandomValues(new Uint8Array(32)));

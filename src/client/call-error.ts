@@ -4,27 +4,27 @@
 // if they must. For frequent calls, `facing.ts` makes it only when the call fails.
 import { type Outcome, stackFrom } from '../base/errors.ts';
 
-/** A call that is not done. */
+/** The error that `orThrow()` and `enter()` throw when a call doesn't end as `done`. `reason` says why. */
 export class CallError extends Error {
   override readonly name = 'CallError';
-  /** `feature.call`. */
+  /** The name of the call, as `feature.call`. */
   readonly call: string;
-  /** The call's own refusal; or `unavailable`, `uncertain` or a reason of the gateway such as `bad-arguments`. */
+  /** The call's own refusal, a gateway's refusal such as `bad-arguments`, `unavailable` or `uncertain`. */
   readonly reason: string = 'uncertain';
 
-  /** The stack begins at the line that called `caller`. */
+  /** Creates an error whose stack trace starts at the line that called `caller`. */
   constructor(call: string, caller: (...given: never[]) => unknown) {
     super();
     this.call = call;
     stackFrom(this, caller);
   }
 
-  /** Tells what happened: an error has no more than one cause. */
+  /** Sets the reason and the message, and returns this error. */
   because(reason: string, sentence: string): this {
     return Object.assign(this, { reason, message: sentence });
   }
 
-  /** Tells it of an outcome that is not `done`. */
+  /** Sets the reason and the message from an outcome that isn't `done`, and returns this error. */
   becauseOf(outcome: Exclude<Outcome<unknown>, { readonly kind: 'done' }>): this {
     const { call } = this;
     switch (outcome.kind) {

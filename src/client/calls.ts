@@ -57,15 +57,18 @@ export interface Request {
   readonly options?: CallOptions;
 }
 
-/** What a regional call may say besides its arguments; other calls are refused for it. */
+/** The options of a regional or tunable call. Other calls are refused if they set one. */
 export interface CallOptions {
-  /** By default where the player stands, else the region of the gateway that he is connected to. */
+  /** The region that runs the call. The default is the player's region, or else the region of the player's gateway. */
   readonly region?: string | undefined;
-  /** Of a command: on whose disks it must be; by default as its feature declares. */
+  /**
+   * How many copies must store a command, or answer a tunable query. The default is the level that the feature
+   * declares.
+   */
   readonly ack?: AckLevel | undefined;
   /**
-   * Of a query: so old it may be at most, or what it must have seen, by `epoch` and `order` of an outcome
-   * of that region, anybody's; never older than what the player has seen and done over this link.
+   * How fresh the answer to a regional query must be. It's never older than what the player has seen and done on this
+   * connection.
    */
   readonly bound?: StatedBound | undefined;
 }

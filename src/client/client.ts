@@ -21,27 +21,32 @@ import type { Infer } from '../wire/schema.ts';
 const LAT_MAX = 900_000_000;
 const LON_MAX = 1_800_000_000;
 
-/** Accounts and positions have methods of their own. */
+/**
+ * The names of the stock calls that `client.call` accepts. Calls about accounts and positions have their own methods.
+ */
 export type PlayCall = Exclude<CallName, `account.${string}` | `position.${string}`>;
 /** The type of a stock call's arguments. */
 export type ArgsOf<Name extends CallName> = Unsurveyed<Infer<StockCalls[Name]['args']>>;
 /** The type of a stock call's result. */
 export type ValueOf<Name extends CallName> = Infer<StockCalls[Name]['value']>;
 
-/** How long a log-in may wait, and who reports the wait. */
+/** The options of a log-in, for times when many players log in at once. */
 export interface LogInOptions {
   /**
-   * Where many log in at once they are let in one after the other. With this, the log-in waits for its turn and hears its
-   * place: 1 for the next. It gives up when it gets no place within 30 s, or hears nothing of it for five minutes. Without
-   * `inLine` it ends as `unavailable` after some seconds; the place in that outcome is kept for five minutes.
+   * Makes the log-in wait in the queue, and receives its position, with 1 for the next. The log-in gives up if it gets
+   * no position within 30 s, or no update for five minutes. Without `inLine`, it ends as `unavailable` after a few
+   * seconds. The position in that outcome stays reserved for five minutes.
    */
   readonly inLine?: InLine;
 }
 
-/** Takes a listener off again. */
+/** A function that removes a listener. */
 export type Stop = () => void;
 
-/** A player's connection to the world. */
+/**
+ * One player's connection to the world, with calls that are named by strings. It reconnects and retries by itself.
+ * `connect({ urls })` returns one.
+ */
 export class Client {
   readonly #connection: Connection;
   readonly #calls: KnownCalls;
@@ -61,56 +66,63 @@ export class Client {
     this.#calls = calls;
   }
 
+  /** The state of the connection. Calls are sent while it's `ready`. */
   get state(): ClientState {
     return this.#connection.session.state;
   }
 
-  /** Who is logged in; 0 for nobody. */
+  /** The number of the logged-in player, or 0 if nobody is logged in. */
   get player(): number {
     return this.#connection.session.player;
   }
 
-  /** Whether nothing but a device proves who is logged in. */
+  /** Whether the player is a guest, who can log in only with a device's key. */
   get isGuest(): boolean {
     return this.#connection.session.isGuest;
   }
 
-  /** False while no gateway can be reached. */
+  /** Whether a gateway is reachable. */
   get isReached(): boolean {
     return this.#connection.session.isReached;
   }
 
-  /** While many others log in, too: the place in their line, 1 for the next. */
+  /** The player's position in the log-in queue, with 1 for the next. It's `undefined` if the player isn't waiting. */
   get place(): number | undefined {
     return this.#connection.session.place;
   }
 
-  /** To resume by `connect` later, as of now; `undefined` while nobody is logged in. Keep it secret. */
+  /** The current session, which `connect` can resume later. It's `undefined` if nobody is logged in. Keep it secret. */
   get session(): StoredSession | undefined {
     return this.#connection.session.stored;
   }
 
-  /** The other players in sight, where they are by now as far as can be predicted. */
+  /** The other players in sight at their predicted positions, by player number. */
   get others(): ReadonlyMap<number, Seen> {
     return this.#connection.others;
   }
 
-  /** The things in sight, such as herbs on the ground: rows that the world shows, by numbers of this client. */
+  /** The things in sight, such as herbs on the ground. The keys are numbers that this client assigns. */
   get things(): ReadonlyMap<number, SeenThing> {
     return this.#connection.things;
   }
 
-  /** Makes an account and logs in. Whoever was logged in here before is logged out first. */
+  /** Creates an account and logs in. A player who is already logged in on this client is logged out first. */
   register(who: LogIn, options: LogInOptions = {}): Promise<Outcome<LoggedIn>> {
     return this.prove(byRegistering(who), options);
   }
 
-  /** Whoever was logged in here before is logged out first, and what he had open is settled. */
+  /**
+   * Logs in with a name and a password. A player who is already logged in on this client is logged out first, and their
+   * pending calls end.
+   */
   logIn(who: LogIn, options: LogInOptions = {}): Promise<Outcome<LoggedIn>> {
     return this.prove(byPassword(who), options);
   }
 
-  /** Logs in by whatever proves the player. Whoever was logged in here before is logged out first. */
+  /**
+   * Logs in with any proof, such as a device's key or a ticket. A player who is already logged in on this client is
+   * logged out first.
+   */
   prove(proof: Proof, { inLine }: LogInOptions = {}): Promise<Outcome<LoggedIn>> {
     return this.#ask<LoggedIn>((settle) => this.#connection.logIn(proof, settle, inLine));
   }
@@ -120,14 +132,17 @@ export class Client {
     return this.#ask<unknown>((settle) => this.#connection.askAccount(call, args, settle));
   }
 
-  /** Goes on as this session. `again` says what logs in once that is over. */
+  /**
+   * Switches to the new session that an account call returned. `again` returns the proof for logging in after it
+   * expires.
+   */
   renew(loggedIn: unknown, again: Renewed = (former) => former): void {
     this.#connection.renew(loggedIn, again);
   }
 
   /**
-   * Calls made one after the other are sent in that order, but several that are under way together
-   * may be decided in any: await one where the next depends on it. `options` are for regional calls.
+   * Makes a call of a stock feature. Calls are sent in order, but concurrent calls may be decided in any order. So
+   * await a call if the next one depends on it. `options` apply to regional and tunable calls.
    */
   call<Name extends PlayCall>(
     name: Name,
@@ -138,35 +153,36 @@ export class Client {
   }
 
   /**
-   * As `call`, for one that has no type here: of the `calls` that `connect` was given, or the stock world's.
-   * `args` and the value are JSON, held to the call's schemas by the world. Any other name is rejected as
-   * `unknown-call`, and nothing is sent.
+   * Makes a call without types: a stock call, or one of the `calls` that you passed to `connect`. `args` and the result
+   * are JSON, and the world checks them against the call's schemas. Any other name is rejected as `unknown-call`, and
+   * nothing is sent.
    */
   ask(name: string, args: unknown = null, options: CallOptions = NO_OPTIONS): Promise<Outcome<unknown>> {
     return this.#call<unknown>(name, args, options);
   }
 
   /**
-   * Appears there, in whatever region that is; from then on walking over edges and entering again after a
-   * break go by themselves.
+   * Puts the player into the world at this place. The client then crosses region borders by itself, and enters again
+   * after a reconnect.
    */
   enter({ lat, lon }: Place): Promise<Outcome<Entered>> {
     return this.#ask<Entered>((settle) => this.#connection.enter({ lat, lon }, settle));
   }
 
+  /** Takes the player out of the world. The player stays logged in. */
   leave(): Promise<Outcome<null>> {
     return this.#ask<null>((settle) => this.#connection.leave(settle));
   }
 
-  /** What players are called and where they are, at most 100 of them: of the moment, and a little old at times. */
+  /** Returns the names and regions of up to 100 players. The answer may be a few seconds old. */
   whereabouts(players: readonly number[]): Promise<Outcome<readonly Whereabouts[]>> {
     return this.#ask<readonly Whereabouts[]>((settle) => this.#connection.whereabouts(players, settle));
   }
 
   /**
-   * Goes there with the next tick; a newer place replaces one that was not sent. Ignored unless the
-   * player has entered. A region that does not take it says so by a `correction`. Throws
-   * `InvalidInputError` for what is no place: a gateway would close the link for it.
+   * Moves the player with the next tick. A newer place replaces one that wasn't sent yet. It does nothing until the
+   * player has entered. If the region refuses the move, `onMotion` gets a `correction`. Throws `InvalidInputError` for
+   * an invalid place.
    */
   moveTo({ lat, lon }: Place): void {
     if (!isWithin(lat, LAT_MAX) || !isWithin(lon, LON_MAX)) {
@@ -175,33 +191,38 @@ export class Client {
     this.#connection.moveTo({ lat, lon });
   }
 
-  /** Listens to one kind of push. A push is told at most once, and never to who was away. */
+  /** Listens to the pushes with this name. A push arrives at most once, and an offline player misses it. */
   on(push: string, listener: (value: unknown) => void): Stop {
     const listeners = this.#pushListeners.get(push) ?? new Set();
     this.#pushListeners.set(push, listeners);
     return listen(listeners, listener);
   }
 
-  /** What a promotion cost this session of what it was told was done at `one`. */
+  /** Listens for commands of this session that were acknowledged with `one` and then lost in a failover. */
   onRegionLost(listener: (lost: RegionLost) => void): Stop {
     return this.on(REGION_LOST_PUSH, (value) => listener(knownFields(regionLost, value, REGION_LOST_PUSH)));
   }
 
+  /** Listens for changes of `state`. */
   onState(listener: (state: ClientState) => void): Stop {
     return listen(this.#stateListeners, listener);
   }
 
+  /** Listens for ticks and corrections, and for the player entering a region or dropping out of the world. */
   onMotion(listener: (motion: Motion) => void): Stop {
     return listen(this.#motionListeners, listener);
   }
 
-  /** Hears of each thing that comes into sight, changes, or goes. */
+  /** Listens for things that come into sight, change or disappear. */
   onThing(listener: (change: ThingChange) => void): Stop {
     this.#connection.wantThings();
     return listen(this.#thingListeners, listener);
   }
 
-  /** For ever. Open calls settle: those that were sent as `uncertain`, others as `unavailable`. */
+  /**
+   * Closes the client permanently. Commands that were already sent end as `uncertain`, and other pending calls as
+   * `unavailable`.
+   */
   close(): void {
     this.#connection.close();
   }

@@ -32,7 +32,14 @@ const MOTION_BUFFERED_BYTES_MAX = 16_384;
 
 export type { Socket, SocketConstructor };
 
-/** What the motion lane says; `entered` and `out` also tell of other regions, and of entering again. */
+/**
+ * An event about the player's movement.
+ *
+ * - `tick`: the region sent the positions of players in sight.
+ * - `correction`: the region refused a move, and put the player back.
+ * - `entered`: the player entered a region, crossed a border, or entered again after a reconnect.
+ * - `out`: the player couldn't enter again after a reconnect.
+ */
 export type Motion =
   | ServerMotion
   | { readonly kind: 'entered'; readonly entered: Entered }
@@ -46,7 +53,7 @@ export interface Listeners {
 }
 
 type Settle = (outcome: Outcome<unknown>) => void;
-/** Hears the place that a log-in has in the line. */
+/** Receives a log-in's position in the queue, with 1 for the next. */
 export type InLine = (place: number) => void;
 
 export class Connection {

@@ -5,7 +5,9 @@ import { InvalidInputError } from '../base/errors.ts';
 
 /** Where a game remembers its player on this device, such as `localStorage`. */
 export interface DeviceStore {
+  /** Returns the text that is stored under this name, or `null`. */
   getItem(name: string): string | null;
+  /** Stores a text under this name. Anybody who reads the text can play as the player. */
   setItem(name: string, text: string): void;
 }
 
@@ -50,7 +52,10 @@ function browserStore(): DeviceStore | undefined {
 /** One file for one player. */
 function fileStore(path: string): DeviceStore {
   const files = (globalThis as Surroundings).process?.getBuiltinModule?.('fs');
-  if (files === undefined) throw new InvalidInputError(`there are no files here, so "${path}" can't remember the player: hand in a store such as localStorage`);
+  if (files === undefined)
+    throw new InvalidInputError(
+      `there are no files here, so "${path}" can't remember the player: hand in a store such as localStorage`,
+    );
   return {
     getItem: () => (files.existsSync(path) ? files.readFileSync(path, 'utf8') : null),
     setItem(_name, text) {

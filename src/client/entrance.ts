@@ -16,15 +16,22 @@ import type { Outcome } from '../base/errors.ts';
 import type { LoggedIn, LogIn } from '../wire/calls.ts';
 
 /**
- * - `wrong-credentials`: there is such a player, with another password.
- * - `bad-arguments`: the name or the password has a form that no account can have; `detail` says which.
+ * The reasons for which `enter` or `resume` is rejected.
+ *
+ * - `wrong-credentials`: this name exists, but has another password.
+ * - `bad-arguments`: the name or the password has an invalid form. `detail` says which.
+ * - `world-full`: the world has no room for another player.
  * - `signed-out`: the player, staff, or a second copy of the key has signed this device out. Show your log-in form.
- * - `unknown-device`: the world has lost or removed this device. For both, `detail` names a guest, as in `guest 12`.
- *   The device keeps a guest until you pass `replaceLostGuest`.
- * - `other-key`: another window of the game logs in at the same time. Try again in a minute.
- * - `unknown-service`, `ticket-refused`, `wrong-code`: only of an entry by these.
- * - `identity-banned`: this account of another service belonged to a player who is still banned.
- * - `session-over`: only of `resume`. Enter again.
+ * - `unknown-device`: the world has lost or removed this device. With this reason and with `signed-out`, `detail` names
+ *   a guest, as in `guest 12`. The device keeps that guest until you pass `replaceLostGuest`.
+ * - `other-key`: another window of the game is logging in at the same time. Try again in a minute.
+ * - `unknown-service`: the world file's `logIns` has no such service.
+ * - `ticket-refused`: the service doesn't accept the ticket.
+ * - `identity-banned`: this account at another service belonged to a player who is still banned.
+ * - `wrong-code`: the code is mistyped, already used, or older than an hour.
+ * - `name-taken`: another player has this name.
+ * - `name-missing`: a guest who enters with a code must choose a name.
+ * - `session-over`: the session that you passed to `resume` has ended. Enter again.
  */
 export type EnterRefusal =
   | 'wrong-credentials'
@@ -43,23 +50,29 @@ export type EnterRefusal =
 
 const GUEST = 'guest ';
 
-/** Where a player enters the world. */
+/** The options of `enter`. */
 export interface EnterOptions {
-  /** Hears the place in the line while many log in at once; without it `enter` gives up after some seconds. */
+  /**
+   * Makes `enter` wait in the log-in queue, and receives its position. Without it, `enter` gives up after a few
+   * seconds.
+   */
   readonly inLine?: InLine;
   /**
-   * Remembers the player on this device: `enter()` is all that it takes the next time. The device keeps the key of
-   * a guest, and returns to that guest once this player is signed out.
+   * Remembers the player on this device, so that `enter()` needs no arguments next time. The device keeps a guest's
+   * key, and returns to that guest once this player is signed out.
    */
   readonly remember?: boolean;
-  /** Makes a new guest if the world refuses the one whom this device remembers. Ask the player first. */
+  /** Creates a new guest if the world refuses the guest that this device remembers. Ask the player first. */
   readonly replaceLostGuest?: boolean;
 }
 
-/** A code that support has given the player, with their new password. A guest chooses a `name`, too. */
+/** The arguments for entering with a reset code that support has given the player. */
 export interface ByCode {
+  /** The code. It works once, and for one hour. */
   readonly code: string;
+  /** The player's new password. */
   readonly password: string;
+  /** The player's new log-in name. Only a guest needs one. */
   readonly name?: string;
 }
 
@@ -70,13 +83,19 @@ export interface FreshClient {
 }
 export type MakeClient = (stored?: StoredSession) => FreshClient;
 
-/** An entry under way: await it for the player. It throws a `CallError` for a player who can't enter. */
+/**
+ * The promise that `enter` and `resume` return. It resolves to the player, or rejects with a `CallError` if the player
+ * can't enter.
+ */
 export interface Entering<World> extends Promise<Player<World>> {
-  /** For a log-in form: the player, or why they can't enter, as an outcome. */
+  /** Returns an outcome instead of throwing: the player, or the reason for the refusal. Use it for a log-in form. */
   outcome(): Promise<Outcome<Player<World>, EnterRefusal>>;
 }
 
-/** The way into one world, for as many players as a program has. Each has a link of their own. */
+/**
+ * Logs players into one world. `connect` returns it. A program can enter with many players, and each gets their own
+ * connection.
+ */
 export class Entrance<World> {
   readonly #urls: readonly string[];
   readonly #make: MakeClient;
@@ -88,13 +107,13 @@ export class Entrance<World> {
     this.#store = store;
   }
 
-  /** Enters as the player whom this device remembers; as a new guest if there is none. */
+  /** Enters as the player that this device remembers, or as a new guest if there is none. */
   enter(options?: EnterOptions): Entering<World>;
-  /** Logs in by name and password. If nobody has that name, makes the account first. */
+  /** Logs in with a name and a password. If nobody has that name, it creates the account first. */
   enter(who: LogIn, options?: EnterOptions): Entering<World>;
-  /** Enters by a code of support, which sets a new password. */
+  /** Enters with a reset code from support, and sets a new password. */
   enter(by: ByCode, options?: EnterOptions): Entering<World>;
-  /** Enters by a ticket of another service: `enter({ steam: ticket })`. A new identity makes a new player. */
+  /** Enters with a ticket from another service: `enter({ steam: ticket })`. A new identity creates a new player. */
   enter(by: ByService<World>, options?: EnterOptions): Entering<World>;
   enter(by: EnterOptions | LogIn | ByCode | ByService<World> = {}, options: EnterOptions = {}): Entering<World> {
     const error = new CallError('enter', this.enter);
@@ -111,7 +130,7 @@ export class Entrance<World> {
     );
   }
 
-  /** Goes on with what `session.stored` gave, without a password. */
+  /** Resumes the session that `session.stored` returned, without a password. */
   resume(stored: StoredSession): Entering<World> {
     return this.#entering(
       { ...this.#make(stored), keys: new DeviceKeys(this.#store(), this.#urls) },

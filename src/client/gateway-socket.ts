@@ -16,7 +16,10 @@ const NO_FRAMES: readonly unknown[] = [];
 /** Its `then` queues a microtask. In Node.js, `queueMicrotask` also makes an async resource each time. */
 const RESOLVED: Promise<void> = Promise.resolve();
 
-/** The part of the standard WebSocket that is used: a browser's, Node's, or that of `ws`. */
+/**
+ * The part of the standard WebSocket interface that the client uses. The WebSockets of browsers, Node.js and `ws` all
+ * fit.
+ */
 export interface Socket {
   binaryType: string;
   readonly bufferedAmount: number;
@@ -26,7 +29,7 @@ export interface Socket {
   addEventListener(type: 'close', listener: (event: { readonly code: number }) => void): void;
   addEventListener(type: 'message', listener: (event: { readonly data: unknown }) => void): void;
 }
-/** A `WebSocket` class, for places that have none built in. */
+/** A `WebSocket` class. Pass one to `connect` if your runtime has no global `WebSocket`. */
 export type SocketConstructor = new (url: string) => Socket;
 
 export interface SocketListener {

@@ -38,37 +38,39 @@ export type { LoggedIn, LogIn, Place } from '../wire/calls.ts';
 export type { Entered } from '../wire/position-calls.ts';
 export type { SeenThing } from '../wire/things.ts';
 
-/** Where to connect, with which calls, and how patiently. */
+/** The options of the untyped `connect({ urls })`: the gateways, a stored session, your own calls and the limits. */
 export interface ConnectOptions extends LinkOptions {
-  /** The gateways' `ws:` or `wss:` addresses, ending in `/v1/ws`; tried in turn from the first. */
+  /** The gateways' `ws:` or `wss:` addresses, ending in `/v1/ws`. The client tries them in order. */
   readonly urls: readonly string[];
-  /** What `client.session` gave: logs in without a password, if it has not expired. */
+  /** A stored `client.session`. The client resumes it without a password, unless it has expired. */
   readonly session?: StoredSession;
-  /** Those of a studio's own features, for `client.ask`: `playerCalls` of `bluemarble/feature` makes them. */
+  /** The calls of your own features, for `client.ask`. Make them with `playerCalls` from `bluemarble/feature`. */
   readonly calls?: OwnCalls;
 }
 
-/** How a client connects. */
+/** The connection options that both forms of `connect` take. */
 export interface LinkOptions {
-  /** The global one by default. */
+  /** The WebSocket class to use. The default is the global `WebSocket`. */
   readonly WebSocket?: SocketConstructor;
-  /** Keeps name and password in memory, to log in again when the session expires. True by default. */
+  /** Keeps the name and password in memory, to log in again when the session expires. The default is `true`. */
   readonly keepCredentials?: boolean;
-  /** How long a call may stay undecided; 15,000 by default. */
+  /**
+   * How long a call may wait for a decision. It then ends as `uncertain` or `unavailable`. The default is 15,000 ms.
+   */
   readonly deadlineMs?: number;
-  /** How long a call that is answered `unavailable` is asked again; 5,000 by default. */
+  /** How long the client retries a call that is answered `unavailable`. The default is 5,000 ms. */
   readonly unavailableMs?: number;
-  /** Calls under way at a time; 64, which is also the most, by default. */
+  /** How many calls may be in flight at once. The default and the maximum are 64. */
   readonly outstandingMax?: number;
-  /** Calls that wait for one of those; beyond, a call is `unavailable` at once. 1,024 by default. */
+  /** How many further calls may wait to be sent. Any more are `unavailable` immediately. The default is 1,024. */
   readonly waitingMax?: number;
 }
 
-/** How a client connects, and where it remembers its player. */
+/** The options of `connect(address, options)`: the connection options, and where the device remembers its player. */
 export interface EntranceOptions extends LinkOptions {
   /**
-   * Where the device remembers its player: `localStorage`, or anything with the same `getItem` and `setItem`; or the path of a file
-   * for Node.js. Without it a browser uses its `localStorage`, and elsewhere the player is forgotten when the program ends.
+   * Where the device remembers its player. Pass `localStorage`, any object with `getItem` and `setItem`, or a file path
+   * in Node.js. By default a browser uses `localStorage`, and other programs forget the player when they end.
    */
   readonly device?: DeviceStore | string | undefined;
 }
@@ -80,21 +82,21 @@ const WAITING_MAX = 1_024;
 const REACH_MS = 1_000;
 
 /**
- * The way into a world: `await connect<typeof world>().enter()`, where `world` is what the world file
- * exports. Only its type is read, so write `import type`.
+ * Returns the entrance to a world, with typed calls: `await connect<typeof world>().enter()`. `world` is the world
+ * file's export. Only its type is used, so write `import type`.
  *
- * `address` is that of a gateway, such as `wss://play.example.com`, or of several, tried in turn. Without one it is the world
- * on this machine or, in a browser, that of the host which the page came from. Throws `InvalidInputError` for an address
- * that is none, and where there is no WebSocket.
+ * `address` names a gateway, such as `wss://play.example.com`, or lists several to try in order. The default is the
+ * world on this machine. In a browser, it's the world on the page's host. Throws `InvalidInputError` if an address is
+ * invalid or no WebSocket is available.
  */
 export function connect<World = unknown>(
   address?: string | readonly string[],
   options?: EntranceOptions,
 ): Entrance<World>;
 /**
- * Links up as soon as there is somebody to log in: at once with a stored session, else with the first
- * `register` or `logIn`. Throws `InvalidInputError` for addresses and calls that are none, and where there
- * is no WebSocket.
+ * Returns the untyped client, which names calls by strings. With a stored session it connects immediately, and
+ * otherwise at the first `register` or `logIn`. Throws `InvalidInputError` if an address or a call is invalid, or no
+ * WebSocket is available.
  */
 export function connect(options: ConnectOptions): Client;
 export function connect(

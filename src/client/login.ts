@@ -42,11 +42,7 @@ export class Login {
   #maybe = false;
   #doubts = 0;
 
-  constructor(
-    account: Proof,
-    limits: BookLimits,
-    asked?: AskedLogin,
-  ) {
+  constructor(account: Proof, limits: BookLimits, asked?: AskedLogin) {
     this.account = account;
     this.#limits = limits;
     this.#asked = asked;
@@ -83,7 +79,11 @@ export class Login {
    */
   attempt(
     frame: number,
-    { nowMs, slip, calls }: { readonly nowMs: number; readonly slip: string | undefined; readonly calls: string | undefined },
+    {
+      nowMs,
+      slip,
+      calls,
+    }: { readonly nowMs: number; readonly slip: string | undefined; readonly calls: string | undefined },
   ): string {
     this.#frame = frame;
     this.#sentAtMs = nowMs;
@@ -144,7 +144,11 @@ export class Login {
 
 /** Whether somebody has ended the session before its time. */
 export function isSignOut(outcome: Outcome<unknown>): boolean {
-  return outcome.kind === 'rejected' && outcome.detail === SIGNED_OUT && ['session-expired', 'token-expired'].includes(outcome.reason);
+  return (
+    outcome.kind === 'rejected' &&
+    outcome.detail === SIGNED_OUT &&
+    ['session-expired', 'token-expired'].includes(outcome.reason)
+  );
 }
 
 /** Throws `InvalidInputError` for what no gateway sends. */
@@ -169,8 +173,9 @@ export function loggedInOf(value: unknown): LoggedIn {
 
 /** The arguments of `account.resume`. */
 export interface Resumed {
+  /** The token from the log-in. It proves the session to any gateway. */
   readonly token: string;
-  /** What the player was told at `one`, to be told what has become of it. */
+  /** The log positions of commands that were acknowledged with `one`. The gateway reports any that were lost. */
   readonly atOne?: readonly PlaceAtOne[];
 }
 

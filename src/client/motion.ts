@@ -196,9 +196,9 @@ export class MotionLane {
   }
 }
 
-/** Another player, where he is by now as far as can be told, and when he was last heard of. */
+/** Another player in sight, with their predicted position and their velocity. */
 export interface Seen extends Place, Velocity {
-  /** By the client's own monotonic clock. */
+  /** When the last update about the player arrived, on the clock of `performance.now()`. */
   readonly seenAtMs: number;
 }
 

@@ -20,22 +20,23 @@ import type { Entered, Whereabouts } from '../wire/position-calls.ts';
 import type { CommonRefusal, RegionLost } from '../wire/player.ts';
 import type { SeenThing } from '../wire/things.ts';
 
-/** The player's log-in, over all links that it needs. */
+/** The type of `me.session`: the player's log-in, which lasts across reconnects. */
 export interface Session {
   /** The player's number. */
   readonly player: number;
-  /** `ready`, or why calls have to wait. */
+  /** The state of the connection. Calls are sent while it's `ready`. */
   readonly state: ClientState;
-  /** While the client logs in again and many others do, the place in their line: 1 is next. */
+  /** The player's position in the log-in queue while the client logs in again, with 1 for the next. */
   readonly place: number | undefined;
-  /** What `resume` continues in another process, or after a page was loaded again. Keep it secret. */
+  /** The value to pass to `resume` in another process, or after a page reload. Keep it secret. */
   readonly stored: StoredSession | undefined;
-  /** Hears each new state. */
+  /** Listens for changes of `state`. */
   on(listener: (state: ClientState) => void): Stop;
-  /** Hears which commands were lost that had been acknowledged at `one`. */
+  /** Listens for commands that were acknowledged with `one` and then lost in a failover. */
   onRegionLost(listener: (lost: RegionLost) => void): Stop;
-  /** Logs out for good. Calls under way end as `uncertain` or `unavailable`. */
+  /** Logs out and closes the connection permanently. Pending calls end as `uncertain` or `unavailable`. */
   close(): void;
+  /** The underlying untyped client. */
   readonly client: Client;
 }
 
@@ -43,31 +44,44 @@ interface PlayersQuery {
   readonly players: readonly number[];
 }
 
-/** Where the player is, and who is near. */
+/** The type of `me.position`. It moves the player, and shows the players and things in sight. */
 export interface Position {
-  /** Appears there. Afterwards the client crosses borders between regions by itself, and enters again after a break. */
+  /**
+   * Puts the player into the world at this place. The client then crosses region borders by itself, and enters again
+   * after a reconnect.
+   */
   enter(place: Place): Pending<Entered, 'not-on-land' | 'region-full'>;
+  /** Takes the player out of the world. The player stays logged in. */
   leave(): Pending<null, 'not-in-the-world'>;
-  /** What up to 100 players are called, and which region they are in. The answer may be some seconds old. */
+  /** Returns the names and regions of up to 100 players. The answer may be a few seconds old. */
   of(asked: PlayersQuery): Pending<readonly Whereabouts[], never>;
-  /** Goes there with the next tick. A newer place replaces one that was not sent yet. */
+  /** Moves the player with the next tick. A newer place replaces one that wasn't sent yet. */
   moveTo(place: Place): void;
-  /** The players in sight, where they are by now as far as can be predicted. */
+  /** The other players in sight at their predicted positions, by player number. */
   readonly others: ReadonlyMap<number, Seen>;
-  /** The things in sight, such as herbs on the ground: rows with `.seen` columns, by numbers of this client. */
+  /**
+   * The things in sight, such as herbs on the ground: rows with `.seen` columns. The keys are numbers that this client
+   * assigns.
+   */
   readonly things: ReadonlyMap<number, SeenThing>;
-  /** Hears of each thing that comes into sight, changes, or goes. */
+  /** Listens for things that come into sight, change or disappear. */
   onThing(listener: (change: ThingChange) => void): Stop;
-  /** Hears ticks, corrections, and each time the player has entered a region or is out of it. */
+  /** Listens for ticks and corrections, and for the player entering a region or dropping out of the world. */
   on(listener: (motion: Motion) => void): Stop;
 }
 
 interface Own<World> {
+  /** The player's log-in and connection. */
   readonly session: Session;
+  /** The player's position, and the players and things in sight. */
   readonly position: Position;
+  /** The ways in which the player logs in. */
   readonly account: Account<World>;
 }
-/** `World` is the type of what the world file exports. */
+/**
+ * A player who has entered a world. It has the world's calls and pushes, such as `me.auction.bid(…)`, and `session`,
+ * `position` and `account`. `World` is the type of the world file's export.
+ */
 export type Player<World> = WorldCalls<World> & Own<World>;
 
 /** Of a client that is logged in. `keys`: of the device. */

@@ -8,11 +8,13 @@ import type { Proof } from './proofs.ts';
 import type { Outcome } from '../base/errors.ts';
 
 /**
- * - `logged-out`: nothing to prove a player with; calls are refused until someone logs in.
- * - `connecting`: there is no proven link at the moment; calls wait.
- * - `ready`: calls flow.
- * - `replaced`: the player logged in elsewhere, so this client keeps still until it logs in again.
- * - `closed`: for ever.
+ * The state of a client's connection.
+ *
+ * - `logged-out`: nobody is logged in, so calls are refused.
+ * - `connecting`: the client is connecting or logging in again, and calls wait.
+ * - `ready`: calls are sent.
+ * - `replaced`: the player logged in elsewhere. This client does nothing until you log in again.
+ * - `closed`: the client was closed permanently.
  */
 export type ClientState = 'logged-out' | 'connecting' | 'ready' | 'replaced' | 'closed';
 
@@ -29,9 +31,9 @@ export type SessionEffect =
 /** Takes the proof that has logged in so far, and returns the proof for later log-ins. */
 export type Renewed = (former: Proof | undefined) => Proof | undefined;
 
-/** Continues a session in another process, or after a page was reloaded. Keep it secret. */
+/** A saved session that another process, or a reloaded page, can resume. Keep it secret. */
 export interface StoredSession extends Resumed {
-  /** Lower command numbers of this session are used up. */
+  /** The number of the session's next command. Lower numbers are already used. */
   readonly nextNumber: number;
 }
 

@@ -17,17 +17,25 @@ export type ReasonOf<Result> = Result extends Rejection<infer Reason> ? Reason :
 /** Has the compiler spell a type out. */
 export type Shown<Type> = Type extends infer Known ? { readonly [Name in keyof Known]: Known[Name] } : never;
 
-type ShapeOf<Made> = Made extends Call<infer Args, infer Result> ? Shape<Args, ValueOf<Result>, ReasonOf<Result>> : Made;
-type Named<Name extends string, Calls> = { readonly [Call in keyof Calls & string as `${Name}.${Call}`]: ShapeOf<Calls[Call]> };
+type ShapeOf<Made> =
+  Made extends Call<infer Args, infer Result> ? Shape<Args, ValueOf<Result>, ReasonOf<Result>> : Made;
+type Named<Name extends string, Calls> = {
+  readonly [Call in keyof Calls & string as `${Name}.${Call}`]: ShapeOf<Calls[Call]>;
+};
 type Offered = {
   [Name in keyof StockWorld]: Named<Name, StockWorld[Name]['commands'] & StockWorld[Name]['queries']>;
 }[keyof StockWorld];
 /** All fields of a union's members in one type. */
 type Merged<Each> = {
-  readonly [Name in Each extends unknown ? keyof Each : never]: Each extends Readonly<Record<Name, infer One>> ? One : never;
+  readonly [Name in Each extends unknown ? keyof Each : never]: Each extends Readonly<Record<Name, infer One>>
+    ? One
+    : never;
 };
 
-/** Every call that a player may make, by name. Accounts and positions have a face of their own: `session` and `position`. */
+/**
+ * The arguments, result and refusals of every stock call that a player may make, by name. Use `account` and `position`
+ * for the calls about accounts and positions.
+ */
 export type StockCalls = Merged<
   Offered | Named<'account', (typeof accountCalls)['account']> | Named<'position', (typeof positionCalls)['position']>
 >;

@@ -5,9 +5,11 @@
 import { spotFrom } from '../wire/spot.ts';
 import type { SeenThing, ThingsFrame } from '../wire/things.ts';
 
-/** A thing that came into sight, is not as it was, or went out of sight. */
+/** Reports that a thing came into sight, changed, or went out of sight. */
 export interface ThingChange {
+  /** What happened to the thing. */
   readonly kind: 'came' | 'changed' | 'went';
+  /** The thing as it is now. If it went out of sight, this is its last known state. */
   readonly thing: SeenThing;
 }
 
@@ -22,7 +24,9 @@ export class ThingsInSight {
 
   /** Where they are by then. */
   at(nowMs: number): ReadonlyMap<number, SeenThing> {
-    return new Map(Array.from(this.#things, ([number, thing]) => [number, { ...thing, place: spotFrom(thing.place, nowMs, nowMs) }]));
+    return new Map(
+      Array.from(this.#things, ([number, thing]) => [number, { ...thing, place: spotFrom(thing.place, nowMs, nowMs) }]),
+    );
   }
 
   saw({ isAll, isMore, things, moved, gone }: ThingsFrame): readonly ThingChange[] {

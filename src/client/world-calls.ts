@@ -7,22 +7,25 @@ import type { ReasonOf, Shown, StockWorld, ValueOf } from './stock-world.ts';
 import type { Outcome } from '../base/errors.ts';
 import type { Call, FeatureOffer, OfferOf } from '../wire/offer.ts';
 
-/** Takes a listener off again. */
+/** A function that removes a listener. */
 export type Stop = () => void;
 
-/** A call under way. Await it for its outcome. */
+/** The promise that a call returns. It resolves to the call's outcome. */
 export interface Pending<Value, Reason extends string> extends Promise<Outcome<Value, Reason>> {
-  /** The value alone. Throws a `CallError` if the call is not done. */
+  /** Returns only the call's value. Throws a `CallError` if the outcome isn't `done`. */
   orThrow(): Promise<Value>;
 }
 
-/** What players are told without asking. */
+/** A push as the client sees it: a message that the player gets without a request. */
 export interface Pushed<Value> {
-  /** A push is sent once, and never to a player who is away: read the state after a break. */
+  /**
+   * Listens to this push. A push is sent only once, and an offline player misses it. So query the state after a
+   * reconnect.
+   */
   on(listener: (value: Value) => void): Stop;
 }
 
-/** What a call may say besides its arguments, by the guarantee of its feature. */
+/** The options that a command accepts, by the guarantee of its feature. */
 interface CommandOptions {
   readonly regional: Pick<CallOptions, 'region' | 'ack'>;
   readonly tunable: Pick<CallOptions, 'ack'>;
@@ -51,15 +54,15 @@ type Callable<Made, Options> =
     : never;
 type OptionsOf<All, Guarantee> = Guarantee extends keyof All ? All[Guarantee] : never;
 
-/** What a watched query gives while it can't give a result: its own refusal, or a mistake that the error describes. */
+/** Called while a watched query has no result. The error has the query's refusal, or describes a mistake. */
 type Failed = (error: CallError) => void;
-/** Of a query. */
+/** Adds `watch` to a query. */
 type Watchable<Made> =
   Made extends Call<infer Args, infer Result>
     ? {
         /**
-         * The listener hears the result, then the whole result again after each change, also after a break and at another
-         * gateway. Rows that have not changed stay the same objects.
+         * Calls the listener with the result, and with the whole new result after each change. It continues after a
+         * reconnect, even at another gateway. Unchanged rows stay the same objects.
          */
         readonly watch: [Args] extends [null]
           ? (listener: (value: ValueOf<Result>) => void, failed?: Failed) => Stop
@@ -78,7 +81,8 @@ type CallsTo<Feature, IsLive = true> =
   Feature extends FeatureOffer<infer Guarantee, infer Commands, infer Queries, infer Pushes>
     ? Shown<
         { readonly [Name in keyof Commands]: Callable<Commands[Name], OptionsOf<CommandOptions, Guarantee>> } & {
-          readonly [Name in keyof Queries]: Callable<Queries[Name], OptionsOf<QueryOptions, Guarantee>> & Live<IsLive, Queries[Name]>;
+          readonly [Name in keyof Queries]: Callable<Queries[Name], OptionsOf<QueryOptions, Guarantee>> &
+            Live<IsLive, Queries[Name]>;
         } & { readonly [Name in keyof Pushes]: Pushed<Pushes[Name]> }
       >
     : never;
@@ -89,8 +93,8 @@ type Features<World> = World extends { readonly default: infer File } ? File : W
 type KnownOffer<World> = [OfferOf<Features<World>>] extends [never] ? unknown : OfferOf<Features<World>>;
 
 /**
- * All calls and pushes of a world, as `feature.call`: its own features, and the stock ones that they don't replace.
- * `World` is the type of what a world file exports.
+ * All calls and pushes of a world, as `feature.call`. It includes the stock features that your own don't replace.
+ * `World` is the type of the world file's export.
  */
 export type WorldCalls<World> = {
   readonly [Name in keyof KnownOffer<World>]: CallsTo<KnownOffer<World>[Name]>;

@@ -5,17 +5,20 @@
 // same state, replies and hash on every replica, whatever the machine, clock or version of Node.
 import type { Loading, Slices } from '../base/slices.ts';
 
-/** `noop` opens a term; `configuration` changes who keeps the log (its bytes are Raft's `Membership`). */
+/** The kind of a log entry. A `noop` starts a term, a `command` is yours, and a `configuration` changes the members. */
 export type EntryKind = 'noop' | 'command' | 'configuration';
 
-/** One entry of a log, whoever orders it. `term` and `index` together name it for ever. */
+/** One entry of a replicated log. Its `term` and `index` together identify it. */
 export interface Entry {
+  /** The entry's position in the log, from 1. */
   readonly index: number;
-  /** Of a region: the epoch. */
+  /** The term in which the entry was made. In a region's log, it's the epoch. */
   readonly term: number;
+  /** What the entry does. Apply only commands to your state machine. */
   readonly kind: EntryKind;
-  /** Stamped by the leader: at least the stamp of the entry before. Unix ms. */
+  /** The leader's timestamp in Unix milliseconds. It's never lower than that of the previous entry. */
   readonly timeMs: number;
+  /** The bytes of the command, or the encoded members of a configuration. */
   readonly data: Uint8Array;
 }
 

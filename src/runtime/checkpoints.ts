@@ -26,12 +26,16 @@ const HEAD_BYTES_MAX = 16_384;
 const WORLD_NAME_MAX = 256;
 const CHECKPOINT_NAME = /^checkpoint-(.+)-[0-9a-f]{16}-[0-9a-f]{16}\.bin$/;
 
+/** The options of `Checkpoints`. */
 export interface CheckpointsOptions {
-  /** How many checkpoints of each group stay; the older ones go. */
+  /**
+   * How many checkpoints of each group to keep. The default is 2. Beyond the newest two, a checkpoint is kept for three
+   * days at most.
+   */
   readonly keep?: number;
-  /** Those of another world are refused. */
+  /** The name of the world. Checkpoints of other worlds are refused. */
   readonly world?: string;
-  /** Told of each damaged file that was passed over; the text names it. */
+  /** Called for each damaged file that is skipped. The text names the file. */
   readonly damaged?: (text: string) => void;
 }
 
@@ -46,15 +50,18 @@ export interface CheckpointFile {
   readonly fault: string | undefined;
 }
 
-/** A checkpoint that is being written: parts of the state go in, then it is published. */
+/** A checkpoint that is being written. Add the parts of the state, then publish it. */
 export interface CheckpointDraft {
-  /** The bytes must not change any more. */
+  /** Appends a part of the state. Don't change the bytes afterwards. */
   add(part: Uint8Array): void;
-  /** Without holding anyone up; `published` is called when it is durable. */
+  /** Writes the checkpoint in the background, and calls `published` when it's durable. */
   publishSoon(published: () => void): void;
 }
 
-/** The saved states of a node's logs, on disk. */
+/**
+ * Stores checkpoints on a node's disk. A checkpoint is the saved state of a log, so a start needn't replay the whole
+ * log.
+ */
 export class Checkpoints {
   readonly #disk: Disk;
   readonly #keep: number;
@@ -74,7 +81,10 @@ export class Checkpoints {
     this.#damaged = options.damaged ?? (() => undefined);
   }
 
-  /** Durable when this returns. What is older than the newest `keep`, or known to be damaged, goes. */
+  /**
+   * Saves a checkpoint, which is durable when this returns. Then it deletes damaged checkpoints, and all but the newest
+   * `keep`.
+   */
   save(group: string, { state, ...mark }: Snapshot): void {
     const name = checkpointName(group, mark);
     const head = this.#head(mark);
@@ -82,7 +92,7 @@ export class Checkpoints {
     this.#published(group, mark);
   }
 
-  /** The same for a state that comes in parts, and without holding anyone up. */
+  /** Starts a checkpoint whose state arrives in parts. Unlike `save`, it doesn't block. */
   draft(group: string, mark: SnapshotMark): CheckpointDraft {
     const parts = [this.#head(mark)];
     let crc = sum(this.#head(mark));
@@ -101,8 +111,8 @@ export class Checkpoints {
   }
 
   /**
-   * The newest undamaged checkpoint that is not before `from`. Throws `ForeignDataError` for one that is
-   * whole, and of another world or program.
+   * Returns the newest undamaged checkpoint, or `undefined` if there is none at or after `from`. Throws
+   * `ForeignDataError` if it belongs to another world or program.
    */
   usable(group: string, from: { readonly term: number; readonly index: number }): Snapshot | undefined {
     const damaged = (name: string, fault: string): void => {
@@ -121,7 +131,9 @@ export class Checkpoints {
     const names = namesOf(this.#disk, group);
     this.#times.set(checkpointName(group, mark), mark.timeMs);
     const whole = names.filter((name) => !this.#damagedNames.has(name)).slice(-this.#keep);
-    const kept = whole.filter((name, place) => place >= whole.length - CHECKPOINTS_KEPT || this.#timeOf(name) >= mark.timeMs - KEPT_MS);
+    const kept = whole.filter(
+      (name, place) => place >= whole.length - CHECKPOINTS_KEPT || this.#timeOf(name) >= mark.timeMs - KEPT_MS,
+    );
     for (const old of names) {
       if (kept.includes(old)) continue;
       this.#disk.remove(old);
@@ -131,7 +143,7 @@ export class Checkpoints {
     this.#oldest.delete(group);
   }
 
-  /** The log's time of the oldest state that is kept; `undefined` where there is none. */
+  /** Returns the log's time of the group's oldest checkpoint in Unix milliseconds, or `undefined` if there is none. */
   oldestMs(group: string): number | undefined {
     if (!this.#oldest.has(group)) {
       const [oldest] = namesOf(this.#disk, group);
@@ -155,11 +167,7 @@ export class Checkpoints {
 }
 
 /** All checkpoints of a group, ascending by term and index, each read and summed up. */
-export function listCheckpoints(
-  disk: ReadDisk,
-  group: string,
-  world: string,
-): readonly CheckpointFile[] {
+export function listCheckpoints(disk: ReadDisk, group: string, world: string): readonly CheckpointFile[] {
   return namesOf(disk, group).map((name) => {
     const bytes = disk.read(name);
     const file = { name, bytes: bytes.length, mark: undefined };
@@ -251,10 +259,7 @@ function footer(crc: number): Uint8Array {
   return new ByteWriter(CRC_BYTES).u32(crc).finish();
 }
 
-function checkpointName(
-  group: string,
-  { term, index }: { readonly term: number; readonly index: number },
-): string {
+function checkpointName(group: string, { term, index }: { readonly term: number; readonly index: number }): string {
   const place = [term, index].map((number) => number.toString(16).padStart(16, '0'));
   return `checkpoint-${group}-${place.join('-')}.bin`;
 }

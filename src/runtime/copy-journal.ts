@@ -33,11 +33,15 @@ export const COPY_CHECKPOINTS_KEPT = 10;
 const BLANK_UNTIL = 1;
 const NO_MEMBERS = MARK_NONE.membership;
 
-/** A copy's folder, opened. */
+/** The opened storage of one copy of a region, or of the CRDT store. */
 export interface CopyStorage {
+  /** The copy's folder. */
   readonly disk: Disk;
+  /** The copy's write-ahead log. */
   readonly journal: Journal;
+  /** The copy's saved states. */
   readonly checkpoints: Checkpoints;
+  /** What `Journal.open` recovered, by log number. */
   readonly recovered: ReadonlyMap<number, JournalRecovered>;
 }
 

@@ -29,7 +29,7 @@ export function emptyRecovered(): Recovered {
   return { hardState: HARD_STATE_NONE, snapshot: MARK_NONE, entries: [] };
 }
 
-/** The write-ahead log of a node. */
+/** The write-ahead log of a node. All groups of the node share it, so one write and one sync serve them all. */
 export class Journal {
   readonly #disk: Disk;
   readonly #segmentBytes: number;
@@ -51,8 +51,9 @@ export class Journal {
   #pumping = false;
 
   /**
-   * Reads what is there, cuts off a torn tail and opens a new segment. `recovered` lacks groups
-   * that never wrote. Throws as `recoverJournal` does.
+   * Recovers the journal on a disk, cuts off an incomplete last write, and starts a new segment. `recovered` has no
+   * entry for a group that never wrote. Segments have 16 MiB by default. Throws `CorruptionError` if the journal is
+   * damaged, and `ForeignDataError` if another program wrote it.
    */
   static open(
     disk: Disk,
@@ -75,8 +76,8 @@ export class Journal {
   }
 
   /**
-   * Groups that hold back the removal of old segments and should save a checkpoint and `compact`,
-   * so that the journal stays bounded even where one group is much slower than the others.
+   * The groups that prevent old segments from being removed. They should save a checkpoint and call `compact`. This
+   * bounds the journal even if one group is much slower than the others.
    */
   get holdingBack(): readonly number[] {
     const segmentMin = this.#segment - SEGMENTS_HELD_MAX + 1;
@@ -87,40 +88,44 @@ export class Journal {
     return holding;
   }
 
-  /** Remembers a group's write for the next flush. The entries' bytes must not change any more. */
+  /** Queues a group's write for the next flush. Don't change the entries' bytes afterwards. */
   stage(group: number, write: LogWrite): void {
     this.#staged.push({ kind: 'write', group, write });
   }
 
   /**
-   * With the next flush, entries up to `mark.index` are no longer needed on disk: a durable
-   * checkpoint at or after the mark exists. Whole segments that nobody needs are removed then.
+   * Drops a group's entries up to `mark.index` with the next flush, and removes segments that no group needs. Call it
+   * only if a durable checkpoint exists at or after the mark.
    */
   compact(group: number, mark: SnapshotMark): void {
     this.#staged.push({ kind: 'mark', group, mark });
   }
 
-  /** Begins another segment soon, though this one has room: a segment goes only as a whole, and a quiet log fills none for years. */
+  /**
+   * Starts a new segment soon, even if the current one has room. Only whole segments are removed, and a quiet log may
+   * need years to fill one.
+   */
   renew(): void {
     this.#isRenewed = true;
     this.#prepareFollowing();
   }
 
-  /** With the next flush, nothing of the group is needed any more: its log has moved away. */
+  /** Drops all entries of a group with the next flush. Call it when the group's log has moved elsewhere. */
   release(group: number): void {
     const { last: index = 0, lastTerm: term = 0 } = this.#groups.get(group) ?? {};
     if (index > 0) this.compact(group, { ...MARK_NONE, index, term });
   }
 
   /**
-   * Makes everything staged so far durable, then calls `durable`, perhaps before it returns. The
-   * callbacks come in the order of the flushes.
+   * Makes all staged writes durable, then calls `durable`, possibly before it returns. Callbacks run in the order of
+   * the flushes.
    */
   flush(durable: () => void): void {
     this.#waiting.push(durable);
     this.#pump();
   }
 
+  /** Closes the current segment's file. It doesn't flush. */
   close(): void {
     this.#file.close();
   }

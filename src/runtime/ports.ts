@@ -10,52 +10,57 @@ import type { EventBatch } from '../wire/events.ts';
 import type { IssuerLogIn } from '../wire/log-ins.ts';
 import type { Tapped, TappedQuery } from '../wire/tap.ts';
 
-/** The time, as a node reads it. */
+/** The port through which a node reads the time and sets timers. */
 export interface Clock {
-  /** Integer milliseconds that never run backwards; the origin means nothing. */
+  /** Returns whole milliseconds since an arbitrary origin. The value never decreases. */
   monotonicMs(): number;
-  /** Unix ms; may jump. Only stamps log entries and logs. */
+  /** Returns Unix milliseconds. The value may jump, so it's only used for timestamps. */
   wallMs(): number;
-  /** Calls `wake` once, at or after `atMs` (monotonic). Returns how to cancel it. */
+  /** Calls `wake` once, at or after the monotonic time `atMs`. Returns a function that cancels the timer. */
   wakeAt(atMs: number, wake: () => void): () => void;
-  /** Calls `run` after everything the machine has already received was delivered. */
+  /** Calls `run` after all input that the machine has already received is delivered. */
   defer(run: () => void): void;
 }
 
-/** Bytes nobody can guess: salts, nonces, keys. */
+/** The port for cryptographically secure random bytes, used for salts, nonces and keys. */
 export interface Entropy {
+  /** Returns `count` random bytes. */
   bytes(count: number): Uint8Array;
 }
 
-/** The links to the other nodes of the world: unordered, lossy and bounded, like a network. */
+/** The port for connections to the world's other nodes. Messages may be lost or reordered, and queues are bounded. */
 export interface Peers {
   /**
-   * Queues a frame, never an empty one; it leaves at `flush`, or is dropped when the link is down or
-   * its queue is full.
+   * Queues a frame until `flush`. The frame must not be empty. It's dropped if the connection is down or its queue is
+   * full.
    */
   send(to: NodeId, frame: Uint8Array): void;
+  /** Sends all queued frames. */
   flush(): void;
-  /** Whether a link to the node stands and the node was heard over it a moment ago. */
+  /** Returns whether the node is connected and has recently sent something. */
   connected(to: NodeId): boolean;
+  /** Sets the listener that receives frames and changes of connections. */
   listen(listener: PeerListener): void;
+  /** Closes all connections. */
   close(): Promise<void>;
 }
 
-/** Receives messages of other nodes. */
+/** Receives frames from other nodes, and learns when their connections change. */
 export interface PeerListener {
-  /** `frame` belongs to the listener. */
+  /** Called for each frame from another node. The listener may keep `frame`. */
   received(from: NodeId, frame: Uint8Array): void;
+  /** Called when a connection to the node is established. */
   up(node: NodeId): void;
-  /** A link broke: a hint that the process died, never a proof. */
+  /** Called when a connection breaks. The node's process may have died, but this is no proof. */
   lost(node: NodeId): void;
   /**
-   * After `lost`, once: the node's machine answers, and nobody listens at its port any more. The process
-   * ended, unless something between here and there speaks in the machine's name.
+   * Called once after `lost` if the node's machine refuses connections to its port. This means that the process has
+   * ended, unless a proxy or firewall answered for the machine.
    */
   refused?(node: NodeId): void;
   /**
-   * No link with the node comes to be, and that will not mend itself: why, as what follows "no link with it: ".
-   * Told again with each attempt; over with `up`.
+   * Called after each failed attempt to connect, if the cause won't go away by itself. `why` completes the sentence "no
+   * link with it: ". The problem is over when `up` is called.
    */
   unreachable?(node: NodeId, why: string): void;
 }
@@ -78,8 +83,8 @@ export interface Events {
 }
 
 /**
- * What a server of somebody else's came to. `unavailable`: nothing was done, as far as it can be known.
- * `uncertain`: it may have been done. `why` is for operators, without a password in it.
+ * The result of a request to an external service. `unavailable` means that nothing was done, as far as is known.
+ * `uncertain` means that it may have been done. `why` explains it to operators, and never contains a password.
  */
 export type EngineAnswer<Value> =
   | { readonly kind: 'done'; readonly value: Value }
@@ -135,116 +140,148 @@ export interface ArchivedBalances {
   readonly players: readonly { readonly player: number; readonly gold: number }[];
 }
 
-/** Tables outside of the world for a studio to query, made of the audit logs. */
+/** The port for the archive: SQL tables outside the world, built from the audit logs, that a studio can query. */
 export interface Archive {
-  /** By the names of the logs. */
+  /** Returns the position that the archive has reached in each log, by the log's name. */
   places(): Promise<EngineAnswer<ReadonlyMap<string, ArchivedLog>>>;
-  /** What it lacks below these places. */
+  /** Returns the ranges before these positions that the archive lacks. */
   gaps(): Promise<EngineAnswer<readonly ArchiveGap[]>>;
-  /** Enters all of the batch and its new place, or nothing. False when the log stands elsewhere than at `after`. */
+  /**
+   * Stores a whole batch and its new position atomically. Returns `false` if the archive's position isn't
+   * `batch.after`.
+   */
   take(batch: ArchiveBatch): Promise<EngineAnswer<boolean>>;
-  /** The lines with moves of the next entries beyond a place, in the order of the log; none at its end. */
+  /** Returns the next lines with moves after a position, in log order. The list is empty at the end of the log. */
   lines(log: string, after: number): Promise<EngineAnswer<readonly AuditLine[]>>;
-  /** What players had at a place with so many moves between it and a time; place 0 where there are fewer. */
+  /**
+   * Returns players' balances at the position that lies `moves` moves before the time `atMs`. If there are fewer moves,
+   * the position is 0.
+   */
   balancesBefore(
     log: string,
     before: { readonly atMs: number; readonly moves: number },
   ): Promise<EngineAnswer<ArchivedBalances>>;
-  /** All lines with moves of an item or a player, in no order; of other moves in them nothing is said. */
+  /**
+   * Returns all lines that move an item or a player's goods, in no particular order. Other moves in these lines may be
+   * missing.
+   */
   story(subject: {
     readonly kind: 'player' | 'item';
     readonly id: number;
   }): Promise<EngineAnswer<readonly LoggedLine[]>>;
-  /** The first column of a query that somebody typed: whatever it says, it changes nothing. */
+  /** Runs a user's SQL query read-only, and returns its first column. */
   numbers(select: string): Promise<EngineAnswer<readonly number[]>>;
-  /** Rows of a feature's own table, named as `feature.table`, in which one of these texts stands in the column. */
+  /**
+   * Returns the rows of a feature's table whose `column` has one of these texts. `of` names the table as
+   * `feature.table`.
+   */
   things(of: string, column: string, texts: readonly string[]): Promise<EngineAnswer<readonly Fact[]>>;
-  /** Blanks what these players wrote in a log, also long ago. */
+  /** Blanks everything that these players ever wrote in a log. */
   erase(log: string, players: readonly number[]): Promise<EngineAnswer<null>>;
-  /** Forgets everything, so that it is made anew from the audit log. */
+  /** Deletes all contents, so that the archive is rebuilt from the audit log. */
   clear(): Promise<EngineAnswer<null>>;
+  /** Closes the database. */
   close(): Promise<void>;
 }
 
-/** How far a log that is kept outside is, and who may append to it. It only grows: by epoch, then by place. */
+/**
+ * The end of a log in an external service, and the node that may append to it. It only grows: first by epoch, then by
+ * position.
+ */
 export interface LogHead {
   readonly epoch: number;
-  /** 0 while nobody leads. */
+  /** The leader's node ID, or 0 while there is no leader. */
   readonly leader: number;
+  /** The position of the last entry. */
   readonly last: number;
 }
 
+/** A part of a log in an external service, with the log's current head. */
 export interface LogPage {
   readonly head: LogHead;
-  /** In order, from the one that has the place after what was asked for; some of them, where there are many. */
+  /**
+   * The batches in order, starting with the one that holds the first position after `after`. A long log needs several
+   * reads.
+   */
   readonly batches: readonly Uint8Array[];
 }
 
 /**
- * The ordered log of one group, kept by others on most of their disks. Every change is one step that compares the whole
- * head: whoever knows an older one changes nothing.
+ * The port for a group's log in an external service, such as etcd. The service stores it on most of its disks. Each
+ * change compares the whole head atomically, so a writer with an outdated head changes nothing.
  */
 export interface CommandLog {
-  /** Linearizable: of the moment at which it was asked, or later. */
+  /** Reads the head and the batches after a position. The read is linearizable. */
   read(after: number): Promise<EngineAnswer<LogPage>>;
   /**
-   * Writes a new head in place of the one that is known, with a batch that ends at its last place, if any. Answers the head
-   * that stands then: `to`, though it be of an earlier try whose answer was lost, or another's.
+   * Replaces the head `from` with `to`, and appends `batch`, which must end at `to.last`. Returns the resulting head.
+   * That is `to` if this attempt or an earlier one succeeded, and otherwise another writer's head.
    */
   advance(from: LogHead, to: LogHead, batch?: Uint8Array): Promise<EngineAnswer<LogHead>>;
-  /** Forgets batches that end at this place or before. */
+  /** Deletes the batches that end at or before this position. */
   trim(upTo: number): Promise<EngineAnswer<null>>;
 }
 
+/** A value to store in the cache. */
 export interface CachedValue {
   readonly key: string;
   readonly value: string;
-  /** Where what it tells stands, in a log or in time: one from before never takes the place of a later one. */
+  /**
+   * The value's version: a log position or a time. A value with a lower version never replaces one with a higher
+   * version.
+   */
   readonly place: number;
+  /** How long the cache keeps the value, in milliseconds. */
   readonly forMs: number;
 }
 
 /**
- * What the gateways of a world have in common and could do without. Any value may vanish, be old, or never come: no
- * promise may hang on it. An answer comes within a moment, or is `unavailable`.
+ * The port for a cache that all gateways share, such as Redis. Any value may be stale or missing, so no guarantee may
+ * depend on it. Each request succeeds or fails quickly.
  */
 export interface Cache {
-  /** What an operator should know; absent while nothing is wrong. */
+  /** A problem that an operator should know about. It's absent while nothing is wrong. */
   readonly trouble?: string | undefined;
-  /** In the order of the keys; `undefined` for what is not there. */
+  /** Returns the values in the order of the keys, with `undefined` for each missing one. */
   get(keys: readonly string[]): Promise<EngineAnswer<readonly (string | undefined)[]>>;
+  /** Stores values. A value never replaces one with a higher `place`. */
   put(values: readonly CachedValue[]): Promise<EngineAnswer<null>>;
-  /** Counts one more towards a pace that all share, unless it is too early for it: answers by how many ms it is. */
+  /**
+   * Counts one call against a rate limit that all gateways share. Returns 0 if the call is allowed. Otherwise it
+   * returns how many milliseconds too early the call is, and doesn't count it.
+   */
   charge(key: string, pace: Pace): Promise<EngineAnswer<number>>;
+  /** Closes the connection to the cache. */
   close(): Promise<void>;
 }
 
-/** One record of a stream, for whoever reads it inside the world and outside. */
+/** One record of a stream. Both the world and a studio's other programs can read it. */
 export interface StreamRecord {
-  /** What it is about. */
+  /** The subject of the record. */
   readonly key: string;
-  /** For others: as JSON, documented and versioned. */
+  /** The content for other programs, as documented and versioned JSON. */
   readonly value: Readonly<Record<string, unknown>>;
-  /** For ourselves. */
+  /** The content in BlueMarble's own encoding. */
   readonly body: Uint8Array;
 }
 
 /**
- * Streams of records on a server that a studio's other programs can read, too. Records may be duplicated, and the server
- * deletes old ones.
+ * The port for streams of records on a server such as Kafka, which a studio's other programs can read, too. Records may
+ * be duplicated, and the server deletes old ones.
  */
 export interface Streams {
-  /** In order, behind what is there. Answers the place behind the last of them. */
+  /** Appends records to a stream, in order. Returns the position after the last of them. */
   append(stream: string, records: readonly StreamRecord[]): Promise<EngineAnswer<number>>;
   /**
-   * Hands the records of streams to `take`, in the order of each stream, from where the reader of this name was. What
-   * was handed over is handed over again, unless `take` resolved and the reader's place was written down since.
+   * Passes the records of `streams` to `take`, in each stream's order, from the saved position of this reader. A record
+   * is delivered again unless `take` resolved and the reader's position was saved afterwards.
    */
   follow(reader: string, streams: readonly string[], take: TakeRecords): { stop(): Promise<void> };
-  /** Up to which place a reader has taken a stream. */
+  /** Returns the position up to which a reader has consumed a stream. */
   taken(reader: string, stream: string): Promise<EngineAnswer<number>>;
-  /** What an operator should change of the servers; `undefined` where all is well, or not known yet. */
+  /** What an operator should change on the servers. It's `undefined` if nothing is wrong, or nothing is known yet. */
   readonly trouble: string | undefined;
+  /** Closes the connections to the servers. */
   close(): Promise<void>;
 }
 
@@ -252,142 +289,158 @@ export type TakeRecords = (stream: string, bodies: readonly Uint8Array[]) => Pro
 
 /** One player's connection, as the gateway sees it. */
 export interface PlayerLink {
+  /** The number that identifies this connection at its gateway. */
   readonly number: number;
-  /** The player's address or network on the internet. Absent for this machine, private networks and trusted proxies. */
+  /** The player's public IP address or network. It's absent for this machine, private networks and trusted proxies. */
   readonly address?: string | undefined;
-  /** Queues a text frame; false when the link is gone. */
+  /** Queues a text frame. Returns `false` if the connection is closed. */
   sendText(text: string): boolean;
+  /** Queues a binary frame. Returns `false` if the connection is closed. */
   sendBinary(bytes: Uint8Array): boolean;
-  /** Bytes that the player has not yet taken: the measure of a slow consumer. */
+  /** Returns how many bytes are waiting to be sent. A high number indicates a slow client. */
   queuedBytes(): number;
-  /** Closes with a WebSocket code and a reason the player's developer can read. */
+  /** Closes the connection with a WebSocket code, and a reason for the game's developer. */
   close(code: number, reason: string): void;
 }
 
-/** Receives players' connections. */
+/** Receives players' connections and their frames. */
 export interface PlayerListener {
-  /** How many links it has, by all ports at which it listens. Absent: it listens at one. */
+  /** The number of open connections on all of its ports. It's absent if the listener has only one port. */
   readonly links?: number;
+  /** Called when a player connects. */
   opened(link: PlayerLink): void;
+  /** Called for each text frame. */
   text(link: PlayerLink, text: string): void;
+  /** Called for each binary frame. */
   binary(link: PlayerLink, bytes: Uint8Array): void;
+  /** Called when a connection has closed. */
   closed(link: PlayerLink): void;
 }
 
 /**
- * A node's data folder. Names are flat. Every failure ends the process: it is never retried, because
- * what the disk holds after a failed write or sync, nobody knows.
+ * The port for a node's data folder, which has no subfolders. Any failure ends the process without a retry, because the
+ * disk's contents are unknown after a failed write or sync.
  */
 export interface Disk {
+  /** Returns the names of all files. */
   names(): readonly string[];
-  /** Where an operator finds the file of that name, for what he must be told of it. */
+  /** Returns the path of a file, for messages to operators. */
   path(name: string): string;
-  /** `bytesMax`: more aren't needed, and may come all the same. */
+  /** Returns a file's contents. `bytesMax` says how many bytes the caller needs, but the result may be longer. */
   read(name: string, bytesMax?: number): Uint8Array;
-  /** Writes a whole file so that it is there entirely or not at all, and durable when this returns. */
+  /** Writes a whole file atomically. The file is durable when this returns. */
   publish(name: string, parts: readonly Uint8Array[]): void;
   /**
-   * The same without holding anyone up: calls `published` when the file is durable, perhaps before it
-   * returns. Until then neither the name nor the bytes may be touched.
+   * Works like `publish`, but doesn't block. It calls `published` when the file is durable, possibly before it returns.
+   * Until then, don't use the name or change the bytes.
    */
   publishSoon(name: string, parts: readonly Uint8Array[], published: () => void): void;
-  /** The file is gone for good when this returns. */
+  /** Deletes a file. The deletion is durable when this returns. */
   remove(name: string): void;
-  /** Opens for writing; published with `sizeBytes` of zeros when it is not there. */
+  /** Opens a file for writing. If the file is missing, it's first created with `sizeBytes` zero bytes. */
   open(name: string, sizeBytes: number): DiskFile;
   /**
-   * Publishes `sizeBytes` of zeros, unless the file is there, without holding anyone up; then calls
-   * `ready`, perhaps before it returns. Until then the name must be left alone.
+   * Creates a file with `sizeBytes` zero bytes in the background, unless it exists. Then it calls `ready`, possibly
+   * before it returns. Until then, don't use the name.
    */
   prepare(name: string, sizeBytes: number, ready: () => void): void;
 }
 
-/** A folder that is only looked at. */
+/** A data folder that can only be read. */
 export type ReadDisk = Pick<Disk, 'names' | 'path' | 'read'>;
 
-/** An open file that a node writes. */
+/** A file that `Disk.open` has opened for writing. */
 export interface DiskFile {
-  /** The bytes may be used anew when this returns. Beyond its end the file grows. */
+  /** Writes bytes at an offset, and extends the file if necessary. You may reuse `bytes` when this returns. */
   write(bytes: Uint8Array, offset: number): void;
-  /** Calls `synced` when everything written before is durable; perhaps before it returns. */
+  /** Calls `synced` when all earlier writes are durable, possibly before it returns. */
   sync(synced: () => void): void;
-  /** Sets the length; durable at the next sync. */
+  /** Sets the file's length. The change is durable after the next sync. */
   truncate(sizeBytes: number): void;
+  /** Closes the file. */
   close(): void;
 }
 
-/** Password hashes and signatures: slow or secret work that no core may do. */
+/** The port for password hashes and signatures. This work is too slow or too secret for deterministic code. */
 export interface Secrets {
-  /** A memory-hard hash with its own salt and parameters inside. */
+  /** Returns a memory-hard hash of a password. The hash includes its salt and parameters. */
   hashPassword(password: string): Promise<Uint8Array>;
+  /** Returns whether a password matches a hash from `hashPassword`. */
   verifyPassword(password: string, hash: Uint8Array): Promise<boolean>;
-  /** A short tag that only holders of the world's key can make. */
+  /** Returns a short signature that only holders of the world's key can make. */
   sign(bytes: Uint8Array): Uint8Array;
+  /** Returns whether `tag` is the signature of `bytes`. */
   verify(bytes: Uint8Array, tag: Uint8Array): boolean;
-  /** The SHA-256 of a text, as base64url: what the world keeps of a secret that nobody can guess. */
+  /** Returns the SHA-256 of a text as base64url. The world stores this in place of an unguessable secret. */
   digest(text: string): string;
 }
 
-/** A player, as another service knows them. */
+/** A player's identity at another service, such as Google or Steam. */
 export interface Identity {
-  /** The service, by a name that never changes. */
+  /** The name of the service. It never changes. */
   readonly issuer: string;
-  /** The player, by the ID that the service gives them. */
+  /** The player's ID at the service. */
   readonly subject: string;
 }
 
-/** An ID token, as a game got it of the issuer. */
+/** An ID token that a game got from an issuer. */
 export interface ShownToken {
   readonly token: string;
-  /** What the token must have as its nonce: a SHA-256 as base64url. `undefined`: nothing. */
+  /** The nonce that the token must have, as a SHA-256 in base64url. It's `undefined` if none is expected. */
   readonly nonce: string | undefined;
-  /** Now, Unix ms. */
+  /** The current time, in Unix milliseconds. */
   readonly atMs: number;
 }
 
-/** A log-in through a browser, from its begin to its end. */
+/** The values that one log-in through a browser keeps from start to finish. */
 export interface BrowserLogIn {
   /** Where the issuer sends the browser afterwards. */
   readonly redirectUri: string;
   readonly state: string;
-  /** What the ID token will have as its nonce. */
+  /** The PKCE verifier. The issuer's code is useless without it. */
   readonly nonce: string;
   /** The issuer's code is of no use without it (PKCE). */
   readonly verifier: string;
 }
 
 /**
- * Services that issue ID tokens by OpenID Connect. `rejected`: the token or code is not right. `unavailable`: the issuer can't be
- * asked now. Nothing here ever throws.
+ * The port for services that issue ID tokens by OpenID Connect. `rejected` means that the token or code is invalid.
+ * `unavailable` means that the issuer is unreachable. No method throws.
  */
 export interface Issuers {
-  /** Whom a token names. The keys of the last day suffice while the issuer is away. */
+  /**
+   * Verifies an ID token and returns the player that it names. While the issuer is unreachable, it uses keys up to a
+   * day old.
+   */
   identityIn(logIn: IssuerLogIn, shown: ShownToken): Promise<Outcome<Identity>>;
-  /** The issuer's page on which the player logs in. */
+  /** Returns the address of the issuer's log-in page. */
   pageFor(logIn: IssuerLogIn, began: BrowserLogIn): Promise<Outcome<string>>;
-  /** Who came back from that page. `address`: where the browser was sent, with the issuer's code in it. */
+  /**
+   * Returns the player who came back from the log-in page. `back.address` is the address that the browser was sent to,
+   * with the issuer's code.
+   */
   identityBack(
     logIn: IssuerLogIn,
     began: BrowserLogIn,
     back: { readonly address: string; readonly atMs: number },
   ): Promise<Outcome<Identity>>;
-  /** Renews the issuer's keys when it is time. Call it often: players then never wait for them. */
+  /** Refreshes the issuer's keys if they're due. Call it often, so that players never wait for the keys. */
   renew(logIn: IssuerLogIn): void;
-  /** What an operator should know of the issuer; `undefined` while it answers. */
+  /** Returns a problem with the issuer that an operator should know about, or `undefined` while the issuer answers. */
   trouble(logIn: IssuerLogIn): string | undefined;
 }
 
-/** How urgent a line of the log is. */
+/** The severity of a log line. */
 export type LogLevel = 'debug' | 'info' | 'warn' | 'error';
 
 /**
- * Hears of each entry of a log, a group's or a region's, right after it was applied here and before anybody
- * is answered for it; of the same one again when a process replays it; and of each query before it is
- * answered. Only drills bring one.
+ * A hook by which fault tests observe the logs of groups and regions. It's called for each entry after the node applies
+ * it, and before anybody gets an answer. A replay calls it again. It's also called for each query before the answer.
  */
 export type Tap = (log: string, tapped: Tapped | TappedQuery) => void;
 
-/** Structured log lines; never a password, token or key in them. */
+/** The port for structured log lines. They never contain a password, token or key. */
 export interface Logger {
+  /** Writes one line. `event` names what happened, and `facts` become the line's fields. */
   log(level: LogLevel, event: string, facts?: Readonly<Record<string, unknown>>): void;
 }

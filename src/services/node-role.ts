@@ -50,81 +50,100 @@ import type { CodedFeatures } from './topology/live-features.ts';
 import type { WorldCode } from './topology/log-rules.ts';
 import type { Topology } from './topology/topology.ts';
 
-/** A node's durable memory, and what was found in it at start. */
+/** The opened storage of a global node. */
 export interface Storage {
+  /** The node's write-ahead log. */
   readonly journal: Journal;
+  /** The saved states of the node's groups. */
   readonly checkpoints: Checkpoints;
+  /** What `Journal.open` recovered, by group number. */
   readonly recovered: ReadonlyMap<number, Recovered>;
 }
 
-/** Enters the audit log of this node into the archive, beside its loop. */
+/** Copies this node's audit log into the archive, in the background. */
 export interface Archiving {
-  /** The logs that this node leads: it is the first to enter them, others only where it does not. */
+  /** Sets the logs that this node leads. It archives these first, and other nodes step in only if it doesn't. */
   leads(logs: readonly string[]): void;
-  /** How each log stood the last time; `undefined` until then. */
+  /** Returns the last known archive position of a log, or `undefined` if none is known yet. */
   standing(log: string): ArchivedStatus | undefined;
-  /** Why the archive takes nothing; `undefined` while it does. */
+  /** Why the archive accepts no writes, or `undefined` while it works. */
   readonly trouble: string | undefined;
   stop(): void;
 }
 
-/** What a node needs of its machine: clock, disk, network. */
+/** The ports through which a node reaches its machine, such as the clock, the disk and the network. */
 export interface NodeDoors {
+  /** The time and timers. */
   readonly clock: Clock;
+  /** Secure random bytes. */
   readonly entropy: Entropy;
+  /** Receives the node's log lines. */
   readonly logger: Logger;
+  /** The connections to the other nodes. */
   readonly peers: Peers;
+  /** Remembers the data folder of each node. */
   readonly incarnations: Incarnations;
+  /** Password hashes and signatures. */
   readonly secrets: Secrets;
+  /** Facts about the process and its machine, for the node's status. */
   readonly machine: {
     readonly pid: number;
     residentBytes(): number;
-    /** Absent where nodes share a process. */
+    /** Returns the use of the JavaScript heap. It's absent if several nodes share a process. */
     readonly heap?: () => HeapUse;
-    /** `undefined` where the disk does not say; absent where there is none. */
+    /** Returns the use of the disk, or `undefined` if the disk doesn't report it. It's absent if there is no disk. */
     readonly disk?: () => DiskRoom | undefined;
-    /** What is wrong with what the machine was given for this node, for its operator. */
+    /** Returns a problem with this node's setup on the machine, for its operator. */
     trouble?(): string | undefined;
   };
-  /** Asked once, by global nodes only. */
+  /** Opens the node's storage. Only global nodes call it, and only once. */
   openStorage(): Storage;
-  /** A region's copy in a folder of its own; asked by region nodes only, again only after the next. */
+  /**
+   * Opens a region's copy in its own folder. Only region nodes call it. They call it again only after `setCopyAside`.
+   */
   openCopy(region: string): CopyStorage;
-  /** The store of features without one order; where it is not given, this node has no copy of it. */
+  /** Opens the node's copy of the CRDT store. Without this method, the node has no such copy. */
   openStore?(): CopyStorage;
+  /** Moves a damaged copy of the CRDT store aside. The next `openStore` returns an empty one. */
   setStoreAside?(): void;
-  /** Moves a damaged copy's folder away, where an operator finds it; the next one opened is empty. */
+  /** Moves a damaged copy's folder aside, where an operator can find it. The next `openCopy` returns an empty one. */
   setCopyAside(region: string): void;
-  /** Opens the audit log of a group or region. Absent: none is kept. */
+  /** Opens the audit log of a group or region. Without this method, the node keeps no audit log. */
   openBooks?(log: string): (line: AuditLine) => void;
   /** Opens the folder for the checksums of outcomes. Without it, replays aren't checked. */
   openOutcomes?(): Disk;
-  /** The log of a group that others keep; asked by global nodes where a topology says so. */
+  /** Opens a group's log in an external service. Global nodes call it if the topology puts the log there. */
   openLog?(group: string): CommandLog;
-  /** What gateways have in common; absent where each keeps its own. */
+  /** The cache that gateways share. Without it, each gateway keeps its own. */
   readonly cache?: Cache | undefined;
-  /** Services by whose ID tokens players log in; absent where none can be asked. */
+  /** Verifies the ID tokens by which players log in. Without it, no issuer can be reached. */
   readonly issuers?: Issuers | undefined;
-  /** Servers that carry events between regions; absent where the links between nodes do. */
+  /** The servers that carry events between regions. Without them, events use the connections between nodes. */
   readonly streams?: Streams | undefined;
-  /** Absent where the world has no archive. */
+  /** Writes to the archive. It's absent if the world has no archive. */
   readonly archiving?: Archiving | undefined;
-  /** Asked once, by region nodes only. */
+  /**
+   * Loads the map, and returns a function that says whether a place is on land. Only region nodes call it, and only
+   * once.
+   */
   loadLand(): (place: Place) => boolean;
-  /** The cell of the grid of parcels that holds a place. */
+  /** Returns the ID of the parcel that contains a place. */
   parcelOf?(place: Place): string;
-  /** The node can't keep its promises any more: the process must end. */
+  /** Called when the node can't keep its guarantees any more. It must end the process. */
   fail(cause: unknown): void;
-  /** Given by drills only. */
+  /** Observes each log entry. Only fault tests set it. */
   readonly tap?: Tap | undefined;
 }
 
-/** What a node is started with. */
+/** The settings that you pass to `startWorldNode`. */
 export interface GivenSetting extends WorldCode {
+  /** The world's nodes, groups and regions. */
   readonly topology: Topology;
+  /** The ID of the node to start. It must be in the topology. */
   readonly node: NodeId;
+  /** The ports through which the node reaches its machine. */
   readonly doors: NodeDoors;
-  /** Whether nodes of the world are started one by one, so that others may run another release. */
+  /** Whether the world's nodes are started separately, so that other nodes may run another release. */
   readonly isApart?: boolean;
 }
 

@@ -33,49 +33,76 @@ import { watchEngine } from './watch-engine.ts';
 const READY_POLL_MS = 10;
 const LATENESS_PERIOD_MS = 100;
 
-/** A running node. */
+/** A running node. `startWorldNode` returns it. */
 export interface WorldNode {
-  /** For the WebSocket adapter; `undefined` where no players connect. */
+  /** The listener to pass to the WebSocket adapter. It's `undefined` on global nodes, where no players connect. */
   readonly players: PlayerListener | undefined;
+  /** Returns whether the node is ready to serve. */
   isReady(): boolean;
   /** Resolves when the node is ready for the first time. */
   whenReady(): Promise<void>;
+  /** Returns the node's status, as `/v1/status` shows it. */
   status(): NodeStatus;
-  /** The same for Prometheus. */
+  /** Returns the node's status as Prometheus metrics. */
   metrics(): string;
-  /** Does what the supervisor asks for an operator, where this node can. */
+  /** Carries out an operator's request from the supervisor, if it applies to this node. */
   operate(message: unknown): void;
-  /** For a supervisor, and nobody else; `undefined` where no players are. */
+  /** Returns this node's players for the dashboard. Only a supervisor may call it. It's `undefined` on global nodes. */
   readonly share: NodeRole['share'];
-  /** For a supervisor too; `undefined` where no groups are. */
+  /**
+   * Runs a query on this node's own copy of a log. Only a supervisor may call it. It's `undefined` on nodes without
+   * groups.
+   */
   readonly read: NodeRole['read'];
-  /** `fresh`: waits for a new count. Otherwise the latest one, which says its age. */
+  /**
+   * Returns the audit of this node's copies. With `fresh`, it waits for a new count. Otherwise it returns the latest
+   * count with its age.
+   */
   audit(fresh: boolean): Promise<NodeAudit>;
   /**
-   * Goes on with a later topology of this world, in which other nodes took the places of some that are gone for good. What
-   * it knows from then on; `undefined`, with nothing changed, where `later` is no such topology.
+   * Switches to a later topology of this world, in which failed nodes were replaced. Returns the topology that the node
+   * now uses. If `later` is no such topology, it returns `undefined` and changes nothing.
    */
   adopt(later: unknown): Topology | undefined;
-  /** The whole world ends, this node soon among the others: `stop` follows. */
+  /** Announces that the whole world is stopping, so that nodes which leave don't count as failed. Call `stop` next. */
   worldEnds(): void;
+  /** Performs one step of moving a group's log to or from an external service. Only global nodes have it. */
   readonly moveLog: NodeRole['moveLog'];
-  /** `undefined` where no players connect. */
+  /** Makes a call for an operator or a studio's service. It's `undefined` on global nodes. */
   readonly call: NodeRole['call'];
+  /** Answers a browser whose player logs in through another service. It's `undefined` on global nodes. */
   readonly logInPages: NodeRole['logInPages'];
+  /**
+   * Pauses calls that the next code would misread, until `become`. Resolves once none of them is running. It's
+   * `undefined` on global nodes.
+   */
   readonly hold: NodeRole['hold'];
+  /**
+   * Lets players call the world's current features, and resumes the calls that `hold` paused. It's `undefined` on
+   * global nodes.
+   */
   readonly become: NodeRole['become'];
-  /** Has the logs here build what coming rules need, while they go on by those that they have; resolves when they have. */
+  /**
+   * Builds what upcoming rules need, while the logs keep running under their current rules. Resolves when that is done.
+   */
   prepare(): Promise<void>;
-  /** What players may call, as JSON; `undefined` there, too, and where it would be too long. */
+  /**
+   * Returns a JSON description of the calls that players may make. Returns `undefined` on global nodes, or if the
+   * description is too long.
+   */
   describedCalls(): string | undefined;
   /**
-   * Leaves in order: leadership and regions are handed over, players are told to go elsewhere, links and
-   * files are closed. Takes about one election at most, or a second where regions find no heir at once.
+   * Stops the node gracefully. It hands over leadership and regions, sends players to other gateways, and closes
+   * connections and files. This takes about one election at most, or one second if a region finds no new primary
+   * immediately.
    */
   stop(): Promise<void>;
 }
 
-/** The topology must be one that `validateTopology` finds no fault with. */
+/**
+ * Starts one node of a world inside your own program. Check the topology with `validateTopology` first, because it must
+ * have no faults. `version` is the release that the node reports.
+ */
 export function startWorldNode(given: GivenSetting, version: string): WorldNode {
   const { setting, known, common, preparations, outcomeChecks, playerRoom } = sharedParts(given, version);
   const { node, doors, troubles, releases } = setting;

@@ -17,11 +17,13 @@ export type Move = {
   readonly isLocked: boolean;
 } & ({ readonly gold: number } | { readonly item: number; readonly kind: string });
 
-/** A thing as it is from an entry on; without a row it is no more. Texts and numbers as the archive's tables have them. */
+/** One changed row, as a feature reports it to the archive. Its values are texts and numbers. */
 export interface Fact {
-  /** The table: one of `adapters/archive/tables`, or a name of the feature's own. */
+  /** The name of the table: one of the archive's tables, or one of the feature's own. */
   readonly of: string;
+  /** The row's key. */
   readonly key: number | string;
+  /** The row's new columns, or `null` if it was deleted. */
   readonly row: Readonly<Record<string, number | string>> | null;
 }
 

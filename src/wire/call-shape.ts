@@ -3,14 +3,17 @@
 // `calls.ts` and `regional-calls.ts` describe the stock world's with it, a studio its own.
 import type { Schema } from './schema.ts';
 
-/** `refusals` is the closed list of reasons that the call may be rejected for. */
+/** The description of a call: its arguments, its result and its refusals. `shape()` makes one. */
 export interface Shape<Args, Value, Refusal extends string = string> {
+  /** The schema of the arguments. */
   readonly args: Schema<Args>;
+  /** The schema of the result. */
   readonly value: Schema<Value>;
+  /** Every reason for which the call may be rejected. */
   readonly refusals: readonly Refusal[];
 }
 
-/** Describes what a call takes, returns and refuses. */
+/** Describes a call's arguments, result and refusals, for `command`, `query` and `update`. */
 export function shape<Args, Value, Refusal extends string>(
   args: Schema<Args>,
   value: Schema<Value>,

@@ -19,33 +19,40 @@ export const loginName = text(3, 32, /^[a-z0-9_.-]+$/, 'a-z 0-9 _ . -');
 /** What players and guilds are called, by whatever rule it was granted. */
 export const nameText = text(1, 128);
 
-/** Latitude and longitude in units of 1e-7 degree (WGS84): about 1.1 cm at the equator. */
+/**
+ * A position as latitude and longitude (WGS84), in whole units of 1e-7 degree. One unit is about 1.1 cm at the equator.
+ */
 export interface Place {
+  /** The latitude, from -900,000,000 (south) to 900,000,000 (north). */
   readonly lat: number;
+  /** The longitude, from -1,800,000,000 (west) to 1,800,000,000 (east). */
   readonly lon: number;
 }
 
 // Accounts, as players ask them of gateways.
 
 const logIn = object({ name: loginName, password: text(8, 128) });
-/** What a player logs in with. */
+/**
+ * A player's `name` and `password`. The name has 3 to 32 characters out of `a-z 0-9 _ . -`, and the password has 8 to
+ * 128.
+ */
 export type LogIn = Infer<typeof logIn>;
 
 const loggedIn = object({
   player: id,
   session: id,
-  /** Unix ms. */
+  /** When the session expires, in Unix milliseconds. */
   expiresAtMs: count,
-  /** Proves the session to any gateway until then. */
+  /** Resumes the session at any gateway until it expires. */
   token: text(1, 512),
-  /** That of the gateway: regional calls go there while the player stands nowhere and names no other. */
+  /** The gateway's region. Regional calls go there if the player hasn't entered the world and names no region. */
   region: text(1, 32),
-  /** Only their devices know this player, who can't give goods away before they have a password or an identity. */
+  /** Whether the player can log in only with a device's key. Guests can't give gold or items away. */
   isGuest: boolean(),
-  /** The `device` of the frame is known from now on: its key logs in, too. */
+  /** Whether the world now knows the device that was sent with the log-in, so that its key logs in, too. */
   isRemembered: boolean(),
 });
-/** A logged-in session. */
+/** The result of a log-in: the player's number, the session, and the token that resumes it. */
 export type LoggedIn = Infer<typeof loggedIn>;
 export type OpenedSession = Pick<LoggedIn, 'player' | 'session' | 'expiresAtMs'>;
 

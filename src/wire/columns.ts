@@ -44,7 +44,10 @@ export interface ColumnFacts<Value = unknown> {
   readonly fields?: Columns | undefined;
 }
 
-/** The type of a column, with its default and its index. */
+/**
+ * The type of a table column, an argument, or a field of a push or event. `t` has all of them. Chain its properties to
+ * refine it, as in `t.player.key`.
+ */
 export interface Column<Value = unknown, Traits extends Trait = never> {
   readonly [VALUE]?: Value;
   readonly [TRAITS]?: Traits;
@@ -55,34 +58,39 @@ export interface Column<Value = unknown, Traits extends Trait = never> {
     readonly validate: (value: unknown) => Validated<Value>;
     readonly types?: { readonly input: Value; readonly output: Value };
   };
-  /** Finds rows by this column; no two rows have the same value. Several key columns make one key together. */
+  /**
+   * Makes this column the table's key, so no two rows have the same value. Several key columns form one key together.
+   */
   readonly key: Column<Value, Traits | 'key'>;
   /** Lets `by` and `range` find rows by this column. */
   readonly index: Column<Value, Traits | 'index'>;
-  /** As `index`, and no two rows have the same value. */
+  /** Works like `index`, and also ensures that no two rows have the same value. */
   readonly unique: Column<Value, Traits | 'index' | 'unique'>;
-  /** Players who have the row's place in sight see this column, and no other. */
+  /** Shows this column to players who have the row's place in sight. They don't see columns without `.seen`. */
   readonly seen: Column<Value, Traits | 'seen'>;
-  /** A text that goes when its player is erased, as `t.visibleText` does. It belongs to the first player of its row. */
+  /**
+   * Marks a text that is blanked when its player is erased, like `t.visibleText`. The text belongs to the row's first
+   * player.
+   */
   readonly personal: Column<Value, Traits>;
-  /** A text that stays when its player is erased, such as the reason of a ban. */
+  /** Marks a text that stays when its player is erased, such as the reason for a ban. */
   readonly kept: Column<Value, Traits>;
-  /** If the row is about somebody else, too, their export leaves this column out. */
+  /** Leaves this column out of the exports of other players that the row names. */
   readonly withheld: Column<Value, Traits>;
-  /** Every export leaves this column out. Use it for notes of staff, and for digests of secrets. */
+  /** Leaves this column out of every export. Use it for staff notes and for digests of secrets. */
   readonly unexported: Column<Value, Traits>;
-  /** May be `null`, which it is if you leave it out. */
+  /** Allows `null`. If you leave the column out, its value is `null`. */
   readonly optional: Column<Value | null, Traits | 'optional'>;
-  /** The value if you leave it out, and in rows that are older than the column. */
+  /** Sets the value that the column has if you leave it out. Rows that are older than the column get it, too. */
   default(value: Value): Column<Value, Traits | 'default'>;
-  /** The column's former name: rows that were saved under it keep their values. */
+  /** Names the column's former name. Rows that were saved under that name keep their values. */
   was(name: string): Column<Value, Traits>;
 }
 
 export type Validated<Value> = { readonly value: Value } | { readonly issues: readonly { readonly message: string }[] };
 
 export type AnyColumn = Column<unknown, Trait>;
-/** Columns by name. */
+/** An object of columns, by name. It describes a table, a call's arguments, a push or an event. */
 export type Columns = Readonly<Record<string, AnyColumn>>;
 
 /** The type of a column's value. */
@@ -125,7 +133,7 @@ export type SaidOf<C extends Columns> = [FreeIn<C>] extends [never]
 /** Has the compiler spell a type out, so that messages and editors show plain fields. */
 export type Shown<Type> = Type extends infer Known ? { [Name in keyof Known]: Known[Name] } : never;
 
-/** A whole number: from 0 up, unless you give bounds. */
+/** A column for whole numbers. It allows 0 or more, unless you call it with bounds. */
 export interface WholeColumn extends Column<number> {
   (min: number, max?: number): Column<number>;
 }
@@ -214,9 +222,9 @@ function whole(min: number, max: number = min < 0 ? SIGNED_MAX : MAX): Column<nu
 /** As the stock feature `land` describes a surveyed place. Versions of features are made of forms, so it stays `any`. */
 const parcel: Schema<Parcel> = { ...surveyedParcel, form: { kind: 'any', looks: formOf(surveyedParcel) } };
 
-/** The types that columns and arguments can have. */
+/** The types that you can give to columns, arguments, pushes and events, such as `t.int` and `t.text(40)`. */
 export const t = {
-  /** A whole number: `t.int` is 0 or more, `t.int(min, max)` has bounds. */
+  /** A whole number. `t.int` allows 0 or more, and `t.int(min, max)` sets bounds. */
   int: described(whole.bind(undefined), {
     schema: integer(0, MAX),
     kept: integer(0, MAX),
@@ -225,33 +233,36 @@ export const t = {
     formerly: undefined,
     personal: undefined,
   }) as WholeColumn,
-  /** Text of at most `max` characters; `t.text(min, max)` has a least length, too. */
+  /** A text. `t.text(max)` allows up to `max` characters, and `t.text(min, max)` also sets a minimum. */
   text: ((...bounds: readonly number[]) => column(text(bounds.at(-2) ?? 0, bounds.at(-1) ?? 0))) as TextColumn,
-  /** The name of a thing in your rules, such as a quest: letters from a to z, and hyphens. */
+  /** An identifier in your rules, such as a quest's name. It has 1 to `max` characters: a to z, and hyphens. */
   slug: (max: number): Column<string> => column(text(1, max, /^[a-z-]+$/, 'a-z and -'), { kept: text(1, max) }),
-  /** Text that other players see: it has something to show, and hides or disturbs nothing beside it. */
+  /**
+   * A text that other players see, with up to `max` characters. It can't be blank, or have characters that hide or
+   * distort the text around it. An erasure of its player blanks it.
+   */
   visibleText: (max: number): Column<string> =>
     column(visibleText(max), { kept: text(1, max), personal: { kind: 'text', blank: '-' } }),
   /** `true` or `false`. */
   flag: column<boolean>(boolean()),
-  /** One of these words. */
+  /** One of the given words. */
   word: <const Word extends string>(...words: readonly Word[]): Column<Word> => column(oneOf(words)),
   /** A player's number. */
   player: column<number>(integer(1, MAX), { personal: { kind: 'player' } }),
-  /** A moment of the world's time, in Unix milliseconds. `.at()` does something when it comes. */
+  /** A point in the world's time, in Unix milliseconds. `.at()` runs a rule when that time comes. */
   time: column<number, 'time'>(integer(0, MAX), { traits: ['time'] }),
-  /** Where a thing stands: `{ lat, lon }` in units of 1e-7 degree, and `up`, the height in centimetres. */
+  /** The position of a thing. `lat` and `lon` are in units of 1e-7 degree, and `up` is the height in centimetres. */
   place: column<Spot, 'place'>(spot, { traits: ['place'] }),
-  /** A key that counts up: the world gives each new row the next number. */
+  /** A key that counts up. The world gives each new row the next number. */
   id: column<number, 'key' | 'auto'>(integer(1, MAX), { traits: ['key', 'auto'] }),
-  /** A number that counts up in a table with another key. */
+  /** A unique number that counts up, for a table whose key is another column. */
   serial: column<number, 'auto' | 'index' | 'unique'>(integer(1, MAX), { traits: ['auto', 'index', 'unique'] }),
-  /** A number that calls add to. Copies that were apart add up what each has counted. */
+  /** A number that starts at 0, and that calls change with `add`. Merging copies sum up what each has added. */
   counter: column<number, 'counter' | 'default'>(integer(-SIGNED_MAX, SIGNED_MAX), {
     traits: ['counter', 'default'],
     initial: 0,
   }),
-  /** Up to 1,000 distinct values. Copies that were apart keep what each has added. */
+  /** A set of up to 1,000 values. Merging copies keep the values that each has added. */
   set: <Value extends string | number>(of: Column<Value>): Column<readonly Value[], 'set' | 'default'> =>
     column(distinct(list(of['~column'].schema, SET_MAX)), {
       kept: distinct(list(of['~column'].kept, SET_MAX)),
@@ -259,17 +270,17 @@ export const t = {
       initial: [],
       personal: listMark(of),
     }),
-  /** Distinct numbers of items. */
+  /** A list of up to `max` item IDs, without duplicates. */
   items: (max: number): Column<readonly number[]> => t.distinct(column(integer(1, MAX)), max),
-  /** A place on Earth: clients say `{ lat, lon }`, and the call gets the parcel of land there. */
+  /** A parcel of land. Clients pass `{ lat, lon }`, and the call gets the parcel at that place. */
   parcel: column<Parcel>(parcel),
-  /** At most `max` values, none of them twice. */
+  /** A list of up to `max` values, without duplicates. */
   distinct: <Value extends string | number>(of: Column<Value>, max: number): Column<readonly Value[]> =>
     column(distinct(list(of['~column'].schema, max)), {
       kept: distinct(list(of['~column'].kept, max)),
       personal: listMark(of),
     }),
-  /** At most `max` values. */
+  /** A list of up to `max` values. */
   list: <Value>(of: Column<Value>, max: number): Column<readonly Value[]> =>
     column(list(of['~column'].schema, max), {
       kept: list(of['~column'].kept, max),

@@ -18,12 +18,13 @@ export const EVENT_NAME_MAX = 64;
 /** Groups, regions, and the store. */
 const LOG_NUMBER_MAX: number = STORE;
 
-/** A name, and what its arguments are: both sides, which emits and which takes, go by it. */
+/** The name and the schema of an event. The sender and the handler both use it. */
 export interface EventShape<Args> {
-  /** `feature.event` of who takes it. */
+  /** The event's name as `feature.event`, where `feature` is the feature that handles it. */
   readonly name: string;
+  /** The schema of the event's value. */
   readonly args: Schema<Args>;
-  /** Says where the event names players and has their texts. Exports and erasures need it for skipped events. */
+  /** Marks the fields that name players or hold their texts. Exports and erasures need this for skipped events. */
   readonly personal?: PersonalEvent;
 }
 
@@ -35,7 +36,7 @@ export interface PersonalEvent {
 
 type EventValues = Readonly<Record<string, unknown>>;
 
-/** A command, by its session and its number there. */
+/** The ID of a command: its session, and its number within that session. */
 export interface CommandId {
   readonly session: number;
   readonly number: number;
@@ -74,7 +75,10 @@ export const trimEvents = shape(taken, nothing, []);
 /** The next batch for each destination that has any waiting, the busy ones left out. */
 export const pendingEvents = shape(wanted, list(batch, LOG_NUMBER_MAX), []);
 
-/** The arguments of an event, and behind them the command that asks for it. Release 0.1.0 wrote none there. */
+/**
+ * Extends an event's schema with an optional `command`: the ID of the command that caused the event. It also reads
+ * events without one, such as those from release 0.1.0.
+ */
 export function askedBy<Args extends object>(args: Schema<Args>): Schema<Args & { readonly command?: CommandId }> {
   return {
     ...args,

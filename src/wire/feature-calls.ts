@@ -1,7 +1,7 @@
 // What everybody who carries a player's call must know of it: its class, and what its feature promises.
 /** What a feature promises of its state: docs say what each one means. */
 export const promises = ['linearizable', 'regional', 'tunable', 'convergent', 'ephemeral'] as const;
-/** What a feature keeps through crashes and network splits. */
+/** The consistency that a feature keeps through crashes and network splits. It's the same as `Guarantee`. */
 export type PromiseKind = (typeof promises)[number];
 
 /**
@@ -26,15 +26,15 @@ export function isPromise(word: unknown): word is PromiseKind {
 // What a client must know of a call that is not the stock world's: how it is repeated, and who answers it. It is plain
 // data, so that a browser needs nothing of the features themselves.
 
-/** A call of your own feature, as the client knows it. */
+/** Describes a call of your own feature to the untyped client. `playerCalls` makes these. */
 export interface OwnCall {
-  /** A command is repeated under its own command id and applied at most once, a query is repeated at will. */
+  /** How the client retries. A command keeps its command ID, so it runs at most once. A query is simply sent again. */
   readonly kind: 'command' | 'query';
-  /** The feature's: a call of a `regional` one may name a region, a level or a bound. */
+  /** The guarantee of the call's feature. A `regional` call may set `region`, `ack` or `bound`. */
   readonly promise?: PromiseKind;
-  /** @deprecated `promise` says it. Tables that were written down before have this alone. */
+  /** @deprecated Use `promise`. Lists of calls that earlier releases wrote have only this field. */
   readonly isRegional: boolean;
 }
 
-/** By name, `feature.call`. */
+/** Descriptions of your own calls for the untyped client, by `feature.call`. */
 export type OwnCalls = Readonly<Record<string, OwnCall>>;

@@ -14,7 +14,10 @@ export const surveyedParcel = object({
   isLand: boolean(),
   place: object({ lat: integer(-LAT_MAX, LAT_MAX), lon: integer(-LON_MAX, LON_MAX) }),
 });
-/** A parcel of land as a gateway finds it for a place. */
+/**
+ * The parcel of land at a place, as the gateway finds it. It has the H3 `cell`, the `place`, and whether the place is
+ * on land.
+ */
 export type Parcel = Infer<typeof surveyedParcel>;
 export interface Surveyed {
   readonly at: Parcel;

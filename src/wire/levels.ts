@@ -7,14 +7,14 @@ import { type ByteReader, type ByteWriter } from '../base/bytes.ts';
 import { InvalidInputError } from '../base/errors.ts';
 
 /**
- * The address of events and requests for features of the CRDT store, wherever their copies are. It is above the numbers that groups
- * and regions may have.
+ * The log number of the CRDT store. Send an event to it to reach a convergent or tunable feature. It's higher than any
+ * number of a group or region.
  */
 export const STORE = 1_001;
 /**
- * On whose disks a command lies when it is answered: the primary's, a majority's of the region's copies,
- * or all copies'. `one` may be lost if the primary dies for good; `all` ends as `uncertain` while any
- * copy is away.
+ * How many copies must have a command on disk before it's answered: `one`, a majority (`quorum`) or `all`. With `one`,
+ * the command may be lost if that copy fails permanently. With `all`, it ends as `uncertain` while any copy is
+ * unreachable.
  */
 export type AckLevel = 'one' | 'quorum' | 'all';
 

@@ -5,30 +5,55 @@ import { InvalidInputError } from '../base/errors.ts';
 import { isLoopback } from '../base/host.ts';
 import type { Rejection } from './offer.ts';
 
-/** A service that issues ID tokens by OpenID Connect: Google, Apple, Microsoft, Epic, or one of your own. */
+/**
+ * A log-in through a service that issues ID tokens by OpenID Connect, such as Google, Apple, Microsoft, Epic or your
+ * own.
+ */
 export interface IssuerLogIn {
-  /** Its address, as its tokens have it: `https://accounts.google.com`. */
+  /** The issuer's address, exactly as its tokens state it. For example: `https://accounts.google.com`. */
   readonly issuer: string;
-  /** The game's client ID there. Name several if each platform has its own; log-ins through a browser use the first. */
+  /**
+   * Your game's client ID at the issuer. List several if each platform has its own. Log-ins through a browser use the
+   * first.
+   */
   readonly client: string | readonly string[];
-  /** The client secret, where the issuer gave you one. Only log-ins through a browser need it. Take it from the environment. */
+  /**
+   * The client secret, if the issuer gave you one. Only log-ins through a browser need it. Take it from the
+   * environment.
+   */
   readonly secret?: string | undefined;
-  /** The address of its keys (JWKS), for an issuer without a discovery page. Nobody can log in through a browser then. */
+  /**
+   * The address of the issuer's keys (JWKS), if it has no discovery page. Players then can't log in through a browser.
+   */
   readonly keys?: string;
   /** The client IDs whose library adds a nonce that the game can't read, as Google's library for iOS does. */
   readonly ignoreNonceOf?: readonly string[];
-  /** Your game's own addresses to which a browser may return after the log-in. Programs on the player's machine need none. */
+  /**
+   * Your game's addresses to which a browser may return after the log-in. Programs on the player's machine need none.
+   */
   readonly returnTo?: readonly string[];
-  /** The gateway's address for the issuer to return to, if a proxy stands in front: `https://play.example.com/v1/log-in/google/back`. */
+  /**
+   * The gateway's public address to which the issuer sends the browser back. Set it if the gateway is behind a proxy:
+   * `https://play.example.com/v1/log-in/google/back`.
+   */
   readonly redirectUri?: string;
 }
 
-/** Your function for a store. It returns the player's ID there, or `reject('ticket-refused')`. `steamLogIn` makes one. */
+/**
+ * A function that verifies a ticket from a game store. It returns the player's ID at the store, or
+ * `reject('ticket-refused')`. `steamLogIn` makes one.
+ */
 export type StoreLogIn = (given: { readonly ticket: string }) => StoreAnswer | PromiseLike<StoreAnswer>;
-/** `unavailable`: the store can't be asked now. `status` shows the `detail`, and players don't see it. */
+/**
+ * The result of a `StoreLogIn`. `unavailable` means that the store is unreachable. `status` shows its `detail`, but
+ * players don't see it.
+ */
 export type StoreAnswer = string | Rejection<string> | { readonly kind: 'unavailable'; readonly detail: string };
 
-/** The services by which players of a world log in, by the names that your game uses. */
+/**
+ * The services through which players can log in, under the names that your game uses. A world file exports them as
+ * `logIns`. A world can have up to 32.
+ */
 export type LogIns = Readonly<Record<string, IssuerLogIn | StoreLogIn>>;
 
 /** Of all services of one world. */

@@ -3,24 +3,34 @@
 // `world()` of `authoring` returns a type that carries an offer. `bluemarble/client` and `bluemarble/test` read only that.
 import type { PromiseKind } from './feature-calls.ts';
 
-/** A call that its own rule refused: nothing of it has happened. */
+/** The result of a call that its rule refused. The call changed nothing. `reject()` makes one. */
 export interface Rejection<Reason extends string> {
   readonly kind: 'rejected';
+  /** The word that tells the caller why the call was refused. */
   readonly reason: Reason;
+  /** An explanation of the reason. */
   readonly detail?: string;
 }
 
 /**
- * A call as its callers see it. `Args`: what they pass, `null` for nothing. `Result`: what the author's function returns,
- * with its refusals.
+ * The type of a call as its callers see it. `Args` is what they pass, or `null` if the call takes nothing. `Result` is
+ * what your function returns, including its refusals.
  */
 export interface Call<Args, Result> {
   readonly args: Args;
   readonly result: Result;
 }
 
-/** `Commands` and `Queries` of players, by name, are `Call`s; `Pushes` are values by name. */
-export interface FeatureOffer<Guarantee extends PromiseKind = PromiseKind, Commands = unknown, Queries = unknown, Pushes = unknown> {
+/**
+ * The types that one feature offers to players. `Commands` and `Queries` map names to `Call`s, and `Pushes` maps names
+ * to values.
+ */
+export interface FeatureOffer<
+  Guarantee extends PromiseKind = PromiseKind,
+  Commands = unknown,
+  Queries = unknown,
+  Pushes = unknown,
+> {
   readonly guarantee: Guarantee;
   readonly commands: Commands;
   readonly queries: Queries;
@@ -28,9 +38,12 @@ export interface FeatureOffer<Guarantee extends PromiseKind = PromiseKind, Comma
 }
 
 declare const OFFER: unique symbol;
-/** A value whose type alone knows what it offers. */
+/**
+ * Attaches the types of a world's calls to its value, so that clients and tests can infer them. It adds nothing at run
+ * time.
+ */
 export interface Offering<Offer> {
   readonly [OFFER]?: Offer;
 }
-/** By feature, as `FeatureOffer`. */
+/** The `FeatureOffer` of each feature of a world, by name. */
 export type OfferOf<World> = World extends Offering<infer Offer> ? Exclude<Offer, undefined> : never;

@@ -43,13 +43,17 @@ const RETRY_AFTER_MS_MAX = 60_000;
 export const SLIP_MAX = 256;
 
 /**
- * Commands of this session that were answered at `one` in `epoch` are lost from `from` to `to`, both
- * included: places in the region's log, as `order` in outcomes tells them.
+ * Reports this session's commands that were acknowledged with `one` and then lost in a failover. A command is lost if
+ * its outcome has this `epoch`, and an `order` from `from` to `to`.
  */
 export interface RegionLost {
+  /** The name of the region. */
   readonly region: string;
+  /** The epoch in which the commands were answered. */
   readonly epoch: number;
+  /** The `order` of the first lost command. */
   readonly from: number;
+  /** The `order` of the last lost command. */
   readonly to: number;
 }
 
@@ -143,8 +147,8 @@ export interface PlayerFrame {
 }
 
 /**
- * At most so old; or at least as new as a place in the region's log, as outcomes of that region bear it,
- * whoever had that outcome.
+ * How fresh the answer to a regional query must be. `msOld` is the greatest age of the state, up to 60,000 ms. `epoch`
+ * and `order` demand a state that includes an outcome from that region, even another player's.
  */
 export type StatedBound = { readonly msOld: number } | { readonly epoch: number; readonly order: number };
 

@@ -5,11 +5,13 @@ import { type Shape, shape } from './call-shape.ts';
 import type { Place } from './calls.ts';
 import { integer, list, nothing, nullable, object, type Schema, text } from './schema.ts';
 
-/** Where a player has entered the world. */
+/** The region that a player has entered, with its settings. */
 export interface Entered {
+  /** The name of the region. */
   readonly region: string;
+  /** The interval at which the region sends positions. */
   readonly tickMs: number;
-  /** How far others are seen, in metres. */
+  /** How far the player sees others, in metres. */
   readonly sightMetres: number;
 }
 
@@ -24,9 +26,7 @@ export const enter: Shape<Place, Entered, 'not-on-land' | 'region-full'> = shape
   object({ region: text(1, 32), tickMs: integer(1, 10_000), sightMetres: integer(1, 100_000) }),
   ['not-on-land', 'region-full'],
 );
-export const leave: Shape<null, null, 'not-in-the-world'> = shape(nothing, nothing, [
-  'not-in-the-world',
-]);
+export const leave: Shape<null, null, 'not-in-the-world'> = shape(nothing, nothing, ['not-in-the-world']);
 
 /** From now on the link gets frames of things, too: rows with a place that players see (`things.ts`). */
 export const scene: Shape<null, null, never> = shape(nothing, nothing, []);
@@ -34,11 +34,12 @@ export const scene: Shape<null, null, never> = shape(nothing, nothing, []);
 /** More would be a list of everybody. */
 export const WHEREABOUTS_MAX = 100;
 
+/** The name and the region of a player. */
 export interface Whereabouts {
   readonly player: number;
-  /** `null` where they have none, or it could not be found out in time. */
+  /** The player's name. It's `null` if they have none, or if the lookup took too long. */
   readonly name: string | null;
-  /** In which region they are; `null` while they are not in the world, as far as is known here. */
+  /** The player's region. It's `null` if they aren't in the world, as far as this gateway knows. */
   readonly region: string | null;
 }
 
@@ -49,4 +50,8 @@ export const whereabouts: Shape<{ readonly players: readonly number[] }, readonl
   [],
 );
 
-export const positionCalls = { name: 'position', promise: 'ephemeral', position: { enter, leave, of: whereabouts, scene } } as const;
+export const positionCalls = {
+  name: 'position',
+  promise: 'ephemeral',
+  position: { enter, leave, of: whereabouts, scene },
+} as const;

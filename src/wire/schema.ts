@@ -41,12 +41,17 @@ export type Form =
    */
   | { readonly kind: 'any'; readonly isText?: true; readonly looks?: Form; readonly layout?: string };
 
-/** `parse` takes JSON values from outside; `encode` and `decode` are each other's inverse. */
+/**
+ * Describes a value: its type, its validation and its bytes. Build one with `object`, `integer`, `text` and the like.
+ */
 export interface Schema<Value> {
+  /** Describes the value's JSON form, for tools and for clients in other languages. */
   readonly form?: Form;
-  /** Returns the checked value as a copy, or throws `InvalidInputError` that names `path`. */
+  /** Validates a JSON value from outside, and returns a copy. Throws `InvalidInputError` that names `path`. */
   parse(input: unknown, path: string): Value;
+  /** Writes a value as bytes. */
   encode(writer: ByteWriter, value: Value): void;
+  /** Reads a value that `encode` wrote. */
   decode(reader: ByteReader): Value;
 }
 
@@ -114,8 +119,8 @@ export function decodeWith<Value>(schema: Schema<Value>, bytes: Uint8Array): Val
 }
 
 /**
- * An integer from `min` to `max`, both included and safe. Where negative ones may be they travel
- * zigzag, which takes a bit: the bounds are then within 2^52.
+ * Returns the schema of a safe integer from `min` to `max`, both included. If `min` is negative, both bounds must be
+ * within ±(2^52 - 1).
  */
 export function integer(min: number, max: number): Schema<number> {
   const bitsMax = min < 0 ? ZIGZAG_MAX : Number.MAX_SAFE_INTEGER;
@@ -142,7 +147,10 @@ export function integer(min: number, max: number): Schema<number> {
   };
 }
 
-/** Text of `min` to `max` UTF-16 units that matches `pattern`, if one is given. */
+/**
+ * Returns the schema of a text with `min` to `max` UTF-16 units. If you pass `pattern`, the text must match it, and
+ * `rule` describes it in errors.
+ */
 export function text(min: number, max: number, pattern?: RegExp, rule?: string): Schema<string> {
   // Half a surrogate pair would come out of UTF-8 as another text.
   const check = (value: string): boolean =>
@@ -170,7 +178,7 @@ export function text(min: number, max: number, pattern?: RegExp, rule?: string):
   };
 }
 
-/** True or false. */
+/** Returns the schema of `true` or `false`. */
 export function boolean(): Schema<boolean> {
   return {
     form: { kind: 'flag' },
@@ -187,7 +195,10 @@ export function boolean(): Schema<boolean> {
   };
 }
 
-/** One of a closed list of words; travels as its place in the list. */
+/**
+ * Returns the schema of one of the given words. A word is stored as its index in one byte, so list at most 256 and
+ * don't reorder them.
+ */
 export function oneOf<const Word extends string>(words: readonly Word[]): Schema<Word> {
   return {
     form: { kind: 'word', words },
@@ -207,7 +218,7 @@ export function oneOf<const Word extends string>(words: readonly Word[]): Schema
   };
 }
 
-/** At most `max` values of one kind. */
+/** Returns the schema of a list with up to `max` values. */
 export function list<Value>(of: Schema<Value>, max: number): Schema<readonly Value[]> {
   return {
     form: { kind: 'list', of: formOf(of), max },
@@ -231,7 +242,7 @@ export function list<Value>(of: Schema<Value>, max: number): Schema<readonly Val
   };
 }
 
-/** A list of texts or numbers in which none stands twice. */
+/** Wraps the schema of a list of texts or numbers, so that it refuses duplicates. */
 export function distinct<Value extends string | number>(of: Schema<readonly Value[]>): Schema<readonly Value[]> {
   const check = (values: readonly Value[], path: string): readonly Value[] => {
     if (values.length < 2 || new Set(values).size === values.length) return values;
@@ -252,7 +263,7 @@ export function distinct<Value extends string | number>(of: Schema<readonly Valu
   };
 }
 
-/** A value that may be absent: `null` on the wire and in JSON. */
+/** Wraps a schema, so that it also accepts `null`. A missing value becomes `null`. */
 export function nullable<Value>(of: Schema<Value>): Schema<Value | null> {
   return {
     form: { kind: 'optional', of: formOf(of) },
@@ -269,7 +280,10 @@ export function nullable<Value>(of: Schema<Value>): Schema<Value | null> {
   };
 }
 
-/** Raw bytes of at most `max`, for credentials and the like; never part of a player's call. */
+/**
+ * Returns the schema of up to `max` raw bytes, such as a password hash. Players' calls can't use it, because they're
+ * JSON.
+ */
 export function octets(max: number): Schema<Uint8Array> {
   return {
     parse(input, path) {
@@ -292,8 +306,8 @@ type Fields = Record<string, Schema<unknown>>;
 export type ObjectOf<Described extends Fields> = { readonly [Name in keyof Described]: Infer<Described[Name]> };
 
 /**
- * An object with these fields, encoded in the order of the description. Any other is refused: who spells an
- * optional one wrong would else be told that all is well.
+ * Returns the schema of an object with these fields, which are encoded in this order. It refuses unknown fields, so
+ * that a misspelled optional field is noticed.
  */
 export function object<Described extends Fields>(fields: Described): Schema<ObjectOf<Described>> {
   const names = Object.keys(fields);
@@ -357,7 +371,7 @@ function unknownField(path: string, name: string): InvalidInputError {
   return new InvalidInputError(`${path} has the unknown field ${JSON.stringify(shown)}`);
 }
 
-/** No arguments, or no value. */
+/** The schema for a call without arguments or without a result. Its value is `null`. */
 export const nothing: Schema<null> = {
   form: { kind: 'nothing' },
   parse(input, path) {

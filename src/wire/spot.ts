@@ -9,17 +9,25 @@ import { InvalidInputError } from '../base/errors.ts';
 import type { Place } from './calls.ts';
 import { formOf, integer, nullable, object, type Schema } from './schema.ts';
 
-/** Straight on from where it began; then the thing stands. */
+/**
+ * A thing's movement in a straight line at constant speed. It lasts one minute and 500 metres at most, and then the
+ * thing stands still.
+ */
 export interface Way extends Velocity {
-  /** Unix ms of the world's time. */
+  /** When the movement starts, in Unix milliseconds of the world's time. */
   readonly since: number;
+  /** When the movement ends, in Unix milliseconds of the world's time. */
   readonly until: number;
 }
 
-/** Units of 1e-7 degree; `up` in centimetres, 0 unless you say. */
+/**
+ * The value of a `t.place` column: a position, with an optional height and movement. `lat` and `lon` are in units of
+ * 1e-7 degree.
+ */
 export interface Spot extends Place {
+  /** The height in centimetres. The default is 0. */
   readonly up?: number;
-  /** `walk` makes it. */
+  /** The movement that starts at this position. `walk` sets it. */
   readonly way?: Way | null;
 }
 

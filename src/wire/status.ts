@@ -5,79 +5,87 @@
 import type { NodeId } from '../base/id.ts';
 import type { NodeStanding, PlacedRegion } from './placement.ts';
 
-/** `healing`: its disk lost entries, or is an older one; it votes again when it holds as much as before. */
+/**
+ * The roles of a group's member. A `healing` member's disk has lost entries, so it doesn't vote until it has them
+ * again.
+ */
 export const groupRoles = ['leader', 'follower', 'candidate', 'learner', 'healing'] as const;
 
 /**
- * `fenced`: it has promised an epoch whose primary it does not know. `catching-up`: it is being sent the
- * state. `blank`: its disk holds less than it may have acknowledged, or has never held anything.
+ * The roles of a region's copy.
+ *
+ * - `fenced`: it has accepted an epoch, but doesn't know that epoch's primary.
+ * - `catching-up`: it's receiving the state.
+ * - `blank`: its disk is new, or has less than the copy may have acknowledged.
  */
 export const copyRoles = ['primary', 'replica', 'fenced', 'catching-up', 'blank'] as const;
 
+/** The progress of one member of a group. */
 export interface MemberStatus {
   readonly node: NodeId;
-  /** Highest index known to be on the member's disk; only the leader knows it. */
+  /** The highest index known to be on the member's disk. Only the leader knows it. */
   readonly match: number;
-  /** Entries behind the leader's last one. */
+  /** How many entries the member is behind the leader. */
   readonly lag: number;
-  /** `lost`: the group went on without it, and it is not replaced yet. */
+  /** How the leader replicates to the member. `lost` means that the group gave it up, and it isn't replaced yet. */
   readonly state: 'probe' | 'replicate' | 'snapshot' | 'self' | 'lost';
 }
 
+/** The status of a group at one of its members. */
 export interface GroupStatus {
   readonly group: string;
   readonly role: (typeof groupRoles)[number];
   readonly term: number;
   readonly leader: NodeId | undefined;
   readonly commit: number;
-  /** As far as this member has heard, all up to here is committed; it may not hold so much. */
+  /** The highest index that this member knows to be committed. Its own log may be shorter. */
   readonly decided: number;
   readonly applied: number;
   readonly last: number;
-  /** Of the last entry: of two logs, the one that ends in the later term has more. Absent where others keep the log. */
+  /** The term of the last entry. The log that ends in the later term is newer. It's absent if the log is in etcd. */
   readonly lastTerm?: number;
-  /** When the last entry was made; Unix. */
+  /** The time of the last entry, in Unix milliseconds. */
   readonly lastTimeMs?: number;
   readonly snapshot: number;
-  /** CRC-32C of the state right after `hashedIndex`: equal on all replicas at an equal index. */
+  /** The CRC-32C of the state at `hashedIndex`. It's equal on all members at the same index. */
   readonly stateHash: number;
   readonly hashedIndex: number;
   /** The size of the state when it was last saved or hashed. Earlier releases don't report it. */
   readonly stateBytes?: number;
-  /** The log's time of the oldest state on this disk; absent where there is none, and in earlier releases. */
+  /** The log's time of the oldest state on this disk. It's absent if there is none, and in earlier releases. */
   readonly oldestMs?: number | undefined;
-  /** Commands and queries that wait for their answer here. */
+  /** How many commands and queries are waiting for an answer at this member. */
   readonly waiting: number;
-  /** Queries that this member has answered. */
+  /** How many queries this member has answered. */
   readonly reads: number;
   readonly members: readonly MemberStatus[];
 }
 
-/** Where a copy of a region stands, as some copy has heard of it; absent fields are not known. */
+/** The progress of one copy of a region, as another copy knows it. Unknown fields are absent. */
 export interface CopyPlace {
   readonly node: NodeId;
   readonly last?: number | undefined;
   readonly applied?: number | undefined;
-  /** Entries behind the primary's last one. */
+  /** How many entries the copy is behind the primary. */
   readonly lagEntries?: number | undefined;
-  /** Its state is at most so old, by its own clock. */
+  /** The greatest possible age of the copy's state, by its own clock. */
   readonly lagMs?: number | undefined;
-  /** Trails by fewer entries than the limit (100). */
+  /** Whether the copy is fewer than `lagEntriesMax` entries behind. The default limit is 100. */
   readonly isHealthy: boolean;
-  /** It may have acknowledged more than it holds, or never held anything: it does not count. */
+  /** Whether the copy is new, or has less than it may have acknowledged. It then doesn't count for a majority. */
   readonly isBlank: boolean;
 }
 
-/** One copy of a region, at the node that holds it. */
+/** The status of a region's copy at the node that holds it. */
 export interface CopyStatus {
   readonly region: string;
   readonly role: (typeof copyRoles)[number];
-  /** The highest epoch promised: nothing older is heard here. */
+  /** The highest epoch that the copy has accepted. It ignores messages from older epochs. */
   readonly epoch: number;
   readonly primary: NodeId | undefined;
-  /** Of the primary: it is sure, at this moment, that no other serves. */
+  /** Whether this copy is the primary, and is currently sure that no other copy serves. */
   readonly isServing: boolean;
-  /** A majority of the copies, this one among them, hears each other and not the primary. */
+  /** Whether this copy is in a majority whose copies reach each other, but not the primary. */
   readonly isDeserted: boolean;
   readonly isHealthy: boolean;
   readonly last: number;
@@ -88,17 +96,17 @@ export interface CopyStatus {
   readonly lagEntries?: number | undefined;
   readonly lagMs?: number | undefined;
   readonly waiting: number;
-  /** CRC-32C of the state right after `hashedSequence`: equal on all copies at an equal place. */
+  /** The CRC-32C of the state at `hashedSequence`. It's equal on all copies at the same position. */
   readonly stateHash: number;
   readonly hashedSequence: number;
-  /** As of a group. */
+  /** The log's time of the oldest state on this disk. It's absent if there is none, and in earlier releases. */
   readonly oldestMs?: number | undefined;
   readonly copies: readonly CopyPlace[];
-  /** Entries that this copy had and the region's log has lost with a primary, oldest first. */
+  /** The entries that this copy had, and that the region lost in a failover. The oldest come first. */
   readonly lostTails: readonly LostRange[];
 }
 
-/** All entries between these places, both included. */
+/** A range of lost entries, including both ends. */
 export interface LostRange {
   readonly fromEpoch: number;
   readonly fromSequence: number;
@@ -108,56 +116,61 @@ export interface LostRange {
 
 export const storeRoles = ['copy', 'starting', 'blank'] as const;
 
-/** This node's copy of the features that have no one order. */
+/** The status of this node's copy of the CRDT store. */
 export interface StoreStatus {
-  /** `blank`: it holds less than it may have acknowledged; `starting`: it asks the others what they know of it. */
+  /**
+   * A `blank` copy has less than it may have acknowledged. A `starting` copy is asking the others what they know of it.
+   */
   readonly role: (typeof storeRoles)[number];
-  /** The number under which it changes states. */
+  /** The replica number under which this copy makes changes. */
   readonly replica: number;
-  /** `behind`: changes made here that the other does not hold yet, as far as is known. */
+  /** The other copies. `behind` counts this copy's changes that the other isn't known to have. */
   readonly copies: readonly { readonly node: NodeId; readonly isUp: boolean; readonly behind: number }[];
-  /** Records in its journal since it began. */
+  /** How many records the copy has written to its journal since it was created. */
   readonly applied: number;
   readonly checkpoint: number;
-  /** As of a group. */
+  /** The time of the oldest state on this disk. It's absent if there is none, and in earlier releases. */
   readonly oldestMs?: number | undefined;
   readonly waiting: number;
-  /** Of features, for logs that have not answered them yet; those of all copies, as far as they are known here. */
+  /** How many reliable calls to logs are still unanswered. It includes those of other copies that this one knows of. */
   readonly errands?: number;
 }
 
-/** The space of a region whose primary this node is. */
+/** The players and ticks of a region whose primary this node is. */
 export interface SpaceStatus {
   readonly region: string;
-  /** Who stands in it, through whichever gateway. */
+  /** How many players are in the region, from all gateways. */
   readonly players: number;
   readonly ticks: number;
   /** The longest tick of the last ten seconds. */
   readonly tickMsMax: number;
 }
 
-/** What goes in and out at this node's door for players. */
+/** The players' connections and traffic at this node's gateway. */
 export interface GatewayStatus {
   readonly connections: number;
-  /** Who of them is in the world, in whichever region. */
+  /** How many connected players have entered the world, in any region. */
   readonly players: number;
   readonly bytesOut: number;
   readonly bytesIn: number;
-  /** Motion frames that were not sent because the player had not taken the ones before. */
+  /** How many motion frames were skipped because a client hadn't received the earlier ones. */
   readonly framesSkipped: number;
-  /** Absent at nodes of former releases. */
+  /** How long players' calls took. Earlier releases don't report it. */
   readonly answers?: AnswerCounts;
-  /** Players who wait in line to log in; absent at nodes of former releases. */
+  /** How many players are waiting in the log-in queue. Earlier releases don't report it. */
   readonly logInsWaiting?: number;
 }
 
-/** Players' calls by how long they took: one count for each edge of `services/gateway/answer-times.ts`, and one beyond. */
+/**
+ * A histogram of how long players' calls took. It has one count for each bound in `services/gateway/answer-times.ts`,
+ * and one for slower calls.
+ */
 export interface AnswerCounts {
   readonly counts: readonly number[];
   readonly sumMs: number;
 }
 
-/** Outcomes of calls that players made at this node's gateway, by kind. */
+/** How many players' calls at this node's gateway ended in each outcome. */
 export interface OutcomeCounts {
   readonly done: number;
   readonly rejected: number;
@@ -165,73 +178,98 @@ export interface OutcomeCounts {
   readonly uncertain: number;
 }
 
-/** What a region node was told of primaries, and of who lives. */
+/** What a region node knows about primaries and live nodes. */
 export interface PlacementStatus {
   readonly regions: readonly PlacedRegion[];
   readonly nodes: readonly NodeStanding[];
 }
 
-/** Up to where the archive has a log that this node leads, or is primary of. */
+/** The archive's progress in a log that this node leads. */
 export interface ArchivedStatus {
   readonly log: string;
   readonly place: number;
-  /** So old is the oldest line that it does not have; 0 while it has all. */
+  /** The age of the oldest line that the archive lacks, or 0 if it has all lines. */
   readonly lagMs: number;
 }
 
-/** Something that is wrong at a node, for as long as it lasts. */
+/** An ongoing problem at a node. */
 export interface TroubleStatus {
-  /** What it is about: the same word for the same trouble. */
+  /** The subject of the problem. The same problem always has the same subject. */
   readonly about: string;
-  /** A sentence for the operator. */
+  /** The message for the operator. */
   readonly text: string;
-  /** How often it was noticed. */
+  /** How often the problem was noticed. */
   readonly times: number;
   readonly lastsMs: number;
 }
 
-/** The state of a node, as `/v1/status` returns it. */
+/** The status of a node, as `/v1/status` returns it. */
 export interface NodeStatus {
+  /** The node's ID. */
   readonly node: NodeId;
+  /** The node's name in the topology. */
   readonly name: string;
+  /** Global nodes hold groups. Region nodes hold copies of regions, and players connect to them. */
   readonly kind: 'global' | 'region';
+  /** The name of the world. */
   readonly world: string;
+  /** The release of BlueMarble that the node runs. */
   readonly version: string;
+  /** The ID of the node's process. */
   readonly pid: number;
+  /** The time since the node started. */
   readonly uptimeMs: number;
+  /** Whether the node is ready to serve. */
   readonly ready: boolean;
+  /** The resident memory of the node's process. */
   readonly residentBytes: number;
-  /** The JavaScript heap without its garbage, and its limit. Earlier releases don't report them. */
+  /** The size of the JavaScript heap without garbage. Earlier releases don't report it. */
   readonly heapBytes?: number | undefined;
+  /** The limit of the JavaScript heap. Earlier releases don't report it. */
   readonly heapBytesMax?: number | undefined;
-  /** What its audit log takes on its disk, and what is free there; absent where the disk does not say. */
+  /** The size of the node's audit log on disk. It's absent if the disk doesn't report it. */
   readonly auditLogBytes?: number | undefined;
+  /** The free space on the node's disk. It's absent if the disk doesn't report it. */
   readonly diskFreeBytes?: number | undefined;
-  /** The longest time the event loop was late in the last ten seconds. */
+  /** The longest delay of the event loop in the last ten seconds. */
   readonly loopLateMsMax: number;
+  /** The other nodes that this node is connected to. */
   readonly peersConnected: readonly NodeId[];
-  /** Of how many replaced nodes it knows; absent in releases that learn of them only by starting again. */
+  /**
+   * How many replaced or lost nodes this node knows of. It's absent in releases that learn of them only at a restart.
+   */
   readonly replaced?: number | undefined;
-  /** Log-ins from before an accepted loss that still wait. Absent in releases whose sessions outlive a loss. */
+  /**
+   * How many log-ins from before an accepted loss are still waiting. It's absent in releases whose sessions outlive a
+   * loss.
+   */
   readonly staleLogIns?: number | undefined;
-  /** The digest of the studio's code that it has taken; absent in worlds without, and in earlier releases. */
+  /**
+   * The digest of the studio's code that the node runs. It's absent in worlds without such code, and in earlier
+   * releases.
+   */
   readonly code?: string | undefined;
-  /** Where players alone are served; absent where they come by the port of operators, and in earlier releases. */
+  /** The port that serves only players. It's absent if players share the operators' port, and in earlier releases. */
   readonly playersPort?: number | undefined;
+  /** The groups of which this node is a member. */
   readonly groups: readonly GroupStatus[];
+  /** The players' connections and traffic. It's `undefined` on global nodes. */
   readonly gateway: GatewayStatus | undefined;
+  /** The players and ticks of each region whose primary this node is. */
   readonly spaces: readonly SpaceStatus[];
-  /** Copies of regions that this node holds. */
+  /** The copies of regions that this node holds. */
   readonly copies: readonly CopyStatus[];
-  /** `undefined` where this node holds no copy of it. */
+  /** The node's copy of the CRDT store, or `undefined` if it has none. */
   readonly store?: StoreStatus | undefined;
-  /** Absent where the world has no archive. */
+  /** How far the archive has come in each log that this node leads. It's absent if the world has no archive. */
   readonly archive?: readonly ArchivedStatus[] | undefined;
+  /** How many players' calls at this node's gateway ended in each outcome. */
   readonly outcomes: OutcomeCounts;
-  /** Whether it is in touch with a majority of the witnesses: without, it refuses what needs one. */
+  /** Whether the node reaches a majority of the global nodes. If not, it refuses calls that need one. */
   readonly seesMajority: boolean;
-  /** `undefined` on global nodes. */
+  /** What this node knows about primaries and live nodes. It's `undefined` on global nodes. */
   readonly placement: PlacementStatus | undefined;
+  /** The node's current problems, each with a message for the operator. */
   readonly troubles: readonly TroubleStatus[];
 }
 

@@ -63,7 +63,12 @@ export function readCells(reader: ByteReader): readonly WatchedCell[] {
 export function writeNews(writer: ByteWriter, news: readonly CellNews[]): void {
   writer.varint(news.length);
   for (const { cell, from, version, put, gone } of news) {
-    writer.varint(cell).u8(from === undefined ? 1 : 0).varint(from ?? 0).varint(version).varint(put.length);
+    writer
+      .varint(cell)
+      .u8(from === undefined ? 1 : 0)
+      .varint(from ?? 0)
+      .varint(version)
+      .varint(put.length);
     for (const { of, key, place, row } of put) {
       spot.encode(writer.text(of).text(key), place);
       writer.text(row);
@@ -138,33 +143,54 @@ export function encodeThings({ isAll, put, gone }: ThingsShown, nowMs: number): 
 
 function bytesOf(numbered: NumberedThing | undefined): number {
   if (numbered === undefined) return 0;
-  const { region = '', thing: { of, key, row }, isMoved } = numbered;
+  const {
+    region = '',
+    thing: { of, key, row },
+    isMoved,
+  } = numbered;
   return isMoved === true ? PLACE_BYTES : THING_BYTES + region.length + of.length + key.length + row.length;
 }
 
 function frameOf({ isAll, put, gone }: ThingsShown, isMore: boolean, nowMs: number): Uint8Array {
   const writer = new ByteWriter(64 + 64 * put.length);
-  writer.u8(THINGS).u32(nowMs).u8((isAll ? FORGET_ALL : 0) | (isMore ? MORE : 0)).u16(put.length);
-  for (const { number, thing: { place } } of put) writeSeen(writer.u32(number), place, nowMs);
-  const rows = put.filter(({ isMoved }) => isMoved !== true).map(({ number, region, thing: { of, key, row } }) => {
-    return `{"thing":${number},${region === undefined ? '' : `"region":${JSON.stringify(region)},`}"of":${JSON.stringify(of)},"key":${key},"row":${row}}`;
-  });
-  const parts = [rows.length === 0 ? '' : `"rows":[${rows.join()}]`, gone.length === 0 ? '' : `"gone":[${gone.join()}]`];
+  writer
+    .u8(THINGS)
+    .u32(nowMs)
+    .u8((isAll ? FORGET_ALL : 0) | (isMore ? MORE : 0))
+    .u16(put.length);
+  for (const {
+    number,
+    thing: { place },
+  } of put)
+    writeSeen(writer.u32(number), place, nowMs);
+  const rows = put
+    .filter(({ isMoved }) => isMoved !== true)
+    .map(({ number, region, thing: { of, key, row } }) => {
+      return `{"thing":${number},${region === undefined ? '' : `"region":${JSON.stringify(region)},`}"of":${JSON.stringify(of)},"key":${key},"row":${row}}`;
+    });
+  const parts = [
+    rows.length === 0 ? '' : `"rows":[${rows.join()}]`,
+    gone.length === 0 ? '' : `"gone":[${gone.join()}]`,
+  ];
   const json = parts.filter((part) => part !== '').join();
   if (json !== '') writer.raw(new TextEncoder().encode(`{${json}}`));
   return writer.finish();
 }
 
-/** A thing as a client reads it. */
+/** A thing in a player's sight: a row with a place and `.seen` columns. */
 export interface SeenThing {
+  /** The thing's number at this client. It stays the same while the thing is in sight. */
   readonly thing: number;
-  /** Whose log has it: near an edge players see things of several regions. Empty for whoever looks on from outside. */
+  /**
+   * The region that stores the thing. Near a border, players see things from several regions. It's empty for observers
+   * outside the world.
+   */
   readonly region: string;
-  /** `feature.table` */
+  /** The thing's table, as `feature.table`. */
   readonly of: string;
   /** The row's key. */
   readonly key: unknown;
-  /** Its way is by the reader's clock. */
+  /** The thing's position. The times in its `way` are on the clock of the client. */
   readonly place: Spot;
   /** The columns that players see. */
   readonly row: Readonly<Record<string, unknown>>;
@@ -212,7 +238,8 @@ function describedIn(reader: ByteReader): Described {
   } catch (cause) {
     throw new InvalidInputError('things without their rows', { cause });
   }
-  if (typeof given !== 'object' || given === null || Array.isArray(given)) throw new InvalidInputError('things without their rows');
+  if (typeof given !== 'object' || given === null || Array.isArray(given))
+    throw new InvalidInputError('things without their rows');
   return stated(given as Readonly<Record<string, unknown>>);
 }
 

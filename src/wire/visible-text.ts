@@ -31,8 +31,9 @@ const END_OF_EMBEDDING = '\u202c';
 const END_OF_ISOLATE = '\u2069';
 
 /**
- * 1 to `max` UTF-16 units, at least one of which can be seen. Tabs and line breaks become spaces, and what
- * begins or ends another direction without its counterpart is left out.
+ * Returns the schema of a text that other players see. The text has 1 to `max` UTF-16 units, and at least one must be
+ * visible. Tabs and line breaks become spaces, and unmatched marks of text direction are removed. Control characters
+ * are refused.
  */
 export function visibleText(max: number): Schema<string> {
   const any = text(1, max);
@@ -64,7 +65,9 @@ export function showsText(form: Form, value: unknown): boolean {
     case 'list':
       return (value as readonly unknown[]).some((each) => showsText(form.of, each));
     case 'object':
-      return Object.entries(form.fields).some(([name, field]) => showsText(field, (value as Readonly<Record<string, unknown>>)[name]));
+      return Object.entries(form.fields).some(([name, field]) =>
+        showsText(field, (value as Readonly<Record<string, unknown>>)[name]),
+      );
     default:
       return false;
   }

@@ -13,29 +13,33 @@ const OFFERS_MAX = 64;
 const GUILDS_MAX = 4;
 const JOBS_MAX = 8;
 
-/** The next action of a simulated player. */
+/** An action of a simulated player: a call and its arguments. */
 export interface Deed {
-  /** `feature.call`, a command or query that players may ask. */
+  /** The name of a command or query that players may make, as `feature.call`. */
   readonly call: string;
+  /** The call's arguments. */
   readonly args: unknown;
 }
 
-/** What all players together know of the world: enough to ask for things that exist. */
+/** What simulated players have learned about the world. Actions use it to name things that exist. */
 export interface Known {
+  /** The numbers of the players. */
   readonly players: number[];
-  /** Items as last seen, by player. */
+  /** The IDs of each player's items, as last seen. */
   readonly items: Map<number, readonly number[]>;
+  /** The numbers of the latest trade offers. */
   readonly offers: number[];
-  /** Jobs as last seen, by player and region. */
+  /** The crafting jobs as last seen, by player and region. */
   readonly jobs: Map<string, readonly number[]>;
+  /** The numbers of the latest guilds. */
   readonly guilds?: number[];
-  /** The last one that was seen of each player's. */
+  /** The lock that each player was last seen to hold. */
   readonly locks?: Map<number, Pick<Lock, 'lock' | 'token'>>;
 }
 
 /**
- * Draws the next deed of a player, out of these arguments alone, so that a seed gives the same run again.
- * One of a region's feature is done in some region.
+ * A function that chooses the next action of a simulated player. It must use only its arguments, so that a seed repeats
+ * the same run. A regional call may run in any region.
  */
 export type DrawDeed = (random: Random, player: number, known: Known) => Deed;
 
@@ -103,7 +107,8 @@ const SHOWN: Readonly<Record<string, (known: Known, by: Asker, value: never) => 
   'holdings.open': learnItems,
   'holdings.mine': learnItems,
   'trade.offer': (known, _by, { offer }: OfferNumber) => keepLatest(known.offers, offer, OFFERS_MAX),
-  'guilds.found': (known, _by, { guild }: { readonly guild: number }) => keepLatest(known.guilds ?? [], guild, GUILDS_MAX),
+  'guilds.found': (known, _by, { guild }: { readonly guild: number }) =>
+    keepLatest(known.guilds ?? [], guild, GUILDS_MAX),
   'locks.acquire': learnLock,
   'locks.renew': learnLock,
   'locks.mine': (known, by, [lock]: readonly Lock[]) => learnLock(known, by, lock),
@@ -111,12 +116,22 @@ const SHOWN: Readonly<Record<string, (known: Known, by: Asker, value: never) => 
     known.jobs.set(placeOf(by), [...jobsOf(known, by), job].slice(-JOBS_MAX));
   },
   'crafting.mine': (known, by, { jobs }: { readonly jobs: readonly Job[] }) => {
-    known.jobs.set(placeOf(by), jobs.map(({ job }) => job));
+    known.jobs.set(
+      placeOf(by),
+      jobs.map(({ job }) => job),
+    );
   },
 };
 
-function learnItems(known: Known, { player }: Asker, { items }: { readonly items: readonly { readonly id: number }[] }): void {
-  known.items.set(player, items.map(({ id }) => id));
+function learnItems(
+  known: Known,
+  { player }: Asker,
+  { items }: { readonly items: readonly { readonly id: number }[] },
+): void {
+  known.items.set(
+    player,
+    items.map(({ id }) => id),
+  );
 }
 
 function learnLock({ locks }: Known, { player }: Asker, lock: Lock | undefined): void {

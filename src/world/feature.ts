@@ -28,45 +28,51 @@ import type { UndoLog } from './tables/undo-log.ts';
 import type { isIdle } from './idle-promise.ts';
 
 /**
- * The caller of a call: a logged-in player, the player's gateway, our own services, or an operator. Everybody else:
- * nobody.
+ * The kind of caller that may make a call: a logged-in `player`, the player's `gateway`, a `service` or an `operator`.
+ * Other callers are refused.
  */
 export type Caller = 'player' | 'gateway' | 'service' | 'operator';
 
-/** Tells a player something once the entry is durable; at most once, lost if they are away. */
+/**
+ * Sends a push to a player once the entry is durable. The push arrives at most once, and an offline player misses it.
+ */
 export type Tell = (player: PlayerId, push: string, value: unknown) => void;
 
-/** Tells everybody who is in the region that this log is of; in a group's log, nobody. */
+/** Sends a push to all players in the region of this log. In a group's log, it does nothing. */
 export type TellRegion = (push: string, value: unknown) => void;
 
-/** Where a log stands among the world's others: the same on every copy. */
+/** Describes the log that runs a rule, and the world's other logs. It's the same on every copy. */
 export interface Surroundings {
-  /** Of the log itself, on the wire and in events. */
+  /** The number of this log, as messages and events use it. */
   readonly number: number;
+  /** The name of this log's group or region. */
   readonly name: string;
+  /** The numbers of all regions except this one. */
   readonly otherRegions: readonly number[];
-  /** The number of the group that holds a `linearizable` feature. `own`: what a studio has while that is decided; logs say it. */
+  /**
+   * Returns the number of the group that holds a `linearizable` feature, or `undefined` if no group does. The log
+   * itself passes `own`, the studio's features at this entry.
+   */
   homeOf(feature: string, own?: readonly Feature[]): number | undefined;
-  /** The number of the region with this name. */
+  /** Returns the number of the region with this name. */
   regionNamed?(name: string): number | undefined;
-  /** Of a region: whether the place is in it. */
+  /** Returns whether a place is in this region. Only regions have this method. */
   holds?(place: LatLon): boolean;
-  /** Of a shard of the economy: its place among them, from 0. */
+  /** The index of this log among the economy's shards, from 0. Only shards have it. */
   readonly shard?: number;
-  /** And the number of the first of them, which knows where everybody lives. */
+  /** The log number of the first shard, which knows the shard of every player. Only shards have it. */
   readonly hub?: number;
 }
 
 /**
- * What happens to an event if its destination is away for so long that too many wait for it: `always`
- * means that the newest is not taken any more (`emit` answers false), `latest` that the oldest of its
- * kind is dropped.
+ * What happens when too many events are waiting for an unreachable log. With `always`, no event is dropped, and `emit`
+ * refuses the new one. With `latest`, the oldest event of the same kind is dropped.
  */
 export type Keep = 'always' | 'latest';
 
 /**
- * Sends an event to another log, where it is taken exactly once, after those that were emitted before.
- * It leaves when the entry that emitted it is committed. False when nothing was emitted.
+ * Sends an event to the log numbered `how.to`, once the current entry is committed. That log handles events exactly
+ * once, and in order. Returns `false` if the event wasn't queued.
  */
 export type Emit = <Args>(
   event: EventShape<Args>,
@@ -74,238 +80,301 @@ export type Emit = <Args>(
   how: { readonly to: number; readonly keep: Keep },
 ) => boolean;
 
-/** What an entry of the log knows, and what it may cause besides a changed state. */
+/**
+ * The context that all rules in a log entry share. It has the entry's position and time, and sends pushes and events.
+ */
 export interface EntryContext {
   /**
-   * The entry's place in the log, and a number that no other command has. Where the economy has several shards, a command
-   * that came from another may have a number above those of later ones.
+   * The entry's position in the log. No other command has the same number. If the economy has several shards, a command
+   * from another shard may have a higher number than later commands.
    */
   readonly order: number;
-  /** The log's time: the same on every replica and at every replay. Unix ms. */
+  /** The log's time in Unix milliseconds. It's the same on every copy and in every replay. */
   readonly nowMs: number;
+  /** Describes this log and the world's other logs. */
   readonly here: Surroundings;
-  /** The same on every copy and at every replay, and nobody can foresee it, in a feature that says `drawsChance`. Logs always have it. */
+  /**
+   * Draws random numbers that are the same on every copy and in every replay. They're unpredictable if the feature sets
+   * `drawsChance`. Logs always provide it.
+   */
   readonly chance?: Chance;
+  /** Sends a push to a player once the entry is durable. */
   readonly tell: Tell;
+  /** Sends a push to all players in the region. */
   readonly tellRegion: TellRegion;
+  /** Sends an event to another log. */
   readonly emit: Emit;
 }
 
-/** What a command can read and do besides changing its state. */
+/** The context of a command in a feature that writes its own bytes. */
 export interface CommandContext extends EntryContext {
-  /** Who asks; 0 when a service or an operator does. */
+  /** The calling player, or 0 if a service or an operator calls. */
   readonly player: PlayerId;
-  /** Where the player stood, of a feature that says `seesPlaces`; absent if that was elsewhere than in the region. */
+  /** Where the player stood, if the feature sets `seesPlaces`. It's absent if the player wasn't in this region. */
   readonly at?: Place;
 }
 
-/** What an event handler can read and do. */
+/** The context of an event handler in a feature that writes its own bytes. */
 export interface EventContext extends EntryContext {
-  /** The number of the log that emitted it. */
+  /** The number of the log that sent the event. */
   readonly origin: number;
 }
 
-/** What a query can read. */
+/** The context of a query in a feature that writes its own bytes. */
 export interface QueryContext {
+  /** The calling player. */
   readonly player: PlayerId;
-  /** The log's time of this moment: it goes on while no command comes, and never back at one copy. */
+  /**
+   * The log's current time in Unix milliseconds. It advances even without commands, and never goes back on one copy.
+   */
   readonly nowMs: number;
-  /** The copy's last entry. */
+  /** The position of this copy's last entry. */
   readonly order?: number;
 }
 
-/** Of a command in an economy with several shards: what it takes along, and where it is decided. */
+/**
+ * The gold and items that a command needs, and the shard that decides it. It matters if several shards share the
+ * economy.
+ */
 export interface Travel {
+  /** The amount of gold. */
   readonly gold?: number;
-  /** Less gold may do: the player takes along what they have. */
+  /** Whether the command can run with less gold. It then gets all the gold that the player has. */
   readonly isAtMost?: boolean;
-  /** By their numbers. */
+  /** The IDs of the items. */
   readonly items?: readonly number[];
-  /** It is decided where this player lives; without `to` and `made` in the feature's own log. */
+  /** The player whose shard decides the command. Without `to` and `made`, the feature's own log decides it. */
   readonly to?: number;
-  /** It is decided in the log that gave this number, as the `order` of a command. */
+  /** The `order` of an earlier command. The log that ran that command decides this one. */
   readonly made?: number;
-  /** Asked by who has no holdings yet. */
+  /** Whether the caller has no holdings yet. */
   readonly isFirst?: boolean;
-  /** Of a command that services ask, as sagas do: whose gold and items these are. Others take along their player's. */
+  /**
+   * The owner of the gold and items, if a service such as a saga calls. Otherwise they belong to the calling player.
+   */
   readonly player?: number;
 }
 
-/** Methods, not function properties: a feature's calls then fit a list of all features' calls. */
+/**
+ * A call that changes the state of a feature that writes its own bytes. `command()` makes one.
+ *
+ * It has methods instead of function properties, so that commands of all features fit into one list.
+ */
 export interface Command<State = unknown, Args = unknown, Value = unknown> {
+  /** The kind of caller that may make the call. */
   readonly by: Caller;
+  /** The schema of the arguments. */
   readonly args: Schema<Args>;
+  /** The schema of the result. */
   readonly value: Schema<Value>;
+  /** Every reason for which the command may be rejected. */
   readonly refusals: readonly string[];
-  /** Of a `regional` or `tunable` feature: unless the caller asks for another. */
+  /**
+   * How many copies must store the command, unless the caller asks for another level. It applies to `regional` and
+   * `tunable` features.
+   */
   readonly ack: AckLevel;
-  /** How often a player may ask: beyond it gateways answer `unavailable`, at no cost to the log. */
+  /** How often a player may make the call. Gateways answer further calls with `unavailable`, at no cost to the log. */
   readonly pace?: Pace;
-  /** See `surveyed`. */
+  /** Whether the gateway replaces the argument `at` with its `Parcel`. `surveyed()` sets it. */
   readonly isSurveyed?: boolean;
-  /** Of a call for operators: the staff who may make it, besides operators themselves. */
+  /** The staff role that may also make this operator's call. */
   readonly role?: StaffRole;
-  /** Of such a call: another person confirms it before it is made. */
+  /** Whether a second person must confirm this operator's call before it runs. */
   readonly needsSecond?: boolean;
-  /** Of a call for players: banned players may make it, too. */
+  /** Whether banned players may make the call, too. */
   readonly forBanned?: boolean;
-  /** Muted players may make it, though it takes text. */
+  /** Whether muted players may make the call although it takes text. */
   readonly forMuted?: boolean;
-  /** See `travelling`. */
+  /** Returns the gold and items that the command needs. `spends()` sets it. */
   travels?(args: Args, state?: State): Travel;
+  /** Runs the command on the state. It must be deterministic, because every copy runs it. */
   apply(state: State, args: Args, context: CommandContext): Decision<Value>;
 }
 
-/** A call that reads, and its shape. */
+/** A call that reads the state of a feature that writes its own bytes. `query()` makes one. */
 export interface Query<State = unknown, Args = unknown, Value = unknown> {
+  /** The kind of caller that may make the call. */
   readonly by: Caller;
+  /** The schema of the arguments. */
   readonly args: Schema<Args>;
+  /** The schema of the result. */
   readonly value: Schema<Value>;
+  /** Every reason for which the query may be rejected. */
   readonly refusals: readonly string[];
-  /** Of a `tunable` feature: how many copies answer, unless the caller asks for another level; a quorum. */
+  /**
+   * How many copies of a `tunable` feature must answer, unless the caller asks for another level. The default is
+   * `quorum`.
+   */
   readonly ack?: AckLevel;
-  /** Of a query for operators: the least role that may ask it. The default is support. */
+  /** The lowest staff role that may make this operator's query. The default is `support`. */
   readonly role?: StaffRole;
-  /** Of such a query without arguments: whether `/v1/audit` shows its answer to everybody. */
+  /** Whether `/v1/audit` shows the answer to everybody. This applies to operators' queries without arguments. */
   readonly isPublic?: boolean;
-  /** Banned players may make it, too. */
+  /** Whether banned players may make the call, too. */
   readonly forBanned?: boolean;
-  /** See `surveyed`. */
+  /** Whether the gateway replaces the argument `at` with its `Parcel`. `surveyed()` sets it. */
   readonly isSurveyed?: boolean;
-  /** In an economy with several shards: answered where who asks lives. */
+  /** Whether the calling player's shard answers, if the economy has several shards. */
   readonly isAtHome?: boolean;
-  /** There too: a list, of which each shard has a part. */
+  /** Whether the result is a list to which each shard of the economy adds its part. */
   readonly isGathered?: boolean;
+  /** Answers the query. It must not change the state. */
   read(state: State, args: Args, context: QueryContext): Decision<Value>;
 }
 
-/** Takes what a feature of another log emitted; it can't be refused, only taken to no effect. */
+/** A handler for an event from another log. It can ignore an event, but can't refuse it. `taker()` makes one. */
 export interface EventTaker<State = unknown, Args = unknown> {
+  /** The event's name and schema. */
   readonly event: EventShape<Args>;
+  /** Applies the event to the state. */
   take(state: State, args: Args, context: EventContext): void;
-  /** Instead of `take`, where that threw: without it the event is taken to no effect. */
+  /** Runs in place of `take` if `take` threw. Without it, the event then has no effect. */
   spoiled?(state: State, args: Args, context: EventContext): void;
 }
 
-/** The states of the features named in `needs`, by name. */
+/** The states of the features that a feature lists in `needs`, by name. */
 export type NeededStates = ReadonlyMap<string, unknown>;
 
-/** A feature in other words: `guarantee` is its `promise`, and `renamedFrom` its `formerly`. A world file may export it as it is. */
+/**
+ * A `Feature` that says `guarantee` for `promise`, and `renamedFrom` for `formerly`. A world file can export it
+ * directly.
+ */
 export type GivenFeature<State = unknown> = Omit<Feature<State>, 'promise' | 'formerly'> & {
+  /** The consistency that the feature keeps through crashes and network splits. */
   readonly guarantee: PromiseKind;
+  /** The feature's former name. The feature keeps its state, and calls under the former name still work. */
   readonly renamedFrom?: string;
 };
 
-/** The feature as all of BlueMarble reads it, whichever words it is written in. */
+/** Converts a `GivenFeature` to a `Feature`. It returns a `Feature` unchanged. */
 export function asFeature<State>(given: Feature<State> | GivenFeature<State>): Feature<State> {
   if ('promise' in given) return given;
   const { guarantee, renamedFrom, ...rest } = given;
   return { ...rest, promise: guarantee, ...(renamedFrom === undefined ? {} : { formerly: renamedFrom }) };
 }
 
-/** A feature that writes its own bytes. */
+/**
+ * A feature that writes its own bytes: it defines its state, its calls, and how the state is saved and loaded.
+ * `feature()` with tables is simpler for most uses.
+ */
 export interface Feature<State = unknown> {
+  /** The feature's name. Its calls are named `name.call`. */
   readonly name: string;
+  /** The feature's guarantee: the consistency that it keeps through crashes and network splits. */
   readonly promise: PromiseKind;
-  /** Of the bytes that `save` writes: raised when they change, so that others are not misread. */
+  /** The version of the bytes that `save` writes. Raise it when they change, so that older bytes aren't misread. */
   readonly version: number;
-  /** May be in several groups, which together are the shards of the economy. */
+  /** Whether the feature may be in several groups, which then are the shards of the economy. */
   readonly isSharded?: boolean;
-  /** Stands in every log, of groups and regions. It is asked log by log, needs no feature and takes no events. */
+  /**
+   * Whether the feature runs in the log of every group and region. Callers address each log separately. Such a feature
+   * can't have `needs` or handle events.
+   */
   readonly isEverywhere?: boolean;
-  /** Whether its rules draw from the `chance` of their context: its log then has a secret. */
+  /** Whether the rules use `context.chance`. The log then keeps a secret seed. */
   readonly drawsChance?: boolean;
-  /** Whether its rules ask where a caller stands. */
+  /** Whether the rules read the caller's position, `context.at`. */
   readonly seesPlaces?: boolean;
-  /** Rules that run once somebody has looked around their rows. */
+  /** The rules that need to know which players are near their rows. */
   readonly looking?: LookingRules<State>;
   /**
-   * It asks other logs: its query `steps` returns what to ask, and its command `answer` takes the answers (`wire/saga-calls.ts`).
-   * `bytesMax`: of the arguments and the value of each call.
+   * Lets the feature call other logs, as sagas do. Its query `steps` returns the calls to make, and its command
+   * `answer` receives the results. `bytesMax` limits the arguments and the result of each call.
    */
   readonly asksLogs?: { readonly bytesMax: number };
-  /** The rows that players in sight are shown. */
+  /** Returns the rows that players in sight can see. */
   shown?(state: State): Iterable<ShownRow>;
-  /** Features of the same group whose state this one works on; they come earlier in the group. */
+  /** The features whose state this one uses. They must come before it in the same group. */
   readonly needs: readonly string[];
+  /** The calls that change the state, by name. */
   readonly commands: Readonly<Record<string, Command<State>>>;
+  /** The calls that only read, by name. */
   readonly queries: Readonly<Record<string, Query<State>>>;
-  /** Of a feature that emits or takes events: those that it takes. */
+  /** The handlers for events from other logs. A feature that only sends events sets an empty list. */
   readonly events?: readonly EventTaker<State>[];
+  /** Returns the feature's initial state. */
   create(needed: NeededStates): State;
   /**
-   * Work that is due by the log's time (expiries); called before each command is applied. Logs always hand over `here` and
-   * `context`, whose `order` is that of the entry's command, too.
+   * Does the work that is due by the log's time, such as expiries. It's called before each command. Logs always pass
+   * `here` and `context`. `context.order` is the same as for the entry's command.
    */
   advance(state: State, nowMs: number, tell: Tell, here?: Surroundings, context?: EntryContext): void;
-  /** Called last in each entry that may have changed states of features that need each other. */
+  /** Runs at the end of each entry that may have changed this feature, or one that is connected to it by `needs`. */
   after?(state: State, context: EntryContext): void;
   /**
-   * When `advance` has something to do next, Unix ms; `undefined` while nothing waits. Where no command comes
-   * by then, the log calls `advance` by itself. Without it that happens once a second in a quiet log.
+   * Returns when `advance` next has work, in Unix milliseconds, or `undefined` if nothing is waiting. If no command
+   * arrives by then, the log calls `advance` by itself. Without this method, an idle log calls `advance` once a second.
    */
   due?(state: State): number | undefined;
   /**
-   * True promises that `advance`, `after`, `moves` and `facts` have nothing to do before `due`, unless the state changes.
-   * Entries then skip the feature. With an `undoLog`, only the changes that this log notes count.
+   * Returns `true` if `advance`, `after`, `moves` and `facts` have no work before `due`, unless the state changes.
+   * Entries then skip the feature. With an `undoLog`, only the changes that this log records count.
    */
   [isIdle]?(state: State): boolean;
-  /** Equal states give equal bytes. */
+  /** Writes the state. Equal states must give equal bytes. */
   save(state: State, writer: ByteWriter): void;
   /**
-   * Bit by bit where much may have been saved (`base/slices.ts`). Throws `CorruptionError` or
-   * `InvalidInputError`.
+   * Reads a state that `save` wrote. Use `loadedInSlices` if the state can be large. Throws `CorruptionError` or
+   * `InvalidInputError` for invalid bytes.
    */
   load(reader: ByteReader, needed: NeededStates): Loading<State>;
   /**
-   * How a state of an earlier version becomes one of today's, by that version. It is handed over as its own
-   * code left it, and nobody else has it. Where a rule was corrected and the version is the same, none is
-   * needed: `load` reads what `save` wrote.
+   * Functions that convert the state of an earlier version to the current one, by that earlier version. Each gets the
+   * state as the earlier code left it, and may change it. You need none if you only correct a rule and keep the
+   * version.
    */
   readonly migrate?: Readonly<Record<number, (former: never) => State>>;
-  /** The name that it had in this world before: its state is found by it, and its calls go on under it. */
+  /** The feature's former name. The feature keeps its state, and calls under the former name still work. */
   readonly formerly?: string;
-  /** Gold and items that have changed hands since this was asked last: the audit log is made of them. */
+  /** Returns the gold and items that changed owner since the last call of this method. The audit log records them. */
   moves?(state: State): readonly Move[];
-  /** How many `moves` would tell now. */
+  /** Returns how many moves `moves` would return now. */
   moved?(state: State): number;
-  /** What `moves` would tell now. They stay to be told. */
+  /** Returns what `moves` would return now, without consuming it. */
   movesSoFar?(state: State): readonly Move[];
   /**
-   * What undoes the changes of the entry under way, where all of the state is in tables (`tables/undo-log.ts`). If every
-   * feature of a rollback scope has one, a call that throws costs its own undo, and no copy of the states is kept for it.
+   * Returns the log that undoes the current entry's changes, if the whole state is in tables. If all features of a
+   * rollback scope have one, a call that throws is simply undone. The node then keeps no copy of their states.
    */
   undoLog?(state: State): UndoLog;
   /**
-   * An undo log that serves exceptions alone, for a stock feature that was released without `undoLog`. Such a feature
-   * can't gain one, because the rule for held goods would then decide its old entries differently.
+   * Returns an undo log that is used only for exceptions, for a stock feature that was released without `undoLog`. Such
+   * a feature can't gain an `undoLog`, because the rule for held goods would then decide its old entries differently.
    */
   faultUndoLog?(state: State): UndoLog;
-  /** Where all of the state is in tables: these. When rules change, their rows go over in memory, and nobody writes `migrate`. */
+  /**
+   * Returns the tables, if they hold the whole state. Their rows carry over when the rules change, so you need no
+   * `migrate`.
+   */
   tables?(state: State): readonly Table[];
-  /** What it tells players without being asked, by name, where that is described. */
+  /** Describes the feature's pushes, by name. */
   readonly pushes?: Readonly<Record<string, Pick<Schema<unknown>, 'form'>>>;
-  /** The feature under whose name players get its pushes, if that is another one. */
+  /** The feature under whose name players get these pushes, if it's another feature. */
   readonly pushesUnder?: string;
-  /** What its tables look like, by name, where that is described. */
+  /** Describes the feature's tables, by name. */
   readonly shownTables?: Readonly<Record<string, ShownTable>>;
-  /** Of a studio's tables: what follows a rename besides the rows. */
+  /** Moves the hidden state of a studio's feature when its tables or columns are renamed. */
   readonly renaming?: Renaming<State>;
-  /** Of a studio's feature that records the gold and items that it sets aside. */
+  /** The record of the gold and items that a studio's feature has set aside. */
   readonly goods?: GoodsRecord<State>;
-  /** Tables that it had before, whose rows are deleted when these rules come into force. */
+  /** The names of former tables. Their rows are deleted when these rules take effect. */
   readonly removed?: readonly string[];
-  /** What has become of its things since this was asked last (`row-changes.ts`): the archive's rows are made of them. */
+  /** Returns the rows that changed since the last call of this method. The archive's tables are built from them. */
   facts?(state: State): readonly Fact[];
-  /** Has `facts` tell of all its things next: for an audit log that begins later than its world. */
+  /** Makes the next call of `facts` return all rows. An audit log that starts later than its world needs this. */
   noteAll?(state: State): void;
   /**
-   * The bytes of `save` bit by bit, for a feature that may hold much; all others are saved at once.
+   * Returns the bytes of `save` in slices, so that saving a large state doesn't block the node. Without it, the state
+   * is saved in one step.
    */
   slices?(state: State): Slices;
 }
 
-/** Holds what a call does to its description: arguments, value and refusals must be those. */
+/**
+ * Defines a command for a feature that writes its own bytes. `by` says who may call it. The compiler checks `apply`
+ * against the arguments, result and refusals in `shape`.
+ */
 export function command<State, Args, Value, Refusal extends string>(
   by: Caller,
   shape: Shape<Args, Value, Refusal>,
@@ -315,13 +384,14 @@ export function command<State, Args, Value, Refusal extends string>(
 }
 
 /**
- * A command of a `regional` or `tunable` feature that is answered at another level than a quorum of the copies,
- * or a query of a `tunable` one.
+ * Sets how many copies must store a command of a `regional` or `tunable` feature before it's answered. The default is
+ * `quorum`.
  */
 export function acknowledgedAt<State, Args, Value>(
   ack: AckLevel,
   described: Command<State, Args, Value>,
 ): Command<State, Args, Value>;
+/** Sets how many copies must answer a query of a `tunable` feature. The default is `quorum`. */
 export function acknowledgedAt<State, Args, Value>(
   ack: AckLevel,
   described: Query<State, Args, Value>,
@@ -330,7 +400,10 @@ export function acknowledgedAt(ack: AckLevel, described: object): object {
   return { ...described, ack };
 }
 
-/** A command that gateways hold each player to a pace in; its feature may still hold them to one itself. */
+/**
+ * Limits how often each player may make a command. Gateways enforce the limit, and the feature may enforce its own,
+ * too.
+ */
 export function atPace<State, Args, Value>(
   pace: Pace,
   described: Command<State, Args, Value>,
@@ -339,17 +412,19 @@ export function atPace<State, Args, Value>(
 }
 
 /**
- * A call about a place on the Earth: players say `at` with `lat` and `lon`, and the call is handed a `Parcel` in its
- * place, with the cell of the grid that it is in and whether that place is land.
+ * Marks a call that is about a place on the Earth. Players pass `at` with `lat` and `lon`, and the call gets a `Parcel`
+ * instead. The parcel names the grid cell, and says whether the place is on land.
  */
 export function surveyed<Call extends Pick<Command, 'isSurveyed'>>(described: Call): Call {
   return { ...described, isSurveyed: true };
 }
 
 /**
- * A command that spends or moves gold or items. Players may live in other shards of the economy than the feature: what
- * `travels` names goes to the log that decides the command, and what is left comes back. Gateways know the arguments
- * alone. The log has the feature's state, too: where a service asks, and for what a player did not bring.
+ * Declares the gold and items that a command spends or moves, for an economy with several shards. The goods that
+ * `travels` returns go to the log that decides the command, and the rest comes back afterwards.
+ *
+ * Gateways call `travels` with the arguments alone. The log also passes the feature's state: for a service's call, and
+ * to find goods that a player didn't bring.
  */
 export function travelling<State, Args, Value>(
   travels: (args: Args, state?: State) => Travel,
@@ -358,7 +433,7 @@ export function travelling<State, Args, Value>(
   return { ...described, travels };
 }
 
-/** As `command`, for calls that change nothing. */
+/** Defines a query for a feature that writes its own bytes. It works like `command`, but `read` must change nothing. */
 export function query<State, Args, Value, Refusal extends string>(
   by: Caller,
   shape: Shape<Args, Value, Refusal>,
@@ -367,7 +442,7 @@ export function query<State, Args, Value, Refusal extends string>(
   return { by, ...shape, read };
 }
 
-/** Holds what takes an event to the event's description. */
+/** Defines a handler for an event from another log. The compiler checks `take` against the event's shape. */
 export function taker<State, Args>(
   event: EventShape<Args>,
   take: (state: State, args: Args, context: EventContext) => void,

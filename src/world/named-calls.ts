@@ -104,7 +104,10 @@ export function callOf<Args, Value>(
 // The calls of features that players may ask, as a client has to know them. A studio's game hands them to `connect` of
 // `bluemarble/client`, directly or as JSON that was written down.
 
-/** By name, `feature.call`, in the order of the features. */
+/**
+ * Describes the calls that players may make, by `feature.call`. Pass the result as `calls` to `connect` from
+ * `bluemarble/client`. It's plain JSON, so you can also save it to a file.
+ */
 export function playerCalls(features: readonly Feature[]): OwnCalls {
   const asked = namedCalls(features).filter(({ by }) => by === 'player');
   return Object.fromEntries(

@@ -8,30 +8,33 @@ import type { Undoable, UndoLog } from './tables/undo-log.ts';
 
 const NONE: readonly Fact[] = [];
 
-/** Which rows a command changed, for the audit log and for watchers. */
+/**
+ * Collects the rows that a feature has changed, for the archive. Keep one beside your state, and return `take()` from
+ * the feature's `facts`.
+ */
 export class RowChanges {
   #noted: Fact[] = [];
   readonly #undoLog: UndoLog | undefined;
   readonly #undoable: Undoable = { undo: (count) => void (this.#noted.length = Math.min(count, this.#noted.length)) };
 
-  /** `undoLog`: that of the feature's state, if it has one. What is undone was never noted. */
+  /** Pass the undo log of the feature's state, if it has one. An undone call then leaves no changes here. */
   constructor(undoLog?: UndoLog) {
     this.#undoLog = undoLog;
   }
 
-  /** The latest of a thing in an entry is what it is. `row`: `null` when it is gone. */
+  /** Records a row's new columns, or `null` if it was deleted. Within an entry, the last record for a key wins. */
   note(of: string, key: Fact['key'], row: Fact['row']): void {
     this.#undoLog?.begin(this.#undoable, this.#noted.length, undefined);
     this.#noted.push({ of, key, row });
     this.#undoLog?.end();
   }
 
-  /** What there is, however much that is. It can't be undone. */
+  /** Records any number of rows at once. This can't be undone. */
   noteAll(facts: Iterable<Fact>): void {
     for (const fact of facts) this.#noted.push(fact);
   }
 
-  /** What was noted since this was asked last. Nothing of it can be undone any more. */
+  /** Returns and clears the recorded changes. They can't be undone afterwards. */
   take(): readonly Fact[] {
     if (this.#noted.length === 0) return NONE;
     const noted = this.#noted;

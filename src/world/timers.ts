@@ -17,7 +17,10 @@ interface Timer {
   readonly atMs: number;
 }
 
-/** Work of a feature that is due at a time. */
+/**
+ * A set of timers for a feature that writes its own bytes. Keep it in your state and save it, so that each timer fires
+ * once despite failures. Return `dueMs` from the feature's `due`, and call `take` in `advance`.
+ */
 export class Timers {
   /** When each subject's timer ends: one at most. */
   readonly #atMs = new Map<number, number>();
@@ -31,30 +34,36 @@ export class Timers {
     rebuild: () => void (this.#heap = this.#inOrder()),
   };
 
+  /** Pass the undo log of the feature's state, if it has one. An undone call then leaves the timers unchanged. */
   constructor(undoLog?: UndoLog) {
     this.#undoLog = undoLog;
   }
 
+  /** The number of timers that are set. */
   get size(): number {
     return this.#atMs.size;
   }
 
-  /** When the next one ends, Unix ms. */
+  /** When the next timer is due, in Unix milliseconds. It's `undefined` if no timer is set. */
   get dueMs(): number | undefined {
     return this.#first()?.atMs;
   }
 
+  /** Returns when a subject's timer is due, in Unix milliseconds, or `undefined` if it has none. */
   endOf(subject: number): number | undefined {
     return this.#atMs.get(subject);
   }
 
-  /** Sets the timer of a subject, a whole number from 0, or moves it. */
+  /**
+   * Sets or moves a subject's timer. A subject is a whole number from 0, such as a row's ID. It has one timer at most.
+   */
   set(subject: number, atMs: number): void {
     this.#note(subject);
     this.#change(subject, atMs);
     this.#undoLog?.end();
   }
 
+  /** Removes a subject's timer, if it has one. */
   cancel(subject: number): void {
     if (!this.#atMs.has(subject)) return;
     this.#note(subject);
@@ -62,7 +71,7 @@ export class Timers {
     this.#undoLog?.end();
   }
 
-  /** Takes the next subject whose time has come; each is given once. */
+  /** Removes the earliest timer that is due, and returns its subject. Returns `undefined` if none is due. */
   take(nowMs: number): number | undefined {
     const first = this.#first();
     if (first === undefined || first.atMs > nowMs) return undefined;
@@ -70,6 +79,7 @@ export class Timers {
     return first.subject;
   }
 
+  /** Writes all timers. */
   save(writer: ByteWriter): void {
     const timers = this.#inOrder();
     writer.varint(timers.length);
@@ -77,7 +87,7 @@ export class Timers {
     for (const timer of timers) save(writer, timer);
   }
 
-  /** The bytes of `save` bit by bit; one walk at a time. */
+  /** Writes the same bytes as `save`, in slices. Run only one such generator at a time. */
   *slices(): Slices {
     const writer = new ByteWriter().varint(this.size);
     const heap = this.#heap.slice();
@@ -90,6 +100,7 @@ export class Timers {
     return parts;
   }
 
+  /** Reads the timers that `save` or `slices` wrote. */
   static load(reader: ByteReader, undoLog?: UndoLog): Timers {
     const timers = new Timers(undoLog);
     let atMs = 0;

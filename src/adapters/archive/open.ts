@@ -8,10 +8,14 @@ import { StartError } from '../node/start-error.ts';
 const FILE = 'archive.db';
 
 /**
- * `folder` is the world's: a file without a path lies there. Throws `StartError` for an address that is none, and for a
- * driver that is not installed. Whether the database is there, and fits the world, its answers tell.
+ * Opens the archive at `sqlite:FILE` or `postgres://USER@HOST:PORT/DATABASE`. A relative file is in the world's
+ * `folder`. Throws `StartError` if the address is invalid or the driver isn't installed. If the database is unreachable
+ * or belongs to another world, the archive's methods report that.
  */
-export async function openArchive(address: string, { folder, world }: { readonly folder: string; readonly world: string }): Promise<Archive> {
+export async function openArchive(
+  address: string,
+  { folder, world }: { readonly folder: string; readonly world: string },
+): Promise<Archive> {
   if (address.startsWith('sqlite:')) {
     const { openSqliteArchive } = await import('./sqlite.ts');
     return openSqliteArchive(resolve(folder, address.slice('sqlite:'.length) || FILE), world);

@@ -47,13 +47,16 @@ interface Scripted extends Cluster {
 }
 
 /**
- * `redis://HOST:PORT,HOST:PORT`, some nodes of the cluster, or `rediss://` for TLS. Throws `StartError` for an address that
- * is none, for files of no use that it names, unless they are `awaited`, and where the driver is not installed.
+ * Opens a cache in Redis Cluster at `redis://HOST:PORT,HOST:PORT`, or `rediss://` for TLS. List some of the cluster's
+ * nodes. Keys start with `prefix`. Throws `StartError` if the address is invalid or `ioredis` isn't installed. It also
+ * throws for unusable TLS files, unless `faulty` is `awaited`.
  */
 export async function openRedisCache(address: string, prefix: string, faulty: FaultyFiles = 'refused'): Promise<Cache> {
   const found = startingWith(() => parseEngineAddress('redis', address));
   const files = engineTls(found, faulty);
-  const { AbstractConnector, Cluster: Opened } = await import('ioredis').catch(missingDriver('ioredis', 'A world with Redis'));
+  const { AbstractConnector, Cluster: Opened } = await import('ioredis').catch(
+    missingDriver('ioredis', 'A world with Redis'),
+  );
   const { user: username, password, servers } = found;
   const tls = files && new RedisTls(files, servers);
   const cluster = new Opened([...servers], {
@@ -159,15 +162,20 @@ class RedisCache implements Cache {
 /** Redis begins an error with its code, and repeats the code if the error is from a script. */
 function refusalOf(cause: unknown): string {
   const reason = reasonOf(cause);
-  if (/\bOOM\b/.test(reason)) return `it is full and evicts nothing: set its maxmemory-policy to volatile-lru, or give it more memory (${reason})`;
-  if (/\bNOPERM\b/.test(reason)) return `its user may not do what a cache needs: +get +set +time +eval +evalsha +cluster|slots (${reason})`;
+  if (/\bOOM\b/.test(reason))
+    return `it is full and evicts nothing: set its maxmemory-policy to volatile-lru, or give it more memory (${reason})`;
+  if (/\bNOPERM\b/.test(reason))
+    return `its user may not do what a cache needs: +get +set +time +eval +evalsha +cluster|slots (${reason})`;
   return reason;
 }
 
 /** Whatever is wrong there, nobody here waits for it. */
 async function answered<Value>(ask: () => Promise<Value>): Promise<EngineAnswer<Value>> {
   const timer = Promise.withResolvers<EngineAnswer<Value>>();
-  const late = setTimeout(() => timer.resolve({ kind: 'uncertain', why: `no answer within ${ANSWER_MS_MAX} ms` }), ANSWER_MS_MAX);
+  const late = setTimeout(
+    () => timer.resolve({ kind: 'uncertain', why: `no answer within ${ANSWER_MS_MAX} ms` }),
+    ANSWER_MS_MAX,
+  );
   const asked = ask().then(
     (value): EngineAnswer<Value> => ({ kind: 'done', value }),
     (cause: unknown): EngineAnswer<Value> => ({ kind: 'unavailable', why: String(cause) }),

@@ -22,19 +22,25 @@ const REFUSALS: ReadonlyMap<unknown, string> = new Map([
   [102, 'the ticket is for another game: compare appId in logIns'],
 ]);
 
-/** How a world reaches Steam. */
+/** The options of `steamLogIn`. */
 export interface SteamOptions {
   /** Your game's App ID. */
   readonly appId: number;
   /** Your publisher's Web API key. Take it from the environment. Only gateways need it. */
   readonly key: string | undefined;
-  /** The text that your game passes to `GetAuthTicketForWebApi`. Steam refuses tickets that were made for other services. */
+  /**
+   * The text that your game passes to `GetAuthTicketForWebApi`. Steam refuses tickets that were made for other
+   * services.
+   */
   readonly identity: string;
-  /** Another address than `https://partner.steam-api.com`, such as a proxy's. */
+  /** The address of Steam's Web API, for example through a proxy. The default is `https://partner.steam-api.com`. */
   readonly address?: string;
 }
 
-/** Logs players in by a ticket of Steam's `GetAuthTicketForWebApi`, in hexadecimal digits. Put it into `logIns`. */
+/**
+ * Returns a log-in for Steam, which you put into `logIns`. Players send a ticket from Steam's `GetAuthTicketForWebApi`
+ * as hexadecimal digits.
+ */
 export function steamLogIn({ appId, key = '', identity, address = PARTNER_API }: SteamOptions): StoreLogIn {
   if (!Number.isInteger(appId) || appId < 1 || appId > APP_ID_MAX)
     throw new InvalidInputError("steamLogIn needs appId, your game's App ID as a number");

@@ -11,10 +11,14 @@ const PAGE_BATCHES_MAX = 16;
 const PLACE_DIGITS = 16;
 const NOBODY: LogHead = { epoch: 0, leader: 0, last: 0 };
 
-/** The servers of an address `etcd://HOST:PORT,HOST:PORT`, or `etcds://` for TLS, shared by all logs of a node. */
+/** A client for an etcd cluster that stores the logs of groups. All logs of a node share one. */
 export class Etcd {
   readonly #members: EtcdMembers;
 
+  /**
+   * Takes an address such as `etcd://HOST:PORT,HOST:PORT`, or `etcds://` for TLS. Unusable TLS files are an error,
+   * unless `faulty` is `awaited`.
+   */
   constructor(
     address: string,
     faulty: FaultyFiles = 'refused',
@@ -23,10 +27,12 @@ export class Etcd {
     this.#members = members;
   }
 
+  /** Returns a group's log. Its keys start with `bluemarble/WORLD/GROUP/`. */
   log(world: string, group: string): CommandLog {
     return new EtcdLog(this.#members, `bluemarble/${world}/${group}/`);
   }
 
+  /** Closes the connections to etcd. */
   close(): void {
     this.#members.close();
   }

@@ -40,10 +40,15 @@ const AGAIN_MS = 1_000;
 const SESSION_MS = 6_000;
 
 /**
- * `kafka://HOST:PORT,HOST:PORT`, or `kafka+ssl://` for TLS. Throws `StartError` for an address that is none, for files of no
- * use that it names, unless they are `awaited`, and where the driver is not installed.
+ * Opens streams in Kafka at `kafka://HOST:PORT,HOST:PORT`, or `kafka+ssl://` for TLS. Topic names start with `prefix`.
+ * Throws `StartError` if the address is invalid or `@platformatic/kafka` isn't installed. It also throws for unusable
+ * TLS files, unless `faulty` is `awaited`.
  */
-export async function openKafkaStreams(address: string, prefix: string, faulty: FaultyFiles = 'refused'): Promise<Streams> {
+export async function openKafkaStreams(
+  address: string,
+  prefix: string,
+  faulty: FaultyFiles = 'refused',
+): Promise<Streams> {
   const found = startingWith(() => parseEngineAddress('kafka', address));
   const tls = engineTls(found, faulty);
   const driver = await import('@platformatic/kafka').catch(missingDriver('@platformatic/kafka', 'A world with Kafka'));
@@ -107,7 +112,9 @@ class KafkaStreams implements Streams {
   taken(reader: string, stream: string): Promise<EngineAnswer<number>> {
     const [groupId, topic] = [this.#topicOf(reader), this.#topicOf(stream)];
     return this.#answer('unavailable', async () => {
-      const groups = await this.#admin.listConsumerGroupOffsets({ groups: [{ groupId, topics: [{ name: topic, partitionIndexes: [0] }] }] });
+      const groups = await this.#admin.listConsumerGroupOffsets({
+        groups: [{ groupId, topics: [{ name: topic, partitionIndexes: [0] }] }],
+      });
       return Math.max(0, Number(groups[0]?.topics[0]?.partitions[0]?.committedOffset ?? 0));
     });
   }
@@ -169,10 +176,13 @@ class KafkaStreams implements Streams {
   ): Promise<void> {
     const arrivals = await new Promise<Arrivals>((resolve, reject) => {
       // Of one that is closed while it joins its group, they tell a fault before a promise would hand them over.
-      consumer.consume({ topics: [...topics.keys()], mode: 'committed', fallbackMode: 'earliest', autocommit: false }, (cause, messages) => {
-        if (messages === undefined) reject(cause);
-        else resolve(new Arrivals(messages));
-      });
+      consumer.consume(
+        { topics: [...topics.keys()], mode: 'committed', fallbackMode: 'earliest', autocommit: false },
+        (cause, messages) => {
+          if (messages === undefined) reject(cause);
+          else resolve(new Arrivals(messages));
+        },
+      );
     });
     this.#faults.delete(consumer.groupId);
     while (!isStopped()) {
@@ -181,7 +191,10 @@ class KafkaStreams implements Streams {
       for (const [topic, stream] of topics) {
         const ofTopic = found.filter((message) => message.topic === topic);
         if (ofTopic.length === 0) continue;
-        await take(stream, ofTopic.flatMap(({ headers }) => headers.get(BODY) ?? []));
+        await take(
+          stream,
+          ofTopic.flatMap(({ headers }) => headers.get(BODY) ?? []),
+        );
         await ofTopic.at(-1)?.commit();
       }
     }
@@ -216,7 +229,9 @@ class KafkaStreams implements Streams {
         .catch((cause: unknown) => {
           if (isForbidden(cause)) {
             const wanted = `one partition, ${REPLICAS_MIN} replicas and min.insync.replicas ${IN_SYNC_MIN}`;
-            throw new Error(`this user sees no topic ${topic} and may not create it: create it with ${wanted}, and let the user read and write it`);
+            throw new Error(
+              `this user sees no topic ${topic} and may not create it: create it with ${wanted}, and let the user read and write it`,
+            );
           }
           // Another node was quicker.
           if (!String(cause).includes('exist') && !isFault(cause, TOPIC_EXISTS)) throw cause;
@@ -228,9 +243,15 @@ class KafkaStreams implements Streams {
     const config = await this.#configOf(topic);
     const faults = [
       ...(others.length > 0 ? ['has several partitions, which have no order: give it one'] : []),
-      ...(first.replicas.length < REPLICAS_MIN ? [`has ${first.replicas.length} replicas: give it ${REPLICAS_MIN}`] : []),
-      ...(Number(config?.get('min.insync.replicas')) < IN_SYNC_MIN ? [`confirms records that only one disk has: set min.insync.replicas to ${IN_SYNC_MIN}`] : []),
-      ...(config === undefined || config.get('cleanup.policy') === 'delete' ? [] : ['removes older records with the same key: set cleanup.policy to delete']),
+      ...(first.replicas.length < REPLICAS_MIN
+        ? [`has ${first.replicas.length} replicas: give it ${REPLICAS_MIN}`]
+        : []),
+      ...(Number(config?.get('min.insync.replicas')) < IN_SYNC_MIN
+        ? [`confirms records that only one disk has: set min.insync.replicas to ${IN_SYNC_MIN}`]
+        : []),
+      ...(config === undefined || config.get('cleanup.policy') === 'delete'
+        ? []
+        : ['removes older records with the same key: set cleanup.policy to delete']),
     ];
     if (faults.length === 0) this.#faults.delete(topic);
     else this.#faults.set(topic, `the topic ${topic} ${faults.join(', and ')}`);
@@ -238,7 +259,13 @@ class KafkaStreams implements Streams {
 
   /** `undefined` where this user may write, and not see how the topic is set up: that is for its operator to know. */
   async #configOf(topic: string): Promise<ReadonlyMap<string, string | null | undefined> | undefined> {
-    const resources = [{ resourceType: this.#driver.ConfigResourceTypes.TOPIC, resourceName: topic, configurationKeys: ['min.insync.replicas', 'cleanup.policy'] }];
+    const resources = [
+      {
+        resourceType: this.#driver.ConfigResourceTypes.TOPIC,
+        resourceName: topic,
+        configurationKeys: ['min.insync.replicas', 'cleanup.policy'],
+      },
+    ];
     try {
       const [described] = await this.#admin.describeConfigs({ resources });
       return new Map(described?.configs.map(({ name, value }) => [name, value]));
@@ -248,7 +275,10 @@ class KafkaStreams implements Streams {
     }
   }
 
-  async #answer<Answered>(fault: 'unavailable' | 'uncertain', work: () => Promise<Answered>): Promise<EngineAnswer<Answered>> {
+  async #answer<Answered>(
+    fault: 'unavailable' | 'uncertain',
+    work: () => Promise<Answered>,
+  ): Promise<EngineAnswer<Answered>> {
     try {
       return { kind: 'done', value: await work() };
     } catch (cause) {
@@ -308,8 +338,10 @@ function isForbidden(cause: unknown): boolean {
 }
 
 function whyNot(cause: Error): string {
-  if (isFault(cause, UNSUPPORTED_MECHANISM)) return 'it is not given passwords in this way: name another mechanism in the address';
-  if (isFault(cause, NOT_LET_IN)) return 'it does not know this user with this password: correct the address, or its mechanism';
+  if (isFault(cause, UNSUPPORTED_MECHANISM))
+    return 'it is not given passwords in this way: name another mechanism in the address';
+  if (isFault(cause, NOT_LET_IN))
+    return 'it does not know this user with this password: correct the address, or its mechanism';
   return reasonOf(cause);
 }
 

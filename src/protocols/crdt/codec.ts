@@ -17,16 +17,23 @@ export const STATE_BYTES_MAX: number = 64 * 1024 * 1024;
 /** Clocks that are kept by NTP differ by far less. */
 export const CLOCK_AHEAD_MS_MAX = 1_000;
 
-/** What a decoder checks besides the format. */
+/** The checks that `decode` and `decodeContext` make in addition to the format. */
 export interface Checks {
-  /** The wall clock: writes by clocks further ahead are refused. Left out for one's own disk. */
+  /**
+   * The current time in Unix milliseconds. Writes more than a second ahead of it are refused. Leave it out when you
+   * read your own disk.
+   */
   readonly nowMs?: number;
-  /** Whether there is, or was, such a replica; all are taken without it. */
+  /** Returns whether a replica exists or once existed. Without it, all replicas are accepted. */
   readonly knows?: (replica: number) => boolean;
+  /** The largest input to accept. The default is 64 MiB. */
   readonly bytesMax?: number;
 }
 
-/** Throws `InvalidInputError` for a state so large that `decode` would refuse it. */
+/**
+ * Encodes a state or a delta as bytes. Equal states give equal bytes. Throws `InvalidInputError` if the result exceeds
+ * 64 MiB.
+ */
 export function encode(state: State): Uint8Array {
   return atOnce(encodeInSlices(state));
 }
@@ -43,7 +50,10 @@ export function* encodeInSlices(state: State): Generator<undefined, Uint8Array> 
   return writer.finish();
 }
 
-/** `type` is what the bytes must be: `ORSet`, or what `mapOf` makes. */
+/**
+ * Decodes a state or a delta from `encode`. `type` is the expected type, such as `ORSet` or `mapOf(ORSet)`. Returns
+ * `rejected` with a reason if the bytes are invalid.
+ */
 export function decode(
   type: { readonly shape: Shape },
   bytes: Uint8Array,
@@ -76,14 +86,14 @@ function* readState(
   return state;
 }
 
-/** What a copy tells others, so that they send `since` it. */
+/** Encodes a context as bytes. Send it to another copy, which passes it to `since` to find what this copy lacks. */
 export function encodeContext(context: Context): Uint8Array {
   const writer = new ByteWriter().u8(FORMAT_VERSION).varint(context.pagedRows.length);
   atOnce(writeRows(writer, context));
   return writer.finish();
 }
 
-/** Reads a context that another copy sent. */
+/** Decodes a context from `encodeContext`. Returns `rejected` with a reason if the bytes are invalid. */
 export function decodeContext(bytes: Uint8Array, checks: Checks = {}): Decision<Context, UnfitReason> {
   return atOnce(
     decided(bytes, checks, (reader, version) =>

@@ -20,7 +20,10 @@ export interface Row {
   readonly spans: number[];
 }
 
-/** Which changes a copy has seen. */
+/**
+ * The set of changes that a copy has seen. For each replica, it holds ranges of change numbers, like a version vector
+ * with gaps.
+ */
 export class Context {
   #rows: readonly SpanRow[] = [];
   /** Unions with this context that are under way. Each gets the numbers that are added meanwhile. */
@@ -30,32 +33,34 @@ export class Context {
     if (rows !== undefined) for (const { replica, spans } of rows) this.#addPage(replica, spans);
   }
 
-  /** A copy of all spans, by replica. */
+  /** A copy of all ranges, by replica. */
   get rows(): readonly Row[] {
     return this.#rows.map(({ replica, pages }) => ({ replica, spans: pages.flat() }));
   }
 
-  /** For the library itself: the rows, without the cost of a copy. */
+  /** The ranges without the cost of a copy. It's for the library's internal use. */
   get pagedRows(): readonly Pick<SpanRow, 'replica' | 'pages' | 'last'>[] {
     return this.#rows;
   }
 
-  /** One that does not change with this. */
+  /** Returns an independent copy. */
   copy(): Context {
     const copy = new Context();
     copy.join(this);
     return copy;
   }
 
+  /** Returns whether this change of a replica was seen. */
   has(replica: number, number: number): boolean {
     return (this.#rowOf(replica)?.reach(number) ?? -1) >= number;
   }
 
-  /** The highest number seen of a replica, 0 when there is none. */
+  /** Returns the highest change number seen from a replica, or 0 if there is none. */
   last(replica: number): number {
     return this.#rowOf(replica)?.last ?? 0;
   }
 
+  /** Marks a replica's changes from `first` to `last` as seen. */
   add(replica: number, first: number, last: number = first): void {
     const place = this.place(replica);
     const row = this.#rows[place];
@@ -64,18 +69,19 @@ export class Context {
     if (this.#unions !== undefined) for (const union of this.#unions) union.add(replica, first, last);
   }
 
-  /** Forgets all numbers of a replica but the first ones, up to `last`. */
+  /** Forgets a replica's changes after `last`. */
   cut(replica: number, last: number): void {
     this.#rows = this.without(new Context([{ replica, spans: [last + 1, Number.MAX_SAFE_INTEGER] }])).#rows;
   }
 
+  /** Adds all changes that `other` has seen. */
   join(other: Context): void {
     for (const { replica, pages } of other.#rows) for (const page of pages) this.#addPage(replica, page);
   }
 
   /**
-   * Makes a new context of both, and yields between two slices of work. This context may grow meanwhile, and the
-   * result has all of it. The other must not change.
+   * Computes the union of both contexts in slices, and returns it as a new context. This context may grow meanwhile,
+   * and the result includes that. `other` must not change.
    */
   *unionInSlices(other: Context): Generator<undefined, Context> {
     const union = new Context();
@@ -101,25 +107,27 @@ export class Context {
     }
   }
 
-  /** Completes a join in one short step. `unionInSlices` must have just returned `union`, which is used up. */
+  /**
+   * Completes a join in one short step. `union` must come straight from `unionInSlices`, and can't be used afterwards.
+   */
   adopt(union: Context): void {
     this.#rows = union.#rows;
     // The union has few spans once a feed is complete, though the message had many.
     if (this.#unions !== undefined) for (const each of this.#unions) each.join(this);
   }
 
-  /** True when it has seen all that the other has: a state then has nothing to learn from that one. */
+  /** Returns whether this context has seen everything that `other` has. */
   covers(other: Context): boolean {
     for (const row of other.#rows) if (this.#rowOf(row.replica)?.covers(row) !== true) return false;
     return true;
   }
 
-  /** What is here and not in the other. */
+  /** Returns the changes that are in this context but not in `other`. */
   without(other: Context): Context {
     return atOnce(this.withoutInSlices(other));
   }
 
-  /** The same, and yields between two slices of work. Neither context may change meanwhile. */
+  /** Works like `without`, but in slices. Neither context may change meanwhile. */
   *withoutInSlices(other: Context): Generator<undefined, Context> {
     const rest = new Context();
     let steps = 0;
@@ -146,13 +154,13 @@ export class Context {
     return rest;
   }
 
-  /** Replicas in either of the two. */
+  /** Returns how many replicas are in at least one of the two contexts. */
   replicasWith(other: Context): number {
     const isNew = ({ replica }: SpanRow): boolean => this.#rows[this.place(replica)]?.replica !== replica;
     return this.#rows.length + other.#rows.filter(isNew).length;
   }
 
-  /** Where the row of a replica is, or would be. */
+  /** Returns the index that a replica's row has, or would have, in `rows`. */
   place(replica: number): number {
     let low = 0;
     let high = this.#rows.length;

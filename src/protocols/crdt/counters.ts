@@ -10,7 +10,7 @@ const TAKEN = 0;
 export const COUNT_MAX: number = 2 ** 43 - 1;
 export const COUNTS: Shape['holds'] = { codes: [], holds: 'count' };
 
-/** A counter that only grows. */
+/** A counter that only grows. Each replica counts separately, and the value is the sum. */
 export class GCounter extends PlaceView {
   static readonly shape: Shape = { codes: [1], holds: COUNTS };
   static readonly isPermanent = true;
@@ -19,21 +19,24 @@ export class GCounter extends PlaceView {
     super(place);
   }
 
+  /** Returns the counter at a location in a state. */
   static at(place: StateLocation): GCounter {
     return new GCounter(place);
   }
 
+  /** The sum of all additions that this copy has seen. */
   get value(): number {
     return sumOf(this.place);
   }
 
+  /** Adds a whole amount, 0 or more. Returns the delta to send to other copies. */
   add(replica: number, amount: number = 1): State {
     if (amount < 0) throw new InvalidInputError(`${amount} would make it smaller`);
     return countOn(this.place, replica, amount);
   }
 }
 
-/** A counter that goes up and down, below zero too. */
+/** A counter that goes up and down, even below zero. */
 export class PNCounter extends PlaceView {
   static readonly shape: Shape = { codes: [2], holds: COUNTS };
   static readonly isPermanent = true;
@@ -42,15 +45,17 @@ export class PNCounter extends PlaceView {
     super(place);
   }
 
+  /** Returns the counter at a location in a state. */
   static at(place: StateLocation): PNCounter {
     return new PNCounter(place);
   }
 
+  /** The sum of all additions that this copy has seen. */
   get value(): number {
     return sumOf(this.place);
   }
 
-  /** A negative amount counts down. */
+  /** Adds a whole amount, which may be negative. Returns the delta to send to other copies. */
   add(replica: number, amount: number): State {
     return countOn(this.place, replica, amount);
   }
@@ -91,7 +96,10 @@ function newest(dots: Dots, row: Row): number {
 // consistent cloud databases for enforcing numeric invariants" (2015). Under the key of each replica stands who gave it
 // how much, under 0 who took how much.
 
-/** A counter that never falls below zero, even while copies can't reach each other. */
+/**
+ * A counter that never falls below zero, even while copies can't reach each other. Each replica has the rights to a
+ * part of the stock, and takes only from that part.
+ */
 export class BoundedCounter extends PlaceView {
   static readonly shape: Shape = { codes: [3], holds: { codes: [], holds: COUNTS } };
   static readonly isPermanent = true;
@@ -100,11 +108,12 @@ export class BoundedCounter extends PlaceView {
     super(place);
   }
 
+  /** Returns the counter at a location in a state. */
   static at(place: StateLocation): BoundedCounter {
     return new BoundedCounter(place);
   }
 
-  /** What is left of the stock, as far as this copy has heard. */
+  /** The remaining stock, as far as this copy knows. */
   get value(): number {
     let left = 0;
     for (const key of this.#keys()) {
@@ -113,7 +122,7 @@ export class BoundedCounter extends PlaceView {
     return left;
   }
 
-  /** What a replica may take or hand on. Only its own copy knows for sure. */
+  /** Returns how much a replica may take or give. Only that replica's own copy knows the exact amount. */
   rights(replica: number): number {
     let rights = sumOf(this.#counts(replica)) - countOf(this.#counts(TAKEN), replica);
     for (const key of this.#keys()) {
@@ -122,16 +131,19 @@ export class BoundedCounter extends PlaceView {
     return rights;
   }
 
-  /** Makes the stock larger; the new part belongs to this replica. */
+  /** Adds to the stock, and gives this replica the rights to the new part. Returns the delta. */
   add(replica: number, amount: number): State {
     return this.#count(replica, replica, amount);
   }
 
+  /** Takes from this replica's part of the stock. Returns the delta, or `too-few-rights`. */
   take(replica: number, amount: number = 1): Decision<State, 'too-few-rights'> {
     return this.#spend(replica, TAKEN, amount);
   }
 
-  /** Hands rights to another replica, which has them once it has joined the delta. */
+  /**
+   * Gives rights to the replica `to`, which has them once it joins the delta. Returns the delta, or `too-few-rights`.
+   */
   give(replica: number, to: number, amount: number): Decision<State, 'too-few-rights'> {
     if (!Number.isSafeInteger(to) || to < 1 || to === replica) throw new InvalidInputError(`to ${to}`);
     return this.#spend(replica, to, amount);

@@ -3,7 +3,7 @@ import { branchOf, NO_DOT, rowOf, Under } from './dot-store.ts';
 import { checkKey, inOrder, type Key } from './scalars.ts';
 import { PlaceView, type Shape, State, type StateLocation } from './state.ts';
 
-/** A flag. If copies enable and disable it at the same time, it is enabled. */
+/** An enable-wins flag. If one copy enables it while another disables it, it's enabled. */
 export class EWFlag extends PlaceView {
   static readonly shape: Shape = { codes: [6], holds: 'nothing' };
 
@@ -11,24 +11,28 @@ export class EWFlag extends PlaceView {
     super(place);
   }
 
+  /** Returns the flag at a location in a state. */
   static at(place: StateLocation): EWFlag {
     return new EWFlag(place);
   }
 
+  /** Whether the flag is enabled. */
   get isOn(): boolean {
     return rowOf(this.place.store) !== NO_DOT;
   }
 
+  /** Enables the flag. Returns the delta to send to other copies. */
   enable(replica: number): State {
     return this.state.write(this.place, replica, true);
   }
 
+  /** Disables the flag. Returns the delta to send to other copies. */
   disable(replica: number): State {
     return this.state.clear(this.place, replica);
   }
 }
 
-/** A set. If copies add and remove an element at the same time, it stays. */
+/** An add-wins set. If one copy adds a member while another removes it, the member stays. */
 export class ORSet<K extends Key = Key> extends PlaceView {
   static readonly shape: Shape = { codes: [7], holds: EWFlag.shape };
 
@@ -36,27 +40,32 @@ export class ORSet<K extends Key = Key> extends PlaceView {
     super(place);
   }
 
+  /** Returns the set at a location in a state. */
   static at(place: StateLocation): ORSet {
     return new ORSet(place);
   }
 
+  /** The number of members. */
   get size(): number {
     return branchOf(this.place.store).size;
   }
 
+  /** Returns whether the set has this member. */
   has(member: K): boolean {
     return branchOf(this.place.store).has(member);
   }
 
-  /** In an order that is the same on every copy. */
+  /** Returns the members, in the same order on every copy. */
   members(): readonly K[] {
     return inOrder(branchOf(this.place.store).keys()) as K[];
   }
 
+  /** Adds a member. Returns the delta to send to other copies. */
   add(replica: number, member: K): State {
     return this.state.write(new Under(this.place, checkKey(member)), replica, true);
   }
 
+  /** Removes a member. Returns the delta to send to other copies. */
   remove(replica: number, member: K): State {
     return this.state.clear(new Under(this.place, member), replica);
   }

@@ -3,7 +3,7 @@ import { NO_DOT, type Row, rowOf } from './dot-store.ts';
 import { checkValue, stampAfter, type Value } from './scalars.ts';
 import { PlaceView, type Shape, State, type StateLocation } from './state.ts';
 
-/** The last write wins, by a hybrid clock; of two at the same moment that of the higher replica. */
+/** A register in which the last write wins, by a hybrid logical clock. In a tie, the higher replica number wins. */
 export class LWWRegister<V extends Value = Value> extends PlaceView {
   static readonly shape: Shape = { codes: [4], holds: 'stamped' };
 
@@ -11,16 +11,21 @@ export class LWWRegister<V extends Value = Value> extends PlaceView {
     super(place);
   }
 
+  /** Returns the register at a location in a state. */
   static at(place: StateLocation): LWWRegister {
     return new LWWRegister(place);
   }
 
+  /** The winning value, or `undefined` if none was written. */
   get value(): V | undefined {
     const row = this.#newest();
     return row === NO_DOT ? undefined : (this.state.dots.value(row) as V);
   }
 
-  /** `nowMs` is the wall clock; a write that has seen another comes after it even when the clock does not. */
+  /**
+   * Writes a value, and returns the delta. `nowMs` is in Unix milliseconds. The write beats all writes that this copy
+   * has seen, even if its clock is behind.
+   */
   set(replica: number, value: V, nowMs: number): State {
     const { dots } = this.state;
     const stamp = stampAfter(dots.stamp(this.#newest()), nowMs);
@@ -38,7 +43,7 @@ export class LWWRegister<V extends Value = Value> extends PlaceView {
   }
 }
 
-/** Keeps concurrent writes side by side, until a write that has seen them replaces them. */
+/** A multi-value register. It keeps concurrent writes side by side, until a later write replaces them. */
 export class MVRegister<V extends Value = Value> extends PlaceView {
   static readonly shape: Shape = { codes: [5], holds: 'value' };
 
@@ -46,11 +51,12 @@ export class MVRegister<V extends Value = Value> extends PlaceView {
     super(place);
   }
 
+  /** Returns the register at a location in a state. */
   static at(place: StateLocation): MVRegister {
     return new MVRegister(place);
   }
 
-  /** More than one when nobody has seen them all; by replica, so that copies show the same. */
+  /** The current values, ordered by replica. There are several after concurrent writes. */
   get values(): readonly V[] {
     const { dots } = this.state;
     const values: V[] = [];
@@ -58,6 +64,7 @@ export class MVRegister<V extends Value = Value> extends PlaceView {
     return values;
   }
 
+  /** Replaces all values that this copy has seen. Returns the delta to send to other copies. */
   set(replica: number, value: V): State {
     return this.state.write(this.place, replica, checkValue(value));
   }
@@ -65,7 +72,7 @@ export class MVRegister<V extends Value = Value> extends PlaceView {
 
 // Registers of a number that only goes one way: the highest, or the lowest, that was ever written.
 
-/** The highest number wins, whenever it was written: a record time, or what another log has counted. */
+/** A register that keeps the highest number ever written, such as a high score. */
 export class MaxRegister extends PlaceView {
   static readonly shape: Shape = { codes: [11], holds: 'value' };
 
@@ -73,21 +80,23 @@ export class MaxRegister extends PlaceView {
     super(place);
   }
 
+  /** Returns the register at a location in a state. */
   static at(place: StateLocation): MaxRegister {
     return new MaxRegister(place);
   }
 
+  /** The highest number, or `undefined` if none was written. */
   get value(): number | undefined {
     return extremeOf(this.place, Math.max);
   }
 
-  /** Changes nothing unless the number is higher. */
+  /** Writes the number if it's higher than the current one. Returns the delta, which is empty otherwise. */
   set(replica: number, value: number): State {
     return setExtreme(this.place, replica, value, Math.max);
   }
 }
 
-/** The lowest number wins, such as the time at which something was first done. */
+/** A register that keeps the lowest number ever written, such as the time of a first visit. */
 export class MinRegister extends PlaceView {
   static readonly shape: Shape = { codes: [12], holds: 'value' };
 
@@ -95,15 +104,17 @@ export class MinRegister extends PlaceView {
     super(place);
   }
 
+  /** Returns the register at a location in a state. */
   static at(place: StateLocation): MinRegister {
     return new MinRegister(place);
   }
 
+  /** The lowest number, or `undefined` if none was written. */
   get value(): number | undefined {
     return extremeOf(this.place, Math.min);
   }
 
-  /** Changes nothing unless the number is lower. */
+  /** Writes the number if it's lower than the current one. Returns the delta, which is empty otherwise. */
   set(replica: number, value: number): State {
     return setExtreme(this.place, replica, value, Math.min);
   }

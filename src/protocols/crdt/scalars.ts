@@ -3,9 +3,9 @@ import { InvalidInputError } from '../../base/errors.ts';
 
 export const STAMPS_PER_MS = 1_024;
 export const STAMP_MS_MAX: number = 2 ** 43 - 2;
-/** What a register can hold, and what keys are. Numbers are integers, those of keys not negative. */
+/** A value that a register can hold. Numbers must be safe integers, and texts can have up to 4,096 UTF-16 units. */
 export type Value = string | number | boolean | null;
-/** A key of a map or set. */
+/** A key of a map, or a member of a set. It's a safe integer from 0, or a text of up to 4,096 UTF-16 units. */
 export type Key = string | number;
 
 /** In UTF-16 units. */
@@ -54,9 +54,15 @@ export function stampAfter(seen: number, nowMs: number): number {
 }
 
 /**
- * `malformed`: no encoder makes such bytes. `oversized`: more bytes or replicas than may be.
- * `foreign-version` and `foreign-type`: of another format or type. `unknown-replica`: of none that is known.
- * `too-high`: a number that no replica reaches honestly. `clock-ahead`: written by a clock that is wrong.
+ * The reasons for which `decode` and `decodeContext` refuse bytes.
+ *
+ * - `malformed`: no encoder writes such bytes.
+ * - `oversized`: there are too many bytes or replicas.
+ * - `foreign-version`: the bytes have an unknown format version.
+ * - `foreign-type`: the bytes belong to another CRDT type.
+ * - `unknown-replica`: `Checks.knows` doesn't know one of the replicas.
+ * - `too-high`: a number is higher than any correct replica can reach.
+ * - `clock-ahead`: a write's timestamp is too far in the future.
  */
 export type UnfitReason =
   | 'malformed'

@@ -11,19 +11,21 @@ import { findMissing, listSeenPlaces, missingPieces } from './missing.ts';
 import type { Value } from './scalars.ts';
 import { Transaction } from './transaction.ts';
 
-/**
- * What a type keeps, down to its leaves. Two types differ in their codes, which bytes begin with. What holds a
- * shape has such things under keys; under those of `fields` are different things, which each key names.
- */
+/** The layout of a CRDT type's state. Each type has one as `shape`. */
 export interface Shape {
+  /** The codes that identify the type in its encoded bytes. */
   readonly codes: readonly number[];
+  /**
+   * What the type stores. A nested `Shape` describes the values under its keys. With `fields`, each key names its own
+   * type.
+   */
   readonly holds: 'nothing' | 'value' | 'count' | 'stamped' | 'fields' | Shape;
 }
 
-/** Where a value of some type lies. */
+/** The location of a CRDT value inside a state. */
 export type StateLocation = LocationIn<State>;
 
-/** What all convergent types are: a view of a place in a state, which reads it and writes to it. */
+/** The base class of all CRDT types: a view that reads and writes one location in a state. */
 export abstract class PlaceView {
   protected readonly place: StateLocation;
 
@@ -31,15 +33,20 @@ export abstract class PlaceView {
     this.place = place;
   }
 
-  /** The whole state that it lies in. */
+  /** The whole state that contains this value. */
   get state(): State {
     return this.place.state;
   }
 }
 
-/** The state of a convergent data type at one copy. */
+/**
+ * The state of a CRDT at one copy. A delta is a small `State`, too, and `join` merges either. Write a delta to disk
+ * before you acknowledge or send it.
+ */
 export class State implements StateLocation {
+  /** The layout of the state's type. */
   readonly shape: Shape;
+  /** The changes that this state has seen. */
   readonly context: Context;
   #dots: Dots | undefined;
   #store: Store | undefined;
@@ -55,85 +62,91 @@ export class State implements StateLocation {
     this.#listsRemoved = seen.listsRemoved ?? false;
   }
 
+  /** The state itself, so that it can serve as a location. */
   get state(): State {
     return this;
   }
 
+  /** The tree of stored values. It's for the library's internal use. */
   get store(): Store | undefined {
     return this.#store;
   }
 
-  /** What its store names by rows. Many deltas are empty and need none. */
+  /** The values that the store refers to. It's for the library's internal use, and is created on demand. */
   get dots(): Dots {
     return (this.#dots ??= new Dots());
   }
 
+  /** Whether this state names every key under which it removes something, as a delta does. */
   get listsRemoved(): boolean {
     return this.#listsRemoved;
   }
 
-  /** True when it has seen nothing and holds nothing, as the delta of a change that changed nothing. */
+  /** Whether the state has seen no change. The delta of a change without effect is empty. */
   get isEmpty(): boolean {
     return this.context.pagedRows.length === 0;
   }
 
   /**
-   * Begins a transaction of one replica: from here on all changes return the same delta, which is empty until
-   * `commit` returns it. Others' deltas wait until then.
+   * Starts a transaction for one replica. All its changes return the same delta, which stays empty until `commit`.
+   * `join` throws until the transaction ends.
    */
   begin(): void {
     if (this.#transaction !== undefined) throw new InvalidInputError('a transaction within a transaction');
     this.#transaction = this.#newTransaction();
   }
 
+  /** Ends the transaction, and returns one delta with all its changes. */
   commit(): State {
     return this.#endTransaction().commit();
   }
 
-  /** Takes back all that was changed since `begin`, change numbers included. */
+  /** Undoes all changes since `begin`, and frees their change numbers. */
   rollback(): void {
     this.#endTransaction().rollback();
   }
 
-  /** For types: a value in place of all that is seen there. Returns the delta. */
+  /** Replaces everything at a location with a value, and returns the delta. CRDT types call this. */
   write(place: StateLocation, replica: number, value: Value, stamp: number = 0): State {
     const transaction = this.#transaction ?? this.#newTransaction();
     transaction.write(place, replica, value, stamp);
     return transaction === this.#transaction ? transaction.delta : transaction.commit();
   }
 
-  /** For types: removes all that is seen at a place and below it. */
+  /** Removes everything at and below a location, and returns the delta. CRDT types call this. */
   clear(place: StateLocation, replica: number): State {
     const transaction = this.#transaction ?? this.#newTransaction();
     transaction.clear(place, replica);
     return transaction === this.#transaction ? transaction.delta : transaction.commit();
   }
 
-  /** For types: the delta of a change that has nothing to change. */
+  /** Returns the delta of a change without effect. CRDT types call this. */
   unchanged(): State {
     return (this.#transaction ?? this.#newTransaction()).delta;
   }
 
+  /** Replaces the tree of stored values. It's for the library's internal use. */
   put(store: Store | undefined): void {
     this.#store = store;
   }
 
+  /** Returns the matching location in another state, which is its root. It's for the library's internal use. */
   in(whole: StateLocation): StateLocation {
     return whole;
   }
 
   /**
-   * Takes in what the other has, a state or a delta of the same type. False when it had all of it. Throws
-   * `InvalidInputError`, and changes nothing, when the types differ or there would be too many replicas.
+   * Merges a state or a delta of the same type into this state. Returns `false` if it had nothing new. Throws
+   * `InvalidInputError` and changes nothing if the types differ, or if there would be more than 1,024 replicas.
    */
   join(other: State): boolean {
     return this.#join(other, undefined);
   }
 
   /**
-   * The same for a delta, and yields between two slices of work. Only the last slice changes this state, which may
-   * also change in between. A delta that doesn't say where it removes something needs a walk over the whole state.
-   * The walk lists those places in the delta, so don't use the delta afterwards.
+   * Works like `join` for a delta, but in slices. Only the last slice changes this state, and you may change it in
+   * between. If the delta doesn't list its removals, this walks the whole state and adds them to it. So don't use the
+   * delta afterwards.
    */
   *joinInSlices(delta: State): Generator<undefined, boolean> {
     if (delta.#listsRemoved || this.context.covers(delta.context)) return this.join(delta);
@@ -149,8 +162,8 @@ export class State implements StateLocation {
   }
 
   /**
-   * What a copy lacks that has seen no more than `seen`: a delta that makes it level. It has the values of
-   * what is new there, and of all else only the numbers.
+   * Returns the delta that brings a copy with the context `seen` up to date. It has the values that are new to that
+   * copy, and only the change numbers of the rest.
    */
   since(seen: Context): State {
     const missing = new State(this.shape);
@@ -159,15 +172,15 @@ export class State implements StateLocation {
   }
 
   /**
-   * The same in deltas of about `dotsMax` dots each, for a large state. They can be joined in any order, and
-   * again; until the last one has come, former values may stand beside new ones. The state may change
-   * between two of them: what was changed since the first one comes with its own deltas.
+   * Works like `since` for a large state, and yields deltas with about `dotsMax` values each. You can join them in any
+   * order, and more than once. Until the last one is joined, old values may appear beside new ones. The state may
+   * change between two pieces, but those changes travel in their own deltas.
    */
   *piecesSince(seen: Context, dotsMax: number): Generator<State, void> {
     for (const piece of this.slicesSince(seen, dotsMax)) if (piece !== undefined) yield piece;
   }
 
-  /** The same pieces, with `undefined` between two slices of work. A long walk may find no piece at all. */
+  /** Yields the same pieces as `piecesSince`, and also `undefined` between slices of work, so that you can pause. */
   slicesSince(seen: Context, dotsMax: number): Generator<State | undefined, void> {
     const create = (listsRemoved: boolean, context = new Context()): State =>
       new State(this.shape, { listsRemoved, context });
@@ -216,7 +229,9 @@ export function isSameType({ codes }: Shape, other: Shape): boolean {
 // The last deltas of a state, so that a copy which lacks only these gets them without a walk over the state. A store
 // keeps one beside each state and asks it before it asks the state.
 
-/** The latest changes of a copy, to send to others. */
+/**
+ * Keeps the latest deltas of a state. A copy that lacks only these can catch up without a walk over the whole state.
+ */
 export class RecentDeltas {
   readonly #state: State;
   readonly #sizeMax: number;
@@ -225,14 +240,14 @@ export class RecentDeltas {
   /** Seen before the first delta that is still here. */
   #before: Context;
 
-  /** `sizeMax` is in the unit of `add`. */
+  /** Keeps deltas up to a total of `sizeMax`, in the unit that you pass to `add`. */
   constructor(state: State, sizeMax: number) {
     this.#state = state;
     this.#sizeMax = sizeMax;
     this.#before = state.context.copy();
   }
 
-  /** To be called with each delta that changed the state, and its size, such as its bytes on disk. */
+  /** Records a delta and its size, such as its bytes on disk. Call it for each delta that changed the state. */
   add(delta: State, size: number): void {
     if (!(size >= 0)) throw new InvalidInputError(`a delta of size ${size}`);
     this.#deltas.push({ delta, size });
@@ -251,12 +266,12 @@ export class RecentDeltas {
     this.#before = this.#state.context.copy();
   }
 
-  /** Whether a copy that has seen so much lacks nothing older than these deltas. */
+  /** Returns whether the kept deltas reach back far enough for a copy with the context `seen`. */
   reaches(seen: Context): boolean {
     return seen.covers(this.#before);
   }
 
-  /** As `since` of the state, or undefined when older deltas would be needed: then the state itself has it. */
+  /** Works like `State.since`. Returns `undefined` if the copy needs older deltas, so call `State.since` then. */
   since(seen: Context): State | undefined {
     if (!this.reaches(seen)) return undefined;
     const missing = new State(this.#state.shape, { listsRemoved: true });

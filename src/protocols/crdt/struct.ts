@@ -9,19 +9,21 @@ import { PlaceView, type Shape, State, type StateLocation } from './state.ts';
 
 const SHAPE: Shape = { codes: [10], holds: 'fields' };
 
-/** The parts of a `Struct`, by name. */
+/** The CRDT types of a `Struct`'s fields, by name. */
 export type Fields = Readonly<Record<string, AnyKind<unknown>>>;
 type ViewOf<Each> = Each extends { at(place: StateLocation): infer View } ? View : never;
 
-/** What `structOf` makes. */
+/** The type of a `Struct`. `structOf` makes one. */
 export interface StructType<All extends Fields> {
+  /** The layout of the type's state. */
   readonly shape: Shape;
-  /** The key of each field in the store. */
+  /** The key under which each field is stored. */
   readonly keys: ReadonlyMap<string, Key>;
+  /** The CRDT types of the fields, by name. */
   readonly fields: All;
 }
 
-/** Several convergent data types under names. */
+/** A record of named CRDTs with different types, such as a player's note, friends and kills. */
 export class Struct<All extends Fields> extends PlaceView {
   readonly #type: StructType<All>;
 
@@ -30,17 +32,21 @@ export class Struct<All extends Fields> extends PlaceView {
     this.#type = type;
   }
 
-  /** A field, to read and to change. */
+  /** Returns a field's CRDT, for reading and changing. */
   at<Name extends keyof All & string>(name: Name): ViewOf<All[Name]> {
     const { keys, fields } = this.#type;
     return fields[name]?.at(new Under(this.place, keys.get(name) ?? name)) as ViewOf<All[Name]>;
   }
 }
 
-/** Names a type by its fields. With a counter among them it lies in a `GMap`, else in any map. */
+/**
+ * Returns the type of a `Struct` with these fields. If a field is a counter, the struct fits only in a `GMap`, and
+ * otherwise in any map.
+ */
 export function structOf<All extends Readonly<Record<string, Kind<unknown>>>>(
   fields: All,
 ): StructType<All> & Kind<Struct<All>>;
+/** Returns the type of a `Struct` that has a counter among its fields. It fits only in a `GMap`. */
 export function structOf<All extends Fields>(fields: All): StructType<All> & PermanentKind<Struct<All>>;
 export function structOf<All extends Fields>(fields: All): StructType<All> & AnyKind<Struct<All>> {
   const named = Object.entries(fields);

@@ -42,8 +42,8 @@ const NO_ENTRIES: Uint8Array = new Uint8Array(0);
 type Append = Extract<Message, { kind: 'append' }>;
 
 /**
- * Encodes messages. Appends that say the same get the very same bytes, so that what goes to all members
- * alike is encoded once; the entries of others are.
+ * Encodes Raft messages as bytes. It caches the last append, so a leader encodes the entries for all followers only
+ * once.
  */
 export class MessageEncoder {
   #append: Append | undefined;
@@ -51,6 +51,7 @@ export class MessageEncoder {
   #entries: readonly Entry[] = [];
   #encoded: Uint8Array = NO_ENTRIES;
 
+  /** Returns the bytes of a message. Don't change them, because equal appends share them. */
   encode(message: Message): Uint8Array {
     if (message.kind !== 'append') return this.#encode(message);
     if (this.#append === undefined || !isSameAppend(this.#append, message)) {
@@ -147,8 +148,8 @@ function isSameRun(a: readonly Entry[], b: readonly Entry[]): boolean {
 }
 
 /**
- * Throws `InvalidInputError` for anything that `MessageEncoder` did not make. Entries and chunks are views
- * of `bytes`, so that what arrived is held once, in the frame that brought it.
+ * Decodes a message from `MessageEncoder`. Throws `InvalidInputError` for any other bytes. Entries and snapshot chunks
+ * are views of `bytes`, so don't change `bytes` afterwards.
  */
 export function decodeMessage(bytes: Uint8Array): Message {
   const reader = new ByteReader(bytes);

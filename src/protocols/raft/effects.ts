@@ -7,22 +7,31 @@ import { goOnWithChange } from './reconfiguration.ts';
 import { beginReads, isSendDue, sendAppends } from './replication.ts';
 import { emptyOutbox, type PendingEffects, type RaftState, type ResolvedRead } from './state.ts';
 
-/** What the driver must do because of the steps since the last `collect`. */
+/** The actions that your driver must perform after `RaftNode.collect`. First persist, then send, apply and answer. */
 export interface Effects {
+  /** The data to write to disk. Hand it over before you call the node again. */
   readonly write: LogWrite | undefined;
-  /** The number of `write`, or of the newest write before it. */
+  /**
+   * The number of `write`, or of the latest earlier write. Pass it to `persisted` once all writes up to it are durable.
+   */
   readonly afterWrite: number;
+  /** The messages that you can send immediately. */
   readonly sendNow: readonly Envelope[];
+  /** The messages to send once all writes up to `afterWrite` are durable. */
   readonly sendAfterWrite: readonly Envelope[];
-  /** Entries up to here are committed. */
+  /** The commit index. Apply the entries up to it. */
   readonly commit: number;
+  /** The reads that are resolved. Serve each once its `index` is applied. */
   readonly reads: readonly ResolvedRead[];
+  /** A snapshot from the leader. Make it durable, load it into your state machine, and call `installed`. */
   readonly install: Snapshot | undefined;
+  /** Whether a follower needs a snapshot. Pass one to `provideSnapshot`. */
   readonly snapshotWanted: boolean;
+  /** Whether this member has lost the leadership. The outcome of each waiting proposal is then uncertain. */
   readonly deposed: boolean;
-  /** The term in which this member was elected in these steps, if it still leads. */
+  /** The term in which this member was just elected, if it's still the leader. */
   readonly elected: number | undefined;
-  /** What this member has become by that index is not what a majority has: it must stop. */
+  /** The index by which this member's state differs from the majority's. If it's set, the member must stop. */
   readonly divergedAt: number | undefined;
 }
 

@@ -27,65 +27,73 @@ export const VOTERS_MAX = 7;
 /** Old and new voters together while a change of membership is under way. */
 export const JOINT_VOTERS_MAX = 9;
 
-/**
- * Members in force. Learners receive the log and do not vote yet: each of them becomes a voter once all
- * have caught up, and those in `retiring` leave in the same step. A member that is in `retiring` alone is lost for
- * good, and not replaced yet (`rescue.ts`).
- */
+/** The members of a Raft group: its voters, learners and retiring members. */
 export interface Membership extends Voters {
+  /** The members that receive the log but don't vote yet. They become voters once all of them have caught up. */
   readonly learners: readonly NodeId[];
+  /**
+   * The members that leave when the learners become voters. A member that is listed only here is permanently lost, and
+   * not yet replaced.
+   */
   readonly retiring: readonly NodeId[];
 }
 
-/** What must be on disk before any message that depends on it leaves. */
+/** A member's term and vote. They must be on disk before it sends any message that depends on them. */
 export interface HardState {
+  /** The latest term that the member has seen. */
   readonly term: number;
+  /** The candidate that the member voted for in this term. */
   readonly votedFor: NodeId | undefined;
 }
 
-/** A state as of `index`: what the log up to there has become. */
+/** Describes a snapshot without its bytes: the last entry that it includes, and the members at that entry. */
 export interface SnapshotMark {
+  /** The index of the last included entry. */
   readonly index: number;
+  /** The term of that entry. */
   readonly term: number;
+  /** The time of that entry, in Unix milliseconds. */
   readonly timeMs: number;
+  /** The members as of that entry. */
   readonly membership: Membership;
-  /** What the replies to all commands up to here add up to (`digests.ts`). */
+  /** A checksum of the replies to all commands up to that entry. Members compare it to detect divergence. */
   readonly digest: number;
 }
 
-/** A whole state that replaces the start of the log. */
+/** A saved state that replaces the log up to `index`. */
 export interface Snapshot extends SnapshotMark {
+  /** The state machine's bytes. */
   readonly state: Uint8Array;
 }
 
-/**
- * One durable step of one group, written as a whole or not at all.
- *
- * `reset` comes first: the log now begins after that snapshot and holds nothing. Then `entries` replace
- * whatever the log holds from the first one's index on. `hardState` is the newest.
- */
+/** One write to a member's disk. It must be stored completely or not at all. Apply `reset` first, then `entries`. */
 export interface LogWrite {
+  /** The new term and vote, if they changed. */
   readonly hardState?: HardState;
+  /** Empties the log, which then starts after this snapshot. */
   readonly reset?: SnapshotMark;
-  /** Entries up to this index were lost from the disk; 0: all are there again. */
+  /** The index up to which the disk has lost entries, or 0 once they're restored. Return it in `Recovered`. */
   readonly healUntil?: number;
+  /** Entries that replace the log from the first one's index on. */
   readonly entries: readonly Entry[];
 }
 
-/** What a member finds on its disk at start. */
+/** The contents of a member's disk at start. Pass them to the constructor of `RaftNode`. */
 export interface Recovered {
+  /** The last term and vote that were written. */
   readonly hardState: HardState;
+  /** The mark of the latest snapshot. Its index is 0 if there is none. */
   readonly snapshot: SnapshotMark;
-  /** Contiguous, the first one directly after the snapshot. */
+  /** The entries after the snapshot, without gaps. */
   readonly entries: readonly Entry[];
   /**
-   * The disk once held entries up to here and lost some of them. This member may have acknowledged them,
-   * so it must not vote before it holds as much again. Absent or 0: nothing is lost.
+   * The index up to which the disk once had entries, if it lost some. The member may have acknowledged them, so it
+   * doesn't vote until it has them again. It's absent or 0 if nothing is lost.
    */
   readonly healUntil?: number;
 }
 
-/** A message between members of a group. */
+/** A message between the members of a Raft group. Pass it to the receiver's `receive`. */
 export type Message =
   | { kind: 'pre-vote'; term: number; lastIndex: number; lastTerm: number; sentMs: number }
   | {
@@ -93,7 +101,7 @@ export type Message =
       term: number;
       askedTerm: number;
       granted: boolean;
-      /** As asked; the same in `append-reply`. Only the asker's own clock can read it. */
+      /** The request's `sentMs`, echoed. It only has a meaning on the requester's clock. */
       sentMs: number;
     }
   | { kind: 'vote'; term: number; lastIndex: number; lastTerm: number; transfer: boolean }
@@ -104,11 +112,11 @@ export type Message =
       prevIndex: number;
       prevTerm: number;
       commit: number;
-      /** Grows with each confirmation round of the leader; echoed, so that old answers prove nothing. */
+      /** The leader's current confirmation round. Replies echo it, so that an old reply confirms nothing. */
       round: number;
-      /** The leader's monotonic clock when this left; echoed. */
+      /** The leader's monotonic time of sending. Replies echo it. */
       sentMs: number;
-      /** The round trip within the group, as its timeouts follow it (`progress.ts`). */
+      /** The group's round-trip time, to which its timeouts adapt. */
       roundTripMs: number;
       entries: readonly Entry[];
     }
@@ -117,11 +125,11 @@ export type Message =
       term: number;
       round: number;
       result: AppendResult;
-      /** As asked; 0 where a snapshot is answered. */
+      /** The append's `sentMs`, echoed. It's 0 in the reply to a snapshot. */
       sentMs: number;
-      /** Of all replies. */
+      /** The checksum of all replies to commands. */
       digest: Digest;
-      /** Of the whole state. */
+      /** The checksum of the whole state. */
       stateHash: Digest;
     }
   | {
@@ -135,23 +143,26 @@ export type Message =
     }
   | { kind: 'snapshot-reply'; term: number; round: number; index: number; nextOffset: number }
   | { kind: 'timeout-now'; term: number }
-  /** A follower asks its leader from which index on it may serve a read itself. */
+  /** A follower asks its leader which index it must have applied to serve a read. */
   | { kind: 'read'; term: number; number: number }
-  /** `index` 0: not to be had from this node. */
+  /** The answer to `read`. An `index` of 0 means that this node can't confirm the read. */
   | { kind: 'read-reply'; term: number; number: number; index: number }
-  /** A majority has become something else than the receiver by `index`. */
+  /** Reports that the receiver's state differs from the majority's by `index`. */
   | { kind: 'diverged'; term: number; index: number }
-  /** A member that started, or follows, asks what it has told before. */
+  /** A member asks its peers what it has acknowledged before, to detect that its disk lost data. */
   | { kind: 'recall'; term: number }
   | {
       kind: 'recalled';
       term: number;
-      /** Its newest term, 0 where nothing is remembered, and how much it then held of the leader's log. */
+      /**
+       * The member's latest known term, or 0 if none is remembered. `index` is how much of the leader's log it had
+       * then.
+       */
       toldTerm: number;
       index: number;
-      /** In that term it voted for the sender. */
+      /** Whether the member voted for the sender in that term. */
       isVoter: boolean;
-      /** From a leader: all that the member can have acknowledged lies at or before it. */
+      /** The highest index that the member can have acknowledged. Only a leader sets it. */
       until: number;
     };
 
@@ -164,7 +175,7 @@ export type AppendResult =
   | { readonly kind: 'matched'; readonly index: number }
   | { readonly kind: 'conflict' | 'lost'; readonly prevIndex: number; readonly nextIndex: number };
 
-/** A message with its sender and receiver. */
+/** A message to send, with its receiver. */
 export interface Envelope {
   readonly to: NodeId;
   readonly message: Message;

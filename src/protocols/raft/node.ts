@@ -66,7 +66,10 @@ import {
   transferTo,
 } from './transfer.ts';
 
-/** `appended` is no promise yet: the outcome is known when the entry at `index` is applied. */
+/**
+ * The result of `RaftNode.propose`. `appended` isn't final: the outcome is known once the entry at `index` is applied.
+ * `busy` means that too much is uncommitted, or that the leadership is being transferred.
+ */
 export type Proposed =
   | { readonly kind: 'appended'; readonly index: number; readonly term: number }
   | { readonly kind: 'not-leader' }
@@ -82,29 +85,36 @@ const REQUESTS: ReadonlySet<Message['kind']> = new Set([
   'recalled',
 ]);
 
-/** A member of a Raft group: messages and time go in, effects come out. */
+/**
+ * One member of a Raft group, as a state machine without I/O. Give it messages and the time, then call `collect` and
+ * perform the effects. Each `nowMs` is a monotonic time in milliseconds.
+ */
 export class RaftNode {
   readonly #s: RaftState;
 
+  /** Starts a member from the contents of its disk. */
   constructor(options: RaftOptions, recovered: Recovered, nowMs: number) {
     this.#s = new RaftState(options, recovered, nowMs);
     requestPeerRecords(this.#s);
   }
 
+  /** The member's current role. */
   get role(): Role {
     return this.#s.role;
   }
 
-  /** Who leads `term`, as far as this member knows; `undefined` also when it is missed. */
+  /** The leader of the current term. It's `undefined` if no leader is known, or if the leader seems to have failed. */
   get leader(): NodeId | undefined {
     const { leader, lostLeader } = this.#s;
     return leader === lostLeader ? undefined : leader;
   }
 
+  /** The current term. */
   get term(): number {
     return this.#s.term;
   }
 
+  /** The commit index: the highest entry that this member knows to be committed. */
   get commit(): number {
     return this.#s.commit;
   }
@@ -114,62 +124,63 @@ export class RaftNode {
     return this.#s.log.lastIndex;
   }
 
+  /** The term of the log's last entry. */
   get lastTerm(): number {
     return this.#s.log.lastTerm;
   }
 
-  /** When the log's last entry was made; Unix. */
+  /** The time of the log's last entry, in Unix milliseconds. */
   get lastTimeMs(): number {
     return this.#s.log.lastTimeMs;
   }
 
-  /** All that the log holds behind a place, committed or not; `undefined` where it no longer does. */
+  /** Returns all entries after `index`, committed or not. Returns `undefined` if some were already compacted. */
   entriesAfter(index: number): readonly Entry[] | undefined {
     const { log } = this.#s;
     if (index < log.baseIndex) return undefined;
     return index >= log.lastIndex ? [] : log.read(index + 1, log.lastIndex, Number.POSITIVE_INFINITY);
   }
 
-  /** Up to here the log's entries are no longer held. */
+  /** The index up to which the log was compacted. */
   get base(): number {
     return this.#s.log.baseIndex;
   }
 
-  /** The log's time of this moment, here. `wallMs` is Unix. */
+  /** Returns the time that a new entry would get. `wallMs` is in Unix milliseconds. */
   timeMs(wallMs: number, nowMs: number): number {
     const s = this.#at(nowMs);
     s.wallMs = wallMs;
     return s.timeMs;
   }
 
-  /** Who is in force now; another object as soon as that changes. */
+  /** The current members. It's a new object after each change. */
   get membership(): Membership {
     return this.#s.membership;
   }
 
-  /** This member's folder went back in time before it started: how far its log had been, and was. */
+  /** Reports that this member's disk went back in time before it started, with the log's former and actual length. */
   get wentBack(): PeerRecords['wentBack'] {
     return this.#s.peerRecords.wentBack;
   }
 
-  /** It gives no vote before its disk holds again what it had lost. */
+  /** Whether this member's disk has lost entries. The member doesn't vote until it has them again. */
   get isHealing(): boolean {
     return this.#s.isHealing;
   }
 
-  /** The index of the newest snapshot that stands for the log before it. */
+  /** The index of the latest snapshot. */
   get snapshotIndex(): number {
     return this.#s.snapshot.index;
   }
 
-  /** When `tick` must be called next, monotonic. */
+  /** The monotonic time at which you must call `tick` next. */
   get wakeAtMs(): number {
     const s = this.#s;
     if (s.role === 'leader') return s.heartbeatDueMs;
     return Math.min(s.electionDueMs, s.followerReads.dueMs);
   }
 
-  /** Time passed. Early calls do nothing. */
+  /** Runs the timers that are due, such as heartbeats and elections. Calling it early does no harm. */
   tick(nowMs: number): void {
     const s = this.#at(nowMs);
     expireReads(s);
@@ -190,8 +201,8 @@ export class RaftNode {
   }
 
   /**
-   * This process did not run for a while, so silence proves nothing: before it may campaign, it listens
-   * for at least the shortest election timeout.
+   * Reports that this process was paused, so the leader's silence proves nothing. The member then waits for at least
+   * the shortest election timeout before it campaigns.
    */
   stalled(nowMs: number): void {
     const s = this.#at(nowMs);
@@ -202,9 +213,10 @@ export class RaftNode {
   }
 
   /**
-   * A message from another node. Answers count from members only. Requests are heard from anyone in the
-   * world: who asks may have become a member by an entry that has not reached us (catalogue row 13), and
-   * who is none any more can't disturb, since a heard leader is sticky and logs are compared.
+   * Handles a message from another node. Replies count only if they come from members.
+   *
+   * Requests count from any node, because the sender may have joined through an entry that hasn't arrived yet. A former
+   * member can't disrupt the group, since votes require a silent leader and an up-to-date log.
    */
   receive(from: NodeId, message: Message, nowMs: number): void {
     const s = this.#at(nowMs);
@@ -244,7 +256,7 @@ export class RaftNode {
     }
   }
 
-  /** Appends a command if this member leads. `wallMs` (Unix) stamps it. */
+  /** Appends a command to the log, if this member is the leader. `wallMs` is its timestamp, in Unix milliseconds. */
   propose(command: Uint8Array, wallMs: number): Proposed {
     const s = this.#s;
     if (s.role !== 'leader') return { kind: 'not-leader' };
@@ -256,22 +268,22 @@ export class RaftNode {
     return { kind: 'appended', index: entry.index, term: entry.term };
   }
 
-  /** Makes `voters` the voters of this group, in as many steps as it takes (`reconfiguration.ts`). */
+  /** Starts changing the group's voters to `voters`. The change continues by itself over several entries. */
   reconfigure(voters: readonly NodeId[], nowMs: number): Reconfigured {
     return beginChange(this.#at(nowMs), voters);
   }
 
   /**
-   * Makes this member the only voter, since `lost` has a majority of the group and never comes back. Entries
-   * that only lost members hold are gone. The other survivors vote once they have caught up.
+   * Makes this member the only voter, after the majority in `lost` has failed permanently. Entries that only those
+   * members had are lost. The other survivors vote again once they have caught up.
    */
   takeOver(lost: readonly NodeId[], nowMs: number): TakenOver {
     return takeOver(this.#at(nowMs), lost);
   }
 
   /**
-   * Asks for a linearizable read; `Effects.reads` answers the ticket. A follower asks its leader. False:
-   * not asked, since too many wait or no leader is known. Tickets are above zero.
+   * Requests a linearizable read. `Effects.reads` later has the answer under `ticket`, which must be above zero. A
+   * follower asks its leader. Returns `false` if too many reads are waiting or no leader is known.
    */
   read(ticket: number, nowMs: number): boolean {
     const s = this.#at(nowMs);
@@ -281,7 +293,7 @@ export class RaftNode {
     return true;
   }
 
-  /** What all replies up to an entry, or the whole state after it, come to; each in order of entries. */
+  /** Reports the checksum of all replies, or of the whole state, as of an entry. Report each kind in log order. */
   noteDigest(of: 'replies' | 'state', digest: Digest): void {
     const s = this.#s;
     const digests = of === 'replies' ? s.digests : s.stateHashes;
@@ -289,7 +301,7 @@ export class RaftNode {
     compare(s, digests, s.self, digest);
   }
 
-  /** All writes up to `number` are durable. */
+  /** Reports that all writes up to `number` are durable. */
   persisted(number: number, nowMs: number): void {
     const s = this.#at(nowMs);
     s.durability.persisted(number);
@@ -298,19 +310,19 @@ export class RaftNode {
     advanceCommit(s);
   }
 
-  /** A link to a node stands: what was asked there before may not have arrived. A hint, too. */
+  /** Reports a new connection to a node. It's a hint that earlier requests to that node may have been lost. */
   peerUp(node: NodeId, nowMs: number): void {
     requestMissingPeerRecord(this.#at(nowMs), node);
   }
 
-  /** The link to a node broke: a hint, which only makes a campaign come sooner. */
+  /** Reports a broken connection to a node. It's a hint that only makes an election start sooner. */
   peerLost(node: NodeId, nowMs: number): void {
     const s = this.#at(nowMs);
     onMemberLost(s, node);
     onPeerLost(s, node);
   }
 
-  /** The state as of `mark` is durable elsewhere; entries up to `keepAfter` may be forgotten. */
+  /** Reports that the snapshot at `mark` is durable, and drops the entries up to `keepAfter`. */
   compact(mark: SnapshotMark, keepAfter: number): void {
     const s = this.#s;
     invariant(keepAfter <= mark.index && mark.index <= s.commit, 'only what is applied is compacted');
@@ -319,21 +331,22 @@ export class RaftNode {
   }
 
   /**
-   * The next write holds all that is not committed once more, so that the disk need not keep where it was
-   * written first: it may never be committed here, as where a member has left without having heard of it.
-   * Nothing while a write is under way: a disk that is slow is not given more.
+   * Includes all uncommitted entries in the next write again, so that the disk can drop their older copies. They may
+   * never be committed here, for example if this member was removed without learning of it. It does nothing while a
+   * write is in progress.
    */
   rewriteUncommitted(): void {
     const s = this.#s;
     if (s.durability.idle) s.changed(s.commit + 1);
   }
 
-  /** The members as of the entry at `index`: what a snapshot at `index` must carry. */
+  /** Returns the members as of the entry at `index`. A snapshot at `index` must include them. */
   membershipAt(index: number): Membership {
     const entry = this.#s.log.newestConfiguration(index);
     return entry === undefined ? this.#s.snapshot.membership : decodeMembership(entry.data);
   }
 
+  /** Gives the leader a snapshot to send to followers. Call it when `Effects.snapshotWanted` is set. */
   provideSnapshot(snapshot: Snapshot): void {
     const s = this.#s;
     // The log may have been cut off behind it meanwhile: whoever took it in could not go on from there.
@@ -345,49 +358,54 @@ export class RaftNode {
     sendHeartbeats(s);
   }
 
+  /** Reports that the snapshot from `Effects.install` is durable and loaded. */
   installed(nowMs: number): void {
     onInstalled(this.#at(nowMs));
   }
 
-  /** Hands leadership to `target`, or says why not. Given up after an election timeout. */
+  /**
+   * Starts transferring the leadership to `target`, or returns why it can't. The transfer is abandoned after an
+   * election timeout.
+   */
   transferTo(target: NodeId, nowMs: number): Transferred {
     return transferTo(this.#at(nowMs), target);
   }
 
-  /** Hands leadership to the member that is furthest. False when there is nothing to hand over. */
+  /** Starts transferring the leadership to the most up-to-date member. Returns `false` if no transfer can start. */
   transferAway(nowMs: number): boolean {
     const s = this.#at(nowMs);
     const target = bestSuccessor(s);
     return target !== undefined && beginTransfer(s, target);
   }
 
-  /** Campaigns at once, without PreVote: for the only member of a group, and for tests. */
+  /** Starts an election immediately, without PreVote. Use it for a group with one member, and in tests. */
   campaignNow(nowMs: number): void {
     campaign(this.#at(nowMs), false);
   }
 
-  /** Takes what the steps since the last call have decided. */
+  /** Returns the effects of all steps since the last call. Your driver must perform them. */
   collect(): Effects {
     return collect(this.#s);
   }
 
-  /** False: `collect` would bring nothing that the one before did not. */
+  /** Whether `collect` would return anything new. */
   get hasEffects(): boolean {
     return hasEffects(this.#s);
   }
 
-  /** Committed entries after `index`, for applying. */
+  /** Returns up to `countMax` committed entries after `index`, for you to apply. */
   committedAfter(index: number, countMax: number): readonly Entry[] {
     const s = this.#s;
     return s.log.read(index + 1, Math.min(countMax, s.commit - index), Number.MAX_SAFE_INTEGER);
   }
 
-  /** The driver has applied the entries up to `index`, so the log may keep them in less memory. */
+  /** Reports that the entries up to `index` are applied, so the log may store them more compactly. */
   noteApplied(index: number): void {
     const { log, commit } = this.#s;
     log.pack(Math.min(index, commit));
   }
 
+  /** The member's current state, for monitoring. */
   get status(): RaftStatus {
     const s = this.#s;
     return {
@@ -409,7 +427,7 @@ export class RaftNode {
     };
   }
 
-  /** The entry at `index`, if the log holds it: for checkers. */
+  /** Returns the entry at `index`, or `undefined` if the log doesn't have it. Checkers use this. */
   entryAt(index: number): Entry | undefined {
     return this.#s.log.entryAt(index);
   }

@@ -31,39 +31,46 @@ import {
 import { Lateness, pacedElectionMs, type Progress } from './progress.ts';
 import { ReadQuestions, Reads } from './reads.ts';
 
-/** What a member is started with. */
+/** The options of a `RaftNode`. `RAFT_DEFAULTS` has values for all but `self`, `voters` and `random`. */
 export interface RaftOptions {
+  /** This member's ID. */
   readonly self: NodeId;
   /**
-   * The founders: who votes while the log says nothing, the same on every founder and for ever. Empty
-   * on a member that came later: it learns from a leader who votes.
+   * The group's initial voters. The list must be the same on every founder, and must never change. Leave it empty on a
+   * member that joins later, because it learns the voters from the leader.
    */
   readonly voters: readonly NodeId[];
+  /** The source of random election timeouts. */
   readonly random: Random;
   /**
-   * A leader that is silent for the shorter one is missed, and members campaign one after the other, by
-   * rank; where none was heard before, each waits a random time between the two. Seed: 150-300 ms.
+   * The shortest election timeout. If the leader is silent for this long, the members campaign one after another, by
+   * rank. If no leader was known, each waits a random time up to `electionMsMax`. The default is 150 ms.
    */
   readonly electionMsMin: number;
+  /** The longest election timeout. The default is 300 ms. */
   readonly electionMsMax: number;
+  /** The interval between the leader's heartbeats. The default is 50 ms. */
   readonly heartbeatMs: number;
-  /** Once a leader is missed, each rank waits this much longer than the one before. */
+  /** How much longer each rank waits than the previous one after the leader fails. The default is 15 ms. */
   readonly rankDelayMs: number;
   /**
-   * Serves reads by a lease when set, on all members alike: by so many thousandths may the clocks of two
-   * members run at different rates (`follower-reads.ts`).
+   * Lets the leader serve reads under a lease. The value is the largest drift between two members' clocks, in
+   * thousandths. Set it on all members or on none.
    */
   readonly leaseDriftPerMille?: number;
   // Sizes of what travels, at most as in `messages.ts`; simulated worlds make them small.
+  /** The most entries in one append message. The default and the maximum are 4,096. */
   readonly appendEntriesMax: number;
+  /** The most unanswered append messages to one follower. The default and the maximum are 64. */
   readonly inFlightAppendsMax: number;
+  /** The size of one snapshot chunk. The default and the maximum are 256 KiB. */
   readonly snapshotChunkBytes: number;
 }
 
-/** What all members of a group are given alike. */
+/** The timeouts and sizes in `RaftOptions`. All members of a group use the same values. */
 export type RaftTuning = Omit<RaftOptions, 'self' | 'voters' | 'random'>;
 
-/** The timing of a group, if you set nothing. */
+/** The default timeouts and sizes. Spread them into your `RaftOptions`. */
 export const RAFT_DEFAULTS: RaftTuning = {
   electionMsMin: 150,
   electionMsMax: 300,
@@ -82,9 +89,13 @@ const LATENESS_FACTOR = 2;
 
 export type Role = 'follower' | 'pre-candidate' | 'candidate' | 'leader';
 
+/** The answer to `RaftNode.read`. */
 export interface ResolvedRead {
   readonly ticket: number;
-  /** Serve the read once this index is applied; `undefined`: not the leader any more, nothing read. */
+  /**
+   * The index that must be applied before you serve the read. It's `undefined` if the read failed because the leader
+   * changed.
+   */
   readonly index: number | undefined;
 }
 
@@ -322,9 +333,7 @@ export class RaftState {
 
   /** Whether a leader was heard so recently that no election may disturb it. */
   get leaderIsFresh(): boolean {
-    return (
-      this.role === 'leader' || this.nowMs - this.leaderHeardMs < this.electionMsMin
-    );
+    return this.role === 'leader' || this.nowMs - this.leaderHeardMs < this.electionMsMin;
   }
 
   /** The log's time of this moment: what an entry would bear. */

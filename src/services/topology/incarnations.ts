@@ -24,16 +24,20 @@ import type { Topology } from './topology.ts';
 /** As whom a node without a group is known that comes with a folder of the time before: nobody is born so. */
 const NOBODY = '0'.repeat(2 * INCARNATION_BYTES);
 
-/** Where a node keeps what it knows, itself included. */
+/** The durable storage in which `Incarnations` keeps the folder IDs of this node and of the others. */
 export interface IncarnationStore {
-  /** What `keep` was given last, as JSON; `undefined` in a fresh folder. */
+  /** Returns the JSON value that was last passed to `keep`, or `undefined` in a new folder. */
   found(): unknown;
-  /** Durable when it returns. */
+  /** Saves the known nodes. They're durable when this returns. */
   keep(known: readonly KnownNode[]): void;
-  /** Folders that the world had before it began again from a backup; absent where it never did. */
+  /**
+   * The folder IDs that the world had before it was restored from a backup. It's absent if the world was never
+   * restored.
+   */
   readonly former?: readonly string[];
 }
 
+/** The options of `Incarnations`. */
 export interface IncarnationOptions {
   readonly topology: Topology;
   readonly self: NodeId;
@@ -41,7 +45,10 @@ export interface IncarnationOptions {
   readonly entropy: Entropy;
 }
 
-/** Which data folder each node was first met with, so that an emptied one can't vote. */
+/**
+ * Remembers the ID of the data folder that each node first had. A node whose folder was wiped has forgotten its votes,
+ * so the others refuse it.
+ */
 export class Incarnations {
   readonly #self: NodeId;
   readonly #store: IncarnationStore;
@@ -56,7 +63,10 @@ export class Incarnations {
   readonly #refusing = new Set<NodeId>();
   #isKept = true;
 
-  /** Throws `CorruptionError` when what was kept can't be read. */
+  /**
+   * Loads the known folder IDs, or creates this node's ID in a new folder. Throws `CorruptionError` if the stored IDs
+   * are unreadable.
+   */
   constructor({ topology, self, store, entropy }: IncarnationOptions) {
     this.#self = self;
     this.#store = store;
@@ -69,7 +79,7 @@ export class Incarnations {
     this.#keep();
   }
 
-  /** Nodes were replaced: these are the members now. Those that were are not forgotten. */
+  /** Updates the members after nodes were replaced. It still remembers former members. */
   adopt({ groups, lost = [] }: Topology): void {
     const self = this.#self;
     this.#members = new Set(groups.flatMap(({ members }) => members));
@@ -78,38 +88,44 @@ export class Incarnations {
       .map(({ members }) => members.filter((node) => node !== self && !lost.includes(node)));
   }
 
+  /** This node's folder ID, and whether a majority of the others has confirmed it. */
   get own(): Claim {
     const own = this.#known.get(this.#self);
     invariant(own !== undefined, 'a node knows itself from its first moment');
     return own;
   }
 
-  /** The other members that are to confirm this node. */
+  /** The other members of this node's groups, which must confirm its folder ID. */
   get others(): readonly NodeId[] {
     return [...new Set(this.#companies.flat())];
   }
 
-  /** Whether a node that proved who it is may be heard: not with another folder than it was met with. */
+  /** Returns whether an authenticated node may connect. It may not if it was known with another data folder. */
   admits(node: NodeId, claim: Claim): boolean {
     if (!this.#members.has(node)) return !this.#former.has(claim.incarnation);
     return this.#learn({ node, incarnation: claim.incarnation, isSettled: claim.isSettled });
   }
 
-  /** All that is known here, written down before it is told. */
+  /** Returns all known folder IDs. It saves them first, so that they're durable before another node gets them. */
   describe(): readonly KnownNode[] {
     this.#keep();
     return [...this.#known.values()];
   }
 
-  /** What is sent to a node that is not admitted: it finds in it as whom it is known. */
+  /**
+   * Returns the message for a node that isn't admitted. The message has the folder ID under which that node is known.
+   */
   refusal(node?: NodeId): Uint8Array {
-    const known = node === undefined || this.#members.has(node) ? this.describe() : [{ node, incarnation: NOBODY, isSettled: true }];
+    const known =
+      node === undefined || this.#members.has(node)
+        ? this.describe()
+        : [{ node, incarnation: NOBODY, isSettled: true }];
     return encodePeerMessage({ kind: 'incarnations', asks: false, known });
   }
 
   /**
-   * For a node without a group, which another one refused. True once most members did: a single one may itself have the folder
-   * of another time.
+   * Records that another node refused this one, which is in no group. Returns `true` once most members have refused it.
+   * One refusal isn't enough, because the refusing member may have an outdated folder itself.
    */
   isRefused(by: NodeId, reported: readonly KnownNode[]): boolean {
     const isMeant = reported.some(({ node, incarnation }) => node === this.#self && incarnation === NOBODY);
@@ -118,8 +134,11 @@ export class Incarnations {
   }
 
   /**
-   * What another member tells of all that it knows. `stranger`: it knows this node with another folder, so
-   * that this one must not go on. `settled`: by this word enough others know it.
+   * Merges the folder IDs that another member reports.
+   *
+   * - `stranger`: the member knows this node with another folder, so this node must stop.
+   * - `settled`: with this report, enough members have confirmed this node.
+   * - `heard`: this node's standing hasn't changed.
    */
   hear(from: NodeId, reported: readonly KnownNode[]): 'stranger' | 'settled' | 'heard' {
     for (const known of reported) {

@@ -53,9 +53,11 @@ export interface LiveCode {
   refused(sentence: string, rules?: FeatureVersions): void;
 }
 
+/** The code that a node runs. */
 export interface WorldCode {
+  /** All features of the world. */
   readonly features: readonly Feature[];
-  /** Absent in a world of the stock features, and where none was ever changed. */
+  /** The studio's published code. It's absent if the world has only stock features that were never changed. */
   readonly studio?: StudioCode | undefined;
 }
 

@@ -26,11 +26,11 @@ const UNKNOWN = 'which this world does not have: remove it, or name the file tha
 const DEGREE = 10_000_000;
 const GLOBE: number = 360 * DEGREE;
 
-/** The faults of a topology for a world with these features; empty when it can be run. */
-export function validateTopology(
-  topology: Topology,
-  features: readonly Feature[],
-): readonly string[] {
+/**
+ * Checks whether a topology can run a world with these features. Returns one message for each fault, with what to
+ * change. An empty list means that the topology is valid.
+ */
+export function validateTopology(topology: Topology, features: readonly Feature[]): readonly string[] {
   const promising = (promise: PromiseKind): readonly Feature[] =>
     features.filter((feature) => feature.promise === promise);
   return [
@@ -52,7 +52,10 @@ export function validateTopology(
   ];
 }
 
-/** A topology that can be run, out of JSON; throws `InvalidInputError` with all faults in its text. */
+/**
+ * Parses a topology from a JSON value, and validates it for these features. Throws `InvalidInputError` with all faults
+ * in its message.
+ */
 export function soundTopology(input: unknown, features: readonly Feature[]): Topology {
   const topology = parseTopology(input);
   const faults = validateTopology(topology, features);
@@ -71,13 +74,20 @@ export function addressFaults({ nodes, engines = {} }: Topology): readonly strin
   });
   // A password may have any letters, and is not to be repeated.
   const open = Object.entries(engines).filter(([, address]) => hasTemplate(address.replace(/\/\/[^@/]*@/, '//')));
-  return [...hosts, ...open.map(([door]) => `The address of ${door} in "engines" has a template that nobody filled in: write the address itself.`)];
+  return [
+    ...hosts,
+    ...open.map(
+      ([door]) => `The address of ${door} in "engines" has a template that nobody filled in: write the address itself.`,
+    ),
+  ];
 }
 
 function logFaults({ engines = {}, groups }: Topology): string[] {
   const outside = groups.find(({ log }) => log === 'etcd');
   if (outside === undefined || engines.log !== undefined) return [];
-  return [`The log of group ${outside.name} is in etcd, and nothing says where that is: add "log" to "engines", etcd://HOST:PORT.`];
+  return [
+    `The log of group ${outside.name} is in etcd, and nothing says where that is: add "log" to "engines", etcd://HOST:PORT.`,
+  ];
 }
 
 function nameFaults(topology: Topology): string[] {
@@ -143,10 +153,7 @@ function memberFaults(topology: Topology, group: GroupPlan): string[] {
     );
   }
   if (count > VOTERS_MAX) {
-    faults.push(
-      `Group ${group.name} has ${count} replicas, but at most ${VOTERS_MAX} may vote: ` +
-        'remove members.',
-    );
+    faults.push(`Group ${group.name} has ${count} replicas, but at most ${VOTERS_MAX} may vote: ` + 'remove members.');
   }
   for (const member of repeated(group.members)) {
     faults.push(`Group ${group.name} names node ${member} twice: each replica needs its own node.`);
@@ -199,10 +206,19 @@ function shardFaults({ groups }: Topology, features: readonly Feature[]): string
   const [first, ...further] = shards;
   const listed = sharded.join(', ');
   return [
-    ...(sharded.every((name) => first?.features.includes(name)) ? [] : [`Group ${first?.name} shares the economy with others: give it all of ${listed}.`]),
+    ...(sharded.every((name) => first?.features.includes(name))
+      ? []
+      : [`Group ${first?.name} shares the economy with others: give it all of ${listed}.`]),
     ...further
-      .filter(({ features: held }) => held.some((name) => ![...sharded, ...everywhere].includes(name)) || !sharded.every((name) => held.includes(name)))
-      .map(({ name }) => `Group ${name} is a further shard of the economy: give it ${listed}, in this order, and nothing else.`),
+      .filter(
+        ({ features: held }) =>
+          held.some((name) => ![...sharded, ...everywhere].includes(name)) ||
+          !sharded.every((name) => held.includes(name)),
+      )
+      .map(
+        ({ name }) =>
+          `Group ${name} is a further shard of the economy: give it ${listed}, in this order, and nothing else.`,
+      ),
     ...(shards.length <= SHARDS_MAX ? [] : [`The economy has ${shards.length} shards: ${SHARDS_MAX} are the most.`]),
   ];
 }
@@ -230,9 +246,7 @@ function togetherFaults(
       const other = takers.get(event.name);
       takers.set(event.name, name);
       if (other === undefined) continue;
-      faults.push(
-        `Features "${other}" and "${name}" both take the event "${event.name}" in ${log}: leave it to one.`,
-      );
+      faults.push(`Features "${other}" and "${name}" both take the event "${event.name}" in ${log}: leave it to one.`);
     }
   });
   return faults;
@@ -262,11 +276,13 @@ function regionalFeatureFaults(topology: Topology, features: readonly Feature[])
   const regional = promising.map(({ name }) => name);
   const needed = promising.filter((feature) => !isLater(feature)).map(({ name }) => name);
   return topology.regions.flatMap(({ name, features: held }) => [
-    ...held.filter((feature) => !regional.includes(feature)).map((feature) => {
-      const isKnown = features.some((each) => each.name === feature);
-      const what = isKnown ? 'which is no regional feature: remove it.' : UNKNOWN;
-      return `Region ${name} holds "${feature}", ${what}`;
-    }),
+    ...held
+      .filter((feature) => !regional.includes(feature))
+      .map((feature) => {
+        const isKnown = features.some((each) => each.name === feature);
+        const what = isKnown ? 'which is no regional feature: remove it.' : UNKNOWN;
+        return `Region ${name} holds "${feature}", ${what}`;
+      }),
     ...needed
       .filter((feature) => !held.includes(feature))
       .map((feature) => `Feature "${feature}" is not in region ${name}: every region needs it.`),
@@ -294,8 +310,7 @@ function coverFaults(regions: readonly RegionPlan[]): string[] {
       faults.push(`No region holds the longitudes between ${seam}: widen ${region.name}.`);
     } else if (width > reach) {
       faults.push(
-        `Regions ${region.name} and ${next.name} overlap (${seam}): let one end where ` +
-          'the other begins.',
+        `Regions ${region.name} and ${next.name} overlap (${seam}): let one end where ` + 'the other begins.',
       );
     }
   });

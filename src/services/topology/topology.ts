@@ -43,100 +43,134 @@ export const OPERATOR_PORT = 7_399;
 const LOG_DEFAULTS = { began: [] } as const;
 const SPACE_DEFAULTS = { tickMs: DEFAULT_TICK_MS, sightMetres: DEFAULT_SIGHT_METRES };
 
-/** A node as the topology describes it. */
+/** The description of one node in a topology. */
 export interface NodePlan {
+  /** The node's ID, from 1 to 65,535. The ID of a replaced node is never used again. */
   readonly id: NodeId;
+  /** The node's name in commands and in the status. It has 1 to 32 characters: a to z, digits and hyphens. */
   readonly name: string;
+  /** Global nodes hold groups. Region nodes hold copies of regions, and players connect to them. */
   readonly kind: 'global' | 'region';
+  /** The host name or IP address at which other nodes reach this one. */
   readonly host: string;
-  /** Links between nodes. */
+  /** The port for connections between nodes. */
   readonly peerPort: number;
-  /** Players (`/v1/ws`) and operators (`/healthz`, `/readyz`, `/v1/status`, `/metrics`). */
+  /** The port for players (`/v1/ws`) and operators (`/healthz`, `/readyz`, `/v1/status`, `/metrics`). */
   readonly httpPort: number;
 }
 
-/** A replicated group: at least three members on different nodes, and the features it holds. */
+/** The description of one group in a topology: its members and its features. */
 export interface GroupPlan {
-  /** On the wire and in the journal; never reused for another group. */
+  /** The number that identifies the group in messages and in the journal. Never reuse it for another group. */
   readonly number: number;
+  /** The group's name, such as `economy`. */
   readonly name: string;
+  /** The global nodes that have a copy of the group. It needs at least three. */
   readonly members: readonly NodeId[];
-  /** Who the members were when the group was founded: never changed. Absent: the members. */
+  /** The members that the group started with. Never change them. The default is `members`. */
   readonly founders?: readonly NodeId[];
-  /** In order of need: a feature comes after those it works on. */
+  /** The names of the group's features. List each feature after the features that it needs. */
   readonly features: readonly string[];
-  /** The features and rules that its log began with, once they have changed. Absent: those of today. */
+  /** The features and versions that the group's log began with. It's absent if they have never changed. */
   readonly began?: FeatureVersions;
   /**
-   * Who answers queries: the leader, or any member after it has asked the leader how far it must be;
-   * linearizable both. The leader by default.
+   * Which members answer queries: only the `leader` (the default), or `any` member. Both are linearizable, because a
+   * follower first asks the leader which entries it must have.
    */
   readonly reads?: 'leader' | 'any';
   /**
-   * The leader reads by a lease where the clocks of two members run apart by no more than so many
-   * thousandths; 0, the default, for no lease.
+   * Lets the leader answer queries under a lease. The value is the largest drift between two members' clocks, in
+   * thousandths, up to 300. The default is 0, which turns leases off.
    */
   readonly leaseDriftPerMille?: number;
-  /** Who keeps the log: the members themselves unless it says otherwise, or the engine of the door `log`. */
+  /** Where the log is stored: on the members (`embedded`, the default), or in the `etcd` that `engines.log` names. */
   readonly log?: 'embedded' | 'etcd';
 }
 
-/** From the western meridian (included) eastward to the eastern one (excluded), pole to pole. */
+/** The description of one region in a topology. A region is a strip from pole to pole between two meridians. */
 export interface RegionPlan {
-  /** On the wire and in journals, among the numbers of groups; never reused for another region. */
+  /**
+   * The number that identifies the region in messages and journals. It must differ from all group numbers. Never reuse
+   * it.
+   */
   readonly number: number;
+  /** The region's name, such as `eu`. */
   readonly name: string;
-  /** Units of 1e-7 degree. West may be greater than east: the region then crosses the antimeridian. */
+  /**
+   * The western edge, which belongs to the region, in units of 1e-7 degree. If it's greater than `eastLon`, the region
+   * crosses the antimeridian.
+   */
   readonly westLon: number;
+  /** The eastern edge, which belongs to the next region, in units of 1e-7 degree. */
   readonly eastLon: number;
-  /** Region nodes that hold a copy of its state. The first one is its primary when the world begins. */
+  /** The 3 to 7 region nodes that have a copy of the region. The first one is the preferred primary. */
   readonly copies: readonly NodeId[];
-  /** Regional features, in order of need: the same ones in every region. */
+  /** The names of the regional features. List each after the features that it needs. All regions need the same ones. */
   readonly features: readonly string[];
-  /** As of a group. */
+  /** The features and versions that the region's log began with. It's absent if they have never changed. */
   readonly began?: FeatureVersions;
-  /** How often a player gets updates of the others in sight, in ms; 100 by default. */
+  /** The interval at which a player gets updates of others in sight, from 20 to 1,000 ms. The default is 100. */
   readonly tickMs?: number;
-  /** How far players see at least; 200 by default. */
+  /** The distance that players see at least, in metres. The default is 200. */
   readonly sightMetres?: number;
-  /** Where players can appear and own land: on the Earth's land, or everywhere, as on a map of the game's own. */
+  /**
+   * Where players can appear and own land: on the Earth's `land` (the default), or `everywhere` for a game with its own
+   * map.
+   */
   readonly ground?: 'land' | 'everywhere';
 }
 
-/** All nodes, groups and regions of a world. */
+/** The layout of a world: all its nodes, groups and regions. Every node gets the same topology. */
 export interface Topology {
+  /** The name of the world. */
   readonly world: string;
+  /** The world's server processes. */
   readonly nodes: readonly NodePlan[];
+  /** The groups, which hold the linearizable features. */
   readonly groups: readonly GroupPlan[];
+  /** The regions. Together they must cover the globe without overlap. */
   readonly regions: readonly RegionPlan[];
-  /** So long all must have been well before a region goes back to its first copy; 60,000 by default. */
+  /**
+   * How long a region must be healthy before it fails back to its preferred primary. The default is 60,000 ms. A
+   * topology file may also call it `failbackAfterMs`.
+   */
   readonly homeAfterMs?: number;
-  /** A copy that trails its region's primary by so many entries is unhealthy; 100 by default. */
+  /** A copy counts as unhealthy once it's this many entries behind its primary. The default is 100. */
   readonly lagEntriesMax?: number;
-  /** Ids of nodes that were replaced: never used again. */
+  /** The IDs of replaced nodes. They're never used again. */
   readonly retired?: readonly NodeId[];
-  /** Ids of members that the world goes on without, by `promote --accept-loss`. Nobody hears them any more. */
+  /** The IDs of members that were given up with `promote --accept-loss`. The other nodes ignore them. */
   readonly lost?: readonly NodeId[];
-  /** When the world last began from a backup or accepted a loss. Earlier releases can't read a topology with it. */
+  /**
+   * When the world was last restored from a backup or accepted a loss. Earlier releases can't read a topology with this
+   * field.
+   */
   readonly rewind?: Rewind;
+  /** The addresses of external services, such as the archive or the cache. */
   readonly engines?: Engines;
-  /** Where the supervisor of each machine hears the others, if there are several machines; 7399 by default. */
+  /** The port at which the supervisors of several machines reach each other. The default is 7399. */
   readonly operatorPort?: number;
 }
 
+/** The options of `seedTopology`. */
 export interface SeedOptions {
+  /** The name of the world. */
   readonly world: string;
-  /** Node `n` serves players and operators at `basePort + n`, other nodes at `basePort + 50 + n`. */
+  /**
+   * Node `n` serves players and operators at `basePort + n`, and other nodes at `basePort + 50 + n`. The default is
+   * 7400.
+   */
   readonly basePort?: number;
+  /** The host of all nodes. The default is `127.0.0.1`. */
   readonly host?: string;
 }
 
 /**
- * The default world: five global nodes with four groups, four region nodes around the globe, each with
- * its own region's first copy and copies of two neighbours'.
+ * Returns the default topology: five global nodes with four groups, and four region nodes around the globe. Each region
+ * node is the preferred primary of one region, and has copies of two others.
  *
- * The meridians keep continents whole where they can: 90°W parts North America, 30°W runs down the
- * Atlantic, 60°E leaves Europe, Africa and Arabia to `eu` and everything from the Urals on to `asia`.
+ * The borders keep continents whole where possible. 90°W divides North America, and 30°W runs down the Atlantic. 60°E
+ * leaves Europe, Africa and Arabia to `eu`, and everything east of the Urals to `asia`.
  */
 export function seedTopology(options: SeedOptions): Topology {
   const { world, basePort = 7400, host = '127.0.0.1' } = options;
@@ -251,7 +285,10 @@ const topology: Schema<Omit<Topology, 'rewind'> & { readonly rewind: Rewind | nu
   operatorPort: port,
 });
 
-/** A topology out of JSON from outside; throws `InvalidInputError` that names the wrong field. */
+/**
+ * Reads a topology from a JSON value, and fills in the defaults. Throws `InvalidInputError` that names the invalid
+ * field. It checks only the form, so call `validateTopology` next.
+ */
 export function parseTopology(input: unknown): Topology {
   const {
     engines: named,

@@ -15,62 +15,77 @@ export type { Group, Region, Victim } from './places.ts';
 export type { Position } from './position.ts';
 export type { Span } from './virtual-time.ts';
 
-/** A call or a push of a feature of the older form, which has no types for callers. */
+/** An untyped call or push, for a feature that wasn't made with `feature()`. */
 export interface AnyCall {
+  /** Makes the call. */
   (args?: unknown, options?: CallOptions): Pending<unknown, string>;
+  /** Listens to the push. */
   on(listener: (value: unknown) => void): Stop;
 }
-/** By feature and name. */
+/** Untyped calls and pushes, by feature and name. Use it as `game.player<AnyCalls>('ann')`. */
 export type AnyCalls = Readonly<Record<string, Readonly<Record<string, AnyCall>>>>;
 
-/** A player of a simulated world. */
+/** The session of a player in a simulated world. */
 export interface PlayerSession {
   /** The player's number. */
   readonly player: number;
-  /** Logs out. Features that hear of players are told 5 s later, and `game.player(name)` logs in again. */
+  /** Logs out. The `left` rules of features run 5 s later. `game.player(name)` logs the player in again. */
   close(): void;
 }
 
-/** A player's side of the world: the same calls and pushes as `connect` of `bluemarble/client` gives. */
+/** A player in a simulated world. It has the same calls and pushes as a player from `bluemarble/client`. */
 export type Player<World> = WorldCalls<World> & { readonly session: PlayerSession; readonly position: Position };
 
-/** A simulated world, with its players and faults. */
+/** A simulated world that `simulate` returns. A test uses it to add players, cause faults and let time pass. */
 export interface Game<World> {
   /**
-   * Registers a player with holdings, linked with a region; `eu` by default. For features of the older form say what the
-   * player can call yourself, or `game.player<AnyCalls>('ann')`.
+   * Registers a player with holdings, and connects them to the gateway of a region. The default is `eu`. For features
+   * that weren't made with `feature()`, pass your own type, or write `game.player<AnyCalls>('ann')`.
    */
   player<Face = Player<World>>(name: string, at?: Region): Promise<Face>;
-  /** Makes a call of operators or services, such as `game.call('shop.close')`. One of a regional feature goes to `at`. */
+  /**
+   * Makes an operator's or a service's call, such as `game.call('shop.close')`. A regional call goes to the region
+   * `at`.
+   */
   call(name: string, args?: unknown, at?: Region): Pending<unknown, string>;
-  /** The machine of whoever leads a group, or is primary of a region, loses its power. It returns with `heal`. */
+  /** Cuts the power of the machine that leads a group, or is the primary of a region. `heal` restarts it. */
   kill(victim: Victim): void;
-  /** The region's node is cut off from all others. Its players stay linked with it. */
+  /** Cuts the region's node off from all other nodes. Its players stay connected to it. */
   cut(region: Region): void;
-  /** All that was killed or cut off is back, and all copies have caught up. */
+  /** Ends all faults from `kill` and `cut`, and waits until all copies have caught up. */
   heal(): Promise<void>;
-  /** Time passes, and everything that is due by then happens, each thing at its own time. */
+  /** Lets virtual time pass. Everything that becomes due runs at its own time. */
   pass(span: Span): Promise<void>;
-  /** Throws if a guarantee was broken so far, or copies of the world differ. */
+  /** Throws if a guarantee has been broken, or if copies of the world differ. */
   check(): void;
-  /** What happened so far, as failures show it. */
+  /** The events of the run so far, as the error of a failed test shows them. */
   readonly timeline: string;
 }
 
-/** The features, the seed and the faults of a simulated world. */
+/** The options of `simulate`. */
 export interface SimulateOptions {
-  /** The same seed gives the same run, as long as the test awaits the game alone. 1 by default. */
+  /**
+   * The seed of the run. The same seed gives the same run, as long as the test awaits nothing but the game. The default
+   * is 1.
+   */
   readonly seed?: number;
-  /** Starts regions, too, though no feature of the world needs them. That takes longer. */
+  /** Starts the regions even if no feature of the world needs them. That takes longer. */
   readonly regions?: boolean;
 }
 
 /**
- * Starts a world of nine nodes in virtual time. Time goes on while the test awaits something of the game. If the test
- * fails, its error says the seed and what happened. Other runners than Node's need `play` for that: a function with the test
- * in it, with which the game ends, too.
+ * Starts a simulated world of nine nodes for a test. Virtual time passes while the test awaits the game. If the test
+ * fails, its error shows the seed and the timeline. With a test runner other than Node's, use the form with `play`.
  */
-export function simulate<World extends readonly Feature[]>(world: World, options?: SimulateOptions): Promise<Game<World>>;
+export function simulate<World extends readonly Feature[]>(
+  world: World,
+  options?: SimulateOptions,
+): Promise<Game<World>>;
+/**
+ * Starts a simulated world of nine nodes, runs your test in `play`, and then ends the world. Virtual time passes while
+ * the test awaits the game. If the test fails, its error shows the seed and the timeline. This form works with any test
+ * runner. With Node's runner you can leave out `play`.
+ */
 export function simulate<World extends readonly Feature[], Result>(
   world: World,
   options: SimulateOptions,
@@ -81,7 +96,8 @@ export async function simulate<World extends readonly Feature[], Result>(
   { seed = 1, regions = false }: SimulateOptions = {},
   play?: (game: Game<World>) => Promise<Result>,
 ): Promise<Game<World> | Result> {
-  if (!Number.isSafeInteger(seed)) throw new InvalidInputError(`the seed is a whole number, such as 7, and not ${String(seed)}`);
+  if (!Number.isSafeInteger(seed))
+    throw new InvalidInputError(`the seed is a whole number, such as 7, and not ${String(seed)}`);
   const simulated = new SimulatedGame(world, { seed, regions });
   await simulated.start();
   // What players can call is known to the world's type alone.

@@ -4,11 +4,11 @@
 import { InvalidInputError } from '../../base/errors.ts';
 import type { RegionPlan, Topology } from '../../services/topology/topology.ts';
 
-/** A group of the default world. */
+/** The name of a group in a simulated world. */
 export type Group = 'auth' | 'economy' | 'guild' | 'world';
-/** A region of the default world. */
+/** The name of a region in a simulated world. */
 export type Region = 'na-west' | 'na-east' | 'eu' | 'asia';
-/** The leader of the group, or the primary of the region, at that moment. */
+/** The node that `game.kill` stops: the current leader of a group, or the current primary of a region. */
 export type Victim = `leader of ${Group}` | `primary of ${Region}`;
 
 export interface NamedLog {
@@ -21,12 +21,16 @@ export interface NamedLog {
 export function placeOf(victim: string, { groups, regions }: Topology): NamedLog {
   const [, role, name = ''] = /^(leader|primary) of (.+)$/.exec(String(victim)) ?? [];
   if (role === undefined) {
-    throw new InvalidInputError(`"${victim}" is nobody who can be killed: write 'leader of economy' or 'primary of eu', for example`);
+    throw new InvalidInputError(
+      `"${victim}" is nobody who can be killed: write 'leader of economy' or 'primary of eu', for example`,
+    );
   }
   const [kind, plans] = role === 'leader' ? (['group', groups] as const) : (['region', regions] as const);
   const plan = plans.find((each) => each.name === name);
   if (plan !== undefined) return { kind, name, number: plan.number };
-  throw new InvalidInputError(`there is no ${kind} "${name}" in this world: write '${role} of ' and one of ${namesOf(plans)}`);
+  throw new InvalidInputError(
+    `there is no ${kind} "${name}" in this world: write '${role} of ' and one of ${namesOf(plans)}`,
+  );
 }
 
 /** Throws `InvalidInputError` for any other text than a `Region`. */

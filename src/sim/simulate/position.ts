@@ -6,14 +6,15 @@ import type { Place } from '../../wire/calls.ts';
 import type { ShownRow } from '../../world/shown-rows.ts';
 import type { VirtualSpace } from '../cluster/virtual-space.ts';
 
-/** A player's place in a simulated world. */
+/** A player's position in a simulated world. Players don't walk there, but arrive immediately. */
 export interface Position {
-  /** Stands there from now on. It must be in the region that the player is linked with. */
+  /** Puts the player at this place. It must be in the region that the player is connected to. */
   enter(place: Place): void;
-  /** As `enter`. */
+  /** Moves the player to this place immediately, like `enter`. */
   moveTo(place: Place): void;
+  /** Takes the player out of the world. */
   leave(): void;
-  /** Where the player stands, also if a rule has put them there. */
+  /** Where the player stands, including moves by rules. It's `undefined` if the player isn't in the world. */
   readonly place: Place | undefined;
   /** The rows that the player sees. */
   readonly things: readonly Pick<ShownRow, 'of' | 'key' | 'row'>[];

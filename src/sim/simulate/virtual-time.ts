@@ -109,7 +109,10 @@ export class VirtualTime {
 
 type Unit = keyof typeof UNITS;
 
-/** A time in words, such as `5 s`. */
+/**
+ * A length of time for `game.pass`, such as `5 s` or `1.5 h`. The units are `ms`, `s`, `min`, `h` and `d`. The maximum
+ * is 3,650 days.
+ */
 export type Span = `${number} ${Unit}`;
 
 /** Throws `InvalidInputError` for a text that is no span. */

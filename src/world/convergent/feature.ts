@@ -26,46 +26,57 @@ import {
 
 export type ConvergentPromise = Extract<PromiseKind, 'convergent' | 'tunable'>;
 
-/** A feature of the CRDT store. */
+/** A feature whose state is a CRDT in the CRDT store. `convergentFeature()` makes one. */
 export interface ConvergentFeature<View = unknown> extends Feature<View> {
+  /** The feature's guarantee: `convergent` or `tunable`. */
   readonly promise: ConvergentPromise;
-  /** What its state is, such as `mapOf(ORSet)`. */
+  /** The CRDT type of the state, such as `mapOf(ORSet)`. */
   readonly type: AnyKind<View>;
 }
 
-/** A command of a log's feature that services ask, by its name, `feature.call`. */
+/** The target of a reliable call (`errand`): a command for services, in a feature that has a log. */
 export interface ErrandCall<Args> {
+  /** The name of the command, as `feature.call`. */
   readonly name: string;
+  /** The schema of the command's arguments. */
   readonly args: Schema<Args>;
 }
 
-/** What an update of a convergent feature can read and do. */
+/** The context of a command that `update()` defines. */
 export interface UpdateContext extends CommandContext {
-  /** Who changes the state: the first argument of whatever changes a convergent type. */
+  /** The number of the copy that runs the command. Pass it as the first argument to methods that change the CRDT. */
   readonly replica: number;
   /**
-   * Has a command of a log's feature asked by our own services, until it is answered: at least once, so it must
-   * change nothing the second time.
+   * Makes a reliable call to a command of a feature in a log, and retries until it's answered. The command runs at
+   * least once, so a repeat must change nothing.
    */
   errand<Args>(call: ErrandCall<Args>, args: Args): void;
 }
 
-/** As `UpdateContext`, while an event of a log is taken: at least once, and perhaps after a later one. */
+/** The context of an event handler that `updateBy()` defines. An event may arrive twice, or after later events. */
 export type UpdateEventContext = EventContext & Pick<UpdateContext, 'replica' | 'errand'>;
 
-/** What is left to say where the type does the rest. */
+/** The description that you pass to `convergentFeature()`. */
 export interface ConvergentDescription<View> {
+  /** The feature's name. Its calls are named `name.call`. */
   readonly name: string;
+  /** The feature's guarantee: `convergent` or `tunable`. */
   readonly promise: ConvergentPromise;
+  /** The version of the feature's saved state. */
   readonly version: number;
+  /** The CRDT type of the state, such as `mapOf(ORSet)`. */
   readonly type: AnyKind<View>;
+  /** The calls that change the state, by name. Make them with `update()`. */
   readonly commands: Readonly<Record<string, Command<View>>>;
+  /** The calls that only read, by name. */
   readonly queries: Readonly<Record<string, Query<View>>>;
-  /** What it takes of events that logs emit to `STORE`. */
+  /** The handlers for events that logs send to `STORE`. Make them with `updateBy()`. */
   readonly events?: readonly EventTaker<View>[];
 }
 
-/** A whole feature out of its type and its calls. */
+/**
+ * Builds a convergent or tunable feature from a CRDT type and its calls. The CRDT saves, loads and merges the state.
+ */
 export function convergentFeature<View extends { readonly state: State }>(
   described: ConvergentDescription<View>,
 ): ConvergentFeature<View> {
@@ -84,17 +95,21 @@ export function convergentFeature<View extends { readonly state: State }>(
   };
 }
 
-/** As `command`, for a feature whose copies converge: a call that is rejected has changed nothing. */
+/** Defines a command for a convergent or tunable feature. It works like `command`. A rejected call changes nothing. */
 export function update<View, Args, Value, Refusal extends string>(
   by: Caller,
   shape: Shape<Args, Value, Refusal>,
   apply: (state: View, args: Args, context: UpdateContext) => Decision<Value, NoInfer<Refusal>>,
 ): Command<View, Args, Value> {
   // Only `states.ts` applies them, with a whole context. The function itself is seen to be async, or not.
-  return command(by, shape, apply as (state: View, args: Args, context: CommandContext) => Decision<Value, NoInfer<Refusal>>);
+  return command(
+    by,
+    shape,
+    apply as (state: View, args: Args, context: CommandContext) => Decision<Value, NoInfer<Refusal>>,
+  );
 }
 
-/** As `taker`, for a feature whose copies converge. An event may come twice, and after later ones. */
+/** Defines an event handler for a convergent or tunable feature. An event may arrive twice, or after later events. */
 export function updateBy<View, Args>(
   event: EventShape<Args>,
   take: (state: View, args: Args, context: UpdateEventContext) => void,

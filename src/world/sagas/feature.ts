@@ -29,38 +29,49 @@ const ENDED_PER_ENTRY_MAX = 256;
 const CALLS: readonly string[] = ['answer', 'skip', 'steps', 'saga', 'sagas', 'story'];
 
 /**
- * Asked by the node that leads, perhaps more than once under the same key: whoever is outside does it once for each.
- * `done` has a value of the call's schema, `rejected` says that nothing happened. Whatever it throws means that
- * nobody knows, and it is asked again.
+ * A function by which a saga step calls an external service. The leader may call it several times with the same `key`,
+ * so the service must act once per key. Return `done` with the step's result, or `rejected` if nothing happened. If it
+ * throws, the result is unknown and it's called again.
  */
 export type OutsideCall = (o: {
   readonly key: string;
   readonly args: never;
 }) => Decision<unknown> | PromiseLike<Decision<unknown>>;
 
-/** A feature that runs sagas. */
+/** A feature that runs sagas. `sagaFeature()` makes one. */
 export interface SagaFeature extends Feature<SagaStates> {
-  /** By name, as the steps ask for them. The log never calls one. */
+  /** The functions that call external services, by the names that steps use. They run outside the log. */
   readonly outside: Readonly<Record<string, OutsideCall>>;
+  /** All versions of the feature's sagas. */
   readonly sagas: readonly Saga[];
 }
 
-/** Pushed as `feature.ended` to who started it. */
+/** The value of the push `feature.ended`, which the player who started a saga gets when it ends. */
 export interface SagaEnded {
+  /** The saga's number, as its start returned it. */
   readonly saga: number;
+  /** How the saga ended. */
   readonly state: SagaState;
+  /** Why the saga failed. It's empty if the saga succeeded. */
   readonly reason: string;
 }
 
+/** The description that you pass to `sagaFeature()`. */
 export interface SagaFeatureDescription {
+  /** The feature's name. Each saga becomes a command of this feature. */
   readonly name: string;
+  /** The version of the feature's saved state. */
   readonly version: number;
-  /** Every version that may still run; new ones begin with the highest. */
+  /** Every version of a saga that may still be running. New sagas use the highest version. */
   readonly sagas: readonly Pick<Saga, Exclude<keyof Saga, 'step'>>[];
+  /** The functions that call external services, by the names that steps use. */
   readonly outside?: Readonly<Record<string, OutsideCall>>;
 }
 
-/** Makes a feature of sagas and of functions outside the world. */
+/**
+ * Builds a linearizable feature that runs sagas. Each saga becomes a command that starts it. Up to 10,000 sagas can run
+ * at once.
+ */
 export function sagaFeature({ name, version, sagas: given, outside = {} }: SagaFeatureDescription): SagaFeature {
   const sagas = given as readonly unknown[] as readonly Saga[];
   for (const each of sagas) mustBeSound(each, sagas);

@@ -10,38 +10,42 @@ import type { Caller } from '../feature.ts';
 const WITHIN_MS: number = 10 * 60_000;
 const TRIES = 8;
 
-/** A service command of a log's feature by its name, `feature.call`; or a function outside of the world. */
+/** The call that a saga step makes: a command for services, or a function that calls an external service. */
 export interface StepCall<Args, Value> {
+  /** The name of the command as `feature.call`, or the name of the function. */
   readonly name: string;
+  /** The schema of the arguments. */
   readonly args: Schema<Args>;
+  /** The schema of the result. */
   readonly value: Schema<Value>;
-  /** It is one of the functions that `sagaFeature` was given. */
+  /** Whether `name` is one of the `outside` functions that you passed to `sagaFeature`. */
   readonly external?: boolean;
   /** An older name of `external`. */
   readonly isOutside?: boolean;
 }
 
-/** What is known when a step is about to begin. */
+/** The values from which a saga step computes its arguments. */
 export interface Known<Input, Results> {
+  /** The arguments that the saga was started with. */
   readonly input: Input;
-  /** What the steps before have answered, by their names. */
+  /** The results of the earlier steps, by their names. */
   readonly results: Results;
-  /** Who started it; 0 for a service. */
+  /** The player who started the saga, or 0 if a service did. */
   readonly player: number;
 }
 
-/** How a step is retried and undone. */
+/** The options of a saga step: how it's undone, retried and scheduled. */
 export interface StepOptions<Args> {
   /**
-   * Takes back what the step did; it is asked with the same arguments. It may be asked for a step that never
-   * happened, where the outside did not say, and must then change nothing.
+   * The call that undoes the step. It gets the same arguments. If an external service never answered, the step may not
+   * have happened, and the undo must then change nothing.
    */
   readonly undo?: Pick<StepCall<Args, unknown>, 'name' | 'external' | 'isOutside'>;
-  /** Runs at the same time as the step before. */
+  /** Runs this step at the same time as the previous step. */
   readonly parallel?: boolean;
   /** An older name of `parallel`. */
   readonly isBeside?: boolean;
-  /** How often the outside is asked before the saga gives up. */
+  /** How often an external service is tried before the saga gives up. The default is 8. */
   readonly tries?: number;
 }
 
@@ -54,27 +58,33 @@ export interface Step {
   readonly tries: number;
 }
 
-/** How long a saga may run. */
+/** The options of `saga()`: who may start the saga, and how long it may run. */
 export interface SagaOptions {
-  /** By players unless said. */
+  /** The kind of caller that may start the saga. The default is `player`. */
   readonly by?: Caller;
-  /** After so long it is undone instead of going on; ten minutes unless said. */
+  /** The time after which an unfinished saga is undone. The default is ten minutes. */
   readonly withinMs?: number;
 }
 
-/** One version of a saga; those that run keep the version with which they began. */
+/**
+ * One version of a saga: steps that are all done or all undone. `saga()` makes one. A running saga keeps the version
+ * that it started with.
+ */
 export class Saga<Input = unknown, Results = unknown> {
+  /** The saga's name. The command `feature.name` starts it. */
   readonly name: string;
+  /** The version of the saga's steps. */
   readonly version: number;
+  /** The schema of the arguments that start the saga. */
   readonly input: Schema<Input>;
+  /** The kind of caller that may start the saga. */
   readonly by: Caller;
+  /** The time after which an unfinished saga is undone. */
   readonly withinMs: number;
+  /** The steps, in order. */
   readonly steps: readonly Step[];
 
-  constructor(
-    described: Pick<Saga<Input>, 'name' | 'version' | 'input' | 'by' | 'withinMs'>,
-    steps: readonly Step[],
-  ) {
+  constructor(described: Pick<Saga<Input>, 'name' | 'version' | 'input' | 'by' | 'withinMs'>, steps: readonly Step[]) {
     this.name = described.name;
     this.version = described.version;
     this.input = described.input;
@@ -83,7 +93,7 @@ export class Saga<Input = unknown, Results = unknown> {
     this.steps = steps;
   }
 
-  /** The saga with one more step. `args` says what is asked, out of what is known by then. */
+  /** Returns a new saga with one more step. `args` computes the call's arguments from the input and earlier results. */
   step<Name extends string, Args, Value>(
     name: Name,
     call: StepCall<Args, Value>,
@@ -97,7 +107,10 @@ export class Saga<Input = unknown, Results = unknown> {
     if (undo !== undefined) mustBeName(`what takes "${name}" back`, undo.name);
     const step: Step = {
       name,
-      call: { name: call.name, args: call.args, value: call.value, isOutside: isExternal(call) } as StepCall<unknown, unknown>,
+      call: { name: call.name, args: call.args, value: call.value, isOutside: isExternal(call) } as StepCall<
+        unknown,
+        unknown
+      >,
       args: args as Step['args'],
       undo: undo && { name: undo.name, isOutside: isExternal(undo) },
       isBeside,
@@ -107,7 +120,10 @@ export class Saga<Input = unknown, Results = unknown> {
   }
 }
 
-/** Begins the description of a saga: `feature.name` starts one. Raise `version` when its steps change. */
+/**
+ * Starts the description of a saga. Add its steps with `.step()`, and pass it to `sagaFeature()`. Callers start it as
+ * `feature.name`. Raise `version` when its steps change.
+ */
 export function saga<Input>(
   name: string,
   version: number,
@@ -117,7 +133,10 @@ export function saga<Input>(
   return new Saga({ name, version, input, by, withinMs }, []);
 }
 
-function isExternal({ external = false, isOutside = external }: Pick<StepCall<unknown, unknown>, 'external' | 'isOutside'>): boolean {
+function isExternal({
+  external = false,
+  isOutside = external,
+}: Pick<StepCall<unknown, unknown>, 'external' | 'isOutside'>): boolean {
   return isOutside;
 }
 
