@@ -1,4 +1,4 @@
-// `bluemarble appeals`: banned and muted players who ask that somebody else looks at it.
+// `bluemarble appeals`: lists and decides the appeals of banned and muted players, who ask for a second review.
 import type { ShownAppeal } from '../world/features/appeals.ts';
 import { type AskOptions, type Doors, EXIT_NOT_DONE } from './ask.ts';
 import { doneAsOperator, worldIn } from './calls.ts';

@@ -1,16 +1,17 @@
-// What the audit logs in one folder say of a player, an item, or the studio's staff.
+// Reads the history of a player, an item or the studio's staff from the audit logs in one folder.
 //
-// `audit.ts` shows it, `machine-questions.ts` sends it to other machines. Reads files alone: the world may run or not.
+// `audit.ts` shows it, and `machine-questions.ts` sends it to other machines. It only reads files, so the world may be
+// running or stopped.
 import { readAuditLog } from '../adapters/node/audit-log-file.ts';
 import { namesIn } from '../adapters/node/process-files.ts';
 import { type AuditLine, linesByCause, type Move } from '../wire/audit-log.ts';
 import { type StaffCall, StaffHistory } from './staff-history.ts';
 import { findWorld, isHere } from './world-folder.ts';
 
-/** Between the clocks of two logs. */
+/** The largest expected skew between the clocks of two logs. */
 const CLOCKS_MS_MAX = 100;
 
-/** `staff`: all that people of the studio and their programs did; `id` means nothing then. */
+/** `staff` selects everything that the studio's people and programs did. `id` is ignored then. */
 export type Subject = { readonly kind: 'player' | 'item' | 'staff'; readonly id: number };
 
 /** A line with the group that decided it. */
@@ -18,10 +19,10 @@ export interface GroupAuditLine extends AuditLine {
   readonly group: string;
 }
 
-/** The last place of each log that need not be read. */
+/** For each log, the last position to skip. */
 export type Places = Readonly<Record<string, number>>;
 
-/** What concerns the subject, a line for each command and each once, by time and then by the place in the log. */
+/** Returns one line for each command about the subject, without duplicates, sorted by time and log position. */
 export function storyOf({ kind, id }: Subject, lines: Iterable<GroupAuditLine>): readonly GroupAuditLine[] {
   const found = new Map<string, GroupAuditLine>();
   for (const { group, facts: _, ...entry } of lines) {
@@ -31,7 +32,7 @@ export function storyOf({ kind, id }: Subject, lines: Iterable<GroupAuditLine>):
       if (moves.length > 0) found.set(`${group} ${order} ${call} ${commandId}`, { group, ...line, moves });
     }
   }
-  // 0.1.0 wrote no name of an event: while a world is upgraded, its books and others' have the same entry.
+  // Release 0.1.0 wrote no event names. During an upgrade, its audit log and newer ones hold the same entry.
   const movesOf = ({ group, order, moves }: GroupAuditLine): string => `${group} ${order} ${JSON.stringify(moves)}`;
   const named = new Set([...found.values()].filter(({ call }) => call !== '').map(movesOf));
   const all = [...found.values()].filter((line) => line.call !== '' || !named.has(movesOf(line)));
@@ -45,8 +46,8 @@ interface Leg {
 }
 
 /**
- * The story as players know it: what leaves a shard of the economy and arrives in another has not changed hands. What has
- * not arrived yet stays.
+ * Removes transfers between the economy's shards, because the goods keep their owner and players don't see them. A
+ * transfer that hasn't arrived yet stays.
  */
 export function withoutJourneys(story: readonly GroupAuditLine[]): readonly GroupAuditLine[] {
   const legs = new Map<string, Leg[]>();
@@ -66,7 +67,7 @@ export function withoutJourneys(story: readonly GroupAuditLine[]): readonly Grou
   });
 }
 
-/** Of so much gold, or one item: departures with their arrivals. Other arrivals are things that the world has made. */
+/** Pairs departures with arrivals, for one amount of gold or one item. The world created any unpaired arrival. */
 function journeysIn(legs: readonly Leg[]): readonly Move[] {
   const [away, come, over]: [Leg[], Leg[], Move[]] = [[], [], []];
   const meet = (arrival: Leg, mayBe: (departure: Leg) => boolean): boolean => {
@@ -79,34 +80,34 @@ function journeysIn(legs: readonly Leg[]): readonly Move[] {
     if (isDeparture(leg.move)) away.push(leg);
     else if (!meet(leg, () => true)) come.push(leg);
   }
-  // Each log has a clock of its own: an arrival may seem to come first.
+  // Each log has its own clock, so an arrival may seem to come first.
   for (const leg of come) meet(leg, ({ atMs }) => atMs >= leg.atMs && atMs <= leg.atMs + CLOCKS_MS_MAX);
   return over;
 }
 
-/** To another shard of the economy. */
+/** Whether the move sends goods to another shard of the economy. */
 export function isDeparture({ to, isLocked }: Move): boolean {
   return to === 0 && isLocked;
 }
 
 export interface Story {
   readonly lines: readonly GroupAuditLine[];
-  /** Staff calls that moved something there, and those about the player. */
+  /** The staff calls that caused one of these lines, and those about the player. */
   readonly staff: readonly StaffCall[];
 }
 
-/** Of all global nodes of this machine; nothing where no world is. */
+/** Reads the audit logs of all global nodes on this machine. The result is empty if the folder has no world. */
 export function storyIn(folder: string, subject: Subject, after: Places = {}): Story {
   const world = findWorld(folder);
   const nodes = world?.topology.nodes.filter(({ name, kind }) => kind === 'global' && isHere(world, name)) ?? [];
-  // A node that is replaced has none for a moment.
+  // A node that is being replaced briefly has no folder.
   const folders = nodes.map(({ name }) => `${folder}/${name}`).filter((each) => namesIn(each).length > 0);
   const history = new StaffHistory();
   const lines = storyOf(subject, history.reading(linesOfNodes(folders, after)));
   return { lines, staff: history.of(subject, lines) };
 }
 
-/** All that nodes have written down, or what is beyond these places. */
+/** Yields all audit lines in these node folders, or only those after the given positions. */
 export function* linesOfNodes(folders: readonly string[], after: Places = {}): Generator<GroupAuditLine> {
   for (const folder of folders) {
     for (const { group, line } of readAuditLog(folder, (log) => after[log])) yield { group, ...line };
@@ -118,7 +119,7 @@ function isAbout({ kind, id }: Subject, move: Move): boolean {
   return kind === 'player' && (move.from === id || move.to === id);
 }
 
-/** For people. */
+/** Describes a move in words. */
 export function describeMove(move: Move): string {
   const thing = 'gold' in move ? `${move.gold} gold` : `${move.kind} ${move.item}`;
   const { from, to, isLocked } = move;

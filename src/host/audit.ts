@@ -1,7 +1,8 @@
-// `bluemarble audit player 12`, `audit item 77` and `audit staff`: the whole story, out of the audit log of all members.
+// `bluemarble audit player 12`, `audit item 77` and `audit staff`: shows a history from all members' audit logs.
 //
-// Each member writes down what it applies, so any of them may lack what it was sent as a state; together they have all.
-// The world may run or not. Where it has an archive that is asked, and the files only for what is newer.
+// Each member records the entries that it applies. So it lacks those that it received in a snapshot, but together the
+// members have them all. The world may be running or stopped. If it has an archive, that is read first, and the files
+// only for newer entries.
 import { openArchive } from '../adapters/archive/open.ts';
 import type { Terminal } from '../adapters/node/terminal.ts';
 import type { Topology } from '../services/topology/topology.ts';
@@ -26,12 +27,12 @@ import { madeBy, type StaffCall, StaffHistory, staffLine } from './staff-history
 import { operatedWorld } from './operators-folder.ts';
 import { findWorld, type World } from './world-folder.ts';
 
-/** Commands that came together are one entry. */
+/** One entry may hold a batch of many commands. */
 const IDS_SHOWN_MAX = 4;
-/** What a log does because its time has come, and for an event of another log that names no command. */
+/** Labels for entries caused by a timer, or by another log's event that names no command. */
 const BY_ITSELF: Readonly<Record<string, string>> = { time: 'by time', '': 'by an event' };
 
-/** With the staff call that it was. */
+/** An audit line, with the staff call that caused it. */
 export interface ToldLine extends GroupAuditLine {
   readonly staff?: StaffCall;
 }
@@ -66,7 +67,7 @@ export async function showAudit(
   return whatIsMissing(silent, terminal);
 }
 
-/** All that the audit logs of all machines and the archive have. `silent`: the machines that didn't answer. */
+/** Merges the audit logs of all machines with the archive. `silent` lists the machines that didn't answer. */
 export async function storyAbout(
   subject: Subject,
   {
@@ -92,7 +93,7 @@ export async function storyAbout(
   return { told: withStaff(story, history.of(subject, story)), silent };
 }
 
-/** An exit code where nobody is meant, which it says. */
+/** If the request names no subject, it prints why and returns an exit code. */
 async function subjectOf(
   { kind, of = '' }: AuditWish,
   world: World | undefined,
@@ -109,7 +110,7 @@ async function subjectOf(
   return EXIT_USAGE;
 }
 
-/** Each staff call beside what it moved; one that moved nothing has a line of its own. */
+/** Attaches each staff call to the lines that it caused. A call that moved nothing gets its own line. */
 export function withStaff(story: readonly GroupAuditLine[], staff: readonly StaffCall[]): readonly ToldLine[] {
   const byCommand = new Map(staff.flatMap((call) => (call.command === '' ? [] : [[call.command, call] as const])));
   const shown = new Set<StaffCall>();
@@ -139,11 +140,11 @@ export function withStaff(story: readonly GroupAuditLine[], staff: readonly Staf
 interface ArchivedStory {
   readonly lines: readonly GroupAuditLine[];
   readonly staff: readonly StaffCall[];
-  /** What is in the audit log up to here need not be read. */
+  /** The audit logs can be skipped up to these positions. */
   readonly after: Places;
 }
 
-/** Nothing where the world has no archive, or it does not answer: the audit log says everything then. */
+/** Returns an empty story if the world has no archive, or it doesn't answer. The audit logs then supply everything. */
 async function archivedStory(
   subject: Subject,
   { folder, topology }: { readonly folder: string; readonly topology: Topology | undefined },
@@ -160,7 +161,7 @@ async function archivedStory(
     const staff = story.kind === 'done' ? await archivedStaff(archive, subject, story.value) : undefined;
     if (places.kind === 'done' && story.kind === 'done' && staff !== undefined) {
       const after = Object.fromEntries([...places.value].map(([log, { place }]) => [log, place]));
-      // What was entered meanwhile is in the audit log.
+      // Lines that were archived meanwhile are read from the audit log.
       const known = story.value.filter(({ log, line }) => line.order <= (after[log] ?? 0));
       return { lines: known.map(({ log: group, line }) => ({ group, ...line })), staff, after };
     }
@@ -171,13 +172,13 @@ async function archivedStory(
   }
 }
 
-/** `undefined` where the archive doesn't answer. */
+/** Returns `undefined` if the archive doesn't answer. */
 async function archivedStaff(
   archive: Archive,
   { kind, id }: Subject,
   story: readonly LoggedLine[],
 ): Promise<readonly StaffCall[] | undefined> {
-  // Players' own commands have lower sessions.
+  // Players' own commands have lower session numbers.
   const commands = story
     .flatMap(({ line }) => line.commandId.split(' '))
     .filter((command) => Number(command.split('.', 1)[0]) >= SERVICE_SESSIONS);
@@ -201,7 +202,7 @@ async function archivedStaff(
   return history.all;
 }
 
-/** For people. */
+/** Formats a line for the terminal. */
 export function textOf({ group, order, atMs, call, player, commandId, moves, staff }: ToldLine): string {
   if (staff !== undefined && moves.length === 0) return staffLine(staff);
   const by = BY_ITSELF[call] ?? `${call}${player === 0 ? '' : ` by player ${player}`}`;

@@ -1,7 +1,8 @@
-// What the groups of a world lack of its topology after nodes were replaced or lost, and the next step towards it.
+// Compares each group's members with the topology after nodes were replaced or lost, and computes the next step.
 //
-// `finishing.ts` takes the step at every look, `view.ts` shows what is left, and `bluemarble promote` says what a loss costs. The
-// topology is the goal: nothing else remembers a replacement or a loss, so that nobody who restarts can forget one. Pure.
+// `finishing.ts` takes that step at every poll, and `view.ts` shows what is left. `bluemarble promote` reports what a
+// loss costs. The topology is the only record of a replacement or a loss, so no restart can forget one. These functions
+// are pure.
 import type { NodeId } from '../base/id.ts';
 import { majority } from '../base/quorum.ts';
 import { ageOf, type GroupPlan, lostIn, type NodePlan, type Topology } from '../services/topology/topology.ts';
@@ -13,18 +14,18 @@ export interface Exchange {
   readonly group: string;
   /** New nodes that do not vote yet. */
   readonly come: readonly NodePlan[];
-  /** Who shall vote as of now: of the new nodes those that run. `undefined` while none of the missing ones does. */
+  /** The voters after the next step, including the new nodes that run. It's `undefined` while none of those runs. */
   readonly next: readonly NodeId[] | undefined;
 }
 
 export interface Membership {
-  /** By the group's leader, now or when it had one last; `undefined` where nobody ever said. */
+  /** Returns the members that the group's latest leader reported, or `undefined` if no leader ever has. */
   membersOf(group: string): readonly NodeId[] | undefined;
   /** Whether the node's process answers. */
   isUp(node: NodeId): boolean;
 }
 
-/** Of every group that still counts on a replaced node, or not yet on its successor. */
+/** Returns an exchange for each group that still includes a replaced node, or still lacks its successor. */
 export function exchangesIn(topology: Topology, known: Membership): readonly Exchange[] {
   return topology.groups.flatMap((plan) => exchangeIn(topology, plan, known) ?? []);
 }
@@ -37,16 +38,16 @@ function exchangeIn(
   const present = membersOf(group);
   if (present === undefined) return undefined;
   const others = present.filter((node) => !wanted.includes(node));
-  // A node that this topology never had: others know a later one, and act by it.
+  // This topology never had that member. Other machines know a newer topology, and act on it.
   if (others.some((node) => !retired.includes(node))) return undefined;
   const missing = wanted.filter((node) => !present.includes(node) && !founders.includes(node));
   if (others.length === 0 && missing.length === 0) return undefined;
   const come = missing.filter(isUp);
-  // For each that has not come yet a predecessor stays: a group does not shrink by a replacement.
+  // Keep one predecessor for each successor that hasn't joined yet, so that a replacement never shrinks a group.
   const stay = others.slice(0, missing.length - come.length);
   const next = [...wanted.filter((node) => present.includes(node)), ...come, ...stay];
   const isStep = come.length > 0 || stay.length < others.length;
-  // While a predecessor stays, the newest members hear their leader and do not vote yet.
+  // While a predecessor stays, the newest members follow their leader but don't vote yet.
   const newest = wanted.filter((node) => !founders.includes(node)).toSorted((a, b) => b - a);
   const awaited = new Set([...missing, ...newest.slice(0, others.length)]);
   return { group, come: nodes.filter(({ id }) => awaited.has(id)), next: isStep ? next : undefined };
@@ -54,16 +55,18 @@ function exchangeIn(
 
 export type Statuses = ReadonlyMap<string, NodeStatus>;
 
-/** Nodes that are to be sent the topology, since they go by an earlier one. */
+/** Returns the nodes that have an older topology, and need the current one. */
 export function toTeach(topology: Topology, statuses: Statuses): readonly string[] {
   const age = ageOf(topology);
   return [...statuses].flatMap(([name, { replaced = age }]) => (replaced < age ? [name] : []));
 }
 
-/** Nodes of an earlier release, which learn only by starting again: they have no link to a node that runs. */
+/**
+ * Returns the nodes of an earlier release that lack a link to a running node. Only a restart updates their topology.
+ */
 export function unawareIn(topology: Topology, statuses: Statuses): readonly string[] {
   if (ageOf(topology) === 0) return [];
-  // A retired one may still run on a machine that was cut off.
+  // A retired node may still run on a machine that was cut off.
   const running = topology.nodes.flatMap(({ id, name }) => (statuses.get(name)?.node === id ? [id] : []));
   return [...statuses].flatMap(([name, { node, peersConnected, replaced }]) => {
     const isLinked = running.every((other) => other === node || peersConnected.includes(other));
@@ -71,7 +74,7 @@ export function unawareIn(topology: Topology, statuses: Statuses): readonly stri
   });
 }
 
-/** A sentence for each new node that groups wait for, and what helps. */
+/** Reports each new node that groups wait for, and how to fix it. */
 export function awaitedTroubles(
   topology: Topology,
   known: Membership & { readonly statuses: Statuses },
@@ -105,7 +108,7 @@ function cureOf({ host, name }: NodePlan, condition: NodeFacts['condition'] | un
   return ' until it has caught up';
 }
 
-// Groups that have lost most of their members for good: who of the rest goes on, and what that costs.
+// The code below handles groups that have lost their majority for good: which survivor leads, and what is lost.
 
 export interface Survivor {
   readonly node: string;
@@ -115,14 +118,14 @@ export interface Survivor {
 export interface StrandedGroup {
   readonly group: string;
   readonly size: number;
-  /** Those that answer, the one that has most of the log first. */
+  /** The members that answer, with the most complete log first. */
   readonly survivors: readonly Survivor[];
   readonly silent: readonly NodePlan[];
-  /** As far as any survivor has heard, all up to here was decided. */
+  /** The highest commit index that any survivor knows of. */
   readonly decided: number;
 }
 
-/** The groups without a leader of which no majority answers. A log that others keep needs none. */
+/** Returns the groups that have no leader and no answering majority. A group with its log in etcd needs no majority. */
 export function strandedIn({ groups, nodes }: Topology, statuses: Statuses): readonly StrandedGroup[] {
   return groups.flatMap((plan) => {
     const answering = answeringOf(plan, statuses);
@@ -147,14 +150,15 @@ export interface TakeOver {
 }
 
 /**
- * Who is to go on with its group now, since most members are lost by the topology. Nobody, while one of the others does not
- * answer: it may have the longest log, or have taken over already. Nor while any node would still let in the lost ones.
+ * Returns the survivors that should now take over their groups, because the topology marks most members as lost. A
+ * group waits while a member that isn't lost is silent. That member may have the longest log, or have taken over
+ * already. All groups wait while any node would still accept the lost members.
  */
 export function takeOversIn(topology: Topology, all: Statuses): readonly TakeOver[] {
   const { lost = [] } = topology;
   const statuses = withoutLostIn(topology, all);
   if (lost.length === 0 || toTeach(topology, statuses).length > 0 || unteachableIn(statuses).length > 0) return [];
-  // Such a log-in would get the number of a lost player.
+  // A stale login would get the number of a lost player.
   if ([...statuses.values()].some(({ staleLogIns = 0 }) => staleLogIns > 0)) return [];
   return strandedIn(topology, statuses).flatMap(({ group, silent, survivors: [first] }) => {
     if (first === undefined || silent.some(({ id }) => !lost.includes(id))) return [];
@@ -162,24 +166,24 @@ export function takeOversIn(topology: Topology, all: Statuses): readonly TakeOve
   });
 }
 
-/** The statuses of nodes that the world counts on: a lost or replaced one may run where nobody can stop it. */
+/** Drops the statuses of lost and replaced nodes. Such a node may still run where nobody can stop it. */
 export function withoutLostIn({ lost = [], retired = [] }: Topology, statuses: Statuses): Statuses {
   return new Map([...statuses].filter(([, { node }]) => !lost.includes(node) && !retired.includes(node)));
 }
 
-/** Nodes of an earlier release: they would go on hearing the lost ones, and do not report how much they have. */
+/** Returns the nodes of an earlier release. They would still accept lost nodes, and don't report how much they have. */
 export function unteachableIn(statuses: Statuses): readonly string[] {
   return [...statuses].flatMap(([name, { replaced }]) => (replaced === undefined ? [name] : []));
 }
 
-/** Nodes of an earlier release: they can't learn that a loss ends all sessions. */
+/** Returns the nodes of an earlier release that can't learn that a loss ends all sessions. */
 export function keepingSessionsIn(statuses: Statuses): readonly string[] {
   return [...statuses].flatMap(([name, { staleLogIns }]) => (staleLogIns === undefined ? [name] : []));
 }
 
 /**
- * Of equal logs, the one of the node that comes first in the topology: every supervisor must choose alike. `isBlank`: it
- * takes a replaced node's place, and has not come to the group yet.
+ * Returns the answering members, best log first. Ties go to the lowest node ID, because every supervisor must choose
+ * the same node. `isBlank` marks a replacement node that hasn't joined the group yet.
  */
 function answeringOf(
   { founders, members, name }: GroupPlan,
@@ -194,15 +198,15 @@ function answeringOf(
 }
 
 /**
- * By the last entry's term and then by length, as voters compare logs. That a disk lost entries says nothing of those that
- * it still has: only of equal logs the whole one goes first.
+ * Compares logs as voters do: by the last entry's term, then by length. A disk that lost entries still has valid ones.
+ * So an undamaged log only wins a tie.
  */
 function hasMore(one: GroupStatus, other: GroupStatus): number {
   const [healing, alsoHealing] = [one.role === 'healing' ? 0 : 1, other.role === 'healing' ? 0 : 1];
   return (one.lastTerm ?? 0) - (other.lastTerm ?? 0) || one.last - other.last || healing - alsoHealing;
 }
 
-/** A sentence for each lost node that nobody has replaced yet. */
+/** Reports each lost node that hasn't been replaced yet. */
 export function lostTroubles(topology: Topology): readonly TroubleView[] {
   return lostIn(topology).map(({ id, name }) => {
     const groups = topology.groups.filter(({ members }) => members.includes(id)).map(({ name: group }) => group);

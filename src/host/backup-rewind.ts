@@ -1,13 +1,14 @@
-// Notes in a world's files that the world begins from a backup.
+// Records in a world's files that the world starts from a backup.
 //
-// `backup/contents.ts` calls it on the copied files, before they become the world. So no node ever starts without it.
+// `backup/contents.ts` calls it on the copied files, before they become the world. So no node starts without the
+// record.
 import { systemClock } from '../adapters/node/clock.ts';
 import { publishJson, readJson } from '../adapters/node/process-files.ts';
 import { StartError } from '../adapters/node/start-error.ts';
 import { rewindToBackup } from '../services/topology/rewind.ts';
 import { findWorld, TOPOLOGY_FILE, WORLD_FILE } from './world-folder.ts';
 
-/** Releases with an older `accounts` promised that keys go on after a restore. Their backups keep that promise. */
+/** Earlier versions of `accounts` promised that keys stay valid after a restore. Their backups keep that promise. */
 const FIRST_PAUSING_VERSION = 2;
 
 /** Throws `StartError` if the folder has no world. */

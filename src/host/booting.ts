@@ -1,7 +1,8 @@
-// What a process needs before it opens a port: its machine's address, names from DNS and the right time, which a machine lacks for
-// some seconds after it has booted; and what proves that a node belongs to its world.
+// Gets what a process needs before it opens a port.
 //
-// `up.ts` and `cli/node` wait for them here. A service manager starts them as soon as it can.
+// That is its machine's address, DNS names and the right time, which are missing for some seconds after boot. It also
+// loads the credentials that prove that a node belongs to its world. `up.ts` and `cli/node` wait here, because a
+// service manager starts them as early as it can.
 import { loadCoasts } from '../adapters/earth/land.ts';
 import { Certificates, hasCertificates } from '../adapters/node/certificates.ts';
 import { watchTlsFiles } from '../adapters/node/engine-tls.ts';
@@ -24,11 +25,11 @@ const AGAIN_MS = 500;
 
 export interface Booting {
   readonly clock: Clock;
-  /** Is given a line for people, once. */
+  /** Prints a line for the operator. It's called at most once. */
   note(line: string): void;
 }
 
-/** What `attempt` comes to once the machine has what it needs. Throws what it threw last where that does not arrive. */
+/** Retries `attempt` while the machine may still be booting. Throws the last error after `BOOT_MS_MAX`. */
 export async function onceBooted<Result>(attempt: () => Promise<Result>, { clock, note }: Booting): Promise<Result> {
   const untilMs = clock.monotonicMs() + BOOT_MS_MAX;
   for (let tries = 0; ; tries++) {
@@ -42,7 +43,7 @@ export async function onceBooted<Result>(attempt: () => Promise<Result>, { clock
   }
 }
 
-/** Throws `StartError` where a node of this machine has a host that is not here. */
+/** Throws `StartError` if this machine can't listen at the host of one of its nodes. */
 export async function requireHosts(nodes: readonly Pick<NodePlan, 'name' | 'host'>[]): Promise<void> {
   for (const { name, host } of nodes) {
     const cause = await whyNotListen(host, 0);
@@ -63,16 +64,16 @@ const OPEN_LINKS =
 export interface Proofs {
   readonly key: Uint8Array;
   readonly wire: Wire;
-  /** Where players may come by `wss`. */
+  /** The certificate for players who connect with `wss`, if there is one. */
   readonly players: PlayersCertificate | undefined;
-  /** What an operator has to do about them. */
+  /** Returns the problem with these credentials that an operator must fix, if any. */
   trouble(): string | undefined;
 }
 
 /**
- * By what a node proves that it belongs to its world: the world's key, and certificates where its links leave the machine. Both
- * lie beside the topology file. `letsPlain`: nodes without certificates may link with this one, which has some. Throws `StartError` for what is
- * missing or of no use.
+ * Loads a node's credentials: the world's key, and certificates if its links leave the machine. Both are beside the
+ * topology file. With `letsPlain`, a node with certificates also links with nodes that have none. Throws `StartError`
+ * if a file is missing or unusable.
  */
 export function openProofs(o: {
   readonly folder: string;
@@ -83,7 +84,7 @@ export function openProofs(o: {
   const { folder, topology, name, letsPlain } = o;
   const { world } = topology;
   const file = `${folder}/world.key`;
-  // Others may listen to links that leave this machine.
+  // Links that leave this machine can be intercepted.
   const isFar = topology.nodes.some(({ host }) => !isLoopback(host));
   const key = isFar ? loadWorldKey(file) : loadOrCreateWorldKey(file);
   const players = PlayersCertificate.in(folder);
@@ -98,7 +99,10 @@ export function openProofs(o: {
   return { key, wire, players, trouble: () => trouble(certificates.trouble()) };
 }
 
-/** Whether places are land. Loaded at the first question: that takes 70 ms and 8 MB, and a region without players never asks. */
+/**
+ * Returns a function that checks whether a place is on land. It loads the coasts on first use. That takes 70 ms and 8
+ * MB, which a region without players never needs.
+ */
 export function landWhenAsked(): (place: Place) => boolean {
   let isLand: ((place: Place) => boolean) | undefined;
   return (place) => (isLand ??= createLand(loadCoasts()))(place);

@@ -1,7 +1,6 @@
-// What the calls of a world file return, and for which reasons they are refused: only the compiler knows.
+// Asks the TypeScript compiler for the result types and refusal reasons of a world file's calls.
 //
-// `bluemarble describe` asks for it. Other features than those of `feature()` describe their calls
-// themselves.
+// `bluemarble describe` calls it. Features that aren't built with `feature()` describe their own calls.
 import { declaredTypes, type Project, projectOf } from '../adapters/node/studio-project.ts';
 import { StartError } from '../adapters/node/start-error.ts';
 import { describedWorld } from '../services/calls/described-world.ts';
@@ -16,10 +15,13 @@ import type { WorldFile } from './world-file.ts';
 const ANSWERS = 'answers: ';
 
 /**
- * Has the compiler spell out the types that `wire/offer.ts` describes, as plain data: what a call returns comes as JSON.
- * It names nothing of this package, so the project may have another copy of it. Where a type contains itself, the inner one
- * stays open. For an optional field the compiler would copy the declared type's name, such as `Way` of a place. `& PropertyKey`
- * prevents that, but loses the order of fields, so only objects with optional fields get it.
+ * Returns source code that makes the compiler expand the types from `wire/offer.ts` to plain data. Calls return JSON.
+ *
+ * The code imports nothing from this package, so the project may have another copy of it. In a recursive type, the
+ * inner occurrence becomes `unknown`.
+ *
+ * For an optional field, the compiler would copy the declared type's name, such as a place's `Way`. `& PropertyKey`
+ * prevents that, but loses the order of fields. So only objects with optional fields use it.
  */
 const questionAbout = (file: string): string => `import type given from ${JSON.stringify(file.replaceAll('\\', '/'))};
 type World = typeof given extends { readonly default: infer Inner } ? Inner : typeof given;
@@ -52,12 +54,12 @@ declare function ask(): {
 export const answers = ask();
 `;
 
-/** Describes the world file in a file beside it, whose path it returns. Throws `StartError` with what the project lacks. */
+/** Writes the description beside the world file, and returns its path. Throws `StartError` if it can't. */
 export async function describeFile(world: WorldFile): Promise<string> {
   return writeDescription(world.file, await fileDescription(world));
 }
 
-/** What `describeFile` writes. Throws as it does. */
+/** Returns the description that `describeFile` writes. Throws `StartError` with what the project lacks. */
 export async function fileDescription({ file, features, digest: code }: WorldFile): Promise<DescribedFile> {
   const project = projectOf(file);
   if (project === undefined) {
@@ -76,8 +78,8 @@ export async function fileDescription({ file, features, digest: code }: WorldFil
 }
 
 /**
- * Of the world file at this absolute path. `undefined` if the compiler was stopped, or couldn't read the file. Rejects with
- * `InvalidInputError` for a type that no plain data has.
+ * Returns the call types of the world file at this absolute path. Returns `undefined` if the compiler was stopped, or
+ * couldn't read the file. Rejects with `InvalidInputError` if a type isn't plain data.
  */
 export async function callAnswers(file: string, project: Project, signal?: AbortSignal): Promise<CallAnswers | undefined> {
   const text = await declaredTypes(project, questionAbout(file), signal);
@@ -86,7 +88,7 @@ export async function callAnswers(file: string, project: Project, signal?: Abort
 
 function answersIn(text: string): CallAnswers {
   const at = text.indexOf(ANSWERS) + ANSWERS.length;
-  // A list of features of the older form has no types.
+  // A list of features in the older format has no types.
   if (text[at] !== '{') return {};
   const reader = new TypeReader(text, at);
   return Object.fromEntries(reader.fields(() => Object.fromEntries(reader.fields(() => answerIn(reader)))));
@@ -98,13 +100,13 @@ function answerIn(reader: TypeReader): CallAnswer {
   return { args, value, refusals: refusals.kind === 'word' ? refusals.words : refusals.kind === 'nothing' ? [] : undefined };
 }
 
-// Types of plain data as the compiler writes them, read as the forms in which a world is described. The compiler has spelt each
-// type out: so there are only objects, lists, unions and the types of JSON. Equal types give equal forms, in whatever order the
-// compiler names them.
+// The code below parses the compiler's output into the forms of a world's description. The compiler has expanded each
+// type, so only objects, lists, unions and JSON types occur. Equal types give equal forms, in whatever order the
+// compiler prints them.
 
 const ANY: ShownForm = { kind: 'any' };
 const NOTHING: ShownForm = { kind: 'nothing' };
-/** No answer has more characters, nor a list more items. */
+/** The most characters in an answer, and so also the most items in a list. */
 const max = ANSWER_CHARACTERS_MAX;
 const words: Readonly<Record<string, ShownForm>> = {
   string: { kind: 'text', min: 0, max },
@@ -129,7 +131,7 @@ export class TypeReader {
     this.#at = at;
   }
 
-  /** The fields of an object, each read by `read`. */
+  /** Parses an object's fields, and calls `read` for the type of each. */
   fields<Field>(read: (isOptional: boolean) => Field): Map<string, Field> {
     const found = new Map<string, Field>();
     this.#must('{');
@@ -144,7 +146,7 @@ export class TypeReader {
     return found;
   }
 
-  /** Throws `InvalidInputError` for what no type of plain data is. */
+  /** Parses a type. Throws `InvalidInputError` if it isn't plain data. */
   form(): ShownForm {
     const all: ShownForm[] = [];
     this.#takes('|');
@@ -153,7 +155,7 @@ export class TypeReader {
     return eitherOf(all);
   }
 
-  /** None for `never`. */
+  /** Parses one member of a union. Returns an empty list for `never`. */
   #one(): readonly ShownForm[] {
     this.#takes('readonly ');
     let forms = this.#begun();
@@ -219,7 +221,7 @@ export class TypeReader {
   }
 }
 
-/** Of fields that may have any names. No field has this one: it is quoted. */
+/** Stands for the key of an index signature. The compiler would quote a real field of this name. */
 const ANY_NAME = '[]';
 
 function unquoted(text: string): string {
@@ -227,7 +229,7 @@ function unquoted(text: string): string {
   return text.startsWith('"') ? (JSON.parse(text) as string) : inner.replaceAll(/\\(.)/g, '$1');
 }
 
-/** One form for values of any of these. */
+/** Returns the union of these forms. */
 function eitherOf(forms: readonly ShownForm[]): ShownForm {
   const all = forms.flatMap((form) => (form.kind === 'either' ? form.of : form.kind === 'optional' ? [form.of, NOTHING] : [form]));
   if (all.some(({ kind }) => kind === 'any')) return ANY;

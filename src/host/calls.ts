@@ -1,8 +1,8 @@
 // `bluemarble call` and `bluemarble key`: calls that only operators and a studio's services may make.
 //
-// The command asks a region node by HTTP, as a service does, with a key made out of the world's for this one time. From an
-// operator's own folder, a supervisor does that (`operators-folder.ts`). A call
-// without a decision is repeated under the same id, at another node where there is one.
+// The command calls a region node over HTTP, as a service does. It signs a short-lived key with the world's key. From
+// an operator's own folder, a supervisor does that (`operators-folder.ts`). An undecided call is retried with the same
+// ID, on another node if there is one.
 import { openSecrets, systemEntropy } from '../adapters/node/secrets.ts';
 import { type StaffKey, staffKey } from '../adapters/node/staff-key.ts';
 import { type Terminal, userName } from '../adapters/node/terminal.ts';
@@ -23,16 +23,16 @@ import type { RelayedCall } from './relayed-questions.ts';
 import { waitFor } from './waits.ts';
 import { KEY_FILE, type World } from './world-folder.ts';
 
-/** Longer than an election, or the restart of a node. */
+/** This is longer than an election, or the restart of a node. */
 const DECIDED_MS_MAX = 20_000;
 const ANSWER_MS_MAX = 12_000;
-/** Of a node that asks nobody else. */
+/** The timeout for a request that a node answers by itself. */
 const NEAR_MS_MAX = 2_000;
 const AGAIN_MS = 250;
-/** The key of one command. */
+/** The lifetime of the key that is signed for one command. */
 const KEY_MS = 600_000;
 const DAY_MS = 86_400_000;
-/** What a gateway says of a request that it doesn't hand on. Another one would say the same. */
+/** A gateway refuses a request with these statuses before forwarding it. Any other gateway would do the same. */
 const REFUSED: ReadonlyMap<number, 'not-allowed' | 'bad-arguments'> = new Map([
   [statusOfRefusal['not-allowed'], 'not-allowed'],
   [statusOfRefusal['bad-arguments'], 'bad-arguments'],
@@ -40,7 +40,7 @@ const REFUSED: ReadonlyMap<number, 'not-allowed' | 'bad-arguments'> = new Map([
 /** These errors come before a request is sent. After any other one, the request may have arrived. */
 const NOT_SENT =
   /^(?:ECONNREFUSED|ENOTFOUND|EAI_AGAIN|UND_ERR_CONNECT_TIMEOUT|ERR_INVALID_URL|ERR_TLS_.*|ERR_SSL_WRONG_VERSION_NUMBER|.*CERT.*|UNABLE_TO_VERIFY_.*)$/;
-/** A repeat gets these refusals without a look at the first try, or because the first try succeeded. */
+/** These refusals of a retry don't show that the first try failed. They ignore that try, or follow from its success. */
 const BLIND_REFUSALS: readonly string[] = [
   'wrong-key',
   'not-allowed',
@@ -49,13 +49,13 @@ const BLIND_REFUSALS: readonly string[] = [
   'not-waiting',
   'no-such-call',
 ];
-/** Nobody else has the same. */
+/** This many random bytes make a call's ID unique. */
 const ID_BYTES = 12;
 
 export interface CallWish {
   /** `feature.call`. */
   readonly call: string;
-  /** As JSON; nothing for a call that takes none. */
+  /** The arguments as JSON, or `undefined` for a call that takes none. */
   readonly args: string | undefined;
   readonly id: string | undefined;
   readonly region: string | undefined;
@@ -63,9 +63,9 @@ export interface CallWish {
   readonly why?: string | undefined;
   /** Shows what the call would do, and does nothing. */
   readonly isPreview?: boolean;
-  /** Another person's call, which this person confirms. */
+  /** The number of another person's call, which this person confirms. */
   readonly confirms?: number;
-  /** The player whose own query it is. */
+  /** Runs the query as this player. */
   readonly as?: number | undefined;
 }
 
@@ -93,7 +93,7 @@ export async function makeCall(
   return outcome.kind === 'rejected' && Object.hasOwn(statusOfRefusal, outcome.reason) ? EXIT_USAGE : EXIT_NOT_DONE;
 }
 
-/** Of a running world. Whoever asks must have proven to be its operator, or has a key of their own. */
+/** Calls a running world. The caller must be authenticated as its operator, or have a staff key. */
 export function callAsOperator(
   world: Pick<World, 'folder' | 'topology'>,
   { id = newId(), ...wish }: Omit<CallWish, 'id'> & { readonly id?: string },
@@ -109,7 +109,7 @@ export function callAsOperator(
   );
 }
 
-/** Asks each region node once, at the same time: for what only one of them knows. Those that don't answer are missing. */
+/** Calls all region nodes in parallel, for data that only one of them has. Nodes that don't answer are left out. */
 export async function callEachRegionNode(
   world: Pick<World, 'folder' | 'topology'>,
   wish: Omit<CallWish, 'id'>,
@@ -133,13 +133,13 @@ export interface OperatorsCall {
   readonly region?: string | undefined;
 }
 
-/** Each of these commands finds what it did before. */
+/** Each of these commands recognizes the work of an earlier run. */
 const RUN_AGAIN =
   'The answer did not come in time, so this may have happened. Run the same command again: nothing happens twice.';
 
 /**
- * Makes a call for a command that does more than one. If it isn't done, a sentence says why, and the result is `undefined`. `explain` has
- * better words for some reasons.
+ * Makes one call of a command that makes several. If the call isn't done, it prints why and returns `undefined`.
+ * `explain` can supply a better message for a refusal.
  */
 export async function doneAsOperator(
   world: Pick<World, 'folder' | 'topology'>,
@@ -167,7 +167,7 @@ interface KeyWish {
   readonly name: string;
   readonly calls: readonly string[];
   readonly days: number;
-  /** It may make all calls that an operator may. */
+  /** The key allows all calls that an operator may make. */
   readonly isOperator: boolean;
 }
 
@@ -203,7 +203,7 @@ function faultOf({ name, calls, isOperator }: Omit<KeyWish, 'days'>): string | u
   return strange === undefined ? undefined : `"${strange}" is no call: write it as feature.call, such as shop.grant.`;
 }
 
-/** `undefined` where there is none, which it says. A person with a key of their own needs no folder. */
+/** If the folder has no world, it prints that and returns `undefined`. A person with a staff key needs no folder. */
 export function worldIn(folder: string, terminal: Terminal): World | undefined {
   const world = staffKey() === undefined ? operatedWorld(folder) : { ...ELSEWHERE, folder };
   if (world === undefined) terminal.note(`${noWorld(folder)}\n`);
@@ -232,7 +232,7 @@ function isJsonText(text: string | undefined): boolean {
   }
 }
 
-/** What a person knows of a world whose folder is on another computer. */
+/** A placeholder for a world whose folder is on another computer. */
 const ELSEWHERE: Omit<World, 'folder'> = { topology: { world: '', nodes: [], groups: [], regions: [] }, basePort: 0 };
 
 interface Sent extends Omit<CallWish, 'id'> {
@@ -242,7 +242,7 @@ interface Sent extends Omit<CallWish, 'id'> {
 /** A call as HTTP carries it, before it's signed. */
 type UnsignedCall = Omit<RelayedCall, 'kind' | 'node'>;
 
-/** Asks one after the other until one has a decision. */
+/** Tries each target in turn, until the call is decided or the time is up. */
 async function decided(asks: readonly (() => Promise<StaffAnswer | undefined>)[], clock: Clock): Promise<StaffAnswer> {
   const endsAtMs = clock.monotonicMs() + DECIDED_MS_MAX;
   let last: StaffAnswer = { kind: 'unavailable', retryAfterMs: 0 };
@@ -252,14 +252,14 @@ async function decided(asks: readonly (() => Promise<StaffAnswer | undefined>)[]
       outcome?.kind === 'rejected' && outcome.staffCall === undefined && BLIND_REFUSALS.includes(outcome.reason);
     if (isBlind && last.kind === 'uncertain') return last;
     if (outcome?.kind === 'done' || outcome?.kind === 'rejected' || outcome?.kind === 'waiting') return outcome;
-    // Once it may have happened, no later refusal to serve says that it has not.
+    // Once the outcome is uncertain, a later `unavailable` doesn't prove that the call didn't happen.
     if (last.kind !== 'uncertain' && outcome !== undefined) last = outcome;
     if (clock.monotonicMs() >= endsAtMs) return last;
     await waitFor(clock, AGAIN_MS).over;
   }
 }
 
-/** `undefined` where nobody was reached. */
+/** Returns `undefined` if the node wasn't reached. */
 async function askNode(
   folder: string,
   node: NodePlan,
@@ -272,7 +272,7 @@ async function askNode(
   return reply.kind === 'answered' ? (reply.value as StaffAnswer | undefined) : undefined;
 }
 
-/** Signs the call with the `world.key` in this folder, and sends it. `undefined` where the node wasn't reached. */
+/** Signs the call with this folder's `world.key`, and sends it. Returns `undefined` if the node wasn't reached. */
 export function postSigned(
   folder: string,
   { host, httpPort }: NodePlan,
@@ -320,7 +320,7 @@ async function post(
     // A gateway or a proxy may fail after it has handed the call on.
     return answer.status >= 500 ? { kind: 'uncertain' } : undefined;
   } catch (cause) {
-    // A proxy whose gateway has gone answers with a page.
+    // A proxy whose gateway is down answers with an HTML page.
     if (cause instanceof DOMException || cause instanceof SyntaxError) return { kind: 'uncertain' };
     if (cause instanceof TypeError) return wasSent(cause.cause) ? { kind: 'uncertain' } : undefined;
     throw cause;
@@ -334,7 +334,7 @@ function wasSent(why: unknown): boolean {
   return !('syscall' in why && why.syscall === 'connect') && !NOT_SENT.test(String(why.code));
 }
 
-/** For people. */
+/** Formats a preview for the terminal. */
 function previewText(call: string, preview: Preview): string {
   const { outcome } = preview;
   if (outcome.kind === 'rejected')
@@ -374,7 +374,7 @@ export function gatewayHint(): string {
   return staffKey() === undefined ? '' : ' BLUEMARBLE_STAFF_URL must name a gateway: a global node takes no calls.';
 }
 
-/** Why a call isn't done. */
+/** Explains why a call isn't done. */
 export function sentenceOf(call: string, id: string, outcome: Exclude<StaffAnswer, { kind: 'done' }>): string {
   switch (outcome.kind) {
     case 'waiting':

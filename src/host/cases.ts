@@ -1,6 +1,6 @@
-// `bluemarble reports`: what players have reported, for the people who look at it.
+// `bluemarble reports`: shows players' reports to moderators.
 //
-// The log of accounts has the cases, and the log of a region what was said there.
+// The accounts log holds the cases, and each region's log holds its chat.
 import { type AskOptions, type Doors, EXIT_NOT_DONE } from './ask.ts';
 import { callAsOperator, doneAsOperator, worldIn } from './calls.ts';
 import { formatDuration } from './duration.ts';
@@ -12,7 +12,7 @@ import type { FoundCase, ShownCase } from '../world/features/cases.ts';
 
 const NAMED_MAX = 100;
 
-/** By number; players without a name are missing. */
+/** Maps player numbers to names. Players without a name are missing. */
 type Names = ReadonlyMap<number, string>;
 
 export async function listCases({ folder, isJson }: AskOptions, doors: Doors): Promise<number> {
@@ -28,7 +28,7 @@ export async function listCases({ folder, isJson }: AskOptions, doors: Doors): P
   return 0;
 }
 
-/** A case with the chat around it, who reported it, and what else was reported about the player. */
+/** Shows a case with the surrounding chat, its reporters, and the other reports about the player. */
 export async function showCase(number: number, { folder, isJson }: AskOptions, doors: Doors): Promise<number> {
   const world = worldIn(folder, doors.terminal);
   const found = world && (await caseNumbered(number, world, doors));
@@ -39,13 +39,13 @@ export async function showCase(number: number, { folder, isJson }: AskOptions, d
   return 0;
 }
 
-/** `undefined` where there is none, or the world doesn't answer, which it says. */
+/** If the case doesn't exist or the world doesn't answer, it prints why and returns `undefined`. */
 export async function caseNumbered(number: number, world: World, doors: Doors): Promise<FoundCase | undefined> {
   const answer = await doneAsOperator(world, { call: 'cases.get', args: { case: number } }, doors, explained(number));
   return answer && (answer.value as FoundCase);
 }
 
-/** What was said around a reported message, or by a reported player; `undefined` while the region doesn't answer. */
+/** Returns the chat around a reported message or player, or `undefined` if the region doesn't answer. */
 export async function chatAround(world: World, { subject, seenIn }: ShownCase, clock: Clock): Promise<readonly ChatMessage[] | undefined> {
   const outcome = await callAsOperator(world, { call: 'reports.evidence', args: JSON.stringify({ subject }), region: seenIn }, clock);
   return outcome.kind === 'done' ? (outcome.value as readonly ChatMessage[]) : undefined;
@@ -74,7 +74,7 @@ function explained(number: number): (reason: string) => string | undefined {
   };
 }
 
-/** Of as many players as one call finds. */
+/** Looks up the names of at most `NAMED_MAX` players, which is the limit of one call. */
 export async function namesOf(world: World, players: readonly number[], { clock }: Pick<Doors, 'clock'>): Promise<Names> {
   const args = JSON.stringify({ name: null, players: [...new Set(players)].slice(0, NAMED_MAX) });
   const outcome = await callAsOperator(world, { call: 'names.find', args, region: undefined }, clock);

@@ -1,8 +1,8 @@
-// How a machine takes over what the others know while it runs: replaced nodes, and published code.
+// Keeps a running machine up to date with node replacements and published code from other machines.
 //
-// `run.ts` has a `Learner`, which is notified by whoever replaces a node, and calls `takeOver` when another supervisor has
-// something new. With each view it looks whether this machine was cut off or stopped in the middle: `catchUp`, `keepUp`. One that
-// was down learns it at its start (`joining.ts`). Its nodes are notified by `finishing.ts`.
+// `run.ts` owns a `Learner`, which the machine that replaces a node notifies. `run.ts` calls `takeOver` when another
+// supervisor has new code. With each view, it calls `catchUp` and `keepUp`, in case this machine was cut off or
+// interrupted. A machine that was down catches up when it starts (`joining.ts`). `finishing.ts` notifies its nodes.
 import { unpackKept } from '../adapters/node/kept-module.ts';
 import { goneSince, lineageOf, withHistory } from '../services/topology/lineage.ts';
 import { lostIn, type NodePlan, type Topology } from '../services/topology/topology.ts';
@@ -15,11 +15,11 @@ import { giveToNodes, prepareNodes, startingAt } from './publishing.ts';
 
 interface LearningMachine {
   topology(): Topology;
-  /** On this machine alone; starts what is to run here under a new identity. */
+  /** Applies the topology on this machine only, and starts the local nodes that have a new identity. */
   adopt(topology: Topology, gone: readonly Pick<NodePlan, 'id' | 'name'>[]): Promise<void>;
 }
 
-/** Takes over one topology after the other: of two that report the same replacement, only the first one is news. */
+/** Adopts reported topologies one at a time, so a replacement that is reported twice is applied once. */
 export class Learner {
   readonly #machine: LearningMachine;
   #last: Promise<unknown> = Promise.resolve();
@@ -28,7 +28,7 @@ export class Learner {
     this.#machine = machine;
   }
 
-  /** Whether this machine knows all of it by now. False for a topology that would undo what is known here. */
+  /** Adopts the topology if it's newer. Returns false if it conflicts with the topology here. */
   learn(reported: Topology): Promise<boolean> {
     const learned = this.#last.then(() => this.#learn(reported));
     this.#last = learned.catch(() => undefined);
@@ -38,13 +38,13 @@ export class Learner {
   async #learn(reported: Topology): Promise<boolean> {
     const mine = this.#machine.topology();
     const { kind } = lineageOf(mine, reported);
-    // Of all that happened since, and not of the last replacement alone.
+    // Include all replacements that this machine missed, not only the last one.
     if (kind === 'earlier') await this.#machine.adopt(withHistory(reported, mine), goneSince(mine, reported));
     return kind !== 'other';
   }
 }
 
-/** Does nothing where this machine knows all that the others do. */
+/** Adopts a newer topology from another machine. Does nothing if this machine is up to date. */
 export async function catchUp(world: ChangeableWorld, learner: Learner): Promise<void> {
   const mine = world.topology();
   const later = [...(world.machines?.reports.values() ?? [])].find(({ topology }) => lineageOf(mine, topology).kind === 'earlier');
@@ -60,10 +60,10 @@ export async function catchUp(world: ChangeableWorld, learner: Learner): Promise
 }
 
 const REPORT_MS_MAX = 2_000;
-/** Megabytes, over a slow line. */
+/** Code can be megabytes, and the connection may be slow. */
 const CODE_MS_MAX = 30_000;
 
-/** Whether this machine has what was published at that one. What is in the way now is gone with one of the next looks. */
+/** Takes over the code published at `host`. Returns false if that isn't possible yet: a later poll retries. */
 export async function takeOver(
   world: ChangeableWorld,
   host: string,
@@ -92,7 +92,7 @@ export async function takeOver(
   return hasTaken === true;
 }
 
-/** Asks the machine for one code after the other that it keeps and this one does not. Throws `StartError` for what can't be kept. */
+/** Fetches each kept version of the code that this machine lacks. Throws `StartError` if one can't be stored. */
 export async function fetchCode(worldFolder: string, machines: Pick<Machines, 'askOne'>, host: string): Promise<void> {
   for (;;) {
     const found = (await machines.askOne(host, { kind: 'code', known: knownCode(worldFolder) }, CODE_MS_MAX)) as MachineAnswer | undefined;
@@ -101,7 +101,7 @@ export async function fetchCode(worldFolder: string, machines: Pick<Machines, 'a
   }
 }
 
-/** With each look. Does nothing where all is as it was published. */
+/** Runs at each poll. Does nothing if this machine and its nodes have the published code. */
 export async function keepUp(world: ChangeableWorld): Promise<void> {
   const { home, inHand, machines } = world;
   if (home === undefined || inHand.work !== undefined || world.isEnding()) return;
@@ -113,7 +113,7 @@ export async function keepUp(world: ChangeableWorld): Promise<void> {
   await inHand.during('nodes take a published file', () => giveToNodes(world, home, own.digest));
 }
 
-/** Whether a node of this machine was held up before it had the code. */
+/** Whether a running node on this machine missed the code because it was stalled. */
 function areBehind(statuses: Statuses, home: WorldHome, digest: string): boolean {
   return [...statuses].some(([name, { code }]) => {
     return code !== undefined && code !== digest && home.nodeControl(name)?.facts.condition === 'up';

@@ -1,12 +1,12 @@
-// `bluemarble certs`: what the machines of a world need to know each other, in a folder for each of them.
+// `bluemarble certs`: creates the credentials with which a world's machines authenticate, in one folder per machine.
 //
-// Run again, it renews what ends before long and makes what is new; the authority and the world's key stay as they are.
-// Nothing of it is sent anywhere: who runs the world copies each folder to its machine.
+// A later run renews certificates that expire soon, and creates missing ones. It keeps the authority and the world's
+// key. It sends the files nowhere: the operator copies each folder to its machine.
 //
 //   OUT/authority.key, authority.crt   sign certificates; nobody else needs the key
 //   OUT/world.key                      the same for all machines
 //   OUT/10.0.0.1/                      for the world's folder on that machine: world.key and certs/
-//   OUT/operator/                      for whoever operates the world from a machine without nodes
+//   OUT/operator/                      for an operator on a machine without nodes
 import { AUTHORITY_FILE, CERTS_FOLDER, certifiedName, OPERATOR } from '../adapters/node/certificates.ts';
 import { keepOutOfGit } from '../adapters/node/keep-out-of-git.ts';
 import { certificatesIn, endOfCertificate, readPem, writePem } from '../adapters/node/tls-files.ts';
@@ -26,18 +26,18 @@ import { KEY_FILE, TOPOLOGY_FILE } from './world-folder.ts';
 
 const AUTHORITY_KEY_FILE = 'authority.key';
 const DAY_MS = 86_400_000;
-/** Longer than any world will want the same one. */
+/** The authority lasts longer than any world will need it. */
 const AUTHORITY_DAYS = 7_300;
-/** Of its life: what has less left is renewed. */
+/** A certificate is renewed when less than this share of its lifetime is left. */
 const LEFT_MIN = 1 / 3;
 
 export interface CertsWish {
   readonly topologyFile: string;
-  /** The folder that everything is written to; absolute. */
+  /** The absolute path of the output folder. */
   readonly out: string;
   /** How long a certificate lasts. */
   readonly days: number;
-  /** Also what has long to go. */
+  /** Also renews certificates that don't expire soon. */
   readonly renewsAll: boolean;
   readonly isJson: boolean;
 }
@@ -49,7 +49,7 @@ interface Certified {
   readonly isNew: boolean;
 }
 
-/** Throws `StartError` for a file that is no topology, and for files that can't be read or written. */
+/** Throws `StartError` if the topology file is invalid, or if a file can't be read or written. */
 export async function makeCertificates(wish: CertsWish, terminal: Terminal): Promise<void> {
   const out = makeFolder(wish.out);
   const given = topologyIn(wish.topologyFile);
@@ -72,7 +72,10 @@ export async function makeCertificates(wish: CertsWish, terminal: Terminal): Pro
   printResult(terminal, wish.isJson, made, linesOf(made));
 }
 
-/** `0--1` for `::1`, since shell commands read `--1` as an option. A folder that a former release named so stays in use. */
+/**
+ * Uses `0--1` for `::1`, because shell commands read `--1` as an option. A `--1` folder from an earlier release stays
+ * in use.
+ */
 function folderOf(out: string, host: string): string {
   const name = host.replaceAll(':', '-');
   return `${out}/${name.startsWith('-') && !namesIn(out).includes(name) ? '0' : ''}${name}`;
@@ -86,7 +89,7 @@ function topologyIn(file: string): Topology {
   );
 }
 
-/** The file of an operator is as old as the world: since then nodes may have been replaced, and run elsewhere. */
+/** Returns the latest topology. Nodes may have moved to other machines since the operator wrote the file. */
 async function latestOf(given: Topology, { out, topologyFile }: CertsWish, terminal: Terminal): Promise<Topology> {
   const folder = `${out}/${OPERATOR}`;
   if (readJson(folder, TOPOLOGY_FILE).kind !== 'json') return given;
@@ -103,14 +106,14 @@ async function latestOf(given: Topology, { out, topologyFile }: CertsWish, termi
   return known;
 }
 
-/** `undefined` where no machine answers, or none can be asked any more. */
+/** Returns the world's current topology, or `undefined` if the machines can't be asked. */
 async function askWorld(folder: string): Promise<Topology | undefined> {
   try {
     const others = await openOthers(folder);
     others?.caller.close();
     return others?.topology;
   } catch (cause) {
-    // A certificate that has ended is what this command is called for.
+    // An expired certificate is expected here, because this command renews it.
     if (!(cause instanceof StartError)) throw cause;
     return undefined;
   }

@@ -1,7 +1,7 @@
-// A change of a world's rules, tried before any node starts: in a thread of its own, on the state that it has.
+// Tries a change of rules on the world's current state, in a worker thread, before any node starts.
 //
-// `up` tries each change so, and refuses one that would leave a log with its former rules; `--dry-run` ends with
-// what was found. A studio's migration may never end: the thread is ended then.
+// `up` tries each change this way, and refuses one that would leave a log with its old rules. `--dry-run` prints the
+// findings and exits. If a studio's migration never finishes, the thread is terminated.
 import { Etcd } from '../adapters/log/etcd.ts';
 import { lookInto } from '../adapters/node/disk.ts';
 import { startThread, workInThread } from '../adapters/node/thread.ts';
@@ -27,22 +27,22 @@ import { ChangeRefused, type FeatureTrial, type Kept, type LogTrial, tryLog } fr
 import { heldLines } from './removed-goods.ts';
 import { copiesOf, whileWritten } from './restoring.ts';
 
-/** A log stands still while it changes: whoever needs longer than this should know it. */
+/** A log is blocked while it changes, so the author should know if a change takes longer than this. */
 const TRIAL_MS_MAX = 60_000;
 
 export interface ChangeToTry {
   readonly folder: string;
-  /** As it is to be. */
+  /** The topology after the change. */
   readonly topology: Topology;
   /** The groups and regions that change. */
   readonly logs: readonly string[];
-  /** The studio's, with the digest that was read. */
+  /** The studio's world file, and the digest that it had when it was read. */
   readonly own: { readonly file: string; readonly digest: string } | undefined;
 }
 
 export interface ChangeTrial {
   readonly logs: readonly LogTrial[];
-  /** Why the world can't change so: a sentence for whoever wrote the change. */
+  /** A sentence that explains to the author why the change is refused. */
   readonly refusal?: string | undefined;
 }
 
@@ -53,8 +53,8 @@ type TrialMessage =
   | { readonly kind: 'done' };
 
 /**
- * Nodes may run: it sees what they had on disk a moment ago. `limitMs`: how long one feature, or a thousand entries of a log, may take.
- * `stopped` gives it up: nothing is known then.
+ * Nodes may be running: the trial sees what they had on disk a moment ago. `limitMs` limits the time for one feature,
+ * or for a thousand log entries. `stopped` cancels the trial, and the result then proves nothing.
  */
 export function tryChange(
   change: ChangeToTry,
@@ -92,15 +92,15 @@ export interface ThreadTrial<Message, Result> {
   /** How long the thread may be silent. */
   readonly limitMs: number;
   readonly memoryMb?: number;
-  /** Gives the trial up. */
+  /** Cancels the trial when it resolves. */
   readonly stopped?: Promise<Result> | undefined;
-  /** The result, or `undefined` for a sign of life. */
+  /** Returns the result, or `undefined` if the message only reports progress. */
   heard(message: Message): Result | undefined;
   late(): Result;
   ended(cause: unknown): Result;
 }
 
-/** Work on a studio's code, which may never end: its thread is ended with the first result. */
+/** Runs a studio's code, which may never finish, in a thread. The first result terminates the thread. */
 export function tryInThread<Message, Result>(
   module: string,
   task: unknown,
@@ -129,7 +129,7 @@ export function tryInThread<Message, Result>(
   return promise;
 }
 
-/** In the thread. */
+/** Runs in the worker thread. */
 async function tryAll(change: ChangeToTry, say: (said: TrialMessage) => void): Promise<void> {
   let current = 'the world';
   try {
@@ -161,7 +161,10 @@ async function codeOf({ folder, own }: ChangeToTry): Promise<WorldCode> {
   return { features: worldFeatures(await featuresToTry(folder, own)), studio: studioCode(folder, own.digest) };
 }
 
-/** The studio's. What is kept may come from another machine, where its file lay. Throws `ChangeRefused` for a file that was changed since. */
+/**
+ * Loads the studio's features. It prefers the kept code, because the file may be on another machine. Throws
+ * `ChangeRefused` if the file has changed since it was read.
+ */
 export async function featuresToTry(folder: string, own: NonNullable<ChangeToTry['own']>): Promise<readonly Feature[]> {
   await settleCode(folder);
   if (isCodeKept(folder, own.digest)) return keptFeatures(folder, own.digest);
@@ -178,7 +181,7 @@ export interface ChangedLog {
   stored(): StoredState | undefined | Promise<StoredState | undefined>;
 }
 
-/** With the newest state that lies on this machine. Nodes may run. */
+/** Returns the logs that change, each with its newest state on this machine. Nodes may be running. */
 export function changedLogs({
   folder,
   topology,
@@ -188,7 +191,7 @@ export function changedLogs({
   const groups = topology.groups.filter(({ name }) => logs.includes(name));
   const members = new Set(groups.flatMap((group) => group.members));
   const disks = [...members].map((id) => lookInto(`${folder}/${nodePlan(topology, id).name}`));
-  // A node's groups share its journal: it is read once for all of them.
+  // A node's groups share one journal, so read it once for all of them.
   const states = whileWritten(() => newestStates(disks, groups, world));
   return [
     ...groups.map((plan) => {
@@ -213,7 +216,10 @@ export function changedLogs({
   ];
 }
 
-/** The newest state that a member has saved, and what etcd has behind it. Throws `StartError` where that does not answer. */
+/**
+ * Returns the newest snapshot of any member, and the later entries from etcd. Throws `StartError` if etcd doesn't
+ * answer.
+ */
 async function storedOutside(
   { name }: GroupPlan,
   disks: readonly ReadDisk[],
@@ -236,12 +242,12 @@ async function storedOutside(
   }
 }
 
-/** Of a start that does not happen. */
+/** Returns the error message for a refused change. */
 export function refusalOf(refusal: string): string {
   return `This change isn't possible: ${refusal}. The world is unchanged, and starts with its former features.`;
 }
 
-/** What the trial of a log has found. */
+/** Formats the result of one log's trial. */
 export function logLines({ log, entry, waitMs, features }: LogTrial): readonly string[] {
   return [
     `${log}, after entry ${grouped(entry)}: its calls wait for about ${grouped(waitMs)} ms`,

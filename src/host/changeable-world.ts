@@ -1,6 +1,7 @@
-// A world as whoever changes its members, leaders, primaries or logs for an operator sees it.
+// The interface through which operator commands change a world's members, leaders, primaries or logs.
 //
-// `run.ts` gives that of a running world, `chaos/cluster.ts` that of a drill. `replacing.ts` and its sisters work on it.
+// `run.ts` implements it for a running world, and `chaos/cluster.ts` for a fault test. `replacing.ts` and similar
+// commands use it.
 import type { NodeId } from '../base/id.ts';
 import type { Clock } from '../runtime/ports.ts';
 import type { Operation } from '../services/calls/operation.ts';
@@ -12,7 +13,7 @@ import type { WorldView } from './view.ts';
 import { pauseUntil } from './waits.ts';
 import type { World } from './world-folder.ts';
 
-/** What came of a change that an operator wanted. */
+/** The result of a change that an operator requested. */
 export interface ChangeResult {
   readonly done: boolean;
   /** What was done, or a sentence that says why it was not. */
@@ -21,10 +22,10 @@ export interface ChangeResult {
 
 export interface WorldHome {
   readonly folder: string;
-  /** Of a node that runs on this machine. */
+  /** Returns the process of a node on this machine. */
   nodeControl(name: string): NodeProcess | undefined;
   world(): World;
-  /** Writes down a topology of the same nodes, for their next start, and by which code they go then if it's another. */
+  /** Saves a topology with the same nodes for their next start. `code` is their new code, if that changes. */
   publish(topology: Topology, code?: Pick<World, 'own' | 'stock' | 'published'>): void;
 }
 
@@ -32,39 +33,39 @@ export interface ChangeableWorld {
   readonly clock: Clock;
   topology(): Topology;
   view(): Promise<WorldView>;
-  /** The latest look, without asking anybody. */
+  /** Returns the result of the latest poll, without sending requests. */
   latest?(): { readonly view: WorldView; readonly statuses: Statuses };
-  /** The members of a group by its leader's account, voters or not; `undefined` while nobody leads. */
+  /** Returns a group's voters and learners as its leader reports them, or `undefined` if it has no leader. */
   membersOf(group: string): readonly NodeId[] | undefined;
   nodeControl(name: string): NodeControl | undefined;
   /**
-   * Writes a topology down and sets the folder of a retired node aside, before it returns; what it throws has changed
-   * nothing. Resolves when all machines that answer have done the same.
+   * Saves the topology and sets the retired node's folder aside before it returns. If it throws, nothing has changed.
+   * Resolves when all reachable machines have done the same.
    */
   adopt(topology: Topology, retired: NodePlan): void | Promise<void>;
-  /** The others; absent in a world on one machine, and in a drill. */
+  /** The other machines. It's absent in a world on one machine, and in a fault test. */
   readonly machines?: Pick<Machines, 'askOne' | 'lacking' | 'reports' | 'notifyAll'> | undefined;
-  /** What is in hand on another machine, by the latest view. */
+  /** Names the operation in progress on another machine, according to the latest view. */
   inHandElsewhere?(): string | undefined;
-  /** Where its nodes keep what they have; absent where logs stay where they are, as in a drill. */
+  /** The folder and processes of the local nodes. It's absent if logs can't move, as in a fault test. */
   readonly home?: WorldHome;
   event(text: string): void;
-  /** One for as long as the world runs. */
+  /** The same lock serves for as long as the world runs. */
   readonly inHand: InHand;
-  /** Its nodes are being ended: no change is begun or waited for any more. */
+  /** Whether the world is shutting down. No change is started or awaited then. */
   isEnding(): boolean;
 }
 
-/** What is being done to the members of the world's groups: one thing at a time. */
+/** A lock that allows one operation at a time, such as a change of a group's members. */
 export class InHand {
   #work: string | undefined;
 
-  /** The clause that says what is in hand. */
+  /** A clause that describes the operation in progress. */
   get work(): string | undefined {
     return this.#work;
   }
 
-  /** Takes work in hand; false, and nothing changes, while other work is. */
+  /** Takes the lock. Returns false, and changes nothing, if another operation holds it. */
   take(work: string): boolean {
     if (this.#work !== undefined) return false;
     this.#work = work;
@@ -75,7 +76,7 @@ export class InHand {
     this.#work = undefined;
   }
 
-  /** Does the work once it is in hand; `undefined`, and nothing is done, while other work is. */
+  /** Runs `act` with the lock. Returns `undefined`, and does nothing, if another operation holds it. */
   async during<Result>(work: string, act: () => Promise<Result>): Promise<Result | undefined> {
     if (!this.take(work)) return undefined;
     try {
@@ -86,7 +87,7 @@ export class InHand {
   }
 }
 
-/** Looks until `holds`, for so long at most, or until the world ends; whether it did. */
+/** Polls until `holds` is true, the time is up or the world stops. Returns whether `holds` became true. */
 export async function pauseIn(
   world: ChangeableWorld,
   durationMs: number,

@@ -1,6 +1,6 @@
-// The operator's commands for checkpoints: what they print, and when they refuse.
+// Implements the operator's checkpoint commands: their output, and when they refuse.
 //
-// The CLI calls them; `restoring.ts` does the work on the folder. Exit codes as for all commands.
+// The CLI calls them, and `restoring.ts` does the work on the folder. They use the usual exit codes.
 import { askControl } from '../adapters/node/control.ts';
 import { StartError } from '../adapters/node/start-error.ts';
 import { systemClock } from '../adapters/node/clock.ts';
@@ -27,11 +27,11 @@ import { pauseUntil } from './waits.ts';
 import { findWorld } from './world-folder.ts';
 
 export interface RegionOptions extends AskOptions {
-  /** `undefined`: all regions. */
+  /** `undefined` selects all regions. */
   readonly region: string | undefined;
 }
 
-/** 1 when any of them is damaged or foreign, or could not be looked at. */
+/** Returns exit code 1 if a checkpoint is damaged, foreign or couldn't be inspected. */
 export async function listAll({ folder, region, isJson }: RegionOptions, terminal: Terminal): Promise<number> {
   const others = await openOthers(folder);
   const unknown = others && unknownName(others.topology, region === undefined ? {} : { region });
@@ -71,14 +71,14 @@ export async function restore(wish: RestoreWish, terminal: Terminal): Promise<nu
     );
     return 1;
   }
-  // What can be refused is refused before anybody is ended for it.
+  // Check for a refusal before stopping any node.
   const looked = isRunning ? findRestorable(folder, region, wanted) : undefined;
   if (looked?.kind === 'refused') {
     terminal.note(`${looked.sentence}\n`);
     return 1;
   }
-  // At once: to end in order they would look for heirs of their regions among each other, for longer than
-  // all of this takes, and what they have acknowledged is on their disks.
+  // Kill the nodes. In a graceful stop they would try to hand their regions to each other. That takes longer than the
+  // whole restore, and their acknowledged writes are already on disk.
   if (isRunning) await ask(wish, { kind: 'kill', nodes: holders }, terminal);
   try {
     const restored = restoreRegion(folder, region, wanted);
@@ -105,7 +105,7 @@ function reportRestored(
   ]);
 }
 
-/** What the operator must know of jobs whose answers may belong to what is no more. */
+/** Warns the operator about jobs whose answers may belong to the discarded history. */
 export function jobLines({ asked, unasked }: WaitingJobs): readonly string[] {
   const lines: string[] = [];
   if (asked > 0) {
@@ -151,23 +151,24 @@ function lines({ region, node, files }: CopyCheckpoints): readonly string[] {
 
 /** A state of a million entities is read and replayed within seconds. */
 const FOLDER_MS_MAX = 120_000;
-/** Longer than a promotion takes where the copies are there. */
+/** This is longer than a promotion takes while the copies are up. */
 const PRIMARY_MS_MAX = 20_000;
 
 type Restorable = Extract<MachineAnswer, { kind: 'restorable' }>;
 
 interface RestoredApart {
-  /** What was put back, and where; `undefined` where nothing was touched. */
+  /** What was restored and where, or `undefined` if nothing was changed. */
   readonly restored: Extract<Restored, { kind: 'restored' }> | undefined;
   readonly code: number;
 }
 
 /**
- * Of a region whose copies lie on several machines: one copy goes back, and fills the others. Each machine says how near it comes
- * to what is wanted; the one that comes nearest puts that state back, and the copies of the others begin blank. So no state
- * travels but by the region's own means.
- * Invariants: nothing is touched before all machines that hold copies have answered; the log goes on behind the end of every
- * copy, so that no place in it is given twice.
+ * Restores a region whose copies are on several machines. Each machine reports how close it can get to the target. The
+ * closest one restores its copy, and the other copies start empty. So state only travels by the region's normal
+ * replication.
+ *
+ * Invariants: nothing changes before all machines with copies have answered. The log continues after the end of every
+ * copy, so no log position is used twice.
  */
 async function restoreApart(wish: RestoreWish, others: Others, { terminal, clock }: Doors): Promise<RestoredApart> {
   const untouched = (sentence: string, code: number = EXIT_NOT_DONE): RestoredApart => {
@@ -222,7 +223,10 @@ async function restoreApart(wish: RestoreWish, others: Others, { terminal, clock
   }
 }
 
-/** Of those that have the newest epoch, since others may have what was never everybody's; with where all logs end. */
+/**
+ * Picks the closest machine, and returns it with the highest end of all logs. Only the newest epoch qualifies, because
+ * older copies may have entries that were never committed.
+ */
 function nearest(
   all: readonly (Restorable & { readonly host: string })[],
 ): { readonly host: string; readonly beyond: LogEnd } | undefined {
@@ -240,7 +244,10 @@ function nearest(
   };
 }
 
-/** The restored copy leads: by itself where it was primary before, else since most others are blank, at our word. */
+/**
+ * Waits until the restored copy leads. A former primary leads by itself. Any other copy needs a forced promotion,
+ * because most copies are empty.
+ */
 async function settle(wish: RestoreWish, { clock, terminal, node }: Doors & { readonly node: string }): Promise<void> {
   const { region } = wish;
   await pauseUntil(clock, PRIMARY_MS_MAX, async () => {

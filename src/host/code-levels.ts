@@ -1,7 +1,7 @@
-// At which API level a world reads its world file, and under which digest it knows the result.
+// Chooses the API level at which a world reads its world file, and the digest that identifies the result.
 //
-// `up.ts`, `publish.ts` and nodes without kept code call it. Files that a world already has keep their digest and level. So a
-// restart or an upgrade changes no rule, and a machine can go back to the earlier release.
+// `up.ts`, `publish.ts` and nodes without kept code call it. Files that a world already has keep their digest and
+// level. So a restart or an upgrade changes no rule, and a machine can go back to the earlier release.
 import { markOfReads } from '../adapters/node/file-reads.ts';
 import { keptLevel, keptReads } from '../adapters/node/kept-module.ts';
 import { API_LEVEL, FIRST_API_LEVEL } from '../base/api-level.ts';
@@ -49,8 +49,8 @@ export async function readAsInWorld(
 }
 
 /**
- * The file as a start takes it. On one machine, all nodes start with this release, so a changed file gets the newest level.
- * Several machines start one by one and must come to the same digest, so only `publish` raises their level.
+ * Returns the file to start with. On one machine, all nodes start with this release, so a changed file gets the newest
+ * level. Several machines start one by one and must compute the same digest. So only `publish` raises their level.
  */
 export async function fileForStart(
   world: LevelledWorld | undefined,
@@ -65,7 +65,7 @@ export async function fileForStart(
   );
 }
 
-/** The file as `publish` takes it. `common` is the level that all nodes can run. A world's level never falls. */
+/** Reads the file for `publish`. `common` is the level that all nodes can run. A world's level never falls. */
 export async function fileForPublish(world: LevelledWorld, file: string, common: number): Promise<WorldFile> {
   const apiLevel = Math.max(levelOf(world) ?? FIRST_API_LEVEL, Math.min(common, API_LEVEL));
   const read = await readWorldFile(file, undefined, { apiLevel });
@@ -85,7 +85,7 @@ export async function readAsDigest(file: string, digest: string | undefined): Pr
   return apiLevel === 0 ? readAsReleased(file, digest) : readWorldFile(file, undefined, { apiLevel });
 }
 
-/** For a node that is given no digest. If the folder keeps these files, they have the highest level that is kept there. */
+/** Reads the file for a node that was given no digest. Uses the highest level at which the folder keeps this code. */
 export async function readAsKept(folder: string, file: string): Promise<WorldFile> {
   const released = await readAsReleased(file, undefined);
   const digest = released.code?.digests.byLevel.findLast((each) => isCodeKept(folder, each));
@@ -109,7 +109,7 @@ function levelForStart(world: LevelledWorld, read: WorldFile, isAlone: boolean):
   return levels.find((level) => level > 0) ?? commonLevel(others);
 }
 
-/** `read` is at the world's level. */
+/** Keeps the world's digest if the files are unchanged. `read` must be at the world's level. */
 function asKnown(world: LevelledWorld | undefined, read: WorldFile): WorldFile {
   const digest = world?.own?.digest;
   return world !== undefined && digest !== undefined && isSameFiles(world.folder, read, digest)

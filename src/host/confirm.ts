@@ -1,6 +1,6 @@
-// `bluemarble confirm 4711` and `bluemarble decline 4711`: a second person decides a call that another one has asked for.
+// `bluemarble confirm 4711` and `bluemarble decline 4711`: a second person decides a call that someone else requested.
 //
-// The log of staff calls judges who may (`world/features/staff.ts`).
+// The log of staff calls checks who may decide (`world/features/staff.ts`).
 import { rejected } from '../base/errors.ts';
 import type { StaffAnswer } from '../wire/outside-call.ts';
 import { AUTHOR_REMOVED } from '../wire/staff-calls.ts';
@@ -25,7 +25,7 @@ interface Waiting {
   readonly staffCall: number;
   readonly by: string;
   readonly call: string;
-  /** Cut off where it's long. */
+  /** The arguments for display, truncated if they are long. */
   readonly shownArgs: string;
   /** The whole arguments. They are missing until the last node of the world is upgraded. */
   readonly args?: unknown;

@@ -38,7 +38,7 @@ export async function scheduledErasure(
   return known !== null && known.dueAtMs <= clock.wallMs() + days * DAY_MS ? answer : undefined;
 }
 
-/** Answers `waiting` if such an erasure, or a sooner one, waits for a second person. Otherwise as `scheduledErasure`. */
+/** Answers `waiting` if this erasure or a sooner one awaits a second person. Other results match `scheduledErasure`. */
 export async function unconfirmedErasure(
   world: World,
   { player, days }: AskedErasure,

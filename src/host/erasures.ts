@@ -1,6 +1,7 @@
-// `bluemarble erase` and `erasures`: players whom the world forgets, and how far it is with that.
+// `bluemarble erase` and `erasures`: erases players' data, and shows the progress.
 //
-// Logs blank rows within a minute once an erasure is due. The files of nodes keep what was before for some days: each node says how old its oldest one is.
+// Once an erasure is due, logs blank the rows within a minute. The nodes' files keep the old data for some days. Each
+// node reports the age of its oldest file.
 import type { NodeStatus } from '../wire/status.ts';
 import type { StaffAnswer } from '../wire/outside-call.ts';
 import { ERASURES_OF } from '../wire/personal.ts';
@@ -20,7 +21,7 @@ const UNDECIDED =
 const DAY_MS = 86_400_000;
 const ANSWER_MS_MAX = 2_000;
 
-/** With its logs and nodes, which people with nothing but a key don't have. */
+/** Returns the world with its logs and nodes. A staff key alone doesn't give access to those. */
 export function wholeWorldIn(folder: string, terminal: Doors['terminal']): World | undefined {
   const world = operatedWorld(folder);
   if (world === undefined) terminal.note(`${noWorld(folder)}\n`);
@@ -32,7 +33,7 @@ interface EraseWish {
   readonly player: string;
   readonly why: string;
   readonly days: number;
-  /** An erasure that has not begun is called off. */
+  /** Cancels an erasure that hasn't begun. */
   readonly isCancelled: boolean;
 }
 
@@ -107,7 +108,7 @@ function reasonFor(player: number): (reason: string) => string | undefined {
   };
 }
 
-/** `file` holds what `bluemarble erasures --json` printed before the world went back. */
+/** `file` holds what `bluemarble erasures --json` printed before the world was restored. */
 export async function repeatErasures(
   { file, why }: { readonly file: string; readonly why: string },
   { folder }: Pick<AskOptions, 'folder'>,
@@ -149,7 +150,7 @@ interface Erasures {
 
 export interface ShownErasure extends ListedErasure {
   readonly state: 'waiting' | 'erasing' | 'in old files' | 'done';
-  /** Logs that still have something of the player, and then nodes whose files do. */
+  /** The logs that still hold data of the player. Once none does, the nodes whose files still do. */
   readonly left: readonly string[];
 }
 
@@ -159,7 +160,7 @@ export async function listErasures({ folder, isJson }: AskOptions, doors: Doors)
   if (world === undefined) return EXIT_NOT_DONE;
   const erasures: ListedErasure[] = [];
   let logs: Erasures['logs'] = [];
-  // People want the latest, programs all. The first page may be full of those that wait.
+  // People get the latest page, and `--json` gets all pages. Waiting erasures may fill the first page.
   for (let before: number | null = null; before !== 0;) {
     const found = await doneAsOperator(world, { call: 'erasures.list', args: { before } }, doors);
     if (found === undefined) return EXIT_NOT_DONE;
@@ -201,7 +202,7 @@ async function statusesOf({ folder, topology }: World): Promise<ReadonlyMap<stri
   return new Map(topology.nodes.map(({ name }, place) => [name, statuses[place]]));
 }
 
-/** Returns the time of the oldest state on a node's disk. A node that doesn't answer may have any. */
+/** Returns the time of the oldest state on a node's disk. A silent node may have state of any age. */
 function oldestOf(status: NodeStatus | undefined): number {
   if (status === undefined) return 0;
   const all = [...status.groups, ...status.copies, ...(status.store === undefined ? [] : [status.store])];

@@ -1,7 +1,8 @@
-// `bluemarble export`: all that a world has of a player, for the player.
+// `bluemarble export`: prints all data that a world has about a player, to give to that player.
 //
-// Rows come from every log and from the store, page by page, so that no log waits and a million rows need no memory here. What others wrote about the player is there, too,
-// without whoever reported them. The audit log adds what changed hands and what staff did, and why.
+// It reads every log and the CRDT store page by page. So no log is blocked, and a million rows don't fill the memory.
+// The export includes what others wrote about the player, but not who reported them. The audit log adds transfers of
+// goods, and staff actions with their reasons.
 import type { Clock } from '../runtime/ports.ts';
 import { STORE_NAME } from '../services/store/store-plan.ts';
 import type { StaffAnswer } from '../wire/outside-call.ts';
@@ -29,7 +30,10 @@ interface ExportWish {
   readonly why: string;
 }
 
-/** Prints JSON as it comes. If a log doesn't answer, the text ends in the middle and a sentence says so: half an export must not pass for a whole one. */
+/**
+ * Streams JSON. If a log doesn't answer, the JSON stays unfinished and a message says so. A partial export must not
+ * look complete.
+ */
 export async function exportPlayer(
   { player: text, why }: ExportWish,
   { folder }: Pick<AskOptions, 'folder'>,
@@ -45,7 +49,7 @@ export async function exportPlayer(
     `{"world":${JSON.stringify(world.topology.world)},"player":${player},"logIn":${JSON.stringify(logIn)},"name":${JSON.stringify(name)},\n"rows":[`,
   );
   const tables = new Set<string>();
-  /** Messages are in a region and in its audit log. */
+  /** A chat message may be in both a region's state and its audit log. */
   const messages = new Set<unknown>();
   let isFirst = true;
   const print = (log: string, rows: readonly PersonalRow[]): void => {
@@ -125,7 +129,7 @@ function hindranceAt(log: string, outcome: StaffAnswer): string {
   return `${log} doesn't answer, ${incomplete}. Repeat it once \`bluemarble status\` shows no problem.`;
 }
 
-/** Messages that no region has in its state any more, out of the audit logs on this machine. */
+/** Reads chat messages from this machine's audit logs, because regions drop old messages from their state. */
 function* saidBefore(
   { folder, topology, here }: World,
   player: number,

@@ -1,7 +1,7 @@
-// `bluemarble publish` from an operator's own folder, which has no state to try a change on.
+// Runs `bluemarble publish` from an operator's folder, which has no state to try a change on.
 //
-// The CLI calls it. It fetches a backup into a hidden folder, and the usual `publish` runs there, with the project's
-// tests on this computer. That folder's control socket forwards questions to the world, and sends the new code first.
+// The CLI calls it. It fetches a backup into a hidden folder, and the usual `publish` runs there. The project's tests
+// run on this computer. That folder's control socket forwards requests to the world, and sends the new code first.
 import { serveControl } from '../adapters/node/control.ts';
 import { packKept } from '../adapters/node/kept-module.ts';
 import { QUESTION_BYTES_MAX } from '../adapters/node/machine-server.ts';
@@ -95,7 +95,7 @@ async function forward(question: Question, state: string, folder: string): Promi
   }
 }
 
-/** The first machine that answers gets it. That machine is also asked to publish, and sends the code to the others. */
+/** Sends the code to the first machine that answers. That machine then publishes, and passes the code on. */
 async function sendCode(state: string, digest: string, folder: string): Promise<void> {
   const { files } = packKept(codeFolder(state), digest);
   const packed = Object.entries(files).map(([name, base64]) => ({ name, base64 }));

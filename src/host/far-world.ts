@@ -1,7 +1,7 @@
-// A world of which no supervisor runs on this machine: asked by whoever has a certificate of it.
+// Sends requests to a world that has no supervisor on this machine. The caller needs a certificate of that world.
 //
-// `ask.ts` turns to it when nobody answers in the folder itself. That is an operator's own folder, made by
-// `bluemarble certs`, or that of a machine whose supervisor is down. Every supervisor answers for the whole world.
+// `ask.ts` uses it when nothing answers in the folder itself. That is an operator's folder from `bluemarble certs`, or
+// the folder of a machine whose supervisor is down. Every supervisor answers for the whole world.
 import { Certificates, certifiedIn } from '../adapters/node/certificates.ts';
 import type { ControlAnswer } from '../adapters/node/control.ts';
 import { MachineCaller } from '../adapters/node/machine-server.ts';
@@ -16,19 +16,19 @@ import { addressesOf, Machines } from './machines.ts';
 import { findWorld, TOPOLOGY_FILE } from './world-folder.ts';
 
 const LOOK_MS_MAX = 2_000;
-/** As long as a supervisor on this machine may take. */
+/** This matches the timeout for a local supervisor. */
 const ANSWER_MS_MAX = 15_000;
-/** Years of an audit log are read at several hundred megabytes a second. */
+/** A request may read years of an audit log, at several hundred megabytes a second. */
 const FOLDER_MS_MAX = 60_000;
 
 export type FarAnswer =
   | Exclude<ControlAnswer, { kind: 'nobody' }>
-  /** The folder has no certificate: it is no part of a world on several machines. */
+  /** The folder has no certificate, so it doesn't belong to a world on several machines. */
   | { readonly kind: 'no-part' }
-  /** Where no supervisor answered, and why. */
+  /** No supervisor answered. `tried` lists each address with the reason. */
   | { readonly kind: 'nobody'; readonly tried: readonly string[] };
 
-/** Asks one of them. Throws `StartError` for a folder that is damaged, and for a certificate that has ended. */
+/** Asks one supervisor. Throws `StartError` if the folder is damaged or the certificate has expired. */
 export async function askFar(folder: string, question: object): Promise<FarAnswer> {
   const others = await openOthers(folder, []);
   if (others === undefined) return { kind: 'no-part' };
@@ -42,17 +42,17 @@ export async function askFar(folder: string, question: object): Promise<FarAnswe
   return reply.kind === 'nobody' ? { kind: 'silent' } : reply;
 }
 
-/** The machines of a world that are not this one. */
+/** The other machines of a world. */
 export interface Others {
-  /** As they know it by now. */
+  /** The newest topology that they know. */
   readonly topology: Topology;
-  /** Looked at. */
+  /** They have been polled already. */
   readonly machines: Machines;
-  /** To be closed. */
+  /** Close it after use. */
   readonly caller: MachineCaller;
 }
 
-/** `undefined` for a world on one machine. `here`: the nodes of this one. Throws as `askFar` does. */
+/** Returns `undefined` for a world on one machine. `here` lists the local nodes. Throws like `askFar`. */
 export async function openOthers(folder: string, here?: readonly string[]): Promise<Others | undefined> {
   const [name] = certifiedIn(folder);
   const world = findWorld(folder);
@@ -79,10 +79,10 @@ function relationOf(mine: Topology, reported: Topology): Lineage['kind'] {
   return lineageOf(withShardsOf(mine, reported), reported).kind;
 }
 
-/** Of a world on one machine. */
+/** The result to use instead of `askFolders` in a world on one machine. */
 export const NOTHING = { reported: [], silent: [] } as const;
 
-/** What only the other machines have on their disks. `silent`: the hosts of those that did not answer. */
+/** Asks the other machines for data on their disks. `silent` lists the hosts that didn't answer. */
 export async function askFolders(
   { machines, caller }: Others,
   question: FolderQuestion,
@@ -93,7 +93,7 @@ export async function askFolders(
   return { reported, silent: [...answers].filter(([, answer]) => answer === undefined).map(([host]) => host) };
 }
 
-/** Says which machines did not answer; the exit code. */
+/** Prints which machines didn't answer, and returns the exit code. */
 export function whatIsMissing(silent: readonly string[], terminal: Terminal): number {
   if (silent.length === 0) return 0;
   terminal.note(`The data on ${silent.join(', ')} is missing, because no supervisor answers there.\n`);

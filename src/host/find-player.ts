@@ -1,7 +1,7 @@
-// Finds players by any name that a person types: the number, the log-in name, the name in the game, or the ID at another service.
+// Finds players by their number, log-in name, name in the game, or ID at another service.
 //
-// Every command that acts on a player asks here. If a text fits two players, the command does nothing and lists both. `#12` is player 12
-// and nobody else, since no name has that character.
+// Every command that acts on a player uses it. If a text matches two players, the command lists both and does nothing.
+// `#12` always means player 12, because no name contains `#`.
 import type { Clock } from '../runtime/ports.ts';
 import type { FoundPlayer } from '../wire/support-questions.ts';
 import type { PlayerRange } from '../world/features/account-numbers.ts';
@@ -20,7 +20,7 @@ export const REMOVED_GUEST = 'removed guest';
 
 const NOBODY: readonly string[] = ['bad-arguments', 'unknown-call'];
 
-/** Returns `undefined` if the world refuses or doesn't answer. `refused` hears the sentence of each refusal. */
+/** Returns `undefined` if the world refuses or doesn't answer. `refused` gets the message of each refusal. */
 export async function findPlayers(
   world: World,
   text: string,
@@ -33,7 +33,7 @@ export async function findPlayers(
     const outcome = await callAsOperator(world, { call, args: JSON.stringify(args), region: undefined }, clock);
     if (outcome.kind === 'done') return outcome.value as readonly Found[];
     if (outcome.kind !== 'rejected') return undefined;
-    // A text that is no name at all, or a world that is still being upgraded.
+    // The text isn't a valid name, or the world is still being upgraded.
     if (NOBODY.includes(outcome.reason)) return [];
     refused?.(sentenceOf('The look-up', '', outcome));
     return undefined;
@@ -76,7 +76,7 @@ export async function playerInWorld(
   return typeof found === 'number' ? found : { world, found };
 }
 
-/** The one player whom a text means. Else it says why there is none, and returns the exit code. */
+/** Returns the one player that the text matches. Otherwise it prints why, and returns the exit code. */
 export async function playerMeant(
   world: World,
   text: string,

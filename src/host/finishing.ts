@@ -1,9 +1,9 @@
-// Carries replacements on until the world is as its topology says, whoever restarts meanwhile.
+// Drives replacements forward until the world matches its topology, even if processes restart meanwhile.
 //
-// Each supervisor has one and calls `goOn` after every look. Nodes learn the new topology while they run, and whoever leads
-// a group then exchanges its member. All of it may be sent twice, and by several supervisors.
-// Nodes of earlier releases learn a topology only by starting again. They do so one at a time, and only when every group and
-// region can spare them.
+// Each supervisor has one, and calls `goOn` after every poll. Running nodes receive the new topology, and each group's
+// leader then exchanges the member. Every message may be sent twice, and by several supervisors. Nodes of earlier
+// releases learn a topology only by restarting. They restart one at a time, and only when every group and region can
+// spare them.
 import type { NodeId } from '../base/id.ts';
 import { majority } from '../base/quorum.ts';
 import { ageOf } from '../services/topology/topology.ts';
@@ -11,26 +11,26 @@ import { exchangesIn, type Statuses, takeOversIn, toTeach, unawareIn } from './a
 import { type ChangeableWorld, notify, pauseIn } from './changeable-world.ts';
 import type { WorldView } from './view.ts';
 
-/** A node is ready within seconds; a copy may be slow to become level. */
+/** A node is ready within seconds, but a copy may be slow to catch up. */
 const STEADY_MS_MAX = 60_000;
 
 export interface FinishableWorld extends ChangeableWorld {
-  /** The latest look, without asking anybody. */
+  /** Returns the result of the latest poll, without sending requests. */
   latest(): { readonly view: WorldView; readonly statuses: Statuses };
-  /** Whether this supervisor does what only one of them may do. */
+  /** Whether this supervisor does the work that only one supervisor may do. */
   isFirst(): boolean;
 }
 
 export class Finishing {
   readonly #world: FinishableWorld;
-  /** Nodes of earlier releases that were started again, each with the topology that it learned by it. */
+  /** The restarted nodes of earlier releases, each with the age of the topology that it restarted for. */
   readonly #restarted = new Set<string>();
 
   constructor(world: FinishableWorld) {
     this.#world = world;
   }
 
-  /** Takes the steps that are due by the latest look. */
+  /** Takes the steps that are due according to the latest poll. */
   goOn(): void {
     const world = this.#world;
     if (world.isEnding()) return;
@@ -47,7 +47,7 @@ export class Finishing {
     void this.#restartOne();
   }
 
-  /** A leader that does not know the new node can't reach it: then a member that does shall lead. */
+  /** A leader that doesn't know the new node can't reach it. Leadership then moves to a member that knows it. */
   #exchange(group: string, next: readonly NodeId[]): void {
     const world = this.#world;
     const { statuses } = world.latest();
@@ -78,9 +78,9 @@ export class Finishing {
   }
 }
 
-/** Whether a majority of each of its groups, and another whole copy of each of its regions, is there without the node. */
+/** Whether each of the node's groups keeps a majority without it, and each of its regions a healthy copy. */
 export function canSpare({ groups, nodes, regions }: WorldView, name: string): boolean {
-  // A new member does not vote before it is ready, though its leader sends it all.
+  // A new member doesn't vote before it's ready, even though its leader sends it everything.
   const others = nodes.filter((node) => node.name !== name && node.condition === 'up').map((node) => node.name);
   const areLeft = groups.every(({ members }) => {
     const left = members.filter((member) => others.includes(member.name) && member.lag !== undefined);
@@ -92,9 +92,9 @@ export function canSpare({ groups, nodes, regions }: WorldView, name: string): b
 }
 
 /**
- * Whether the next node may be started again: the rule of a rolling restart. The node is up and holds what the others hold, and
- * nobody that is up is doubted. A node that is ready may still be doubted by the witnesses or trail with its copies: the next
- * restart would then leave a region without anybody to be handed over to.
+ * Whether a rolling restart may go on to the next node. This node must be up and caught up, and no running node may be
+ * suspected. A ready node may still be suspected by the failure detectors, or have lagging copies. The next restart
+ * would then leave a region with no copy to hand over to.
  */
 export function isSteadyAfter({ nodes, groups, regions }: WorldView, name: string): boolean {
   const node = nodes.find((each) => each.name === name);

@@ -1,6 +1,7 @@
 // Names the tables and columns of convergent features that a change hides.
 //
-// `publish.ts` calls it. Such values lie in no log, so no trial finds them. Copies keep them by name and never move them.
+// `publish.ts` calls it. These values aren't in any log, so no trial finds them. Copies store them by name and never
+// move them.
 import { isConvergent } from '../world/convergent/feature.ts';
 import type { Feature } from '../world/feature.ts';
 

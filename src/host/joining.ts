@@ -1,9 +1,9 @@
-// How a machine takes its part in a world that other machines may know better.
+// Joins a starting machine to a world, about which other machines may have newer information.
 //
-// `up.ts` asks before anything is written. What is the same on all machines is compared with those that answer: the
-// key, and the topology. The later topology is gone on with, as after a replacement that this machine missed; a machine
-// that is new to the world takes over all that the others know of it. Nobody answers while a world starts for the first
-// time, or from nothing: then this machine's word is enough, and the next ones compare.
+// `up.ts` calls it before writing anything. It compares the key and the topology with the machines that answer. The
+// newer topology wins, for example after a replacement that this machine missed. A new machine takes over everything
+// that the others know. At the first start, or after a full stop, no machine answers. This machine then uses its own
+// data, and later machines compare theirs with it.
 import { StartError } from '../adapters/node/start-error.ts';
 import { goneSince, lineageOf, withHistory } from '../services/topology/lineage.ts';
 import { shardsOf, withShardsOf } from '../services/topology/shards.ts';
@@ -15,32 +15,32 @@ import { Apart } from './machines.ts';
 import { basePortOf } from './topology-file.ts';
 import type { World } from './world-folder.ts';
 
-/** Whoever is slow at this moment would be missed at the start. */
+/** The start ignores a machine that takes longer to answer. */
 const JOIN_MS_MAX = 2_000;
 
-/** By host. */
+/** The other machines' reports, by host. */
 export type Heard = ReadonlyMap<string, MachineReport>;
 
 export interface Joining {
   readonly folder: string;
   readonly keyMark: string;
-  /** The nodes that are to run here. */
+  /** The nodes that will run here. */
   readonly here: readonly string[];
   /** The world in the folder. */
   readonly found: World | undefined;
-  /** The topology file that it was started with. */
+  /** The topology from the file given at the start. */
   readonly given: Topology | undefined;
   readonly heard: Heard;
 }
 
-/** With what the other machines run by, of those that answered. */
+/** A world, plus the topology and code of the other machines that answered. */
 export interface KnownWorld extends World {
   readonly others?: readonly SharedWorld[];
 }
 
 /**
- * The world as it is known by now; `undefined` where nobody has one. Throws `StartError` where the others have another
- * key, or another topology.
+ * Returns the newest known state of the world, or `undefined` if no machine has one. Throws `StartError` if the others
+ * have a different key or a conflicting topology.
  */
 export function knownWorld({ folder, keyMark, here, found, given, heard }: Joining): KnownWorld | undefined {
   let known = found;
@@ -67,8 +67,9 @@ export function knownWorld({ folder, keyMark, here, found, given, heard }: Joini
 }
 
 /**
- * The world as it was before this machine got newer features, where it is started with the former ones again. Logs change
- * their rules when all machines know the new ones: as long as another one runs the former, nothing has changed.
+ * Returns the world as it was before this machine got newer features, if it restarts with the former ones. Logs change
+ * their rules only when all machines have the new ones. So nothing has changed while another machine still runs the
+ * former features.
  */
 export function asBefore(known: KnownWorld, wanted: Pick<SharedWorld, 'own' | 'stock'>): World {
   const other = known.others?.find((each) => isSameCode(each, wanted));
@@ -102,7 +103,7 @@ function hostOf(world: World | undefined, name: string): string | undefined {
   return world?.topology.nodes.find((node) => node.name === name)?.host;
 }
 
-/** Whether a file that a start names says nothing new of the world: it may be older than its last replacement. */
+/** Whether the topology file adds nothing new to the world. The file may be older than the last replacement. */
 export function isKnown(given: Topology, world: World): boolean {
   const { kind } = lineageOf(withShardsOf(given, world.topology), world.topology);
   return kind === 'same' || kind === 'earlier';
@@ -130,7 +131,7 @@ function laterOf(
   return { ...world, topology: withHistory(topology, world.topology), gone };
 }
 
-/** What the other machines know of a world on several; `given`: its topology in the file that was named. */
+/** Asks the other machines what they know about the world. `given` is the topology from the named file. */
 export type AskOthers = (known: {
   readonly found: World | undefined;
   readonly given: Topology | undefined;
@@ -138,8 +139,8 @@ export type AskOthers = (known: {
 }) => Promise<KnownWorld | undefined>;
 
 /**
- * What the others know of the world in this folder, or of the one that is to come there. Where they have features that this
- * machine missed, it keeps their code.
+ * Returns a function that asks the other machines about the existing or future world in this folder. It also fetches
+ * and stores any code that this machine missed.
  */
 export function askOthers(folder: string): AskOthers {
   return async ({ found, given, here }) => {
@@ -150,7 +151,7 @@ export function askOthers(folder: string): AskOthers {
       const { keyMark, machines } = apart;
       await machines.look(JOIN_MS_MAX);
       const known = knownWorld({ folder, here, found, given, keyMark, heard: machines.reports });
-      // What logs were decided by is needed for as long as they live.
+      // Logs need the code that decided their entries for as long as they exist.
       const isNews = found === undefined || isLater(known?.published, found.published);
       for (const host of isNews ? machines.reports.keys() : []) await fetchCode(folder, machines, host);
       const digest = known?.published?.own.digest;

@@ -1,8 +1,8 @@
-// The code of a studio's features, kept in the world's folder: what its logs were and are decided by.
+// Stores the current and past code of a studio's features in the world's folder.
 //
-// `up` and `publish` keep what a world runs by; nodes and restores load it from there, so that nobody's editing
-// reaches a world that runs. A log that replays entries of before a change asks for the code of then. Beside the code lies
-// its description, and machines of one world send each other what they keep.
+// `up` and `publish` store the code that a world runs. Nodes and restores load it from there, so editing a file never
+// affects a running world. A log replays older entries with the code that decided them. Each version is stored with its
+// description, and the machines of a world exchange what they store.
 import {
   DESCRIPTION,
   descriptionMark,
@@ -28,14 +28,14 @@ import { asFeature, type Feature, type GivenFeature } from '../world/feature.ts'
 import type { OwnFeatures } from './world-change.ts';
 import type { WorldFile } from './world-file.ts';
 
-/** Of code that was in force: nobody goes farther back. */
+/** How many earlier versions of the code a world remembers. Nobody rolls back further. */
 export const FORMER_MAX = 100;
-/** Of the longest description that gateways serve, with a line for each field. */
+/** Fits the longest description that gateways serve, saved with one line per field. */
 const DESCRIBED_BYTES_MAX: number = 8 * DESCRIPTION_BYTES_MAX;
-/** Other users may run the world. */
+/** Another OS user may run the world. */
 const READABLE = 0o666;
 
-/** In the folder of the world, beside `topology.json`. */
+/** Returns the folder for kept code, which is beside `topology.json`. */
 export function codeFolder(worldFolder: string): string {
   return `${worldFolder}/code`;
 }
@@ -47,13 +47,13 @@ export function keepCode(
   const folder = codeFolder(worldFolder);
   if (code !== undefined) keepModule(folder, digest, code);
   const described = readDescription('', descriptionOf(file));
-  // The calls of the same files are the same at each level.
+  // The same files have the same calls at every API level.
   const digests = [digest, ...(code?.digests.byLevel ?? []), ...(code?.digests.released ?? [])];
   if (described === undefined || !digests.includes(described.code)) return;
   publishJson(`${folder}/${digest}`, DESCRIPTION, { ...described, code: digest });
 }
 
-/** Call it before logs are replayed: kept code that reads files asynchronously has its answers afterwards. */
+/** Call this before replaying logs. It waits until the asynchronous file reads of kept code have finished. */
 export function settleCode(worldFolder: string): Promise<void> {
   return settleKept(codeFolder(worldFolder));
 }
@@ -66,12 +66,12 @@ export function isCodeKept(worldFolder: string, digest: string): boolean {
   return keptDigests(worldFolder).includes(digest);
 }
 
-/** Throws `StartError` where it is not kept. Each code is loaded once in a process. */
+/** Throws `StartError` if the code isn't kept. A process loads each version only once. */
 export function keptFeatures(worldFolder: string, digest: string): readonly Feature[] {
   return featuresIn(loadKept(codeFolder(worldFolder), digest));
 }
 
-/** A world file as it was kept: the one of that name may say something else by now. Throws as `keptFeatures` does. */
+/** Loads the kept copy of a world file, because the original may have changed. Throws like `keptFeatures`. */
 export function keptFile(worldFolder: string, { file, digest }: Pick<WorldFile, 'file' | 'digest'>): WorldFile {
   const loaded = loadKept(codeFolder(worldFolder), digest);
   const { retired = [] } = loaded;
@@ -84,7 +84,10 @@ export function keptFile(worldFolder: string, { file, digest }: Pick<WorldFile, 
   };
 }
 
-/** By which other services players log in, by that code. Throws as `keptFeatures` does, and `InvalidInputError` if this machine's environment lacks a part. */
+/**
+ * Returns the external login providers that this code configures. Throws like `keptFeatures`, and throws
+ * `InvalidInputError` if this machine's environment lacks a setting.
+ */
 export function keptLogIns(worldFolder: string, digest: string): LogIns {
   return logInsIn(loadKept(codeFolder(worldFolder), digest));
 }
@@ -93,12 +96,12 @@ function logInsIn({ logIns }: Readonly<Record<string, unknown>>): LogIns {
   return readLogIns(logIns);
 }
 
-/** As `world-file.ts` read them before they were kept. */
+/** Converts the features in the same way as `world-file.ts` did before they were kept. */
 function featuresIn({ default: features }: Readonly<Record<string, unknown>>): readonly Feature[] {
   return (features as readonly (Feature | GivenFeature)[]).map((each) => asFeature(each));
 }
 
-/** `digest`: of the code of today. */
+/** `digest` identifies the current code. */
 export function studioCode(worldFolder: string, digest: string): StudioCode {
   return {
     digest,
@@ -130,20 +133,20 @@ export function todaysStock(): Readonly<Record<string, number>> {
   return Object.fromEntries(stockFeatures.map(({ name, version }) => [name, version]));
 }
 
-/** As a world remembers them from now on. */
+/** Returns the record that a world stores about this file's features. */
 export function remembered({ file, features, digest }: Pick<WorldFile, 'file' | 'features' | 'digest'>): OwnFeatures {
   return { file, versions: Object.fromEntries(features.map(({ name, version }) => [name, version])), digest };
 }
 
-// Between the machines of a world.
+// The machines of a world exchange code with the functions below.
 
-/** What a machine says that it has: the digest of each code, and the mark of each description. */
+/** Lists what this machine has: the digest of each kept version, and the mark of each description. */
 export function knownCode(worldFolder: string): readonly string[] {
   const folder = codeFolder(worldFolder);
   return keptModules(folder).flatMap((digest) => [digest, descriptionMark(folder, digest) ?? []].flat());
 }
 
-/** Some code that is kept here and not among these, or described otherwise; `undefined` where there is no more. */
+/** Returns one kept version that `known` lacks or describes differently, or `undefined` if none is left. */
 export function codeBesides(worldFolder: string, known: readonly string[]): PackedModule | undefined {
   const folder = codeFolder(worldFolder);
   const digest = keptModules(folder).find(
@@ -152,24 +155,24 @@ export function codeBesides(worldFolder: string, known: readonly string[]): Pack
   return digest === undefined ? undefined : packKept(folder, digest);
 }
 
-/** What was published last in a world on several machines: the same on all of them, whatever their own files say. */
+/** The last published code in a world on several machines. All machines use it, whatever their own files contain. */
 export interface PublishedCode {
-  /** One higher each time: of two the later one counts. */
+  /** Grows by one with each publish. The higher number wins. */
   readonly number: number;
   readonly own: OwnFeatures;
-  /** The digests of code that made way for it: a file with one of them is an old file, and no wish for a change. */
+  /** The digests of the code that it replaced. A file with one of them is outdated, and doesn't request a change. */
   readonly former: readonly string[];
-  /** The mark of its description; `undefined` where nobody has described it. */
+  /** The mark of its description, or `undefined` if it has no description. */
   readonly described?: string | undefined;
 }
 
-/** Whether `one` was published after `other`. Where two were published at the same moment, all machines choose the same one. */
+/** Whether `one` was published after `other`. All machines break a tie in the same way. */
 export function isLater(one: PublishedCode | undefined, other: PublishedCode | undefined): boolean {
   if (one === undefined || other === undefined) return one !== undefined;
   return one.number > other.number || (one.number === other.number && one.own.digest > other.own.digest);
 }
 
-/** What follows on `last` when these features are published in a world that went by `before`. */
+/** Returns the record that follows `last` when `own` is published in a world that ran `before`. */
 export function publishedAfter(
   last: PublishedCode | undefined,
   own: OwnFeatures,
@@ -180,27 +183,29 @@ export function publishedAfter(
   return { number: (last?.number ?? 0) + 1, own, former: [...former].slice(-FORMER_MAX) as readonly string[] };
 }
 
-/** Of the description that is kept beside code; `undefined` where there is none. */
+/** Returns the mark of the description kept with this code, or `undefined` if there is none. */
 export function markOfDescription(worldFolder: string, digest: string): string | undefined {
   return descriptionMark(codeFolder(worldFolder), digest);
 }
 
-// A running node takes the code that an operator published. `publishing.ts` asks every node for one step after the other, and
-// `cli/node.ts` answers.
+// The code below switches a running node to published code. `publishing.ts` sends the steps to every node, one at a
+// time, and `cli/node.ts` answers.
 
 /**
- * In this order, each on all nodes before the next. While nobody waits for it, nodes load the code, and their logs build what it
- * needs. Then gateways hold back calls that the new code reads otherwise, logs hear which rules they are to have, and gateways go
- * on with the new calls.
+ * Each step finishes on all nodes before the next one starts.
+ * 1. `prepare`: nodes load the code, and their logs build what it needs. No player waits yet.
+ * 2. `hold`: gateways hold back the calls that the new code reads differently.
+ * 3. `decide`: logs receive their new rules.
+ * 4. `call`: gateways resume with the new calls.
  */
 export const PUBLISH_STEPS = ['prepare', 'hold', 'decide', 'call'] as const;
 
 export interface PublishStep {
   readonly kind: 'publish';
   readonly step: (typeof PUBLISH_STEPS)[number];
-  /** Of the code. */
+  /** The digest of the published code. */
   readonly digest: string;
-  /** The names of the features that each log has by it, by its number. */
+  /** Maps each log's number to the names of its features under the new code. */
   readonly logs: readonly (readonly [number, readonly string[]])[];
 }
 
@@ -210,7 +215,7 @@ export interface PublishedTo {
   readonly node: Pick<WorldNode, 'prepare' | 'hold' | 'become'>;
 }
 
-/** Why it can't; `undefined` when it's done. A step that was done before does no harm. */
+/** Performs one step. Returns why it failed, or `undefined` on success. A step is safe to repeat. */
 export async function takePublished(
   { step, digest, logs }: PublishStep,
   { folder, live, node }: PublishedTo,
@@ -234,20 +239,21 @@ export async function takePublished(
   }
 }
 
-// The description of a world file, in a file beside it: `world.calls.json` of `world.ts`. `call-answers.ts` writes it for
-// `bluemarble describe`: a build step, so no server needs a compiler. It says of which code it is, and counts for no other.
+// A world file's description is stored beside it: `world.calls.json` for `world.ts`. `call-answers.ts` writes it for
+// `bluemarble describe`. That is a build step, so no server needs a compiler. A description names its code, and is
+// ignored for any other code.
 
 export interface DescribedFile extends WorldDescription {
   /** The digest of the code that is described. */
   readonly code: string;
 }
 
-/** Writes it beside the file, and returns its path. Throws `StartError` where the disk doesn't take it. */
+/** Writes the description beside the file, and returns its path. Throws `StartError` if the write fails. */
 export function writeDescription(file: string, description: DescribedFile): string {
   return publishJson('', descriptionOf(file), description, READABLE);
 }
 
-/** What the compiler knew of the code; `undefined` where nobody had asked it. */
+/** Returns the call types that the compiler found, or `undefined` if the code has no description. */
 function answersOf(description: DescribedFile | undefined): CallAnswers | undefined {
   return (
     description && Object.fromEntries(Object.entries(description.features).map(([name, { calls }]) => [name, calls]))
@@ -258,7 +264,7 @@ function descriptionOf(file: string): string {
   return `${file.replace(/\.[cm]?[jt]s$/, '')}.calls.json`;
 }
 
-/** `undefined` for a file that isn't there or was spoiled: the world goes on, and describes less. */
+/** Returns `undefined` if the file is missing or damaged. The world still runs, with a less detailed description. */
 function readDescription(folder: string, name: string): DescribedFile | undefined {
   const found = readJson(folder, name, DESCRIBED_BYTES_MAX);
   return found.kind === 'json' && isDescription(found.value) ? found.value : undefined;

@@ -1,9 +1,8 @@
-// A change of rules, tried on the state of one log: what it makes of it, how long it takes, or why it fails.
+// Tries a change of rules on one log's state. Reports the result and the duration, or why the change fails.
 //
-// `change-trial` calls it in a thread of its own, for each log that changes. The state machine is that of a
-// node and the entry that of a log, so that what is found here is what copies will find. Nothing is written.
-// Copies must come to the same state, and read it again at their next start: so the change is made twice, and
-// the state is saved and loaded once more.
+// `change-trial` calls it in a worker thread, for each log that changes. It uses a node's real state machine and a real
+// log entry, so copies will get the same result. It writes nothing. Copies must reach the same state, and load it at
+// their next start. So the trial applies the change twice, then saves and reloads the state.
 import { atOnce } from '../base/slices.ts';
 import { stateWithoutHead } from '../runtime/copy-journal.ts';
 import { endOfState, type StoredState } from '../runtime/stored-log.ts';
@@ -16,10 +15,10 @@ import { holdings } from '../world/features/holdings.ts';
 import { createVersionedMachine, type VersionedMachine } from '../world/group-machine.ts';
 import type { LostValues } from '../world/tables/renaming.ts';
 
-/** So many entries are replayed between two signs of life. */
+/** The trial reports progress each time it has replayed this many entries. */
 const SIGN_ENTRIES = 1_000;
 
-/** How a feature is kept: its bytes, and what its operator's queries without arguments count. */
+/** A feature's stored state: its size, and the results of its operator queries that take no arguments. */
 export interface Kept {
   readonly bytes: number;
   readonly facts: Readonly<Record<string, unknown>>;
@@ -27,7 +26,7 @@ export interface Kept {
 
 export interface FeatureTrial {
   readonly name: string;
-  /** Absent where it was not there, or is not any more. */
+  /** `before` is absent if the change adds the feature, and `after` if the change removes it. */
   readonly before?: Kept;
   readonly after?: Kept;
 }
@@ -36,9 +35,9 @@ export interface LogTrial {
   readonly log: string;
   /** The last entry before the change. */
   readonly entry: number;
-  /** Those that change. */
+  /** The features that change. */
   readonly features: readonly FeatureTrial[];
-  /** So long no call of this log is answered. */
+  /** How long the change blocks the calls to this log. */
   readonly waitMs: number;
   /** The tables and columns whose values the change deletes. */
   readonly lost: readonly LostValues[];
@@ -50,26 +49,26 @@ export interface LogTrial {
 
 export interface LogToTry {
   readonly isRegion: boolean;
-  /** `undefined`: nobody has anything of it yet. */
+  /** The log's state, or `undefined` if nothing is stored yet. */
   readonly stored: StoredState | undefined;
   readonly here: Surroundings;
   readonly clock: { monotonicMs(): number };
-  /** Of this log: `refused` gets the reason why it keeps its former rules. */
+  /** Returns the log's rules. If the log keeps its old rules, `refused` gets the reason. */
   rules(refused: (sentence: string) => void): FeatureRegistry;
-  /** What is at work now: a feature, or the entries of the log. */
+  /** Reports progress: the feature that is changing, or `undefined` while entries are replayed. */
   at(feature: string | undefined): void;
 }
 
-/** A log that would not take the change: a sentence about the feature. */
+/** A log would refuse the change. The message is a sentence about the feature. */
 export class ChangeRefused extends Error {}
 
-/** `undefined` where the log has the rules that it is to have. Throws `ChangeRefused`, or what the state throws. */
+/** Returns `undefined` if the log has the new rules already. Throws `ChangeRefused`, or what a feature throws. */
 export function tryLog(log: LogToTry): LogTrial | undefined {
   const { stored, here, clock } = log;
   let refusal: string | undefined;
   const book = log.rules((sentence) => (refusal = sentence));
   const heard: LostValues[] = [];
-  // Rules are asked for each feature right before its state is made: so it is known who is at work.
+  // The machine looks up each feature just before it builds that feature's state. So `find` can report progress.
   const rules: FeatureRegistry = {
     ...book,
     loses: (each) => heard.push(...each),
@@ -90,7 +89,8 @@ export function tryLog(log: LogToTry): LogTrial | undefined {
   };
   const former = first.machine.snapshot();
   const before = keptIn(first, rules, end.timeMs);
-  // Copies do this before their log changes, while they answer calls. The second machine must come to the same without it.
+  // Copies do this work before their log changes, while they still answer calls. The second machine must reach the same
+  // state without it.
   const chores = first.chores();
   if (chores !== undefined) atOnce(chores);
   const beganMs = clock.monotonicMs();
@@ -120,7 +120,7 @@ export function tryLog(log: LogToTry): LogTrial | undefined {
   };
 }
 
-/** `before`: the features that decided until the change. */
+/** `before` lists the features that were active until the change. */
 function goodsOfRemoved(
   { machine, featureVersions }: VersionedMachine,
   before: readonly KeptFeature[],

@@ -1,8 +1,8 @@
-// What the supervisors of one world ask each other, each for the nodes of its own machine.
+// Defines and answers the requests that a world's supervisors send each other, each about its own machine.
 //
-// `machines.ts` asks. `run.ts` answers with it whatever `machine-server.ts` brings, before it looks for an operator's question
-// (`operator.ts`), which comes the same way from machines without a supervisor. Only machines with a certificate of the world
-// ask. Two releases may meet here: fields are only added, and another shape is another kind.
+// `machines.ts` sends them. `run.ts` passes each request from `machine-server.ts` here first, and then to
+// `operator.ts`. Operators on machines without a supervisor use that same port. Only machines with a certificate of the
+// world can ask. The two sides may run different releases, so only add fields. Give a different shape a new kind.
 import type { PackedModule } from '../adapters/node/kept-module.ts';
 import { StartError } from '../adapters/node/start-error.ts';
 import type { LogEnd, Restorable, RestoreTarget } from '../runtime/copy-restore.ts';
@@ -27,46 +27,49 @@ import type { OwnFeatures } from './world-change.ts';
 import { findWorld } from './world-folder.ts';
 
 export type MachineQuestion =
-  /** Answered with a `MachineReport`. */
+  /** The answer is a `MachineReport`. */
   | { readonly kind: 'machine' }
-  /** Answered with `Did`, like all that follow. */
+  /** The answer to this kind and the following ones is `Did`. */
   | { readonly kind: 'act'; readonly node: string; readonly action: NodeAction }
-  /** For the node's process: lost when it does not run. */
+  /** Passes a message to the node's process. The message is lost if the node isn't running. */
   | { readonly kind: 'tell'; readonly node: string; readonly message: object }
-  /** A fault on links, by the same name everywhere. Without links it is lifted. */
+  /** Adds a link fault, which has the same name on all machines. Empty `links` remove the fault. */
   | { readonly kind: 'lay'; readonly name: string; readonly links: readonly DirectedFault[] }
-  /** A node has been replaced: its id was `retired`, and this is the topology now. */
+  /** A node was replaced. `retired` is its old ID, and `topology` is the new topology. */
   | { readonly kind: 'adopt'; readonly topology: Topology; readonly name: string; readonly retired: number }
-  /** Code is published at the machine with this host. First all keep the one with this digest, and their nodes prepare for it; then these take it. */
+  /**
+   * The machine at `host` publishes code. With `keep`, each machine stores the code with this digest, and its nodes
+   * prepare for it. With `take`, the nodes switch to it.
+   */
   | { readonly kind: 'published'; readonly host: string; readonly step: 'keep' | 'take'; readonly digest?: string }
-  /** The whole world ends: first all nodes hear of it, then all supervisors end theirs. */
+  /** Stops the whole world. First all nodes are warned, then each supervisor stops its nodes. */
   | { readonly kind: 'world-ends'; readonly isOver: boolean };
 
-/** What lies on the disks of each machine alone; answered with a `MachineAnswer`. */
+/** A request about data that only one machine has on its disks. The answer is a `MachineAnswer`. */
 export type FolderQuestion =
   | { readonly kind: 'books'; readonly subject: Subject; readonly after: Places }
-  /** Of all regions, unless one is named. */
+  /** Lists the checkpoints of the named region, or of all regions. */
   | { readonly kind: 'checkpoints'; readonly region?: string | undefined }
-  /** What `restore` would put back there, with nothing touched. */
+  /** Reports what `restore` would restore on that machine, and changes nothing. */
   | { readonly kind: 'restorable'; readonly region: string; readonly target: RestoreTarget }
-  /** Puts it back into the copies there, or has them begin blank. Their nodes must be down. */
+  /** `restore` restores that machine's copies, and `set-aside` empties them. Their nodes must be down. */
   | { readonly kind: 'restore'; readonly region: string; readonly target: RestoreTarget; readonly beyond: LogEnd }
   | { readonly kind: 'set-aside'; readonly region: string }
-  /** The next lines of the audit log of a group. */
+  /** Reads the next lines of a group's audit log. */
   | LinesQuestion
-  /** Code of the world's features besides that with these digests. */
+  /** Asks for one kept version of the code that isn't in `known`. */
   | { readonly kind: 'code'; readonly known: readonly string[] };
 
 export type MachineAnswer =
-  /** `staff`: absent in earlier releases. */
+  /** Earlier releases don't send `staff`. */
   | { readonly kind: 'books'; readonly lines: readonly GroupAuditLine[]; readonly staff?: readonly StaffCall[] }
   | { readonly kind: 'checkpoints'; readonly copies: readonly CopyCheckpoints[] }
   | { readonly kind: 'restorable'; readonly sequence: number; readonly newestEpoch: number; readonly end: LogEnd }
   | Restored
   | { readonly kind: 'set-aside' }
-  /** `undefined` at its end. */
+  /** `page` is `undefined` at the end of the log. */
   | { readonly kind: 'lines'; readonly page: LinesPage | undefined }
-  /** `undefined` where all is known. */
+  /** `code` is `undefined` if the asker already has every version. */
   | { readonly kind: 'code'; readonly code: PackedModule | undefined };
 
 export interface Did {
@@ -74,7 +77,7 @@ export interface Did {
   readonly done: boolean;
 }
 
-/** What is the same on all machines, or ought to be. */
+/** The state that should be the same on all machines. */
 export interface SharedWorld {
   readonly topology: Topology;
   readonly own?: OwnFeatures | undefined;
@@ -86,32 +89,32 @@ export interface SharedWorld {
 
 export interface MachineReport extends SharedWorld {
   readonly kind: 'machine';
-  /** Tells one key of a world from another, and nothing else of it. */
+  /** A fingerprint of the world's key. It distinguishes keys, and reveals nothing else about them. */
   readonly keyMark: string;
   readonly nodes: readonly NodeFacts[];
-  /** What is being done there to the members of groups. */
+  /** The operation, such as a membership change, that is in progress on that machine. */
   readonly inHand?: string | undefined;
-  /** Carries replacements on by itself; absent in earlier releases. */
+  /** Whether the machine finishes replacements by itself. Earlier releases don't send it. */
   readonly finishes?: boolean | undefined;
-  /** Answers the questions of `relayed-questions.ts`; absent in earlier releases. */
+  /** Whether the machine answers the requests in `relayed-questions.ts`. Earlier releases don't send it. */
   readonly relays?: boolean | undefined;
 }
 
 export interface AskedMachine {
   readonly folder: string;
   report(): MachineReport;
-  /** Of a node that runs here. */
+  /** Returns the control of a node on this machine. */
   nodeControl(name: string): NodeControl | undefined;
   readonly network: Network;
-  /** Durable when it resolves; false where this machine goes by another topology, which that would undo. */
+  /** Resolves once the topology is durable. Returns false if it conflicts with this machine's topology. */
   adopt(change: Extract<MachineQuestion, { kind: 'adopt' }>): Promise<boolean>;
-  /** Whether what is published at that machine is kept here, and nodes are prepared for it, or they have taken it. */
+  /** Performs a step of the publish at `host`, and returns whether it's done here. */
   takeOver(host: string, step: 'keep' | 'take', digest?: string): Promise<boolean>;
-  /** First that the world is about to end, then that it does. */
+  /** It's called twice: to warn that the world will stop, and then with `isOver` to stop it. */
   worldEnds(isOver: boolean): Promise<void>;
 }
 
-/** `undefined` for a question that is none of these. */
+/** Returns `undefined` for a request of any other kind. */
 export async function answerMachine(
   here: AskedMachine,
   asked: unknown,
@@ -176,7 +179,7 @@ async function found(folder: string, question: FolderQuestion): Promise<MachineA
   }
 }
 
-/** Without the state. */
+/** Summarizes a restore point, and leaves out the state itself. */
 function restorable(state: Restorable): MachineAnswer {
   if (state.kind === 'refused') return state;
   const { sequence, newestEpoch, mark } = state;

@@ -1,8 +1,8 @@
-// The other machines of a world, as the supervisor of this one sees them: what runs there, and how it gets orders.
+// Tracks a world's other machines for this supervisor: it polls what runs there, and sends them commands.
 //
-// `up.ts` has one where a world runs on several machines. Commands act on nodes through `nodeControl`, whichever machine they
-// run on: a far one hands each word to the supervisor there.
-// Invariant: what another machine says of its nodes is as old as the latest `look`; one that does not answer says nothing.
+// `up.ts` creates one if a world runs on several machines. Commands act on any node through `nodeControl`. For a remote
+// node, that forwards each action to the supervisor there.
+// Invariant: facts about remote nodes date from the latest `look`. A machine that doesn't answer has no report.
 import { Certificates } from '../adapters/node/certificates.ts';
 import type { ControlAnswer } from '../adapters/node/control.ts';
 import {
@@ -22,24 +22,24 @@ import type { NodeAction, NodeControl } from './node-process.ts';
 import type { NodeFacts } from './view.ts';
 import { KEY_FILE } from './world-folder.ts';
 
-/** A look at the world waits no longer for a node either. */
+/** A status poll waits just as long for a node. */
 const LOOK_MS_MAX = 400;
-/** In looks: a machine that answered a moment ago and does not now is slow, unless its system says that nobody listens. */
+/** A machine that misses up to this many polls only counts as slow, unless it refuses the connection. */
 const MISSES_MAX = 5;
-/** For a machine that did not answer the latest look either. */
+/** The timeout for a machine that also missed the latest poll. */
 const GONE_MS_MAX = 1_000;
 /** `restart` waits for a process to end. */
 const ACT_MS_MAX = 15_000;
 
 interface Silence {
   readonly why: string;
-  /** It listens, or is cut off, and did not answer in time. */
+  /** The machine didn't answer in time. It may be listening, or cut off. */
   readonly isSlow: boolean;
 }
 
 export interface MachinesOptions {
   readonly caller: Pick<MachineCaller, 'ask'>;
-  /** As it is now. */
+  /** Returns the current topology. */
   topology(): Topology;
   /** The names of the nodes that run on this machine. */
   here(): readonly string[];
@@ -47,7 +47,7 @@ export interface MachinesOptions {
 
 export class Machines {
   readonly #options: MachinesOptions;
-  /** By host, of the latest look. */
+  /** The reports from the latest poll, by host. */
   #reports: ReadonlyMap<string, MachineReport> = new Map();
   #silences: ReadonlyMap<string, Silence> = new Map();
   readonly #misses = new Map<string, number>();
@@ -56,17 +56,17 @@ export class Machines {
     this.#options = options;
   }
 
-  /** What the machines said that answered, by host. */
+  /** The reports of the machines that answered, by host. */
   get reports(): ReadonlyMap<string, MachineReport> {
     return this.#reports;
   }
 
-  /** Why a machine did not. */
+  /** Returns why a machine didn't answer. */
   whySilent(host: string): string | undefined {
     return this.#silences.get(host)?.why;
   }
 
-  /** Of all nodes that do not run here. */
+  /** The facts about all nodes on other machines. */
   get facts(): readonly NodeFacts[] {
     const { topology, here } = this.#options;
     const own = here();
@@ -75,13 +75,13 @@ export class Machines {
       .map(({ name }) => this.#factsOf(name));
   }
 
-  /** The clause that says what is done elsewhere to the members of groups, and where. */
+  /** A clause that names an operation in progress on another machine, and that machine's host. */
   get inHand(): string | undefined {
     for (const [host, { inHand }] of this.#reports) if (inHand !== undefined) return `${inHand} from ${host}`;
     return undefined;
   }
 
-  /** The clause that says which machine knows of lost or replaced nodes that this one is yet to learn of. */
+  /** A clause that names a machine that knows of lost or replaced nodes, which this machine doesn't know yet. */
   get ahead(): string | undefined {
     const mine = this.#options.topology();
     for (const [host, { topology }] of this.#reports) {
@@ -91,7 +91,7 @@ export class Machines {
     return undefined;
   }
 
-  /** The clauses that say which machines are yet to take over what was published. */
+  /** Returns a clause for each machine that doesn't have the published code yet. */
   lacking(published: PublishedCode): readonly string[] {
     return this.#others().flatMap(({ host }) => {
       const report = this.#reports.get(host);
@@ -100,12 +100,12 @@ export class Machines {
     });
   }
 
-  /** The highest API level that all machines can run, by the latest look. */
+  /** The highest API level that all machines can run, according to the latest poll. */
   get apiLevel(): number {
     return commonLevel(this.#others().map(({ host }) => this.#reports.get(host)));
   }
 
-  /** Whether no machine before this one, in the order of the topology, carries replacements on. */
+  /** Whether this is the first machine, in topology order, that can finish replacements. */
   get isFirst(): boolean {
     const { topology, here } = this.#options;
     const isHere = (names: readonly string[]): boolean => names.some((name) => here().includes(name));
@@ -115,7 +115,7 @@ export class Machines {
     return finishes !== undefined && isHere(finishes.names);
   }
 
-  /** Asks every other machine what runs there; within half a second, unless more is allowed. */
+  /** Polls every other machine for what runs there. By default it takes less than half a second. */
   async look(answerMs: number = LOOK_MS_MAX): Promise<void> {
     const reports = new Map<string, MachineReport>();
     const silences = new Map<string, Silence>();
@@ -134,7 +134,7 @@ export class Machines {
     this.#silences = silences;
   }
 
-  /** `undefined` for a node that runs here, or is not there. */
+  /** Returns `undefined` for a local or unknown node. */
   nodeControl(name: string): NodeControl | undefined {
     const machine = this.#others().find(({ names }) => names.includes(name));
     if (machine === undefined || this.#options.here().includes(name)) return undefined;
@@ -153,20 +153,20 @@ export class Machines {
     };
   }
 
-  /** The hosts of those that did not say that it is done there. */
+  /** Sends the request to all other machines, and returns the hosts that didn't confirm it. */
   async notifyAll(question: MachineQuestion): Promise<readonly string[]> {
-    // Whoever does not answer learns it later: nobody waits long for a machine that is gone.
+    // Don't wait long for a machine that is gone. It catches up later.
     const answers = await this.askAll(question, (host) => (this.#reports.has(host) ? ACT_MS_MAX : GONE_MS_MAX));
     return [...answers].filter(([, answer]) => !isDone(answer)).map(([host]) => host);
   }
 
-  /** What the machine answers; `undefined` where nobody does. */
+  /** Returns the machine's answer, or `undefined` if it doesn't answer. */
   async askOne(host: string, question: object, answerMs: number): Promise<unknown> {
     const machine = this.#others().find((each) => each.host === host);
     return machine && this.#ask(machine, question, answerMs);
   }
 
-  /** What each of them answers, by host; `undefined` where nobody did. */
+  /** Returns each machine's answer by host, with `undefined` for a machine that didn't answer. */
   async askAll(question: object, answerMs: number | ((host: string) => number)): Promise<ReadonlyMap<string, unknown>> {
     const answers = this.#others().map(async (machine) => {
       const limitMs = typeof answerMs === 'number' ? answerMs : answerMs(machine.host);
@@ -175,7 +175,7 @@ export class Machines {
     return new Map(await Promise.all(answers));
   }
 
-  /** What it said last. */
+  /** Counts a missed poll, and returns the machine's last report while it only counts as slow. */
   #lastOf(host: string, { kind }: ControlAnswer): MachineReport | undefined {
     const misses = (this.#misses.get(host) ?? 0) + 1;
     this.#misses.set(host, misses);
@@ -195,7 +195,7 @@ export class Machines {
     return { name, condition: 'away', pid: undefined, selfExits: 0, outsideEnds: 0, cause, isSlow };
   }
 
-  /** Machines on which no node of ours runs. */
+  /** Returns the machines that run none of this supervisor's nodes. */
   #others(): readonly MachineAddress[] {
     const { topology, here } = this.#options;
     return addressesOf(topology()).filter(({ names }) => !names.some((name) => here().includes(name)));
@@ -218,12 +218,12 @@ function isDone(answer: unknown): boolean {
 
 export interface ApartOptions {
   readonly folder: string;
-  /** As they are now. */
+  /** These return the current values. */
   topology(): Topology;
   here(): readonly string[];
 }
 
-/** What a supervisor has besides where its world runs on several machines: its certificates, the others, its own door. */
+/** Holds a supervisor's extra parts in a world on several machines: certificates, the other machines and a server. */
 export class Apart {
   readonly machines: Machines;
   readonly keyMark: string;
@@ -232,7 +232,7 @@ export class Apart {
   readonly #caller: MachineCaller;
   #server: MachineServer | undefined;
 
-  /** Throws `StartError` where the key or a certificate is missing, or of no use. */
+  /** Throws `StartError` if the key or a certificate is missing or unusable. */
   constructor(options: ApartOptions) {
     const { folder } = options;
     const { world } = options.topology();
@@ -244,7 +244,7 @@ export class Apart {
     this.machines = new Machines({ ...options, caller: this.#caller });
   }
 
-  /** Lets the other machines in, and operators from elsewhere. Throws `StartError` when the port can't be opened. */
+  /** Starts the server for other machines and remote operators. Throws `StartError` if the port can't be opened. */
   async openDoor(answer: (question: unknown) => Promise<unknown>): Promise<void> {
     const here = this.#options.here();
     const own = addressesOf(this.#options.topology()).filter(({ names }) => names.some((name) => here.includes(name)));
@@ -260,7 +260,7 @@ export class Apart {
   }
 }
 
-/** Where the supervisors of a world listen. Nodes with the same host run on the same machine; in the order of their first nodes. */
+/** Returns the addresses of a world's supervisors, in the order of their first nodes. Each host is one machine. */
 export function addressesOf({ nodes, operatorPort: port = OPERATOR_PORT, world }: Topology): readonly MachineAddress[] {
   const hosts = new Set(nodes.map(({ host }) => host));
   return Array.from(hosts, (host) => {

@@ -1,9 +1,9 @@
-// `bluemarble move-log economy etcd`: the group's nodes close it, its log is carried, they open it again.
+// `bluemarble move-log economy etcd`: closes a group on its nodes, moves its log, and reopens it.
 //
-// `operator.ts` answers with it as soon as it has begun; `status` shows it in hand until it is done, and an event where
-// the world runs reports what came of it. `services/calls/operation` says what the steps are.
-// 1. The new home has all of the log before the topology names it, so that a cut leaves the group where it was.
-// 2. Whatever goes wrong before, the group opens where its log was; a node that ended meanwhile does so by itself.
+// `operator.ts` answers as soon as the move has begun. `status` shows it in progress, and the supervisor reports the
+// result as an event. `services/calls/operation` describes the steps.
+// 1. The destination has the whole log before the topology names it. So an interruption leaves the group where it was.
+// 2. After any earlier failure, the group reopens at the old location. A node that exited does so when it restarts.
 import type { LogHome, LogStep, LogStepDone } from '../services/calls/operation.ts';
 import { type GroupPlan, nodePlan, type Topology } from '../services/topology/topology.ts';
 import { type ChangeableWorld, type ChangeResult, leaderOf, type WorldHome } from './changeable-world.ts';
@@ -11,7 +11,7 @@ import { formatDuration } from './duration.ts';
 import type { NodeProcess } from './node-process.ts';
 import { pauseUntil } from './waits.ts';
 
-/** Then it is reported as it is: the members go on trying. */
+/** After this long, the result says that there is no leader yet. The members keep trying. */
 const LED_MS_MAX = 60_000;
 
 export function beginLogMove(world: ChangeableWorld, name: string, to: LogHome): ChangeResult {
@@ -40,7 +40,7 @@ interface Way {
   readonly home: WorldHome;
 }
 
-/** What came of it. */
+/** Moves the log, and returns a sentence about the result. */
 async function carry(world: ChangeableWorld, way: Way): Promise<string> {
   const { clock } = world;
   const { group, to, topology, home } = way;
@@ -52,7 +52,7 @@ async function carry(world: ChangeableWorld, way: Way): Promise<string> {
     await members.all({ step: 'save' });
     const beganMs = clock.monotonicMs();
     const fault = await members.moved(to);
-    // Whoever starts from now on finds it at its new home; all others wait closed.
+    // A node that starts from now on finds the log at its new location. The others keep the group closed and wait.
     if (fault === undefined) home.publish({ ...topology, groups: topology.groups.map((plan) => (plan.name === group.name ? moved(plan, to) : plan)) });
     await members.open(fault === undefined ? to : (group.log ?? 'embedded'));
     if (fault !== undefined) return `${stays}: ${fault}`;
@@ -65,7 +65,7 @@ async function carry(world: ChangeableWorld, way: Way): Promise<string> {
   }
 }
 
-/** Why a step could not be done, and where. */
+/** The message says why a step failed, and on which node. */
 class StepFailed extends Error {}
 
 type Step = Omit<LogStep, 'kind' | 'group'>;
@@ -86,7 +86,7 @@ class Members {
     return Promise.all(this.#nodeControls.map((nodeControl) => this.#one(nodeControl, step)));
   }
 
-  /** Why the log has not moved; all members are closed. */
+  /** Closes all members and moves the log. Returns why it failed, or `undefined` on success. */
   async moved(to: LogHome): Promise<string | undefined> {
     try {
       const closed = await this.all({ step: 'close' });
@@ -100,12 +100,12 @@ class Members {
     }
   }
 
-  /** One that does not answer has ended, and opens it by itself. */
+  /** A member that doesn't answer has exited, and opens the group when it restarts. */
   async open(home: LogHome): Promise<void> {
     await Promise.all(this.#nodeControls.map((nodeControl) => nodeControl.ask(this.#stepOf({ step: 'open', home }))));
   }
 
-  /** Of what all have it has everything that was committed. */
+  /** Returns the member with the most up-to-date log, which has every committed entry. */
   #longest(closed: readonly LogStepDone[]): NodeProcess {
     const order = closed.map((done, at) => ({ ...done, nodeControl: this.#nodeControls[at] }));
     const [first] = order.sort((a, b) => b.lastTerm - a.lastTerm || b.last - a.last);

@@ -1,8 +1,8 @@
-// The faults on a world's links, as a whole: laid on by name, taken off again, and sent to whom they concern.
+// Tracks the faults injected into a world's links. It adds and removes them by name, and notifies the affected nodes.
 //
-// `run.ts` owns one for an operator, `chaos/cluster` for its drills. Several may lie on one link: delays
-// add up, the worst cut counts. The latencies of `--wan` lie below them and are no fault: `heal` leaves them.
-// Every node gates what it sends; so a fault from A to B is sent to A, and again when A restarts.
+// `run.ts` owns one for the operator, and `chaos/cluster` one for its fault tests. A link may have several faults:
+// delays add up, and the worst cut wins. The latencies of `--wan` aren't faults, so `heal` leaves them. Each node
+// applies faults to what it sends. So a fault from A to B goes to A, and again when A restarts.
 import {
   DELAY_MS_MAX,
   type FaultyLink,
@@ -12,10 +12,10 @@ import {
 } from '../wire/link-faults.ts';
 import type { Topology } from '../services/topology/topology.ts';
 
-/** More at a time are a mistake: operators heal before they go on. */
+/** More faults at once are probably a mistake. The operator must heal before adding more. */
 export const FAULTS_MAX = 16;
 
-/** A fault on one direction of a link, between nodes by their names. */
+/** A fault on one direction of a link. `from` and `to` are node names. */
 export interface DirectedFault {
   readonly from: string;
   readonly to: string;
@@ -25,11 +25,11 @@ export interface DirectedFault {
 export const HEALTHY: LinkFault = { cut: 'no', delayMs: 0, jitterMs: 0, lossPerMille: 0 };
 
 export interface NetworkOptions {
-  /** As it is now: a replaced node has another id. */
+  /** The current topology. A replaced node has a new ID. */
   readonly topology: Topology;
-  /** What lies below all faults, for as long as the world runs. */
+  /** The permanent delays. Faults add to them. */
   readonly base: readonly DirectedFault[];
-  /** Tells a node what befalls its links from now on; lost when it does not run. */
+  /** Sends a node the current faults of its links. The message is lost if the node isn't running. */
   notify(node: string, faults: LinkFaults): void;
 }
 
@@ -41,12 +41,12 @@ export class Network {
     this.#options = options;
   }
 
-  /** The faults that lie on the links, by name, in the order in which they came. */
+  /** The names of the active faults, oldest first. */
   get faults(): readonly string[] {
     return [...this.#faults.keys()];
   }
 
-  /** Lays a fault on, instead of the one of the same name; false when there are too many. */
+  /** Adds a fault, or replaces the fault of the same name. Returns false if there are too many. */
   lay(name: string, links: readonly DirectedFault[]): boolean {
     const before = this.#faults.get(name) ?? [];
     if (this.#faults.size >= FAULTS_MAX && !this.#faults.has(name)) return false;
@@ -55,14 +55,14 @@ export class Network {
     return true;
   }
 
-  /** Takes one fault off. */
+  /** Removes one fault. */
   lift(name: string): void {
     const links = this.#faults.get(name) ?? [];
     this.#faults.delete(name);
     this.#notifyAll(links);
   }
 
-  /** Takes all faults off; their names. */
+  /** Removes all faults, and returns their names. */
   heal(): readonly string[] {
     const names = this.faults;
     const links = [...this.#faults.values()].flat();
@@ -71,12 +71,12 @@ export class Network {
     return names;
   }
 
-  /** Nodes were replaced: whoever took their places has their faults. */
+  /** Sends all faults again after nodes were replaced, so the new nodes inherit them. */
   retell(): void {
     this.#notifyAll([...this.#options.base, ...[...this.#faults.values()].flat()]);
   }
 
-  /** What a node must know when it starts; `undefined` when its links are healthy. */
+  /** Returns the faults to send to a starting node, or `undefined` if its links are healthy. */
   reportedAtStart(node: string): LinkFaults | undefined {
     const reported = this.#reportedTo(node);
     return reported.links.length === 0 ? undefined : reported;
@@ -101,14 +101,14 @@ export class Network {
   }
 }
 
-/** Every direction between nodes of different sides. */
+/** Puts the fault on all links between different sides, in both directions. */
 export function between(sides: readonly (readonly string[])[], fault: LinkFault): readonly DirectedFault[] {
   return sides.flatMap((side, place) =>
     sides.flatMap((other, otherPlace) => (place === otherPlace ? [] : oneWay(side, other, fault))),
   );
 }
 
-/** From every node of one side to every one of the other. */
+/** Puts the fault on the links from each node of one side to each node of the other. */
 export function oneWay(
   from: readonly string[],
   to: readonly string[],
@@ -119,7 +119,7 @@ export function oneWay(
   );
 }
 
-/** Both at once. */
+/** Combines two faults on the same link. */
 function mergeOf(one: LinkFault, other: LinkFault): LinkFault {
   const cuts = [one.cut, other.cut];
   const passing = (LOSS_MAX - one.lossPerMille) * (LOSS_MAX - other.lossPerMille);

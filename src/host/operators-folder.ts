@@ -13,7 +13,7 @@ import type { NodePage, RelayedAnswer, RelayedQuestion } from './relayed-questio
 import { basePortOf, readPlaces } from './topology-file.ts';
 import { findWorld, TOPOLOGY_FILE, type World } from './world-folder.ts';
 
-/** For the way to the supervisor and back. */
+/** Allows for the round trip to the supervisor. */
 const TRAVEL_MS = 2_000;
 
 export function isOperatorsFolder(folder: string): boolean {
@@ -21,7 +21,7 @@ export function isOperatorsFolder(folder: string): boolean {
   return !names.includes('world.json') && names.includes(TOPOLOGY_FILE) && certifiedIn(folder)[0] === OPERATOR;
 }
 
-/** The world in this folder, or the world that an operator's folder belongs to. That one has no nodes here. */
+/** Returns the world in this folder, or the world of an operator's folder. The latter has no local nodes. */
 export function operatedWorld(folder: string): World | undefined {
   if (!isOperatorsFolder(folder)) return findWorld(folder);
   const topology = readPlaces(`${folder}/${TOPOLOGY_FILE}`);
@@ -42,7 +42,7 @@ export async function relay(folder: string, question: RelayedQuestion, answerMs:
   const { caller, machines, topology } = others;
   try {
     if (machines.reports.size === 0) return { kind: 'nobody' };
-    // In the order of the topology, like `askFar`.
+    // Pick the first machine in topology order, like `askFar`.
     const host = addressesOf(topology).find((each) => machines.reports.get(each.host)?.relays === true)?.host;
     if (host === undefined) {
       throw new StartError(
@@ -57,7 +57,7 @@ export async function relay(folder: string, question: RelayedQuestion, answerMs:
   }
 }
 
-/** As `relay`, for a question that changes nothing. Also throws `StartError` if there is no answer. */
+/** Works like `relay`, for a read-only request. Also throws `StartError` if there is no answer. */
 export async function relayedValue(folder: string, question: RelayedQuestion, answerMs: number): Promise<unknown> {
   const reply = await relay(folder, question, answerMs);
   if (reply.kind === 'answered') return reply.value;

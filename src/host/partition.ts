@@ -1,8 +1,8 @@
-// What an operator means by `A,B / C,D` and `A > B`: which links are cut in which direction.
+// Parses partitions such as `A,B / C,D` and `A > B` into the links to cut.
 //
-// `operator.ts` reads partitions with it. Sides are separated by `/` (no frame passes, either way) or by
-// one `>` (no frame passes from left to right). A side lists nodes as all commands do, by commas; `rest` is
-// every node that no side names. Who is on no side reaches everybody.
+// `operator.ts` calls it. `/` separates sides, and blocks frames in both directions. A single `>` blocks frames from
+// left to right. A side lists nodes with commas, as all commands do. `rest` means every node that no side names. A node
+// that is on no side reaches all others.
 import type { LinkFault } from '../wire/link-faults.ts';
 import { between, type DirectedFault, oneWay } from './network.ts';
 import { type Selection, selectNodes, SELECTORS_MAX } from './selectors.ts';
@@ -15,7 +15,7 @@ export type Cut =
   | { readonly kind: 'cut'; readonly name: string; readonly links: readonly DirectedFault[] }
   | Exclude<Selection, { readonly kind: 'nodes' }>;
 
-/** The links of a partition; its name lists the nodes that are meant. */
+/** Returns the links to cut, and a name that lists the selected nodes. */
 export function parsePartition(view: WorldView, text: string, fault: LinkFault): Cut {
   if (text.length > TEXT_LENGTH_MAX) return unknown(`That is too long: ${EXAMPLE}.`);
   const isOneWay = text.includes('>');

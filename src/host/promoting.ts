@@ -1,7 +1,7 @@
-// `bluemarble promote`: an operator hands a region's primary over, or accepts a loss to have a region or a group go on at all.
+// `bluemarble promote`: changes a region's primary, or accepts a loss so that a region or group can continue.
 //
-// `operator.ts` calls it. Placement and the groups decide; this refuses what surely makes no sense, notifies who decides, and
-// looks until it is so. Without `acceptLoss` nothing that was acknowledged can be lost by it.
+// `operator.ts` calls it. Placement and the groups make the decision. This file refuses requests that can't work,
+// notifies the deciding node, and polls for the result. Without `acceptLoss`, it can't lose an acknowledged write.
 import type { NodeId } from '../base/id.ts';
 import { invariant } from '../base/errors.ts';
 import { majority } from '../base/quorum.ts';
@@ -21,7 +21,7 @@ export interface Promotion {
   readonly acceptLoss: boolean;
 }
 
-/** The names are those of a region and a node that holds a copy of it. */
+/** `promotion` must name an existing region, and a node that holds a copy of it. */
 export async function promoteCopy(world: ChangeableWorld, promotion: Promotion): Promise<ChangeResult> {
   const { region, node, acceptLoss } = promotion;
   const view = await world.view();
@@ -70,13 +70,13 @@ function hindranceOf(
   );
 }
 
-/** One copy can't confirm writes, whoever is primary. */
+/** Advises replacing the failed copies, because a single copy can't confirm writes. */
 function nextSteps({ nodes }: WorldView, placed: RegionView): string {
   const commands = failedCopies(placed, nodes).map((name) => `\`bluemarble replace ${name}\``);
   return commands.length === 0 ? '' : `. Writes that need a quorum wait for a second copy: run ${commands.join(', ')}`;
 }
 
-/** What is known to be lost if the copy goes on alone; who is gone may have had more than was heard of. */
+/** Describes the known loss if this copy continues alone. The missing copies may have had even more entries. */
 function lossOf({ region, copies, heard }: RegionView, node: string): string {
   const last = copies.find(({ name }) => name === node)?.last;
   if (last === undefined) return `all data of ${region} is lost, because this copy is empty or doesn't answer`;
@@ -85,29 +85,31 @@ function lossOf({ region, copies, heard }: RegionView, node: string): string {
   return `${end}, and you lose entries ${last + 1} to ${heard}, and possibly newer ones`;
 }
 
-/** A machine learns of it within a second, its nodes a second later. An operator is answered within 15 s. */
+/**
+ * A machine learns of the loss within a second, and its nodes a second later. An operator needs an answer within 15 s.
+ */
 const RESCUE_MS_MAX = 13_000;
 
-/** What a log had before its first command bears no time of day. */
+/** Entries before a log's first command have no real time. Times below this aren't shown. */
 const FIRST_MS = 1_000_000_000_000;
 
 export interface Rescue {
   readonly group: string;
-  /** Who shall go on; `undefined`: whoever has most. */
+  /** The node that should lead. `undefined` picks the survivor with the most complete log. */
   readonly node: string | undefined;
   readonly acceptLoss: boolean;
 }
 
 /**
- * Groups that lost most of their members for good go on with those that are left. First it says what would be lost. With
- * `acceptLoss` it writes into the topology that the silent members are lost; all nodes learn that before a survivor leads
- * (`finishing.ts`), so that nobody hears the lost ones if they come back. A lost node is lost to all its groups: so the answer
- * lists each of them, and one command brings all back.
+ * Lets groups that lost their majority for good continue with their survivors. Without `acceptLoss`, it only reports
+ * what would be lost. With it, the topology marks the silent members as lost. All nodes learn that before a survivor
+ * leads (`finishing.ts`), so they ignore lost nodes that come back. A lost node is lost to all its groups. So the
+ * answer lists each group, and one command recovers them all.
  */
 export async function rescueGroup(world: ChangeableWorld, wish: Rescue): Promise<ChangeResult> {
   const { acceptLoss, group } = wish;
   if (!acceptLoss) return rescue(world, wish);
-  // Taken before the look: of two machines at most one finds nothing in hand elsewhere.
+  // Take the lock before polling the other machines, so that at most one of two machines proceeds.
   const rescued = await world.inHand.during(`${group} continues without its lost members`, () => rescue(world, wish));
   return rescued ?? refused(busyWith(world.inHand.work));
 }
@@ -127,7 +129,7 @@ async function rescue(world: ChangeableWorld, { group, node, acceptLoss }: Rescu
     return refused(`A majority of ${group} answers: it elects a leader in a moment, and nothing needs to be lost.`);
   const hindrance = olderHindrance(keepingSessionsIn(statuses)) ?? rescueHindrance(wanted, nodes, node);
   if (hindrance !== undefined) return refused(hindrance);
-  // Whoever is lost is lost to all groups.
+  // A lost node is lost to all its groups.
   const lost = wanted.silent;
   const others = stranded.filter((each) => each !== wanted && each.silent.every((node) => lost.includes(node)));
   const concerned = [wanted, ...others];
@@ -168,7 +170,7 @@ async function goOnWithout(
   return { done: isDone, text: `${lines.join('\n')}\n${next}` };
 }
 
-/** The topology of a world that goes on without these nodes. */
+/** Returns the topology with these nodes marked as lost. */
 export function withLost(topology: Topology, ids: readonly NodeId[], nowMs: number): Topology {
   const { lost = [] } = topology;
   const more = ids.filter((id) => !lost.includes(id));
@@ -181,7 +183,7 @@ function rescueHindrance(
   nodes: readonly NodeView[],
   named: string | undefined,
 ): string | undefined {
-  // First, because the only survivor may just have been too slow for this look.
+  // Check this first, because the only survivor may just have been too slow for this poll.
   const curable = silent.flatMap(({ name }) => cureOf(name, nodes.find((node) => node.name === name)?.condition) ?? []);
   if (curable.length > 0) return `Nothing needs to be lost yet: ${curable.join('; ')}.`;
   const [best] = survivors;
@@ -204,7 +206,7 @@ function olderHindrance(older: readonly string[]): string | undefined {
   return `${names} ${run} an earlier release, which would let lost nodes or old sessions in again: upgrade the machine first.`;
 }
 
-/** What brings a node back that is not gone. */
+/** Returns advice for a node that can still come back, or `undefined`. */
 function cureOf(name: string, condition: NodeView['condition'] | undefined): string | undefined {
   if (condition === 'paused') return `${name} is paused, and \`bluemarble resume ${name}\` continues it`;
   if (condition === 'starting' || condition === 'restarting') return `${name} is starting`;
@@ -213,7 +215,7 @@ function cureOf(name: string, condition: NodeView['condition'] | undefined): str
   return undefined;
 }
 
-/** What the survivor with the longest log has, and which decided entries are known to be lost. */
+/** Describes what the best survivor has, and which committed entries are known to be lost. */
 function restOf({ decided, survivors }: StrandedGroup): string {
   const [best] = survivors;
   if (best === undefined) return 'nothing is left of it, and only a backup brings it back';

@@ -1,7 +1,7 @@
-// `bluemarble publish`: a running world takes a changed file of its features.
+// `bluemarble publish`: applies a changed world file to a running world.
 //
-// The change is tried here, on a copy of what the nodes have on disk, so that the supervisor goes on with its work. Then the
-// supervisor is asked (`publishing.ts`), again and again until all logs have the new rules.
+// This process tries the change on a copy of the nodes' stored state, so the supervisor isn't blocked. Then it asks the
+// supervisor (`publishing.ts`) repeatedly, until all logs have the new rules.
 import { StartError } from '../adapters/node/start-error.ts';
 import { API_LEVEL, FIRST_API_LEVEL } from '../base/api-level.ts';
 import { ask, type AskOptions, type Doors, EXIT_NOT_DONE, refuse } from './ask.ts';
@@ -24,11 +24,11 @@ export interface PublishOptions extends AskOptions {
   readonly file: string;
   readonly isDryRun: boolean;
   readonly trialMs: number | undefined;
-  /** A further trial of a change that fits the state. Returns lines for people; throws `StartError` where the change fails. */
+  /** Tests the change further after its trial has passed. Returns lines to print, or throws `StartError`. */
   readonly rehearse?: ((change: ChangeToTry) => Promise<readonly string[]>) | undefined;
 }
 
-/** The exit code. Throws `StartError` for a file that this world can't take. */
+/** Returns the exit code. Throws `StartError` if the world can't use this file. */
 export async function publishFile(options: PublishOptions, { terminal, clock }: Doors): Promise<number> {
   const { folder, file, isDryRun, isJson, trialMs: limitMs } = options;
   const status = await ask(options, { kind: 'status' }, terminal);

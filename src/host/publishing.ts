@@ -1,10 +1,11 @@
-// Publishes code in a running world: it becomes the world's code, and every log and gateway takes it without a restart.
+// Publishes code in a running world. Every log and gateway switches to it without a restart.
 //
-// `operator.ts` calls it for `bluemarble publish`, which has tried the change and kept the code in the world's folder
-// (`publish.ts`). What is cut off is finished by publishing the same file again.
+// `operator.ts` calls it for `bluemarble publish`. That command has already tried the change and stored the code in the
+// world's folder (`publish.ts`). To finish an interrupted publish, publish the same file again.
 //
-// On several machines each supervisor has its own nodes take the code. The one that an operator asked notifies the others, and
-// whoever missed that finds out with its next look (`catching-up.ts`). The nodes wait for each other (`releases.ts`).
+// On several machines, each supervisor switches its own nodes. The supervisor that the operator asked notifies the
+// others. One that misses the message notices at its next poll (`catching-up.ts`). The nodes wait for each other
+// (`releases.ts`).
 import { isOfRules, isRefusedRules } from '../services/open-rules.ts';
 import { groupCalls, misreadCalls } from '../services/calls/group-calls.ts';
 import { logFeaturesOf, type Topology } from '../services/topology/topology.ts';
@@ -28,20 +29,21 @@ import type { Machines } from './machines.ts';
 import { waitFor } from './waits.ts';
 import { changeBy, type FormerWorld, type NamedFeatures, type OwnFeatures, type WorldChange } from './world-change.ts';
 
-/** Together less than an operator's question may take. */
+/** These limits add up to less than the timeout of an operator's request. */
 const STEP_MS_MAX = 2_000;
 const IN_FORCE_MS_MAX = 5_000;
 const KEPT_MS_MAX = 2_000;
 
 export interface Published {
-  /** `later`: the world has it, and some log or node is still to take it. */
+  /** `later` means that some log or node hasn't switched to the code yet. */
   readonly kind: 'in-force' | 'later' | 'refused';
   readonly text: string;
 }
 
 /**
- * What becomes of a running world by a changed file. One that was in force before takes the world back: features that came since
- * are taken out, and a renamed one has its former name again. Throws `StartError` for what the world can't have.
+ * Plans how a changed file affects a running world. A file that was in force before rolls the world back. That removes
+ * the features added since, and gives renamed features their former names. Throws `StartError` if the change isn't
+ * allowed.
  */
 export function changeInPlace(world: FormerWorld, file: NamedFeatures, wasInForce: boolean): WorldChange {
   return changeBy(world, wasInForce ? takenBack(file, formerFeaturesOf(world)) : file);
@@ -60,9 +62,11 @@ function takenBack(file: NamedFeatures, today: readonly Feature[]): NamedFeature
 }
 
 /**
- * The code must be in the world's folder. A file that lacks features of the world takes it back: `publish.ts` has refused it unless
- * it was in force before. `over`: the code on which the change was tried, empty for none. Features that were published since would go
- * with it. Throws as `changeInPlace` does; nothing is changed then.
+ * The code must be in the world's folder. A file that lacks some of the world's features rolls the world back.
+ * `publish.ts` has refused such a file unless it was in force before.
+ *
+ * `over` is the digest of the code that the change was tried on, or empty for none. Without that check, features
+ * published since the trial would be removed. Throws like `changeInPlace`, and changes nothing in that case.
  */
 export async function publishCode(
   world: ChangeableWorld,
@@ -93,7 +97,7 @@ export async function publishCode(
     if (unprepared !== undefined) return unprepared;
     const restarted = startingAt(world, home);
     if (restarted.length > 0) return { kind: 'later', text: `Not published: ${restarted.join(', ')} is starting.` };
-    // First, so that nodes which start from now on have it.
+    // Record the code first, so that nodes that start from now on use it.
     const own = remembered(next);
     home.publish(topology, {
       own,
@@ -107,8 +111,8 @@ export async function publishCode(
 }
 
 /**
- * Has all machines keep the code, and all nodes build what it needs; why the change is still to wait. Until then everything goes by
- * the former code. A machine that is away is not waited for.
+ * Makes all machines store the code, and all nodes build what it needs. The former code runs meanwhile. Returns why the
+ * change must wait, if it must. It doesn't wait for unreachable machines.
  */
 async function prepareAll(world: ChangeableWorld, home: WorldHome, digest: string): Promise<Published | undefined> {
   let late: readonly string[] | undefined;
@@ -120,7 +124,7 @@ async function prepareAll(world: ChangeableWorld, home: WorldHome, digest: strin
   return awaited.length === 0 ? undefined : preparing(awaited.map((host) => `those at ${host}`));
 }
 
-/** On this machine. Throws `StartError` for code that this world can't have. */
+/** Prepares the nodes on this machine. Throws `StartError` if the world can't use this code. */
 export function prepareNodes(world: ChangeableWorld, home: WorldHome, digest: string): Promise<Published | undefined> {
   const former = home.world();
   const { topology } = changeInPlace(former, keptFile(home.folder, { file: former.own?.file ?? '', digest }), true);
@@ -138,7 +142,7 @@ function preparing(who: readonly string[]): Published {
   };
 }
 
-/** Returns the hosts of those that have not done it. They find out by themselves what was published. */
+/** Returns the hosts that didn't complete the step. They will notice the published code by themselves. */
 async function notifyOthers(
   { machines }: ChangeableWorld,
   home: WorldHome,
@@ -152,13 +156,13 @@ async function notifyOthers(
   return (await machines?.notifyAll({ kind: 'published', host, ...what })) ?? [];
 }
 
-/** The nodes here that start with the former code, and hear nothing yet. */
+/** Returns the local nodes that are starting with the former code, and can't receive messages yet. */
 export function startingAt(world: ChangeableWorld, home: WorldHome): readonly string[] {
   const names = world.topology().nodes.map(({ name }) => name);
   return names.filter((name) => home.nodeControl(name)?.facts.condition === 'starting');
 }
 
-/** Has the nodes of this machine take code that is written down here; why they have not. */
+/** Switches this machine's nodes to code that is already recorded here. Returns why that didn't finish, if so. */
 export async function giveToNodes(
   world: ChangeableWorld,
   home: WorldHome,
@@ -177,13 +181,13 @@ interface HeldCode {
   readonly features: readonly Feature[];
 }
 
-/** The clause that says why a world on several machines is not published to at this moment. */
+/** Returns a clause that says why a world on several machines can't publish now, or `undefined` if it can. */
 async function hindranceElsewhere(
   world: ChangeableWorld,
   home: WorldHome,
   next: HeldCode,
 ): Promise<string | undefined> {
-  // Taken in hand before: of two machines at most one finds nothing in the way.
+  // This machine took its lock before it checks the others. So at most one of two machines proceeds.
   const { nodes, troubles } = await world.view();
   const { published, topology } = home.world();
   const elsewhere = world.inHandElsewhere?.();
@@ -191,7 +195,7 @@ async function hindranceElsewhere(
   const later = [...(world.machines?.reports ?? [])].find(([, report]) => isLater(report.published, published));
   if (later !== undefined) return `this machine takes over what was published at ${later[0]}`;
   const away = nodes.filter(({ condition }) => condition !== 'up').map(({ name }) => name);
-  // In the middle of a change such calls wait already, and the former file is the way back.
+  // During an unfinished change these calls already wait, and publishing the former file is how to roll back.
   if (away.length === 0 || troubles.some(isOfRules)) return undefined;
   const calls = (of: HeldCode): ReturnType<typeof groupCalls> => groupCalls(of.topology, worldFeatures(of.features));
   const former = calls({ topology, features: formerFeaturesOf(home.world()) });
@@ -200,7 +204,7 @@ async function hindranceElsewhere(
   return `logs change when all nodes are there, and players could not call ${held.join(', ')} until ${away.join(', ')} is back or replaced`;
 }
 
-/** What is published now: the same again for whoever repeats the command, unless a machine has gone its own way since. */
+/** Returns the record to publish. A repeated command reuses the last record, unless a machine now runs other code. */
 function publishedNow({ reports }: Pick<Machines, 'reports'>, home: WorldHome, own: OwnFeatures): PublishedCode {
   const { own: before, published } = home.world();
   const goBy = [
@@ -219,7 +223,10 @@ export function formerFeaturesOf({ folder, own }: FormerWorld): readonly Feature
   return own !== undefined && isCodeKept(folder, own.digest) ? keptFeatures(folder, own.digest) : [];
 }
 
-/** Why the next step must wait. One that ends meanwhile starts with the published code, and one that is paused hears of it later. */
+/**
+ * Sends a step to the nodes. Returns why the next step must wait, if it must. A node that exits meanwhile restarts with
+ * the published code. A paused node gets the step later.
+ */
 async function askNodes(world: ChangeableWorld, home: WorldHome, step: PublishStep): Promise<Published | undefined> {
   const answers = new Map<string, unknown>();
   const asked = world.topology().nodes.flatMap(({ name }) => {
@@ -229,7 +236,7 @@ async function askNodes(world: ChangeableWorld, home: WorldHome, step: PublishSt
     return nodeControl.facts.condition === 'paused' ? [] : [{ name, answered }];
   });
   const silent = (): readonly string[] => asked.flatMap(({ name }) => (answers.has(name) ? [] : [name]));
-  // Players wait between these steps: so the next one comes with the last answer, and not when somebody looks again.
+  // Players wait between these steps. So continue as soon as the last answer arrives, instead of polling.
   const limit = waitFor(world.clock, STEP_MS_MAX);
   await Promise.race([limit.over, Promise.all(asked.map(({ answered }) => answered))]);
   limit.cut();

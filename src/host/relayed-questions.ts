@@ -1,6 +1,6 @@
-// The questions that an operator's own computer sends to a supervisor, with their schemas.
+// Defines the requests that an operator's own computer sends to a supervisor, with their schemas.
 //
-// `operators-folder.ts` asks, and `relay.ts` answers. Two releases may meet here, so only add fields.
+// `operators-folder.ts` asks, and `relay.ts` answers. The two may run different releases, so only add fields.
 import { integer, list, nullable, object, oneOf, type Schema, text } from '../wire/schema.ts';
 
 export const NODE_PAGES = ['/v1/status', '/v1/calls'] as const;
@@ -43,7 +43,7 @@ export interface RelayedServiceKey {
   readonly calls: readonly string[] | null;
 }
 
-/** Asks for the key of a person or a program. It opens nothing until a call has made it known. */
+/** Asks for a key for a person or a program. The key grants nothing until a call has registered it. */
 export interface RelayedCallerKey {
   readonly kind: 'relay-caller-key';
   readonly name: string;

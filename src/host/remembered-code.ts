@@ -1,4 +1,4 @@
-// The code that a world's folder names: the kept copy, or the file that the world remembers.
+// Loads the code that a world's folder names: the kept copy, or the file that the world remembers.
 //
 // `up.ts` reads the file again at each start. Restores and copies of a world replay its logs with the code.
 import { StartError } from '../adapters/node/start-error.ts';
@@ -9,7 +9,7 @@ import { isCodeKept, keptFeatures, settleCode, studioCode } from './kept-code.ts
 import { changeBy, type FormerWorld } from './world-change.ts';
 import type { WorldFile } from './world-file.ts';
 
-/** The world file that the world remembers, read; `undefined` for a stock world. */
+/** Reads the world file that the world remembers. Returns `undefined` for a stock world. */
 export async function rememberedFile(world: FormerWorld | undefined): Promise<WorldFile | undefined> {
   if (world?.own === undefined) return undefined;
   const cure =

@@ -1,9 +1,9 @@
-// `bluemarble replace`: what the supervisor does to the world for an operator.
+// Implements `bluemarble replace` in the supervisor.
 //
-// `operator.ts` calls it. A replaced node gets a new identity, an empty folder and its predecessor's place; the old folder
-// is kept beside it. That is written into the topology, which all supervisors and all running nodes then take over: nobody
-// else starts again. The rest, `finishing.ts` does whenever it can be done; this waits for it, to report how far it is.
-// Invariant: one replacement is begun at a time. Each makes a topology of the one before.
+// `operator.ts` calls it. The new node gets a new identity, an empty folder and its predecessor's role. The old folder
+// is kept beside the new one. The topology records the replacement. All supervisors and running nodes then adopt it, so
+// no other node restarts. `finishing.ts` does the rest as soon as it can, and this file waits to report the progress.
+// Invariant: only one replacement starts at a time, because each derives its topology from the previous one.
 import { invariant } from '../base/errors.ts';
 import type { NodeId } from '../base/id.ts';
 import { replaceNode } from '../services/topology/replacement.ts';
@@ -13,14 +13,14 @@ import { exchangesIn } from './awaited-members.ts';
 import { type ChangeableWorld, leaderOf, pauseIn } from './changeable-world.ts';
 import type { NodeCondition, RegionView, WorldView } from './view.ts';
 
-/** Longer than most states take to be sent. The world goes on with it afterwards, and others may be replaced. */
+/** Most states transfer faster. After this, the replacement continues in the background, and another may start. */
 const CHANGE_MS_MAX = 120_000;
-/** For the machines that answer. An operator is answered within fifteen seconds. */
+/** How long to wait for the reachable machines. An operator needs an answer within fifteen seconds. */
 const TOLD_MS_MAX = 5_000;
 
 /**
- * Begins to replace the node, and resolves when that is written down: here, and on the other machines that answer. A sentence
- * when something is in the way, and nothing is begun then.
+ * Starts to replace the node. Resolves when this machine and the reachable ones have saved the new topology. If
+ * something prevents it, returns a sentence that says what, and starts nothing.
  */
 export async function beginReplacement(
   world: ChangeableWorld,
@@ -28,7 +28,7 @@ export async function beginReplacement(
   host?: string,
 ): Promise<string | undefined> {
   const { inHand } = world;
-  // Taken before the first look: two who ask at the same moment would both find nothing in the way.
+  // Take the lock before the first poll. Otherwise two simultaneous requests would both pass the checks.
   if (!inHand.take(`${name} is being replaced`)) {
     return `${inHand.work ?? 'Another node is being replaced'}: try again when that is done.`;
   }
@@ -56,11 +56,11 @@ interface Replacement {
   readonly old: NodePlan;
   readonly id: NodeId;
   readonly topology: Topology;
-  /** Resolves when all machines know that answer. */
+  /** Resolves when all reachable machines know of the replacement. */
   readonly reported: Promise<unknown>;
 }
 
-/** Written down here when it returns; a sentence where that can't be done, and nothing has changed then. */
+/** Saves the new topology on this machine. If that fails, returns a sentence that says why, and changes nothing. */
 function adoptSuccessor(world: ChangeableWorld, name: string, host: string | undefined): Replacement | string {
   const before = world.topology();
   const old = before.nodes.find((node) => node.name === name);
@@ -74,7 +74,7 @@ function adoptSuccessor(world: ChangeableWorld, name: string, host: string | und
   }
 }
 
-/** Its progress, and what is not done in time, is shown as events. */
+/** Follows the replacement to its end. Reports its progress and any unfinished steps as events. */
 async function seeThrough(world: ChangeableWorld, { id, old, reported, topology }: Replacement): Promise<void> {
   const { name } = old;
   await reported;
@@ -101,7 +101,7 @@ async function seeThrough(world: ChangeableWorld, { id, old, reported, topology 
   else world.event(`${name} has the new identity ${id}, and ${left} will exchange their member as soon as it can be done`);
 }
 
-/** Groups that do not count on the new node alone yet, or whose leader can't be asked. */
+/** Returns the node's groups that haven't finished the exchange, or whose leader can't be asked. */
 function groupsWithout(world: ChangeableWorld, id: NodeId): readonly string[] {
   const topology = world.topology();
   const isUp = (): boolean => true;
@@ -112,7 +112,7 @@ function groupsWithout(world: ChangeableWorld, id: NodeId): readonly string[] {
     .map(({ name }) => name);
 }
 
-/** Waits until the primary of the region has brought the new copy level. */
+/** Waits until the new copy has caught up with the region's primary. */
 async function filled(world: ChangeableWorld, region: string, name: string): Promise<void> {
   const isDone = await pauseIn(world, CHANGE_MS_MAX, async () => {
     const placed = (await world.view()).regions.find((each) => each.region === region);
@@ -128,10 +128,10 @@ function isAway(world: ChangeableWorld, id: NodeId): boolean {
   return world.nodeControl(name)?.facts.condition === 'away';
 }
 
-/** A group whose majority is up has a leader within a fraction of it. */
+/** A group whose majority is up elects a leader in a fraction of this time. */
 const ELECTION_MS_MAX = 3_000;
 
-/** Why this node, which is there, can't be replaced now; `undefined` when it can. */
+/** Returns why the node can't be replaced now, or `undefined` if it can. The node must exist. */
 export async function replacementHindrance(
   world: ChangeableWorld,
   name: string,
@@ -139,7 +139,7 @@ export async function replacementHindrance(
   const plan = world.topology().nodes.find((node) => node.name === name);
   invariant(plan !== undefined, 'the node is there');
   const reported = world.nodeControl(name)?.facts.condition;
-  // Without a supervisor it may run all the same, and answer.
+  // A node without a supervisor may still run and answer.
   const seen = async (): Promise<NodeCondition | undefined> =>
     (await world.view()).nodes.find((node) => node.name === name)?.condition;
   const condition = reported === 'away' ? await seen() : reported;
@@ -147,7 +147,7 @@ export async function replacementHindrance(
     return `${name} is ${condition}. A replaced node never comes back, so stop it first with \`bluemarble kill ${name}\`.`;
   }
   for (const group of concerned(world.topology(), plan)) {
-    // Where the node that died led, its successor is elected at this moment.
+    // If the dead node was the leader, an election is running now.
     const isLed = async (): Promise<boolean> => (await leaderOf(world, group)) !== undefined;
     if (await pauseIn(world, ELECTION_MS_MAX, isLed)) continue;
     return (
@@ -156,7 +156,7 @@ export async function replacementHindrance(
     );
   }
   const view = await world.view();
-  // Work is taken in hand before the look: of two machines at most one finds nothing in the way.
+  // The caller took the lock before this poll, so at most one of two machines proceeds.
   const elsewhere = world.inHandElsewhere?.();
   if (elsewhere !== undefined) return `${elsewhere}: try again when that is done.`;
   return view.regions
@@ -164,7 +164,7 @@ export async function replacementHindrance(
     .find((sentence) => sentence !== undefined);
 }
 
-/** A blank copy is filled by its primary: without one, its region would only get one copy less. */
+/** The primary fills an empty copy. Without a primary, the replacement would only cost the region a copy. */
 function copyHindrance(
   { nodes }: WorldView,
   { region, primary, isSought, copies }: RegionView,
@@ -186,7 +186,7 @@ function copyHindrance(
   );
 }
 
-/** The groups that must decide something: of a region node, the one that appoints primaries. */
+/** Returns the groups that must decide the replacement. For a region node, that's the group that appoints primaries. */
 function concerned({ groups }: Topology, { id, kind }: NodePlan): readonly string[] {
   return groups
     .filter(({ members, features }) =>

@@ -1,12 +1,13 @@
-// Checkpoints of regions as an operator handles them: saved, listed, and gone back to.
+// Saves, lists and restores the checkpoints of regions for an operator.
 //
-// The CLI's commands and the supervisors call it. Listing looks and touches nothing, also while the world
-// runs. A restore needs the nodes of the region's copies to be down: it claims their folders, puts the
-// chosen state into all of them alike, and keeps what was there beside it.
-// Invariant: no node opens a copy while one of the region's is restored and another is not, for both would
-// go on with the same place of the log. All new folders are written as drafts, then all become `RESTORED`,
-// which bars the copies beside them, then one after the other takes its place. Whoever comes after a cut
-// can see how far that came: as long as there is a draft, nothing has taken any place.
+// The CLI and the supervisors call it. Listing only reads, and works while the world runs. A restore needs the nodes
+// with the region's copies to be down. It claims their folders, writes the chosen state into all of them, and keeps the
+// old data beside it.
+//
+// Invariant: no node opens a copy while only some of the region's copies are restored. Restored and unrestored copies
+// would continue from the same log position. So all new folders are first written as drafts. Then all are renamed to
+// `RESTORED`, which blocks the copies beside them. Then each replaces its copy in turn. After an interruption, the
+// folders show the progress: while a draft exists, no copy has been replaced.
 import { claimDataFolder } from '../adapters/node/data-folder.ts';
 import { lookInto, openFolder, putInPlace, setAside } from '../adapters/node/disk.ts';
 import { removeFolder } from '../adapters/node/process-files.ts';
@@ -30,10 +31,10 @@ import type { WorldView } from './view.ts';
 import { pauseUntil } from './waits.ts';
 import { findWorld, isHere, type World } from './world-folder.ts';
 
-/** Behind a copy's name: a folder that may be half written, and counts for nothing. */
+/** The suffix of a folder that may be half written, and is ignored. */
 const DRAFT = '.draft';
 const WENT_BACK = callOf<null, WaitingJobs>(crafting as Feature, 'wentBack');
-/** How often a folder that changes meanwhile is looked into. */
+/** How many times to try reading a folder that keeps changing. */
 const LOOKS_MAX = 10;
 const NO_JOBS = { asked: 0, unasked: 0 };
 
@@ -43,7 +44,7 @@ export interface CopyCheckpoints {
   readonly files: readonly CheckpointFile[];
 }
 
-/** Jobs that wait for the economy: about so many it is asked, for the rest there was no room. */
+/** Counts the jobs that wait for the economy. The economy is queried about `asked`. `unasked` didn't fit. */
 export interface WaitingJobs {
   readonly asked: number;
   readonly unasked: number;
@@ -51,27 +52,27 @@ export interface WaitingJobs {
 
 export interface Wanted {
   readonly target: RestoreTarget;
-  /** Of the world: `codeIn` returns it. */
+  /** The world's code, from `codeIn`. */
   readonly code: WorldCode;
-  /** Of copies on other machines. */
+  /** Where the logs of the copies on other machines end. */
   readonly beyond?: LogEnd | undefined;
 }
 
 export type Restored =
   | {
       readonly kind: 'restored';
-      /** The place of the log whose state was put back, and its time (Unix ms). */
+      /** The log position of the restored state, and its time (Unix ms). */
       readonly sequence: number;
       readonly timeMs: number;
-      /** Where the log goes on with it. */
+      /** The position at which the log continues. */
       readonly goesOnAt: number;
-      /** What was there before, one folder for each copy that had one. */
+      /** The folders with the previous data, one for each copy that had any. */
       readonly aside: readonly string[];
       readonly jobs: WaitingJobs;
     }
   | { readonly kind: 'refused'; readonly sentence: string };
 
-/** Throws `StartError` where there is no world, and for a region that it does not have. */
+/** Throws `StartError` if the folder has no world, or the world has no such region. */
 export function checkpointsOf(folder: string, region: string | undefined): readonly CopyCheckpoints[] {
   const world = worldIn(folder);
   const plans = region === undefined ? world.topology.regions : [regionIn(world, region)];
@@ -84,7 +85,7 @@ export function checkpointsOf(folder: string, region: string | undefined): reado
   );
 }
 
-/** What the logs in this folder are replayed with. Throws `StartError` where a studio's are not to be had. */
+/** Returns the code that replays the logs in this folder. Throws `StartError` if the studio's code is missing. */
 export function codeIn(folder: string): Promise<WorldCode> {
   return codeOf(worldIn(folder));
 }
@@ -96,8 +97,8 @@ export function holdersOf(folder: string, region: string): readonly string[] {
 }
 
 /**
- * What `restoreRegion` would find. Touches nothing, and nodes may run: a file that is in the list and gone
- * when it is read was of no use any more.
+ * Returns what `restoreRegion` would restore. It only reads, and nodes may be running. If a listed file is gone before
+ * it's read, that file was obsolete.
  */
 export function findRestorable(folder: string, region: string, wanted: Wanted): Restorable {
   return whileWritten(() => {
@@ -106,7 +107,7 @@ export function findRestorable(folder: string, region: string, wanted: Wanted): 
   });
 }
 
-/** Looks again where a running node has deleted a file meanwhile that nobody needs any more. */
+/** Retries `look` if a running node deleted an obsolete file meanwhile. */
 export function whileWritten<Found>(look: () => Found): Found {
   for (let looks = 1; ; looks++) {
     try {
@@ -119,8 +120,8 @@ export function whileWritten<Found>(look: () => Found): Found {
 }
 
 /**
- * Puts the newest state that is not after the target into all copies. Throws `StartError` when a node of
- * theirs runs, or its folder is another's.
+ * Writes the newest state at or before the target into all copies. Throws `StartError` if one of their nodes runs, or
+ * if a folder belongs to another node.
  */
 export function restoreRegion(folder: string, region: string, wanted: Wanted): Restored {
   const world = worldIn(folder);
@@ -162,7 +163,7 @@ function findIn(world: World, plan: RegionPlan, { target, code, beyond }: Wanted
   });
 }
 
-/** Has the copies of this machine begin blank: that of another one is to fill them. Their nodes must be down. */
+/** Empties this machine's copies, so that a copy on another machine can fill them. Their nodes must be down. */
 export function setCopiesAside(folder: string, region: string): void {
   const world = worldIn(folder);
   for (const { id, data, parent } of copiesOf(world, regionIn(world, region))) {
@@ -172,12 +173,12 @@ export function setCopiesAside(folder: string, region: string): void {
   }
 }
 
-/** Ends what restores that were cut off have begun. No node of the world may run. */
+/** Finishes or rolls back interrupted restores. No node of the world may be running. */
 export function settleRestores(world: World): void {
   for (const plan of world.topology.regions) settle(copiesOf(world, plan), plan.name);
 }
 
-/** With a draft nothing was decided, and all of it goes; else what has not yet taken its place does. */
+/** If a draft exists, the restore wasn't committed, so remove its folders. Otherwise move the rest into place. */
 function settle(copies: readonly Copy[], region: string): void {
   if (copies.some(({ copy }) => isThere(copy + DRAFT))) {
     for (const suffix of [RESTORED, DRAFT]) {
@@ -199,14 +200,14 @@ function takePlace(parent: string, region: string): readonly string[] {
 }
 
 export interface Copy extends NodePlan {
-  /** The node's data folder, and the copy's own in it. */
+  /** `data` is the node's data folder, and `copy` is the copy's folder inside it. */
   readonly data: string;
   readonly copy: string;
-  /** The folder that it lies in, with those of its node's other copies. */
+  /** The folder that holds all copies of this node. */
   readonly parent: string;
 }
 
-/** Where the copies of a region lie that are on this machine. */
+/** Returns the folders of a region's copies on this machine. */
 export function copiesOf(
   { folder, topology, here }: Pick<World, 'folder' | 'topology' | 'here'>,
   { name, copies }: RegionPlan,
@@ -240,7 +241,7 @@ const SAVE_AGAIN_MS = 1_000;
 
 interface SavedCopies {
   readonly node: string;
-  /** False when the node does not run, or needs longer. */
+  /** False if the node isn't running, or didn't finish in time. */
   readonly done: boolean;
   readonly text: string;
 }
@@ -252,9 +253,9 @@ interface SavingWorld {
 }
 
 /**
- * `bluemarble checkpoint`: all copies that run save what they hold, and the answer comes when they have. A copy that is saving
- * already does nothing more for a message: so it is sent again until its newest durable checkpoint is as far as it had applied
- * at first. Of one region, or of all. One answer for each node that holds copies, in the order of the nodes.
+ * `bluemarble checkpoint`: makes all running copies of one region, or of all regions, save their state, and waits. A
+ * copy that is already saving ignores the request. So the request is repeated until the copy's durable checkpoint
+ * covers what it had applied at the start. Returns one answer for each node that holds copies, in node order.
  */
 export async function saveCopies(
   world: SavingWorld,

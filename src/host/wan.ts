@@ -1,10 +1,9 @@
-// The planet's real distances for a world on one machine: how long a frame travels between its regions.
+// Simulates real network latencies between regions, for a world on one machine.
 //
-// `bluemarble up --wan` lays them below all links. One-way, in milliseconds, as between large data centres
-// of those regions (Virginia, Oregon, Frankfurt, Tokyo): half of the round trips that public measurements
-// of cloud providers show, rounded. A region node stands in the centre that is nearest to its region, by
-// longitude; nodes without a region, the global ones and pure gateways, are spread over the centres.
-// Players' own way to their region is not in it: they are where their region is.
+// `bluemarble up --wan` adds them to all links. They are one-way milliseconds between large data centres: Virginia,
+// Oregon, Frankfurt and Tokyo. Each is half the round trip in public measurements of cloud providers, rounded. A region
+// node is placed in the centre nearest to its region, by longitude. Global nodes and pure gateways have no region, and
+// are spread over the centres. Players get no added latency, because they are assumed to be near their region.
 import { type LatLon, LON_TURN, normalLon } from '../base/earth.ts';
 import type { RegionPlan, Topology } from '../services/topology/topology.ts';
 import { type DirectedFault, HEALTHY } from './network.ts';
@@ -19,7 +18,7 @@ const CENTRES: Readonly<Record<DataCentre, LatLon>> = {
   asia: { lat: 357_000_000, lon: 1_397_000_000 },
 };
 
-/** Nodes of one place stand in one data centre. */
+/** The latency between nodes in the same data centre. */
 const SAME_PLACE_MS = 1;
 const ONE_WAY_MS: readonly (readonly [DataCentre, DataCentre, number])[] = [
   ['na-east', 'na-west', 33],
@@ -29,7 +28,7 @@ const ONE_WAY_MS: readonly (readonly [DataCentre, DataCentre, number])[] = [
   ['na-west', 'asia', 50],
   ['eu', 'asia', 115],
 ];
-/** Of a hundred milliseconds, so many come and go. */
+/** The jitter, as a percentage of the delay. */
 const JITTER_PERCENT = 3;
 
 /** The delays of all links. */
@@ -45,12 +44,12 @@ export function wanDelays(topology: Topology): readonly DirectedFault[] {
   );
 }
 
-/** On the Earth, for every node by its name. */
+/** Returns the coordinates of each node's data centre, by node name. */
 export function centresOf(topology: Topology): ReadonlyMap<string, LatLon> {
   return new Map([...placesOf(topology)].map(([name, place]) => [name, CENTRES[place]]));
 }
 
-/** Where every node stands. */
+/** Assigns each node to a data centre. */
 export function placesOf({ nodes, regions }: Topology): ReadonlyMap<string, DataCentre> {
   let turn = 0;
   return new Map(
@@ -63,7 +62,7 @@ export function placesOf({ nodes, regions }: Topology): ReadonlyMap<string, Data
   );
 }
 
-/** The place that is nearest to the middle of the region. */
+/** Returns the data centre nearest to the middle of the region. */
 function placeOf({ westLon, eastLon }: RegionPlan): DataCentre {
   const width = normalLon(eastLon - westLon);
   const middle = westLon + (width > 0 ? width : width + LON_TURN) / 2;

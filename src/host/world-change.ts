@@ -1,8 +1,8 @@
-// What becomes of a world whose features are others than those that it last ran with, or of other code.
+// Plans the change of a world whose features or code differ from its last run.
 //
-// `world-folder` opens worlds with it, `up` says what it will do. Pure: the topology in which all features
-// have their places, what each log began with, and a line for each thing that changes. Whatever would lose
-// something, or could not be carried over, is refused before a process starts.
+// `world-folder` opens worlds with it, and `up` prints the plan. It's pure. It returns the new topology, each log's
+// initial features, and a line for each change. It refuses a change that would lose data or can't be migrated, before
+// any process starts.
 import { StartError } from '../adapters/node/start-error.ts';
 import { withOwnFeatures } from '../services/topology/own-features.ts';
 import type { GroupPlan, RegionPlan, Topology } from '../services/topology/topology.ts';
@@ -17,9 +17,9 @@ import type { WorldFile } from './world-file.ts';
 export interface OwnFeatures {
   /** The absolute path of the world file. */
   readonly file: string;
-  /** By name. */
+  /** The version of each feature, by name. */
   readonly versions: Readonly<Record<string, number>>;
-  /** Of the code that the world was last started with. */
+  /** The digest of the code that the world last started with. */
   readonly digest: string;
 }
 
@@ -27,22 +27,22 @@ export interface FormerWorld {
   readonly folder: string;
   readonly topology: Topology;
   readonly own?: OwnFeatures | undefined;
-  /** The versions of all stock features that there were when it last ran. */
+  /** The versions of all stock features that existed when the world last ran. */
   readonly stock?: Readonly<Record<string, number>> | undefined;
 }
 
 export interface WorldChange {
   readonly topology: Topology;
-  /** What an operator reads before it is done; empty where nothing changes. */
+  /** Describes the change to the operator beforehand. It's empty if nothing changes. */
   readonly lines: readonly string[];
-  /** The groups and regions whose logs are to have other rules. */
+  /** The groups and regions whose rules change. */
   readonly logs: readonly string[];
 }
 
-/** A world file, as far as it matters here. */
+/** The parts of a world file that a change depends on. */
 export type NamedFeatures = Pick<WorldFile, 'file' | 'features' | 'digest'> & Partial<Pick<WorldFile, 'retired'>>;
 
-/** Throws `StartError` for what can't become of this world, with all reasons. */
+/** Throws `StartError` with all reasons if the world can't change this way. */
 export function changeBy(
   world: FormerWorld,
   file: NamedFeatures | undefined,
@@ -56,7 +56,7 @@ export function changeBy(
   return { lines, topology, logs: change.logsOf(topology) };
 }
 
-/** Throws `StartError` for features of the world that the file has not, or when no file is named for them. */
+/** Throws `StartError` if the world has a feature that the file lacks, or if it needs a file and none is given. */
 export function refuseLost(world: FormerWorld, file: NamedFeatures | undefined): void {
   const [loss] = new Change(world, file, stockFeatures).losses();
   if (loss !== undefined) throw new StartError(loss);
@@ -66,13 +66,13 @@ class Change {
   readonly #world: FormerWorld;
   readonly #file: NamedFeatures | undefined;
   readonly #stock: readonly Feature[];
-  /** The promise of each feature that has a log, by where it stands. */
+  /** The guarantee of each feature that has a log. It follows from the kind of log that holds the feature. */
   readonly #before: ReadonlyMap<string, Feature['promise']>;
 
   constructor(world: FormerWorld, file: NamedFeatures | undefined, stock: readonly Feature[]) {
     this.#world = world;
     this.#file = file;
-    // One that makes way for a studio's, which may be older.
+    // A studio's feature may be older than a stock feature of the same name. The stock feature is then left out.
     const isStudios = (name: string): boolean =>
       Object.hasOwn(world.own?.versions ?? {}, name) ||
       file?.features.some((feature) => feature.name === name) === true;
@@ -82,7 +82,7 @@ class Change {
     const named = (plans: readonly { readonly features: readonly string[] }[]): readonly string[] =>
       plans.flatMap(({ features }) => features);
     const grouped = named(world.topology.groups);
-    // What is everywhere stands in both, and is linearizable.
+    // A feature that runs in every log is listed in both groups and regions, and is linearizable.
     const regional = named(world.topology.regions).filter((name) => !grouped.includes(name));
     this.#before = new Map([
       ...grouped.map((name) => [name, 'linearizable'] as const),
@@ -128,7 +128,7 @@ class Change {
     );
   }
 
-  /** Of that topology: which have other features than they had, or the same by other rules. */
+  /** Returns the logs whose features, or versions of features, differ in the new topology. */
   logsOf(topology: Topology): readonly string[] {
     const logs = [...this.#world.topology.groups, ...this.#world.topology.regions];
     const before = logs.map(({ features }) => this.#versionOfFeature(features, this.#formerStock));
@@ -147,8 +147,8 @@ class Change {
   }
 
   /**
-   * A stock feature that was there and that this world's topology left out stays out. Those of the store are in every
-   * world, and no log changes for them.
+   * Whether the feature belongs in the topology. An existing stock feature that this world left out stays out. Every
+   * world has the stock features of the CRDT store, and they change no log.
    */
   #isIn(feature: Feature): boolean {
     const { name } = feature;
@@ -160,7 +160,7 @@ class Change {
     return [...this.#stock, ...(this.#file?.features ?? [])];
   }
 
-  /** The first release did not write down what it had. */
+  /** The first release didn't record its stock versions. */
   get #formerStock(): Readonly<Record<string, number>> {
     return this.#world.stock ?? foundingVersions([...this.#before.keys()].filter((name) => !this.#isOwn(name)));
   }
@@ -186,8 +186,8 @@ class Change {
   }
 
   /**
-   * What the log was decided by before anything in it changed. Stock features may have become newer since, at the first
-   * start of the world.
+   * Returns the feature versions that the log had before its first change. Stock features may have been upgraded since,
+   * at the world's first start.
    */
   #beganWith({ features }: GroupPlan | RegionPlan): FeatureVersions {
     const founding = foundingVersions(features.filter((name) => !this.#isOwn(name)));
@@ -214,7 +214,7 @@ class Change {
     ];
   }
 
-  /** It had no log, and was there. */
+  /** Whether the studio's feature existed without a log, which means in the CRDT store. */
   #wasInStore(name: string): boolean {
     return !this.#before.has(name) && this.#formerVersion(name) !== undefined && this.#isOwn(name);
   }
@@ -281,12 +281,12 @@ function takesRowsOver(feature: Feature, from: number): boolean {
   return former !== undefined && !isOwnFeature(feature) && isHandedOver(former, feature);
 }
 
-/** What `world()` adds for features that hear of players, say: no author names it. */
+/** Whether `world()` added this feature, for example to notify other features about players. No author names it. */
 function isOfOurs(name: string): boolean {
   return name.startsWith('$');
 }
 
-/** Rows go over by their columns, whichever version is newer: the log itself says what does not fit. */
+/** Rows migrate by column, whichever version is newer. The log itself reports rows that don't fit. */
 function formFaults(
   { name, version, migrate }: Feature,
   { from, here, there }: { readonly from: number; readonly here: string; readonly there: string },

@@ -1,8 +1,8 @@
-// A studio's world file: a module whose default export is a list of features.
+// Reads a studio's world file, a module whose default export is a list of features.
 //
-// `up`, `node`, `chaos` and the simulator read it. What players do in it, `drawDeed`, is needed where they
-// are drawn only (`world/deed.ts` describes it); without one, calls are drawn out of their descriptions. Whatever would leave a feature out of a world is refused:
-// its promise would seem to be kept.
+// `up`, `node`, `chaos` and the simulator read it. The export `drawDeed` chooses the actions of simulated players (see
+// `world/deed.ts`). Without it, random calls are generated from their descriptions. A file is refused if a feature
+// would be left out, because that feature's guarantee would only seem to hold.
 import { issuerPackages } from '../adapters/issuers/known-issuer.ts';
 import { type LoadedModule, loadModule, type LoadOptions, type ModuleCode } from '../adapters/node/module-file.ts';
 import { tryKept } from '../adapters/node/kept-module.ts';
@@ -18,14 +18,14 @@ const GUIDE = 'docs/build/features.md';
 const ABSENT = 'name a module with features';
 
 export interface WorldFile {
-  /** As it was named; absolute where it is remembered. */
+  /** The path as it was given. It's absolute if a world remembers it. */
   readonly file: string;
   readonly features: readonly Feature[];
-  /** Features of earlier files that are taken out of the worlds that have them. */
+  /** The features of earlier files to remove from worlds that still have them. */
   readonly retired: readonly string[];
-  /** By which other services players log in. */
+  /** The external services that players can log in with. */
   readonly logIns: LogIns;
-  /** Counts the file, all that it imports, the files that they read while they load, and the API level. */
+  /** Covers the file, all its imports, the files that they read while loading, and the API level. */
   readonly digest: string;
   /** The world keeps this copy of the file. It is absent if the file comes from kept code. */
   readonly code?: ModuleCode;
@@ -35,22 +35,22 @@ export interface DrawnWorldFile extends WorldFile {
   readonly drawDeed: DrawDeed;
 }
 
-/** Throws `StartError` with what to change in the file; `absent` is what to do when it is not there. */
+/** Throws `StartError` with what to change in the file. `absent` is the advice to print if the file is missing. */
 export async function readWorldFile(
   file: string,
   absent: string = ABSENT,
   options: LoadOptions = {},
 ): Promise<WorldFile> {
   const world = worldFileOf(file, await loadModule(file, absent, options));
-  // Before a world starts or takes the file: a gateway could only refuse players.
+  // Check the packages before a world uses the file. Later, a gateway could only refuse players.
   if (Object.values(world.logIns).some((logIn) => typeof logIn !== 'function')) await issuerPackages();
   return world;
 }
 
-/** As `readWorldFile`, for a world whose players are drawn. */
+/** Works like `readWorldFile`, for a world with simulated players. */
 export async function readDrawnWorldFile(file: string): Promise<DrawnWorldFile> {
   const loaded = await loadModule(file, ABSENT);
-  // `nextAction` is another name of it.
+  // `nextAction` is an alias of `drawDeed`.
   const { nextAction, drawDeed = nextAction } = loaded.exports;
   const world = worldFileOf(file, loaded);
   if (typeof drawDeed === 'function') return { ...world, drawDeed: drawDeed as DrawDeed };
@@ -105,7 +105,7 @@ function worldFileOf(file: string, { exports, digest, isAwaiting, ...code }: Loa
   return { file, features, retired, logIns, digest, code };
 }
 
-/** `mayBeNone`: the file says something else of the world. */
+/** `mayBeNone` allows an empty list, because the file configures something else, such as logins. */
 function featuresIn(file: string, given: unknown, mayBeNone: boolean): readonly Feature[] {
   if (!Array.isArray(given)) {
     throw new StartError(`${file} must export a list of features by default (${GUIDE})`);

@@ -1,13 +1,13 @@
-// Gets a world's description from where a studio has it: a gateway, a file of `bluemarble describe`, or a world file.
+// Gets a world's description from a gateway, a world file, or the output of `bluemarble describe`.
 //
-// `write-types.ts` calls it. It doesn't check the description: `read-description.ts` does.
+// `write-types.ts` calls it. `read-description.ts` checks the description.
 import { readGivenJson } from '../../adapters/node/process-files.ts';
 import { StartError } from '../../adapters/node/start-error.ts';
 import { DESCRIPTION_BYTES_MAX } from '../../services/calls/described-world.ts';
 
 /** A gateway answers at once, but the link to it may be slow. */
 const ANSWER_MS_MAX = 20_000;
-/** Of the longest description that gateways serve, with a line for each field, in UTF-16. */
+/** Fits the longest description that gateways serve, saved as UTF-16 with one line per field. */
 const FILE_BYTES_MAX: number = 16 * DESCRIPTION_BYTES_MAX;
 const EXAMPLE = 'ws://127.0.0.1:7406';
 
@@ -20,7 +20,7 @@ export function isAddress(source: string): boolean {
   return /^[a-z][a-z\d+.-]+:\/\//i.test(source);
 }
 
-/** Where the gateway with this address serves its description. Throws `StartError` for an address that is none. */
+/** Returns the URL of a gateway's description. Throws `StartError` if the address is invalid. */
 export function descriptionUrl(address: string): string {
   const url = URL.parse(address.replace(/^ws/i, 'http'));
   if (url === null || !['http:', 'https:'].includes(url.protocol)) {
@@ -55,7 +55,7 @@ export async function servedAt(url: string): Promise<Served> {
   }
 }
 
-/** `file`: an absolute path. `given`: as the user wrote it. Throws `StartError` with what to change. */
+/** `file` is the absolute path, and `given` is what the user typed. Throws `StartError` with the fix. */
 export async function describedIn(file: string, given: string): Promise<unknown> {
   if (/\.[cm]?[jt]s$/.test(file)) {
     const [{ readWorldFile }, { fileDescription }] = await Promise.all([

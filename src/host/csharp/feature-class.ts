@@ -1,4 +1,4 @@
-// One feature as a C# class: a method for each call, watched query and push, and their types.
+// Generates the C# class of one feature, with methods and types for its calls, watched queries and pushes.
 //
 // `world-source.ts` calls it for each feature.
 import type { ShownCall, ShownFeature, ShownForm } from '../../wire/world-description.ts';
@@ -10,7 +10,7 @@ import { block, camelCase, docLine, indented, INHERITED, literal, pascalCase, Sc
 const CANCEL = 'global::System.Threading.CancellationToken';
 
 export interface NamedFeature {
-  /** In the world. */
+  /** The feature's name in the world. */
   readonly name: string;
   readonly feature: ShownFeature;
   /** The name of its class. */
@@ -26,10 +26,10 @@ interface Parameter extends Field {
   readonly name: string;
 }
 
-/** What a call's methods have in common. */
+/** The parts that all methods of one call share. */
 interface TypedCall {
   readonly parameters: readonly Parameter[];
-  /** The lines of the expression that makes JSON of the parameters. */
+  /** The lines of the expression that converts the parameters to JSON. */
   readonly args: readonly string[];
   /** The private method that returns the library's `Call`. */
   readonly maker: string;
@@ -114,7 +114,7 @@ function pushMethod({ scope, types }: OpenClass, push: string, sentAs: string, f
   );
 }
 
-/** One parameter for each field. Arguments that are no object are one parameter, `args`. */
+/** Returns one parameter for each field. Arguments that aren't an object become one parameter, `args`. */
 function argumentsOf(types: FeatureTypes, given: ShownForm, stem: string, names: Scope): Pick<TypedCall, 'parameters' | 'args'> {
   const form = joinedForm([given]);
   if (form.kind === 'nothing') return { parameters: [], args: [`${JSON_VALUE}.Null`] };
@@ -128,7 +128,7 @@ function parameterDocs({ parameters }: TypedCall): readonly string[] {
   return parameters.filter(({ limits }) => limits !== '').map(({ name, limits }) => docLine(limits, 'param', ` name="${name.replace('@', '')}"`));
 }
 
-/** C# wants parameters with defaults last. `between` stands before them, and `last` after them. */
+/** C# requires parameters with defaults to come last. `between` goes before them, and `last` after them. */
 function signature(head: string, { parameters }: TypedCall, between: readonly string[], last: readonly string[]): readonly string[] {
   const declared = ({ held, name, preset }: Parameter): string => `${held.taken ?? held.type} ${name}${preset === undefined ? '' : ` = ${preset}`}`;
   const required = parameters.filter(({ preset }) => preset === undefined).map(declared);

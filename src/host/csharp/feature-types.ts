@@ -1,7 +1,7 @@
-// The enums and classes that one feature's C# class declares for its arguments, values, pushes and rows.
+// Generates the enums and classes for one feature's arguments, values, pushes and rows.
 //
-// `feature-class.ts` asks for the type of each form, and prints the declarations last. A type is named after the place where it's
-// used, and only rows are shared. So a change of one call renames no type of another call.
+// `feature-class.ts` asks for the type of each form, and prints the declarations last. A type is named after the place
+// that uses it, and only rows are shared. So changing one call never renames a type of another call.
 import { ANSWER_CHARACTERS_MAX, type ShownForm, type ShownTable } from '../../wire/world-description.ts';
 import { grouped } from '../lines.ts';
 import { ANY, FLAG, type HeldValue, INTEGER, JSON_VALUE, LIBRARY, listOf, NOTHING, NUMBER, optionalOf, PLACE, recordOf, TEXT } from './held-value.ts';
@@ -12,18 +12,18 @@ export type ObjectForm = Extract<ShownForm, { readonly kind: 'object' }>;
 
 /** A field of an object, as a property or a parameter. */
 export interface Field {
-  /** In JSON. */
+  /** The field's name in JSON. */
   readonly key: string;
   readonly held: HeldValue;
-  /** The constant that it has unless the caller sets it; `undefined` if the caller must. */
+  /** The default value as a C# constant, or `undefined` if the field is required. */
   readonly preset: string | undefined;
-  /** Its limits, as a sentence, or empty. */
+  /** A sentence that states the field's limits, or an empty string. */
   readonly limits: string;
-  /** The method call that adds this value of it to a JSON object. */
+  /** Returns the method call that adds the field with this value to a JSON object. */
   added(value: string): string;
 }
 
-/** Limits beyond this are those of JSON or of a counter, and no rule of the game. */
+/** Larger limits come from JSON or a counter, not from a rule of the game. */
 const LIMIT_MAX: number = 2 ** 51;
 
 export class FeatureTypes {
@@ -32,7 +32,7 @@ export class FeatureTypes {
   readonly #declarations: (readonly string[])[] = [];
   readonly #rows = new Map<string, HeldValue>();
 
-  /** `path`: the full name of the feature's class. `scope`: its members. */
+  /** `path` is the full name of the feature's class. `scope` holds the names of its members. */
   constructor(path: string, scope: Scope) {
     this.#path = path;
     this.#scope = scope;
@@ -50,7 +50,7 @@ export class FeatureTypes {
     this.#rows.set(name, this.#class({ kind: 'object', fields: columns }, `${pascalCase(name)}Row`, { about, table }));
   }
 
-  /** `name`: for the enum or class, if the form needs one. */
+  /** Returns the C# type for a form. `name` names the enum or class, if the form needs one. */
   held(given: ShownForm, name: string, depth: number = 0): HeldValue {
     const form = joinedForm([given]);
     switch (form.kind) {
@@ -80,7 +80,7 @@ export class FeatureTypes {
     }
   }
 
-  /** `name`: how the names of their types begin. */
+  /** `name` is the prefix for the names of the fields' types. */
   fields({ fields, defaults = {} }: ObjectForm, name: string): readonly Field[] {
     return Object.entries(fields).map(([key, given]) => {
       const form = joinedForm([given]);
@@ -171,7 +171,7 @@ export class FeatureTypes {
   }
 }
 
-/** The lines with a semicolon at their end. */
+/** Appends a semicolon to the last line. */
 export function statement(lines: readonly string[]): readonly string[] {
   return lines.with(-1, `${lines.at(-1)};`);
 }

@@ -1,7 +1,7 @@
-// How C# holds a value of one form: its type, and the expressions that read and write it as JSON.
+// Maps a form to its C# type, and to the expressions that read and write it as JSON.
 //
-// `feature-types.ts` puts them together, and adds the enums and classes that need a declaration.
-// Invariant: no expression that reads can throw, and none needs reflection, so code stripping keeps all that it uses.
+// `feature-types.ts` combines them, and adds the enums and classes that need a declaration.
+// Invariant: no reading expression can throw. None uses reflection, so code stripping keeps everything it needs.
 import { literal } from './spelling.ts';
 
 /** Generated code names every type in full: a studio's feature or field may have the same name. */
@@ -11,17 +11,17 @@ const COLLECTIONS = 'global::System.Collections.Generic';
 
 export interface HeldValue {
   readonly type: string;
-  /** The type of a parameter, where that takes more. */
+  /** The type to use for a parameter, if that is wider than `type`. */
   readonly taken?: string;
   /** Whether it needs a `?` to be null. */
   readonly isValueType: boolean;
-  /** The `JsonKind` of its values. Missing where an optional one reads as an empty one, and never as null. */
+  /** The `JsonKind` of the values. It's unset if a missing optional value reads as empty instead of null. */
   readonly jsonKind?: 'Bool' | 'Number' | 'String' | 'Object';
-  /** What a new object has in such a property, unless that is C#'s own default. */
+  /** The initial value of a property of this type, if it differs from C#'s default. */
   readonly empty?: string | undefined;
   read(json: string): string;
   write(value: string): string;
-  /** This JSON as a constant of the type; `undefined` where C# has none. */
+  /** Returns the JSON value as a C# constant, or `undefined` if C# has no such constant. */
   constant?(json: unknown): string | undefined;
 }
 
@@ -81,7 +81,7 @@ export const PLACE: HeldValue = {
   write: (value) => `${value}.ToJson()`,
 };
 
-/** `depth` makes the lambda's variable differ from those around it. */
+/** `depth` gives nested lambdas different variable names. */
 export function listOf(item: HeldValue, depth: number): HeldValue {
   const each = `_item${depth}`;
   return {

@@ -1,13 +1,13 @@
-// One form for the values of an `either`, because C# has no unions.
+// Merges the alternatives of an `either` into one form, because C# has no unions.
 //
-// `feature-types.ts` calls it. Objects become one object with all their fields, of which those that some lack are optional.
-// Forms that have nothing in common become `any`.
+// `feature-types.ts` calls it. Objects merge into one object with all their fields. A field that some of them lack
+// becomes optional. Forms that have nothing in common become `any`.
 import type { ShownForm } from '../../wire/world-description.ts';
 
 const ANY: ShownForm = { kind: 'any' };
 const NOTHING: ShownForm = { kind: 'nothing' };
 
-/** The result is no `either`. If it is `optional`, then of a form that is neither of the two. */
+/** Never returns an `either`. If the result is `optional`, its inner form is neither `either` nor `optional`. */
 export function joinedForm(forms: readonly ShownForm[]): ShownForm {
   const all = forms.flatMap(choicesOf);
   const values = all.filter(({ kind }) => kind !== 'nothing');

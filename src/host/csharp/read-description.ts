@@ -1,17 +1,17 @@
-// Reads a world's description as a generator must: it may be of an older or a newer release, or something else entirely.
+// Parses a world's description for the generator. The input may come from another release, or be no description at all.
 //
-// `write-types.ts` calls it. It follows "How the description grows" of docs/reference/description.md: it ignores unknown fields,
-// and reads unknown forms as `any`.
+// `write-types.ts` calls it. It follows "How the description grows" in docs/reference/description.md: it ignores
+// unknown fields, and reads unknown forms as `any`.
 import { InvalidInputError } from '../../base/errors.ts';
 import { isPromise } from '../../wire/feature-calls.ts';
 import type { RenamedPush, ShownCall, ShownFeature, ShownForm, ShownTable } from '../../wire/world-description.ts';
 
 /** The latest format that this generator understands. */
 const FORMAT = 1;
-/** Deeper values are `any`. The compiler's own answers end at 16. */
+/** More deeply nested values become `any`. The types that the compiler reports stop at depth 16. */
 const DEPTH_MAX = 32;
 const ANY: ShownForm = { kind: 'any' };
-/** The library has these itself. */
+/** The client library implements these features itself. */
 const OF_THE_LIBRARY: ReadonlySet<string> = new Set(['account', 'position']);
 
 type Fields = Readonly<Record<string, unknown>>;
@@ -19,7 +19,7 @@ type Fields = Readonly<Record<string, unknown>>;
 export interface ReadDescription {
   /** Sorted by name. */
   readonly features: ReadonlyMap<string, ShownFeature>;
-  /** Features with a guarantee, and calls of a kind, that only a later release knows. */
+  /** The features and calls that were skipped, because only a later release knows their guarantee or kind. */
   readonly unknown: readonly string[];
 }
 
@@ -47,7 +47,7 @@ function featureIn({ guarantee, tables, calls, pushes, renamedPushes }: Fields, 
   const known = Object.entries(fieldsOf(calls)).flatMap(([name, given]): [string, ShownCall][] => {
     // Gateways describe `$personal`, but refuse every call of a player that begins with `$`.
     if (name.startsWith('$')) return [];
-    // Earlier releases don't say what can be watched. There it's the queries of features with tables.
+    // Earlier releases don't report `isWatchable`. There, a query is watchable if its feature has tables.
     const call = callIn(fieldsOf(given), isObject(tables));
     if (call === undefined) skip(name);
     return call === undefined ? [] : [[name, call]];

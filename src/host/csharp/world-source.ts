@@ -1,8 +1,8 @@
-// A world's features as one C# file for the client library in `clients/csharp`.
+// Generates one C# file with a world's features, for the client library in `clients/csharp`.
 //
-// `write-types.ts` calls it. docs/reference/description.md says what studios get.
+// `write-types.ts` calls it. docs/reference/description.md describes the output.
 // 1. Equal features give equal text, wherever their description came from.
-// 2. Mono's compiler takes it at C# 7.2 without a warning, whatever names the world uses.
+// 2. Mono compiles it as C# 7.2 without a warning, whatever names the world uses.
 import type { ShownFeature } from '../../wire/world-description.ts';
 import { featureClass } from './feature-class.ts';
 import { LIBRARY } from './held-value.ts';
@@ -12,8 +12,8 @@ import { block, docLine, INHERITED, pascalCase, Scope } from './spelling.ts';
 export const GENERATED_MARK = '// Written by `bluemarble types --csharp`.';
 
 /**
- * A class of one of these names would be ambiguous in a game's scripts, or hide a namespace there. So it gets the ending `Feature`.
- * They are those of the library, and the likeliest ones of .NET, Unity and Godot.
+ * A class with one of these names would be ambiguous in a game's scripts, or hide a namespace. So it gets the suffix
+ * `Feature`. The list has the library's names, and the likeliest ones from .NET, Unity and Godot.
  */
 const TAKEN_ELSEWHERE: ReadonlySet<string> = new Set(
   `World BlueMarble Account Ack Call Client Correction Entered Guarantee InSight JsonValue Metres Nothing OtherPlayer Outcome Place

@@ -1,8 +1,8 @@
 // `bluemarble types --csharp`: gets a world's description, and writes or checks the C# file for it.
 //
 // `cli/types-command.ts` calls it.
-// 1. It replaces the file at once or not at all, and only a file that it wrote itself.
-// 2. It doesn't touch a file that is up to date, so an engine's editor doesn't compile again.
+// 1. It replaces the file atomically, and only if it generated that file.
+// 2. It doesn't touch a file that is up to date, so a game engine's editor doesn't recompile.
 import { makeWithParents } from '../../adapters/node/process-files.ts';
 import { publishFile } from '../../adapters/node/publish.ts';
 import { StartError } from '../../adapters/node/start-error.ts';
@@ -22,10 +22,10 @@ import { GENERATED_MARK, worldSource } from './world-source.ts';
 const EXIT_NOT_DONE = 1;
 
 export interface TypesOptions {
-  /** As the user wrote it, and as an absolute path. `undefined` for the running world in `folder`. */
+  /** The source as the user typed it, and as an absolute path. `undefined` means the running world in `folder`. */
   readonly source: { readonly given: string; readonly path: string } | undefined;
   readonly folder: string;
-  /** The C# file, and the folder that it lies in, as absolute paths. */
+  /** The absolute paths of the C# file and its folder. */
   readonly out: { readonly file: string; readonly folder: string };
   readonly namespace: string;
   readonly only: readonly string[] | undefined;
@@ -47,7 +47,7 @@ export async function writeTypes(o: TypesOptions, terminal: Terminal): Promise<n
   const features = chosen(all, o.only);
   const text = worldSource(features, o.namespace);
   const { file } = o.out;
-  // Git on Windows changes the ends of lines, and some editors add a byte order mark.
+  // Git on Windows changes line endings, and some editors add a byte order mark.
   const before = readTextFile(file)?.replaceAll('\r\n', '\n');
   const state = before === text ? 'unchanged' : o.isCheck ? (before === undefined ? 'missing' : 'outdated') : 'written';
   if (state === 'written') replaceFile(o.out, before, text);
@@ -76,11 +76,11 @@ export async function writeTypes(o: TypesOptions, terminal: Terminal): Promise<n
   return state === 'written' || state === 'unchanged' ? 0 : EXIT_NOT_DONE;
 }
 
-/** Reports it and returns `undefined` if no gateway serves a description. */
+/** If no gateway serves a description, it prints why and returns `undefined`. */
 async function descriptionFor({ source, folder }: TypesOptions, terminal: Terminal): Promise<Found | undefined> {
   if (source !== undefined && !isAddress(source.given))
     return { from: source.path, json: await describedIn(source.path, source.given) };
-  // Another world may have the ports of one that has stopped.
+  // If this world has stopped, another world may be using its ports.
   if (source === undefined && (await ask({ folder, isJson: false }, { kind: 'status' }, terminal)) === undefined) {
     terminal.note('To get types without a running world, name its file: `bluemarble types --csharp world.ts`.\n');
     return undefined;
