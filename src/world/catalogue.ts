@@ -1,6 +1,6 @@
-// The stock world's replicated features, in an order in which each comes after those it needs.
+// Lists the stock world's replicated features, each after the features that it needs.
 //
-// `services/topology` names them per group; `services/node` finds them here.
+// `services/topology` names them per group, and `services/node` looks them up here.
 import { isConvergent } from './convergent/feature.ts';
 import type { Feature } from './feature.ts';
 import { accounts, accounts1 } from './features/accounts.ts';
@@ -53,7 +53,7 @@ import { wilds } from './features/wilds.ts';
 import { shards } from './shards/feature.ts';
 import { names1 } from './former/names-1.ts';
 
-/** Every feature that comes with BlueMarble. */
+/** Lists every feature that comes with BlueMarble. */
 export const stockFeatures: readonly Feature[] = [
   accounts,
   sanctions,
@@ -105,10 +105,10 @@ export const stockFeatures: readonly Feature[] = [
   roster,
 ];
 
-/** Those that live in logs; the others live in the store, wherever it has copies. */
+/** These features run in logs. The others run in the CRDT store, on each of its replicas. */
 export const loggedFeatures: readonly Feature[] = stockFeatures.filter((feature) => !isConvergent(feature));
 
-/** Which feature does what another one asks of it by events or outbox tasks, and must be the stock world's too. */
+/** Maps a feature to the one that handles its events or outbox tasks. That one must be a stock feature too. */
 const ERRANDS_TO: Readonly<Record<string, string>> = {
   moderation: 'sanctions',
   quests: 'rewards',
@@ -118,15 +118,15 @@ const ERRANDS_TO: Readonly<Record<string, string>> = {
   reports: 'cases',
 };
 
-/** The names that have to be the stock world's where this feature is: its own, and those of the features that work for it. */
+/** Returns the names that must be stock features for this one to work: its own, and those it depends on. */
 export function standsOn({ name, needs }: Pick<Feature, 'name' | 'needs'>): readonly string[] {
   const errands = ERRANDS_TO[name];
   return errands === undefined ? [name, ...needs] : [name, errands, ...needs];
 }
 
 /**
- * All features of a world with these of a studio's. A stock one makes way for a studio's of the same name, and so does
- * what needs the stock one.
+ * Returns the stock features plus a studio's own. A studio's feature replaces the stock feature of the same name. Stock
+ * features that depend on a replaced one are left out.
  */
 export function worldFeatures(own: readonly Feature[]): readonly Feature[] {
   const out = new Set(own.map(({ name }) => name));
@@ -137,28 +137,28 @@ export function worldFeatures(own: readonly Feature[]): readonly Feature[] {
   return [...kept, ...own.map(asOwn)];
 }
 
-/** A feature that is a studio's even if a stock one has its name. */
+/** Marks a feature as the studio's, even if a stock feature has the same name. */
 export function asOwn(feature: Feature): Feature {
   if (findFeature(feature.name) === undefined) return feature;
-  // Its own methods may stand in its prototype.
+  // Inherit instead of copying, because its methods may be on its prototype.
   return Object.create(feature, { isStudios: { value: true } }) as Feature;
 }
 
-/** A studio's, or whoever's: we answer for the stock world alone. */
+/** Returns whether the feature isn't a stock one. BlueMarble vouches only for stock features. */
 export function isOwnFeature(feature: Pick<Feature, 'name'>): boolean {
   return 'isStudios' in feature || findFeature(feature.name) === undefined;
 }
 
-/** These came after the first releases, and had their first version until `sessions` came. */
+/** These features came after the first releases, and stayed at version 1 until `sessions` was added. */
 const BEFORE_SESSIONS = [moderation1, proofs1, staff1] as readonly unknown[] as readonly Feature[];
 
-/** Earlier versions of stock features: the logs of their time are replayed by them. */
+/** These earlier versions of stock features replay the log entries of their time. */
 export const formerFeatures: readonly Feature[] = [names1 as Feature, accounts1 as Feature, ...BEFORE_SESSIONS];
 
-/** For stock features whose newest version takes all calls of an earlier one: that earlier version. */
+/** Maps a stock feature to an earlier version whose calls its newest version still accepts in full. */
 export const sameCallsAs: Readonly<Record<string, number>> = { accounts: 1, ...versionsOf(BEFORE_SESSIONS) };
 
-/** What stock features began with in 0.1.0. */
+/** Stock features had these versions in 0.1.0. */
 export const firstVersions: Readonly<Record<string, number>> = {
   accounts: 1,
   names: 1,
@@ -170,7 +170,7 @@ export const firstVersions: Readonly<Record<string, number>> = {
 };
 const WITH_GUILDS: Readonly<Record<string, number>> = { ...firstVersions, names: 2, guilds: 1 };
 
-/** By which versions a log of these features began, if nothing else says it: its features tell how old it is. */
+/** Returns the versions that a log started with, if nothing records them. Its features show how old it is. */
 export function foundingVersions(features: readonly string[]): Readonly<Record<string, number>> {
   const versions = features.includes('guilds') ? WITH_GUILDS : firstVersions;
   if (features.includes('sessions')) return { ...versions, accounts: 2 };
@@ -181,10 +181,10 @@ function versionsOf(features: readonly Feature[]): Readonly<Record<string, numbe
   return Object.fromEntries(features.map(({ name, version }) => [name, version]));
 }
 
-/** Asked at each call. */
+/** Every call looks up its feature here. */
 const byName: ReadonlyMap<string, Feature> = new Map(stockFeatures.map((feature) => [feature.name, feature]));
 
-/** `undefined` when the stock world has no such replicated feature. */
+/** Returns `undefined` if the stock world has no replicated feature of this name. */
 export function findFeature(name: string): Feature | undefined {
   return byName.get(name);
 }

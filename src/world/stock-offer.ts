@@ -1,7 +1,7 @@
-// What the stock features offer players, by name: types alone.
+// Declares the types of the calls and pushes that each stock feature offers to players.
 //
-// `client/stock-world.ts` reads it. Features that are written as a studio's say it themselves; for the others it follows from the
-// shapes of their calls.
+// `client/stock-world.ts` uses them. Features written with the studio API supply their own types. For the others, the
+// types come from the shapes of their calls.
 import type { Shape } from '../wire/call-shape.ts';
 import type { myHoldings, openHoldings } from '../wire/calls.ts';
 import type { Shown } from '../wire/columns.ts';
@@ -38,7 +38,7 @@ import type { undo } from './features/undo.ts';
 import type { wilds } from './features/wilds.ts';
 import type { acceptOffer, give, makeOffer, myOffers, TradePushes, withdrawOffer } from './features/trade.ts';
 
-/** Reason by reason, so that an editor shows the words and not the list's name. */
+/** Distributes over the reasons, so that an editor shows each reason instead of the list's name. */
 type Refused<Reason> = Reason extends string ? Rejection<Reason> : never;
 type Calls<Shapes> = {
   readonly [Name in keyof Shapes]: Shapes[Name] extends Shape<infer Args, infer Value, infer Reason>

@@ -1,7 +1,7 @@
-// Has things grow and beasts live where players are: the stock feature `wilds` of each region whose primary is here.
+// Spawns finds and beasts near players, through the stock feature `wilds` of each region whose primary is on this node.
 //
-// `region-copies.ts` has one. It looks around a few players now and then, and has the log of their region add what is missing
-// there. So a world is alive around its players, and costs nothing where nobody is.
+// `region-copies.ts` owns one instance. It regularly checks around a few players, and asks their region's log to add
+// what's missing. So the world is alive around its players, and empty areas cost nothing.
 import { distanceMm, LAT_MAX, normalPlace, UNITS_PER_METRE } from '../../base/earth.ts';
 import { Random } from '../../base/random.ts';
 import type { Clock, Entropy } from '../../runtime/ports.ts';
@@ -18,12 +18,12 @@ import { wilds } from '../../world/features/wilds.ts';
 import type { SeenSpace } from './turns.ts';
 
 const GROW_MS = 5_000;
-/** Players whose surroundings are looked at each time. */
+/** Each round checks the surroundings of this many players. */
 const PLAYERS = 8;
-/** In sight of a player there are so many, once some time has passed. */
+/** After a while, a player has this many finds and beasts in sight. */
 const FINDS = 8;
 const BEASTS = 4;
-/** Near so many players wolves and bears are kept away. */
+/** A crowd of this many players gets a guard, which keeps wolves and bears away. */
 const GUARDED_PLAYERS = 6;
 const TOWN_METRES = 40;
 const [NEAR_METRES, FAR_METRES] = [12, 70];
@@ -46,7 +46,7 @@ function isStock(feature: Feature, name: string): boolean {
   return feature.name === name && !isOwnFeature(feature);
 }
 
-/** A studio that puts things on the ground decides itself what lives there. */
+/** Returns whether to spawn here. A studio that places its own things decides for itself what lives there. */
 function isWild(features: readonly Feature[]): boolean {
   return features.some((each) => isStock(each, wilds.name)) && !features.some((each) => isOwnFeature(each) && each.seesPlaces === true);
 }
@@ -54,7 +54,7 @@ function isWild(features: readonly Feature[]): boolean {
 interface GrowingLog {
   readonly set: Pick<ReplicaSet, 'number' | 'propose'> & { readonly standing: { readonly committed: number } };
   readonly features: () => readonly Feature[];
-  /** The entry by which something grew last. Until a majority has it nobody sees that, and more would follow. */
+  /** This entry spawned things last. They're invisible until it commits, so an earlier round would spawn too many. */
   grownIn: number;
 }
 
@@ -88,7 +88,7 @@ export class Nature {
   #grow(log: GrowingLog): void {
     const { set, features } = log;
     const { space } = this.#o;
-    // Beyond an edge the other region has things grow.
+    // The neighbouring region spawns for players beyond the border.
     const seen: readonly SeenPerson[] = space.people(set.number);
     const people = seen.filter(({ isBeyond }) => isBeyond !== true);
     const finds: Grown<FindKind>[] = [];
@@ -99,7 +99,7 @@ export class Nature {
       const near = space.thingsNear(set.number, player).map(({ of, row }) => ({ of, isGuard: row.includes('"guard"') }));
       const place = this.#near(player);
       if (place === undefined) continue;
-      // Half of what is missing: whoever comes first sees something soon, and nothing grows back at once.
+      // Add half of what's missing. The first player soon sees something, and nothing respawns all at once.
       const lie = near.filter(({ of }) => of === 'wilds.finds').length + finds.filter(isNear(player)).length;
       for (const at of this.#places(player, (FINDS - lie) / 2)) finds.push({ kind: this.#findKind(), place: at });
       const live = near.filter(({ of, isGuard }) => of === 'wilds.beasts' && !isGuard).length + beasts.filter(isNear(player)).length;
@@ -142,7 +142,7 @@ export class Nature {
   }
 }
 
-/** Of what grows in the same look: players stand close together. */
+/** Matches things spawned near the player in the same round, because players often stand close together. */
 function isNear(player: Place): (grown: Grown<string>) => boolean {
   return ({ place }) => distanceMm(place, player) < 2 * FAR_METRES * 1_000;
 }

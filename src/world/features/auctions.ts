@@ -1,10 +1,10 @@
-// Auctions: items for the highest bid, settled when their time is over.
+// Auctions: items go to the highest bidder when the time runs out.
 //
-// Players ask. Promise: linearizable, in the log of `holdings`, so that a bid is one command. What is sold and what
-// is bid is set aside in the ledger, where the audit counts it.
-// 1. Each lot has its items set aside, and the gold of its highest bid. An outbid player has the gold back at once.
-// 2. A lot ends once, before the command of the same entry: a bid at the last moment is too late.
-// 3. An accepted bid in the last minute gives another minute, so that the last word is not a matter of speed.
+// Players call it. Guarantee: linearizable, in the log of `holdings`, so that a bid is one command. The ledger locks
+// the items and the bids, and the audit counts them there.
+// 1. Each lot locks its items and the gold of its highest bid. An outbid player gets the gold back at once.
+// 2. A lot ends once, before the command in the same entry. So a bid at the last moment is too late.
+// 3. A bid in the last minute gives everyone another minute, so that speed doesn't decide the winner.
 import { call, feature, holdings, type ObjectOf, push, reject, type StockFeature, stockFeature, t, table } from '../../authoring/index.ts';
 import { GOLD_MAX, TRADE_ITEMS_MAX } from '../../wire/calls.ts';
 import { turnOf } from '../../wire/journeys.ts';
@@ -14,23 +14,23 @@ import { ledgerOf } from './ledger.ts';
 
 export const LOT_MS_MIN = 60_000;
 const LOT_MS_MAX = 7 * 86_400_000;
-/** In which they sell, and again in which they have the highest bid. */
+/** A player can sell this many lots, and be the highest bidder on as many. */
 const LOTS_OF_A_PLAYER_MAX = 50;
 export const LOTS_MAX = 100_000;
 const LOTS_PER_PAGE = 50;
 const LAST_MS = 60_000;
 const PROLONGED_MAX = 30;
-/** If the winner or the seller has no room, the lot ends again after this time. After a day all go back. */
+/** If the winner or the seller has no room, the lot retries after this time. After a day, all goods go back. */
 const AGAIN_MS = 60_000;
 const ROOM_MS_MAX = 86_400_000;
-/** No kind of item: all lots are found by it. */
+/** Every lot is also indexed under this key, which is no kind of item. */
 const ANY = 0;
 
 const number = { lot: t.int };
 const gold = t.int(1, GOLD_MAX);
 const kind = t.text(1, 32);
 const items = t.list(t.object({ id: t.int, kind }), TRADE_ITEMS_MAX);
-/** `gold`: the highest bid. While there is none, `bidder` is 0 and `gold` the least that may be bid. */
+/** `gold` is the highest bid. Before the first bid, `bidder` is 0 and `gold` is the minimum bid. */
 export type Lot = ObjectOf<typeof lot>;
 const lot = { lot: t.int, seller: t.int, items, gold, bidder: t.int, endsAtMs: t.int };
 
@@ -41,15 +41,15 @@ const house = feature('linearizable', {
     seller: t.player.index,
     gold: t.int,
     bidder: t.int.index.default(0),
-    /** How often a late bid has prolonged it. */
+    /** Late bids have extended the lot this many times. */
     prolonged: t.int.default(0),
-    /** Until when its end waits for room for what was sold; 0 while it runs. */
+    /** An ended lot waits until this time for its players to make room. It's 0 while bidding is open. */
     roomUntilMs: t.int.default(0),
     items,
     endsAtMs: t.time,
   }).foundBy({ kind: (lot) => [ANY, ...lot.items.map((item) => item.kind)] }),
   outbid: push({ lot: t.int, gold: t.int }),
-  /** `winner`: 0 when nobody has bid, or there was no room for what was sold. */
+  /** `winner` is 0 if nobody bid, or if the winner or the seller had no room. */
   ended: push({ lot: t.int, winner: t.int, gold: t.int }),
 }).savedAs(1, {
   lots: {
@@ -82,7 +82,7 @@ const calls = house
         return lots.insert({ seller: player, items: holdings.kindsOf(items), gold, endsAtMs: now + forMs });
       },
     ),
-    /** A higher bid frees the gold of the one before. */
+    /** Places a bid, and frees the gold of the previous one. */
     bid: call(
       {
         takes: { lot: t.int, gold },
@@ -120,13 +120,13 @@ const calls = house
     ),
   })
   .queries({
-    /** Lots with an item of this kind, or all, in the order in which they were opened. `after`: the last one of the page before. */
+    /** Lists lots with an item of this kind, or all lots, oldest first. `after` is the previous page's last lot. */
     search: call(
       { takes: { kind: kind.optional, after: t.int }, returns: t.list(t.object(lot), LOTS_PER_PAGE) },
       ({ lots }, { kind, after }) => lots.by('kind', kind ?? ANY, { from: ({ lot }) => turnOf(lot) > turnOf(after), max: LOTS_PER_PAGE }),
     ),
     lot: call({ takes: number, returns: lot, refuses: ['no-such-lot'] }, ({ lots }, { lot: number }) => lots.get(number) ?? reject('no-such-lot')),
-    /** What the player sells, then where they have the highest bid. */
+    /** Returns the lots that the player sells, then those where they have the highest bid. */
     mine: call({ returns: t.list(t.object(lot), 2 * LOTS_OF_A_PLAYER_MAX) }, ({ lots, player }) => [
       ...lots.by('seller', player),
       ...lots.by('bidder', player),
@@ -153,7 +153,7 @@ const calls = house
 
 export const auctions: StockFeature<typeof calls> = stockFeature('auctions', calls);
 
-/** The highest bid is its price if it is sold. */
+/** Returns the lot's row for the archive. If the lot is sold, the highest bid is its price. */
 function archived({ seller, items, gold, bidder }: Omit<Lot, 'endsAtMs'>, state: string): Readonly<Record<string, number | string>> {
   return { seller, items: idsOf(items).join(' '), gold, bidder, state };
 }
@@ -162,7 +162,7 @@ function idsOf(items: Lot['items']): readonly number[] {
   return items.map(({ id }) => id);
 }
 
-/** The ledger knows what an item is called, which never changes: so lots are saved with the numbers of theirs alone. */
+/** Saves only the IDs of a lot's items. The ledger knows their kinds, which never change. */
 function savedItems(needed: NeededStates): { readonly items: Schema<Lot['items']> } {
   const ledger = ledgerOf(needed);
   const { schema: ids } = t.list(t.int, TRADE_ITEMS_MAX)['~column'];

@@ -1,18 +1,19 @@
-// Avatars: how players look to others near them. The row of a player goes wherever the player stands in the region.
+// Avatars: hold how players look to others nearby. A player's row follows them around the region.
 //
-// Promise: regional. Heights and poses are changed by calls, since they change seldom; places travel in frames of their own.
+// Guarantee: regional. Calls change heights and poses, because these rarely change. Positions travel in their own
+// frames.
 import { call, feature, reject, type StockFeature, stockFeature, t, table } from '../../authoring/index.ts';
 
-/** In a region. */
+/** This limit applies to one region. */
 const AVATARS_MAX = 1_000_000;
 const look = {
-  /** The game's own numbers for what is worn. */
+  /** The game defines what the numbers for clothing mean. */
   cloak: t.int(0, 65_535).default(0),
   mount: t.text(0, 32).default(''),
   title: t.visibleText(32).optional,
-  /** Centimetres above the ground. */
+  /** The height is in centimetres above the ground. */
   height: t.int(-100_000, 1_000_000).default(0),
-  /** Degrees clockwise from north. */
+  /** The direction is in degrees clockwise from north. */
   facing: t.int(0, 359).default(0),
   pose: t.word('stands', 'sits', 'lies', 'waves', 'dances', 'fights').default('stands'),
 };
@@ -29,7 +30,7 @@ const calls = feature('regional', {
   }),
 })
   .commands({
-    /** What is left out is as by default. */
+    /** Sets the player's look. Omitted fields get their defaults. */
     look: call({ takes: look, refuses: ['region-full'], ack: 'one' }, ({ avatars, player }, looks) => {
       if (avatars.count >= AVATARS_MAX && avatars.get(player) === undefined) return reject('region-full');
       avatars.put({ player, ...looks });

@@ -1,18 +1,18 @@
-// The players who spoke in a region a moment ago, and when each may speak again.
+// Tracks the players who spoke in a region recently, and when each may speak again.
 //
-// `chat.ts` asks before it accepts a message. Players stand in the order of their last messages, and that order is saved.
-// Invariant: the undo log restores that order exactly, so a rolled-back message leaves the same bytes as none.
+// `chat.ts` checks here before it accepts a message. Players are ordered by their last message, and that order is
+// saved. Invariant: the undo log restores that order exactly, so a rolled-back message leaves the same bytes as none.
 import type { ByteReader, ByteWriter } from '../../base/bytes.ts';
 import { CowMap } from '../../base/cow-map.ts';
 import { earlyMs, type Pace, paidAfter } from '../../base/pace.ts';
 import { loadedInSlices, type Loading, savedMap, type Slices } from '../../base/slices.ts';
 import type { Undoable, UndoLog } from '../tables/undo-log.ts';
 
-/** Beyond it, no other player may speak until some have been silent. */
+/** At this limit, no new player may speak until some speakers have gone quiet. */
 const SPEAKERS_MAX = 100_000;
 
 interface Speaker {
-  /** When the player will have paid for their messages, as in `base/pace`. */
+  /** The player's rate limit has fully recovered at this time. See `base/pace`. */
   readonly paidAtMs: number;
   /** Rises with each message. It isn't saved, and only sorts players back into place. */
   readonly turn: number;
@@ -25,7 +25,7 @@ export class Speakers {
   readonly #undoLog: UndoLog;
   #speakers = new CowMap<number, Speaker>();
   #turns = 0;
-  /** A map can't insert in the middle, so this builds another. Only an exception pays for it. */
+  /** Rebuilds the map, because a map can't insert in the middle. This runs only after an exception. */
   readonly #undoable: Undoable = {
     undo: (player, removed) => {
       const others = [...this.#speakers].filter(([each]) => each !== player);
@@ -40,7 +40,7 @@ export class Speakers {
     this.#undoLog = undoLog;
   }
 
-  /** Counts a message, unless the player is too fast. Either way, it forgets players who have paid. */
+  /** Counts a message, unless the player is too fast. Either way, it forgets players whose limit has recovered. */
   maySpeak(player: number, nowMs: number): boolean {
     const speakers = this.#speakers;
     const before = speakers.get(player);
@@ -62,7 +62,7 @@ export class Speakers {
     return isAllowed;
   }
 
-  /** Writes the speakers behind the bytes that `writer` has. */
+  /** Appends the speakers to `writer`. */
   slices(writer: ByteWriter): Slices {
     return savedMap(
       writer,

@@ -1,15 +1,14 @@
-// Chat: what players say to their region and to the whole world.
+// Chat: players talk to their region or to the whole world.
 //
-// Players ask. Promise: regional. A channel of the region is a part of the region's log. On the world
-// channel each region orders what is said in it, and sends it to the others by events; everybody shows all of
-// it by time, then region, then number. So a region that is cut off talks on, and once it is heard again
-// all regions show the same.
-// 1. What one region says on the world channel is seen everywhere in the order in which it was said.
-// 2. Bounded: the newest `CHAT_HISTORY_MAX` messages of each channel, of each region on the world's.
-// 3. A player says so much in so long, by the log's time, and no more.
+// Players call it. Guarantee: regional. A region's channel is part of its log. On the world channel, each region orders
+// its own messages and sends them to the others as events. Every region sorts them by time, then region, then number.
+// So an isolated region keeps chatting, and all regions show the same history once it reconnects.
+// 1. One region's messages on the world channel appear everywhere in the order in which they were sent.
+// 2. Each channel keeps its newest `CHAT_HISTORY_MAX` messages. The world channel keeps that many per region.
+// 3. Each player has a rate limit, measured by the log's time.
 //
-// Written by hand, as the ledger is. On tables a message costs a region's log a sixth more. And a player who is refused as too fast
-// has others forgotten who have been silent, while a studio's rule changes nothing when it refuses.
+// This feature is written by hand, like the ledger. With tables, a message costs a region's log a sixth more. Also, a
+// `too-fast` rejection forgets silent speakers, but a studio's rule can't change state when it rejects.
 import { type ByteReader, ByteWriter } from '../../base/bytes.ts';
 import { CorruptionError, type Decision, done, rejected } from '../../base/errors.ts';
 import type { Pace } from '../../base/pace.ts';
@@ -38,14 +37,14 @@ type History = readonly ChatMessage[];
 
 export interface Chat {
   region: History;
-  /** By the number of the region that it was said in, this one's among them. */
+  /** Holds a history for each region's number, including this region's. */
   world: Map<number, History>;
   readonly speakers: Speakers;
   readonly undoLog: UndoLog;
   readonly facts: RowChanges;
 }
 
-/** Between regions: what one says on the world channel. */
+/** Carries a message on the world channel to another region. */
 export const chatHeard: EventShape<ChatMessage> = {
   name: 'chat.heard',
   args: chatMessage,
@@ -78,7 +77,7 @@ export const chat: Feature<Chat> = vouched<Feature<Chat>>({
   facts: ({ facts }) => facts.take(),
 });
 
-/** As players are shown it, the oldest first: what was said to the region, then to the world. */
+/** Returns the region's messages, then the world's, as players see them, oldest first. */
 export function messagesIn({ region, world }: Chat): readonly (readonly ChatMessage[])[] {
   return [region, merged(world)];
 }
@@ -103,7 +102,7 @@ function applySay(
     state.region = lengthened(state.region, message);
   } else {
     remember(state.world, here.number, message);
-    // Who is away for long misses the oldest, which he could not show in his history any more.
+    // A region that is unreachable for long misses the oldest messages, which wouldn't fit its history anyway.
     for (const to of here.otherRegions) emit(chatHeard, message, { to, keep: 'latest' });
   }
   state.facts.note('chat', number, { channel, player, text });
@@ -132,7 +131,7 @@ function lengthened(history: History, message: ChatMessage): History {
   return [...history.slice(-(CHAT_HISTORY_MAX - 1)), message];
 }
 
-/** What everyone shows, whatever arrived in which order. */
+/** Returns the history that every region shows, whatever the order of arrival. */
 function merged(world: ReadonlyMap<number, History>): History {
   return [...world.values()].flat().sort(byTime).slice(-CHAT_HISTORY_MAX);
 }
@@ -143,7 +142,7 @@ function byTime(a: ChatMessage, b: ChatMessage): number {
   return a.number - b.number;
 }
 
-/** As they are saved, before the speakers. */
+/** The channels are saved in this form, before the speakers. */
 const channels = object({
   region: chatHistory.value,
   world: list(

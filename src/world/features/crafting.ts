@@ -1,11 +1,11 @@
-// Crafting: materials gathered in a region, and jobs that turn them into others or into rare items.
+// Crafting: players gather materials in a region, and jobs turn them into other materials or rare items.
 //
-// Players ask. Promise: regional; what is common lives and ends here. A rare item is taken from and put
-// into `holdings` in the economy, by the events of `crafting-events`.
-// 1. A refusal changes nothing. A job that the economy refuses gives back what it took here.
-// 2. A job waits for at most one answer of the economy, and can't be collected meanwhile.
-//    In a region that was put back it ends at the economy's last word, and never gives or takes twice.
-// 3. Work is done one job after the other, by the log's time; nothing has to happen when it is finished.
+// Players call it. Guarantee: regional. Common materials never leave the region. Rare items come from and go to
+// `holdings` in the economy, through the events in `crafting-events`.
+// 1. A rejection changes nothing. If the economy rejects a job, the job returns the materials that it took.
+// 2. A job waits for at most one answer from the economy, and can't be collected meanwhile. After a restore of the
+//    region, the economy's final answer ends the wait. A job never gives or takes twice.
+// 3. Jobs run one after another, by the log's time. Nothing has to run when a job finishes.
 import { call, type ContextOf, eventTo, feature, push, reject, type StockFeature, stockFeature, t, table } from '../../authoring/index.ts';
 import { CRAFT_JOBS_MAX, type Job, job, material, STOCK_MAX, workshop } from '../../wire/regional-calls.ts';
 import { ALREADY_MADE, awaiting, consumeItem, itemConsumed, itemMade, lastWord, lastWordSaid, makeItem } from './crafting-events.ts';
@@ -19,7 +19,7 @@ const WENT_BACK = 'went-back';
 const kind = t.slug(32);
 
 const region = feature('regional', {
-  /** `busyUntilMs`: when the last job that is worked on will be finished. */
+  /** `busyUntilMs` is the time when the last running job finishes. */
   workshops: table({ player: t.player.key, gatherAtMs: t.int, busyUntilMs: t.int, ...workshop }),
   changed: push(job),
   consume: eventTo(consumeItem),
@@ -33,7 +33,7 @@ type Workshop = ReturnType<Region['workshops']['put']>;
 export const crafting: Crafting = craftingBy(stockRules);
 type Crafting = StockFeature<ReturnType<typeof callsBy>>;
 
-/** The feature in a world of these rules: all its copies go by the same ones, or they part. */
+/** Builds the feature with these rules. All replicas must use the same rules, or they diverge. */
 export function craftingBy(rules: CraftingRules): Crafting {
   return stockFeature('crafting', callsBy(rules));
 }
@@ -42,7 +42,7 @@ export function craftingBy(rules: CraftingRules): Crafting {
 function callsBy({ recipes, gatherEveryMs, workshopsMax = 1_000_000 }: CraftingRules) {
   const recipeOf = (name: string): Recipe | undefined => recipes.find((recipe) => recipe.name === name);
 
-  /** The economy has answered a claim: the work begins, or what it took is given back. */
+  /** Handles the economy's answer to a claim. The job starts, or returns its materials. */
   function claimed({ workshops, now, tell }: Region, player: number, { job: claim, reason }: { readonly job: number; readonly reason: string }): void {
     const workshop = workshops.get(player);
     const waiting = waitingJob(workshop, claim, 'claiming');
@@ -57,13 +57,13 @@ function callsBy({ recipes, gatherEveryMs, workshopsMax = 1_000_000 }: CraftingR
 
   return region
     .commands({
-      /** Answers how much of it the player has now. */
+      /** Returns how much of the material the player has now. */
       gather: call(
         {
           takes: { material: kind },
           returns: material,
           refuses: ['unknown-material', 'too-soon', 'stock-full', 'region-full'],
-          // That holdings have everything back again is worth a round to another copy; wood is not.
+          // Rare items are worth a round trip to another replica. Wood isn't.
           ack: 'one',
         },
         ({ workshops, player, now }, { material: found }) => {
@@ -79,7 +79,7 @@ function callsBy({ recipes, gatherEveryMs, workshopsMax = 1_000_000 }: CraftingR
           return { kind: found, count };
         },
       ),
-      /** `item`: the number of the rare item out of the player's holdings that the recipe needs, else `null`. */
+      /** Starts a job. `item` is the ID of the player's rare item that the recipe needs, or `null`. */
       start: call(
         {
           takes: { recipe: kind, item: t.int(1).optional },
@@ -107,8 +107,8 @@ function callsBy({ recipes, gatherEveryMs, workshopsMax = 1_000_000 }: CraftingR
         },
       ),
       /**
-       * A job that is `made` or `refused` is taken off the list; one whose work is done goes into the stock
-       * or, where its product is an item, on its way into the holdings.
+       * Removes a `made` or `refused` job from the list. A finished job adds its product to the stock. If the product
+       * is an item, the job sends it to the holdings instead.
        */
       collect: call(
         { takes: { job: job.job }, returns: job, refuses: ['no-such-job', 'not-ready', 'stock-full', 'too-busy'] },
@@ -136,9 +136,9 @@ function callsBy({ recipes, gatherEveryMs, workshopsMax = 1_000_000 }: CraftingR
     })
     .commandsBy('service', {
       /**
-       * The region was put back to an earlier state: answers of the economy that came after it are not given again, so every
-       * job that waits for one is asked about. Answers how many are, and how many could not be. Events between two logs keep
-       * their order: what was asked before is answered before this.
+       * Asks the economy about every waiting job, after the region was restored to an earlier state. The economy
+       * doesn't repeat answers that it sent after that state. Returns how many jobs it asked about, and how many it
+       * couldn't. Events between two logs keep their order, so earlier requests get their answers first.
        */
       wentBack: call({ returns: { asked: t.int, unasked: t.int } }, ({ workshops, trySend }) => {
         const counts = { asked: 0, unasked: 0 };
@@ -156,14 +156,14 @@ function callsBy({ recipes, gatherEveryMs, workshopsMax = 1_000_000 }: CraftingR
     })
     .onEvent(itemConsumed, (state, { player, ...answer }) => claimed(state, player, answer))
     .onEvent(itemMade, (state, { player, job: made, item, reason }) => settled(state, player, made, (each) => deliveredAs(each, item, reason)))
-    // A job that waits even now had its answer in a past that is no more: it must not be asked again.
+    // If the job still waits, the restore lost its answer. The job must not send its request again.
     .onEvent(lastWordSaid, (state, { player, job: waiting, state: waits }) => {
       if (waits === 'claiming') claimed(state, player, { job: waiting, reason: WENT_BACK });
       else settled(state, player, waiting, (each) => ({ ...each, state: 'made', reason: WENT_BACK }));
     });
 }
 
-/** The product is in the holdings; or it is not, and can be collected again later. */
+/** Records the result of a delivery. The product is in the holdings, or the player can collect it again later. */
 function settled({ workshops, tell }: Region, player: number, delivery: number, next: (job: Job) => Job): void {
   const workshop = workshops.get(player);
   const waiting = waitingJob(workshop, delivery, 'delivering');

@@ -1,10 +1,10 @@
-// Feats: what each player has killed and achieved, in all regions together.
+// Feats: counts each player's kills and achievements across all regions.
 //
-// Players ask. Promise: convergent. Kills are decided by the logs of the regions (`hunting`), each of which reports its
-// own count: the highest that was heard of a region is its newest, so nothing is counted twice or lost, in whatever
-// order and however often it is told. A counter of commands could not promise that: a command that is repeated while
-// the copy which did it is out of reach would count again.
-// 1. Of two regions in which something was unlocked, the earlier time stays.
+// Players call it. Guarantee: convergent. Each region's log decides kills (`hunting`) and reports its own total. The
+// highest total from a region is its newest. So repeated or reordered reports never lose a kill or count it twice. A
+// counter of commands couldn't guarantee that. A retried command would count again while the replica that ran it is
+// unreachable.
+// 1. If two regions unlock the same achievement, the earlier time wins.
 import { call, crdt, feature, type ObjectOf, reject, type StockFeature, stockFeature, t } from '../../authoring/index.ts';
 import { mapOf, type ORMap } from '../../protocols/crdt/or-map.ts';
 import { MVRegister } from '../../protocols/crdt/registers.ts';
@@ -12,11 +12,11 @@ import { killed, KINDS_MAX, killsCounted, felledQuarries, quarries } from './hun
 
 interface AchievementRule {
   readonly name: string;
-  /** So many of one kind, in all regions; `undefined` where the player's word is enough. */
+  /** The player needs this many kills of one kind, across all regions. Without it, the player's claim is enough. */
   readonly kills?: { readonly quarry: string; readonly count: number };
 }
 
-/** Names stay what they are for ever: players have them. */
+/** Never change these names, because players' data holds them. */
 export const achievements: readonly AchievementRule[] = [
   { name: 'lighthouse' },
   { name: 'first-hunt', kills: { quarry: 'boar', count: 1 } },
@@ -26,23 +26,23 @@ export const achievements: readonly AchievementRule[] = [
   { name: 'bear-feller', kills: { quarry: felledQuarries.bear, count: 1 } },
 ];
 
-/** What each region says of a kind of game, by its number; or since when each achievement is unlocked. */
+/** Maps a region's number to its kill count for one kind of game, or an achievement to its unlock time. */
 type FeatReports = ORMap<MVRegister<number>>;
-/** By player, then by the kind of game, or `UNLOCKED`. */
+/** The keys are the player, then the kind of game or `UNLOCKED`. */
 type All = ORMap<ORMap<FeatReports, string>, number>;
 
-/** No kind of game has a space in its name. */
+/** This key can't clash with a kind of game, because their names have no spaces. */
 const UNLOCKED = 'unlocked at';
 
-/** `sinceMs`: when it was unlocked first, wherever that was. */
+/** `sinceMs` is the time of the first unlock in any region. */
 const achievement = { achievement: t.slug(32), sinceMs: t.int };
-/** `kills`: in all regions, as far as they have been heard. */
+/** `kills` adds up the reports that have arrived from all regions. */
 const known = { kills: t.list(t.object(killed), KINDS_MAX), achievements: t.list(t.object(achievement), KINDS_MAX) };
 export type Feats = ObjectOf<typeof known>;
 
 const calls = feature('convergent', { all: crdt<All>(mapOf(mapOf(mapOf(MVRegister))), { rows: (all, player) => [featsOf(all, player)], erase: forget }) })
   .commands({
-    /** Who has it already is told since when. */
+    /** Unlocks an achievement. If the player has it already, this returns the earlier time. */
     unlock: call(
       { takes: { achievement: achievement.achievement }, returns: achievement, refuses: ['unknown-achievement', 'not-earned'] },
       ({ all, player, replica, now }, { achievement: name }) => {
@@ -58,12 +58,12 @@ const calls = feature('convergent', { all: crdt<All>(mapOf(mapOf(mapOf(MVRegiste
     ),
   })
   .queries({
-    /** Anybody's. */
+    /** Returns the feats of any player. */
     of: call({ takes: { player: t.player }, returns: known }, ({ all }, { player }) => featsOf(all, player)),
   })
   .onEvent(killsCounted, ({ all, replica, origin }, { player, quarry, count }) => {
     const told = all.at(player).at(quarry).at(origin);
-    // A late event says less than what is known.
+    // A late event has a lower count than the stored one.
     if (count > Math.max(0, ...told.values)) told.set(replica, count);
   });
 

@@ -1,7 +1,8 @@
-// Forges: beside one, players make tools out of what they found.
+// Forges: players who stand near one make tools from items that they found.
 //
-// Players ask. Promise: regional, since the region knows where they stand. The items are in the economy: there, `spoils` takes them
-// and makes the tool in one step, or neither. Operators build forges, and `services/space/nature.ts` builds them in towns.
+// Players call it. Guarantee: regional, because the region knows where players stand. The items are in the economy.
+// There, `spoils` takes them and makes the tool atomically. Operators build forges, and `services/space/nature.ts`
+// builds them in towns.
 import { call, eventTo, feature, reject, type StockFeature, stockFeature, t, table } from '../../authoring/index.ts';
 import { toolForged, tools } from './wilds-events.ts';
 
@@ -13,7 +14,7 @@ const calls = feature('regional', {
   forged: eventTo(toolForged, ({ homeOf }) => [homeOf('holdings')]),
 })
   .commands({
-    /** The push `spoils.got` brings the tool, or `spoils.kept` the reason why the items are still there. */
+    /** Makes a tool. The push `spoils.got` delivers it, or `spoils.kept` says why the items weren't used. */
     make: call(
       { takes: { tool: t.word(...tools), items: t.items(4) }, refuses: ['no-forge', 'too-busy'] },
       ({ forges, standsAt, player, send }, { tool, items }) => {

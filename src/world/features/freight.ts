@@ -1,10 +1,10 @@
-// Freight: which region has which item, as the economy decides it.
+// Freight: the economy decides which region has which item.
 //
-// Players ask. Promise: linearizable, in the log of `holdings`. An item in a region stays in the holdings of its owner,
-// set aside, so the sum of all items is that of one ledger.
-// 1. An item lies in one region at every moment: the one that is written here.
-// 2. A region that says farewell to an item is believed if the item came to it by that very passage. So a farewell that
-//    comes twice, or out of a past that its region has forgotten, moves nothing.
+// Players call it. Guarantee: linearizable, in the log of `holdings`. An item in a region stays locked in its owner's
+// holdings, so one ledger counts all items.
+// 1. An item is in one region at any time: the region that this feature records.
+// 2. A region can release an item only with the `passage` number that brought it there. So a repeated release moves
+//    nothing, and neither does one from history that the region has lost.
 import {
   call,
   type ContextOf,
@@ -35,7 +35,7 @@ import { type HeldItem, toldKind } from './ledger.ts';
 
 const name = column(text(1, 32));
 const item = { item: t.int(1), kind: name };
-/** `region`: where it lies, or is on its way to. */
+/** `region` is where the item is, or where it's going. */
 const stored = { ...item, region: name };
 export type StoredItem = ObjectOf<typeof stored>;
 
@@ -44,7 +44,7 @@ const toAsker = (_here: unknown, origin: number | undefined): readonly (number |
 const port = feature('linearizable', {
   ledger,
   holdings,
-  /** `log`: the region's number. */
+  /** `log` is the region's number. */
   berths: table({ item: t.int.key, region: t.text(256), log: t.int, passage: t.int }),
   received: push(item),
   arrives: eventTo(itemArrives),
@@ -99,7 +99,7 @@ const calls = port
 
 export const freight: StockFeature<typeof calls> = stockFeature('freight', calls);
 
-/** A player's items that lie in the region, by their numbers. */
+/** Returns the player's items in the region, sorted by ID. */
 function goodsIn({ ledger, berths }: Port, log: number, player: number): readonly Goods[] {
   const goods = ledger.rows.itemsOf(player).flatMap(({ id: item, kind }) => {
     const berth = berths.get(item);
@@ -108,7 +108,7 @@ function goodsIn({ ledger, berths }: Port, log: number, player: number): readonl
   return goods.sort((a, b) => a.item - b.item);
 }
 
-/** Why the item stays where it is; empty when it has gone on. */
+/** Moves the item on and returns an empty string, or returns the reason why it stays. */
 function letGo(state: Port, { item: id, to, log, region }: Departure): string {
   const { ledger, berths, tell } = state;
   const item = ledger.rows.item(id);
@@ -126,7 +126,7 @@ function letGo(state: Port, { item: id, to, log, region }: Departure): string {
   return '';
 }
 
-/** The owner changes with the region. False when that can't be told, and nothing has changed. */
+/** Moves the item to a region and an owner together. Returns false and changes nothing if the event can't be sent. */
 function bring(
   { ledger, berths, order: passage, trySend }: Port,
   { id: item, kind, owner }: HeldItem,

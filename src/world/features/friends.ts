@@ -1,39 +1,39 @@
-// Friends and blocks: what each player says of others, in whatever region they are.
+// Friends and blocks: players keep lists of other players, which apply in every region.
 //
-// Players ask. Promise: convergent. A wish lies at both players, at one as their own and at the other as somebody's who wants
-// them, and both are changed at once; so each has their lists at hand.
-// 1. Two are friends while both want it and neither blocks the other: no region can make it so without them.
-// 2. A block hides each from the other, also what was asked at the same time elsewhere, and nobody is told of it.
-// 3. A player who ends something takes back the wishes that they have seen: a newer one is a new request.
+// Players call it. Guarantee: convergent. A request is stored with both players, under `wants` and `wantedBy`. Both
+// change together, so each player's lists are in one place.
+// 1. Two players are friends while both want it and neither blocks the other. No region can force a friendship.
+// 2. A block hides each player from the other, including concurrent requests in other regions. Nobody is notified.
+// 3. Ending a friendship removes only the requests that the player has seen. A newer one is a new request.
 import { call, type ContextOf, crdt, feature, type ObjectOf, push, reject, type StockFeature, stockFeature, t } from '../../authoring/index.ts';
 import { mapOf, type ORMap } from '../../protocols/crdt/or-map.ts';
 import { LWWRegister } from '../../protocols/crdt/registers.ts';
 
-/** Whom one player wants as friends, whether they have said yes or not. */
+/** A player can have this many friends and sent requests together. */
 export const FRIENDS_MAX = 1_000;
-/** Players who want one player as a friend, whether that one has said yes or not. */
+/** A player can have this many friends and received requests together. */
 export const WANTED_MAX = 2_000;
 export const BLOCKS_MAX = 1_000;
-/** Of one player, about others. */
+/** A player can keep this many notes about others. */
 export const NOTES_MAX = 2_000;
-/** In UTF-16 units. */
+/** The length is in UTF-16 code units. */
 const NOTE_MAX = 200;
-/** So many players one answer lists at most. */
+/** One answer lists at most this many players. */
 export const FRIENDS_PER_PAGE = 100;
 
 const other = { player: t.player };
 type Other = ObjectOf<typeof other>;
-/** `sinceMs`: since they are friends, one was asked, or is blocked. `note`: the player's own about them. */
+/** `sinceMs` is when the friendship, request or block began. `note` is the caller's note about the player. */
 const acquaintance = { ...other, sinceMs: t.int, note: t.text(NOTE_MAX).optional };
 export type Acquaintance = ObjectOf<typeof acquaintance>;
-/** By their numbers, from the one after `after` on. `more` says whether others follow. */
+/** A page lists players by ID, starting after `after`. `more` says whether others follow. */
 const found = { players: t.list(t.object(acquaintance), FRIENDS_PER_PAGE), more: t.flag };
 export type Acquaintances = ObjectOf<typeof found>;
 const page = { takes: { after: t.int }, returns: found };
 
-/** `wants` and `wantedBy` hold since when, `blocks` too, and `notes` the text. */
+/** `wants`, `wantedBy` and `blocks` hold start times, and `notes` holds text. */
 type Saying = 'wants' | 'wantedBy' | 'blocks' | 'notes';
-/** By player, by what is said, and by of whom. */
+/** The keys are the player, the list, and the other player. */
 type Friends = ORMap<ORMap<ORMap<LWWRegister, number>, Saying>, number>;
 
 const circle = feature('convergent', {
@@ -45,11 +45,11 @@ type Circle = ContextOf<typeof circle>;
 
 const calls = circle
   .commands({
-    /** Asks for a friendship, or says yes to one. A player who is blocked is told the same as if they weren't. */
+    /** Sends or accepts a friend request. A blocked caller gets the same answer as any other. */
     add: call({ takes: other, returns: { isFriend: t.flag }, refuses: ['oneself', 'blocked', 'too-many-friends', 'too-many-requests'] }, add),
-    /** Ends a friendship, takes a request back, or says no to one: afterwards nothing is between the two. */
+    /** Ends a friendship, or withdraws or declines a request. No request remains in either direction. */
     remove: call({ takes: other }, part),
-    /** Ends what is between the two, and hides whatever the other asks from now on. */
+    /** Ends any friendship or request between the two, and hides the other's future requests. */
     block: call({ takes: other, refuses: ['oneself', 'too-many-blocks'] }, (state: Circle, { player: blocked }) => {
       const { all, player, replica, now } = state;
       if (blocked === player) return reject('oneself');
@@ -62,7 +62,7 @@ const calls = circle
     unblock: call({ takes: other }, ({ all, player, replica }: Circle, { player: blocked }) => {
       all.at(player).at('blocks').remove(replica, blocked);
     }),
-    /** Nobody else sees it; `null` takes it away. */
+    /** Sets a private note about a player. `null` deletes it. */
     note: call(
       { takes: { ...other, note: t.visibleText(NOTE_MAX).optional }, refuses: ['too-many-notes'] },
       ({ all, player, replica, now }: Circle, { player: about, note }) => {
@@ -76,7 +76,7 @@ const calls = circle
   .queries({
     list: call(page, listed(areFriends)),
     received: call(page, listed((all, player, by) => !all.at(player).at('wants').has(by) && areOpen(all, player, by), 'wantedBy')),
-    /** A player who is blocked sees their request wait, as with anybody who does not answer. */
+    /** A blocked player sees their request as pending, as if it were just unanswered. */
     sent: call(page, listed((all, player, to) => !all.at(player).at('blocks').has(to) && !areFriends(all, player, to))),
     blocked: call(page, listed(() => true, 'blocks')),
   });
@@ -87,7 +87,7 @@ function add({ all, player, replica, now, tell }: Circle, { player: asked }: Oth
   if (asked === player) return reject('oneself');
   const [mine, theirs] = [all.at(player), all.at(asked)];
   if (mine.at('blocks').has(asked)) return reject('blocked');
-  // What was said is not said again: it would stand against an end that it has not seen.
+  // Don't write a request twice. The new write would override a concurrent removal.
   if (mine.at('wants').has(asked)) return { isFriend: areFriends(all, player, asked) };
   if (mine.at('wants').size >= FRIENDS_MAX) return reject('too-many-friends');
   const isAnswer = mine.at('wantedBy').has(asked);
@@ -99,7 +99,7 @@ function add({ all, player, replica, now, tell }: Circle, { player: asked }: Oth
   return { isFriend };
 }
 
-/** Takes back what either wants of the other. */
+/** Removes the requests in both directions. */
 function part({ all, player, replica }: Pick<Circle, 'all' | 'player' | 'replica'>, { player: from }: Other): void {
   for (const [one, two] of [[player, from], [from, player]] as const) {
     all.at(one).at('wants').remove(replica, two);
@@ -113,7 +113,7 @@ function rowsOf(all: Friends, player: number): readonly Readonly<Record<string, 
   return Array.from(known, (other) => ({ ...seenBy(all, player, other), isFriend: areFriends(all, player, other), isBlocked: mine.at('blocks').has(other) }));
 }
 
-/** Others keep their own blocks and notes. */
+/** Erases a player's lists. Other players keep their own blocks and notes. */
 function erase(all: Friends, player: number, replica: number): void {
   for (const saying of ['wants', 'wantedBy'] as const) {
     for (const other of all.at(player).at(saying).keys()) part({ all, player, replica }, { player: other });
@@ -126,12 +126,12 @@ function areFriends(all: Friends, player: number, friend: number): boolean {
   return mine.at('wants').has(friend) && mine.at('wantedBy').has(friend) && areOpen(all, player, friend);
 }
 
-/** Neither blocks the other. */
+/** Returns whether neither player blocks the other. */
 function areOpen(all: Friends, one: number, two: number): boolean {
   return !all.at(one).at('blocks').has(two) && !all.at(two).at('blocks').has(one);
 }
 
-/** Those of whom a player says something, as far as they are wanted. */
+/** Builds a query for a page of one of the player's lists, filtered by `isWanted`. */
 function listed(isWanted: (all: Friends, player: number, other: number) => boolean, saying: Saying = 'wants') {
   return ({ all, player }: Pick<Circle, 'all' | 'player'>, { after }: { readonly after: number }): Acquaintances => {
     const players: Acquaintance[] = [];

@@ -1,8 +1,8 @@
-// The gold of one guild, and the totals of all guilds for `guilds.audit`.
+// Defines a guild's treasury, and adds up all guilds for `guilds.audit`.
 import { type ObjectOf, t } from '../../wire/columns.ts';
 import { type Counting, eachInSlices, overFrozen, tableNamed, type WithTables } from '../counting.ts';
 
-/** `gold` may be withdrawn. `arriving` was asked of members, `leaving` is on its way to them. */
+/** `gold` can be withdrawn. `arriving` counts pending deposits, and `leaving` counts pending withdrawals. */
 export const treasury = { gold: t.int, arriving: t.int, leaving: t.int };
 export type Treasury = ObjectOf<typeof treasury>;
 

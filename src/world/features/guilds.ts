@@ -1,11 +1,11 @@
-// Guilds: founded, joined and left, who is in charge in them, and whose gold is whose.
+// Guilds: keeps each guild's members, ranks and gold.
 //
-// Players ask. Promise: linearizable, since officers who are demoted while they kick somebody either did so before or can't: one
-// order decides. `registrar` decides here what players have wished in the roster.
-// 1. A player is in one guild at most. A guild has one leader until it is disbanded, and never too many members.
-// 2. Only players who outrank a member act on them.
-// 3. Gold lies in the economy, which decides by an event whether it moves. Gold on its way has its room in the treasury, so it can
-//    always come back. A guild with gold, or with some on its way, isn't disbanded, so each answer finds its guild.
+// Players call it. Guarantee: linearizable, so one order decides whether an officer's kick or demotion came first.
+// `registrar` applies players' requests from the roster here.
+// 1. A player is in at most one guild. A guild has one leader until it's disbanded, and never too many members.
+// 2. Only players who outrank a member can act on them.
+// 3. The economy holds the gold and decides each transfer by event. The treasury reserves room for gold in transit, so
+//    it can always come back. A guild with gold, even in transit, can't disband, so each answer finds its guild.
 import {
   call,
   type ContextOf,
@@ -32,33 +32,33 @@ import { countGuilds, guildTotals, sumOf, treasury, type Treasury } from './guil
 import { GONE, guildRanks, memberChanged, type Membership } from './roster-events.ts';
 import { type AnsweredGold, collectGold, goldCollected, goldPaid, payGold } from './treasury-events.ts';
 
-/** With their members they still fit the memory of a node. */
+/** This many guilds and their members still fit in a node's memory. */
 export const GUILDS_MAX = 1_000_000;
-/** With its leader. */
+/** The leader counts as a member. */
 export const GUILD_MEMBERS_MAX = 1_000;
 export const MEMBERS_PER_PAGE = 100;
-/** Of a guild that are open at a time. */
+/** A guild can have this many open invitations. */
 export const GUILD_INVITATIONS_MAX = 100;
-/** Open ones to one player: a further guild has to wait. */
+/** A player can have this many open invitations. Further guilds must wait. */
 export const RECEIVED_INVITATIONS_MAX = 32;
 export const GUILD_BANS_MAX = 200;
 export const INVITATION_OPEN_MS: number = 7 * 86_400_000;
-/** Invitations end at whole minutes: a crowd that was invited at once then makes one entry of the log due, and not one for each. */
+/** Invitations expire on whole minutes, so a batch of them needs one log entry instead of one each. */
 const MINUTE_MS = 60_000;
-/** A crowd of invitations that are due at once is forgotten over several entries; none is open meanwhile. */
+/** A large batch of expired invitations is deleted over several entries. None can be accepted meanwhile. */
 const EXPIRED_PER_ENTRY = 1_024;
 
 const name = t.text(NAME_BYTES_MAX);
-/** `name`: `null` for a player without one. */
+/** `name` is `null` if the player has none. */
 const person = { player: t.player, name: name.optional };
-/** `members`: how many they are, with the leader. */
+/** `members` is the number of members, including the leader. */
 const guild = { guild: t.int, name, leader: t.object(person), members: t.int, foundedAtMs: t.int };
-/** `joined` grows from each player who joined to the next, in all guilds, and `order` with each change of a membership. */
+/** `joined` rises with each player who joins any guild. `order` rises with each change of a membership. */
 const member = { ...person, rank: t.word(...guildRanks), joined: t.int, order: t.int };
 const invitation = { ...person, guild: t.int, guildName: name, by: t.object(person), expiresAtMs: t.int };
-/** What the economy answers is booked as it is, whatever it says: so did the logs of earlier releases. */
+/** The treasury records the economy's answers without validation, as the logs of earlier releases did. */
 const booked: Schema<unknown> = { ...keptSchema(treasury), parse: (input) => input };
-/** `reason`: why nothing was moved; empty when it was. */
+/** `reason` says why no gold moved. It's empty on success. */
 const moved = { guild: t.int, player: t.player, gold: t.int, reason: t.text(64) };
 
 const named = { name: column(worldName, { kept: text(0, NAME_BYTES_MAX) }) };
@@ -66,7 +66,7 @@ const numbered = { guild: t.int(1) };
 const other = { player: t.player };
 const some = { gold: t.int(1, GOLD_MAX) };
 
-/** Of guilds and of the registrar, which works on the same tables. */
+/** `guilds` and `registrar` share these parts. */
 export const hall = feature('linearizable', {
   names: playerNames,
   guilds: table({
@@ -90,7 +90,7 @@ export const hall = feature('linearizable', {
 
 export type Guilds = ContextOf<typeof hall>;
 type Row<Name extends 'guilds' | 'members' | 'invitations'> = ReturnType<Guilds[Name]['insert']>;
-/** What queries have, too. */
+/** Queries can read this part of the context too. */
 type Seen = Pick<Guilds, 'names'> & {
   readonly [Name in 'guilds' | 'members' | 'invitations']: Pick<Guilds[Name], 'get' | 'by' | 'countBy'>;
 };
@@ -102,13 +102,13 @@ export type GuildMember = ObjectOf<typeof member>;
 export type GuildInvitation = ObjectOf<typeof invitation>;
 export type { Treasury };
 
-/** Why somebody can't do what only some ranks may, and why they can't act on another. */
+/** Calls that need a rank reject with `byRank`. Calls that act on a member reject with `onMember`. */
 const byRank = ['no-guild', 'rank-too-low'] as const;
 const onMember = ['no-guild', 'not-a-member', 'rank-too-low'] as const;
 
-/** The registrar goes by some of them, too. Each refuses before it changes anything. */
+/** The registrar calls some of these rules too. Each rejects before it changes anything. */
 export const rules = {
-  /** The founder leads the guild. Its name is judged as a player's, among those of guilds. */
+  /** The founder leads the guild. Its name follows the rules for player names, and is unique among guilds. */
   found: call(
     { takes: named, returns: guild, refuses: ['in-a-guild', 'name-taken', 'world-full'] },
     (state: Guilds, { name }) => {
@@ -134,7 +134,7 @@ export const rules = {
       return shown(state, state.guilds.update(guild, { name }));
     }),
   ),
-  /** Its gold must have been withdrawn, and none be on its way. */
+  /** The treasury must be empty, with no gold in transit. */
   disband: call(
     { refuses: [...byRank, 'has-gold'] },
     ranked('leader', (state, { guild, of }) => {
@@ -163,7 +163,7 @@ export const rules = {
     { takes: other, returns: member, refuses: [...onMember, 'not-an-officer'] },
     ranking('member', reject('not-an-officer')),
   ),
-  /** A player who was kicked or banned, or has left, comes back by a later invitation alone: members have none. */
+  /** Members hold no invitation, so a player who was kicked, was banned or left needs a new one. */
   kick: call(
     { takes: other, returns: guild, refuses: onMember },
     outranking('officer', (state, kicked) => {
@@ -219,7 +219,7 @@ export const rules = {
   decline: call({ takes: numbered, refuses: ['not-invited'] }, (state: Guilds, { guild }) =>
     uninvite(state, guild, state.player),
   ),
-  /** Takes a member out of the guild as well, and any invitation back. */
+  /** Also removes the player from the guild, and withdraws their invitation. */
   ban: call(
     { takes: other, returns: guild, refuses: [...byRank, 'already-banned', 'too-many-bans'] },
     ranked('officer', (state, asker, { player }) => {
@@ -241,7 +241,7 @@ export const rules = {
       guilds.update(guild, { banned: banned.filter((each) => each !== player) });
     }),
   ),
-  /** Asks the economy for gold of the player, who gets `collected` once that is decided. */
+  /** Asks the economy for the player's gold. The player gets `collected` once that is decided. */
   deposit: call(
     { takes: some, returns: treasury, refuses: ['no-guild', 'too-much-gold', 'too-busy'] },
     (state: Guilds, { gold }) => {
@@ -254,7 +254,7 @@ export const rules = {
       return guilds.update(guild, { treasury: { ...treasury, arriving: treasury.arriving + gold } }).treasury;
     },
   ),
-  /** Sends it to the player, who gets `paid` once that is decided. Gold that does not fit comes back. */
+  /** Sends gold to the player, who gets `paid` once that is decided. Gold that doesn't fit comes back. */
   withdraw: call(
     { takes: some, returns: treasury, refuses: [...byRank, 'not-enough-gold', 'too-busy'] },
     ranked('officer', ({ guilds, player, send }, { guild, of }, { gold }) => {
@@ -295,7 +295,7 @@ const calls = hall
     named: call({ takes: named, returns: guild, refuses: ['no-such-guild'] }, (state, { name }) =>
       shownOr(state, namesAlike(state.guilds, name)[0]),
     ),
-    /** `null` for a player who is in none. */
+    /** Returns the player's guild and membership, or `null` if they have none. */
     of: call(
       { takes: other, returns: t.object({ guild: t.object(guild), member: t.object(member) }).optional },
       (state, { player }) => {
@@ -303,7 +303,7 @@ const calls = hall
         return found === undefined ? null : { guild: shown(state, found.of), member: memberShown(state, found) };
       },
     ),
-    /** In the order in which they joined, from the one after `after` on. `more` says whether others follow. */
+    /** Lists members in joining order, starting after `after`. `more` says whether others follow. */
     members: call(
       {
         takes: { ...numbered, after: t.int },
@@ -317,27 +317,27 @@ const calls = hall
         return { members: members.map((each) => memberShown(state, each)), more: left.length > MEMBERS_PER_PAGE };
       },
     ),
-    /** To the player, oldest first. */
+    /** Lists the invitations to the player, oldest first. */
     invitations: call({ returns: t.list(t.object(invitation), RECEIVED_INVITATIONS_MAX) }, (state) =>
       open(state, 'player', state.player),
     ),
-    /** By the player's guild, oldest first. */
+    /** Lists the invitations from the player's guild, oldest first. */
     invited: call({ returns: t.list(t.object(invitation), GUILD_INVITATIONS_MAX), refuses: ['no-guild'] }, (state) => {
       const guild = state.members.get(state.player)?.guild;
       return guild === undefined ? reject('no-guild') : open(state, 'guild', guild);
     }),
-    /** From the player's guild, in the order in which they were banned. */
+    /** Lists the players banned from the player's guild, oldest ban first. */
     banned: call({ returns: t.list(t.object(person), GUILD_BANS_MAX), refuses: ['no-guild'] }, (state) => {
       return memberOf(state, state.player)?.of.banned.map((each) => personOf(state, each)) ?? reject('no-guild');
     }),
-    /** Of the player's guild. */
+    /** Returns the treasury of the player's guild. */
     treasury: call(
       { returns: treasury, refuses: ['no-guild'] },
       (state) => memberOf(state, state.player)?.of.treasury ?? reject('no-guild'),
     ),
   })
   .queriesBy('operator', {
-    /** Of all guilds. Their gold is a part of what the audit of holdings counts as locked. */
+    /** Adds up all guilds. The audit of holdings counts their gold as locked. */
     audit: call({ returns: { guilds: t.int, members: t.int, ...treasury } }, ({ guilds, members }) =>
       atOnce(guildTotals(guilds.oldest(guilds.count), members.count)),
     ),
@@ -348,7 +348,7 @@ const calls = hall
 
 export const guilds: StockFeature<typeof calls> = withCountedAudit(stockFeature('guilds', calls), countGuilds);
 
-/** For calls that need a rank. */
+/** Wraps a rule that needs at least the rank `least`. */
 function ranked<Args, Result>(least: GuildRank, run: (state: Guilds, asker: Member, args: Args) => Result) {
   return (state: Guilds, args: Args): Result | Rejection<'no-guild'> | Rejection<'rank-too-low'> => {
     const asker = memberOf(state, state.player);
@@ -357,7 +357,7 @@ function ranked<Args, Result>(least: GuildRank, run: (state: Guilds, asker: Memb
   };
 }
 
-/** For calls that act on a member of the asker's guild. */
+/** Wraps a rule that acts on a lower-ranked member of the caller's guild. */
 function outranking<Result>(least: GuildRank, run: (state: Guilds, member: Member) => Result) {
   return (
     state: Guilds,
@@ -372,7 +372,7 @@ function outranking<Result>(least: GuildRank, run: (state: Guilds, member: Membe
   };
 }
 
-/** Nobody makes others their equals, so the leader alone names officers. */
+/** Nobody can promote others to their own rank, so only the leader appoints officers. */
 function ranking<Already>(rank: 'officer' | 'member', already: Rejection<Already & string>) {
   return outranking('leader', (state, { player, guild, ...before }) => {
     if (before.rank === rank) return already;
@@ -407,15 +407,15 @@ function dismiss(state: Guilds, { player, guild }: Pick<Member, 'player' | 'guil
   notify(state, guild, player);
 }
 
-/** Tells the roster of all regions of a changed membership, and the player, unless they asked for it. */
+/** Sends a changed membership to every region's roster, and to the player unless they made the change. */
 function notify(state: Guilds, guild: number, player: number): void {
   const now = membershipNow(state, player);
   if (player !== state.player) state.tell(player, 'changed', { guild, player, rank: now.rank, order: state.order });
-  // What finds no room is sent when the guild is counted next.
+  // If the queue is full, the guild's next count sends the change.
   state.trySend('memberChanged', now);
 }
 
-/** What is true of a player at this entry, for the roster. A player who goes by an entry goes after all else that it does. */
+/** Returns a player's current membership for the roster. A departure sorts after the entry's other changes. */
 export function membershipNow(state: Seen & Pick<Guilds, 'now' | 'order'>, player: number): Membership {
   const { now: atMs, order: entry } = state;
   const { guild, rank, joined, order } = memberOf(state, player) ?? { guild: 0, rank: GONE, joined: 0, order: entry };
@@ -431,7 +431,7 @@ export function membershipNow(state: Seen & Pick<Guilds, 'now' | 'order'>, playe
   };
 }
 
-/** An open one. What is due isn't open any more, even if it isn't forgotten yet. */
+/** Finds an open invitation. An expired one doesn't count, even before it's deleted. */
 export function invitationOf(
   { invitations, now }: Pick<Guilds, 'now'> & Pick<Seen, 'invitations'>,
   guild: number,
@@ -446,7 +446,7 @@ function uninvite(state: Guilds, guild: number, player: number): Rejection<'not-
   state.invitations.delete(found.number);
 }
 
-/** Gold that was on its way is there, or back. */
+/** Records that gold in transit has arrived or come back. */
 function settle(
   { guilds, tell }: Pick<Guilds, 'guilds' | 'tell'>,
   answer: AnsweredGold,

@@ -1,36 +1,36 @@
-// Hunting: what players kill in a region, decided and counted by its log.
+// Hunting: a region's log decides and counts what players kill there.
 //
-// Players ask. Promise: regional. `feats` adds up the counts of all regions: it is told how many a player has killed
-// here by now, and not of each kill, so that it minds neither a repeated event nor a lost one.
-// 1. A count only grows, by one for each command that is done.
-// 2. What could not be told since too much waited is told with one of the next kills, whoever's that is.
+// Players call it. Guarantee: regional. `feats` adds up the counts of all regions. It gets a player's total for this
+// region, not single kills, so repeated and lost events do no harm.
+// 1. A count only grows, by one for each successful command.
+// 2. If the event queue is full, the count goes out with a later kill by any player.
 import { call, eventTo, feature, type ObjectOf, reject, schemaOf, type StockFeature, stockFeature, t, table } from '../../authoring/index.ts';
 import type { EventShape } from '../../wire/events.ts';
 import type { Schema } from '../../wire/schema.ts';
 import { STORE } from '../../wire/levels.ts';
 
-/** Game, by how long the hunter needs before they can hunt again. Names stay what they are for ever: players have them. */
+/** Maps each kind of game to the hunter's cooldown in ms. Never change the names: players' data holds them. */
 export const quarries: Readonly<Record<string, number>> = { boar: 1_000, wolf: 2_000, bear: 4_000 };
-/** Beasts of the `wilds`, under names of their own: the log has seen each of them felled, and no player can claim one. */
+/** Beasts from `wilds` count under separate names. The log has seen each kill, so no player can just claim one. */
 export const felledQuarries: Readonly<Record<'deer' | 'wolf' | 'bear', string>> = { deer: 'felled-deer', wolf: 'felled-wolf', bear: 'felled-bear' };
-/** Of a region: who has hunted stays in its books. */
+/** Limits the hunters in one region. The region keeps every player who has ever hunted there. */
 const HUNTERS_MAX = 1_000_000;
-/** So many of those that are still to be told go out with one kill. */
+/** One kill also sends the unsent counts of at most this many hunters. */
 const TOLD_LATER_MAX = 8;
-/** More kinds of game, and more achievements, than any world has. */
+/** No world has this many kinds of game, or this many achievements. */
 export const KINDS_MAX = 64;
 
 export const killed = { quarry: t.slug(32), count: t.int };
 const counted = { player: t.player, quarry: t.text(1, 32), count: t.int(1) };
 
-/** Taken by `feats`: so many a player has killed by now in the region that emits it. */
+/** `feats` handles this event. It holds a player's total kills of one kind in the sending region. */
 export const killsCounted: EventShape<ObjectOf<typeof counted>> = {
   name: 'feats.counted',
   args: schemaOf(counted) as Schema<ObjectOf<typeof counted>>,
 };
 
 const region = feature('regional', {
-  /** Of whom `feats` has not been told all. */
+  /** These players have counts that weren't sent to `feats` yet. */
   untold: table({ player: t.player.key }),
   hunters: table({ player: t.player.key, readyAtMs: t.int, kills: t.list(t.object(killed), KINDS_MAX) }),
   counted: eventTo(killsCounted, () => [STORE]),
@@ -39,7 +39,7 @@ const region = feature('regional', {
 export const hunting: Hunting = huntingFor(HUNTERS_MAX);
 type Hunting = StockFeature<ReturnType<typeof callsFor>>;
 
-/** With room for so many hunters in a region. */
+/** Builds the feature with room for `huntersMax` hunters in a region. */
 export function huntingFor(huntersMax: number): Hunting {
   return stockFeature('hunting', callsFor(huntersMax));
 }
@@ -47,7 +47,7 @@ export function huntingFor(huntersMax: number): Hunting {
 function callsFor(huntersMax: number) {
   return region
     .commands({
-      /** Answers how many of it the player has killed in this region. */
+      /** Returns how many of this kind the player has killed in this region. */
       hunt: call(
         { takes: { quarry: killed.quarry }, returns: killed, refuses: ['unknown-quarry', 'too-soon', 'region-full'] },
         ({ hunters, untold, player, now, trySend }, { quarry }) => {
@@ -74,7 +74,7 @@ function callsFor(huntersMax: number) {
       ),
     })
     .queries({
-      /** The player's own in the region that is asked. */
+      /** Returns the player's kills in this region. */
       mine: call({ returns: t.list(t.object(killed), KINDS_MAX) }, ({ hunters, player }) => hunters.get(player)?.kills ?? []),
     });
 }

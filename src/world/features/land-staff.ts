@@ -1,12 +1,13 @@
-// Land that staff give to a player, or free.
+// Lets staff give a parcel to a player, or free it.
 //
-// Promise: linearizable, in the log of `land`. The player who loses a parcel gets `land.lost`, the one who gets it `land.received`.
+// Guarantee: linearizable, in the log of `land`. The old owner gets `land.lost`, and the new owner gets
+// `land.received`.
 import { actingFeature, call, feature, reject, type StockFeature, t } from '../../authoring/index.ts';
 import { DAY_MS } from '../../wire/land-calls.ts';
 import { isFull, lands, parcel } from './land.ts';
 
 const calls = feature('linearizable', lands.parts).commandsBy('operator', {
-  /** Without a player it belongs to nobody from then on. */
+  /** Gives the parcel to `player`. Without a player, it frees the parcel. */
   'land.assign': call(
     {
       takes: { at: t.parcel, player: t.player.optional },

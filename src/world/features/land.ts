@@ -1,8 +1,8 @@
-// Land: cells of the Earth's surface, each with one owner.
+// Land: players own cells of the Earth's surface, and each cell has one owner.
 //
-// Players ask. Promise: linearizable, in the log of `holdings`: two claims to one parcel are two entries, and the first
-// wins. The gateway finds the cell of a place and whether it is land, since that takes floating point; cells of one size
-// never overlap, at the poles, the pentagons and the antimeridian like everywhere.
+// Players call it. Guarantee: linearizable, in the log of `holdings`. Two claims to one parcel are two entries, and the
+// first wins. The gateway finds a position's cell and whether it's land, because that needs floating point. Cells of
+// one size never overlap, even at the poles, the pentagons and the antimeridian.
 import { call, type ContextOf, event, feature, holdings, push, reject, type StockFeature, stockFeature, table } from '../../authoring/index.ts';
 import { shape } from '../../wire/call-shape.ts';
 import { GOLD_MAX } from '../../wire/calls.ts';
@@ -10,16 +10,16 @@ import { type ObjectOf, schemaOf, t } from '../../wire/columns.ts';
 import { CLAIM_GOLD, DAY_MS } from '../../wire/land-calls.ts';
 import { integer, type Schema } from '../../wire/schema.ts';
 
-/** For each parcel and day. */
+/** An owner pays this for each parcel every day. */
 export const TAX_GOLD = 5;
-/** So many days without a tax, and the parcel is free. */
+/** A parcel becomes free after this many days of unpaid tax. */
 const UNPAID_MAX = 3;
 export const PARCELS_OF_A_PLAYER_MAX = 100;
 export const NEWEST_PARCELS_MAX = 1_000;
 
 const LAT_MAX = 900_000_000;
 const LON_MAX = 1_800_000_000;
-/** As it is saved: four bytes. */
+/** A coordinate is saved in four bytes. */
 const degree: Schema<number> = {
   ...integer(-LON_MAX, LON_MAX),
   encode: (writer, value) => void writer.i32(value),
@@ -27,7 +27,7 @@ const degree: Schema<number> = {
 };
 
 const place = { cell: t.text(15), lat: t.int(-LAT_MAX, LAT_MAX), lon: t.int(-LON_MAX, LON_MAX) };
-/** `gold`: what it can be bought for, or 0. */
+/** `gold` is the asking price, or 0 if the parcel isn't for sale. */
 export const parcel = { ...place, owner: t.int, gold: t.int };
 export type ParcelView = ObjectOf<typeof parcel>;
 const at = t.parcel;
@@ -35,10 +35,10 @@ const newest = {
   takes: { max: t.int(1, NEWEST_PARCELS_MAX) },
   returns: { count: t.int, parcels: t.list(t.object(parcel), NEWEST_PARCELS_MAX) },
 };
-/** As the dashboard asks it. */
+/** The dashboard calls `newest` with this shape. */
 export const newestParcels = shape(schemaOf(newest.takes), schemaOf(newest.returns), []);
 
-/** Of land and of what staff do there. */
+/** `land` and `land-staff` share these parts. */
 export const lands = feature('linearizable', {
   holdings,
   parcels: table({
@@ -47,15 +47,15 @@ export const lands = feature('linearizable', {
     cell: place.cell.key,
     owner: t.player.index,
     gold: t.int,
-    /** So many days in a row its owner could not pay for it. */
+    /** The owner has failed to pay the tax for this many days in a row. */
     unpaidDays: t.int.default(0),
-    /** `null` while the owner's gold is on its way from another shard. */
+    /** This is `null` while the owner's gold is in transit from another shard. */
     taxAtMs: t.time.optional,
   }),
   received: push(parcel),
   sold: push(parcel),
   lost: push(parcel),
-  /** To itself: whoever owns it by then pays. */
+  /** The feature sends this event to itself. Whoever owns the parcel by then pays. */
   taxDue: event({ claim: t.int(1), owner: t.int(1) }),
 }).savedAs(1, {
   parcels: {
@@ -98,12 +98,12 @@ const calls = lands
         tell(to, 'received', parcels.update(cell, { owner: to, gold: 0 }));
       },
     ),
-    /** For 0 it is no more for sale. */
+    /** Offers the parcel for `gold`. A price of 0 ends the offer. */
     sell: call({ takes: { at, gold: t.int(0, GOLD_MAX) }, refuses: ['not-yours'] }, ({ parcels, player }, { at: { cell }, gold }) => {
       if (parcels.get(cell)?.owner !== player) return reject('not-yours');
       parcels.update(cell, { gold });
     }),
-    /** `gold` is what the buyer has read: another price is refused. */
+    /** `gold` is the price that the buyer saw. The call is rejected if the price differs. */
     buy: call(
       {
         takes: { at, gold: t.int(1, GOLD_MAX) },
@@ -129,14 +129,14 @@ const calls = lands
     }),
   })
   .queries({
-    /** Owner 0: nobody's. */
+    /** Returns the parcel at a position. Its `owner` is 0 if nobody owns it. */
     whose: call({ takes: { at }, returns: parcel }, ({ parcels }, { at: { cell, place: { lat, lon } } }) => {
       return parcels.get(cell) ?? { cell, lat, lon, owner: 0, gold: 0 };
     }),
     mine: call({ returns: t.list(t.object(parcel), PARCELS_OF_A_PLAYER_MAX) }, ({ parcels, player }) => parcels.by('owner', player)),
   })
   .queriesBy('operator', {
-    /** For whoever shows the world: how many there are, and those that were claimed last, in the order of their claims. */
+    /** Returns the number of parcels and the latest claims, in claim order, for views of the world. */
     newest: call(newest, ({ parcels }, { max }) => ({ count: parcels.count, parcels: parcels.newest(max) })),
   })
   .at('parcels.taxAtMs', (state, taxed) => {
@@ -144,7 +144,7 @@ const calls = lands
     if (state.holdings.bring(owner, { gold: TAX_GOLD }, 'taxDue', { claim, owner })) state.parcels.update(cell, { taxAtMs: null });
     else tax(state, taxed);
   })
-  // Of an owner who lives in another shard, once their gold is here.
+  // Taxes an owner from another shard, once their gold has arrived.
   .on(lands, 'taxDue', (state, { claim, owner }) => {
     const [taxed] = state.parcels.by('claim', claim);
     if (taxed?.owner === owner) tax(state, taxed);
@@ -153,7 +153,7 @@ const calls = lands
 
 export const land: StockFeature<typeof calls> = stockFeature('land', calls);
 
-/** Once a day; who can't pay for three days loses the parcel. */
+/** Collects the daily tax. An owner who can't pay for three days loses the parcel. */
 function tax({ holdings, parcels, tell, now }: Lands, taxed: Parcel): void {
   const { cell, owner } = taxed;
   const isPaid = (holdings.of(owner)?.gold ?? 0) >= TAX_GOLD;

@@ -1,39 +1,42 @@
-// Locks: names that one player at a time holds, for a while, in the order in which they asked.
+// Locks: one player at a time holds a name for a limited time, in request order.
 //
-// Players ask. Promise: linearizable. A lock keeps others from work that would be in vain; it can't keep an old holder's last
-// call from arriving late. The token does: what is guarded in the same log asks whether it is good, and all else remembers
-// the highest that it has seen and refuses lower ones.
+// Players call it. Guarantee: linearizable. A lock saves others from wasted work, but an old holder's last call can
+// still arrive late. The fencing token stops that call. A feature in the same log asks whether the token is valid.
+// Anything else remembers the highest token that it has seen, and rejects lower ones.
 // 1. A name has one holder, and each grant has a higher token than all before it.
-// 2. A lock has all its names or none, and waits in all queues at once: nobody holds one name while they wait for another of
-//    the same lock, so no two locks wait for each other.
+// 2. A lock gets all its names or none, and waits in all their queues at once. It never holds one name while it waits
+//    for another, so locks can't deadlock.
 import { call, type ContextOf, feature, type ObjectOf, push, reject, type StockFeature, stockFeature, t, table } from '../../authoring/index.ts';
 
-/** Of one lock. */
+/** One lock can cover this many names. */
 const LOCK_NAMES_MAX = 8;
-/** That a player holds or waits for. */
+/** A player can hold or wait for this many locks. */
 const LOCKS_OF_A_PLAYER_MAX = 8;
-/** That wait for one name, or hold it. */
+/** This many locks can hold or wait for one name. */
 const LOCKS_OF_A_NAME_MAX = 1_000;
 const LOCK_MS_MAX = 60_000;
-/** To an operator. */
+/** An operator sees at most this many names. */
 const NAMES_SHOWN_MAX = 100;
 const NEXT_SHOWN_MAX = 10;
 
 const name = t.text(1, 64);
 const number = { lock: t.int };
 const forMs = t.int(1, LOCK_MS_MAX);
-/** `ahead`: locks that must end first. While it waits, `token` and `endsAtMs` are 0. */
+/** `ahead` counts the locks that must end first. While the lock waits, `token` and `endsAtMs` are 0. */
 const lock = { ...number, token: t.int, ahead: t.int, endsAtMs: t.int };
 export type Lock = ObjectOf<typeof lock>;
-/** Whose turn it is, how many come after them, and who the next ones are. `token`: 0 while they wait for another name. */
+/**
+ * Describes a queue: its first player, how many wait, and who's next. `token` is 0 while the first player waits for
+ * another name.
+ */
 const locked = { name, player: t.int, token: t.int, endsAtMs: t.int, waiting: t.int, next: t.list(t.int, NEXT_SHOWN_MAX) };
-/** A name that somebody has, or waits for. */
+/** Describes a name that a player holds or waits for. */
 export type LockedName = ObjectOf<typeof locked>;
 
 const keeper = feature('linearizable', {
   /** Its one row has the highest token that was granted. */
   last: table({ row: t.int.default(0).key, token: t.int.default(0) }),
-  /** Players who hold a name or wait for it, in the order in which they asked. */
+  /** Holds the granted and waiting locks, in request order. */
   asked: table({
     lock: t.id,
     player: t.player.index,
@@ -51,7 +54,7 @@ const keeper = feature('linearizable', {
 
 type Keeper = Pick<ContextOf<typeof keeper>, 'last' | 'asked' | 'now' | 'tell'>;
 type Asked = ReturnType<Keeper['asked']['insert']>;
-/** What queries have, too. */
+/** Queries can read this part of the context too. */
 interface Seen {
   readonly asked: Pick<Keeper['asked'], 'by'>;
 }
@@ -88,7 +91,7 @@ const calls = keeper
     ),
   })
   .queriesBy('operator', {
-    /** Those for which most wait first, or the one that is named. */
+    /** Lists the names with the longest queues first, or only the given name. */
     named: call({ takes: { name: name.optional }, returns: t.list(t.object(locked), NAMES_SHOWN_MAX) }, ({ asked }, { name }) => {
       const some = name === null ? new Set(Array.from(asked, ({ names }) => names).flat()) : [name];
       const queues = Array.from(some, (each) => ({ name: each, waiting: asked.countBy('name', each) - 1 }));
@@ -106,9 +109,9 @@ const calls = keeper
     passOn(state, ended);
   });
 
-/** What features of the same log find in the state of `locks`. */
+/** Features in the same log can use this part of the state of `locks`. */
 export interface Locks {
-  /** Whether the player has the name now, by this token: a feature that asks need remember none. */
+  /** Returns whether the player holds the name now with this token. The caller needn't remember tokens. */
   holds(name: string, held: { readonly player: number; readonly token: number }): boolean;
 }
 
@@ -123,14 +126,14 @@ function firstFor({ asked }: Seen, name: string): Asked | undefined {
   return asked.by('name', name, { max: 1 })[0];
 }
 
-/** Grants a lock that is first for all its names; `undefined` while it is not, or if it was granted before. */
+/** Grants a lock that is first for all its names. Returns `undefined` if it isn't, or was granted before. */
 function grantIfFirst(state: Keeper, { lock, token: granted, names, forMs }: Asked): Asked | undefined {
   if (granted > 0 || names.some((name) => firstFor(state, name)?.lock !== lock)) return undefined;
   const { token } = state.last.put({ token: (state.last.get(0)?.token ?? 0) + 1 });
   return state.asked.update(lock, { token, endsAtMs: state.now + forMs });
 }
 
-/** Ends a lock. Those who are first for one of its names by now may have theirs. */
+/** Ends a lock, and grants the waiting locks that are now first for all their names. */
 function passOn(state: Keeper, { lock, names }: Asked): void {
   state.asked.delete(lock);
   for (const next of new Set(names.flatMap((name) => firstFor(state, name) ?? []))) {

@@ -1,15 +1,15 @@
-// Letters by the studio, with gold and items that are made for them.
+// Lets staff send letters from the studio, with newly created gold and items.
 //
-// Promise: linearizable, in the log of `mail`, whose letters these are: every released client shows them and can take them.
-// Nobody can write to themselves. So a letter from a player to the same player is the studio's, and its goods are the player's from the
-// start. If nobody takes them they are free after 30 days, and nothing is lost.
+// Guarantee: linearizable, in the log of `mail`. These are ordinary letters, so every released client can show and take
+// them. Players can't write to themselves, so a letter with the same sender and recipient is from the studio. Its goods
+// belong to the player from the start. Unclaimed goods unlock after 30 days, so nothing is lost.
 import { actingFeature, call, feature, reject, type StockFeature, t } from '../../authoring/index.ts';
 import { GOLD_MAX, TRADE_ITEMS_MAX } from '../../wire/calls.ts';
 import { KIND_MAX } from './ledger.ts';
 import { LETTER_MS, LETTERS_MAX, office, TEXT_MAX, withKinds } from './mail.ts';
 
 const calls = feature('linearizable', office.parts).commandsBy('operator', {
-  /** `items`: the kinds of new items. */
+  /** `items` lists the kinds of the items to create. */
   'mail.post': call(
     {
       takes: {

@@ -1,23 +1,23 @@
-// Mail: letters with gold and items attached, for players who may be away.
+// Mail: players send letters with gold and items, also to players who are offline.
 //
-// Players ask. Promise: linearizable, in the log of `holdings`. What is attached stays the sender's and is set aside in the
-// ledger until somebody takes it or sends it back, so that it is claimed once and the audit always finds it.
+// Players call it. Guarantee: linearizable, in the log of `holdings`. Attachments stay the sender's, locked in the
+// ledger, until somebody takes or returns them. So they're claimed once, and the audit always finds them.
 import { call, type ContextOf, feature, holdings, type ObjectOf, push, reject, type StockFeature, stockFeature, t, table } from '../../authoring/index.ts';
 import { GOLD_MAX, TRADE_ITEMS_MAX } from '../../wire/calls.ts';
 
 export const TEXT_MAX = 400;
-/** In one letterbox, and again sent by one player and still there. */
+/** A letterbox holds this many letters, and a player can have as many sent letters waiting. */
 export const LETTERS_MAX = 100;
-/** At most 50 KB, so that a phone has them within a second or two. */
+/** A page has at most 50 KB, so that a phone loads it in a second or two. */
 const LETTERS_PER_PAGE = 20;
-/** Goods that nobody takes go back then, and the letter is gone. */
+/** After this time, unclaimed goods go back and the letter is deleted. */
 export const LETTER_MS: number = 30 * 86_400_000;
 
 const head = { letter: t.id, from: t.player.index, to: t.player.index, text: t.text(TEXT_MAX), gold: t.int };
 const letter = { ...head, items: t.list(t.object({ id: t.int, kind: t.text(32) }), TRADE_ITEMS_MAX), endsAtMs: t.time };
 const number = { letter: t.int };
 
-/** Of mail and of what staff do there. */
+/** `mail` and `mail-staff` share these parts. */
 export const office = feature('linearizable', {
   holdings,
   letters: table({ ...head, endsAtMs: t.time, items: t.items(TRADE_ITEMS_MAX) }),
@@ -55,7 +55,7 @@ const calls = office
         return sent;
       },
     ),
-    /** Takes what is attached, once, and the letter out of the box. */
+    /** Takes the attachments, once, and removes the letter from the letterbox. */
     take: call(
       { takes: number, returns: letter, refuses: ['no-such-letter', 'too-much-gold', 'too-many-items'], spends: () => ({}) },
       ({ holdings, letters, player, tell }, { letter: asked }) => {
@@ -69,7 +69,7 @@ const calls = office
         return withKinds(holdings, sent);
       },
     ),
-    /** By whom it is for, or by the sender while nobody has taken it: what is attached goes back. */
+    /** Returns the attachments to the sender. The recipient or the sender can call it until the letter is taken. */
     return: call(
       { takes: number, refuses: ['no-such-letter'], spends: () => ({}) },
       ({ player, ...state }, { letter: asked }) => {
@@ -80,9 +80,9 @@ const calls = office
     ),
   })
   .queries({
-    /** Those in the player's letterbox, then those that they sent and nobody has taken; each oldest first. */
+    /** Lists the player's received letters, then their sent letters that still wait, each oldest first. */
     mine: call({ returns: t.list(t.object(letter), 2 * LETTERS_MAX) }, ({ player, ...state }) => lettersOf(state, player)),
-    /** The same by number and in pages; `more` says whether others follow. */
+    /** Lists the same letters by number, in pages. `more` says whether others follow. */
     list: call(
       { takes: { after: t.int }, returns: { letters: t.list(t.object(letter), LETTERS_PER_PAGE), more: t.flag } },
       ({ player, ...state }, { after }) => {
@@ -101,14 +101,14 @@ function goesBack({ holdings, letters, tell }: Office, sent: Sent): void {
   tell(sent.from, 'returned', sent);
 }
 
-/** What they got, then what they sent, the oldest first. */
+/** Returns the player's received letters, then their sent letters, each oldest first. */
 function lettersOf({ holdings, letters }: Looked, player: number): Letter[] {
-  // One by the studio is from the player to the same player.
+  // A letter from the studio has the player as both sender and recipient.
   const sent = letters.by('from', player).filter(({ to }) => to !== player);
   return [...letters.by('to', player), ...sent].map((each) => withKinds(holdings, each));
 }
 
-/** The ledger knows what items are called: a letter has their numbers alone. */
+/** Adds the items' kinds from the ledger. A letter stores only their IDs. */
 export function withKinds(holdings: Looked['holdings'], sent: Sent): Letter {
   return { ...sent, items: holdings.kindsOf(sent.items) };
 }

@@ -1,7 +1,7 @@
-// Quests: steps that players do wherever they are, and a reward for those who have done them all.
+// Quests: players complete steps in any region, and get a reward when they have done them all.
 //
-// Players ask. Promise: tunable. Steps of a quest add up, also when they were done on both sides of a cut. The reward
-// is an errand for `rewards`, where one order sees to it that it is paid once: here nobody could.
+// Players call it. Guarantee: tunable. A quest's steps add up, even if they were done on both sides of a partition. The
+// reward is a background task for `rewards`. That feature is linearizable, so it can pay exactly once. This one can't.
 import { call, crdt, feature, type ObjectOf, reject, type StockFeature, stockFeature, t } from '../../authoring/index.ts';
 import { mapOf, type ORMap } from '../../protocols/crdt/or-map.ts';
 import { ORSet } from '../../protocols/crdt/or-set.ts';
@@ -10,18 +10,18 @@ import { stepSeen } from './wilds-events.ts';
 
 interface QuestRule {
   readonly name: string;
-  /** In whatever order, and in whatever region. */
+  /** Players can do the steps in any order and in any region. */
   readonly steps: readonly string[];
-  /** Of the steps, those that a region's log sees done: players can't claim them. */
+  /** A region's log must see these steps happen. Players can't claim them. */
   readonly seen?: readonly string[];
   readonly gold: number;
-  /** The kind of item that is given for it; `null` for none. */
+  /** The reward includes an item of this kind, or none if this is `null`. */
   readonly item: string | null;
 }
 
 /**
- * Names stay what they are for ever, since players have done them. What is added to a quest must be done by those who had finished
- * it, unless they were rewarded.
+ * Never change these names, because players' data holds them. If you add a step, players who finished the quest must do
+ * it too, unless they have their reward.
  */
 export const questRules: readonly QuestRule[] = [
   { name: 'light-the-lamp', steps: ['find-the-tower', 'fetch-the-oil', 'light-it'], gold: 50, item: 'lantern' },
@@ -30,24 +30,24 @@ export const questRules: readonly QuestRule[] = [
   { name: 'lost-letter', steps: ['find-it', 'bring-it-home'], gold: 30, item: null },
 ];
 
-/** More quests, and more steps of one, than any world has. */
+/** No world has this many quests, or this many steps in one quest. */
 const QUESTS_MAX = 256;
 const STEPS_MAX = 64;
 const PREFIX = 'quests/';
-/** Among the steps, none of which has a space in its name. */
+/** This marker is stored among the steps. It can't clash, because their names have no spaces. */
 const REWARDED = 'is rewarded';
 
 const name = t.slug(32);
-/** `steps`: those that are done, in the order of the quest. */
+/** `steps` lists the completed steps, in the quest's order. */
 const quest = { quest: name, steps: t.list(name, STEPS_MAX), state: t.word('open', 'finished', 'rewarded') };
 export type Quest = ObjectOf<typeof quest>;
 
-/** By player and quest: the steps that are done. */
+/** Holds the completed steps by player and quest. */
 type Steps = ORMap<ORMap<ORSet<string>, string>, number>;
 
 const calls = feature('tunable', { done: crdt<Steps>(mapOf(mapOf(ORSet)), { rows: questsOf, erase: forget }) })
   .commands({
-    /** A step that is done already is done. */
+    /** Completes a step. Repeating a completed step succeeds and changes nothing. */
     step: call(
       { takes: { quest: name, step: name }, returns: quest, refuses: ['unknown-quest', 'unknown-step'] },
       ({ done, player, replica }, { quest: asked, step }) => {
@@ -59,7 +59,7 @@ const calls = feature('tunable', { done: crdt<Steps>(mapOf(mapOf(ORSet)), { rows
         return viewOf(rule, steps);
       },
     ),
-    /** What comes of it is pushed: `rewards.paid`, or `rewards.refused` with a reason, after which it may be claimed again. */
+    /** Claims the reward. The player gets `rewards.paid`, or `rewards.refused` with a reason and may claim again. */
     claim: call(
       {
         takes: { quest: name },
@@ -78,7 +78,7 @@ const calls = feature('tunable', { done: crdt<Steps>(mapOf(mapOf(ORSet)), { rows
     ),
   })
   .queries({
-    /** Those that the player has begun. */
+    /** Returns the quests that the player has started. */
     mine: call({ returns: t.list(t.object(quest), QUESTS_MAX) }, ({ done, player }) => questsOf(done, player)),
   })
   .onEvent(stepSeen, ({ done, replica }, { player, quest: asked, step }) => {
@@ -103,7 +103,7 @@ function ruleOf(asked: string): QuestRule | undefined {
   return questRules.find((rule) => rule.name === asked);
 }
 
-/** What is there already costs nothing to be said again. */
+/** Adds the member only if it's missing, so that a repeat costs nothing. */
 function addOnce(set: ORSet<string>, member: string, replica: number): void {
   if (!set.has(member)) set.add(replica, member);
 }

@@ -1,27 +1,27 @@
-// The rules of the stock world's crafting: what goes in, what comes out, how long it takes.
+// Defines the stock world's crafting rules: each recipe's inputs, product and duration.
 //
-// `crafting` works by them, or by others of the same form. A recipe with an `item` takes a rare thing out
-// of the player's holdings and puts another one in; all others turn common materials into common ones.
+// `crafting` uses these rules, or others of the same form. A recipe with an `item` replaces a rare item in the player's
+// holdings with another. All other recipes use and make common materials.
 import type { Material } from '../../wire/regional-calls.ts';
 
 export interface Recipe {
   readonly name: string;
   readonly materials: readonly Material[];
-  /** The kind of the rare item that it takes; `undefined` where it takes and makes none. */
+  /** The recipe uses a rare item of this kind. If this is `undefined`, it neither uses nor makes one. */
   readonly item: string | undefined;
   readonly takesMs: number;
 }
 
-/** What is a world's own in crafting. */
+/** A world can set these parts of crafting. */
 export interface CraftingRules {
   readonly recipes: readonly Recipe[];
-  /** A player finds something in a region no more often than that. */
+  /** A player must wait this long between two gatherings in a region. */
   readonly gatherEveryMs: number;
-  /** So many players can have a workshop in a region: a million, unless it says. */
+  /** This many players can have a workshop in one region. The default is a million. */
   readonly workshopsMax?: number;
 }
 
-/** What players find lying about. */
+/** Players can gather these materials. */
 export const gathered: readonly string[] = ['wood', 'stone', 'fibre'];
 
 export const recipes: readonly Recipe[] = [

@@ -1,11 +1,11 @@
-// The registrar: what the roster, which lives in the store, wants of the guilds' log.
+// The registrar applies requests ("wishes") from the roster, in the CRDT store, to the guilds' log.
 //
-// It works on the tables of `guilds`, beside them in their log. Services ask, perhaps twice and long after a player has wished.
-// Promise: linearizable.
-// 1. A wish is decided by the rules and ranks of now, as if its player asked `guilds` themselves.
-// 2. It is about what the player knew: members who have left and come back since aren't kicked, and those who were demoted since
-//    aren't promoted. So a wish that is asked twice changes nothing the second time.
-// 3. A player who wishes to leave leaves, even if they were made the leader meanwhile: then the guild is handed on before.
+// It uses the tables of `guilds`, in the same log. Services call it, perhaps twice and long after the player's request.
+// Guarantee: linearizable.
+// 1. The current rules and ranks decide a request, as if the player had called `guilds` directly.
+// 2. A request applies to what the player knew. It doesn't kick a member who has since rejoined, or promote one who was
+//    since demoted. So a repeated request changes nothing.
+// 3. A player who asks to leave does leave. If they became the leader meanwhile, the guild is handed over first.
 import { actingFeature, call, eventTo, feature, push, type StockFeature } from '../../authoring/index.ts';
 import { isRejection } from '../../authoring/reject.ts';
 import { STORE } from '../../wire/levels.ts';
@@ -21,10 +21,10 @@ const calls = feature('linearizable', {
   decide: call({ takes: wishToDecide }, (state, asked) => {
     const { now: atMs, order: at, tell, trySend } = state;
     const { by, wish } = asked;
-    // It has all that rules of guilds need, and pushes and events besides, which the compiler takes for a difference.
+    // The context has all that the guild rules need. Only its extra pushes and events make the types differ.
     const asPlayer = { ...state, player: by } as unknown as Guilds;
     const outcome = { by, wish, reason: outcomeOf(asPlayer, asked), atMs, at };
-    // Where it finds no room, the wish is shown as pending until it is forgotten.
+    // If the queue is full, the request shows as pending until it expires.
     trySend('wishDecided', outcome);
     tell(by, 'decided', outcome);
   }),
@@ -46,7 +46,7 @@ const calls = feature('linearizable', {
 
 export const registrar: StockFeature<typeof calls> = { ...actingFeature('registrar', 'guilds', calls), version: 1 };
 
-/** Why it isn't as the player wished; empty when it is. */
+/** Applies the request. Returns the reason why it failed, or an empty string on success. */
 function outcomeOf(state: Guilds, { guild, joined, kind, order, player, expiresAtMs }: WishToDecide): string {
   const found = memberOf(state, player);
   const member = found?.guild === guild ? found : undefined;
@@ -67,12 +67,12 @@ function outcomeOf(state: Guilds, { guild, joined, kind, order, player, expiresA
   return member.order === order ? reasonOf(rules[kind](state, { player })) : 'changed-since';
 }
 
-/** A rule of guilds refuses before it changes anything. */
+/** A guild rule rejects before it changes anything. */
 function reasonOf(result: unknown): string {
   return isRejection(result) ? result.reason : '';
 }
 
-/** Of a leader: the officer, or else the member, who has been there for longest. */
+/** Returns a leader's successor: the officer who joined first, or else the member who joined first. */
 export function heirOf({ members }: Guilds, { guild, player, rank }: Member, mayLead: (player: number) => boolean = () => true): number | undefined {
   if (rank !== 'leader') return undefined;
   const others = members.by('guild', guild).filter((each) => each.player !== player && mayLead(each.player));

@@ -1,7 +1,7 @@
-// Reports: a player reports a message or another player, and the region's log keeps what was said around it.
+// Reports: a player reports a message or another player, and the region's log keeps the surrounding chat.
 //
-// Players ask. Promise: regional. The log takes the messages out of its own state, so nobody forges them, and sends the report to
-// `cases`, where staff look at it.
+// Players call it. Guarantee: regional. The log reads the messages from its own state, so nobody can forge them. It
+// sends the report to `cases`, where staff review it.
 import { call, type ContextOf, eventTo, feature, reject, type StockFeature, stockFeature, t, table } from '../../authoring/index.ts';
 import type { Capability } from '../../authoring/capability.ts';
 import { CHAT_TEXT_MAX, type ChatMessage } from '../../wire/regional-calls.ts';
@@ -9,23 +9,23 @@ import { playerReported, reasons, REPORT_TEXT_MAX } from './cases.ts';
 import { type Chat, messagesIn } from './chat.ts';
 
 const DAY_MS = 86_400_000;
-/** Messages that are kept around a reported one, with it. */
+/** The evidence holds this many messages, including the reported one. */
 export const AROUND_MAX = 21;
-/** Of one player in a day. */
+/** One player can send this many reports in a day. */
 export const REPORTS_A_DAY_MAX = 20;
-/** As long as an appeal may come. */
+/** Evidence is kept for as long as an appeal can arrive. */
 export const EVIDENCE_MS: number = 90 * DAY_MS;
-/** 2 KB each, if people write as usual. Beyond it the oldest is forgotten. */
+/** Typical evidence takes 2 KB. At this limit, the oldest is deleted. */
 const EVIDENCE_MAX = 10_000;
 
 const message = { channel: t.text(32), region: t.text(32), number: t.int, player: t.player, text: t.text(CHAT_TEXT_MAX).personal, timeMs: t.int };
 const said = t.list(t.object(message), AROUND_MAX);
 const why = { why: t.word(...reasons), text: t.visibleText(REPORT_TEXT_MAX).optional };
 const refusals = ['same-player', 'already-reported', 'too-many-reports', 'too-busy'] as const;
-/** What one player can do on many devices. */
+/** This rate limit covers all of a player's devices together. */
 const pace = { everyMs: 5_000, burst: 5 };
 
-/** What players have said here, a channel after the other. */
+/** Reads this region's chat messages, channel by channel. */
 const chat: Capability<{ readonly of: () => readonly (readonly ChatMessage[])[] }, 'regional'> = {
   kind: 'capability',
   of: 'chat',
@@ -37,7 +37,7 @@ const chat: Capability<{ readonly of: () => readonly (readonly ChatMessage[])[] 
 const desk = feature('regional', {
   chat,
   evidence: table({ subject: t.text(64).key, said, endsAtMs: t.time }),
-  /** Of the last day. */
+  /** Holds the reports of the last day. */
   reported: table({ by: t.player.withheld.key.index, subject: t.text(64).key, endsAtMs: t.time }),
   sent: eventTo(playerReported),
 });
@@ -45,7 +45,7 @@ type Desk = ContextOf<typeof desk>;
 
 const calls = desk
   .commands({
-    /** `region` and `number` name the message, as it was shown. */
+    /** Reports a message. `region` and `number` identify it, as the player saw it. */
     message: call(
       { takes: { region: t.text(1, 32), number: t.int(1), ...why }, refuses: ['no-such-message', ...refusals], pace, forMuted: true },
       (state, { region, number, ...rest }) => {
@@ -59,14 +59,14 @@ const calls = desk
         return reject('no-such-message');
       },
     ),
-    /** For their name, or for what they do. The log adds what they have said here lately. */
+    /** Reports a player for their name or behaviour. The log adds their recent messages in this region. */
     player: call({ takes: { player: t.player, ...why }, refuses: refusals, pace, forMuted: true }, (state, about) => {
       const theirs = state.chat.of().flat().filter(({ player }) => player === about.player);
       return report(state, { ...about, region: '', number: 0, message: '' }, theirs.toSorted((a, b) => a.timeMs - b.timeMs).slice(-AROUND_MAX));
     }),
   })
   .queriesBy('operator', {
-    /** What was said around a message, or by a player, when they were reported; oldest first. `subject`: as the case has it. */
+    /** Returns the messages that were saved with a report, oldest first. `subject` comes from the case. */
     evidence: call({ takes: { subject: t.text(64) }, returns: said }, ({ evidence }, { subject }) => evidence.get(subject)?.said ?? []),
   })
   .at('evidence.endsAtMs', ({ evidence }, { subject }) => void evidence.delete(subject))
@@ -84,7 +84,7 @@ function report({ evidence, reported, player: by, now, here, send }: Desk, about
   reported.insert({ by, subject, endsAtMs: now + DAY_MS });
   const [oldest] = evidence.count >= EVIDENCE_MAX ? evidence.oldest(1) : [];
   if (oldest !== undefined) evidence.delete(oldest.subject);
-  // What was said around a message when it was reported first is nearest to it.
+  // Keep the evidence from a message's first report, which is closest to the message in time.
   if (about.number === 0 || evidence.get(subject) === undefined) evidence.put({ subject, said: messages, endsAtMs: now + EVIDENCE_MS });
   send('sent', { ...about, text: about.text ?? '', by, subject, seenIn: here.name });
 }

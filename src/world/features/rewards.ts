@@ -1,9 +1,9 @@
-// Rewards: gold and items that the world gives, each once to each player.
+// Rewards: the world gives gold and items, and pays each reward once per player.
 //
-// Features without one order ask by outbox tasks, which may come twice and from both sides of a cut; here one order
-// decides. Promise: linearizable, in the log of `holdings`.
-// 1. What was paid is never paid again to the same player, whoever asks and however often.
-// 2. What can't be taken now, since the holdings are closed or full, is not paid, and may be asked for again.
+// Eventually consistent features request rewards through outbox tasks. A task may arrive twice, or from both sides of a
+// partition, so one log decides here. Guarantee: linearizable, in the log of `holdings`.
+// 1. A player never gets the same reward twice, whoever requests it and however often.
+// 2. If the holdings are closed or full, the reward isn't paid, and can be requested again.
 import { call, eventTo, feature, holdings, type ObjectOf, push, schemaOf, type StockFeature, stockFeature, t, table } from '../../authoring/index.ts';
 import { GOLD_MAX } from '../../wire/calls.ts';
 import type { EventShape } from '../../wire/events.ts';
@@ -11,18 +11,18 @@ import type { Schema } from '../../wire/schema.ts';
 import { STORE } from '../../wire/levels.ts';
 import type { ErrandCall } from '../convergent/feature.ts';
 
-/** Of one player. */
+/** This limit applies to one player. */
 const REWARDS_MAX = Number.MAX_SAFE_INTEGER;
 
-/** `reward`: what for, as `feature/thing`, so that features do not meet. `item`: the kind of one, or `null`. */
+/** `reward` has the form `feature/thing`, so that features don't clash. `item` is a kind of item, or `null`. */
 const given = { player: t.player, reward: t.text(1, 64) };
 const reward = { ...given, gold: t.int(0, GOLD_MAX), item: t.text(1, 32).optional };
 export type Reward = ObjectOf<typeof reward>;
 
-/** For features of the store: has a reward paid, once however often it is asked. */
+/** Features in the CRDT store request a reward with this call. It pays once, however often it's called. */
 export const rewardOnce: ErrandCall<Reward> = { name: 'rewards.pay', args: schemaOf(reward) as Schema<Reward> };
 
-/** Taken by the features that had it paid: the player has it, since now or before. */
+/** The requesting features handle this event. The player has the reward, from this request or an earlier one. */
 export const rewardPaid: EventShape<Pick<Reward, 'player' | 'reward'>> = {
   name: 'rewards.paid',
   args: schemaOf(given) as Schema<ObjectOf<typeof given>>,
@@ -30,7 +30,7 @@ export const rewardPaid: EventShape<Pick<Reward, 'player' | 'reward'>> = {
 
 const calls = feature('linearizable', {
   holdings,
-  /** What each player was given something for. */
+  /** Lists the rewards that each player has received. */
   rewarded: table({ player: t.player.key, rewards: t.list(t.text(64), REWARDS_MAX) }),
   paid: push({ reward: reward.reward, gold: t.int, item: t.int.optional }),
   refused: push({ reward: reward.reward, reason: t.text(64) }),
@@ -47,7 +47,7 @@ const calls = feature('linearizable', {
         tell(player, 'paid', { reward: what, gold, item: kind === null ? null : holdings.make(player, kind) });
         rewarded.put({ player, rewards: [...known, what] });
       }
-      // Where it finds no room, the player claims once more and it is told then.
+      // If the queue is full, the player claims again, which sends the event again.
       trySend('hasIt', { player, reward: what });
     }),
   });

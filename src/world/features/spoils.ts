@@ -1,7 +1,7 @@
-// Spoils: makes an item of each thing that a player has picked up in a region, and tools of such items.
+// Spoils: makes an item from each thing that a player picks up in a region, and makes tools from those items.
 //
-// Promise: linearizable, in the log of `holdings`. Events come exactly once, so a thing makes one item. If its taker has no room,
-// it goes back to where it lay. A tool and the items that it takes change in one step.
+// Guarantee: linearizable, in the log of `holdings`. Events arrive exactly once, so one thing makes one item. If the
+// player has no room, the thing returns to where it lay. A tool replaces its ingredients atomically.
 import { eventTo, feature, holdings, push, type StockFeature, stockFeature, t } from '../../authoring/index.ts';
 import { thingLeft, thingPicked, toolForged, tools } from './wilds-events.ts';
 
@@ -15,7 +15,7 @@ const takes: Readonly<Record<(typeof tools)[number], readonly string[]>> = {
 const calls = feature('linearizable', {
   holdings,
   got: push({ item: t.int(1), kind: t.text(1, 32) }),
-  /** Nothing was made, and the items are still there. `not-free`: they are somebody else's, or promised elsewhere. */
+  /** No tool was made, and the items remain. `not-free` means that they're locked or belong to somebody else. */
   kept: push({ tool: t.word(...tools), reason: t.word('wrong-items', 'not-free') }),
   picked: eventTo(thingPicked),
   forged: eventTo(toolForged),
@@ -24,7 +24,7 @@ const calls = feature('linearizable', {
   thingPicked,
   ({ holdings: held, tell, send }, picked) => {
     const { player, kind, lat, lon, log } = picked;
-    // A player of another shard is fetched first: the event comes again with them.
+    // Fetch a player from another shard first. The event arrives again with them.
     if (held.bring(player, {}, 'picked', picked)) return;
     if (held.room(player, { items: 1 }) !== undefined) return send('left', { kind, lat, lon }, log);
     tell(player, 'got', { item: held.make(player, kind), kind });
@@ -40,7 +40,7 @@ const calls = feature('linearizable', {
     const isFree = items.every((id) => free.some((item) => item.id === id));
     const reason = kinds.join() !== takes[tool].join() ? 'wrong-items' : isFree ? undefined : 'not-free';
     if (reason !== undefined) return tell(player, 'kept', { tool, reason });
-    // It can't refuse any more: that would end every node of the economy.
+    // This can't be rejected after the checks above. A rejection here would stop every node of the economy.
     held.useUp(player, items);
     tell(player, 'got', { item: held.make(player, tool), kind: tool });
   },

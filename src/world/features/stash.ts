@@ -1,10 +1,10 @@
-// Stashes: the items that lie in a region, and may be sent to another.
+// Stashes: hold the items that are in a region, which players can send to another region.
 //
-// Players ask. Promise: regional. What lies where is decided by `freight` in the economy; a stash says what came here,
-// and hands out nothing by itself.
-// 1. An item that is sent off stays, marked, until the economy has said that it may go.
-// 2. A region that was put back may show what has gone since, and lack what has come: `recount` has the economy say it
-//    again, and whatever leaves by an older passage moves nothing.
+// Players call it. Guarantee: regional. `freight`, in the economy, decides where each item is. A stash only records
+// what arrived, and never releases an item by itself.
+// 1. A sent item stays here, marked as leaving, until the economy lets it go.
+// 2. A restored region may show items that have left, and miss items that have arrived. `recount` asks the economy for
+//    the true list. A departure with an old `passage` number moves nothing.
 import { call, type ContextOf, eventTo, feature, push, reject, type StockFeature, stockFeature, table } from '../../authoring/index.ts';
 import { HELD_ITEMS_MAX } from '../../wire/calls.ts';
 import { column, type ObjectOf, t } from '../../wire/columns.ts';
@@ -12,12 +12,12 @@ import { text } from '../../wire/schema.ts';
 import type { Surroundings } from '../feature.ts';
 import { departureDecided, itemArrives, itemLeaves, recounted, recountWanted } from './freight-events.ts';
 
-/** What was there before a region was put back may stand beside as much as a player can have. */
+/** After a restore, a stash may hold stale items on top of the most that a player can own. */
 const STASHED_MAX = 1_000_000;
 
 const name = column(text(1, 32));
 const item = { item: t.int(1), kind: name };
-/** `isLeaving`: it has been sent off, and the economy has not said yet that it may go. */
+/** `isLeaving` means that the player has sent the item, and the economy hasn't let it go yet. */
 const shown = { ...item, isLeaving: t.flag };
 const stashed = { ...item, passage: t.int, isLeaving: t.flag };
 export type StashedItem = ObjectOf<typeof shown>;
@@ -37,7 +37,7 @@ type Stashes = Pick<ContextOf<typeof store>, 'stashes'>;
 
 const calls = store
   .commands({
-    /** `region`: `null` for the holdings. `to`: the player who has the item then, its owner unless you say. */
+    /** Sends an item to `region`, or to the holdings for `null`. `to` is the new owner, by default the sender. */
     send: call(
       {
         takes: { item: t.int(1), region: name.optional, to: t.int(1).optional },
@@ -54,7 +54,7 @@ const calls = store
         change({ stashes }, player, item, { ...sent, isLeaving: true });
       },
     ),
-    /** Has the economy say again what lies here. */
+    /** Asks the economy to list the player's items in this region again. */
     recount: call({ refuses: ['too-busy'] }, ({ player, send }) => send('recountWanted', { player, after: 0 })),
   })
   .queries({
@@ -78,7 +78,7 @@ const calls = store
 
 export const stash: StockFeature<typeof calls> = stockFeature('stash', calls);
 
-/** What has changed is the last of what the player has here. */
+/** Replaces or removes one item. A changed item moves to the end of the player's list. */
 function change(state: Stashes, player: number, item: number, now: Stashed | undefined): void {
   const others = (state.stashes.get(player)?.items ?? []).filter((each) => each.item !== item);
   put(state, player, now === undefined ? others : [...others, now]);

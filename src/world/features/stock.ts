@@ -1,13 +1,13 @@
-// A stock of common materials: how much there is of each kind.
+// A stock holds the amount of each kind of common material.
 //
-// `crafting` keeps one per player. A list in the order in which the kinds first came, for there are few.
+// `crafting` keeps one per player. There are few kinds, so it's a list in order of first arrival.
 import type { Material } from '../../wire/regional-calls.ts';
 
 export function countOf(stock: readonly Material[], kind: string): number {
   return stock.find((material) => material.kind === kind)?.count ?? 0;
 }
 
-/** A new stock with so much more of each, or less where a count is below zero; what is used up is gone. */
+/** Returns a new stock with `more` added. Negative counts subtract, and kinds that run out are removed. */
 export function withMore(
   stock: readonly Material[],
   more: readonly Material[],

@@ -1,12 +1,12 @@
-// Who is in the world, kept in the log so that its features hear of each player who comes and goes.
+// Tracks which players are online, so that features learn when a player joins or leaves.
 //
-// `world()` adds it where a feature says `.joined` or `.left`, and gateways tell it of their players (`wire/visit-calls.ts`).
-// Such features stand in the same log and are told in the entry that brought the news, or in one of the next ones.
-// 1. A feature hears of a player by turns that he has come and that he has left, each once.
-// 2. A player is there as long as any gateway has him: by another device, or because he changed gateways.
-// 3. A gateway that falls silent is dead only if it stays silent while the log goes on. After an outage of the log itself
-//    all gateways have been silent, and nobody leaves.
-// By hand, since no feature of a studio calls the rules of others, or goes on with its work in the next entries.
+// `world()` adds this feature if another one uses `.joined` or `.left`. Gateways report their players to it
+// (`wire/visit-calls.ts`). Those features share its log. They run in the entry that brought the report, or soon after.
+// 1. For each player, a feature gets `joined` and `left` in turn, each once.
+// 2. A player is online while any gateway has them, also on another device or after a change of gateway.
+// 3. A silent gateway is dead only if it stays silent while the log runs. An outage of the log silences all gateways,
+//    so it makes nobody leave.
+// This feature is written by hand. A studio's feature can't call others' rules, or continue its work in later entries.
 import { done } from '../../base/errors.ts';
 import { firstOf } from '../../base/slices.ts';
 import { boolean, encodeWith, integer, list, oneOf } from '../../wire/schema.ts';
@@ -19,29 +19,29 @@ import type { Table } from '../tables/table.ts';
 import { UndoLog } from '../tables/undo-log.ts';
 import { type NestedCommandContext, nestedContextOf } from '../nested-context.ts';
 
-/** Three signs of life are missing by then. */
+/** A gateway has missed three heartbeats after this time. */
 export const SILENT_MS = 15_000;
-/** And so long it may still speak up. Clients whose gateway died are at another one by then. */
+/** A silent gateway has this much longer to report. By then, clients of a dead gateway have moved to another. */
 export const DOUBT_MS = 10_000;
-/** Afterwards no command of the run can be on its way any more. */
+/** After this time, no command from an ended gateway run can still be in flight. */
 const FORGOTTEN_MS = 3_600_000;
-/** Calls of features that one entry makes: each has a number within it, of which there are 256. */
+/** One entry makes at most this many feature calls. Each takes one of the entry's 256 call numbers. */
 const TOLD_PER_ENTRY_MAX = 250;
-/** Players whose gateway died and whom one entry counts out. */
+/** One entry removes at most this many players of a dead gateway. */
 const ENDED_PER_ENTRY_MAX = 500;
-/** More gateways than a player has devices. */
+/** A player can be on this many gateways at once, which is more than anyone has devices. */
 const STAYS_MAX = 64;
 
 const count = integer(0, Number.MAX_SAFE_INTEGER);
 
-/** A gateway from its start to its end, with what it said last. */
+/** A stay is one run of a gateway, from start to end. Its row holds the number of its last report. */
 const stayColumns = {
   stay: count,
   node: count,
   run: count,
   number: count,
   state: oneOf(['alive', 'doubted', 'over'] as const),
-  /** When `state` changes, unless the gateway speaks before. */
+  /** `state` changes at this time, unless the gateway reports first. */
   untilMs: count,
 };
 type Stay = RowOf<typeof stayColumns>;
@@ -70,7 +70,7 @@ function create() {
     },
     undoLog,
   );
-  /** Of whom features may have to hear, the first one first. */
+  /** Features still need a `joined` or `left` for these players, oldest first. */
   const owed = createTable(
     { name: 'owed', columns: { player: count }, key: 'player', told: [], isFrozen: false },
     undoLog,
@@ -81,7 +81,7 @@ type State = ReturnType<typeof create>;
 
 export const visits: Feature<State> = visitsBy(SILENT_MS);
 
-/** `silentMs`: the log takes a gateway for dead that has said nothing for so long. */
+/** Builds the feature. The log suspects a gateway that has sent nothing for `silentMs`. */
 export function visitsBy(silentMs: number): Feature<State> {
   return vouched<Feature<State>>({
     ...ofTables<State>(create),
@@ -127,7 +127,7 @@ function latestOf({ stays }: State, node: number): Stay | undefined {
   return latest;
 }
 
-/** A new run of a gateway: the one before is dead, and its players have a moment to come back. */
+/** Records a new run of a gateway. The previous run is dead, and its players get a moment to reconnect. */
 function begun({ stays }: State, { node, run }: VisitNews, nowMs: number, silentMs: number): Stay {
   let stay = 1;
   for (const other of stays) {
@@ -138,7 +138,7 @@ function begun({ stays }: State, { node, run }: VisitNews, nowMs: number, silent
   return stays.insert({ stay, node, run, number: 0, state: 'alive', untilMs: nowMs + silentMs });
 }
 
-/** Its time has come. False when there is more to do for it than one entry may. */
+/** Moves a stay that is due to its next state. Returns false if one entry can't do all the work. */
 function isOver(state: State, { stay, state: of }: Stay, nowMs: number): boolean {
   if (of === 'alive') {
     state.stays.update(stay, { state: 'doubted', untilMs: nowMs + DOUBT_MS });
@@ -158,7 +158,7 @@ function isOver(state: State, { stay, state: of }: Stay, nowMs: number): boolean
 function change({ players, owed }: State, stay: number, player: number, isHere: boolean): void {
   const known = players.get(player) ?? { player, stays: [], isTold: false };
   const others = known.stays.filter((other) => other !== stay);
-  // He is there, wherever else he is.
+  // The player counts as online already, so the extra gateway can be ignored.
   if (isHere && others.length === STAYS_MAX) return;
   const stays = isHere ? [...others, stay] : others;
   if (stays.length === 0 && !known.isTold) players.delete(player);
@@ -169,13 +169,13 @@ function change({ players, owed }: State, stay: number, player: number, isHere: 
   else if (!isOwed) owed.delete(player);
 }
 
-/** Has features hear of as many players as one entry may. */
+/** Calls `joined` or `left` for as many players as one entry allows. */
 function tellSome({ players, owed }: State, context: EntryContext): void {
   if (owed.size === 0) return;
   const within = nestedContextOf(context);
   const hearers = { joined: within.commandsNamed(JOINED), left: within.commandsNamed(LEFT) };
   const most = Math.max(1, hearers.joined.length, hearers.left.length);
-  // It changes while they hear.
+  // Copy the rows, because the loop changes the table.
   for (const { player } of [...firstOf(owed, Math.ceil(TOLD_PER_ENTRY_MAX / most))]) {
     const isHere = (players.get(player)?.stays.length ?? 0) > 0;
     owed.delete(player);
@@ -185,7 +185,7 @@ function tellSome({ players, owed }: State, context: EntryContext): void {
   }
 }
 
-/** What a feature throws at, it has not heard; all others have, and the log goes on. */
+/** Calls one feature's handler. If it throws, only that call rolls back, and the log continues. */
 function hear(within: NestedCommandContext, call: string, player: number): void {
   const takeBack = within.mark();
   try {

@@ -1,11 +1,12 @@
-// Wilds: what lies on the ground near players, and what lives there. Herbs, wood and stone; deer, wolves and bears.
+// Wilds: keeps the finds (herbs, wood, stone) and the beasts (deer, wolves, bears) near players.
 //
-// Players ask, and beasts act by themselves while somebody is near. Promise: regional. `services/space/nature.ts` has things
-// grow where players are. What a player picks up becomes an item in the economy: `spoils` makes it.
-// 1. A thing has one taker. It lies there again if its taker has no room for it.
-// 2. A beast keeps its health and its wounds through any crash: they are rows.
-// 3. Everybody who takes part in felling a bear has a part of it.
-// 4. A lair is for those who went in together. It begins and ends as a row, and its guests come back to where they were.
+// Players call it, and beasts act by themselves while a player is near. Guarantee: regional. `services/space/nature.ts`
+// spawns things around players. `spoils` turns a picked-up thing into an item in the economy.
+// 1. Only one player can take a thing. It returns to the ground if that player has no room.
+// 2. A beast's health and wounds are rows, so they survive any crash.
+// 3. Every player who helps to kill a bear gets a share.
+// 4. A lair is private to the players who entered together. It lasts as long as its row, and its guests return to where
+//    they were.
 import { call, type ContextOf, eventTo, feature, push, reject, type StockFeature, stockFeature, t, table } from '../../authoring/index.ts';
 import { distanceMm, normalLon, UNITS_PER_METRE } from '../../base/earth.ts';
 import type { Place } from '../../wire/calls.ts';
@@ -21,9 +22,9 @@ type BeastKind = (typeof beastKinds)[number];
 interface Nature {
   readonly health: number;
   readonly speed: number;
-  /** What a bite costs; 0 for a beast that flees. */
+  /** One bite does this much damage. A beast with 0 flees. */
   readonly bite: number;
-  /** What is left of it. */
+  /** The beast drops this when it dies. */
   readonly leaves: (typeof findKinds)[number];
 }
 const natures: Readonly<Record<BeastKind, Nature>> = {
@@ -33,7 +34,7 @@ const natures: Readonly<Record<BeastKind, Nature>> = {
   guard: { health: 1, speed: 1, bite: 0, leaves: 'wood' },
 };
 
-/** An arm's length, and a step. */
+/** A player reaches an arm's length plus one step. */
 const REACH_METRES = 3;
 /** Beasts wake at this distance from a player, and give up a little farther out. */
 const WAKES_METRES = 30;
@@ -45,25 +46,25 @@ const GUARDED_METRES = 20;
 const TURN_MS = 500;
 const STRIKE_MS = 400;
 const HEALTH = 100;
-/** A player heals by one in so long, and lies there for so long after the last bite. */
+/** A player heals one point per `HEAL_MS`, and stays down for `DOWN_MS` after the last bite. */
 const HEAL_MS = 1_000;
 const DOWN_MS = 10_000;
-/** With so much they get up again. */
+/** A player gets up with this much health. */
 const RISEN_HEALTH = 50;
-/** Nobody finds them any more after so long. */
+/** Finds and beasts disappear after these times. */
 const FINDS_LIE_MS = 1_800_000;
 const BEASTS_STAY_MS = 3_600_000;
-/** Of a region. */
+/** These limits apply to one region. */
 const FINDS_MAX = 20_000;
 const BEASTS_MAX = 10_000;
 const GROWN_AT_ONCE = 64;
-/** Guests of a lair go about in it so far from its door. */
+/** A lair's guests can move this far from its door. */
 const LAIR_METRES = 100;
 const LAIRS_MAX = 1_000;
 const LAIR_MS = 600_000;
-/** Guests come in so far from the bear. */
+/** Guests enter at this distance from the bear. */
 const DOOR_METRES = 20;
-/** From 70 degrees south northward: farther apart than anybody sees, and one for each lair. */
+/** Each lair has its own plot. Plots run north from 70 degrees south, out of each other's sight. */
 const PLOTS_LAT = -700_000_000;
 const PLOT_UNITS = 120_000;
 
@@ -73,14 +74,14 @@ const id = { id: t.id, place: t.place.seen };
 const region = feature('regional', {
   finds: table({ ...id, kind: kind.seen, until: t.time }),
   beasts: table({ ...id, kind: t.word(...beastKinds).seen, health: t.int.seen, turnsAt: t.time.optional, until: t.time }),
-  /** How much each player did to a beast that lives. */
+  /** Holds the damage that each player has done to a living beast. */
   wounds: table({ beast: t.int.key.index, player: t.player.key, damage: t.int }),
-  /** `health` as of `atMs`. */
+  /** `health` is the player's health at `atMs`. */
   players: table({ player: t.player.key, health: t.int, atMs: t.int, strikesAtMs: t.int }),
   lairs: table({ id: t.id, place: t.place, bear: t.int, until: t.time }),
-  /** `lair`: 0 once they went out. */
+  /** `lair` is 0 once the player has left. */
   guests: table({ player: t.player.key, lair: t.int.index, back: t.place }),
-  /** How many of each kind a player has had a part in. */
+  /** Counts the kills of each kind that a player took part in. */
   felled: table({ player: t.player.key, kind: t.word(...beastKinds).key, count: t.int }),
   bitten: push({ beast: t.int, by: t.word(...beastKinds), health: t.int }),
   picked: eventTo(thingPicked, ({ homeOf }) => [homeOf('holdings')]),
@@ -94,7 +95,7 @@ type Lair = ReturnType<Wilds['lairs']['insert']>;
 
 const calls = region
   .commands({
-    /** Takes what lies there: it comes into the player's holdings as an item. */
+    /** Picks up a find, which becomes an item in the player's holdings. */
     pick: call(
       { takes: { find: t.int(1) }, returns: { kind }, refuses: ['gone', 'too-far', 'down', 'too-busy'] },
       ({ finds, players, isNear, player, now, send, here }, { find: asked }) => {
@@ -107,7 +108,7 @@ const calls = region
         return { kind: find.kind };
       },
     ),
-    /** Answers the beast's health afterwards; 0: it is felled. */
+    /** Returns the beast's health after the strike. At 0, the beast is dead. */
     strike: call(
       { takes: { beast: t.int(1) }, returns: { health: t.int }, refuses: ['gone', 'too-far', 'too-soon', 'down', 'protected'] },
       (state, { beast: asked }) => {
@@ -129,13 +130,13 @@ const calls = region
     ),
   })
   .commands({
-    /** Into a bear's lair: a new one, or that of a friend; guests come to its door again. Answers its number, for friends. */
+    /** Enters a new lair or a friend's, and returns its number for friends. A guest goes back to the door. */
     descend: call(
       {
         takes: { lair: t.int(1).optional },
         returns: { lair: t.int },
         refuses: ['no-such-lair', 'inside', 'not-here', 'down', 'too-many'],
-        // Nobody can open all lairs that a region has room for.
+        // The rate limit keeps one player from opening all of a region's lairs.
         pace: { everyMs: 1_000, burst: 10 },
       },
       (state, { lair: joined }) => {
@@ -154,7 +155,7 @@ const calls = region
         return { lair: lair.id };
       },
     ),
-    /** Back to where the player was; again for those who are still down there, if a primary died before it said so. */
+    /** Moves the player back to where they were. Call it again if a primary failed before it moved the player. */
     ascend: call({ refuses: ['not-inside'] }, (state) => {
       const { guests, player, standsAt } = state;
       const guest = guests.get(player);
@@ -164,11 +165,11 @@ const calls = region
     }),
   })
   .queries({
-    /** What the player has been through. */
+    /** Returns the player's health. */
     mine: call({ returns: { health: t.int } }, ({ players, player, now }) => ({ health: healthOf({ players, now }, player) })),
   })
   .queriesBy('service', {
-    /** Where players are who want to appear at a place: guests of a lair are in it. `null`: wherever they want to be. */
+    /** Returns where a joining player must appear, which keeps guests in their lair. `null` allows any place. */
     keptAt: call({ takes: { player: t.player, place: t.place }, returns: t.place.optional }, ({ guests, lairs }, { player, place }) => {
       const lair = lairs.get(guests.get(player)?.lair ?? 0);
       if (lair === undefined) return null;
@@ -203,7 +204,7 @@ const calls = region
     const standing = (metres: number) => near(beast.place, metres).find(({ player }) => healthOf(state, player) > 0);
     const nearest = standing(SEES_METRES);
     if (nearest === undefined) {
-      // Those who are down get up again, and nobody else has to come for that.
+      // Check again when downed players get up, even if no other player comes to wake the beast.
       const isWatching = near(beast.place, SEES_METRES).length > 0;
       return void beasts.update(beast.id, { turnsAt: isWatching ? now + DOWN_MS : null });
     }
@@ -220,7 +221,7 @@ const calls = region
     state.tell(caught.player, 'bitten', { beast: beast.id, by: beast.kind, health });
     beasts.update(beast.id, { turnsAt: now + TURN_MS * 2 });
   }, { sees: SEES_METRES })
-  // Nobody had room for it.
+  // The player had no room for the thing.
   .onEvent(thingLeft, ({ finds, now }, { kind: left, lat, lon }) => {
     const known = findKinds.find((each) => each === left);
     if (known !== undefined) finds.insert({ place: { lat, lon }, kind: known, until: now + FINDS_LIE_MS });
@@ -228,7 +229,7 @@ const calls = region
 
 export const wilds: StockFeature<typeof calls> = stockFeature('wilds', calls);
 
-/** As far on the other side. */
+/** Returns a place to flee to, on the side opposite the danger. */
 function awayFrom(from: Spot, danger: Spot): Place {
   const [north, east] = [from.lat - danger.lat, normalLon(from.lon - danger.lon)];
   const far = Math.max(1, Math.abs(north), Math.abs(east));
@@ -236,7 +237,7 @@ function awayFrom(from: Spot, danger: Spot): Place {
   return { lat: from.lat + Math.round((north / far) * units), lon: from.lon + Math.round((east / far) * units) };
 }
 
-/** Everybody who took part has something of a bear; what is left of others lies there. */
+/** Kills a beast. A bear gives an item to every attacker. Other beasts drop one find. */
 function fell(state: Wilds, beast: Beast): void {
   const { beasts, finds, wounds, now, here, trySend } = state;
   beasts.delete(beast.id);
@@ -255,7 +256,7 @@ function countsFelled({ felled, trySend }: Wilds, player: number, kind: BeastKin
   if (kind === 'guard') return;
   const count = (felled.get({ player, kind })?.count ?? 0) + 1;
   felled.put({ player, kind, count });
-  // The next one says how many by then, if this finds no room.
+  // If the queue is full, the next kill sends the total.
   trySend('counted', { player, quarry: felledQuarries[kind], count });
   if (kind === 'wolf') trySend('seen', { player, quest: 'wolf-at-the-gate', step: 'fell-a-wolf' });
 }
@@ -267,16 +268,16 @@ function comesBack({ guests, move }: Pick<Wilds, 'guests' | 'move'>, player: num
   move(player, guest.back);
 }
 
-/** Where only lairs are. */
+/** Returns whether the place is in the far south, which only lairs use. */
 function isFarSouth({ lat }: Place): boolean {
   return lat < PLOTS_LAT + (LAIRS_MAX + 1) * PLOT_UNITS;
 }
 
-/** Far in the south, on the player's own meridian: so it is in the same region, and nobody comes past. */
+/** Opens a lair in the far south, where nobody passes. The player's own meridian keeps it in the same region. */
 function opened({ lairs, beasts, now }: Wilds, { lon }: Place): Lair {
   const until = now + LAIR_MS;
   const { id: lair } = lairs.insert({ place: { lat: PLOTS_LAT, lon }, bear: 0, until });
-  // Lairs that are there at the same time have numbers less than so many apart.
+  // The IDs of open lairs differ by less than `LAIRS_MAX`.
   const place = { lat: PLOTS_LAT + (lair % LAIRS_MAX) * PLOT_UNITS, lon };
   const bear = beasts.insert({ kind: 'bear', place, health: natures.bear.health * 2, turnsAt: now, until });
   return lairs.update(lair, { place, bear: bear.id });
@@ -286,7 +287,7 @@ function doorOf({ place: { lat, lon } }: Pick<Lair, 'place'>): Place {
   return { lat: lat + Math.round(DOOR_METRES * UNITS_PER_METRE), lon };
 }
 
-/** Nobody has felled it. */
+/** Removes a beast that nobody killed. */
 function goes({ beasts, wounds }: Pick<Wilds, 'beasts' | 'wounds'>, beast: number): void {
   beasts.delete(beast);
   for (const { player } of woundsOf({ wounds }, beast)) wounds.delete({ beast, player });
@@ -303,6 +304,6 @@ interface Healths {
 
 function healthOf({ players, now }: Healths, player: number): number {
   const { health, atMs } = players.get(player) ?? { health: HEALTH, atMs: now };
-  // Who is down stays so until then.
+  // A downed player has no health until `atMs`.
   return now < atMs ? 0 : Math.min(HEALTH, health + Math.floor((now - atMs) / HEAL_MS));
 }
