@@ -1,4 +1,4 @@
-// Spawns finds and beasts near players, through the stock feature `wilds` of each region whose primary is on this node.
+// Spawns finds and beasts near players, through the stock feature `wilds` of each region that this node leads.
 //
 // `region-copies.ts` owns one instance. It regularly checks around a few players, and asks their region's log to add
 // what's missing. So the world is alive around its players, and empty areas cost nothing.
@@ -54,7 +54,7 @@ function isWild(features: readonly Feature[]): boolean {
 interface GrowingLog {
   readonly set: Pick<ReplicaSet, 'number' | 'propose'> & { readonly standing: { readonly committed: number } };
   readonly features: () => readonly Feature[];
-  /** This entry spawned things last. They're invisible until it commits, so an earlier round would spawn too many. */
+  /** This entry spawned things last. The next round waits until it commits, or it would miss them and spawn more. */
   grownIn: number;
 }
 

@@ -1,34 +1,34 @@
-// The numbers of players and sessions, which jump ahead after the world has lost a part of its history.
+// Assigns the numbers of players and sessions, which jump ahead after the world has lost part of its history.
 //
-// `accounts.ts` asks here. After a restore, the log doesn't know which numbers it gave out since. Tokens, other logs,
-// a web shop and lists of erasures still have them. So the next numbers come from the log's time, which no restore
-// turns back. A second restore of the same backup happens later, and so gets higher numbers than the first.
+// `accounts.ts` calls it. After a restore, the log doesn't know which numbers it gave out since the backup. Tokens,
+// other logs, a web shop and lists of erasures still have them. So the next numbers come from the log's time, which no
+// restore turns back. A second restore of the same backup happens later, and so gets higher numbers than the first.
 // Source: `docs/decisions/0071`.
 import { type ContextOf, feature, t, table } from '../../authoring/index.ts';
 import { MOTION_PLAYER_MAX } from '../../wire/motion.ts';
 
-/** One more is refused as `world-full`. */
+/** Further accounts are rejected with `world-full`. */
 export const ACCOUNTS_MAX = 10_000_000;
 /** A world that is restored every day reaches it after 27 years. Further jumps are refused. */
 export const JUMPS_MAX = 10_000;
 
-/** 1 January 2026. It keeps the numbers short. */
+/** Time counts from 1 January 2026, which keeps the numbers short. */
 const FIRST_SECOND = 1_767_225_600;
-/** 864,000 newcomers a day. More wouldn't fit into the 32 bits that motion frames have for a player. */
+/** This allows 864,000 new players a day. More wouldn't fit the 32 bits for a player in motion frames. */
 const PLAYERS_A_SECOND = 10;
-/** The time's numbers begin again after 13 years. Then a world that has high numbers jumps by the margin alone. */
+/** Time-based numbers wrap after 13 years. Then a world with high numbers jumps by the margin alone. */
 const PLAYER_CYCLE = 4_200_000_000;
-/** For a world whose players come faster than the time's numbers rise. */
+/** This margin protects a world that gains players faster than the time-based numbers rise. */
 const PLAYER_MARGIN = 10_000;
-/** More entries than the log of accounts takes. Sessions stay below `BOUND_SESSIONS` until the year 2248. */
+/** The accounts log commits fewer entries than this. Sessions stay below `BOUND_SESSIONS` until the year 2248. */
 const SESSIONS_A_MS = 32;
 const SESSION_MARGIN = 1_000_000;
 
 export const jumpParts = {
   jumps: table({
-    /** From 1 without gaps, so the count is the latest. */
+    /** Jumps count from 1 without gaps, so the row count is the latest number. */
     number: t.int(1).key,
-    /** The restore or loss that caused it. */
+    /** Names the restore or loss that caused the jump. */
     rewind: t.text(1, 64).unique,
     atMs: t.int,
     /** The keys that staff and programs got before this time are paused. */
@@ -38,7 +38,7 @@ export const jumpParts = {
     /** A session's number is its position in the log plus this. */
     sessionOffset: t.int,
   }),
-  /** One row: how many accounts were removed. Their numbers stay used. */
+  /** Its one row counts the removed accounts. Their numbers stay used. */
   removed: table({ row: t.int.default(0).key, accounts: t.int }),
 };
 const desk = feature('linearizable', jumpParts);
@@ -52,7 +52,7 @@ export interface Numbering {
   readonly removed?: Pick<ContextOf<typeof desk>['removed'], 'get'> | undefined;
 }
 
-/** Players with consecutive numbers. */
+/** Describes players with consecutive numbers. */
 export interface PlayerRange {
   readonly first: number;
   readonly count: number;

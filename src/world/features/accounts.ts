@@ -1,9 +1,10 @@
-// Accounts: who a player is, how they prove it, and the sessions in which they act.
+// Accounts: stores who each player is, how they prove it, and opens their sessions.
 //
-// The log-in service asks; players never do so directly. Passwords stay outside: what is stored is a
-// hash that the service made and will check.
-// Promise: linearizable. Invariants: a log-in name belongs to one player, until that player is erased; no
-// number of a player or session is given out twice, even after a restore (`account-numbers.ts`).
+// Only the log-in service calls it, never players. The log sees no passwords. It stores a hash that the service makes
+// and checks.
+// Guarantee: linearizable.
+// 1. A log-in name belongs to one player, until that player is erased.
+// 2. No player or session number is given out twice, even after a restore (`account-numbers.ts`).
 import type { Capability } from '../../authoring/capability.ts';
 import type { FeatureState } from '../../authoring/feature-state.ts';
 import {
@@ -34,25 +35,25 @@ import {
   sessionAt,
 } from './account-numbers.ts';
 
-/** From the log-in by the log's time; then the player logs in again. */
+/** A session lasts this long from the log-in, by the log's time. Then the player logs in again. */
 export const SESSION_OPEN_MS: number = 24 * 60 * 60 * 1000;
 export { ACCOUNTS_MAX } from './account-numbers.ts';
-/** Players who are looked up at once. */
+/** One query looks up at most this many players. */
 export const FOUND_MAX = 100;
 
-/** Shorter than any that a gateway takes. */
+/** This is shorter than any nonce that a gateway accepts. */
 const NO_NONCE = '-';
-/** Stands in the nonce's place, and is as short. It marks an account that `keep` has protected. */
+/** This replaces the nonce of an account that `keep` has protected. No gateway accepts it either. */
 const KEPT = '+';
 
 const name = { name: column(loginName) };
 const player = { player: t.player };
 const credential = { credential: column(octets(512)) };
-/** `nonce` makes a repeat of the same registration the same registration. */
+/** `nonce` identifies a registration, so that a retry is recognized. */
 const registration = { ...name, ...credential, nonce: t.text(1, 64) };
 const session = { ...player, session: t.int(1), expiresAtMs: t.int };
 
-/** As the log-in service asks it. */
+/** The log-in service calls with these shapes. */
 export const registerAccount = shape(schemaOf(registration), schemaOf(session), ['name-taken', 'world-full']);
 export const readCredential = shape(schemaOf(name), schemaOf({ ...player, ...credential }), ['no-such-account']);
 export const openSession = shape(schemaOf(player), schemaOf(session), ['no-such-account']);
@@ -78,7 +79,7 @@ type Desk = Pick<ContextOf<typeof book>, 'accounts' | 'order' | 'now'> & Numberi
 type Seen = { readonly accounts: Pick<Rows, 'get' | 'by' | 'count'> };
 
 const serviceCommands = {
-  /** The same nonce is the same registration, whose first answer was lost: it opens a new session. */
+  /** Registers a player. The same nonce means a retry after a lost answer, and opens a new session. */
   register: call(
     { takes: registration, returns: session, refuses: registerAccount.refusals },
     (state: Desk, { name, credential, nonce }) => {
@@ -103,7 +104,7 @@ const serviceQueries = {
 };
 
 const operatorQueries = {
-  /** Those with this log-in name, and those with these numbers. */
+  /** Finds the player with this log-in name, and the players with these numbers. */
   find: call(
     {
       takes: { text: t.text(64), players: t.list(t.player, FOUND_MAX) },
@@ -139,17 +140,17 @@ const calls = book
   .queriesBy('service', serviceQueries)
   .queriesBy('operator', {
     ...operatorQueries,
-    /** The numbers of all players, in the ranges that begin at `from` or later. */
+    /** Returns the numbers of all players, in the ranges that begin at `from` or later. */
     ranges: call(
       { takes: { from: t.player }, returns: t.list(t.object({ first: t.player, count: t.int }), JUMPS_MAX + 1) },
       (state, { from }) => playerRanges(state).filter(({ first }) => first >= from),
     ),
   });
 
-/** Those that show no hash of a password. */
+/** These queries show operators no password hash. */
 const SHOWN: readonly string[] = ['readCredential', 'find', 'named', 'count', 'ranges'];
 
-/** Drops the queries by which operators look into tables: nobody is shown the hashes of passwords. */
+/** Drops the queries that let operators browse tables, so that nobody sees password hashes. */
 function withoutTables<Made extends Feature<FeatureState>>(made: Made): Made {
   const queries = Object.fromEntries(Object.entries(made.queries).filter(([name]) => SHOWN.includes(name)));
   return { ...made, shownTables: {}, queries };
@@ -159,7 +160,7 @@ export const accounts: StockFeature<typeof calls> = withoutTables(
   stockFeature('accounts', storedAs(calls, { accounts: { isPacked: true } })),
 );
 
-/** The first version, whose players are numbered from 1 without gaps. It replays the entries of its time. */
+/** The first version numbers players from 1 without gaps. It replays the entries of its time. */
 export const accounts1: Feature<FeatureState> = withoutTables(
   stockFeature(
     'accounts',
@@ -171,16 +172,16 @@ export const accounts1: Feature<FeatureState> = withoutTables(
   ),
 );
 
-/** The accounts, for features of their log that make players, or change how a player logs in. */
+/** Lets features in the accounts log create players, or change how a player logs in. */
 export interface AccountBook {
   of(player: number): Account | undefined;
-  /** By log-in name. */
+  /** Returns whether an account has this log-in name. */
   has(name: string): boolean;
-  /** A new player without a password, whose log-in name nobody can type; `undefined` in a full world. */
+  /** Creates a player with no password and a log-in name that nobody can type. A full world returns `undefined`. */
   open(): Account | undefined;
-  /** The number of the session that the entry at `order` opens. All earlier sessions have lower ones. */
+  /** Returns the number of the session that the entry at `order` opens. All earlier sessions have lower ones. */
   sessionAt(order: number): number;
-  /** Whoever registered the account can't come in by a repeat of that from then on. */
+  /** Changes the log-in. Afterwards, repeating the original registration no longer opens a session. */
   change(player: number, changes: Pick<Account, 'name' | 'credential'>): void;
   /** Protects a player who has lost their last proof, and so looks like a guest who never played. */
   keep(player: number): void;
@@ -196,7 +197,7 @@ export const accountBook: Capability<AccountBook, 'linearizable'> = {
   look: (state) => bookOf((state as FeatureState).reading),
 };
 
-/** Whether `keep` has protected this account. */
+/** Returns whether `keep` has protected this account. */
 export function isKept({ nonce }: Pick<Account, 'nonce'>): boolean {
   return nonce === KEPT;
 }
@@ -226,7 +227,7 @@ function bookOf(tables: FeatureState['parts']): AccountBook {
   };
 }
 
-/** Players are numbered as they register, and accounts stay: so the number is the place, and takes no bytes. */
+/** Saves no bytes for the number. Accounts are numbered in order and never removed, so it equals the position. */
 function placeFromOne(): Schema<number> {
   let loaded = 0;
   return { ...integer(1, Number.MAX_SAFE_INTEGER), encode() {}, decode: () => (loaded += 1) };

@@ -1,8 +1,8 @@
-// Appeals: a banned or muted player asks once that somebody else looks at it.
+// Appeals: a banned or muted player can ask once for a review by another staff member.
 //
-// `moderation.ts` has these calls among its own, so that an accepted appeal lifts the ban in the same entry.
-// 1. Each ban and each mute has one appeal at most.
-// 2. Nobody decides about a ban or mute of their own.
+// `moderation.ts` includes these calls, so that an accepted appeal lifts the ban in the same entry.
+// 1. Each ban and each mute has at most one appeal.
+// 2. Nobody decides an appeal against a ban or mute that they imposed.
 import { call, type ContextOf, feature, type ObjectOf, push, reject, t, table } from '../../authoring/index.ts';
 import type { Rejection } from '../../wire/offer.ts';
 import { isInForce, SANCTION_REASON_MAX, type SanctionKind } from '../../wire/sanction-calls.ts';
@@ -12,10 +12,10 @@ import { rewinds } from './rewinds.ts';
 const APPEAL_TEXT_MAX = 1_000;
 const ANSWER_MAX = 400;
 const SHOWN_MAX = 50;
-/** After that an appeal is forgotten, decided or not. */
+/** An appeal is deleted after this time, decided or not. */
 export const APPEAL_MS: number = 365 * 86_400_000;
 
-/** `number`: of the ban or mute. */
+/** `number` identifies the ban or mute. */
 const number = { number: t.int(1) };
 const decided = {
   isOpen: t.flag,
@@ -31,7 +31,7 @@ const against = {
   by: t.text(64),
   report: t.int.optional,
 };
-/** `by`: whose ban or mute it is. `untilMs`: its end, `null` for good. */
+/** `by` imposed the ban or mute. It ends at `untilMs`, or never if that's `null`. */
 const shown = {
   appeal: t.int,
   ...number,
@@ -42,7 +42,7 @@ const shown = {
   ...decided,
 };
 export type ShownAppeal = ObjectOf<typeof shown>;
-/** What its player reads. */
+/** The player sees these fields of their appeal. */
 const own = {
   ...number,
   kind: against.kind,
@@ -77,14 +77,14 @@ interface Imposed {
   readonly untilMs: number | null;
 }
 type Desk = Pick<ContextOf<typeof desk>, 'appeals' | 'rewinds' | 'player' | 'now'> & {
-  /** What moderation has imposed. */
+  /** Holds the sanctions that moderation has imposed. */
   readonly list: { by(column: 'player', player: number): readonly Imposed[] };
   readonly tell: (player: number, push: 'appealDecided', value: ObjectOf<typeof own>) => void;
 };
 type Read = Pick<Desk, 'player'> & { readonly appeals: Pick<Desk['appeals'], 'by' | 'range' | 'countBy'> };
 
 export const appealCommands = {
-  /** `number`: as `moderation.mine` has it. */
+  /** Appeals a ban or mute. `number` comes from `moderation.mine`. */
   appeal: call(
     {
       takes: { ...number, text: t.visibleText(APPEAL_TEXT_MAX) },
@@ -119,12 +119,12 @@ export const appealCommands = {
 };
 
 export const decision = {
-  /** `player`: whose appeal it is. The log of staff calls looks there whether it is a player of the caller's own. */
+  /** `player` made the appeal. The log of staff calls checks that this isn't one of the caller's own players. */
   takes: { appeal: t.int(1), player: t.player, isAccepted: t.flag, answer: t.visibleText(ANSWER_MAX), by: staffName },
   refuses: ['no-such-appeal', 'already-decided', 'same-person'],
 } as const;
 
-/** `lift`: ends a ban or mute. */
+/** Decides an appeal. If it's accepted, `lift` ends the ban or mute. */
 export function decideAppeal(
   { appeals, list, now: decidedAtMs, tell }: Omit<Desk, 'player'>,
   { appeal, player, isAccepted, answer, by: decidedBy }: Decision,
@@ -139,7 +139,7 @@ export function decideAppeal(
     'appealDecided',
     appeals.update(appeal, { isOpen: false, isAccepted, answer, decidedBy, decidedAtMs }),
   );
-  // Another ban may have taken its place since.
+  // Another ban may have replaced this one since.
   const wrong = list.by('player', found.player).find((each) => each.number === found.number);
   if (isAccepted && wrong !== undefined) lift(wrong);
   return undefined;
@@ -147,7 +147,7 @@ export function decideAppeal(
 type Decision = ObjectOf<typeof decision.takes>;
 
 export const appealQueries = {
-  /** The open ones, the oldest first, or those of a player. `open`: how many there are. */
+  /** Lists open appeals, oldest first, or one player's appeals. `open` counts all open appeals. */
   appeals: call(
     { takes: { player: t.player.optional }, returns: { open: t.int, appeals: t.list(t.object(shown), SHOWN_MAX) } },
     ({ appeals }: Pick<Read, 'appeals'>, { player }) => ({
@@ -161,7 +161,7 @@ export const appealQueries = {
 };
 
 export const ownAppeals = {
-  /** The player's own, the latest first. */
+  /** Lists the player's appeals, newest first. */
   appealed: call({ returns: t.list(t.object(own), SHOWN_MAX), forBanned: true }, ({ appeals, player }: Read) =>
     appeals.by('player', player).slice(-SHOWN_MAX).toReversed(),
   ),

@@ -1,25 +1,25 @@
-// Attendance: which players were there on each day, one bit for each.
+// Attendance: records which players were online on each day, with one bit per player.
 //
-// Gateways report them in batches (`services/gateway/daily-players.ts`), and operators read it: a gift for everybody who was online
-// yesterday needs it. Promise: linearizable. A repeat changes nothing.
+// Gateways report them in batches (`services/gateway/daily-players.ts`). Operators read it, for example to send a gift
+// to everybody who was online yesterday. Guarantee: linearizable. A repeated report changes nothing.
 import { call, feature, type StockFeature, stockFeature, t, table } from '../../authoring/index.ts';
 import { toBase64Url } from '../../base/base64url.ts';
 import { dayOf, reported } from '../../wire/attendance-calls.ts';
 import { bothSets, PARTS_MAX, playerBits } from '../../wire/player-sets.ts';
 
 export const DAYS_KEPT = 30;
-/** Of a part as base64url. */
+/** One part has at most this many characters in base64url. */
 const TEXT_MAX = 200;
 
 const calls = feature('linearizable', {
   days: table({ day: t.int.key.index, part: t.int.key, players: playerBits }),
-  /** Of which `days` has players. */
+  /** Lists the days that have rows in `days`. */
   kept: table({ day: t.int.key }),
 })
   .commandsBy('service', {
     report: call({ takes: reported }, ({ days, kept, now }, { day, parts }) => {
       const today = dayOf(now);
-      // A gateway whose clock is wrong makes no days of its own.
+      // A gateway with a wrong clock must not create other days.
       if (Math.abs(day - today) > 1) return;
       if (kept.get(day) === undefined) kept.insert({ day });
       for (const { part, players } of parts) {
@@ -33,7 +33,7 @@ const calls = feature('linearizable', {
     }),
   })
   .queriesBy('operator', {
-    /** The players of a day as parts of a set, in base64url. `from`: the first part that is wanted. */
+    /** Returns a day's players as parts of a bit set, in base64url. `from` is the first part to return. */
     on: call(
       { takes: { day: t.int, from: t.int }, returns: { parts: t.list(t.object({ part: t.int, players: t.text(TEXT_MAX) }), PARTS_MAX), more: t.flag } },
       ({ days }, { day, from }) => {

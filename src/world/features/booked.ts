@@ -1,11 +1,11 @@
-// For the audit log: what a log does for another log is written down as the command that a player gave there.
+// Lets the audit log attribute work done for another log to the player's original command.
 //
-// Features that ask put the command into their event; `holdings` and `freight` name it when they take that.
+// The sending feature puts the command into its event. `holdings` and `freight` name it when they handle the event.
 import type { CommandId } from '../../wire/events.ts';
 import type { EntryContext, EventContext } from '../feature.ts';
 import { nestedContextOf } from '../nested-context.ts';
 
-/** The command that an entry of the log runs. */
+/** Returns the command that a log entry runs. */
 export function commandIn(context: EntryContext): CommandId {
   const { session, number } = nestedContextOf(context);
   return { session, number };

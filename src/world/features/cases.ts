@@ -1,7 +1,7 @@
-// Cases: what players have reported, for staff to look at.
+// Cases: collects players' reports for staff to review.
 //
-// `reports` sends them out of the regions. All reports about one message, or about one player, make one case. Staff close it, and
-// whoever reported hears that somebody has looked, and nothing else. Promise: linearizable, in the log of `accounts`.
+// `reports` sends them from the regions. All reports about one message, or about one player, form one case. When staff
+// close it, the reporters learn only that it was reviewed. Guarantee: linearizable, in the log of `accounts`.
 import {
   call,
   eventTo,
@@ -23,25 +23,25 @@ import { staffName } from '../../wire/staff-calls.ts';
 import { rewinds } from './rewinds.ts';
 
 const DAY_MS = 86_400_000;
-/** With the message it fits an event. */
+/** This text and the reported message together fit in one event. */
 export const REPORT_TEXT_MAX = 300;
-/** How much one report adds to the urgency of its case, by its reason. */
+/** A report adds this much to its case's urgency, depending on its reason. */
 const weights = { threat: 5, hate: 3, insult: 2, cheating: 2, name: 1, spam: 1, other: 1 } as const;
 type Reason = keyof typeof weights;
 export const reasons = Object.keys(weights) as [Reason, ...Reason[]];
-/** After that a case is forgotten, looked at or not. */
+/** A case is deleted after this time, reviewed or not. */
 export const CASE_MS: number = 365 * DAY_MS;
-/** Beyond it the oldest is forgotten. */
+/** At this limit, the oldest case is deleted. */
 export const CASES_MAX = 100_000;
-/** Beyond it a report adds to the urgency of its case alone. */
+/** Further reports only add to the case's count and urgency. */
 export const REPORTS_OF_CASE_MAX = 100;
 const SHOWN_MAX = 50;
 const NOTE_MAX = 400;
 
-/** `region` and `number` name the message; empty and 0 for the player themselves. */
+/** `region` and `number` identify the message. They're empty and 0 in a report about the player. */
 const about = { player: t.player, region: t.text(32), number: t.int };
 const one = { by: t.player.withheld, why: t.word(...reasons), text: t.text(REPORT_TEXT_MAX).personal };
-/** `message`: as it was said. `seenIn`: the region whose log has what was said around it, under `subject`. */
+/** `message` is the reported text. The log of the region `seenIn` keeps the surrounding chat under `subject`. */
 const place = { subject: t.text(64), seenIn: t.text(32), message: t.text(CHAT_TEXT_MAX).personal };
 const reported = { ...about, ...one, ...place };
 export const playerReported: EventShape<ObjectOf<typeof reported>> = {
@@ -55,7 +55,7 @@ const outcome = {
   closedBy: t.text(64),
   closedAtMs: t.int,
 };
-/** `why`: of the first report. */
+/** `why` comes from the first report. */
 const shown = {
   case: t.int,
   ...about,
@@ -69,7 +69,7 @@ const shown = {
 };
 export type ShownCase = ObjectOf<typeof shown>;
 const number = { case: t.int(1) };
-/** `earlier`: others about the same player, the latest first. */
+/** `earlier` lists other cases about the same player, newest first. */
 const found = {
   case: t.object(shown),
   reports: t.list(t.object({ ...one, atMs: t.int }), REPORTS_OF_CASE_MAX),
@@ -77,7 +77,7 @@ const found = {
 };
 export type FoundCase = ObjectOf<typeof found>;
 
-/** Who has an account. */
+/** Checks whether a player has an account. */
 const known: Capability<{ readonly has: (player: number) => boolean }, 'linearizable'> = {
   kind: 'capability',
   of: 'accounts',
@@ -100,12 +100,15 @@ const calls = feature('linearizable', {
     endsAtMs: t.time,
   }),
   reports: table({ report: t.id, case: t.int.index, ...one, by: one.by.index, atMs: t.int }),
-  /** To whoever reported it. */
+  /** Each reporter gets this push when the case has been reviewed. */
   lookedAt: push(about),
   reported: eventTo(playerReported),
 })
   .commandsBy('operator', {
-    /** `player`: whom it is about, so that nobody closes reports about players of their own. `note`: what staff found. No player reads it. */
+    /**
+     * Closes a case. `player` is the reported player, so that staff can't close cases about their own players. `note`
+     * holds the staff's findings, and no player sees it.
+     */
     close: call(
       {
         takes: { ...number, player: t.player, isActedOn: t.flag, note: t.visibleText(NOTE_MAX), by: staffName },
@@ -122,8 +125,8 @@ const calls = feature('linearizable', {
   })
   .queriesBy('operator', {
     /**
-     * The open ones, the most urgent first. `open`: how many there are. It takes an object: `/v1/audit` needs no key, and shows what queries
-     * without arguments return.
+     * Lists open cases, most urgent first. `open` counts them all. The query takes an object because `/v1/audit` needs
+     * no key, and shows the results of queries without arguments.
      */
     list: call({ takes: {}, returns: { open: t.int, cases: t.list(t.object(shown), SHOWN_MAX) } }, ({ cases }) => ({
       open: cases.countBy('isOpen', true),
@@ -138,13 +141,13 @@ const calls = feature('linearizable', {
         earlier: othersAbout(cases.by('player', known.player), asked),
       };
     }),
-    /** About a player, the latest first. */
+    /** Lists the cases about a player, newest first. */
     about: call({ takes: { player: t.player }, returns: t.list(t.object(shown), SHOWN_MAX) }, ({ cases }, { player }) =>
       othersAbout(cases.by('player', player), 0),
     ),
   })
   .queries({
-    /** What the player has reported lately, the latest first. */
+    /** Lists the player's recent reports, newest first. */
     mine: call(
       { returns: t.list(t.object({ ...about, atMs: t.int, isLookedAt: t.flag }), SHOWN_MAX) },
       ({ cases, reports, player }) =>
@@ -165,7 +168,7 @@ const calls = feature('linearizable', {
     ({ known: players, rewinds, cases, reports, now: atMs, tell }, { by, why, text, ...rest }) => {
       if (!players.has(rest.player)) return;
       const last = cases.by('subject', rest.subject).at(-1);
-      // A message stays what it is. A player may have done something else since.
+      // A message never changes, so its case stays closed. A player may have done something new since.
       if (last !== undefined && !last.isOpen && rest.number > 0) return tell(by, 'lookedAt', rest);
       const [oldest] = cases.count >= CASES_MAX ? cases.oldest(1) : [];
       if (oldest !== undefined) forget({ cases, reports }, oldest.case);

@@ -1,7 +1,7 @@
-// How many of the world's erasures a region has had.
+// Records how many of the world's erasures a region has applied.
 //
-// `services/erasures` reads and writes it. The number is in the region's own state: if an operator restores the region to an earlier one, the
-// number goes back, too, and later erasures are repeated there. Promise: regional.
+// `services/erasures` reads and writes it. The number is part of the region's state. If an operator restores the
+// region, the number goes back too, and later erasures run again. Guarantee: regional.
 import { call, feature, type StockFeature, stockFeature, t, table } from '../../authoring/index.ts';
 import { shape } from '../../wire/call-shape.ts';
 import { schemaOf } from '../../wire/columns.ts';

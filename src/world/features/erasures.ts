@@ -1,10 +1,10 @@
-// Erasures: players whom the world forgets, because they or the studio want it.
+// Erasures: the world deletes a player's data when the player or the studio asks for it.
 //
-// 1. An erasure waits for some days, in which the player can cancel it: thieves erase accounts.
-// 2. Once it is due it has a number. The leader of this log then has every other log blank what the player wrote, in the order of these numbers
-//    (`services/erasures`).
-// 3. Players keep their number for ever, so moves of gold and items stay as they are, and sums balance.
-// Promise: linearizable, in the log of `accounts`.
+// 1. An erasure waits some days, in which the player can cancel it, because thieves erase accounts.
+// 2. An erasure gets a number when it's due. In that order, this log's leader makes every other log blank what the
+//    player wrote (`services/erasures`).
+// 3. Players keep their number forever, so moves of gold and items stay unchanged, and sums balance.
+// Guarantee: linearizable, in the log of `accounts`.
 import type { Capability } from '../../authoring/capability.ts';
 import type { FeatureState } from '../../authoring/feature-state.ts';
 import {
@@ -23,26 +23,26 @@ import { schemaOf } from '../../wire/columns.ts';
 import { staffName } from '../../wire/staff-calls.ts';
 
 const DAY_MS = 86_400_000;
-/** Unless the studio says otherwise. */
+/** An erasure waits this many days, unless the studio chooses another number. */
 export const WAIT_DAYS = 3;
 const WAIT_DAYS_MAX = 30;
 const LISTED_MAX = 100;
 export const REPEATED_MAX = 1_000;
 const LOGS_MAX = 256;
-/** So long the features without one order are gone through again: a copy that was cut off may still bring something. */
+/** Erasures repeat in the CRDT store for this long, because an isolated replica may still bring data back. */
 const RECENT_MS: number = 7 * DAY_MS;
 const RECENT_MAX = 10_000;
 
 const player = { player: t.player };
-/** `number`: 0 while it can be cancelled. */
+/** `number` is 0 while the erasure can be cancelled. */
 const erasure = { ...player, askedAtMs: t.int, dueAtMs: t.int, by: t.text(64), number: t.int };
-/** A log has nothing of players up to this number. */
+/** The log has applied all erasures up to the number `upTo`. */
 const progress = { log: t.int(1), upTo: t.int, atMs: t.int };
-/** `recent`: all after this number were due within the last week. */
+/** All erasures with numbers above `recent` were due within the last week. */
 const standing = { last: t.int, recent: t.int, logs: t.list(t.object(progress), LOGS_MAX) };
 const next = { number: t.int(1), ...player };
 
-/** As the service that erases asks it. */
+/** The erasure service calls with these shapes. */
 export const erasuresStanding = shape(schemaOf({}), schemaOf(standing), []);
 export const erasureAfter = shape(schemaOf({ after: t.int }), t.object(next).optional['~column'].schema, []);
 export const logErased = shape(schemaOf({ log: progress.log, upTo: progress.upTo }), schemaOf({ upTo: t.int }), []);
@@ -55,7 +55,7 @@ const office = feature('linearizable', {
     beginsAtMs: t.time.optional,
   }),
   logs: table({ ...progress, log: progress.log.key }),
-  /** Somebody wants the player erased, or has cancelled it. */
+  /** The player gets this push when their erasure is requested or cancelled. */
   changed: push({ dueAtMs: t.int.optional }),
 });
 type Office = Omit<ContextOf<typeof office>, 'player'>;
@@ -64,7 +64,7 @@ const asked = { dueAtMs: t.int };
 
 const calls = office
   .commands({
-    /** Has the world forget the player, in three days. */
+    /** Asks the world to erase the player in three days. */
     ask: call({ returns: asked, refuses: ['already-erased'], forBanned: true }, (state) =>
       begin(state, { player: state.player, by: '', days: WAIT_DAYS }),
     ),
@@ -73,7 +73,7 @@ const calls = office
     ),
   })
   .queries({
-    /** `null` while nobody wants it. */
+    /** Returns when the player's erasure is due, or `null` if none is requested. */
     mine: call(
       { returns: t.object(asked).optional, forBanned: true },
       ({ erasures, player }) => erasures.get(player) ?? null,
@@ -88,7 +88,7 @@ const calls = office
       },
       begin,
     ),
-    /** After the whole world went back to a backup: those who were erased since then. */
+    /** Erases players again after the whole world was restored from a backup that still had them. */
     repeat: call(
       { takes: { players: t.list(t.player, REPEATED_MAX), by: staffName }, returns: { begun: t.int } },
       (state, { players, by }) => ({
@@ -100,7 +100,7 @@ const calls = office
     ),
   })
   .queriesBy('operator', {
-    /** Those that wait, then the newest, from the one before `before` on. */
+    /** Lists waiting erasures, then started ones, newest first. With `before`, it lists only lower numbers. */
     list: call(
       {
         takes: { before: t.int.optional },
@@ -166,7 +166,7 @@ function lastOf(erasures: Pick<Office['erasures'], 'range'>): number {
 }
 
 export interface ErasureList {
-  /** Whether the erasure of this player has begun, so that nobody can cancel it. */
+  /** Returns whether this player's erasure has begun, so that nobody can cancel it. */
   has(player: number): boolean;
 }
 

@@ -26,7 +26,7 @@ export const achievements: readonly AchievementRule[] = [
   { name: 'bear-feller', kills: { quarry: felledQuarries.bear, count: 1 } },
 ];
 
-/** Maps a region's number to its kill count for one kind of game, or an achievement to its unlock time. */
+/** Maps a region's number to its kill count for one kind. Under `UNLOCKED`, it maps achievements to unlock times. */
 type FeatReports = ORMap<MVRegister<number>>;
 /** The keys are the player, then the kind of game or `UNLOCKED`. */
 type All = ORMap<ORMap<FeatReports, string>, number>;

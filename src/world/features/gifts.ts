@@ -1,8 +1,9 @@
-// Gifts and letters of the studio to many players at once: gold and items that come into being when somebody takes them.
+// Gifts: the studio sends text, gold and items to many players at once. The goods are created when a player takes them.
 //
-// Operators send them, players ask. Promise: linearizable, in the log of `holdings`.
-// 1. A few entries name the receivers, as bits, and the last one opens the gift. Before that nobody sees it, whoever dies.
-// 2. Nothing more is written until a player takes it. Their bit is gone then, so that each player takes it once.
+// Operators send gifts, and players take them. Guarantee: linearizable, in the log of `holdings`.
+// 1. A few entries list the recipients as bits, and the last entry opens the gift. Nobody sees it before that, even
+//    after a crash.
+// 2. Nothing more is written until a player takes the gift. That clears their bit, so each player takes it once.
 import {
   call,
   type ContextOf,
@@ -29,29 +30,29 @@ import {
 import { KIND_MAX } from './ledger.ts';
 
 const DAY_MS = 86_400_000;
-/** One that nobody opens is forgotten: a second person has so long to confirm it. */
+/** An unopened gift is deleted after this time, so a second person has this long to confirm it. */
 export const ADDRESSED_MS: number = 7 * DAY_MS;
 const DAYS_MAX = 365;
-/** At a time: each is looked up for each player who asks. */
+/** Only this many gifts can exist at once, because each player's query checks them all. */
 export const GIFTS_MAX = 50;
-/** One query lists so many receivers. */
+/** One query lists at most this many recipients. */
 export const RECEIVERS_LISTED_MAX = 10_000;
 const ITEMS_MAX = 10;
 const TEXT_MAX = 400;
 
 const number = { gift: t.int(1) };
-/** What each receiver gets. `items`: their kinds. */
+/** Each recipient gets this content. `items` lists their kinds. */
 const content = { text: t.text(TEXT_MAX), gold: t.int(0, GOLD_MAX), items: t.list(t.text(1, KIND_MAX), ITEMS_MAX) };
 const addressing = { list: t.text(1, 64), parts: t.list(t.object(setPart), PARTS_MAX) };
 const shown = { ...number, ...content, endsAtMs: t.int };
-/** `waitsMs`: since when nothing has happened to one that isn't open. */
+/** `waitsMs` is the time since the last change of an unopened gift. */
 const sent = { ...shown, isOpen: t.flag, players: t.int, left: t.int, waitsMs: t.int };
 export type SentGift = ObjectOf<typeof sent>;
 const taken = { gold: t.int, items: t.list(t.object({ id: t.int, kind: t.text(KIND_MAX) }), ITEMS_MAX) };
 
 const office = feature('linearizable', {
   holdings,
-  /** `list` names a gift for those who send it: a command that was killed goes on with the same one. `atMs`: of its last change. */
+  /** `list` is the sender's name for a gift, so an interrupted command can resume. `atMs` is its last change. */
   gifts: table({
     gift: t.id,
     list: t.text(1, 64).unique,
@@ -61,7 +62,7 @@ const office = feature('linearizable', {
     atMs: t.int,
     endsAtMs: t.time,
   }),
-  /** Those who may still take it. */
+  /** Holds the players who can still take each gift. */
   receivers: table({ gift: t.int.key.index, part: t.int.key, players: playerBits }),
 });
 type Office = ContextOf<typeof office>;
@@ -69,7 +70,7 @@ type Gift = ReturnType<Office['gifts']['insert']>;
 
 const calls = office
   .commandsBy('operator', {
-    /** Names some of the receivers. Players don't see the gift yet. */
+    /** Adds some of the recipients. Players don't see the gift yet. */
     address: call(
       {
         takes: addressing,
@@ -101,7 +102,7 @@ const calls = office
         return gifts.update(gift, { players, atMs: now });
       },
     ),
-    /** `players`: how many there must be by now. */
+    /** Opens the gift. `players` must equal the number of recipients that were added. */
     open: call(
       {
         takes: { ...number, players: t.int(1), ...content, days: t.int(1, DAYS_MAX) },
@@ -124,7 +125,7 @@ const calls = office
     }),
   })
   .queriesBy('operator', {
-    /** `left`: how many can still take it. */
+    /** Lists all gifts. `left` counts the players who can still take one. */
     sent: call({ returns: t.list(t.object(sent), GIFTS_MAX) }, ({ gifts, receivers, now }) =>
       [...gifts].map((gift) => ({
         ...gift,
@@ -132,7 +133,10 @@ const calls = office
         left: receivers.by('gift', gift.gift).reduce((sum, { players }) => sum + countPlayers(players), 0),
       })),
     ),
-    /** Lists the first `max` players who can still take a gift. `players` counts all who were named, and is 0 without such a gift. */
+    /**
+     * Lists the first `max` players who can still take a gift. `players` counts all recipients, and is 0 if the gift
+     * doesn't exist.
+     */
     receivers: call(
       {
         takes: { ...number, max: t.int(1, RECEIVERS_LISTED_MAX) },
@@ -156,7 +160,7 @@ const calls = office
     }),
   })
   .commands({
-    /** Gives the player what is in it, once. */
+    /** Gives the player the gift's content, once. */
     take: call(
       {
         takes: number,
@@ -178,7 +182,7 @@ const calls = office
     ),
   })
   .queries({
-    /** Those that the player can take now, the oldest first. */
+    /** Lists the gifts that the player can take now, oldest first. */
     mine: call({ returns: t.list(t.object(shown), GIFTS_MAX) }, ({ gifts, receivers, player }) =>
       [...gifts].filter(({ gift, isOpen }) => {
         const receiver = isOpen ? receivers.get({ gift, part: partOf(player) }) : undefined;

@@ -1,36 +1,36 @@
-// What the ledger hands to features: a player's accounts and items, as they are whenever one looks.
+// Gives features live views of a player's accounts and items in the ledger.
 //
-// Rows never change, and a feature may keep a holder while it moves what they have. So each field that can change is read
-// from the tables when it is asked for. A cast changes nothing: the fields have no setters. Features that only look read the
-// rows themselves, which costs less.
+// Rows are immutable, and a feature may keep a holder while it moves their goods. So each changeable field is read from
+// the tables on access. The fields have no setters, so even a cast can't change them. Read-only features use the rows
+// directly, which is cheaper.
 import type { ItemId, PlayerId } from '../../base/id.ts';
 
-/** The gold of a player. */
+/** An account holds a player's gold. */
 export interface Account {
-  /** 0 for the mint and the vault. */
+  /** This is 0 for the mint and the vault. */
   readonly player: number;
-  /** What is in it can't be spent. */
+  /** Gold in a locked account can't be spent. */
   readonly isLocked?: boolean;
   readonly balance: number;
 }
 
-/** An item that a player owns. */
+/** Describes an item that a player owns. */
 export interface HeldItem {
   readonly id: ItemId;
   readonly kind: string;
   readonly owner: PlayerId;
-  /** The number of the offer that it is locked in; 0 when it is free. */
+  /** The item is locked in the offer with this number. It's 0 for a free item. */
   readonly lockedIn: number;
 }
 
-/** Everything that a player owns. */
+/** Describes everything that a player owns. */
 export interface Holder {
   readonly player: PlayerId;
-  /** What they may spend. */
+  /** The player can spend this gold. */
   readonly gold: Account;
-  /** What stands in their open offers. */
+  /** This gold is locked in the player's open offers. */
   readonly goldLocked: Account;
-  /** Free and locked ones. */
+  /** Includes both free and locked items. */
   readonly items: ReadonlySet<HeldItem>;
 }
 
@@ -40,11 +40,11 @@ export interface BalanceRow {
   readonly goldLocked: number;
 }
 
-/** Balances and items as they are now. */
+/** Reads the current balances and items. */
 export interface HeldRows {
   balance(player: number): BalanceRow | undefined;
   item(id: number): HeldItem | undefined;
-  /** In the order of arrival. */
+  /** Returns the player's items in order of arrival. */
   itemsOf(player: number): readonly HeldItem[];
   countOf(player: number): number;
 }
@@ -88,10 +88,10 @@ class AccountView implements Account {
   }
 }
 
-/** Features spread items, and send them as they are: so all fields are the object's own, though that costs more. */
+/** Builds a live item. Features spread and send items, so all fields are own properties, though that costs more. */
 export function itemView(row: HeldItem, rows: Pick<HeldRows, 'item'>): HeldItem {
   const { id, kind } = row;
-  // An item that was consumed stays as it was last.
+  // A consumed item keeps its last values.
   const now = (): HeldItem => (row = rows.item(id) ?? row);
   return {
     id,
@@ -122,7 +122,7 @@ class HeldItems implements ReadonlySet<HeldItem> {
     return this.#rows.item(id)?.owner === this.#player;
   }
 
-  /** Items that are given away meanwhile are left out. */
+  /** Skips items that are given away during the iteration. */
   *[Symbol.iterator](): SetIterator<HeldItem> {
     for (const item of this.#rows.itemsOf(this.#player)) if (this.has(item)) yield itemView(item, this.#rows);
   }

@@ -1,12 +1,12 @@
-// What staff do to the gold and items of a player: give what was lost, and take what was got by mistake.
+// Lets staff give a player lost gold and items, and take those gained by mistake.
 //
-// Promise: linearizable, in the log of `holdings`. All of it goes through the ledger, so the audit log has each piece. A player of
-// another shard is reached, too. The player gets a push with what came or went.
+// Guarantee: linearizable, in the log of `holdings`. Everything goes through the ledger, so the audit log records each
+// piece. It also works for players in other shards. The player gets a push that lists what came or went.
 import { actingFeature, call, feature, holdings, push, reject, type StockFeature, t } from '../../authoring/index.ts';
 import { GOLD_MAX, TRADE_ITEMS_MAX } from '../../wire/calls.ts';
 import { KIND_MAX } from './ledger.ts';
 
-/** New items in one call. */
+/** One call creates at most this many items. */
 const GIVEN_MAX = 100;
 
 const player = { player: t.player };
@@ -14,7 +14,7 @@ const gold = { gold: t.int(0, GOLD_MAX).default(0) };
 const goods = { gold: t.int, items: t.list(t.object({ id: t.int, kind: t.text(KIND_MAX) }), GIVEN_MAX) };
 
 const calls = feature('linearizable', { holdings, given: push(goods), taken: push(goods) }).commandsBy('operator', {
-  /** `items`: the kinds of new items. */
+  /** `items` lists the kinds of the items to create. */
   'holdings.give': call(
     {
       takes: { ...player, ...gold, items: t.list(t.text(1, KIND_MAX), GIVEN_MAX).default([]) },
@@ -32,7 +32,7 @@ const calls = feature('linearizable', { holdings, given: push(goods), taken: pus
       return given;
     },
   ),
-  /** `items`: their numbers. What stands in an offer, a lot or a letter can't be taken. */
+  /** `items` lists item IDs. Goods that are locked in an offer, a lot or a letter can't be taken. */
   'holdings.take': call(
     {
       takes: { ...player, ...gold, items: t.items(TRADE_ITEMS_MAX).default([]) },

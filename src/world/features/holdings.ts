@@ -1,9 +1,10 @@
-// Holdings: what a player has, given to them once, and the audit of all there is.
+// Holdings: keeps each player's gold and items, gives them their starting goods once, and audits the totals.
 //
-// Players open and read their own; operators read anyone's and the audit. Promise: linearizable.
-// `trade` moves what is in it; workshops in the regions have items consumed and made, and guilds have gold collected
-// and paid, by events, each of which is answered by one.
-// Invariant: gold and items come into being here and in `rewards`, and items end here.
+// Players open and read their own holdings. Operators read anyone's, and the audit. Guarantee: linearizable. `trade`
+// moves goods between players. Workshops send events to consume and make items, and guilds to collect and pay gold.
+// Each event gets one answer.
+// Invariant: gold and items are created and destroyed only through the ledger, by this feature or others like
+// `rewards`.
 import { type Decision, done, invariant, rejected } from '../../base/errors.ts';
 import {
   audit,
@@ -31,7 +32,7 @@ import {
 import { type Holder, Ledger, type RoomRefusal, toldKind } from './ledger.ts';
 import { collectGold, goldCollected, goldPaid, payGold } from './treasury-events.ts';
 
-/** What every player begins with. */
+/** Every player starts with this gold and these items. */
 export const FIRST_GOLD = 1_000;
 export const FIRST_ITEMS: readonly string[] = ['lantern', 'compass', 'rope'];
 
@@ -40,7 +41,7 @@ const countedAudit: CountedQuery<Ledger> = {
   count: (ledger) => ledger.count(),
 };
 
-/** The stock feature that keeps players' gold and items. */
+/** This stock feature keeps players' gold and items. */
 export const holdings: Feature<Ledger> = vouched<Feature<Ledger>>({
   name: 'holdings',
   promise: 'linearizable',
@@ -93,7 +94,7 @@ export const holdings: Feature<Ledger> = vouched<Feature<Ledger>>({
       answer(context, goldPaid, { ...wish, reason });
     }),
     taker(lastWord, (ledger: Ledger, job, context) => {
-      // It must not overtake what was asked before, and went the same way.
+      // Take the same route as earlier requests, so that this event can't overtake them.
       if (ledger.others?.fetch({ player: job.player }, lastWord, job, context.origin) === true) return;
       answer(context, lastWordSaid, job);
     }),
@@ -157,7 +158,7 @@ function readOf(ledger: Ledger, player: number): Decision<HoldingsView, 'not-ope
   const [here, there] = [viewOf(ledger, player), ledger.others?.standing(player)];
   if (there === undefined) return done(here);
   const standing = there.items.map((item) => ({ ...item, locked: true }));
-  // What comes from other shards is let in above the limits.
+  // Goods from other shards are accepted even above the limits.
   const items = [...here.items, ...standing].slice(0, HELD_ITEMS_MAX);
   const [gold, goldLocked] = [here.gold, here.goldLocked + there.gold].map((sum) => Math.min(sum, GOLD_MAX)) as [
     number,

@@ -1,8 +1,8 @@
 // Keeps a ban with the identities that leave the banned account: by unlinking, by staff, by a reset code or by erasure.
 //
-// `proofs.ts` has these parts among its own, so an identity leaves and is barred in one entry.
+// `proofs.ts` includes these parts, so an identity leaves and is barred in one entry.
 // 1. A barred identity makes no new player, and no other player can link it.
-// 2. The bar asks for the player's ban each time. So it ends and grows with that ban.
+// 2. The bar checks the player's ban each time, so it lasts exactly as long as that ban.
 // 3. Only a hash of the identity stays, and only until a day after the ban.
 import { type ContextOf, type feature, t, table } from '../../authoring/index.ts';
 import { toBase64Url } from '../../base/base64url.ts';
@@ -12,7 +12,7 @@ import { banList } from './moderation.ts';
 
 /** A row is deleted at most this long after its ban has ended. */
 export const BAR_CHECK_MS = 86_400_000;
-/** Two hashes of 64 bits. The keys aren't secret: players can't choose the ID that an issuer gives them. */
+/** These keys give two 64-bit hashes. They aren't secret, because players can't choose their ID at an issuer. */
 const KEYS: readonly Uint8Array[] = [1, 2].map((byte) => new Uint8Array(KEY_BYTES).fill(byte));
 
 export const barParts = {

@@ -1,6 +1,6 @@
-// Removes the accounts of guests who entered once and never came back, so that others can have their room.
+// Removes the accounts of guests who logged in once and never came back, to make room for other players.
 //
-// `bluemarble remove-guests` calls it, and `idle-holdings.ts` afterwards. Promise: linearizable, in the log of `accounts`.
+// `bluemarble remove-guests` calls it, and then `idle-holdings.ts`. Guarantee: linearizable, in the log of `accounts`.
 // 1. Each removal checks the guest again, so a guest who has just come back stays.
 // 2. No later player gets the number of a removed guest.
 import type { Capability } from '../../authoring/capability.ts';
@@ -19,12 +19,12 @@ export const IDLE_DAYS_MAX = 3_650;
 const asked = { guests: guestNumbers, days: t.int(IDLE_DAYS_MIN, IDLE_DAYS_MAX) };
 
 interface GuestProofs {
-  /** `undefined` for a player whom an identity or a code proves. */
+  /** Returns the player's devices, or `undefined` if the player also has an identity or a reset code. */
   of(player: number): readonly { readonly keyNumber: number; readonly seenAtMs: number }[] | undefined;
   forget(player: number): void;
 }
 
-/** The devices of players who have no other proof in `proofs`. */
+/** Reads the devices of players who have no other proof in `proofs`. */
 const guestDevices: Capability<GuestProofs, 'linearizable'> = {
   kind: 'capability',
   of: 'proofs',
@@ -57,7 +57,7 @@ interface Seen {
 
 const calls = desk
   .commandsBy('operator', {
-    /** Returns those whom it has removed. */
+    /** Returns the guests that it removed. */
     remove: call({ takes: asked, returns: guestNumbers }, (state, { guests, days }) =>
       guests.filter((guest) => {
         if (!isIdle(state, guest, days) || !state.accounts.remove(guest)) return false;
@@ -67,7 +67,7 @@ const calls = desk
     ),
   })
   .queriesBy('operator', {
-    /** `gone`: the numbers that have no account. */
+    /** Finds the idle guests among these. `gone` lists the numbers that have no account. */
     among: call({ takes: asked, returns: { idle: guestNumbers, gone: guestNumbers } }, (state, { guests, days }) => ({
       idle: guests.filter((guest) => isIdle(state, guest, days)),
       gone: guests.filter((guest) => state.accounts.of(guest) === undefined),

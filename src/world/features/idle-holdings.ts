@@ -1,9 +1,9 @@
-// Closes the holdings of removed guests, if they are still as every player's begin.
+// Closes the holdings of removed guests, if they still hold only the starting goods.
 //
-// `bluemarble remove-guests` calls it after `idle-guests.ts`. Promise: linearizable, in the first log of `holdings`.
+// `bluemarble remove-guests` calls it after `idle-guests.ts`. Guarantee: linearizable, in the first log of `holdings`.
 // 1. The gold and items go back to the mint, so sums balance.
-// 2. Offers and letters need the holdings of their players until they end, so these players are in use.
-// 3. So is a player who lives in another shard, or has anything there: this log can't see what they have.
+// 2. Open offers and letters need their players' holdings, so these count as in use.
+// 3. So do the holdings of a player who lives in another shard or has goods there. This log can't see those.
 import type { Capability } from '../../authoring/capability.ts';
 import type { FeatureState } from '../../authoring/feature-state.ts';
 import { call, feature, ledger, type StockFeature, stockFeature } from '../../authoring/index.ts';
@@ -44,7 +44,7 @@ const asked = { guests: guestNumbers };
 
 const calls = desk
   .commandsBy('operator', {
-    /** Returns those whose holdings it has closed. */
+    /** Returns the guests whose holdings it closed. */
     close: call({ takes: asked, returns: guestNumbers }, (state, { guests }) =>
       guests.filter((guest) => {
         if (useOf(state, guest) !== 'untouched') return false;
@@ -54,7 +54,7 @@ const calls = desk
     ),
   })
   .queriesBy('operator', {
-    /** Those that it leaves out have no holdings. */
+    /** Sorts guests by the use of their holdings. Guests in neither list have no holdings. */
     among: call({ takes: asked, returns: { untouched: guestNumbers, inUse: guestNumbers } }, (state, { guests }) => ({
       untouched: guests.filter((guest) => useOf(state, guest) === 'untouched'),
       inUse: guests.filter((guest) => useOf(state, guest) === 'in-use'),

@@ -1,14 +1,12 @@
-// The ledger: all gold and all items of the world, and who holds them.
+// The ledger holds all gold and items in the world, and their owners.
 //
-// `holdings` and `trade` work on it; only this file changes a balance or an owner.
-// 1. Double entry: gold comes into being only by moving it out of the mint's account, and each move
-//    takes from one account what it adds to another. The sum of all balances is therefore always
-//    zero, and what the mint is short of is all the gold there is.
+// `holdings` and `trade` use it. Only this file changes a balance or an owner.
+// 1. Bookkeeping is double-entry. New gold comes out of the mint's account, and each move debits what it credits. So
+//    all balances sum to zero, and the mint's deficit equals all existing gold.
 // 2. Only the mint's balance is below zero.
-// 3. An item has one owner, and its number, counted from 1, is never used again, even if it is consumed.
-// 4. An item that was consumed becomes one other at most, whatever the region remembers that works on it.
-// Orders that are state: players in the order of opening, a player's items in the order of arrival, items
-// in work in the order of their consumption.
+// 3. An item has one owner. IDs count from 1 and are never reused, even after an item is consumed.
+// 4. A consumed item becomes at most one other item, whatever the crafting region remembers.
+// Three orders are part of the state: players by opening, their items by arrival, and items in work by consumption.
 import { type ByteReader, ByteWriter } from '../../base/bytes.ts';
 import { CorruptionError, InvalidInputError, invariant } from '../../base/errors.ts';
 import { itemId, type PlayerId, playerId } from '../../base/id.ts';
@@ -36,28 +34,28 @@ import {
 
 export type { Account, HeldItem, Holder } from './holder-view.ts';
 
-/** Nobody's number: the holder whose locked gold belongs to guilds. */
+/** No player has this number. Its locked gold belongs to the guilds. */
 const VAULT: PlayerId = playerId(0);
-/** Some 2 GB with a few items each. */
+/** This many holders with a few items each take about 2 GB. */
 export const HOLDERS_MAX = 4_000_000;
 const NOTHING = { gold: 0, items: 0 } as const;
-/** Of the kind of an item: every answer and event that tells one has room for so many characters. */
+/** Every answer and event has room for an item kind of this many characters. */
 export const KIND_MAX = 32;
-/** Why a holder can't part with a stake now. */
+/** A holder can't give up a stake for one of these reasons. */
 export const stakeRefusals = ['not-enough-gold', 'not-yours', 'item-locked'] as const;
-/** Why a holder can't take more: they would hold more than anyone may. */
+/** These rejections mean that a holder would exceed the limit on gold or items. */
 export const roomRefusals = ['too-much-gold', 'too-many-items'] as const;
 export type StakeRefusal = (typeof stakeRefusals)[number];
 export type RoomRefusal = (typeof roomRefusals)[number];
 
-/** Gold and items that a player gives, or wants. */
+/** A stake is the gold and items that a player gives or wants. */
 export interface Stake {
   readonly gold: number;
-  /** By their numbers. */
+  /** Lists item IDs. */
   readonly items: readonly number[];
 }
 
-/** Gold and items on their way. */
+/** A purse holds gold and items in transit. */
 export interface Purse {
   readonly gold: number;
   readonly items: readonly { readonly id: number; readonly kind: string }[];
@@ -69,23 +67,23 @@ export interface Needed {
   readonly items?: readonly number[];
 }
 
-/** What is known here of other shards (`world/shards`); an economy of one log has none. */
+/** Gives this shard's view of the other shards (`world/shards`). An economy with one log has none. */
 export interface OtherShards {
-  /** What belongs to a player who lives here, and stands elsewhere; without what a command has taken along. */
+  /** Returns a local player's goods in other shards, except those that a command has taken along. */
   standing(player: number): Purse;
-  /** Whether such an item of a player who lives here stands elsewhere, or a command has taken it along. */
+  /** Returns whether a local player's item is in another shard, or a command has taken it along. */
   hasElsewhere(player: number, item: number): boolean;
   /**
-   * Has what an event needs brought here, if its player lives elsewhere: the event is taken again then. `from` is the
-   * log that emitted it, `undefined` for one of this log to itself.
+   * Fetches the goods that an event needs if its player lives in another shard. The event is then handled again. `from`
+   * is the log that sent it, or `undefined` if this log sent it to itself.
    */
   fetch<Args>(needed: Needed, event: EventShape<Args>, args: Args, from: number | undefined): boolean;
-  /** How much a visitor has at home, while their command is decided here. */
+  /** Returns how much a visiting player has in their home shard, while this shard decides their command. */
   atHome(player: number): { readonly gold: number; readonly items: number };
 }
 
 const number = integer(0, Number.MAX_SAFE_INTEGER);
-/** Whatever a studio has called its items. */
+/** Accepts any name that a studio has given its items. */
 const kindText: Schema<string> = {
   form: { kind: 'text', min: 0, max: Number.MAX_SAFE_INTEGER },
   parse(input, path) {
@@ -95,13 +93,13 @@ const kindText: Schema<string> = {
   encode: (writer, kind) => void writer.text(kind),
   decode: (reader) => reader.text(),
 };
-/** The audit log tells an archive what it has, and the ledger's own features change no row in place. */
+/** An archive gets this data from the audit log, and the ledger's own features change no row in place. */
 const OWN = { told: [], isFrozen: false } as const;
 
-/** The gold and items of all players of a log. */
+/** Holds the gold and items of all players in one log. */
 export class Ledger {
   readonly undoLog: UndoLog = new UndoLog();
-  /** Where all gold comes from: its balance is what there is, below zero. */
+  /** All gold comes from the mint. Its balance is minus the total of all gold. */
   readonly mint: Account;
   readonly #minted = new SingleRow({ name: 'minted', columns: { gold: number }, first: { gold: 0 } }, this.undoLog);
   readonly #totals = new SingleRow(
@@ -112,7 +110,7 @@ export class Ledger {
     },
     this.undoLog,
   );
-  /** Numbers of consumed items that have not become anything yet. */
+  /** Holds the IDs of items "in work": consumed, but not yet made into another item. */
   readonly #inWork = createTable({ ...OWN, name: 'inWork', columns: { id: number }, key: 'id' }, this.undoLog);
   readonly #balances: Table<BalanceRow, number> = createTable(
     { ...OWN, name: 'balances', columns: { player: number, gold: number, goldLocked: number }, key: 'player' },
@@ -128,7 +126,7 @@ export class Ledger {
     },
     this.undoLog,
   ) as unknown as Table<HeldItem, number>;
-  /** For features that only look. */
+  /** Read-only features use these rows. */
   readonly rows: HeldRows = {
     balance: (player) => this.#balances.get(player),
     item: (id) => this.#items.get(id),
@@ -137,9 +135,9 @@ export class Ledger {
   };
   readonly #holdersMax: number;
   others: OtherShards | undefined;
-  /** Only of what is older than the audit log: moves say the rest. */
+  /** Holds only state that is older than the audit log. Moves describe the rest. */
   readonly facts: RowChanges = new RowChanges();
-  /** Since `takeMoves`. */
+  /** Holds the moves since the last `takeMoves`. */
   #moves: Move[] = [];
   readonly #movesUndo: Undoable = {
     undo: (count) => void (this.#moves.length = Math.min(count, this.#moves.length)),
@@ -169,12 +167,12 @@ export class Ledger {
     return row === undefined ? undefined : itemView(row, this.rows);
   }
 
-  /** What has changed hands and is not in the audit log yet. */
+  /** Returns the moves that aren't in the audit log yet. */
   get moves(): readonly Move[] {
     return this.#moves;
   }
 
-  /** What has changed hands since this was asked last, for the audit log. */
+  /** Returns and clears the moves since the last call, for the audit log. */
   takeMoves(): readonly Move[] {
     const moves = this.#moves;
     if (moves.length > 0) this.#moves = [];
@@ -197,14 +195,14 @@ export class Ledger {
     this.#balances.delete(player);
   }
 
-  /** Where all gold of guilds lies: it counts as locked. */
+  /** Returns the account with all guilds' gold, which counts as locked. */
   vault(): Account {
     return (this.holder(VAULT) ?? this.open(VAULT)).goldLocked;
   }
 
-  /** Throws `InvalidInputError` for a kind that players could not be told. */
+  /** Throws `InvalidInputError` for a kind that can't be sent to players. */
   mintItem(kind: string, owner: Holder): HeldItem {
-    // Logs in which the economy is one of several shards, or may become one, are younger than this rule.
+    // Only logs that support shards check this, because they're all newer than this rule.
     if (this.others !== undefined && kind !== toldKind(kind)) {
       throw new InvalidInputError(`the kind of an item has 1 to ${KIND_MAX} characters, and not ${kind.length}`);
     }
@@ -219,7 +217,7 @@ export class Ledger {
     return this.mintItem(kind, owner);
   }
 
-  /** Items by their numbers, and what they are called. */
+  /** Returns the items with these IDs, and their kinds. */
   told(ids: readonly number[]): Purse['items'] {
     return ids.map((id) => ({ id, kind: toldKind(this.#items.get(id)?.kind ?? '') }));
   }
@@ -244,7 +242,7 @@ export class Ledger {
     this.move(this.mint, holder.gold, gold);
     for (const { id, kind } of items) {
       const { itemsMinted, itemsConsumed } = this.#totals.get();
-      // Every number up to the highest that was ever here counts as minted, and those that are not here as consumed.
+      // Every ID up to the highest ever seen here counts as minted. Absent IDs count as consumed.
       const missing = Math.max(0, id - itemsMinted) - 1;
       // No shard sends an item that is here already. One that did would move it.
       this.#items.delete(id);
@@ -253,36 +251,36 @@ export class Ledger {
     }
   }
 
-  /** Lets go what moves to another shard: free gold and free items. */
+  /** Removes free gold and free items that move to another shard. */
   release(holder: Holder, { gold, items }: Purse): void {
     this.#pay(holder.gold, this.mint, { amount: gold, isLocked: true });
     for (const { id } of items) this.#remove(id, { isElsewhere: true });
   }
 
-  /** What a holder may spend, at home too if they are a visitor. */
+  /** Returns the gold that a holder can spend, including a visitor's gold in their home shard. */
   goldOf({ player, gold }: Holder): number {
     return gold.balance + (this.others?.atHome(player).gold ?? 0);
   }
 
-  /** One entry on each side; `from` must have the amount unless it is the mint. */
+  /** Debits `from` and credits `to`. `from` must have the amount, unless it's the mint. */
   move(from: Account, to: Account, amount: number): void {
-    // What belongs to a guild is nobody's own.
+    // A guild's gold doesn't count as any player's locked gold.
     this.#pay(from, to, { amount, isLocked: to.isLocked === true && to.player !== VAULT });
   }
 
-  /** Gives an item, by its number, a new owner; it is then free of any lock, and the last of what they have. */
+  /** Gives an item a new owner. The item is unlocked, and comes last in the owner's list. */
   pass(id: number, to: Holder): void {
     const { owner } = this.#known(id);
     this.#note(this.#items.updateLast(id, { owner: to.player, lockedIn: 0 }), owner);
   }
 
-  /** Locks an item, by its number, into an offer; frees it when `offer` is 0. */
+  /** Locks an item in an offer, or frees it if `offer` is 0. */
   lock(id: number, offer: number): void {
     const { owner } = this.#known(id);
     this.#note(this.#items.update(id, { lockedIn: offer }), owner);
   }
 
-  /** Why a holder can't part with a stake, in which no item stands twice. */
+  /** Returns why a holder can't give up a stake, if they can't. The stake must not list an item twice. */
   stakeRefusal({ player }: Holder, { gold, items }: Stake): StakeRefusal | undefined {
     if (gold > (this.#balances.get(player)?.gold ?? 0)) return 'not-enough-gold';
     for (const id of items) {
@@ -293,7 +291,7 @@ export class Ledger {
     return undefined;
   }
 
-  /** Why a holder can't take so much more (or less, below zero) of both. */
+  /** Returns why a holder has no room for this much more, if they have none. Negative amounts mean less. */
   roomRefusal({ player }: Holder, more: { gold: number; items: number }): RoomRefusal | undefined {
     const home = this.others?.atHome(player) ?? NOTHING;
     const { gold = 0, goldLocked = 0 } = this.#balances.get(player) ?? {};
@@ -301,17 +299,17 @@ export class Ledger {
     return this.#items.count('owner', player) + home.items + more.items > HELD_ITEMS_MAX ? 'too-many-items' : undefined;
   }
 
-  /** Without the vault. */
+  /** Counts the players, without the vault. */
   get players(): number {
     return this.#balances.size - Number(this.#balances.has(VAULT));
   }
 
-  /** What was minted, as the mint and the totals have it; what is held and locked, counted from every holder. */
+  /** Reads what was minted from the mint and the totals. Counts held and locked goods from every holder. */
   audit(): Audit {
     return atOnce(this.count());
   }
 
-  /** The same in slices. */
+  /** Runs the audit in slices. */
   *count(): Counting<Audit> {
     const [balances, items] = [this.#balances.snapshot(), this.#items.snapshot()];
     const [players, goldMinted, totals] = [this.players, 0 - this.mint.balance, { ...this.#totals.get() }];
@@ -418,7 +416,7 @@ export class Ledger {
     this.#balances.update(player, isLocked === true ? { goldLocked: gold } : { gold });
   }
 
-  /** The audit log tells an item that another shard will have from one that is no more. */
+  /** Removes an item. The audit log distinguishes one that moves to another shard from one that is destroyed. */
   #remove(id: number, { isElsewhere: isLocked }: { readonly isElsewhere: boolean }): void {
     const { owner, kind, lockedIn } = this.#known(id);
     invariant(lockedIn === 0, 'what stands in an offer is not consumed');
@@ -451,19 +449,19 @@ export class Ledger {
   }
 }
 
-/** For features that work on the ledger of `holdings`. */
+/** Returns the ledger of `holdings`, for features that use it. */
 export function ledgerOf(needed: NeededStates): Ledger {
   const ledger = needed.get('holdings');
   invariant(ledger instanceof Ledger, 'a feature that works on the ledger needs holdings');
   return ledger;
 }
 
-/** What players and other logs are told: older worlds may have items whose kinds are longer, or empty. */
+/** Returns the kind as players and other logs get it. Older worlds may have kinds that are too long, or empty. */
 export function toldKind(kind: string): string {
   return kind.slice(0, KIND_MAX).toWellFormed() || '?';
 }
 
-/** Behind each player stand their items. There are few kinds and many items: a kind is spelled out where it comes first. */
+/** Writes each player, then their items. Kinds are few and items many, so each kind is spelled out only once. */
 function holderWriter(
   itemsOf: (player: number) => readonly HeldItem[],
 ): (writer: ByteWriter, balance: BalanceRow) => void {

@@ -1,17 +1,18 @@
-// Who of the studio has looked at a player, and why.
+// Records which staff member has looked at a player, and why.
 //
-// Gateways write it down before they show anything. Promise: linearizable, in the log of `accounts`. The audit log keeps what is forgotten here.
+// Gateways record it before they show anything. Guarantee: linearizable, in the log of `accounts`. The audit log keeps
+// the records that expire here.
 import { call, feature, schemaOf, type StockFeature, stockFeature, t, table } from '../../authoring/index.ts';
 import { shape } from '../../wire/call-shape.ts';
 import { nothing } from '../../wire/schema.ts';
 import { staffName, WHY_MAX } from '../../wire/staff-calls.ts';
 
 const FORGOTTEN_MS = 90 * 86_400_000;
-/** With one more the oldest is forgotten before its time. */
+/** At this limit, the oldest record is deleted early. */
 const LOOKS_MAX = 100_000;
 
 const seen = { player: t.player, by: staffName, why: t.text(WHY_MAX).personal };
-/** As gateways ask it. */
+/** Gateways call `note` with this shape. */
 export const noteLook = shape(schemaOf(seen), nothing, []);
 
 const calls = feature('linearizable', {

@@ -1,9 +1,10 @@
-// Moderation: the studio's people ban, mute and hold players, end their sessions, and close calls for everybody.
+// Moderation: staff ban, mute and hold players, end their sessions, and close calls for everybody.
 //
-// It decides, in the log of accounts. Every other log learns of it at once, and refuses by its own copy (`sanctions.ts`).
-// Promise: linearizable. The number of a change rises with the log's time, too: so it is above all that other logs have, even if
-// this one was put back to an older checkpoint.
-// A player has one ban, one mute and one hold at most. Of two, the one that ends later stays, unless staff `replace` it.
+// It decides in the log of `accounts`. Every other log learns each change at once, and rejects calls with its own copy
+// (`sanctions.ts`). Guarantee: linearizable. Change numbers also rise with the log's time. So they exceed those in
+// other logs, even after this log is restored from an older checkpoint.
+// A player has at most one ban, one mute and one hold. If there are two, the one that ends later stays, unless staff
+// `replace` it.
 import {
   type ContextOf,
   call,
@@ -40,36 +41,36 @@ import { changesAfter, lastChange } from './sanctions.ts';
 import { bannedForLong } from './succession.ts';
 
 const DAY_MS = 86_400_000;
-/** Longer bans are decided by a lead. */
+/** Only a lead can decide longer bans. */
 export const BAN_MS_MAX: number = 30 * DAY_MS;
-/** Beyond it nobody is signed out. Bans by hand never come near it, and always find room. */
+/** At this limit, sign-outs aren't recorded. Manual bans never come near it, and always have room. */
 export const SANCTIONS_MAX = 1_000_000;
-/** After so long a ban, the player's guild passes on. */
+/** After a ban of this length, the player's guild gets a new leader. */
 export const GUILD_KEPT_MS: number = 14 * DAY_MS;
 const NOTE_MAX = 400;
 const THE_PLAYER = 'the player';
 const LISTED_MAX = 100;
-/** Sessions end all the time. */
+/** Ended sessions aren't listed, because they're too common. */
 const LISTED: readonly SanctionKind[] = ['closed', 'ban', 'mute', 'hold'];
-/** Changes in a millisecond of the log's time. Exact in a double until the year 2240. */
+/** One millisecond of log time has this many change numbers. They're exact in a double until the year 2240. */
 const CHANGES_PER_MS = 1_024;
 /** Gateways answer these calls by themselves, and players need them to learn what is closed. */
 const ALWAYS_OPEN: readonly string[] = ['account', 'position', MODERATION];
 
 const imposed = {
   ...sanctionColumns,
-  /** Of this ban, and of no other. */
+  /** This number identifies the sanction. */
   number: t.serial,
   by: staffName,
-  /** For staff alone. */
+  /** Only staff see the note. */
   note: t.text(NOTE_MAX),
-  /** The case that led to it. */
+  /** This case led to the sanction. */
   report: t.int.optional,
-  /** Of a ban: when the guild that the player leads passes on. */
+  /** A banned leader's guild gets a new leader at this time. */
   guildKeptUntilMs: t.time.optional,
 };
 
-/** Of features in this log that act on players, too. */
+/** Other features in this log that act on players share these parts. */
 export const desk = feature('linearizable', {
   accounts: accountBook,
   list: table({
@@ -88,18 +89,18 @@ type Row = ReturnType<Desk['list']['insert']>;
 
 interface Imposed
   extends Pick<Row, 'kind' | 'reason' | 'by'>, Partial<Pick<Row, 'player' | 'session' | 'call' | 'note' | 'report'>> {
-  /** `null` for good. */
+  /** `null` means forever. */
   readonly forMs: number | null;
 }
 
-/** Takes the place of a former one of the same kind. */
+/** Imposes a sanction, which replaces an earlier one of the same kind. */
 export function impose({ list, now, tell }: Desk, { forMs, ...said }: Imposed): Row {
   const row = { player: 0, session: 0, call: '', note: '', report: null, ...said };
   const about = aboutOf(row);
   const untilMs = forMs === null ? null : now + forMs;
   const former = list.get(about);
   const forgottenAtMs = former === undefined ? untilMs : later(former.forgottenAtMs, untilMs);
-  // One ban after the other is one ban to the guild.
+  // Consecutive bans count as one for the guild.
   const keptUntilMs = former !== undefined && isInForce(former, now) ? former.guildKeptUntilMs : now + GUILD_KEPT_MS;
   const guildKeptUntilMs = row.kind === 'ban' ? keptUntilMs : null;
   const put = list.put({
@@ -115,7 +116,7 @@ export function impose({ list, now, tell }: Desk, { forMs, ...said }: Imposed): 
   return put;
 }
 
-/** False where there is none in force. */
+/** Lifts a sanction. Returns false if none is in force. */
 export function lift(
   { list, now, tell }: Desk,
   of: Pick<Sanction, 'kind'> & Partial<Pick<Sanction, 'player' | 'session' | 'call'>>,
@@ -128,7 +129,7 @@ export function lift(
   return true;
 }
 
-/** Ends all sessions that the player has by now. */
+/** Ends all of the player's current sessions. */
 export function signOut(state: Desk & { readonly accounts: AccountBook }, player: number, by: string): Row {
   const session = state.accounts.sessionAt(state.order);
   return impose(state, { kind: 'signed-out', player, session, reason: '', by, forMs: SESSION_OPEN_MS });
@@ -142,9 +143,9 @@ export function endSession(
   return impose(state, { kind: 'ended', player, session, reason: '', by, forMs: SESSION_OPEN_MS });
 }
 
-/** For features of this log by which players change how they log in. */
+/** Ends sessions for the features in this log that let players change how they log in. */
 export interface SessionEnder {
-  /** Ends all sessions that the player has by now. One that this entry opens goes on. `by`: staff, whose calls always find room. */
+  /** Ends the player's sessions, except one that this entry opens. `by` names staff, whose calls always have room. */
   signOut(player: number, by?: string): void;
   endSession(player: number, session: number): void;
   hasEnded(player: number, session: number): boolean;
@@ -210,7 +211,7 @@ type Wish = Omit<Imposed, 'kind'> & { readonly player: number };
 type Impose = (state: Desk, said: Wish & Pick<Imposed, 'kind'>) => Row;
 type Imposer = Desk & Pick<ContextOf<typeof desk>, 'accounts'>;
 
-/** Returns the one in force, unchanged, if that ends later. */
+/** Imposes a sanction, but returns the current one unchanged if that ends later. */
 const imposeUnlessShorter: Impose = (state, said) => {
   const known = state.list.get(aboutOf({ session: 0, call: '', ...said }));
   const endsLater = known !== undefined && (known.untilMs ?? Infinity) > state.now + (said.forMs ?? Infinity);
@@ -221,7 +222,7 @@ function imposeOnPlayer(state: Imposer, said: Parameters<Impose>[1], how: Impose
   return state.accounts.of(said.player) === undefined ? reject('no-such-player') : how(state, said);
 }
 
-/** The calls that differ between the versions. */
+/** Builds the calls that differ between the versions. */
 function imposingCalls(how: Impose) {
   const imposing = (kind: SanctionKind) => (state: Imposer, said: Wish) =>
     imposeOnPlayer(state, { ...said, kind }, how);
@@ -265,7 +266,7 @@ const firstCalls = desk
   })
   .commands(appealCommands)
   .commandsBy('service', {
-    /** For erasures. Staff use `proofs.signOut`, which signs devices out, too. */
+    /** Erasures use this call. Staff use `proofs.signOut`, which signs devices out too. */
     signOut: call(
       { takes: { ...who, by: staffName }, refuses: ['no-such-player', 'too-many'] },
       (state, { player, by }) => {
@@ -277,7 +278,10 @@ const firstCalls = desk
   })
   .queriesBy('operator', {
     ...appealQueries,
-    /** What is in force: closed calls, then the newest about players; `player`: of that player alone, and what was before. */
+    /**
+     * Lists sanctions in force: closed calls, then the newest on players. With `player`, it lists only that player's,
+     * including past ones.
+     */
     list: call(
       { takes: { player: t.player.optional }, returns: t.list(t.object(listed), LISTED_MAX) },
       ({ list, now }, { player }) => {
@@ -295,7 +299,7 @@ const firstCalls = desk
   })
   .queries({
     ...ownAppeals,
-    /** What is in force against the player who asks. */
+    /** Lists the sanctions in force against the caller. */
     mine: call({ returns: t.list(t.object(shown), LISTED_MAX), forBanned: true }, ({ list, now, player }) =>
       list
         .by('player', player)
@@ -315,7 +319,7 @@ const replacement = { ...wish, kind: t.word('ban', 'mute', 'hold') };
 
 const calls = firstCalls.commandsBy('operator', {
   ...imposingCalls(imposeUnlessShorter),
-  /** Takes the place of the one in force, even if that ends later. */
+  /** Replaces the sanction in force, even if that ends later. */
   replace: call({ takes: replacement, returns: ended, refuses: ['no-such-player', 'too-long'] }, (state, said) => {
     if (said.kind === 'ban' && (isLong(said.forMs) || hasLongBan(state, said.player)))
       return reject('too-long', 'a lead decides about bans of more than 30 days, with moderation.replaceLonger');
@@ -335,7 +339,7 @@ function hasLongBan({ list, now }: Pick<Desk, 'list' | 'now'>, player: number): 
   return ban !== undefined && isInForce(ban, now) && isLong(ban.untilMs && ban.untilMs - ban.atMs);
 }
 
-/** Whether players are told of it. Of a session that has ended they notice. */
+/** Returns whether players are notified of this kind. They notice an ended session by themselves. */
 function isShown(kind: SanctionKind): boolean {
   return kind === 'ban' || kind === 'mute' || kind === 'hold';
 }
@@ -348,10 +352,10 @@ function later(one: number | null, other: number | null): number | null {
   return one === null || other === null ? null : Math.max(one, other);
 }
 
-/** The first version, in which each sanction takes the place of the former one. It replays the entries of its time. */
+/** In the first version, each sanction replaces the previous one. It replays the entries of its time. */
 export const moderation1: StockFeature<typeof firstCalls> = stockFeature(MODERATION, firstCalls);
 
-/** It has the same tables, so its version names the new rule besides them. */
+/** The tables are the same as in the first version, so the version also names the new rule. */
 export const moderation: StockFeature<typeof calls> = {
   ...stockFeature(MODERATION, calls),
   version: describedVersion(`${moderation1.version}, and the longer sanction stays`),

@@ -1,13 +1,13 @@
-// Names that staff give to a player, or free: after a complaint, or for a player who has lost theirs.
+// Lets staff assign or free a name, for example after a complaint or for a player who lost theirs.
 //
-// Promise: linearizable, in the log of `names`, by the same rule for what is alike. The player gets `names.changed`, and so do the
-// gateways, which keep names for lists.
+// Guarantee: linearizable, in the log of `names`, with the same rule for lookalikes. The player gets `names.changed`.
+// So do the gateways, which cache names for lists.
 import { actingFeature, call, feature, push, reject, type StockFeature } from '../../authoring/index.ts';
 import { namesAlike } from '../names/name-forms.ts';
 import { claimed, nameChange, named, player } from './names.ts';
 
 const calls = feature('linearizable', { ...claimed.parts, changed: push(nameChange) }).commandsBy('operator', {
-  /** In place of the one that the player has. */
+  /** Replaces the player's current name. */
   'names.assign': call(
     { takes: { ...player, ...named }, returns: { name: nameChange.name }, refuses: ['name-taken'] },
     ({ claims, order, tell }, { player, name }) => {

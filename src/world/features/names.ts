@@ -1,9 +1,10 @@
-// Names: what a player is called in the world, claimed once for all regions together.
+// Names: each player claims one name, which is valid in all regions.
 //
-// Players ask. Promise: linearizable, since two regions that both grant a name have no merge.
-// Invariant: one name per player, hence no more names than players; no name is granted that could be taken for
-// another's (`names/name-forms`). A last-writer-wins register would grant a name twice.
-// Another rule for what is a name, or for what looks alike, needs another version: logs are replayed by theirs.
+// Players call it. Guarantee: linearizable, because two regions that grant the same name can't merge. A
+// last-writer-wins register would grant a name twice.
+// 1. A player has one name, so there are no more names than players.
+// 2. No name is granted that looks like another player's (`names/name-forms`).
+// A new rule for valid names or lookalikes needs a new version, because logs replay with their own version.
 import {
   call,
   column,
@@ -26,32 +27,32 @@ import type { Names1 } from '../former/names-1.ts';
 import { formsOf, isSpelledAlike, namesAlike } from '../names/name-forms.ts';
 import { NAME_BYTES_MAX, worldName } from '../names/world-name.ts';
 
-/** By whatever rule it was granted. */
+/** Accepts a name that any version's rule has granted. */
 const name = t.text(1, NAME_BYTES_MAX);
 export const named = { name: column(worldName, { kept: text(0, NAME_BYTES_MAX) }) };
 export const player = { player: t.player };
 const owner = { player: t.player.optional };
 const called = { name: name.optional };
-/** Each name is spelled as nobody else's, so that the counts are the same. */
+/** No two names have the same spelling, so both counts must be equal. */
 const counts = { names: t.int, spellings: t.int };
-/** By staff; `null` for a name that was freed. `order`: of two changes, the later one has the greater number. */
+/** Describes a change by staff. `name` is `null` if it was freed. A later change has a higher `order`. */
 export const nameChange = { name: name.optional, order: t.int };
 
-/** As gateways and dashboards ask it. */
+/** Gateways and dashboards call with these shapes. */
 export const nameOf = shape(schemaOf(player), schemaOf(called), []);
 export const ownerOfName = shape(schemaOf(named), schemaOf(owner), []);
 export const nameCounts = schemaOf(counts);
 
-/** Of names and of what staff do there. */
+/** `names` and `names-staff` share these parts. */
 export const claimed = feature('linearizable', {
-  /** As they were spelled when they were claimed. Several may look alike, if they were granted by an earlier rule. */
+  /** Names keep the spelling of their claim. Several may look alike if an earlier rule granted them. */
   claims: table({ player: t.player.key, ...named }).foundBy({ form: (claim) => formsOf(claim.name) }),
 });
 
 const calls = claimed
   .savedAs(2, { claims: { name: 'names', ordered: [] } })
   .commands({
-    /** Players who claim their own name again keep it as it is spelled. */
+    /** Players who claim their own name again keep its original spelling. */
     claim: call(
       { takes: named, returns: { name }, refuses: ['name-taken', 'has-a-name'] },
       ({ claims, player }, { name }) => {
@@ -76,7 +77,7 @@ const calls = claimed
     })),
   })
   .queriesBy('operator', {
-    /** Players whose names look like this one, and those with these numbers. */
+    /** Finds the players whose names look like this one, and the players with these numbers. */
     find: call(
       {
         takes: { name: named.name.optional, players: t.list(t.player, FOUND_MAX) },
@@ -87,7 +88,7 @@ const calls = claimed
         ...players.flatMap((each) => claims.get(each) ?? []),
       ],
     ),
-    /** The players with these names, each as it was asked: letters may differ in case, and nothing else. */
+    /** Finds the players with these names, and returns each name as given. Only letter case may differ. */
     named: call(
       {
         takes: { names: t.list(t.text(NAME_BYTES_MAX), NAMED_MAX) },
@@ -101,7 +102,7 @@ const calls = claimed
             .map((claim) => ({ player: claim.player, name: text })),
         ),
     ),
-    /** Out of the names themselves, not of the index by which they are granted. */
+    /** Counts the names themselves, not the index that guards new claims. */
     audit: call({ returns: counts }, ({ claims }) => atOnce(countNames(claims.oldest(claims.count)))),
   });
 
@@ -115,7 +116,7 @@ function* countNames(claims: Iterable<{ readonly name: string }>): Counting<{ na
   return { names: all, spellings: spellings.size };
 }
 
-/** What features of the same log find in the state of `names`. */
+/** Features in the same log can use this part of the state of `names`. */
 export interface Names {
   nameOf(player: number): string | undefined;
 }
@@ -127,12 +128,12 @@ export const names: StockFeature<typeof calls> = {
     overFrozen(tableNamed<{ name: string }>(state, 'names'), countNames),
   ),
   migrate: {
-    // Names that are the same by now stay with all who have them.
+    // Players keep their names, even if the new rule counts them as the same.
     1: (former: Names1) => {
       const state = today.create(new Map());
       for (const claim of former.claims()) {
         state.tables[0]?.insert(claim);
-        // Nothing is undone here, and there may be more names than a call can change.
+        // Commit each row. Nothing rolls back here, and there may be more names than one call can change.
         state.undoLog.commit();
       }
       return state;

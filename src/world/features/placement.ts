@@ -1,10 +1,10 @@
-// Placement: which copy of each region is its primary, decided once for the whole world.
+// Placement: decides for the whole world which replica of each region is its primary.
 //
-// Witnesses state what they think of nodes, copies promise epochs and report what they set aside, an
-// operator moves primaries. Promise: linearizable, since two primaries of one epoch have no merge. A
-// statement is an opinion; that a majority of the witnesses have the same one is what makes a search
-// begin, and a search ends by the promises of the copies (`../placement/succession.ts`).
-// Everything may come late, twice or out of order: numbers and epochs tell what still counts.
+// Witnesses (failure detectors) report which nodes they suspect. Replicas promise epochs and report lost writes.
+// Operators move primaries. Guarantee: linearizable, because two primaries in one epoch can't merge. One witness's
+// report is only a suspicion. An election ("search") starts when a majority of witnesses agree, and the replicas'
+// promises end it (`../placement/succession.ts`). Any message may arrive late, twice or out of order. Numbers and
+// epochs show which still count.
 import { type Decision, done, rejected } from '../../base/errors.ts';
 import { type NodeId, playerId } from '../../base/id.ts';
 import { majority } from '../../base/quorum.ts';
@@ -31,7 +31,7 @@ import { type Caller, type Command, command, type CommandContext, type Feature, 
 import { placedRegion, Placement } from '../placement/state.ts';
 import { promised, search, succeeded } from '../placement/succession.ts';
 
-/** Notices to no player are for the nodes themselves. */
+/** Pushes to player 0 go to the nodes themselves. */
 const NODES = playerId(0);
 const NOWHERE = { epoch: 0, sequence: 0 } as const;
 
@@ -41,7 +41,7 @@ export const placement: Feature<Placement> = {
   version: 2,
   needs: [],
   commands: {
-    /** A topology that is older than the one known changes nothing: its nodes start again soon. */
+    /** A topology that is older than the known one changes nothing. Its nodes will restart soon. */
     found: command('service', foundRegions, (state: Placement, { version, witnesses, regions }, context) => {
       const isNewer = state.witnesses.length === 0 || version > state.version;
       if (isNewer) {
@@ -69,19 +69,19 @@ export const placement: Feature<Placement> = {
       settle(state, context);
       return done(null);
     }),
-    /** From now on an empty log is a loss, and begun again at an operator's word only. */
+    /** From now on, an empty log means data loss. Only an operator can start it again. */
     begun: ofRegion('service', reportBegun, (region, report, state, context) => {
       if (!isOfPrimary(report, region)) return rejected('not-primary');
       if (!region.isBegun) change(state, { ...region, isBegun: true }, context);
       return done(null);
     }),
-    /** The primary's disk was lost under it: whatever it acknowledged is with the other copies. */
+    /** The primary has lost its disk. The other replicas have the writes that it acknowledged. */
     wiped: ofRegion('service', reportWiped, (region, report, state, context) => {
       if (!isOfPrimary(report, region)) return rejected('not-primary');
       if (region.search === null) change(state, search(region, { cause: 'failed', to: null }, context.nowMs), context);
       return done(null);
     }),
-    /** Repeats are the same report; the first one about a copy and an epoch stands. */
+    /** Records lost writes. Only the first report for a replica and an epoch counts. */
     lost: ofRegion('service', reportTail, (region, { epoch, node, from, to }, state, context) => {
       const appointment = region.appointments.find((each) => each.epoch === epoch);
       if (appointment === undefined) return rejected('no-such-epoch');
@@ -107,7 +107,7 @@ export const placement: Feature<Placement> = {
       }
       return handOver(state, search(region, { cause: acceptLoss ? 'forced' : 'moved', to }, context.nowMs), context);
     }),
-    /** One region at a time, and none while another one has no primary: a region that returns can wait for calm. */
+    /** Fails back one region at a time, and none while another has no primary. A failback can wait. */
     return: ofRegion('service', returnHome, (region, report, state, context) => {
       if (!isOfPrimary(report, region)) return rejected('not-primary');
       const [home] = region.copies;
@@ -116,11 +116,11 @@ export const placement: Feature<Placement> = {
       if ([...state.regions.values()].some((each) => each.search !== null)) return rejected('being-fenced');
       return handOver(state, search(region, { cause: 'returned', to: home }, context.nowMs), context);
     }),
-    /** A node that stops in order can't wait for calm. */
+    /** A node that shuts down gracefully can't wait for other elections. */
     leave: ofRegion('service', leaveRegion, (region, report, state, context) =>
       isOfPrimary(report, region) ? succeedBy(state, region, { cause: 'left', to: report.to }, context) : rejected('not-primary'),
     ),
-    /** The primary serves a minority: the one of the others that holds most goes on, since one of them can commit. */
+    /** The primary reaches only a minority. The most up-to-date other replica takes over, as the others can commit. */
     deserted: ofRegion('service', reportDesertion, (region, { epoch, node: to }, state, context) =>
       region.epoch === epoch ? succeedBy(state, region, { cause: 'deserted', to }, context) : rejected('not-primary'),
     ),
@@ -136,7 +136,7 @@ export const placement: Feature<Placement> = {
   },
 };
 
-/** A call about one region, which placement must know. */
+/** Builds a command about one region, which placement must know. */
 function ofRegion<Args extends { readonly region: number }, Value, Refusal extends string>(
   by: Caller,
   shape: Shape<Args, Value, Refusal | 'no-such-region'>,
@@ -148,14 +148,14 @@ function ofRegion<Args extends { readonly region: number }, Value, Refusal exten
   });
 }
 
-/** Whether the node that reports is the region's primary, and means this epoch. */
+/** Returns whether the reporting node is the region's primary in the current epoch. */
 function isOfPrimary({ epoch, node }: CopyReport, region: SoughtRegion): boolean {
   return region.primary === node && region.epoch === epoch;
 }
 
 /**
- * Nobody serves in the first epoch: its first copy is sought as primary of the second. So a copy that
- * is empty later has lost its disk for certain, and never begins a second log under an old epoch.
+ * Adds a region. Epoch 1 has no serving primary, and the first replica is elected for epoch 2. So a replica that is
+ * empty later has certainly lost its disk. It never starts a second log in an old epoch.
  */
 function addRegion(state: Placement, { number, copies }: FoundedRegion, { nowMs }: CommandContext): void {
   const [primary] = copies;
@@ -164,7 +164,7 @@ function addRegion(state: Placement, { number, copies }: FoundedRegion, { nowMs 
   state.regions.set(number, search(none, { cause: 'founded', to: primary }, nowMs));
 }
 
-/** Seeks this copy as the successor, unless another one is being sought. */
+/** Starts an election for this replica, unless another election is running. */
 function succeedBy(
   state: Placement,
   region: SoughtRegion,
@@ -178,7 +178,7 @@ function succeedBy(
   return handOver(state, search(region, o, context.nowMs), context);
 }
 
-/** A search that was asked for begins; the epoch is that of who will be appointed. */
+/** Starts a requested election, and returns the epoch of the future primary. */
 function handOver(
   state: Placement,
   sought: SoughtRegion,
@@ -189,7 +189,7 @@ function handOver(
   return done({ epoch: sought.search?.epoch ?? sought.epoch });
 }
 
-/** Begins the searches that are due, and ends those that can be. */
+/** Starts the elections that are due, and finishes those that can finish. */
 function settle(state: Placement, context: CommandContext): void {
   const hasFailed = (node: SoughtRegion['primary']): boolean => state.hasFailed(node);
   for (const region of state.regions.values()) {

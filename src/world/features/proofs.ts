@@ -1,16 +1,18 @@
-// Proofs: how players show who they are besides a password, and what follows when that changes.
+// Proofs: keeps the ways to log in besides a password, and handles changes to them.
 //
-// Gateways ask. An identity is what an issuer, such as Google or Steam, calls a player. A device has a key, which the game keeps
-// for its player. Of all secrets only their SHA-256 comes here.
-// Promise: linearizable, in the log of `accounts`.
-// 1. An identity belongs to one player at most, and goes by issuer and subject, never by e-mail address.
-// 2. Each log-in by a device replaces its key, and keys are numbered. The former key works until the new one was used, so a lost answer
-//    locks nobody out. An older one is a stolen copy: the device is signed out. A higher number was lost with a log that went back to
-//    a backup: the game is told the known one, and comes again with that key.
-// 3. A player whom only devices can prove is a guest, until they have a password or an identity. Guests can't give goods away, since
-//    each begins with some and costs nothing. Their sessions say so (`BOUND_SESSIONS`), and every log refuses by that.
-// 4. A session that has ended changes nothing here, though its gateway may not have heard of the end yet.
-// 5. An identity that leaves a banned player stays banned (`identity-bans.ts`). A reset code removes all identities: one may be a thief's.
+// Gateways call it. An identity is a player's ID at an issuer, such as Google or Steam. A device has a key, which the
+// game stores for its player. The log sees only the SHA-256 of each secret. Guarantee: linearizable, in the log of
+// `accounts`.
+// 1. An identity belongs to at most one player. Its key is the issuer and subject, never an e-mail address.
+// 2. Each device log-in replaces the device's key, and keys are numbered. The previous key works until the new one is
+//    used, so a lost answer locks nobody out. An older key is a stolen copy, and signs the device out. A higher number
+//    means that a restore lost keys. The game then gets the known number, and retries with that key.
+// 3. A player with only devices is a guest, until they have a password or an identity. Guests can't give goods away,
+//    because each starts with some and costs nothing. Their sessions are marked (`BOUND_SESSIONS`), and every log
+//    checks that mark.
+// 4. An ended session changes nothing here, even if its gateway doesn't know yet that it ended.
+// 5. An identity that leaves a banned player stays banned (`identity-bans.ts`). A reset code removes all identities,
+//    because one may be a thief's.
 import {
   call,
   column,
@@ -38,34 +40,34 @@ import { sessionEnder } from './moderation.ts';
 import { vouched } from '../idle-promise.ts';
 
 const DAY_MS = 86_400_000;
-/** Of one player. With one more the device goes that was seen last the longest ago. */
+/** A player can have this many devices. One more replaces the least recently used. */
 export const DEVICES_MAX = 16;
 export const IDENTITIES_MAX = 8;
-/** Of a device. They end with it. */
+/** A device remembers this many sessions, which end when the device is signed out. */
 const SESSIONS_MAX = 8;
-/** Of a device that its game forgets when it ends. A session is over by then. */
+/** A device expires after this time if its game doesn't store the key. Its session is over by then. */
 export const FORGOTTEN_AFTER_MS: number = 2 * DAY_MS;
-/** A key that was replaced so short a time ago may come from another window of the same game, or late. */
+/** A key that was replaced this recently may be late, or come from another window of the game. */
 export const LATE_KEY_MS = 60_000;
 export const CODE_MS = 3_600_000;
-/** Thieves ask support for codes, too: so long the player's goods are safe from them. */
+/** Thieves also ask support for codes. So a player can't give goods away for this long after using one. */
 export const CAUTION_MS: number = DAY_MS;
 const ONLY = 1;
-/** For a device that doesn't end. */
+/** This is the end time of a device that never expires. */
 const NEVER: number = Number.MAX_SAFE_INTEGER;
 
-/** A SHA-256 as base64url. */
+/** A digest is a SHA-256 in base64url. */
 const digest = t.text(43, 43).unexported;
 const player = { player: t.player };
 const session = {
   ...player,
   session: t.int(1),
   expiresAtMs: t.int,
-  /** Whom nothing but devices can prove. */
+  /** A guest can log in only with a device. */
   isGuest: t.flag,
 };
 const inSession = { ...player, session: session.session };
-/** `isKept`: the game remembers the key when it ends. */
+/** `isKept` means that the game stores the key after it exits. */
 const newDevice = { device: digest, key: digest, name: t.text(64), isKept: t.flag };
 const withDevice = { device: t.object(newDevice).optional };
 const identity = { issuer: t.text(1, 255), subject: t.text(1, 255) };
@@ -94,32 +96,32 @@ const desk = feature('linearizable', {
     device: digest.unique,
     key: digest,
     keyNumber: t.int(1),
-    /** Empty before the first log-in by key. */
+    /** This is empty before the first log-in with a key. */
     formerKey: t.text(43).unexported,
     name: t.text(64),
     isKept: t.flag,
-    /** The last ones that it has opened, the newest first. */
+    /** Lists the latest sessions that the device opened, newest first. */
     sessions: t.list(t.int, SESSIONS_MAX),
     seenAtMs: t.int,
-    /** Signed out. The row stays, so that its game learns it. */
+    /** The device is signed out. The row stays, so that its game can learn that. */
     isEnded: t.flag,
     endsAtMs: t.time,
   }),
-  /** By which players who have lost all else get in. Each is good once. */
+  /** Reset codes let in players who have lost every other proof. Each works once. */
   codes: table({ player: t.player.key, code: digest, isOfStaff: t.flag, endsAtMs: t.time }),
-  /** Players who came in by a code of staff. */
+  /** These players logged in with a code from staff. */
   cautions: table({ player: t.player.key, endsAtMs: t.time }),
-  /** One row: what the studio has decided. */
+  /** Its one row holds the studio's settings. */
   rules: table({ rule: t.int.key, mayGuestsGive: t.flag }),
   ...barParts,
 });
 type Desk = Omit<ContextOf<typeof desk>, 'player'>;
-/** For features of this log that remove players. */
+/** Features in this log that remove players use these tables. */
 export type ProofTables = Pick<Desk, 'devices' | 'identities' | 'codes'>;
 type Session = ObjectOf<typeof session>;
 type NewDevice = ObjectOf<typeof newDevice>;
 
-/** As gateways ask them. */
+/** Gateways call with these shapes. */
 export const identify = shape(schemaOf({ ...identity, ...withDevice }), schemaOf(session), [
   'world-full',
   'identity-banned',
@@ -161,7 +163,7 @@ export const proofsOf = shape(schemaOf(player), schemaOf(proofsShown), ['no-such
 
 const calls = desk
   .commandsBy('service', {
-    /** The player with this identity. A new identity makes a new player. */
+    /** Logs in the player with this identity. A new identity creates a new player. */
     identify: call(
       { takes: { ...identity, ...withDevice }, returns: session, refuses: identify.refusals },
       (state, { issuer, subject, device }) => {
@@ -176,7 +178,7 @@ const calls = desk
         return opened(state, player, device);
       },
     ),
-    /** The gateway has seen proof of both, so the refusal may name the other player. */
+    /** The gateway has verified both the session and the identity, so a rejection may name the other player. */
     link: call(
       { takes: { ...inSession, ...identity }, refuses: linkIdentity.refusals },
       (state, { player, session, issuer, subject }) => {
@@ -200,7 +202,7 @@ const calls = desk
         const all = identities.by('player', player);
         const gone = all.filter((each) => each.issuer === issuer);
         if (gone.length === 0) return reject('not-linked');
-        // A device can be lost, and proves nobody elsewhere.
+        // A device isn't enough: it can be lost, and doesn't help on another device.
         if (gone.length === all.length && !hasPassword(accounts.of(player))) return reject('last-proof');
         removeIdentities(state, player, gone);
       },
@@ -209,13 +211,13 @@ const calls = desk
     forgetIdentities: call({ takes: player }, (state, { player }) =>
       removeIdentities(state, player, state.identities.by('player', player)),
     ),
-    /** For a player whose password the gateway has checked. */
+    /** Opens a session for a player whose password the gateway has checked. */
     open: call(
       { takes: { ...player, ...withDevice }, returns: session, refuses: openWithDevice.refusals },
       (state, { player, device }) =>
         state.accounts.of(player) === undefined ? reject('no-such-account') : opened(state, player, device),
     ),
-    /** Makes a player whom nothing but this device can prove. A repeat with the same key finds the same player. */
+    /** Creates a player whose only proof is this device. A retry with the same key finds the same player. */
     enterAsGuest: call({ takes: newDevice, returns: session, refuses: enterAsGuest.refusals }, (state, device) => {
       const [known] = state.devices.by('device', device.device);
       if (known !== undefined)
@@ -223,7 +225,7 @@ const calls = desk
       const player = state.accounts.open()?.player;
       return player === undefined ? reject('world-full') : opened(state, player, device);
     }),
-    /** Returns no session if this signs the device out: a refusal would take that back. */
+    /** Returns no session if it signs the device out. A rejection would roll the sign-out back. */
     logInByDevice: call(
       { takes: keys, returns: mayBeOut, refuses: logInByDevice.refusals },
       (state, { device, key, keyNumber, next }) => {
@@ -285,7 +287,7 @@ const calls = desk
     ),
   })
   .commandsBy('operator', {
-    /** On all devices, which then need another proof than their key. */
+    /** Signs the player out on all devices. Each then needs a proof other than its key. */
     signOut: call({ takes: { ...player, by: staffName }, refuses: ['no-such-account'] }, (state, { player, by }) => {
       if (state.accounts.of(player) === undefined) return reject('no-such-account');
       if (!hasPassword(state.accounts.of(player))) state.accounts.keep(player);
@@ -315,7 +317,7 @@ const calls = desk
         return codes.put({ player, code, isOfStaff: true, endsAtMs: nowMs + CODE_MS });
       },
     ),
-    /** For a game in which players begin with nothing. It counts from each guest's next log-in. */
+    /** Lets guests give goods, for games without starting goods. It applies from each guest's next log-in. */
     letGuestsGive: call(
       { takes: { may: t.flag } },
       ({ rules }, { may }) => void rules.put({ rule: ONLY, mayGuestsGive: may }),
@@ -331,13 +333,13 @@ const calls = desk
     ),
   })
   .queriesBy('operator', {
-    /** Whom any issuer calls so. */
+    /** Finds the players with this subject at any issuer. */
     find: call(
       { takes: { subject: identity.subject }, returns: t.list(t.player, IDENTITIES_MAX) },
       ({ identities }, { subject }) =>
         identities.by('subject', subject, { max: IDENTITIES_MAX }).map(({ player }) => player),
     ),
-    /** By what a player can log in. */
+    /** Lists the ways in which a player can log in. */
     of: call(
       { takes: player, returns: proofsShown, refuses: proofsOf.refusals },
       ({ accounts, identities, devices }, { player }) => {
@@ -358,7 +360,7 @@ const calls = desk
   .at('cautions.endsAtMs', ({ cautions }, { player }) => void cautions.delete(player))
   .at('barred.checkAtMs', checkBar);
 
-/** The parts and calls that the first version lacks. */
+/** The first version lacks these parts and calls. */
 const ADDED: readonly string[] = [...Object.keys(barParts), 'forgetIdentities', 'removeIdentity'];
 
 /** The first version replays the entries of its time, so each later rule asks this first. */
@@ -391,7 +393,7 @@ function hasPassword(account: Pick<Account, 'credential'> | undefined): boolean 
   return account !== undefined && account.credential.length > 0;
 }
 
-/** The same device again is another key of it, perhaps for another player. */
+/** Stores a device. A known device gets a new key, perhaps for another player. */
 function remember({ devices, now: seenAtMs }: Desk, session: Session, device: NewDevice): void {
   const { player } = session;
   const [known] = devices.by('device', device.device);
@@ -431,7 +433,7 @@ function endOf({ isKept }: Pick<NewDevice, 'isKept'>, nowMs: number): number {
 }
 
 interface NewPassword {
-  /** For a player who has none that can be typed. */
+  /** A player who has no typeable log-in name needs this one. */
   readonly name: string | null;
   readonly credential: Uint8Array;
   readonly device: NewDevice | null;
@@ -455,15 +457,15 @@ function withPassword(
 }
 
 const SHOWN: readonly string[] = ['account', 'knowsDevice', 'of', 'find'];
-/** There is a row for every player, and only log-ins read it. No rule asks for a range of these rows, but for their timers. */
+/** Packs the rows, since every player has one and only log-ins read it. Only timers need them in order. */
 const stored = storedAs(calls, {
   devices: { isPacked: true, ordered: ['endsAtMs'] },
   identities: { isPacked: true, ordered: [] },
 });
 
 /**
- * Without the queries by which operators look into tables, and with no line in the audit log for each log-in: proofs say less to
- * people than they would to thieves.
+ * Removes the queries that let operators browse tables, and the audit log's line for each log-in. Proofs would help
+ * thieves more than staff.
  */
 function discreet(made: StockFeature<typeof calls>): StockFeature<typeof calls> {
   return vouched<StockFeature<typeof calls>>({
@@ -475,5 +477,5 @@ function discreet(made: StockFeature<typeof calls>): StockFeature<typeof calls> 
 }
 
 export const proofs: StockFeature<typeof calls> = discreet(stockFeature('proofs', stored));
-/** The first version, whose identities are free once they leave a player. It replays the entries of its time. */
+/** In the first version, an identity is free once it leaves a player. It replays the entries of its time. */
 export const proofs1: StockFeature<typeof calls> = discreet(stockFeature('proofs', without(stored, ADDED)));

@@ -1,22 +1,23 @@
 // Remembers which owners may not give their goods away, such as guests.
 //
-// A bound session says so only while its own command runs. Events, timers, sagas and other players' commands have no such session,
-// so they ask here (`owner-restrictions.ts`). Promise: linearizable, in the log of `holdings`.
-// 1. The player's newest session decides. The log notes it from each command, and gateways from log-ins and links.
-// 2. Holdings are opened by a command of this log. So a guest is noted before they own anything.
-// It's a feature of its own so that earlier entries replay as they were decided.
+// A bound (restricted) session shows that only while its own command runs. Events, timers, sagas and other players'
+// commands have no such session, so they check here (`owner-restrictions.ts`). Guarantee: linearizable, in the log of
+// `holdings`.
+// 1. The player's newest session decides. The log records it from each command, and gateways from log-ins and links.
+// 2. A command of this log opens the holdings. So a guest is recorded before they own anything.
+// It's a separate feature so that earlier entries replay as they were decided.
 import { call, feature, holdings, type StockFeature, stockFeature, t, table } from '../../authoring/index.ts';
 import { isBoundSession, sessionPlace } from '../../wire/command.ts';
 import { type BoundOwners, noteSession, RESTRICTIONS, sessionNote } from '../../wire/restriction-calls.ts';
 import { SESSION_OPEN_MS } from './accounts.ts';
 import { vouched } from '../idle-promise.ts';
 
-/** Staff may remove a guest. Their row goes within this time. */
+/** Staff may remove a guest. Their row is then deleted within this time. */
 const GUEST_CHECK_MS: number = 30 * SESSION_OPEN_MS;
 
 const calls = feature('linearizable', {
   holdings,
-  /** A row with a free session outlasts the bound ones before it, so that their late commands don't bind the player again. */
+  /** An unbound session's row outlasts earlier bound sessions, so their late commands can't bind the player again. */
   owners: table({ player: t.player.key, session: t.int, isGuest: t.flag, dueAtMs: t.time }),
 })
   .commandsBy('service', {

@@ -6,15 +6,15 @@ import type { FeatureState } from '../../authoring/feature-state.ts';
 import { WrittenRows } from '../../authoring/rows.ts';
 import { latestJump, type Numbering } from './account-numbers.ts';
 
-/** Numbers of players follow the clock at 10 a second, so these rise by 100 a second. */
+/** Player numbers follow the clock at 10 a second, so these rise by 100 a second. */
 const NUMBERS_A_PLAYER = 10;
 
 export interface Rewinds {
-  /** Whether a restore or a loss has paused the keys that were made at this time of the log. */
+  /** Returns whether a restore or a loss has paused the keys that were added at this log time. */
   has(pause: { readonly ofKeysAddedAtMs: number }): boolean;
-  /** Returns a number above all that a counter can have reached in a lost history, or 0 if nothing was lost. */
+  /** Returns a number above any that a counter reached in lost history. It's 0 if nothing was lost. */
   numbersUsed(): number;
-  /** Has the table's `t.id` count on from `numbersUsed`. Call it before an insert whose number people write down. */
+  /** Makes the table's `t.id` continue from `numbersUsed`. Call it before an insert whose number people write down. */
   skipUsedIds(rows: object): void;
 }
 

@@ -1,27 +1,27 @@
-// What guilds, in their log, and the roster, in the store, say to each other.
+// Defines the messages between the guilds' log and the roster, in the CRDT store.
 //
-// `guilds` and `registrar` report who is in a guild, and the roster takes that. The roster has `registrar` decide what players
-// wished while the log was away.
+// `guilds` and `registrar` report memberships to the roster. The roster asks `registrar` to decide the requests
+// ("wishes") that players made while the log was unreachable.
 import { type ObjectOf, schemaOf, t } from '../../wire/columns.ts';
 import type { EventShape } from '../../wire/events.ts';
 import type { ErrandCall } from '../convergent/feature.ts';
 import { NAME_BYTES_MAX } from '../names/world-name.ts';
 
-/** The highest first. */
+/** The highest rank comes first. */
 export const guildRanks = ['leader', 'officer', 'member'] as const;
-/** Not, or no more, in the guild. */
+/** The player isn't in the guild, or has left it. */
 export const GONE = 'gone';
-/** So many members one event reports, so that it keeps within its bytes. */
+/** One event reports at most this many members, to stay within its size limit. */
 export const COUNTED_AT_ONCE = 10;
 
 /**
- * Of the guilds' log: its time, then a number that grows from entry to entry and within one. What is later is true, also after the
- * log was put back to an older state, since its time has gone on.
+ * A moment is the time of the guilds' log, then a number that rises between and within entries. The later moment wins,
+ * even after a restore of the log, because its time keeps advancing.
  */
 const moment = { atMs: t.int, at: t.int };
 export type Moment = ObjectOf<typeof moment>;
 
-/** What is true of a player at a moment. `guild`: 0 for none, ever. `order`: of the last change of this membership. */
+/** Describes a player at a moment. `guild` is always 0 for no guild. `order` marks the membership's last change. */
 const membership = {
   ...moment,
   player: t.player,
@@ -39,11 +39,11 @@ const counted = { ...moment, guild: t.int(1), after: t.int, upTo: t.int, members
 export type Counted = ObjectOf<typeof counted>;
 export const guildCounted: EventShape<Counted> = { name: 'roster.counted', args: schemaOf(counted) };
 
-/** The first answer to a wish is what became of it. `reason`: why it isn't so; empty when it is. */
+/** A request's first answer is its outcome. `reason` says why it failed, and is empty on success. */
 export const decided = { ...moment, by: t.player, wish: t.text(1, 40), reason: t.text(64) };
 export const wishDecided: EventShape<ObjectOf<typeof decided>> = { name: 'roster.decided', args: schemaOf(decided) };
 
-/** `by` wishes it of `player`: the same for `leave` and `accept`. It becomes a command of `guilds`. */
+/** `by` requests a command of `guilds` about `player`. For `leave` and `accept`, they're the same player. */
 export const wish = {
   wish: t.text(1, 40),
   kind: t.word('leave', 'accept', 'kick', 'promote', 'demote'),
@@ -52,13 +52,13 @@ export const wish = {
   player: t.player,
 };
 /**
- * With what `by` knew. `joined` and `order`: of the membership that is to change or end. `expiresAtMs`: of the invitation that is to
- * be accepted. Else they are 0.
+ * Adds what `by` knew. `joined` and `order` identify the membership to change or end. `expiresAtMs` identifies the
+ * invitation to accept. Unused fields are 0.
  */
 export const wishToDecide = { ...wish, joined: t.int, order: t.int, expiresAtMs: t.int };
 export type WishToDecide = ObjectOf<typeof wishToDecide>;
 export const decideWish: ErrandCall<WishToDecide> = { name: 'registrar.decide', args: schemaOf(wishToDecide) };
 
-/** Has all members of a player's guild reported again, or that the player is in none. */
+/** `countGuild` asks for a new report of all members of this player's guild, or that the player has none. */
 export const ofPlayer = { player: t.player };
 export const countGuild: ErrandCall<ObjectOf<typeof ofPlayer>> = { name: 'registrar.count', args: schemaOf(ofPlayer) };

@@ -1,13 +1,15 @@
-// The roster: who is in which guild, and who is here, for players in every region.
+// The roster shows players in every region who is in which guild, and who is online.
 //
-// Players ask. Promise: convergent. Membership and rank are true in the log of `guilds` alone, which reports each change with its
-// moment: what is late changes nothing. While that log can't be reached, what a player wants of their guild is recorded as a wish,
-// shown as pending, and decided there as soon as it can be (`registrar`). A wish stands on the page of its player and on that of the
-// guild. Its outcome, which may be heard of before the wish, stands beside it, and only both together are taken away.
-// Every entry on a page carries the moment that it is of, and the latest counts: so it doesn't matter in which order and how often
-// copies hear of it. Members of a guild are found by its page and judged by their own: one whom a late event has left there isn't shown.
-// 1. No region shows a member, or a rank, that the log has not reported.
-// 2. Who is online is judged by the time of whoever asks: a lease that nobody renews ends by itself.
+// Players call it. Guarantee: convergent. Only the log of `guilds` decides membership and rank. It timestamps each
+// change, so late reports change nothing. While that log is unreachable, a player's guild request (a "wish") is
+// recorded and shown as pending. `registrar` decides it as soon as it can.
+//
+// Each player and each guild has a page, and a request is on both. Its outcome may arrive first, and is stored beside
+// it. The two are only removed together. Every entry has a timestamp and the latest wins, so replicas can get entries
+// in any order, repeatedly. A guild's page finds its members, and each member's own page confirms them. That hides a
+// member whom a late event left on the guild's page.
+// 1. No region shows a member or a rank that the log hasn't reported.
+// 2. The reader's clock decides who is online, so a lease that nobody renews expires by itself.
 import { call, type ContextOf, crdt, feature, type ObjectOf, push, reject, type StockFeature, stockFeature, t } from '../../authoring/index.ts';
 import { type Kind, mapOf, type ORMap } from '../../protocols/crdt/or-map.ts';
 import { MVRegister } from '../../protocols/crdt/registers.ts';
@@ -30,37 +32,37 @@ import {
   type WishToDecide,
 } from './roster-events.ts';
 
-/** Players say that they are here two or three times as often. */
+/** Players renew their lease two or three times within this period. */
 export const LEASE_MS = 60_000;
-/** So often a guild whose members are here is reported again, for what was lost on the way. */
+/** A guild with members online is reported again at this interval, to repair lost events. */
 const COUNT_EVERY_MS: number = 10 * 60_000;
-/** As long as an invitation is open: what isn't decided by then isn't shown any more. */
+/** An undecided request stops showing as pending after this time, which is an invitation's lifetime. */
 const SHOWN_MS: number = 7 * 86_400_000;
 const MEMBER_NOTE_MAX = 100;
-/** Of one player: those that are decided make room for new ones. */
+/** A player can have this many requests. Decided ones make room for new ones. */
 export const WISHES_MAX = 16;
-/** Only a player who wishes in many regions that don't hear each other has more: the newest are listed. */
+/** A player has more only after requests in many isolated regions. Then the newest are listed. */
 const OWN_WISHES_MAX: number = 8 * WISHES_MAX;
-/** So many wishes of one guild are listed at most, the oldest first. */
+/** One answer lists at most this many of a guild's requests, oldest first. */
 const PENDING_MAX = 200;
-/** So many members one answer lists at most. */
+/** One answer lists at most this many members. */
 const ROSTER_PER_PAGE = 100;
 
 const made = { wish: wish.wish };
 const shownWish = { ...wish, madeAtMs: t.int };
-/** `reason`: why it was refused; empty otherwise. */
+/** `reason` says why the request was rejected. Otherwise it's empty. */
 const ownWish = { ...shownWish, state: t.word('pending', 'done', 'refused'), reason: t.text(64) };
 const member = {
   ...ofPlayer,
-  /** As it was when the guilds' log last reported them; `null` for none. */
+  /** This is the name from the last report of the guilds' log, or `null` for none. */
   name: t.text(NAME_BYTES_MAX).optional,
   rank: t.word(...guildRanks),
-  /** Their own words about themselves. */
+  /** Members write this note about themselves. */
   note: t.text(MEMBER_NOTE_MAX).optional,
-  /** When they last said that they are here; 0 for never. */
+  /** The member last called `here` at this time, or never if it's 0. */
   seenAtMs: t.int,
   isOnline: t.flag,
-  /** What is wished of them and not decided yet: the newest, or `null`. */
+  /** This is the kind of the newest pending request about the member, or `null`. */
   pending: wish.kind.optional,
 };
 export type Wish = ObjectOf<typeof shownWish>;
@@ -68,13 +70,13 @@ export type OwnWish = ObjectOf<typeof ownWish>;
 export type RosterMember = ObjectOf<typeof member>;
 
 /**
- * Of a player: `is` their membership, `says` their note and when they were here, `wishes` their own, `ended` what became of them. Of
- * a guild: its `players`, the `wishes` of its members, and when it was `counted`.
+ * A player's page has `is` (membership), `says` (note and presence), `wishes` (requests) and `ended` (their outcomes).
+ * A guild's page has `players`, `wishes` (its members' requests) and `counted` (the time of the last count).
  */
 type Section = 'is' | 'says' | 'wishes' | 'ended' | 'players' | 'counted';
 type Entries = ORMap<MVRegister<string>>;
 type Page = ORMap<Entries, Section>;
-/** By `p` or `g` and a number. */
+/** A key is `p` and a player's number, or `g` and a guild's number. */
 type Roster = ORMap<Page, string>;
 const rosterType: Kind<ORMap<ORMap<ORMap<MVRegister>>>> = mapOf(mapOf(mapOf(MVRegister)));
 
@@ -94,8 +96,8 @@ const ofOther = { takes: ofPlayer, returns: made, refuses: ['no-guild', 'not-a-m
 const calls = book
   .commands({
     /**
-     * Says that the player is here, or leaves. After a minute without it a player isn't online any more. Returns which guild they are
-     * in, as far as is known here.
+     * Marks the player as online or offline. A player goes offline after a minute without this call. Returns the
+     * player's guild, as far as this replica knows.
      */
     here: call({ takes: { isHere: t.flag }, returns: { guild: t.int.optional } }, ({ all, player, replica, now: atMs, errand }: Book, { isHere }) => {
       const page = pageOf(all, player);
@@ -121,7 +123,7 @@ const calls = book
       if (mine.rank === 'leader') return reject('leader-stays');
       return makeWish(state, { ...mine, kind: 'leave', expiresAtMs: 0 });
     }),
-    /** `expiresAtMs` tells one invitation of a guild from another: as the player got it. */
+    /** Accepts an invitation. Pass its `expiresAtMs`, which distinguishes invitations from the same guild. */
     accept: call(
       { takes: { guild: t.int(1), expiresAtMs: t.int(1) }, returns: made, refuses: ['in-a-guild', 'too-many-wishes'] },
       (state: Book, invitation) => {
@@ -135,7 +137,7 @@ const calls = book
     demote: call(ofOther, wishing('demote')),
   })
   .queries({
-    /** By the numbers of the players, from the one after `after` on. */
+    /** Lists members by player ID, starting after `after`. */
     members: call(
       { takes: { guild: t.int(1), after: t.int }, returns: { members: t.list(t.object(member), ROSTER_PER_PAGE), more: t.flag } },
       ({ all, now }, { guild, after }) => {
@@ -152,20 +154,20 @@ const calls = book
       },
     ),
     pending: call({ takes: { guild: t.int(1) }, returns: t.list(t.object(shownWish), PENDING_MAX) }, ({ all, now }, { guild }) => pendingIn(all, guild, now)),
-    /** The player's own, oldest first, with what became of them. */
+    /** Lists the player's requests with their outcomes, oldest first. */
     wishes: call({ returns: t.list(t.object(ownWish), OWN_WISHES_MAX) }, ({ all, player, now }) => wishesOf(all, player, now).slice(-OWN_WISHES_MAX)),
   })
   .onEvent(memberChanged, takeMembership)
   .onEvent(guildCounted, takeCounted)
   .onEvent(wishDecided, ({ all, replica }, { by, wish: id, reason, atMs, at }) => {
     const ended = pageOf(all, by).at('ended');
-    // A second answer says what is so since the first.
+    // Keep the first answer. A second one only describes the state after the first.
     if (!ended.has(id)) write(ended, id, { atMs, at, said: reason }, replica);
   });
 
 export const roster: StockFeature<typeof calls> = stockFeature('roster', calls);
 
-/** By what is known here; the log decides by what is so then. */
+/** Builds a request that is checked against this replica. The log decides later, with its own state. */
 function wishing(kind: 'kick' | 'promote' | 'demote') {
   return (state: Book, { player }: ObjectOf<typeof ofPlayer>) => {
     const mine = memberOf(state.all, state.player);
@@ -178,7 +180,7 @@ function wishing(kind: 'kick' | 'promote' | 'demote') {
   };
 }
 
-/** A player who wishes the same again, while it is pending, has made one wish. */
+/** Records a request. Repeating a pending request returns the existing one. */
 function makeWish(state: Book, asked: Omit<WishToDecide, 'by' | 'wish'>): ObjectOf<typeof made> | Rejection<'too-many-wishes'> {
   const { all, errand, now: madeAtMs, order, player: by, replica } = state;
   const { guild, kind, player } = asked;
@@ -195,7 +197,7 @@ function makeWish(state: Book, asked: Omit<WishToDecide, 'by' | 'wish'>): Object
   return { wish: id };
 }
 
-/** Oldest first, with what became of them. */
+/** Returns a player's requests with their outcomes, oldest first. */
 function wishesOf(all: Roster, player: number, nowMs: number): readonly OwnWish[] {
   const [wishes, ended] = [pageOf(all, player).at('wishes'), pageOf(all, player).at('ended')];
   return wishes.keys().flatMap((id) => read<Wish>(wishes, id)?.said ?? []).toSorted(byAge).map((each) => {
@@ -204,7 +206,7 @@ function wishesOf(all: Roster, player: number, nowMs: number): readonly OwnWish[
   });
 }
 
-/** Oldest first. */
+/** Returns a guild's pending requests, oldest first. */
 function pendingIn(all: Roster, guild: number, nowMs: number): readonly Wish[] {
   const wishes = guildPage(all, guild).at('wishes');
   const known = wishes.keys().flatMap((id) => read<Wish>(wishes, id)?.said ?? []);
@@ -236,7 +238,7 @@ function saidBy(all: Roster, player: number, nowMs: number): Pick<RosterMember, 
   };
 }
 
-/** What was said, and at which moment. */
+/** Holds a value with its timestamp. */
 interface Entry<Said> extends Moment {
   readonly said: Said;
 }
@@ -249,7 +251,7 @@ function guildPage(all: Roster, guild: number): Page {
   return all.at(`g${guild}`);
 }
 
-/** Of several that were written without knowing of each other the latest. */
+/** Returns the latest of any concurrent writes. */
 function read<Said>(entries: Entries, key: string | number): Entry<Said> | undefined {
   const written = entries.at(key).values.map((value) => JSON.parse(value) as readonly [number, number, Said]);
   const [latest] = written.toSorted((a, b) => b[0] - a[0] || b[1] - a[1]);
@@ -260,25 +262,25 @@ function write<Said>(entries: Entries, key: string | number, { atMs, at, said }:
   entries.at(key).set(replica, JSON.stringify([atMs, at, said]));
 }
 
-/** In this guild, or in any; `undefined` for a player who is in none. */
+/** Returns the player's membership in `guild`, or in any guild if that's omitted. Otherwise returns `undefined`. */
 function memberOf(all: Roster, player: number, guild?: number): Membership | undefined {
   const known = membershipOf(all, player);
   if (known === undefined || known.rank === GONE) return undefined;
   return guild === undefined || known.guild === guild ? known : undefined;
 }
 
-/** A late one changes nothing. */
+/** Stores a reported membership, unless a newer one is known. */
 function takeMembership({ all, replica }: Pick<Book, 'all' | 'replica'>, reported: Membership): void {
   const { player, guild, atMs, at } = reported;
   const known = membershipOf(all, player);
   if (known !== undefined && !isLater(reported, known)) return;
   write(pageOf(all, player).at('is'), 'member', { atMs, at, said: reported }, replica);
   if (known !== undefined && known.guild !== guild) guildPage(all, known.guild).at('players').remove(replica, player);
-  // Again, so that it stands against a copy which takes them off for what was before.
+  // Add the player again, so that this write survives another replica's removal for an older report.
   if (guild > 0) guildPage(all, guild).at('players').at(player).set(replica, '');
 }
 
-/** Players who are on the page of the guild and weren't counted are gone. */
+/** Applies a guild's count. Players who are on its page but missing from the count have left. */
 function takeCounted(book: Pick<Book, 'all' | 'replica'>, { guild, after, upTo, members, atMs, at }: Counted): void {
   const { all, replica } = book;
   const players = guildPage(all, guild).at('players');
@@ -295,7 +297,7 @@ function takeCounted(book: Pick<Book, 'all' | 'replica'>, { guild, after, upTo, 
   }
 }
 
-/** `undefined` for a player of whom nothing was heard. */
+/** Returns `undefined` if no report about the player has arrived. */
 function membershipOf(all: Roster, player: number): Membership | undefined {
   return read<Membership>(pageOf(all, player).at('is'), 'member')?.said;
 }

@@ -1,15 +1,15 @@
-// A log's copy of the list of sanctions: bans, mutes, held players, ended sessions and closed calls.
+// Keeps one log's copy of the sanctions: bans, mutes, held players, ended sessions and closed calls.
 //
-// It stands in every log, so that each refuses by itself what `moderation` has forbidden, whichever gateways are cut off. The leader
-// of that feature's log sends what has changed (`services/sanctions-outbox.ts`), and `entry-work.ts` reads the list for each command
-// of a player. Gateways are told of each change, and ask what they have missed.
-// 1. A sanction of a later change takes the place of the former one. So whatever comes twice or late changes nothing.
-// 2. Changes come in their order. So a log that has one has had all before it.
+// Every log has one, so each rejects what `moderation` has forbidden, even if gateways are cut off. The leader of the
+// moderation log sends the changes (`services/sanctions-outbox.ts`). `entry-work.ts` checks the list for each player
+// command. Gateways get a push for each change, and query for those they missed.
+// 1. A later change replaces the earlier sanction, so repeated and late changes do nothing.
+// 2. Changes arrive in order, so a log that has one has all earlier ones.
 import { call, feature, push, type StockFeature, stockFeature, t, table } from '../../authoring/index.ts';
 import { ABOUT_MAX, aboutOf, sanctionColumns, SANCTIONS, SANCTIONS_AT_ONCE, sanctionsAfter, sanctionsPage, sanctionsUpTo } from '../../wire/sanction-calls.ts';
 import type { SanctionList } from '../sanctions.ts';
 
-/** Instead of a player, the gateways themselves. */
+/** Pushes to player 0 go to the gateways themselves. */
 const GATEWAYS = 0;
 
 const calls = feature('linearizable', {
@@ -26,7 +26,7 @@ const calls = feature('linearizable', {
     learn: call({ takes: sanctionsPage, returns: sanctionsUpTo }, ({ list, now, tell }, { list: told }) => {
       const news = told.filter((each) => each.change > (list.get(aboutOf(each))?.change ?? 0) && (each.forgottenAtMs ?? Infinity) > now);
       for (const each of news) list.put({ about: aboutOf(each), ...each });
-      // Behind a whole page come more, and then gateways ask for all of them.
+      // More changes follow a full page. Gateways then query for all of them.
       if (news.length > 0 && told.length < SANCTIONS_AT_ONCE) tell(GATEWAYS, 'changed', { list: news });
       return { upTo: Math.max(lastChange(list), told.at(-1)?.change ?? 0) };
     }),
@@ -41,7 +41,7 @@ interface Changes<Row> {
   range(column: 'change', bounds: { readonly from?: number; readonly max: number; readonly descending?: boolean }): readonly Row[];
 }
 
-/** Of `moderation`, too. */
+/** Returns a page of the changes after `after`. `moderation` uses it too. */
 export function changesAfter<Row>(list: Changes<Row>, after: number): readonly Row[] {
   return list.range('change', { from: after + 1, max: SANCTIONS_AT_ONCE });
 }

@@ -1,8 +1,8 @@
 // Ends the sessions of all players at once, for example after tokens have leaked.
 //
-// `bluemarble end-sessions` calls it. It adds one sanction, so every log and gateway learns of it as of a ban.
-// Devices stay known, because a guest has no other way back in.
-// It's a feature of its own so that no log sees such a sanction before every node can read it.
+// `bluemarble end-sessions` calls it. It adds one sanction, which reaches every log and gateway like a ban. Devices
+// stay known, because a guest has no other way back in.
+// It's a separate feature so that no log sees such a sanction before every node can read it.
 import { call, feature, type StockFeature, stockFeature } from '../../authoring/index.ts';
 import { staffName } from '../../wire/staff-calls.ts';
 import { EVERYBODY } from '../sanctions.ts';

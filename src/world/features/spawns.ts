@@ -1,7 +1,7 @@
-// Spawn points: where players may appear in a region. While a region has none, they appear anywhere on land.
+// Spawn points: set where players may appear in a region. If a region has none, they appear anywhere on land.
 //
-// Operators set them: `bluemarble call spawns.set '{"name":"harbour","place":{"lat":…,"lon":…},"metres":50}' --region eu`. The
-// region's primary asks at each entry from elsewhere. Promise: regional.
+// The region's primary checks them whenever a player enters from elsewhere. Guarantee: regional. Operators set them:
+// `bluemarble call spawns.set '{"name":"harbour","place":{"lat":…,"lon":…},"metres":50}' --region eu`
 import { call, feature, reject, type StockFeature, stockFeature, t, table } from '../../authoring/index.ts';
 import { distanceMm } from '../../base/earth.ts';
 
@@ -12,7 +12,7 @@ const points = t.list(t.object(point), POINTS_MAX);
 
 const calls = feature('regional', { points: table({ ...point, name: name.key }) })
   .commandsBy('operator', {
-    /** Players may appear within so many metres of the place, which is in this region. A point with this name moves. */
+    /** Adds or moves a named point. Players may appear within `metres` of `place`, which must be in this region. */
     set: call({ takes: point, refuses: ['elsewhere', 'too-many'] }, ({ points: known, here }, set) => {
       if (here.holds?.(set.place) === false) return reject('elsewhere');
       if (known.count >= POINTS_MAX && known.get(set.name) === undefined) return reject('too-many');
@@ -24,7 +24,7 @@ const calls = feature('regional', { points: table({ ...point, name: name.key }) 
   })
   .queries({ all: call({ returns: points }, ({ points: known }) => known.all()) })
   .queriesBy('service', {
-    /** Where a player appears who asks for a place: there, or at the nearest point. `null`: there are no points. */
+    /** Returns the requested place if it's allowed, or else the nearest point. Returns `null` if there are none. */
     appearsAt: call({ takes: { place: t.place }, returns: t.place.optional }, ({ points: known }, { place }) => {
       const near = known.all().map((each) => ({ at: each.place, mm: distanceMm(place, each.place) - each.metres * 1_000 }));
       const [nearest] = near.sort((a, b) => a.mm - b.mm);

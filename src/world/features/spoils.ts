@@ -1,4 +1,4 @@
-// Spoils: makes an item from each thing that a player picks up in a region, and makes tools from those items.
+// Spoils: makes an item from each thing that a player picks up in a region. It also makes tools from those items.
 //
 // Guarantee: linearizable, in the log of `holdings`. Events arrive exactly once, so one thing makes one item. If the
 // player has no room, the thing returns to where it lay. A tool replaces its ingredients atomically.

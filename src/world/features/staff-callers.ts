@@ -1,10 +1,10 @@
-// The studio's people and programs, and what each may do, up to a limit a day.
+// Keeps the studio's people and programs, with their permissions and daily limits.
 //
-// The key of a program opens the calls that it names, and that of a person those that their role may make. `staff.ts` asks `refusalOf`
-// and `spend` in the entry that records a call. So a revoked key does nothing anywhere from then on, and what somebody gives away in a
-// day is exact.
-// 1. Nobody acts on players of their own, whatever their key.
-// 2. Operators alone add people, so nobody raises their own role.
+// A program's key allows the calls that it lists. A person's key allows the calls of their role. `staff.ts` calls
+// `refusalOf` and `spend` in the entry that records a call. So a revoked key stops working everywhere at once, and
+// daily totals are exact.
+// 1. Nobody acts on their own players, whatever their key.
+// 2. Only operators add people, so nobody raises their own role.
 // 3. A restore or a loss pauses every key, because the log may have lost its revocation. `renewCaller` ends the pause.
 import { call, column, type ContextOf, feature, type ObjectOf, reject, t, table } from '../../authoring/index.ts';
 import { earlyMs, paidAfter } from '../../base/pace.ts';
@@ -27,11 +27,11 @@ const MAY_MAX = 24;
 const CALLS_A_MINUTE_MAX = 6_000;
 const OWN_PLAYERS_MAX = 16;
 const FORMER_MAX = 8;
-/** Time to put a new key into all servers of a program. */
+/** The old key works this long, so that all servers of a program can get the new one. */
 export const RENEWING_MS: number = DAY_MS;
-/** Those that have ended make room for new ones. */
+/** Revoked and expired callers make room for new ones. */
 export const CALLERS_MAX = 1_000;
-/** It is whoever has the world's key. */
+/** This name is reserved for whoever has the world's key. */
 const OPERATOR = 'operator';
 
 const name = {
@@ -39,21 +39,21 @@ const name = {
 };
 const added = {
   ...name,
-  /** A program, or a person with a role. */
+  /** A caller is a program, or a person with a role. */
   role: t.word('program', ...staffRoles),
-  /** The calls that a program may make. */
+  /** A program may make these calls. */
   may: t.distinct(t.text(1, 64), MAY_MAX),
-  /** In the text of the key. It opens nothing by itself: the world's key signs the text. */
+  /** The key's text contains this number. It grants nothing alone, because the world's key signs the text. */
   keyNumber: t.int(1),
   goldADay: t.int,
   itemsADay: t.int,
   callsAMinute: t.int(1, CALLS_A_MINUTE_MAX),
   endsAtMs: t.int,
-  /** Of a person, who never acts on them. */
+  /** These are a person's own players, on which that person may never act. */
   players: t.distinct(t.player, OWN_PLAYERS_MAX).default([]),
 };
 export type NewCaller = ObjectOf<typeof added>;
-/** `goldToday`, `itemsToday`, `callsToday`: since midnight UTC. */
+/** `goldToday`, `itemsToday` and `callsToday` count from midnight UTC. */
 const shown = { ...added, isRevoked: t.flag, goldToday: t.int, itemsToday: t.int, callsToday: t.int };
 export type ShownCaller = ObjectOf<typeof shown>;
 
@@ -62,7 +62,7 @@ export type PausedCount = ObjectOf<typeof pausedCount>;
 
 export const callerParts = {
   rewinds,
-  /** `former`: keys before this one, which open the same until their ends. */
+  /** `former` lists earlier keys, which keep the same rights until they expire. */
   callers: table({
     ...added,
     name: name.name.key,
@@ -70,7 +70,7 @@ export const callerParts = {
     isRevoked: t.flag,
     former: t.list(t.object({ keyNumber: t.int, endsAtMs: t.int }), FORMER_MAX),
   }),
-  /** Of the day that each caller made a call last. `paidAtMs`: see `base/pace`. */
+  /** Holds each caller's totals for the day of their last call. For `paidAtMs`, see `base/pace`. */
   spent: table({ name: name.name.key, day: t.int, gold: t.int, items: t.int, calls: t.int, paidAtMs: t.int }),
 };
 const desk = feature('linearizable', callerParts);
@@ -98,7 +98,7 @@ export const callerCommands = {
       callers.put({ ...asked, addedAtMs: now, isRevoked: false, former: [] });
     },
   ),
-  /** Another key in place of one that works. Orders keep their Idempotency-Keys, so none is delivered twice. */
+  /** Replaces a valid key. Orders keep their Idempotency-Keys, so none is delivered twice. */
   renewCaller: call(
     {
       takes: { ...name, keyNumber: added.keyNumber, endsAtMs: added.endsAtMs },
@@ -108,10 +108,10 @@ export const callerCommands = {
       const { callers, now } = state;
       const known = callers.get(of);
       if (known === undefined || !isInForce(known, now)) return reject('no-such-caller');
-      // Only the key that the operator names goes on. Former ones may have been revoked.
+      // Only the key that the operator names stays valid. Earlier ones may have been revoked.
       if (isPaused(known, state)) return void callers.update(of, { ...renewed, former: [], addedAtMs: now });
       const last = { keyNumber: known.keyNumber, endsAtMs: Math.min(known.endsAtMs, now + RENEWING_MS) };
-      // Of many within a day the first ones stay: the program has one of them, and perhaps nobody ever saw the others.
+      // After many renewals in a day, keep the first keys. The program has one, and the others may be unused.
       const former = [...known.former.filter((each) => each.endsAtMs > now), last].slice(0, FORMER_MAX);
       callers.update(of, { ...renewed, former });
     },
@@ -123,17 +123,17 @@ export const callerCommands = {
 };
 
 export const callerQueries = {
-  /** How many keys a restore or a loss has paused. It has no names, because `/v1/audit` shows it without a key. */
+  /** Counts the keys that a restore or a loss has paused. It omits names, because `/v1/audit` needs no key. */
   pausedCount: call({ returns: pausedCount }, (state: Seen) => {
     const all = pausedIn(state);
     const programs = all.filter(({ role }) => role === 'program').length;
     return { programs, people: all.length - programs };
   }),
-  /** The names of the programs and people whose keys are paused. */
+  /** Lists the programs and people whose keys are paused. */
   paused: call({ takes: {}, returns: t.list(name.name, CALLERS_MAX) }, (state: Seen) =>
     pausedIn(state).map((caller) => caller.name),
   ),
-  /** The studio's programs, or its people. */
+  /** Lists the studio's programs, or its people. */
   callers: call(
     { takes: { programs: t.flag }, returns: t.list(t.object(shown), CALLERS_MAX) },
     ({ callers, spent, now }: Seen, { programs }) =>
@@ -148,7 +148,7 @@ export const callerQueries = {
 
 type Asking = Pick<Seen, 'now' | 'rewinds'> & { readonly callers: Pick<Desk['callers'], 'get'> };
 
-/** Why a caller may not make a call at all; `undefined` where they may. */
+/** Returns why the caller may not make this call, or `undefined` if they may. */
 export function refusalOf(
   { callers, rewinds, now }: Asking,
   { by, call: name, keyNumber, role }: CallerOf,
@@ -164,7 +164,7 @@ export function refusalOf(
   return heightOf(caller.role) >= heightOf(role) ? undefined : reject('role-too-low', role);
 }
 
-/** A name without a row is that of somebody with the world's key. */
+/** Returns the state of a caller's key. A name without a row belongs to somebody with the world's key. */
 export function keyStateOf(state: Asking, by: string): 'works' | 'paused' | 'ended' {
   const caller = state.callers.get(by);
   if (caller === undefined) return 'works';
@@ -172,7 +172,7 @@ export function keyStateOf(state: Asking, by: string): 'works' | 'paused' | 'end
   return isPaused(caller, state) ? 'paused' : 'works';
 }
 
-/** People who have the world's key are known by name. */
+/** Returns whether the call affects the caller's own players. Holders of the world's key are matched by name. */
 export function actsOnOwn(
   { callers }: Pick<Asking, 'callers'>,
   { by, players }: Pick<WantedCall, 'by' | 'players'>,
@@ -182,8 +182,8 @@ export function actsOnOwn(
 }
 
 /**
- * Counts a call of a caller who may make it. Returns why it is too much for today, or for this minute. For a person it is never too much for
- * today: `needs-second` says that another one has to confirm it.
+ * Counts a permitted call. Returns a rejection if it exceeds the limit per day or per minute. A person over the daily
+ * limit gets `needs-second` instead, and another person must confirm the call.
  */
 export function spend(
   { callers, spent, now }: Desk,
@@ -202,7 +202,7 @@ export function spend(
         ? `${itemsADay} items a day, and has given ${used.items}`
         : undefined;
   if (tooMuch !== undefined && role === 'program') return reject('over-limit', `${by} may give ${tooMuch} today`);
-  // Whoever exceeds the limit by far must not exceed what a number holds.
+  // Cap the sum, so that a caller far over the limit can't overflow it.
   const sum = (one: number, other: number): number => Math.min(Number.MAX_SAFE_INTEGER, one + other);
   spent.put({
     ...used,
@@ -214,7 +214,7 @@ export function spend(
   return tooMuch === undefined ? undefined : 'needs-second';
 }
 
-/** The call was refused by its log: nothing was given. */
+/** Refunds the daily limit for a call that was rejected, and so gave nothing. */
 export function giveBack(
   { spent }: Pick<Desk, 'spent'>,
   { by, gold, items, atMs }: Pick<WantedCall, 'by' | 'gold' | 'items'> & { readonly atMs: number },

@@ -1,4 +1,5 @@
-// Receipts of staff calls whose records made room for newer ones: about 20 bytes each, enough to recognize a repeat.
+// Keeps receipts for staff calls whose records were deleted to make room. Each takes about 20 bytes, enough to
+// recognize a repeat.
 //
 // `staff.ts` writes a receipt before it deletes a record early, and looks for one before it records a call.
 // 1. A receipt stays at least as long as its record would have stayed.
@@ -16,14 +17,14 @@ const BUCKETS = 65_536;
 /** With 5 million receipts a bucket holds 76 on average, so a full one is rare. */
 export const BUCKET_RECEIPTS_MAX = 128;
 const RECEIPT_BYTES_MAX = 28;
-/** Two hashes give 80 bits, so two keys are never taken for one. They hide nothing, so their keys are public. */
+/** Two hashes give 80 bits, so keys don't collide. The hashes hide nothing, so their own keys are public. */
 const BUCKET_HASH: Uint8Array = new Uint8Array(KEY_BYTES);
 const RECEIPT_HASH: Uint8Array = new Uint8Array(KEY_BYTES).fill(1);
 const NOTHING: Uint8Array = new Uint8Array(0);
 
 const packed = column(octets(BUCKET_RECEIPTS_MAX * RECEIPT_BYTES_MAX));
 export const receiptParts = {
-  /** `forgottenAtMs` is the end of the bucket's last receipt. */
+  /** `forgottenAtMs` is when the bucket's last receipt expires. */
   receipts: table({
     bucket: t.int.key,
     packed,
@@ -37,14 +38,14 @@ export type Receipts = Pick<ContextOf<typeof drawer>, 'receipts' | 'now'>;
 type Order = Pick<WantedCall, 'key' | 'call' | 'log'> & { readonly argsSum: number };
 
 interface Receipt {
-  /** The two halves of the key's hash. */
+  /** `low` and `high` are the two halves of the key's hash. */
   readonly low: number;
   readonly high: number;
-  /** A checksum of the call, its log and its arguments. */
+  /** This checksum covers the call, its log and its arguments. */
   readonly sum: number;
   readonly staffCall: number;
   readonly isDone: boolean;
-  /** It counts until this day begins. */
+  /** The receipt is valid until this day begins. */
   readonly endDay: number;
 }
 
@@ -92,7 +93,7 @@ function sumOf({ call, log, argsSum }: Order): number {
   return crc32c(new ByteWriter().text(call).varint(log).varint(argsSum).finish());
 }
 
-/** Leaves out those that have ended. */
+/** Returns a bucket's receipts, without the expired ones. */
 function receiptsIn({ receipts, now }: Receipts, bucket: number): readonly Receipt[] {
   const reader = new ByteReader(receipts.get(bucket)?.packed ?? NOTHING);
   const all: Receipt[] = [];
@@ -107,6 +108,6 @@ function pack(all: readonly Receipt[]): Uint8Array {
   const writer = new ByteWriter();
   for (const { low, high, sum, staffCall, isDone, endDay } of all)
     writer.u32(low).u32(high).u32(sum).varint(staffCall).u8(Number(isDone)).varint(endDay);
-  // A copy keeps none of the writer's spare room.
+  // Copy the bytes to drop the writer's spare capacity.
   return writer.finish().slice();
 }

@@ -1,13 +1,13 @@
-// Staff calls: what people of the studio and their programs do to players, each with its reason, and each done once.
+// Staff calls: records what the studio's people and programs do to players and why, and runs each call once.
 //
-// 1. Gateways record a call here before anybody makes it: its caller, its arguments and the reason.
-// 2. The leader of this log asks the log that has the call, as it asks the steps of sagas: the call is done once, whoever dies.
-// 3. Another entry records the answer. A repeat under the same key gets that, and other arguments under it are refused.
-// 4. After a restore or a loss, the numbers of calls and of their commands jump ahead. So `confirm` with a lost number
-//    finds nothing, and no other log takes a new command for the repeat of a lost one.
-// 5. A call that waits for a second person ends when somebody declines it, or when its author loses their key.
-// 6. A key is known for 90 days. A call that makes room before then leaves a receipt (`staff-receipts.ts`).
-// Promise: linearizable, in the log of `accounts`.
+// 1. A gateway records the caller, the arguments and the reason here before the call runs.
+// 2. This log's leader sends the call to its target log, like a saga step. It runs once, whichever node fails.
+// 3. Another entry records the answer. A retry with the same key gets it, and other arguments are rejected.
+// 4. After a restore or a loss, the numbers of calls and their commands jump ahead. So `confirm` finds nothing for a
+//    lost number, and no log mistakes a new command for a retry.
+// 5. A call that waits for a second person ends if somebody declines it, or its author loses their key.
+// 6. The log remembers a call's key for 90 days. A call deleted earlier leaves a receipt (`staff-receipts.ts`).
+// Guarantee: linearizable, in the log of `accounts`.
 import {
   call,
   column,
@@ -51,17 +51,17 @@ import {
 import { keepReceipt, outcomeInReceipt, receiptParts } from './staff-receipts.ts';
 
 const DAY_MS = 86_400_000;
-/** So long a key is known. */
+/** The log remembers a call's idempotency key for this long. */
 export const REMEMBERED_MS: number = 90 * DAY_MS;
-/** With this many, the oldest that have ended make room. Only their receipts stay. */
+/** At this limit, the oldest finished calls make room. Only their receipts stay. */
 export const CALLS_MAX = 300_000;
-/** A studio of one person, who has the world's key, confirms its own calls after so long. */
+/** In a one-person studio, the holder of the world's key can confirm their own call after this time. */
 export const ALONE_MS = 3_600_000;
-/** Calls that wait for a second person. */
+/** This many calls can wait for a second person. */
 export const WAITING_MAX = 1_000;
-/** One author's share of those. Urgent calls count apart from the others. */
+/** One author can have this many waiting calls. Urgent calls count separately. */
 export const WAITING_SHARE = 250;
-/** Calls that one log hasn't answered yet. */
+/** One log can have this many unanswered calls. */
 const PENDING_MAX: number = SERVICE_OUTSTANDING_MAX / 2;
 /** These calls stop harm or have a legal deadline, so no backlog may block them. Logs replay by this list. */
 const URGENT: readonly string[] = [
@@ -74,13 +74,13 @@ const URGENT: readonly string[] = [
   'staff.revokeCaller',
   'staff.decline',
 ];
-/** Room for urgent calls beyond `CALLS_MAX`, and one author's share of it in a day. */
+/** Urgent calls have `RESERVE` more rows than `CALLS_MAX`. One author can use `RESERVE_SHARE` of them a day. */
 const RESERVE = 10_000;
 export const RESERVE_SHARE = 1_000;
-/** So many old calls are tried before the log counts as full. A few may have no room for their receipts. */
+/** The log tries to delete this many old calls before it counts as full. A few may have no room for receipts. */
 const FORGET_TRIES_MAX = 16;
 const WAITING_SHOWN_MAX = 100;
-/** No log becomes longer. Sagas of the same log have sessions above this one. */
+/** No log reaches this length. Sagas in the same log use the sessions above the staff session. */
 const LOG_PLACES: number = 2 ** 40;
 const NOTHING: Uint8Array = new Uint8Array(0);
 const { question, wanted, outcome, number, confirmation } = staffColumns;
@@ -93,20 +93,20 @@ const office = feature('linearizable', {
     ...outcome,
     staffCall: t.id,
     key: kept.key.unique,
-    /** Tells other arguments from these once they are no longer kept. */
+    /** This checksum detects different arguments after the arguments are deleted. */
     argsSum: t.int,
-    /** Of the command that made it, as the audit log names that: `<session>.<number>`. Empty before. */
+    /** Names the call's command as the audit log does: `<session>.<number>`. It's empty until the call is sent. */
     command: t.text(40),
-    /** Empty where nobody had to. */
+    /** This is empty if nobody had to confirm the call. */
     confirmedBy: t.text(64),
     atMs: t.int,
     forgottenAtMs: t.time,
   }),
-  /** Those that have no answer yet. */
+  /** Holds the calls that have no answer yet. */
   pending: table({ ticket: t.id, staffCall: t.int.unique, args: wanted.args, log: t.int.index, number: t.int }),
-  /** Those that wait for a second person. */
+  /** Holds the calls that wait for a second person. */
   waiting: table({ staffCall: t.int.key, args: wanted.args }),
-  /** One row: the last number that was given to a command. */
+  /** Its one row holds the last number that was given to a command. */
   numbers: table({ session: t.int.key, last: t.int }),
   ...callerParts,
   ...receiptParts,
@@ -117,7 +117,7 @@ type Office = Omit<ContextOf<typeof office>, 'player'>;
 interface Room {
   toRecord(state: Office, asked: WantedCall): boolean;
   toWait(state: Office, asked: WantedCall): boolean;
-  /** Absent in the first version, which forgets the keys of calls that make room. */
+  /** The first version lacks this, and forgets the keys of calls that it deletes to make room. */
   readonly recall?: typeof outcomeInReceipt;
 }
 
@@ -168,7 +168,7 @@ function recording(room: Room) {
     if (!room.toRecord(state, asked)) return reject('too-many-calls');
     const isTooMuch = spend(state, asked);
     if (typeof isTooMuch === 'object') return isTooMuch;
-    // A lead, or somebody above, confirms what is beyond a person's limit of the day.
+    // A lead, or a higher role, must confirm a call over a person's daily limit.
     const needsSecond = asked.needsSecond || isTooMuch === 'needs-second';
     state.rewinds.skipUsedIds(all);
     const row = all.insert({
@@ -217,13 +217,13 @@ function confirming(isFirstVersion: boolean) {
 /** Both versions have these calls. */
 const common = office
   .commandsBy('service', {
-    /** What other logs have answered. */
+    /** Records the answers of other logs. */
     answer: call({ takes: { answers: column(staffAnswers.args) } }, ({ calls: all, pending, spent }, { answers }) => {
       for (const { ticket, outcome: said, value, reason } of answers) {
         const asked = pending.get(ticket);
         if (asked === undefined) continue;
         pending.delete(ticket);
-        // A log that can't tell its answer any more has done it: refusals it can tell.
+        // If a log no longer has its answer, the call succeeded. A log can always report a rejection.
         const recorded = all.get(asked.staffCall);
         if (recorded === undefined) continue;
         all.update(asked.staffCall, {
@@ -237,7 +237,7 @@ const common = office
   })
   .queriesBy('operator', {
     ...callerQueries,
-    /** What waits for a second person, the longest first. `after`: the last number that is known. */
+    /** Lists the calls that wait for a second person, oldest first. `after` is the previous page's last number. */
     waiting: call(
       { takes: { after: t.int }, returns: t.list(t.object(shown), WAITING_SHOWN_MAX) },
       ({ calls: all, waiting }, { after }) =>
@@ -273,7 +273,7 @@ const common = office
     ),
   })
   .at('calls.forgottenAtMs', ({ calls: all, pending, waiting }, { staffCall }) => {
-    // One that its log never answered is asked on.
+    // Keep a call that its log hasn't answered, so that it's sent again.
     if (pending.countBy('staffCall', staffCall) > 0) return reject('pending');
     waiting.delete(staffCall);
     all.delete(staffCall);
@@ -303,7 +303,7 @@ const calls = common
     ),
   })
   .queriesBy('service', {
-    /** The whole arguments of a call that waits. */
+    /** Returns the full arguments of a waiting call. */
     held: call(
       { takes: number, returns: { args: wanted.args }, refuses: heldCall.refusals },
       ({ waiting }, { staffCall }) => waiting.get(staffCall) ?? reject('not-waiting'),
@@ -312,7 +312,7 @@ const calls = common
 
 type Recorded = ReturnType<Office['calls']['insert']>;
 
-/** Gives the call a number of its own, by which its log does it once. */
+/** Queues the call with a unique number, which lets its log run it only once. */
 function ask(state: Office, { staffCall, log }: Recorded, args: Uint8Array): Recorded {
   const { calls: all, pending, numbers, rewinds, here } = state;
   const session = SERVICE_SESSIONS + here.number * LOG_PLACES;
@@ -374,7 +374,7 @@ function countAlike(rows: readonly Recorded[], asked: WantedCall): number {
   return rows.filter((row) => row.by === asked.by && isUrgent(row) === isUrgent(asked)).length;
 }
 
-/** Returns whether there was one to forget. Older calls stay if they have no answer, or if `keep` has no room for them. */
+/** Deletes one old call, and returns whether it could. A call stays if it has no answer, or `keep` has no room. */
 function forgetOldest(state: Office, keep: typeof keepReceipt): boolean {
   const { calls: all, now } = state;
   const isOver = (row: Recorded): boolean =>
@@ -393,13 +393,13 @@ function sumOf(args: Uint8Array): number {
   return crc32c(args) * 2 ** 17 + args.length;
 }
 
-/** It needs nothing of `accounts`, and stands in their log. */
+/** The feature uses nothing from `accounts`. It needs `accounts` only to run in the same log. */
 const placed = { needs: ['accounts'], asksLogs: { bytesMax: STAFF_BYTES_MAX } };
 const made = stockFeature('staff', calls);
 
 const { receipts: _receipts, ...parts1 } = calls1['~plan'].parts;
 
-/** The first version. It replays the entries of its time, and has no table of receipts. */
+/** The first version replays the entries of its time, and has no table of receipts. */
 export const staff1: StockFeature<typeof calls1> = {
   ...stockFeature('staff', { ...calls1, '~plan': { ...calls1['~plan'], parts: parts1 } }),
   ...placed,

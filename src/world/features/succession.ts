@@ -1,7 +1,7 @@
-// Succession: the guild of a leader who has long been banned passes on.
+// Succession: hands a guild over when its leader has been banned for a long time.
 //
-// `moderation` says by an event who has been banned for so long. This feature works on the tables of `guilds`, beside them in their log.
-// Promise: linearizable. The heir is whom `registrar` has lead a guild when its leader leaves. Banned players are passed over, and the former
+// `moderation` sends an event about such a ban. This feature uses the tables of `guilds`, in the same log. Guarantee:
+// linearizable. It picks the successor as `registrar` does when a leader leaves, but skips banned players. The former
 // leader stays as an officer.
 import { feature, schemaOf, stockFeature, t } from '../../authoring/index.ts';
 import { describedVersion } from '../feature-versions.ts';
@@ -13,7 +13,7 @@ import { inForce, type SanctionList } from '../sanctions.ts';
 import { type Guilds, hall, memberOf, rules } from './guilds.ts';
 import { heirOf } from './registrar.ts';
 
-/** The player has been banned for long. */
+/** This event says that the player has been banned for a long time. */
 export const bannedForLong: EventShape<{ readonly player: number }> = { name: 'succession.due', args: schemaOf({ player: t.player }) };
 
 interface State {
@@ -29,10 +29,10 @@ interface Due {
 const [taker] = stockFeature(
   'guilds',
   feature('linearizable', hall.parts).onEvent(bannedForLong, (state, due) => {
-    // The event says who, and the feature's own `take` which heirs are banned.
+    // The event names the player. The feature's own `take` adds `isBanned`, to skip banned successors.
     const { player, isBanned } = due as Due;
     const leader = memberOf(state, player);
-    // It has all that rules of guilds need, and pushes and events besides, which the compiler takes for a difference.
+    // The context has all that the guild rules need. Only its extra pushes and events make the types differ.
     const asLeader = { ...state, player } as unknown as Guilds;
     const heir = leader && isBanned(player) ? heirOf(asLeader, leader, (other) => !isBanned(other)) : undefined;
     if (heir !== undefined) rules.handOver(asLeader, { player: heir });

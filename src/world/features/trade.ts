@@ -1,13 +1,12 @@
-// Trade: gifts, and offers in which both sides move or neither.
+// Trade: players give goods, or make offers in which both sides move atomically.
 //
-// Players ask. Promise: linearizable. Every call is one command over the ledger of `holdings`, so
-// there is no moment in which one side has given and the other has not, and no lock to lose.
-// 1. A command first looks at everything, then moves everything: a refusal changes nothing.
-// 2. What is offered is locked (gold moved aside, items marked) until the offer is settled: accepted,
-//    withdrawn by either side, or expired by the log's time.
-// It needs no saga: what both sides have to do with it is in one log.
-// Written by hand: most commands of an economy are trades, and where it has several shards, each says which player or offer it
-// travels to.
+// Players call it. Guarantee: linearizable. Every call is one command on the ledger of `holdings`. So one side never
+// gives without the other, and no lock can be lost. Both sides are in one log, so it needs no saga.
+// 1. A command checks everything before it moves anything, so a rejection changes nothing.
+// 2. Offered goods are locked (gold moved aside, items marked) until the offer is settled. It's settled when it's
+//    accepted, withdrawn by either side, or expired by the log's time.
+// This feature is written by hand, because most of an economy's commands are trades. With several shards, each command
+// also names the player or offer that it's routed to.
 import { CorruptionError, type Decision, done, invariant, rejected } from '../../base/errors.ts';
 import { playerId } from '../../base/id.ts';
 import { type Shape, shape } from '../../wire/call-shape.ts';
@@ -28,22 +27,22 @@ import { createTable } from '../tables/of-tables.ts';
 import type { Table } from '../tables/table.ts';
 import { type Holder, type Ledger, ledgerOf, roomRefusals, type Stake, stakeRefusals } from './ledger.ts';
 
-/** By the log's time. */
+/** An offer stays open this long, by the log's time. */
 export const OFFER_OPEN_MS = 60_000;
-/** A crowd of offers that are due at once is settled over several commands; none is open meanwhile. */
+/** A large batch of expired offers is settled over several commands. None can be accepted meanwhile. */
 const EXPIRED_PER_COMMAND_MAX = 256;
 
 export interface Trade {
   readonly ledger: Ledger;
-  /** All stay open equally long, so the oldest is the next to expire. What they promise is locked in the ledger. */
+  /** All offers stay open equally long, so the oldest expires next. Their goods are locked in the ledger. */
   readonly offers: Table<Offer, number>;
 }
 
-/** Pushed to players who did not ask for it themselves. */
+/** These pushes go to the player who didn't make the call. */
 export interface TradePushes {
   readonly received: Stake & { readonly from: number };
   readonly offered: Offer;
-  /** To both when it expired. */
+  /** Both players get this push when an offer expires. */
   readonly settled: OfferNumber & { readonly result: 'accepted' | 'withdrawn' | 'expired' };
 }
 
@@ -54,28 +53,28 @@ const number = { offer: t.int(1) };
 const sides = { to: t.player, give: t.object(stake), want: t.object(stake) };
 const offer = schemaOf({ ...number, from: t.player, ...sides, expiresAtMs: t.int });
 
-/** What each call takes, returns, and is refused for. */
+/** These shapes define each call's arguments, result and rejections. */
 export const give = shape(schemaOf({ to: t.player, ...stake }), schemaOf({ gold }), [
   ...partnerRefusals,
   ...stakeRefusals,
   ...roomRefusals,
 ]);
-/** What is given is locked until the offer is settled; to want nothing for it is allowed. */
+/** The offered goods are locked until the offer is settled. An offer may ask for nothing in return. */
 export const makeOffer = shape(schemaOf(sides), schemaOf(number), [
   ...partnerRefusals,
   ...stakeRefusals,
   'too-many-offers',
 ]);
-/** Stakes are refused as the accepter's; room is looked for on both sides. */
+/** Rejections about a stake refer to the accepting player. Both sides must have room. */
 export const acceptOffer = shape(schemaOf(number), schemaOf({ gold }), [
   'no-such-offer',
   'not-for-you',
   ...stakeRefusals,
   ...roomRefusals,
 ]);
-/** Either side may: who made the offer, and who was invited. */
+/** Either the sender or the recipient can withdraw an offer. */
 export const withdrawOffer = shape(schemaOf(number), nothing, ['no-such-offer', 'not-for-you']);
-/** Those they made, then those made to them, each in the order in which they were made. */
+/** Lists the offers that the player made, then those made to them, each oldest first. */
 export const myOffers = shape(nothing, list(offer, 2 * OPEN_OFFERS_MAX), []);
 
 export type Gift = Infer<typeof give.args>;
@@ -83,7 +82,7 @@ export type GoldLeft = Infer<typeof give.value>;
 export type Offer = Infer<typeof offer>;
 export type OfferNumber = Infer<typeof makeOffer.value>;
 
-/** What answers a call of this shape. */
+/** A rule handles a call of this shape. */
 type Rule<Call> =
   Call extends Shape<infer Args, infer Value, infer Refusal>
     ? (state: Trade, args: Args, context: CommandContext) => Decision<Value, Refusal>
@@ -253,7 +252,7 @@ function holderOf(ledger: Ledger, player: number): Holder {
   return holder;
 }
 
-/** It doesn't check the items. A studio's rule may have freed them, and a log must load each state that it can reach. */
+/** Checks the holders, not the items. A studio's rule may have freed those, and every reachable state must load. */
 function mustHaveHolders(ledger: Ledger, { offer, from, to }: Offer): void {
   if (ledger.holder(from) === undefined || ledger.holder(to) === undefined) {
     throw new CorruptionError(`offer ${offer} is of players who have no holdings`);

@@ -1,10 +1,11 @@
-// Undo: takes back what players got by an exploit, once from each, and gives it back where that was wrong.
+// Undo: takes back what players gained from an exploit, once per player, and returns it if that was a mistake.
 //
-// `bluemarble undo` follows the exploit through the audit log and saves a plan here. Staff judge it, a second person approves it, and one
-// staff call for each player carries it out. Promise: linearizable, in the log of `holdings`.
-// 1. Nothing is taken before the plan is approved as it stands, and nobody loses more than it says, however often they are asked.
-// 2. What is locked in letters, lots and offers waits until it is free. What the player no longer has is not taken.
-// 3. What was taken can be given back exactly: the same gold and the same items, once.
+// `bluemarble undo` traces the exploit through the audit log and saves a plan here. Staff review it, and a second
+// person approves it. Then one staff call per player carries it out. Guarantee: linearizable, in the log of `holdings`.
+// 1. Nothing is taken before the plan's current revision is approved. Nobody loses more than planned, even on retries.
+// 2. Goods locked in letters, lots and offers wait until they're free. Goods that the player no longer has aren't
+//    taken.
+// 3. Taken goods can be given back once, as exactly the same gold and items.
 import {
   call,
   type ContextOf,
@@ -24,20 +25,20 @@ import { verdicts } from '../undo/verdicts.ts';
 import type { Holder, Stake } from './ledger.ts';
 
 export const PLANS_MAX = 100;
-/** Of all plans. A staff call for each takes some minutes. */
+/** All plans together hold this many losses. One staff call for each takes some minutes in total. */
 export const LOSSES_MAX = 20_000;
-/** In one call, so that it fits a command. */
+/** One call carries this many losses, so that it fits in a command. */
 export const LOSSES_AT_ONCE = 50;
-/** Of all items of the losses in one call. */
+/** The losses in one call have at most this many items in total. */
 export const ITEMS_AT_ONCE = 2_000;
-/** Items that one call can take: so many travel between shards of the economy. */
+/** One call takes at most this many items, which is how many can move between shards at once. */
 export const TAKEN_AT_ONCE: number = CARRIED_ITEMS_MAX;
 const UNFINISHED_MAX = 20;
-/** Everybody waits for the entry that does it. */
+/** One entry deletes only this many losses, because every other command waits for it. */
 const FORGOTTEN_AT_ONCE = 1_000;
 const DAY_MS = 86_400_000;
 const DRAFT_MS: number = 30 * DAY_MS;
-/** So long a mistake can be put right. */
+/** Staff have this long to correct a mistake. */
 const DONE_MS: number = 365 * DAY_MS;
 const TEXT_MAX = 400;
 
@@ -51,33 +52,33 @@ const planned = {
   verdict: t.word(...verdicts),
   gold,
   items,
-  /** What they get back, since they had paid for what is taken. */
+  /** The player gets this gold back, because they paid for the items that are taken. */
   refund: gold,
-  /** What they did, for the people who judge. */
+  /** Describes what the player did, for the reviewers. */
   evidence: t.text(TEXT_MAX),
 };
 export type PlannedLoss = ObjectOf<typeof planned>;
-/** `planned`: nothing was tried yet. `waiting`: something is locked. */
+/** `planned` means that nothing was tried yet. `waiting` means that some goods are locked. */
 const state = t.word('planned', 'waiting', 'done', 'given-back');
 const loss = { ...planned, state, tries: t.int, goldLeft: gold, itemsLeft: items, goldTaken: gold, itemsTaken: things };
 export type Loss = ObjectOf<typeof loss>;
 const plan = {
   plan: t.id,
-  /** What was wrong, as people read it. */
+  /** Describes what went wrong, in words. */
   cause: t.text(TEXT_MAX),
-  /** For the audit log; empty until it is approved. */
+  /** The audit log records this reason. It's empty until the plan is approved. */
   why: t.text(TEXT_MAX),
-  /** What the players read. */
+  /** The players see this text. */
   text: t.text(TEXT_MAX),
-  /** Grows with each change, so that people approve what they have seen. */
+  /** Rises with each change, so that people approve exactly what they saw. */
   revision: t.int,
   isApproved: t.flag,
   players: t.int,
-  /** So many players it has once it is saved whole. */
+  /** The plan has this many players once it's fully saved. */
   planned: t.int,
-  /** Players who may still lose something. */
+  /** Counts the players who may still lose something. */
   left: t.int,
-  /** Possible helpers whom nobody has judged. */
+  /** Counts the possible accomplices whom nobody has judged. */
   unjudged: t.int,
   madeAtMs: t.int,
 };
@@ -86,7 +87,7 @@ export type Plan = ObjectOf<typeof plan>;
 const desk = feature('linearizable', {
   ledger,
   plans: table({ ...plan, forgottenAtMs: t.time }),
-  /** In the order of the plans, and then of the players. */
+  /** Losses are ordered by plan, then by player. */
   losses: table({ plan: t.int.key, ...loss, player: t.player.key.index }),
   taken: push({ plan: t.int, gold, items, text: plan.text }),
   givenBack: push({ plan: t.int, gold, items }),
@@ -141,7 +142,7 @@ const calls = desk
         }
       },
     ),
-    /** Once a plan is approved, players can only be cleared: nothing more is taken from them then. */
+    /** Once a plan is approved, staff can only clear players. Nothing more is taken from a cleared player. */
     judge: call(
       { takes: { ...one, isGuilty: t.flag }, refuses: ['not-in-plan', 'already-approved'] },
       (desk, { plan, player, isGuilty }) => {
@@ -168,14 +169,17 @@ const calls = desk
         const found = plans.get(plan);
         if (found === undefined) return reject('no-such-plan');
         if (found.isApproved) return;
-        // Whoever saved it was stopped in the middle.
+        // The command that saved the plan was interrupted.
         if (found.players < found.planned) return reject('not-complete');
         if (found.revision !== revision) return reject('changed-since');
         if (found.unjudged > 0) return reject('not-judged', `${found.unjudged} possible helpers`);
         plans.update(plan, { isApproved: true, why, text, forgottenAtMs: now + DONE_MS });
       },
     ),
-    /** What is left to be taken, for shards that have to fetch it. Staff's limits of a day count `gold` and `items`, and nothing is given here. */
+    /**
+     * Takes a player's remaining loss. The arguments list it so that shards can fetch it. They aren't called `gold` and
+     * `items`, because those count against staff's daily limits, and this gives nothing.
+     */
     take: call(
       {
         takes: { ...one, goldLeft: gold, itemsLeft: t.items(TAKEN_AT_ONCE) },
@@ -219,7 +223,7 @@ const calls = desk
         const refused = desk.ledger.roomRefusal(holder, { gold: row.goldTaken, items: row.itemsTaken.length });
         if (refused !== undefined) return reject(refused);
         desk.ledger.admit(holder, { gold: row.goldTaken, items: row.itemsTaken });
-        // Without the things they have no right to their price.
+        // The player gets the items back, so take the refund back.
         desk.ledger.move(holder.gold, desk.ledger.mint, Math.min(refundedFor(row), holder.gold.balance));
         change(desk, row, { ...row, state: 'given-back', goldLeft: 0, itemsLeft: [] });
         const back = { plan, gold: row.goldTaken, items: row.itemsTaken.map(({ id }) => id) };
@@ -232,13 +236,13 @@ const calls = desk
     plans: call({ takes: { after: t.int }, returns: t.list(t.object(plan), PLANS_MAX) }, ({ plans, now }, { after }) =>
       plans.all(after).filter(({ forgottenAtMs }) => forgottenAtMs > now),
     ),
-    /** In the order of the players. */
+    /** Lists a plan's losses, ordered by player. */
     losses: call(
       { takes: { ...numbered, after: t.int }, returns: t.list(t.object(loss), LOSSES_AT_ONCE) },
       ({ losses }, { plan, after: player }) =>
         losses.all({ plan, player }, LOSSES_AT_ONCE).filter((row) => row.plan === plan),
     ),
-    /** Approved plans with players who may still lose something: `status` names them. */
+    /** Lists approved plans with players who may still lose something. `status` shows them. */
     unfinished: call({ returns: t.list(t.object({ plan: t.int, left: t.int }), UNFINISHED_MAX) }, ({ plans }) =>
       plans
         .all()
@@ -247,7 +251,7 @@ const calls = desk
     ),
   })
   .queries({
-    /** What was taken from the player, and why. */
+    /** Lists what was taken from the player, and why. */
     mine: call(
       {
         returns: t.list(
@@ -274,7 +278,7 @@ const calls = desk
 
 export const undo: StockFeature<typeof calls> = stockFeature('undo', calls);
 
-/** Takes what is free, and leaves what is locked for another time. All else that was asked for is no longer there. */
+/** Takes the free goods, and leaves locked ones for a later try. The player no longer has the rest. */
 function takeFrom(ledger: Desk['ledger'], holder: Holder, row: Row, asked: Stake): Row {
   const gold = Math.min(asked.gold, row.goldLeft);
   const goldTaken = Math.min(gold, holder.gold.balance);
@@ -301,12 +305,12 @@ function takeFrom(ledger: Desk['ledger'], holder: Holder, row: Row, asked: Stake
   return after;
 }
 
-/** The price of the things that were taken: what the player has sold meanwhile was paid for. */
+/** Returns the refund for the items that were taken. The player was already paid for any that they sold. */
 function refundedFor({ refund, items, itemsTaken }: Row): number {
   return items.length === 0 ? 0 : Math.floor((refund * itemsTaken.length) / items.length);
 }
 
-/** Puts a loss into its plan, and counts it there. */
+/** Stores a loss, and updates its plan's counts. */
 function change({ plans, losses }: Desk, before: Row | undefined, after: Row): void {
   const found = plans.get(after.plan);
   if (found === undefined) return;

@@ -1,7 +1,7 @@
-// Names by the rules of their version 1, in Latin letters alone. Logs of that time are replayed by it.
+// Version 1 of `names`, which allowed only Latin letters, replays the logs of its time.
 //
-// `catalogue` lists it among the former features. Nothing in it changes any more: neither a rule nor a sentence.
-// Invariant: one owner per folded name, one name per player; hence no more names than players.
+// `catalogue` lists it among the former features. Never change its rules or its messages.
+// Invariant: a folded name has one owner, and a player has one name. So there are no more names than players.
 import { type ByteReader, ByteWriter } from '../../base/bytes.ts';
 import { CowMap } from '../../base/cow-map.ts';
 import { CorruptionError, type Decision, done, rejected } from '../../base/errors.ts';
@@ -15,12 +15,12 @@ const player = integer(1, Number.MAX_SAFE_INTEGER);
 
 export interface Claim {
   readonly player: number;
-  /** As it was spelled when it was claimed. */
+  /** The name keeps the spelling of the claim. */
   readonly name: string;
 }
 
 export class Names1 {
-  /** By folded name, in the order of the claims that stand. */
+  /** Holds the current claims by folded name, in claim order. */
   readonly #byName = new CowMap<string, Claim>();
   readonly #byPlayer = new Map<number, Claim>();
 
@@ -32,18 +32,18 @@ export class Names1 {
     return this.#byPlayer.get(player)?.name;
   }
 
-  /** The name must be free and the player without one. */
+  /** The name must be free, and the player must have none. */
   claim(claim: Claim): void {
     this.#byName.set(fold(claim.name), claim);
     this.#byPlayer.set(claim.player, claim);
   }
 
-  /** In the order in which they were made. */
+  /** Returns the claims in the order in which they were made. */
   claims(): Iterable<Claim> {
     return this.#byName.values();
   }
 
-  /** False when the player has no name. */
+  /** Returns false if the player has no name. */
   release(player: number): boolean {
     const claim = this.#byPlayer.get(player);
     if (claim === undefined) return false;
@@ -103,7 +103,7 @@ function saveClaim(writer: ByteWriter, [, { player, name }]: readonly [string, C
   writer.varint(player).text(name);
 }
 
-/** Who claims his own name again keeps it as it is spelled. */
+/** Players who claim their own name again keep its original spelling. */
 function applyClaim(
   state: Names1,
   { name }: { readonly name: string },
@@ -119,7 +119,7 @@ function applyClaim(
   return owner === player ? done({ name: standing }) : rejected('has-a-name');
 }
 
-/** Equal for names that people take for the same. ASCII only, as the schema of names ensures. */
+/** Returns the same key for names that people would confuse. The schema allows only ASCII. */
 function fold(name: string): string {
   const lower = name.replace(/[A-Z]/g, (letter) => String.fromCharCode(letter.charCodeAt(0) + 32));
   return lower.replace(/[ '_]/g, '-');
