@@ -1,26 +1,26 @@
-// Whether the copies of a group or region hold the same state: equal hashes of it at equal places of the log.
+// Checks that the copies of a group or region have equal state hashes at equal log positions.
 //
-// `watch.ts` feeds it every sample; the report asks at the end. A difference is never forgotten: two
-// replicas that once differed at the same index have broken the promise, whatever came later. A copy that
-// stands elsewhere in the log is not compared: it trails, and that breaks nothing.
+// `watch.ts` feeds it every sample, and the report reads the result at the end. A difference is never forgotten. Two
+// replicas that once differed at the same index broke the guarantee, whatever came later. A copy at another position
+// isn't compared, because lagging breaks nothing.
 import type { Topology } from '../services/topology/topology.ts';
 import type { GroupAudit } from '../wire/status.ts';
 import { nameOf, type Sample } from './view.ts';
 
-/** Places of the log remembered for each group: replicas are told apart by at most a few seconds. */
+/** How many log positions to remember for each group. Replicas are at most a few seconds apart. */
 const INDEXES_MAX = 256;
 
 export interface ReplicaStanding {
   readonly group: string;
-  /** The place of the log up to which the compared state goes. */
+  /** The log position at which the states were compared. */
   readonly index: number;
   readonly stateHash: number;
-  /** How many replicas stand there and were compared, and how many there are. */
+  /** `compared` counts the replicas at that position, and `members` counts all replicas. */
   readonly compared: number;
   readonly members: number;
-  /** How many answered from another place of the log. */
+  /** How many replicas answered from another log position. */
   readonly trailing: number;
-  /** All compared ones hold the same state, and no two ever differed. */
+  /** Whether all compared replicas hold the same state, and no two ever differed. */
   readonly isEqual: boolean;
 }
 
@@ -33,7 +33,7 @@ export class Agreement {
   readonly #seen = new Map<string, Map<string, Seen>>();
   readonly #differing = new Set<string>();
 
-  /** One sentence for each difference that was not known before. */
+  /** Records a sample, and returns a sentence for each new difference. */
   note(sample: Sample): readonly string[] {
     const found: string[] = [];
     for (const [node, { groups }] of sample.audits) {
@@ -48,8 +48,8 @@ export class Agreement {
   }
 
   /**
-   * How each group, then each region stands in this sample: at the place of the log at which most of its
-   * copies are, the newest such place where two are level.
+   * Compares the copies of each group, then of each region, in this sample. It uses the log position that most copies
+   * are at, or the newest one on a tie.
    */
   standings(topology: Topology, sample: Sample): readonly ReplicaStanding[] {
     const regions = topology.regions.map(({ name, copies }) => ({ name, members: copies }));
@@ -81,14 +81,14 @@ export class Agreement {
   }
 }
 
-/** Forgets the oldest of more than `max` entries. */
+/** Sets a key, and drops the oldest entry if the map then has more than `max`. */
 export function setBounded<Key, Value>(map: Map<Key, Value>, key: Key, value: Value, max: number): void {
   map.set(key, value);
   const oldest = map.keys().next();
   if (map.size > max && oldest.done !== true) map.delete(oldest.value);
 }
 
-/** Those of the copies that stand at the same place. */
+/** Returns the largest set of copies at the same log position. */
 function largestAlike(copies: readonly GroupAudit[]): readonly GroupAudit[] {
   const places = Map.groupBy(copies, ({ applied, epoch = 0 }) => `${epoch} ${applied}`);
   const newestFirst = (a: GroupAudit | undefined, b: GroupAudit | undefined): number =>

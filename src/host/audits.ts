@@ -1,7 +1,7 @@
-// What the audits of a world's copies come to: its gold and items, its shards, and its sagas.
+// Summarizes the audits of a world's copies: gold and items, shards, and sagas.
 //
-// `view.ts` shows it each second, `operator.ts` returns it to an operator, and `report.ts` judges it. Of each log the copy that
-// is farthest counts; each is counted at a moment of its own. Pure.
+// `view.ts` shows the result each second, `operator.ts` returns it to an operator, and `report.ts` checks it. For each
+// log it uses the most advanced copy. Each log is counted at a different moment. It's pure.
 import { InvalidInputError } from '../base/errors.ts';
 import { audit } from '../wire/calls.ts';
 import { describeSaga, listSagas, type SagaDeed, type SagaView } from '../wire/saga-calls.ts';
@@ -13,7 +13,7 @@ import { compareByNeed } from '../world/sagas/running-saga.ts';
 import { inAllShards } from '../world/shards/feature.ts';
 import type { CopyReader } from './page/ask-node.ts';
 
-/** The operators' queries that count. */
+/** These operator queries return the counts. */
 const HOLDINGS_AUDIT = 'holdings.audit';
 const SHARDS_AUDIT = 'shards.audit';
 const SAGAS = '.sagas';
@@ -26,14 +26,14 @@ const NO_TRAFFIC = {
   oldestVisitMs: 0,
   miscounts: 0,
 };
-/** As `idOf` writes it. */
+/** Matches the output of `idOf`. */
 const SAGA_ID = /^(.+)\/(\d{1,15})$/;
 /** An older figure is shown with its age. */
 const FRESH_MS_MAX = 3_000;
-/** Stuck sagas in one line. */
+/** The most stuck sagas that one line names. */
 const NAMED_MAX = 5;
 
-/** Of each log the copy that is farthest, among those that have the fact. */
+/** Returns the most advanced copy of each log, among the copies that have a matching fact. */
 export function farthestCopies(
   audits: Iterable<GroupAudit>,
   isFact: (call: string) => boolean = () => true,
@@ -47,13 +47,13 @@ export function farthestCopies(
   return [...best.values()];
 }
 
-/** The age of the oldest of these counts. Nodes of earlier releases don't say it. */
+/** Returns the age of the oldest count. Nodes of earlier releases don't report an age. */
 function ageOf(copies: readonly GroupAudit[]): number | undefined {
   const ages = copies.flatMap(({ ageMs }) => ageMs ?? []);
   return ages.length === 0 ? undefined : Math.max(...ages);
 }
 
-/** Words to put behind a figure of this age; none if it's fresh. */
+/** Returns the note to append to a figure of this age, or an empty string if it's fresh. */
 export function ageNote(ageMs: number | undefined): string {
   return ageMs === undefined || ageMs <= FRESH_MS_MAX ? '' : ` (counted ${Math.round(ageMs / 1_000)} s ago)`;
 }
@@ -69,7 +69,7 @@ export function agedTroubles(
   return troubles.map((trouble) => ({ ...trouble, text: trouble.text + note }));
 }
 
-/** `undefined` for what another version of a node returns, and for a studio's own call of that name. */
+/** Returns `undefined` if the fact doesn't parse. It may come from another release, or a studio's call of that name. */
 export function readFact<Value>(schema: Schema<Value>, fact: unknown): Value | undefined {
   try {
     return schema.parse(fact, 'audit');
@@ -79,7 +79,7 @@ export function readFact<Value>(schema: Schema<Value>, fact: unknown): Value | u
   }
 }
 
-/** The balance of the whole world: of all shards, and what is on its way between them. `undefined` while none could be counted. */
+/** Sums the gold and items in all shards and in transit between them. Returns `undefined` if no shard was counted. */
 export function holdingsTotals({
   audits,
 }: {
@@ -123,15 +123,15 @@ export interface ShardView {
   readonly players: number;
   readonly gold: number;
   readonly items: number;
-  /** Players who are about to live elsewhere. */
+  /** How many players are about to move to another shard. */
   readonly leaving: number;
-  /** Commands of its players that another shard decides now. */
+  /** How many commands of its players another shard is deciding now. */
   readonly openVisits: number;
-  /** How often players were to move, ever. */
+  /** How many commands to move players this shard has ever applied. */
   readonly moves: number;
 }
 
-/** None where the economy is one log. */
+/** Returns an empty list if the economy is one log. */
 export function shardsIn(audits: readonly GroupAudit[]): readonly ShardView[] {
   const shards = farthestCopies(audits).flatMap(({ group: shard, facts }): readonly ShardView[] => {
     const [traffic, held] = [
@@ -155,27 +155,27 @@ export function shardsIn(audits: readonly GroupAudit[]): readonly ShardView[] {
   return shards.length > 1 ? shards : [];
 }
 
-/** With the feature that it is of. */
+/** A saga with the name of its feature. */
 export interface NamedSaga extends SagaView {
   readonly feature: string;
-  /** Of one that was asked for. */
+  /** Only `findSaga` fills this in. */
   readonly history?: readonly SagaDeed[];
 }
 
-/** Whoever can look into the copies of a world. */
+/** Gives access to the copies of a world. */
 export interface SagaSources {
-  /** What each copy comes to, counted now. */
+  /** Returns a fresh audit of each copy. */
   counted(): Promise<readonly GroupAudit[]>;
-  /** Absent in a drill. */
+  /** It's absent in a fault test. */
   readonly copies?: Pick<CopyReader, 'read'> | undefined;
 }
 
-/** Whether it is a list of sagas, among all that is counted of a world: too long to be shown with the rest. */
+/** Whether this audit fact is a list of sagas. Such a list is too long to show with the other facts. */
 export function isSagas(call: string): boolean {
   return call.endsWith(SAGAS);
 }
 
-/** The first of each feature; those that need an eye come first. */
+/** Returns the first sagas of each feature. Those that need attention come first. */
 export function sagasIn(audits: readonly GroupAudit[]): readonly NamedSaga[] {
   const facts = farthestCopies(audits, isSagas)
     .flatMap((copy) => Object.entries(copy.facts))
@@ -187,7 +187,7 @@ export function sagasIn(audits: readonly GroupAudit[]): readonly NamedSaga[] {
   return all.sort(compareByNeed);
 }
 
-/** Sagas that wait for a person; none of them is a trouble that ends by itself. */
+/** Reports the sagas that wait for a person. They never resolve by themselves. */
 export function stuckSagas(audits: readonly GroupAudit[]): readonly TroubleView[] {
   const stuck = sagasIn(audits)
     .filter(({ state }) => state === 'stuck')
@@ -198,7 +198,7 @@ export function stuckSagas(audits: readonly GroupAudit[]): readonly TroubleView[
   return [{ node: 'sagas', about: 'sagas', text, times: 1, lastsMs: 0 }];
 }
 
-/** With all that happened to it, as long as its feature remembers it; `undefined` afterwards. */
+/** Returns a saga with its history, or `undefined` once its feature has dropped it. */
 export async function findSaga({ counted, copies }: SagaSources, id: string): Promise<NamedSaga | undefined> {
   const [, feature, saga] = SAGA_ID.exec(id) ?? [];
   if (feature === undefined) return undefined;
@@ -207,7 +207,7 @@ export async function findSaga({ counted, copies }: SagaSources, id: string): Pr
   return found === undefined ? sagasIn(await counted()).find((each) => idOf(each) === id) : { feature, ...found };
 }
 
-/** As an operator names it. */
+/** Returns the ID by which an operator names the saga. */
 export function idOf({ feature, saga }: NamedSaga): string {
   return `${feature}/${saga}`;
 }

@@ -78,8 +78,8 @@ export function asBefore(known: KnownWorld, wanted: Pick<SharedWorld, 'own' | 's
 }
 
 /**
- * Throws `StartError` if a running machine has fewer shards than `topology`. Running nodes can't add a shard, and nodes with
- * different shards would route players' gold differently.
+ * Throws `StartError` if a running machine has fewer shards than `topology`. Running nodes can't add a shard, and nodes
+ * with different shards would route players' gold differently.
  */
 export function refuseFewerShards(topology: Topology, others: readonly SharedWorld[] = []): void {
   const countOf = (each: Topology): number => Math.max(1, shardsOf(each).length);

@@ -1,6 +1,6 @@
-// `bluemarble keys`: keys for a studio's programs, such as a web shop. Each can be revoked.
+// `bluemarble keys`: manages revocable keys for a studio's programs, such as a web shop.
 //
-// The text of a key is made here and printed once. The world gets its name and its number.
+// The key's text is created here and printed once. The world gets only its name and its number.
 import { openSecrets, systemEntropy } from '../adapters/node/secrets.ts';
 import { loadWorldKey } from '../adapters/node/world-key.ts';
 import { makeCallerKey } from '../services/outside/caller-key.ts';
@@ -51,7 +51,7 @@ export async function addKey(
   return 0;
 }
 
-/** Makes a key for a program or a person, and has the world know it. If it doesn't, a sentence says why, and there is no key. */
+/** Creates a key for a program or a person, and registers it. On failure, it prints why and returns `undefined`. */
 export async function makeKnown(
   caller: Omit<NewCaller, 'keyNumber'>,
   folder: string,
@@ -69,7 +69,7 @@ export async function makeKnown(
   return isAdded && key;
 }
 
-/** Prints another key in place of one that works. */
+/** Replaces a working key, and prints the new one. */
 export async function renewKey(
   { name, days }: Pick<KeyWish, 'name' | 'days'>,
   { folder, isJson }: AskOptions,

@@ -1,6 +1,6 @@
-// Regions whose primary has lost most of its copies, and so can't confirm writes.
+// Finds regions whose primary has lost most of its copies, and so can't confirm writes.
 //
-// `view.ts` shows them as troubles. Such a region has a primary and elects nobody, so nothing else in `status` shows it.
+// `view.ts` shows them as troubles. Such a region has a primary and no election, so nothing else in `status` shows it.
 import { majority } from '../base/quorum.ts';
 import type { NodeView, RegionView, TroubleView } from '../wire/world-view.ts';
 

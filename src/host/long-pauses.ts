@@ -1,14 +1,15 @@
-// Warns of a studio's work that stops a log and can't be divided: a slow operator query, or a slow change of rules.
+// Warns of a studio's work that blocks a log and can't be split. That is a slow operator query, or a slow change of
+// rules.
 //
-// `view.ts` asks for the troubles of `status`, and `change-trial.ts` for the lines of `publish`. Pure.
+// `view.ts` calls it for `status`, and `change-trial.ts` for `publish`. It's pure.
 import type { GroupAudit } from '../wire/status.ts';
 import type { TroubleView } from '../wire/world-view.ts';
 import { grouped } from './lines.ts';
 
-/** Beyond this, other nodes may take a node for failed. */
+/** After a longer pause, other nodes may consider the node failed. */
 const CHANGE_MS_MAX = 500;
 
-/** One trouble for each query, with the time of its slowest copy. */
+/** Returns one trouble for each slow query, with the time of its slowest copy. */
 export function slowQueries(audits: readonly GroupAudit[]): readonly TroubleView[] {
   const all = audits.flatMap(({ group, slowQueries: slow = [] }) => slow.map((query) => ({ group, ...query })));
   const slowest = new Map(all.toSorted((a, b) => a.tookMs - b.tookMs).map((query) => [query.call, query]));

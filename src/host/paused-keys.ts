@@ -1,6 +1,6 @@
-// `bluemarble keys keep` and `staff keep`: an operator lets keys work again that a restore or a loss has paused.
+// `bluemarble keys keep` and `staff keep`: reactivates keys that a restore or a loss has paused.
 //
-// The world may have lost a key's revocation, so only a person can tell which keys may go on.
+// The world may have lost a key's revocation, so only a person can decide which keys stay valid.
 import type { ShownCaller } from '../world/features/staff-callers.ts';
 import { type AskOptions, type Doors, EXIT_NOT_DONE } from './ask.ts';
 import { callAsOperator, doneAsOperator, worldIn } from './calls.ts';

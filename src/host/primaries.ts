@@ -1,6 +1,7 @@
-// Who was primary of which region when: counts the promotions and what they cost, and says them in words.
+// Tracks each region's primary. It counts promotions and the entries that they lost, and describes them.
 //
-// `watch.ts` feeds it every look. A first primary is no promotion; a region without one is reported once.
+// `watch.ts` feeds it every poll. A region's first primary isn't a promotion. A region without a primary is reported
+// once.
 import type { Loss, PlacedView } from '../wire/world-view.ts';
 import { grouped } from './lines.ts';
 
@@ -24,18 +25,18 @@ export class Primaries {
     return this.#promotions;
   }
 
-  /** How many entries of regions' logs the promotions have cost, as far as it is known. */
+  /** How many entries of regions' logs are known to be lost in promotions. */
   get lostEntries(): number {
     return this.#lostEntries;
   }
 
-  /** What happened to the regions since the look before, one sentence each. */
+  /** Returns a sentence for each change to a region since the previous poll. */
   note(regions: readonly Placed[]): readonly string[] {
     return regions.flatMap((placed) => this.#noteRegion(placed));
   }
 
   #noteRegion({ region, primary, epoch, isSought, lost, losses }: Placed): readonly string[] {
-    // Nobody answers: what is not seen did not happen.
+    // No node reported a primary, so assume that nothing changed.
     if (primary === undefined) return [];
     const known = this.#known.get(region);
     if (known === undefined) {
@@ -61,7 +62,7 @@ export class Primaries {
   }
 }
 
-/** Which entries of a region's log a promotion has cost. */
+/** Describes which entries of a region's log were lost in a promotion. */
 export function lostPlaces({ epoch, from, to, isTold }: Loss): string {
   const places = from === to ? `entry ${from}` : `entries ${from} to ${to}`;
   const surely = isTold ? '' : ', as far as was heard';

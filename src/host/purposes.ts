@@ -1,6 +1,6 @@
-// Why a world keeps what it has of players, and for how long: what an export says beside the rows.
+// Lists why a world keeps each kind of player data, and for how long. An export includes this.
 //
-// `export-player.ts` prints it. Studios say it of their own features in their privacy notice.
+// `export-player.ts` prints it. Studios cover their own features in their privacy notice.
 
 export interface Purpose {
   readonly why: string;
@@ -54,7 +54,7 @@ const PURPOSES: Readonly<Record<string, Purpose>> = {
 };
 const OF_A_STUDIO: Purpose = { why: "a feature of the game: see the studio's privacy notice", keptFor: WHILE_PLAYING };
 
-/** `of`: a table, as `feature.table` where it has no name of its own. */
+/** `of` names a table. A table without a standalone name is written as `feature.table`. */
 export function purposeOf(of: string): Purpose {
   const [feature = ''] = of.split('.');
   return PURPOSES[of] ?? PURPOSES[feature] ?? OF_A_STUDIO;

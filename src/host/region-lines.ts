@@ -1,7 +1,7 @@
-// The regions on the live screen: who is primary, what that has cost, how far the copies trail, who walks.
+// Renders the regions on the live screen: primaries, lost entries, the lag of copies, and players.
 //
-// `screen.ts` shows them. Where the terminal is too narrow for one line each, what one looks at first (the
-// primary, losses, lags) stands among the first lines, and how busy the region is among the last. Pure.
+// `screen.ts` shows them. A narrow terminal splits each region's line. The primary, losses and lags come near the top,
+// and the load near the bottom. It's pure.
 import {
   byteCount,
   columnWidth,
@@ -17,29 +17,29 @@ import {
 import { lostPlaces } from './primaries.ts';
 import type { GatewayView, RegionView, StoreCopyView } from './view.ts';
 
-/** Room for a copy's lag behind its name, in ten thousands of entries and minutes. */
+/** The room for a copy's lag after its name. It fits five digits of entries, and minutes. */
 const LAG_WIDTH: number = ' :12,345/59 min'.length;
-/** Copies hear once a second how far the primary is: one with an older state hears nothing. */
+/** The primary sends its position once a second. A copy with older state isn't receiving anything. */
 const OLD_MS = 3_500;
 const BUSY_COLUMNS = ['TICKS/S', 'LONGEST', 'OUT/S', 'IN/S', 'SKIPPED'];
 const FIGURES_HEAD = 'EPOCH  LOST PLAYERS ';
 const COPIES_HEAD = ' LAG OF COPIES';
 const SOUGHT = 'no primary';
-/** From here on a region has one line, with more room for names the wider the terminal is. */
+/** From this width on, each region has one line. Wider terminals leave more room for names. */
 const WIDE_COLUMNS = 120;
 
-/** How long names may be, and how wide that makes the columns that hold them. */
+/** The longest allowed name, and the resulting widths of the columns that hold names. */
 interface Widths {
   readonly name: number;
   readonly region: number;
   readonly primary: number;
-  /** 0 where nothing stands behind them. */
+  /** It's 0 if no column follows the copies. */
   readonly copies: number;
 }
 
 export interface RegionLines {
   readonly lines: readonly Line[];
-  /** What had no room there; empty on a wide terminal. */
+  /** The columns that didn't fit into `lines`. It's empty on a wide terminal. */
   readonly further: readonly Line[];
 }
 
@@ -60,7 +60,7 @@ export function regionLines(regions: readonly RegionView[], columns: number): Re
   return { lines: [head, ...lines], further: [[piece(regionHead, 'faint'), busyHead], ...busy] };
 }
 
-/** By names alone, so that columns stand still whatever the figures are. */
+/** Widths depend only on names, so columns don't shift when the figures change. */
 function widthsOf(regions: readonly RegionView[], columns: number, isWide: boolean): Widths {
   const names = regions.map(({ region }) => region);
   const holders = [SOUGHT, ...regions.flatMap(({ copies }) => copies.map(({ name }) => name))];
@@ -83,7 +83,7 @@ function widthsOf(regions: readonly RegionView[], columns: number, isWide: boole
   return isWide ? at(name) : { ...at(name), copies: 0 };
 }
 
-/** Which entries regions have lost with a primary, the newest of each; nothing where nothing is lost. */
+/** Shows the newest loss of each region that lost entries with a primary. */
 export function lossLines(regions: readonly RegionView[]): readonly Line[] {
   return regions.flatMap(({ region, losses }): readonly Line[] => {
     const newest = losses.at(-1);
@@ -94,7 +94,7 @@ export function lossLines(regions: readonly RegionView[]): readonly Line[] {
   });
 }
 
-/** How far the copies of the store trail; nothing where there is none. */
+/** Shows the lag of the CRDT store's copies, if there are any. */
 export function storeLines(copies: readonly StoreCopyView[]): readonly Line[] {
   if (copies.length === 0) return [];
   const pieces = copies.map(({ name, lag, isBlank }) => {
@@ -104,7 +104,7 @@ export function storeLines(copies: readonly StoreCopyView[]): readonly Line[] {
   return [[piece('STORE  LAG OF COPIES ', 'faint'), ...pieces]];
 }
 
-/** The gateways that stand with no region; nothing where there are none. */
+/** Shows the gateways that belong to no region, if there are any. */
 export function gatewayLines(gateways: readonly GatewayView[]): readonly Line[] {
   if (gateways.length === 0) return [];
   const width = Math.max(...['GATEWAY', ...gateways.map((each) => each.gateway)].map(({ length }) => length));
@@ -136,7 +136,7 @@ function primaryPieces(region: RegionView, widths: Widths): readonly Piece[] {
   ];
 }
 
-/** Entries, and how old the state is where that tells more: a copy that hears nothing misses nothing. */
+/** Shows each copy's lag in entries, and its age where that helps. A cut-off copy sees no missing entries. */
 function copyPieces(region: RegionView, widths: Widths): readonly Piece[] {
   const others = region.copies.filter(({ name }) => name !== region.primary);
   const pieces = others.map(({ name, lagEntries, lagMs, isHealthy }) => {

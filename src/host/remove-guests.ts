@@ -1,7 +1,7 @@
-// `bluemarble remove-guests`: frees the room of guests who never played.
+// `bluemarble remove-guests`: frees the space used by guests who never played.
 //
-// It goes through all player numbers, some hundreds at a time. It removes the account before the holdings, so no player
-// ever enters without them. A run that is cut off leaves holdings without an account, and the next run closes them.
+// It goes through all player numbers, a few hundred at a time. It removes the account before the holdings, so no player
+// ever enters without them. An interrupted run leaves holdings without an account, and the next run closes them.
 import { STORE_AS_LOG } from '../wire/personal.ts';
 import { FIND_PLAYED, GUESTS_AT_ONCE, type PlayedPage } from '../wire/played.ts';
 import type { PlayerRange } from '../world/features/account-numbers.ts';
@@ -11,7 +11,7 @@ import { wholeWorldIn } from './erasures.ts';
 import { printResult } from './lines.ts';
 
 export interface GuestRemoval {
-  /** Since their only entry. */
+  /** The minimum number of days since a guest's only visit. */
   readonly days: number;
   /** The reason, for the audit log. Without one, the guests are only counted. */
   readonly why: string | undefined;
@@ -19,7 +19,7 @@ export interface GuestRemoval {
 
 export interface IdleCount {
   readonly guests: number;
-  /** Those who never came back, but have played or have holdings in use. */
+  /** The guests who never came back, but have played or have holdings in use. */
   readonly kept: number;
 }
 

@@ -1,6 +1,6 @@
-// Tells operators about gold and items that a removed feature still holds.
+// Reports gold and items that a removed feature still holds.
 //
-// `view.ts` asks for the troubles of `status`, and `change-trial.ts` for the lines of `publish`. Pure.
+// `view.ts` calls it for `status`, and `change-trial.ts` for `publish`. It's pure.
 import { type GoodsCount, HELD_GOODS, heldGoods, RELEASE_GOODS } from '../wire/held-goods.ts';
 import type { GroupAudit } from '../wire/status.ts';
 import type { TroubleView } from '../wire/world-view.ts';
@@ -9,7 +9,7 @@ import { count, grouped } from './lines.ts';
 import type { LogTrial } from './log-trial.ts';
 
 export function strandedGoods(audits: readonly GroupAudit[]): readonly TroubleView[] {
-  // A copy that is farther has no such fact once the goods are released.
+  // Don't filter copies by this fact: the most advanced copy drops it once the goods are released.
   return farthestCopies(audits).flatMap(({ group, facts }) =>
     (readFact(heldGoods.value, facts[HELD_GOODS]) ?? []).map(({ feature, ...goods }) => {
       const text =
@@ -20,7 +20,7 @@ export function strandedGoods(audits: readonly GroupAudit[]): readonly TroubleVi
   );
 }
 
-/** Of the features that a change removes. */
+/** Describes the goods held by the features that a change removes. */
 export function heldLines(logs: readonly LogTrial[]): readonly string[] {
   const lines = logs.flatMap(({ log, held, unrecorded }) => [
     ...held.map(

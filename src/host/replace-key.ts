@@ -1,6 +1,6 @@
-// `bluemarble replace-key` and `end-sessions`: what an operator does after the world's key or tokens have leaked.
+// `bluemarble replace-key` and `end-sessions`: recover from a leak of the world's key or of tokens.
 //
-// Nodes prove themselves to each other with the key, so it changes only while none of them runs.
+// Nodes authenticate each other with the key, so it can change only while none of them runs.
 import { supervisorOf } from '../adapters/node/control.ts';
 import { namesIn } from '../adapters/node/process-files.ts';
 import { StartError } from '../adapters/node/start-error.ts';
@@ -33,7 +33,7 @@ export interface KeyReplacement extends AskOptions {
   readonly certs: string | undefined;
 }
 
-/** Throws `StartError`, with nothing changed, for a world that runs and for a folder without a key. */
+/** Throws `StartError`, and changes nothing, if the world is running or the folder has no key. */
 export async function replaceKey({ folder, certs, isJson }: KeyReplacement, terminal: Terminal): Promise<void> {
   const files = certs === undefined ? [await keyOfStoppedWorld(folder)] : keysOfMachines(certs);
   replaceWorldKeys(files);

@@ -1,7 +1,7 @@
-// The report at the end of a run: what happened, and whether every guarantee was kept.
+// Builds the report at the end of a run: what happened, and whether every guarantee held.
 //
-// `up.ts` hands in what was seen, prints `describeReport` for people or the report itself as JSON for
-// scripts, and ends with exit code 0 only if `ok`. Pure.
+// `up.ts` passes in the findings. It prints `describeReport` for people, or the report as JSON for scripts. It exits
+// with code 0 only if `ok` is true. This file is pure.
 import type { CrowdResult } from '../crowd/messages.ts';
 import { ALL_CALLS } from '../crowd/tally.ts';
 import type { OutcomeCounts } from '../wire/status.ts';
@@ -16,25 +16,25 @@ import type { HoldingsTotals, Totals } from '../wire/world-view.ts';
 export interface Invariant {
   readonly name: string;
   readonly held: boolean;
-  /** Nothing was broken, and nothing shown either: the run was too short for it. */
+  /** The check was skipped, because the run was too short to show anything. */
   readonly isUnshown?: true;
-  /** What was found, one sentence; empty when there is nothing to add. */
+  /** One sentence about the finding, or an empty string. */
   readonly detail: string;
 }
 
 export interface Findings {
   readonly world: string;
-  /** From the command to the last node being ready. */
+  /** The time from the command until the last node was ready. */
   readonly startMs: number;
   readonly durationMs: number;
-  /** Test players that were asked for; 0 for a world without a crowd. */
+  /** How many test players were requested. It's 0 for a world without a crowd. */
   readonly players: number;
-  /** `undefined` when the crowd could not tell, or there was none. */
+  /** It's `undefined` if there was no crowd, or the crowd returned no result. */
   readonly crowd: CrowdResult | undefined;
-  /** Gold and items of the whole world, as they were counted last; `undefined` when no copy could be counted. */
+  /** The last count of the world's gold and items, or `undefined` if no copy could be counted. */
   readonly holdings: HoldingsTotals | undefined;
   readonly leaderChanges: number;
-  /** Regions that got another primary, and how many entries of their logs that cost. */
+  /** How often a region got another primary. `lostEntries` counts the log entries lost that way. */
   readonly promotions: number;
   readonly lostEntries: number;
   readonly nodes: readonly NodeFacts[];
@@ -43,7 +43,7 @@ export interface Findings {
 
 export interface Report extends Omit<Findings, 'players' | 'crowd' | 'holdings' | 'nodes'> {
   readonly ok: boolean;
-  /** Test players who came, and how many were to come. */
+  /** How many test players joined. `playersWanted` is how many were requested. */
   readonly players: number;
   readonly playersWanted: number;
   readonly trades: number;
@@ -51,7 +51,7 @@ export interface Report extends Omit<Findings, 'players' | 'crowd' | 'holdings' 
   readonly said: number;
   readonly outcomes: OutcomeCounts;
   readonly calls: readonly Omit<CallSummary, 'recent'>[];
-  /** What the test players had and have; of the whole world where there were none. */
+  /** The test players' expected and counted totals. Without test players, they cover the whole world. */
   readonly gold: Totals | undefined;
   readonly items: Totals | undefined;
   readonly invariants: readonly Invariant[];
@@ -84,7 +84,7 @@ export function reportOf(findings: Findings): Report {
   };
 }
 
-/** The report for people: what happened, then each invariant with its verdict. */
+/** Formats the report for people: what happened, then each invariant with its verdict. */
 export function describeReport(report: Report): readonly Line[] {
   const { done, rejected, unavailable, uncertain } = report.outcomes;
   const lines: Line[] = [
@@ -172,7 +172,7 @@ function crowdInvariants(crowd: CrowdResult | undefined): readonly Invariant[] {
   ];
 }
 
-/** Whose trades all ended without an answer was let down; who had no time for one was not. */
+/** Fails if no trade succeeded and some got no answer. It's skipped if the run ended before the first trade. */
 function tradesInvariant({ trades, calls }: CrowdResult['stats']): Invariant {
   const unanswered = calls
     .filter(({ call }) => call === 'trade.give' || call === 'trade.accept')
@@ -184,7 +184,7 @@ function tradesInvariant({ trades, calls }: CrowdResult['stats']): Invariant {
   return { name, held: trades > 0, detail: `${grouped(trades)} trades were acknowledged` };
 }
 
-/** Players who were still on their way at the end are no fault, and must not look as if they had played. */
+/** Players who hadn't joined by the end aren't a failure, but must not look as if they had played. */
 function comingDetail(absent: number, { joined, players }: CrowdResult['stats']): string {
   if (absent > 0) return `${grouped(absent)} of ${grouped(players)} could not`;
   const late = players - joined;
@@ -216,7 +216,7 @@ function replicaInvariant(standing: ReplicaStanding): Invariant {
   return {
     name: `the copies of ${group} agree`,
     held: isEqual,
-    // One alone agrees with nobody.
+    // A single copy has nothing to be compared with.
     ...(isEqual && compared < 2 ? { isUnshown: true } : {}),
     detail: `${compared} of ${members} compared at index ${grouped(index)}${away}`,
   };

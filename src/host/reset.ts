@@ -1,6 +1,6 @@
-// `bluemarble reset`: a code by which a player gets in who has lost their password or device.
+// `bluemarble reset`: creates a login code for a player who has lost their password or device.
 //
-// The code is made here and only shown. The world gets its SHA-256, so no log, audit line or backup has the code.
+// The code is created here and only printed. The world gets its SHA-256, so no log, audit line or backup has the code.
 import { digest, systemEntropy } from '../adapters/node/secrets.ts';
 import { CODE_BYTES, formatCode } from '../wire/access-code.ts';
 import { type AskOptions, type Doors, EXIT_NOT_DONE } from './ask.ts';

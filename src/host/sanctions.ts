@@ -1,6 +1,7 @@
-// `bluemarble ban` and its like: what staff do about players, as calls of the feature `moderation`.
+// `bluemarble ban` and related commands: apply staff sanctions through calls to the feature `moderation`.
 //
-// The log of accounts decides, and every other log and gateway learns of it at once. `sanctions` names those that haven't yet.
+// The accounts log decides, and every other log and gateway is notified immediately. `sanctions` lists those that
+// haven't received it yet.
 import { SANCTION_REASON_MAX, type SanctionKind } from '../wire/sanction-calls.ts';
 import type { FoundPlayer } from '../wire/support-questions.ts';
 import type { WorldDescription } from '../wire/world-description.ts';
@@ -13,11 +14,11 @@ import { plainText, printResult, untilWhen } from './lines.ts';
 import { readNodePage } from './operators-folder.ts';
 import type { World } from './world-folder.ts';
 
-/** As `moderation` has it. */
+/** This must match the limit in `moderation`. */
 const BAN_MS_MAX = 2_592_000_000;
 const WHY_MAX = 400;
 const DESCRIBED_MS_MAX = 2_000;
-/** As many as one call returns. */
+/** The most sanctions that one call returns. */
 const LISTED_MAX = 100;
 
 type Imposed = Extract<SanctionKind, 'ban' | 'mute' | 'hold'>;
@@ -36,12 +37,12 @@ const WORDS = {
 export interface Imposing {
   readonly kind: Imposed;
   readonly player: string;
-  /** `null` for good. */
+  /** The duration, or `null` for a permanent sanction. */
   readonly forMs: number | null;
   readonly reason: string;
   readonly note: string;
   readonly report: number | undefined;
-  /** Whether it replaces one that ends later. */
+  /** Whether it may replace a sanction that ends later. */
   readonly mayShorten: boolean;
 }
 
@@ -84,7 +85,7 @@ export async function imposeOn(
         : [`This earlier ${kind} ends later than yours, so it stays. To replace it, add --shorten.`]),
     ];
     const result = { player: found.player, kind, untilMs, isLongerKept: kept !== undefined, staffCall: done.staffCall };
-    // A command that was stopped may have closed it, and is run again.
+    // An earlier, interrupted run of this command may have closed the report already.
     if (report === undefined || reported?.isOpen !== true) return { result, lines };
     // One command prints one result.
     const quiet = { ...doors, terminal: { ...doors.terminal, print: () => {} } };
@@ -142,7 +143,9 @@ export interface Closing {
   readonly isClosed: boolean;
 }
 
-/** One after the other. What is refused keeps none of the others: a command that was stopped opens the rest when it is run again. */
+/**
+ * Closes or opens the calls one by one. A refusal doesn't stop the others, so a rerun finishes an interrupted command.
+ */
 export async function closeCalls(
   { calls, why, isClosed }: Closing,
   { folder, isJson }: AskOptions,
@@ -213,7 +216,7 @@ export async function listSanctions(options: AskOptions, doors: Doors): Promise<
     const what = kind === 'closed' ? call : `${called(player, names)}, ${untilWhen(untilMs)}`;
     return `${kind}  ${what}  by ${plainText(by)}: ${plainText(note === '' ? reason : `${reason} (${note})`)}`;
   });
-  // People with a key of their own reach gateways alone.
+  // People with a staff key can only reach gateways, not the supervisor.
   const status = world.topology.nodes.length === 0 ? undefined : await ask(options, { kind: 'status' }, terminal);
   const behind =
     status?.kind === 'status'
@@ -237,14 +240,14 @@ function isLong(forMs: number | null): boolean {
   return forMs === null || forMs > BAN_MS_MAX;
 }
 
-/** Leads decide about such a ban, and their calls have another name. */
+/** Whether the ban is active and longer than 30 days. Only leads may change it, with separate calls. */
 function isLongBan(ban: Listed | undefined, { clock }: Doors): boolean {
   return (
     ban !== undefined && (ban.untilMs ?? Infinity) > clock.wallMs() && isLong(ban.untilMs && ban.untilMs - ban.atMs)
   );
 }
 
-/** Gateways refuse a role that is too low as `not-allowed`, and name the role that may. */
+/** Gateways refuse a role that is too low as `not-allowed`, and name the required role. */
 function needsRole(detail = ''): boolean {
   return detail.includes(' needs the role ');
 }
@@ -270,7 +273,7 @@ async function sanctionOf(
 interface Told {
   readonly result: object;
   readonly lines: readonly string[];
-  /** Something else that was wanted isn't done. */
+  /** Another part of the request, such as closing the report, failed. */
   readonly isHalf?: boolean;
 }
 
@@ -294,7 +297,7 @@ function named({ player, name, logIn }: FoundPlayer): string {
   return `${plainText(name ?? logIn)} (player ${player})`;
 }
 
-/** All that players of a running world may call, and the features; `undefined` where no gateway says so. */
+/** Returns the names of all features and calls open to players, or `undefined` if no gateway answers. */
 async function callsOf({ folder, topology }: World): Promise<ReadonlySet<string> | undefined> {
   for (const node of topology.nodes.filter(({ kind }) => kind === 'region')) {
     const described = (await readNodePage(folder, node, '/v1/calls', DESCRIBED_MS_MAX)) as WorldDescription | undefined;
@@ -308,7 +311,7 @@ async function callsOf({ folder, topology }: World): Promise<ReadonlySet<string>
   return undefined;
 }
 
-/** Those of the same feature, else the features. */
+/** Suggests names: the calls of the same feature, or else all features. */
 function near(text: string, known: ReadonlySet<string>): string {
   const feature = text.slice(0, Math.max(0, text.indexOf('.')));
   const own = [...known].filter((each) => each.startsWith(`${feature}.`));

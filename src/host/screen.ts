@@ -1,8 +1,7 @@
-// The live screen, one look at the world: groups, regions, nodes, outcomes, the crowd.
+// Renders the live screen: groups, regions, nodes, outcomes and the crowd.
 //
-// `up.ts` draws it once a second on a terminal, `bluemarble status` once. Pure: view in, lines out,
-// never more or wider than the terminal. What does not fit is left out from the bottom; the last
-// events always stay.
+// `up.ts` draws it once a second on a terminal, and `bluemarble status` draws it once. It's pure: it turns a view into
+// lines that fit the terminal. Lines that don't fit are dropped from the bottom, but the last events always stay.
 import type { CrowdStats } from '../crowd/messages.ts';
 import { ALL_CALLS } from '../crowd/tally.ts';
 import { problemsOf, troublesOf } from '../wire/troubles.ts';
@@ -31,15 +30,15 @@ export interface ScreenSize {
 }
 
 const CALLS_SHOWN_MAX = 4;
-/** Behind a node's name: what is said of it, and its memory. */
+/** The room after a node's name, for its state and its memory use. */
 const NODE_STATE_WIDTH = 17;
 const NODE_NAME_WIDTH_MIN = 9;
-/** Behind a group's and its leader's names, and behind each follower's. */
+/** These columns follow the names of a group and its leader. A lag follows each follower's name. */
 const GROUP_FIGURES = ' TERM    COMMIT  WAIT  ';
 const FOLLOWER_LAG_WIDTH: number = ':99 '.length;
-/** A lag that a healthy follower has while entries are on their way. */
+/** A healthy follower may lag this much while entries are in flight. */
 const LAG_HEALTHY_MAX = 100;
-/** Lines are entered some at a time. */
+/** The archive takes lines in batches, so this much lag is normal. */
 const ARCHIVE_LAG_MS = 5_000;
 const TONES = {
   starting: 'warning',
@@ -52,7 +51,7 @@ const TONES = {
   away: 'bad',
 } as const satisfies Record<NodeCondition, Piece['tone']>;
 
-/** `events` come latest last. */
+/** `events` must be sorted oldest first. */
 export function renderScreen(view: WorldView, events: readonly string[], size: ScreenSize): readonly Line[] {
   const regions = regionLines(view.regions, size.columns);
   const body: Line[] = [
@@ -76,7 +75,7 @@ export function renderScreen(view: WorldView, events: readonly string[], size: S
   return [...body.slice(0, room), ...latest].map((line) => fit(line, size.columns));
 }
 
-/** The view in one line, for logs and pipes. */
+/** Renders the view as one line, for logs and pipes. */
 export function renderPlain(view: WorldView): string {
   const up = view.nodes.filter(({ condition }) => condition === 'up').length;
   const { done, rejected, unavailable, uncertain } = view.outcomesPerSecond;
@@ -98,7 +97,7 @@ function deeds({ trades, crafted, said }: CrowdStats): string {
   return `${grouped(trades)} trades, ${grouped(crafted)} crafts, ${grouped(said)} messages`;
 }
 
-/** The crowd in one line. */
+/** Renders the crowd's statistics as one line. */
 export function renderCrowd(stats: CrowdStats): string {
   const all = stats.calls.find(({ call }) => call === ALL_CALLS);
   const joined = `${grouped(stats.joined)} of ${grouped(stats.players)}`;
@@ -109,7 +108,7 @@ export function renderCrowd(stats: CrowdStats): string {
   return `${players}, ${grouped(perSecond)} calls/s, ${times}`;
 }
 
-/** First whether all is well: an operator may have no time for more. */
+/** Starts with the overall health, because an operator may have no time to read more. */
 function titleLine(view: WorldView): Line {
   const up = view.nodes.filter(({ condition }) => condition === 'up').length;
   const players = view.regions.reduce((sum, region) => sum + region.players, 0);
@@ -124,7 +123,7 @@ function titleLine(view: WorldView): Line {
   ];
 }
 
-/** What is farthest behind says enough. */
+/** Shows only the log that lags most. */
 function archiveLines({ archive = [] }: WorldView): readonly Line[] {
   const [oldest] = archive.toSorted((a, b) => b.lagMs - a.lagMs);
   if (oldest === undefined) return [];
@@ -133,7 +132,7 @@ function archiveLines({ archive = [] }: WorldView): readonly Line[] {
   return [[piece('ARCHIVE  ', 'faint'), piece(lag, lagMs > ARCHIVE_LAG_MS ? 'warning' : 'plain')]];
 }
 
-/** How long names may be, and how wide that makes the columns that hold them. */
+/** The longest allowed name, and the resulting widths of the columns that hold names. */
 interface GroupWidths {
   readonly name: number;
   readonly group: number;
@@ -190,7 +189,7 @@ function groupLine(group: GroupView, widths: GroupWidths): Line {
   ];
 }
 
-/** What stands behind a node's name: what its process does, unless others know worse. */
+/** Returns the state to show after a node's name: its process's condition, unless a worse state is reported. */
 function stateOf({ condition, standing, seesMajority }: NodeView): Piece {
   if (condition === 'up' && !seesMajority) return piece('sees no majority', 'bad');
   const isDoubted = condition === 'up' && standing !== undefined && standing !== 'trusted';
@@ -198,11 +197,11 @@ function stateOf({ condition, standing, seesMajority }: NodeView): Piece {
   return piece(condition, TONES[condition]);
 }
 
-/** As many nodes to a line as fit, each with its condition, and with its memory where there is room. */
+/** Puts as many nodes on a line as fit. Each has its condition, and its memory use if there is room. */
 function nodeLines(nodes: readonly NodeView[], columns: number): readonly Line[] {
   const names = nodes.map(({ name }) => name);
   const at = (max: number): number => Math.max(NODE_NAME_WIDTH_MIN, columnWidth('', names, max));
-  // Two to a line, or a world of long names would fill the screen with its nodes.
+  // Fit at least two on a line. Otherwise nodes with long names would fill the screen.
   const half = Math.max(Math.floor(columns / 2), NODE_NAME_WIDTH_MIN + NODE_STATE_WIDTH);
   const max = roomForNames(half, (room) => at(room) + NODE_STATE_WIDTH);
   const nameWidth = at(max);
@@ -223,7 +222,7 @@ function nodePieces(node: NodeView, name: string): readonly Piece[] {
   return [piece(name), state, piece(rest.padEnd(Math.max(1, room)))];
 }
 
-/** Where players connect, to be copied; as many to a line as fit. */
+/** Lists the addresses that players connect to, ready to copy. It puts as many on a line as fit. */
 function addressLines(nodes: readonly NodeView[], columns: number): readonly Line[] {
   const doors = nodes.filter(({ playersAt }) => playersAt !== undefined);
   const nameWidth = Math.max(0, ...doors.map(({ name }) => name.length));
@@ -269,7 +268,7 @@ function outcomeLines(view: WorldView): readonly Line[] {
   ];
 }
 
-/** On a line of its own, because large totals fill theirs. */
+/** The age gets its own line, because large totals fill theirs. */
 function ageLines({ ageMs }: HoldingsTotals): readonly Line[] {
   const note = ageNote(ageMs);
   return note === '' ? [] : [[piece(`     ${note}`, 'faint')]];
@@ -289,7 +288,7 @@ function holdingsLine({ gold, items, between }: HoldingsTotals): Line {
   });
 }
 
-/** Of the same gold and items: what stands somewhere, and what is between two shards. */
+/** Shows how much of that gold and those items is set aside, or in transit between shards. */
 function asideLines({ gold, items, between }: HoldingsTotals): readonly Line[] {
   const parts = [
     ['SET ASIDE', gold.setAside ?? 0, items.setAside ?? 0],
@@ -316,11 +315,13 @@ function shortName(name: string): string {
 const HEAD = 'TROUBLE  ';
 const HELP = 'HELP     ';
 const RUNBOOK = 'docs/operate/runbook.md';
-/** On a live screen; `bluemarble status` shows all. */
+/** Limits the trouble lines on a live screen. `bluemarble status` shows them all. */
 const SCREEN_LINES_MAX = 5;
 const TEXT_WIDTH_MIN = 20;
 
-/** What is wrong, in whole sentences, then the entries of the runbook that help; on a screen with few lines as much as has room. */
+/**
+ * Lists the problems in whole sentences, then the runbook entries that help. A live screen shows only the first lines.
+ */
 function troubleLines(view: WorldView, size: { columns: number; rows: number }): readonly Line[] {
   const problems = problemsOf(view);
   if (problems.length === 0) return [];
@@ -340,7 +341,7 @@ function troubleLines(view: WorldView, size: { columns: number; rows: number }):
   return [...lines.slice(0, SCREEN_LINES_MAX - 1), more];
 }
 
-/** In a few words for one line; `undefined` where nothing is wrong. */
+/** Summarizes the troubles in a few words, or returns `undefined` if there are none. */
 function troubleWords(view: WorldView): string | undefined {
   const [first, ...others] = troublesOf(view);
   if (first === undefined) return undefined;
@@ -349,7 +350,7 @@ function troubleWords(view: WorldView): string | undefined {
 
 const blank: string = ' '.repeat(HEAD.length);
 
-/** Cut between words; a longer word, such as a path, is cut where the line ends. */
+/** Wraps text between words. A word that is too long, such as a path, is cut at the end of the line. */
 function wrapped(text: string, width: number): readonly string[] {
   const lines: string[] = [];
   let rest = text;

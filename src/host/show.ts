@@ -1,8 +1,8 @@
-// What a person or a script sees of a running world: a live screen, plain lines, the report.
+// Prints a running world for a person or a script: a live screen, plain lines, and the report.
 //
-// `run.ts` reports to it what happens. On a terminal the screen is redrawn in place; elsewhere there is a line
-// a second, or every five in a long run, and one for each event. With `--json` all of that goes to
-// standard error, and standard output is the report alone.
+// `run.ts` reports events to it. On a terminal, the screen is redrawn in place. Otherwise it prints a line for each
+// event, and one every second, or every five in a long run. With `--json`, all of that goes to standard error, and
+// standard output has only the report.
 import type { Terminal } from '../adapters/node/terminal.ts';
 import { fit, paintLine, piece, printResult } from './lines.ts';
 import type { OpenedPage } from './page/open-page.ts';
@@ -22,10 +22,10 @@ const CLEAR_TO_END_OF_LINE = '\x1b[K';
 const CLEAR_BELOW = '\x1b[J';
 
 export interface ShowOptions {
-  /** From ready on; `undefined`: until somebody stops it. */
+  /** How long the world runs once it's ready. `undefined` means until somebody stops it. */
   readonly forMs: number | undefined;
   readonly isJson: boolean;
-  /** Where a browser finds the page of the studio's game, if it is served beside the world. */
+  /** The URL of the studio's game page, if it's served beside the world. */
   readonly gameAddress?: string | undefined;
 }
 
@@ -49,19 +49,19 @@ export class Show {
     this.#lineEveryMs = isLong ? LINE_EVERY_MS_IN_LONG_RUN : LINE_EVERY_MS;
   }
 
-  /** A step on the way to a running world, or out of it. */
+  /** Reports a step of the world's start or shutdown. */
   progress(text: string): void {
     if (this.#isOnScreen) this.event(text);
     else this.#terminal.note(`${text}\n`);
   }
 
-  /** Players can come now. A page that is opened earlier finds no world. */
+  /** Reports that players can connect. The game's address only appears now, because its page needs a running world. */
   ready(after: string): void {
     this.progress(`ready in ${after}`);
     if (this.#gameAddress !== undefined) this.progress(`The page of your game: ${this.#gameAddress}`);
   }
 
-  /** Something that an operator wants to read now. */
+  /** Shows an event to the operator immediately. */
   event(text: string): void {
     this.#events.push(text);
     if (this.#events.length > EVENTS_KEPT_MAX) this.#events.shift();
@@ -69,8 +69,8 @@ export class Show {
   }
 
   /**
-   * Where the world is seen in a browser. Only a terminal is shown the address that opens the buttons: what is
-   * written elsewhere may be read by others.
+   * Shows the dashboard's address. Only a terminal gets the address that unlocks the controls, because others may read
+   * redirected output.
    */
   page({ address, operatorAddress }: Pick<OpenedPage, 'address' | 'operatorAddress'>): void {
     this.#address = this.#isLive ? operatorAddress : address;
@@ -81,13 +81,13 @@ export class Show {
     if (this.#isLive) {
       this.#draw(view);
     } else if (view.upMs >= this.#lineAtMs) {
-      // Looks come a little early or late: half an interval of tolerance keeps lines regular.
+      // Polls come a little early or late. Half an interval of tolerance keeps the lines regular.
       this.#lineAtMs = view.upMs + this.#lineEveryMs - LINE_EVERY_MS / 2;
       this.#line(renderPlain(view));
     }
   }
 
-  /** Gives the terminal back; what comes later is plain lines. */
+  /** Leaves the live screen. Later output is plain lines. */
   leaveScreen(): void {
     if (!this.#isOnScreen) return;
     this.#isOnScreen = false;
@@ -109,7 +109,7 @@ export class Show {
       .join('\r\n');
     const enter = this.#isOnScreen ? '' : ENTER_SCREEN;
     this.#isOnScreen = true;
-    // One write for the whole screen, over the old one: nothing flickers.
+    // Overwrite the whole screen in one write, so that it doesn't flicker.
     this.#terminal.print(`${enter}${HOME}${lines}${CLEAR_BELOW}`);
   }
 

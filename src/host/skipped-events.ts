@@ -1,6 +1,6 @@
-// Tells operators about the events that a log has skipped and keeps.
+// Reports the events that a log has skipped and keeps.
 //
-// `view.ts` asks for the troubles of `status`. Pure.
+// `view.ts` calls it for `status`. It's pure.
 import { DROP_EVENTS, RETRY_EVENTS, SKIPPED_EVENTS, skippedEvents } from '../wire/skipped-events.ts';
 import type { GroupAudit } from '../wire/status.ts';
 import type { TroubleView } from '../wire/world-view.ts';

@@ -1,41 +1,41 @@
-// Staff calls as the audit log has them: who of the studio did what to whom, and why.
+// Collects staff calls from the audit log: which staff member did what to which player, and why.
 //
-// Their rows stand in the audit log of the group that records them, and in the archive. `audit.ts` shows them beside what they moved.
-// Reads files alone: the world may run or not.
+// Their rows are in the audit log of the group that records them, and in the archive. `audit.ts` shows them beside the
+// goods that they moved. Only files are read, so the world may be running or stopped.
 import type { Fact } from '../wire/audit-log.ts';
 import { LOOKS, STAFF_CALLS, withoutSecrets } from '../wire/staff-records.ts';
 import { plainText } from './lines.ts';
 
 export interface StaffCall {
-  /** 0 for somebody who only looked. */
+  /** The call's number, or 0 if the staff member only viewed a player. */
   readonly staffCall: number;
   readonly atMs: number;
   readonly call: string;
-  /** As JSON, cut off where it is long. */
+  /** The arguments as JSON, truncated if they are long. */
   readonly args: string;
   readonly by: string;
   readonly why: string;
   /** The second person, if it needed one. */
   readonly confirmedBy: string;
-  /** `waiting`: for a second person. `asked`: nobody knows yet. */
+  /** `waiting` means that it needs a second person. `asked` means that its outcome isn't known yet. */
   readonly state: string;
   /** Why it was refused. */
   readonly reason: string;
-  /** As audit lines name it. Empty for what no log was asked. */
+  /** The command ID in audit lines. It's empty if the call was sent to no log. */
   readonly command: string;
-  /** Whom it is about, 0 for nobody. */
+  /** The player that the call is about, or 0 for none. */
   readonly player: number;
 }
 
-/** Within a text of the arguments, quotation marks have a backslash. */
+/** Doesn't match inside a string argument, because quotation marks are escaped there. */
 const PLAYER = /"player":(\d+)/;
 const STATES: readonly string[] = ['waiting', 'asked', 'refused', 'done'];
 
-/** The latest state of each call, from as many audit logs as there are. */
+/** Merges any number of audit logs into the latest state of each staff call. */
 export class StaffHistory {
   readonly #calls = new Map<string, StaffCall>();
 
-  /** What a log doesn't remember any more stays here. */
+  /** Records a row. Deletions are ignored, so calls that a log has dropped stay here. */
   note({ of, key, row }: Fact): void {
     if (row === null || (of !== STAFF_CALLS && of !== LOOKS)) return;
     this.add(of === LOOKS ? lookIn(row) : callIn(Number(key), row));
@@ -47,7 +47,7 @@ export class StaffHistory {
     if (known === undefined || STATES.indexOf(call.state) >= STATES.indexOf(known.state)) this.#calls.set(key, call);
   }
 
-  /** Hands the lines on, and notes what they say of staff. */
+  /** Yields the lines unchanged, and records their staff calls. */
   *reading<Line extends { readonly facts?: readonly Fact[] }>(lines: Iterable<Line>): Generator<Line> {
     for (const line of lines) {
       for (const fact of line.facts ?? []) this.note(fact);
@@ -55,12 +55,12 @@ export class StaffHistory {
     }
   }
 
-  /** Oldest first. */
+  /** All calls, oldest first. */
   get all(): readonly StaffCall[] {
     return [...this.#calls.values()].toSorted((one, other) => one.atMs - other.atMs);
   }
 
-  /** Those that moved something in these lines, and those about the player. */
+  /** Returns the calls that caused these lines, and the calls about the player. */
   of(
     { kind, id }: { readonly kind: string; readonly id: number },
     story: readonly { readonly commandId: string }[],
@@ -116,7 +116,10 @@ function lookIn(row: Row): StaffCall {
   };
 }
 
-/** As the player may read it. Arguments that name other players are left out: a plan of `undo` has what each of them did and loses. */
+/**
+ * Redacts a call for the player to read. It drops arguments that name other players. For example, an `undo` plan lists
+ * what each player did and loses.
+ */
 export function shownTo(player: number, call: StaffCall): StaffCall {
   const namesOthers = [...call.args.matchAll(new RegExp(PLAYER, 'g'))].some(([, named]) => Number(named) !== player);
   const { args, why } = withoutSecrets(call.args, call.why);
@@ -130,7 +133,7 @@ export function madeBy({ call, by, why, staffCall, confirmedBy }: StaffCall): st
   return `${call} by ${plainText(by)}${confirmedBy === '' ? '' : ` and ${plainText(confirmedBy)}`}${about === '' ? '' : ` (${about})`}`;
 }
 
-/** Of one that moved neither gold nor items, or in a list of them all. */
+/** Formats a call that moved no gold or items, or a call in the list of all staff calls. */
 export function staffLine(call: StaffCall): string {
   const { atMs, args, state, reason } = call;
   const ends: Readonly<Record<string, string>> = {

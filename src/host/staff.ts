@@ -1,6 +1,6 @@
-// `bluemarble staff`: the people of the studio, what each may do, and their keys.
+// `bluemarble staff`: manages the studio's people, their roles and their keys.
 //
-// Whoever can read the world's folder is an operator. All others need a key of their own, which works from any computer.
+// Anyone who can read the world's folder is an operator. All others need their own key, which works from any computer.
 import type { StaffRole } from '../wire/staff-calls.ts';
 import { type AskOptions, type Doors, EXIT_NOT_DONE } from './ask.ts';
 import { doneAsOperator, worldIn } from './calls.ts';
@@ -11,7 +11,7 @@ import { callersIn, type ListedCaller } from './paused-keys.ts';
 
 const DAY_MS = 86_400_000;
 const CALLS_A_MINUTE = 600;
-/** What each role may give away in a day, unless the operator says more. Beyond it a lead confirms. */
+/** What each role may give away per day, unless the operator sets other limits. A lead must confirm more. */
 const LIMITS: Readonly<Record<StaffRole, { readonly goldADay: number; readonly itemsADay: number }>> = {
   support: { goldADay: 1_000, itemsADay: 5 },
   moderator: { goldADay: 1_000, itemsADay: 5 },
@@ -22,14 +22,14 @@ const LIMITS: Readonly<Record<StaffRole, { readonly goldADay: number; readonly i
 export interface PersonWish {
   readonly name: string;
   readonly role: StaffRole;
-  /** Their own, by any name: they never act on them. */
+  /** The person's own players, by any name. The person can never act on them. */
   readonly players: readonly string[];
   readonly goldADay: number | undefined;
   readonly itemsADay: number | undefined;
   readonly days: number;
 }
 
-/** Prints their key, once. */
+/** Adds a person, and prints their key once. */
 export async function addPerson(
   { days, players: named, ...wish }: PersonWish,
   { folder, isJson }: AskOptions,

@@ -1,7 +1,7 @@
-// The running world in one look: what the live screen, the plain lines and `bluemarble status` show.
+// Builds the view of a running world that the live screen, the plain lines and `bluemarble status` show.
 //
-// `watch.ts` makes one every second out of what the nodes report and what the supervisor knows. Pure:
-// rates come from two samples, and a counter that went back belongs to a process that began anew.
+// `watch.ts` builds one every second from the nodes' reports and the supervisor's facts. It's pure. Rates come from two
+// samples, and a counter that went down means that the process restarted.
 import { playersAddress } from '../crowd/gateways.ts';
 import { EDGES_MS, quantileMs } from '../services/gateway/answer-times.ts';
 import { lossesOf, lostEntries } from '../services/placement/placed-copy.ts';
@@ -34,21 +34,21 @@ export type * from '../wire/world-view.ts';
 
 type Statuses = ReadonlyMap<string, NodeStatus>;
 
-/** What the nodes answered at one moment, by name; those that did not are missing. */
+/** The nodes' answers to one poll, by node name. Nodes that didn't answer are missing. */
 export interface Sample {
   readonly atMs: number;
   readonly statuses: Statuses;
   readonly audits: ReadonlyMap<string, NodeAudit>;
 }
 
-/** What stands in a view besides what the nodes say. */
+/** The parts of a view that don't come from the nodes' answers. */
 export interface Surroundings {
   readonly upMs: number;
   readonly nodes: readonly NodeFacts[];
   readonly leaderChanges: number;
   readonly linkFaults: readonly string[];
   readonly inHand?: string | undefined;
-  /** What is wrong, by whoever looks at the nodes from outside. */
+  /** The problems that the supervisor has detected from outside the nodes. */
   readonly troubles?: readonly TroubleView[];
   readonly crowd: CrowdStats | undefined;
 }
@@ -92,7 +92,7 @@ export function viewOf(topology: Topology, now: Sample, before: Sample | undefin
   };
 }
 
-/** The status of whoever leads the group by its own account, in the highest term that is claimed. */
+/** Returns the node that claims to lead the group in the highest term, with its status. */
 export function leaderStatus(
   sample: Pick<Sample, 'statuses'>,
   group: string,
@@ -113,7 +113,7 @@ export function nameOf(topology: Topology, id: number): string {
 function nodeView(topology: Topology, facts: NodeFacts, now: Sample): NodeView {
   const status = now.statuses.get(facts.name);
   const isSilent = facts.condition === 'up' && status === undefined;
-  // Without a supervisor it may run all the same.
+  // A node without a supervisor may still run.
   const isAlone = facts.condition === 'away' && status !== undefined;
   const plan = topology.nodes.find(({ name }) => name === facts.name);
   return {
@@ -176,7 +176,7 @@ function gatewayView(name: string, now: Sample, before: Sample | undefined): Gat
   return { gateway: name, isAnswering, links: connections, players, ...trafficOf(name, now, before) };
 }
 
-/** What goes over the door for players of this node. */
+/** Returns the player traffic of this node's gateway. */
 function trafficOf(
   node: string,
   now: Sample,
@@ -214,8 +214,8 @@ function answerTimes(now: Sample, before: Sample | undefined): Pick<WorldView, '
 }
 
 /**
- * How fast a counter of the node grew each second, by its own clock: it may have missed the last looks. A
- * process that began anew counts from nothing.
+ * Returns a counter's growth per second. It uses the node's own clock, because the node may have missed polls. A
+ * restarted process counts from zero.
  */
 function rate(node: string, counter: (status: NodeStatus) => number, now: Sample, before: Sample | undefined): number {
   const [status, former] = [now.statuses.get(node), before?.statuses.get(node)];
@@ -226,9 +226,10 @@ function rate(node: string, counter: (status: NodeStatus) => number, now: Sample
   return ms === 0 ? 0 : (grown * 1_000) / ms;
 }
 
-// How far the copies of the store trail: the features that have no one order, and so no leader to ask. Pure.
+// The code below computes the lag of the CRDT store's copies. The store has no single order, and so no leader to ask.
+// It's pure.
 
-/** Each copy is judged by the others: by the one whose changes it lacks most of. */
+/** A copy's lag is the largest backlog that any other copy reports for it. */
 export function storeView({ nodes, regions }: Topology, statuses: Statuses): readonly StoreCopyView[] {
   const stores = [...statuses.values()].flatMap(({ store }) => store ?? []);
   if (stores.length === 0) return [];
@@ -244,9 +245,12 @@ export function storeView({ nodes, regions }: Topology, statuses: Statuses): rea
   });
 }
 
-// Primaries, copies and who lives, as the nodes together know it.
+// The code below combines the nodes' reports on primaries, copies and liveness.
 
-/** Any region node may be behind, so of each region the newest word counts: by epoch, then by the epoch that copies are asked to promise. */
+/**
+ * Any region node may be behind, so use the newest report. Reports are ordered by epoch, then by the epoch that copies
+ * are asked to promise.
+ */
 function placedView(topology: Topology, plan: RegionPlan, statuses: Statuses): PlacedView {
   const placed = newest(plan.number, statuses);
   const losses = placed === undefined ? [] : lossesOf(placed);
@@ -257,11 +261,11 @@ function placedView(topology: Topology, plan: RegionPlan, statuses: Statuses): P
     copies: plan.copies.map((id) => {
       const name = nameOf(topology, id);
       const copy = statuses.get(name)?.copies.find(({ region }) => region === plan.name);
-      // Who has not heard of the newest epoch measures itself against a primary that is none any more.
+      // A copy that missed the newest epoch measures its lag against a former primary.
       const isOfOld = copy !== undefined && copy.epoch < (placed?.epoch ?? 0);
       const { lagEntries, lagMs, isHealthy = false } = isOfOld ? {} : (copy ?? {});
       const last = copy?.role === 'blank' ? undefined : copy?.last;
-      // A blank copy can't tell how far it trails, and is of no use to a promotion.
+      // An empty copy doesn't know its lag, and can't be promoted.
       const isSound = isHealthy && lagEntries !== undefined;
       const { applied, checkpoint: saved } = copy ?? {};
       return { name, lagEntries, lagMs, isHealthy: isSound, last, applied, saved };
@@ -272,7 +276,7 @@ function placedView(topology: Topology, plan: RegionPlan, statuses: Statuses): P
   };
 }
 
-/** By the map of whichever node has asked last; a majority of the witnesses makes an opinion. */
+/** Returns the worst standing in any node's placement map. A verdict needs a majority of the global nodes. */
 function standingOf(topology: Topology, name: string, statuses: Statuses): TrustState | undefined {
   const id = topology.nodes.find((node) => node.name === name)?.id;
   const majority = topology.nodes.filter(({ kind }) => kind === 'global').length / 2;

@@ -1,7 +1,7 @@
-// The eyes of the host: asks every node for its status, and keeps what a single answer doesn't show.
+// Polls every node for its status, and tracks what a single answer doesn't show.
 //
-// `up.ts` looks once a second. A node that does not answer in time is simply missing in the sample:
-// what that means is decided by `view.ts`.
+// `up.ts` polls once a second. A node that doesn't answer in time is missing from the sample. `view.ts` decides what
+// that means.
 import type { NodeId } from '../base/id.ts';
 import type { CrowdStats } from '../crowd/messages.ts';
 import type { Clock } from '../runtime/ports.ts';
@@ -18,17 +18,17 @@ import { holdingsTotals } from './audits.ts';
 
 const ANSWER_MS_MAX = 400;
 const RECOUNT_MS_MAX = 5_000;
-/** A large state gets longer: a node finishes the count under way, and then makes another. */
+/** A large state gets more time, because a node finishes its current count before it starts another. */
 const RECOUNT_TIMES = 3;
-/** Rates over shorter spans would be noise: a look so soon after another one shares its span. */
+/** Rates over shorter spans would be noise. A poll that comes sooner keeps the previous baseline. */
 const RATE_MS_MIN = 500;
 
 export interface WatchOptions {
-  /** The one of this moment: nodes are replaced while the world runs. */
+  /** The current topology. It changes when nodes are replaced in a running world. */
   readonly topology: Topology;
   readonly clock: Clock;
   facts(): readonly NodeFacts[];
-  /** Learns what `facts` returns of other machines. */
+  /** Polls the other machines, which updates what `facts` returns about them. */
   lookElsewhere?(): Promise<void> | undefined;
   linkFaults(): readonly string[];
   inHand(): string | undefined;
@@ -41,16 +41,16 @@ export class Watch {
   readonly #leaders = new Leaders();
   readonly #primaries = new Primaries();
   readonly #agreement = new Agreement();
-  /** By group, as of the last look in which it had a leader. */
+  /** Each group's members, as of the last poll in which it had a leader. */
   readonly #members = new Map<string, readonly NodeId[]>();
-  /** What rates are compared with. */
+  /** The baseline sample for rates. */
   #before: Sample | undefined;
-  /** Of all counts that nodes have reported. */
+  /** The longest time that any node has reported for a count. */
   #longestCountMs = 0;
   #sample: Sample;
   #view: WorldView;
 
-  /** Begins when the world is ready. */
+  /** Create it when the world is ready, because the uptime starts here. */
   constructor(options: WatchOptions) {
     this.#options = options;
     this.#readyAtMs = options.clock.monotonicMs();
@@ -58,22 +58,22 @@ export class Watch {
     this.#view = this.#viewNow();
   }
 
-  /** The latest view, without asking anybody. */
+  /** The latest view. Reading it sends no requests. */
   get view(): WorldView {
     return this.#view;
   }
 
-  /** What the nodes said in the latest look, by name. */
+  /** The nodes' statuses from the latest poll, by node name. */
   get statuses(): Sample['statuses'] {
     return this.#sample.statuses;
   }
 
-  /** What their copies came to when they were last counted, by name. */
+  /** The latest audits of the nodes' copies, by node name. */
   get audits(): Sample['audits'] {
     return this.#sample.audits;
   }
 
-  /** A group's members by its leader's account in the latest look. */
+  /** Returns a group's members as its leader reported them in the latest poll. */
   membersOf(group: string): readonly NodeId[] | undefined {
     return leaderStatus(this.#sample, group)?.status.members.map(({ node }) => node);
   }
@@ -86,19 +86,19 @@ export class Watch {
     return this.#primaries.promotions;
   }
 
-  /** What the promotions cost, in entries of regions' logs. */
+  /** How many entries of regions' logs were lost in promotions. */
   get lostEntries(): number {
     return this.#primaries.lostEntries;
   }
 
-  /** The gold and items of the whole world in the latest look. */
+  /** The gold and items of the whole world in the latest poll. */
   get holdings(): HoldingsTotals | undefined {
     return holdingsTotals(this.#sample);
   }
 
   /**
-   * Asks every node; resolves with what happened since the last look, within half a second. The copies
-   * may have been counted a while ago; `recount` has them counted now, which a large state makes slow.
+   * Polls every node, and resolves within half a second with what happened since the last poll. The audits may be old.
+   * `recount` requests fresh ones, which is slow for a large state.
    */
   async look(recount: boolean = false): Promise<readonly Noticed[]> {
     const { topology } = this.#options;
@@ -119,18 +119,18 @@ export class Watch {
     return [...elections, ...differences, ...noticed('promotion', this.#primaries.note(this.#view.regions))];
   }
 
-  /** What each copy comes to now, which a large state makes slow. */
+  /** Returns a fresh audit of each copy. This is slow for a large state. */
   async count(): Promise<readonly GroupAudit[]> {
     await this.look(true);
     return [...this.audits.values()].flatMap(({ groups }) => groups);
   }
 
-  /** How the replicas of each group compared in the latest look. */
+  /** Returns how the replicas of each group compared in the latest poll. */
   standings(): readonly ReplicaStanding[] {
     return this.#agreement.standings(this.#options.topology, this.#sample);
   }
 
-  /** Of a node that did not answer in time, what it said before. */
+  /** Returns the latest sample, with the previous status of each node that didn't answer in time. */
   #sampleWithFormer(): Sample {
     const statuses = new Map([...(this.#before?.statuses ?? []), ...this.#sample.statuses]);
     return { ...this.#sample, statuses };
@@ -167,7 +167,7 @@ export class Watch {
   }
 }
 
-/** Something that one look saw and the look before did not, in one sentence. */
+/** A change since the previous poll, in one sentence. */
 export type Noticed = Pick<Happening, 'kind' | 'text'>;
 
 function noticed(kind: Noticed['kind'], texts: readonly string[]): readonly Noticed[] {
@@ -179,7 +179,7 @@ interface Question {
   readonly answerMs: number;
 }
 
-/** What the nodes answered, by name; those that did not in time are missing. */
+/** Returns the answers by node name. Nodes that didn't answer in time are missing. */
 async function askAll<Answer extends NodeStatus | NodeAudit>(
   world: string,
   nodes: readonly NodePlan[],
@@ -195,7 +195,7 @@ async function askAll<Answer extends NodeStatus | NodeAudit>(
   return answers;
 }
 
-/** Our own nodes make answers whole; a stranger on the port lacks our names. */
+/** Checks only the names. Our nodes send well-formed answers, and another program on the port lacks our names. */
 function isAnswerOf<Answer>(answer: unknown, world: string, name: string): answer is Answer {
   return (
     typeof answer === 'object' &&
@@ -214,8 +214,8 @@ interface Known {
 }
 
 /**
- * Who led which group when: counts the changes and says them in words.
- * `watch.ts` feeds it every sample. A first leader is no change; a group without one is reported once.
+ * Tracks each group's leader. It counts the changes, and describes them.
+ * `Watch` feeds it every sample. A first leader isn't a change. A group without a leader is reported once.
  */
 export class Leaders {
   readonly #known = new Map<string, Known>();
@@ -226,7 +226,7 @@ export class Leaders {
     return this.#changes;
   }
 
-  /** What happened to the groups since the sample before, one sentence each. */
+  /** Returns a sentence for each change to a group since the previous sample. */
   note(groups: readonly string[], sample: Sample): readonly string[] {
     const events: string[] = [];
     for (const group of groups) {

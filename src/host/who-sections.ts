@@ -1,13 +1,13 @@
-// What `bluemarble who` and the page show of a player, section by section.
+// Defines the sections that `bluemarble who` and the dashboard show about a player.
 //
-// Each section is a query and the words for its answer. To add one, write a line in the list: a call that the player could make
-// (`ofPlayer`), or one for operators (`ofStaff`). Where a world has no such call, the section is missing.
+// Each section is a query and a formatter for its answer. To add one, add a line to the list. Use `ofPlayer` for a call
+// that the player could make, or `ofStaff` for an operator's call. If a world lacks the call, the section is left out.
 import type { CallName, StockCalls } from '../client/stock-world.ts';
 import type { Shape } from '../wire/call-shape.ts';
 import { count, grouped, untilWhen } from './lines.ts';
 
 const KINDS_SHOWN_MAX = 4;
-/** The list has sessions that have ended, too. */
+/** The list also has entries for ended sessions, which aren't punishments. */
 const PUNISHMENTS: readonly string[] = ['ban', 'mute', 'hold'];
 
 export interface About {
@@ -16,13 +16,15 @@ export interface About {
 }
 
 export interface Section {
-  /** In front of the words, and in the JSON. */
+  /** The section's label, and its key in the JSON output. */
   readonly title: string;
   readonly call: string;
   /** Whether it is asked as the player. */
   readonly isAsPlayer: boolean;
   args(player: number): unknown;
-  /** For people; empty if there is nothing to tell. Whoever shows it sees to players' texts in it. */
+  /**
+   * Formats the answer, or returns an empty string if there is nothing to show. The caller must escape players' text.
+   */
   words(value: unknown, about: About): string;
 }
 
@@ -77,7 +79,7 @@ function ofPlayer<Name extends CallName>(
   return { title, call, isAsPlayer: true, args, words: words as Section['words'] };
 }
 
-/** A call for operators about the player. */
+/** Builds a section from an operator's call about the player. */
 function ofStaff<Value>(title: string, call: string, words: (value: Value, about: About) => string): Section {
   return { title, call, isAsPlayer: false, args: (player) => ({ player }), words: words as Section['words'] };
 }

@@ -1,7 +1,7 @@
-// `bluemarble who ada`: everything about one player in a few lines.
+// `bluemarble who ada`: shows everything about one player in a few lines.
 //
-// The page asks here, too. Sections are read at once; one that can't be read is named, and the others are shown. Gateways record who has looked
-// at whom (`services/outside/looks.ts`).
+// The dashboard uses it, too. Sections are read in parallel. If one can't be read, the output names it and shows the
+// others. Gateways record which staff member viewed which player (`services/outside/looks.ts`).
 import type { Clock } from '../runtime/ports.ts';
 import { whereabouts } from '../wire/position-calls.ts';
 import type { FoundPlayer, ShownPlayer, ShownSection } from '../wire/support-questions.ts';
@@ -34,7 +34,7 @@ export async function showPlayer(
   return silent.length === 0 ? 0 : EXIT_NOT_DONE;
 }
 
-/** All that there is to show of a player. `why` is recorded with the name of whoever asks. */
+/** Reads all sections about a player. `why` is recorded with the caller's name. */
 export async function lookAt(world: World, found: FoundPlayer, why: string, clock: Clock): Promise<ShownPlayer> {
   const { player } = found;
   const read = sections.map(async ({ title, call, isAsPlayer, args, words }): Promise<readonly ShownSection[]> => {
@@ -51,7 +51,7 @@ export async function lookAt(world: World, found: FoundPlayer, why: string, cloc
       return [{ ...section, value: outcome.value, words: words(outcome.value, { player, nowMs: clock.wallMs() }) }];
     if (outcome.kind === 'rejected' && outcome.reason === 'unknown-call') return [];
     if (outcome.kind === 'rejected' && outcome.reason === 'no-such-account' && found.isRemoved === true) return [];
-    // Support sees no reports.
+    // Leave out sections that the caller's role can't read. For example, support can't see reports.
     if (outcome.kind === 'rejected' && outcome.detail?.includes('needs the role') === true) return [];
     if (outcome.kind === 'rejected' && outcome.reason === 'not-open')
       return [{ ...section, value: null, words: found.isRemoved === true ? 'none' : 'none yet' }];
@@ -67,7 +67,7 @@ export async function lookAt(world: World, found: FoundPlayer, why: string, cloc
   return { ...found, region, sections: all.flat() };
 }
 
-/** Each gateway knows its own players. */
+/** Asks all gateways, because each knows only its own players. */
 async function regionOf(world: World, player: number, clock: Clock): Promise<string | undefined> {
   const answers = await callEachRegionNode(
     world,
@@ -91,7 +91,7 @@ function jsonOf({ player, name, logIn, isRemoved, region, sections: all }: Shown
   };
 }
 
-/** For people. */
+/** Formats a player for the terminal. */
 export function linesOf(shown: ShownPlayer): readonly string[] {
   const { region, sections: all } = shown;
   const told = all.filter(({ words }) => words !== '');

@@ -56,7 +56,7 @@ export function changeBy(
   return { lines, topology, logs: change.logsOf(topology) };
 }
 
-/** Throws `StartError` if the world has a feature that the file lacks, or if it needs a file and none is given. */
+/** Throws `StartError` if the world has a feature that the file lacks. A missing file lacks all of them. */
 export function refuseLost(world: FormerWorld, file: NamedFeatures | undefined): void {
   const [loss] = new Change(world, file, stockFeatures).losses();
   if (loss !== undefined) throw new StartError(loss);
@@ -72,7 +72,8 @@ class Change {
   constructor(world: FormerWorld, file: NamedFeatures | undefined, stock: readonly Feature[]) {
     this.#world = world;
     this.#file = file;
-    // A studio's feature may be older than a stock feature of the same name. The stock feature is then left out.
+    // A stock feature yields to a studio's feature of the same name, which may be older. So do the stock features that
+    // depend on it.
     const isStudios = (name: string): boolean =>
       Object.hasOwn(world.own?.versions ?? {}, name) ||
       file?.features.some((feature) => feature.name === name) === true;

@@ -2,7 +2,7 @@
 //
 // `up`, `node`, `chaos` and the simulator read it. The export `drawDeed` chooses the actions of simulated players (see
 // `world/deed.ts`). Without it, random calls are generated from their descriptions. A file is refused if a feature
-// would be left out, because that feature's guarantee would only seem to hold.
+// would be left out. Otherwise that feature's guarantee would only seem to hold.
 import { issuerPackages } from '../adapters/issuers/known-issuer.ts';
 import { type LoadedModule, loadModule, type LoadOptions, type ModuleCode } from '../adapters/node/module-file.ts';
 import { tryKept } from '../adapters/node/kept-module.ts';

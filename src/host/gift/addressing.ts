@@ -1,7 +1,7 @@
-// Tells the world who gets a gift, or finds the gift that an earlier run of the same command began.
+// Sends a gift's receivers to the world, or finds the gift from an earlier run of the same command.
 //
-// `send-gift.ts` calls it. A gift's name follows from its content and from the way that its receivers were chosen. So the
-// name stays the same if players register or come online between two runs. Once a second person has been asked, the
+// `send-gift.ts` calls it. A gift's name follows from its content and from the way that its receivers were chosen. So
+// the name stays the same if players register or come online between two runs. Once a second person has been asked, the
 // receivers don't change.
 import { digest } from '../../adapters/node/secrets.ts';
 import { toBase64Url } from '../../base/base64url.ts';
@@ -29,7 +29,7 @@ interface WaitingCall {
   readonly shownArgs: string;
 }
 
-/** Returns `undefined` if a call isn't done, and says why. */
+/** If a call isn't done, it prints why and returns `undefined`. */
 export async function addressGift(
   { players, rule }: Receivers,
   { content, why }: { readonly content: object; readonly why: string },
@@ -65,8 +65,8 @@ function partsOf(players: readonly number[]): readonly { readonly part: number; 
 }
 
 /**
- * Finds the gift that an earlier release's run of this command has sent, or has asked a second person for. Returns `null`
- * if there is none. That release named a gift after its players, and meant players 1 to n by `all`.
+ * Finds a gift that this command sent, or submitted for confirmation, in an earlier release. Returns `null` if there is
+ * none. That release named a gift after its players, and `all` meant players 1 to n.
  */
 async function formerGift(
   { players, rule }: { readonly players: readonly number[]; readonly rule: string | undefined },
@@ -80,7 +80,7 @@ async function formerGift(
     if (count === 0 || (rule !== 'all' && count !== players.length)) continue;
     const then = rule === 'all' ? Array.from({ length: count }, (_, place) => place + 1) : players;
     const args = { list: digest(JSON.stringify([content, partsOf(then)])), parts: [] };
-    // A preview finds the gift with this name, and makes none.
+    // A preview finds the gift with this name without creating one.
     const preview = await doneAsOperator(world, { call: 'gifts.address', args, why, isPreview: true }, doors);
     if (preview === undefined) return undefined;
     const { outcome } = preview.value as Preview;

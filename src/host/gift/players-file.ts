@@ -1,7 +1,7 @@
 // Reads a list of players, as people save it from a spreadsheet, a form or an editor.
 //
-// `listed-players.ts` looks the entries up. A list has one player in each line, or it is a table whose heading names the
-// players' column. The reader never guesses: a wrong guess pays the wrong player. Pure.
+// `listed-players.ts` looks the entries up. A list has one player per line, or is a table whose heading names the
+// players' column. The reader never guesses: a wrong guess pays the wrong player. It's pure.
 import { filledIn, type Row, tablesIn } from '../../adapters/csv/tables.ts';
 import { InvalidInputError } from '../../base/errors.ts';
 import { plainText } from '../lines.ts';
@@ -54,7 +54,8 @@ export function playersInFile(text: string, column?: string): PlayerList {
     const width = table.rows.reduce((most, { cells }) => Math.max(most, cells.length), 0);
     return { ...table, head, width, line: head?.line ?? Number.MAX_SAFE_INTEGER };
   });
-  // The right delimiter shows a heading first, and splits it best. The widest reading shows cells that don't belong.
+  // The right delimiter finds a heading earliest, and splits it into the most cells. On a tie, the widest reading wins,
+  // because it exposes stray cells.
   const [table] = tables.toSorted(
     (a, b) => a.line - b.line || filledIn(b.head).length - filledIn(a.head).length || b.width - a.width,
   );

@@ -1,6 +1,7 @@
-// Whom `bluemarble gift --to …` means: everybody, those who were online on a day, the players in a file, or the result of a query.
+// Resolves `bluemarble gift --to …`: everybody, the players online on a day, a file's players, or a query's result.
 //
-// `send-gift.ts` asks. If one name is unknown or fits two players, nobody gets anything, and the names are listed.
+// `send-gift.ts` calls it. If one name is unknown or matches two players, nobody gets anything, and the names are
+// listed.
 import { openArchive } from '../../adapters/archive/open.ts';
 import { readTextFile } from '../../adapters/node/text-files.ts';
 import { fromBase64Url } from '../../base/base64url.ts';
@@ -21,13 +22,13 @@ const LOG_IN_ASKED_MAX = 64;
 
 export interface Receivers {
   readonly players: readonly number[];
-  /** Who they are, in a few words: `online on 2026-12-22 UTC`. */
+  /** A short description of the receivers, such as `online on 2026-12-22 UTC`. */
   readonly words: string;
-  /** Names the choice if its result changes while the world runs. A file has none. */
+  /** Identifies a selection whose result can change while the world runs. A file has no rule. */
   readonly rule?: string;
 }
 
-/** A sentence for what can't be understood; `undefined` while the world doesn't answer, which was said then. */
+/** Returns an error message for invalid input. If the world doesn't answer, it prints that and returns `undefined`. */
 export async function receiversOf(
   { to, column }: { readonly to: string; readonly column?: string | undefined },
   world: World,
@@ -82,7 +83,7 @@ function isAmong(all: AllPlayers, player: number): boolean {
   return all.some(({ first, count }) => player >= first && player < first + count);
 }
 
-/** The number of a day, from `online yesterday`, `online today` or `online 2026-12-24`. */
+/** Parses `online yesterday`, `online today` or `online 2026-12-24` into a day number. */
 function dayMeant(to: string, nowMs: number): number | undefined {
   const [, word = ''] = /^online (today|yesterday|\d{4}-\d\d-\d\d)$/.exec(to) ?? [];
   if (word === '') return undefined;
@@ -162,7 +163,7 @@ interface Account {
   readonly player: number;
 }
 
-/** By log-in and by the name in the game, as the texts have them. */
+/** Looks players up by log-in name and by name in the game. Each result keeps the spelling of `names`. */
 async function playersNamed(
   names: readonly string[],
   world: World,

@@ -1,7 +1,7 @@
-// `bluemarble gift`: gold, items and a letter for many players at once.
+// `bluemarble gift`: sends gold, items and a letter to many players at once.
 //
-// The receivers go to the world in a few calls, and the last one opens the gift, once a second person has confirmed it.
-// A command that is run again continues the same gift (`addressing.ts`).
+// A few calls send the receivers to the world. The last call opens the gift, once a second person has confirmed it. A
+// repeated command continues the same gift (`addressing.ts`).
 import { AUTHOR_REMOVED, DECLINED } from '../../wire/staff-calls.ts';
 import type { SentGift } from '../../world/features/gifts.ts';
 import { type AskOptions, type Doors, EXIT_NOT_DONE, EXIT_USAGE } from '../ask.ts';
@@ -22,7 +22,7 @@ export interface GiftWish {
   /** Lists the receivers, and sends nothing. */
   readonly isPreview?: boolean;
   readonly gold: number;
-  /** Their kinds. */
+  /** The kinds of the items to give. */
   readonly items: readonly string[];
   readonly text: string;
   readonly days: number;

@@ -11,16 +11,16 @@ import { count, grouped, plainText } from '../lines.ts';
 import type { World } from '../world-folder.ts';
 
 export const SHOWN_MAX = 20;
-/** Each hundred costs two queries. */
+/** Each hundred receivers cost two queries. */
 export const PREVIEWED_MAX: number = RECEIVERS_LISTED_MAX;
 
 export interface ShownReceivers {
-  /** Counts all of them. */
+  /** The total number of receivers. */
   readonly players: number;
   readonly first: readonly FoundPlayer[];
 }
 
-/** Reads the receivers that the world has saved. Returns `null` if it doesn't answer, and says so. */
+/** Reads the receivers that the world has saved. If it doesn't answer, prints why and returns `null`. */
 export async function receiversOfGift(
   args: { readonly gift: number; readonly max: number },
   world: World,
@@ -33,7 +33,7 @@ export async function receiversOfGift(
   return named === undefined ? null : { players, first: named };
 }
 
-/** Returns `undefined` if the world doesn't answer, and says so. */
+/** If the world doesn't answer, it prints why and returns `undefined`. */
 export async function withNames(
   players: readonly number[],
   world: World,

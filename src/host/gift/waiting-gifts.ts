@@ -1,6 +1,6 @@
-// Gifts that were prepared and that nobody has opened: `status` names them.
+// Reports in `status` the gifts that were prepared but never opened.
 //
-// `view.ts` asks. Pure.
+// `view.ts` calls it. It's pure.
 import type { GroupAudit } from '../../wire/status.ts';
 import type { TroubleView } from '../../wire/world-view.ts';
 import { gifts, type SentGift } from '../../world/features/gifts.ts';
@@ -8,7 +8,7 @@ import { farthestCopies, readFact } from '../audits.ts';
 import { count } from '../lines.ts';
 
 const SENT = 'gifts.sent';
-/** Somebody may be about to confirm it. */
+/** A newer gift isn't reported, because somebody may be about to confirm it. */
 const SOON_MS = 600_000;
 
 export function waitingGifts(audits: readonly GroupAudit[]): readonly TroubleView[] {

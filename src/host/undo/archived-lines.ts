@@ -1,13 +1,14 @@
-// Reads the lines of the archive, which nodes may have removed from their audit logs: from shortly before an exploit began.
+// Reads lines from the archive, starting shortly before an exploit began. Nodes may have trimmed them from their audit
+// logs.
 //
-// `audit-logs.ts` goes on with the files of the nodes where the archive ends.
+// Where the archive ends, `audit-logs.ts` continues with the nodes' files.
 import { StartError } from '../../adapters/node/start-error.ts';
 import type { Archive, EngineAnswer } from '../../runtime/ports.ts';
 import type { AuditLine } from '../../wire/audit-log.ts';
 
-/** Enough sales to know what things usually cost. */
+/** This includes enough sales to estimate the usual prices. */
 const MOVES_BEFORE = 200_000;
-/** What players had where the reading begins is a line of this name. No feature has it. */
+/** The call name of the synthetic line that holds the opening balances. No feature has this name. */
 const OPENING = '>';
 
 export class ArchivedLines {
@@ -16,14 +17,14 @@ export class ArchivedLines {
   readonly #movesBefore: number;
   readonly #begun = new Set<string>();
 
-  /** `fromMs`: when the exploit began. `movesBefore`: so much is read of the time before. */
+  /** `fromMs` is when the exploit began. `movesBefore` is how many earlier moves to read. */
   constructor(archive: Archive, fromMs: number, movesBefore: number = MOVES_BEFORE) {
     this.#archive = archive;
     this.#fromMs = fromMs;
     this.#movesBefore = movesBefore;
   }
 
-  /** `undefined` where the archive has no more. Throws `StartError` when it doesn't answer. */
+  /** Returns the next page, or `undefined` at the end. Throws `StartError` if the archive doesn't answer. */
   async next(log: string, after: number): Promise<{ readonly upTo: number; readonly lines: readonly AuditLine[] } | undefined> {
     if (!this.#begun.has(log)) {
       this.#begun.add(log);

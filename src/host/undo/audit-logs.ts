@@ -1,7 +1,8 @@
-// Reads the audit logs that move gold and items: those of all nodes of a world, each entry once.
+// Reads the audit logs that move gold and items from all nodes of a world, each entry once.
 //
-// `investigation.ts` opens them, and other machines are asked by the same code (`machine-questions.ts`). The world may run or not. One
-// member may lack what it was sent as a state; another has it then, here or elsewhere.
+// `investigation.ts` opens them, and other machines answer with the same code (`machine-questions.ts`). The world may
+// be running or stopped. A member lacks the entries that it received in a snapshot. Another member has those, on this
+// machine or another.
 import { AuditLogReader } from '../../adapters/node/audit-log-file.ts';
 import { invariant } from '../../base/errors.ts';
 import type { ArchiveBatch } from '../../runtime/ports.ts';
@@ -11,7 +12,7 @@ import { booksIn, type World } from '../world-folder.ts';
 import type { ArchivedLines } from './archived-lines.ts';
 import type { ReadMore } from './lines-in-order.ts';
 
-/** The next lines of a log, up to a place. `hasGap`: some may be missing before that. */
+/** The next lines of a log, up to the position `upTo`. With `hasGap`, some earlier lines may be missing. */
 export interface LinesPage {
   readonly upTo: number;
   readonly hasGap: boolean;
@@ -26,18 +27,18 @@ export interface LinesQuestion {
 
 export interface AuditLogs {
   readonly logs: ReadonlyMap<string, ReadMore>;
-  /** Logs with entries that no machine had which answered. */
+  /** The logs with entries that no reachable machine had. */
   readonly incomplete: ReadonlySet<string>;
 }
 
 export interface Elsewhere {
-  /** What the other machines of the world answer. */
+  /** Asks the other machines of the world. */
   readonly askOthers?: ((question: LinesQuestion) => Promise<readonly LinesPage[]>) | undefined;
-  /** The first part of each log, where the world has an archive. */
+  /** Supplies the first part of each log, if the world has an archive. */
   readonly archived?: Pick<ArchivedLines, 'next'> | undefined;
 }
 
-/** Of the logs that have gold and items, or the members of guilds. */
+/** Opens the audit logs of the groups that hold gold and items, or guild members. */
 export function openAuditLogs(world: World, { askOthers = async () => [], archived }: Elsewhere = {}): AuditLogs {
   const here = new LogsInFolder(world);
   const incomplete = new Set<string>();
@@ -59,7 +60,7 @@ export function openAuditLogs(world: World, { askOthers = async () => [], archiv
       const pages = isWhole
         ? [near]
         : [...(near === undefined ? [] : [near]), ...(await askOthers({ kind: 'lines', log, after }))];
-      // The first gap ends soonest: behind it, somebody may have all again.
+      // If all pages have gaps, take the one that ends first. After it, some member may be complete again.
       const page = pages.find(({ hasGap }) => !hasGap) ?? pages.toSorted((a, b) => a.upTo - b.upTo)[0];
       if (page === undefined) return undefined;
       if (page.hasGap) incomplete.add(log);
@@ -70,7 +71,7 @@ export function openAuditLogs(world: World, { askOthers = async () => [], archiv
   return { logs: new Map(own.map((log) => [log, reading(log)])), incomplete };
 }
 
-/** Of the nodes on this machine. */
+/** Reads the audit logs of the nodes on this machine. */
 export class LogsInFolder {
   readonly #readers: readonly AuditLogReader[];
 
@@ -78,7 +79,10 @@ export class LogsInFolder {
     this.#readers = booksIn(world).map((folder) => new AuditLogReader(folder));
   }
 
-  /** What an archive would be given next: `Projector` knows how members complete each other. `undefined` at the end. */
+  /**
+   * Returns the next page, or `undefined` at the end. It poses as an archive, so that `Projector` merges the members'
+   * logs.
+   */
   async next(log: string, after: number): Promise<LinesPage | undefined> {
     let found: ArchiveBatch | undefined;
     const archive: ProjectorOptions['archive'] = {
@@ -108,7 +112,10 @@ export class LogsInFolder {
   }
 }
 
-/** An audit log that is younger than its world begins with what everybody had: as if it had come into the world then. */
+/**
+ * Keeps only the facts about guild members. An audit log that is younger than its world begins with all balances. They
+ * become moves, as if the gold were created then.
+ */
 function withoutOtherFacts({ facts = [], ...line }: AuditLine, isBeginning: boolean): AuditLine {
   const had = !isBeginning
     ? []

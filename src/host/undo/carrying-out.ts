@@ -1,20 +1,20 @@
-// Takes what a plan says, player by player: one staff call for each, so that the audit log names the plan's reason.
+// Carries out a plan with one staff call per player, so that the audit log names the plan's reason.
 //
-// `plan-commands.ts` runs it. It may be killed at any moment and run again, also by two people at once: the world counts what is left
-// of each loss, and never takes more.
+// `plan-commands.ts` runs it. It may be killed at any moment and run again, even by two people at once. The world
+// tracks what is left of each loss, and never takes more.
 import type { Loss } from '../../world/features/undo.ts';
 import { TAKEN_AT_ONCE } from '../../world/features/undo.ts';
 import { NotDone, type SavedPlans } from './saved-plans.ts';
 
-/** Each waits for two logs. */
+/** Players are handled in parallel, because each call waits for two logs. */
 const AT_ONCE = 8;
 
 export interface Taken {
   readonly gold: number;
   readonly items: number;
-  /** From whom something was taken. */
+  /** How many players lost something. */
   readonly players: number;
-  /** Players with something that is locked now. */
+  /** The players who still owe goods that are locked now. */
   readonly waiting: readonly number[];
   /** Players whose shard didn't answer, or whom the log refused. */
   readonly failed: readonly number[];
@@ -52,7 +52,7 @@ interface Answer {
   readonly left: number;
 }
 
-/** `undefined` where it was refused. */
+/** Returns `undefined` if the log refused the call. */
 async function takeFrom(
   plans: SavedPlans,
   plan: number,

@@ -1,6 +1,7 @@
-// The cause of an exploit as people type it: `quests.claim --from 10:00 --to 11:30 --rightful 50`.
+// Parses the cause of an exploit as people type it: `quests.claim --from 10:00 --to 11:30 --rightful 50`.
 //
-// `cli/undo-command.ts` reads the options. Times without a date are the latest ones that were, in UTC as the audit log has them. Pure.
+// `cli/undo-command.ts` reads the options. A time without a date means its latest occurrence. Times are in UTC, as in
+// the audit log. These functions are pure.
 import { entriesIn, ENTRY } from '../../services/outside/plan-causes.ts';
 import type { Cause } from '../../world/undo/taint.ts';
 import { parseDuration } from '../duration.ts';
@@ -22,7 +23,7 @@ export interface CauseWish {
   readonly once: boolean;
 }
 
-/** Unix ms of `10:00`, `2026-01-03T10:00` or `2h` ago; `undefined` for another text. */
+/** Parses `10:00`, `2026-01-03T10:00` or `2h` (ago) into Unix ms. Returns `undefined` for any other text. */
 export function momentOf(text: string, nowMs: number): number | undefined {
   const ago = parseDuration(text.replace(/ ago$/, ''));
   if (ago !== undefined) return nowMs - ago;
@@ -39,7 +40,7 @@ export function momentOf(text: string, nowMs: number): number | undefined {
   return Number.isNaN(atMs) ? undefined : atMs;
 }
 
-/** The cause, or a sentence that says what is wrong with it. */
+/** Returns the cause, or a sentence that says what is wrong with it. */
 export function causeOf({ call, from, to, item, entries, rightful, once }: CauseWish, nowMs: number): Cause | string {
   if (call === undefined && item === undefined && entries === undefined)
     return 'Name the call that went wrong, such as quests.claim, or --item or --entries.';
@@ -55,7 +56,7 @@ export function causeOf({ call, from, to, item, entries, rightful, once }: Cause
   if (from === undefined && entries === undefined)
     return 'Say with --from when it began. Trades before that time tell what things usually cost.';
   const midnightMs = nowMs - (nowMs % DAY_MS);
-  // An end later today was read as yesterday's. The exploit still goes on, so the time ends now.
+  // An end later today was read as yesterday's. The exploit is still going on, so the period ends now.
   const endsLaterToday = CLOCK.test(to ?? '') && toMs < midnightMs && midnightMs <= fromMs && fromMs <= nowMs;
   if (fromMs > toMs && !endsLaterToday)
     return `The time ends before it begins: from ${timeOf(fromMs)} to ${timeOf(toMs)}.`;
@@ -64,7 +65,7 @@ export function causeOf({ call, from, to, item, entries, rightful, once }: Cause
   return { fromMs, toMs: endsLaterToday ? nowMs : toMs, call, item, entries: places, rightful, isOnceRight: once };
 }
 
-/** As people read it, in a plan. */
+/** Returns the text that describes the cause in a plan. */
 export function describeCause({ call, item, entries, fromMs, toMs, rightful, isOnceRight }: Cause): string {
   const what = [
     call,

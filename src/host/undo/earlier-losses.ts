@@ -1,8 +1,9 @@
-// Deducts the losses of earlier plans from a new plan for the same exploit, so that players lose its gains once.
+// Deducts the losses of earlier plans from a new plan for the same exploit. So players lose its gains only once.
 //
-// `investigation.ts` makes one, and `follow.ts` hands it the lines of the audit logs. Pure.
-// 1. The exploit is followed as if the earlier plans had taken nothing. Their losses come from the plans, so a late audit log can't hide them.
-// 2. Only gold from lines that both causes share is deducted. A plan for another exploit lets nobody off.
+// `investigation.ts` creates one, and `follow.ts` passes it the lines of the audit logs. It's pure.
+// 1. The exploit is traced as if the earlier plans had taken nothing. Their losses come from the plans, so a lagging
+// audit log can't hide them.
+// 2. Only gold from lines that both causes share is deducted. A plan for another exploit reduces no loss.
 import type { Loss, PlannedLoss } from '../../world/features/undo.ts';
 import { type Cause, type LoggedMoves, Taint } from '../../world/undo/taint.ts';
 import { grouped } from '../lines.ts';
@@ -31,7 +32,7 @@ export class EarlierLosses {
     );
   }
 
-  /** Whether a plan took from a player of the earlier plans in this line, or gave back. */
+  /** Whether this line records a plan taking from, or giving back to, a player of the earlier plans. */
   hides({ call, moves }: LoggedMoves): boolean {
     return CALLS_OF_PLANS.includes(call) && moves.some(({ from, to }) => this.#byPlayer.has(from + to));
   }
@@ -40,7 +41,7 @@ export class EarlierLosses {
     this.#shared?.take(line);
   }
 
-  /** Returns the part of a loss that no earlier plan has taken or will take; `undefined` if there is none. */
+  /** Returns the part of a loss that no earlier plan covers, or `undefined` if there is none. */
   remainderOf(loss: PlannedLoss): PlannedLoss | undefined {
     const all = this.#byPlayer.get(loss.player);
     if (all === undefined || this.#shared === undefined) return loss;

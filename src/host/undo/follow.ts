@@ -1,12 +1,12 @@
-// Follows an exploit from its cause through the audit logs: who has what it made.
+// Traces an exploit from its cause through the audit logs, to find the players who hold its gains.
 //
-// `investigation.ts` shows what this finds and saves it as a plan; figures and tests use it, too.
+// `investigation.ts` shows the findings and saves them as a plan. Measurements and tests use it, too.
 import { type Cause, type LoggedMoves, Taint } from '../../world/undo/taint.ts';
 import { type Findings, findingsOf } from '../../world/undo/verdicts.ts';
 import type { EarlierLosses } from './earlier-losses.ts';
 import { linesInOrder, type ReadMore } from './lines-in-order.ts';
 
-/** A call that brought gold into the world, for people who named another. */
+/** A call that created gold or items. It's shown as a hint to people who named the wrong call. */
 export interface Source {
   readonly call: string;
   readonly gold: number;
@@ -15,7 +15,7 @@ export interface Source {
 
 export interface Followed extends Findings {
   readonly lines: number;
-  /** In the time of the cause, the greatest first. */
+  /** The sources during the cause's period, largest first. */
   readonly sources: readonly Source[];
 }
 

@@ -1,6 +1,6 @@
-// `bluemarble undo quests.claim --from 10:00`: follows an exploit through the audit logs, and saves a plan that takes it back.
+// `bluemarble undo quests.claim --from 10:00`: traces an exploit through the audit logs, and saves a plan to undo it.
 //
-// The world may run or not. Without it there is no plan to carry out, and the findings are shown all the same.
+// The world may be running or stopped. If it's stopped, the findings are shown but no plan is saved.
 import { openArchive } from '../../adapters/archive/open.ts';
 import type { PlannedLoss } from '../../world/features/undo.ts';
 import type { Cause } from '../../world/undo/taint.ts';

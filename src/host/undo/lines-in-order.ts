@@ -1,16 +1,16 @@
-// The lines of all audit logs that move gold and items, as one story: in the order of their time, and page by page.
+// Merges the lines of all audit logs that move gold and items, in time order and page by page.
 //
-// `follow.ts` follows an exploit through them. Where several shards share the economy, things that travel between them don't change
-// hands: departures and their arrivals are left out. Each log has a clock of its own, so an arrival may seem to be earlier than its
-// departure. What led to the departure comes first all the same. Pure.
+// `follow.ts` traces an exploit through them. Goods that travel between the economy's shards keep their owner, so
+// departures and their arrivals are left out. Each log has its own clock, so an arrival may seem earlier than its
+// departure. The lines that led to the departure still come first. It's pure.
 import { type AuditLine, linesByCause, type Move } from '../../wire/audit-log.ts';
 import type { LoggedMoves } from '../../world/undo/taint.ts';
 import { isDeparture } from '../audit-lines.ts';
 
-/** Between the clocks of two logs. */
+/** The largest expected skew between the clocks of two logs. */
 const CLOCKS_MS_MAX = 100;
 
-/** A row for each member of a guild. */
+/** This table has a row for each member of a guild. */
 const MEMBERS = 'guild_members';
 
 /** Returns the next lines of a log, or nothing at its end. */
@@ -19,7 +19,7 @@ export type ReadMore = () => Promise<readonly AuditLine[] | undefined>;
 interface Shard {
   readonly log: string;
   readonly more: ReadMore;
-  /** Read, and those from `at` on not told yet. */
+  /** The lines read so far. Those from `at` on haven't been yielded yet. */
   lines: LoggedMoves[];
   at: number;
   isOver: boolean;
@@ -43,7 +43,7 @@ export async function* linesInOrder(logs: ReadonlyMap<string, ReadMore>): AsyncG
   }
 }
 
-/** A line for each command that moved something. */
+/** Splits an entry into one line for each command that moved something. */
 function movesIn(log: string, entry: AuditLine): readonly LoggedMoves[] {
   const members = (entry.facts ?? []).flatMap(({ of, key, row }) => {
     return of === MEMBERS && typeof key === 'number' ? [{ player: key, guild: Number(row?.['guild'] ?? 0) }] : [];
@@ -63,7 +63,7 @@ async function readMore(shard: Shard, journeys: Journeys): Promise<void> {
   shard.at = 0;
 }
 
-/** The time of the last line that is known. */
+/** Returns the time of the last line read. */
 function endOf({ lines }: Shard): number {
   return lines.at(-1)?.atMs ?? -Infinity;
 }
@@ -82,12 +82,12 @@ function linesUntil(shards: readonly Shard[], untilMs: number, journeys: Journey
   }
 }
 
-/** Adds the next line of a shard, behind all that brought its goods there. */
+/** Appends a shard's next line, after all the lines that brought its goods there. */
 function step(shard: Shard, journeys: Journeys, lines: LoggedMoves[]): void {
   const line = shard.lines[shard.at];
   if (line === undefined) return;
   shard.at += 1;
-  // Where the economy is one log, nothing ever travels.
+  // If the economy is one log, nothing ever travels.
   if (journeys.areNone) return void lines.push(line);
   const moves: Move[] = [];
   for (const move of line.moves) {
@@ -105,12 +105,12 @@ interface Departure {
   readonly atMs: number;
 }
 
-/** What is on its way between shards of the economy. */
+/** Tracks the goods in transit between shards of the economy. */
 class Journeys {
-  /** By player and thing. */
+  /** The key is the player plus the amount of gold or the item. */
   readonly #departures = new Map<string, Departure[]>();
 
-  /** Nothing has ever left a shard, as far as is known. */
+  /** True until the first departure from any shard is read. */
   areNone = true;
 
   note(shard: Shard, { order, atMs, moves }: LoggedMoves): void {
@@ -124,7 +124,7 @@ class Journeys {
     }
   }
 
-  /** Where this came from; `undefined` for what has come into the world. */
+  /** Removes and returns the departure that matches this arrival. Returns `undefined` for newly created goods. */
   endIn(move: Move, { log, atMs }: LoggedMoves): Departure | undefined {
     const thing = thingIn(move);
     const known = this.#departures.get(thing) ?? [];

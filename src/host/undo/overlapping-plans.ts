@@ -1,9 +1,9 @@
-// Finds plans whose causes share lines of the audit log, and keeps two of them from taking the same gains.
+// Finds plans whose causes share lines of the audit log. It keeps two of them from taking the same gains.
 //
-// `investigation.ts` asks before it saves a plan, and `plan-commands.ts` before it asks for approval.
-// 1. A plan's cause says how many approved plans were deducted from it. If more are approved later, the plan is out of date.
-// 2. Before a plan asks for approval, it raises the revision of each overlapping draft. The log approves only the revision that was
-//    asked for. So of two drafts that wait at once, at most one is approved.
+// `investigation.ts` calls it before it saves a plan, and `plan-commands.ts` before it asks for approval.
+// 1. A plan's cause says how many approved plans were deducted from it. If more are approved later, it's out of date.
+// 2. Before a plan asks for approval, it raises the revision of each overlapping draft. The log approves only the
+//    revision that was asked for. So if two drafts wait at once, at most one is approved.
 import { causeDescribed, deductedFrom, narrowed, rivalsOf, sharedBy } from '../../services/outside/plan-causes.ts';
 import type { Loss, Plan } from '../../world/features/undo.ts';
 import type { Cause } from '../../world/undo/taint.ts';
@@ -27,7 +27,7 @@ export async function overlappingPlans(plans: Plans, cause: Cause): Promise<read
   return found;
 }
 
-/** Returns the text that a new plan keeps of its cause. */
+/** Returns the description of the cause that a new plan stores. */
 export function describeAfter(cause: Cause, deducted: readonly EarlierPlan[]): string {
   return describeCause(cause) + (deducted.length === 0 ? '' : `, after ${count(deducted.length, 'approved plan')}`);
 }
@@ -52,7 +52,7 @@ export async function claimApproval(plans: Plans, draft: Plan): Promise<string |
   ].join(' ');
 }
 
-/** Saves the draft's first loss again, as it is. */
+/** Raises a draft's revision by saving its first loss again, unchanged. */
 async function raiseRevision(plans: Plans, plan: number): Promise<'already-approved' | 'not-allowed' | undefined> {
   const [first] = await plans.ask<readonly Loss[]>('losses', { plan, after: 0 });
   if (first === undefined) return undefined;

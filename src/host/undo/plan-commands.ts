@@ -1,6 +1,6 @@
-// `bluemarble undo 3`: shows a saved plan, judges its players, carries it out, and gives back what was wrong.
+// `bluemarble undo 3`: shows a saved plan, judges its players, carries it out, and returns goods taken by mistake.
 //
-// A run that is killed is begun again: the world knows what is left of each loss, and takes no more than that.
+// A killed run can be repeated. The world tracks what is left of each loss, and takes no more than that.
 import { crc32c } from '../../base/crc32c.ts';
 import type { StaffAnswer } from '../../wire/outside-call.ts';
 import type { Loss, Plan } from '../../world/features/undo.ts';
@@ -15,7 +15,7 @@ import { claimApproval } from './overlapping-plans.ts';
 import { NotDone, SavedPlans } from './saved-plans.ts';
 import { count, inColumns, lossLines, nameOf, planLine } from './shown-plan.ts';
 
-/** What players read unless somebody writes another sentence. */
+/** The default message to players. */
 const TEXT = 'This came from a fault in the game, which is now undone.';
 const HELD_TEXT = 'Staff are undoing a fault in the game.';
 const PREVIEWED_AT_ONCE = 8;
@@ -25,10 +25,10 @@ export type PlanWish =
   /** `5=guilty,16=innocent,others=innocent` */
   | { readonly kind: 'judge'; readonly verdicts: string }
   | { readonly kind: 'preview' }
-  /** For so long. `text`: what players read. */
+  /** `forMs` is the duration of the hold, and `text` is the message to players. */
   | { readonly kind: 'hold'; readonly forMs: number; readonly text: string | undefined }
   | { readonly kind: 'do'; readonly why: string | undefined; readonly text: string | undefined }
-  /** `name`: as people call the player. */
+  /** `name` is any name of the player. */
   | { readonly kind: 'give-back'; readonly name: string; readonly why: string | undefined };
 
 interface Desk {
@@ -111,7 +111,7 @@ async function judge(desk: Desk, plan: Plan, verdicts: string): Promise<number> 
   return show(desk, (await desk.plans.find(plan.plan)) ?? plan);
 }
 
-/** By player; 0 stands for all others who are still to be judged. */
+/** Parses verdicts by player number. The key 0 stands for all other players who still need a verdict. */
 function verdictsIn(text: string): ReadonlyMap<number, boolean> | string {
   const said = new Map<number, boolean>();
   for (const part of text.split(',')) {
@@ -162,7 +162,7 @@ async function preview({ plans, options, doors }: Desk, plan: Plan): Promise<num
   return 0;
 }
 
-/** Nobody who may lose something can give it away meanwhile. Players who are held for longer stay so. */
+/** Stops all players who may lose something from giving goods away. An existing longer hold stays. */
 async function hold(
   desk: Desk,
   { plan }: Plan,
@@ -210,7 +210,7 @@ async function perform(
     const refusal = await claimApproval(desk.plans, plan);
     if (refusal !== undefined) return complain(desk, refusal, EXIT_NOT_DONE);
     const args = { plan: plan.plan, revision: plan.revision, why, text };
-    // The same words again mean the same call, which may have been confirmed by now.
+    // The same text gives the same ID, so a rerun finds its call, which may be confirmed by now.
     const id = `undo-${plan.plan}-approve-${plan.revision}-${crc32c(new TextEncoder().encode(`${why}\n${text}`))}`;
     const answer = await desk.plans.try('approve', args, { id, why });
     if (answer.kind === 'waiting') {

@@ -1,6 +1,6 @@
-// The plans that a world keeps: saved, read, judged, and asked of by operator calls.
+// Saves, reads and changes a world's undo plans through operator calls.
 //
-// `investigation.ts` saves them, `plan-commands.ts` shows and carries them out.
+// `investigation.ts` saves them. `plan-commands.ts` shows them and carries them out.
 import { inBatches } from '../../base/in-batches.ts';
 import type { Clock } from '../../runtime/ports.ts';
 import type { HoldingsView } from '../../wire/calls.ts';
@@ -18,7 +18,7 @@ import { callAsOperator } from '../calls.ts';
 import { namesOf } from '../cases.ts';
 import type { World } from '../world-folder.ts';
 
-/** As many names as one question may ask for. */
+/** The most names that one query can look up. */
 const NAMES_AT_ONCE = 100;
 
 /** The world didn't do what it was asked. */
@@ -45,7 +45,7 @@ export class SavedPlans {
     this.#clock = clock;
   }
 
-  /** Whatever comes of it. */
+  /** Makes an `undo` call and returns its outcome, even if it failed. */
   try(call: string, args: object, asked: Asked = {}): Promise<StaffAnswer> {
     return callAsOperator(
       this.#world,
@@ -54,7 +54,7 @@ export class SavedPlans {
     );
   }
 
-  /** Throws `NotDone` where it has no value. */
+  /** Returns the call's value. Throws `NotDone` for any other outcome. */
   async ask<Value>(call: string, args: object, asked?: Asked): Promise<Value> {
     const answer = await this.try(call, args, asked);
     if (answer.kind !== 'done') throw new NotDone(`undo.${call}`, answer);
@@ -69,7 +69,7 @@ export class SavedPlans {
     return (await this.all()).find(({ plan }) => plan === number);
   }
 
-  /** Players who lose something, or may: page by page. */
+  /** Yields the plan's losses, including the uncertain ones. It reads them page by page. */
   async *losses(plan: number): AsyncGenerator<Loss> {
     for (let after = 0; ;) {
       const page = await this.ask<readonly Loss[]>('losses', { plan, after });
@@ -98,7 +98,7 @@ export class SavedPlans {
     return plan;
   }
 
-  /** What a player has that is free or locked; `undefined` where that can't be said, as for other shards of the economy. */
+  /** Returns a player's free and locked goods. Returns `undefined` if the query fails, or if the economy is sharded. */
   async holdingsOf(player: number): Promise<{ readonly gold: number; readonly items: readonly number[] } | undefined> {
     if (this.#world.topology.groups.filter(({ features }) => features.includes('holdings')).length !== 1)
       return undefined;
@@ -112,7 +112,7 @@ export class SavedPlans {
     return { gold: gold + goldLocked, items: items.map(({ id }) => id) };
   }
 
-  /** What players are called in the game; some may have no name. */
+  /** Returns the players' names in the game. Players without a name are missing. */
   async names(players: readonly number[]): Promise<ReadonlyMap<number, string>> {
     const names = new Map<number, string>();
     for (let at = 0; at < players.length; at += NAMES_AT_ONCE) {

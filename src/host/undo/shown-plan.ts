@@ -1,9 +1,9 @@
-// A plan as people read it: who loses what, and why anybody thinks so. Pure.
+// Formats a plan for people: who loses what, and the evidence. It's pure.
 import type { Loss, Plan, PlannedLoss } from '../../world/features/undo.ts';
 import type { Suspect, Verdict } from '../../world/undo/verdicts.ts';
 import { grouped, plainText } from '../lines.ts';
 
-/** The others are in the JSON. */
+/** The table shows this many players. The JSON output has them all. */
 const SHOWN_MAX = 50;
 const WORDS: Readonly<Record<Verdict, string>> = { guilty: 'guilty', used: 'used it', perhaps: 'JUDGE', cleared: 'innocent' };
 
@@ -19,7 +19,7 @@ export function lossOf({ player, verdict, gold, items, refund, trail, isLikely }
   return { player, verdict, gold, items, refund, evidence: `${sure}${deeds.join('; ')}${givers.size === 0 ? '' : ` (${others})`}` };
 }
 
-/** A line for each player who may lose something, those who lose most first. */
+/** Returns a line for each player who may lose something, largest loss first. */
 export function lossLines(losses: readonly (PlannedLoss & Partial<Loss>)[], names: ReadonlyMap<number, string>): readonly string[] {
   const sorted = losses.toSorted((a, b) => b.gold - a.gold || b.items.length - a.items.length);
   const rows = sorted.slice(0, SHOWN_MAX).map((loss) => [nameOf(loss.player, names), WORDS[loss.verdict], costOf(loss), loss.evidence]);

@@ -1,6 +1,6 @@
-// Plans that somebody has approved and not carried out to their end: `status` names them.
+// Reports in `status` the plans that were approved but not fully carried out.
 //
-// `view.ts` asks. Pure.
+// `view.ts` calls it. It's pure.
 import type { GroupAudit } from '../../wire/status.ts';
 import type { TroubleView } from '../../wire/world-view.ts';
 import { undo } from '../../world/features/undo.ts';
