@@ -20,17 +20,14 @@ export async function benchAccounts(_rounds: number, words: readonly string[]): 
 
 function measure(count: number): Record<string, string> {
   const { snapshot, bytes } = fill(count);
-  const before = heapBytes();
   const machine = realLog('auth');
   const beganMs = cpuMs();
   machine.restore(snapshot);
   const restoreMs = cpuMs() - beganMs;
-  const restoredBytes = heapBytes() - before;
   for (const player of [1, count]) mustHaveDevice(machine, player);
   return {
     accounts: String(count),
     'bytes of memory each': (bytes / count).toFixed(0),
-    'after a restore': (restoredBytes / count).toFixed(0),
     'bytes in a checkpoint': (snapshot.length / count).toFixed(0),
     'restore, s for a million': ((restoreMs * 1_000) / count).toFixed(1),
   };

@@ -192,7 +192,9 @@ function bornIn(random: Random): readonly Dot[] {
 }
 
 function bodyNow(): LookBody {
-  const groups = Object.fromEntries(topology.groups.map(({ name }) => [name, { leader: 1, term: 1 }]));
+  const groups = Object.fromEntries(
+    topology.groups.map(({ name, members }) => [name, { leader: members[0] ?? 1, term: 1 }]),
+  );
   const around = { upMs: 1, leaderChanges: 0, linkFaults: [], crowd: undefined, nodes: nodesUp() };
   const sample = sampleOf(groups, { placement: founded() });
   return {

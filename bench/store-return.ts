@@ -29,7 +29,7 @@ export function benchStoreReturn(thousands: number): Promise<void> {
   for (const [place, [call, args]] of [...BEFORE, ...MEANWHILE].entries()) {
     if (place === BEFORE.length) stores.part([AWAY]);
     for (let player = 1; player <= players; player++) {
-      open.push(stores.ask([HELPER, player], call, args, { number: place + 1 }));
+      open.push(stores.ask([HELPER, player], call, args, { number: place + 1, answeredBelow: place + 1 }));
       if (player % 1_000 !== 0) continue;
       stores.clock.advance(5);
       checkAnswers();

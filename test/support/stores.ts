@@ -30,6 +30,8 @@ interface Running {
 }
 
 export interface Asked {
+  /** The caller has the answers below this number, so the store may forget them. */
+  readonly answeredBelow?: number;
   readonly level?: AckLevel;
   readonly number?: number;
   readonly answered?: () => void;
@@ -143,7 +145,7 @@ export class Stores {
 
   /** Asks as a player; the list gets the one answer. */
   ask([id, player]: readonly [NodeId, number], name: string, args: unknown, asked: Asked = {}): Outcome<unknown>[] {
-    const { level, number = ++this.#number } = asked;
+    const { level, number = ++this.#number, answeredBelow = 0 } = asked;
     const call = this.calls.get(name);
     assert.ok(call);
     const answers: Outcome<unknown>[] = [];
@@ -156,7 +158,7 @@ export class Stores {
       const bound = level === undefined ? undefined : ({ kind: 'copies', level } as const);
       this.copy(id).query(encodeQuery({ player, call: name, args: bytes }), answer, bound);
     } else {
-      const head = { session: player, sessionExpiresAtMs: EXPIRES_MS, number, answeredBelow: 0 };
+      const head = { session: player, sessionExpiresAtMs: EXPIRES_MS, number, answeredBelow };
       this.copy(id).propose(encodeCommand({ ...head, player, call: name, args: bytes }), answer, level ?? 'one');
     }
     return answers;
