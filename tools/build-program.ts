@@ -9,7 +9,7 @@ import { type ChunkingContext, type OutputChunk, type Plugin, rolldown } from 'r
 
 const ROOT: string = join(import.meta.dirname, '..');
 const SOURCES: string = join(ROOT, 'src');
-const STARTED = ['cli/main', 'cli/sim-worker', 'host/archive/archiving', 'host/change-trial', 'dev/rehearsal'];
+const STARTED = ['cli/main', 'cli/sim-worker'];
 const PARTS = 'parts';
 /**
  * What is loaded together lies together: a module belongs to the first part that needs it. Players' clients run in
@@ -25,7 +25,7 @@ const PARTS_KEPT_MS = 7 * 24 * 60 * 60_000;
 
 /** Whoever starts the program meanwhile gets the former build or this one, never half of each. */
 export async function buildProgram(folder: string): Promise<void> {
-  const entries = [...exported(), ...STARTED];
+  const entries = [...exported(), ...STARTED, ...threads()];
   const bundle = await rolldown({
     input: Object.fromEntries(entries.map((name) => [name, pathOf(name)])),
     platform: 'node',
@@ -54,6 +54,14 @@ function exported(): readonly string[] {
   return Object.values(exports).flatMap((entry) =>
     typeof entry === 'string' ? [] : [entry['bm-source'].replace(/^\.\/src\/|\.ts$/g, '')],
   );
+}
+
+/** Finds the modules that start themselves as a thread. Each needs a file at its own path. */
+function threads(): readonly string[] {
+  return readdirSync(SOURCES, { recursive: true, encoding: 'utf8' })
+    .filter((path) => path.endsWith('.ts') && /^workInThread\(/m.test(readFileSync(join(SOURCES, path), 'utf8')))
+    .map((path) => path.replaceAll('\\', '/').replace(/\.ts$/, ''))
+    .toSorted();
 }
 
 function pathOf(name: string): string {
