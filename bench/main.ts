@@ -1,7 +1,7 @@
 // `npm run bench -- [NAME] [ROUNDS] [WORDS]` runs one benchmark on this machine and prints the figures.
 //
 // Without a name it runs `transfers`, the headline. `--help` lists the names.
-import { rmSync } from 'node:fs';
+import { chmodSync, rmSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { endLeft, markStarted } from '../tools/end-left.ts';
 import { type Benchmark, BENCHMARKS } from './benchmarks.ts';
@@ -40,6 +40,8 @@ async function run(benchmark: Benchmark, rounds: number, words: readonly string[
   const launcher = createRequire(import.meta.url)('../tools/launch.cjs') as { buildProgram(): boolean };
   if (!launcher.buildProgram()) throw new Error("The program can't be built. `npm run check` shows why.");
   const home = markStarted('bm-bench-');
+  // Under root, PostgreSQL runs as another user, who must be able to reach its folder.
+  chmodSync(home, 0o711);
   const clearAway = async (): Promise<void> => {
     await endLeft(home);
     rmSync(home, { recursive: true, force: true });

@@ -1,7 +1,7 @@
 // PostgreSQL with four standbys. A commit waits until the primary and any two standbys have it on disk.
 //
 // Clients connect to the primary without a gateway, and a transfer is one call of a prepared function.
-import { chmodSync, mkdtempSync, rmSync, statSync } from 'node:fs';
+import { chmodSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import pg from 'pg';
@@ -60,8 +60,7 @@ async function startCluster(ending: Ending): Promise<number> {
   if (file === undefined) throw new Error(`PostgreSQL isn't installed. Run \`${postgres.install}\`.`);
   const folder = mkdtempSync(join(tmpdir(), 'bm-postgres-'));
   ending.after(() => rmSync(folder, { recursive: true, force: true }));
-  // Root may not run the server, so another user must be able to get here.
-  chmodSync(tmpdir(), statSync(tmpdir()).mode | 0o011);
+  // Root may not run the server, so another user must be able to write here.
   chmodSync(folder, 0o777);
   const common = { name: 'PostgreSQL', folder, user: userFor(['postgres', 'nobody']) };
   const ports = await freePorts(1 + STANDBYS);
