@@ -126,7 +126,7 @@ const config: OxlintConfig = {
     },
     ...ROOMS.map((room) => restrictImports(room, room === 'client' ? { more: ['world'] } : {})),
     // Stock features are written as a studio's are. The linter refuses circles of files.
-    restrictImports('world', { files: ['src/world/features/**', 'src/world/stock-offer.ts'], more: ['authoring'] }),
+    restrictImports('world', { files: ['src/world/features/**', 'src/presets/stock-offer.ts'], more: ['authoring'] }),
     {
       files: filesOf(THROUGH_PORTS),
       rules: {

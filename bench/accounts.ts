@@ -5,7 +5,7 @@ import { createHash } from 'node:crypto';
 import type { StateMachine } from '../src/protocols/state-machine.ts';
 import { decodeReply, encodeCommand, encodeQuery, OF_A_SERVICE } from '../src/wire/command.ts';
 import { decodeWith, encodeWith } from '../src/wire/schema.ts';
-import { enterAsGuest, proofsOf } from '../src/world/features/proofs.ts';
+import { enterAsGuest, proofsOf } from '../src/system/proofs.ts';
 import { heapBytes } from './heap.ts';
 import { mustApply, mustBeDone, prove } from './proof.ts';
 import { realLog } from './real-log.ts';

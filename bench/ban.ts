@@ -5,10 +5,10 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { systemClock as clock } from '../src/adapters/node/clock.ts';
 import type { Client } from '../src/client/index.ts';
-import { callAsOperator } from '../src/host/calls.ts';
-import { HEALTHY } from '../src/host/network.ts';
+import { callAsOperator } from '../src/host/staff/calls.ts';
+import { HEALTHY } from '../src/host/faults/network.ts';
 import { findWorld, type World } from '../src/host/world-folder.ts';
-import { FIRST_GOLD } from '../src/world/features/holdings.ts';
+import { FIRST_GOLD } from '../src/system/holdings.ts';
 import { freeBasePort } from '../test/support/free-base-port.ts';
 import { GATEWAYS, player, valueOf } from '../test/support/players.ts';
 import { allUp, folderOf, order, until, up, type Up } from '../test/support/real-world.ts';

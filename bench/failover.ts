@@ -6,7 +6,7 @@
 // (SIGSTOP), `one-way` (nobody hears the leader, it hears all), `cut` (no frame either way, connections
 // stand), `disk` (syncs of the leader's journal hang for longer than any timer; needs a C compiler).
 import { setTimeout as sleep } from 'node:timers/promises';
-import { between, type DirectedFault, HEALTHY, oneWay } from '../src/host/network.ts';
+import { between, type DirectedFault, HEALTHY, oneWay } from '../src/host/faults/network.ts';
 import { type Flow, flowing, gapAround, Kept, readWords } from './gaps.ts';
 import { GlobalNodes } from './global-nodes.ts';
 import { prove } from './proof.ts';

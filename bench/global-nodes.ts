@@ -14,7 +14,7 @@ import { loadOrCreateWorldKey } from '../src/adapters/node/world-key.ts';
 import type { Outcome } from '../src/base/errors.ts';
 import { nodeId } from '../src/base/id.ts';
 import { buildShims, type Shims } from '../src/chaos/native-faults.ts';
-import { Network } from '../src/host/network.ts';
+import { Network } from '../src/host/faults/network.ts';
 import type { Logger, Peers } from '../src/runtime/ports.ts';
 import { BatchedSender } from '../src/services/calls/batched-sender.ts';
 import { outcomeOf } from '../src/services/calls/group-calls.ts';

@@ -1,6 +1,6 @@
 // Works out each player's gold from the outcomes of their gifts, so that a benchmark can compare it with the world's.
 import type { Outcome } from '../src/base/errors.ts';
-import { FIRST_GOLD } from '../src/world/features/holdings.ts';
+import { FIRST_GOLD } from '../src/system/holdings.ts';
 import { forEachPlayer, mustEqual, prove } from './proof.ts';
 
 /** Players are numbered from 1, and each gift is of one gold. So nobody runs out of it in a long run. */

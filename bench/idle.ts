@@ -5,7 +5,7 @@ import assert from 'node:assert/strict';
 import { readdirSync, readFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { connect } from '../src/client/index.ts';
-import type { WorldView } from '../src/host/view.ts';
+import type { WorldView } from '../src/host/status/view.ts';
 import { seedTopology } from '../src/services/topology/topology.ts';
 import { allUp, end, folderOf, pidsOf, until, up } from '../test/support/real-world.ts';
 import { spread, table } from './spread.ts';

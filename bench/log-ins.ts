@@ -13,7 +13,7 @@ import { memoryStore } from '../src/client/device-store.ts';
 import { type Client, type ClientState, connect } from '../src/client/index.ts';
 import { byDevice, byPassword } from '../src/client/proofs.ts';
 import type { NodePlan } from '../src/services/topology/topology.ts';
-import { registerAccount } from '../src/world/features/accounts.ts';
+import { registerAccount } from '../src/system/accounts.ts';
 import { encodeCommand, OF_A_SERVICE } from '../src/wire/command.ts';
 import { encodeWith } from '../src/wire/schema.ts';
 import type { NodeStatus } from '../src/wire/status.ts';

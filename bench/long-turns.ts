@@ -5,8 +5,8 @@ import { decodeReply, encodeCommand, encodeQuery, OF_A_SERVICE } from '../src/wi
 import { atOnce } from '../src/base/slices.ts';
 import { type FeatureRegistry, versionOfFeature } from '../src/world/feature-versions.ts';
 import type { Feature } from '../src/world/feature.ts';
-import { crafting } from '../src/world/features/crafting.ts';
-import { wilds } from '../src/world/features/wilds.ts';
+import { crafting } from '../src/demo/crafting.ts';
+import { wilds } from '../src/demo/wilds.ts';
 import { createVersionedMachine, type VersionedMachine } from '../src/world/group-machine.ts';
 import type { TablesState } from '../src/world/tables/of-tables.ts';
 import type { Table } from '../src/world/tables/table.ts';

@@ -5,7 +5,7 @@
 // long a call takes until it ends `unavailable`; that none asked during the cut ends `done`; and how long
 // after the cut a call is done and both nodes follow the leader again. It fails if one was done during the cut.
 import { setTimeout as sleep } from 'node:timers/promises';
-import { between, HEALTHY } from '../src/host/network.ts';
+import { between, HEALTHY } from '../src/host/faults/network.ts';
 import { GlobalNodes } from './global-nodes.ts';
 import { prove } from './proof.ts';
 import { table, tail } from './spread.ts';

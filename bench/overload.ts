@@ -3,7 +3,7 @@
 // A world of six real processes, and players with the shipped client. The run fails if a goal is missed.
 import { join } from 'node:path';
 import { connect } from '../src/client/index.ts';
-import type { WorldView } from '../src/host/view.ts';
+import type { WorldView } from '../src/host/status/view.ts';
 import { type Ending, urlOf } from '../test/support/players.ts';
 import { allUp, until, type Up, upSmall } from '../test/support/real-world.ts';
 import { waitUntil } from '../test/support/wait-until.ts';

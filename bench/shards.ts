@@ -8,7 +8,7 @@ import type { HoldingsView } from '../src/wire/calls.ts';
 import { encodeCommand, encodeQuery } from '../src/wire/command.ts';
 import { CARRY } from '../src/wire/journeys.ts';
 import { encodeWith } from '../src/wire/schema.ts';
-import { stockFeatures } from '../src/world/catalogue.ts';
+import { stockFeatures } from '../src/presets/catalogue.ts';
 import { GlobalNodes } from './global-nodes.ts';
 import { GoldBooks } from './gold-books.ts';
 import { forEachPlayer, mustEqual, untilDone } from './proof.ts';

@@ -9,7 +9,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Report } from '../src/host/report.ts';
+import type { Report } from '../src/host/status/report.ts';
 import { seedTopology } from '../src/services/topology/topology.ts';
 import type { NodeStatus } from '../src/wire/status.ts';
 import { mustEqual, prove } from './proof.ts';

@@ -10,11 +10,11 @@ import { decodeReply, encodeCommand, OF_A_SERVICE } from '../src/wire/command.ts
 import { trimEvents } from '../src/wire/events.ts';
 import { STORE } from '../src/wire/levels.ts';
 import { encodeWith, integer, nothing, object } from '../src/wire/schema.ts';
-import * as catalogue from '../src/world/catalogue.ts';
+import * as catalogue from '../src/presets/catalogue.ts';
 import { onlyThese } from '../src/world/feature-versions.ts';
 import { type Command, command, type CommandContext, type Feature } from '../src/world/feature.ts';
-import type { Ledger } from '../src/world/features/ledger.ts';
-import { give } from '../src/world/features/trade.ts';
+import type { Ledger } from '../src/world/ledger/ledger.ts';
+import { give } from '../src/system/trade.ts';
 import { createVersionedMachine } from '../src/world/group-machine.ts';
 import { formerCode, type StockCode } from '../test/released/former-code.ts';
 import { entryContext, NOWHERE } from '../test/support/entry-context.ts';

@@ -7,7 +7,7 @@ import { Random } from '../src/base/random.ts';
 import { myHoldings, openHoldings } from '../src/wire/calls.ts';
 import { encodeCommand, encodeQuery } from '../src/wire/command.ts';
 import { encodeWith } from '../src/wire/schema.ts';
-import { give } from '../src/world/features/trade.ts';
+import { give } from '../src/system/trade.ts';
 import type { GlobalNodes } from './global-nodes.ts';
 import { GoldBooks } from './gold-books.ts';
 import { forEachPlayer, untilDone } from './proof.ts';

@@ -17,7 +17,7 @@ const PARTS = 'parts';
  */
 const LOADED_TOGETHER: Readonly<Record<string, readonly string[]>> = {
   client: ['client/index'],
-  feature: ['world/index', 'protocols/raft/index', 'protocols/crdt/index'],
+  feature: ['feature', 'protocols/raft/index', 'protocols/crdt/index'],
   node: ['cli/node'],
 };
 /** A world that runs may still load a part of the build that it was started from. */

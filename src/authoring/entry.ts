@@ -7,7 +7,7 @@ import { flatCopy } from '../base/flat-copy.ts';
 import { playerId } from '../base/id.ts';
 import type { EventShape } from '../wire/events.ts';
 import type { EntryContext, Surroundings } from '../world/feature.ts';
-import { commandIn } from '../world/features/booked.ts';
+import { commandIn } from '../world/ledger/booked.ts';
 import { nestedContextOf } from '../world/nested-context.ts';
 import { refusalOf, type Restriction } from '../wire/restriction-calls.ts';
 import { plain } from './answer.ts';

@@ -12,7 +12,7 @@ import type { Fact } from '../wire/audit-log.ts';
 import { RowChanges } from '../world/row-changes.ts';
 import { describedVersion } from '../world/feature-versions.ts';
 import type { NeededStates } from '../world/feature.ts';
-import type { Ledger } from '../world/features/ledger.ts';
+import type { Ledger } from '../world/ledger/ledger.ts';
 import { createHeldTable, type GoodsRecord, heldPlan, type HeldTable } from '../world/held-rows.ts';
 import { idIn } from '../wire/journeys.ts';
 import { isScanned } from '../world/personal/naming-columns.ts';

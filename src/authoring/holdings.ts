@@ -1,6 +1,6 @@
 // `holdings` as a part of a feature: gold and items of players, changed in one step with the feature's own tables.
 import { InvalidInputError } from '../base/errors.ts';
-import type { Holder, Ledger } from '../world/features/ledger.ts';
+import type { Holder, Ledger } from '../world/ledger/ledger.ts';
 import type { HeldTable } from '../world/held-rows.ts';
 import type { CallUnderWay, Capability } from './capability.ts';
 import { noteFreed, noteHeld } from './held-record.ts';

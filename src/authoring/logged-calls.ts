@@ -15,7 +15,7 @@ import {
   taker,
   travelling,
 } from '../world/feature.ts';
-import { bookedAs } from '../world/features/booked.ts';
+import { bookedAs } from '../world/ledger/booked.ts';
 import { callName } from '../world/named-calls.ts';
 import { nestedContextOf } from '../world/nested-context.ts';
 import { answerOf, asDescribed, shapeOf } from './arguments.ts';

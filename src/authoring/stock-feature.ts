@@ -1,6 +1,6 @@
 // A feature of the stock world out of one that is written as a studio's.
 //
-// `world/features` makes its features with it, and `world/catalogue.ts` lists them.
+// `system`, `stock` and `demo` make their features with it, and `presets/catalogue.ts` lists them.
 import { FIRST_API_LEVEL } from '../base/api-level.ts';
 import type { Offering } from '../wire/offer.ts';
 import type { ConvergentFeature } from '../world/convergent/feature.ts';

@@ -1,6 +1,6 @@
 // What a feature does when players come and go: the commands by which its log has it hear of them.
 //
-// `logged-feature.ts` adds them, `world.ts` the feature of the log that decides them (`world/features/visits.ts`).
+// `logged-feature.ts` adds them, `world.ts` the feature of the log that decides them (`authoring/visits-feature.ts`).
 import { done } from '../base/errors.ts';
 import { nothing } from '../wire/schema.ts';
 import { JOINED, LEFT, visitor } from '../wire/visit-calls.ts';

@@ -2,7 +2,7 @@
 import { InvalidInputError } from '../base/errors.ts';
 import type { Offering } from '../wire/offer.ts';
 import type { Feature } from '../world/feature.ts';
-import { visits } from '../world/features/visits.ts';
+import { visits } from './visits-feature.ts';
 import type { OfferedBy } from './feature.ts';
 import { loggedFeature } from './logged-feature.ts';
 import { mergingFeature } from './merging-feature.ts';

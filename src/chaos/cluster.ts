@@ -10,20 +10,20 @@ import { takenPort } from '../adapters/node/listen.ts';
 import { StartError } from '../adapters/node/start-error.ts';
 import type { NodeId } from '../base/id.ts';
 import { type Claim, claimWorld } from '../host/claim.ts';
-import { Network } from '../host/network.ts';
+import { Network } from '../host/faults/network.ts';
 import type { ProcessEvent } from '../host/node-process.ts';
 import { type Answer, answerOperator } from '../host/operator.ts';
-import { type ChangeableWorld, InHand } from '../host/changeable-world.ts';
-import { type FinishableWorld, Finishing } from '../host/finishing.ts';
-import { beginReplacement } from '../host/replacing.ts';
+import { type ChangeableWorld, InHand } from '../host/repair/changeable-world.ts';
+import { type FinishableWorld, Finishing } from '../host/repair/finishing.ts';
+import { beginReplacement } from '../host/repair/replacing.ts';
 import type { RunDoors } from '../host/run.ts';
 import { selectNodes } from '../host/selectors.ts';
 import { Supervisor } from '../host/supervisor.ts';
-import { nameOf, type WorldView } from '../host/view.ts';
-import { wanDelays } from '../host/wan.ts';
+import { nameOf, type WorldView } from '../host/status/view.ts';
+import { wanDelays } from '../host/faults/wan.ts';
 import { pauseUntil } from '../host/waits.ts';
-import { Watch } from '../host/watch.ts';
-import type { WorldFile } from '../host/world-file.ts';
+import { Watch } from '../host/status/watch.ts';
+import type { WorldFile } from '../host/code/world-file.ts';
 import {
   nodeCommand,
   openWorld,

@@ -2,7 +2,7 @@
 //
 // `run.ts` looks from when the players come in until they leave.
 import { pause } from '../crowd/insist.ts';
-import type { NodeFacts, WorldView } from '../host/view.ts';
+import type { NodeFacts, WorldView } from '../host/status/view.ts';
 
 const LOOK_EVERY_MS = 1_000;
 

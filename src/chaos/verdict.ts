@@ -3,8 +3,8 @@
 // `run.ts` gathers the findings and prints it. Pure: findings in, verdict out; `verify/` is the judge of
 // histories.
 import { formatDuration } from '../host/duration.ts';
-import type { ReplicaStanding } from '../host/agreement.ts';
-import type { NodeFacts } from '../host/view.ts';
+import type { ReplicaStanding } from '../host/status/agreement.ts';
+import type { NodeFacts } from '../host/status/view.ts';
 import type { HoldingsTotals } from '../wire/world-view.ts';
 import type { History } from '../verify/history.ts';
 import { itemsOwnedOnce, onePrimaryPerEpoch, type Appointment } from '../verify/invariants.ts';

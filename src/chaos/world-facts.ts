@@ -1,7 +1,7 @@
 // What a drill reads off a running world: whether it is whole, and what it has come to.
 //
 // `run.ts` asks while it waits, and for the history `world`.
-import type { WorldView } from '../host/view.ts';
+import type { WorldView } from '../host/status/view.ts';
 import type { Appointment } from '../verify/invariants.ts';
 import type { Cluster } from './cluster.ts';
 

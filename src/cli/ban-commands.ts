@@ -69,7 +69,7 @@ function imposingCommands(program: Command): void {
       );
     impose.action(
       async (player: string, { data: folder, json: isJson, for: spanMs, reason, note, report, shorten }: Imposing) => {
-        const { imposeOn } = await import('../host/sanctions.ts');
+        const { imposeOn } = await import('../host/staff/sanctions.ts');
         process.exitCode = await imposeOn(
           {
             kind,
@@ -93,7 +93,7 @@ function imposingCommands(program: Command): void {
       `${lift} ada`,
       '"appeal 5"',
     ).action(async (player: string, { data: folder, json: isJson, why }: Reasoned) => {
-      const { liftFrom } = await import('../host/sanctions.ts');
+      const { liftFrom } = await import('../host/staff/sanctions.ts');
       process.exitCode = await liftFrom({ kind, player, why }, { folder, isJson }, { terminal: openTerminal(), clock });
     });
   }
@@ -106,7 +106,7 @@ function signOutCommand(program: Command): void {
     .argument('<player>', WHO);
   reasoned(signOut, 'sign-out ada', '"stolen phone"').action(
     async (player: string, { data: folder, json: isJson, why }: Reasoned) => {
-      const { signOut: end } = await import('../host/sanctions.ts');
+      const { signOut: end } = await import('../host/staff/sanctions.ts');
       process.exitCode = await end({ player, why }, { folder, isJson }, { terminal: openTerminal(), clock });
     },
   );
@@ -127,7 +127,7 @@ function closingCommands(program: Command): void {
     [reasoned(open, 'open trade mail.send', '"fixed"'), false],
   ] as const) {
     command.action(async (calls: readonly string[], { data: folder, json: isJson, why }: Reasoned) => {
-      const { closeCalls } = await import('../host/sanctions.ts');
+      const { closeCalls } = await import('../host/staff/sanctions.ts');
       process.exitCode = await closeCalls(
         { calls, why, isClosed },
         { folder, isJson },
@@ -145,7 +145,7 @@ function sanctionsCommand(program: Command): void {
     )
     .addHelpText('after', `\nExample:\n  bluemarble sanctions\n${EXIT_HELP}`)
     .action(async ({ data: folder, json: isJson }: AskOptions) => {
-      const { listSanctions } = await import('../host/sanctions.ts');
+      const { listSanctions } = await import('../host/staff/sanctions.ts');
       process.exitCode = await listSanctions({ folder, isJson }, { terminal: openTerminal(), clock });
     });
 }

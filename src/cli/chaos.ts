@@ -94,7 +94,7 @@ async function drill(options: ChaosOptions, script: string): Promise<void> {
   const { openTerminal } = await import('../adapters/node/terminal.ts');
   const { systemClock } = await import('../adapters/node/clock.ts');
   const { systemEntropy } = await import('../adapters/node/secrets.ts');
-  const { readDrawnWorldFile } = await import('../host/world-file.ts');
+  const { readDrawnWorldFile } = await import('../host/code/world-file.ts');
   const { world: file, publish = [], times = publish.length } = options;
   if (publish.length > 0 && file === undefined) throw new StartError('Name the file that the world begins with: --world <file>.');
   if (publish.length === 0 && options.times !== undefined) throw new StartError('Name the files to publish: --publish <files>.');

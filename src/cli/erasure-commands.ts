@@ -29,7 +29,7 @@ Example:
 ${EXIT_HELP}`,
     )
     .action(async (player: string, { data: folder, why }: AskOptions & { readonly why: string }) => {
-      const { exportPlayer } = await import('../host/export-player.ts');
+      const { exportPlayer } = await import('../host/staff/export-player.ts');
       process.exitCode = await exportPlayer({ player, why }, { folder }, { terminal: openTerminal(), clock });
     });
   const erase = withData(program.command('erase'))
@@ -56,7 +56,7 @@ ${EXIT_HELP}`,
     )
     .action(
       async (player: string, { data: folder, json: isJson, why, in: days, cancel: isCancelled }: EraseOptions) => {
-        const { erasePlayer } = await import('../host/erasures.ts');
+        const { erasePlayer } = await import('../host/staff/erasures.ts');
         process.exitCode = await erasePlayer(
           { player, why, days, isCancelled },
           { folder, isJson },
@@ -93,7 +93,7 @@ ${EXIT_HELP}`,
         repeat: file,
         why,
       }: AskOptions & { readonly repeat?: string; readonly why: string }) => {
-        const { listErasures, repeatErasures } = await import('../host/erasures.ts');
+        const { listErasures, repeatErasures } = await import('../host/staff/erasures.ts');
         const doors = { terminal: openTerminal(), clock };
         process.exitCode = await (file === undefined
           ? listErasures({ folder, isJson }, doors)

@@ -73,7 +73,7 @@ async function runGift({
   preview: isPreview,
   ...rest
 }: GiftOptions): Promise<number> {
-  const { listGifts, sendGift, withdrawGift } = await import('../host/gift/send-gift.ts');
+  const { listGifts, sendGift, withdrawGift } = await import('../host/staff/gift/send-gift.ts');
   const options = { folder, isJson };
   const doors = { terminal: openTerminal(), clock };
   if (isPreview) {

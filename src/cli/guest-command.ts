@@ -31,7 +31,7 @@ export function guestCommand(program: Command): void {
     .option('--why <reason>', 'remove them for good, with this reason for the audit log')
     .addHelpText('after', HELP)
     .action(async ({ data: folder, json: isJson, days, why }: RemovalOptions) => {
-      const { removeGuests } = await import('../host/remove-guests.ts');
+      const { removeGuests } = await import('../host/staff/remove-guests.ts');
       process.exitCode = await removeGuests({ days, why }, { folder, isJson }, { terminal: openTerminal(), clock });
     });
 }

@@ -56,8 +56,8 @@ async function act(
   name: string | undefined,
   { data: folder, json: isJson, may = [], ...wish }: KeysOptions,
 ): Promise<void> {
-  const { addKey, listKeys, renewKey, revokeKey } = await import('../host/keys.ts');
-  const { keepKeys } = await import('../host/paused-keys.ts');
+  const { addKey, listKeys, renewKey, revokeKey } = await import('../host/staff/keys.ts');
+  const { keepKeys } = await import('../host/staff/paused-keys.ts');
   const [options, doors] = [
     { folder, isJson },
     { terminal: openTerminal(), clock },

@@ -12,7 +12,7 @@ export function leakCommands(program: Command): void {
     .requiredOption('--why <reason>', 'the reason, for the audit log')
     .addHelpText('after', `\nExample:\n  bluemarble end-sessions --why "a proxy has logged tokens"\n${EXIT_HELP}`)
     .action(async ({ data: folder, json: isJson, why }: AskOptions & { readonly why: string }) => {
-      const { endSessions } = await import('../host/replace-key.ts');
+      const { endSessions } = await import('../host/staff/replace-key.ts');
       process.exitCode = await endSessions(why, { folder, isJson }, { terminal: openTerminal(), clock });
     });
   withJson(withData(program.command('replace-key')), 'print one line of JSON')
@@ -23,7 +23,7 @@ export function leakCommands(program: Command): void {
     .option('--certs <folder>', 'on several machines: replace it in the folder that `certs` made')
     .addHelpText('after', `\nExamples:\n  bluemarble replace-key\n  bluemarble replace-key --certs keys\n${EXIT_HELP}`)
     .action(async ({ data: folder, json: isJson, certs }: AskOptions & { readonly certs?: string }) => {
-      const { replaceKey } = await import('../host/replace-key.ts');
+      const { replaceKey } = await import('../host/staff/replace-key.ts');
       await replaceKey({ folder, isJson, certs: certs === undefined ? undefined : resolve(certs) }, openTerminal());
     });
 }

@@ -22,7 +22,7 @@ import { openTap } from '../adapters/node/drill-files.ts';
 import { CorruptionError, ForeignDataError } from '../base/errors.ts';
 import { startArchiving } from '../host/archive/archiving.ts';
 import { startForgetting } from '../host/forgetting.ts';
-import { landWhenAsked, onceBooted, openProofs, type Proofs, requireHosts } from '../host/booting.ts';
+import { landWhenAsked, onceBooted, openProofs, type Proofs, requireHosts } from '../host/machines/booting.ts';
 import {
   isCodeKept,
   keptFeatures,
@@ -31,10 +31,10 @@ import {
   settleCode,
   studioCode,
   takePublished,
-} from '../host/kept-code.ts';
+} from '../host/code/kept-code.ts';
 import { forSupervisors, routesOf } from '../host/page/ask-node.ts';
 import { readTopology } from '../host/topology-file.ts';
-import { readAsDigest, readAsKept } from '../host/code-levels.ts';
+import { readAsDigest, readAsKept } from '../host/code/code-levels.ts';
 import { Checkpoints } from '../runtime/checkpoints.ts';
 import {
   COPIES_FOLDER,
@@ -56,7 +56,7 @@ import { LiveFeatures } from '../services/topology/live-features.ts';
 import type { WorldCode } from '../services/topology/log-rules.ts';
 import type { NodePlan, Topology } from '../services/topology/topology.ts';
 import type { LogIns } from '../wire/log-ins.ts';
-import { stockFeatures, worldFeatures } from '../world/catalogue.ts';
+import { stockFeatures, worldFeatures } from '../presets/catalogue.ts';
 import type { Feature } from '../world/feature.ts';
 import { version } from './version.ts';
 

@@ -32,7 +32,7 @@ ${EXIT_HELP}`,
     )
     .action(async ({ world: file, port, check }: TopologyOptions) => {
       const { printTopology, topologyFaults } = await import('../host/topology-file.ts');
-      const { readWorldFile } = await import('../host/world-file.ts');
+      const { readWorldFile } = await import('../host/code/world-file.ts');
       const { seedTopology } = await import('../services/topology/topology.ts');
       const { note, print } = openTerminal();
       const own = file === undefined ? [] : (await readWorldFile(file)).features;
@@ -79,7 +79,7 @@ Examples:
 ${EXIT_HELP}`,
     )
     .action(async ({ topology: topologyFile, out, days, all: renewsAll, json: isJson }: CertsOptions) => {
-      const { makeCertificates } = await import('../host/certs.ts');
+      const { makeCertificates } = await import('../host/machines/certs.ts');
       await makeCertificates({ topologyFile, out, days, renewsAll, isJson }, openTerminal());
     });
 }

@@ -3,7 +3,7 @@ import { Argument, type Command } from 'commander';
 import { systemClock as clock } from '../adapters/node/clock.ts';
 import { StartError } from '../adapters/node/start-error.ts';
 import { openTerminal } from '../adapters/node/terminal.ts';
-import type { AuditWish } from '../host/audit.ts';
+import type { AuditWish } from '../host/staff/audit.ts';
 import { type AskOptions, askWorld, EXIT_HELP, wholeNumber, withData, withJson } from './options.ts';
 import { declineCommand } from './staff-commands.ts';
 
@@ -48,7 +48,7 @@ ${EXIT_HELP}`,
         args: string | undefined,
         { data, json: isJson, preview: isPreview, id, region, why }: CallOptions,
       ) => {
-        const { makeCall } = await import('../host/calls.ts');
+        const { makeCall } = await import('../host/staff/calls.ts');
         process.exitCode = await makeCall(
           { call: name, args, id, region, why, isPreview },
           { folder: data, isJson },
@@ -78,7 +78,7 @@ function confirmCommand(program: Command): void {
         confirms: number | undefined,
         { data, json: isJson, preview }: AskOptions & { readonly preview: boolean },
       ) => {
-        const { confirmCall, listWaiting, previewWaiting } = await import('../host/confirm.ts');
+        const { confirmCall, listWaiting, previewWaiting } = await import('../host/staff/confirm.ts');
         const [options, doors] = [
           { folder: data, isJson },
           { terminal: openTerminal(), clock },
@@ -114,7 +114,7 @@ ${EXIT_HELP}`,
     )
     .action(
       async (name: string, calls: readonly string[], { data, json: isJson, days, all: isOperator }: KeyOptions) => {
-        const { makeKey } = await import('../host/calls.ts');
+        const { makeKey } = await import('../host/staff/calls.ts');
         process.exitCode = await makeKey(
           { name, calls, days, isOperator },
           { folder: data, isJson },
@@ -154,7 +154,7 @@ ${EXIT_HELP}`,
 }
 
 async function audit(wish: AuditWish, { data, json: isJson }: AskOptions): Promise<void> {
-  const { showAudit } = await import('../host/audit.ts');
+  const { showAudit } = await import('../host/staff/audit.ts');
   process.exitCode = await showAudit(wish, { folder: data, isJson }, { terminal: openTerminal(), clock });
 }
 

@@ -132,7 +132,7 @@ Exit codes: 0 all are intact; 1 one is damaged, or from another world or a newer
 2 wrong usage, or something on this machine needs a change first.`,
     )
     .action(async (region: string | undefined, { data, json: isJson }: AskOptions) => {
-      const { listAll } = await import('../host/checkpoint-commands.ts');
+      const { listAll } = await import('../host/repair/checkpoint-commands.ts');
       process.exitCode = await listAll({ folder: data, isJson, region }, openTerminal());
     });
   withJson(withData(program.command('restore')), 'print one line of JSON')
@@ -159,7 +159,7 @@ Examples:
 ${EXIT_HELP}`,
     )
     .action(async (region: string, { data, json: isJson, to, force }: RestoreOptions) => {
-      const { restore } = await import('../host/checkpoint-commands.ts');
+      const { restore } = await import('../host/repair/checkpoint-commands.ts');
       const { runLasting } = await import('../adapters/node/lasting-command.ts');
       const terminal = openTerminal();
       const work = (): Promise<number> =>

@@ -31,7 +31,7 @@ Examples:
 ${EXIT_HELP}`,
     )
     .action(async (number: number | undefined, { data: folder, json: isJson, close: note, acted: isActedOn }: ReportsOptions) => {
-      const { closeCase, listCases, showCase } = await import('../host/cases.ts');
+      const { closeCase, listCases, showCase } = await import('../host/staff/cases.ts');
       const [options, doors] = [{ folder, isJson }, { terminal: openTerminal(), clock }];
       if (isActedOn && note === undefined) throw new StartError('Say what you found, and the report is closed: `bluemarble reports 17 --acted --close "banned for a week"`.');
       if (number === undefined && note !== undefined) throw new StartError('Name the report that you close: `bluemarble reports 17 --close "no rule broken"`.');
@@ -66,7 +66,7 @@ Examples:
 ${EXIT_HELP}`,
     )
     .action(async (appeal: number | undefined, { data: folder, json: isJson, accept, reject }: AppealsOptions) => {
-      const { decideAppeal, listAppeals } = await import('../host/appeals.ts');
+      const { decideAppeal, listAppeals } = await import('../host/staff/appeals.ts');
       const [options, doors] = [{ folder, isJson }, { terminal: openTerminal(), clock }];
       const answer = accept ?? reject;
       if (appeal === undefined && answer === undefined) process.exitCode = await listAppeals(options, doors);

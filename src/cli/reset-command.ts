@@ -24,7 +24,7 @@ Example:
 ${EXIT_HELP}`,
     )
     .action(async (name: string, { data: folder, json: isJson, why }: AskOptions & { readonly why: string }) => {
-      const { resetPlayer } = await import('../host/reset.ts');
+      const { resetPlayer } = await import('../host/staff/reset.ts');
       process.exitCode = await resetPlayer({ name, why }, { folder, isJson }, { terminal: openTerminal(), clock });
     });
 }

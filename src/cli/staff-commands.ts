@@ -67,7 +67,7 @@ export function declineCommand(program: Command): void {
     .requiredOption('--why <reason>', 'the reason, for the audit log')
     .addHelpText('after', `\nExample:\n  bluemarble decline 4711 --why "no ticket asks for this"\n${EXIT_HELP}`)
     .action(async (staffCall: number, { data: folder, json: isJson, why }: AskOptions & { readonly why: string }) => {
-      const { declineCall } = await import('../host/confirm.ts');
+      const { declineCall } = await import('../host/staff/confirm.ts');
       process.exitCode = await declineCall({ staffCall, why }, { folder, isJson }, { terminal: openTerminal(), clock });
     });
 }
@@ -77,8 +77,8 @@ async function act(
   name: string | undefined,
   { data: folder, json: isJson, role, player: players, days, goldADay, itemsADay }: StaffOptions,
 ): Promise<void> {
-  const { addPerson, listPeople, removePerson } = await import('../host/staff.ts');
-  const { keepKeys } = await import('../host/paused-keys.ts');
+  const { addPerson, listPeople, removePerson } = await import('../host/staff/staff.ts');
+  const { keepKeys } = await import('../host/staff/paused-keys.ts');
   const [options, doors] = [
     { folder, isJson },
     { terminal: openTerminal(), clock },

@@ -3,7 +3,7 @@ import { dirname, resolve } from 'node:path';
 import { type Command, InvalidArgumentError } from 'commander';
 import { StartError } from '../adapters/node/start-error.ts';
 import { openTerminal } from '../adapters/node/terminal.ts';
-import { isNamespace } from '../host/csharp/spelling.ts';
+import { isNamespace } from '../codegen/spelling.ts';
 import { type AskOptions, folder, withData, withJson } from './options.ts';
 
 interface TypesWords extends AskOptions {
@@ -43,7 +43,7 @@ or the source or the file can't be used. The message says which.`,
     )
     .action(async (given: string | undefined, { csharp, data, only, check: isCheck, json: isJson, ...words }: TypesWords) => {
       if (!csharp) throw new StartError('Name the language: `bluemarble types --csharp`. TypeScript clients take their types from the world file.');
-      const { writeTypes } = await import('../host/csharp/write-types.ts');
+      const { writeTypes } = await import('../codegen/write-types.ts');
       const source = given === undefined ? undefined : { given, path: folder(given) };
       const out = { file: resolve(words.out), folder: dirname(resolve(words.out)) };
       process.exitCode = await writeTypes({ source, folder: data, out, namespace: words.namespace, only, isCheck, isJson }, openTerminal());

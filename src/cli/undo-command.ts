@@ -2,7 +2,7 @@
 import type { Command } from 'commander';
 import { systemClock as clock } from '../adapters/node/clock.ts';
 import { openTerminal } from '../adapters/node/terminal.ts';
-import type { PlanWish } from '../host/undo/plan-commands.ts';
+import type { PlanWish } from '../host/staff/undo/plan-commands.ts';
 import { type AskOptions, duration, EXIT_HELP, wholeNumber, withData, withJson } from './options.ts';
 
 interface UndoOptions extends AskOptions {
@@ -60,13 +60,13 @@ ${EXIT_HELP}`,
       const options = { folder, isJson };
       const plan = /^\d{1,15}$/.exec(subject ?? '')?.[0];
       if (plan !== undefined) {
-        const { workOnPlan } = await import('../host/undo/plan-commands.ts');
+        const { workOnPlan } = await import('../host/staff/undo/plan-commands.ts');
         process.exitCode = await workOnPlan(Number(plan), planWishOf(wish), options, doors);
       } else if (subject === undefined && wish.item === undefined && wish.entries === undefined) {
-        const { listPlans } = await import('../host/undo/plan-commands.ts');
+        const { listPlans } = await import('../host/staff/undo/plan-commands.ts');
         process.exitCode = await listPlans(options, doors);
       } else {
-        const { investigate } = await import('../host/undo/investigation.ts');
+        const { investigate } = await import('../host/staff/undo/investigation.ts');
         process.exitCode = await investigate({ ...wish, call: subject }, options, doors);
       }
     });

@@ -12,7 +12,7 @@ export function whoCommand(program: Command): void {
     .option('--why <reason>', 'the reason, such as a ticket', 'looked up')
     .addHelpText('after', `\nExamples:\n  bluemarble who ada\n  bluemarble who 12 --why "ticket 812" --json\n${EXIT_HELP}`)
     .action(async (player: string, { data, json: isJson, why }: AskOptions & { readonly why: string }) => {
-      const { showPlayer } = await import('../host/who.ts');
+      const { showPlayer } = await import('../host/staff/who.ts');
       process.exitCode = await showPlayer({ player, why }, { folder: data, isJson }, { terminal: openTerminal(), clock });
     });
 }

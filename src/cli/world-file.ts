@@ -3,10 +3,10 @@
 //
 // `sim-seeds.ts` and its workers load it.
 import { StartError } from '../adapters/node/start-error.ts';
-import { remembered, todaysStock } from '../host/kept-code.ts';
+import { remembered, todaysStock } from '../host/code/kept-code.ts';
 import { orRefuse } from '../host/refusals.ts';
-import { changeBy } from '../host/world-change.ts';
-import { type DrawnWorldFile, readDrawnWorldFile } from '../host/world-file.ts';
+import { changeBy } from '../host/code/world-change.ts';
+import { type DrawnWorldFile, readDrawnWorldFile } from '../host/code/world-file.ts';
 import type { Topology } from '../services/topology/topology.ts';
 import { drawPlan } from '../sim/plan/faults.ts';
 import type { Plan } from '../sim/plan/plan.ts';

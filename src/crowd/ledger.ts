@@ -7,8 +7,8 @@
 // checked together, and each of them within what it could have changed.
 // Invariant: a player's opening holdings are read before anybody can move anything to him.
 import type { HoldingsView } from '../wire/calls.ts';
-import type { Stake } from '../world/features/ledger.ts';
-import type { Offer } from '../world/features/trade.ts';
+import type { Stake } from '../world/ledger/ledger.ts';
+import type { Offer } from '../system/trade.ts';
 
 /** Distinct texts that `compare` keeps; further differences are only counted. */
 const DIFFERENCES_MAX = 20;

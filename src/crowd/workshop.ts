@@ -7,8 +7,8 @@ import type { Random } from '../base/random.ts';
 import type { HoldingsView } from '../wire/calls.ts';
 import type { Job, Workshop } from '../wire/regional-calls.ts';
 import type { Deed } from '../world/deed.ts';
-import { countOf } from '../world/features/stock.ts';
-import { gathered, type Recipe, recipes } from '../world/features/recipes.ts';
+import { countOf } from '../demo/materials.ts';
+import { gathered, type Recipe, recipes } from '../demo/recipes.ts';
 import { insist, pause } from './insist.ts';
 
 /** What waits for the economy is looked at so often, at the end. */

@@ -3,18 +3,18 @@
 // `rehearsal.ts` makes one before a change is published. A simulated world keeps three copies of each log in one process, so a
 // large state is thinned out. Nothing is lost by it: the change itself has been tried on all rows already (`host/change-trial`).
 import { systemClock } from '../adapters/node/clock.ts';
-import { keptFeatures } from '../host/kept-code.ts';
-import { type ChangeToTry, type ChangedLog, changedLogs } from '../host/change-trial.ts';
-import { replay } from '../host/log-trial.ts';
-import { codeOf } from '../host/remembered-code.ts';
-import type { OwnFeatures } from '../host/world-change.ts';
+import { keptFeatures } from '../host/code/kept-code.ts';
+import { type ChangeToTry, type ChangedLog, changedLogs } from '../host/code/change-trial.ts';
+import { replay } from '../host/code/log-trial.ts';
+import { codeOf } from '../host/code/remembered-code.ts';
+import type { OwnFeatures } from '../host/code/world-change.ts';
 import type { World } from '../host/world-folder.ts';
 import { endOfState } from '../runtime/stored-log.ts';
 import { logRules, type WorldCode } from '../services/topology/log-rules.ts';
 import { surroundingsOf } from '../services/topology/surroundings.ts';
 import type { GroupPlan, RegionPlan, Topology } from '../services/topology/topology.ts';
 import type { CopiedWorld } from '../sim/simulate/game.ts';
-import { isOwnFeature } from '../world/catalogue.ts';
+import { isOwnFeature } from '../presets/catalogue.ts';
 import type { KnownValues } from '../world/drawn-calls.ts';
 import type { FeatureRegistry, FeatureVersions } from '../world/feature-versions.ts';
 import type { Feature } from '../world/feature.ts';

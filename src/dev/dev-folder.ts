@@ -9,10 +9,10 @@ import { makeFolder, makeWithParents, namesIn, removeFolder } from '../adapters/
 import { StartError } from '../adapters/node/start-error.ts';
 import { openUnsynced } from '../adapters/node/unsynced-disk.ts';
 import { loadOrCreateWorldKey } from '../adapters/node/world-key.ts';
-import { codeFolder, isCodeKept, keepCode, keptFeatures, keptFile, keptLogIns } from '../host/kept-code.ts';
+import { codeFolder, isCodeKept, keepCode, keptFeatures, keptFile, keptLogIns } from '../host/code/kept-code.ts';
 import { movedBy } from '../host/topology-file.ts';
-import { remembered, todaysStock } from '../host/kept-code.ts';
-import type { WorldFile } from '../host/world-file.ts';
+import { remembered, todaysStock } from '../host/code/kept-code.ts';
+import type { WorldFile } from '../host/code/world-file.ts';
 import { findWorld, KEY_FILE, publishWorld, type World } from '../host/world-folder.ts';
 import { Checkpoints } from '../runtime/checkpoints.ts';
 import { COPIES_FOLDER, type CopyStorage } from '../runtime/copy-journal.ts';

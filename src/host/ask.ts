@@ -6,12 +6,12 @@ import { askControl } from '../adapters/node/control.ts';
 import type { Terminal } from '../adapters/node/terminal.ts';
 import type { Clock } from '../runtime/ports.ts';
 import { type SagaDeed, SAGAS_TOLD_MAX } from '../wire/saga-calls.ts';
-import type { LockedName } from '../world/features/locks.ts';
-import { askFar } from './far-world.ts';
+import type { LockedName } from '../stock/locks.ts';
+import { askFar } from './machines/far-world.ts';
 import { paintLine, printResult } from './lines.ts';
 import type { Answer, Question } from './operator.ts';
-import { idOf, type NamedSaga, type ShardView } from './audits.ts';
-import { renderScreen } from './screen.ts';
+import { idOf, type NamedSaga, type ShardView } from './status/audits.ts';
+import { renderScreen } from './status/screen.ts';
 import { toType } from './refusals.ts';
 
 export const EXIT_NOT_DONE = 1;

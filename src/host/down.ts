@@ -8,7 +8,7 @@ import { StartError } from '../adapters/node/start-error.ts';
 import type { Terminal } from '../adapters/node/terminal.ts';
 import type { Clock } from '../runtime/ports.ts';
 import { type AskOptions, type Doors, EXIT_NOT_DONE } from './ask.ts';
-import { openOthers } from './far-world.ts';
+import { openOthers } from './machines/far-world.ts';
 import { printResult } from './lines.ts';
 import { GRACE_MS } from './node-process.ts';
 import { pauseUntil } from './waits.ts';

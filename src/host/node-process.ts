@@ -7,7 +7,7 @@
 // Invariant: at most one process at a time; nothing is started after `stop` or `abort`.
 import type { Child, ChildListener, Ended } from '../adapters/node/children.ts';
 import type { Clock } from '../runtime/ports.ts';
-import type { NodeCondition, NodeFacts } from './view.ts';
+import type { NodeCondition, NodeFacts } from './status/view.ts';
 
 export const RESTART_MS_MIN = 200;
 export const RESTART_MS_MAX = 5_000;

@@ -16,8 +16,8 @@ import type { CrowdResult, FromCrowd } from '../crowd/messages.ts';
 import { createLand } from '../world/space/land.ts';
 import { EXIT_NOT_DONE, noWorld } from './ask.ts';
 import { paintLine, printResult } from './lines.ts';
-import { describeReport, reportOf } from './report.ts';
-import { renderCrowd } from './screen.ts';
+import { describeReport, reportOf } from './status/report.ts';
+import { renderCrowd } from './status/screen.ts';
 import { findWorld, type World } from './world-folder.ts';
 
 const KNOWN_FILE = 'players.json';

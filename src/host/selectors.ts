@@ -4,7 +4,7 @@
 // against its latest view. `all` is every node; `follower:GROUP` and `replica:REGION` are the first one
 // that is up, `replicas:REGION` all nodes that hold a copy besides the primary.
 import { notThere } from './refusals.ts';
-import type { WorldView } from './view.ts';
+import type { WorldView } from './status/view.ts';
 
 /** Longer lists of nodes than this are no command but a mistake. */
 export const SELECTORS_MAX = 64;

@@ -9,7 +9,7 @@ import { REPLAY_ADVICE } from '../runtime/outcomes/checked-log.ts';
 import type { Clock } from '../runtime/ports.ts';
 import type { NodePlan, Topology } from '../services/topology/topology.ts';
 import { NodeProcess, type ProcessEvent } from './node-process.ts';
-import type { NodeFacts } from './view.ts';
+import type { NodeFacts } from './status/view.ts';
 
 /** A world that is not ready by then never will be. */
 const START_MS_MAX = 60_000;

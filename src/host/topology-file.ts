@@ -17,10 +17,10 @@ import {
   seedTopology,
   type Topology,
 } from '../services/topology/topology.ts';
-import { worldFeatures } from '../world/catalogue.ts';
+import { worldFeatures } from '../presets/catalogue.ts';
 import type { Feature } from '../world/feature.ts';
 import { orRefuse } from './refusals.ts';
-import { type NamedFeatures, refuseLost } from './world-change.ts';
+import { type NamedFeatures, refuseLost } from './code/world-change.ts';
 
 /**
  * As it stands there, for a node of a world that has the features of `own` beside the stock ones. Throws

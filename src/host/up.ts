@@ -10,19 +10,19 @@ import type { Entropy } from '../runtime/ports.ts';
 import type { Topology } from '../services/topology/topology.ts';
 import type { Feature } from '../world/feature.ts';
 import { EXIT_USAGE } from './ask.ts';
-import { onceBooted, requireHosts } from './booting.ts';
-import { type ChangeToTry, type ChangeTrial, logLines, lossLines, refusalOf, tryChange } from './change-trial.ts';
+import { onceBooted, requireHosts } from './machines/booting.ts';
+import { type ChangeToTry, type ChangeTrial, logLines, lossLines, refusalOf, tryChange } from './code/change-trial.ts';
 import { claimWorld } from './claim.ts';
-import { asBefore, type AskOthers, askOthers, isKnown, type KnownWorld, refuseFewerShards } from './joining.ts';
-import { fileForStart, isSameFiles, readAsInWorld } from './code-levels.ts';
-import { isCodeKept, keptFile, remembered, todaysStock } from './kept-code.ts';
+import { asBefore, type AskOthers, askOthers, isKnown, type KnownWorld, refuseFewerShards } from './machines/joining.ts';
+import { fileForStart, isSameFiles, readAsInWorld } from './code/code-levels.ts';
+import { isCodeKept, keptFile, remembered, todaysStock } from './code/kept-code.ts';
 import { printResult } from './lines.ts';
 import { toType, unknownName } from './refusals.ts';
-import { rememberedFile } from './remembered-code.ts';
+import { rememberedFile } from './code/remembered-code.ts';
 import { Run, type RunDoors, type RunOptions } from './run.ts';
 import { type OwnTopology, readOwnTopology, readPlaces, spreadBy } from './topology-file.ts';
-import { changeBy } from './world-change.ts';
-import { proveKept, unkeptNotes, type WorldFile } from './world-file.ts';
+import { changeBy } from './code/world-change.ts';
+import { proveKept, unkeptNotes, type WorldFile } from './code/world-file.ts';
 import { findWorld, livingNodes, planWorld, withFolder, type World } from './world-folder.ts';
 
 export interface UpOptions extends RunOptions, UpWish {

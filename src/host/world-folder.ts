@@ -13,7 +13,7 @@ import { withAllFeatures } from '../services/topology/own-features.ts';
 import { type NodePlan, parseTopology, seedTopology, type Topology } from '../services/topology/topology.ts';
 import { withShards } from '../services/topology/shards.ts';
 import { validateTopology } from '../services/topology/topology-rules.ts';
-import { worldFeatures } from '../world/catalogue.ts';
+import { worldFeatures } from '../presets/catalogue.ts';
 import { asGrown, asNew, movedBy, type OwnTopology } from './topology-file.ts';
 import {
   codeFolder,
@@ -24,10 +24,10 @@ import {
   type PublishedCode,
   remembered,
   todaysStock,
-} from './kept-code.ts';
+} from './code/kept-code.ts';
 import { orRefuse } from './refusals.ts';
-import { changeBy, type OwnFeatures } from './world-change.ts';
-import type { WorldFile } from './world-file.ts';
+import { changeBy, type OwnFeatures } from './code/world-change.ts';
+import type { WorldFile } from './code/world-file.ts';
 
 export const TOPOLOGY_FILE = 'topology.json';
 export const KEY_FILE = 'world.key';

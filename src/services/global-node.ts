@@ -38,7 +38,7 @@ import { SanctionsOutbox } from './sanctions-outbox.ts';
 import { homeIn, shardsOf, surroundingsOf } from './topology/surroundings.ts';
 import { foundationOf, readAnywhere, regionNodesOf } from './topology/topology.ts';
 import { openWitness } from './placement/witness.ts';
-import { erasures } from '../world/features/erasures.ts';
+import { erasures } from '../system/erasures.ts';
 
 const SEED_BYTES = 16;
 /** What a node says of players and regions that has neither. */

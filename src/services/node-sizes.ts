@@ -2,8 +2,8 @@
 import { decodeReply, encodeQuery } from '../wire/command.ts';
 import { decodeWith, encodeWith } from '../wire/schema.ts';
 import type { Feature } from '../world/feature.ts';
-import { accounts } from '../world/features/accounts.ts';
-import { HOLDERS_MAX } from '../world/features/ledger.ts';
+import { accounts } from '../system/accounts.ts';
+import { HOLDERS_MAX } from '../world/ledger/ledger.ts';
 import { callOf } from '../world/named-calls.ts';
 import type { NodeRole, NodeSetting } from './node-role.ts';
 import type { NodeSizes } from './player-room.ts';

@@ -10,7 +10,7 @@ import type { NodeId } from '../base/id.ts';
 import type { Peers } from '../runtime/ports.ts';
 import { encodePeerMessage, type PeerMessage } from '../wire/peer.ts';
 import { STORE } from '../wire/levels.ts';
-import { isOwnFeature, sameCallsAs } from '../world/catalogue.ts';
+import { isOwnFeature, sameCallsAs } from '../presets/catalogue.ts';
 import {
   areSameVersions,
   type FeatureRegistry,

@@ -23,7 +23,7 @@ import type { WorldUnderTest } from './play/worlds.ts';
 import type { StateMachine } from '../protocols/state-machine.ts';
 import { decodeReply, encodeQuery } from '../wire/command.ts';
 import { decodeWith, encodeWith } from '../wire/schema.ts';
-import { type Guild, GUILD_MEMBERS_MAX, type GuildMember, guilds } from '../world/features/guilds.ts';
+import { type Guild, GUILD_MEMBERS_MAX, type GuildMember, guilds } from '../stock/guilds.ts';
 import { storeCopies } from '../services/store/store-plan.ts';
 import type { Feature } from '../world/feature.ts';
 import { StoreInvariants } from './checks/store-invariants.ts';

@@ -1,6 +1,6 @@
 // How gateways report which players were there on a day, and how operators read it.
 //
-// `services/gateway/daily-players.ts` reports, `world/features/attendance.ts` keeps it. A day is a number of days since 1970, in UTC.
+// `services/gateway/daily-players.ts` reports, `system/attendance.ts` keeps it. A day is a number of days since 1970, in UTC.
 import { shape, type Shape } from './call-shape.ts';
 import { type ObjectOf, schemaOf, t } from './columns.ts';
 import { PARTS_MAX, setPart } from './player-sets.ts';

@@ -1,6 +1,6 @@
 // By which other services players log in, such as Google or Steam: what a world file exports as `logIns`.
 //
-// `host/world-file.ts` reads it there. Gateways then ask the services (`services/gateway/identities.ts`).
+// `host/code/world-file.ts` reads it there. Gateways then ask the services (`services/gateway/identities.ts`).
 import { InvalidInputError } from '../base/errors.ts';
 import { isLoopback } from '../base/host.ts';
 import type { Rejection } from './offer.ts';

@@ -1,6 +1,6 @@
 // The call by which the economy learns whether a player may give goods away, and the refusals that follow.
 //
-// `world/features/restrictions.ts` decides it. Gateways and the log itself make it.
+// `system/restrictions.ts` decides it. Gateways and the log itself make it.
 import { type Decision, rejected } from '../base/errors.ts';
 import { shape } from './call-shape.ts';
 import { type ObjectOf, schemaOf, t } from './columns.ts';

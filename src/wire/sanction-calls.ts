@@ -1,6 +1,6 @@
 // Sanctions: what players may not do for now, and calls that are closed for all players.
 //
-// `world/features/moderation.ts` decides them. Every log has a copy of the list (`world/features/sanctions.ts`), and so has every
+// `system/moderation.ts` decides them. Every log has a copy of the list (`system/sanctions.ts`), and so has every
 // gateway. Their calls and rows are described here.
 import { shape } from './call-shape.ts';
 import { type ObjectOf, schemaOf, t } from './columns.ts';

@@ -1,6 +1,6 @@
 // What is wrong in a running world: a sentence for each problem, with the entry of the runbook that helps.
 //
-// The screen (`host/screen.ts`) and the page show them. Pure.
+// The screen (`host/status/screen.ts`) and the page show them. Pure.
 import type { HoldingsTotals, NodeCondition, WorldView } from './world-view.ts';
 
 type TroubleSources = Pick<WorldView, 'nodes' | 'troubles'> &

@@ -1,6 +1,6 @@
 // How gateways report to a log which players are connected, so that its features learn who joins and leaves.
 //
-// `services/gateway/visits.ts` asks, `world/features/visits.ts` keeps it. Each gateway numbers what it says, and counts
+// `services/gateway/visits.ts` asks, `authoring/visits-feature.ts` keeps it. Each gateway numbers what it says, and counts
 // anew in each of its runs.
 import { shape } from './call-shape.ts';
 import { boolean, type Infer, integer, list, object } from './schema.ts';

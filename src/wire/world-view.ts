@@ -1,6 +1,6 @@
 // The running world in one look, as its supervisor sees it: types alone.
 //
-// `host/view.ts` makes it once a second out of what the nodes tell; the live screen, `bluemarble status --json` and
+// `host/status/view.ts` makes it once a second out of what the nodes tell; the live screen, `bluemarble status --json` and
 // the page in the browser read it. All times in milliseconds.
 import type { ArchivedStatus, NodeStatus, OutcomeCounts, TroubleStatus } from './status.ts';
 

@@ -5,9 +5,9 @@
 // Invariant: recorded seeds replay the simulator's draws. A deed that draws more, or in another order, gives other runs.
 import { InvalidInputError } from '../base/errors.ts';
 import type { Random } from '../base/random.ts';
-import type { OfferNumber } from '../world/features/trade.ts';
+import type { OfferNumber } from '../system/trade.ts';
 import type { Job } from '../wire/regional-calls.ts';
-import type { Lock } from './features/locks.ts';
+import type { Lock } from '../stock/locks.ts';
 
 const OFFERS_MAX = 64;
 const GUILDS_MAX = 4;

@@ -6,7 +6,7 @@ import { decodeReply, encodeCommand, encodeQuery } from '../../src/wire/command.
 import { decodeWith, encodeWith } from '../../src/wire/schema.ts';
 import { versionOfFeature } from '../../src/world/feature-versions.ts';
 import type { Feature } from '../../src/world/feature.ts';
-import { holdings as holdingsOfStock } from '../../src/world/features/holdings.ts';
+import { holdings as holdingsOfStock } from '../../src/system/holdings.ts';
 import { createVersionedMachine, type VersionedMachine } from '../../src/world/group-machine.ts';
 
 const HERE = { number: 2, name: 'economy', otherRegions: [], homeOf: () => undefined };

@@ -3,8 +3,8 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { feature, holdings, t, takes, world } from 'bluemarble';
 import type { Feature } from '../../src/world/feature.ts';
-import { holdings as stockHoldings } from '../../src/world/features/holdings.ts';
-import { trade } from '../../src/world/features/trade.ts';
+import { holdings as stockHoldings } from '../../src/system/holdings.ts';
+import { trade } from '../../src/system/trade.ts';
 import { AskedGroup, reasonOf } from '../support/asked-group.ts';
 
 test("a log restarts after a studio's rule has freed an item of an open offer", () => {

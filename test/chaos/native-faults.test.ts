@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { nodeId } from '../../src/base/id.ts';
 import { apart, kernelRules } from '../../src/chaos/native-faults.ts';
-import { HEALTHY } from '../../src/host/network.ts';
+import { HEALTHY } from '../../src/host/faults/network.ts';
 import { seedTopology } from '../../src/services/topology/topology.ts';
 import type { LinkFault } from '../../src/wire/link-faults.ts';
 

@@ -10,7 +10,7 @@ import { seedTopology, type Topology } from '../../src/services/topology/topolog
 import { encodeCommand, encodeQuery, OF_A_SERVICE } from '../../src/wire/command.ts';
 import { encodeWith, integer, nothing, object, text } from '../../src/wire/schema.ts';
 import type { Tapped, TappedQuery } from '../../src/wire/tap.ts';
-import { stockFeatures, worldFeatures } from '../../src/world/catalogue.ts';
+import { stockFeatures, worldFeatures } from '../../src/presets/catalogue.ts';
 import { changeRules, RULES_CHANGE } from '../../src/world/feature-versions.ts';
 import { type Feature, query } from '../../src/world/feature.ts';
 import { createGroupMachine, createVersionedMachine } from '../../src/world/group-machine.ts';

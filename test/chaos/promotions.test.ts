@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { Promotions } from '../../src/chaos/promotions.ts';
 import { nodeId } from '../../src/base/id.ts';
-import { nameOf } from '../../src/host/view.ts';
+import { nameOf } from '../../src/host/status/view.ts';
 import type { Appointment } from '../../src/wire/placement.ts';
 import { founded, sampleOf, topology } from '../support/world-views.ts';
 

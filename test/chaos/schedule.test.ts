@@ -9,8 +9,8 @@ import {
   REGION_NEMESES,
   type Strike,
 } from '../../src/chaos/schedule.ts';
-import { parsePartition } from '../../src/host/partition.ts';
-import { nameOf, viewOf, type WorldView } from '../../src/host/view.ts';
+import { parsePartition } from '../../src/host/faults/partition.ts';
+import { nameOf, viewOf, type WorldView } from '../../src/host/status/view.ts';
 import { factsOf, founded, sampleOf, topology } from '../support/world-views.ts';
 
 const globals = topology.nodes.filter(({ kind }) => kind === 'global').map(({ name }) => name);

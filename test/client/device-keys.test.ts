@@ -6,9 +6,9 @@ import { DeviceKeys } from '../../src/client/device-keys.ts';
 import { memoryStore } from '../../src/client/device-store.ts';
 import type { DeviceProof, NewDevice } from '../../src/wire/calls.ts';
 import type { Feature } from '../../src/world/feature.ts';
-import { accounts } from '../../src/world/features/accounts.ts';
-import { moderation } from '../../src/world/features/moderation.ts';
-import { LATE_KEY_MS, proofs } from '../../src/world/features/proofs.ts';
+import { accounts } from '../../src/system/accounts.ts';
+import { moderation } from '../../src/system/moderation.ts';
+import { LATE_KEY_MS, proofs } from '../../src/system/proofs.ts';
 import { AskedGroup } from '../support/asked-group.ts';
 
 const URLS = ['wss://play.example.com/v1/ws'];

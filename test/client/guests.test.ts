@@ -6,7 +6,7 @@ import { memoryStore } from '../../src/client/device-store.ts';
 import { formatCode } from '../../src/wire/access-code.ts';
 import { encodeCommand, OF_A_SERVICE } from '../../src/wire/command.ts';
 import { encodeWith } from '../../src/wire/schema.ts';
-import { proofs } from '../../src/world/features/proofs.ts';
+import { proofs } from '../../src/system/proofs.ts';
 import { socketTo } from '../support/tiny-socket.ts';
 import { TinyWorld } from '../support/tiny-world.ts';
 

@@ -5,7 +5,7 @@ import { type DeviceStore, memoryStore } from '../../src/client/device-store.ts'
 import type { EnterOptions } from '../../src/client/entrance.ts';
 import { connect } from '../../src/client/index.ts';
 import { readPlayers } from '../../src/client/remembered-players.ts';
-import { LATE_KEY_MS } from '../../src/world/features/proofs.ts';
+import { LATE_KEY_MS } from '../../src/system/proofs.ts';
 import { socketTo } from '../support/tiny-socket.ts';
 import { TinyWorld } from '../support/tiny-world.ts';
 

@@ -7,8 +7,8 @@ import { chooseCraft } from '../../src/crowd/workshop.ts';
 import type { HoldingsView } from '../../src/wire/calls.ts';
 import type { Job } from '../../src/wire/regional-calls.ts';
 import type { Trader } from '../../src/world/deed.ts';
-import { crafting } from '../../src/world/features/crafting.ts';
-import { give, makeOffer } from '../../src/world/features/trade.ts';
+import { crafting } from '../../src/demo/crafting.ts';
+import { give, makeOffer } from '../../src/system/trade.ts';
 
 const trader = (seed: string, offers: readonly number[] = [70]): Trader => {
   return { random: new Random(seed), player: 4, to: 5, known: { items: new Map([[4, [1]], [5, [9]]]), offers: [...offers] } };

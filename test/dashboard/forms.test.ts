@@ -5,9 +5,9 @@ import { knownCalls } from '../../src/client/known-calls.ts';
 import { callsToName, fieldsOf, hintOf, valueOf } from '../../src/dashboard/forms.ts';
 import { factsOf } from '../../src/host/page/page-facts.ts';
 import { withAllFeatures } from '../../src/services/topology/own-features.ts';
-import { makeOffer } from '../../src/world/features/trade.ts';
+import { makeOffer } from '../../src/system/trade.ts';
 import { formOf, type Schema } from '../../src/wire/schema.ts';
-import { stockFeatures } from '../../src/world/catalogue.ts';
+import { stockFeatures } from '../../src/presets/catalogue.ts';
 import { topology } from '../support/world-views.ts';
 
 const form = formOf(makeOffer.args);

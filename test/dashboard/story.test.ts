@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { Story } from '../../src/dashboard/story.ts';
 import { underWay } from '../../src/host/page/page-facts.ts';
-import { viewOf } from '../../src/host/view.ts';
+import { viewOf } from '../../src/host/status/view.ts';
 import type { Dot, Happening, Look, WorldFacts } from '../../src/wire/watch.ts';
 import { factsOf, sampleOf, topology } from '../support/world-views.ts';
 

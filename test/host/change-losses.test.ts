@@ -2,10 +2,10 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { feature, t, table, world } from 'bluemarble';
-import { lossLines } from '../../src/host/change-trial.ts';
-import { hiddenValueLines } from '../../src/host/hidden-values.ts';
-import type { LogTrial } from '../../src/host/log-trial.ts';
-import { strandedGoods } from '../../src/host/removed-goods.ts';
+import { lossLines } from '../../src/host/code/change-trial.ts';
+import { hiddenValueLines } from '../../src/host/code/hidden-values.ts';
+import type { LogTrial } from '../../src/host/code/log-trial.ts';
+import { strandedGoods } from '../../src/host/status/removed-goods.ts';
 import type { GroupAudit } from '../../src/wire/status.ts';
 
 const NOTHING: LogTrial = { log: 'economy', entry: 1, features: [], waitMs: 0, lost: [], held: [], unrecorded: [] };

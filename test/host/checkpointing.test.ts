@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { saveCopies } from '../../src/host/restoring.ts';
+import { saveCopies } from '../../src/host/repair/restoring.ts';
 import type { NodeProcess } from '../../src/host/node-process.ts';
-import { viewOf, type WorldView } from '../../src/host/view.ts';
+import { viewOf, type WorldView } from '../../src/host/status/view.ts';
 import { VirtualClock } from '../support/virtual-clock.ts';
 import { factsOf, sampleOf, topology } from '../support/world-views.ts';
 

@@ -1,8 +1,8 @@
 // A figure in `status` is fresh, or says its age.
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { renderScreen } from '../../src/host/screen.ts';
-import { viewOf } from '../../src/host/view.ts';
+import { renderScreen } from '../../src/host/status/screen.ts';
+import { viewOf } from '../../src/host/status/view.ts';
 import { factsOf, sampleOf, topology } from '../support/world-views.ts';
 
 const gold = { goldMinted: 200_000_000, goldHeld: 200_000_000, goldLocked: 0 };

@@ -1,8 +1,8 @@
 // `bluemarble gift` is run a second time, against a world in this process.
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { declineCall } from '../../src/host/confirm.ts';
-import { type GiftWish, sendGift, withdrawGift } from '../../src/host/gift/send-gift.ts';
+import { declineCall } from '../../src/host/staff/confirm.ts';
+import { type GiftWish, sendGift, withdrawGift } from '../../src/host/staff/gift/send-gift.ts';
 import { type Ran, StaffedWorld } from '../support/staffed-world.ts';
 
 const wish: GiftWish = { to: 'all', gold: 100, items: [], text: 'sorry', days: 30, why: 'an outage' };

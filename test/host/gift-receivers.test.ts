@@ -2,8 +2,8 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { InvalidInputError } from '../../src/base/errors.ts';
-import { matchPlayers, namesToAsk } from '../../src/host/gift/listed-players.ts';
-import { playersInFile } from '../../src/host/gift/players-file.ts';
+import { matchPlayers, namesToAsk } from '../../src/host/staff/gift/listed-players.ts';
+import { playersInFile } from '../../src/host/staff/gift/players-file.ts';
 
 /** Players 1 to 9. */
 const NAMES = ['old1', 'old2', 'old3', 'ann', 'ben', '002', 'Zoë "Z"', 'Total', '1.005'];

@@ -1,7 +1,7 @@
 // Changes of leaders, counted and told.
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { Leaders } from '../../src/host/watch.ts';
+import { Leaders } from '../../src/host/status/watch.ts';
 import { sampleOf } from '../support/world-views.ts';
 
 const GROUPS = ['economy'];

@@ -2,10 +2,10 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { type Answer, answerOperator, type Question } from '../../src/host/operator.ts';
-import { Network } from '../../src/host/network.ts';
+import { Network } from '../../src/host/faults/network.ts';
 import { NodeProcess } from '../../src/host/node-process.ts';
-import type { ChangeableWorld } from '../../src/host/changeable-world.ts';
-import { viewOf, type WorldView } from '../../src/host/view.ts';
+import type { ChangeableWorld } from '../../src/host/repair/changeable-world.ts';
+import { viewOf, type WorldView } from '../../src/host/status/view.ts';
 import { VirtualClock } from '../support/virtual-clock.ts';
 import { factsOf, sampleOf, topology } from '../support/world-views.ts';
 

@@ -2,8 +2,8 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { nodeId } from '../../src/base/id.ts';
-import { renderScreen } from '../../src/host/screen.ts';
-import { viewOf, type WorldView } from '../../src/host/view.ts';
+import { renderScreen } from '../../src/host/status/screen.ts';
+import { viewOf, type WorldView } from '../../src/host/status/view.ts';
 import type { PlacedRegion } from '../../src/wire/placement.ts';
 import type { CopyStatus } from '../../src/wire/status.ts';
 import { factsOf, type Placed, sampleOf, topology } from '../support/world-views.ts';

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import fc from 'fast-check';
 import { InvalidInputError } from '../../src/base/errors.ts';
-import { TypeReader } from '../../src/host/call-answers.ts';
+import { TypeReader } from '../../src/host/code/call-answers.ts';
 
 const formOf = (text: string) => new TypeReader(text, 0).form();
 const text = { kind: 'text', min: 0, max: 60_000 };

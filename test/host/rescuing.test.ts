@@ -2,10 +2,10 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { nodeId } from '../../src/base/id.ts';
-import { type ChangeableWorld, type ChangeResult, InHand } from '../../src/host/changeable-world.ts';
-import { type Rescue, rescueGroup } from '../../src/host/promoting.ts';
-import { lostTroubles, takeOversIn } from '../../src/host/awaited-members.ts';
-import type { NodeCondition, WorldView } from '../../src/host/view.ts';
+import { type ChangeableWorld, type ChangeResult, InHand } from '../../src/host/repair/changeable-world.ts';
+import { type Rescue, rescueGroup } from '../../src/host/repair/promoting.ts';
+import { lostTroubles, takeOversIn } from '../../src/host/repair/awaited-members.ts';
+import type { NodeCondition, WorldView } from '../../src/host/status/view.ts';
 import { replaceNode } from '../../src/services/topology/replacement.ts';
 import { ageOf, parseTopology, seedTopology, type Topology } from '../../src/services/topology/topology.ts';
 import type { GroupStatus, NodeStatus } from '../../src/wire/status.ts';

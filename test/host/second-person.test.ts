@@ -2,9 +2,9 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { toBase64Url } from '../../src/base/base64url.ts';
-import { confirmCall, listWaiting, previewWaiting } from '../../src/host/confirm.ts';
+import { confirmCall, listWaiting, previewWaiting } from '../../src/host/staff/confirm.ts';
 import { PlayerSet } from '../../src/wire/player-sets.ts';
-import type { Plan } from '../../src/world/features/undo.ts';
+import type { Plan } from '../../src/system/undo.ts';
 import { hire } from '../support/staff-keys.ts';
 import { StaffedWorld } from '../support/staffed-world.ts';
 import { draft, perform } from '../support/undo-steps.ts';

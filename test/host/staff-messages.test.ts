@@ -7,10 +7,10 @@ import test, { type TestContext } from 'node:test';
 import { systemClock } from '../../src/adapters/node/clock.ts';
 import type { Terminal } from '../../src/adapters/node/terminal.ts';
 import type { Doors } from '../../src/host/ask.ts';
-import { worldIn } from '../../src/host/calls.ts';
-import { confirmCall } from '../../src/host/confirm.ts';
-import { playerMeant } from '../../src/host/find-player.ts';
-import { keepKeys } from '../../src/host/paused-keys.ts';
+import { worldIn } from '../../src/host/staff/calls.ts';
+import { confirmCall } from '../../src/host/staff/confirm.ts';
+import { playerMeant } from '../../src/host/staff/find-player.ts';
+import { keepKeys } from '../../src/host/staff/paused-keys.ts';
 
 const OPTIONS = { folder: '', isJson: false };
 /** So that nobody tries for longer than once. */

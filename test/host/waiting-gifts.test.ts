@@ -1,7 +1,7 @@
 // Gifts that nobody has opened, as `status` names them.
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { waitingGifts } from '../../src/host/gift/waiting-gifts.ts';
+import { waitingGifts } from '../../src/host/staff/gift/waiting-gifts.ts';
 import type { GroupAudit } from '../../src/wire/status.ts';
 
 const gift = { gift: 7, text: '', gold: 0, items: [], endsAtMs: 9, isOpen: false, players: 1_000_000, left: 1_000_000, waitsMs: 600_000 };

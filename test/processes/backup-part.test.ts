@@ -13,7 +13,7 @@ import {
   type PartAnswer,
   type PartQuestion,
 } from '../../src/host/backup/part.ts';
-import type { NodeFacts } from '../../src/host/view.ts';
+import type { NodeFacts } from '../../src/host/status/view.ts';
 import { VirtualClock } from '../support/virtual-clock.ts';
 import { waitUntil } from '../support/wait-until.ts';
 

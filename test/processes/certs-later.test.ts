@@ -7,7 +7,7 @@ import test from 'node:test';
 
 import type { Terminal } from '../../src/adapters/node/terminal.ts';
 import { nodeId } from '../../src/base/id.ts';
-import { makeCertificates } from '../../src/host/certs.ts';
+import { makeCertificates } from '../../src/host/machines/certs.ts';
 import { replaceNode } from '../../src/services/topology/replacement.ts';
 import { parseTopology } from '../../src/services/topology/topology.ts';
 import { freeBasePort } from '../support/free-base-port.ts';

@@ -13,7 +13,7 @@ import { openWorld, publishWorld } from '../../src/host/world-folder.ts';
 import { withAllFeatures } from '../../src/services/topology/own-features.ts';
 import { validateTopology } from '../../src/services/topology/topology-rules.ts';
 import { parseTopology, seedTopology } from '../../src/services/topology/topology.ts';
-import { stockFeatures } from '../../src/world/catalogue.ts';
+import { stockFeatures } from '../../src/presets/catalogue.ts';
 import { freeBasePort } from '../support/free-base-port.ts';
 import { PROGRAM } from '../support/program.ts';
 import { refusalOf } from '../support/refused-words.ts';

@@ -13,7 +13,7 @@ import { openTerminal, type Terminal } from '../../src/adapters/node/terminal.ts
 import { Crowd } from '../../src/crowd/crowd.ts';
 import { askAndShow } from '../../src/host/ask.ts';
 import type { Answer, Question } from '../../src/host/operator.ts';
-import { viewOf } from '../../src/host/view.ts';
+import { viewOf } from '../../src/host/status/view.ts';
 import { factsOf, sampleOf, topology } from '../support/world-views.ts';
 
 function freshFolder(t: TestContext): string {

@@ -5,13 +5,13 @@ import { copyFileSync, mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSy
 import { join } from 'node:path';
 import test, { type TestContext } from 'node:test';
 import { fileURLToPath } from 'node:url';
-import { keepCode, studioCode } from '../../src/host/kept-code.ts';
-import { readWorldFile } from '../../src/host/world-file.ts';
+import { keepCode, studioCode } from '../../src/host/code/kept-code.ts';
+import { readWorldFile } from '../../src/host/code/world-file.ts';
 import { describedWorld } from '../../src/services/calls/described-world.ts';
 import { withAllFeatures } from '../../src/services/topology/own-features.ts';
 import { seedTopology } from '../../src/services/topology/topology.ts';
 import type { WorldDescription } from '../../src/wire/world-description.ts';
-import { worldFeatures } from '../../src/world/catalogue.ts';
+import { worldFeatures } from '../../src/presets/catalogue.ts';
 import { clientTypes } from '../support/client-types.ts';
 import { studioFolder } from '../support/studio-folder.ts';
 

@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import test from 'node:test';
 import { text } from 'node:stream/consumers';
 import type { PersonalRow } from '../../src/wire/personal.ts';
-import { mail } from '../../src/world/features/mail.ts';
+import { mail } from '../../src/stock/mail.ts';
 import { playerCalls } from '../../src/world/named-calls.ts';
 import { player, valueOf } from '../support/players.ts';
 import { PROGRAM } from '../support/program.ts';

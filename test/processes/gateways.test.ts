@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import test, { type TestContext } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ahead } from '../../src/crowd/great-circle.ts';
-import type { NodeView, WorldView } from '../../src/host/view.ts';
+import type { NodeView, WorldView } from '../../src/host/status/view.ts';
 import type { Place } from '../../src/wire/calls.ts';
 import type { NodeStatus } from '../../src/wire/status.ts';
 import { freeBasePort } from '../support/free-base-port.ts';

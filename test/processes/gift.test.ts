@@ -8,7 +8,7 @@ import test from 'node:test';
 import { text } from 'node:stream/consumers';
 import type { Client } from '../../src/client/index.ts';
 import type { HoldingsView } from '../../src/wire/calls.ts';
-import { gifts, type SentGift } from '../../src/world/features/gifts.ts';
+import { gifts, type SentGift } from '../../src/system/gifts.ts';
 import { playerCalls } from '../../src/world/named-calls.ts';
 import { fromBase64Url } from '../../src/base/base64url.ts';
 import { dayOf } from '../../src/wire/attendance-calls.ts';

@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test, { type TestContext } from 'node:test';
 import type { Terminal } from '../../src/adapters/node/terminal.ts';
-import { makeCertificates } from '../../src/host/certs.ts';
+import { makeCertificates } from '../../src/host/machines/certs.ts';
 import { smallTopology } from '../support/small-topology.ts';
 
 const ROOT = join(import.meta.dirname, '../..');

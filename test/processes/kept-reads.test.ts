@@ -7,7 +7,7 @@ import test, { type TestContext } from 'node:test';
 import { keepModule, loadKept, packKept, settleKept, unpackKept } from '../../src/adapters/node/kept-module.ts';
 import { type LoadedModule, loadModule } from '../../src/adapters/node/module-file.ts';
 import { testProject } from '../../src/adapters/node/studio-project.ts';
-import { proveKept, readWorldFile } from '../../src/host/world-file.ts';
+import { proveKept, readWorldFile } from '../../src/host/code/world-file.ts';
 import { PROGRAM } from '../support/program.ts';
 import { studioFolder } from '../support/studio-folder.ts';
 

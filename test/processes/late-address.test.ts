@@ -5,7 +5,7 @@ import { once } from 'node:events';
 import { text } from 'node:stream/consumers';
 import test from 'node:test';
 
-import { requireHosts } from '../../src/host/booting.ts';
+import { requireHosts } from '../../src/host/machines/booting.ts';
 import { furnish, openMachines, prepare, whyNoMachines } from '../support/machines.ts';
 import { untilNight } from '../support/nightly.ts';
 import { PROGRAM } from '../support/program.ts';

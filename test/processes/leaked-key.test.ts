@@ -9,7 +9,7 @@ import { openSecrets } from '../../src/adapters/node/secrets.ts';
 import { openTerminal } from '../../src/adapters/node/terminal.ts';
 import { loadOrCreateWorldKey, loadWorldKey } from '../../src/adapters/node/world-key.ts';
 import { takeBackup } from '../../src/host/backup/take.ts';
-import { replaceKey } from '../../src/host/replace-key.ts';
+import { replaceKey } from '../../src/host/staff/replace-key.ts';
 import { KEY_FILE, publishWorld } from '../../src/host/world-folder.ts';
 import { issueKey } from '../../src/services/outside/service-key.ts';
 import { seedTopology } from '../../src/services/topology/topology.ts';

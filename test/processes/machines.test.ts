@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import test, { type TestContext } from 'node:test';
 
 import type { Topology } from '../../src/services/topology/topology.ts';
-import type { WorldView } from '../../src/host/view.ts';
+import type { WorldView } from '../../src/host/status/view.ts';
 import { furnish, type Machines, openMachines, prepare, type Said, whyNoMachines } from '../support/machines.ts';
 import { untilNight } from '../support/nightly.ts';
 import { addressOf } from '../support/page-player.ts';

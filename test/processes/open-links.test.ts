@@ -10,7 +10,7 @@ import test from 'node:test';
 import { makeFolder } from '../../src/adapters/node/process-files.ts';
 import { openTerminal } from '../../src/adapters/node/terminal.ts';
 import { loadOrCreateWorldKey } from '../../src/adapters/node/world-key.ts';
-import { makeCertificates } from '../../src/host/certs.ts';
+import { makeCertificates } from '../../src/host/machines/certs.ts';
 import type { NodePlan } from '../../src/services/topology/topology.ts';
 import { freeBasePort } from '../support/free-base-port.ts';
 import { untilNight } from '../support/nightly.ts';

@@ -1,7 +1,7 @@
 // Players lose the gains of an exploit once, however many plans name it.
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { addPerson } from '../../src/host/staff.ts';
+import { addPerson } from '../../src/host/staff/staff.ts';
 import { findWorld } from '../../src/host/world-folder.ts';
 import { untilNight } from '../support/nightly.ts';
 import { StaffedWorld } from '../support/staffed-world.ts';

@@ -5,7 +5,7 @@ import { dirname, join } from 'node:path';
 import test, { type TestContext } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Client } from '../../src/client/index.ts';
-import type { RegionView, WorldView } from '../../src/host/view.ts';
+import type { RegionView, WorldView } from '../../src/host/status/view.ts';
 import { seedTopology } from '../../src/services/topology/topology.ts';
 import type { Place } from '../../src/wire/calls.ts';
 import type { AckLevel } from '../../src/wire/levels.ts';

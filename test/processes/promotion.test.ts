@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import type { RegionLost } from '../../src/client/index.ts';
-import type { RegionView, WorldView } from '../../src/host/view.ts';
+import type { RegionView, WorldView } from '../../src/host/status/view.ts';
 import { freeBasePort } from '../support/free-base-port.ts';
 import { untilNight } from '../support/nightly.ts';
 import { GATEWAYS, player, valueOf } from '../support/players.ts';

@@ -6,7 +6,7 @@ import test, { type TestContext } from 'node:test';
 import { fileURLToPath } from 'node:url';
 
 import { isOfRules } from '../../src/services/open-rules.ts';
-import type { WorldView } from '../../src/host/view.ts';
+import type { WorldView } from '../../src/host/status/view.ts';
 import { furnish, type Machines, openMachines, prepare, type Said, whyNoMachines } from '../support/machines.ts';
 import { untilNight } from '../support/nightly.ts';
 import { allUp, until, type Up } from '../support/real-world.ts';

@@ -4,7 +4,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test, { type TestContext } from 'node:test';
 import type { Client } from '../../src/client/index.ts';
-import type { GroupView, WorldView } from '../../src/host/view.ts';
+import type { GroupView, WorldView } from '../../src/host/status/view.ts';
 import type { NodeStatus } from '../../src/wire/status.ts';
 import { freeBasePort } from '../support/free-base-port.ts';
 import { untilNight } from '../support/nightly.ts';

@@ -7,7 +7,7 @@ import { execFileSync } from 'node:child_process';
 import { cpSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test, { type TestContext } from 'node:test';
-import type { WorldView } from '../../src/host/view.ts';
+import type { WorldView } from '../../src/host/status/view.ts';
 import { seedTopology } from '../../src/services/topology/topology.ts';
 import type { NodeAudit } from '../../src/wire/status.ts';
 import { unpack, WORLDS } from '../released/archive.ts';

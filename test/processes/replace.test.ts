@@ -5,7 +5,7 @@ import { cpSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test, { type TestContext } from 'node:test';
 import type { Client } from '../../src/client/index.ts';
-import type { RegionView, WorldView } from '../../src/host/view.ts';
+import type { RegionView, WorldView } from '../../src/host/status/view.ts';
 import { parseTopology, type Topology } from '../../src/services/topology/topology.ts';
 import type { NodeStatus } from '../../src/wire/status.ts';
 import { freeBasePort } from '../support/free-base-port.ts';

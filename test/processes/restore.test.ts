@@ -6,7 +6,7 @@ import { readdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import test from 'node:test';
 import type { Client } from '../../src/client/index.ts';
-import type { WorldView } from '../../src/host/view.ts';
+import type { WorldView } from '../../src/host/status/view.ts';
 import { newerCheckpoint } from '../support/foreign-files.ts';
 import { untilNight } from '../support/nightly.ts';
 import { player, valueOf } from '../support/players.ts';

@@ -4,7 +4,7 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { text } from 'node:stream/consumers';
 import test from 'node:test';
-import type { WorldView } from '../../src/host/view.ts';
+import type { WorldView } from '../../src/host/status/view.ts';
 import { untilNight } from '../support/nightly.ts';
 import { player, urlOf, valueOf } from '../support/players.ts';
 import { PROGRAM } from '../support/program.ts';

@@ -6,7 +6,7 @@ import test, { type TestContext } from 'node:test';
 import type { Outcome } from '../../src/base/errors.ts';
 import { type Client, connect } from '../../src/client/index.ts';
 import { insist } from '../../src/crowd/insist.ts';
-import type { WorldView } from '../../src/host/view.ts';
+import type { WorldView } from '../../src/host/status/view.ts';
 import { freeBasePort } from '../support/free-base-port.ts';
 import { untilNight } from '../support/nightly.ts';
 import { allUp, ask, end, folderOf, until, up } from '../support/real-world.ts';

@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import test from 'node:test';
 import { connect } from '../../src/client/index.ts';
-import { HEALTHY } from '../../src/host/network.ts';
+import { HEALTHY } from '../../src/host/faults/network.ts';
 import { untilNight } from '../support/nightly.ts';
 import type { Ending } from '../support/players.ts';
 import { PROGRAM } from '../support/program.ts';

@@ -8,7 +8,7 @@ import { readLines } from '../../src/adapters/node/drill-files.ts';
 import { readJson, readTopologyFile } from '../../src/adapters/node/process-files.ts';
 import { readTextFile } from '../../src/adapters/node/text-files.ts';
 import { readPem } from '../../src/adapters/node/tls-files.ts';
-import { erasedIn } from '../../src/host/erasure-list.ts';
+import { erasedIn } from '../../src/host/staff/erasure-list.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'bluemarble-text-'));
 after(() => rmSync(folder, { recursive: true }));

@@ -7,7 +7,7 @@ import { once } from 'node:events';
 import { readdirSync } from 'node:fs';
 import test from 'node:test';
 import { whyNotListen } from '../../src/adapters/node/listen.ts';
-import type { WorldView } from '../../src/host/view.ts';
+import type { WorldView } from '../../src/host/status/view.ts';
 import { untilNight } from '../support/nightly.ts';
 import { untilGone } from '../support/processes.ts';
 import { PROGRAM } from '../support/program.ts';

@@ -5,7 +5,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Client } from '../../src/client/index.ts';
-import type { WorldView } from '../../src/host/view.ts';
+import type { WorldView } from '../../src/host/status/view.ts';
 import { packageOf } from '../released/archive.ts';
 import { type Computer, loopbackWorld, TODAY, whyNoLoopbackMachines } from '../support/loopback-machines.ts';
 import { untilNight } from '../support/nightly.ts';

@@ -4,10 +4,10 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { keptFeatures } from '../../src/host/kept-code.ts';
+import { keptFeatures } from '../../src/host/code/kept-code.ts';
 import type { WorldCode } from '../../src/services/topology/log-rules.ts';
 import type { GroupPlan, RegionPlan } from '../../src/services/topology/topology.ts';
-import { asOwn, worldFeatures } from '../../src/world/catalogue.ts';
+import { asOwn, worldFeatures } from '../../src/presets/catalogue.ts';
 import { type FeatureVersions, versionOfFeature } from '../../src/world/feature-versions.ts';
 import { type Files, unpackFiles } from './archive.ts';
 

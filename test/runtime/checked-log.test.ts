@@ -11,7 +11,7 @@ import { COVERED, markOf, RESUMED } from '../../src/wire/audit-log.ts';
 import { encodeWith } from '../../src/wire/schema.ts';
 import { onlyThese } from '../../src/world/feature-versions.ts';
 import type { Feature } from '../../src/world/feature.ts';
-import { holdings as stockHoldings } from '../../src/world/features/holdings.ts';
+import { holdings as stockHoldings } from '../../src/system/holdings.ts';
 import { createVersionedMachine } from '../../src/world/group-machine.ts';
 import { VirtualClock } from '../support/virtual-clock.ts';
 

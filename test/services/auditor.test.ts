@@ -10,7 +10,7 @@ import { Auditor, KEPT_MS_MAX } from '../../src/services/auditor.ts';
 import { SLOW_MS, SLOW_REST_MS } from '../../src/services/slow-queries.ts';
 import { encodeCommand } from '../../src/wire/command.ts';
 import { encodeWith, nothing } from '../../src/wire/schema.ts';
-import { findFeature } from '../../src/world/catalogue.ts';
+import { findFeature } from '../../src/presets/catalogue.ts';
 import { onlyThese } from '../../src/world/feature-versions.ts';
 import { type Feature, query } from '../../src/world/feature.ts';
 import { createVersionedMachine } from '../../src/world/group-machine.ts';

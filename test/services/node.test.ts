@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { nodeId } from '../../src/base/id.ts';
-import { SAY_PACE } from '../../src/world/features/chat.ts';
+import { SAY_PACE } from '../../src/stock/chat.ts';
 import { REGION, SeedWorld } from '../support/seed-world.ts';
 import type { Json } from '../support/tiny-world.ts';
 

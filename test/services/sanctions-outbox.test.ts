@@ -6,9 +6,9 @@ import type { Ask } from '../../src/services/calls/route.ts';
 import { Dispatcher, type LedLog } from '../../src/services/dispatcher.ts';
 import { SanctionsOutbox } from '../../src/services/sanctions-outbox.ts';
 import type { Feature } from '../../src/world/feature.ts';
-import { accounts } from '../../src/world/features/accounts.ts';
-import { moderation } from '../../src/world/features/moderation.ts';
-import { sanctions } from '../../src/world/features/sanctions.ts';
+import { accounts } from '../../src/system/accounts.ts';
+import { moderation } from '../../src/system/moderation.ts';
+import { sanctions } from '../../src/system/sanctions.ts';
 import { AskedGroup, START_MS } from '../support/asked-group.ts';
 import { VirtualClock } from '../support/virtual-clock.ts';
 

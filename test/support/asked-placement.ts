@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { type NodeId, nodeId } from '../../src/base/id.ts';
 import { type CopyPromise, type PlacedRegion, type Position, readMap } from '../../src/wire/placement.ts';
-import { placement } from '../../src/world/features/placement.ts';
+import { placement } from '../../src/system/placement.ts';
 import { AskedGroup, reasonOf } from './asked-group.ts';
 
 export const WITNESSES: readonly number[] = [1, 2, 3, 4, 5];

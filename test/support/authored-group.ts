@@ -1,7 +1,7 @@
 // One log with authored features beside `holdings`: asked as gateways ask, which check what players say.
 import type { Feature, Surroundings } from '../../src/world/feature.ts';
-import { holdings } from '../../src/world/features/holdings.ts';
-import { trade } from '../../src/world/features/trade.ts';
+import { holdings } from '../../src/system/holdings.ts';
+import { trade } from '../../src/system/trade.ts';
 import { createGroupMachine } from '../../src/world/group-machine.ts';
 import { type Answer, AskedGroup } from './asked-group.ts';
 

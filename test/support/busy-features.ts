@@ -4,7 +4,7 @@ import type { Random } from '../../src/base/random.ts';
 import { encodeEvent } from '../../src/wire/events.ts';
 import { nothing } from '../../src/wire/schema.ts';
 import { TELL_VISITS } from '../../src/wire/visit-calls.ts';
-import { findFeature } from '../../src/world/catalogue.ts';
+import { findFeature } from '../../src/presets/catalogue.ts';
 import type { Feature } from '../../src/world/feature.ts';
 import { sagaFeature } from '../../src/world/sagas/feature.ts';
 import { saga } from '../../src/world/sagas/saga.ts';

@@ -17,7 +17,7 @@ import {
   versionOfFeature,
 } from '../../src/world/feature-versions.ts';
 import type { Feature } from '../../src/world/feature.ts';
-import { holdings } from '../../src/world/features/holdings.ts';
+import { holdings } from '../../src/system/holdings.ts';
 import { createVersionedMachine, type VersionedMachine } from '../../src/world/group-machine.ts';
 import type { LostValues } from '../../src/world/tables/renaming.ts';
 

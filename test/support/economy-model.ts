@@ -1,7 +1,7 @@
 // The rules of holdings and trade, written down once more in the plainest way, to test against.
-import type { Stake } from '../../src/world/features/ledger.ts';
-import { FIRST_GOLD, FIRST_ITEMS } from '../../src/world/features/holdings.ts';
-import { OFFER_OPEN_MS } from '../../src/world/features/trade.ts';
+import type { Stake } from '../../src/world/ledger/ledger.ts';
+import { FIRST_GOLD, FIRST_ITEMS } from '../../src/system/holdings.ts';
+import { OFFER_OPEN_MS } from '../../src/system/trade.ts';
 
 /** What somebody does. */
 export type Deed =

@@ -4,7 +4,7 @@ import { playerId } from '../../src/base/id.ts';
 import type { EventShape } from '../../src/wire/events.ts';
 import { boolean, integer, list, nothing, object, oneOf, type Schema } from '../../src/wire/schema.ts';
 import { command, type CommandContext, type Feature, query, taker } from '../../src/world/feature.ts';
-import { Ledger } from '../../src/world/features/ledger.ts';
+import { Ledger } from '../../src/world/ledger/ledger.ts';
 import { createTable } from '../../src/world/tables/of-tables.ts';
 import { SingleRow } from '../../src/world/tables/single-row.ts';
 import { UndoLog } from '../../src/world/tables/undo-log.ts';

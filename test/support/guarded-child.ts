@@ -1,6 +1,6 @@
 // A process that loads a studio's code as nodes do, and asks it. `test/processes/rule-guard.test.ts` reads what it prints.
 import { join } from 'node:path';
-import { readWorldFile } from '../../src/host/world-file.ts';
+import { readWorldFile } from '../../src/host/code/world-file.ts';
 import { AuthoredGroup } from './authored-group.ts';
 
 const { features } = await readWorldFile(join(import.meta.dirname, 'studio/clock-world.ts'));

@@ -2,7 +2,7 @@
 import type { Random } from '../../src/base/random.ts';
 import { deliverEvents, encodeEvent } from '../../src/wire/events.ts';
 import { encodeWith } from '../../src/wire/schema.ts';
-import { goldCollected, goldPaid } from '../../src/world/features/treasury-events.ts';
+import { goldCollected, goldPaid } from '../../src/system/events/treasury-events.ts';
 import type { Answer } from './asked-group.ts';
 
 export interface GuildCall {

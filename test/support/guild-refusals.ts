@@ -1,7 +1,7 @@
 // Everything that guilds refuse, once: `refusals.test.ts` asks for it.
 import { GOLD_MAX } from '../../src/wire/calls.ts';
 import type { FeatureState } from '../../src/authoring/feature-state.ts';
-import { GUILD_BANS_MAX, GUILD_INVITATIONS_MAX, GUILD_MEMBERS_MAX, guilds, GUILDS_MAX } from '../../src/world/features/guilds.ts';
+import { GUILD_BANS_MAX, GUILD_INVITATIONS_MAX, GUILD_MEMBERS_MAX, guilds, GUILDS_MAX } from '../../src/stock/guilds.ts';
 import type { Feature } from '../../src/world/feature.ts';
 import type { Answer } from './asked-group.ts';
 import type { Seen } from './seen-refusals.ts';

@@ -1,14 +1,14 @@
 // Two regions, the economy and the guilds as shipped, and the events that go between them when the test says so.
 import { seedTopology } from '../../src/services/topology/topology.ts';
 import { surroundingsOf } from '../../src/services/topology/surroundings.ts';
-import { chat } from '../../src/world/features/chat.ts';
-import { crafting } from '../../src/world/features/crafting.ts';
-import { freight } from '../../src/world/features/freight.ts';
-import { guilds } from '../../src/world/features/guilds.ts';
-import { holdings } from '../../src/world/features/holdings.ts';
-import { names } from '../../src/world/features/names.ts';
-import { stash } from '../../src/world/features/stash.ts';
-import { trade } from '../../src/world/features/trade.ts';
+import { chat } from '../../src/stock/chat.ts';
+import { crafting } from '../../src/demo/crafting.ts';
+import { freight } from '../../src/demo/freight.ts';
+import { guilds } from '../../src/stock/guilds.ts';
+import { holdings } from '../../src/system/holdings.ts';
+import { names } from '../../src/system/names.ts';
+import { stash } from '../../src/demo/stash.ts';
+import { trade } from '../../src/system/trade.ts';
 import { AskedGroup } from './asked-group.ts';
 import { LogLinks } from './log-links.ts';
 

@@ -8,7 +8,7 @@ import { UNWATCH, unwatchArgs, WATCH, watchArgs } from '../../src/wire/live-quer
 import { EDIT_ROWS, FIND_PERSONAL } from '../../src/wire/personal.ts';
 import { positionCalls } from '../../src/wire/position-calls.ts';
 import { formOf, type Schema } from '../../src/wire/schema.ts';
-import { stockFeatures } from '../../src/world/catalogue.ts';
+import { stockFeatures } from '../../src/presets/catalogue.ts';
 import { type NamedCall, namedCalls } from '../../src/world/named-calls.ts';
 import { anyOf, extremeOf, spoiled } from './odd-values.ts';
 import type { SeedWorld } from './seed-world.ts';

@@ -18,7 +18,7 @@ import {
 import { Witness } from '../../src/services/placement/witness.ts';
 import { decodePeerMessage } from '../../src/wire/peer.ts';
 import { PLACEMENT_PUSH, type PlacedRegion } from '../../src/wire/placement.ts';
-import { placement } from '../../src/world/features/placement.ts';
+import { placement } from '../../src/system/placement.ts';
 import { AskedGroup } from './asked-group.ts';
 import { MemoryNetwork } from './memory-peers.ts';
 import { memoryLogger } from './tiny-world.ts';

@@ -1,12 +1,12 @@
 // The staff commands do what the manual's page "Look after players" promises, against a world in this process.
 import assert from 'node:assert/strict';
 import type { TestContext } from 'node:test';
-import { sendGift } from '../../src/host/gift/send-gift.ts';
-import { addKey, listKeys } from '../../src/host/keys.ts';
-import { resetPlayer } from '../../src/host/reset.ts';
-import { imposeOn } from '../../src/host/sanctions.ts';
+import { sendGift } from '../../src/host/staff/gift/send-gift.ts';
+import { addKey, listKeys } from '../../src/host/staff/keys.ts';
+import { resetPlayer } from '../../src/host/staff/reset.ts';
+import { imposeOn } from '../../src/host/staff/sanctions.ts';
 import { DAY_MS } from '../../src/wire/attendance-calls.ts';
-import type { FoundCase } from '../../src/world/features/cases.ts';
+import type { FoundCase } from '../../src/system/cases.ts';
 import { StaffedWorld } from './staffed-world.ts';
 
 const [ANN, BOB] = [1, 2] as const;

@@ -1,9 +1,9 @@
 // What the books of an economy say after gifts, offers, lots and letters, some of which came back.
 import { onlyThese } from '../../src/world/feature-versions.ts';
-import { auctions } from '../../src/world/features/auctions.ts';
-import { holdings } from '../../src/world/features/holdings.ts';
-import { mail } from '../../src/world/features/mail.ts';
-import { trade } from '../../src/world/features/trade.ts';
+import { auctions } from '../../src/stock/auctions.ts';
+import { holdings } from '../../src/system/holdings.ts';
+import { mail } from '../../src/stock/mail.ts';
+import { trade } from '../../src/system/trade.ts';
 import { createVersionedMachine } from '../../src/world/group-machine.ts';
 import type { AuditLine } from '../../src/wire/audit-log.ts';
 import { AskedGroup } from './asked-group.ts';

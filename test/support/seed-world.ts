@@ -13,7 +13,7 @@ import type { StudioCode } from '../../src/services/topology/log-rules.ts';
 import { withOwnFeatures } from '../../src/services/topology/own-features.ts';
 import { seedTopology, type Topology } from '../../src/services/topology/topology.ts';
 import { VirtualDisk } from '../../src/sim/machine/disk.ts';
-import { stockFeatures } from '../../src/world/catalogue.ts';
+import { stockFeatures } from '../../src/presets/catalogue.ts';
 import type { Feature } from '../../src/world/feature.ts';
 import { openCopyStorage } from './copy-storage.ts';
 import { bornIn, memoryStore } from './incarnations.ts';

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { playerId } from '../../src/base/id.ts';
 import { CHANGES, LOOK } from '../../src/wire/live-queries.ts';
-import { loggedFeatures } from '../../src/world/catalogue.ts';
+import { loggedFeatures } from '../../src/presets/catalogue.ts';
 import type { CommandContext, Feature } from '../../src/world/feature.ts';
 import { type Answer, AskedGroup, reasonOf } from './asked-group.ts';
 import { entryContext, NOWHERE } from './entry-context.ts';

@@ -2,10 +2,10 @@
 import type { Place } from '../../src/wire/calls.ts';
 import { TURN, turnsOf } from '../../src/wire/turns.ts';
 import type { Feature } from '../../src/world/feature.ts';
-import { avatars } from '../../src/world/features/avatars.ts';
-import { forges } from '../../src/world/features/forges.ts';
-import { spawns } from '../../src/world/features/spawns.ts';
-import { wilds } from '../../src/world/features/wilds.ts';
+import { avatars } from '../../src/stock/avatars.ts';
+import { forges } from '../../src/demo/forges.ts';
+import { spawns } from '../../src/system/spawns.ts';
+import { wilds } from '../../src/demo/wilds.ts';
 import type { Table } from '../../src/world/tables/table.ts';
 import { NOWHERE } from './entry-context.ts';
 import type { Seen } from './seen-refusals.ts';

@@ -20,7 +20,7 @@ import { seedTopology, type Topology } from '../../src/services/topology/topolog
 import { decodePeerMessage, type GroupAnswer } from '../../src/wire/peer.ts';
 import type { LogIns } from '../../src/wire/log-ins.ts';
 import type { GroupStatus } from '../../src/wire/status.ts';
-import { worldFeatures } from '../../src/world/catalogue.ts';
+import { worldFeatures } from '../../src/presets/catalogue.ts';
 import type { Feature } from '../../src/world/feature.ts';
 import { createGroupMachine } from '../../src/world/group-machine.ts';
 import { bornIn } from './incarnations.ts';

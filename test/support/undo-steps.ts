@@ -1,8 +1,8 @@
 // The steps of `bluemarble undo` in a staffed world.
 import assert from 'node:assert/strict';
-import type { CauseWish } from '../../src/host/undo/cause.ts';
-import { investigate } from '../../src/host/undo/investigation.ts';
-import { type PlanWish, workOnPlan } from '../../src/host/undo/plan-commands.ts';
+import type { CauseWish } from '../../src/host/staff/undo/cause.ts';
+import { investigate } from '../../src/host/staff/undo/investigation.ts';
+import { type PlanWish, workOnPlan } from '../../src/host/staff/undo/plan-commands.ts';
 import type { Ran, StaffedWorld } from './staffed-world.ts';
 
 export function follow(world: StaffedWorld, wish: Partial<CauseWish>): Promise<Ran> {

@@ -1,6 +1,6 @@
 // The small world on three machines of their own, with a fourth for its operator, its players, or a new node.
 import { join } from 'node:path';
-import type { WorldView } from '../../src/host/view.ts';
+import type { WorldView } from '../../src/host/status/view.ts';
 import type { Topology } from '../../src/services/topology/topology.ts';
 import { furnish, type Machines, openMachines, prepare, type Said } from './machines.ts';
 import type { Ending } from './players.ts';

@@ -1,5 +1,5 @@
 // Small worlds to look at, for the tests of what the host shows and answers.
-import type { NodeFacts, Sample } from '../../src/host/view.ts';
+import type { NodeFacts, Sample } from '../../src/host/status/view.ts';
 import { seedTopology, type Topology } from '../../src/services/topology/topology.ts';
 import type {
   GroupAudit,

@@ -9,9 +9,9 @@ import { askedBy, type CommandId, type EventShape } from '../../src/wire/events.
 import { type Infer, integer, nothing, object } from '../../src/wire/schema.ts';
 import { onlyThese } from '../../src/world/feature-versions.ts';
 import { command, type Feature, taker } from '../../src/world/feature.ts';
-import { bookedAs, commandIn } from '../../src/world/features/booked.ts';
-import { holdings } from '../../src/world/features/holdings.ts';
-import type { Ledger } from '../../src/world/features/ledger.ts';
+import { bookedAs, commandIn } from '../../src/world/ledger/booked.ts';
+import { holdings } from '../../src/system/holdings.ts';
+import type { Ledger } from '../../src/world/ledger/ledger.ts';
 import { createVersionedMachine } from '../../src/world/group-machine.ts';
 import { AskedGroup } from '../support/asked-group.ts';
 import { ECONOMY, EU, LinkedLogs } from '../support/linked-logs.ts';

@@ -6,8 +6,8 @@ import { EWFlag, gmapOf } from '../../src/protocols/crdt/index.ts';
 import { boolean, nothing } from '../../src/wire/schema.ts';
 import { type ConvergentFeature, convergentFeature, updateBy } from '../../src/world/convergent/feature.ts';
 import { query } from '../../src/world/feature.ts';
-import { quests } from '../../src/world/features/quests.ts';
-import { rewardPaid } from '../../src/world/features/rewards.ts';
+import { quests } from '../../src/demo/quests.ts';
+import { rewardPaid } from '../../src/stock/rewards.ts';
 import { AskedCopies } from '../support/asked-copies.ts';
 
 const type = gmapOf(EWFlag);

@@ -10,8 +10,8 @@ import {
   type NumberedEvent,
 } from '../../src/wire/events.ts';
 import type { ChatMessage, Job, Workshop } from '../../src/wire/regional-calls.ts';
-import { chatHeard } from '../../src/world/features/chat.ts';
-import { itemConsumed } from '../../src/world/features/crafting-events.ts';
+import { chatHeard } from '../../src/stock/chat.ts';
+import { itemConsumed } from '../../src/system/events/crafting-events.ts';
 import {
   ALWAYS_EVENTS_MAX,
   ANSWERED_EVENTS_MAX,

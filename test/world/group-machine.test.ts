@@ -4,12 +4,12 @@ import fc from 'fast-check';
 import { crc32c } from '../../src/base/crc32c.ts';
 import { CorruptionError, ForeignDataError, InvalidInputError, InvariantError } from '../../src/base/errors.ts';
 import { decodeReply, encodeCommand, encodeQuery } from '../../src/wire/command.ts';
-import { findFeature, loggedFeatures } from '../../src/world/catalogue.ts';
+import { findFeature, loggedFeatures } from '../../src/presets/catalogue.ts';
 import type { Feature } from '../../src/world/feature.ts';
-import { accounts } from '../../src/world/features/accounts.ts';
-import { holdings } from '../../src/world/features/holdings.ts';
-import { names } from '../../src/world/features/names.ts';
-import { trade } from '../../src/world/features/trade.ts';
+import { accounts } from '../../src/system/accounts.ts';
+import { holdings } from '../../src/system/holdings.ts';
+import { names } from '../../src/system/names.ts';
+import { trade } from '../../src/system/trade.ts';
 import { createGroupMachine } from '../../src/world/group-machine.ts';
 import {
   AskedGroup,

@@ -9,7 +9,7 @@ import { deliverEvents, encodeEvent, EVENT_BYTES_MAX } from '../../src/wire/even
 import { EDIT_ROWS, editRows, FIND_PERSONAL, findPersonal } from '../../src/wire/personal.ts';
 import { decodeWith, encodeWith, formOf, type Schema } from '../../src/wire/schema.ts';
 import { spot } from '../../src/wire/spot.ts';
-import { stockFeatures } from '../../src/world/catalogue.ts';
+import { stockFeatures } from '../../src/presets/catalogue.ts';
 import { isConvergent } from '../../src/world/convergent/feature.ts';
 import { ConvergentStates } from '../../src/world/convergent/states.ts';
 import type { Fault } from '../../src/world/entry-work.ts';

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { shape } from '../../src/wire/call-shape.ts';
 import { integer, nothing } from '../../src/wire/schema.ts';
-import { asFeature, saga, spends, travelling } from '../../src/world/index.ts';
+import { asFeature, saga, spends, travelling } from '../../src/feature.ts';
 import { hoard } from '../../src/sim/play/hoards.ts';
 
 const cents = integer(0, 1_000);

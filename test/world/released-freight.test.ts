@@ -11,7 +11,7 @@ import {
   itemLeaves,
   recounted,
   recountWanted,
-} from '../../src/world/features/freight-events.ts';
+} from '../../src/demo/freight-events.ts';
 import { formerCode } from '../released/former-code.ts';
 import { ComparedLogs } from '../support/compared-logs.ts';
 import { NOWHERE } from '../support/entry-context.ts';

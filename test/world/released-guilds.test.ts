@@ -5,7 +5,7 @@ import { Random } from '../../src/base/random.ts';
 import { trimEvents } from '../../src/wire/events.ts';
 import { encodeWith } from '../../src/wire/schema.ts';
 import { STORE } from '../../src/wire/levels.ts';
-import type { Guild, GuildInvitation, GuildMember } from '../../src/world/features/guilds.ts';
+import type { Guild, GuildInvitation, GuildMember } from '../../src/stock/guilds.ts';
 import { formerCode } from '../released/former-code.ts';
 import { ComparedLogs } from '../support/compared-logs.ts';
 import { NOWHERE } from '../support/entry-context.ts';

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import test from 'node:test';
 import { type ByteReader, ByteReader as Reader, ByteWriter } from '../../src/base/bytes.ts';
 import { atOnce } from '../../src/base/slices.ts';
-import { formerFeatures, stockFeatures } from '../../src/world/catalogue.ts';
+import { formerFeatures, stockFeatures } from '../../src/presets/catalogue.ts';
 import { isDescribed } from '../../src/world/feature-versions.ts';
 import { Faults } from '../../src/world/faults.ts';
 import type { NeededStates } from '../../src/world/feature.ts';

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import type { AuditLine } from '../../src/wire/audit-log.ts';
-import { findFeature } from '../../src/world/catalogue.ts';
+import { findFeature } from '../../src/presets/catalogue.ts';
 import { onlyThese } from '../../src/world/feature-versions.ts';
 import type { Feature } from '../../src/world/feature.ts';
 import { createVersionedMachine } from '../../src/world/group-machine.ts';

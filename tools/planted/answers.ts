@@ -95,7 +95,7 @@ export const inAnswers: readonly PlantedFault[] = [
     what: 'the mint pays for some gifts',
     changes: [
       {
-        file: 'world/features/trade.ts',
+        file: 'system/trade.ts',
         from: `  ledger.move(giver.gold, taker.gold, gold);
   for (const id of items) ledger.pass(id, taker);
   const received`,
@@ -110,7 +110,7 @@ export const inAnswers: readonly PlantedFault[] = [
     what: 'a withdrawn offer gives the items back and not the gold',
     changes: [
       {
-        file: 'world/features/trade.ts',
+        file: 'system/trade.ts',
         from: `  offers.delete(offer.offer);
   ledger.move(giver.goldLocked, giver.gold, offer.give.gold);
   for (const id of offer.give.items) ledger.lock(id, 0);`,

@@ -9,7 +9,7 @@ export const inRareItems: readonly PlantedFault[] = [
     what: 'the economy grants an item to a workshop and leaves it to its owner',
     changes: [
       {
-        file: 'world/features/holdings.ts',
+        file: 'system/holdings.ts',
         from: `      if (reason === '') ledger.consume(item);`,
         to: `      if (reason === '' && job < 0) ledger.consume(item);`,
       },
@@ -20,7 +20,7 @@ export const inRareItems: readonly PlantedFault[] = [
     what: 'a job whose product is in the holdings can be delivered once more',
     changes: [
       {
-        file: 'world/features/crafting.ts',
+        file: 'demo/crafting.ts',
         from: `  if (reason === '') return { ...job`,
         to: `  if (reason === '' && item % 2 === 0) return { ...job`,
       },

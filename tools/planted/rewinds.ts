@@ -3,7 +3,7 @@
 // `all.ts` lists them.
 import type { PlantedFault } from './fault.ts';
 
-const NUMBERS = 'world/features/account-numbers.ts';
+const NUMBERS = 'system/account-numbers.ts';
 
 export const inRewinds: readonly PlantedFault[] = [
   {

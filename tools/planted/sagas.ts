@@ -69,7 +69,7 @@ export const inLocks: readonly PlantedFault[] = [
     what: 'tokens begin anew with whoever leads next',
     changes: [
       {
-        file: 'world/features/locks.ts',
+        file: 'stock/locks.ts',
         from: `isSingle: true }`,
         to: `isSingle: true, columns: { token: { ...t.int['~column'].schema, encode: (writer) => void writer.varint(0) } } }`,
       },
@@ -80,7 +80,7 @@ export const inLocks: readonly PlantedFault[] = [
     what: 'who waits for a lock is not told when its time is over, and does not get it',
     changes: [
       {
-        file: 'world/features/locks.ts',
+        file: 'stock/locks.ts',
         from: `    passOn(state, ended);`,
         to: `    state.asked.delete(ended.lock);`,
       },

@@ -12,7 +12,7 @@ export const inSanctions: readonly PlantedFault[] = [
   {
     name: 'older-sanction-wins',
     what: 'news of a sanction that comes late takes the place of a later one',
-    changes: [{ file: 'world/features/sanctions.ts', from: `each.change > (list.get(aboutOf(each))?.change ?? 0)`, to: `each.change > 0` }],
+    changes: [{ file: 'system/sanctions.ts', from: `each.change > (list.get(aboutOf(each))?.change ?? 0)`, to: `each.change > 0` }],
   },
   {
     name: 'sanctions-of-before',

@@ -9,7 +9,7 @@ export const inStaffCalls: readonly PlantedFault[] = [
     what: 'a repeat under the same key is another call',
     changes: [
       {
-        file: 'world/features/staff.ts',
+        file: 'system/staff.ts',
         from: `if (known !== undefined)\n`,
         to: `if (known !== undefined && known.state === 'asked')\n`,
       },
@@ -20,7 +20,7 @@ export const inStaffCalls: readonly PlantedFault[] = [
     what: 'a call that needs two people is made as soon as one wants it',
     changes: [
       {
-        file: 'world/features/staff.ts',
+        file: 'system/staff.ts',
         from: `if (!needsSecond) return ask(state, row, args);`,
         to: `if (needsSecond) ask(state, row, args);\n      else return ask(state, row, args);`,
       },
@@ -31,7 +31,7 @@ export const inStaffCalls: readonly PlantedFault[] = [
     what: 'a call counts as answered when it is asked',
     changes: [
       {
-        file: 'world/features/staff.ts',
+        file: 'system/staff.ts',
         from: `        pending.delete(ticket);\n`,
         to: `        if (said !== 'refused') pending.delete(ticket);\n`,
       },
@@ -65,7 +65,7 @@ export const inStaffLimits: readonly PlantedFault[] = [
   {
     name: 'staff-record-rewritten',
     what: 'the record of a call loses its reason',
-    changes: [{ file: 'world/features/staff.ts', from: `      ...rest,\n`, to: `      ...rest,\n      why: '',\n` }],
+    changes: [{ file: 'system/staff.ts', from: `      ...rest,\n`, to: `      ...rest,\n      why: '',\n` }],
   },
   {
     name: 'staff-log-in-as-player',
@@ -82,7 +82,7 @@ export const inStaffLimits: readonly PlantedFault[] = [
     name: 'staff-help-own-player',
     what: 'people act on their own players',
     changes: [
-      { file: 'world/features/staff.ts', from: `if (actsOnOwn(state, asked)) return reject('own-player');`, to: `` },
+      { file: 'system/staff.ts', from: `if (actsOnOwn(state, asked)) return reject('own-player');`, to: `` },
     ],
   },
   {
@@ -101,7 +101,7 @@ export const inStaffLimits: readonly PlantedFault[] = [
     what: 'a person gives more than their limit without a second one',
     changes: [
       {
-        file: 'world/features/staff.ts',
+        file: 'system/staff.ts',
         from: `asked.needsSecond || isTooMuch === 'needs-second'`,
         to: `asked.needsSecond`,
       },

@@ -71,7 +71,7 @@ export const inLooks: readonly PlantedFault[] = [
     what: 'what a player picks up lies there for the next one',
     changes: [
       {
-        file: 'world/features/wilds.ts',
+        file: 'demo/wilds.ts',
         from: `        finds.delete(asked);`,
         to: ``,
       },

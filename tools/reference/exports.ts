@@ -13,7 +13,7 @@ const ENTRIES: readonly Entry[] = [
   { name: 'bluemarble', file: 'src/index.ts', use: 'features with tables, and nodes that a program of your own runs' },
   { name: 'bluemarble/client', file: 'src/client/index.ts', use: 'players, in browsers and in Node.js' },
   { name: 'bluemarble/test', file: 'src/sim/simulate/index.ts', use: 'tests that run a whole world' },
-  { name: 'bluemarble/feature', file: 'src/world/index.ts', use: '[features that write their own bytes](feature-interface.md), sagas and convergent features' },
+  { name: 'bluemarble/feature', file: 'src/feature.ts', use: '[features that write their own bytes](feature-interface.md), sagas and convergent features' },
   { name: 'bluemarble/crdt', file: 'src/protocols/crdt/index.ts', use: '[convergent data types](crdt.md)' },
   { name: 'bluemarble/raft', file: 'src/protocols/raft/index.ts', use: '[Raft in a program of your own](../internals/raft.md#in-a-program-of-your-own)' },
   { name: 'bluemarble/archive', file: 'src/adapters/archive/open.ts', use: 'the [archive](archive.md)' },

@@ -3,7 +3,7 @@ import { describedWorld } from '../../src/services/calls/described-world.ts';
 import { seedTopology, type Topology } from '../../src/services/topology/topology.ts';
 import { GOLD_MAX } from '../../src/wire/calls.ts';
 import type { ShownCall, ShownForm, WorldDescription } from '../../src/wire/world-description.ts';
-import { stockFeatures } from '../../src/world/catalogue.ts';
+import { stockFeatures } from '../../src/presets/catalogue.ts';
 import type { Feature } from '../../src/world/feature.ts';
 
 /** By `calls of FEATURE`. */

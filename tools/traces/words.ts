@@ -36,9 +36,9 @@ export const wordsOfOne: Words = {
 
   'src/protocols/sessions.ts': { '#admit': 'applies the entry, unless it is a repeat' },
   'src/protocols/session-table.ts': { remember: 'keeps the answer for a repeat' },
-  'src/world/features/trade.ts': { applyGive: 'looks at both sides, then moves everything or nothing' },
-  'src/world/features/ledger.ts': { move: 'moves the gold', consume: 'takes the lantern away' },
-  'src/world/features/crafting.ts': {
+  'src/system/trade.ts': { applyGive: 'looks at both sides, then moves everything or nothing' },
+  'src/world/ledger/ledger.ts': { move: 'moves the gold', consume: 'takes the lantern away' },
+  'src/demo/crafting.ts': {
     start: 'takes the bricks, and notes the job',
     claimed: 'begins to work on the job',
   },
@@ -47,7 +47,7 @@ export const wordsOfOne: Words = {
   'src/services/events/event-outbox.ts': { publish: 'sends the event to the other log, as a command' },
 
   'src/world/convergent/states.ts': { decide: 'decides the command on its own copy' },
-  'src/world/features/friends.ts': { add: 'notes that she asks: two who have asked each other are friends' },
+  'src/stock/friends.ts': { add: 'notes that she asks: two who have asked each other are friends' },
 };
 
 /** Of followers and copies. */

@@ -1,6 +1,6 @@
 // Splits a text into rows and cells, once for each delimiter that spreadsheets use.
 //
-// `host/gift/players-file.ts` chooses the reading whose heading it knows. `csv-parse` handles quotes and cells of several lines
+// `host/staff/gift/players-file.ts` chooses the reading whose heading it knows. `csv-parse` handles quotes and cells of several lines
 // (RFC 4180). Pure.
 import { CsvError, parse } from 'csv-parse/sync';
 

@@ -1,6 +1,6 @@
 // Keeps a folder of keys out of git, whatever the project around it ignores.
 //
-// `host/certs.ts` calls it. Projects of earlier releases don't ignore `keys/`, and `--out` may name any folder.
+// `host/machines/certs.ts` calls it. Projects of earlier releases don't ignore `keys/`, and `--out` may name any folder.
 import { join } from 'node:path';
 import { namesIn } from './process-files.ts';
 import { publishFile } from './publish.ts';

@@ -1,6 +1,6 @@
 // The key of a person who looks after players from a computer that doesn't have the world.
 //
-// `host/calls.ts` asks the gateway by it, in place of a world's folder. A key on the command line would stay in the shell's history, so
+// `host/staff/calls.ts` asks the gateway by it, in place of a world's folder. A key on the command line would stay in the shell's history, so
 // it stands in the environment.
 import { isLoopback } from '../../base/host.ts';
 import { StartError } from './start-error.ts';

@@ -17,7 +17,7 @@ import { majority } from '../../base/quorum.ts';
 import type { Topology } from '../../services/topology/topology.ts';
 import { FORMER_MAX, INCARNATION_BYTES, type KnownNode, knownNodes } from '../../wire/incarnation.ts';
 import { integer, list, object, type Schema, text } from '../../wire/schema.ts';
-import { noteRewind } from '../backup-rewind.ts';
+import { noteRewind } from './backup-rewind.ts';
 import { orRefuse } from '../refusals.ts';
 import { findWorld } from '../world-folder.ts';
 

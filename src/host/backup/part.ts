@@ -10,7 +10,7 @@ import { type CutFile, cutFolders, readPiece } from '../../adapters/node/backup-
 import { guardPaused } from '../../adapters/node/pause-guard.ts';
 import { namesIn, removeFolder } from '../../adapters/node/process-files.ts';
 import type { Clock } from '../../runtime/ports.ts';
-import type { NodeFacts } from '../view.ts';
+import type { NodeFacts } from '../status/view.ts';
 
 /** Links are given up after a second of silence, and players notice each tenth. */
 export const HOLD_MS_MAX = 5_000;

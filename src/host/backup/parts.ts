@@ -8,11 +8,11 @@ import { systemEntropy } from '../../adapters/node/secrets.ts';
 import { StartError } from '../../adapters/node/start-error.ts';
 import type { Clock } from '../../runtime/ports.ts';
 import { noWorld } from '../ask.ts';
-import { askFar, openOthers, type Others } from '../far-world.ts';
+import { askFar, openOthers, type Others } from '../machines/far-world.ts';
 import type { Answer } from '../operator.ts';
 import { basePortOf } from '../topology-file.ts';
 import { toType } from '../refusals.ts';
-import type { WorldView } from '../view.ts';
+import type { WorldView } from '../status/view.ts';
 import { findWorld, livingNodes, type World } from '../world-folder.ts';
 import { BackupPart, type PartAnswer, type PartQuestion, PIECE_BYTES } from './part.ts';
 

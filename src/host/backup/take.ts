@@ -21,7 +21,7 @@ import { replaceNode } from '../../services/topology/replacement.ts';
 import type { Topology } from '../../services/topology/topology.ts';
 import type { Doors } from '../ask.ts';
 import { printResult } from '../lines.ts';
-import type { WorldView } from '../view.ts';
+import type { WorldView } from '../status/view.ts';
 import { pauseUntil, repeat, waitFor } from '../waits.ts';
 import { KEY_FILE, publishWorld } from '../world-folder.ts';
 import { CONTENTS_FILE, type BackupContents, readContents, whatLacks } from './contents.ts';

@@ -6,7 +6,7 @@ import { chatMessage } from '../../wire/regional-calls.ts';
 import type { PlayerNotice } from '../../wire/share.ts';
 import type { ChatLine, Deeds, Happening, HappeningKind } from '../../wire/watch.ts';
 import type { NodeCondition, NodeView } from '../../wire/world-view.ts';
-import { setBounded } from '../agreement.ts';
+import { setBounded } from '../status/agreement.ts';
 import type { ProcessEvent } from '../node-process.ts';
 
 const KEPT_MAX = 200;

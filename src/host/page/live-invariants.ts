@@ -5,9 +5,9 @@
 import type { NodeStatus } from '../../wire/status.ts';
 import type { AuditFact, LiveInvariant } from '../../wire/watch.ts';
 import type { Totals, WorldView } from '../../wire/world-view.ts';
-import { nameCounts } from '../../world/features/names.ts';
-import { type ReplicaStanding, setBounded } from '../agreement.ts';
-import { readFact } from '../audits.ts';
+import { nameCounts } from '../../system/names.ts';
+import { type ReplicaStanding, setBounded } from '../status/agreement.ts';
+import { readFact } from '../status/audits.ts';
 import { grouped } from '../lines.ts';
 
 /** Of terms and epochs: who led in older ones is forgotten. */

@@ -7,9 +7,9 @@ import { loadOrCreateKey, loadOrCreateWorldKey, operatorWord, supervisorWord } f
 import { loadPage, openPageServer } from '../../adapters/node/page-server.ts';
 import { playersAddress } from '../../crowd/gateways.ts';
 import type { Clock, PlayerListener } from '../../runtime/ports.ts';
-import { worldFeatures } from '../../world/catalogue.ts';
+import { worldFeatures } from '../../presets/catalogue.ts';
 import type { Feature } from '../../world/feature.ts';
-import { isCodeKept, keptFeatures } from '../kept-code.ts';
+import { isCodeKept, keptFeatures } from '../code/kept-code.ts';
 import { orRefuse } from '../refusals.ts';
 import { KEY_FILE, type World } from '../world-folder.ts';
 import { CopyReader, readJsonOf } from './ask-node.ts';
@@ -19,7 +19,7 @@ import { answerSupport } from './support-desk.ts';
 
 import type { TablesAnswer } from '../../wire/table-questions.ts';
 import type { WorldDescription } from '../../wire/world-description.ts';
-import { callAsOperator } from '../calls.ts';
+import { callAsOperator } from '../staff/calls.ts';
 import { readLines } from '../../adapters/node/drill-files.ts';
 import type { Terminal } from '../../adapters/node/terminal.ts';
 import { InvalidInputError } from '../../base/errors.ts';

@@ -17,12 +17,12 @@ import type {
   PlayerFound,
   WorldFacts,
 } from '../../wire/watch.ts';
-import { NEWEST_PARCELS_MAX, newestParcels } from '../../world/features/land.ts';
-import { nameOf, ownerOfName } from '../../world/features/names.ts';
+import { NEWEST_PARCELS_MAX, newestParcels } from '../../demo/land.ts';
+import { nameOf, ownerOfName } from '../../system/names.ts';
 import { worldName } from '../../world/names/world-name.ts';
-import type { NodeView, Sample } from '../view.ts';
-import { farthestCopies, isSagas } from '../audits.ts';
-import type { Watch } from '../watch.ts';
+import type { NodeView, Sample } from '../status/view.ts';
+import { farthestCopies, isSagas } from '../status/audits.ts';
+import type { Watch } from '../status/watch.ts';
 import { repeat } from '../waits.ts';
 import { CopyReader, SHARE_EVERY_MS, Shares } from './ask-node.ts';
 import { happenedElsewhere, Happenings, RecentActions } from './happenings.ts';

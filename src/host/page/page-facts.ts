@@ -9,9 +9,9 @@ import { formOf } from '../../wire/schema.ts';
 import type { GroupAudit, NodeStatus } from '../../wire/status.ts';
 import type { CallFacts, FeatureFacts, RegionStanding, UnderWay, WorldFacts } from '../../wire/watch.ts';
 import type { Feature } from '../../world/feature.ts';
-import { sagasIn } from '../audits.ts';
-import { leaderStatus, nameOf, type Sample } from '../view.ts';
-import { centresOf } from '../wan.ts';
+import { sagasIn } from '../status/audits.ts';
+import { leaderStatus, nameOf, type Sample } from '../status/view.ts';
+import { centresOf } from '../faults/wan.ts';
 
 /** Where players are is no feature of a log, and waits all the same when nobody holds a region. */
 const POSITIONS: FeatureFacts = { name: 'position', promise: 'ephemeral', isOwn: false };

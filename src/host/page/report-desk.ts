@@ -3,10 +3,10 @@
 // `support-desk.ts` hands the questions in. The page closes and decides by calls of staff, as it makes all others.
 import type { Clock } from '../../runtime/ports.ts';
 import type { ListedPlayer, SupportAnswer } from '../../wire/support-questions.ts';
-import type { ShownAppeal } from '../../world/features/appeals.ts';
-import type { FoundCase, ShownCase } from '../../world/features/cases.ts';
-import { callAsOperator } from '../calls.ts';
-import { chatAround, isMeantBy, namesOf } from '../cases.ts';
+import type { ShownAppeal } from '../../system/appeals.ts';
+import type { FoundCase, ShownCase } from '../../system/cases.ts';
+import { callAsOperator } from '../staff/calls.ts';
+import { chatAround, isMeantBy, namesOf } from '../staff/cases.ts';
 import type { World } from '../world-folder.ts';
 
 export async function reportsShown(world: World, clock: Clock): Promise<SupportAnswer> {

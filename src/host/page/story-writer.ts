@@ -8,7 +8,7 @@ import type { PageBroadcaster } from './page-broadcaster.ts';
 import type { Feature } from '../../world/feature.ts';
 import type { Topology } from '../../services/topology/topology.ts';
 import type { NodeStatus } from '../../wire/status.ts';
-import { viewOf } from '../view.ts';
+import { viewOf } from '../status/view.ts';
 import { Happenings } from './happenings.ts';
 import { factsOf, standingsOf, underWay } from './page-facts.ts';
 import { CrowdView } from './page-stream.ts';

@@ -11,11 +11,11 @@ import type { Preview } from '../../wire/preview.ts';
 import { placesFor } from '../../wire/parcel-arguments.ts';
 import { type Form, formOf } from '../../wire/schema.ts';
 import type { ShownRow, ShownStaffCall, SupportAnswer, SupportQuestion } from '../../wire/support-questions.ts';
-import { worldFeatures } from '../../world/catalogue.ts';
+import { worldFeatures } from '../../presets/catalogue.ts';
 import type { Feature } from '../../world/feature.ts';
-import { callAsOperator, changesIn } from '../calls.ts';
-import { findPlayers } from '../find-player.ts';
-import { lookAt } from '../who.ts';
+import { callAsOperator, changesIn } from '../staff/calls.ts';
+import { findPlayers } from '../staff/find-player.ts';
+import { lookAt } from '../staff/who.ts';
 import type { World } from '../world-folder.ts';
 import { caseShown, reportsShown } from './report-desk.ts';
 

@@ -3,7 +3,7 @@
 // `erasure-outbox.ts` runs it. It finds the player's rows page by page and has the log edit them, until a whole pass finds nothing. So it may be
 // cut off at any moment, and begun again by anybody.
 import { encodeWith, nothing } from '../../wire/schema.ts';
-import { decideWish } from '../../world/features/roster-events.ts';
+import { decideWish } from '../../system/events/roster-events.ts';
 import {
   EDIT_ROWS,
   editRows,

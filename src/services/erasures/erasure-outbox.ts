@@ -17,10 +17,10 @@ import {
 import { STORE } from '../../wire/levels.ts';
 import { encodeWith } from '../../wire/schema.ts';
 import { ERASE_PLAYER, erasePlayer, FIND_PERSONAL, findPersonal } from '../../wire/personal.ts';
-import { erased, erasedUpTo } from '../../world/features/erased.ts';
-import { erasureAfter, erasures, erasuresStanding, logErased } from '../../world/features/erasures.ts';
-import { moderation } from '../../world/features/moderation.ts';
-import { forgetIdentities, proofs, proofsOf } from '../../world/features/proofs.ts';
+import { erased, erasedUpTo } from '../../system/erased.ts';
+import { erasureAfter, erasures, erasuresStanding, logErased } from '../../system/erasures.ts';
+import { moderation } from '../../system/moderation.ts';
+import { forgetIdentities, proofs, proofsOf } from '../../system/proofs.ts';
 import type { LedLog, LogOutbox, Recording, Task } from '../dispatcher.ts';
 import { type AskLog, eraseInLog } from './erase-in-log.ts';
 

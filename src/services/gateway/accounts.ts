@@ -20,7 +20,7 @@ import {
 import type { Shape } from '../../wire/call-shape.ts';
 import type { CommonRefusal } from '../../wire/player.ts';
 import { type Infer, nullable } from '../../wire/schema.ts';
-import { readCredential, registerAccount } from '../../world/features/accounts.ts';
+import { readCredential, registerAccount } from '../../system/accounts.ts';
 import {
   enterAsGuest,
   identify,
@@ -29,7 +29,7 @@ import {
   proofs,
   readAccount,
   useCode,
-} from '../../world/features/proofs.ts';
+} from '../../system/proofs.ts';
 import type { PlayerRoom } from '../player-room.ts';
 import type { Feature } from '../../world/feature.ts';
 import { callOf } from '../../world/named-calls.ts';

@@ -1,6 +1,6 @@
 // How long players wait for answers, as the gateway sees it: counts of calls by how long they took.
 //
-// The gateway keeps one. Its counts only grow, so that whoever looks twice knows of the time between; `host/view.ts` and
+// The gateway keeps one. Its counts only grow, so that whoever looks twice knows of the time between; `host/status/view.ts` and
 // scrapers do. A link's calls are not all measured: the next one is that which begins when the last is answered.
 import type { AnswerCounts } from '../../wire/status.ts';
 

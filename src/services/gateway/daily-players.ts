@@ -1,4 +1,4 @@
-// Reports which players were at this gateway on a day, for `world/features/attendance.ts`.
+// Reports which players were at this gateway on a day, for `system/attendance.ts`.
 //
 // `visits.ts` says who has a link. Each player is reported once a day, and those of some seconds together: a million log-ins a day are
 // some thousand entries of the log. If the gateway dies, players who were not reported yet are at another one within seconds.

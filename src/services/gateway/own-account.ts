@@ -15,7 +15,7 @@ import {
   readAccount,
   setPassword,
   unlinkIdentity,
-} from '../../world/features/proofs.ts';
+} from '../../system/proofs.ts';
 import type { AccountLog } from './account-log.ts';
 import type { Caller, LogInLine } from './log-in-line.ts';
 import type { ProvenTickets } from './proven-tickets.ts';

@@ -12,8 +12,8 @@ import { keptSchema } from '../../wire/columns.ts';
 import { encodeWith } from '../../wire/schema.ts';
 import { parsedJson } from '../../wire/json-checks.ts';
 import type { PeerMessage } from '../../wire/peer.ts';
-import { isOwnFeature } from '../../world/catalogue.ts';
-import { nameChange, nameOf } from '../../world/features/names.ts';
+import { isOwnFeature } from '../../presets/catalogue.ts';
+import { nameChange, nameOf } from '../../system/names.ts';
 import type { GroupCalls } from '../calls/group-calls.ts';
 import type { Presences } from '../space/presences.ts';
 

@@ -7,7 +7,7 @@ import { ByteReader, ByteWriter } from '../../base/bytes.ts';
 import { InvalidInputError } from '../../base/errors.ts';
 import type { Secrets } from '../../runtime/ports.ts';
 import type { OpenedSession } from '../../wire/calls.ts';
-import { SESSION_OPEN_MS } from '../../world/features/accounts.ts';
+import { SESSION_OPEN_MS } from '../../system/accounts.ts';
 import { firstSessionMs, type KeptSessions, type Rewind } from '../topology/rewind.ts';
 
 const TOKEN_VERSION = 1;

@@ -1,7 +1,7 @@
 // Keys of a studio's programs, as the log of staff calls knows them: each can be revoked.
 //
 // `bluemarble keys add` makes one. Its text has a name and a number, signed with the world's key, so a gateway refuses an invented
-// one by itself. What it may do is in that log (`world/features/staff-callers.ts`), which never gets the text.
+// one by itself. What it may do is in that log (`system/staff-callers.ts`), which never gets the text.
 import { ByteReader, ByteWriter } from '../../base/bytes.ts';
 import { InvalidInputError } from '../../base/errors.ts';
 import type { Entropy, Secrets } from '../../runtime/ports.ts';

@@ -2,7 +2,7 @@
 //
 // `outside-calls.ts` asks. One case takes many queries, and counts as one look.
 import type { Clock } from '../../runtime/ports.ts';
-import { noteLook } from '../../world/features/looks.ts';
+import { noteLook } from '../../system/looks.ts';
 import type { GroupCalls } from '../calls/group-calls.ts';
 
 const NOTE = 'looks.note';

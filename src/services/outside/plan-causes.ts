@@ -1,7 +1,7 @@
 // Reads the cause of a plan of `undo` back from its text, and finds the plans that would take the same gains.
 //
 // Gateways ask before a second person approves a plan (`waiting-guard.ts`), and `bluemarble undo` asks before it saves one. Pure.
-import type { Plan } from '../../world/features/undo.ts';
+import type { Plan } from '../../system/undo.ts';
 import type { Cause } from '../../world/undo/taint.ts';
 
 export const ENTRY: RegExp = /^([^\s/]+)\/(\d{1,15})(?:-(\d{1,15}))?$/;

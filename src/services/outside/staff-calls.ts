@@ -1,6 +1,6 @@
 // Makes calls for a studio's people and programs by way of the log that records them, and waits for their outcomes.
 //
-// `outside-calls.ts` hands them in, checked. The log has them made (`world/features/staff.ts`), so a call is done also if this gateway or
+// `outside-calls.ts` hands them in, checked. The log has them made (`system/staff.ts`), so a call is done also if this gateway or
 // its caller dies. Whoever asks again under the same key learns what came of it.
 import { done, InvalidInputError, type Outcome, rejected } from '../../base/errors.ts';
 import type { Clock } from '../../runtime/ports.ts';

@@ -8,7 +8,7 @@
 import { type Outcome, rejected } from '../../base/errors.ts';
 import type { StaffAnswer } from '../../wire/outside-call.ts';
 import type { StaffOutcome } from '../../wire/staff-calls.ts';
-import type { Plan } from '../../world/features/undo.ts';
+import type { Plan } from '../../system/undo.ts';
 import { deductedFrom, isHandWritten, rivalsOf } from './plan-causes.ts';
 import { refused } from './refusals.ts';
 import type { StaffCalls } from './staff-calls.ts';

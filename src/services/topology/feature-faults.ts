@@ -5,7 +5,7 @@ import { ByteReader, ByteWriter, joined } from '../../base/bytes.ts';
 import { atOnce } from '../../base/slices.ts';
 import { CALL_NAME_MAX } from '../../wire/player.ts';
 import { firstFeatures } from '../../wire/stock-facts.ts';
-import { worldFeatures } from '../../world/catalogue.ts';
+import { worldFeatures } from '../../presets/catalogue.ts';
 import { ERRANDS } from '../../world/convergent/outbox-tasks.ts';
 import { isConvergent } from '../../world/convergent/feature.ts';
 import { EVENTS } from '../../world/events.ts';

@@ -4,7 +4,7 @@
 import { InvalidInputError } from '../../base/errors.ts';
 import type { LogIns } from '../../wire/log-ins.ts';
 import type { CallAnswers } from '../../wire/world-description.ts';
-import { formerFeatures, foundingVersions, isOwnFeature } from '../../world/catalogue.ts';
+import { formerFeatures, foundingVersions, isOwnFeature } from '../../presets/catalogue.ts';
 import {
   type FeatureRegistry,
   type FeatureVersion,

@@ -4,7 +4,7 @@
 // holdings; the others have holdings and trade, and what is in every log.
 import { InvalidInputError, invariant } from '../../base/errors.ts';
 import { SHARDS, SHARDS_MAX } from '../../wire/journeys.ts';
-import { stockFeatures } from '../../world/catalogue.ts';
+import { stockFeatures } from '../../presets/catalogue.ts';
 import type { Feature } from '../../world/feature.ts';
 import type { GroupPlan, Topology } from './topology.ts';
 

@@ -4,7 +4,7 @@
 // every entry. So the features that a log asks for are those of the code that decides it, whatever the world has by now.
 import { invariant } from '../../base/errors.ts';
 import { SHARDS } from '../../wire/journeys.ts';
-import { findFeature } from '../../world/catalogue.ts';
+import { findFeature } from '../../presets/catalogue.ts';
 import type { Feature, Surroundings } from '../../world/feature.ts';
 import { within } from '../../world/space/region-map.ts';
 import { withOwnFeatures } from './own-features.ts';

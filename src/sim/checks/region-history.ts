@@ -5,7 +5,7 @@ import type { LogWrite } from '../../protocols/raft/messages.ts';
 import { schemaOf } from '../../wire/columns.ts';
 import type { AckLevel } from '../../wire/levels.ts';
 import type { Job } from '../../wire/regional-calls.ts';
-import { job } from '../../world/features/crafting.ts';
+import { job } from '../../demo/crafting.ts';
 import { type LogPosition, NOWHERE, textOf } from './epoch-chain.ts';
 import { type CopyDisk, LogHistory } from './log-history.ts';
 import type { Verdicts } from './violation.ts';

@@ -14,7 +14,7 @@ import { deliverEvents, openEvent } from '../../wire/events.ts';
 import { decodePeerMessage } from '../../wire/peer.ts';
 import { promiseEpoch } from '../../wire/placement.ts';
 import { decodeWith } from '../../wire/schema.ts';
-import { chatHeard } from '../../world/features/chat.ts';
+import { chatHeard } from '../../stock/chat.ts';
 import { haveMajorities } from './configurations.ts';
 import { textOf } from './epoch-chain.ts';
 import { writesIn } from './log-history.ts';

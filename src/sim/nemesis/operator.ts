@@ -1,7 +1,7 @@
 // Who runs a simulated world: changes members, hands leadership over, replaces machines that are lost.
 //
 // `nemesis.ts` and `drills.ts` call it. It asks whoever leads, looks, and asks again, as supervisors do
-// (`host/finishing.ts`). A new topology is written, then each group exchanges the old identity for the new one. All other
+// (`host/repair/finishing.ts`). A new topology is written, then each group exchanges the old identity for the new one. All other
 // nodes learn of it in the harder way, that of earlier releases: they start again in order.
 import { type NodeId, nodeId } from '../../base/id.ts';
 import type { Membership } from '../../protocols/raft/messages.ts';

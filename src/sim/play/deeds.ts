@@ -4,9 +4,9 @@
 import type { Random } from '../../base/random.ts';
 import type { AckLevel } from '../../wire/levels.ts';
 import { type Deed, type DrawDeed, giveGold, giveItem, jobsOf, type Known, makeOffer, settleOffer } from '../../world/deed.ts';
-import { crafting, craftingBy } from '../../world/features/crafting.ts';
+import { crafting, craftingBy } from '../../demo/crafting.ts';
 import type { Feature } from '../../world/feature.ts';
-import { type CraftingRules, gathered, type Recipe } from '../../world/features/recipes.ts';
+import { type CraftingRules, gathered, type Recipe } from '../../demo/recipes.ts';
 
 const NAMES: readonly string[] = ['Ada', 'Ben', 'Cy', 'Dora', 'Eve', 'Finn', 'Gus'];
 

@@ -6,8 +6,8 @@ import { GOLD_MAX } from '../../wire/calls.ts';
 import { type Shape, shape } from '../../wire/call-shape.ts';
 import { integer, nothing, object, type Schema } from '../../wire/schema.ts';
 import { command, type Feature, travelling } from '../../world/feature.ts';
-import type { Ledger } from '../../world/features/ledger.ts';
-import { ledgerOf } from '../../world/features/ledger.ts';
+import type { Ledger } from '../../world/ledger/ledger.ts';
+import { ledgerOf } from '../../world/ledger/ledger.ts';
 import { saga } from '../../world/sagas/saga.ts';
 import { type Buyer, giving } from './shop.ts';
 

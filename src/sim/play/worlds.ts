@@ -15,7 +15,7 @@ import { type GroupPlan, type RegionPlan, seedTopology, type Topology } from '..
 import { validateTopology } from '../../services/topology/topology-rules.ts';
 import { SHARDS } from '../../wire/journeys.ts';
 import { integer, list, nothing, object, text } from '../../wire/schema.ts';
-import { loggedFeatures, stockFeatures, worldFeatures } from '../../world/catalogue.ts';
+import { loggedFeatures, stockFeatures, worldFeatures } from '../../presets/catalogue.ts';
 import { type ConvergentFeature, convergentFeature, isConvergent, update } from '../../world/convergent/feature.ts';
 import type { Deed, DrawDeed, Known } from '../../world/deed.ts';
 import type { FeatureVersion } from '../../world/feature-versions.ts';

@@ -21,10 +21,10 @@ import {
 import type { Place } from '../../wire/calls.ts';
 import { decodeWith } from '../../wire/schema.ts';
 import { VISITS } from '../../wire/visit-calls.ts';
-import { worldFeatures } from '../../world/catalogue.ts';
+import { worldFeatures } from '../../presets/catalogue.ts';
 import type { Feature } from '../../world/feature.ts';
 import { MOVED_PUSH } from '../../world/shown-rows.ts';
-import { visitsBy } from '../../world/features/visits.ts';
+import { visitsBy } from '../../authoring/visits-feature.ts';
 import { BEHIND, type CopiedStates } from '../cluster/copied-state.ts';
 import { VirtualSpace } from '../cluster/virtual-space.ts';
 import { areLogsOpen, areRegionsLevel, haveLivingCopiesApplied, isGroupLevel } from '../cluster/levels.ts';

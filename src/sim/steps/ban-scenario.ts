@@ -7,11 +7,11 @@ import { aboutOf, isInForce, knownSanctions, type Sanction } from '../../wire/sa
 import { encodeWith } from '../../wire/schema.ts';
 import { SanctionsOutbox } from '../../services/sanctions-outbox.ts';
 import type { Feature } from '../../world/feature.ts';
-import { accounts, registerAccount } from '../../world/features/accounts.ts';
-import { holdings } from '../../world/features/holdings.ts';
-import { moderation } from '../../world/features/moderation.ts';
-import { sanctions } from '../../world/features/sanctions.ts';
-import { trade } from '../../world/features/trade.ts';
+import { accounts, registerAccount } from '../../system/accounts.ts';
+import { holdings } from '../../system/holdings.ts';
+import { moderation } from '../../system/moderation.ts';
+import { sanctions } from '../../system/sanctions.ts';
+import { trade } from '../../system/trade.ts';
 import { callOf } from '../../world/named-calls.ts';
 import type { VirtualProcess } from '../machine/process.ts';
 import { dispatchFor, playersCommand, SteppedGroup } from './group.ts';

@@ -5,7 +5,7 @@
 import { decodeReply, encodeCommand, encodeQuery, type ServiceCall } from '../../wire/command.ts';
 import { decodeWith, encodeWith } from '../../wire/schema.ts';
 import type { Feature } from '../../world/feature.ts';
-import { type Lock, locks } from '../../world/features/locks.ts';
+import { type Lock, locks } from '../../stock/locks.ts';
 import { callOf } from '../../world/named-calls.ts';
 import type { VirtualProcess } from '../machine/process.ts';
 import { boss, bossBlows, strikeBoss, wrongBlow } from '../play/boss.ts';

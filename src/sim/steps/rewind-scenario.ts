@@ -12,7 +12,7 @@ import { seedTopology } from '../../services/topology/topology.ts';
 import type { OpenedSession } from '../../wire/calls.ts';
 import { serviceRequest } from '../../wire/command.ts';
 import type { Feature } from '../../world/feature.ts';
-import { accounts, registerAccount } from '../../world/features/accounts.ts';
+import { accounts, registerAccount } from '../../system/accounts.ts';
 import type { VirtualProcess } from '../machine/process.ts';
 import { type SavedLog, SteppedGroup } from './group.ts';
 import { Harness } from './harness.ts';

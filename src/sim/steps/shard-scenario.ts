@@ -14,8 +14,8 @@ import { CARRY, carriedReply, carry, isLater, type Journey } from '../../wire/jo
 import { decodeWith, encodeWith } from '../../wire/schema.ts';
 import { auditShards, settlePlayer } from '../../wire/shard-calls.ts';
 import type { Feature } from '../../world/feature.ts';
-import { FIRST_GOLD, FIRST_ITEMS, holdings } from '../../world/features/holdings.ts';
-import { acceptOffer, give, makeOffer, trade } from '../../world/features/trade.ts';
+import { FIRST_GOLD, FIRST_ITEMS, holdings } from '../../system/holdings.ts';
+import { acceptOffer, give, makeOffer, trade } from '../../system/trade.ts';
 import { shards } from '../../world/shards/feature.ts';
 import type { VirtualProcess } from '../machine/process.ts';
 import { dispatchFor, SteppedGroup } from './group.ts';

@@ -5,7 +5,7 @@ import { distanceMm } from '../../base/earth.ts';
 import { decodeWith } from '../../wire/schema.ts';
 import { turn, TURN, type Turns } from '../../wire/turns.ts';
 import type { Feature } from '../../world/feature.ts';
-import { wilds } from '../../world/features/wilds.ts';
+import { wilds } from '../../demo/wilds.ts';
 import { callOf } from '../../world/named-calls.ts';
 import type { Place } from '../../wire/calls.ts';
 import type { RegionHistory } from '../checks/region-history.ts';

@@ -9,7 +9,7 @@ import type { RegionPlan } from '../../services/topology/topology.ts';
 import type { Place } from '../../wire/calls.ts';
 import { serviceCommand } from '../../wire/command.ts';
 import type { Feature } from '../../world/feature.ts';
-import { wilds } from '../../world/features/wilds.ts';
+import { wilds } from '../../demo/wilds.ts';
 import { callOf } from '../../world/named-calls.ts';
 import type { RunProgress } from '../drills/run-progress.ts';
 import type { Cluster } from '../cluster/cluster.ts';

@@ -4,7 +4,7 @@
 import type { EventShape, PersonalEvent } from '../../wire/events.ts';
 import type { PersonalMark, PersonalMarks } from '../../wire/personal-marks.ts';
 import { decodeWith, encodeWith, formOf } from '../../wire/schema.ts';
-import { playerReported } from '../features/cases.ts';
+import { playerReported } from '../../system/cases.ts';
 
 const PLAYER: PersonalMark = { kind: 'player' };
 const OWN_TEXT: PersonalMark = { kind: 'text', blank: '', isWithheld: true };

@@ -4,9 +4,9 @@
 import type { PersonalMark, PersonalMarks } from '../../wire/personal-marks.ts';
 import type { PersonalRow, RowEdit, RowValues } from '../../wire/personal.ts';
 import type { Feature } from '../feature.ts';
-import { type Chat, noteHistories } from '../features/chat.ts';
-import type { Ledger } from '../features/ledger.ts';
-import type { Trade } from '../features/trade.ts';
+import { type Chat, noteHistories } from '../../stock/chat.ts';
+import type { Ledger } from '../ledger/ledger.ts';
+import type { Trade } from '../../system/trade.ts';
 import type { Table } from '../tables/table.ts';
 
 /** A feature with its state. */

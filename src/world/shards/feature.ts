@@ -20,7 +20,7 @@ import {
 } from '../../wire/shard-calls.ts';
 import { command, type EntryContext, type Feature, query, taker } from '../feature.ts';
 import { isIdle, vouched } from '../idle-promise.ts';
-import { ledgerOf } from '../features/ledger.ts';
+import { ledgerOf } from '../ledger/ledger.ts';
 import { nestedContextOf } from '../nested-context.ts';
 import {
   answered,

@@ -11,7 +11,7 @@ import { encodeReply } from '../../wire/command.ts';
 import { encodeEvent, type EventShape } from '../../wire/events.ts';
 import { integer, list, nullable, object, octets, text } from '../../wire/schema.ts';
 import type { Surroundings } from '../feature.ts';
-import { type Holder, type Ledger, type Needed, type OtherShards, type Purse, toldKind } from '../features/ledger.ts';
+import { type Holder, type Ledger, type Needed, type OtherShards, type Purse, toldKind } from '../ledger/ledger.ts';
 import { createTable } from '../tables/of-tables.ts';
 import type { Fields, Plan, RowOf } from '../tables/plan.ts';
 import { SingleRow } from '../tables/single-row.ts';

@@ -11,7 +11,7 @@ import { inBatches } from '../../base/in-batches.ts';
 import { GOLD_MAX } from '../../wire/calls.ts';
 import { CARRIED_ITEMS_MAX } from '../../wire/journeys.ts';
 import type { EntryContext, EventContext, Travel } from '../feature.ts';
-import type { Purse } from '../features/ledger.ts';
+import type { Purse } from '../ledger/ledger.ts';
 import { redeliverOf, nestedContextOf } from '../nested-context.ts';
 import {
   type Before,

@@ -1,6 +1,6 @@
 // Follows gold and items that an exploit has made through every later trade, line by line of the audit log.
 //
-// `host/undo` hands it all lines in the order of their time; `verdicts.ts` says what its findings mean. Pure.
+// `host/staff/undo` hands it all lines in the order of their time; `verdicts.ts` says what its findings mean. Pure.
 // 1. Players spend their own gold first. So a player's tainted gold never exceeds their balance.
 // 2. A gift carries the taint on.
 // 3. A player who sells something at a usual price keeps clean gold, and the thing that they sold is tainted. The surplus

@@ -1,6 +1,6 @@
 // Who has to return what an exploit has made, and how much: the findings of `taint.ts`, player by player.
 //
-// `host/undo` saves them as a plan, in which a person judges possible helpers. Pure.
+// `host/staff/undo` saves them as a plan, in which a person judges possible helpers. Pure.
 import { type TaintedItem, type Taint, type Trail } from './taint.ts';
 
 /** Nobody uses a fault so often by chance. */

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { happenedElsewhere } from '../../../src/host/page/happenings.ts';
-import { viewOf } from '../../../src/host/view.ts';
+import { viewOf } from '../../../src/host/status/view.ts';
 import { factsOf, sampleOf, topology } from '../../support/world-views.ts';
 
 const nodesOf = (changes: Parameters<typeof factsOf>[0]) => {

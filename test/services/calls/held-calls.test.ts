@@ -5,9 +5,9 @@ import { type AskingRoute, GroupCalls } from '../../../src/services/calls/group-
 import { withOwnFeatures } from '../../../src/services/topology/own-features.ts';
 import { seedTopology } from '../../../src/services/topology/topology.ts';
 import { integer, object, text } from '../../../src/wire/schema.ts';
-import { asOwn } from '../../../src/world/catalogue.ts';
+import { asOwn } from '../../../src/presets/catalogue.ts';
 import { command, type Feature } from '../../../src/world/feature.ts';
-import { names } from '../../../src/world/features/names.ts';
+import { names } from '../../../src/system/names.ts';
 import { memoryLogger } from '../../support/tiny-world.ts';
 
 const value = integer(0, 9);

@@ -6,14 +6,14 @@ import { ErasureOutbox } from '../../../src/services/erasures/erasure-outbox.ts'
 import type { Ask } from '../../../src/services/calls/route.ts';
 import { STORE } from '../../../src/wire/levels.ts';
 import type { Feature } from '../../../src/world/feature.ts';
-import { accounts } from '../../../src/world/features/accounts.ts';
-import { chat } from '../../../src/world/features/chat.ts';
-import { erased } from '../../../src/world/features/erased.ts';
-import { erasures } from '../../../src/world/features/erasures.ts';
-import { friends } from '../../../src/world/features/friends.ts';
-import { moderation } from '../../../src/world/features/moderation.ts';
-import { names } from '../../../src/world/features/names.ts';
-import { proofs, proofs1 } from '../../../src/world/features/proofs.ts';
+import { accounts } from '../../../src/system/accounts.ts';
+import { chat } from '../../../src/stock/chat.ts';
+import { erased } from '../../../src/system/erased.ts';
+import { erasures } from '../../../src/system/erasures.ts';
+import { friends } from '../../../src/stock/friends.ts';
+import { moderation } from '../../../src/system/moderation.ts';
+import { names } from '../../../src/system/names.ts';
+import { proofs, proofs1 } from '../../../src/system/proofs.ts';
 import { AskedCopies } from '../../support/asked-copies.ts';
 import { AskedGroup, reasonOf } from '../../support/asked-group.ts';
 

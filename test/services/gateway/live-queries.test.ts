@@ -4,7 +4,7 @@ import test from 'node:test';
 import { call, feature, t, table, takes, world } from 'bluemarble';
 import { patched } from '../../../src/wire/differences.ts';
 import type { WatchedFrame } from '../../../src/wire/live-queries.ts';
-import { worldFeatures } from '../../../src/world/catalogue.ts';
+import { worldFeatures } from '../../../src/presets/catalogue.ts';
 import type { Feature } from '../../../src/world/feature.ts';
 import { type Json, type TestLink, TinyWorld } from '../../support/tiny-world.ts';
 

@@ -7,10 +7,10 @@ import { type Rewind, rewindByLoss, rewindToBackup } from '../../../src/services
 import { parseTopology, seedTopology } from '../../../src/services/topology/topology.ts';
 import { done, type Outcome } from '../../../src/base/errors.ts';
 import { nodeId } from '../../../src/base/id.ts';
-import { withLost } from '../../../src/host/promoting.ts';
+import { withLost } from '../../../src/host/repair/promoting.ts';
 import { groupCalls } from '../../../src/services/calls/group-calls.ts';
-import { stockFeatures } from '../../../src/world/catalogue.ts';
-import { ACCOUNTS_MAX, JUMP_NUMBERS, openSession } from '../../../src/world/features/accounts.ts';
+import { stockFeatures } from '../../../src/presets/catalogue.ts';
+import { ACCOUNTS_MAX, JUMP_NUMBERS, openSession } from '../../../src/system/accounts.ts';
 import { TinyWorld } from '../../support/tiny-world.ts';
 
 const PASSWORD = 'long enough';

@@ -5,7 +5,7 @@ import { nodeId } from '../../../src/base/id.ts';
 import { serviceCommand } from '../../../src/wire/command.ts';
 import { closings } from '../../../src/wire/player.ts';
 import { callOf } from '../../../src/world/named-calls.ts';
-import { moderation } from '../../../src/world/features/moderation.ts';
+import { moderation } from '../../../src/system/moderation.ts';
 import type { Feature } from '../../../src/world/feature.ts';
 import { type Json, plainSecrets, TinyWorld } from '../../support/tiny-world.ts';
 

@@ -10,7 +10,7 @@ import { rightNamed } from '../../../src/services/outside/staff-roles.ts';
 import type { OutsideCall, StaffAnswer } from '../../../src/wire/outside-call.ts';
 import { type Form, formOf } from '../../../src/wire/schema.ts';
 import { staffRoles } from '../../../src/wire/staff-calls.ts';
-import { stockFeatures } from '../../../src/world/catalogue.ts';
+import { stockFeatures } from '../../../src/presets/catalogue.ts';
 import { namedCalls } from '../../../src/world/named-calls.ts';
 import { plainSecrets, TinyWorld } from '../../support/tiny-world.ts';
 

@@ -10,8 +10,8 @@ import { shape } from '../../../src/wire/call-shape.ts';
 import type { GroupAnswer } from '../../../src/wire/peer.ts';
 import { nothing } from '../../../src/wire/schema.ts';
 import { command, type Feature } from '../../../src/world/feature.ts';
-import { accounts } from '../../../src/world/features/accounts.ts';
-import { staff } from '../../../src/world/features/staff.ts';
+import { accounts } from '../../../src/system/accounts.ts';
+import { staff } from '../../../src/system/staff.ts';
 import { AskedGroup, START_MS } from '../../support/asked-group.ts';
 import { VirtualClock } from '../../support/virtual-clock.ts';
 

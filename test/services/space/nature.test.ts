@@ -3,12 +3,12 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { distanceMm } from '../../../src/base/earth.ts';
 import { Random } from '../../../src/base/random.ts';
-import { Nature } from '../../../src/services/space/nature.ts';
+import { Nature } from '../../../src/demo/nature.ts';
 import type { Place } from '../../../src/wire/calls.ts';
 import { decodeCommand, encodeReply } from '../../../src/wire/command.ts';
 import type { GroupAnswer } from '../../../src/wire/peer.ts';
 import { decodeWith } from '../../../src/wire/schema.ts';
-import { wilds } from '../../../src/world/features/wilds.ts';
+import { wilds } from '../../../src/demo/wilds.ts';
 import { VirtualClock } from '../../support/virtual-clock.ts';
 import { degrees } from '../../world/space/earth.ts';
 

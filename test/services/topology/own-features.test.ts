@@ -5,12 +5,12 @@ import { EWFlag, gmapOf } from '../../../src/protocols/crdt/index.ts';
 import { refuseUnsound, withOwnFeatures } from '../../../src/services/topology/own-features.ts';
 import { validateTopology } from '../../../src/services/topology/topology-rules.ts';
 import { seedTopology, type Topology } from '../../../src/services/topology/topology.ts';
-import { isOwnFeature, stockFeatures, worldFeatures } from '../../../src/world/catalogue.ts';
+import { isOwnFeature, stockFeatures, worldFeatures } from '../../../src/presets/catalogue.ts';
 import { nothing } from '../../../src/wire/schema.ts';
 import { convergentFeature, update } from '../../../src/world/convergent/feature.ts';
 import { type Command, type Feature, type Query, taker } from '../../../src/world/feature.ts';
-import { friends } from '../../../src/world/features/friends.ts';
-import { holdings } from '../../../src/world/features/holdings.ts';
+import { friends } from '../../../src/stock/friends.ts';
+import { holdings } from '../../../src/system/holdings.ts';
 import { sagaFeature } from '../../../src/world/sagas/feature.ts';
 import { saga, type StepCall } from '../../../src/world/sagas/saga.ts';
 

@@ -3,7 +3,7 @@ import { done, invariant, rejected } from '../../../src/base/errors.ts';
 import { nothing } from '../../../src/wire/schema.ts';
 import type { DrawDeed } from '../../../src/world/deed.ts';
 import { command, type Feature } from '../../../src/world/feature.ts';
-import { type Holder, Ledger } from '../../../src/world/features/ledger.ts';
+import { type Holder, Ledger } from '../../../src/world/ledger/ledger.ts';
 
 const REWARD = 100;
 const SWORD = 'sword';

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { event, feature, holdings, t, table, world } from 'bluemarble';
 import { atApiLevel, FIRST_API_LEVEL } from '../../../src/base/api-level.ts';
-import { hindrancesIn } from '../../../src/host/erasures.ts';
+import { hindrancesIn } from '../../../src/host/staff/erasures.ts';
 import { Troubles } from '../../../src/runtime/troubles.ts';
 import { eraseInLog } from '../../../src/services/erasures/erase-in-log.ts';
 import { failedFeatures } from '../../../src/services/failed-features.ts';

@@ -5,7 +5,7 @@ import { eraseInLog } from '../../../src/services/erasures/erase-in-log.ts';
 import { serviceQuery } from '../../../src/wire/command.ts';
 import { FIND_PERSONAL, findPersonal, type PersonalRow } from '../../../src/wire/personal.ts';
 import type { Feature } from '../../../src/world/feature.ts';
-import { chat } from '../../../src/world/features/chat.ts';
+import { chat } from '../../../src/stock/chat.ts';
 import { AskedGroup, reasonOf } from '../../support/asked-group.ts';
 import { personalRows } from '../../support/personal-rows.ts';
 import { erase, played, texts } from '../../support/writing-players.ts';

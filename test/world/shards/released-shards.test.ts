@@ -6,7 +6,7 @@ import test from 'node:test';
 import fc from 'fast-check';
 import { stall } from '../../../src/sim/play/stall.ts';
 import type { Command, Feature } from '../../../src/world/feature.ts';
-import type { Ledger } from '../../../src/world/features/ledger.ts';
+import type { Ledger } from '../../../src/world/ledger/ledger.ts';
 import { createGroupMachine } from '../../../src/world/group-machine.ts';
 import { formerCode } from '../../released/former-code.ts';
 import { LinkedShards } from '../../support/linked-shards.ts';

@@ -1,7 +1,7 @@
 // Trades between shards, as players see them.
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import type { Lot } from '../../../src/world/features/auctions.ts';
+import type { Lot } from '../../../src/stock/auctions.ts';
 import { reasonOf } from '../../support/asked-group.ts';
 import { HUB, LinkedShards, SECOND, THIRD } from '../../support/linked-shards.ts';
 

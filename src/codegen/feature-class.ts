@@ -1,0 +1,141 @@
+// Generates the C# class of one feature, with methods and types for its calls, watched queries and pushes.
+//
+// `world-source.ts` calls it for each feature.
+import type { ShownCall, ShownFeature, ShownForm } from '../wire/world-description.ts';
+import { FeatureTypes, type Field, statement } from './feature-types.ts';
+import { JSON_VALUE, LIBRARY } from './held-value.ts';
+import { joinedForm } from './joined-form.ts';
+import { block, camelCase, docLine, indented, INHERITED, literal, pascalCase, Scope } from './spelling.ts';
+
+const CANCEL = 'global::System.Threading.CancellationToken';
+
+export interface NamedFeature {
+  /** The feature's name in the world. */
+  readonly name: string;
+  readonly feature: ShownFeature;
+  /** The name of its class. */
+  readonly type: string;
+}
+
+interface OpenClass extends NamedFeature {
+  readonly scope: Scope;
+  readonly types: FeatureTypes;
+}
+
+interface Parameter extends Field {
+  readonly name: string;
+}
+
+/** The parts that all methods of one call share. */
+interface TypedCall {
+  readonly parameters: readonly Parameter[];
+  /** The lines of the expression that converts the parameters to JSON. */
+  readonly args: readonly string[];
+  /** The private method that returns the library's `Call`. */
+  readonly maker: string;
+  readonly outcome: string;
+}
+
+export function featureClass(named: NamedFeature, namespace: string): readonly string[] {
+  const { name, feature, type } = named;
+  // A nested type can't have the name of one of its own members.
+  const scope = new Scope([...INHERITED, type, 'FromJson', 'ToJson', 'ToPlace']);
+  const types = new FeatureTypes(`global::${namespace}.${type}`, scope);
+  const open = { ...named, scope, types };
+  for (const [table, shown] of Object.entries(feature.tables ?? {})) types.declareRow(name, table, shown);
+  const calls = Object.entries(feature.calls).flatMap(([call, shown]) => callMethods(open, call, shown));
+  const pushes = [
+    ...Object.entries(feature.pushes ?? {}).map(([push, value]) => pushMethod(open, push, `${name}.${push}`, value)),
+    ...Object.entries(feature.renamedPushes ?? {}).map(([push, { sentAs, value }]) => pushMethod(open, push, sentAs, value)),
+  ];
+  const usesClient = calls.length + pushes.length > 0;
+  return block(
+    [docLine(`The feature ${name}. Its guarantee is ${feature.guarantee}.`), `public sealed partial class ${type}`],
+    [
+      usesClient ? [`private readonly ${LIBRARY}.Client _client;`] : [],
+      block([`internal ${type}(${LIBRARY}.Client client)`], [usesClient ? ['_client = client;'] : []]),
+      ...calls,
+      ...pushes,
+      ...types.declarations,
+    ],
+  );
+}
+
+function callMethods(open: OpenClass, call: string, shown: ShownCall): readonly (readonly string[])[] {
+  const { feature: { guarantee }, scope, types } = open;
+  const [name, stem] = [`${open.name}.${call}`, pascalCase(call)];
+  const method = scope.claim(`${stem}Async`);
+  const hasOptions = guarantee === 'regional' || guarantee === 'tunable';
+  const names = new Scope(['cancel', ...(hasOptions ? ['options'] : []), ...(shown.isWatchable === true ? ['listener'] : [])]);
+  const refusal = types.refusals(shown.refusals ?? [], `${stem}Refusal`, name);
+  const value = types.held(shown.value, `${stem}Value`);
+  const generics = `<${value.type}, ${refusal.type}>`;
+  const typed = { ...argumentsOf(types, shown.args, stem, names), maker: `_Call${method}`, outcome: `${LIBRARY}.Outcome${generics}` };
+  const refused = shown.refusals?.length ? ` Refusals: ${shown.refusals.join(', ')}.` : '';
+  const last = [...(hasOptions ? [`${LIBRARY}.CallOptions options = null`] : []), `${CANCEL} cancel = default(${CANCEL})`];
+  const calling = [
+    docLine(`The ${shown.kind} ${name}.${refused}`),
+    ...parameterDocs(typed),
+    ...signature(`global::System.Threading.Tasks.Task<${typed.outcome}> ${method}`, typed, [], last),
+    ...body(typed, `_client.CallAsync(${typed.maker}(), _args, ${hasOptions ? 'options' : 'null'}, cancel)`),
+  ];
+  // A method and not a static field, so that code stripping removes the calls that a game doesn't make.
+  const making = [
+    `private static ${LIBRARY}.Call${generics} ${typed.maker}() => new ${LIBRARY}.Call${generics}(`,
+    ...indented([
+      `${literal(name)}, ${LIBRARY}.CallKind.${pascalCase(shown.kind)}, ${LIBRARY}.Guarantee.${pascalCase(guarantee)},`,
+      `_json => ${value.read('_json')},`,
+      `_reason => ${refusal.read('_reason')});`,
+    ]),
+  ];
+  return [calling, shown.isWatchable === true ? watchMethod(scope.claim(`Watch${stem}`), name, typed) : [], making];
+}
+
+function watchMethod(method: string, name: string, typed: TypedCall): readonly string[] {
+  return [
+    docLine(`Watches ${name} until you dispose the result. The listener gets the result now and after each change.`),
+    ...parameterDocs(typed),
+    ...signature(`global::System.IDisposable ${method}`, typed, [`global::System.Action<${typed.outcome}> listener`], []),
+    ...body(typed, `_client.Watch(${typed.maker}(), _args, listener)`),
+  ];
+}
+
+function pushMethod({ scope, types }: OpenClass, push: string, sentAs: string, form: ShownForm): readonly string[] {
+  const method = scope.claim(`On${pascalCase(push)}`);
+  const { type, read } = types.held(form, `${pascalCase(push)}Push`);
+  return block(
+    [docLine(`Listens to the push ${sentAs} until you dispose the result.`), `public global::System.IDisposable ${method}(global::System.Action<${type}> listener)`],
+    [
+      [
+        'if (listener == null) throw new global::System.ArgumentNullException("listener");',
+        `return _client.On(${literal(sentAs)}, _json => listener(${read('_json')}));`,
+      ],
+    ],
+  );
+}
+
+/** Returns one parameter for each field. Arguments that aren't an object become one parameter, `args`. */
+function argumentsOf(types: FeatureTypes, given: ShownForm, stem: string, names: Scope): Pick<TypedCall, 'parameters' | 'args'> {
+  const form = joinedForm([given]);
+  if (form.kind === 'nothing') return { parameters: [], args: [`${JSON_VALUE}.Null`] };
+  const fields = types.fields(form.kind === 'object' ? form : { kind: 'object', fields: { args: form } }, stem);
+  const parameters = fields.map((field) => ({ ...field, name: names.claim(camelCase(field.key)) }));
+  if (form.kind !== 'object') return { parameters, args: parameters.map(({ held, name }) => held.write(name)) };
+  return { parameters, args: [`${JSON_VALUE}.Object()`, ...indented(parameters.map(({ added, name }) => added(name)))] };
+}
+
+function parameterDocs({ parameters }: TypedCall): readonly string[] {
+  return parameters.filter(({ limits }) => limits !== '').map(({ name, limits }) => docLine(limits, 'param', ` name="${name.replace('@', '')}"`));
+}
+
+/** C# requires parameters with defaults to come last. `between` goes before them, and `last` after them. */
+function signature(head: string, { parameters }: TypedCall, between: readonly string[], last: readonly string[]): readonly string[] {
+  const declared = ({ held, name, preset }: Parameter): string => `${held.taken ?? held.type} ${name}${preset === undefined ? '' : ` = ${preset}`}`;
+  const required = parameters.filter(({ preset }) => preset === undefined).map(declared);
+  const all = [...required, ...between, ...parameters.filter(({ preset }) => preset !== undefined).map(declared), ...last];
+  return [`public ${head}(`, ...indented(all.map((parameter, place) => `${parameter}${place === all.length - 1 ? ')' : ','}`))];
+}
+
+function body({ args: [first, ...rest] }: TypedCall, result: string): readonly string[] {
+  return block([], [[...statement([`${JSON_VALUE} _args = ${first}`, ...rest]), `return ${result};`]]);
+}

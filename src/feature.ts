@@ -1,0 +1,90 @@
+// What one writes a feature of one's own with: the face `bluemarble/feature` of the package.
+//
+// Nobody inside imports it. docs/reference/feature-interface.md shows a whole feature that needs nothing else, and
+// `bluemarble sim --world` runs it.
+export { type ByteReader, ByteWriter } from './base/bytes.ts';
+export { CowMap } from './base/cow-map.ts';
+export { CorruptionError, type Decision, done, InvalidInputError, invariant, rejected } from './base/errors.ts';
+export { type PlayerId, playerId } from './base/id.ts';
+export { earlyMs, type Pace, paidAfter } from './base/pace.ts';
+export type { Random } from './base/random.ts';
+export { firstOf, loadedInSlices, type Loading, savedInSlices, savedMap, type Slices } from './base/slices.ts';
+export { type Shape, shape } from './wire/call-shape.ts';
+export { askedBy, type CommandId, type EventShape } from './wire/events.ts';
+export type { AckLevel } from './wire/levels.ts';
+export type { PromiseKind } from './wire/feature-calls.ts';
+export { STORE } from './wire/levels.ts';
+export type { Parcel } from './wire/land-calls.ts';
+export type { OwnCall, OwnCalls } from './wire/feature-calls.ts';
+export {
+  boolean,
+  distinct,
+  type Infer,
+  integer,
+  list,
+  nothing,
+  nullable,
+  object,
+  octets,
+  oneOf,
+  type Schema,
+  text,
+} from './wire/schema.ts';
+export { visibleText } from './wire/visible-text.ts';
+export {
+  type ConvergentDescription,
+  type ConvergentFeature,
+  convergentFeature,
+  type ErrandCall,
+  update,
+  updateBy,
+  type UpdateContext,
+  type UpdateEventContext,
+} from './world/convergent/feature.ts';
+export type { Deed, Deed as Action, DrawDeed, DrawDeed as NextAction, Known } from './world/deed.ts';
+export {
+  acknowledgedAt,
+  atPace,
+  type Caller,
+  type Command,
+  command,
+  type CommandContext,
+  type Emit,
+  type EntryContext,
+  type EventContext,
+  type EventTaker,
+  asFeature,
+  type Feature,
+  type GivenFeature,
+  type Keep,
+  type NeededStates,
+  type Query,
+  query,
+  type QueryContext,
+  type Surroundings,
+  surveyed,
+  taker,
+  type Tell,
+  type TellRegion,
+  type Travel,
+  travelling,
+  travelling as spends,
+} from './world/feature.ts';
+export { bookedAs, commandIn } from './world/ledger/booked.ts';
+export type { Account, HeldItem, Holder, Ledger } from './world/ledger/ledger.ts';
+export type { Locks } from './stock/locks.ts';
+export { rewardOnce, rewardPaid } from './stock/rewards.ts';
+export type { Fact } from './wire/audit-log.ts';
+export { RowChanges as Facts } from './world/row-changes.ts';
+export { isIdle } from './world/idle-promise.ts';
+export { playerCalls } from './world/named-calls.ts';
+export { type OutsideCall, type SagaEnded, type SagaFeature, sagaFeature } from './world/sagas/feature.ts';
+export {
+  type Known as KnownToSaga,
+  Saga,
+  saga,
+  type SagaOptions,
+  type StepCall,
+  type StepOptions,
+} from './world/sagas/saga.ts';
+export { Timers } from './world/timers.ts';

@@ -1,0 +1,28 @@
+// Records in a world's files that the world starts from a backup.
+//
+// `backup/contents.ts` calls it on the copied files, before they become the world. So no node starts without the
+// record.
+import { systemClock } from '../../adapters/node/clock.ts';
+import { publishJson, readJson } from '../../adapters/node/process-files.ts';
+import { StartError } from '../../adapters/node/start-error.ts';
+import { rewindToBackup } from '../../services/topology/rewind.ts';
+import { findWorld, TOPOLOGY_FILE, WORLD_FILE } from '../world-folder.ts';
+
+/** Earlier versions of `accounts` promised that keys stay valid after a restore. Their backups keep that promise. */
+const FIRST_PAUSING_VERSION = 2;
+
+/** Throws `StartError` if the folder has no world. */
+export function noteRewind(folder: string, takenAtMs: number): void {
+  const world = findWorld(folder);
+  const file = readJson(folder, WORLD_FILE);
+  if (world === undefined || file.kind !== 'json') {
+    throw new StartError(`The backup has no ${WORLD_FILE}, so no world was started. Use another backup.`);
+  }
+  const keepsKeys = (world.stock?.['accounts'] ?? 1) < FIRST_PAUSING_VERSION;
+  const topology = {
+    ...world.topology,
+    rewind: { ...rewindToBackup(takenAtMs, systemClock.wallMs(), world.topology.rewind), keepsKeys },
+  };
+  publishJson(folder, TOPOLOGY_FILE, topology);
+  publishJson(folder, WORLD_FILE, { ...(file.value as object), topology });
+}

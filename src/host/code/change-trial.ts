@@ -1,0 +1,289 @@
+// Tries a change of rules on the world's current state, in a worker thread, before any node starts.
+//
+// `up` tries each change this way, and refuses one that would leave a log with its old rules. `--dry-run` prints the
+// findings and exits. If a studio's migration never finishes, the thread is terminated.
+import { Etcd } from '../../adapters/log/etcd.ts';
+import { lookInto } from '../../adapters/node/disk.ts';
+import { startThread, workInThread } from '../../adapters/node/thread.ts';
+import { systemClock } from '../../adapters/node/clock.ts';
+import { StartError } from '../../adapters/node/start-error.ts';
+import { CorruptionError, ForeignDataError } from '../../base/errors.ts';
+import { newestCheckpoint } from '../../runtime/checkpoints.ts';
+import { restOfLog } from '../../runtime/external-log-reader.ts';
+import { newestStates, type StoredState } from '../../runtime/stored-log.ts';
+import type { Clock, ReadDisk } from '../../runtime/ports.ts';
+import { logRules, type WorldCode } from '../../services/topology/log-rules.ts';
+import { surroundingsOf } from '../../services/topology/surroundings.ts';
+import { type GroupPlan, nodePlan, type Topology } from '../../services/topology/topology.ts';
+import { stockFeatures, worldFeatures } from '../../presets/catalogue.ts';
+import type { Feature } from '../../world/feature.ts';
+import { isSagas } from '../status/audits.ts';
+import { readAsDigest } from './code-levels.ts';
+import { spanOf } from '../duration.ts';
+import { isCodeKept, keptFeatures, settleCode, studioCode } from './kept-code.ts';
+import { byteCount, grouped } from '../lines.ts';
+import { slowChangeLines } from '../status/long-pauses.ts';
+import { ChangeRefused, type FeatureTrial, type Kept, type LogTrial, tryLog } from './log-trial.ts';
+import { heldLines } from '../status/removed-goods.ts';
+import { copiesOf, whileWritten } from '../repair/restoring.ts';
+
+/** A log is blocked while it changes, so the author should know if a change takes longer than this. */
+const TRIAL_MS_MAX = 60_000;
+
+export interface ChangeToTry {
+  readonly folder: string;
+  /** The topology after the change. */
+  readonly topology: Topology;
+  /** The groups and regions that change. */
+  readonly logs: readonly string[];
+  /** The studio's world file, and the digest that it had when it was read. */
+  readonly own: { readonly file: string; readonly digest: string } | undefined;
+}
+
+export interface ChangeTrial {
+  readonly logs: readonly LogTrial[];
+  /** A sentence that explains to the author why the change is refused. */
+  readonly refusal?: string | undefined;
+}
+
+type TrialMessage =
+  | { readonly kind: 'at'; readonly log: string; readonly feature: string | undefined }
+  | { readonly kind: 'tried'; readonly trial: LogTrial }
+  | { readonly kind: 'refused'; readonly sentence: string }
+  | { readonly kind: 'done' };
+
+/**
+ * Nodes may be running: the trial sees what they had on disk a moment ago. `limitMs` limits the time for one feature,
+ * or for a thousand log entries. `stopped` cancels the trial, and the result then proves nothing.
+ */
+export function tryChange(
+  change: ChangeToTry,
+  {
+    clock,
+    limitMs = TRIAL_MS_MAX,
+    stopped,
+  }: { readonly clock: Clock; readonly limitMs?: number | undefined; readonly stopped?: Promise<unknown> },
+): Promise<ChangeTrial> {
+  const logs: LogTrial[] = [];
+  const found = (refusal?: string): ChangeTrial => ({ logs, refusal });
+  let at = 'its thread starts';
+  return tryInThread<TrialMessage, ChangeTrial>(import.meta.url, change, {
+    clock,
+    limitMs,
+    stopped: stopped?.then(() => found()),
+    heard(said) {
+      if (said.kind === 'refused') return found(said.sentence);
+      if (said.kind === 'done') return found();
+      if (said.kind === 'tried') logs.push(said.trial);
+      else at = `${said.log}: ${said.feature === undefined ? 'its entries are applied' : `"${said.feature}" changes`}`;
+      return undefined;
+    },
+    late: () =>
+      found(
+        `${at}, which has taken more than ${spanOf(limitMs)} so far. Calls to that log would wait for as long. Make ` +
+          'it faster, or allow more time with --trial-limit',
+      ),
+    ended: (cause) => found(`${at}, and that ended it${cause === undefined ? '' : `: ${String(cause)}`}`),
+  });
+}
+
+export interface ThreadTrial<Message, Result> {
+  readonly clock: Clock;
+  /** How long the thread may be silent. */
+  readonly limitMs: number;
+  readonly memoryMb?: number;
+  /** Cancels the trial when it resolves. */
+  readonly stopped?: Promise<Result> | undefined;
+  /** Returns the result, or `undefined` if the message only reports progress. */
+  heard(message: Message): Result | undefined;
+  late(): Result;
+  ended(cause: unknown): Result;
+}
+
+/** Runs a studio's code, which may never finish, in a thread. The first result terminates the thread. */
+export function tryInThread<Message, Result>(
+  module: string,
+  task: unknown,
+  trial: ThreadTrial<Message, Result>,
+): Promise<Result> {
+  const { promise, resolve } = Promise.withResolvers<Result>();
+  const { clock, limitMs, memoryMb } = trial;
+  let forget = (): void => {};
+  const end = (result: Result): void => {
+    forget();
+    void thread.end();
+    resolve(result);
+  };
+  const waitAgain = (): void => {
+    forget();
+    forget = clock.wakeAt(clock.monotonicMs() + limitMs, () => end(trial.late()));
+  };
+  const said = (message: unknown): void => {
+    const result = trial.heard(message as Message);
+    if (result === undefined) waitAgain();
+    else end(result);
+  };
+  const thread = startThread(module, task, { said, ended: (cause) => end(trial.ended(cause)) }, memoryMb);
+  waitAgain();
+  void trial.stopped?.then(end);
+  return promise;
+}
+
+/** Runs in the worker thread. */
+async function tryAll(change: ChangeToTry, say: (said: TrialMessage) => void): Promise<void> {
+  let current = 'the world';
+  try {
+    const code = await codeOf(change);
+    for (const { name, number, isRegion, plan, stored } of changedLogs(change)) {
+      current = name;
+      const trial = tryLog({
+        isRegion,
+        stored: await stored(),
+        here: surroundingsOf(change.topology, number),
+        clock: systemClock,
+        rules: (refused) => logRules(plan, code, { refused }),
+        at: (feature) => say({ kind: 'at', log: name, feature }),
+      });
+      if (trial !== undefined) say({ kind: 'tried', trial });
+    }
+    say({ kind: 'done' });
+  } catch (cause) {
+    const isSentence = [ChangeRefused, ForeignDataError, CorruptionError, StartError].some(
+      (kind) => cause instanceof kind,
+    );
+    const why = isSentence && cause instanceof Error ? cause.message : String(cause);
+    say({ kind: 'refused', sentence: `${current}: ${why}` });
+  }
+}
+
+async function codeOf({ folder, own }: ChangeToTry): Promise<WorldCode> {
+  if (own === undefined) return { features: stockFeatures };
+  return { features: worldFeatures(await featuresToTry(folder, own)), studio: studioCode(folder, own.digest) };
+}
+
+/**
+ * Loads the studio's features. It prefers the kept code, because the file may be on another machine. Throws
+ * `ChangeRefused` if the file has changed since it was read.
+ */
+export async function featuresToTry(folder: string, own: NonNullable<ChangeToTry['own']>): Promise<readonly Feature[]> {
+  await settleCode(folder);
+  if (isCodeKept(folder, own.digest)) return keptFeatures(folder, own.digest);
+  const { features, digest } = await readAsDigest(own.file, own.digest);
+  if (digest !== own.digest) throw new ChangeRefused(`${own.file} was changed during the test: run the command again`);
+  return features;
+}
+
+export interface ChangedLog {
+  readonly name: string;
+  readonly number: number;
+  readonly isRegion: boolean;
+  readonly plan: Parameters<typeof logRules>[0];
+  stored(): StoredState | undefined | Promise<StoredState | undefined>;
+}
+
+/** Returns the logs that change, each with its newest state on this machine. Nodes may be running. */
+export function changedLogs({
+  folder,
+  topology,
+  logs,
+}: Pick<ChangeToTry, 'folder' | 'topology' | 'logs'>): readonly ChangedLog[] {
+  const { world } = topology;
+  const groups = topology.groups.filter(({ name }) => logs.includes(name));
+  const members = new Set(groups.flatMap((group) => group.members));
+  const disks = [...members].map((id) => lookInto(`${folder}/${nodePlan(topology, id).name}`));
+  // A node's groups share one journal, so read it once for all of them.
+  const states = whileWritten(() => newestStates(disks, groups, world));
+  return [
+    ...groups.map((plan) => {
+      const { name, number } = plan;
+      const isOutside = plan.log === 'etcd' && topology.engines?.log !== undefined;
+      const outside = (): Promise<StoredState | undefined> => storedOutside(plan, disks, topology);
+      return { name, number, isRegion: false, plan, stored: isOutside ? outside : () => states.get(number) };
+    }),
+    ...topology.regions
+      .filter(({ name }) => logs.includes(name))
+      .map((plan) => {
+        const { name, number } = plan;
+        const copies = copiesOf({ folder, topology }, plan).map(({ copy }) => lookInto(copy));
+        return {
+          name,
+          number,
+          isRegion: true,
+          plan,
+          stored: () => whileWritten(() => newestStates(copies, [plan], world)).get(number),
+        };
+      }),
+  ];
+}
+
+/**
+ * Returns the newest snapshot of any member, and the later entries from etcd. Throws `StartError` if etcd doesn't
+ * answer.
+ */
+async function storedOutside(
+  { name }: GroupPlan,
+  disks: readonly ReadDisk[],
+  { engines, world }: Topology,
+): Promise<StoredState | undefined> {
+  const saved = disks.flatMap((disk) => newestCheckpoint(disk, name, { from: { term: 0, index: 0 }, world }) ?? []);
+  const snapshot = saved.toSorted((a, b) => b.index - a.index)[0];
+  const etcd = new Etcd(engines?.log ?? '');
+  try {
+    const { entries } = await restOfLog(snapshot?.index ?? 0, async (after) => {
+      const page = await etcd.log(world, name).read(after);
+      if (page.kind === 'done') return page.value;
+      throw new StartError(
+        `the log of ${name} can't be read where it is kept (${page.why}), and so the change not be tried`,
+      );
+    });
+    return { snapshot, entries };
+  } finally {
+    etcd.close();
+  }
+}
+
+/** Returns the error message for a refused change. */
+export function refusalOf(refusal: string): string {
+  return `This change isn't possible: ${refusal}. The world is unchanged, and starts with its former features.`;
+}
+
+/** Formats the result of one log's trial. */
+export function logLines({ log, entry, waitMs, features }: LogTrial): readonly string[] {
+  return [
+    `${log}, after entry ${grouped(entry)}: its calls wait for about ${grouped(waitMs)} ms`,
+    ...features.flatMap(featureLines),
+    ...slowChangeLines(waitMs),
+  ];
+}
+
+/** Names the values that a change deletes, and the goods that it leaves locked. */
+export function lossLines(logs: readonly LogTrial[]): readonly string[] {
+  return [...deletedLines(logs), ...heldLines(logs)];
+}
+
+/** Sums the rows over all logs. */
+function deletedLines(logs: readonly LogTrial[]): readonly string[] {
+  return [
+    ...Map.groupBy(
+      logs.flatMap(({ lost }) => lost),
+      ({ name }) => name,
+    ),
+  ].map(([name, all]) => {
+    const count = all.reduce((sum, { rows }) => sum + rows, 0);
+    const rows = count === 1 ? '1 row' : `${grouped(count)} rows`;
+    return all[0]?.kind === 'table'
+      ? `This change deletes the table ${name} with its ${rows}. The previous file won't bring them back.`
+      : `This change deletes the values of ${name} in ${rows}. If you renamed it, write .was('${name.split('.').at(-1)}') behind the new name.`;
+  });
+}
+
+function featureLines({ name, before, after }: FeatureTrial): readonly string[] {
+  const size = (kept: Kept | undefined): string => (kept === undefined ? 'nothing' : byteCount(kept.bytes));
+  const counts = (when: string, kept: Kept | undefined): readonly string[] =>
+    Object.entries(kept?.facts ?? {})
+      .filter(([call]) => !isSagas(call))
+      .map(([call, fact]) => `    ${when} ${call}: ${JSON.stringify(fact)}`);
+  return [`  ${name}: ${size(before)} become ${size(after)}`, ...counts('before', before), ...counts('after ', after)];
+}
+
+workInThread(import.meta.url, (task, say) => tryAll(task as ChangeToTry, say));

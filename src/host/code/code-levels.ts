@@ -1,0 +1,118 @@
+// Chooses the API level at which a world reads its world file, and the digest that identifies the result.
+//
+// `up.ts`, `publish.ts` and nodes without kept code call it. Files that a world already has keep their digest and
+// level. So a restart or an upgrade changes no rule, and a machine can go back to the earlier release.
+import { markOfReads } from '../../adapters/node/file-reads.ts';
+import { keptLevel, keptReads } from '../../adapters/node/kept-module.ts';
+import { API_LEVEL, FIRST_API_LEVEL } from '../../base/api-level.ts';
+import { codeFolder, isCodeKept } from './kept-code.ts';
+import type { FormerWorld } from './world-change.ts';
+import { readWorldFile, type WorldFile } from './world-file.ts';
+
+/** Another machine reports this about itself. Earlier releases report no level. */
+export interface LevelReport {
+  readonly apiLevel?: number | undefined;
+  readonly own?: { readonly digest: string } | undefined;
+}
+
+interface LevelledWorld extends Pick<FormerWorld, 'folder' | 'own'> {
+  /** The other machines that answered. */
+  readonly others?: readonly LevelReport[] | undefined;
+}
+
+/** The highest level that this release and all these machines can run. `undefined` is a machine that doesn't answer. */
+export function commonLevel(others: readonly (LevelReport | undefined)[]): number {
+  return Math.min(API_LEVEL, ...others.map((other) => other?.apiLevel ?? FIRST_API_LEVEL));
+}
+
+/** The level of the code that the world runs; `undefined` if it has none. The first release kept no code. */
+export function levelOf({ folder, own }: LevelledWorld): number | undefined {
+  if (own === undefined) return undefined;
+  return isCodeKept(folder, own.digest) ? keptLevel(codeFolder(folder), own.digest) : FIRST_API_LEVEL;
+}
+
+/** Whether a world that has this digest got it from these same files, at any level. */
+export function isSameFiles(folder: string, { digest: own, code }: WorldFile, digest: string): boolean {
+  if (code === undefined) return own === digest;
+  if (!code.digests.released.includes(digest)) return code.digests.byLevel.includes(digest);
+  const reads = keptReads(codeFolder(folder), digest);
+  return reads === undefined || markOfReads(reads) === markOfReads(code.reads);
+}
+
+/** Reads the file at the level of the world. Throws as `readWorldFile` does. */
+export async function readAsInWorld(
+  world: LevelledWorld | undefined,
+  file: string,
+  absent?: string,
+): Promise<WorldFile> {
+  return asKnown(world, await readWorldFile(file, absent, { apiLevel: (world && levelOf(world)) ?? API_LEVEL }));
+}
+
+/**
+ * Returns the file to start with. On one machine, all nodes start with this release, so a changed file gets the newest
+ * level. Several machines start one by one and must compute the same digest. So only `publish` raises their level.
+ */
+export async function fileForStart(
+  world: LevelledWorld | undefined,
+  read: WorldFile,
+  isAlone: boolean,
+): Promise<WorldFile> {
+  if (world === undefined || read.code === undefined) return read;
+  const apiLevel = levelForStart(world, read, isAlone);
+  return asKnown(
+    world,
+    apiLevel === read.code.apiLevel ? read : await readWorldFile(read.file, undefined, { apiLevel }),
+  );
+}
+
+/** Reads the file for `publish`. `common` is the level that all nodes can run. A world's level never falls. */
+export async function fileForPublish(world: LevelledWorld, file: string, common: number): Promise<WorldFile> {
+  const apiLevel = Math.max(levelOf(world) ?? FIRST_API_LEVEL, Math.min(common, API_LEVEL));
+  const read = await readWorldFile(file, undefined, { apiLevel });
+  return apiLevel === levelOf(world) ? asKnown(world, read) : read;
+}
+
+/**
+ * Reads the file at the level that gives this digest. The result has another digest if the file has changed.
+ * Without a digest, nothing records the level, so the file is read as the first release read it.
+ */
+export async function readAsDigest(file: string, digest: string | undefined): Promise<WorldFile> {
+  if (digest === undefined) return readAsReleased(file, undefined);
+  const [newest] = await Promise.allSettled([readWorldFile(file)]);
+  if (newest.status === 'rejected') return readAsReleased(file, digest);
+  if (newest.value.digest === digest) return newest.value;
+  const apiLevel = (newest.value.code?.digests.byLevel.indexOf(digest) ?? -1) + 1;
+  return apiLevel === 0 ? readAsReleased(file, digest) : readWorldFile(file, undefined, { apiLevel });
+}
+
+/** Reads the file for a node that was given no digest. Uses the highest level at which the folder keeps this code. */
+export async function readAsKept(folder: string, file: string): Promise<WorldFile> {
+  const released = await readAsReleased(file, undefined);
+  const digest = released.code?.digests.byLevel.findLast((each) => isCodeKept(folder, each));
+  return digest === undefined || digest === released.digest ? released : readAsDigest(file, digest);
+}
+
+async function readAsReleased(file: string, wanted: string | undefined): Promise<WorldFile> {
+  const read = await readWorldFile(file, undefined, { apiLevel: FIRST_API_LEVEL });
+  const digest = read.code?.digests.released.find((each) => wanted === undefined || each === wanted);
+  return { ...read, digest: digest ?? read.digest };
+}
+
+function levelForStart(world: LevelledWorld, read: WorldFile, isAlone: boolean): number {
+  const { folder, own, others = [] } = world;
+  if (own !== undefined) {
+    const mayRise = isAlone && isCodeKept(folder, own.digest) && !isSameFiles(folder, read, own.digest);
+    return mayRise ? API_LEVEL : (levelOf(world) ?? API_LEVEL);
+  }
+  // The world gets its first features. Another machine may have started with the same file already.
+  const levels = others.map((other) => (read.code?.digests.byLevel.indexOf(other.own?.digest ?? '') ?? -1) + 1);
+  return levels.find((level) => level > 0) ?? commonLevel(others);
+}
+
+/** Keeps the world's digest if the files are unchanged. `read` must be at the world's level. */
+function asKnown(world: LevelledWorld | undefined, read: WorldFile): WorldFile {
+  const digest = world?.own?.digest;
+  return world !== undefined && digest !== undefined && isSameFiles(world.folder, read, digest)
+    ? { ...read, digest }
+    : read;
+}

@@ -1,0 +1,108 @@
+// Runs `bluemarble publish` from an operator's folder, which has no state to try a change on.
+//
+// The CLI calls it. It fetches a backup into a hidden folder, and the usual `publish` runs there. The project's tests
+// run on this computer. That folder's control socket forwards requests to the world, and sends the new code first.
+import { serveControl } from '../../adapters/node/control.ts';
+import { packKept } from '../../adapters/node/kept-module.ts';
+import { QUESTION_BYTES_MAX } from '../../adapters/node/machine-server.ts';
+import { makeFolder, removeFolder } from '../../adapters/node/process-files.ts';
+import { StartError } from '../../adapters/node/start-error.ts';
+import { ask, type Doors, refuse } from '../ask.ts';
+import { takeBackup } from '../backup/take.ts';
+import { askFar } from '../machines/far-world.ts';
+import { codeFolder } from './kept-code.ts';
+import type { Answer, Question } from '../operator.ts';
+import { isOperatorsFolder, relay } from '../machines/operators-folder.ts';
+
+const WORK_FOLDER = '.publish';
+const SEND_MS_MAX = 10_000;
+const ON_A_MACHINE = 'You can also run `bluemarble publish` on a machine of the world.';
+
+export interface StateDoors extends Doors {
+  /** Ends the process after Ctrl-C. */
+  exit(): void;
+}
+
+/** Runs `publish` in a folder that has the world's state, and returns its exit code. A copy is removed afterwards. */
+export async function withWorldState(
+  folder: string,
+  doors: StateDoors,
+  publish: (folder: string) => Promise<number>,
+): Promise<number> {
+  if (!isOperatorsFolder(folder)) return publish(folder);
+  const { terminal } = doors;
+  const status = await ask({ folder, isJson: false }, { kind: 'status' }, terminal);
+  if (status?.kind !== 'status') return refuse(status, terminal);
+  const work = makeFolder(`${folder}/${WORK_FOLDER}`);
+  const inUse = `Another \`bluemarble publish\` runs in ${folder}. Wait until it has ended.`;
+  const claim = await serveControl({ folder: work, inUse }, async () => null);
+  const state = `${work}/state`;
+  try {
+    removeFolder(state);
+    const code = await fetchState(folder, state, doors);
+    return code === 0 ? await publishIn(state, folder, doors, publish) : code;
+  } finally {
+    await claim.close();
+    removeFolder(work);
+  }
+}
+
+async function fetchState(folder: string, into: string, { clock, terminal }: Doors): Promise<number> {
+  terminal.note("Fetching a copy of the world's state to try the change on …\n");
+  try {
+    return await takeBackup({ folder, into, isJson: false }, { clock, terminal: { ...terminal, print: () => {} } });
+  } catch (cause) {
+    if (!(cause instanceof StartError)) throw cause;
+    throw new StartError(`Nothing was published, because the state can't be copied. ${cause.message} ${ON_A_MACHINE}`);
+  }
+}
+
+async function publishIn(
+  state: string,
+  folder: string,
+  { terminal, exit }: StateDoors,
+  publish: (folder: string) => Promise<number>,
+): Promise<number> {
+  const inUse = `A world runs in ${state}. Stop it, and publish again.`;
+  const server = await serveControl({ folder: state, inUse }, (question) =>
+    forward(question as Question, state, folder),
+  );
+  // The copy has players' data, so it must not stay on this computer.
+  const stopListening = terminal.onStop(() => {
+    removeFolder(state);
+    exit();
+  });
+  try {
+    return await publish(state);
+  } finally {
+    stopListening();
+    await server.close();
+  }
+}
+
+async function forward(question: Question, state: string, folder: string): Promise<Answer> {
+  try {
+    if (question.kind === 'publish') await sendCode(state, question.digest, folder);
+    const reply = await askFar(folder, question);
+    if (reply.kind === 'answered') return reply.answer as Answer;
+    return {
+      kind: 'refused',
+      sentence: "The world doesn't answer, so the file may be published or not. Publish it again.",
+    };
+  } catch (cause) {
+    if (!(cause instanceof StartError)) throw cause;
+    return { kind: 'refused', sentence: cause.message };
+  }
+}
+
+/** Sends the code to the first machine that answers. That machine then publishes, and passes the code on. */
+async function sendCode(state: string, digest: string, folder: string): Promise<void> {
+  const { files } = packKept(codeFolder(state), digest);
+  const packed = Object.entries(files).map(([name, base64]) => ({ name, base64 }));
+  const question = { kind: 'relay-code', digest, files: packed } as const;
+  if (JSON.stringify(question).length > QUESTION_BYTES_MAX) {
+    throw new StartError(`Nothing was published, because this computer can send at most 3 MB of code. ${ON_A_MACHINE}`);
+  }
+  const reply = await relay(folder, question, SEND_MS_MAX);
+  if (reply.kind !== 'answered') throw new StartError('No machine of the world took the code. Publish it again.');
+}

@@ -1,0 +1,288 @@
+// Stores the current and past code of a studio's features in the world's folder.
+//
+// `up` and `publish` store the code that a world runs. Nodes and restores load it from there, so editing a file never
+// affects a running world. A log replays older entries with the code that decided them. Each version is stored with its
+// description, and the machines of a world exchange what they store.
+import {
+  DESCRIPTION,
+  descriptionMark,
+  keepModule,
+  keptModules,
+  loadKept,
+  newestModules,
+  packKept,
+  settleKept,
+  type PackedModule,
+} from '../../adapters/node/kept-module.ts';
+import { publishJson, readJson } from '../../adapters/node/process-files.ts';
+import { StartError } from '../../adapters/node/start-error.ts';
+import { DESCRIPTION_BYTES_MAX } from '../../services/calls/described-world.ts';
+import type { WorldNode } from '../../services/node.ts';
+import type { LiveFeatures } from '../../services/topology/live-features.ts';
+import type { StudioCode } from '../../services/topology/log-rules.ts';
+import { type LogIns, readLogIns } from '../../wire/log-ins.ts';
+import type { CallAnswers, WorldDescription } from '../../wire/world-description.ts';
+import { asOwn, stockFeatures, worldFeatures } from '../../presets/catalogue.ts';
+import type { FeatureVersion } from '../../world/feature-versions.ts';
+import { asFeature, type Feature, type GivenFeature } from '../../world/feature.ts';
+import type { OwnFeatures } from './world-change.ts';
+import type { WorldFile } from './world-file.ts';
+
+/** How many earlier versions of the code a world remembers. Nobody rolls back further. */
+export const FORMER_MAX = 100;
+/** Fits the longest description that gateways serve, saved with one line per field. */
+const DESCRIBED_BYTES_MAX: number = 8 * DESCRIPTION_BYTES_MAX;
+/** Another OS user may run the world. */
+const READABLE = 0o666;
+
+/** Returns the folder for kept code, which is beside `topology.json`. */
+export function codeFolder(worldFolder: string): string {
+  return `${worldFolder}/code`;
+}
+
+export function keepCode(
+  worldFolder: string,
+  { digest, file, code }: Pick<WorldFile, 'file' | 'digest' | 'code'>,
+): void {
+  const folder = codeFolder(worldFolder);
+  if (code !== undefined) keepModule(folder, digest, code);
+  const described = readDescription('', descriptionOf(file));
+  // The same files have the same calls at every API level.
+  const digests = [digest, ...(code?.digests.byLevel ?? []), ...(code?.digests.released ?? [])];
+  if (described === undefined || !digests.includes(described.code)) return;
+  publishJson(`${folder}/${digest}`, DESCRIPTION, { ...described, code: digest });
+}
+
+/** Call this before replaying logs. It waits until the asynchronous file reads of kept code have finished. */
+export function settleCode(worldFolder: string): Promise<void> {
+  return settleKept(codeFolder(worldFolder));
+}
+
+export function keptDigests(worldFolder: string): readonly string[] {
+  return keptModules(codeFolder(worldFolder));
+}
+
+export function isCodeKept(worldFolder: string, digest: string): boolean {
+  return keptDigests(worldFolder).includes(digest);
+}
+
+/** Throws `StartError` if the code isn't kept. A process loads each version only once. */
+export function keptFeatures(worldFolder: string, digest: string): readonly Feature[] {
+  return featuresIn(loadKept(codeFolder(worldFolder), digest));
+}
+
+/** Loads the kept copy of a world file, because the original may have changed. Throws like `keptFeatures`. */
+export function keptFile(worldFolder: string, { file, digest }: Pick<WorldFile, 'file' | 'digest'>): WorldFile {
+  const loaded = loadKept(codeFolder(worldFolder), digest);
+  const { retired = [] } = loaded;
+  return {
+    file,
+    digest,
+    features: featuresIn(loaded),
+    retired: retired as WorldFile['retired'],
+    logIns: logInsIn(loaded),
+  };
+}
+
+/**
+ * Returns the external login providers that this code configures. Throws like `keptFeatures`, and throws
+ * `InvalidInputError` if this machine's environment lacks a setting.
+ */
+export function keptLogIns(worldFolder: string, digest: string): LogIns {
+  return logInsIn(loadKept(codeFolder(worldFolder), digest));
+}
+
+function logInsIn({ logIns }: Readonly<Record<string, unknown>>): LogIns {
+  return readLogIns(logIns);
+}
+
+/** Converts the features in the same way as `world-file.ts` did before they were kept. */
+function featuresIn({ default: features }: Readonly<Record<string, unknown>>): readonly Feature[] {
+  return (features as readonly (Feature | GivenFeature)[]).map((each) => asFeature(each));
+}
+
+/** `digest` identifies the current code. */
+export function studioCode(worldFolder: string, digest: string): StudioCode {
+  return {
+    digest,
+    former: ({ name, version, code }: FeatureVersion) => {
+      if (code === '' || !isCodeKept(worldFolder, code)) return undefined;
+      const kept = keptFeatures(worldFolder, code).find((each) => each.name === name && each.version === version);
+      return kept && asOwn(kept);
+    },
+    featuresOf: (code) => (isCodeKept(worldFolder, code) ? keptFeatures(worldFolder, code) : undefined),
+    named: (name) => keptNamed(worldFolder, name),
+    logIns: (code) => (isCodeKept(worldFolder, code) ? keptLogIns(worldFolder, code) : {}),
+    answers: (code) => answersOf(readDescription(`${codeFolder(worldFolder)}/${code}`, DESCRIPTION)),
+  };
+}
+
+/** Skips code that can't be loaded any more: older code of the feature may still read its rows. */
+function* keptNamed(worldFolder: string, name: string): Generator<Feature> {
+  for (const digest of newestModules(codeFolder(worldFolder))) {
+    try {
+      yield* keptFeatures(worldFolder, digest).filter((each) => each.name === name);
+    } catch (cause) {
+      if (!(cause instanceof StartError)) throw cause;
+    }
+  }
+}
+
+/** The versions of the stock features of this program. */
+export function todaysStock(): Readonly<Record<string, number>> {
+  return Object.fromEntries(stockFeatures.map(({ name, version }) => [name, version]));
+}
+
+/** Returns the record that a world stores about this file's features. */
+export function remembered({ file, features, digest }: Pick<WorldFile, 'file' | 'features' | 'digest'>): OwnFeatures {
+  return { file, versions: Object.fromEntries(features.map(({ name, version }) => [name, version])), digest };
+}
+
+// The machines of a world exchange code with the functions below.
+
+/** Lists what this machine has: the digest of each kept version, and the mark of each description. */
+export function knownCode(worldFolder: string): readonly string[] {
+  const folder = codeFolder(worldFolder);
+  return keptModules(folder).flatMap((digest) => [digest, descriptionMark(folder, digest) ?? []].flat());
+}
+
+/** Returns one kept version that `known` lacks or describes differently, or `undefined` if none is left. */
+export function codeBesides(worldFolder: string, known: readonly string[]): PackedModule | undefined {
+  const folder = codeFolder(worldFolder);
+  const digest = keptModules(folder).find(
+    (each) => !known.includes(each) || !known.includes(descriptionMark(folder, each) ?? each),
+  );
+  return digest === undefined ? undefined : packKept(folder, digest);
+}
+
+/** The last published code in a world on several machines. All machines use it, whatever their own files contain. */
+export interface PublishedCode {
+  /** Grows by one with each publish. The higher number wins. */
+  readonly number: number;
+  readonly own: OwnFeatures;
+  /** The digests of the code that it replaced. A file with one of them is outdated, and doesn't request a change. */
+  readonly former: readonly string[];
+  /** The mark of its description, or `undefined` if it has no description. */
+  readonly described?: string | undefined;
+}
+
+/** Whether `one` was published after `other`. All machines break a tie in the same way. */
+export function isLater(one: PublishedCode | undefined, other: PublishedCode | undefined): boolean {
+  if (one === undefined || other === undefined) return one !== undefined;
+  return one.number > other.number || (one.number === other.number && one.own.digest > other.own.digest);
+}
+
+/** Returns the record that follows `last` when `own` is published in a world that ran `before`. */
+export function publishedAfter(
+  last: PublishedCode | undefined,
+  own: OwnFeatures,
+  before: OwnFeatures | undefined,
+): PublishedCode {
+  const passed = [...(last?.former ?? []), last?.own.digest, before?.digest];
+  const former = new Set(passed.filter((digest) => digest !== undefined && digest !== own.digest));
+  return { number: (last?.number ?? 0) + 1, own, former: [...former].slice(-FORMER_MAX) as readonly string[] };
+}
+
+/** Returns the mark of the description kept with this code, or `undefined` if there is none. */
+export function markOfDescription(worldFolder: string, digest: string): string | undefined {
+  return descriptionMark(codeFolder(worldFolder), digest);
+}
+
+// The code below switches a running node to published code. `publishing.ts` sends the steps to every node, one at a
+// time, and `cli/node.ts` answers.
+
+/**
+ * Each step finishes on all nodes before the next one starts.
+ * 1. `prepare`: nodes load the code, and their logs build what it needs. No player waits yet.
+ * 2. `hold`: gateways hold back the calls that the new code reads differently.
+ * 3. `decide`: logs receive their new rules.
+ * 4. `call`: gateways resume with the new calls.
+ */
+export const PUBLISH_STEPS = ['prepare', 'hold', 'decide', 'call'] as const;
+
+export interface PublishStep {
+  readonly kind: 'publish';
+  readonly step: (typeof PUBLISH_STEPS)[number];
+  /** The digest of the published code. */
+  readonly digest: string;
+  /** Maps each log's number to the names of its features under the new code. */
+  readonly logs: readonly (readonly [number, readonly string[]])[];
+}
+
+export interface PublishedTo {
+  readonly folder: string;
+  readonly live: LiveFeatures;
+  readonly node: Pick<WorldNode, 'prepare' | 'hold' | 'become'>;
+}
+
+/** Performs one step. Returns why it failed, or `undefined` on success. A step is safe to repeat. */
+export async function takePublished(
+  { step, digest, logs }: PublishStep,
+  { folder, live, node }: PublishedTo,
+): Promise<string | undefined> {
+  try {
+    if (!isCodeKept(folder, digest)) throw new StartError(`the code ${digest} is not in ${folder}`);
+    const next = { features: worldFeatures(keptFeatures(folder, digest)), digest, logs: new Map(logs) };
+    if (step === 'prepare') {
+      await settleCode(folder);
+      if (live.expect(next)) await node.prepare();
+    } else if (step === 'hold') await node.hold?.(next);
+    else if (step === 'decide') live.want(next);
+    else {
+      node.become?.();
+      live.take();
+    }
+    return undefined;
+  } catch (cause) {
+    if (cause instanceof StartError) return cause.message;
+    throw cause;
+  }
+}
+
+// A world file's description is stored beside it: `world.calls.json` for `world.ts`. `call-answers.ts` writes it for
+// `bluemarble describe`. That is a build step, so no server needs a compiler. A description names its code, and is
+// ignored for any other code.
+
+export interface DescribedFile extends WorldDescription {
+  /** The digest of the code that is described. */
+  readonly code: string;
+}
+
+/** Writes the description beside the file, and returns its path. Throws `StartError` if the write fails. */
+export function writeDescription(file: string, description: DescribedFile): string {
+  return publishJson('', descriptionOf(file), description, READABLE);
+}
+
+/** Returns the call types that the compiler found, or `undefined` if the code has no description. */
+function answersOf(description: DescribedFile | undefined): CallAnswers | undefined {
+  return (
+    description && Object.fromEntries(Object.entries(description.features).map(([name, { calls }]) => [name, calls]))
+  );
+}
+
+function descriptionOf(file: string): string {
+  return `${file.replace(/\.[cm]?[jt]s$/, '')}.calls.json`;
+}
+
+/** Returns `undefined` if the file is missing or damaged. The world still runs, with a less detailed description. */
+function readDescription(folder: string, name: string): DescribedFile | undefined {
+  const found = readJson(folder, name, DESCRIBED_BYTES_MAX);
+  return found.kind === 'json' && isDescription(found.value) ? found.value : undefined;
+}
+
+function isDescription(found: unknown): found is DescribedFile {
+  const { code, features } = fieldsOf(found);
+  const calls = Object.values(fieldsOf(features)).flatMap((feature) =>
+    Object.values(fieldsOf(fieldsOf(feature)['calls'])),
+  );
+  return typeof code === 'string' && calls.every(isCall);
+}
+
+function isCall(call: unknown): boolean {
+  const { args, value, refusals = [] } = fieldsOf(call);
+  return [args, value].every((form) => typeof fieldsOf(form)['kind'] === 'string') && Array.isArray(refusals);
+}
+
+function fieldsOf(value: unknown): Readonly<Record<string, unknown>> {
+  return typeof value === 'object' && value !== null ? (value as Readonly<Record<string, unknown>>) : {};
+}

@@ -1,0 +1,208 @@
+// Tries a change of rules on one log's state. Reports the result and the duration, or why the change fails.
+//
+// `change-trial` calls it in a worker thread, for each log that changes. It uses a node's real state machine and a real
+// log entry, so copies will get the same result. It writes nothing. Copies must reach the same state, and load it at
+// their next start. So the trial applies the change twice, then saves and reloads the state.
+import { atOnce } from '../../base/slices.ts';
+import { stateWithoutHead } from '../../runtime/copy-journal.ts';
+import { endOfState, type StoredState } from '../../runtime/stored-log.ts';
+import { factsOf } from '../../services/audit-facts.ts';
+import { heldByRemoved } from '../../services/held-goods-fact.ts';
+import type { HeldByFeature } from '../../wire/held-goods.ts';
+import { type FeatureRegistry, type FeatureVersions, isSameRule } from '../../world/feature-versions.ts';
+import type { Feature, Surroundings } from '../../world/feature.ts';
+import { holdings } from '../../system/holdings.ts';
+import { createVersionedMachine, type VersionedMachine } from '../../world/group-machine.ts';
+import type { LostValues } from '../../world/tables/renaming.ts';
+
+/** The trial reports progress each time it has replayed this many entries. */
+const SIGN_ENTRIES = 1_000;
+
+/** A feature's stored state: its size, and the results of its operator queries that take no arguments. */
+export interface Kept {
+  readonly bytes: number;
+  readonly facts: Readonly<Record<string, unknown>>;
+}
+
+export interface FeatureTrial {
+  readonly name: string;
+  /** `before` is absent if the change adds the feature, and `after` if the change removes it. */
+  readonly before?: Kept;
+  readonly after?: Kept;
+}
+
+export interface LogTrial {
+  readonly log: string;
+  /** The last entry before the change. */
+  readonly entry: number;
+  /** The features that change. */
+  readonly features: readonly FeatureTrial[];
+  /** How long the change blocks the calls to this log. */
+  readonly waitMs: number;
+  /** The tables and columns whose values the change deletes. */
+  readonly lost: readonly LostValues[];
+  /** The features that the change removes still hold these goods. */
+  readonly held: readonly HeldByFeature[];
+  /** The removed features that use gold or items and keep no record of them. */
+  readonly unrecorded: readonly string[];
+}
+
+export interface LogToTry {
+  readonly isRegion: boolean;
+  /** The log's state, or `undefined` if nothing is stored yet. */
+  readonly stored: StoredState | undefined;
+  readonly here: Surroundings;
+  readonly clock: { monotonicMs(): number };
+  /** Returns the log's rules. If the log keeps its old rules, `refused` gets the reason. */
+  rules(refused: (sentence: string) => void): FeatureRegistry;
+  /** Reports progress: the feature that is changing, or `undefined` while entries are replayed. */
+  at(feature: string | undefined): void;
+}
+
+/** A log would refuse the change. The message is a sentence about the feature. */
+export class ChangeRefused extends Error {}
+
+/** Returns `undefined` if the log has the new rules already. Throws `ChangeRefused`, or what a feature throws. */
+export function tryLog(log: LogToTry): LogTrial | undefined {
+  const { stored, here, clock } = log;
+  let refusal: string | undefined;
+  const book = log.rules((sentence) => (refusal = sentence));
+  const heard: LostValues[] = [];
+  // The machine looks up each feature just before it builds that feature's state. So `find` can report progress.
+  const rules: FeatureRegistry = {
+    ...book,
+    loses: (each) => heard.push(...each),
+    find: (ruled) => {
+      log.at(ruled.name);
+      return book.find(ruled);
+    },
+  };
+  const first = createVersionedMachine(rules, here);
+  replay(first, log);
+  const command = first.machine.opening?.();
+  if (command === undefined) return undefined;
+  const end = stored === undefined ? { index: 0, timeMs: 0 } : endOfState(stored);
+  const change = ({ machine }: VersionedMachine): void => {
+    refusal = undefined;
+    machine.apply({ index: end.index + 1, timeMs: end.timeMs, command });
+    if (refusal !== undefined) throw new ChangeRefused(refusal);
+  };
+  const former = first.machine.snapshot();
+  const before = keptIn(first, rules, end.timeMs);
+  // Copies do this work before their log changes, while they still answer calls. The second machine must reach the same
+  // state without it.
+  const chores = first.chores();
+  if (chores !== undefined) atOnce(chores);
+  const beganMs = clock.monotonicMs();
+  // The replay has reported earlier changes.
+  heard.length = 0;
+  change(first);
+  const lost = [...heard];
+  const waitMs = clock.monotonicMs() - beganMs;
+  const states = first.states();
+  const second = createVersionedMachine(rules, here);
+  second.machine.restore(former);
+  change(second);
+  mustBeSame(
+    states,
+    second.states(),
+    'returns a different state each time. It must not use the time, random numbers or outside variables',
+  );
+  second.machine.restore(first.machine.snapshot());
+  mustBeSame(states, second.states(), "`load` doesn't return the state that `save` wrote");
+  return {
+    log: here.name,
+    ...goodsOfRemoved(first, before, end.timeMs),
+    entry: end.index,
+    waitMs,
+    lost,
+    features: changed(before, keptIn(first, rules, end.timeMs)),
+  };
+}
+
+/** `before` lists the features that were active until the change. */
+function goodsOfRemoved(
+  { machine, featureVersions }: VersionedMachine,
+  before: readonly KeptFeature[],
+  timeMs: number,
+): Pick<LogTrial, 'held' | 'unrecorded'> {
+  const asleep = featureVersions().flatMap(({ name, isAsleep }) => (isAsleep ? [name] : []));
+  const removed = before.map(({ feature }) => feature).filter(({ name }) => asleep.includes(name));
+  const held = heldByRemoved({ read: (request) => machine.query(request, 0, timeMs) });
+  return {
+    held: held.filter(({ feature }) => removed.some(({ name }) => name === feature)),
+    unrecorded: removed.flatMap(({ name, needs, goods }) =>
+      goods === undefined && needs.includes(holdings.name) ? [name] : [],
+    ),
+  };
+}
+
+/** Brings a new machine to the state that was stored. */
+export function replay(
+  { machine }: Pick<VersionedMachine, 'machine'>,
+  { stored, isRegion, at }: Pick<LogToTry, 'stored' | 'isRegion' | 'at'>,
+): void {
+  if (stored === undefined) return;
+  const { snapshot, entries } = stored;
+  if (snapshot !== undefined) machine.restore(isRegion ? stateWithoutHead(snapshot.state) : snapshot.state);
+  for (const { index, timeMs, kind, data } of entries) {
+    if (index % SIGN_ENTRIES === 0) at(undefined);
+    if (kind === 'command') machine.apply({ index, timeMs, command: data });
+  }
+}
+
+interface KeptFeature extends Kept {
+  readonly feature: Feature;
+  readonly ruled: FeatureVersions[number];
+}
+
+function keptIn(
+  { machine, featureVersions, states }: VersionedMachine,
+  { find }: FeatureRegistry,
+  timeMs: number,
+): readonly KeptFeature[] {
+  const saved = states();
+  return featureVersions().flatMap((ruled) => {
+    const feature = ruled.isAsleep ? undefined : find(ruled);
+    if (feature === undefined) return [];
+    const facts = factsOf([feature], { read: (request) => machine.query(request, 0, timeMs) });
+    return [{ feature, ruled, bytes: saved.get(ruled.name)?.length ?? 0, facts }];
+  });
+}
+
+function changed(before: readonly KeptFeature[], after: readonly KeptFeature[]): readonly FeatureTrial[] {
+  const named = (name: string | undefined): KeptFeature | undefined => before.find(({ ruled }) => ruled.name === name);
+  const trials = after.map((today) => {
+    const former = named(today.ruled.name) ?? named(today.feature.formerly);
+    return { former, today };
+  });
+  const gone = before.filter((each) => !trials.some(({ former }) => former === each));
+  return [
+    ...trials
+      .filter(({ former, today }) => !isSameRule(today.ruled, former?.ruled))
+      .map(({ former, today }) => ({
+        name: today.ruled.name,
+        ...(former === undefined ? {} : { before: keptOf(former) }),
+        after: keptOf(today),
+      })),
+    ...gone.map((former) => ({ name: former.ruled.name, before: keptOf(former) })),
+  ];
+}
+
+function keptOf({ bytes, facts }: KeptFeature): Kept {
+  return { bytes, facts };
+}
+
+function mustBeSame(
+  one: ReadonlyMap<string, Uint8Array>,
+  other: ReadonlyMap<string, Uint8Array>,
+  otherwise: string,
+): void {
+  for (const [name, bytes] of one) {
+    if (!isEqual(bytes, other.get(name))) throw new ChangeRefused(`${name}: ${otherwise}`);
+  }
+}
+
+function isEqual(one: Uint8Array, other: Uint8Array | undefined): boolean {
+  return one.length === other?.length && one.every((byte, at) => byte === other[at]);
+}

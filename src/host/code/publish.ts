@@ -1,0 +1,101 @@
+// `bluemarble publish`: applies a changed world file to a running world.
+//
+// This process tries the change on a copy of the nodes' stored state, so the supervisor isn't blocked. Then it asks the
+// supervisor (`publishing.ts`) repeatedly, until all logs have the new rules.
+import { StartError } from '../../adapters/node/start-error.ts';
+import { API_LEVEL, FIRST_API_LEVEL } from '../../base/api-level.ts';
+import { ask, type AskOptions, type Doors, EXIT_NOT_DONE, refuse } from '../ask.ts';
+import { type ChangeToTry, logLines, lossLines, refusalOf, tryChange } from './change-trial.ts';
+import { fileForPublish, isSameFiles, levelOf } from './code-levels.ts';
+import { hiddenValueLines } from './hidden-values.ts';
+import { keepCode } from './kept-code.ts';
+import { printResult } from '../lines.ts';
+import { changeInPlace, formerFeaturesOf, type Published } from './publishing.ts';
+import { waitFor } from '../waits.ts';
+import { proveKept, unkeptNotes, type WorldFile } from './world-file.ts';
+import { findWorld, type World } from '../world-folder.ts';
+
+/** A log without a majority may need an operator first. */
+const PUBLISH_MS_MAX = 60_000;
+const ASK_EVERY_MS = 200;
+
+export interface PublishOptions extends AskOptions {
+  /** An absolute path. */
+  readonly file: string;
+  readonly isDryRun: boolean;
+  readonly trialMs: number | undefined;
+  /** Tests the change further after its trial has passed. Returns lines to print, or throws `StartError`. */
+  readonly rehearse?: ((change: ChangeToTry) => Promise<readonly string[]>) | undefined;
+}
+
+/** Returns the exit code. Throws `StartError` if the world can't use this file. */
+export async function publishFile(options: PublishOptions, { terminal, clock }: Doors): Promise<number> {
+  const { folder, file, isDryRun, isJson, trialMs: limitMs } = options;
+  const status = await ask(options, { kind: 'status' }, terminal);
+  if (status?.kind !== 'status') return refuse(status, terminal);
+  const world = findWorld(folder);
+  if (world === undefined) {
+    throw new StartError(
+      `${folder} has no state to try the change on: run \`bluemarble publish\` on a machine of the world, with its --data folder.`,
+    );
+  }
+  const read = await fileForPublish(world, file, status.apiLevel ?? FIRST_API_LEVEL);
+  await proveKept(read);
+  for (const line of [...unkeptNotes(read), ...levelNotes(world, read)]) terminal.note(`${line}\n`);
+  const isWayBack = world.inForce?.some((digest) => isSameFiles(folder, read, digest)) === true;
+  const { topology, lines: changes, logs: changing } = changeInPlace(world, read, isWayBack);
+  if (isWayBack && changes.length > 0 && !isSameFiles(folder, read, world.own?.digest ?? '')) {
+    terminal.note(
+      `This world had ${file} before. Publishing it again takes later changes back:\n${changes.map((line) => `  ${line}\n`).join('')}`,
+    );
+  }
+  const toTry = { folder, topology, logs: changing, own: { file, digest: read.digest } };
+  const { logs, refusal } = await tryChange(toTry, { clock, limitMs });
+  if (refusal !== undefined) throw new StartError(refusalOf(refusal));
+  const rehearsed = changing.length === 0 ? [] : ((await options.rehearse?.(toTry)) ?? []);
+  const losses = [...lossLines(logs), ...hiddenValueLines(formerFeaturesOf(world), read.features)];
+  const notify = (published?: Published): void => {
+    const lines =
+      changes.length === 0
+        ? ['The world has this file already.']
+        : [...changes, ...logs.flatMap(logLines), ...losses, ...rehearsed];
+    printResult(terminal, isJson, { changes, logs, losses, rehearsed, published }, [
+      ...lines,
+      ...(published === undefined ? [] : [published.text]),
+    ]);
+  };
+  if (isDryRun) {
+    notify();
+    return 0;
+  }
+  keepCode(folder, read);
+  const endMs = clock.monotonicMs() + PUBLISH_MS_MAX;
+  for (;;) {
+    const answer = await ask(
+      options,
+      { kind: 'publish', file, digest: read.digest, over: world.own?.digest ?? '' },
+      terminal,
+    );
+    if (answer?.kind !== 'published') return refuse(answer, terminal);
+    const { published } = answer;
+    if (published.kind === 'later' && clock.monotonicMs() < endMs) {
+      await waitFor(clock, ASK_EVERY_MS).over;
+      continue;
+    }
+    notify(published);
+    return published.kind === 'in-force' ? 0 : EXIT_NOT_DONE;
+  }
+}
+
+function levelNotes(world: World, { code }: WorldFile): readonly string[] {
+  const [from, to = API_LEVEL] = [levelOf(world), code?.apiLevel];
+  if (to < API_LEVEL) {
+    return [
+      `Your features stay at API level ${to}, because a machine is unreachable or runs an earlier release. Publish again when all run this one.`,
+    ];
+  }
+  if (from === undefined || from === to) return [];
+  return [
+    `This raises your features from API level ${from} to ${to}. The world can't go back to an earlier release afterwards.`,
+  ];
+}

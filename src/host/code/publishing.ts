@@ -1,0 +1,273 @@
+// Publishes code in a running world. Every log and gateway switches to it without a restart.
+//
+// `operator.ts` calls it for `bluemarble publish`. That command has already tried the change and stored the code in the
+// world's folder (`publish.ts`). To finish an interrupted publish, publish the same file again.
+//
+// On several machines, each supervisor switches its own nodes. The supervisor that the operator asked notifies the
+// others. One that misses the message notices at its next poll (`catching-up.ts`). The nodes wait for each other
+// (`releases.ts`).
+import { isOfRules, isRefusedRules } from '../../services/open-rules.ts';
+import { groupCalls, misreadCalls } from '../../services/calls/group-calls.ts';
+import { logFeaturesOf, type Topology } from '../../services/topology/topology.ts';
+import { worldFeatures } from '../../presets/catalogue.ts';
+import type { Feature } from '../../world/feature.ts';
+import { type ChangeableWorld, pauseIn, type WorldHome } from '../repair/changeable-world.ts';
+import {
+  isCodeKept,
+  isLater,
+  keptFeatures,
+  keptFile,
+  markOfDescription,
+  PUBLISH_STEPS,
+  type PublishedCode,
+  publishedAfter,
+  type PublishStep,
+  remembered,
+  todaysStock,
+} from './kept-code.ts';
+import type { Machines } from '../machines/machines.ts';
+import { waitFor } from '../waits.ts';
+import { changeBy, type FormerWorld, type NamedFeatures, type OwnFeatures, type WorldChange } from './world-change.ts';
+
+/** These limits add up to less than the timeout of an operator's request. */
+const STEP_MS_MAX = 2_000;
+const IN_FORCE_MS_MAX = 5_000;
+const KEPT_MS_MAX = 2_000;
+
+export interface Published {
+  /** `later` means that some log or node hasn't switched to the code yet. */
+  readonly kind: 'in-force' | 'later' | 'refused';
+  readonly text: string;
+}
+
+/**
+ * Plans how a changed file affects a running world. A file that was in force before rolls the world back. That removes
+ * the features added since, and gives renamed features their former names. Throws `StartError` if the change isn't
+ * allowed.
+ */
+export function changeInPlace(world: FormerWorld, file: NamedFeatures, wasInForce: boolean): WorldChange {
+  return changeBy(world, wasInForce ? takenBack(file, formerFeaturesOf(world)) : file);
+}
+
+function takenBack(file: NamedFeatures, today: readonly Feature[]): NamedFeatures {
+  const isAmong = (features: readonly Feature[], name: string): boolean =>
+    features.some((each) => each.name === name || each.formerly === name);
+  const features = file.features.map((feature): Feature => {
+    const heir = today.find(({ name, formerly }) => formerly === feature.name && !isAmong(file.features, name));
+    if (heir === undefined || today.some(({ name }) => name === feature.name)) return feature;
+    return Object.create(feature, { formerly: { value: heir.name } }) as Feature;
+  });
+  const gone = today.map(({ name }) => name).filter((name) => !isAmong(features, name));
+  return { ...file, features, retired: [...(file.retired ?? []), ...gone] };
+}
+
+/**
+ * The code must be in the world's folder. A file that lacks some of the world's features rolls the world back.
+ * `publish.ts` has refused such a file unless it was in force before.
+ *
+ * `over` is the digest of the code that the change was tried on, or empty for none. Without that check, features
+ * published since the trial would be removed. Throws like `changeInPlace`, and changes nothing in that case.
+ */
+export async function publishCode(
+  world: ChangeableWorld,
+  { file, digest, over }: { readonly file: string; readonly digest: string; readonly over?: string | undefined },
+): Promise<Published> {
+  const { home, inHand } = world;
+  if (home === undefined || !isCodeKept(home.folder, digest)) {
+    return {
+      kind: 'refused',
+      text: `This world has no code ${digest} here: run \`bluemarble publish\` on a machine on which it runs.`,
+    };
+  }
+  const starting = startingAt(world, home);
+  if (starting.length > 0) return { kind: 'later', text: `Not published: ${starting.join(', ')} is starting.` };
+  const published = await inHand.during('a changed file is published', async (): Promise<Published> => {
+    const current = home.world().own?.digest ?? '';
+    if (over !== undefined && ![over, digest].includes(current)) {
+      return {
+        kind: 'refused',
+        text: 'Not published: the world got other features while this change was tried. Publish again, and it is tried with them.',
+      };
+    }
+    const next = keptFile(home.folder, { file, digest });
+    const { topology } = changeInPlace(home.world(), next, true);
+    const awaited = world.machines && (await hindranceElsewhere(world, home, { topology, features: next.features }));
+    if (awaited !== undefined) return { kind: 'later', text: `Not published: ${awaited}.` };
+    const unprepared = await prepareAll(world, home, digest);
+    if (unprepared !== undefined) return unprepared;
+    const restarted = startingAt(world, home);
+    if (restarted.length > 0) return { kind: 'later', text: `Not published: ${restarted.join(', ')} is starting.` };
+    // Record the code first, so that nodes that start from now on use it.
+    const own = remembered(next);
+    home.publish(topology, {
+      own,
+      stock: todaysStock(),
+      published: world.machines && publishedNow(world.machines, home, own),
+    });
+    void notifyOthers(world, home, { step: 'take' });
+    return (await giveToNodes(world, home, digest)) ?? (await inForce(world, home));
+  });
+  return published ?? { kind: 'refused', text: `Wait until this is done, and publish again: ${inHand.work}.` };
+}
+
+/**
+ * Makes all machines store the code, and all nodes build what it needs. The former code runs meanwhile. Returns why the
+ * change must wait, if it must. It doesn't wait for unreachable machines.
+ */
+async function prepareAll(world: ChangeableWorld, home: WorldHome, digest: string): Promise<Published | undefined> {
+  let late: readonly string[] | undefined;
+  void notifyOthers(world, home, { step: 'keep', digest }).then((hosts) => (late = hosts));
+  const hindrance = await prepareNodes(world, home, digest);
+  if (hindrance !== undefined) return hindrance;
+  await pauseIn(world, KEPT_MS_MAX, () => late !== undefined);
+  const awaited = [...(world.machines?.reports.keys() ?? [])].filter((host) => late?.includes(host) !== false);
+  return awaited.length === 0 ? undefined : preparing(awaited.map((host) => `those at ${host}`));
+}
+
+/** Prepares the nodes on this machine. Throws `StartError` if the world can't use this code. */
+export function prepareNodes(world: ChangeableWorld, home: WorldHome, digest: string): Promise<Published | undefined> {
+  const former = home.world();
+  const { topology } = changeInPlace(former, keptFile(home.folder, { file: former.own?.file ?? '', digest }), true);
+  return askNodes(world, home, stepWith(topology, { step: 'prepare', digest }));
+}
+
+function stepWith(topology: Topology, step: Pick<PublishStep, 'step' | 'digest'>): PublishStep {
+  return { kind: 'publish', ...step, logs: [...logFeaturesOf(topology)] };
+}
+
+function preparing(who: readonly string[]): Published {
+  return {
+    kind: 'later',
+    text: `Not in force yet, since nodes still prepare for the new rules: ${who.join(', ')}. Publish again in a while.`,
+  };
+}
+
+/** Returns the hosts that didn't complete the step. They will notice the published code by themselves. */
+async function notifyOthers(
+  { machines }: ChangeableWorld,
+  home: WorldHome,
+  what: { readonly step: 'keep' | 'take'; readonly digest?: string },
+): Promise<readonly string[]> {
+  const {
+    here,
+    topology: { nodes },
+  } = home.world();
+  const host = nodes.find(({ name }) => here?.includes(name))?.host ?? '';
+  return (await machines?.notifyAll({ kind: 'published', host, ...what })) ?? [];
+}
+
+/** Returns the local nodes that are starting with the former code, and can't receive messages yet. */
+export function startingAt(world: ChangeableWorld, home: WorldHome): readonly string[] {
+  const names = world.topology().nodes.map(({ name }) => name);
+  return names.filter((name) => home.nodeControl(name)?.facts.condition === 'starting');
+}
+
+/** Switches this machine's nodes to code that is already recorded here. Returns why that didn't finish, if so. */
+export async function giveToNodes(
+  world: ChangeableWorld,
+  home: WorldHome,
+  digest: string,
+): Promise<Published | undefined> {
+  for (const step of PUBLISH_STEPS) {
+    const hindrance = await askNodes(world, home, stepWith(home.world().topology, { step, digest }));
+    if (hindrance !== undefined) return hindrance;
+  }
+  return undefined;
+}
+
+/** A studio's features, and the logs that have them. */
+interface HeldCode {
+  readonly topology: Topology;
+  readonly features: readonly Feature[];
+}
+
+/** Returns a clause that says why a world on several machines can't publish now, or `undefined` if it can. */
+async function hindranceElsewhere(
+  world: ChangeableWorld,
+  home: WorldHome,
+  next: HeldCode,
+): Promise<string | undefined> {
+  // This machine took its lock before it checks the others. So at most one of two machines proceeds.
+  const { nodes, troubles } = await world.view();
+  const { published, topology } = home.world();
+  const elsewhere = world.inHandElsewhere?.();
+  if (elsewhere !== undefined) return elsewhere;
+  const later = [...(world.machines?.reports ?? [])].find(([, report]) => isLater(report.published, published));
+  if (later !== undefined) return `this machine takes over what was published at ${later[0]}`;
+  const away = nodes.filter(({ condition }) => condition !== 'up').map(({ name }) => name);
+  // During an unfinished change these calls already wait, and publishing the former file is how to roll back.
+  if (away.length === 0 || troubles.some(isOfRules)) return undefined;
+  const calls = (of: HeldCode): ReturnType<typeof groupCalls> => groupCalls(of.topology, worldFeatures(of.features));
+  const former = calls({ topology, features: formerFeaturesOf(home.world()) });
+  const held = misreadCalls(former, calls(next)).filter((name) => former.get(name)?.by === 'player');
+  if (held.length === 0) return undefined;
+  return `logs change when all nodes are there, and players could not call ${held.join(', ')} until ${away.join(', ')} is back or replaced`;
+}
+
+/** Returns the record to publish. A repeated command reuses the last record, unless a machine now runs other code. */
+function publishedNow({ reports }: Pick<Machines, 'reports'>, home: WorldHome, own: OwnFeatures): PublishedCode {
+  const { own: before, published } = home.world();
+  const goBy = [
+    before,
+    ...[...reports.values()].filter((report) => !isLater(published, report.published)).map((report) => report.own),
+  ];
+  const described = markOfDescription(home.folder, own.digest);
+  const isRepeated =
+    published?.own.digest === own.digest &&
+    published.described === described &&
+    goBy.every((each) => each?.digest === own.digest);
+  return isRepeated ? published : { ...publishedAfter(published, own, before), described };
+}
+
+export function formerFeaturesOf({ folder, own }: FormerWorld): readonly Feature[] {
+  return own !== undefined && isCodeKept(folder, own.digest) ? keptFeatures(folder, own.digest) : [];
+}
+
+/**
+ * Sends a step to the nodes. Returns why the next step must wait, if it must. A node that exits meanwhile restarts with
+ * the published code. A paused node gets the step later.
+ */
+async function askNodes(world: ChangeableWorld, home: WorldHome, step: PublishStep): Promise<Published | undefined> {
+  const answers = new Map<string, unknown>();
+  const asked = world.topology().nodes.flatMap(({ name }) => {
+    const nodeControl = home.nodeControl(name);
+    if (nodeControl?.facts.pid === undefined) return [];
+    const answered = nodeControl.ask(step).then((answer) => answers.set(name, answer));
+    return nodeControl.facts.condition === 'paused' ? [] : [{ name, answered }];
+  });
+  const silent = (): readonly string[] => asked.flatMap(({ name }) => (answers.has(name) ? [] : [name]));
+  // Players wait between these steps. So continue as soon as the last answer arrives, instead of polling.
+  const limit = waitFor(world.clock, STEP_MS_MAX);
+  await Promise.race([limit.over, Promise.all(asked.map(({ answered }) => answered))]);
+  limit.cut();
+  const faults = [...answers].flatMap(([name, answer]) =>
+    typeof answer === 'string' ? [`${name} can't take the file: ${answer}`] : [],
+  );
+  if (faults.length > 0) return { kind: 'refused', text: faults.join('\n') };
+  if (silent().length === 0) return undefined;
+  return step.step === 'prepare'
+    ? preparing(silent())
+    : { kind: 'later', text: `${silent().join(', ')} has not answered yet.` };
+}
+
+async function inForce(world: ChangeableWorld, home: WorldHome): Promise<Published> {
+  let found: Published = { kind: 'later', text: 'The world ends.' };
+  await pauseIn(world, IN_FORCE_MS_MAX, async () => {
+    const { groups, nodes, troubles } = await world.view();
+    const refused = troubles.filter(isRefusedRules);
+    const coming = nodes.filter(({ condition }) => condition === 'starting' || condition === 'restarting');
+    const { published } = home.world();
+    const awaited = [
+      ...(published === undefined ? [] : (world.machines?.lacking(published) ?? [])),
+      ...[world.inHandElsewhere?.() ?? []].flat(),
+      ...troubles.filter(isOfRules).map(({ text }) => text),
+      ...coming.map(({ name }) => `${name} is starting`),
+      ...groups.filter(({ leader }) => leader === undefined).map(({ group }) => `nobody leads ${group}`),
+    ];
+    if (refused.length > 0) found = { kind: 'refused', text: [...new Set(refused.map(({ text }) => text))].join('\n') };
+    else if (awaited.length > 0) found = { kind: 'later', text: [...new Set(awaited)].join('\n') };
+    else found = { kind: 'in-force', text: 'All logs are decided by the published file.' };
+    return found.kind !== 'later';
+  });
+  return found;
+}

@@ -1,0 +1,37 @@
+// Loads the code that a world's folder names: the kept copy, or the file that the world remembers.
+//
+// `up.ts` reads the file again at each start. Restores and copies of a world replay its logs with the code.
+import { StartError } from '../../adapters/node/start-error.ts';
+import type { WorldCode } from '../../services/topology/log-rules.ts';
+import { stockFeatures, worldFeatures } from '../../presets/catalogue.ts';
+import { readAsInWorld } from './code-levels.ts';
+import { isCodeKept, keptFeatures, settleCode, studioCode } from './kept-code.ts';
+import { changeBy, type FormerWorld } from './world-change.ts';
+import type { WorldFile } from './world-file.ts';
+
+/** Reads the world file that the world remembers. Returns `undefined` for a stock world. */
+export async function rememberedFile(world: FormerWorld | undefined): Promise<WorldFile | undefined> {
+  if (world?.own === undefined) return undefined;
+  const cure =
+    `the world in ${world.folder} has its features from there, so put it back, or name it where it is now ` +
+    'with `bluemarble up --world`';
+  return readAsInWorld(world, world.own.file, cure);
+}
+
+/** Returns the code that replays the logs in a world's folder. Throws `StartError` if that code is missing. */
+export async function codeOf(world: FormerWorld): Promise<WorldCode> {
+  const { folder, own } = world;
+  if (own === undefined) {
+    changeBy(world, undefined);
+    return { features: stockFeatures };
+  }
+  await settleCode(folder);
+  const studio = studioCode(folder, own.digest);
+  if (isCodeKept(folder, own.digest)) return { features: worldFeatures(keptFeatures(folder, own.digest)), studio };
+  const file = await rememberedFile(world);
+  const { lines } = changeBy(world, file);
+  if (file === undefined || lines.length > 0) {
+    throw new StartError(`${own.file} has changed since the world in ${folder} last ran: start the world first.`);
+  }
+  return { features: worldFeatures(file.features), studio };
+}

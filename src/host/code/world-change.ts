@@ -1,0 +1,305 @@
+// Plans the change of a world whose features or code differ from its last run.
+//
+// `world-folder` opens worlds with it, and `up` prints the plan. It's pure. It returns the new topology, each log's
+// initial features, and a line for each change. It refuses a change that would lose data or can't be migrated, before
+// any process starts.
+import { StartError } from '../../adapters/node/start-error.ts';
+import { withOwnFeatures } from '../../services/topology/own-features.ts';
+import type { GroupPlan, RegionPlan, Topology } from '../../services/topology/topology.ts';
+import { formerFeatures, foundingVersions, isOwnFeature, standsOn, stockFeatures } from '../../presets/catalogue.ts';
+import { isHandedOver } from '../../world/handed-over.ts';
+import { areSameVersions, type FeatureVersions, isDescribed, versionOfFeature } from '../../world/feature-versions.ts';
+import { isConvergent } from '../../world/convergent/feature.ts';
+import type { Feature } from '../../world/feature.ts';
+import type { WorldFile } from './world-file.ts';
+
+/** What a world remembers of its studio's features. */
+export interface OwnFeatures {
+  /** The absolute path of the world file. */
+  readonly file: string;
+  /** The version of each feature, by name. */
+  readonly versions: Readonly<Record<string, number>>;
+  /** The digest of the code that the world last started with. */
+  readonly digest: string;
+}
+
+export interface FormerWorld {
+  readonly folder: string;
+  readonly topology: Topology;
+  readonly own?: OwnFeatures | undefined;
+  /** The versions of all stock features that existed when the world last ran. */
+  readonly stock?: Readonly<Record<string, number>> | undefined;
+}
+
+export interface WorldChange {
+  readonly topology: Topology;
+  /** Describes the change to the operator beforehand. It's empty if nothing changes. */
+  readonly lines: readonly string[];
+  /** The groups and regions whose rules change. */
+  readonly logs: readonly string[];
+}
+
+/** The parts of a world file that a change depends on. */
+export type NamedFeatures = Pick<WorldFile, 'file' | 'features' | 'digest'> & Partial<Pick<WorldFile, 'retired'>>;
+
+/** Throws `StartError` with all reasons if the world can't change this way. */
+export function changeBy(
+  world: FormerWorld,
+  file: NamedFeatures | undefined,
+  stock: readonly Feature[] = stockFeatures,
+): WorldChange {
+  const change = new Change(world, file, stock);
+  const faults = change.faults();
+  if (faults.length > 0) throw new StartError(faults.join('\n'));
+  const lines = [...change.featureLines(), ...change.codeLines()];
+  const topology = lines.length === 0 ? world.topology : change.topology();
+  return { lines, topology, logs: change.logsOf(topology) };
+}
+
+/** Throws `StartError` if the world has a feature that the file lacks. A missing file lacks all of them. */
+export function refuseLost(world: FormerWorld, file: NamedFeatures | undefined): void {
+  const [loss] = new Change(world, file, stockFeatures).losses();
+  if (loss !== undefined) throw new StartError(loss);
+}
+
+class Change {
+  readonly #world: FormerWorld;
+  readonly #file: NamedFeatures | undefined;
+  readonly #stock: readonly Feature[];
+  /** The guarantee of each feature that has a log. It follows from the kind of log that holds the feature. */
+  readonly #before: ReadonlyMap<string, Feature['promise']>;
+
+  constructor(world: FormerWorld, file: NamedFeatures | undefined, stock: readonly Feature[]) {
+    this.#world = world;
+    this.#file = file;
+    // A stock feature yields to a studio's feature of the same name, which may be older. So do the stock features that
+    // depend on it.
+    const isStudios = (name: string): boolean =>
+      Object.hasOwn(world.own?.versions ?? {}, name) ||
+      file?.features.some((feature) => feature.name === name) === true;
+    this.#stock = stock.filter(
+      (feature) => !(isConvergent(feature) ? [feature.name, ...feature.needs] : standsOn(feature)).some(isStudios),
+    );
+    const named = (plans: readonly { readonly features: readonly string[] }[]): readonly string[] =>
+      plans.flatMap(({ features }) => features);
+    const grouped = named(world.topology.groups);
+    // A feature that runs in every log is listed in both groups and regions, and is linearizable.
+    const regional = named(world.topology.regions).filter((name) => !grouped.includes(name));
+    this.#before = new Map([
+      ...grouped.map((name) => [name, 'linearizable'] as const),
+      ...regional.map((name) => [name, 'regional'] as const),
+    ]);
+  }
+
+  losses(): readonly string[] {
+    return [...this.#before.keys()].filter((name) => this.#isOwn(name)).flatMap((name) => this.#lossOf(name));
+  }
+
+  faults(): readonly string[] {
+    return [...this.losses(), ...this.#today.flatMap((each) => this.#faultsOf(each))];
+  }
+
+  featureLines(): readonly string[] {
+    return [
+      ...this.#gone
+        .filter((name) => !isOfOurs(name))
+        .map((name) => `"${name}" is removed, and its calls stop working. Its data is kept in case you add it back`),
+      ...this.#today.filter(({ name }) => !isOfOurs(name)).flatMap((feature) => this.#linesOf(feature)),
+    ];
+  }
+
+  codeLines(): readonly string[] {
+    const { own } = this.#world;
+    const isSame = own === undefined || this.#file === undefined || this.#file.digest === own.digest;
+    return isSame ? [] : ['your features run their changed code'];
+  }
+
+  topology(): Topology {
+    const { topology } = this.#world;
+    const renamed = new Map(this.#today.map((feature) => [this.#formerName(feature), feature.name]));
+    const kept = <Plan extends GroupPlan | RegionPlan>(plan: Plan): Plan => ({
+      ...plan,
+      began: plan.began ?? this.#beganWith(plan),
+      features: plan.features.filter((name) => !this.#gone.includes(name)).map((name) => renamed.get(name) ?? name),
+    });
+    const moved = { ...topology, groups: topology.groups.map(kept), regions: topology.regions.map(kept) };
+    return withOwnFeatures(
+      moved,
+      this.#today.filter((feature) => this.#isIn(feature)),
+    );
+  }
+
+  /** Returns the logs whose features, or versions of features, differ in the new topology. */
+  logsOf(topology: Topology): readonly string[] {
+    const logs = [...this.#world.topology.groups, ...this.#world.topology.regions];
+    const before = logs.map(({ features }) => this.#versionOfFeature(features, this.#formerStock));
+    const after = [...topology.groups, ...topology.regions].map(({ name, features }) => {
+      const featureVersions = this.#today
+        .filter((feature) => features.includes(feature.name))
+        .map((feature) => versionOfFeature(feature, this.#isOwn(feature.name) ? this.#file?.digest : ''));
+      return {
+        name,
+        featureVersions: featureVersions.toSorted((a, b) => features.indexOf(a.name) - features.indexOf(b.name)),
+      };
+    });
+    return after
+      .filter(({ featureVersions }, place) => !areSameVersions(featureVersions, before[place] ?? []))
+      .map(({ name }) => name);
+  }
+
+  /**
+   * Whether the feature belongs in the topology. An existing stock feature that this world left out stays out. Every
+   * world has the stock features of the CRDT store, and they change no log.
+   */
+  #isIn(feature: Feature): boolean {
+    const { name } = feature;
+    if (isConvergent(feature) && !this.#isOwn(name)) return false;
+    return this.#isOwn(name) || this.#before.has(name) || !Object.hasOwn(this.#formerStock, name);
+  }
+
+  get #today(): readonly Feature[] {
+    return [...this.#stock, ...(this.#file?.features ?? [])];
+  }
+
+  /** The first release didn't record its stock versions. */
+  get #formerStock(): Readonly<Record<string, number>> {
+    return this.#world.stock ?? foundingVersions([...this.#before.keys()].filter((name) => !this.#isOwn(name)));
+  }
+
+  get #gone(): readonly string[] {
+    const { features = [], retired = [] } = this.#file ?? {};
+    const isUnnamed = (name: string): boolean =>
+      this.#file !== undefined && isOfOurs(name) && !features.some((each) => each.name === name);
+    return [...this.#before.keys()].filter((name) => retired.includes(name) || isUnnamed(name));
+  }
+
+  #isOwn(name: string): boolean {
+    return !this.#stock.some((feature) => feature.name === name);
+  }
+
+  #formerName({ name, formerly }: Feature): string {
+    const isRenamed = formerly !== undefined && !this.#before.has(name) && this.#before.has(formerly);
+    return isRenamed ? formerly : name;
+  }
+
+  #formerVersion(name: string): number | undefined {
+    return this.#isOwn(name) ? this.#world.own?.versions[name] : this.#formerStock[name];
+  }
+
+  /**
+   * Returns the feature versions that the log had before its first change. Stock features may have been upgraded since,
+   * at the world's first start.
+   */
+  #beganWith({ features }: GroupPlan | RegionPlan): FeatureVersions {
+    const founding = foundingVersions(features.filter((name) => !this.#isOwn(name)));
+    return this.#versionOfFeature(features, { ...this.#formerStock, ...founding });
+  }
+
+  #versionOfFeature(features: readonly string[], stock: Readonly<Record<string, number>>): FeatureVersions {
+    return features.map((name) => {
+      const isOwn = this.#isOwn(name);
+      const version = isOwn ? this.#world.own?.versions[name] : stock[name];
+      return versionOfFeature({ name, version: version ?? 1 }, isOwn ? this.#world.own?.digest : '');
+    });
+  }
+
+  #linesOf(feature: Feature): readonly string[] {
+    const { name, version } = feature;
+    const former = this.#formerName(feature);
+    if (this.#wasInStore(name)) return [];
+    if (!this.#before.has(former)) return this.#isIn(feature) ? [`"${name}" comes in`] : [];
+    const from = this.#formerVersion(former) ?? version;
+    return [
+      ...(former === name ? [] : [`"${former}" is renamed to "${name}"`]),
+      ...(from === version ? [] : [versionLine(name, from, version)]),
+    ];
+  }
+
+  /** Whether the studio's feature existed without a log, which means in the CRDT store. */
+  #wasInStore(name: string): boolean {
+    return !this.#before.has(name) && this.#formerVersion(name) !== undefined && this.#isOwn(name);
+  }
+
+  #lossOf(name: string): readonly string[] {
+    const [{ folder }, file] = [this.#world, this.#file];
+    if (Object.hasOwn(this.#formerStock, name)) {
+      return [`The world in ${folder} has the feature "${name}" of a newer BlueMarble: start it with that.`];
+    }
+    if (file === undefined) {
+      return [`The world in ${folder} has the feature "${name}": name the file that has it with --world.`];
+    }
+    const stays = file.features.some((feature) => feature.name === name || this.#formerName(feature) === name);
+    if (stays || this.#gone.includes(name)) return [];
+    return [
+      `The world in ${folder} has the feature "${name}", and ${file.file} does not: put it back into the list, ` +
+        `or take it out with \`export const retired = ['${name}']\`.`,
+    ];
+  }
+
+  #faultsOf(feature: Feature): readonly string[] {
+    const { name, promise, version, migrate } = feature;
+    const former = this.#formerName(feature);
+    const promised = this.#before.get(former) ?? (this.#wasInStore(name) ? 'convergent' : undefined);
+    const from = this.#formerVersion(former) ?? version;
+    if (promised === undefined) return [];
+    const there = `in the world in ${this.#world.folder}`;
+    const here = this.#isOwn(name) ? `in ${this.#file?.file}` : 'in this version of BlueMarble';
+    if (former !== name && (this.#today.some((each) => each.name === former) || this.#gone.includes(former))) {
+      return [
+        `"${name}" was formerly "${former}" ${here}, which is there as well, in the list or in retired: only ` +
+          'one of them can have its state.',
+      ];
+    }
+    if (promised === 'convergent' && isConvergent(feature)) {
+      if (from === version) return [];
+      return [
+        `"${name}" is at version ${from} ${there} and at ${version} ${here}: copies of a ${promise} feature can't ` +
+          'be carried over, so put the version back, and give what is new another name.',
+      ];
+    }
+    if (promised !== promise) {
+      return [
+        `"${name}" is ${promised} ${there} and ${promise} ${here}: a world keeps the promises that it began ` +
+          'with, so change it back, or give the new one another name.',
+      ];
+    }
+    if (isDescribed(from) || isDescribed(version)) return formFaults(feature, { from, here, there });
+    if (from > version) {
+      const cure = this.#isOwn(name) ? `put version ${from} back` : 'start it with a newer BlueMarble';
+      return [`"${name}" is at version ${from} ${there} and at ${version} ${here}: ${cure}.`];
+    }
+    if (from === version || migrate?.[from] !== undefined || takesRowsOver(feature, from)) return [];
+    return [
+      `"${name}" is at version ${from} ${there} and at ${version} ${here}: add migrate[${from}], which makes ` +
+        `today's state out of that of version ${from}.`,
+    ];
+  }
+}
+
+/** Whether a stock feature gets the rows of its former version in memory, and so needs no migration. */
+function takesRowsOver(feature: Feature, from: number): boolean {
+  const former = formerFeatures.find(({ name, version }) => name === feature.name && version === from);
+  return former !== undefined && !isOwnFeature(feature) && isHandedOver(former, feature);
+}
+
+/** Whether `world()` added this feature, for example to notify other features about players. No author names it. */
+function isOfOurs(name: string): boolean {
+  return name.startsWith('$');
+}
+
+/** Rows migrate by column, whichever version is newer. The log itself reports rows that don't fit. */
+function formFaults(
+  { name, version, migrate }: Feature,
+  { from, here, there }: { readonly from: number; readonly here: string; readonly there: string },
+): readonly string[] {
+  if (isDescribed(from) === isDescribed(version) || migrate?.[from] !== undefined) return [];
+  const [tables, own] = ['keeps its state in tables', 'saves its state itself'];
+  return [
+    `"${name}" ${isDescribed(from) ? tables : own} ${there}, and ${isDescribed(from) ? own : tables} ${here}: neither can read ` +
+      `the other's. Leave "${name}" as it was, and give the new feature another name.`,
+  ];
+}
+
+function versionLine(name: string, from: number, to: number): string {
+  return isDescribed(to) ? `the columns of "${name}" change` : `"${name}" goes from version ${from} to ${to}`;
+}

@@ -1,0 +1,124 @@
+// Reads a studio's world file, a module whose default export is a list of features.
+//
+// `up`, `node`, `chaos` and the simulator read it. The export `drawDeed` chooses the actions of simulated players (see
+// `world/deed.ts`). Without it, random calls are generated from their descriptions. A file is refused if a feature
+// would be left out. Otherwise that feature's guarantee would only seem to hold.
+import { issuerPackages } from '../../adapters/issuers/known-issuer.ts';
+import { type LoadedModule, loadModule, type LoadOptions, type ModuleCode } from '../../adapters/node/module-file.ts';
+import { tryKept } from '../../adapters/node/kept-module.ts';
+import { StartError } from '../../adapters/node/start-error.ts';
+import { refuseUnsound } from '../../services/topology/own-features.ts';
+import { type LogIns, readLogIns } from '../../wire/log-ins.ts';
+import type { DrawDeed } from '../../world/deed.ts';
+import { drawnCalls } from '../../world/drawn-calls.ts';
+import { asFeature, type Feature, type GivenFeature } from '../../world/feature.ts';
+import { orRefuse } from '../refusals.ts';
+
+const GUIDE = 'docs/build/features.md';
+const ABSENT = 'name a module with features';
+
+export interface WorldFile {
+  /** The path as it was given. It's absolute if a world remembers it. */
+  readonly file: string;
+  readonly features: readonly Feature[];
+  /** The features of earlier files to remove from worlds that still have them. */
+  readonly retired: readonly string[];
+  /** The external services that players can log in with. */
+  readonly logIns: LogIns;
+  /** Covers the file, all its imports, the files that they read while loading, and the API level. */
+  readonly digest: string;
+  /** The world keeps this copy of the file. It is absent if the file comes from kept code. */
+  readonly code?: ModuleCode;
+}
+
+export interface DrawnWorldFile extends WorldFile {
+  readonly drawDeed: DrawDeed;
+}
+
+/** Throws `StartError` with what to change in the file. `absent` is the advice to print if the file is missing. */
+export async function readWorldFile(
+  file: string,
+  absent: string = ABSENT,
+  options: LoadOptions = {},
+): Promise<WorldFile> {
+  const world = worldFileOf(file, await loadModule(file, absent, options));
+  // Check the packages before a world uses the file. Later, a gateway could only refuse players.
+  if (Object.values(world.logIns).some((logIn) => typeof logIn !== 'function')) await issuerPackages();
+  return world;
+}
+
+/** Works like `readWorldFile`, for a world with simulated players. */
+export async function readDrawnWorldFile(file: string): Promise<DrawnWorldFile> {
+  const loaded = await loadModule(file, ABSENT);
+  // `nextAction` is an alias of `drawDeed`.
+  const { nextAction, drawDeed = nextAction } = loaded.exports;
+  const world = worldFileOf(file, loaded);
+  if (typeof drawDeed === 'function') return { ...world, drawDeed: drawDeed as DrawDeed };
+  if (drawDeed !== undefined) throw new StartError(`${file} exports a drawDeed or nextAction that isn't a function`);
+  const missing = (why: string): string =>
+    `${file} must export a function nextAction, which says what players do: ${why}`;
+  return { ...world, drawDeed: orRefuse(() => drawnCalls(world.features), missing) };
+}
+
+/** Throws `StartError` unless a kept copy of the file loads and has the same features. Nodes run that copy. */
+export async function proveKept({ file, features, code }: WorldFile): Promise<void> {
+  if (code === undefined) return;
+  const cure = 'Import what it needs, or read it with readFileSync while the file loads (docs/build/change.md).';
+  const exports = await tryKept(code).catch((cause: unknown) => {
+    if (cause instanceof Error && 'code' in cause && cause.code === 'ERR_REQUIRE_ASYNC_MODULE') throw awaiting(file);
+    const [why] = String(cause).split('\n');
+    throw new StartError(`${file} loads here, but the copy that servers would run doesn't: ${why}. ${cure}`, { cause });
+  });
+  const shown = (list: readonly Feature[]): string => list.map(({ name, version }) => `${name} ${version}`).join();
+  if (shown(featuresIn(file, exports['default'], true)) === shown(features)) return;
+  throw new StartError(`${file} has other features or tables in the copy that servers would run. ${cure}`);
+}
+
+/** A sentence for each file that the code reads, and that the world doesn't keep. */
+export function unkeptNotes({ code }: WorldFile): readonly string[] {
+  const advice = 'Each server reads it from its own disk, so no rule may depend on it.';
+  return code?.reads.leftOut.map((sentence) => `${sentence} ${advice}`) ?? [];
+}
+
+function awaiting(file: string): StartError {
+  return new StartError(
+    `${file}, or a module that it imports, awaits something on its top level: a world loads its past code at ` +
+      `once, in the middle of a log, so write what it awaits into the module (${GUIDE})`,
+  );
+}
+
+function worldFileOf(file: string, { exports, digest, isAwaiting, ...code }: LoadedModule): WorldFile {
+  if (isAwaiting) throw awaiting(file);
+  const { retired = [] } = exports;
+  if (!Array.isArray(retired) || !retired.every((name) => typeof name === 'string')) {
+    throw new StartError(`${file} must export retired as a list of names of features (${GUIDE})`);
+  }
+  const logIns = orRefuse(
+    () => readLogIns(exports['logIns']),
+    (why) => `${file} can't be run: ${why}`,
+  );
+  const features = featuresIn(file, exports['default'], Object.keys(logIns).length > 0);
+  const both = features.find(({ name }) => retired.includes(name));
+  if (both !== undefined) {
+    throw new StartError(`${file} has "${both.name}" in its list and in retired: take it out of one of them`);
+  }
+  return { file, features, retired, logIns, digest, code };
+}
+
+/** `mayBeNone` allows an empty list, because the file configures something else, such as logins. */
+function featuresIn(file: string, given: unknown, mayBeNone: boolean): readonly Feature[] {
+  if (!Array.isArray(given)) {
+    throw new StartError(`${file} must export a list of features by default (${GUIDE})`);
+  }
+  const features: readonly Feature[] = given.map((each) => (isInOtherWords(each) ? asFeature(each) : each));
+  if (mayBeNone && features.length === 0) return features;
+  orRefuse(
+    () => refuseUnsound(features),
+    (why) => `${file} can't be run: ${why} (${GUIDE})`,
+  );
+  return features;
+}
+
+function isInOtherWords(value: unknown): value is GivenFeature {
+  return typeof value === 'object' && value !== null && 'guarantee' in value && !('promise' in value);
+}

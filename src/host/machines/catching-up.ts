@@ -1,0 +1,121 @@
+// Keeps a running machine up to date with node replacements and published code from other machines.
+//
+// `run.ts` owns a `Learner`, which the machine that replaces a node notifies. `run.ts` calls `takeOver` when another
+// supervisor has new code. With each view, it calls `catchUp` and `keepUp`, in case this machine was cut off or
+// interrupted. A machine that was down catches up when it starts (`joining.ts`). `finishing.ts` notifies its nodes.
+import { unpackKept } from '../../adapters/node/kept-module.ts';
+import { goneSince, lineageOf, withHistory } from '../../services/topology/lineage.ts';
+import { lostIn, type NodePlan, type Topology } from '../../services/topology/topology.ts';
+import type { Statuses } from '../repair/awaited-members.ts';
+import type { ChangeableWorld, WorldHome } from '../repair/changeable-world.ts';
+import { codeFolder, isCodeKept, isLater, knownCode } from '../code/kept-code.ts';
+import type { MachineAnswer, MachineReport } from './machine-questions.ts';
+import type { Machines } from './machines.ts';
+import { giveToNodes, prepareNodes, startingAt } from '../code/publishing.ts';
+
+interface LearningMachine {
+  topology(): Topology;
+  /** Applies the topology on this machine only, and starts the local nodes that have a new identity. */
+  adopt(topology: Topology, gone: readonly Pick<NodePlan, 'id' | 'name'>[]): Promise<void>;
+}
+
+/** Adopts reported topologies one at a time, so a replacement that is reported twice is applied once. */
+export class Learner {
+  readonly #machine: LearningMachine;
+  #last: Promise<unknown> = Promise.resolve();
+
+  constructor(machine: LearningMachine) {
+    this.#machine = machine;
+  }
+
+  /** Adopts the topology if it's newer. Returns false if it conflicts with the topology here. */
+  learn(reported: Topology): Promise<boolean> {
+    const learned = this.#last.then(() => this.#learn(reported));
+    this.#last = learned.catch(() => undefined);
+    return learned;
+  }
+
+  async #learn(reported: Topology): Promise<boolean> {
+    const mine = this.#machine.topology();
+    const { kind } = lineageOf(mine, reported);
+    // Include all replacements that this machine missed, not only the last one.
+    if (kind === 'earlier') await this.#machine.adopt(withHistory(reported, mine), goneSince(mine, reported));
+    return kind !== 'other';
+  }
+}
+
+/** Adopts a newer topology from another machine. Does nothing if this machine is up to date. */
+export async function catchUp(world: ChangeableWorld, learner: Learner): Promise<void> {
+  const mine = world.topology();
+  const later = [...(world.machines?.reports.values() ?? [])].find(({ topology }) => lineageOf(mine, topology).kind === 'earlier');
+  if (later === undefined) return;
+  const gone = goneSince(mine, later.topology);
+  const lost = lostIn(later.topology).filter(({ id }) => mine.lost?.includes(id) !== true);
+  const names = [...gone, ...lost].map(({ name }) => name).join(', ');
+  if (names === '') return;
+  await world.inHand.during(`this machine learns that ${names} was replaced or given up`, async () => {
+    world.event(`${names} was replaced or given up while this machine was cut off`);
+    await learner.learn(later.topology);
+  });
+}
+
+const REPORT_MS_MAX = 2_000;
+/** Code can be megabytes, and the connection may be slow. */
+const CODE_MS_MAX = 30_000;
+
+/** Takes over the code published at `host`. Returns false if that isn't possible yet: a later poll retries. */
+export async function takeOver(
+  world: ChangeableWorld,
+  host: string,
+  { step, digest }: { readonly step: 'keep' | 'take'; readonly digest?: string | undefined } = { step: 'take' },
+): Promise<boolean> {
+  const { home, inHand, machines } = world;
+  if (home === undefined || machines === undefined) return step === 'keep';
+  if (step === 'keep') {
+    await fetchCode(home.folder, machines, host);
+    if (digest === undefined || startingAt(world, home).length > 0) return true;
+    return (await prepareNodes(world, home, digest)) === undefined;
+  }
+  const report = (await machines.askOne(host, { kind: 'machine' }, REPORT_MS_MAX)) as MachineReport | undefined;
+  if (report === undefined) return false;
+  const { published, topology } = report;
+  if (published === undefined || !isLater(published, home.world().published)) return true;
+  if (startingAt(world, home).length > 0) return false;
+  const hasTaken = await inHand.during('this machine takes over a published file', async () => {
+    const { own } = published;
+    await fetchCode(home.folder, machines, host);
+    if (!isCodeKept(home.folder, own.digest)) return false;
+    home.publish(withHistory(home.world().topology, topology), { own, stock: home.world().stock, published });
+    await giveToNodes(world, home, own.digest);
+    return true;
+  });
+  return hasTaken === true;
+}
+
+/** Fetches each kept version of the code that this machine lacks. Throws `StartError` if one can't be stored. */
+export async function fetchCode(worldFolder: string, machines: Pick<Machines, 'askOne'>, host: string): Promise<void> {
+  for (;;) {
+    const found = (await machines.askOne(host, { kind: 'code', known: knownCode(worldFolder) }, CODE_MS_MAX)) as MachineAnswer | undefined;
+    if (found?.kind !== 'code' || found.code === undefined) return;
+    unpackKept(codeFolder(worldFolder), found.code);
+  }
+}
+
+/** Runs at each poll. Does nothing if this machine and its nodes have the published code. */
+export async function keepUp(world: ChangeableWorld): Promise<void> {
+  const { home, inHand, machines } = world;
+  if (home === undefined || inHand.work !== undefined || world.isEnding()) return;
+  const { own, published } = home.world();
+  const later = [...(machines?.reports ?? [])].find(([, report]) => isLater(report.published, published));
+  if (later !== undefined) return void (await takeOver(world, later[0]));
+  const statuses = world.latest?.().statuses ?? new Map();
+  if (own === undefined || !areBehind(statuses, home, own.digest) || startingAt(world, home).length > 0) return;
+  await inHand.during('nodes take a published file', () => giveToNodes(world, home, own.digest));
+}
+
+/** Whether a running node on this machine missed the code because it was stalled. */
+function areBehind(statuses: Statuses, home: WorldHome, digest: string): boolean {
+  return [...statuses].some(([name, { code }]) => {
+    return code !== undefined && code !== digest && home.nodeControl(name)?.facts.condition === 'up';
+  });
+}

@@ -1,0 +1,171 @@
+// `bluemarble certs`: creates the credentials with which a world's machines authenticate, in one folder per machine.
+//
+// A later run renews certificates that expire soon, and creates missing ones. It keeps the authority and the world's
+// key. It sends the files nowhere: the operator copies each folder to its machine.
+//
+//   OUT/authority.key, authority.crt   sign certificates; nobody else needs the key
+//   OUT/world.key                      the same for all machines
+//   OUT/10.0.0.1/                      for the world's folder on that machine: world.key and certs/
+//   OUT/operator/                      for an operator on a machine without nodes
+import { AUTHORITY_FILE, CERTS_FOLDER, certifiedName, OPERATOR } from '../../adapters/node/certificates.ts';
+import { keepOutOfGit } from '../../adapters/node/keep-out-of-git.ts';
+import { certificatesIn, endOfCertificate, readPem, writePem } from '../../adapters/node/tls-files.ts';
+import { makeFolder, namesIn, publishJson, readJson, readTopologyFile } from '../../adapters/node/process-files.ts';
+import { StartError } from '../../adapters/node/start-error.ts';
+import type { Terminal } from '../../adapters/node/terminal.ts';
+import { copyWorldKey, loadOrCreateWorldKey } from '../../adapters/node/world-key.ts';
+import { createAuthority, issue, type Issued } from '../../adapters/pki/authority.ts';
+import { lineageOf } from '../../services/topology/lineage.ts';
+import { addressFaults } from '../../services/topology/topology-rules.ts';
+import { parseTopology, type Topology } from '../../services/topology/topology.ts';
+import { openOthers } from './far-world.ts';
+import { printResult } from '../lines.ts';
+import { addressesOf } from './machines.ts';
+import { orRefuse } from '../refusals.ts';
+import { KEY_FILE, TOPOLOGY_FILE } from '../world-folder.ts';
+
+const AUTHORITY_KEY_FILE = 'authority.key';
+const DAY_MS = 86_400_000;
+/** The authority lasts longer than any world will need it. */
+const AUTHORITY_DAYS = 7_300;
+/** A certificate is renewed when less than this share of its lifetime is left. */
+const LEFT_MIN = 1 / 3;
+
+export interface CertsWish {
+  readonly topologyFile: string;
+  /** The absolute path of the output folder. */
+  readonly out: string;
+  /** How long a certificate lasts. */
+  readonly days: number;
+  /** Also renews certificates that don't expire soon. */
+  readonly renewsAll: boolean;
+  readonly isJson: boolean;
+}
+
+interface Certified {
+  readonly name: string;
+  readonly folder: string;
+  readonly endsAt: string;
+  readonly isNew: boolean;
+}
+
+/** Throws `StartError` if the topology file is invalid, or if a file can't be read or written. */
+export async function makeCertificates(wish: CertsWish, terminal: Terminal): Promise<void> {
+  const out = makeFolder(wish.out);
+  const given = topologyIn(wish.topologyFile);
+  const [fault] = addressFaults(given);
+  if (fault !== undefined) throw new StartError(`${wish.topologyFile} names no machines that others reach: ${fault}`);
+  const topology = await latestOf(given, { ...wish, out }, terminal);
+  const hosts = addressesOf(topology).map(({ host }) => folderOf(out, host).slice(out.length + 1));
+  keepOutOfGit(out, [KEY_FILE, AUTHORITY_FILE, AUTHORITY_KEY_FILE, OPERATOR, ...hosts]);
+  const authority = await authorityIn(out, topology.world);
+  loadOrCreateWorldKey(`${out}/${KEY_FILE}`);
+  const made: Certified[] = [];
+  for (const { host, names } of addressesOf(topology)) {
+    const folder = makeFolder(folderOf(out, host));
+    copyWorldKey(`${out}/${KEY_FILE}`, `${folder}/${KEY_FILE}`);
+    for (const name of names) made.push(await certify(authority, name, { ...wish, folder, topology }));
+  }
+  const folder = makeFolder(`${out}/${OPERATOR}`);
+  made.push(await certify(authority, OPERATOR, { ...wish, folder, topology }));
+  publishJson(folder, TOPOLOGY_FILE, topology);
+  printResult(terminal, wish.isJson, made, linesOf(made));
+}
+
+/**
+ * Uses `0--1` for `::1`, because shell commands read `--1` as an option. A `--1` folder from an earlier release stays
+ * in use.
+ */
+function folderOf(out: string, host: string): string {
+  const name = host.replaceAll(':', '-');
+  return `${out}/${name.startsWith('-') && !namesIn(out).includes(name) ? '0' : ''}${name}`;
+}
+
+function topologyIn(file: string): Topology {
+  const json = readTopologyFile(file);
+  return orRefuse(
+    () => parseTopology(json),
+    (why) => `${file} is no topology: ${why}.`,
+  );
+}
+
+/** Returns the latest topology. Nodes may have moved to other machines since the operator wrote the file. */
+async function latestOf(given: Topology, { out, topologyFile }: CertsWish, terminal: Terminal): Promise<Topology> {
+  const folder = `${out}/${OPERATOR}`;
+  if (readJson(folder, TOPOLOGY_FILE).kind !== 'json') return given;
+  const known = (await askWorld(folder)) ?? topologyIn(`${folder}/${TOPOLOGY_FILE}`);
+  if (lineageOf(given, known).kind !== 'earlier') return given;
+  const moved = known.nodes.filter(({ host, name }) =>
+    given.nodes.some((node) => node.name === name && node.host !== host),
+  );
+  const where = moved.map(({ host, name }) => `${name} runs at ${host}`).join(', ');
+  terminal.note(
+    `${topologyFile} is older than the world${where === '' ? '' : `: ${where} by now`}. The certificates are made for the world ` +
+      `as it is. To bring the file up to date, copy ${folder}/${TOPOLOGY_FILE} over it.\n`,
+  );
+  return known;
+}
+
+/** Returns the world's current topology, or `undefined` if the machines can't be asked. */
+async function askWorld(folder: string): Promise<Topology | undefined> {
+  try {
+    const others = await openOthers(folder);
+    others?.caller.close();
+    return others?.topology;
+  } catch (cause) {
+    // An expired certificate is expected here, because this command renews it.
+    if (!(cause instanceof StartError)) throw cause;
+    return undefined;
+  }
+}
+
+async function authorityIn(out: string, world: string): Promise<Issued> {
+  const files = { certificate: `${out}/${AUTHORITY_FILE}`, key: `${out}/${AUTHORITY_KEY_FILE}` };
+  const found = readPem(files);
+  if (found !== undefined) {
+    certificatesIn(found.certificate, files.certificate);
+    return found;
+  }
+  // TLS finds an authority by its name. While a world changes its authority, it trusts two, so their names must differ.
+  const authority = await createAuthority(`${world} CA ${new Date().toISOString()}`, AUTHORITY_DAYS);
+  writePem(files, authority);
+  return authority;
+}
+
+async function certify(
+  authority: Issued,
+  name: string,
+  o: CertsWish & { readonly folder: string; readonly topology: Topology },
+): Promise<Certified> {
+  const { days, renewsAll, topology } = o;
+  const folder = makeFolder(`${o.folder}/${CERTS_FOLDER}`);
+  writePem({ certificate: `${folder}/${AUTHORITY_FILE}` }, authority);
+  const files = { certificate: `${folder}/${name}.crt`, key: `${folder}/${name}.key` };
+  const found = readPem(files);
+  const endsAtMs = found === undefined ? 0 : endOfCertificate(found, authority);
+  const isNew = renewsAll || endsAtMs - Date.now() < LEFT_MIN * days * DAY_MS;
+  const reported = (endMs: number): Certified => {
+    return { name, folder: o.folder, endsAt: new Date(endMs).toISOString(), isNew };
+  };
+  if (!isNew) return reported(endsAtMs);
+  const dnsName = certifiedName(name, topology.world);
+  const issued = await issue(authority, { title: `${name} of ${topology.world}`, dnsName, days });
+  writePem(files, issued);
+  return reported(endOfCertificate(issued, authority));
+}
+
+function linesOf(made: readonly Certified[]): readonly string[] {
+  const folders = [...new Set(made.map(({ folder }) => folder))];
+  const width = Math.max(...folders.map(({ length }) => length));
+  const lines = folders.map((folder) => {
+    const here = made.filter((each) => each.folder === folder);
+    const names = here.map(
+      ({ name, endsAt, isNew }) => `${name} ${isNew ? 'until' : 'stays until'} ${endsAt.slice(0, 10)}`,
+    );
+    return `${folder.padEnd(width)}  ${names.join(', ')}`;
+  });
+  return [
+    ...lines,
+    'Copy what is in each folder into the folder of the world on that machine. Nodes that run take it up by themselves.',
+  ];
+}

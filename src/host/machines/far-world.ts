@@ -1,0 +1,101 @@
+// Sends requests to a world that has no supervisor on this machine. The caller needs a certificate of that world.
+//
+// `ask.ts` uses it when nothing answers in the folder itself. That is an operator's folder from `bluemarble certs`, or
+// the folder of a machine whose supervisor is down. Every supervisor answers for the whole world.
+import { Certificates, certifiedIn } from '../../adapters/node/certificates.ts';
+import type { ControlAnswer } from '../../adapters/node/control.ts';
+import { MachineCaller } from '../../adapters/node/machine-server.ts';
+import { publishJson, readTopologyFile } from '../../adapters/node/process-files.ts';
+import type { Terminal } from '../../adapters/node/terminal.ts';
+import { atHost } from '../../base/host.ts';
+import { type Lineage, lineageOf } from '../../services/topology/lineage.ts';
+import { withShardsOf } from '../../services/topology/shards.ts';
+import { parseTopology, type Topology } from '../../services/topology/topology.ts';
+import type { FolderQuestion, MachineAnswer } from './machine-questions.ts';
+import { addressesOf, Machines } from './machines.ts';
+import { findWorld, TOPOLOGY_FILE } from '../world-folder.ts';
+
+const LOOK_MS_MAX = 2_000;
+/** This matches the timeout for a local supervisor. */
+const ANSWER_MS_MAX = 15_000;
+/** A request may read years of an audit log, at several hundred megabytes a second. */
+const FOLDER_MS_MAX = 60_000;
+
+export type FarAnswer =
+  | Exclude<ControlAnswer, { kind: 'nobody' }>
+  /** The folder has no certificate, so it doesn't belong to a world on several machines. */
+  | { readonly kind: 'no-part' }
+  /** No supervisor answered. `tried` lists each address with the reason. */
+  | { readonly kind: 'nobody'; readonly tried: readonly string[] };
+
+/** Asks one supervisor. Throws `StartError` if the folder is damaged or the certificate has expired. */
+export async function askFar(folder: string, question: object): Promise<FarAnswer> {
+  const others = await openOthers(folder, []);
+  if (others === undefined) return { kind: 'no-part' };
+  const { machines, topology, caller } = others;
+  const all = addressesOf(topology);
+  const there = all.find(({ host }) => machines.reports.has(host));
+  const tried = all.map(({ host, port }) => `${atHost(host, port)} (${machines.whySilent(host)})`);
+  const reply = there && (await caller.ask(there, question, ANSWER_MS_MAX));
+  caller.close();
+  if (reply === undefined) return { kind: 'nobody', tried };
+  return reply.kind === 'nobody' ? { kind: 'silent' } : reply;
+}
+
+/** The other machines of a world. */
+export interface Others {
+  /** The newest topology that they know. */
+  readonly topology: Topology;
+  /** They have been polled already. */
+  readonly machines: Machines;
+  /** Close it after use. */
+  readonly caller: MachineCaller;
+}
+
+/** Returns `undefined` for a world on one machine. `here` lists the local nodes. Throws like `askFar`. */
+export async function openOthers(folder: string, here?: readonly string[]): Promise<Others | undefined> {
+  const [name] = certifiedIn(folder);
+  const world = findWorld(folder);
+  if (name === undefined || (world !== undefined && world.here === undefined)) return undefined;
+  let topology = world?.topology ?? parseTopology(readTopologyFile(`${folder}/${TOPOLOGY_FILE}`));
+  const caller = new MachineCaller(new Certificates({ folder, name, world: topology.world }));
+  const own = here ?? world?.here ?? [];
+  const machines = new Machines({ caller, topology: () => topology, here: () => own });
+  await machines.look(LOOK_MS_MAX);
+  const heard = [...machines.reports.values()].map((report) => report.topology);
+  const later = heard.find((each) => relationOf(topology, each) === 'earlier');
+  // An operator's folder begins with the topology file, which lacks the features, shards and history of the logs.
+  const fuller = world === undefined ? heard.find((each) => relationOf(topology, each) === 'same') : undefined;
+  const known = later ?? fuller ?? topology;
+  if (world === undefined && JSON.stringify(known) !== JSON.stringify(topology))
+    publishJson(folder, TOPOLOGY_FILE, known);
+  topology = known;
+  if (later !== undefined) await machines.look(LOOK_MS_MAX);
+  return { topology, machines, caller };
+}
+
+/** How the topology here relates to a reported one, whatever shards were added meanwhile. */
+function relationOf(mine: Topology, reported: Topology): Lineage['kind'] {
+  return lineageOf(withShardsOf(mine, reported), reported).kind;
+}
+
+/** The result to use instead of `askFolders` in a world on one machine. */
+export const NOTHING = { reported: [], silent: [] } as const;
+
+/** Asks the other machines for data on their disks. `silent` lists the hosts that didn't answer. */
+export async function askFolders(
+  { machines, caller }: Others,
+  question: FolderQuestion,
+): Promise<{ readonly reported: readonly MachineAnswer[]; readonly silent: readonly string[] }> {
+  const answers = await machines.askAll(question, FOLDER_MS_MAX);
+  caller.close();
+  const reported = [...answers.values()].flatMap((answer) => (answer === undefined ? [] : [answer as MachineAnswer]));
+  return { reported, silent: [...answers].filter(([, answer]) => answer === undefined).map(([host]) => host) };
+}
+
+/** Prints which machines didn't answer, and returns the exit code. */
+export function whatIsMissing(silent: readonly string[], terminal: Terminal): number {
+  if (silent.length === 0) return 0;
+  terminal.note(`The data on ${silent.join(', ')} is missing, because no supervisor answers there.\n`);
+  return 1;
+}

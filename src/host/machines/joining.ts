@@ -1,0 +1,167 @@
+// Joins a starting machine to a world, about which other machines may have newer information.
+//
+// `up.ts` calls it before writing anything. It compares the key and the topology with the machines that answer. The
+// newer topology wins, for example after a replacement that this machine missed. A new machine takes over everything
+// that the others know. At the first start, or after a full stop, no machine answers. This machine then uses its own
+// data, and later machines compare theirs with it.
+import { StartError } from '../../adapters/node/start-error.ts';
+import { goneSince, lineageOf, withHistory } from '../../services/topology/lineage.ts';
+import { shardsOf, withShardsOf } from '../../services/topology/shards.ts';
+import type { Topology } from '../../services/topology/topology.ts';
+import { fetchCode } from './catching-up.ts';
+import { isCodeKept, isLater } from '../code/kept-code.ts';
+import type { MachineReport, SharedWorld } from './machine-questions.ts';
+import { Apart } from './machines.ts';
+import { basePortOf } from '../topology-file.ts';
+import type { World } from '../world-folder.ts';
+
+/** The start ignores a machine that takes longer to answer. */
+const JOIN_MS_MAX = 2_000;
+
+/** The other machines' reports, by host. */
+export type Heard = ReadonlyMap<string, MachineReport>;
+
+export interface Joining {
+  readonly folder: string;
+  readonly keyMark: string;
+  /** The nodes that will run here. */
+  readonly here: readonly string[];
+  /** The world in the folder. */
+  readonly found: World | undefined;
+  /** The topology from the file given at the start. */
+  readonly given: Topology | undefined;
+  readonly heard: Heard;
+}
+
+/** A world, plus the topology and code of the other machines that answered. */
+export interface KnownWorld extends World {
+  readonly others?: readonly SharedWorld[];
+}
+
+/**
+ * Returns the newest known state of the world, or `undefined` if no machine has one. Throws `StartError` if the others
+ * have a different key or a conflicting topology.
+ */
+export function knownWorld({ folder, keyMark, here, found, given, heard }: Joining): KnownWorld | undefined {
+  let known = found;
+  for (const [host, report] of heard) {
+    if (report.keyMark !== keyMark) {
+      throw new StartError(
+        `The world.key in ${folder} is not that of ${host}: all machines of a world have the same one, so copy it from there.`,
+      );
+    }
+    if (known !== undefined) {
+      refuseFewerShards(known.topology, [report]);
+      const topology = withShardsOf(known.topology, report.topology);
+      if (topology !== known.topology) known = { ...known, topology };
+    }
+    known = laterOf(known, report, { folder, host, given: given && withShardsOf(given, report.topology) });
+  }
+  const moved = here.find((name) => found !== undefined && hostOf(found, name) !== hostOf(known, name));
+  if (moved === undefined)
+    return known === undefined || heard.size === 0 ? known : { ...known, others: [...heard.values()] };
+  throw new StartError(
+    `${moved} was replaced while this machine was unreachable, and now runs at ${hostOf(known, moved)}: leave it out of --only ` +
+      'here, or replace it once more with this machine as its --host.',
+  );
+}
+
+/**
+ * Returns the world as it was before this machine got newer features, if it restarts with the former ones. Logs change
+ * their rules only when all machines have the new ones. So nothing has changed while another machine still runs the
+ * former features.
+ */
+export function asBefore(known: KnownWorld, wanted: Pick<SharedWorld, 'own' | 'stock'>): World {
+  const other = known.others?.find((each) => isSameCode(each, wanted));
+  if (other === undefined) return known;
+  return { ...known, ...wanted, topology: withHistory(known.topology, other.topology) };
+}
+
+/**
+ * Throws `StartError` if a running machine has fewer shards than `topology`. Running nodes can't add a shard, and nodes
+ * with different shards would route players' gold differently.
+ */
+export function refuseFewerShards(topology: Topology, others: readonly SharedWorld[] = []): void {
+  const countOf = (each: Topology): number => Math.max(1, shardsOf(each).length);
+  const count = countOf(topology);
+  const fewer = others.find((other) => countOf(other.topology) < count);
+  if (fewer === undefined) return;
+  throw new StartError(
+    `This machine would have ${count} shards, but other machines run with ${countOf(fewer.topology)}. Nothing was changed. ` +
+      'To add shards, stop all machines with `bluemarble down --all`. ' +
+      `Then start this one first, with \`--shards ${count}\`. The others take the shards over when they start.`,
+  );
+}
+
+function isSameCode(one: Pick<SharedWorld, 'own' | 'stock'>, other: Pick<SharedWorld, 'own' | 'stock'>): boolean {
+  const [mine, theirs] = [one.stock ?? {}, other.stock ?? {}];
+  const names = Object.keys({ ...mine, ...theirs });
+  return one.own?.digest === other.own?.digest && names.every((name) => mine[name] === theirs[name]);
+}
+
+function hostOf(world: World | undefined, name: string): string | undefined {
+  return world?.topology.nodes.find((node) => node.name === name)?.host;
+}
+
+/** Whether the topology file adds nothing new to the world. The file may be older than the last replacement. */
+export function isKnown(given: Topology, world: World): boolean {
+  const { kind } = lineageOf(withShardsOf(given, world.topology), world.topology);
+  return kind === 'same' || kind === 'earlier';
+}
+
+function laterOf(
+  known: World | undefined,
+  { topology, own, stock, published }: SharedWorld,
+  { folder, host, given }: { readonly folder: string; readonly host: string; readonly given: Topology | undefined },
+): World {
+  const mine = known?.topology ?? given;
+  const lineage = mine === undefined ? { kind: 'earlier' as const } : lineageOf(mine, topology);
+  if (lineage.kind === 'other') {
+    throw new StartError(
+      `The topology here is not that of ${host}, beginning with ${lineage.at}: start all machines with the same file.`,
+    );
+  }
+  if (known === undefined) return { folder, basePort: basePortOf(topology.nodes), topology, own, stock, published };
+  const isNews = published !== undefined && isLater(published, known.published);
+  const world = isNews
+    ? { ...known, topology: withHistory(known.topology, topology), own: published.own, published }
+    : known;
+  if (lineage.kind !== 'earlier') return world;
+  const gone = [...(world.gone ?? []), ...goneSince(world.topology, topology)];
+  return { ...world, topology: withHistory(topology, world.topology), gone };
+}
+
+/** Asks the other machines what they know about the world. `given` is the topology from the named file. */
+export type AskOthers = (known: {
+  readonly found: World | undefined;
+  readonly given: Topology | undefined;
+  readonly here: readonly string[];
+}) => Promise<KnownWorld | undefined>;
+
+/**
+ * Returns a function that asks the other machines about the existing or future world in this folder. It also fetches
+ * and stores any code that this machine missed.
+ */
+export function askOthers(folder: string): AskOthers {
+  return async ({ found, given, here }) => {
+    const topology = found?.topology ?? given;
+    if (topology === undefined) return undefined;
+    const apart = new Apart({ folder, topology: () => topology, here: () => here });
+    try {
+      const { keyMark, machines } = apart;
+      await machines.look(JOIN_MS_MAX);
+      const known = knownWorld({ folder, here, found, given, keyMark, heard: machines.reports });
+      // Logs need the code that decided their entries for as long as they exist.
+      const isNews = found === undefined || isLater(known?.published, found.published);
+      for (const host of isNews ? machines.reports.keys() : []) await fetchCode(folder, machines, host);
+      const digest = known?.published?.own.digest;
+      if (digest === undefined || isCodeKept(folder, digest)) return known;
+      throw new StartError(
+        'No other machine sends the features that were published in this world: start again in a moment.',
+        { mayPass: true },
+      );
+    } finally {
+      await apart.close();
+    }
+  };
+}

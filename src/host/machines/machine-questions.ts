@@ -1,0 +1,198 @@
+// Defines and answers the requests that a world's supervisors send each other, each about its own machine.
+//
+// `machines.ts` sends them. `run.ts` passes each request from `machine-server.ts` here first, and then to
+// `operator.ts`. Operators on machines without a supervisor use that same port. Only machines with a certificate of the
+// world can ask. The two sides may run different releases, so only add fields. Give a different shape a new kind.
+import type { PackedModule } from '../../adapters/node/kept-module.ts';
+import { StartError } from '../../adapters/node/start-error.ts';
+import type { LogEnd, Restorable, RestoreTarget } from '../../runtime/copy-restore.ts';
+import type { Topology } from '../../services/topology/topology.ts';
+import { type GroupAuditLine, type Places, storyIn, type Subject } from '../staff/audit-lines.ts';
+import { codeBesides, type PublishedCode } from '../code/kept-code.ts';
+import type { DirectedFault, Network } from '../faults/network.ts';
+import { NODE_ACTIONS, type NodeAction, type NodeControl } from '../node-process.ts';
+import {
+  checkpointsOf,
+  codeIn,
+  type CopyCheckpoints,
+  findRestorable,
+  type Restored,
+  restoreRegion,
+  setCopiesAside,
+} from '../repair/restoring.ts';
+import type { StaffCall } from '../staff/staff-history.ts';
+import { type LinesPage, type LinesQuestion, LogsInFolder } from '../staff/undo/audit-logs.ts';
+import type { NodeFacts } from '../status/view.ts';
+import type { OwnFeatures } from '../code/world-change.ts';
+import { findWorld } from '../world-folder.ts';
+
+export type MachineQuestion =
+  /** The answer is a `MachineReport`. */
+  | { readonly kind: 'machine' }
+  /** The answer to this kind and the following ones is `Did`. */
+  | { readonly kind: 'act'; readonly node: string; readonly action: NodeAction }
+  /** Passes a message to the node's process. The message is lost if the node isn't running. */
+  | { readonly kind: 'tell'; readonly node: string; readonly message: object }
+  /** Adds a link fault, which has the same name on all machines. Empty `links` remove the fault. */
+  | { readonly kind: 'lay'; readonly name: string; readonly links: readonly DirectedFault[] }
+  /** A node was replaced. `retired` is its old ID, and `topology` is the new topology. */
+  | { readonly kind: 'adopt'; readonly topology: Topology; readonly name: string; readonly retired: number }
+  /**
+   * The machine at `host` publishes code. With `keep`, each machine stores the code with this digest, and its nodes
+   * prepare for it. With `take`, the nodes switch to it.
+   */
+  | { readonly kind: 'published'; readonly host: string; readonly step: 'keep' | 'take'; readonly digest?: string }
+  /** Stops the whole world. First all nodes are warned, then each supervisor stops its nodes. */
+  | { readonly kind: 'world-ends'; readonly isOver: boolean };
+
+/** A request about data that only one machine has on its disks. The answer is a `MachineAnswer`. */
+export type FolderQuestion =
+  | { readonly kind: 'books'; readonly subject: Subject; readonly after: Places }
+  /** Lists the checkpoints of the named region, or of all regions. */
+  | { readonly kind: 'checkpoints'; readonly region?: string | undefined }
+  /** Reports what `restore` would restore on that machine, and changes nothing. */
+  | { readonly kind: 'restorable'; readonly region: string; readonly target: RestoreTarget }
+  /** `restore` restores that machine's copies, and `set-aside` empties them. Their nodes must be down. */
+  | { readonly kind: 'restore'; readonly region: string; readonly target: RestoreTarget; readonly beyond: LogEnd }
+  | { readonly kind: 'set-aside'; readonly region: string }
+  /** Reads the next lines of a group's audit log. */
+  | LinesQuestion
+  /** Asks for one kept version of the code that isn't in `known`. */
+  | { readonly kind: 'code'; readonly known: readonly string[] };
+
+export type MachineAnswer =
+  /** Earlier releases don't send `staff`. */
+  | { readonly kind: 'books'; readonly lines: readonly GroupAuditLine[]; readonly staff?: readonly StaffCall[] }
+  | { readonly kind: 'checkpoints'; readonly copies: readonly CopyCheckpoints[] }
+  | { readonly kind: 'restorable'; readonly sequence: number; readonly newestEpoch: number; readonly end: LogEnd }
+  | Restored
+  | { readonly kind: 'set-aside' }
+  /** `page` is `undefined` at the end of the log. */
+  | { readonly kind: 'lines'; readonly page: LinesPage | undefined }
+  /** `code` is `undefined` if the asker already has every version. */
+  | { readonly kind: 'code'; readonly code: PackedModule | undefined };
+
+export interface Did {
+  readonly kind: 'did';
+  readonly done: boolean;
+}
+
+/** The state that should be the same on all machines. */
+export interface SharedWorld {
+  readonly topology: Topology;
+  readonly own?: OwnFeatures | undefined;
+  readonly stock?: Readonly<Record<string, number>> | undefined;
+  readonly published?: PublishedCode | undefined;
+  /** The highest API level that the machine can run; absent in earlier releases. */
+  readonly apiLevel?: number | undefined;
+}
+
+export interface MachineReport extends SharedWorld {
+  readonly kind: 'machine';
+  /** A fingerprint of the world's key. It distinguishes keys, and reveals nothing else about them. */
+  readonly keyMark: string;
+  readonly nodes: readonly NodeFacts[];
+  /** The operation, such as a membership change, that is in progress on that machine. */
+  readonly inHand?: string | undefined;
+  /** Whether the machine finishes replacements by itself. Earlier releases don't send it. */
+  readonly finishes?: boolean | undefined;
+  /** Whether the machine answers the requests in `relayed-questions.ts`. Earlier releases don't send it. */
+  readonly relays?: boolean | undefined;
+}
+
+export interface AskedMachine {
+  readonly folder: string;
+  report(): MachineReport;
+  /** Returns the control of a node on this machine. */
+  nodeControl(name: string): NodeControl | undefined;
+  readonly network: Network;
+  /** Resolves once the topology is durable. Returns false if it conflicts with this machine's topology. */
+  adopt(change: Extract<MachineQuestion, { kind: 'adopt' }>): Promise<boolean>;
+  /** Performs a step of the publish at `host`, and returns whether it's done here. */
+  takeOver(host: string, step: 'keep' | 'take', digest?: string): Promise<boolean>;
+  /** It's called twice: to warn that the world will stop, and then with `isOver` to stop it. */
+  worldEnds(isOver: boolean): Promise<void>;
+}
+
+/** Returns `undefined` for a request of any other kind. */
+export async function answerMachine(
+  here: AskedMachine,
+  asked: unknown,
+): Promise<MachineReport | Did | MachineAnswer | undefined> {
+  if (typeof asked !== 'object' || asked === null || !('kind' in asked)) return undefined;
+  const question = asked as MachineQuestion | FolderQuestion;
+  switch (question.kind) {
+    case 'machine':
+      return here.report();
+    case 'act':
+      return did(await act(here.nodeControl(question.node), question.action));
+    case 'tell':
+      here.nodeControl(question.node)?.notify(question.message);
+      return did(here.nodeControl(question.node) !== undefined);
+    case 'lay':
+      if (question.links.length === 0) here.network.lift(question.name);
+      return did(question.links.length === 0 || here.network.lay(question.name, question.links));
+    case 'adopt':
+      return did(await here.adopt(question));
+    case 'published':
+      return did(await here.takeOver(question.host, question.step, question.digest));
+    case 'code':
+    case 'books':
+    case 'lines':
+    case 'checkpoints':
+    case 'restorable':
+    case 'restore':
+    case 'set-aside':
+      return found(here.folder, question);
+    case 'world-ends':
+      await here.worldEnds(question.isOver);
+      return did(true);
+    default:
+      return undefined;
+  }
+}
+
+async function found(folder: string, question: FolderQuestion): Promise<MachineAnswer> {
+  try {
+    switch (question.kind) {
+      case 'books':
+        return { kind: 'books', ...storyIn(folder, question.subject, question.after) };
+      case 'lines': {
+        const world = findWorld(folder);
+        return { kind: 'lines', page: world && (await new LogsInFolder(world).next(question.log, question.after)) };
+      }
+      case 'checkpoints':
+        return { kind: 'checkpoints', copies: checkpointsOf(folder, question.region) };
+      case 'restorable':
+        return restorable(findRestorable(folder, question.region, { ...question, code: await codeIn(folder) }));
+      case 'restore':
+        return restoreRegion(folder, question.region, { ...question, code: await codeIn(folder) });
+      case 'set-aside':
+        setCopiesAside(folder, question.region);
+        return { kind: 'set-aside' };
+      case 'code':
+        return { kind: 'code', code: codeBesides(folder, question.known) };
+    }
+  } catch (cause) {
+    if (!(cause instanceof StartError)) throw cause;
+    return { kind: 'refused', sentence: cause.message };
+  }
+}
+
+/** Summarizes a restore point, and leaves out the state itself. */
+function restorable(state: Restorable): MachineAnswer {
+  if (state.kind === 'refused') return state;
+  const { sequence, newestEpoch, mark } = state;
+  const end = { epoch: mark.epoch, sequence: mark.sequence, timeMs: mark.timeMs };
+  return { kind: 'restorable', sequence, newestEpoch, end };
+}
+
+async function act(nodeControl: NodeControl | undefined, action: string): Promise<boolean> {
+  const known = NODE_ACTIONS.find((each) => each === action);
+  if (nodeControl === undefined || known === undefined) return false;
+  return (await nodeControl[known]()) !== false;
+}
+
+function did(done: boolean): Did {
+  return { kind: 'did', done };
+}

@@ -1,0 +1,269 @@
+// Tracks a world's other machines for this supervisor: it polls what runs there, and sends them commands.
+//
+// `up.ts` creates one if a world runs on several machines. Commands act on any node through `nodeControl`. For a remote
+// node, that forwards each action to the supervisor there.
+// Invariant: facts about remote nodes date from the latest `look`. A machine that doesn't answer has no report.
+import { Certificates } from '../../adapters/node/certificates.ts';
+import type { ControlAnswer } from '../../adapters/node/control.ts';
+import {
+  type MachineAddress,
+  MachineCaller,
+  type MachineServer,
+  openMachineServer,
+} from '../../adapters/node/machine-server.ts';
+import { loadWorldKey, markOfKey } from '../../adapters/node/world-key.ts';
+import { atHost } from '../../base/host.ts';
+import { lineageOf } from '../../services/topology/lineage.ts';
+import { ageOf, OPERATOR_PORT, type Topology } from '../../services/topology/topology.ts';
+import { commonLevel } from '../code/code-levels.ts';
+import { isLater, type PublishedCode } from '../code/kept-code.ts';
+import type { Did, MachineQuestion, MachineReport } from './machine-questions.ts';
+import type { NodeAction, NodeControl } from '../node-process.ts';
+import type { NodeFacts } from '../status/view.ts';
+import { KEY_FILE } from '../world-folder.ts';
+
+/** A status poll waits just as long for a node. */
+const LOOK_MS_MAX = 400;
+/** A machine that misses up to this many polls only counts as slow, unless it refuses the connection. */
+const MISSES_MAX = 5;
+/** The timeout for a machine that also missed the latest poll. */
+const GONE_MS_MAX = 1_000;
+/** `restart` waits for a process to end. */
+const ACT_MS_MAX = 15_000;
+
+interface Silence {
+  readonly why: string;
+  /** The machine didn't answer in time. It may be listening, or cut off. */
+  readonly isSlow: boolean;
+}
+
+export interface MachinesOptions {
+  readonly caller: Pick<MachineCaller, 'ask'>;
+  /** Returns the current topology. */
+  topology(): Topology;
+  /** The names of the nodes that run on this machine. */
+  here(): readonly string[];
+}
+
+export class Machines {
+  readonly #options: MachinesOptions;
+  /** The reports from the latest poll, by host. */
+  #reports: ReadonlyMap<string, MachineReport> = new Map();
+  #silences: ReadonlyMap<string, Silence> = new Map();
+  readonly #misses = new Map<string, number>();
+
+  constructor(options: MachinesOptions) {
+    this.#options = options;
+  }
+
+  /** The reports of the machines that answered, by host. */
+  get reports(): ReadonlyMap<string, MachineReport> {
+    return this.#reports;
+  }
+
+  /** Returns why a machine didn't answer. */
+  whySilent(host: string): string | undefined {
+    return this.#silences.get(host)?.why;
+  }
+
+  /** The facts about all nodes on other machines. */
+  get facts(): readonly NodeFacts[] {
+    const { topology, here } = this.#options;
+    const own = here();
+    return topology()
+      .nodes.filter(({ name }) => !own.includes(name))
+      .map(({ name }) => this.#factsOf(name));
+  }
+
+  /** A clause that names an operation in progress on another machine, and that machine's host. */
+  get inHand(): string | undefined {
+    for (const [host, { inHand }] of this.#reports) if (inHand !== undefined) return `${inHand} from ${host}`;
+    return undefined;
+  }
+
+  /** A clause that names a machine that knows of lost or replaced nodes, which this machine doesn't know yet. */
+  get ahead(): string | undefined {
+    const mine = this.#options.topology();
+    for (const [host, { topology }] of this.#reports) {
+      const isLater = ageOf(topology) > ageOf(mine) && lineageOf(mine, topology).kind === 'earlier';
+      if (isLater) return `this machine learns from ${host} which nodes were replaced`;
+    }
+    return undefined;
+  }
+
+  /** Returns a clause for each machine that doesn't have the published code yet. */
+  lacking(published: PublishedCode): readonly string[] {
+    return this.#others().flatMap(({ host }) => {
+      const report = this.#reports.get(host);
+      if (report === undefined) return `no supervisor answers at ${host}`;
+      return isLater(published, report.published) ? `${host} has not got the file yet` : [];
+    });
+  }
+
+  /** The highest API level that all machines can run, according to the latest poll. */
+  get apiLevel(): number {
+    return commonLevel(this.#others().map(({ host }) => this.#reports.get(host)));
+  }
+
+  /** Whether this is the first machine, in topology order, that can finish replacements. */
+  get isFirst(): boolean {
+    const { topology, here } = this.#options;
+    const isHere = (names: readonly string[]): boolean => names.some((name) => here().includes(name));
+    const finishes = addressesOf(topology()).find(({ host, names }) => {
+      return isHere(names) || this.#reports.get(host)?.finishes === true;
+    });
+    return finishes !== undefined && isHere(finishes.names);
+  }
+
+  /** Polls every other machine for what runs there. By default it takes less than half a second. */
+  async look(answerMs: number = LOOK_MS_MAX): Promise<void> {
+    const reports = new Map<string, MachineReport>();
+    const silences = new Map<string, Silence>();
+    await Promise.all(
+      this.#others().map(async (machine) => {
+        const reply = await this.#options.caller.ask(machine, { kind: 'machine' }, answerMs);
+        const { host } = machine;
+        const answer = reply.kind === 'answered' ? (reply.answer as MachineReport | null) : undefined;
+        const report = answer?.kind === 'machine' ? answer : this.#lastOf(host, reply);
+        if (report !== undefined) reports.set(host, report);
+        else silences.set(host, silenceOf(reply));
+        if (answer?.kind === 'machine') this.#misses.delete(host);
+      }),
+    );
+    this.#reports = reports;
+    this.#silences = silences;
+  }
+
+  /** Returns `undefined` for a local or unknown node. */
+  nodeControl(name: string): NodeControl | undefined {
+    const machine = this.#others().find(({ names }) => names.includes(name));
+    if (machine === undefined || this.#options.here().includes(name)) return undefined;
+    const facts = (): NodeFacts => this.#factsOf(name);
+    const ask = (question: MachineQuestion): Promise<unknown> => this.#ask(machine, question, ACT_MS_MAX);
+    const act = async (action: NodeAction): Promise<boolean> => isDone(await ask({ kind: 'act', node: name, action }));
+    return {
+      get facts() {
+        return facts();
+      },
+      kill: () => act('kill'),
+      pause: () => act('pause'),
+      resume: () => act('resume'),
+      restart: async () => void (await act('restart')),
+      notify: (message) => void ask({ kind: 'tell', node: name, message }),
+    };
+  }
+
+  /** Sends the request to all other machines, and returns the hosts that didn't confirm it. */
+  async notifyAll(question: MachineQuestion): Promise<readonly string[]> {
+    // Don't wait long for a machine that is gone. It catches up later.
+    const answers = await this.askAll(question, (host) => (this.#reports.has(host) ? ACT_MS_MAX : GONE_MS_MAX));
+    return [...answers].filter(([, answer]) => !isDone(answer)).map(([host]) => host);
+  }
+
+  /** Returns the machine's answer, or `undefined` if it doesn't answer. */
+  async askOne(host: string, question: object, answerMs: number): Promise<unknown> {
+    const machine = this.#others().find((each) => each.host === host);
+    return machine && this.#ask(machine, question, answerMs);
+  }
+
+  /** Returns each machine's answer by host, with `undefined` for a machine that didn't answer. */
+  async askAll(question: object, answerMs: number | ((host: string) => number)): Promise<ReadonlyMap<string, unknown>> {
+    const answers = this.#others().map(async (machine) => {
+      const limitMs = typeof answerMs === 'number' ? answerMs : answerMs(machine.host);
+      return [machine.host, await this.#ask(machine, question, limitMs)] as const;
+    });
+    return new Map(await Promise.all(answers));
+  }
+
+  /** Counts a missed poll, and returns the machine's last report while it only counts as slow. */
+  #lastOf(host: string, { kind }: ControlAnswer): MachineReport | undefined {
+    const misses = (this.#misses.get(host) ?? 0) + 1;
+    this.#misses.set(host, misses);
+    return kind === 'silent' && misses <= MISSES_MAX ? this.#reports.get(host) : undefined;
+  }
+
+  #factsOf(name: string): NodeFacts {
+    const { host = '', port = 0 } =
+      addressesOf(this.#options.topology()).find(({ names }) => names.includes(name)) ?? {};
+    const reported = this.#reports.get(host)?.nodes.find((node) => node.name === name);
+    if (reported !== undefined) return reported;
+    const at = atHost(host, port);
+    const cause = this.#reports.has(host)
+      ? `the supervisor at ${at} does not have it: start it there with \`bluemarble up --only\``
+      : `no supervisor answers at ${at} (${this.whySilent(host) ?? 'nobody was asked yet'})`;
+    const { isSlow } = this.#silences.get(host) ?? {};
+    return { name, condition: 'away', pid: undefined, selfExits: 0, outsideEnds: 0, cause, isSlow };
+  }
+
+  /** Returns the machines that run none of this supervisor's nodes. */
+  #others(): readonly MachineAddress[] {
+    const { topology, here } = this.#options;
+    return addressesOf(topology()).filter(({ names }) => !names.some((name) => here().includes(name)));
+  }
+
+  async #ask(machine: MachineAddress, question: object, answerMs: number): Promise<unknown> {
+    const reply = await this.#options.caller.ask(machine, question, answerMs);
+    return reply.kind === 'answered' ? (reply.answer ?? undefined) : undefined;
+  }
+}
+
+function silenceOf(reply: Awaited<ReturnType<MachineCaller['ask']>>): Silence {
+  const why = reply.kind === 'answered' ? 'it speaks otherwise' : (reply.why ?? 'no answer');
+  return { why, isSlow: reply.kind === 'silent' };
+}
+
+function isDone(answer: unknown): boolean {
+  return (answer as Did | null | undefined)?.done === true;
+}
+
+export interface ApartOptions {
+  readonly folder: string;
+  /** These return the current values. */
+  topology(): Topology;
+  here(): readonly string[];
+}
+
+/** Holds a supervisor's extra parts in a world on several machines: certificates, the other machines and a server. */
+export class Apart {
+  readonly machines: Machines;
+  readonly keyMark: string;
+  readonly #options: ApartOptions;
+  readonly #certificates: Certificates;
+  readonly #caller: MachineCaller;
+  #server: MachineServer | undefined;
+
+  /** Throws `StartError` if the key or a certificate is missing or unusable. */
+  constructor(options: ApartOptions) {
+    const { folder } = options;
+    const { world } = options.topology();
+    const [name = ''] = options.here();
+    this.#options = options;
+    this.keyMark = markOfKey(loadWorldKey(`${folder}/${KEY_FILE}`));
+    this.#certificates = new Certificates({ folder, name, world });
+    this.#caller = new MachineCaller(this.#certificates);
+    this.machines = new Machines({ ...options, caller: this.#caller });
+  }
+
+  /** Starts the server for other machines and remote operators. Throws `StartError` if the port can't be opened. */
+  async openDoor(answer: (question: unknown) => Promise<unknown>): Promise<void> {
+    const here = this.#options.here();
+    const own = addressesOf(this.#options.topology()).filter(({ names }) => names.some((name) => here.includes(name)));
+    const [first] = own;
+    if (first === undefined) return;
+    const plan = { hosts: own.map(({ host }) => host), port: first.port, certificates: this.#certificates };
+    this.#server = await openMachineServer(plan, answer);
+  }
+
+  async close(): Promise<void> {
+    this.#caller.close();
+    await this.#server?.close();
+  }
+}
+
+/** Returns the addresses of a world's supervisors, in the order of their first nodes. Each host is one machine. */
+export function addressesOf({ nodes, operatorPort: port = OPERATOR_PORT, world }: Topology): readonly MachineAddress[] {
+  const hosts = new Set(nodes.map(({ host }) => host));
+  return Array.from(hosts, (host) => {
+    return { host, port, world, names: nodes.filter((node) => node.host === host).map(({ name }) => name) };
+  });
+}

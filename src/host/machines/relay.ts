@@ -1,0 +1,69 @@
+// A supervisor acts for an operator's own computer: it signs calls and keys, reads nodes' pages and keeps code.
+//
+// `run.ts` passes each question here. Only the holder of a certificate of the world, or the owner of its folder, can
+// ask. The supervisor contacts only nodes of its own topology.
+import { unpackKept } from '../../adapters/node/kept-module.ts';
+import { StartError } from '../../adapters/node/start-error.ts';
+import { InvalidInputError } from '../../base/errors.ts';
+import type { Clock } from '../../runtime/ports.ts';
+import type { NodePlan } from '../../services/topology/topology.ts';
+import { postSigned, serviceKeyOf } from '../staff/calls.ts';
+import { codeFolder } from '../code/kept-code.ts';
+import { newKey } from '../staff/keys.ts';
+import { readJsonOf } from '../page/ask-node.ts';
+import {
+  type RelayedAnswer,
+  relayedCall,
+  relayedCallerKey,
+  relayedCode,
+  relayedPage,
+  relayedServiceKey,
+} from './relayed-questions.ts';
+import type { World } from '../world-folder.ts';
+
+type Answering = (world: World, question: unknown, clock: Clock) => Promise<unknown>;
+
+const ANSWERS: ReadonlyMap<unknown, Answering> = new Map(
+  Object.entries<Answering>({
+    async 'relay-call'(world, question, clock) {
+      const call = relayedCall.parse(question, 'question');
+      return postSigned(world.folder, nodeNamed(world, call.node), call, clock);
+    },
+    async 'relay-page'(world, question) {
+      const { node, path, answerMs } = relayedPage.parse(question, 'question');
+      return readJsonOf(nodeNamed(world, node), path, answerMs);
+    },
+    async 'relay-service-key'(world, question) {
+      const { name, endsAtMs, calls } = relayedServiceKey.parse(question, 'question');
+      return serviceKeyOf(world, { name, endsAtMs, calls: calls ?? undefined });
+    },
+    async 'relay-code'({ folder }, question) {
+      const { digest, files } = relayedCode.parse(question, 'question');
+      unpackKept(codeFolder(folder), {
+        digest,
+        files: Object.fromEntries(files.map(({ name, base64 }) => [name, base64])),
+      });
+      return null;
+    },
+    'relay-caller-key': async (world, question) => newKey(world, relayedCallerKey.parse(question, 'question').name),
+  }),
+);
+
+/** Returns `undefined` for a question of another kind. */
+export async function answerRelayed(world: World, question: unknown, clock: Clock): Promise<RelayedAnswer | undefined> {
+  const answer = typeof question === 'object' && question !== null && 'kind' in question && ANSWERS.get(question.kind);
+  if (!answer) return undefined;
+  try {
+    return { kind: 'relayed', value: await answer(world, question, clock) };
+  } catch (cause) {
+    if (!(cause instanceof InvalidInputError || cause instanceof StartError)) throw cause;
+    return { kind: 'refused', sentence: cause.message };
+  }
+}
+
+function nodeNamed({ topology }: World, name: string): NodePlan {
+  const node = topology.nodes.find((each) => each.name === name);
+  if (node === undefined)
+    throw new InvalidInputError(`The world has no node ${name}. \`bluemarble status\` lists its nodes.`);
+  return node;
+}

@@ -1,0 +1,216 @@
+// Compares each group's members with the topology after nodes were replaced or lost, and computes the next step.
+//
+// `finishing.ts` takes that step at every poll, and `view.ts` shows what is left. `bluemarble promote` reports what a
+// loss costs. The topology is the only record of a replacement or a loss, so no restart can forget one. These functions
+// are pure.
+import type { NodeId } from '../../base/id.ts';
+import { majority } from '../../base/quorum.ts';
+import { ageOf, type GroupPlan, lostIn, type NodePlan, type Topology } from '../../services/topology/topology.ts';
+import type { GroupStatus, NodeStatus } from '../../wire/status.ts';
+import type { TroubleView } from '../../wire/world-view.ts';
+import type { NodeFacts } from '../status/view.ts';
+
+export interface Exchange {
+  readonly group: string;
+  /** New nodes that do not vote yet. */
+  readonly come: readonly NodePlan[];
+  /** The voters after the next step, including the new nodes that run. It's `undefined` while none of those runs. */
+  readonly next: readonly NodeId[] | undefined;
+}
+
+export interface Membership {
+  /** Returns the members that the group's latest leader reported, or `undefined` if no leader ever has. */
+  membersOf(group: string): readonly NodeId[] | undefined;
+  /** Whether the node's process answers. */
+  isUp(node: NodeId): boolean;
+}
+
+/** Returns an exchange for each group that still includes a replaced node, or still lacks its successor. */
+export function exchangesIn(topology: Topology, known: Membership): readonly Exchange[] {
+  return topology.groups.flatMap((plan) => exchangeIn(topology, plan, known) ?? []);
+}
+
+function exchangeIn(
+  { nodes, retired = [] }: Topology,
+  { name: group, members: wanted, founders = wanted }: GroupPlan,
+  { isUp, membersOf }: Membership,
+): Exchange | undefined {
+  const present = membersOf(group);
+  if (present === undefined) return undefined;
+  const others = present.filter((node) => !wanted.includes(node));
+  // This topology never had that member. Other machines know a newer topology, and act on it.
+  if (others.some((node) => !retired.includes(node))) return undefined;
+  const missing = wanted.filter((node) => !present.includes(node) && !founders.includes(node));
+  if (others.length === 0 && missing.length === 0) return undefined;
+  const come = missing.filter(isUp);
+  // Keep one predecessor for each successor that hasn't joined yet, so that a replacement never shrinks a group.
+  const stay = others.slice(0, missing.length - come.length);
+  const next = [...wanted.filter((node) => present.includes(node)), ...come, ...stay];
+  const isStep = come.length > 0 || stay.length < others.length;
+  // While a predecessor stays, the newest members follow their leader but don't vote yet.
+  const newest = wanted.filter((node) => !founders.includes(node)).toSorted((a, b) => b - a);
+  const awaited = new Set([...missing, ...newest.slice(0, others.length)]);
+  return { group, come: nodes.filter(({ id }) => awaited.has(id)), next: isStep ? next : undefined };
+}
+
+export type Statuses = ReadonlyMap<string, NodeStatus>;
+
+/** Returns the nodes that have an older topology, and need the current one. */
+export function toTeach(topology: Topology, statuses: Statuses): readonly string[] {
+  const age = ageOf(topology);
+  return [...statuses].flatMap(([name, { replaced = age }]) => (replaced < age ? [name] : []));
+}
+
+/**
+ * Returns the nodes of an earlier release that lack a link to a running node. Only a restart updates their topology.
+ */
+export function unawareIn(topology: Topology, statuses: Statuses): readonly string[] {
+  if (ageOf(topology) === 0) return [];
+  // A retired node may still run on a machine that was cut off.
+  const running = topology.nodes.flatMap(({ id, name }) => (statuses.get(name)?.node === id ? [id] : []));
+  return [...statuses].flatMap(([name, { node, peersConnected, replaced }]) => {
+    const isLinked = running.every((other) => other === node || peersConnected.includes(other));
+    return replaced === undefined && !isLinked ? [name] : [];
+  });
+}
+
+/** Reports each new node that groups wait for, and how to fix it. */
+export function awaitedTroubles(
+  topology: Topology,
+  known: Membership & { readonly statuses: Statuses },
+  facts: readonly NodeFacts[],
+): readonly TroubleView[] {
+  const exchanges = exchangesIn(topology, known);
+  if (exchanges.length === 0) return [];
+  const unaware = unawareIn(topology, known.statuses).map((node) => troubleOf(node, UNAWARE));
+  const awaited = topology.nodes.flatMap((plan): readonly TroubleView[] => {
+    const groups = exchanges.filter(({ come }) => come.includes(plan)).map(({ group }) => group);
+    if (groups.length === 0) return [];
+    const condition = facts.find(({ name }) => name === plan.name)?.condition;
+    const text = `${groups.join(', ')} still ${groups.length === 1 ? 'counts' : 'count'} on the node that it replaces${cureOf(plan, condition)}`;
+    return [troubleOf(plan.name, text)];
+  });
+  return [...awaited, ...unaware];
+}
+
+const UNAWARE =
+  'it runs an earlier release, and learns of the new node only by a restart. It restarts as soon as its groups can spare it. ' +
+  'Otherwise upgrade its machine or restart it yourself. Players then wait for some seconds';
+
+function troubleOf(node: string, text: string): TroubleView {
+  return { node, about: 'replacement', text, times: 1, lastsMs: 0 };
+}
+
+function cureOf({ host, name }: NodePlan, condition: NodeFacts['condition'] | undefined): string {
+  const risk = 'Until then, one more loss can stop players';
+  if (condition === 'away') return `. Start it on ${host} with \`bluemarble up --only ${name}\`. ${risk}`;
+  if (condition === 'down' || condition === 'failed') return `. Start it with \`bluemarble restart ${name}\`. ${risk}`;
+  return ' until it has caught up';
+}
+
+// The code below handles groups that have lost their majority for good: which survivor leads, and what is lost.
+
+export interface Survivor {
+  readonly node: string;
+  readonly status: GroupStatus;
+}
+
+export interface StrandedGroup {
+  readonly group: string;
+  readonly size: number;
+  /** The members that answer, with the most complete log first. */
+  readonly survivors: readonly Survivor[];
+  readonly silent: readonly NodePlan[];
+  /** The highest commit index that any survivor knows of. */
+  readonly decided: number;
+}
+
+/** Returns the groups that have no leader and no answering majority. A group with its log in etcd needs no majority. */
+export function strandedIn({ groups, nodes }: Topology, statuses: Statuses): readonly StrandedGroup[] {
+  return groups.flatMap((plan) => {
+    const answering = answeringOf(plan, statuses);
+    const survivors = answering.filter(({ isBlank }) => !isBlank);
+    const isLed = survivors.some(({ status }) => status.role === 'leader');
+    // A replaced member counts until its successor votes, and will not come back.
+    const voters = survivors.filter(({ status }) => status.role !== 'learner');
+    if (plan.log === 'etcd' || isLed || voters.length >= majority(plan.members.length)) return [];
+    const silent = nodes.filter(
+      ({ id, name }) => plan.members.includes(id) && !answering.some(({ node }) => node === name),
+    );
+    if (silent.length === 0) return [];
+    const decided = Math.max(0, ...survivors.map(({ status }) => status.decided));
+    return [{ group: plan.name, size: plan.members.length, survivors, silent, decided }];
+  });
+}
+
+export interface TakeOver {
+  readonly group: string;
+  readonly node: string;
+  readonly lost: readonly NodeId[];
+}
+
+/**
+ * Returns the survivors that should now take over their groups, because the topology marks most members as lost. A
+ * group waits while a member that isn't lost is silent. That member may have the longest log, or have taken over
+ * already. All groups wait while any node would still accept the lost members.
+ */
+export function takeOversIn(topology: Topology, all: Statuses): readonly TakeOver[] {
+  const { lost = [] } = topology;
+  const statuses = withoutLostIn(topology, all);
+  if (lost.length === 0 || toTeach(topology, statuses).length > 0 || unteachableIn(statuses).length > 0) return [];
+  // A stale login would get the number of a lost player.
+  if ([...statuses.values()].some(({ staleLogIns = 0 }) => staleLogIns > 0)) return [];
+  return strandedIn(topology, statuses).flatMap(({ group, silent, survivors: [first] }) => {
+    if (first === undefined || silent.some(({ id }) => !lost.includes(id))) return [];
+    return [{ group, node: first.node, lost: silent.map(({ id }) => id) }];
+  });
+}
+
+/** Drops the statuses of lost and replaced nodes. Such a node may still run where nobody can stop it. */
+export function withoutLostIn({ lost = [], retired = [] }: Topology, statuses: Statuses): Statuses {
+  return new Map([...statuses].filter(([, { node }]) => !lost.includes(node) && !retired.includes(node)));
+}
+
+/** Returns the nodes of an earlier release. They would still accept lost nodes, and don't report how much they have. */
+export function unteachableIn(statuses: Statuses): readonly string[] {
+  return [...statuses].flatMap(([name, { replaced }]) => (replaced === undefined ? [name] : []));
+}
+
+/** Returns the nodes of an earlier release that can't learn that a loss ends all sessions. */
+export function keepingSessionsIn(statuses: Statuses): readonly string[] {
+  return [...statuses].flatMap(([name, { staleLogIns }]) => (staleLogIns === undefined ? [name] : []));
+}
+
+/**
+ * Returns the answering members, best log first. Ties go to the lowest node ID, because every supervisor must choose
+ * the same node. `isBlank` marks a replacement node that hasn't joined the group yet.
+ */
+function answeringOf(
+  { founders, members, name }: GroupPlan,
+  statuses: Statuses,
+): readonly (Survivor & { readonly isBlank: boolean })[] {
+  const answering = [...statuses].flatMap(([node, { groups, node: id }]) => {
+    const status = members.includes(id) ? groups.find(({ group }) => group === name) : undefined;
+    if (status === undefined) return [];
+    return [{ node, id, status, isBlank: status.last === 0 && founders?.includes(id) === false }];
+  });
+  return answering.sort((a, b) => hasMore(b.status, a.status) || a.id - b.id);
+}
+
+/**
+ * Compares logs as voters do: by the last entry's term, then by length. A disk that lost entries still has valid ones.
+ * So an undamaged log only wins a tie.
+ */
+function hasMore(one: GroupStatus, other: GroupStatus): number {
+  const [healing, alsoHealing] = [one.role === 'healing' ? 0 : 1, other.role === 'healing' ? 0 : 1];
+  return (one.lastTerm ?? 0) - (other.lastTerm ?? 0) || one.last - other.last || healing - alsoHealing;
+}
+
+/** Reports each lost node that hasn't been replaced yet. */
+export function lostTroubles(topology: Topology): readonly TroubleView[] {
+  return lostIn(topology).map(({ id, name }) => {
+    const groups = topology.groups.filter(({ members }) => members.includes(id)).map(({ name: group }) => group);
+    const text = `${groups.join(', ')} ${groups.length === 1 ? 'continues' : 'continue'} without it, and can't lose many more nodes: run \`bluemarble replace ${name}\``;
+    return { node: name, about: 'lost', text, times: 1, lastsMs: 0 };
+  });
+}

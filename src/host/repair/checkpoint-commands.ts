@@ -1,0 +1,260 @@
+// Implements the operator's checkpoint commands: their output, and when they refuse.
+//
+// The CLI calls them, and `restoring.ts` does the work on the folder. They use the usual exit codes.
+import { askControl } from '../../adapters/node/control.ts';
+import { StartError } from '../../adapters/node/start-error.ts';
+import { systemClock } from '../../adapters/node/clock.ts';
+import type { Terminal } from '../../adapters/node/terminal.ts';
+import type { LogEnd, RestoreTarget } from '../../runtime/copy-restore.ts';
+import { nodePlan } from '../../services/topology/topology.ts';
+import { ask, type AskOptions, type Doors, EXIT_NOT_DONE, EXIT_USAGE, refuse } from '../ask.ts';
+import { askFolders, NOTHING, openOthers, type Others, whatIsMissing } from '../machines/far-world.ts';
+import { printResult } from '../lines.ts';
+import type { FolderQuestion, MachineAnswer } from '../machines/machine-questions.ts';
+import { addressesOf } from '../machines/machines.ts';
+import {
+  type CopyCheckpoints,
+  checkpointsOf,
+  codeIn,
+  findRestorable,
+  holdersOf,
+  type Restored,
+  restoreRegion,
+  type WaitingJobs,
+} from './restoring.ts';
+import { toType, unknownName } from '../refusals.ts';
+import { pauseUntil } from '../waits.ts';
+import { findWorld } from '../world-folder.ts';
+
+export interface RegionOptions extends AskOptions {
+  /** `undefined` selects all regions. */
+  readonly region: string | undefined;
+}
+
+/** Returns exit code 1 if a checkpoint is damaged, foreign or couldn't be inspected. */
+export async function listAll({ folder, region, isJson }: RegionOptions, terminal: Terminal): Promise<number> {
+  const others = await openOthers(folder);
+  const unknown = others && unknownName(others.topology, region === undefined ? {} : { region });
+  if (unknown !== undefined) throw new StartError(unknown);
+  const { reported, silent } = others === undefined ? NOTHING : await askFolders(others, { kind: 'checkpoints', region });
+  const here = others === undefined || findWorld(folder) !== undefined ? checkpointsOf(folder, region) : [];
+  const all = [...here, ...reported.flatMap((found) => (found.kind === 'checkpoints' ? found.copies : []))];
+  printResult(terminal, isJson, all.map(shown), all.flatMap(lines));
+  const isWhole = all.every(({ files }) => files.every(({ condition }) => condition === 'whole'));
+  return whatIsMissing(silent, terminal) === 0 && isWhole ? 0 : 1;
+}
+
+export interface RestoreWish extends AskOptions {
+  readonly region: string;
+  readonly target: RestoreTarget;
+  readonly isForced: boolean;
+}
+
+export async function restore(wish: RestoreWish, terminal: Terminal): Promise<number> {
+  const { folder, region, target, isForced } = wish;
+  const others = await openOthers(folder, []);
+  if (others !== undefined) {
+    const { restored, code } = await restoreApart(wish, others, { terminal, clock: systemClock });
+    others.caller.close();
+    if (restored !== undefined) reportRestored(wish, restored, terminal);
+    return code;
+  }
+  const holders = holdersOf(folder, region);
+  const wanted = { target, code: await codeIn(folder) };
+  const isRunning = (await askControl(folder, { kind: 'status' })).kind !== 'nobody';
+  if (isRunning && !isForced) {
+    terminal.note(
+      `The world in ${folder} is running. Stop it first with ${toType('down', folder)}, or add --force. With --force, ` +
+        `${holders.join(', ')} ` +
+        'restart: their players are disconnected, and other regions ' +
+        'pause for a few seconds.\n',
+    );
+    return 1;
+  }
+  // Check for a refusal before stopping any node.
+  const looked = isRunning ? findRestorable(folder, region, wanted) : undefined;
+  if (looked?.kind === 'refused') {
+    terminal.note(`${looked.sentence}\n`);
+    return 1;
+  }
+  // Kill the nodes. In a graceful stop they would try to hand their regions to each other. That takes longer than the
+  // whole restore, and their acknowledged writes are already on disk.
+  if (isRunning) await ask(wish, { kind: 'kill', nodes: holders }, terminal);
+  try {
+    const restored = restoreRegion(folder, region, wanted);
+    if (restored.kind === 'refused') {
+      terminal.note(`${restored.sentence}\n`);
+      return 1;
+    }
+    reportRestored(wish, restored, terminal);
+    return 0;
+  } finally {
+    if (isRunning) await ask(wish, { kind: 'restart', nodes: holders }, terminal);
+  }
+}
+
+function reportRestored(
+  { region, isJson }: RestoreWish,
+  { sequence, timeMs, goesOnAt, aside, jobs }: Extract<Restored, { kind: 'restored' }>,
+  terminal: Terminal,
+): void {
+  printResult(terminal, isJson, { region, sequence, timeMs, goesOnAt, aside, jobs }, [
+    `Restored ${region} to entry ${sequence} (${new Date(timeMs).toISOString()}). Its log continues at ${goesOnAt}.`,
+    ...aside.map((before) => `The data from before is in ${before}.`),
+    ...jobLines(jobs),
+  ]);
+}
+
+/** Warns the operator about jobs whose answers may belong to the discarded history. */
+export function jobLines({ asked, unasked }: WaitingJobs): readonly string[] {
+  const lines: string[] = [];
+  if (asked > 0) {
+    const waiting = asked === 1 ? '1 job waits' : `${asked} jobs wait`;
+    lines.push(
+      `${waiting} for the economy. Those that it has answered since the restore point end with the reason "went-back". ` +
+        'Items that they used up are not returned. Nothing is duplicated.',
+    );
+  }
+  const more = unasked === 1 ? '1 more job' : `${unasked} more jobs`;
+  if (unasked > 0) lines.push(`${more} couldn't be checked, and may never end`);
+  return lines;
+}
+
+function shown({ region, node, files }: CopyCheckpoints): object {
+  return {
+    region,
+    node,
+    checkpoints: files.map(({ name, bytes, condition, mark, fault }) => ({
+      file: name,
+      bytes,
+      condition,
+      epoch: mark?.term,
+      sequence: mark?.index,
+      timeMs: mark?.timeMs,
+      fault,
+    })),
+  };
+}
+
+function lines({ region, node, files }: CopyCheckpoints): readonly string[] {
+  const head = `${region} at ${node}${files.length === 0 ? ': no checkpoint' : ''}`;
+  return [
+    head,
+    ...files.map(({ name, bytes, condition, mark, fault }) => {
+      if (mark === undefined) return `  ${condition}: ${fault} (${name}, ${bytes.toLocaleString('en')} B)`;
+      const at = new Date(mark.timeMs).toISOString();
+      const place = `entry ${mark.index} of epoch ${mark.term}`;
+      return `  ${place}, ${at}, ${bytes.toLocaleString('en')} B, ${condition}`;
+    }),
+  ];
+}
+
+/** A state of a million entities is read and replayed within seconds. */
+const FOLDER_MS_MAX = 120_000;
+/** This is longer than a promotion takes while the copies are up. */
+const PRIMARY_MS_MAX = 20_000;
+
+type Restorable = Extract<MachineAnswer, { kind: 'restorable' }>;
+
+interface RestoredApart {
+  /** What was restored and where, or `undefined` if nothing was changed. */
+  readonly restored: Extract<Restored, { kind: 'restored' }> | undefined;
+  readonly code: number;
+}
+
+/**
+ * Restores a region whose copies are on several machines. Each machine reports how close it can get to the target. The
+ * closest one restores its copy, and the other copies start empty. So state only travels by the region's normal
+ * replication.
+ *
+ * Invariants: nothing changes before all machines with copies have answered. The log continues after the end of every
+ * copy, so no log position is used twice.
+ */
+async function restoreApart(wish: RestoreWish, others: Others, { terminal, clock }: Doors): Promise<RestoredApart> {
+  const untouched = (sentence: string, code: number = EXIT_NOT_DONE): RestoredApart => {
+    terminal.note(`${sentence}\n`);
+    return { restored: undefined, code };
+  };
+  const { region, target } = wish;
+  const { topology } = others;
+  const unknown = unknownName(topology, { region });
+  if (unknown !== undefined) return untouched(unknown, EXIT_USAGE);
+  const copies = topology.regions.find(({ name }) => name === region)?.copies ?? [];
+  const holders = copies.map((id) => nodePlan(topology, id).name);
+  const hosts = addressesOf(topology).filter(({ names }) => names.some((name) => holders.includes(name)));
+  if (!wish.isForced) {
+    return untouched(
+      `Add --force. It restarts ${holders.join(', ')} on ${hosts.length} machines: their players are disconnected, and other regions pause for a few seconds.`,
+    );
+  }
+  const askAll = async (question: FolderQuestion): Promise<ReadonlyMap<string, MachineAnswer | undefined>> =>
+    (await others.machines.askAll(question, FOLDER_MS_MAX)) as ReadonlyMap<string, MachineAnswer | undefined>;
+  const reported = await askAll({ kind: 'restorable', region, target });
+  const silent = hosts.filter(({ host }) => reported.get(host) === undefined);
+  if (silent.length > 0) {
+    const names = silent.map(({ host }) => host).join(', ');
+    return untouched(`${names} ${silent.length === 1 ? 'holds a copy' : 'hold copies'} of ${region}, and no supervisor answers there.`);
+  }
+  const found = hosts.flatMap(({ host }) => [...reported].filter(([each]) => each === host));
+  const best = nearest(found.flatMap(([host, each]) => (each?.kind === 'restorable' ? [{ host, ...each }] : [])));
+  if (best === undefined) {
+    const sentence = found.flatMap(([, each]) => (each?.kind === 'refused' ? [each.sentence] : []))[0];
+    return untouched(sentence ?? `No data of ${region} can be restored.`);
+  }
+  const killed = await ask(wish, { kind: 'kill', nodes: holders }, terminal);
+  if (killed?.kind !== 'acted') return { restored: undefined, code: refuse(killed, terminal) };
+  try {
+    const restored = await others.machines.askOne(best.host, { kind: 'restore', region, target, beyond: best.beyond }, FOLDER_MS_MAX);
+    const done = restored as MachineAnswer | undefined;
+    if (done?.kind !== 'restored') {
+      return untouched(done?.kind === 'refused' ? done.sentence : `${best.host} doesn't answer. ${region} is unchanged.`);
+    }
+    for (const { host } of hosts) {
+      if (host !== best.host) await others.machines.askOne(host, { kind: 'set-aside', region }, FOLDER_MS_MAX);
+    }
+    return { restored: done, code: 0 };
+  } finally {
+    await ask(wish, { kind: 'restart', nodes: holders }, terminal);
+    await settle(wish, { clock, terminal, node: holderAt(best.host) });
+  }
+
+  function holderAt(host: string): string {
+    return hosts.find((machine) => machine.host === host)?.names.find((name) => holders.includes(name)) ?? '';
+  }
+}
+
+/**
+ * Picks the closest machine, and returns it with the highest end of all logs. Only the newest epoch qualifies, because
+ * older copies may have entries that were never committed.
+ */
+function nearest(
+  all: readonly (Restorable & { readonly host: string })[],
+): { readonly host: string; readonly beyond: LogEnd } | undefined {
+  const newest = Math.max(...all.map(({ newestEpoch }) => newestEpoch));
+  const [best] = all.filter(({ newestEpoch }) => newestEpoch === newest).toSorted((a, b) => b.sequence - a.sequence);
+  if (best === undefined) return undefined;
+  const highest = (pick: (end: LogEnd) => number): number => Math.max(...all.map(({ end }) => pick(end)));
+  return {
+    host: best.host,
+    beyond: {
+      epoch: highest(({ epoch }) => epoch),
+      sequence: highest(({ sequence }) => sequence),
+      timeMs: highest(({ timeMs }) => timeMs),
+    },
+  };
+}
+
+/**
+ * Waits until the restored copy leads. A former primary leads by itself. Any other copy needs a forced promotion,
+ * because most copies are empty.
+ */
+async function settle(wish: RestoreWish, { clock, terminal, node }: Doors & { readonly node: string }): Promise<void> {
+  const { region } = wish;
+  await pauseUntil(clock, PRIMARY_MS_MAX, async () => {
+    const answer = await ask(wish, { kind: 'status' }, terminal);
+    const placed = answer?.kind === 'status' ? answer.view.regions.find((each) => each.region === region) : undefined;
+    if (placed === undefined || (!placed.isSought && placed.primary !== undefined)) return placed !== undefined;
+    await ask(wish, { kind: 'promote', region, node, acceptLoss: true }, terminal);
+    return false;
+  });
+}

@@ -1,0 +1,134 @@
+// `bluemarble move-log economy etcd`: closes a group on its nodes, moves its log, and reopens it.
+//
+// `operator.ts` answers as soon as the move has begun. `status` shows it in progress, and the supervisor reports the
+// result as an event. `services/calls/operation` describes the steps.
+// 1. The destination has the whole log before the topology names it. So an interruption leaves the group where it was.
+// 2. After any earlier failure, the group reopens at the old location. A node that exited does so when it restarts.
+import type { LogHome, LogStep, LogStepDone } from '../../services/calls/operation.ts';
+import { type GroupPlan, nodePlan, type Topology } from '../../services/topology/topology.ts';
+import { type ChangeableWorld, type ChangeResult, leaderOf, type WorldHome } from './changeable-world.ts';
+import { formatDuration } from '../duration.ts';
+import type { NodeProcess } from '../node-process.ts';
+import { pauseUntil } from '../waits.ts';
+
+/** After this long, the result says that there is no leader yet. The members keep trying. */
+const LED_MS_MAX = 60_000;
+
+export function beginLogMove(world: ChangeableWorld, name: string, to: LogHome): ChangeResult {
+  const topology = world.topology();
+  const group = topology.groups.find((plan) => plan.name === name);
+  const { home } = world;
+  if (group === undefined) return { done: false, text: `There is no group ${name}.` };
+  if (home === undefined) return { done: false, text: "The logs of this world can't be moved." };
+  if ((group.log ?? 'embedded') === to) return { done: false, text: `The log of ${name} is ${placeOf(to)} already.` };
+  if (topology.engines?.log === undefined) {
+    return { done: false, text: "This world doesn't use etcd yet: stop it, and start it with --engine log=etcd://HOST:PORT." };
+  }
+  const work = `the log of ${name} moves ${to === 'etcd' ? 'into etcd' : 'to its members'}`;
+  if (!world.inHand.take(work)) return { done: false, text: 'Something else is being changed: wait until it is done.' };
+  void carry(world, { group, to, topology, home }).then((text) => {
+    world.inHand.release();
+    world.event(text);
+  });
+  return { done: true, text: `${work}: \`bluemarble status\` shows it until it is done` };
+}
+
+interface Way {
+  readonly group: GroupPlan;
+  readonly to: LogHome;
+  readonly topology: Topology;
+  readonly home: WorldHome;
+}
+
+/** Moves the log, and returns a sentence about the result. */
+async function carry(world: ChangeableWorld, way: Way): Promise<string> {
+  const { clock } = world;
+  const { group, to, topology, home } = way;
+  const stays = `the log of ${group.name} stays where it is`;
+  const nodeControls = group.members.flatMap((member) => home.nodeControl(nodePlan(topology, member).name) ?? []);
+  if (nodeControls.length < group.members.length) return `${stays}, because not all nodes of ${group.name} run on this machine`;
+  const members = new Members(group, nodeControls);
+  try {
+    await members.all({ step: 'save' });
+    const beganMs = clock.monotonicMs();
+    const fault = await members.moved(to);
+    // A node that starts from now on finds the log at its new location. The others keep the group closed and wait.
+    if (fault === undefined) home.publish({ ...topology, groups: topology.groups.map((plan) => (plan.name === group.name ? moved(plan, to) : plan)) });
+    await members.open(fault === undefined ? to : (group.log ?? 'embedded'));
+    if (fault !== undefined) return `${stays}: ${fault}`;
+    const isLed = await pauseUntil(clock, LED_MS_MAX, async () => (await leaderOf(world, group.name)) !== undefined);
+    const pause = formatDuration(clock.monotonicMs() - beganMs);
+    return `the log of ${group.name} is ${placeOf(to)} now; ${isLed ? `nobody was answered for ${pause}`: 'it has no leader yet'}`;
+  } catch (cause) {
+    if (cause instanceof StepFailed) return `${stays}: ${cause.message}`;
+    throw cause;
+  }
+}
+
+/** The message says why a step failed, and on which node. */
+class StepFailed extends Error {}
+
+type Step = Omit<LogStep, 'kind' | 'group'>;
+
+class Members {
+  readonly #group: string;
+  readonly #nodeControls: readonly NodeProcess[];
+  readonly #pids: readonly (number | undefined)[];
+
+  constructor({ name }: GroupPlan, nodeControls: readonly NodeProcess[]) {
+    this.#group = name;
+    this.#nodeControls = nodeControls;
+    this.#pids = nodeControls.map(({ facts }) => facts.pid);
+  }
+
+  /** Throws `StepFailed`. */
+  all(step: Step): Promise<readonly LogStepDone[]> {
+    return Promise.all(this.#nodeControls.map((nodeControl) => this.#one(nodeControl, step)));
+  }
+
+  /** Closes all members and moves the log. Returns why it failed, or `undefined` on success. */
+  async moved(to: LogHome): Promise<string | undefined> {
+    try {
+      const closed = await this.all({ step: 'close' });
+      if (to === 'etcd') await this.#one(this.#longest(closed), { step: 'carry', from: Math.min(...closed.map(({ saved }) => saved)) });
+      else await this.all({ step: 'take' });
+      const again = this.#nodeControls.find(({ facts }, at) => facts.pid !== this.#pids[at]);
+      return again === undefined ? undefined : `${again.name} started again meanwhile`;
+    } catch (cause) {
+      if (cause instanceof StepFailed) return cause.message;
+      throw cause;
+    }
+  }
+
+  /** A member that doesn't answer has exited, and opens the group when it restarts. */
+  async open(home: LogHome): Promise<void> {
+    await Promise.all(this.#nodeControls.map((nodeControl) => nodeControl.ask(this.#stepOf({ step: 'open', home }))));
+  }
+
+  /** Returns the member with the most up-to-date log, which has every committed entry. */
+  #longest(closed: readonly LogStepDone[]): NodeProcess {
+    const order = closed.map((done, at) => ({ ...done, nodeControl: this.#nodeControls[at] }));
+    const [first] = order.sort((a, b) => b.lastTerm - a.lastTerm || b.last - a.last);
+    if (first?.nodeControl === undefined) throw new StepFailed('it has no members');
+    return first.nodeControl;
+  }
+
+  async #one(nodeControl: NodeProcess, step: Step): Promise<LogStepDone> {
+    const done = (await nodeControl.ask(this.#stepOf(step))) as LogStepDone | undefined;
+    if (done === undefined) throw new StepFailed(`${nodeControl.name} does not answer`);
+    if (done.fault !== undefined) throw new StepFailed(`${nodeControl.name}: ${done.fault}`);
+    return done;
+  }
+
+  #stepOf(step: Step): LogStep {
+    return { kind: 'log-step', group: this.#group, ...step };
+  }
+}
+
+function moved({ log: _, ...plan }: GroupPlan, to: LogHome): GroupPlan {
+  return to === 'etcd' ? { ...plan, log: to } : plan;
+}
+
+function placeOf(log: LogHome): string {
+  return log === 'etcd' ? 'in etcd' : 'with its members';
+}

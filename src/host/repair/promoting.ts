@@ -1,0 +1,248 @@
+// `bluemarble promote`: changes a region's primary, or accepts a loss so that a region or group can continue.
+//
+// `operator.ts` calls it. Placement and the groups make the decision. This file refuses requests that can't work,
+// notifies the deciding node, and polls for the result. Without `acceptLoss`, it can't lose an acknowledged write.
+import type { NodeId } from '../../base/id.ts';
+import { invariant } from '../../base/errors.ts';
+import { majority } from '../../base/quorum.ts';
+import { rewindByLoss } from '../../services/topology/rewind.ts';
+import type { NodePlan, Topology } from '../../services/topology/topology.ts';
+import { type StrandedGroup, keepingSessionsIn, strandedIn, withoutLostIn } from './awaited-members.ts';
+import { type ChangeableWorld, type ChangeResult, pauseIn } from './changeable-world.ts';
+import { failedCopies } from '../status/lone-primaries.ts';
+import type { NodeView, RegionView, WorldView } from '../status/view.ts';
+import { pauseUntil } from '../waits.ts';
+
+const PROMOTE_MS_MAX = 6_000;
+
+export interface Promotion {
+  readonly region: string;
+  readonly node: string;
+  readonly acceptLoss: boolean;
+}
+
+/** `promotion` must name an existing region, and a node that holds a copy of it. */
+export async function promoteCopy(world: ChangeableWorld, promotion: Promotion): Promise<ChangeResult> {
+  const { region, node, acceptLoss } = promotion;
+  const view = await world.view();
+  const placed = view.regions.find((each) => each.region === region);
+  const target = world.topology().nodes.find(({ name }) => name === node);
+  const witness = view.nodes.find(({ kind, condition }) => kind === 'global' && condition === 'up');
+  invariant(placed !== undefined && target !== undefined, 'the region and the node are there');
+  const hindrance = hindranceOf(view, placed, promotion);
+  if (hindrance !== undefined) return refused(hindrance);
+  if (witness === undefined)
+    return refused('No global node runs, so no primary can be chosen. Start the global nodes first.');
+  const kind = acceptLoss ? 'force' : 'promote';
+  world.nodeControl(witness.name)?.notify({ kind, group: region, nodes: [target.id] });
+  const isPrimary = async (): Promise<boolean> => {
+    const now = (await world.view()).regions.find((each) => each.region === region);
+    return now?.primary === node && now.epoch > placed.epoch;
+  };
+  if (await pauseUntil(world.clock, PROMOTE_MS_MAX, isPrimary)) {
+    const loss = acceptLoss ? `; ${lossOf(placed, node)}${nextSteps(view, placed)}` : '';
+    return { done: true, text: `${node} is primary of ${region}${loss}` };
+  }
+  return refused(`${node} didn't become primary of ${region}. It is too far behind, or doesn't answer.`);
+}
+
+function hindranceOf(
+  { nodes }: WorldView,
+  placed: RegionView,
+  { region, node, acceptLoss }: Promotion,
+): string | undefined {
+  const { copies, primary, isSought } = placed;
+  const hasFailed = (name: string): boolean => nodes.some((each) => each.name === name && each.standing === 'failed');
+  if (hasFailed(node))
+    return `Can't promote ${node}, because the global nodes can't reach it. Check it with \`bluemarble status\`.`;
+  const living = copies.filter(({ name, last }) => last !== undefined && !hasFailed(name)).length;
+  const isMajority = living >= majority(copies.length);
+  if (isMajority && primary === node && !isSought) return `${node} is already the primary of ${region}.`;
+  if (isMajority && acceptLoss) {
+    const lives = `${living} of ${copies.length} copies of ${region} run`;
+    return `${lives}, so you don't need to lose anything: leave --accept-loss out.`;
+  }
+  if (isMajority && isSought) return `${region} is choosing a new primary: try again in a second.`;
+  if (isMajority || acceptLoss) return undefined;
+  return (
+    `Refused: only ${living} of ${copies.length} copies of ${region} run, and ${majority(copies.length)} are needed. Start another copy. ` +
+    `If the others are gone for good, repeat this with --accept-loss. Then ${lossOf(placed, node)}.`
+  );
+}
+
+/** Advises replacing the failed copies, because a single copy can't confirm writes. */
+function nextSteps({ nodes }: WorldView, placed: RegionView): string {
+  const commands = failedCopies(placed, nodes).map((name) => `\`bluemarble replace ${name}\``);
+  return commands.length === 0 ? '' : `. Writes that need a quorum wait for a second copy: run ${commands.join(', ')}`;
+}
+
+/** Describes the known loss if this copy continues alone. The missing copies may have had even more entries. */
+function lossOf({ region, copies, heard }: RegionView, node: string): string {
+  const last = copies.find(({ name }) => name === node)?.last;
+  if (last === undefined) return `all data of ${region} is lost, because this copy is empty or doesn't answer`;
+  const end = `the log ends at entry ${last}`;
+  if (heard <= last) return `${end}, and you lose newer entries if there were any`;
+  return `${end}, and you lose entries ${last + 1} to ${heard}, and possibly newer ones`;
+}
+
+/**
+ * A machine learns of the loss within a second, and its nodes a second later. An operator needs an answer within 15 s.
+ */
+const RESCUE_MS_MAX = 13_000;
+
+/** Entries before a log's first command have no real time. Times below this aren't shown. */
+const FIRST_MS = 1_000_000_000_000;
+
+export interface Rescue {
+  readonly group: string;
+  /** The node that should lead. `undefined` picks the survivor with the most complete log. */
+  readonly node: string | undefined;
+  readonly acceptLoss: boolean;
+}
+
+/**
+ * Lets groups that lost their majority for good continue with their survivors. Without `acceptLoss`, it only reports
+ * what would be lost. With it, the topology marks the silent members as lost. All nodes learn that before a survivor
+ * leads (`finishing.ts`), so they ignore lost nodes that come back. A lost node is lost to all its groups. So the
+ * answer lists each group, and one command recovers them all.
+ */
+export async function rescueGroup(world: ChangeableWorld, wish: Rescue): Promise<ChangeResult> {
+  const { acceptLoss, group } = wish;
+  if (!acceptLoss) return rescue(world, wish);
+  // Take the lock before polling the other machines, so that at most one of two machines proceeds.
+  const rescued = await world.inHand.during(`${group} continues without its lost members`, () => rescue(world, wish));
+  return rescued ?? refused(busyWith(world.inHand.work));
+}
+
+async function rescue(world: ChangeableWorld, { group, node, acceptLoss }: Rescue): Promise<ChangeResult> {
+  const { groups, nodes } = await world.view();
+  const topology = world.topology();
+  const statuses = withoutLostIn(topology, world.latest?.().statuses ?? new Map());
+  const stranded = strandedIn(topology, statuses);
+  const wanted = stranded.find((each) => each.group === group);
+  const leader = groups.find((each) => each.group === group)?.leader;
+  if (leader !== undefined)
+    return refused(
+      `${group} has a leader, ${leader}, so you don't need to lose anything. To change the leader, use \`bluemarble transfer\`.`,
+    );
+  if (wanted === undefined)
+    return refused(`A majority of ${group} answers: it elects a leader in a moment, and nothing needs to be lost.`);
+  const hindrance = olderHindrance(keepingSessionsIn(statuses)) ?? rescueHindrance(wanted, nodes, node);
+  if (hindrance !== undefined) return refused(hindrance);
+  // A lost node is lost to all its groups.
+  const lost = wanted.silent;
+  const others = stranded.filter((each) => each !== wanted && each.silent.every((node) => lost.includes(node)));
+  const concerned = [wanted, ...others];
+  const names = lost.map(({ name }) => name);
+  if (!acceptLoss) return refused(`${concerned.map(lineOf).join('\n')}\n${adviceOn(names)}`);
+  const elsewhere = world.inHandElsewhere?.();
+  return elsewhere === undefined ? goOnWithout(world, lost, concerned) : refused(busyWith(elsewhere));
+}
+
+async function goOnWithout(
+  world: ChangeableWorld,
+  gone: readonly NodePlan[],
+  concerned: readonly StrandedGroup[],
+): Promise<ChangeResult> {
+  const topology = world.topology();
+  if (world.home === undefined) return refused("Members of this world can't be changed.");
+  world.home.publish(
+    withLost(
+      topology,
+      gone.map(({ id }) => id),
+      world.clock.wallMs(),
+    ),
+  );
+  const rescued = concerned.filter(({ survivors }) => survivors.length > 0).map(({ group }) => group);
+  const leaders = new Map<string, string>();
+  const isDone = await pauseIn(world, RESCUE_MS_MAX, async () => {
+    for (const { group, leader } of (await world.view()).groups) if (leader !== undefined) leaders.set(group, leader);
+    return rescued.every((group) => leaders.has(group));
+  });
+  const lines = concerned.map((each) => {
+    const leader = leaders.get(each.group);
+    return leader === undefined ? `${each.group} has no leader yet` : `${leader} leads ${each.group}: ${restOf(each)}`;
+  });
+  const names = gone.map(({ name }) => name);
+  const next = isDone
+    ? `Put new nodes in their places: ${names.map((name) => `\`bluemarble replace ${name}\``).join(', ')}.`
+    : 'The group continues as soon as all survivors answer: see `bluemarble status`.';
+  return { done: isDone, text: `${lines.join('\n')}\n${next}` };
+}
+
+/** Returns the topology with these nodes marked as lost. */
+export function withLost(topology: Topology, ids: readonly NodeId[], nowMs: number): Topology {
+  const { lost = [] } = topology;
+  const more = ids.filter((id) => !lost.includes(id));
+  if (more.length === 0) return topology;
+  return { ...topology, lost: [...lost, ...more], rewind: rewindByLoss(topology.rewind, nowMs) };
+}
+
+function rescueHindrance(
+  { group, silent, survivors }: StrandedGroup,
+  nodes: readonly NodeView[],
+  named: string | undefined,
+): string | undefined {
+  // Check this first, because the only survivor may just have been too slow for this poll.
+  const curable = silent.flatMap(({ name }) => cureOf(name, nodes.find((node) => node.name === name)?.condition) ?? []);
+  if (curable.length > 0) return `Nothing needs to be lost yet: ${curable.join('; ')}.`;
+  const [best] = survivors;
+  if (best === undefined) {
+    return (
+      `No member of ${group} answers. Bring one back; if all are gone for good, only a backup helps: ` +
+      '`bluemarble up --backup FOLDER` begins a world from one.'
+    );
+  }
+  if (named === undefined || named === best.node) return undefined;
+  const chosen = survivors.find(({ node }) => node === named);
+  if (chosen === undefined) return `${named} does not answer: ${best.node} has most of ${group}, so name that node.`;
+  const isLevel = chosen.status.lastTerm === best.status.lastTerm && chosen.status.last === best.status.last;
+  return isLevel ? undefined : `${best.node} has more of ${group} than ${named}: name ${best.node}, and less is lost.`;
+}
+
+function olderHindrance(older: readonly string[]): string | undefined {
+  if (older.length === 0) return undefined;
+  const [names, run] = [older.join(', '), older.length === 1 ? 'runs' : 'run'];
+  return `${names} ${run} an earlier release, which would let lost nodes or old sessions in again: upgrade the machine first.`;
+}
+
+/** Returns advice for a node that can still come back, or `undefined`. */
+function cureOf(name: string, condition: NodeView['condition'] | undefined): string | undefined {
+  if (condition === 'paused') return `${name} is paused, and \`bluemarble resume ${name}\` continues it`;
+  if (condition === 'starting' || condition === 'restarting') return `${name} is starting`;
+  if (condition === 'silent' || condition === 'up')
+    return `${name} runs but didn't answer in time. Repeat this command, or run \`bluemarble restart ${name}\``;
+  return undefined;
+}
+
+/** Describes what the best survivor has, and which committed entries are known to be lost. */
+function restOf({ decided, survivors }: StrandedGroup): string {
+  const [best] = survivors;
+  if (best === undefined) return 'nothing is left of it, and only a backup brings it back';
+  const { last, lastTimeMs = 0 } = best.status;
+  const made = lastTimeMs < FIRST_MS ? '' : `, made at ${new Date(lastTimeMs).toISOString()}`;
+  const lost = decided <= last ? '' : `; entries ${last + 1} to ${decided} are lost`;
+  return `${best.node} has all up to entry ${last}${made}${lost}`;
+}
+
+function lineOf(stranded: StrandedGroup): string {
+  const { group, size, survivors } = stranded;
+  if (survivors.length === 0) return `${group}: none of its ${size} members answers: ${restOf(stranded)}`;
+  return `${group}: ${survivors.length} of ${size} members ${survivors.length === 1 ? 'answers' : 'answer'}; ${restOf(stranded)}`;
+}
+
+function adviceOn(names: readonly string[]): string {
+  const [them, are] = [names.join(' and '), names.length === 1 ? 'is' : 'are'];
+  return (
+    `Nothing is changed. Bring ${names.join(' or ')} back, and nothing is lost. If ${them} ${are} gone for good, add --accept-loss: ` +
+    `what only ${them} had is lost then. First make sure that nobody starts the old machines again.`
+  );
+}
+
+function busyWith(work: string | undefined): string {
+  return `${work ?? 'Something else is being changed'}: try again when that is done.`;
+}
+
+function refused(text: string): ChangeResult {
+  return { done: false, text };
+}

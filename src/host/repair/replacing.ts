@@ -1,0 +1,196 @@
+// Implements `bluemarble replace` in the supervisor.
+//
+// `operator.ts` calls it. The new node gets a new identity, an empty folder and its predecessor's role. The old folder
+// is kept beside the new one. The topology records the replacement. All supervisors and running nodes then adopt it, so
+// no other node restarts. `finishing.ts` does the rest as soon as it can, and this file waits to report the progress.
+// Invariant: only one replacement starts at a time, because each derives its topology from the previous one.
+import { invariant } from '../../base/errors.ts';
+import type { NodeId } from '../../base/id.ts';
+import { replaceNode } from '../../services/topology/replacement.ts';
+import type { NodePlan, Topology } from '../../services/topology/topology.ts';
+import { placement } from '../../system/placement.ts';
+import { exchangesIn } from './awaited-members.ts';
+import { type ChangeableWorld, leaderOf, pauseIn } from './changeable-world.ts';
+import type { NodeCondition, RegionView, WorldView } from '../status/view.ts';
+
+/** Most states transfer faster. After this, the replacement continues in the background, and another may start. */
+const CHANGE_MS_MAX = 120_000;
+/** How long to wait for the reachable machines. An operator needs an answer within fifteen seconds. */
+const TOLD_MS_MAX = 5_000;
+
+/**
+ * Starts to replace the node. Resolves when this machine and the reachable ones have saved the new topology. If
+ * something prevents it, returns a sentence that says what, and starts nothing.
+ */
+export async function beginReplacement(
+  world: ChangeableWorld,
+  name: string,
+  host?: string,
+): Promise<string | undefined> {
+  const { inHand } = world;
+  // Take the lock before the first poll. Otherwise two simultaneous requests would both pass the checks.
+  if (!inHand.take(`${name} is being replaced`)) {
+    return `${inHand.work ?? 'Another node is being replaced'}: try again when that is done.`;
+  }
+  let begun: Replacement | string;
+  try {
+    begun = (await replacementHindrance(world, name)) ?? adoptSuccessor(world, name, host);
+  } catch (cause) {
+    inHand.release();
+    throw cause;
+  }
+  if (typeof begun === 'string') {
+    inHand.release();
+    return begun;
+  }
+  let isTold = false;
+  const reported = begun.reported.then(() => (isTold = true));
+  void seeThrough(world, { ...begun, reported })
+    .catch((cause: unknown) => world.event(`${name} is replaced, and what is left was not seen: ${String(cause)}`))
+    .finally(() => inHand.release());
+  await pauseIn(world, TOLD_MS_MAX, () => isTold);
+  return undefined;
+}
+
+interface Replacement {
+  readonly old: NodePlan;
+  readonly id: NodeId;
+  readonly topology: Topology;
+  /** Resolves when all reachable machines know of the replacement. */
+  readonly reported: Promise<unknown>;
+}
+
+/** Saves the new topology on this machine. If that fails, returns a sentence that says why, and changes nothing. */
+function adoptSuccessor(world: ChangeableWorld, name: string, host: string | undefined): Replacement | string {
+  const before = world.topology();
+  const old = before.nodes.find((node) => node.name === name);
+  if (old === undefined) return `There is no node ${name}.`;
+  const { topology, id } = replaceNode(before, old.id, host);
+  try {
+    return { old, id, topology, reported: Promise.resolve(world.adopt(topology, old)) };
+  } catch (cause) {
+    if (!(cause instanceof Error)) throw cause;
+    return `${name} is not replaced: ${cause.message}`;
+  }
+}
+
+/** Follows the replacement to its end. Reports its progress and any unfinished steps as events. */
+async function seeThrough(world: ChangeableWorld, { id, old, reported, topology }: Replacement): Promise<void> {
+  const { name } = old;
+  await reported;
+  // The supervisor of another machine may have started it already.
+  await world.view();
+  const condition = world.nodeControl(name)?.facts.condition;
+  if (condition === 'down' || condition === 'failed') await world.nodeControl(name)?.restart();
+  if (isAway(world, id)) {
+    const { host: at } = topology.nodes.find((node) => node.id === id) ?? old;
+    const how = `start it with \`bluemarble up --only ${name}\`, and it takes its place`;
+    world.event(`${name} has the new identity ${id}, and no supervisor at ${at} runs it: ${how}`);
+    return;
+  }
+  await pauseIn(world, CHANGE_MS_MAX, async () => {
+    await world.view();
+    return isAway(world, id) || groupsWithout(world, id).length === 0;
+  });
+  for (const region of topology.regions) {
+    if (region.copies.includes(id)) await filled(world, region.name, name);
+  }
+  if (world.isEnding()) return;
+  const left = groupsWithout(world, id).join(', ');
+  if (left === '') world.event(`${name} is replaced: its new identity is ${id}, ${old.id} is never used again`);
+  else world.event(`${name} has the new identity ${id}, and ${left} will exchange their member as soon as it can be done`);
+}
+
+/** Returns the node's groups that haven't finished the exchange, or whose leader can't be asked. */
+function groupsWithout(world: ChangeableWorld, id: NodeId): readonly string[] {
+  const topology = world.topology();
+  const isUp = (): boolean => true;
+  const membersOf = (group: string): readonly NodeId[] | undefined => world.membersOf(group);
+  const left = exchangesIn(topology, { isUp, membersOf }).map(({ group }) => group);
+  return topology.groups
+    .filter(({ members, name }) => members.includes(id) && (left.includes(name) || membersOf(name) === undefined))
+    .map(({ name }) => name);
+}
+
+/** Waits until the new copy has caught up with the region's primary. */
+async function filled(world: ChangeableWorld, region: string, name: string): Promise<void> {
+  const isDone = await pauseIn(world, CHANGE_MS_MAX, async () => {
+    const placed = (await world.view()).regions.find((each) => each.region === region);
+    return placed?.copies.some((copy) => copy.name === name && copy.isHealthy) === true;
+  });
+  if (world.isEnding()) return;
+  const text = isDone === false ? 'is not filled yet' : 'is filled';
+  world.event(`the copy of ${region} at ${name} ${text}`);
+}
+
+function isAway(world: ChangeableWorld, id: NodeId): boolean {
+  const name = world.topology().nodes.find((node) => node.id === id)?.name ?? '';
+  return world.nodeControl(name)?.facts.condition === 'away';
+}
+
+/** A group whose majority is up elects a leader in a fraction of this time. */
+const ELECTION_MS_MAX = 3_000;
+
+/** Returns why the node can't be replaced now, or `undefined` if it can. The node must exist. */
+export async function replacementHindrance(
+  world: ChangeableWorld,
+  name: string,
+): Promise<string | undefined> {
+  const plan = world.topology().nodes.find((node) => node.name === name);
+  invariant(plan !== undefined, 'the node is there');
+  const reported = world.nodeControl(name)?.facts.condition;
+  // A node without a supervisor may still run and answer.
+  const seen = async (): Promise<NodeCondition | undefined> =>
+    (await world.view()).nodes.find((node) => node.name === name)?.condition;
+  const condition = reported === 'away' ? await seen() : reported;
+  if (condition !== 'down' && condition !== 'failed' && condition !== 'away') {
+    return `${name} is ${condition}. A replaced node never comes back, so stop it first with \`bluemarble kill ${name}\`.`;
+  }
+  for (const group of concerned(world.topology(), plan)) {
+    // If the dead node was the leader, an election is running now.
+    const isLed = async (): Promise<boolean> => (await leaderOf(world, group)) !== undefined;
+    if (await pauseIn(world, ELECTION_MS_MAX, isLed)) continue;
+    return (
+      `Can't replace this node yet, because ${group} has no leader. Start most of its members. If they are gone for good, ` +
+      `\`bluemarble promote ${group} NODE\` first says what you would lose without them.`
+    );
+  }
+  const view = await world.view();
+  // The caller took the lock before this poll, so at most one of two machines proceeds.
+  const elsewhere = world.inHandElsewhere?.();
+  if (elsewhere !== undefined) return `${elsewhere}: try again when that is done.`;
+  return view.regions
+    .map((region) => copyHindrance(view, region, name))
+    .find((sentence) => sentence !== undefined);
+}
+
+/** The primary fills an empty copy. Without a primary, the replacement would only cost the region a copy. */
+function copyHindrance(
+  { nodes }: WorldView,
+  { region, primary, isSought, copies }: RegionView,
+  name: string,
+): string | undefined {
+  if (!copies.some((copy) => copy.name === name)) return undefined;
+  if (!isSought && primary !== undefined && primary !== name) return undefined;
+  const conditionOf = (other: string): NodeCondition | undefined =>
+    nodes.find((node) => node.name === other)?.condition;
+  const others = copies.map((copy) => copy.name).filter((other) => other !== name);
+  const away = others.filter((other) => conditionOf(other) !== 'up');
+  const isComing = others.some((other) => conditionOf(other) === 'starting');
+  if (away.length === 0 || isComing) {
+    return `${region} is choosing a new primary: try again in a few seconds.`;
+  }
+  return (
+    `Can't replace this node yet, because region ${region} has no primary to copy data from. Start ${away.join(' and ')}. If ` +
+    `they are gone for good, \`bluemarble promote ${region} NODE\` first says what you would lose.`
+  );
+}
+
+/** Returns the groups that must decide the replacement. For a region node, that's the group that appoints primaries. */
+function concerned({ groups }: Topology, { id, kind }: NodePlan): readonly string[] {
+  return groups
+    .filter(({ members, features }) =>
+      kind === 'region' ? features.includes(placement.name) : members.includes(id),
+    )
+    .map(({ name }) => name);
+}

@@ -1,0 +1,50 @@
+// `bluemarble appeals`: lists and decides the appeals of banned and muted players, who ask for a second review.
+import type { ShownAppeal } from '../../system/appeals.ts';
+import { type AskOptions, type Doors, EXIT_NOT_DONE } from '../ask.ts';
+import { doneAsOperator, worldIn } from './calls.ts';
+import { called, namesOf } from './cases.ts';
+import { formatDuration } from '../duration.ts';
+import { plainText, printResult, untilWhen } from '../lines.ts';
+
+export async function listAppeals({ folder, isJson }: AskOptions, doors: Doors): Promise<number> {
+  const world = worldIn(folder, doors.terminal);
+  const answer = world && (await doneAsOperator(world, { call: 'moderation.appeals', args: { player: null } }, doors));
+  if (world === undefined || answer === undefined) return EXIT_NOT_DONE;
+  const { open, appeals } = answer.value as { readonly open: number; readonly appeals: readonly ShownAppeal[] };
+  const names = await namesOf(world, appeals.map(({ player }) => player), doors);
+  const nowMs = doors.clock.wallMs();
+  const lines = appeals.flatMap(({ appeal, kind, player, reason, by, untilMs, report, text, atMs }) => [
+    `${appeal}  ${called(player, names)}  ${kind} by ${plainText(by)} ${untilWhen(untilMs)}: ${plainText(reason)}${report === null ? '' : ` (report ${report})`}`,
+    `    ${formatDuration(nowMs - atMs)} ago: "${plainText(text)}"`,
+  ]);
+  const more = open > appeals.length ? [`and ${open - appeals.length} newer ones`] : [];
+  const next = ['Decide with `bluemarble appeals NUMBER --accept "…"` or `--reject "…"`. The player reads your words.'];
+  printResult(doors.terminal, isJson, { open, appeals }, appeals.length === 0 ? ['There are no open appeals.'] : [...lines, ...more, ...next]);
+  return 0;
+}
+
+export interface Decision {
+  readonly appeal: number;
+  readonly isAccepted: boolean;
+  /** The player reads it. */
+  readonly answer: string;
+}
+
+export async function decideAppeal(decision: Decision, { folder, isJson }: AskOptions, doors: Doors): Promise<number> {
+  const { appeal, isAccepted, answer } = decision;
+  const world = worldIn(folder, doors.terminal);
+  const listed = world && (await doneAsOperator(world, { call: 'moderation.appeals', args: { player: null } }, doors));
+  if (world === undefined || listed === undefined) return EXIT_NOT_DONE;
+  const found = (listed.value as { readonly appeals: readonly ShownAppeal[] }).appeals.find((each) => each.appeal === appeal);
+  if (found === undefined) {
+    doors.terminal.note(`There is no open appeal ${appeal}. \`bluemarble appeals\` lists the oldest that are.\n`);
+    return EXIT_NOT_DONE;
+  }
+  const isDecided = await doneAsOperator(world, { call: 'moderation.decideAppeal', args: { ...decision, player: found.player }, why: answer }, doors, (reason) => {
+    if (reason === 'already-decided') return `Appeal ${appeal} is decided already.`;
+    return reason === 'same-person' ? 'You banned or muted this player yourself, so somebody else has to decide.' : undefined;
+  });
+  if (isDecided === undefined) return EXIT_NOT_DONE;
+  printResult(doors.terminal, isJson, decision, [isAccepted ? `Appeal ${appeal} is accepted, and the ban or mute has ended.` : `Appeal ${appeal} is rejected. The player reads your answer.`]);
+  return 0;
+}

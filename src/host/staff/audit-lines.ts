@@ -1,0 +1,130 @@
+// Reads the history of a player, an item or the studio's staff from the audit logs in one folder.
+//
+// `audit.ts` shows it, and `machine-questions.ts` sends it to other machines. It only reads files, so the world may be
+// running or stopped.
+import { readAuditLog } from '../../adapters/node/audit-log-file.ts';
+import { namesIn } from '../../adapters/node/process-files.ts';
+import { type AuditLine, linesByCause, type Move } from '../../wire/audit-log.ts';
+import { type StaffCall, StaffHistory } from './staff-history.ts';
+import { findWorld, isHere } from '../world-folder.ts';
+
+/** The largest expected skew between the clocks of two logs. */
+const CLOCKS_MS_MAX = 100;
+
+/** `staff` selects everything that the studio's people and programs did. `id` is ignored then. */
+export type Subject = { readonly kind: 'player' | 'item' | 'staff'; readonly id: number };
+
+/** A line with the group that decided it. */
+export interface GroupAuditLine extends AuditLine {
+  readonly group: string;
+}
+
+/** For each log, the last position to skip. */
+export type Places = Readonly<Record<string, number>>;
+
+/** Returns one line for each command about the subject, without duplicates, sorted by time and log position. */
+export function storyOf({ kind, id }: Subject, lines: Iterable<GroupAuditLine>): readonly GroupAuditLine[] {
+  const found = new Map<string, GroupAuditLine>();
+  for (const { group, facts: _, ...entry } of lines) {
+    for (const line of linesByCause(entry)) {
+      const moves = line.moves.filter((move) => isAbout({ kind, id }, move));
+      const { order, call, commandId } = line;
+      if (moves.length > 0) found.set(`${group} ${order} ${call} ${commandId}`, { group, ...line, moves });
+    }
+  }
+  // Release 0.1.0 wrote no event names. During an upgrade, its audit log and newer ones hold the same entry.
+  const movesOf = ({ group, order, moves }: GroupAuditLine): string => `${group} ${order} ${JSON.stringify(moves)}`;
+  const named = new Set([...found.values()].filter(({ call }) => call !== '').map(movesOf));
+  const all = [...found.values()].filter((line) => line.call !== '' || !named.has(movesOf(line)));
+  return all.sort((a, b) => a.atMs - b.atMs || a.order - b.order);
+}
+
+interface Leg {
+  readonly group: string;
+  readonly atMs: number;
+  readonly move: Move;
+}
+
+/**
+ * Removes transfers between the economy's shards, because the goods keep their owner and players don't see them. A
+ * transfer that hasn't arrived yet stays.
+ */
+export function withoutJourneys(story: readonly GroupAuditLine[]): readonly GroupAuditLine[] {
+  const legs = new Map<string, Leg[]>();
+  for (const { group, atMs, moves } of story) {
+    for (const move of moves) {
+      if (move.from !== 0 && !isDeparture(move)) continue;
+      const thing = `${move.from + move.to} ${'gold' in move ? `${move.gold} gold` : move.item}`;
+      const known = legs.get(thing);
+      if (known === undefined) legs.set(thing, [{ group, atMs, move }]);
+      else known.push({ group, atMs, move });
+    }
+  }
+  const over = new Set([...legs.values()].flatMap(journeysIn));
+  return story.flatMap((line) => {
+    const moves = line.moves.filter((move) => !over.has(move));
+    return moves.length === 0 ? [] : [{ ...line, moves }];
+  });
+}
+
+/** Pairs departures with arrivals, for one amount of gold or one item. The world created any unpaired arrival. */
+function journeysIn(legs: readonly Leg[]): readonly Move[] {
+  const [away, come, over]: [Leg[], Leg[], Move[]] = [[], [], []];
+  const meet = (arrival: Leg, mayBe: (departure: Leg) => boolean): boolean => {
+    const place = away.findLastIndex((departure) => departure.group !== arrival.group && mayBe(departure));
+    if (place < 0) return false;
+    over.push(arrival.move, ...away.splice(place, 1).map(({ move }) => move));
+    return true;
+  };
+  for (const leg of legs) {
+    if (isDeparture(leg.move)) away.push(leg);
+    else if (!meet(leg, () => true)) come.push(leg);
+  }
+  // Each log has its own clock, so an arrival may seem to come first.
+  for (const leg of come) meet(leg, ({ atMs }) => atMs >= leg.atMs && atMs <= leg.atMs + CLOCKS_MS_MAX);
+  return over;
+}
+
+/** Whether the move sends goods to another shard of the economy. */
+export function isDeparture({ to, isLocked }: Move): boolean {
+  return to === 0 && isLocked;
+}
+
+export interface Story {
+  readonly lines: readonly GroupAuditLine[];
+  /** The staff calls that caused one of these lines, and those about the player. */
+  readonly staff: readonly StaffCall[];
+}
+
+/** Reads the audit logs of all global nodes on this machine. The result is empty if the folder has no world. */
+export function storyIn(folder: string, subject: Subject, after: Places = {}): Story {
+  const world = findWorld(folder);
+  const nodes = world?.topology.nodes.filter(({ name, kind }) => kind === 'global' && isHere(world, name)) ?? [];
+  // A node that is being replaced briefly has no folder.
+  const folders = nodes.map(({ name }) => `${folder}/${name}`).filter((each) => namesIn(each).length > 0);
+  const history = new StaffHistory();
+  const lines = storyOf(subject, history.reading(linesOfNodes(folders, after)));
+  return { lines, staff: history.of(subject, lines) };
+}
+
+/** Yields all audit lines in these node folders, or only those after the given positions. */
+export function* linesOfNodes(folders: readonly string[], after: Places = {}): Generator<GroupAuditLine> {
+  for (const folder of folders) {
+    for (const { group, line } of readAuditLog(folder, (log) => after[log])) yield { group, ...line };
+  }
+}
+
+function isAbout({ kind, id }: Subject, move: Move): boolean {
+  if (kind === 'item') return 'item' in move && move.item === id;
+  return kind === 'player' && (move.from === id || move.to === id);
+}
+
+/** Describes a move in words. */
+export function describeMove(move: Move): string {
+  const thing = 'gold' in move ? `${move.gold} gold` : `${move.kind} ${move.item}`;
+  const { from, to, isLocked } = move;
+  if (isDeparture(move)) return `${thing} of player ${from} is on its way to another shard`;
+  if (from === to) return `${thing} of player ${to} ${isLocked ? 'is locked' : 'is free again'}`;
+  if (from === 0) return `${thing} comes to player ${to}`;
+  return to === 0 ? `${thing} leaves player ${from}` : `${thing} from player ${from} to player ${to}`;
+}

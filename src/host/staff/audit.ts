@@ -1,0 +1,214 @@
+// `bluemarble audit player 12`, `audit item 77` and `audit staff`: shows a history from all members' audit logs.
+//
+// Each member records the entries that it applies. So it lacks those that it received in a snapshot, but together the
+// members have them all. The world may be running or stopped. If it has an archive, that is read first, and the files
+// only for newer entries.
+import { openArchive } from '../../adapters/archive/open.ts';
+import type { Terminal } from '../../adapters/node/terminal.ts';
+import type { Topology } from '../../services/topology/topology.ts';
+import { done } from '../../base/errors.ts';
+import type { Archive, LoggedLine } from '../../runtime/ports.ts';
+import { SERVICE_SESSIONS } from '../../wire/command.ts';
+import { type AskOptions, type Doors, EXIT_NOT_DONE, EXIT_USAGE } from '../ask.ts';
+import {
+  describeMove,
+  type GroupAuditLine,
+  type Places,
+  storyIn,
+  storyOf,
+  type Subject,
+  withoutJourneys,
+} from './audit-lines.ts';
+import { askFolders, NOTHING, openOthers, type Others, whatIsMissing } from '../machines/far-world.ts';
+import { playerMeant } from './find-player.ts';
+import { printResult } from '../lines.ts';
+import { LOOKS, STAFF_CALLS } from '../../wire/staff-records.ts';
+import { madeBy, type StaffCall, StaffHistory, staffLine } from './staff-history.ts';
+import { operatedWorld } from '../machines/operators-folder.ts';
+import { findWorld, type World } from '../world-folder.ts';
+
+/** One entry may hold a batch of many commands. */
+const IDS_SHOWN_MAX = 4;
+/** Labels for entries caused by a timer, or by another log's event that names no command. */
+const BY_ITSELF: Readonly<Record<string, string>> = { time: 'by time', '': 'by an event' };
+
+/** An audit line, with the staff call that caused it. */
+export interface ToldLine extends GroupAuditLine {
+  readonly staff?: StaffCall;
+}
+
+export interface AuditWish {
+  readonly kind: Subject['kind'];
+  /** A number, or any name of a player while the world runs. */
+  readonly of: string | undefined;
+}
+
+export async function showAudit(
+  { kind, of }: AuditWish,
+  { folder, isJson }: AskOptions,
+  doors: Doors,
+): Promise<number> {
+  const { terminal } = doors;
+  const world = findWorld(folder);
+  const others = await openOthers(folder);
+  if (others === undefined && world === undefined) {
+    terminal.note(`There is no world in ${folder}: name its folder with --data.\n`);
+    return EXIT_NOT_DONE;
+  }
+  const subject = await subjectOf({ kind, of }, operatedWorld(folder), doors);
+  if (typeof subject === 'number') return subject;
+  const { told, silent } = await storyAbout(
+    subject,
+    { folder, others, topology: world?.topology ?? others?.topology },
+    terminal,
+  );
+  const none = `The audit log has nothing about ${kind}${subject.kind === 'staff' ? '' : ` ${subject.id}`}.`;
+  printResult(terminal, isJson, told, told.length === 0 ? [none] : told.map(textOf));
+  return whatIsMissing(silent, terminal);
+}
+
+/** Merges the audit logs of all machines with the archive. `silent` lists the machines that didn't answer. */
+export async function storyAbout(
+  subject: Subject,
+  {
+    folder,
+    others,
+    topology,
+  }: { readonly folder: string; readonly others: Others | undefined; readonly topology: Topology | undefined },
+  terminal: Terminal,
+): Promise<{ readonly told: readonly ToldLine[]; readonly silent: readonly string[] }> {
+  const { lines, after, staff: archived } = await archivedStory(subject, { folder, topology }, terminal);
+  const { reported, silent } =
+    others === undefined ? NOTHING : await askFolders(others, { kind: 'books', subject, after });
+  const elsewhere = reported.flatMap((found) => (found.kind === 'books' ? [found] : []));
+  const here = storyIn(folder, subject, after);
+  const story = withoutJourneys(
+    storyOf(
+      subject,
+      [here, ...elsewhere].reduce((all, found) => [...all, ...found.lines], lines),
+    ),
+  );
+  const history = new StaffHistory();
+  for (const { staff = [] } of [{ staff: archived }, here, ...elsewhere]) for (const call of staff) history.add(call);
+  return { told: withStaff(story, history.of(subject, story)), silent };
+}
+
+/** If the request names no subject, it prints why and returns an exit code. */
+async function subjectOf(
+  { kind, of = '' }: AuditWish,
+  world: World | undefined,
+  doors: Doors,
+): Promise<Subject | number> {
+  if (kind === 'staff') return { kind, id: 0 };
+  const number = Number(/^#?(\d{1,15})$/.exec(of)?.[1] ?? 0);
+  if (number > 0) return { kind, id: number };
+  if (kind === 'player' && of !== '' && world !== undefined) {
+    const found = await playerMeant(world, of, doors);
+    return typeof found === 'number' ? found : { kind, id: found.player };
+  }
+  doors.terminal.note(`Name the ${kind} by its number, such as \`bluemarble audit ${kind} 12\`.\n`);
+  return EXIT_USAGE;
+}
+
+/** Attaches each staff call to the lines that it caused. A call that moved nothing gets its own line. */
+export function withStaff(story: readonly GroupAuditLine[], staff: readonly StaffCall[]): readonly ToldLine[] {
+  const byCommand = new Map(staff.flatMap((call) => (call.command === '' ? [] : [[call.command, call] as const])));
+  const shown = new Set<StaffCall>();
+  const told = story.map((line): ToldLine => {
+    const call = byCommand.get(line.commandId);
+    if (call === undefined) return line;
+    shown.add(call);
+    return { ...line, staff: call };
+  });
+  const others = staff
+    .filter((call) => !shown.has(call))
+    .map((call): ToldLine => {
+      return {
+        group: '',
+        order: 0,
+        atMs: call.atMs,
+        call: call.call,
+        player: 0,
+        commandId: call.command,
+        moves: [],
+        staff: call,
+      };
+    });
+  return [...told, ...others].toSorted((one, other) => one.atMs - other.atMs);
+}
+
+interface ArchivedStory {
+  readonly lines: readonly GroupAuditLine[];
+  readonly staff: readonly StaffCall[];
+  /** The audit logs can be skipped up to these positions. */
+  readonly after: Places;
+}
+
+/** Returns an empty story if the world has no archive, or it doesn't answer. The audit logs then supply everything. */
+async function archivedStory(
+  subject: Subject,
+  { folder, topology }: { readonly folder: string; readonly topology: Topology | undefined },
+  terminal: Terminal,
+): Promise<ArchivedStory> {
+  const none = { lines: [], staff: [], after: {} };
+  const address = topology?.engines?.archive;
+  const { kind, id } = subject;
+  if (topology === undefined || address === undefined) return none;
+  const archive = await openArchive(address, { folder, world: topology.world });
+  try {
+    const places = await archive.places();
+    const story = places.kind !== 'done' ? places : kind === 'staff' ? done([]) : await archive.story({ kind, id });
+    const staff = story.kind === 'done' ? await archivedStaff(archive, subject, story.value) : undefined;
+    if (places.kind === 'done' && story.kind === 'done' && staff !== undefined) {
+      const after = Object.fromEntries([...places.value].map(([log, { place }]) => [log, place]));
+      // Lines that were archived meanwhile are read from the audit log.
+      const known = story.value.filter(({ log, line }) => line.order <= (after[log] ?? 0));
+      return { lines: known.map(({ log: group, line }) => ({ group, ...line })), staff, after };
+    }
+    terminal.note(`The archive doesn't answer, so this comes from the audit logs on this machine.\n`);
+    return none;
+  } finally {
+    await archive.close();
+  }
+}
+
+/** Returns `undefined` if the archive doesn't answer. */
+async function archivedStaff(
+  archive: Archive,
+  { kind, id }: Subject,
+  story: readonly LoggedLine[],
+): Promise<readonly StaffCall[] | undefined> {
+  // Players' own commands have lower session numbers.
+  const commands = story
+    .flatMap(({ line }) => line.commandId.split(' '))
+    .filter((command) => Number(command.split('.', 1)[0]) >= SERVICE_SESSIONS);
+  const all = [
+    [STAFF_CALLS, 'by', ['']],
+    [LOOKS, 'by', ['']],
+  ] as const;
+  const ofPlayer = [
+    [STAFF_CALLS, 'shownArgs', [`"player":${id}`]],
+    [LOOKS, 'player', [String(id)]],
+  ] as const;
+  const history = new StaffHistory();
+  for (const [of, column, texts] of [
+    [STAFF_CALLS, 'command', commands] as const,
+    ...(kind === 'staff' ? all : kind === 'player' ? ofPlayer : []),
+  ]) {
+    const found = texts.length === 0 ? done([]) : await archive.things(of, column, texts);
+    if (found.kind !== 'done') return undefined;
+    for (const fact of found.value) history.note(fact);
+  }
+  return history.all;
+}
+
+/** Formats a line for the terminal. */
+export function textOf({ group, order, atMs, call, player, commandId, moves, staff }: ToldLine): string {
+  if (staff !== undefined && moves.length === 0) return staffLine(staff);
+  const by = BY_ITSELF[call] ?? `${call}${player === 0 ? '' : ` by player ${player}`}`;
+  const ids = commandId === '' ? [] : commandId.split(' ');
+  const more = ids.length > IDS_SHOWN_MAX ? ` and ${ids.length - IDS_SHOWN_MAX} more` : '';
+  const id = ids.length === 0 ? '' : ` (command ${ids.slice(0, IDS_SHOWN_MAX).join(' ')}${more})`;
+  const what = moves.map(describeMove).join('; ');
+  return `${new Date(atMs).toISOString()}  ${group} ${order}  ${staff === undefined ? `${by}${id}` : madeBy(staff)}: ${what}`;
+}

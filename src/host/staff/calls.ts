@@ -1,0 +1,389 @@
+// `bluemarble call` and `bluemarble key`: calls that only operators and a studio's services may make.
+//
+// The command calls a region node over HTTP, as a service does. It signs a short-lived key with the world's key. From
+// an operator's own folder, a supervisor does that (`operators-folder.ts`). An undecided call is retried with the same
+// ID, on another node if there is one.
+import { openSecrets, systemEntropy } from '../../adapters/node/secrets.ts';
+import { type StaffKey, staffKey } from '../../adapters/node/staff-key.ts';
+import { type Terminal, userName } from '../../adapters/node/terminal.ts';
+import { loadWorldKey } from '../../adapters/node/world-key.ts';
+import { toBase64Url } from '../../base/base64url.ts';
+import { atHost } from '../../base/host.ts';
+import { rejected } from '../../base/errors.ts';
+import type { Clock } from '../../runtime/ports.ts';
+import { issueKey, KEY_CALLS_MAX, KEY_NAME_MAX } from '../../services/outside/service-key.ts';
+import type { NodePlan } from '../../services/topology/topology.ts';
+import { CALL_PATH, CALLS_PATH, ID_HEADER, type StaffAnswer, statusOfRefusal } from '../../wire/outside-call.ts';
+import type { Preview } from '../../wire/preview.ts';
+import { type AskOptions, type Doors, EXIT_NOT_DONE, EXIT_USAGE, noWorld } from '../ask.ts';
+import { describeMove } from './audit-lines.ts';
+import { plainText, printResult } from '../lines.ts';
+import { isOperatorsFolder, operatedWorld, relay, relayedValue } from '../machines/operators-folder.ts';
+import type { RelayedCall } from '../machines/relayed-questions.ts';
+import { waitFor } from '../waits.ts';
+import { KEY_FILE, type World } from '../world-folder.ts';
+
+/** This is longer than an election, or the restart of a node. */
+const DECIDED_MS_MAX = 20_000;
+const ANSWER_MS_MAX = 12_000;
+/** The timeout for a request that a node answers by itself. */
+const NEAR_MS_MAX = 2_000;
+const AGAIN_MS = 250;
+/** The lifetime of the key that is signed for one command. */
+const KEY_MS = 600_000;
+const DAY_MS = 86_400_000;
+/** A gateway refuses a request with these statuses before forwarding it. Any other gateway would do the same. */
+const REFUSED: ReadonlyMap<number, 'not-allowed' | 'bad-arguments'> = new Map([
+  [statusOfRefusal['not-allowed'], 'not-allowed'],
+  [statusOfRefusal['bad-arguments'], 'bad-arguments'],
+]);
+/** These errors come before a request is sent. After any other one, the request may have arrived. */
+const NOT_SENT =
+  /^(?:ECONNREFUSED|ENOTFOUND|EAI_AGAIN|UND_ERR_CONNECT_TIMEOUT|ERR_INVALID_URL|ERR_TLS_.*|ERR_SSL_WRONG_VERSION_NUMBER|.*CERT.*|UNABLE_TO_VERIFY_.*)$/;
+/** These refusals of a retry don't show that the first try failed. They ignore that try, or follow from its success. */
+const BLIND_REFUSALS: readonly string[] = [
+  'wrong-key',
+  'not-allowed',
+  'unknown-call',
+  'bad-arguments',
+  'not-waiting',
+  'no-such-call',
+];
+/** This many random bytes make a call's ID unique. */
+const ID_BYTES = 12;
+
+export interface CallWish {
+  /** `feature.call`. */
+  readonly call: string;
+  /** The arguments as JSON, or `undefined` for a call that takes none. */
+  readonly args: string | undefined;
+  readonly id: string | undefined;
+  readonly region: string | undefined;
+  /** The reason, for the audit log. */
+  readonly why?: string | undefined;
+  /** Shows what the call would do, and does nothing. */
+  readonly isPreview?: boolean;
+  /** The number of another person's call, which this person confirms. */
+  readonly confirms?: number;
+  /** Runs the query as this player. */
+  readonly as?: number | undefined;
+}
+
+/** Makes a call as an operator. */
+export async function makeCall(
+  wish: CallWish,
+  { folder, isJson }: AskOptions,
+  { terminal, clock }: Doors,
+): Promise<number> {
+  const world = worldIn(folder, terminal);
+  if (world === undefined) return EXIT_NOT_DONE;
+  if (!isJsonText(wish.args)) {
+    terminal.note(`The arguments are no JSON: write them as '{"player":7,"gold":50}'.\n`);
+    return EXIT_USAGE;
+  }
+  const id = wish.id ?? newId();
+  const outcome = await callAsOperator(world, { ...wish, id }, clock);
+  if (isJson) terminal.print(`${JSON.stringify({ id, ...outcome })}\n`);
+  else if (outcome.kind !== 'done') terminal.note(`${sentenceOf(wish.call, id, outcome)}\n`);
+  else if (wish.isPreview === true) terminal.print(previewText(wish.call, outcome.value as Preview));
+  else terminal.print(`${JSON.stringify(outcome.value)}\n`);
+  if (outcome.kind === 'done' && outcome.staffCall !== undefined && wish.why !== undefined && !isJson)
+    terminal.note(`Recorded as staff call ${outcome.staffCall}.\n`);
+  if (outcome.kind === 'done' || outcome.kind === 'waiting') return 0;
+  return outcome.kind === 'rejected' && Object.hasOwn(statusOfRefusal, outcome.reason) ? EXIT_USAGE : EXIT_NOT_DONE;
+}
+
+/** Calls a running world. The caller must be authenticated as its operator, or have a staff key. */
+export function callAsOperator(
+  world: Pick<World, 'folder' | 'topology'>,
+  { id = newId(), ...wish }: Omit<CallWish, 'id'> & { readonly id?: string },
+  clock: Clock,
+): Promise<StaffAnswer> {
+  const own = staffKey();
+  if (own !== undefined) return decided([() => askGateway(own, { ...wish, id })], clock);
+  return decided(
+    world.topology.nodes
+      .filter(({ kind }) => kind === 'region')
+      .map((node) => () => askNode(world.folder, node, requestOf({ ...wish, id }, ANSWER_MS_MAX), clock)),
+    clock,
+  );
+}
+
+/** Calls all region nodes in parallel, for data that only one of them has. Nodes that don't answer are left out. */
+export async function callEachRegionNode(
+  world: Pick<World, 'folder' | 'topology'>,
+  wish: Omit<CallWish, 'id'>,
+  clock: Clock,
+): Promise<readonly StaffAnswer[]> {
+  if (staffKey() !== undefined) return [await callAsOperator(world, wish, clock)];
+  const nodes = world.topology.nodes.filter(({ kind }) => kind === 'region');
+  const answers = await Promise.all(
+    nodes.map((node) => askNode(world.folder, node, requestOf({ ...wish, id: newId() }, NEAR_MS_MAX), clock)),
+  );
+  return answers.filter((answer) => answer !== undefined);
+}
+
+export interface OperatorsCall {
+  readonly call: string;
+  readonly args: object | null;
+  readonly why?: string | undefined;
+  readonly id?: string;
+  readonly isPreview?: boolean;
+  /** The log, for a call that several logs answer. */
+  readonly region?: string | undefined;
+}
+
+/** Each of these commands recognizes the work of an earlier run. */
+const RUN_AGAIN =
+  'The answer did not come in time, so this may have happened. Run the same command again: nothing happens twice.';
+
+/**
+ * Makes one call of a command that makes several. If the call isn't done, it prints why and returns `undefined`.
+ * `explain` can supply a better message for a refusal.
+ */
+export async function doneAsOperator(
+  world: Pick<World, 'folder' | 'topology'>,
+  { call, args, region, id = newId(), ...said }: OperatorsCall,
+  { terminal, clock }: Doors,
+  explain: (reason: string, detail?: string) => string | undefined = () => undefined,
+): Promise<{ readonly value: unknown; readonly staffCall?: number } | undefined> {
+  const outcome = await callAsOperator(world, { ...said, call, args: JSON.stringify(args), region, id }, clock);
+  if (outcome.kind === 'done') return outcome;
+  const better =
+    outcome.kind === 'rejected'
+      ? explain(outcome.reason, outcome.detail)
+      : outcome.kind === 'uncertain'
+        ? RUN_AGAIN
+        : undefined;
+  terminal.note(`${better ?? sentenceOf(call, id, outcome)}\n`);
+  return undefined;
+}
+
+function newId(): string {
+  return toBase64Url(systemEntropy.bytes(ID_BYTES));
+}
+
+interface KeyWish {
+  readonly name: string;
+  readonly calls: readonly string[];
+  readonly days: number;
+  /** The key allows all calls that an operator may make. */
+  readonly isOperator: boolean;
+}
+
+/** Prints a key for a service that may make these calls, or for a tool of an operator's. */
+export async function makeKey(
+  { name, calls, days, isOperator }: KeyWish,
+  { folder, isJson }: AskOptions,
+  { terminal, clock }: Doors,
+): Promise<number> {
+  const fault = faultOf({ name, calls, isOperator });
+  if (fault !== undefined) {
+    terminal.note(`${fault}\n`);
+    return EXIT_USAGE;
+  }
+  const world = worldIn(folder, terminal);
+  if (world === undefined) return EXIT_NOT_DONE;
+  const endsAtMs = clock.wallMs() + days * DAY_MS;
+  const key = await serviceKeyOf(world, { name, endsAtMs, calls: isOperator ? undefined : calls });
+  printResult(terminal, isJson, { name, calls: isOperator ? 'all' : calls, endsAtMs, key }, [key]);
+  return 0;
+}
+
+function faultOf({ name, calls, isOperator }: Omit<KeyWish, 'days'>): string | undefined {
+  if (!/^[\w.-]+$/.test(name) || name.length > KEY_NAME_MAX) {
+    return `A service has a name of 1 to ${KEY_NAME_MAX} letters, digits, dots and dashes, and "${name}" is none.`;
+  }
+  if (isOperator && calls.length > 0) return 'Name calls, or say --all, and not both.';
+  if (!isOperator && calls.length === 0) {
+    return 'A key allows the calls that you name, and you named none. Add them, such as shop.grant, or say --all for all that an operator may call.';
+  }
+  if (calls.length > KEY_CALLS_MAX) return `A key names at most ${KEY_CALLS_MAX} calls: make several keys.`;
+  const strange = calls.find((call) => !/^[^.\s]+\.[^.\s]+$/.test(call));
+  return strange === undefined ? undefined : `"${strange}" is no call: write it as feature.call, such as shop.grant.`;
+}
+
+/** If the folder has no world, it prints that and returns `undefined`. A person with a staff key needs no folder. */
+export function worldIn(folder: string, terminal: Terminal): World | undefined {
+  const world = staffKey() === undefined ? operatedWorld(folder) : { ...ELSEWHERE, folder };
+  if (world === undefined) terminal.note(`${noWorld(folder)}\n`);
+  return world;
+}
+
+/** Signs a key with `world.key`, or has a supervisor sign it. */
+export async function serviceKeyOf(
+  { folder }: Pick<World, 'folder'>,
+  key: Parameters<typeof issueKey>[1],
+): Promise<string> {
+  if (!isOperatorsFolder(folder)) return keyOf({ folder }, key);
+  const { name, endsAtMs, calls = null } = key;
+  return String(await relayedValue(folder, { kind: 'relay-service-key', name, endsAtMs, calls }, NEAR_MS_MAX));
+}
+
+function keyOf({ folder }: Pick<World, 'folder'>, key: Parameters<typeof issueKey>[1]): string {
+  return issueKey(openSecrets(loadWorldKey(`${folder}/${KEY_FILE}`)), key);
+}
+
+function isJsonText(text: string | undefined): boolean {
+  try {
+    return text === undefined || JSON.parse(text) !== undefined;
+  } catch {
+    return false;
+  }
+}
+
+/** A placeholder for a world whose folder is on another computer. */
+const ELSEWHERE: Omit<World, 'folder'> = { topology: { world: '', nodes: [], groups: [], regions: [] }, basePort: 0 };
+
+interface Sent extends Omit<CallWish, 'id'> {
+  readonly id: string;
+}
+
+/** A call as HTTP carries it, before it's signed. */
+type UnsignedCall = Omit<RelayedCall, 'kind' | 'node'>;
+
+/** Tries each target in turn, until the call is decided or the time is up. */
+async function decided(asks: readonly (() => Promise<StaffAnswer | undefined>)[], clock: Clock): Promise<StaffAnswer> {
+  const endsAtMs = clock.monotonicMs() + DECIDED_MS_MAX;
+  let last: StaffAnswer = { kind: 'unavailable', retryAfterMs: 0 };
+  for (let turn = 0; ; turn++) {
+    const outcome = await asks[turn % asks.length]?.();
+    const isBlind =
+      outcome?.kind === 'rejected' && outcome.staffCall === undefined && BLIND_REFUSALS.includes(outcome.reason);
+    if (isBlind && last.kind === 'uncertain') return last;
+    if (outcome?.kind === 'done' || outcome?.kind === 'rejected' || outcome?.kind === 'waiting') return outcome;
+    // Once the outcome is uncertain, a later `unavailable` doesn't prove that the call didn't happen.
+    if (last.kind !== 'uncertain' && outcome !== undefined) last = outcome;
+    if (clock.monotonicMs() >= endsAtMs) return last;
+    await waitFor(clock, AGAIN_MS).over;
+  }
+}
+
+/** Returns `undefined` if the node wasn't reached. */
+async function askNode(
+  folder: string,
+  node: NodePlan,
+  call: UnsignedCall,
+  clock: Clock,
+): Promise<StaffAnswer | undefined> {
+  if (!isOperatorsFolder(folder)) return postSigned(folder, node, call, clock);
+  const reply = await relay(folder, { kind: 'relay-call', node: node.name, ...call }, call.answerMs);
+  if (reply.kind === 'lost') return { kind: 'uncertain' };
+  return reply.kind === 'answered' ? (reply.value as StaffAnswer | undefined) : undefined;
+}
+
+/** Signs the call with this folder's `world.key`, and sends it. Returns `undefined` if the node wasn't reached. */
+export function postSigned(
+  folder: string,
+  { host, httpPort }: NodePlan,
+  { call, query, id, body, answerMs }: UnsignedCall,
+  clock: Clock,
+): Promise<StaffAnswer | undefined> {
+  const key = keyOf({ folder }, { name: 'operator', endsAtMs: clock.wallMs() + KEY_MS, calls: undefined });
+  return post(`http://${atHost(host, httpPort)}${CALL_PATH}${encodeURI(call)}?${query}`, { key, id, body }, answerMs);
+}
+
+function requestOf({ call, args, id, ...said }: Sent, answerMs: number): UnsignedCall {
+  const { region, why, isPreview, confirms, as } = said;
+  const words = Object.entries({
+    region,
+    why,
+    by: userName(),
+    preview: isPreview === true ? '1' : undefined,
+    confirms: confirms?.toString(),
+    as: as?.toString(),
+  });
+  const query = new URLSearchParams(words.filter((word): word is [string, string] => word[1] !== undefined));
+  return { call, query: query.toString(), id, body: args ?? '', answerMs };
+}
+
+function askGateway(
+  { url, key }: StaffKey,
+  { call, args = 'null', id, isPreview: preview, ...said }: Sent,
+): Promise<StaffAnswer | undefined> {
+  const body = JSON.stringify({ ...said, args: JSON.parse(args), preview });
+  return post(`${url}${CALLS_PATH}${encodeURI(call)}`, { key, id, body });
+}
+
+async function post(
+  url: string,
+  { key, id, body }: { readonly key: string; readonly id: string; readonly body: string },
+  answerMs: number = ANSWER_MS_MAX,
+): Promise<StaffAnswer | undefined> {
+  try {
+    const headers = { authorization: `Bearer ${key}`, [ID_HEADER]: id };
+    const answer = await fetch(url, { method: 'POST', headers, body, signal: AbortSignal.timeout(answerMs) });
+    const outcome = (await answer.json()) as StaffAnswer | { readonly error: string };
+    if ('kind' in outcome) return outcome;
+    const reason = REFUSED.get(answer.status);
+    if (reason !== undefined) return rejected(reason, outcome.error);
+    // A gateway or a proxy may fail after it has handed the call on.
+    return answer.status >= 500 ? { kind: 'uncertain' } : undefined;
+  } catch (cause) {
+    // A proxy whose gateway is down answers with an HTML page.
+    if (cause instanceof DOMException || cause instanceof SyntaxError) return { kind: 'uncertain' };
+    if (cause instanceof TypeError) return wasSent(cause.cause) ? { kind: 'uncertain' } : undefined;
+    throw cause;
+  }
+}
+
+/** `why` is the cause that `fetch` gives for its failure. Without a code, `fetch` refused the request itself. */
+function wasSent(why: unknown): boolean {
+  if (why instanceof AggregateError) return why.errors.some(wasSent);
+  if (!(why instanceof Error && 'code' in why)) return false;
+  return !('syscall' in why && why.syscall === 'connect') && !NOT_SENT.test(String(why.code));
+}
+
+/** Formats a preview for the terminal. */
+function previewText(call: string, preview: Preview): string {
+  const { outcome } = preview;
+  if (outcome.kind === 'rejected')
+    return `${call} would be refused: ${outcome.reason}${outcome.detail === undefined ? '' : ` (${outcome.detail})`}.\n`;
+  return [
+    `${call} would return ${JSON.stringify(outcome.value)}. Nothing is done yet.`,
+    ...changesIn(preview).map(plainText),
+    '',
+  ].join('\n');
+}
+
+/** A line for each thing that would change. */
+export function changesIn({ moves, rows }: Pick<Preview, 'moves' | 'rows'>): readonly string[] {
+  return [
+    ...moves.map(describeMove),
+    ...rows.map(({ of, key, row }) => `${of} ${key}: ${row === null ? 'deleted' : JSON.stringify(row)}`),
+  ];
+}
+
+function refusedWith(call: string, id: string, { reason, detail }: Extract<StaffAnswer, { kind: 'rejected' }>): string {
+  switch (reason) {
+    case 'faulty-call':
+      return `${call} failed and changed nothing, because its code threw. \`bluemarble status\` shows the error.`;
+    case 'why-missing':
+      return `${call} needs a reason for the audit log, so nothing was done. Add --why, such as --why "ticket 812".`;
+    case 'key-reused':
+      return `The ID ${id} was used for a call with other arguments, so nothing was done now. Give each call an ID of its own.`;
+    case 'no-preview':
+      return `${call} can't be previewed: ${detail ?? 'its feature keeps no tables'}.`;
+    default:
+      return `${call} was refused: ${reason}${detail === undefined ? '' : ` (${detail})`}.`;
+  }
+}
+
+/** Ends a sentence about a silent world. It is empty unless this person uses a key of their own. */
+export function gatewayHint(): string {
+  return staffKey() === undefined ? '' : ' BLUEMARBLE_STAFF_URL must name a gateway: a global node takes no calls.';
+}
+
+/** Explains why a call isn't done. */
+export function sentenceOf(call: string, id: string, outcome: Exclude<StaffAnswer, { kind: 'done' }>): string {
+  switch (outcome.kind) {
+    case 'waiting':
+      return `${call} waits for a second person. Nothing is done before somebody else runs \`bluemarble confirm ${outcome.staffCall}\`.`;
+    case 'rejected':
+      return refusedWith(call, id, outcome);
+    case 'unavailable':
+      return `${call} has not happened in this try: no node of the world could decide it. An earlier try may have succeeded. \`bluemarble status\` says what is wrong.${gatewayHint()}`;
+    case 'uncertain':
+      return `${call} may have happened. Repeat it with --id ${id} to learn the answer: it is done once at most.`;
+  }
+}

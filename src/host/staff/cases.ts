@@ -1,0 +1,114 @@
+// `bluemarble reports`: shows players' reports to moderators.
+//
+// The accounts log holds the cases, and each region's log holds its chat.
+import { type AskOptions, type Doors, EXIT_NOT_DONE } from '../ask.ts';
+import { callAsOperator, doneAsOperator, worldIn } from './calls.ts';
+import { formatDuration } from '../duration.ts';
+import { plainText, printResult } from '../lines.ts';
+import type { Clock } from '../../runtime/ports.ts';
+import type { World } from '../world-folder.ts';
+import type { ChatMessage } from '../../wire/regional-calls.ts';
+import type { FoundCase, ShownCase } from '../../system/cases.ts';
+
+const NAMED_MAX = 100;
+
+/** Maps player numbers to names. Players without a name are missing. */
+type Names = ReadonlyMap<number, string>;
+
+export async function listCases({ folder, isJson }: AskOptions, doors: Doors): Promise<number> {
+  const world = worldIn(folder, doors.terminal);
+  const answer = world && (await doneAsOperator(world, { call: 'cases.list', args: {} }, doors));
+  if (world === undefined || answer === undefined) return EXIT_NOT_DONE;
+  const { open, cases } = answer.value as { readonly open: number; readonly cases: readonly ShownCase[] };
+  const names = await namesOf(world, cases.map(({ player }) => player), doors);
+  const nowMs = doors.clock.wallMs();
+  const more = open > cases.length ? [`and ${open - cases.length} more that are less urgent`] : [];
+  const lines = cases.length === 0 ? ['There are no open reports.'] : [...cases.map((each) => lineOf(each, names, nowMs)), ...more];
+  printResult(doors.terminal, isJson, { open, cases }, lines);
+  return 0;
+}
+
+/** Shows a case with the surrounding chat, its reporters, and the other reports about the player. */
+export async function showCase(number: number, { folder, isJson }: AskOptions, doors: Doors): Promise<number> {
+  const world = worldIn(folder, doors.terminal);
+  const found = world && (await caseNumbered(number, world, doors));
+  if (world === undefined || found === undefined) return EXIT_NOT_DONE;
+  const chat = await chatAround(world, found.case, doors.clock);
+  const names = await namesOf(world, [found.case.player, ...found.reports.map(({ by }) => by), ...(chat ?? []).map(({ player }) => player)], doors);
+  printResult(doors.terminal, isJson, { ...found, chat: chat ?? null }, linesOf(found, chat, names, doors.clock.wallMs()));
+  return 0;
+}
+
+/** If the case doesn't exist or the world doesn't answer, it prints why and returns `undefined`. */
+export async function caseNumbered(number: number, world: World, doors: Doors): Promise<FoundCase | undefined> {
+  const answer = await doneAsOperator(world, { call: 'cases.get', args: { case: number } }, doors, explained(number));
+  return answer && (answer.value as FoundCase);
+}
+
+/** Returns the chat around a reported message or player, or `undefined` if the region doesn't answer. */
+export async function chatAround(world: World, { subject, seenIn }: ShownCase, clock: Clock): Promise<readonly ChatMessage[] | undefined> {
+  const outcome = await callAsOperator(world, { call: 'reports.evidence', args: JSON.stringify({ subject }), region: seenIn }, clock);
+  return outcome.kind === 'done' ? (outcome.value as readonly ChatMessage[]) : undefined;
+}
+
+/** Whether it is the reported message, or one by the reported player. */
+export function isMeantBy({ player, region, number }: ShownCase, said: ChatMessage): boolean {
+  return number === 0 ? said.player === player : said.number === number && said.region === region;
+}
+
+export async function closeCase(wish: { readonly case: number; readonly note: string; readonly isActedOn: boolean }, { folder, isJson }: AskOptions, doors: Doors): Promise<number> {
+  const world = worldIn(folder, doors.terminal);
+  const found = world && (await caseNumbered(wish.case, world, doors));
+  if (world === undefined || found === undefined) return EXIT_NOT_DONE;
+  const { player } = found.case;
+  const isClosed = await doneAsOperator(world, { call: 'cases.close', args: { ...wish, player }, why: wish.note }, doors, explained(wish.case));
+  if (isClosed === undefined) return EXIT_NOT_DONE;
+  printResult(doors.terminal, isJson, wish, [`Report ${wish.case} is closed. Those who reported it hear that somebody has looked at it.`]);
+  return 0;
+}
+
+function explained(number: number): (reason: string) => string | undefined {
+  return (reason) => {
+    if (reason === 'no-such-case') return `There is no report ${number}. \`bluemarble reports\` lists those that are open.`;
+    return reason === 'already-closed' ? `Report ${number} is closed already. \`bluemarble reports ${number}\` says by whom.` : undefined;
+  };
+}
+
+/** Looks up the names of at most `NAMED_MAX` players, which is the limit of one call. */
+export async function namesOf(world: World, players: readonly number[], { clock }: Pick<Doors, 'clock'>): Promise<Names> {
+  const args = JSON.stringify({ name: null, players: [...new Set(players)].slice(0, NAMED_MAX) });
+  const outcome = await callAsOperator(world, { call: 'names.find', args, region: undefined }, clock);
+  const found = outcome.kind === 'done' ? (outcome.value as readonly { readonly player: number; readonly name: string }[]) : [];
+  return new Map(found.map(({ player, name }) => [player, plainText(name)]));
+}
+
+/** `Ben (player 12)` */
+export function called(player: number, names: Names): string {
+  const name = names.get(player);
+  return name === undefined ? `player ${player}` : `${name} (player ${player})`;
+}
+
+/** `17  insult  3 reports  Ben (player 12): "you fool"  2 h 04 min ago` */
+function lineOf({ case: number, why, reports, player, message, openedAtMs, ...rest }: ShownCase, names: Names, nowMs: number): string {
+  const said = message === '' ? '' : `: "${plainText(message)}"`;
+  const state = rest.isOpen ? `${formatDuration(nowMs - openedAtMs)} ago` : `closed by ${plainText(rest.closedBy)}: ${plainText(rest.note)}`;
+  return `${number}  ${why}  ${reports === 1 ? '1 report' : `${reports} reports`}  ${called(player, names)}${said}  ${state}`;
+}
+
+function linesOf({ case: about, reports, earlier }: FoundCase, chat: readonly ChatMessage[] | undefined, names: Names, nowMs: number): readonly string[] {
+  const { player, seenIn, case: own } = about;
+  const said = (chat ?? []).map((each) => `${isMeantBy(about, each) ? '>' : ' '} ${new Date(each.timeMs).toISOString().slice(0, 19)}  ${called(each.player, names)}: ${plainText(each.text)}`);
+  const none = chat === undefined ? `The chat is in region ${seenIn}, which doesn't answer now.` : 'Nothing was said, or the chat is forgotten by now.';
+  const next = about.isOpen
+    ? ['', `Ban or mute the player: bluemarble ban ${player} --for 7d --reason "…" --report ${own}`, `Or close it:            bluemarble reports ${own} --close "no rule broken"`]
+    : [];
+  return [
+    lineOf(about, names, nowMs),
+    '',
+    ...(said.length === 0 ? [none] : said),
+    '',
+    ...reports.map(({ by, why, text }) => `Reported by ${called(by, names)} for ${why}${text === '' ? '' : `: ${plainText(text)}`}`),
+    ...(earlier.length === 0 ? ['Nothing else was reported about this player.'] : ['Also reported about this player:', ...earlier.map((each) => `  ${lineOf(each, names, nowMs)}`)]),
+    ...next,
+  ];
+}

@@ -1,0 +1,239 @@
+// `bluemarble erase` and `erasures`: erases players' data, and shows the progress.
+//
+// Once an erasure is due, logs blank the rows within a minute. The nodes' files keep the old data for some days. Each
+// node reports the age of its oldest file.
+import type { NodeStatus } from '../../wire/status.ts';
+import type { StaffAnswer } from '../../wire/outside-call.ts';
+import { ERASURES_OF } from '../../wire/personal.ts';
+import { REPEATED_MAX } from '../../system/erasures.ts';
+import { type AskOptions, type Doors, EXIT_NOT_DONE, EXIT_USAGE, noWorld } from '../ask.ts';
+import { callAsOperator, doneAsOperator, worldIn } from './calls.ts';
+import { dateOf, dueOf, ERASE, scheduledErasure, unconfirmedErasure } from './earlier-erasure.ts';
+import { erasedIn } from './erasure-list.ts';
+import { playerInWorld, REMOVED_GUEST } from './find-player.ts';
+import { printResult } from '../lines.ts';
+import { operatedWorld, readNodePage } from '../machines/operators-folder.ts';
+import type { World } from '../world-folder.ts';
+
+const UNDECIDED =
+  'No answer came, so the erasure may or may not be recorded. `bluemarble confirm` lists it if it is. Otherwise, repeat the command.';
+
+const DAY_MS = 86_400_000;
+const ANSWER_MS_MAX = 2_000;
+
+/** Returns the world with its logs and nodes. A staff key alone doesn't give access to those. */
+export function wholeWorldIn(folder: string, terminal: Doors['terminal']): World | undefined {
+  const world = operatedWorld(folder);
+  if (world === undefined) terminal.note(`${noWorld(folder)}\n`);
+  return world;
+}
+
+interface EraseWish {
+  /** Any name of the player. */
+  readonly player: string;
+  readonly why: string;
+  readonly days: number;
+  /** Cancels an erasure that hasn't begun. */
+  readonly isCancelled: boolean;
+}
+
+export async function erasePlayer(
+  { player: text, why, days, isCancelled }: EraseWish,
+  { folder, isJson }: AskOptions,
+  doors: Doors,
+): Promise<number> {
+  const { terminal, clock } = doors;
+  const meant = await playerInWorld(folder, text, doors);
+  if (typeof meant === 'number') return meant;
+  const { world, found } = meant;
+  const { player, name, logIn, isRemoved } = found;
+  const who = `${player} (${name ?? (isRemoved === true ? REMOVED_GUEST : logIn)})`;
+  if (isCancelled) {
+    const kept = await doneAsOperator(
+      world,
+      { call: 'erasures.keep', args: { player }, why },
+      doors,
+      reasonFor(player),
+    );
+    if (kept !== undefined) printResult(terminal, isJson, { player, isCancelled }, [`Player ${who} stays.`]);
+    return kept === undefined ? EXIT_NOT_DONE : 0;
+  }
+  const earlier =
+    (await scheduledErasure(world, { player, days, why }, clock)) ??
+    (await unconfirmedErasure(world, { player, days }, clock));
+  const outcome =
+    earlier ??
+    (await callAsOperator(
+      world,
+      { call: ERASE, args: JSON.stringify({ player, days }), region: undefined, why },
+      clock,
+    ));
+  const isAsked = outcome.kind === 'waiting' || outcome.kind === 'done';
+  if (isJson) terminal.print(`${JSON.stringify({ ...outcome, isRepeat: isAsked && earlier !== undefined })}\n`);
+  else if (earlier === undefined) terminal.note(`${sentenceOf(outcome, player, who)}\n`);
+  else terminal.note(`${repeatSentenceOf(earlier, who, clock.wallMs())}\n`);
+  return isAsked ? 0 : EXIT_NOT_DONE;
+}
+
+function repeatSentenceOf(earlier: StaffAnswer, who: string, nowMs: number): string {
+  if (earlier.kind === 'waiting')
+    return `The erasure of player ${who} already waits for a second person, who runs \`bluemarble confirm ${earlier.staffCall}\`.`;
+  if (earlier.kind === 'rejected') return refusalOf(earlier);
+  if (earlier.kind !== 'done') return "The world doesn't answer, so nothing was done: `bluemarble status` says why.";
+  return dueOf(earlier) <= nowMs
+    ? `Player ${who} is erased already: \`bluemarble erasures\` shows how far that is.`
+    : `The erasure of player ${who} is already scheduled for ${dateOf(dueOf(earlier))}. Nothing was changed.`;
+}
+
+function sentenceOf(outcome: StaffAnswer, player: number, who: string): string {
+  if (outcome.kind === 'waiting')
+    return `The erasure of player ${who} needs a second person. Nothing happens before somebody else runs \`bluemarble confirm ${outcome.staffCall}\`.`;
+  if (outcome.kind === 'done')
+    return `Player ${who} will be erased. Until then, \`bluemarble erase ${player} --cancel --why …\` calls it off.`;
+  if (outcome.kind !== 'rejected') return UNDECIDED;
+  return reasonFor(player)(outcome.reason) ?? refusalOf(outcome);
+}
+
+function refusalOf(outcome: Extract<StaffAnswer, { kind: 'rejected' }>): string {
+  return `The erasure was refused: ${outcome.reason}${outcome.detail === undefined ? '' : ` (${outcome.detail})`}.`;
+}
+
+function reasonFor(player: number): (reason: string) => string | undefined {
+  return (reason) => {
+    if (reason === 'already-erased')
+      return `Player ${player} is erased already: \`bluemarble erasures\` shows how far that is.`;
+    return reason === 'no-erasure'
+      ? `No erasure of player ${player} waits for its day. If one still needs a second person, end it with \`bluemarble decline\`.`
+      : undefined;
+  };
+}
+
+/** `file` holds what `bluemarble erasures --json` printed before the world was restored. */
+export async function repeatErasures(
+  { file, why }: { readonly file: string; readonly why: string },
+  { folder }: Pick<AskOptions, 'folder'>,
+  { terminal, clock }: Doors,
+): Promise<number> {
+  const world = worldIn(folder, terminal);
+  if (world === undefined) return EXIT_NOT_DONE;
+  const players = erasedIn(file);
+  if (typeof players === 'string') {
+    terminal.note(`${players}\n`);
+    return EXIT_USAGE;
+  }
+  for (let from = 0; from < players.length; from += REPEATED_MAX) {
+    const args = JSON.stringify({ players: players.slice(from, from + REPEATED_MAX) });
+    const outcome = await callAsOperator(world, { call: 'erasures.repeat', args, region: undefined, why }, clock);
+    if (outcome.kind !== 'waiting') {
+      terminal.note(`${outcome.kind === 'rejected' ? refusalOf(outcome) : UNDECIDED}\n`);
+      return EXIT_NOT_DONE;
+    }
+    terminal.note(
+      `This needs a second person. Nothing happens before somebody else runs \`bluemarble confirm ${outcome.staffCall}\`.\n`,
+    );
+  }
+  return 0;
+}
+
+interface ListedErasure {
+  readonly player: number;
+  readonly askedAtMs: number;
+  readonly dueAtMs: number;
+  readonly by: string;
+  readonly number: number;
+}
+
+interface Erasures {
+  readonly erasures: readonly ListedErasure[];
+  readonly logs: readonly { readonly log: number; readonly upTo: number }[];
+}
+
+export interface ShownErasure extends ListedErasure {
+  readonly state: 'waiting' | 'erasing' | 'in old files' | 'done';
+  /** The logs that still hold data of the player. Once none does, the nodes whose files still do. */
+  readonly left: readonly string[];
+}
+
+export async function listErasures({ folder, isJson }: AskOptions, doors: Doors): Promise<number> {
+  const { terminal } = doors;
+  const world = wholeWorldIn(folder, terminal);
+  if (world === undefined) return EXIT_NOT_DONE;
+  const erasures: ListedErasure[] = [];
+  let logs: Erasures['logs'] = [];
+  // People get the latest page, and `--json` gets all pages. Waiting erasures may fill the first page.
+  for (let before: number | null = null; before !== 0;) {
+    const found = await doneAsOperator(world, { call: 'erasures.list', args: { before } }, doors);
+    if (found === undefined) return EXIT_NOT_DONE;
+    const page = found.value as Erasures;
+    erasures.push(...(isJson && before === null ? page.erasures.filter(({ number }) => number === 0) : page.erasures));
+    logs = page.logs;
+    if (!isJson) break;
+    before = before === null ? Number.MAX_SAFE_INTEGER : (page.erasures.at(-1)?.number ?? 0);
+  }
+  const statuses = await statusesOf(world);
+  const oldest = new Map([...statuses].map(([node, status]) => [node, oldestOf(status)]));
+  const shown = shownErasures({ erasures, logs }, world, oldest);
+  printResult(
+    terminal,
+    isJson,
+    shown,
+    shown.length === 0
+      ? ['No player is erased or due to be. `bluemarble confirm` lists requests that wait for a second person.']
+      : shown.map(lineFor),
+  );
+  if (shown.some(({ state }) => state === 'erasing')) terminal.note(hindrancesIn(statuses));
+  return 0;
+}
+
+/** Returns a line for each node that says why it can't erase. */
+export function hindrancesIn(statuses: ReadonlyMap<string, Pick<NodeStatus, 'troubles'> | undefined>): string {
+  const lines = [...statuses].flatMap(([node, status]) =>
+    (status?.troubles ?? []).flatMap(({ about, text }) => (about.startsWith(ERASURES_OF) ? `${node}: ${text}.\n` : [])),
+  );
+  return [...new Set(lines)].join('');
+}
+
+async function statusesOf({ folder, topology }: World): Promise<ReadonlyMap<string, NodeStatus | undefined>> {
+  const statuses = await Promise.all(
+    topology.nodes.map(
+      (node) => readNodePage(folder, node, '/v1/status', ANSWER_MS_MAX) as Promise<NodeStatus | undefined>,
+    ),
+  );
+  return new Map(topology.nodes.map(({ name }, place) => [name, statuses[place]]));
+}
+
+/** Returns the time of the oldest state on a node's disk. A silent node may have state of any age. */
+function oldestOf(status: NodeStatus | undefined): number {
+  if (status === undefined) return 0;
+  const all = [...status.groups, ...status.copies, ...(status.store === undefined ? [] : [status.store])];
+  return Math.min(...all.map(({ oldestMs }) => oldestMs ?? 0));
+}
+
+export function shownErasures(
+  { erasures, logs }: Erasures,
+  { topology }: Pick<World, 'topology'>,
+  oldest: ReadonlyMap<string, number>,
+): readonly ShownErasure[] {
+  const names = [...topology.groups, ...topology.regions];
+  return erasures.map((erasure) => {
+    const { number, dueAtMs } = erasure;
+    if (number === 0) return { ...erasure, state: 'waiting', left: [] };
+    const behind = names
+      .filter(({ number: log }) => (logs.find((each) => each.log === log)?.upTo ?? 0) < number)
+      .map(({ name }) => name);
+    if (behind.length > 0) return { ...erasure, state: 'erasing', left: behind };
+    // Answers to the player's last calls are remembered for a day.
+    const old = [...oldest].flatMap(([node, ms]) => (ms < dueAtMs + DAY_MS ? [node] : []));
+    return { ...erasure, state: old.length > 0 ? 'in old files' : 'done', left: old };
+  });
+}
+
+function lineFor({ player, state, left, by, dueAtMs }: ShownErasure): string {
+  const date = dateOf(dueAtMs);
+  const who = by === '' ? 'asked by the player' : `asked by ${by}`;
+  if (state === 'waiting') return `player ${player}  waits until ${date}, ${who}`;
+  if (state === 'erasing')
+    return `player ${player}  is being erased; these logs still have something: ${left.join(', ')}`;
+  if (state === 'done') return `player ${player}  erased ${date}, ${who}`;
+  return `player ${player}  erased ${date}; files from before go within 4 days at ${left.join(', ')}`;
+}

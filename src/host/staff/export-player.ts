@@ -1,0 +1,144 @@
+// `bluemarble export`: prints all data that a world has about a player, to give to that player.
+//
+// It reads every log and the CRDT store page by page. So no log is blocked, and a million rows don't fill the memory.
+// The export includes what others wrote about the player, but not who reported them. The audit log adds transfers of
+// goods, and staff actions with their reasons.
+import type { Clock } from '../../runtime/ports.ts';
+import { STORE_NAME } from '../../services/store/store-plan.ts';
+import type { StaffAnswer } from '../../wire/outside-call.ts';
+import {
+  FIND_PERSONAL,
+  type PersonalPage,
+  type PersonalPlace,
+  type PersonalRow,
+  STORE_AS_LOG,
+} from '../../wire/personal.ts';
+import { type AskOptions, type Doors, EXIT_NOT_DONE } from '../ask.ts';
+import { linesOfNodes } from './audit-lines.ts';
+import { storyAbout } from './audit.ts';
+import { callAsOperator } from './calls.ts';
+import { wholeWorldIn } from './erasures.ts';
+import { openOthers, whatIsMissing } from '../machines/far-world.ts';
+import { playerMeant } from './find-player.ts';
+import { purposeOf } from './purposes.ts';
+import { shownTo } from './staff-history.ts';
+import { isHere, type World } from '../world-folder.ts';
+
+interface ExportWish {
+  /** Any name of the player. */
+  readonly player: string;
+  readonly why: string;
+}
+
+/**
+ * Streams JSON. If a log doesn't answer, the JSON stays unfinished and a message says so. A partial export must not
+ * look complete.
+ */
+export async function exportPlayer(
+  { player: text, why }: ExportWish,
+  { folder }: Pick<AskOptions, 'folder'>,
+  doors: Doors,
+): Promise<number> {
+  const { terminal, clock } = doors;
+  const world = wholeWorldIn(folder, terminal);
+  if (world === undefined) return EXIT_NOT_DONE;
+  const found = await playerMeant(world, text, doors);
+  if (typeof found === 'number') return found;
+  const { player, logIn, name = null } = found;
+  terminal.print(
+    `{"world":${JSON.stringify(world.topology.world)},"player":${player},"logIn":${JSON.stringify(logIn)},"name":${JSON.stringify(name)},\n"rows":[`,
+  );
+  const tables = new Set<string>();
+  /** A chat message may be in both a region's state and its audit log. */
+  const messages = new Set<unknown>();
+  let isFirst = true;
+  const print = (log: string, rows: readonly PersonalRow[]): void => {
+    for (const { of, key, row } of rows) {
+      if (of === 'chat' && messages.has(key)) continue;
+      if (of === 'chat') messages.add(key);
+      tables.add(of);
+      terminal.print(`${isFirst ? '' : ','}\n${JSON.stringify({ log, of, key, row })}`);
+      isFirst = false;
+    }
+  };
+  const hindrance = await printRows(world, { player, why, clock }, print);
+  if (hindrance !== undefined) {
+    terminal.note(`\n${hindrance}\n`);
+    return EXIT_NOT_DONE;
+  }
+  for (const [log, rows] of saidBefore(world, player)) print(log, rows);
+  const others = await openOthers(folder);
+  const story = await storyAbout(
+    { kind: 'player', id: player },
+    { folder, others, topology: world.topology },
+    terminal,
+  );
+  const history = story.told.map((line) =>
+    line.staff === undefined ? line : { ...line, staff: shownTo(player, line.staff) },
+  );
+  const purposes = Object.fromEntries([...tables, 'moves', 'staff'].map((of) => [of, purposeOf(of)]));
+  terminal.print(
+    `\n],\n"history":[${history.map((line) => `\n${JSON.stringify(line)}`).join()}\n],\n"purposes":${JSON.stringify(purposes, null, 1)}}\n`,
+  );
+  const missing = whatIsMissing(story.silent, terminal);
+  if (!world.topology.nodes.some(({ kind, name }) => kind === 'region' && !isHere(world, name))) return missing;
+  terminal.note('Older chat messages that only other machines have are missing: run this there, too.\n');
+  return EXIT_NOT_DONE;
+}
+
+interface Asked {
+  readonly player: number;
+  readonly why: string;
+  readonly clock: Clock;
+}
+
+/** Returns sentences for the operator if a log didn't give its rows. */
+async function printRows(
+  world: World,
+  { player, why, clock }: Asked,
+  print: (log: string, rows: readonly PersonalRow[]) => void,
+): Promise<string | undefined> {
+  const { groups, regions } = world.topology;
+  for (const { name: region } of [...groups, ...regions, { name: STORE_AS_LOG }]) {
+    const log = region === STORE_AS_LOG ? STORE_NAME : region;
+    let from: PersonalPlace | null = null;
+    do {
+      const outcome = await callAsOperator(
+        world,
+        { call: FIND_PERSONAL, args: JSON.stringify({ player, from }), region, why },
+        clock,
+      );
+      if (outcome.kind !== 'done') return hindranceAt(log, outcome);
+      const page = outcome.value as PersonalPage;
+      print(log, page.rows);
+      from = page.next;
+    } while (from !== null);
+  }
+  return undefined;
+}
+
+/** An earlier release refuses the call: its store doesn't know it, and its gateway knows no such log. */
+const OF_EARLIER_RELEASES: readonly string[] = ['unknown-call', 'bad-arguments'];
+
+function hindranceAt(log: string, outcome: StaffAnswer): string {
+  const incomplete = 'so this export is not complete';
+  if (outcome.kind === 'rejected' && OF_EARLIER_RELEASES.includes(outcome.reason))
+    return `A node of an earlier release can't list the rows of ${log}, ${incomplete}. Finish the upgrade on every machine, then repeat the export.`;
+  if (outcome.kind === 'rejected' && outcome.detail !== undefined)
+    return `${log} refused, ${incomplete}: ${outcome.detail}. Then repeat the export.`;
+  return `${log} doesn't answer, ${incomplete}. Repeat it once \`bluemarble status\` shows no problem.`;
+}
+
+/** Reads chat messages from this machine's audit logs, because regions drop old messages from their state. */
+function* saidBefore(
+  { folder, topology, here }: World,
+  player: number,
+): Generator<readonly [string, readonly PersonalRow[]]> {
+  const nodes = topology.nodes.filter(({ kind, name }) => kind === 'region' && isHere({ here }, name));
+  for (const { group, atMs, facts = [] } of linesOfNodes(nodes.map(({ name }) => `${folder}/${name}`))) {
+    for (const { of, key, row } of facts) {
+      if (of !== 'chat' || row?.['player'] !== player) continue;
+      yield [group, [{ of: 'chat', key: `${group}/${key}`, row: { ...row, timeMs: atMs } }]];
+    }
+  }
+}

@@ -1,0 +1,108 @@
+// Finds players by their number, log-in name, name in the game, or ID at another service.
+//
+// Every command that acts on a player uses it. If a text matches two players, the command lists both and does nothing.
+// `#12` always means player 12, because no name contains `#`.
+import type { Clock } from '../../runtime/ports.ts';
+import type { FoundPlayer } from '../../wire/support-questions.ts';
+import type { PlayerRange } from '../../system/account-numbers.ts';
+import { callAsOperator, gatewayHint, sentenceOf, worldIn } from './calls.ts';
+import { type Doors, EXIT_NOT_DONE, EXIT_USAGE } from '../ask.ts';
+import { plainText } from '../lines.ts';
+import type { World } from '../world-folder.ts';
+
+interface Named {
+  readonly player: number;
+  readonly logIn?: string;
+  readonly name?: string;
+}
+
+export const REMOVED_GUEST = 'removed guest';
+
+const NOBODY: readonly string[] = ['bad-arguments', 'unknown-call'];
+
+/** Returns `undefined` if the world refuses or doesn't answer. `refused` gets the message of each refusal. */
+export async function findPlayers(
+  world: World,
+  text: string,
+  clock: Clock,
+  refused?: (sentence: string) => void,
+): Promise<readonly FoundPlayer[] | undefined> {
+  const number = /^#?(\d{1,15})$/.exec(text)?.[1];
+  const numbers = number === undefined || Number(number) === 0 ? [] : [Number(number)];
+  const ask = async <Found = Named>(call: string, args: object): Promise<readonly Found[] | undefined> => {
+    const outcome = await callAsOperator(world, { call, args: JSON.stringify(args), region: undefined }, clock);
+    if (outcome.kind === 'done') return outcome.value as readonly Found[];
+    if (outcome.kind !== 'rejected') return undefined;
+    // The text isn't a valid name, or the world is still being upgraded.
+    if (NOBODY.includes(outcome.reason)) return [];
+    refused?.(sentenceOf('The look-up', '', outcome));
+    return undefined;
+  };
+  const [byLogIn, byName, byService] = await Promise.all([
+    ask('accounts.find', { text, players: numbers }),
+    ask('names.find', { name: text, players: [] }),
+    ask<number>('proofs.find', { subject: text }),
+  ]);
+  if (byLogIn === undefined || byName === undefined || byService === undefined) return undefined;
+  // A removed guest has no account, but their number stays in its range.
+  const unknown = numbers.filter((each) => !byLogIn.some(({ player }) => player === each));
+  const ranges = unknown.length === 0 ? [] : await ask<PlayerRange>('accounts.ranges', { from: 1 });
+  if (ranges === undefined) return undefined;
+  const removed = unknown.filter((each) => ranges.some(({ first, count }) => each >= first && each < first + count));
+  const players = [...new Set([...[...byLogIn, ...byName].map(({ player }) => player), ...byService, ...removed])];
+  if (players.length === 0) return [];
+  const [logIns, names] = await Promise.all([
+    ask('accounts.find', { text: '', players }),
+    ask('names.find', { name: null, players }),
+  ]);
+  if (logIns === undefined || names === undefined) return undefined;
+  return players.map((player) => ({
+    player,
+    logIn: logIns.find((each) => each.player === player)?.logIn ?? '',
+    name: names.find((each) => each.player === player)?.name,
+    ...(logIns.some((each) => each.player === player) ? {} : { isRemoved: true as const }),
+  }));
+}
+
+/** Opens the world in a folder, and finds the player whom a text means. Returns the exit code if either is missing. */
+export async function playerInWorld(
+  folder: string,
+  text: string,
+  doors: Doors,
+): Promise<{ readonly world: World; readonly found: FoundPlayer } | number> {
+  const world = worldIn(folder, doors.terminal);
+  if (world === undefined) return EXIT_NOT_DONE;
+  const found = await playerMeant(world, text, doors);
+  return typeof found === 'number' ? found : { world, found };
+}
+
+/** Returns the one player that the text matches. Otherwise it prints why, and returns the exit code. */
+export async function playerMeant(
+  world: World,
+  text: string,
+  { terminal, clock }: Doors,
+): Promise<FoundPlayer | number> {
+  let refusal: string | undefined;
+  const found = await findPlayers(world, text, clock, (sentence) => void (refusal ??= sentence));
+  const [player, ...others] = found ?? [];
+  if (player !== undefined && others.length === 0) return player;
+  if (found === undefined) {
+    const silence = "The world doesn't answer, so nobody was looked up: `bluemarble status` says why.";
+    terminal.note(`${refusal ?? silence + gatewayHint()}\n`);
+    return EXIT_NOT_DONE;
+  }
+  if (player === undefined)
+    terminal.note(
+      `Nobody is called "${plainText(text)}". Try the player's number, log-in name, name in the game, or ID at a service such as Steam.\n`,
+    );
+  else
+    terminal.note(
+      `"${plainText(text)}" fits ${found.length} players, so nothing was done. Name one by number, such as "#${player.player}":\n${found.map((each) => `  ${lineOf(each)}\n`).join('')}`,
+    );
+  return EXIT_USAGE;
+}
+
+/** `12  Ada (log-in ann)` */
+export function lineOf({ player, name, logIn, isRemoved }: FoundPlayer): string {
+  return `${player}  ${name ?? 'without a name'} (${isRemoved === true ? REMOVED_GUEST : `log-in ${logIn}`})`;
+}

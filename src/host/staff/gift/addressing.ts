@@ -1,0 +1,109 @@
+// Sends a gift's receivers to the world, or finds the gift from an earlier run of the same command.
+//
+// `send-gift.ts` calls it. A gift's name follows from its content and from the way that its receivers were chosen. So
+// the name stays the same if players register or come online between two runs. Once a second person has been asked, the
+// receivers don't change.
+import { digest } from '../../../adapters/node/secrets.ts';
+import { toBase64Url } from '../../../base/base64url.ts';
+import { PARTS_MAX, PlayerSet } from '../../../wire/player-sets.ts';
+import type { Preview } from '../../../wire/preview.ts';
+import type { SentGift } from '../../../system/gifts.ts';
+import type { Doors } from '../../ask.ts';
+import { doneAsOperator } from '../calls.ts';
+import type { World } from '../../world-folder.ts';
+import type { Receivers } from './receivers.ts';
+
+const TOO_MANY = 'There are too many gifts at a time. `bluemarble gift` lists them, and `--withdraw` ends one.';
+
+export interface Addressed {
+  readonly gift: number;
+  readonly players: number;
+  readonly isOpen: boolean;
+  /** An earlier run has asked a second person, so the gift keeps the receivers of that run. */
+  readonly isWaiting: boolean;
+}
+
+interface WaitingCall {
+  readonly staffCall: number;
+  readonly call: string;
+  readonly shownArgs: string;
+}
+
+/** If a call isn't done, it prints why and returns `undefined`. */
+export async function addressGift(
+  { players, rule }: Receivers,
+  { content, why }: { readonly content: object; readonly why: string },
+  world: World,
+  doors: Doors,
+): Promise<Addressed | undefined> {
+  const parts = partsOf(players);
+  const former = await formerGift({ players, rule }, { content, why }, world, doors);
+  if (former !== null) return former;
+  const list = digest(JSON.stringify([content, rule ?? { file: parts }]));
+  const add = async (some: typeof parts): Promise<Addressed | undefined> => {
+    const order = { call: 'gifts.address', args: { list, parts: some }, why };
+    const answer = await doneAsOperator(world, order, doors, (reason) =>
+      reason === 'too-many-gifts' ? TOO_MANY : undefined,
+    );
+    return answer && { ...(answer.value as Omit<Addressed, 'isWaiting'>), isWaiting: false };
+  };
+  // A call without receivers finds an earlier run's gift, and adds nobody to it.
+  let addressed = await add([]);
+  if (addressed?.isOpen === false && addressed.players > 0) {
+    const isWaiting = await waitsForSecond(addressed.gift, world, doors);
+    if (isWaiting === undefined) return undefined;
+    if (isWaiting) return { ...addressed, isWaiting };
+  }
+  for (let first = 0; first < parts.length && addressed?.isOpen === false; first += PARTS_MAX) {
+    addressed = await add(parts.slice(first, first + PARTS_MAX));
+  }
+  return addressed;
+}
+
+function partsOf(players: readonly number[]): readonly { readonly part: number; readonly players: string }[] {
+  return new PlayerSet(players).parts.map((each) => ({ part: each.part, players: toBase64Url(each.players) }));
+}
+
+/**
+ * Finds a gift that this command sent, or submitted for confirmation, in an earlier release. Returns `null` if there is
+ * none. That release named a gift after its players, and `all` meant players 1 to n.
+ */
+async function formerGift(
+  { players, rule }: { readonly players: readonly number[]; readonly rule: string | undefined },
+  { content, why }: { readonly content: object; readonly why: string },
+  world: World,
+  doors: Doors,
+): Promise<Addressed | null | undefined> {
+  const sent = await doneAsOperator(world, { call: 'gifts.sent', args: null }, doors);
+  if (sent === undefined) return undefined;
+  for (const count of new Set((sent.value as readonly SentGift[]).map((each) => each.players))) {
+    if (count === 0 || (rule !== 'all' && count !== players.length)) continue;
+    const then = rule === 'all' ? Array.from({ length: count }, (_, place) => place + 1) : players;
+    const args = { list: digest(JSON.stringify([content, partsOf(then)])), parts: [] };
+    // A preview finds the gift with this name without creating one.
+    const preview = await doneAsOperator(world, { call: 'gifts.address', args, why, isPreview: true }, doors);
+    if (preview === undefined) return undefined;
+    const { outcome } = preview.value as Preview;
+    const found = outcome.kind === 'done' ? (outcome.value as Omit<Addressed, 'isWaiting'>) : undefined;
+    if (found === undefined || found.players === 0) continue;
+    if (found.isOpen) return { ...found, isWaiting: false };
+    const isWaiting = await waitsForSecond(found.gift, world, doors);
+    if (isWaiting === undefined) return undefined;
+    if (isWaiting) return { ...found, isWaiting };
+  }
+  return null;
+}
+
+async function waitsForSecond(gift: number, world: World, doors: Doors): Promise<boolean | undefined> {
+  // Long arguments are shown in another order, and cut off.
+  const field = new RegExp(`[{,]"gift":${gift}[,}]`);
+  for (let after = 0; ;) {
+    const page = await doneAsOperator(world, { call: 'staff.waiting', args: { after } }, doors);
+    if (page === undefined) return undefined;
+    const calls = page.value as readonly WaitingCall[];
+    if (calls.some(({ call, shownArgs }) => call === 'gifts.open' && field.test(shownArgs))) return true;
+    const last = calls.at(-1);
+    if (last === undefined) return false;
+    after = last.staffCall;
+  }
+}

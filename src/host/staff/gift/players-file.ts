@@ -1,0 +1,136 @@
+// Reads a list of players, as people save it from a spreadsheet, a form or an editor.
+//
+// `listed-players.ts` looks the entries up. A list has one player per line, or is a table whose heading names the
+// players' column. The reader never guesses: a wrong guess pays the wrong player. It's pure.
+import { filledIn, type Row, tablesIn } from '../../../adapters/csv/tables.ts';
+import { InvalidInputError } from '../../../base/errors.ts';
+import { plainText } from '../../lines.ts';
+
+/** Says how to read a cell of digits: as a player's number, as a name, or as whichever fits. */
+export type Digits = 'number' | 'name' | 'either';
+
+/** These headings clearly mean players. If a table has several, the first of this list counts. */
+const CLEAR: ReadonlyMap<string, Digits> = new Map([
+  ['player', 'either'],
+  ['players', 'either'],
+  ['playerid', 'number'],
+  ['playernumber', 'number'],
+  ['login', 'name'],
+  ['loginname', 'name'],
+  ['username', 'name'],
+  ['playername', 'name'],
+]);
+/** These headings mean players only if no other column could. */
+const VAGUE: ReadonlyMap<string, Digits> = new Map([
+  ['name', 'name'],
+  ['account', 'either'],
+  ['id', 'number'],
+  ['number', 'number'],
+]);
+const SUM = /^(?:(?:grand |sub)?totals?|sum|summe|gesamt):?$/i;
+const HEADINGS_SHOWN_MAX = 10;
+
+export interface Entry {
+  /** The line on which the row begins. */
+  readonly line: number;
+  readonly text: string;
+}
+
+export interface PlayerList {
+  readonly entries: readonly Entry[];
+  readonly digits: Digits;
+  /** The heading of the players' column, if the list has one. */
+  readonly heading: Entry | undefined;
+  /** The cells above the heading, which were taken for titles. */
+  readonly titles: readonly Entry[];
+}
+
+/** `column` is a heading that the operator has named. Throws `InvalidInputError` with the line and the fix. */
+export function playersInFile(text: string, column?: string): PlayerList {
+  const isHeading = (cell: string): boolean =>
+    column === undefined ? CLEAR.has(keyOf(cell)) || VAGUE.has(keyOf(cell)) : keyOf(cell) === keyOf(column);
+  const tables = tablesIn(text).map((table) => {
+    const head = table.rows.find(({ cells }) => cells.some(isHeading));
+    const width = table.rows.reduce((most, { cells }) => Math.max(most, cells.length), 0);
+    return { ...table, head, width, line: head?.line ?? Number.MAX_SAFE_INTEGER };
+  });
+  // The right delimiter finds a heading earliest, and splits it into the most cells. On a tie, the widest reading wins,
+  // because it exposes stray cells.
+  const [table] = tables.toSorted(
+    (a, b) => a.line - b.line || filledIn(b.head).length - filledIn(a.head).length || b.width - a.width,
+  );
+  if (table?.fault !== undefined) throw new InvalidInputError(table.fault);
+  const { rows = [], head } = table ?? {};
+  if (head !== undefined) return listUnder(head, column === undefined ? columnIn(head) : only(head, column), rows);
+  if (column === undefined) return plainList(rows);
+  throw new InvalidInputError(`no column has the heading "${plainText(column)}". Correct --column`);
+}
+
+/** `Player ID`, `player_id` and `playerId` are the same heading. */
+function keyOf(heading: string): string {
+  return heading.toLowerCase().replaceAll(/[\s_:-]/g, '');
+}
+
+function columnIn(head: Row): number {
+  const keys = head.cells.map(keyOf);
+  const clear = [...CLEAR.keys()].find((key) => keys.includes(key));
+  if (clear !== undefined) return only(head, clear);
+  const [vague = '', ...others] = keys.filter((key) => VAGUE.has(key));
+  // Forms and spreadsheets number their rows in a column "Id".
+  const mayCountRows = VAGUE.get(vague) === 'number' && filledIn(head).length > 1;
+  if (others.length === 0 && !mayCountRows) return keys.indexOf(vague);
+  throw new InvalidInputError(
+    `line ${head.line} doesn't say which column has the players (${shown(head)}). Name its heading with --column`,
+  );
+}
+
+function only({ line, cells }: Row, heading: string): number {
+  const keys = cells.map(keyOf);
+  const place = keys.indexOf(keyOf(heading));
+  if (place === keys.lastIndexOf(keyOf(heading))) return place;
+  throw new InvalidInputError(`line ${line} has two columns "${plainText(cells[place] ?? '')}". Rename one of them`);
+}
+
+function listUnder(head: Row, column: number, rows: readonly Row[]): PlayerList {
+  const entryOf = ({ line, cells }: Row): Entry => ({ line, text: cells[column] ?? '' });
+  const [heading, isTable] = [entryOf(head), filledIn(head).length > 1];
+  // Joined exports and printed pages repeat the heading.
+  const body = rows.filter((row) => row.line > head.line && !(isTable && row.cells.join() === head.cells.join()));
+  for (const row of body) {
+    const fault = faultOf(row, head, column);
+    if (fault !== undefined) throw new InvalidInputError(`line ${row.line} (${shown(row)}) ${fault}`);
+  }
+  const titles = rows.filter(({ line }) => line < head.line).map(entryOf);
+  const digits = CLEAR.get(keyOf(heading.text)) ?? VAGUE.get(keyOf(heading.text)) ?? 'either';
+  return { entries: body.map(entryOf), digits, heading, titles: titles.filter(({ text }) => text !== '') };
+}
+
+function faultOf({ cells }: Row, head: Row, column: number): string | undefined {
+  const [text = '', heading = ''] = [cells[column], head.cells[column]];
+  const columns = head.cells.findLastIndex((cell) => cell !== '') + 1;
+  if (cells.slice(columns).some((cell) => cell !== '')) {
+    return 'has more cells than the heading. Give each column a heading, and put cells with separators in quotes';
+  }
+  if (cells.length === 1 && columns > 1) return 'is no row of the table. Delete it, or add its other cells';
+  if (text === '') return 'names no player. Fill it in, or delete the line';
+  if (text === heading || SUM.test(text)) {
+    return "looks like a heading or a sum. Delete the line, or write the player's number, such as #12";
+  }
+  return undefined;
+}
+
+function plainList(rows: readonly Row[]): PlayerList {
+  const wide = rows.find((row) => filledIn(row).length > 1);
+  if (wide !== undefined) {
+    throw new InvalidInputError(
+      `line ${wide.line} has several cells (${shown(wide)}). Write one player in each line, and numbers without ` +
+        'separators. In a table, call the players\' column "player", or name its heading with --column',
+    );
+  }
+  const entries = rows.map((row) => ({ line: row.line, text: filledIn(row).join('') }));
+  return { entries, digits: 'either', heading: undefined, titles: [] };
+}
+
+function shown(row: Row): string {
+  return plainText(filledIn(row).slice(0, HEADINGS_SHOWN_MAX).join(' | '));
+}

@@ -1,0 +1,183 @@
+// Resolves `bluemarble gift --to …`: everybody, the players online on a day, a file's players, or a query's result.
+//
+// `send-gift.ts` calls it. If one name is unknown or matches two players, nobody gets anything, and the names are
+// listed.
+import { openArchive } from '../../../adapters/archive/open.ts';
+import { readTextFile } from '../../../adapters/node/text-files.ts';
+import { fromBase64Url } from '../../../base/base64url.ts';
+import { InvalidInputError } from '../../../base/errors.ts';
+import { DAY_MS, dayOf } from '../../../wire/attendance-calls.ts';
+import { NAMED_MAX, playersIn } from '../../../wire/player-sets.ts';
+import type { PlayerRange } from '../../../system/account-numbers.ts';
+import { NAME_BYTES_MAX } from '../../../world/names/world-name.ts';
+import type { Doors } from '../../ask.ts';
+import { callAsOperator, doneAsOperator } from '../calls.ts';
+import { plainText } from '../../lines.ts';
+import type { World } from '../../world-folder.ts';
+import { matchPlayers, namesToAsk } from './listed-players.ts';
+import { type PlayerList, playersInFile } from './players-file.ts';
+
+/** `accounts.named` refuses a longer text. */
+const LOG_IN_ASKED_MAX = 64;
+
+export interface Receivers {
+  readonly players: readonly number[];
+  /** A short description of the receivers, such as `online on 2026-12-22 UTC`. */
+  readonly words: string;
+  /** Identifies a selection whose result can change while the world runs. A file has no rule. */
+  readonly rule?: string;
+}
+
+/** Returns an error message for invalid input. If the world doesn't answer, it prints that and returns `undefined`. */
+export async function receiversOf(
+  { to, column }: { readonly to: string; readonly column?: string | undefined },
+  world: World,
+  doors: Doors,
+): Promise<Receivers | string | undefined> {
+  const day = dayMeant(to, doors.clock.wallMs());
+  const isQuery = /^\s*(?:select|with)\s/i.test(to);
+  if (column !== undefined && (to === 'all' || day !== undefined || isQuery))
+    return '--column is for a file. Leave it out.';
+  const all = await allPlayers(world, doors);
+  if (all === undefined) return undefined;
+  if (to === 'all') {
+    const players = all.flatMap(({ first, count }) => Array.from({ length: count }, (_, place) => first + place));
+    return { players, words: 'everybody', rule: 'all' };
+  }
+  if (day !== undefined) return playersOn(day, world, doors);
+  if (isQuery) return selected(to, all, world);
+  const text = readTextFile(to);
+  if (text === undefined) {
+    return `"${to}" is no file. Write --to all, --to "online yesterday", --to "online 2026-12-24", the name of a file, or --to "select player from …".`;
+  }
+  let list: PlayerList;
+  try {
+    list = playersInFile(text, column);
+  } catch (cause) {
+    if (!(cause instanceof InvalidInputError)) throw cause;
+    return `Nothing was sent, because ${to} is unclear: ${cause.message}.`;
+  }
+  return listed(list, { all, file: to }, world, doors);
+}
+
+type AllPlayers = readonly PlayerRange[];
+
+async function allPlayers(world: World, doors: Doors): Promise<AllPlayers | undefined> {
+  const asked = { call: 'accounts.ranges', args: { from: 1 } };
+  const first = await callAsOperator(
+    world,
+    { ...asked, args: JSON.stringify(asked.args), region: undefined },
+    doors.clock,
+  );
+  if (first.kind !== 'rejected' || first.reason !== 'unknown-call') {
+    return (first.kind === 'done' ? first : await doneAsOperator(world, asked, doors))?.value as AllPlayers | undefined;
+  }
+  // Earlier releases know no ranges. They number players from 1, and remove none.
+  const counted = await doneAsOperator(world, { call: 'accounts.count', args: null }, doors);
+  if (counted === undefined) return undefined;
+  const { players: count } = counted.value as { readonly players: number };
+  return count === 0 ? [] : [{ first: 1, count }];
+}
+
+function isAmong(all: AllPlayers, player: number): boolean {
+  return all.some(({ first, count }) => player >= first && player < first + count);
+}
+
+/** Parses `online yesterday`, `online today` or `online 2026-12-24` into a day number. */
+function dayMeant(to: string, nowMs: number): number | undefined {
+  const [, word = ''] = /^online (today|yesterday|\d{4}-\d\d-\d\d)$/.exec(to) ?? [];
+  if (word === '') return undefined;
+  if (word === 'today') return dayOf(nowMs);
+  if (word === 'yesterday') return dayOf(nowMs) - 1;
+  const atMs = Date.parse(word);
+  return Number.isNaN(atMs) ? undefined : dayOf(atMs);
+}
+
+async function playersOn(day: number, world: World, doors: Doors): Promise<Receivers | undefined> {
+  const players: number[] = [];
+  for (let [from, more] = [0, true]; more;) {
+    const page = await doneAsOperator(world, { call: 'attendance.on', args: { day, from } }, doors);
+    if (page === undefined) return undefined;
+    const { parts, ...rest } = page.value as {
+      readonly parts: readonly { readonly part: number; readonly players: string }[];
+      readonly more: boolean;
+    };
+    for (const { part, players: bits } of parts) players.push(...playersIn({ part, players: fromBase64Url(bits) }));
+    [from, more] = [(parts.at(-1)?.part ?? 0) + 1, rest.more];
+  }
+  return { players, words: `online on ${new Date(day * DAY_MS).toISOString().slice(0, 10)} UTC`, rule: `day ${day}` };
+}
+
+/** The archive may be some moments behind the world. */
+async function selected(select: string, all: AllPlayers, { folder, topology }: World): Promise<Receivers | string> {
+  const address = topology.engines?.archive;
+  if (address === undefined)
+    return 'This world has no archive to query. Give it one with `bluemarble up --engine archive=sqlite:`.';
+  const archive = await openArchive(address, { folder, world: topology.world });
+  try {
+    const answer = await archive.numbers(select);
+    if (answer.kind !== 'done') return `The archive refused the query: ${answer.why}.`;
+    const players = [...new Set(answer.value)].filter((player) => player !== 0);
+    const strange = players.find((player) => !Number.isSafeInteger(player) || !isAmong(all, player));
+    if (strange !== undefined)
+      return `The first column of the query must have the numbers of players, and ${strange} is none. Write "select player from …".`;
+    return { players, words: 'found by the query', rule: select.trim() };
+  } finally {
+    await archive.close();
+  }
+}
+
+async function listed(
+  list: PlayerList,
+  { all, file }: { readonly all: AllPlayers; readonly file: string },
+  world: World,
+  doors: Doors,
+): Promise<Receivers | string | undefined> {
+  const names = namesToAsk(list).filter(({ length }) => length <= NAME_BYTES_MAX);
+  const byName = new Map<string, readonly number[]>();
+  for (let first = 0; first < names.length; first += NAMED_MAX) {
+    const found = await playersNamed(names.slice(first, first + NAMED_MAX), world, doors);
+    if (found === undefined) return undefined;
+    for (const { name, player } of found) byName.set(name, [...(byName.get(name) ?? []), player]);
+  }
+  const matched = matchPlayers(list, {
+    has: (player) => isAmong(all, player),
+    called: (name) => byName.get(name) ?? [],
+  });
+  if (matched.kind === 'unclear') {
+    return [`Nothing was sent, because these lines of ${file} don't name exactly one player:`, ...matched.lines].join(
+      '\n  ',
+    );
+  }
+  const { heading } = list;
+  const column = heading === undefined ? '' : `, column "${plainText(heading.text)}" below line ${heading.line}`;
+  return { players: matched.players, words: `from ${file}${column}` };
+}
+
+interface NamedPlayer {
+  readonly name: string;
+  readonly player: number;
+}
+interface Account {
+  readonly logIn: string;
+  readonly player: number;
+}
+
+/** Looks players up by log-in name and by name in the game. Each result keeps the spelling of `names`. */
+async function playersNamed(
+  names: readonly string[],
+  world: World,
+  doors: Doors,
+): Promise<readonly NamedPlayer[] | undefined> {
+  const [logIns, inGame] = await Promise.all([
+    doneAsOperator(
+      world,
+      { call: 'accounts.named', args: { names: names.filter(({ length }) => length <= LOG_IN_ASKED_MAX) } },
+      doors,
+    ),
+    doneAsOperator(world, { call: 'names.named', args: { names } }, doors),
+  ]);
+  if (logIns === undefined || inGame === undefined) return undefined;
+  const accounts = (logIns.value as readonly Account[]).map(({ player, logIn: name }) => ({ player, name }));
+  return [...accounts, ...(inGame.value as readonly NamedPlayer[])];
+}

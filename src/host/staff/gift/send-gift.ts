@@ -1,0 +1,170 @@
+// `bluemarble gift`: sends gold, items and a letter to many players at once.
+//
+// A few calls send the receivers to the world. The last call opens the gift, once a second person has confirmed it. A
+// repeated command continues the same gift (`addressing.ts`).
+import { AUTHOR_REMOVED, DECLINED } from '../../../wire/staff-calls.ts';
+import type { SentGift } from '../../../system/gifts.ts';
+import { type AskOptions, type Doors, EXIT_NOT_DONE, EXIT_USAGE } from '../../ask.ts';
+import { callAsOperator, doneAsOperator, sentenceOf, worldIn } from '../calls.ts';
+import { count, grouped, plainText, printResult } from '../../lines.ts';
+import type { World } from '../../world-folder.ts';
+import { type Addressed, addressGift } from './addressing.ts';
+import { type Receivers, receiversOf } from './receivers.ts';
+import { PREVIEWED_MAX, receiverLines, SHOWN_MAX, withNames } from './shown-receivers.ts';
+
+/** The world repeats these answers for as long as the gift has its number. */
+const ENDED: readonly string[] = [DECLINED, AUTHOR_REMOVED, 'key-reused', 'not-complete'];
+
+export interface GiftWish {
+  readonly to: string;
+  /** The heading of the players' column in a file. */
+  readonly column?: string | undefined;
+  /** Lists the receivers, and sends nothing. */
+  readonly isPreview?: boolean;
+  readonly gold: number;
+  /** The kinds of the items to give. */
+  readonly items: readonly string[];
+  readonly text: string;
+  readonly days: number;
+  readonly why: string;
+}
+
+type Content = Pick<GiftWish, 'gold' | 'items' | 'text' | 'days'>;
+
+export async function sendGift(
+  { to, column, isPreview = false, why, ...content }: GiftWish,
+  { folder, isJson }: AskOptions,
+  doors: Doors,
+): Promise<number> {
+  const { terminal } = doors;
+  const world = worldIn(folder, terminal);
+  const receivers = world && (await receiversOf({ to, column }, world, doors));
+  if (world === undefined || receivers === undefined) return EXIT_NOT_DONE;
+  if (typeof receivers === 'string' || receivers.players.length === 0) {
+    terminal.note(
+      `${typeof receivers === 'string' ? receivers : `Nothing was sent, because there are no such players (${receivers.words}).`}\n`,
+    );
+    return EXIT_USAGE;
+  }
+  const named = await withNames(receivers.players.slice(0, isPreview ? PREVIEWED_MAX : SHOWN_MAX), world, doors);
+  if (named === undefined) return EXIT_NOT_DONE;
+  const lines = receiverLines({ ...receivers, players: receivers.players.length }, named);
+  if (isPreview) {
+    printResult(terminal, isJson, { players: receivers.players.length, receivers: named }, [
+      ...lines,
+      'Nothing was sent.',
+    ]);
+    return 0;
+  }
+  if (!isJson) terminal.note(`${lines.join('\n')}\n`);
+  const addressed = await addressGift(receivers, { content, why }, world, doors);
+  return addressed === undefined
+    ? EXIT_NOT_DONE
+    : openGift(addressed, { content, why, receivers, isJson }, world, doors);
+}
+
+interface Opening {
+  readonly content: Content;
+  readonly why: string;
+  readonly receivers: Receivers;
+  readonly isJson: boolean;
+}
+
+async function openGift(
+  { gift, players, isOpen, isWaiting }: Addressed,
+  { content, why, receivers, isJson }: Opening,
+  world: World,
+  { terminal, clock }: Doors,
+): Promise<number> {
+  const words = `Gift ${gift}: ${contentOf(content)} for ${count(players, 'player')} (${receivers.words}).`;
+  if (isOpen) {
+    terminal.note(
+      `${words}\nIt was sent before, so nothing was done now. To give the same once more, change its text.\n`,
+    );
+    return EXIT_NOT_DONE;
+  }
+  const { days, text, gold, items } = content;
+  const order = {
+    call: 'gifts.open',
+    args: JSON.stringify({ gift, players, text, gold, items, days }),
+    region: undefined,
+    why,
+    id: `gift-${gift}`,
+  };
+  const outcome = await callAsOperator(world, order, clock);
+  if (outcome.kind === 'rejected' && ENDED.includes(outcome.reason)) {
+    terminal.note(
+      `The request for gift ${gift} was declined or dropped, so nobody got it. To ask again, run \`bluemarble gift --withdraw ${gift} --why …\`, and then repeat this command.\n`,
+    );
+    return EXIT_NOT_DONE;
+  }
+  if (outcome.kind !== 'waiting' && outcome.kind !== 'done') {
+    const cause =
+      outcome.kind === 'uncertain' ? 'The world did not answer in time.' : sentenceOf(order.call, order.id, outcome);
+    terminal.note(
+      `${cause}\nPlayers don't see the gift unless somebody has confirmed it. Run the same command again, or take it back with \`bluemarble gift --withdraw ${gift}\`.\n`,
+    );
+    return EXIT_NOT_DONE;
+  }
+  const cost = gold === 0 ? [] : [`If everybody takes it, ${grouped(gold * players)} new gold comes into the world.`];
+  const next =
+    outcome.kind === 'done'
+      ? 'Players can take it now.'
+      : `Players don't see it before another person runs \`bluemarble confirm ${outcome.staffCall}\`.`;
+  printResult(terminal, isJson, { gift, players, staffCall: outcome.staffCall, isOpen: outcome.kind === 'done' }, [
+    words,
+    ...(isWaiting ? ['An earlier run began this gift. It keeps the players of that run.'] : []),
+    ...cost,
+    next,
+  ]);
+  return 0;
+}
+
+export async function withdrawGift(
+  gift: number,
+  why: string,
+  { folder, isJson }: AskOptions,
+  doors: Doors,
+): Promise<number> {
+  const world = worldIn(folder, doors.terminal);
+  const isDone =
+    world &&
+    (await doneAsOperator(world, { call: 'gifts.withdraw', args: { gift }, why }, doors, (reason) =>
+      reason === 'no-such-gift' ? `There is no gift ${gift}. \`bluemarble gift\` lists them.` : undefined,
+    ));
+  if (isDone === undefined) return EXIT_NOT_DONE;
+  printResult(doors.terminal, isJson, { gift, isWithdrawn: true }, [
+    `Gift ${gift} is withdrawn. Players who took it keep what they have.`,
+  ]);
+  return 0;
+}
+
+export async function listGifts({ folder, isJson }: AskOptions, doors: Doors): Promise<number> {
+  const world = worldIn(folder, doors.terminal);
+  const answer = world && (await doneAsOperator(world, { call: 'gifts.sent', args: null }, doors));
+  if (answer === undefined) return EXIT_NOT_DONE;
+  const gifts = answer.value as readonly SentGift[];
+  printResult(
+    doors.terminal,
+    isJson,
+    gifts,
+    gifts.length === 0
+      ? ['There are no gifts. Send one with `bluemarble gift --to all --gold 100 --why …`.']
+      : gifts.map(lineOf),
+  );
+  return 0;
+}
+
+/** `7  100 gold, lantern  taken by 310 of 1,000 players  until 2027-01-22` */
+function lineOf({ gift, isOpen, players, left, endsAtMs, ...content }: SentGift): string {
+  const end = new Date(endsAtMs).toISOString().slice(0, 10);
+  const standing = isOpen
+    ? [contentOf(content), `taken by ${grouped(players - left)} of ${count(players, 'player')}`]
+    : [`for ${count(players, 'player')}`, 'waits for a second person'];
+  return [gift, ...standing, `until ${end}`].join('  ');
+}
+
+function contentOf({ gold, items, text }: Pick<GiftWish, 'gold' | 'items' | 'text'>): string {
+  const goods = [...(gold === 0 ? [] : [`${grouped(gold)} gold`]), ...items.map(plainText)].join(', ');
+  return [goods, text === '' ? '' : 'a letter'].filter((each) => each !== '').join(' and ');
+}

@@ -1,0 +1,68 @@
+// Shows who gets a gift, by name, so that an operator sees a wrong list before anybody is paid.
+//
+// `send-gift.ts` calls it before it sends, and for `--preview`. `confirm.ts` shows the same to the second person.
+import type { FoundPlayer } from '../../../wire/support-questions.ts';
+import { FOUND_MAX } from '../../../system/accounts.ts';
+import { RECEIVERS_LISTED_MAX } from '../../../system/gifts.ts';
+import type { Doors } from '../../ask.ts';
+import { doneAsOperator } from '../calls.ts';
+import { lineOf } from '../find-player.ts';
+import { count, grouped, plainText } from '../../lines.ts';
+import type { World } from '../../world-folder.ts';
+
+export const SHOWN_MAX = 20;
+/** Each hundred receivers cost two queries. */
+export const PREVIEWED_MAX: number = RECEIVERS_LISTED_MAX;
+
+export interface ShownReceivers {
+  /** The total number of receivers. */
+  readonly players: number;
+  readonly first: readonly FoundPlayer[];
+}
+
+/** Reads the receivers that the world has saved. If it doesn't answer, prints why and returns `null`. */
+export async function receiversOfGift(
+  args: { readonly gift: number; readonly max: number },
+  world: World,
+  doors: Doors,
+): Promise<ShownReceivers | null> {
+  const saved = await doneAsOperator(world, { call: 'gifts.receivers', args }, doors);
+  if (saved === undefined) return null;
+  const { players, first } = saved.value as { readonly players: number; readonly first: readonly number[] };
+  const named = await withNames(first, world, doors);
+  return named === undefined ? null : { players, first: named };
+}
+
+/** If the world doesn't answer, it prints why and returns `undefined`. */
+export async function withNames(
+  players: readonly number[],
+  world: World,
+  doors: Doors,
+): Promise<readonly FoundPlayer[] | undefined> {
+  const found: FoundPlayer[] = [];
+  for (let first = 0; first < players.length; first += FOUND_MAX) {
+    const some = players.slice(first, first + FOUND_MAX);
+    const logIns = await doneAsOperator(world, { call: 'accounts.find', args: { text: '', players: some } }, doors);
+    const names =
+      logIns && (await doneAsOperator(world, { call: 'names.find', args: { name: null, players: some } }, doors));
+    if (logIns === undefined || names === undefined) return undefined;
+    const rowOf = (rows: unknown, player: number): FoundPlayer | undefined =>
+      (rows as readonly FoundPlayer[]).find((each) => each.player === player);
+    for (const player of some) {
+      found.push({ player, logIn: rowOf(logIns.value, player)?.logIn ?? '', name: rowOf(names.value, player)?.name });
+    }
+  }
+  return found;
+}
+
+export function receiverLines(
+  { players, words }: { readonly players: number; readonly words: string },
+  named: readonly FoundPlayer[],
+): readonly string[] {
+  const rest = players - named.length;
+  return [
+    `The gift is for ${count(players, 'player')} (${words}):`,
+    ...named.map((each) => `  ${plainText(lineOf(each))}`),
+    ...(rest > 0 ? [`  and ${grouped(rest)} more`] : []),
+  ];
+}

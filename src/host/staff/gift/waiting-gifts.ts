@@ -1,0 +1,22 @@
+// Reports in `status` the gifts that were prepared but never opened.
+//
+// `view.ts` calls it. It's pure.
+import type { GroupAudit } from '../../../wire/status.ts';
+import type { TroubleView } from '../../../wire/world-view.ts';
+import { gifts, type SentGift } from '../../../system/gifts.ts';
+import { farthestCopies, readFact } from '../../status/audits.ts';
+import { count } from '../../lines.ts';
+
+const SENT = 'gifts.sent';
+/** A newer gift isn't reported, because somebody may be about to confirm it. */
+const SOON_MS = 600_000;
+
+export function waitingGifts(audits: readonly GroupAudit[]): readonly TroubleView[] {
+  const schema = gifts.queries['sent']?.value;
+  if (schema === undefined) return [];
+  const sent = farthestCopies(audits, (call) => call === SENT).flatMap(({ facts }) => (readFact(schema, facts[SENT]) ?? []) as readonly SentGift[]);
+  return sent.filter(({ isOpen, waitsMs }) => !isOpen && waitsMs >= SOON_MS).map(({ gift, players, waitsMs }) => {
+    const text = `the gift to ${count(players, 'player')} isn't open yet: a second person confirms it, or end it with \`bluemarble gift --withdraw ${gift}\``;
+    return { node: `gift ${gift}`, about: 'gifts', text, times: 1, lastsMs: waitsMs };
+  });
+}

@@ -1,0 +1,82 @@
+// `bluemarble keys keep` and `staff keep`: reactivates keys that a restore or a loss has paused.
+//
+// The world may have lost a key's revocation, so only a person can decide which keys stay valid.
+import type { ShownCaller } from '../../system/staff-callers.ts';
+import { type AskOptions, type Doors, EXIT_NOT_DONE } from '../ask.ts';
+import { callAsOperator, doneAsOperator, worldIn } from './calls.ts';
+import { printResult } from '../lines.ts';
+
+type Operated = Parameters<typeof callAsOperator>[0];
+export type ListedCaller = ShownCaller & { readonly isPaused: boolean };
+
+/** Returns the programs or the people. If the world doesn't list them, it prints why and returns `undefined`. */
+export async function callersIn(
+  world: Operated,
+  programs: boolean,
+  doors: Doors,
+): Promise<readonly ListedCaller[] | undefined> {
+  const listed = await doneAsOperator(world, { call: 'staff.callers', args: { programs } }, doors);
+  if (listed === undefined) return undefined;
+  const names = await pausedIn(world, doors);
+  if (names === undefined) {
+    doors.terminal.note(
+      "The world didn't say which keys are paused. Repeat the command, or see `bluemarble status`.\n",
+    );
+    return undefined;
+  }
+  return (listed.value as readonly ShownCaller[]).map((caller) => ({
+    ...caller,
+    isPaused: names.includes(caller.name),
+  }));
+}
+
+async function pausedIn(world: Operated, { clock }: Doors): Promise<readonly string[] | undefined> {
+  const answer = await callAsOperator(world, { call: 'staff.paused', args: '{}', region: undefined }, clock);
+  if (answer.kind === 'done') return answer.value as readonly string[];
+  // Earlier releases pause no keys.
+  return answer.kind === 'rejected' && answer.reason === 'unknown-call' ? [] : undefined;
+}
+
+export interface KeepWish {
+  readonly names: readonly string[];
+  /** Whether the names are those of programs or of people. */
+  readonly programs: boolean;
+}
+
+/** Returns the exit code. A key that isn't paused stays as it is. */
+export async function keepKeys(
+  { names, programs }: KeepWish,
+  { folder, isJson }: AskOptions,
+  doors: Doors,
+): Promise<number> {
+  const { terminal, clock } = doors;
+  const world = worldIn(folder, terminal);
+  const callers = world && (await callersIn(world, programs, doors));
+  if (world === undefined || callers === undefined) return EXIT_NOT_DONE;
+  const kept = callers.filter(
+    ({ name, isRevoked, endsAtMs }) => names.includes(name) && !isRevoked && endsAtMs > clock.wallMs(),
+  );
+  const unknown = names.find((name) => kept.every((caller) => caller.name !== name));
+  if (unknown !== undefined) {
+    const list = programs ? 'bluemarble keys' : 'bluemarble staff';
+    const other = programs
+      ? `For a person, run \`bluemarble staff keep ${unknown}\`.`
+      : `For a program, run \`bluemarble keys keep ${unknown}\`.`;
+    const hint = callers.some(({ name }) => name === unknown) ? '' : ` ${other}`;
+    terminal.note(
+      `"${unknown}" has no key that can go on, so nothing was changed. \`${list}\` lists the keys.${hint}\n`,
+    );
+    return EXIT_NOT_DONE;
+  }
+  for (const { name, keyNumber, endsAtMs } of kept.filter(({ isPaused }) => isPaused)) {
+    const order = { call: 'staff.renewCaller', args: { name, keyNumber, endsAtMs }, why: `the key of ${name} is kept` };
+    if ((await doneAsOperator(world, order, doors)) === undefined) return EXIT_NOT_DONE;
+  }
+  printResult(
+    terminal,
+    isJson,
+    { names },
+    names.map((name) => `The key of ${name} works.`),
+  );
+  return 0;
+}

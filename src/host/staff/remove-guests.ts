@@ -1,0 +1,132 @@
+// `bluemarble remove-guests`: frees the space used by guests who never played.
+//
+// It goes through all player numbers, a few hundred at a time. It removes the account before the holdings, so no player
+// ever enters without them. An interrupted run leaves holdings without an account, and the next run closes them.
+import { STORE_AS_LOG } from '../../wire/personal.ts';
+import { FIND_PLAYED, GUESTS_AT_ONCE, type PlayedPage } from '../../wire/played.ts';
+import type { PlayerRange } from '../../system/account-numbers.ts';
+import { type AskOptions, type Doors, EXIT_NOT_DONE } from '../ask.ts';
+import { doneAsOperator } from './calls.ts';
+import { wholeWorldIn } from './erasures.ts';
+import { printResult } from '../lines.ts';
+
+export interface GuestRemoval {
+  /** The minimum number of days since a guest's only visit. */
+  readonly days: number;
+  /** The reason, for the audit log. Without one, the guests are only counted. */
+  readonly why: string | undefined;
+}
+
+export interface IdleCount {
+  readonly guests: number;
+  /** The guests who never came back, but have played or have holdings in use. */
+  readonly kept: number;
+}
+
+/** Returns the call's value, or `undefined` after it has said why there is none. */
+export type AskWorld = (
+  call: string,
+  args: object,
+  more?: { readonly why?: string; readonly region?: string },
+) => Promise<{ readonly value: unknown } | undefined>;
+
+export interface SweptWorld {
+  readonly ask: AskWorld;
+  /** Names every log in which a guest may have played. */
+  readonly logs: readonly string[];
+}
+
+export async function removeGuests(
+  removal: GuestRemoval,
+  { folder, isJson }: AskOptions,
+  doors: Doors,
+): Promise<number> {
+  const world = wholeWorldIn(folder, doors.terminal);
+  if (world === undefined) return EXIT_NOT_DONE;
+  const { groups, regions } = world.topology;
+  const count = await sweepGuests(removal, {
+    ask: (call, args, more) => doneAsOperator(world, { call, args, ...more }, doors),
+    logs: [...[...groups, ...regions].map(({ name }) => name), STORE_AS_LOG],
+  });
+  if (count === undefined) return EXIT_NOT_DONE;
+  const isRemoved = removal.why !== undefined;
+  printResult(doors.terminal, isJson, { ...count, isRemoved }, [
+    `Guests ${isRemoved ? 'removed' : 'who never played'}: ${count.guests}.`,
+    ...(count.kept === 0
+      ? []
+      : [
+          `Guests who stay, because they have played, or their holdings are in use or in another shard: ${count.kept}.`,
+        ]),
+    ...(isRemoved || count.guests === 0 ? [] : ['Nothing was changed. To remove them for good, add --why "…".']),
+  ]);
+  return 0;
+}
+
+/** Returns `undefined` if the world didn't answer a call. */
+export async function sweepGuests(removal: GuestRemoval, world: SweptWorld): Promise<IdleCount | undefined> {
+  const ranges = await world.ask('accounts.ranges', { from: 1 });
+  if (ranges === undefined) return undefined;
+  let [guests, kept] = [0, 0];
+  for (const { first, count } of ranges.value as readonly PlayerRange[]) {
+    for (let at = 0; at < count; at += GUESTS_AT_ONCE) {
+      const numbers = Array.from({ length: Math.min(GUESTS_AT_ONCE, count - at) }, (_, place) => first + at + place);
+      const swept = await sweepSome(numbers, removal, world);
+      if (swept === undefined) return undefined;
+      guests += swept.guests;
+      kept += swept.kept;
+    }
+  }
+  return { guests, kept };
+}
+
+async function sweepSome(
+  numbers: readonly number[],
+  { days, why }: GuestRemoval,
+  world: SweptWorld,
+): Promise<IdleCount | undefined> {
+  const { ask } = world;
+  const accounts = await ask('idle-guests.among', { guests: numbers, days });
+  if (accounts === undefined) return undefined;
+  const { idle, gone } = accounts.value as Record<'idle' | 'gone', readonly number[]>;
+  if (idle.length + gone.length === 0) return { guests: 0, kept: 0 };
+  const holdings = await ask('idle-holdings.among', { guests: [...idle, ...gone] });
+  if (holdings === undefined) return undefined;
+  const { untouched, inUse } = holdings.value as Record<'untouched' | 'inUse', readonly number[]>;
+  const unused = await withoutPlayers(
+    idle.filter((guest) => !inUse.includes(guest)),
+    world,
+  );
+  if (unused === undefined) return undefined;
+  const kept = idle.length - unused.length;
+  if (why === undefined) return { guests: unused.length, kept };
+  const removal =
+    unused.length === 0 ? { value: [] } : await ask('idle-guests.remove', { guests: unused, days }, { why });
+  if (removal === undefined) return undefined;
+  const removed = removal.value as readonly number[];
+  const ownerless = [...removed, ...gone].filter((guest) => untouched.includes(guest));
+  const isClosed =
+    ownerless.length === 0 || (await ask('idle-holdings.close', { guests: ownerless }, { why })) !== undefined;
+  return isClosed ? { guests: removed.length, kept } : undefined;
+}
+
+/** Returns the guests who have played in no log, or `undefined` if a log didn't answer. */
+async function withoutPlayers(
+  all: readonly number[],
+  { ask, logs }: SweptWorld,
+): Promise<readonly number[] | undefined> {
+  const played = new Set<number>();
+  const left = (): readonly number[] => all.filter((guest) => !played.has(guest));
+  for (const region of logs) {
+    const guests = left();
+    if (guests.length === 0) break;
+    let from: PlayedPage['next'] = null;
+    do {
+      const answer = await ask(FIND_PLAYED, { guests, from }, { region });
+      if (answer === undefined) return undefined;
+      const page = answer.value as PlayedPage;
+      for (const guest of page.played) played.add(guest);
+      from = page.next;
+    } while (from !== null);
+  }
+  return left();
+}

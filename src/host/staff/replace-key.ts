@@ -1,0 +1,67 @@
+// `bluemarble replace-key` and `end-sessions`: recover from a leak of the world's key or of tokens.
+//
+// Nodes authenticate each other with the key, so it can change only while none of them runs.
+import { supervisorOf } from '../../adapters/node/control.ts';
+import { namesIn } from '../../adapters/node/process-files.ts';
+import { StartError } from '../../adapters/node/start-error.ts';
+import type { Terminal } from '../../adapters/node/terminal.ts';
+import { replaceWorldKeys, worldKeysBelow } from '../../adapters/node/world-key.ts';
+import { type AskOptions, type Doors, EXIT_NOT_DONE, noWorld } from '../ask.ts';
+import { doneAsOperator, worldIn } from './calls.ts';
+import { printResult } from '../lines.ts';
+import { toType } from '../refusals.ts';
+import { findWorld, KEY_FILE, livingNodes } from '../world-folder.ts';
+
+const AFTERWARDS = [
+  'When the world starts, all tokens and all keys of programs, people and services are refused. Players log in again.',
+  'Make new keys with `bluemarble keys renew`, `bluemarble staff` and `bluemarble key`.',
+];
+
+/** Returns the exit code. */
+export async function endSessions(why: string, { folder, isJson }: AskOptions, doors: Doors): Promise<number> {
+  const world = worldIn(folder, doors.terminal);
+  const done = world && (await doneAsOperator(world, { call: 'sessions.endAll', args: {}, why }, doors));
+  if (done === undefined) return EXIT_NOT_DONE;
+  printResult(doors.terminal, isJson, { staffCall: done.staffCall }, [
+    'All sessions have ended. Players log in again, and remembered devices do that by themselves.',
+  ]);
+  return 0;
+}
+
+export interface KeyReplacement extends AskOptions {
+  /** The folder that `bluemarble certs` has made, for a world on several machines. */
+  readonly certs: string | undefined;
+}
+
+/** Throws `StartError`, and changes nothing, if the world is running or the folder has no key. */
+export async function replaceKey({ folder, certs, isJson }: KeyReplacement, terminal: Terminal): Promise<void> {
+  const files = certs === undefined ? [await keyOfStoppedWorld(folder)] : keysOfMachines(certs);
+  replaceWorldKeys(files);
+  const next =
+    certs === undefined
+      ? `Start the world with ${toType('up', folder)}.`
+      : `Stop the world with \`bluemarble down --all\`, copy each machine's ${KEY_FILE} into its data folder, and start it.`;
+  printResult(terminal, isJson, { files }, [...files.map((file) => `${file} is new.`), next, ...AFTERWARDS]);
+}
+
+async function keyOfStoppedWorld(folder: string): Promise<string> {
+  const world = findWorld(folder);
+  if (world === undefined) throw new StartError(noWorld(folder));
+  if (world.here !== undefined) {
+    throw new StartError(
+      'This world runs on several machines, and all need the same key. Name the folder that `bluemarble certs` made: ' +
+        '`bluemarble replace-key --certs keys`.',
+    );
+  }
+  if ((await supervisorOf(folder)) !== undefined || livingNodes(world).length > 0) {
+    throw new StartError(`The world in ${folder} is running. Stop it with ${toType('down', folder)} first.`);
+  }
+  return `${folder}/${KEY_FILE}`;
+}
+
+function keysOfMachines(certs: string): readonly string[] {
+  if (!namesIn(certs).includes('authority.key')) {
+    throw new StartError(`${certs} has no authority.key. Name the folder that you gave \`bluemarble certs\` as --out.`);
+  }
+  return [`${certs}/${KEY_FILE}`, ...worldKeysBelow(certs, KEY_FILE)];
+}

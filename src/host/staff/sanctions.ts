@@ -1,0 +1,319 @@
+// `bluemarble ban` and related commands: apply staff sanctions through calls to the feature `moderation`.
+//
+// The accounts log decides, and every other log and gateway is notified immediately. `sanctions` lists those that
+// haven't received it yet.
+import { SANCTION_REASON_MAX, type SanctionKind } from '../../wire/sanction-calls.ts';
+import type { FoundPlayer } from '../../wire/support-questions.ts';
+import type { WorldDescription } from '../../wire/world-description.ts';
+import { type AskOptions, ask, type Doors, EXIT_NOT_DONE, EXIT_USAGE } from '../ask.ts';
+import { doneAsOperator, worldIn } from './calls.ts';
+import { called, caseNumbered, closeCase, namesOf } from './cases.ts';
+import { cutOffGateways } from './cut-off-gateways.ts';
+import { playerInWorld } from './find-player.ts';
+import { plainText, printResult, untilWhen } from '../lines.ts';
+import { readNodePage } from '../machines/operators-folder.ts';
+import type { World } from '../world-folder.ts';
+
+/** This must match the limit in `moderation`. */
+const BAN_MS_MAX = 2_592_000_000;
+const WHY_MAX = 400;
+const DESCRIBED_MS_MAX = 2_000;
+/** The most sanctions that one call returns. */
+const LISTED_MAX = 100;
+
+type Imposed = Extract<SanctionKind, 'ban' | 'mute' | 'hold'>;
+
+const WORDS = {
+  ban: { done: 'is banned', lifted: "isn't banned any more", lift: 'unban', none: "isn't banned" },
+  mute: { done: 'is muted', lifted: "isn't muted any more", lift: 'unmute', none: "isn't muted" },
+  hold: {
+    done: 'is held: nothing leaves their holdings',
+    lifted: "isn't held any more",
+    lift: 'release',
+    none: "isn't held",
+  },
+} as const;
+
+export interface Imposing {
+  readonly kind: Imposed;
+  readonly player: string;
+  /** The duration, or `null` for a permanent sanction. */
+  readonly forMs: number | null;
+  readonly reason: string;
+  readonly note: string;
+  readonly report: number | undefined;
+  /** Whether it may replace a sanction that ends later. */
+  readonly mayShorten: boolean;
+}
+
+export async function imposeOn(
+  { kind, player: text, report, mayShorten, ...said }: Imposing,
+  options: AskOptions,
+  doors: Doors,
+): Promise<number> {
+  const { forMs, reason, note } = said;
+  return about(text, options, doors, async (world, found) => {
+    const reported = report === undefined ? undefined : (await caseNumbered(report, world, doors))?.case;
+    if (report !== undefined && reported === undefined) return undefined;
+    if (reported !== undefined && reported.player !== found.player) {
+      doors.terminal.note(
+        `Report ${report} is about player ${reported.player}, and ${named(found)} is another, so nothing was done.\n`,
+      );
+      return undefined;
+    }
+    const former = await sanctionOf({ kind, player: found.player }, world, doors);
+    const isLonger = kind === 'ban' && (isLong(forMs) || isLongBan(former, doors));
+    const why = (note === '' ? reason : `${reason}. ${note}`).slice(0, WHY_MAX).toWellFormed();
+    const done = await doneAsOperator(
+      world,
+      {
+        call: `moderation.${mayShorten ? 'replace' : kind}${isLonger ? 'Longer' : ''}`,
+        args: { ...said, ...(mayShorten ? { kind } : {}), player: found.player, report: report ?? null },
+        why,
+      },
+      doors,
+      (_reason, detail) =>
+        isLonger && needsRole(detail) ? onlyLeads(found, isLong(forMs) ? undefined : former) : undefined,
+    );
+    if (done === undefined) return undefined;
+    const { untilMs, number } = done.value as Pick<Listed, 'untilMs' | 'number'>;
+    const kept = former?.number === number ? former : undefined;
+    const lines = [
+      `${named(found)} ${WORDS[kind].done}, ${untilWhen(untilMs)}: ${plainText(kept?.reason ?? reason)}`,
+      ...(kept === undefined
+        ? []
+        : [`This earlier ${kind} ends later than yours, so it stays. To replace it, add --shorten.`]),
+    ];
+    const result = { player: found.player, kind, untilMs, isLongerKept: kept !== undefined, staffCall: done.staffCall };
+    // An earlier, interrupted run of this command may have closed the report already.
+    if (report === undefined || reported?.isOpen !== true) return { result, lines };
+    // One command prints one result.
+    const quiet = { ...doors, terminal: { ...doors.terminal, print: () => {} } };
+    const isHalf =
+      (await closeCase({ case: report, note: `${kind}: ${reason}`, isActedOn: true }, options, quiet)) !== 0;
+    return { result, lines: isHalf ? lines : [...lines, `Report ${report} is closed.`], isHalf };
+  });
+}
+
+export async function liftFrom(
+  { kind, player: text, why }: { readonly kind: Imposed; readonly player: string; readonly why: string },
+  options: AskOptions,
+  doors: Doors,
+): Promise<number> {
+  const { lift, lifted, none } = WORDS[kind];
+  return about(text, options, doors, async (world, found) => {
+    const { player } = found;
+    const former = kind === 'ban' ? await sanctionOf({ kind, player }, world, doors) : undefined;
+    const isLonger = isLongBan(former, doors);
+    const done = await doneAsOperator(
+      world,
+      { call: `moderation.${lift}${isLonger ? 'Longer' : ''}`, args: { player }, why },
+      doors,
+      (reason, detail) => {
+        if (isLonger && needsRole(detail)) return onlyLeads(found, former);
+        return reason.startsWith('not-') && reason !== 'not-allowed' ? `${named(found)} ${none}.` : undefined;
+      },
+    );
+    return done && { result: { player, kind, staffCall: done.staffCall }, lines: [`${named(found)} ${lifted}.`] };
+  });
+}
+
+export async function signOut(
+  { player: text, why }: { readonly player: string; readonly why: string },
+  options: AskOptions,
+  doors: Doors,
+): Promise<number> {
+  return about(text, options, doors, async (world, found) => {
+    const { player } = found;
+    const done = await doneAsOperator(world, { call: 'proofs.signOut', args: { player }, why }, doors);
+    return (
+      done && {
+        result: { player, staffCall: done.staffCall },
+        lines: [
+          `${named(found)} is signed out on all devices, and needs a password, a linked account or a code of \`bluemarble reset\` to come back.`,
+        ],
+      }
+    );
+  });
+}
+
+export interface Closing {
+  readonly calls: readonly string[];
+  readonly why: string;
+  readonly isClosed: boolean;
+}
+
+/**
+ * Closes or opens the calls one by one. A refusal doesn't stop the others, so a rerun finishes an interrupted command.
+ */
+export async function closeCalls(
+  { calls, why, isClosed }: Closing,
+  { folder, isJson }: AskOptions,
+  doors: Doors,
+): Promise<number> {
+  const { terminal } = doors;
+  const world = worldIn(folder, terminal);
+  if (world === undefined) return EXIT_NOT_DONE;
+  const known = isClosed ? await callsOf(world) : undefined;
+  const unknown = known && calls.find((call) => !known.has(call));
+  if (unknown !== undefined) {
+    terminal.note(
+      `Players of this world have no call "${plainText(unknown)}", so nothing was done. Name a feature or one of its calls: ${near(unknown, known ?? new Set())}.\n`,
+    );
+    return EXIT_USAGE;
+  }
+  const refused = new Set<string>();
+  const explain =
+    (call: string) =>
+    (reason: string): string | undefined => {
+      refused.add(call);
+      if (reason === 'always-open')
+        return `${call} can't be closed, since players could not log in, or read why they can't play.`;
+      return reason === 'not-closed'
+        ? `${call} isn't closed. \`bluemarble sanctions\` lists closed calls by the names that closed them.`
+        : undefined;
+    };
+  for (const call of calls) {
+    const args = isClosed ? { call, reason: why.slice(0, SANCTION_REASON_MAX).toWellFormed() } : { call };
+    const done = await doneAsOperator(
+      world,
+      { call: `moderation.${isClosed ? 'close' : 'open'}`, args, why },
+      doors,
+      explain(call),
+    );
+    if (done === undefined && !refused.has(call)) return EXIT_NOT_DONE;
+    if (done !== undefined && !isJson)
+      terminal.print(`${call} is ${isClosed ? 'closed for all players' : 'open again'}.\n`);
+  }
+  if (isJson) terminal.print(`${JSON.stringify({ calls: calls.filter((call) => !refused.has(call)), isClosed })}\n`);
+  return refused.size === 0 ? 0 : EXIT_NOT_DONE;
+}
+
+interface Listed {
+  readonly number: number;
+  readonly kind: SanctionKind;
+  readonly player: number;
+  readonly call: string;
+  readonly reason: string;
+  readonly note: string;
+  readonly by: string;
+  readonly atMs: number;
+  readonly untilMs: number | null;
+}
+
+export async function listSanctions(options: AskOptions, doors: Doors): Promise<number> {
+  const { terminal } = doors;
+  const world = worldIn(options.folder, terminal);
+  const done = world && (await doneAsOperator(world, { call: 'moderation.list', args: { player: null } }, doors));
+  if (world === undefined || done === undefined) return EXIT_NOT_DONE;
+  const list = done.value as readonly Listed[];
+  const names = await namesOf(
+    world,
+    list.flatMap(({ player }) => (player === 0 ? [] : [player])),
+    doors,
+  );
+  const lines = list.map(({ kind, player, call, reason, note, by, untilMs }) => {
+    const what = kind === 'closed' ? call : `${called(player, names)}, ${untilWhen(untilMs)}`;
+    return `${kind}  ${what}  by ${plainText(by)}: ${plainText(note === '' ? reason : `${reason} (${note})`)}`;
+  });
+  // People with a staff key can only reach gateways, not the supervisor.
+  const status = world.topology.nodes.length === 0 ? undefined : await ask(options, { kind: 'status' }, terminal);
+  const behind =
+    status?.kind === 'status'
+      ? [
+          ...(status.view.troubles ?? [])
+            .filter((each) => each.about.startsWith('sanctions of '))
+            .map(({ text }) => text),
+          ...cutOffGateways(status.view.nodes),
+        ]
+      : [];
+  const none = lines.length === 0 ? ['Nobody is banned, muted or held, and no call is closed.'] : [];
+  const more =
+    lines.length < LISTED_MAX
+      ? []
+      : [`These are the newest ${LISTED_MAX}. \`bluemarble who\` shows what is in force against a player.`];
+  printResult(terminal, options.isJson, { list, behind }, [...none, ...lines, ...more, ...behind]);
+  return 0;
+}
+
+function isLong(forMs: number | null): boolean {
+  return forMs === null || forMs > BAN_MS_MAX;
+}
+
+/** Whether the ban is active and longer than 30 days. Only leads may change it, with separate calls. */
+function isLongBan(ban: Listed | undefined, { clock }: Doors): boolean {
+  return (
+    ban !== undefined && (ban.untilMs ?? Infinity) > clock.wallMs() && isLong(ban.untilMs && ban.untilMs - ban.atMs)
+  );
+}
+
+/** Gateways refuse a role that is too low as `not-allowed`, and name the required role. */
+function needsRole(detail = ''): boolean {
+  return detail.includes(' needs the role ');
+}
+
+/** Explains a refusal to a moderator. `former` is the long ban that is in their way, if there is one. */
+function onlyLeads(found: FoundPlayer, former: Listed | undefined): string {
+  const ask = '`bluemarble staff` shows who is a lead.';
+  return former === undefined
+    ? `Nothing was done, because only a lead may ban for more than 30 days. Ban with --for 30d, or ask a lead. ${ask}`
+    : `${named(found)} is already banned, ${untilWhen(former.untilMs)}. Nothing was done, because only a lead may change or end a ban of more than 30 days. ${ask}`;
+}
+
+/** Returns the player's latest sanction of this kind, which may have ended. */
+async function sanctionOf(
+  { kind, player }: Pick<Listed, 'kind' | 'player'>,
+  world: World,
+  doors: Doors,
+): Promise<Listed | undefined> {
+  const done = await doneAsOperator(world, { call: 'moderation.list', args: { player } }, doors);
+  return ((done?.value ?? []) as readonly Listed[]).find((each) => each.kind === kind);
+}
+
+interface Told {
+  readonly result: object;
+  readonly lines: readonly string[];
+  /** Another part of the request, such as closing the report, failed. */
+  readonly isHalf?: boolean;
+}
+
+/** Finds the player, and prints what `work` has done. */
+async function about(
+  text: string,
+  { folder, isJson }: AskOptions,
+  doors: Doors,
+  work: (world: World, found: FoundPlayer) => Promise<Told | undefined>,
+): Promise<number> {
+  const meant = await playerInWorld(folder, text, doors);
+  if (typeof meant === 'number') return meant;
+  const { world, found } = meant;
+  const told = await work(world, found);
+  if (told === undefined) return EXIT_NOT_DONE;
+  printResult(doors.terminal, isJson, told.result, told.lines);
+  return told.isHalf === true ? EXIT_NOT_DONE : 0;
+}
+
+function named({ player, name, logIn }: FoundPlayer): string {
+  return `${plainText(name ?? logIn)} (player ${player})`;
+}
+
+/** Returns the names of all features and calls open to players, or `undefined` if no gateway answers. */
+async function callsOf({ folder, topology }: World): Promise<ReadonlySet<string> | undefined> {
+  for (const node of topology.nodes.filter(({ kind }) => kind === 'region')) {
+    const described = (await readNodePage(folder, node, '/v1/calls', DESCRIBED_MS_MAX)) as WorldDescription | undefined;
+    if (described === undefined) continue;
+    return new Set(
+      Object.entries(described.features).flatMap(([name, { calls }]) =>
+        Object.keys(calls).flatMap((call) => [name, `${name}.${call}`]),
+      ),
+    );
+  }
+  return undefined;
+}
+
+/** Suggests names: the calls of the same feature, or else all features. */
+function near(text: string, known: ReadonlySet<string>): string {
+  const feature = text.slice(0, Math.max(0, text.indexOf('.')));
+  const own = [...known].filter((each) => each.startsWith(`${feature}.`));
+  return (feature !== '' && own.length > 0 ? own : [...known].filter((each) => !each.includes('.'))).join(', ');
+}

@@ -1,0 +1,145 @@
+// Collects staff calls from the audit log: which staff member did what to which player, and why.
+//
+// Their rows are in the audit log of the group that records them, and in the archive. `audit.ts` shows them beside the
+// goods that they moved. Only files are read, so the world may be running or stopped.
+import type { Fact } from '../../wire/audit-log.ts';
+import { LOOKS, STAFF_CALLS, withoutSecrets } from '../../wire/staff-records.ts';
+import { plainText } from '../lines.ts';
+
+export interface StaffCall {
+  /** The call's number, or 0 if the staff member only viewed a player. */
+  readonly staffCall: number;
+  readonly atMs: number;
+  readonly call: string;
+  /** The arguments as JSON, truncated if they are long. */
+  readonly args: string;
+  readonly by: string;
+  readonly why: string;
+  /** The second person, if it needed one. */
+  readonly confirmedBy: string;
+  /** `waiting` means that it needs a second person. `asked` means that its outcome isn't known yet. */
+  readonly state: string;
+  /** Why it was refused. */
+  readonly reason: string;
+  /** The command ID in audit lines. It's empty if the call was sent to no log. */
+  readonly command: string;
+  /** The player that the call is about, or 0 for none. */
+  readonly player: number;
+}
+
+/** Doesn't match inside a string argument, because quotation marks are escaped there. */
+const PLAYER = /"player":(\d+)/;
+const STATES: readonly string[] = ['waiting', 'asked', 'refused', 'done'];
+
+/** Merges any number of audit logs into the latest state of each staff call. */
+export class StaffHistory {
+  readonly #calls = new Map<string, StaffCall>();
+
+  /** Records a row. Deletions are ignored, so calls that a log has dropped stay here. */
+  note({ of, key, row }: Fact): void {
+    if (row === null || (of !== STAFF_CALLS && of !== LOOKS)) return;
+    this.add(of === LOOKS ? lookIn(row) : callIn(Number(key), row));
+  }
+
+  add(call: StaffCall): void {
+    const key = call.staffCall === 0 ? `${call.by} ${call.player} ${call.atMs}` : String(call.staffCall);
+    const known = this.#calls.get(key);
+    if (known === undefined || STATES.indexOf(call.state) >= STATES.indexOf(known.state)) this.#calls.set(key, call);
+  }
+
+  /** Yields the lines unchanged, and records their staff calls. */
+  *reading<Line extends { readonly facts?: readonly Fact[] }>(lines: Iterable<Line>): Generator<Line> {
+    for (const line of lines) {
+      for (const fact of line.facts ?? []) this.note(fact);
+      yield line;
+    }
+  }
+
+  /** All calls, oldest first. */
+  get all(): readonly StaffCall[] {
+    return [...this.#calls.values()].toSorted((one, other) => one.atMs - other.atMs);
+  }
+
+  /** Returns the calls that caused these lines, and the calls about the player. */
+  of(
+    { kind, id }: { readonly kind: string; readonly id: number },
+    story: readonly { readonly commandId: string }[],
+  ): readonly StaffCall[] {
+    if (kind === 'staff') return this.all;
+    const commands = new Set(story.flatMap(({ commandId }) => commandId.split(' ')));
+    return this.all.filter(
+      ({ command, player }) => (kind === 'player' && player === id) || (command !== '' && commands.has(command)),
+    );
+  }
+}
+
+type Row = NonNullable<Fact['row']>;
+
+function callIn(staffCall: number, row: Row): StaffCall {
+  const text = (name: string): string => String(row[name] ?? '');
+  return {
+    ...{
+      staffCall,
+      atMs: Number(row['atMs'] ?? 0),
+      args: text('shownArgs'),
+      player: Number(PLAYER.exec(text('shownArgs'))?.[1] ?? 0),
+    },
+    ...{
+      call: text('call'),
+      by: text('by'),
+      why: text('why'),
+      confirmedBy: text('confirmedBy'),
+      state: text('state'),
+      reason: text('reason'),
+      command: text('command'),
+    },
+  };
+}
+
+function lookIn(row: Row): StaffCall {
+  const player = Number(row['player'] ?? 0);
+  const seen = {
+    call: 'who',
+    args: JSON.stringify({ player }),
+    state: 'done',
+    reason: '',
+    command: '',
+    confirmedBy: '',
+  };
+  return {
+    ...seen,
+    staffCall: 0,
+    player,
+    atMs: Number(row['atMs'] ?? 0),
+    by: String(row['by'] ?? ''),
+    why: String(row['why'] ?? ''),
+  };
+}
+
+/**
+ * Redacts a call for the player to read. It drops arguments that name other players. For example, an `undo` plan lists
+ * what each player did and loses.
+ */
+export function shownTo(player: number, call: StaffCall): StaffCall {
+  const namesOthers = [...call.args.matchAll(new RegExp(PLAYER, 'g'))].some(([, named]) => Number(named) !== player);
+  const { args, why } = withoutSecrets(call.args, call.why);
+  return { ...call, why, args: namesOthers ? '' : args };
+}
+
+/** `holdings.give by mara (staff call 4711: ticket 812)` */
+export function madeBy({ call, by, why, staffCall, confirmedBy }: StaffCall): string {
+  const number = staffCall === 0 ? '' : `staff call ${staffCall}`;
+  const about = [number, plainText(why)].filter((part) => part !== '').join(': ');
+  return `${call} by ${plainText(by)}${confirmedBy === '' ? '' : ` and ${plainText(confirmedBy)}`}${about === '' ? '' : ` (${about})`}`;
+}
+
+/** Formats a call that moved no gold or items, or a call in the list of all staff calls. */
+export function staffLine(call: StaffCall): string {
+  const { atMs, args, state, reason } = call;
+  const ends: Readonly<Record<string, string>> = {
+    waiting: ', waits for a second person',
+    asked: ', not answered yet',
+    refused: `, refused: ${plainText(reason)}`,
+  };
+  return `${new Date(atMs).toISOString()}  ${madeBy(call)}: ${plainText(args)}${ends[state] ?? ''}`;
+}

@@ -1,0 +1,112 @@
+// `bluemarble staff`: manages the studio's people, their roles and their keys.
+//
+// Anyone who can read the world's folder is an operator. All others need their own key, which works from any computer.
+import type { StaffRole } from '../../wire/staff-calls.ts';
+import { type AskOptions, type Doors, EXIT_NOT_DONE } from '../ask.ts';
+import { doneAsOperator, worldIn } from './calls.ts';
+import { playerMeant } from './find-player.ts';
+import { dayOf, endOf, makeKnown, usedToday } from './keys.ts';
+import { printResult } from '../lines.ts';
+import { callersIn, type ListedCaller } from './paused-keys.ts';
+
+const DAY_MS = 86_400_000;
+const CALLS_A_MINUTE = 600;
+/** What each role may give away per day, unless the operator sets other limits. A lead must confirm more. */
+const LIMITS: Readonly<Record<StaffRole, { readonly goldADay: number; readonly itemsADay: number }>> = {
+  support: { goldADay: 1_000, itemsADay: 5 },
+  moderator: { goldADay: 1_000, itemsADay: 5 },
+  lead: { goldADay: 100_000, itemsADay: 100 },
+  operator: { goldADay: 1_000_000_000, itemsADay: 1_000_000_000 },
+};
+
+export interface PersonWish {
+  readonly name: string;
+  readonly role: StaffRole;
+  /** The person's own players, by any name. The person can never act on them. */
+  readonly players: readonly string[];
+  readonly goldADay: number | undefined;
+  readonly itemsADay: number | undefined;
+  readonly days: number;
+}
+
+/** Adds a person, and prints their key once. */
+export async function addPerson(
+  { days, players: named, ...wish }: PersonWish,
+  { folder, isJson }: AskOptions,
+  doors: Doors,
+): Promise<number> {
+  const { terminal, clock } = doors;
+  const { name, role } = wish;
+  const world = worldIn(folder, terminal);
+  if (world === undefined) return EXIT_NOT_DONE;
+  const players: number[] = [];
+  for (const text of named) {
+    const found = await playerMeant(world, text, doors);
+    if (typeof found === 'number') return found;
+    players.push(found.player);
+  }
+  const limits = {
+    goldADay: wish.goldADay ?? LIMITS[role].goldADay,
+    itemsADay: wish.itemsADay ?? LIMITS[role].itemsADay,
+  };
+  const person = {
+    name,
+    role,
+    ...limits,
+    players,
+    callsAMinute: CALLS_A_MINUTE,
+    endsAtMs: clock.wallMs() + days * DAY_MS,
+  };
+  const key = await makeKnown(
+    { ...person, may: [] },
+    folder,
+    doors,
+    `${name} has a key already. End that first with \`bluemarble staff remove ${name}\`.`,
+  );
+  if (key === undefined) return EXIT_NOT_DONE;
+  printResult(terminal, isJson, { ...person, key }, [key]);
+  if (!isJson) {
+    terminal.note(
+      `Give this key to ${name}, because it isn't shown again. It ends on ${dayOf(person.endsAtMs)}.\n` +
+        'On any computer with BLUEMARBLE_STAFF_KEY set to it, and BLUEMARBLE_STAFF_URL to a gateway, commands such as `bluemarble reports` work.\n',
+    );
+  }
+  return 0;
+}
+
+export async function removePerson(name: string, { folder, isJson }: AskOptions, doors: Doors): Promise<number> {
+  const world = worldIn(folder, doors.terminal);
+  const order = { call: 'staff.revokeCaller', args: { name }, why: `${name} leaves the staff` };
+  const isRemoved =
+    world &&
+    (await doneAsOperator(world, order, doors, (reason) =>
+      reason === 'no-such-caller'
+        ? `Nobody of the staff is called "${name}". \`bluemarble staff\` lists them.`
+        : undefined,
+    ));
+  if (isRemoved === undefined) return EXIT_NOT_DONE;
+  printResult(doors.terminal, isJson, { name, isRevoked: true }, [`The key of ${name} opens nothing any more.`]);
+  return 0;
+}
+
+export async function listPeople({ folder, isJson }: AskOptions, doors: Doors): Promise<number> {
+  const world = worldIn(folder, doors.terminal);
+  const people = world && (await callersIn(world, false, doors));
+  if (people === undefined) return EXIT_NOT_DONE;
+  const nowMs = doors.clock.wallMs();
+  const none = 'Nobody has a key of their own. Add somebody with `bluemarble staff add NAME --role support`.';
+  printResult(
+    doors.terminal,
+    isJson,
+    people.map(({ keyNumber: _, ...person }) => person),
+    people.length === 0 ? [none] : people.map((person) => lineOf(person, nowMs)),
+  );
+  return 0;
+}
+
+/** `mara  support  player 12  today 3 calls, 0 of 1,000 gold, 3 of 5 items  until 2027-03-23` */
+function lineOf(person: ListedCaller, nowMs: number): string {
+  const { name, role, players } = person;
+  const own = players.length === 0 ? [] : [`player ${players.join(', ')}`];
+  return [name, role, ...own, usedToday(person), endOf(person, nowMs)].join('  ');
+}

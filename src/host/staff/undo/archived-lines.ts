@@ -1,0 +1,44 @@
+// Reads lines from the archive, starting shortly before an exploit began. Nodes may have trimmed them from their audit
+// logs.
+//
+// Where the archive ends, `audit-logs.ts` continues with the nodes' files.
+import { StartError } from '../../../adapters/node/start-error.ts';
+import type { Archive, EngineAnswer } from '../../../runtime/ports.ts';
+import type { AuditLine } from '../../../wire/audit-log.ts';
+
+/** This includes enough sales to estimate the usual prices. */
+const MOVES_BEFORE = 200_000;
+/** The call name of the synthetic line that holds the opening balances. No feature has this name. */
+const OPENING = '>';
+
+export class ArchivedLines {
+  readonly #archive: Archive;
+  readonly #fromMs: number;
+  readonly #movesBefore: number;
+  readonly #begun = new Set<string>();
+
+  /** `fromMs` is when the exploit began. `movesBefore` is how many earlier moves to read. */
+  constructor(archive: Archive, fromMs: number, movesBefore: number = MOVES_BEFORE) {
+    this.#archive = archive;
+    this.#fromMs = fromMs;
+    this.#movesBefore = movesBefore;
+  }
+
+  /** Returns the next page, or `undefined` at the end. Throws `StartError` if the archive doesn't answer. */
+  async next(log: string, after: number): Promise<{ readonly upTo: number; readonly lines: readonly AuditLine[] } | undefined> {
+    if (!this.#begun.has(log)) {
+      this.#begun.add(log);
+      const { place, players } = valueOf(await this.#archive.balancesBefore(log, { atMs: this.#fromMs, moves: this.#movesBefore }));
+      const moves = players.map(({ player, gold }) => ({ from: 0, to: player, isLocked: false, gold }));
+      if (place > 0) return { upTo: place, lines: [{ order: place, atMs: 0, call: OPENING, player: 0, commandId: '', moves }] };
+    }
+    const lines = valueOf(await this.#archive.lines(log, after));
+    const last = lines.at(-1);
+    return last && { upTo: last.order, lines };
+  }
+}
+
+function valueOf<Value>(answer: EngineAnswer<Value>): Value {
+  if (answer.kind === 'done') return answer.value;
+  throw new StartError(`The archive doesn't answer, so nothing was investigated: ${answer.why}.`);
+}

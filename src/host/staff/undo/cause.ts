@@ -1,0 +1,99 @@
+// Parses the cause of an exploit as people type it: `quests.claim --from 10:00 --to 11:30 --rightful 50`.
+//
+// `cli/undo-command.ts` reads the options. A time without a date means its latest occurrence. Times are in UTC, as in
+// the audit log. These functions are pure.
+import { entriesIn, ENTRY } from '../../../services/outside/plan-causes.ts';
+import type { Cause } from '../../../world/undo/taint.ts';
+import { parseDuration } from '../../duration.ts';
+
+const DAY_MS = 86_400_000;
+const CLOCK = /^([01]?\d|2[0-3]):([0-5]\d)(?::([0-5]\d))?$/;
+const DATE = /^\d{4}-\d\d-\d\d(?:[T ]\d\d:\d\d(?::\d\d(?:\.\d{1,3})?)?)?Z?$/;
+/** A plan has 400 characters for its cause. */
+const RANGES_CHARS_MAX = 120;
+
+export interface CauseWish {
+  readonly call?: string | undefined;
+  readonly from?: string | undefined;
+  readonly to?: string | undefined;
+  readonly item?: string | undefined;
+  /** `economy/5120,economy/5130-5140`. */
+  readonly entries?: string | undefined;
+  readonly rightful: number;
+  readonly once: boolean;
+}
+
+/** Parses `10:00`, `2026-01-03T10:00` or `2h` (ago) into Unix ms. Returns `undefined` for any other text. */
+export function momentOf(text: string, nowMs: number): number | undefined {
+  const ago = parseDuration(text.replace(/ ago$/, ''));
+  if (ago !== undefined) return nowMs - ago;
+  const [, hours, minutes, seconds = 0] = CLOCK.exec(text) ?? [];
+  if (hours !== undefined) {
+    const todayMs =
+      Math.floor(nowMs / DAY_MS) * DAY_MS + ((Number(hours) * 60 + Number(minutes)) * 60 + Number(seconds)) * 1_000;
+    return todayMs > nowMs ? todayMs - DAY_MS : todayMs;
+  }
+  if (!DATE.test(text)) return undefined;
+  const atMs = Date.parse(
+    text.length > 10 && !text.endsWith('Z') ? `${text.replace(' ', 'T')}Z` : text.replace(' ', 'T'),
+  );
+  return Number.isNaN(atMs) ? undefined : atMs;
+}
+
+/** Returns the cause, or a sentence that says what is wrong with it. */
+export function causeOf({ call, from, to, item, entries, rightful, once }: CauseWish, nowMs: number): Cause | string {
+  if (call === undefined && item === undefined && entries === undefined)
+    return 'Name the call that went wrong, such as quests.claim, or --item or --entries.';
+  if (call !== undefined && !/^[^.\s]+\.[^.\s]+$/.test(call))
+    return `"${call}" is no call and no plan: write feature.call, or the number of a plan.`;
+  const [fromMs, toMs] = [
+    from === undefined ? 0 : momentOf(from, nowMs),
+    to === undefined ? nowMs : momentOf(to, nowMs),
+  ];
+  const strange = fromMs === undefined ? from : to;
+  if (fromMs === undefined || toMs === undefined)
+    return `"${strange}" is no time: write 10:00, 2026-01-03T10:00 or 2h ago, in UTC.`;
+  if (from === undefined && entries === undefined)
+    return 'Say with --from when it began. Trades before that time tell what things usually cost.';
+  const midnightMs = nowMs - (nowMs % DAY_MS);
+  // An end later today was read as yesterday's. The exploit is still going on, so the period ends now.
+  const endsLaterToday = CLOCK.test(to ?? '') && toMs < midnightMs && midnightMs <= fromMs && fromMs <= nowMs;
+  if (fromMs > toMs && !endsLaterToday)
+    return `The time ends before it begins: from ${timeOf(fromMs)} to ${timeOf(toMs)}.`;
+  const places = entries === undefined ? undefined : entriesIn(entries);
+  if (typeof places === 'string') return places;
+  return { fromMs, toMs: endsLaterToday ? nowMs : toMs, call, item, entries: places, rightful, isOnceRight: once };
+}
+
+/** Returns the text that describes the cause in a plan. */
+export function describeCause({ call, item, entries, fromMs, toMs, rightful, isOnceRight }: Cause): string {
+  const what = [
+    call,
+    item === undefined ? undefined : `new items "${item}"`,
+    entries === undefined ? undefined : `${entries.size} entries${rangesOf(entries)}`,
+  ];
+  const when = `${fromMs === 0 ? 'until' : `from ${timeOf(fromMs)} to`} ${timeOf(toMs)}`;
+  const right = [
+    ...(rightful === 0 ? [] : [`${rightful} gold is rightful`]),
+    ...(isOnceRight === true ? ['the first time is rightful'] : []),
+  ];
+  return `${what.filter((each) => each !== undefined).join(', ')} ${when}${right.map((each) => `, ${each}`).join('')}`;
+}
+
+/** Returns ` (economy/5120,economy/5130-5140)`, or nothing where a plan has no room for that. */
+function rangesOf(entries: ReadonlySet<string>): string {
+  const ranges: { readonly log: string; readonly first: number; last: number }[] = [];
+  for (const entry of entries) {
+    const [, log = '', place] = ENTRY.exec(entry) ?? [];
+    const range = ranges.at(-1);
+    if (range?.log === log && range.last + 1 === Number(place)) range.last += 1;
+    else ranges.push({ log, first: Number(place), last: Number(place) });
+  }
+  const text = ranges.map(({ log, first, last }) => `${log}/${first}${last === first ? '' : `-${last}`}`).join(',');
+  return text.length > RANGES_CHARS_MAX ? '' : ` (${text})`;
+}
+
+/** `2026-01-03 10:00:00` */
+export function timeOf(ms: number): string {
+  return new Date(ms).toISOString().slice(0, 19).replace('T', ' ');
+}

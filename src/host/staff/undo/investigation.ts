@@ -1,0 +1,179 @@
+// `bluemarble undo quests.claim --from 10:00`: traces an exploit through the audit logs, and saves a plan to undo it.
+//
+// The world may be running or stopped. If it's stopped, the findings are shown but no plan is saved.
+import { openArchive } from '../../../adapters/archive/open.ts';
+import type { PlannedLoss } from '../../../system/undo.ts';
+import type { Cause } from '../../../world/undo/taint.ts';
+import { type AskOptions, type Doors, EXIT_NOT_DONE, EXIT_USAGE } from '../../ask.ts';
+import { openOthers, type Others } from '../../machines/far-world.ts';
+import { grouped, printResult } from '../../lines.ts';
+import type { MachineAnswer } from '../../machines/machine-questions.ts';
+import { findWorld, type World } from '../../world-folder.ts';
+import { ArchivedLines } from './archived-lines.ts';
+import { type LinesPage, type LinesQuestion, openAuditLogs } from './audit-logs.ts';
+import { type CauseWish, causeOf, describeCause } from './cause.ts';
+import { EarlierLosses, type EarlierPlan } from './earlier-losses.ts';
+import { follow, type Followed } from './follow.ts';
+import { describeAfter, overlappingPlans } from './overlapping-plans.ts';
+import { NotDone, SavedPlans } from './saved-plans.ts';
+import { count, lossLines, lossOf } from './shown-plan.ts';
+
+export async function investigate(
+  wish: CauseWish,
+  { folder, isJson }: AskOptions,
+  { terminal, clock }: Doors,
+): Promise<number> {
+  const world = findWorld(folder);
+  if (world === undefined) {
+    terminal.note(
+      `There is no world in ${folder}, and the audit logs are in its folder: run this on a machine of the world, or name the folder with --data.\n`,
+    );
+    return EXIT_NOT_DONE;
+  }
+  const cause = causeOf(wish, clock.wallMs());
+  if (typeof cause === 'string') {
+    terminal.note(`${cause}\n`);
+    return EXIT_USAGE;
+  }
+  const plans = new SavedPlans(world, clock);
+  const known = await orNotDone(overlappingPlans(plans, cause));
+  const approved = known instanceof NotDone ? [] : known;
+  const earlier = new EarlierLosses(cause, approved);
+  const { found, incomplete } = await followIn(world, cause, earlier);
+  const losses = found.suspects.flatMap((suspect) => earlier.remainderOf(lossOf(suspect)) ?? []);
+  const what = describeAfter(cause, approved);
+  if (losses.length === 0) {
+    const isCovered = found.suspects.length > 0;
+    terminal.note(
+      `${isCovered ? `Nothing is left to take. ${coveredBy(approved)}` : nothingBy(describeCause(cause), found)}\n`,
+    );
+    return EXIT_NOT_DONE;
+  }
+  if (incomplete.size > 0 || found.unknownGold > 0) {
+    terminal.note(
+      "The audit logs aren't complete, so some players may be missing, and some own gold may count as the exploit's.\n",
+    );
+  }
+  const saved = known instanceof NotDone ? known : await orNotDone(plans.save(what, losses));
+  const plan = saved instanceof NotDone ? undefined : saved;
+  const names = plan === undefined ? new Map<number, string>() : await plans.names(losses.map(({ player }) => player));
+  const rest = [...(approved.length === 0 ? [] : [coveredBy(approved)]), ...leftOut(found)];
+  const text = [
+    summaryOf(found.made, losses),
+    '',
+    ...lossLines(losses, names),
+    ...(rest.length === 0 ? [] : ['', ...rest]),
+    ...(plan === undefined ? [] : ['', ...nextSteps(plan, wish.call, losses)]),
+  ];
+  const { made, kept, lost, guilds, lines: entries } = found;
+  const overlaps = approved.map((each) => each.plan);
+  printResult(
+    terminal,
+    isJson,
+    { plan: plan ?? null, cause: what, made, kept, lost, guilds, entries, overlaps, players: losses },
+    text,
+  );
+  if (!(saved instanceof NotDone)) return 0;
+  terminal.note(`This is not saved as a plan. ${saved.message}\n`);
+  return EXIT_NOT_DONE;
+}
+
+async function orNotDone<Value>(work: Promise<Value>): Promise<Value | NotDone> {
+  try {
+    return await work;
+  } catch (cause) {
+    if (!(cause instanceof NotDone)) throw cause;
+    return cause;
+  }
+}
+
+function coveredBy(approved: readonly EarlierPlan[]): string {
+  const numbers = approved.map(({ plan }) => plan).join(', ');
+  return `Approved plans for the same exploit: ${numbers}. Nobody loses the same gold or items again.`;
+}
+
+function leftOut({ kept, lost, guilds }: Followed): readonly string[] {
+  return [
+    ...(kept === 0
+      ? []
+      : [`Others keep ${grouped(kept)} gold's worth, since they got little, or gave something for it.`]),
+    ...(lost === 0 ? [] : [`${grouped(lost)} gold was spent on what is gone.`]),
+    ...guilds.map(
+      ({ guild, gold }) => `${grouped(gold)} gold lies in the treasury of guild ${guild}, where this can't take it.`,
+    ),
+  ];
+}
+
+async function followIn(
+  world: World,
+  cause: Cause,
+  earlier: EarlierLosses,
+): Promise<{ readonly found: Followed; readonly incomplete: ReadonlySet<string> }> {
+  const { folder, topology } = world;
+  const address = topology.engines?.archive;
+  const archive = address === undefined ? undefined : await openArchive(address, { folder, world: topology.world });
+  const others = await openOthers(folder);
+  try {
+    const archived = archive && new ArchivedLines(archive, cause.fromMs);
+    const { logs, incomplete } = openAuditLogs(world, { archived, askOthers: others && askerOf(others) });
+    return { found: await follow(logs, cause, earlier), incomplete };
+  } finally {
+    others?.caller.close();
+    await archive?.close();
+  }
+}
+
+/** Years of an audit log are read page by page. */
+const PAGE_MS_MAX = 60_000;
+
+function askerOf({ machines }: Others): (question: LinesQuestion) => Promise<readonly LinesPage[]> {
+  return async (question) => {
+    const answers = [...(await machines.askAll(question, PAGE_MS_MAX)).values()] as readonly (
+      | MachineAnswer
+      | undefined
+    )[];
+    return answers.flatMap((answer) => (answer?.kind === 'lines' && answer.page !== undefined ? [answer.page] : []));
+  };
+}
+
+function summaryOf(made: number, losses: readonly PlannedLoss[]): string {
+  const of = (verdict: string): number => losses.filter((each) => each.verdict === verdict).length;
+  const helpers = of('perhaps');
+  const judged = helpers === 0 ? '' : ` ${count(helpers, 'other player')} may have helped: judge them.`;
+  return `${grouped(made)} gold too much: ${of('guilty')} guilty, ${of('used')} used it once or twice.${judged}`;
+}
+
+function nothingBy(what: string, { sources }: Followed): string {
+  const shown = sources.map(
+    ({ call, gold, items }) =>
+      `  ${call === '' ? 'events of other logs' : call}: ${grouped(gold)} gold, ${count(items, 'item')}`,
+  );
+  const instead =
+    shown.length === 0
+      ? ' Nothing came into the world at that time.'
+      : ` These calls brought something into the world at that time:\n${shown.join('\n')}`;
+  return `Nothing too much came of ${what}.${instead}`;
+}
+
+function nextSteps(plan: number, call: string | undefined, losses: readonly PlannedLoss[]): readonly string[] {
+  const [helper] = losses.filter(({ verdict }) => verdict === 'perhaps');
+  const steps: readonly (readonly [string, string])[] = [
+    ...(call === undefined ? [] : [[`bluemarble close ${call} --why "..."`, 'stops it for all players'] as const]),
+    [`bluemarble undo ${plan} --hold 12h`, 'keeps these players from giving anything away'],
+    ...(helper === undefined
+      ? []
+      : [
+          [
+            `bluemarble undo ${plan} --judge ${helper.player}=innocent,others=guilty`,
+            'decides about possible helpers',
+          ] as const,
+        ]),
+    [`bluemarble undo ${plan} --preview`, 'shows what each player would lose now'],
+    [`bluemarble undo ${plan} --do --why "..."`, 'takes it, once a second person has confirmed'],
+  ];
+  const width = Math.max(...steps.map(([command]) => command.length));
+  return [
+    `Nothing is done yet. This is plan ${plan}. Next:`,
+    ...steps.map(([command, what]) => `  ${command.padEnd(width)}  ${what}`),
+  ];
+}

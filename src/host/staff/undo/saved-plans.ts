@@ -1,0 +1,146 @@
+// Saves, reads and changes a world's undo plans through operator calls.
+//
+// `investigation.ts` saves them. `plan-commands.ts` shows them and carries them out.
+import { inBatches } from '../../../base/in-batches.ts';
+import type { Clock } from '../../../runtime/ports.ts';
+import type { HoldingsView } from '../../../wire/calls.ts';
+import type { StaffAnswer } from '../../../wire/outside-call.ts';
+import {
+  ITEMS_AT_ONCE,
+  LOSSES_AT_ONCE,
+  LOSSES_MAX,
+  type Loss,
+  PLANS_MAX,
+  type Plan,
+  type PlannedLoss,
+} from '../../../system/undo.ts';
+import { callAsOperator } from '../calls.ts';
+import { namesOf } from '../cases.ts';
+import type { World } from '../../world-folder.ts';
+
+/** The most names that one query can look up. */
+const NAMES_AT_ONCE = 100;
+
+/** The world didn't do what it was asked. */
+export class NotDone extends Error {
+  readonly answer: Exclude<StaffAnswer, { kind: 'done' }>;
+
+  constructor(call: string, answer: Exclude<StaffAnswer, { kind: 'done' }>) {
+    super(sentenceOf(call, answer));
+    this.answer = answer;
+  }
+}
+
+export interface Asked {
+  readonly id?: string;
+  readonly why?: string | undefined;
+}
+
+export class SavedPlans {
+  readonly #world: World;
+  readonly #clock: Clock;
+
+  constructor(world: World, clock: Clock) {
+    this.#world = world;
+    this.#clock = clock;
+  }
+
+  /** Makes an `undo` call and returns its outcome, even if it failed. */
+  try(call: string, args: object, asked: Asked = {}): Promise<StaffAnswer> {
+    return callAsOperator(
+      this.#world,
+      { call: `undo.${call}`, args: JSON.stringify(args), region: undefined, ...asked },
+      this.#clock,
+    );
+  }
+
+  /** Returns the call's value. Throws `NotDone` for any other outcome. */
+  async ask<Value>(call: string, args: object, asked?: Asked): Promise<Value> {
+    const answer = await this.try(call, args, asked);
+    if (answer.kind !== 'done') throw new NotDone(`undo.${call}`, answer);
+    return answer.value as Value;
+  }
+
+  all(): Promise<readonly Plan[]> {
+    return this.ask('plans', { after: 0 });
+  }
+
+  async find(number: number): Promise<Plan | undefined> {
+    return (await this.all()).find(({ plan }) => plan === number);
+  }
+
+  /** Yields the plan's losses, including the uncertain ones. It reads them page by page. */
+  async *losses(plan: number): AsyncGenerator<Loss> {
+    for (let after = 0; ;) {
+      const page = await this.ask<readonly Loss[]>('losses', { plan, after });
+      yield* page;
+      const last = page.at(-1);
+      if (last === undefined || page.length < LOSSES_AT_ONCE) return;
+      after = last.player;
+    }
+  }
+
+  async allLosses(plan: number): Promise<readonly Loss[]> {
+    const all: Loss[] = [];
+    for await (const loss of this.losses(plan)) all.push(loss);
+    return all;
+  }
+
+  /** Returns the plan's number. */
+  async save(cause: string, losses: readonly PlannedLoss[]): Promise<number> {
+    const { plan } = await this.ask<{ readonly plan: number }>('open', { cause, planned: losses.length });
+    const batches = inBatches(losses, {
+      countMax: LOSSES_AT_ONCE,
+      bytesMax: ITEMS_AT_ONCE,
+      bytesOf: ({ items }) => items.length,
+    });
+    for (const some of batches) await this.ask('add', { plan, losses: some });
+    return plan;
+  }
+
+  /** Returns a player's free and locked goods. Returns `undefined` if the query fails, or if the economy is sharded. */
+  async holdingsOf(player: number): Promise<{ readonly gold: number; readonly items: readonly number[] } | undefined> {
+    if (this.#world.topology.groups.filter(({ features }) => features.includes('holdings')).length !== 1)
+      return undefined;
+    const answer = await callAsOperator(
+      this.#world,
+      { call: 'holdings.of', args: JSON.stringify({ player }), region: undefined },
+      this.#clock,
+    );
+    if (answer.kind !== 'done') return undefined;
+    const { gold, goldLocked, items } = answer.value as HoldingsView;
+    return { gold: gold + goldLocked, items: items.map(({ id }) => id) };
+  }
+
+  /** Returns the players' names in the game. Players without a name are missing. */
+  async names(players: readonly number[]): Promise<ReadonlyMap<number, string>> {
+    const names = new Map<number, string>();
+    for (let at = 0; at < players.length; at += NAMES_AT_ONCE) {
+      for (const [player, name] of await namesOf(this.#world, players.slice(at, at + NAMES_AT_ONCE), {
+        clock: this.#clock,
+      }))
+        names.set(player, name);
+    }
+    return names;
+  }
+}
+
+const SENTENCES: Readonly<Record<string, string>> = {
+  'unknown-call': "This world doesn't know plans yet: they come once all its nodes run this release.",
+  'too-many-players': `All plans together can name ${LOSSES_MAX} players. Name a shorter time with --from and --to, and undo one part after the other.`,
+  'too-many-plans': `There are ${PLANS_MAX} plans that were approved. Each is forgotten a year after that.`,
+  'not-complete':
+    'The command that saved this plan was stopped in the middle. Follow the exploit again, and use the new plan.',
+  declined: 'The second person has declined this plan, so nothing was taken. To ask again, give another --why.',
+  'changed-since':
+    'Somebody has changed the plan, or asked to carry out another plan for the same exploit. Look at it again, and repeat the command.',
+};
+
+function sentenceOf(call: string, answer: Exclude<StaffAnswer, { kind: 'done' }>): string {
+  if (answer.kind === 'rejected') {
+    const sentence = SENTENCES[answer.reason];
+    if (sentence !== undefined) return sentence;
+    return `${call} was refused: ${answer.reason}${answer.detail === undefined ? '' : ` (${answer.detail})`}.`;
+  }
+  return `The world doesn't answer, so ${call} may not have happened. \`bluemarble status\` says why; then run the same command again.`;
+}

@@ -1,0 +1,22 @@
+// Reports in `status` the plans that were approved but not fully carried out.
+//
+// `view.ts` calls it. It's pure.
+import type { GroupAudit } from '../../../wire/status.ts';
+import type { TroubleView } from '../../../wire/world-view.ts';
+import { undo } from '../../../system/undo.ts';
+import { farthestCopies, readFact } from '../../status/audits.ts';
+import { count } from './shown-plan.ts';
+
+const UNFINISHED = 'undo.unfinished';
+
+export function unfinishedPlans(audits: readonly GroupAudit[]): readonly TroubleView[] {
+  const schema = undo.queries['unfinished']?.value;
+  if (schema === undefined) return [];
+  return farthestCopies(audits, (call) => call === UNFINISHED).flatMap(({ facts }) => {
+    const plans = (readFact(schema, facts[UNFINISHED]) ?? []) as readonly { readonly plan: number; readonly left: number }[];
+    return plans.map(({ plan, left }) => {
+      const text = `the undoing of an exploit isn't finished, ${count(left, 'player')} left: run \`bluemarble undo ${plan} --do\``;
+      return { node: `undo ${plan}`, about: 'undo', text, times: 1, lastsMs: 0 };
+    });
+  });
+}

@@ -1,0 +1,67 @@
+// `bluemarble unlink`: lists the accounts at other services that a player has linked, or removes one of them.
+import { type AskOptions, type Doors, EXIT_NOT_DONE, EXIT_USAGE } from '../ask.ts';
+import { doneAsOperator } from './calls.ts';
+import { playerInWorld } from './find-player.ts';
+import { plainText, printResult } from '../lines.ts';
+
+interface Identity {
+  readonly issuer: string;
+  readonly subject: string;
+}
+interface Proofs {
+  readonly hasPassword: boolean;
+  readonly identities: readonly Identity[];
+}
+
+export interface Unlinking {
+  readonly name: string;
+  /** An ID, a service, or both as the list shows them. Without it, the command only lists. */
+  readonly identity: string | undefined;
+  readonly why: string | undefined;
+}
+
+export async function unlinkIdentity(
+  { name, identity, why }: Unlinking,
+  { folder, isJson }: AskOptions,
+  doors: Doors,
+): Promise<number> {
+  const { terminal } = doors;
+  if (identity !== undefined && why === undefined) {
+    terminal.note('Nothing was done. Give a reason for the audit log with --why.\n');
+    return EXIT_USAGE;
+  }
+  const named = await playerInWorld(folder, name, doors);
+  if (typeof named === 'number') return named;
+  const { world, found } = named;
+  const { player } = found;
+  const known = await doneAsOperator(world, { call: 'proofs.of', args: { player } }, doors);
+  if (known === undefined) return EXIT_NOT_DONE;
+  const { identities, hasPassword } = known.value as Proofs;
+  const lines = identities.length === 0 ? [`Player ${player} has no linked account.`] : identities.map(lineOf);
+  if (identity === undefined) {
+    printResult(terminal, isJson, { player, identities }, lines);
+    return 0;
+  }
+  const [meant, ...others] = identities.filter((each) => [each.subject, each.issuer, lineOf(each)].includes(identity));
+  if (meant === undefined || others.length > 0) {
+    const fault = meant === undefined ? 'no linked account' : 'several linked accounts';
+    terminal.note(
+      `"${plainText(identity)}" fits ${fault} of player ${player}, so nothing was done.\n${lines.join('\n')}\n`,
+    );
+    return meant === undefined ? EXIT_NOT_DONE : EXIT_USAGE;
+  }
+  const done = await doneAsOperator(world, { call: 'proofs.removeIdentity', args: { player, ...meant }, why }, doors);
+  if (done === undefined) return EXIT_NOT_DONE;
+  const reset = `\`bluemarble reset "#${player}"\``;
+  printResult(terminal, isJson, { player, ...meant, staffCall: done.staffCall }, [
+    `${lineOf(meant)} is unlinked, and player ${player} is signed out on all devices.`,
+    hasPassword || identities.length > 1
+      ? `If a thief knows the password, run ${reset} too.`
+      : `The player has no other way to log in. Give them a code with ${reset}.`,
+  ]);
+  return 0;
+}
+
+function lineOf({ issuer, subject }: Identity): string {
+  return plainText(`${issuer} ${subject}`);
+}

@@ -1,0 +1,97 @@
+// Defines the sections that `bluemarble who` and the dashboard show about a player.
+//
+// Each section is a query and a formatter for its answer. To add one, add a line to the list. Use `ofPlayer` for a call
+// that the player could make, or `ofStaff` for an operator's call. If a world lacks the call, the section is left out.
+import type { CallName, StockCalls } from '../../client/stock-world.ts';
+import type { Shape } from '../../wire/call-shape.ts';
+import { count, grouped, untilWhen } from '../lines.ts';
+
+const KINDS_SHOWN_MAX = 4;
+/** The list also has entries for ended sessions, which aren't punishments. */
+const PUNISHMENTS: readonly string[] = ['ban', 'mute', 'hold'];
+
+export interface About {
+  readonly player: number;
+  readonly nowMs: number;
+}
+
+export interface Section {
+  /** The section's label, and its key in the JSON output. */
+  readonly title: string;
+  readonly call: string;
+  /** Whether it is asked as the player. */
+  readonly isAsPlayer: boolean;
+  args(player: number): unknown;
+  /**
+   * Formats the answer, or returns an empty string if there is nothing to show. The caller must escape players' text.
+   */
+  words(value: unknown, about: About): string;
+}
+
+type ValueOf<Name extends CallName> = StockCalls[Name] extends Shape<infer _Args, infer Value> ? Value : never;
+
+export const sections: readonly Section[] = [
+  ofPlayer('holdings', 'holdings.mine', ({ gold, goldLocked, items }) => {
+    const aside = goldLocked === 0 ? '' : ` and ${grouped(goldLocked)} set aside`;
+    return `${grouped(gold)} gold${aside}, ${count(items.length, 'item')}${items.length === 0 ? '' : `: ${kindsOf(items)}`}`;
+  }),
+  ofPlayer('letters', 'mail.mine', (letters, { player }) => {
+    const received = letters.filter(({ to }) => to === player);
+    const sent = letters.length - received.length;
+    const full = received.filter(({ gold, items }) => gold > 0 || items.length > 0).length;
+    return listed([received.length > 0 && `${received.length} in the letterbox${full === 0 ? '' : `, ${full} with goods`}`, sent > 0 && `${sent} sent that nobody has taken`]);
+  }),
+  ofPlayer('land', 'land.mine', (parcels) => {
+    const forSale = parcels.filter(({ gold }) => gold > 0).length;
+    return parcels.length === 0 ? '' : `${count(parcels.length, 'parcel')}${forSale === 0 ? '' : `, ${forSale} for sale`}`;
+  }),
+  ofPlayer('guild', 'guilds.of', (found) => (found === null ? '' : `${found.member.rank} of ${found.guild.name}`), (player) => ({ player })),
+  ofStaff<ListedSanction[]>('bans', 'moderation.list', (list, { nowMs }) => {
+    const inForce = list.filter(({ kind, untilMs }) => PUNISHMENTS.includes(kind) && (untilMs === null || untilMs > nowMs));
+    return inForce.map(({ kind, reason, untilMs }) => `${kind} ${untilWhen(untilMs)}: ${reason}`).join('; ');
+  }),
+  ofStaff<{ readonly isOpen: boolean }[]>('reports', 'cases.about', (cases) => {
+    const open = cases.filter(({ isOpen }) => isOpen).length;
+    return listed([open > 0 && `${count(open, 'case')} open`, cases.length > open && `${count(cases.length - open, 'case')} closed`]);
+  }),
+  ofStaff<Proofs>('log-ins', 'proofs.of', ({ hasPassword, identities, devices }) =>
+    [...(hasPassword ? ['password'] : []), ...identities.map(({ issuer }) => issuer), ...(devices.length === 0 ? [] : [count(devices.length, 'device')])].join(', '),
+  ),
+];
+
+interface ListedSanction {
+  readonly kind: string;
+  readonly reason: string;
+  readonly untilMs: number | null;
+}
+interface Proofs {
+  readonly hasPassword: boolean;
+  readonly identities: readonly { readonly issuer: string }[];
+  readonly devices: readonly unknown[];
+}
+
+function ofPlayer<Name extends CallName>(
+  title: string,
+  call: Name,
+  words: (value: ValueOf<Name>, about: About) => string,
+  args: Section['args'] = () => null,
+): Section {
+  return { title, call, isAsPlayer: true, args, words: words as Section['words'] };
+}
+
+/** Builds a section from an operator's call about the player. */
+function ofStaff<Value>(title: string, call: string, words: (value: Value, about: About) => string): Section {
+  return { title, call, isAsPlayer: false, args: (player) => ({ player }), words: words as Section['words'] };
+}
+
+/** `12 rope, 9 lantern and 10 others` */
+function kindsOf(items: readonly { readonly kind: string }[]): string {
+  const kinds = [...Map.groupBy(items, ({ kind }) => kind)].toSorted(([, one], [, other]) => other.length - one.length);
+  const shown = kinds.slice(0, KINDS_SHOWN_MAX).map(([kind, all]) => (all.length === 1 ? kind : `${all.length} ${kind}`));
+  const others = kinds.slice(KINDS_SHOWN_MAX).reduce((sum, [, all]) => sum + all.length, 0);
+  return `${shown.join(', ')}${others === 0 ? '' : ` and ${count(others, 'other')}`}`;
+}
+
+function listed(parts: readonly (string | false)[]): string {
+  return parts.filter((part) => part !== false).join('; ');
+}

@@ -1,0 +1,103 @@
+// `bluemarble who ada`: shows everything about one player in a few lines.
+//
+// The dashboard uses it, too. Sections are read in parallel. If one can't be read, the output names it and shows the
+// others. Gateways record which staff member viewed which player (`services/outside/looks.ts`).
+import type { Clock } from '../../runtime/ports.ts';
+import { whereabouts } from '../../wire/position-calls.ts';
+import type { FoundPlayer, ShownPlayer, ShownSection } from '../../wire/support-questions.ts';
+import { type AskOptions, type Doors, EXIT_NOT_DONE } from '../ask.ts';
+import { callAsOperator, callEachRegionNode } from './calls.ts';
+import { lineOf, playerInWorld } from './find-player.ts';
+import { plainText, printResult } from '../lines.ts';
+import { sections } from './who-sections.ts';
+import type { World } from '../world-folder.ts';
+
+interface WhoWish {
+  readonly player: string;
+  readonly why: string;
+}
+
+/** Shows a player by any name. */
+export async function showPlayer(
+  { player: text, why }: WhoWish,
+  { folder, isJson }: AskOptions,
+  doors: Doors,
+): Promise<number> {
+  const { terminal, clock } = doors;
+  const meant = await playerInWorld(folder, text, doors);
+  if (typeof meant === 'number') return meant;
+  const { world, found } = meant;
+  const shown = await lookAt(world, found, why, clock);
+  printResult(terminal, isJson, jsonOf(shown), linesOf(shown));
+  const silent = shown.sections.filter(({ trouble }) => trouble !== undefined);
+  for (const { title, trouble } of silent) terminal.note(`${title} can't be read now: ${trouble}.\n`);
+  return silent.length === 0 ? 0 : EXIT_NOT_DONE;
+}
+
+/** Reads all sections about a player. `why` is recorded with the caller's name. */
+export async function lookAt(world: World, found: FoundPlayer, why: string, clock: Clock): Promise<ShownPlayer> {
+  const { player } = found;
+  const read = sections.map(async ({ title, call, isAsPlayer, args, words }): Promise<readonly ShownSection[]> => {
+    const section = { title, of: call.slice(0, call.lastIndexOf('.')) };
+    const asked = {
+      call,
+      args: JSON.stringify(args(player)),
+      region: undefined,
+      why,
+      ...(isAsPlayer ? { as: player } : {}),
+    };
+    const outcome = await callAsOperator(world, asked, clock);
+    if (outcome.kind === 'done')
+      return [{ ...section, value: outcome.value, words: words(outcome.value, { player, nowMs: clock.wallMs() }) }];
+    if (outcome.kind === 'rejected' && outcome.reason === 'unknown-call') return [];
+    if (outcome.kind === 'rejected' && outcome.reason === 'no-such-account' && found.isRemoved === true) return [];
+    // Leave out sections that the caller's role can't read. For example, support can't see reports.
+    if (outcome.kind === 'rejected' && outcome.detail?.includes('needs the role') === true) return [];
+    if (outcome.kind === 'rejected' && outcome.reason === 'not-open')
+      return [{ ...section, value: null, words: found.isRemoved === true ? 'none' : 'none yet' }];
+    return [
+      {
+        ...section,
+        trouble: outcome.kind === 'rejected' ? outcome.reason.replaceAll('-', ' ') : 'no node of the world answers',
+        words: '',
+      },
+    ];
+  });
+  const [region, ...all] = await Promise.all([regionOf(world, player, clock), ...read]);
+  return { ...found, region, sections: all.flat() };
+}
+
+/** Asks all gateways, because each knows only its own players. */
+async function regionOf(world: World, player: number, clock: Clock): Promise<string | undefined> {
+  const answers = await callEachRegionNode(
+    world,
+    { call: 'position.of', args: JSON.stringify({ players: [player] }), region: undefined },
+    clock,
+  );
+  const places = answers.flatMap((answer) =>
+    answer.kind === 'done' ? whereabouts.value.parse(answer.value, 'value') : [],
+  );
+  return places.find(({ region }) => region !== null)?.region ?? undefined;
+}
+
+function jsonOf({ player, name, logIn, isRemoved, region, sections: all }: ShownPlayer): object {
+  return {
+    player,
+    name: name ?? null,
+    logIn,
+    isRemoved: isRemoved === true,
+    region: region ?? null,
+    ...Object.fromEntries(all.map(({ title, value }) => [title, value])),
+  };
+}
+
+/** Formats a player for the terminal. */
+export function linesOf(shown: ShownPlayer): readonly string[] {
+  const { region, sections: all } = shown;
+  const told = all.filter(({ words }) => words !== '');
+  const width = Math.max(0, ...told.map(({ title }) => title.length));
+  return [
+    `player ${lineOf(shown)}  ${region === undefined ? 'offline' : `online in ${region}`}`,
+    ...told.map(({ title, words }) => `  ${title.padEnd(width)}  ${plainText(words)}`),
+  ];
+}

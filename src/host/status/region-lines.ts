@@ -1,0 +1,177 @@
+// Renders the regions on the live screen: primaries, lost entries, the lag of copies, and players.
+//
+// `screen.ts` shows them. A narrow terminal splits each region's line. The primary, losses and lags come near the top,
+// and the load near the bottom. It's pure.
+import {
+  byteCount,
+  columnWidth,
+  grouped,
+  type Line,
+  milliseconds,
+  type Piece,
+  piece,
+  roomForNames,
+  rowWidth,
+  shortened,
+} from '../lines.ts';
+import { lostPlaces } from './primaries.ts';
+import type { GatewayView, RegionView, StoreCopyView } from './view.ts';
+
+/** The room for a copy's lag after its name. It fits five digits of entries, and minutes. */
+const LAG_WIDTH: number = ' :12,345/59 min'.length;
+/** The primary sends its position once a second. A copy with older state isn't receiving anything. */
+const OLD_MS = 3_500;
+const BUSY_COLUMNS = ['TICKS/S', 'LONGEST', 'OUT/S', 'IN/S', 'SKIPPED'];
+const FIGURES_HEAD = 'EPOCH  LOST PLAYERS ';
+const COPIES_HEAD = ' LAG OF COPIES';
+const SOUGHT = 'no primary';
+/** From this width on, each region has one line. Wider terminals leave more room for names. */
+const WIDE_COLUMNS = 120;
+
+/** The longest allowed name, and the resulting widths of the columns that hold names. */
+interface Widths {
+  readonly name: number;
+  readonly region: number;
+  readonly primary: number;
+  /** It's 0 if no column follows the copies. */
+  readonly copies: number;
+}
+
+export interface RegionLines {
+  readonly lines: readonly Line[];
+  /** The columns that didn't fit into `lines`. It's empty on a wide terminal. */
+  readonly further: readonly Line[];
+}
+
+export function regionLines(regions: readonly RegionView[], columns: number): RegionLines {
+  const isWide = columns >= WIDE_COLUMNS;
+  const widths = widthsOf(regions, columns, isWide);
+  const busyHead = piece(cells(BUSY_COLUMNS), 'faint');
+  const regionHead = 'REGION'.padEnd(widths.region);
+  const firstHead = regionHead + 'PRIMARY'.padEnd(widths.primary) + FIGURES_HEAD;
+  const copiesHead = COPIES_HEAD.padEnd(widths.copies);
+  const head: Line = [piece(firstHead + copiesHead, 'faint'), ...(isWide ? [busyHead] : [])];
+  const lines = regions.map((region): Line => {
+    const first = [...primaryPieces(region, widths), ...copyPieces(region, widths)];
+    return isWide ? [...first, busyPiece(region)] : first;
+  });
+  if (isWide) return { lines: [head, ...lines], further: [] };
+  const busy = regions.map((region): Line => [namePiece(region, widths), busyPiece(region)]);
+  return { lines: [head, ...lines], further: [[piece(regionHead, 'faint'), busyHead], ...busy] };
+}
+
+/** Widths depend only on names, so columns don't shift when the figures change. */
+function widthsOf(regions: readonly RegionView[], columns: number, isWide: boolean): Widths {
+  const names = regions.map(({ region }) => region);
+  const holders = [SOUGHT, ...regions.flatMap(({ copies }) => copies.map(({ name }) => name))];
+  const at = (name: number): Widths => {
+    const copies = regions.map((region) => {
+      return rowWidth(region.copies.map((copy) => copy.name), name, LAG_WIDTH);
+    });
+    return {
+      name,
+      region: columnWidth('REGION ', names, name),
+      primary: columnWidth('PRIMARY', holders, name),
+      copies: Math.max(COPIES_HEAD.length, ...copies),
+    };
+  };
+  const busyWidth = isWide ? cells(BUSY_COLUMNS).length : 0;
+  const name = roomForNames(columns - busyWidth - FIGURES_HEAD.length, (max) => {
+    const { region, primary, copies } = at(max);
+    return region + primary + copies;
+  });
+  return isWide ? at(name) : { ...at(name), copies: 0 };
+}
+
+/** Shows the newest loss of each region that lost entries with a primary. */
+export function lossLines(regions: readonly RegionView[]): readonly Line[] {
+  return regions.flatMap(({ region, losses }): readonly Line[] => {
+    const newest = losses.at(-1);
+    if (newest === undefined) return [];
+    const earlier = losses.length - 1;
+    const more = earlier === 0 ? '' : `, and ${earlier} earlier loss${earlier === 1 ? '' : 'es'}`;
+    return [[piece('LOST   ', 'faint'), piece(`${region}: ${lostPlaces(newest)}${more}`, 'bad')]];
+  });
+}
+
+/** Shows the lag of the CRDT store's copies, if there are any. */
+export function storeLines(copies: readonly StoreCopyView[]): readonly Line[] {
+  if (copies.length === 0) return [];
+  const pieces = copies.map(({ name, lag, isBlank }) => {
+    if (isBlank) return piece(` ${name}:blank`, 'bad');
+    return piece(` ${name}:${lag === undefined ? '?' : grouped(lag)}`, lag === undefined ? 'bad' : 'plain');
+  });
+  return [[piece('STORE  LAG OF COPIES ', 'faint'), ...pieces]];
+}
+
+/** Shows the gateways that belong to no region, if there are any. */
+export function gatewayLines(gateways: readonly GatewayView[]): readonly Line[] {
+  if (gateways.length === 0) return [];
+  const width = Math.max(...['GATEWAY', ...gateways.map((each) => each.gateway)].map(({ length }) => length));
+  const head = 'GATEWAY'.padEnd(width) + cells(['LINKS', 'PLAYERS', 'OUT/S', 'IN/S', 'SKIPPED']);
+  const lines = gateways.map((gateway): Line => {
+    const figures = [
+      grouped(gateway.links),
+      grouped(gateway.players),
+      byteCount(gateway.bytesOutPerSecond),
+      byteCount(gateway.bytesInPerSecond),
+      grouped(gateway.framesSkipped),
+    ];
+    const name = piece(gateway.gateway.padEnd(width), gateway.isAnswering ? 'plain' : 'bad');
+    return [name, piece(cells(gateway.isAnswering ? figures : figures.map(() => '?')))];
+  });
+  return [[piece(head, 'faint')], ...lines];
+}
+
+function primaryPieces(region: RegionView, widths: Widths): readonly Piece[] {
+  const { primary, epoch, isSought, isAnswering, lost } = region;
+  const players = isAnswering ? grouped(region.players) : '?';
+  const name = isSought || primary === undefined ? SOUGHT : shortened(primary, widths.name);
+  return [
+    namePiece(region, widths),
+    piece(name.padEnd(widths.primary), isSought ? 'bad' : 'good'),
+    piece(String(epoch).padStart(5)),
+    piece(grouped(lost).padStart(6), lost > 0 ? 'bad' : 'plain'),
+    piece(`${players.padStart(8)} `),
+  ];
+}
+
+/** Shows each copy's lag in entries, and its age where that helps. A cut-off copy sees no missing entries. */
+function copyPieces(region: RegionView, widths: Widths): readonly Piece[] {
+  const others = region.copies.filter(({ name }) => name !== region.primary);
+  const pieces = others.map(({ name, lagEntries, lagMs, isHealthy }) => {
+    const lag = lagEntries === undefined ? '?' : grouped(lagEntries);
+    const isOld = (lagMs ?? 0) >= OLD_MS;
+    const age = lagMs === undefined || (lagEntries === 0 && !isOld) ? '' : `/${ageOf(lagMs)}`;
+    return piece(` ${shortened(name, widths.name)}:${lag}${age}`, isHealthy && !isOld ? 'plain' : 'bad');
+  });
+  const width = pieces.reduce((sum, { text }) => sum + text.length, 0);
+  return [...pieces, piece(' '.repeat(Math.max(0, widths.copies - width)))];
+}
+
+function ageOf(lagMs: number): string {
+  if (lagMs < 1_000) return `${Math.round(lagMs)} ms`;
+  const seconds = lagMs / 1_000;
+  return seconds < 60 ? `${seconds.toFixed(1)} s` : `${Math.round(seconds / 60)} min`;
+}
+
+function busyPiece(region: RegionView): Piece {
+  const { isAnswering } = region;
+  return piece(
+    cells([
+      isAnswering ? region.ticksPerSecond.toFixed(1) : '?',
+      isAnswering ? `${milliseconds(region.tickMsMax)} ms` : '?',
+      byteCount(region.bytesOutPerSecond),
+      byteCount(region.bytesInPerSecond),
+      grouped(region.framesSkipped),
+    ]),
+  );
+}
+
+function namePiece({ region, isAnswering }: RegionView, widths: Widths): Piece {
+  return piece(shortened(region, widths.name).padEnd(widths.region), isAnswering ? 'plain' : 'bad');
+}
+
+function cells(texts: readonly string[]): string {
+  return texts.map((text) => text.padStart(8)).join('');
+}

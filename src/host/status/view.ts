@@ -1,0 +1,312 @@
+// Builds the view of a running world that the live screen, the plain lines and `bluemarble status` show.
+//
+// `watch.ts` builds one every second from the nodes' reports and the supervisor's facts. It's pure. Rates come from two
+// samples, and a counter that went down means that the process restarted.
+import { playersAddress } from '../../crowd/gateways.ts';
+import { EDGES_MS, quantileMs } from '../../services/gateway/answer-times.ts';
+import { lossesOf, lostEntries } from '../../services/placement/placed-copy.ts';
+import type { RegionPlan, Topology } from '../../services/topology/topology.ts';
+import type { PlacedRegion } from '../../wire/placement.ts';
+import type { GroupStatus, NodeAudit, NodeStatus, OutcomeCounts, SpaceStatus } from '../../wire/status.ts';
+import type {
+  CrowdStats,
+  GatewayView,
+  GroupView,
+  NodeFacts,
+  NodeView,
+  PlacedView,
+  RegionView,
+  StoreCopyView,
+  TroubleView,
+  TrustState,
+  WorldView,
+} from '../../wire/world-view.ts';
+import { agedTroubles, holdingsTotals, stuckSagas } from './audits.ts';
+import { waitingGifts } from '../staff/gift/waiting-gifts.ts';
+import { pausedKeys } from './key-troubles.ts';
+import { lonePrimaries } from './lone-primaries.ts';
+import { slowQueries } from './long-pauses.ts';
+import { strandedGoods } from './removed-goods.ts';
+import { keptEvents } from './skipped-events.ts';
+import { unfinishedPlans } from '../staff/undo/unfinished.ts';
+
+export type * from '../../wire/world-view.ts';
+
+type Statuses = ReadonlyMap<string, NodeStatus>;
+
+/** The nodes' answers to one poll, by node name. Nodes that didn't answer are missing. */
+export interface Sample {
+  readonly atMs: number;
+  readonly statuses: Statuses;
+  readonly audits: ReadonlyMap<string, NodeAudit>;
+}
+
+/** The parts of a view that don't come from the nodes' answers. */
+export interface Surroundings {
+  readonly upMs: number;
+  readonly nodes: readonly NodeFacts[];
+  readonly leaderChanges: number;
+  readonly linkFaults: readonly string[];
+  readonly inHand?: string | undefined;
+  /** The problems that the supervisor has detected from outside the nodes. */
+  readonly troubles?: readonly TroubleView[];
+  readonly crowd: CrowdStats | undefined;
+}
+
+export function viewOf(topology: Topology, now: Sample, before: Sample | undefined, around: Surroundings): WorldView {
+  const audited = [...now.audits.values()].flatMap(({ groups }) => groups);
+  const nodes = around.nodes.map((facts) => nodeView(topology, facts, now));
+  const regions = topology.regions.map((plan) => {
+    const [first] = plan.copies;
+    const home = first === undefined ? '' : nameOf(topology, first);
+    const placed = placedView(topology, plan, now.statuses);
+    return { ...regionView(plan.name, home, now, before), ...placed };
+  });
+  return {
+    world: topology.world,
+    upMs: around.upMs,
+    nodes,
+    groups: topology.groups.map((plan) => groupView(topology, plan.name, plan.members, now)),
+    regions,
+    gateways: topology.nodes
+      .filter(({ id, kind }) => kind === 'region' && topology.regions.every(({ copies }) => copies[0] !== id))
+      .map(({ name }) => gatewayView(name, now, before)),
+    outcomesPerSecond: outcomeRates(now, before),
+    ...answerTimes(now, before),
+    leaderChanges: around.leaderChanges,
+    store: storeView(topology, now.statuses),
+    troubles: [
+      ...(around.troubles ?? []),
+      ...slowQueries(audited),
+      ...lonePrimaries(regions, nodes),
+      ...[stuckSagas, unfinishedPlans, waitingGifts, pausedKeys, strandedGoods, keptEvents].flatMap((find) =>
+        agedTroubles(audited, find),
+      ),
+      ...[...now.statuses].flatMap(([node, { troubles }]) => troubles.map((trouble) => ({ node, ...trouble }))),
+    ],
+    archive: [...now.statuses.values()].flatMap(({ archive }) => archive ?? []),
+    linkFaults: around.linkFaults,
+    inHand: around.inHand,
+    crowd: around.crowd,
+    holdings: holdingsTotals(now),
+  };
+}
+
+/** Returns the node that claims to lead the group in the highest term, with its status. */
+export function leaderStatus(
+  sample: Pick<Sample, 'statuses'>,
+  group: string,
+): { readonly node: string; readonly status: GroupStatus } | undefined {
+  let best: { readonly node: string; readonly status: GroupStatus } | undefined;
+  for (const [node, { groups }] of sample.statuses) {
+    const status = groups.find((each) => each.group === group);
+    if (status?.role !== 'leader') continue;
+    if (best === undefined || status.term > best.status.term) best = { node, status };
+  }
+  return best;
+}
+
+export function nameOf(topology: Topology, id: number): string {
+  return topology.nodes.find((node) => node.id === id)?.name ?? `node ${id}`;
+}
+
+function nodeView(topology: Topology, facts: NodeFacts, now: Sample): NodeView {
+  const status = now.statuses.get(facts.name);
+  const isSilent = facts.condition === 'up' && status === undefined;
+  // A node without a supervisor may still run.
+  const isAlone = facts.condition === 'away' && status !== undefined;
+  const plan = topology.nodes.find(({ name }) => name === facts.name);
+  return {
+    ...facts,
+    ...(isAlone ? { condition: 'up', pid: status.pid, cause: undefined } : {}),
+    ...(isSilent ? { condition: 'silent' } : {}),
+    kind: plan?.kind ?? 'global',
+    playersAt:
+      plan?.kind === 'region'
+        ? playersAddress({ host: plan.host, httpPort: status?.playersPort ?? plan.httpPort })
+        : undefined,
+    residentBytes: status?.residentBytes,
+    loopLateMsMax: status?.loopLateMsMax,
+    standing: standingOf(topology, facts.name, now.statuses),
+    seesMajority: status?.seesMajority ?? true,
+  };
+}
+
+function groupView(topology: Topology, group: string, members: readonly number[], now: Sample): GroupView {
+  const leader = leaderStatus(now, group);
+  const statuses = [...now.statuses.values()].flatMap((status) => status.groups.filter((each) => each.group === group));
+  const highest = (pick: (status: GroupStatus) => number): number =>
+    statuses.reduce((most, status) => Math.max(most, pick(status)), 0);
+  return {
+    group,
+    leader: leader?.node,
+    term: leader?.status.term ?? highest((status) => status.term),
+    commit: leader?.status.commit ?? highest((status) => status.commit),
+    waiting: statuses.reduce((sum, status) => sum + status.waiting, 0),
+    members: members.map((id) => {
+      const name = nameOf(topology, id);
+      const member = leader?.status.members.find((each) => each.node === id);
+      return { name, lag: now.statuses.has(name) ? member?.lag : undefined };
+    }),
+  };
+}
+
+function regionView(
+  region: string,
+  home: string,
+  now: Sample,
+  before: Sample | undefined,
+): Omit<RegionView, keyof PlacedView> {
+  const holder = [...now.statuses.keys()].find((node) => spaceOf(region, now.statuses.get(node)));
+  const space = holder === undefined ? undefined : spaceOf(region, now.statuses.get(holder));
+  const ticksOf = (status: NodeStatus): number => spaceOf(region, status)?.ticks ?? 0;
+  return {
+    region,
+    isAnswering: space !== undefined,
+    players: space?.players ?? 0,
+    ticksPerSecond: holder === undefined ? 0 : rate(holder, ticksOf, now, before),
+    tickMsMax: space?.tickMsMax ?? 0,
+    ...trafficOf(home, now, before),
+  };
+}
+
+function gatewayView(name: string, now: Sample, before: Sample | undefined): GatewayView {
+  const { connections = 0, players = 0 } = now.statuses.get(name)?.gateway ?? {};
+  const isAnswering = now.statuses.has(name);
+  return { gateway: name, isAnswering, links: connections, players, ...trafficOf(name, now, before) };
+}
+
+/** Returns the player traffic of this node's gateway. */
+function trafficOf(
+  node: string,
+  now: Sample,
+  before: Sample | undefined,
+): Pick<GatewayView, 'bytesOutPerSecond' | 'bytesInPerSecond' | 'framesSkipped'> {
+  return {
+    bytesOutPerSecond: rate(node, ({ gateway }) => gateway?.bytesOut ?? 0, now, before),
+    bytesInPerSecond: rate(node, ({ gateway }) => gateway?.bytesIn ?? 0, now, before),
+    framesSkipped: now.statuses.get(node)?.gateway?.framesSkipped ?? 0,
+  };
+}
+
+function spaceOf(region: string, status: NodeStatus | undefined): SpaceStatus | undefined {
+  return status?.spaces.find((each) => each.region === region);
+}
+
+function outcomeRates(now: Sample, before: Sample | undefined): OutcomeCounts {
+  const rates = { done: 0, rejected: 0, unavailable: 0, uncertain: 0 };
+  for (const node of now.statuses.keys()) {
+    for (const kind of ['done', 'rejected', 'unavailable', 'uncertain'] as const) {
+      rates[kind] += rate(node, ({ outcomes }) => outcomes[kind], now, before);
+    }
+  }
+  return rates;
+}
+
+function answerTimes(now: Sample, before: Sample | undefined): Pick<WorldView, 'answers'> {
+  const counts = EDGES_MS.concat(0).map((_, at) => {
+    return [...now.statuses.keys()].reduce((sum, node) => {
+      return sum + rate(node, ({ gateway }) => gateway?.answers?.counts[at] ?? 0, now, before);
+    }, 0);
+  });
+  if (counts.every((count) => count === 0)) return {};
+  return { answers: { p50Ms: quantileMs(counts, 0.5), p99Ms: quantileMs(counts, 0.99) } };
+}
+
+/**
+ * Returns a counter's growth per second. It uses the node's own clock, because the node may have missed polls. A
+ * restarted process counts from zero.
+ */
+function rate(node: string, counter: (status: NodeStatus) => number, now: Sample, before: Sample | undefined): number {
+  const [status, former] = [now.statuses.get(node), before?.statuses.get(node)];
+  if (status === undefined || former === undefined) return 0;
+  const [count, formerCount] = [counter(status), counter(former)];
+  const isAnew = status.uptimeMs < former.uptimeMs || count < formerCount;
+  const [grown, ms] = isAnew ? [count, status.uptimeMs] : [count - formerCount, status.uptimeMs - former.uptimeMs];
+  return ms === 0 ? 0 : (grown * 1_000) / ms;
+}
+
+// The code below computes the lag of the CRDT store's copies. The store has no single order, and so no leader to ask.
+// It's pure.
+
+/** A copy's lag is the largest backlog that any other copy reports for it. */
+export function storeView({ nodes, regions }: Topology, statuses: Statuses): readonly StoreCopyView[] {
+  const stores = [...statuses.values()].flatMap(({ store }) => store ?? []);
+  if (stores.length === 0) return [];
+  const holders = nodes.filter(({ id }) => regions.some(({ copies }) => copies.includes(id)));
+  return holders.map(({ id, name }) => {
+    const own = statuses.get(name)?.store;
+    const lacks = stores.flatMap(({ copies }) => copies.filter(({ node }) => node === id).map(({ behind }) => behind));
+    return {
+      name,
+      lag: own === undefined ? undefined : Math.max(0, ...lacks),
+      isBlank: own !== undefined && own.role !== 'copy',
+    };
+  });
+}
+
+// The code below combines the nodes' reports on primaries, copies and liveness.
+
+/**
+ * Any region node may be behind, so use the newest report. Reports are ordered by epoch, then by the epoch that copies
+ * are asked to promise.
+ */
+function placedView(topology: Topology, plan: RegionPlan, statuses: Statuses): PlacedView {
+  const placed = newest(plan.number, statuses);
+  const losses = placed === undefined ? [] : lossesOf(placed);
+  return {
+    primary: topology.nodes.find((node) => node.id === placed?.primary)?.name,
+    epoch: placed?.epoch ?? 0,
+    isSought: placed?.fence !== null,
+    copies: plan.copies.map((id) => {
+      const name = nameOf(topology, id);
+      const copy = statuses.get(name)?.copies.find(({ region }) => region === plan.name);
+      // A copy that missed the newest epoch measures its lag against a former primary.
+      const isOfOld = copy !== undefined && copy.epoch < (placed?.epoch ?? 0);
+      const { lagEntries, lagMs, isHealthy = false } = isOfOld ? {} : (copy ?? {});
+      const last = copy?.role === 'blank' ? undefined : copy?.last;
+      // An empty copy doesn't know its lag, and can't be promoted.
+      const isSound = isHealthy && lagEntries !== undefined;
+      const { applied, checkpoint: saved } = copy ?? {};
+      return { name, lagEntries, lagMs, isHealthy: isSound, last, applied, saved };
+    }),
+    heard: farthest(plan.name, statuses),
+    lost: lostEntries(losses),
+    losses,
+  };
+}
+
+/** Returns the worst standing in any node's placement map. A verdict needs a majority of the global nodes. */
+function standingOf(topology: Topology, name: string, statuses: Statuses): TrustState | undefined {
+  const id = topology.nodes.find((node) => node.name === name)?.id;
+  const majority = topology.nodes.filter(({ kind }) => kind === 'global').length / 2;
+  let standing: TrustState | undefined;
+  for (const { placement } of statuses.values()) {
+    const known = placement?.nodes.find(({ node }) => node === id);
+    if (known === undefined) continue;
+    if (known.failedBy > majority) return 'failed';
+    if (known.suspectedBy > majority) standing = 'suspected';
+    else standing ??= 'trusted';
+  }
+  return standing;
+}
+
+function newest(number: number, statuses: Statuses): PlacedRegion | undefined {
+  let best: PlacedRegion | undefined;
+  for (const { placement } of statuses.values()) {
+    const known = placement?.regions.find((region) => region.number === number);
+    if (known !== undefined && (best === undefined || isNewer(known, best))) best = known;
+  }
+  return best;
+}
+
+function isNewer(one: PlacedRegion, other: PlacedRegion): boolean {
+  if (one.epoch !== other.epoch) return one.epoch > other.epoch;
+  return (one.fence?.epoch ?? 0) > (other.fence?.epoch ?? 0);
+}
+
+function farthest(region: string, statuses: Statuses): number {
+  const copies = [...statuses.values()].flatMap(({ copies: held }) => held.filter((copy) => copy.region === region));
+  const places = copies.flatMap((copy) => [copy, ...copy.copies]);
+  return places.reduce((most, { last = 0 }) => Math.max(most, last), 0);
+}

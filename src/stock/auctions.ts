@@ -1,0 +1,171 @@
+// Auctions: items go to the highest bidder when the time runs out.
+//
+// Players call it. Guarantee: linearizable, in the log of `holdings`, so that a bid is one command. The ledger locks
+// the items and the bids, and the audit counts them there.
+// 1. Each lot locks its items and the gold of its highest bid. An outbid player gets the gold back at once.
+// 2. A lot ends once, before the command in the same entry. So a bid at the last moment is too late.
+// 3. A bid in the last minute gives everyone another minute, so that speed doesn't decide the winner.
+import { call, feature, holdings, type ObjectOf, push, reject, type StockFeature, stockFeature, t, table } from '../authoring/index.ts';
+import { GOLD_MAX, TRADE_ITEMS_MAX } from '../wire/calls.ts';
+import { turnOf } from '../wire/journeys.ts';
+import type { Schema } from '../wire/schema.ts';
+import type { NeededStates } from '../world/feature.ts';
+import { ledgerOf } from '../world/ledger/ledger.ts';
+
+export const LOT_MS_MIN = 60_000;
+const LOT_MS_MAX = 7 * 86_400_000;
+/** A player can sell this many lots, and be the highest bidder on as many. */
+const LOTS_OF_A_PLAYER_MAX = 50;
+export const LOTS_MAX = 100_000;
+const LOTS_PER_PAGE = 50;
+const LAST_MS = 60_000;
+const PROLONGED_MAX = 30;
+/** If the winner or the seller has no room, the lot retries after this time. After a day, all goods go back. */
+const AGAIN_MS = 60_000;
+const ROOM_MS_MAX = 86_400_000;
+/** Every lot is also indexed under this key, which is no kind of item. */
+const ANY = 0;
+
+const number = { lot: t.int };
+const gold = t.int(1, GOLD_MAX);
+const kind = t.text(1, 32);
+const items = t.list(t.object({ id: t.int, kind }), TRADE_ITEMS_MAX);
+/** `gold` is the highest bid. Before the first bid, `bidder` is 0 and `gold` is the minimum bid. */
+export type Lot = ObjectOf<typeof lot>;
+const lot = { lot: t.int, seller: t.int, items, gold, bidder: t.int, endsAtMs: t.int };
+
+const house = feature('linearizable', {
+  holdings,
+  lots: table({
+    lot: t.id,
+    seller: t.player.index,
+    gold: t.int,
+    bidder: t.int.index.default(0),
+    /** Late bids have extended the lot this many times. */
+    prolonged: t.int.default(0),
+    /** An ended lot waits until this time for its players to make room. It's 0 while bidding is open. */
+    roomUntilMs: t.int.default(0),
+    items,
+    endsAtMs: t.time,
+  }).foundBy({ kind: (lot) => [ANY, ...lot.items.map((item) => item.kind)] }),
+  outbid: push({ lot: t.int, gold: t.int }),
+  /** `winner` is 0 if nobody bid, or if the winner or the seller had no room. */
+  ended: push({ lot: t.int, winner: t.int, gold: t.int }),
+}).savedAs(1, {
+  lots: {
+    name: 'auctions',
+    archived: (lot) => archived(lot, 'open'),
+    archivedLast: (lot) => archived(lot, lot.bidder > 0 ? 'sold' : 'unsold'),
+    ordered: [],
+    manyOf: ['items'],
+    timer: { column: 'endsAtMs', of: 'lot' },
+    columns: savedItems,
+  },
+});
+
+const calls = house
+  .commands({
+    open: call(
+      {
+        takes: { items: t.distinct(t.int, TRADE_ITEMS_MAX), gold, forMs: t.int(LOT_MS_MIN, LOT_MS_MAX) },
+        returns: lot,
+        refuses: ['not-open', 'nothing-given', 'too-many-lots', 'house-full', 'not-yours', 'item-locked'],
+        spends: ({ items }) => ({ items }),
+      },
+      ({ holdings, lots, player, now }, { items, gold, forMs }) => {
+        if (!holdings.has(player)) return reject('not-open');
+        if (items.length === 0) return reject('nothing-given');
+        if (lots.countBy('seller', player) >= LOTS_OF_A_PLAYER_MAX) return reject('too-many-lots');
+        if (lots.count >= LOTS_MAX) return reject('house-full');
+        const refused = holdings.hold(player, { items });
+        if (refused) return reject(refused);
+        return lots.insert({ seller: player, items: holdings.kindsOf(items), gold, endsAtMs: now + forMs });
+      },
+    ),
+    /** Places a bid, and frees the gold of the previous one. */
+    bid: call(
+      {
+        takes: { lot: t.int, gold },
+        returns: lot,
+        refuses: ['not-open', 'no-such-lot', 'your-own', 'too-low', 'too-many-lots', 'not-enough-gold', 'too-many-items'],
+        spends: ({ gold }) => ({ gold, isAtMost: true }),
+      },
+      ({ holdings, lots, player, now, tell }, { lot: number, gold }) => {
+        const lot = lots.get(number);
+        if (!holdings.has(player)) return reject('not-open');
+        if (!lot || lot.endsAtMs <= now || lot.roomUntilMs > 0) return reject('no-such-lot');
+        const { bidder, endsAtMs, prolonged } = lot;
+        if (lot.seller === player) return reject('your-own');
+        if (gold < lot.gold || (gold === lot.gold && bidder > 0)) return reject('too-low', `${lot.gold}`);
+        if (bidder !== player && lots.countBy('bidder', player) >= LOTS_OF_A_PLAYER_MAX) return reject('too-many-lots');
+        if (bidder > 0) holdings.free(bidder, { gold: lot.gold });
+        const refused = holdings.hold(player, { gold });
+        if (refused) return reject(refused);
+        if (holdings.room(player, { items: lot.items.length })) return reject('too-many-items');
+        if (bidder > 0 && bidder !== player) tell(bidder, 'outbid', { lot: number, gold });
+        const isLate = endsAtMs - now < LAST_MS && prolonged < PROLONGED_MAX;
+        return lots.update(number, { bidder: player, gold, ...(isLate && { prolonged: prolonged + 1, endsAtMs: now + LAST_MS }) });
+      },
+    ),
+    cancel: call(
+      { takes: number, refuses: ['no-such-lot', 'not-yours', 'has-bids'], spends: () => ({}) },
+      ({ holdings, lots, player }, { lot: number }) => {
+        const lot = lots.get(number);
+        if (!lot) return reject('no-such-lot');
+        if (lot.seller !== player) return reject('not-yours');
+        if (lot.bidder > 0) return reject('has-bids');
+        holdings.free(player, { items: idsOf(lot.items) });
+        lots.delete(number);
+      },
+    ),
+  })
+  .queries({
+    /** Lists lots with an item of this kind, or all lots, oldest first. `after` is the previous page's last lot. */
+    search: call(
+      { takes: { kind: kind.optional, after: t.int }, returns: t.list(t.object(lot), LOTS_PER_PAGE) },
+      ({ lots }, { kind, after }) => lots.by('kind', kind ?? ANY, { from: ({ lot }) => turnOf(lot) > turnOf(after), max: LOTS_PER_PAGE }),
+    ),
+    lot: call({ takes: number, returns: lot, refuses: ['no-such-lot'] }, ({ lots }, { lot: number }) => lots.get(number) ?? reject('no-such-lot')),
+    /** Returns the lots that the player sells, then those where they have the highest bid. */
+    mine: call({ returns: t.list(t.object(lot), 2 * LOTS_OF_A_PLAYER_MAX) }, ({ lots, player }) => [
+      ...lots.by('seller', player),
+      ...lots.by('bidder', player),
+    ]),
+  })
+  .at('lots.endsAtMs', ({ holdings, lots, now, tell }, { lot, seller, bidder, gold, items, roomUntilMs }) => {
+    const isFull = bidder > 0 && (holdings.room(bidder, { items: items.length }) ?? holdings.room(seller, { gold })) !== undefined;
+    if (isFull && (roomUntilMs === 0 || now < roomUntilMs)) {
+      lots.update(lot, { roomUntilMs: roomUntilMs || now + ROOM_MS_MAX, endsAtMs: now + AGAIN_MS });
+      return;
+    }
+    const winner = isFull ? 0 : bidder;
+    if (winner > 0) {
+      holdings.pass(winner, seller, { gold });
+      holdings.pass(seller, winner, { items: idsOf(items) });
+    } else {
+      if (bidder > 0) holdings.free(bidder, { gold });
+      holdings.free(seller, { items: idsOf(items) });
+      lots.update(lot, { bidder: 0 });
+    }
+    lots.delete(lot);
+    for (const each of bidder > 0 ? [seller, bidder] : [seller]) tell(each, 'ended', { lot, winner, gold: winner > 0 ? gold : 0 });
+  });
+
+export const auctions: StockFeature<typeof calls> = stockFeature('auctions', calls);
+
+/** Returns the lot's row for the archive. If the lot is sold, the highest bid is its price. */
+function archived({ seller, items, gold, bidder }: Omit<Lot, 'endsAtMs'>, state: string): Readonly<Record<string, number | string>> {
+  return { seller, items: idsOf(items).join(' '), gold, bidder, state };
+}
+
+function idsOf(items: Lot['items']): readonly number[] {
+  return items.map(({ id }) => id);
+}
+
+/** Saves only the IDs of a lot's items. The ledger knows their kinds, which never change. */
+function savedItems(needed: NeededStates): { readonly items: Schema<Lot['items']> } {
+  const ledger = ledgerOf(needed);
+  const { schema: ids } = t.list(t.int, TRADE_ITEMS_MAX)['~column'];
+  const saved = { encode: (writer, set) => ids.encode(writer, idsOf(set)), decode: (reader) => ledger.told(ids.decode(reader)) } satisfies Partial<Schema<Lot['items']>>;
+  return { items: { ...items['~column'].schema, ...saved } };
+}

@@ -1,0 +1,114 @@
+// Mail: players send letters with gold and items, also to players who are offline.
+//
+// Players call it. Guarantee: linearizable, in the log of `holdings`. Attachments stay the sender's, locked in the
+// ledger, until somebody takes or returns them. So they're claimed once, and the audit always finds them.
+import { call, type ContextOf, feature, holdings, type ObjectOf, push, reject, type StockFeature, stockFeature, t, table } from '../authoring/index.ts';
+import { GOLD_MAX, TRADE_ITEMS_MAX } from '../wire/calls.ts';
+
+export const TEXT_MAX = 400;
+/** A letterbox holds this many letters, and a player can have as many sent letters waiting. */
+export const LETTERS_MAX = 100;
+/** A page has at most 50 KB, so that a phone loads it in a second or two. */
+const LETTERS_PER_PAGE = 20;
+/** After this time, unclaimed goods go back and the letter is deleted. */
+export const LETTER_MS: number = 30 * 86_400_000;
+
+const head = { letter: t.id, from: t.player.index, to: t.player.index, text: t.text(TEXT_MAX), gold: t.int };
+const letter = { ...head, items: t.list(t.object({ id: t.int, kind: t.text(32) }), TRADE_ITEMS_MAX), endsAtMs: t.time };
+const number = { letter: t.int };
+
+/** `mail` and `mail-staff` share these parts. */
+export const office = feature('linearizable', {
+  holdings,
+  letters: table({ ...head, endsAtMs: t.time, items: t.items(TRADE_ITEMS_MAX) }),
+  received: push(letter),
+  taken: push(number),
+  returned: push(number),
+}).savedAs(1, { letters: { name: 'mail', told: [], ordered: [], timer: { column: 'endsAtMs', of: 'letter', isInRow: true } } });
+
+type Office = Pick<ContextOf<typeof office>, 'holdings' | 'letters' | 'tell'>;
+type Sent = ReturnType<Office['letters']['insert']>;
+type Letter = ObjectOf<typeof letter>;
+interface Looked {
+  readonly holdings: Pick<Office['holdings'], 'kindsOf'>;
+  readonly letters: Pick<Office['letters'], 'by'>;
+}
+
+const calls = office
+  .commands({
+    send: call(
+      {
+        takes: { to: t.int, text: t.visibleText(TEXT_MAX), gold: t.int(0, GOLD_MAX), items: t.distinct(t.int, TRADE_ITEMS_MAX) },
+        returns: number,
+        refuses: ['not-open', 'same-player', 'no-such-player', 'not-enough-gold', 'not-yours', 'item-locked', 'letterbox-full'],
+        spends: ({ gold, items }) => ({ gold, items }),
+      },
+      ({ holdings, letters, player, now, tell }, { to, text, gold, items }) => {
+        if (!holdings.has(player)) return reject('not-open');
+        if (to === player) return reject('same-player');
+        if (!holdings.has(to)) return reject('no-such-player');
+        if (letters.by('from', player).length >= LETTERS_MAX || letters.by('to', to).length >= LETTERS_MAX) return reject('letterbox-full');
+        const refused = holdings.hold(player, { gold, items });
+        if (refused) return reject(refused);
+        const sent = letters.insert({ from: player, to, text, gold, items, endsAtMs: now + LETTER_MS });
+        tell(to, 'received', withKinds(holdings, sent));
+        return sent;
+      },
+    ),
+    /** Takes the attachments, once, and removes the letter from the letterbox. */
+    take: call(
+      { takes: number, returns: letter, refuses: ['no-such-letter', 'too-much-gold', 'too-many-items'], spends: () => ({}) },
+      ({ holdings, letters, player, tell }, { letter: asked }) => {
+        const sent = letters.get(asked);
+        if (sent?.to !== player) return reject('no-such-letter');
+        const refused = holdings.pass(sent.from, player, sent);
+        // Nobody without holdings gets a letter.
+        if (refused) return reject(refused === 'no-such-player' ? 'no-such-letter' : refused);
+        letters.delete(asked);
+        tell(sent.from, 'taken', sent);
+        return withKinds(holdings, sent);
+      },
+    ),
+    /** Returns the attachments to the sender. The recipient or the sender can call it until the letter is taken. */
+    return: call(
+      { takes: number, refuses: ['no-such-letter'], spends: () => ({}) },
+      ({ player, ...state }, { letter: asked }) => {
+        const sent = state.letters.get(asked);
+        if (sent === undefined || (sent.to !== player && sent.from !== player)) return reject('no-such-letter');
+        return goesBack(state, sent);
+      },
+    ),
+  })
+  .queries({
+    /** Lists the player's received letters, then their sent letters that still wait, each oldest first. */
+    mine: call({ returns: t.list(t.object(letter), 2 * LETTERS_MAX) }, ({ player, ...state }) => lettersOf(state, player)),
+    /** Lists the same letters by number, in pages. `more` says whether others follow. */
+    list: call(
+      { takes: { after: t.int }, returns: { letters: t.list(t.object(letter), LETTERS_PER_PAGE), more: t.flag } },
+      ({ player, ...state }, { after }) => {
+        const left = lettersOf(state, player).filter((sent) => sent.letter > after).sort((a, b) => a.letter - b.letter);
+        return { letters: left.slice(0, LETTERS_PER_PAGE), more: left.length > LETTERS_PER_PAGE };
+      },
+    ),
+  })
+  .at('letters.endsAtMs', goesBack);
+
+export const mail: StockFeature<typeof calls> = stockFeature('mail', calls);
+
+function goesBack({ holdings, letters, tell }: Office, sent: Sent): void {
+  holdings.free(sent.from, sent);
+  letters.delete(sent.letter);
+  tell(sent.from, 'returned', sent);
+}
+
+/** Returns the player's received letters, then their sent letters, each oldest first. */
+function lettersOf({ holdings, letters }: Looked, player: number): Letter[] {
+  // A letter from the studio has the player as both sender and recipient.
+  const sent = letters.by('from', player).filter(({ to }) => to !== player);
+  return [...letters.by('to', player), ...sent].map((each) => withKinds(holdings, each));
+}
+
+/** Adds the items' kinds from the ledger. A letter stores only their IDs. */
+export function withKinds(holdings: Looked['holdings'], sent: Sent): Letter {
+  return { ...sent, items: holdings.kindsOf(sent.items) };
+}

@@ -1,0 +1,90 @@
+// Reports: a player reports a message or another player, and the region's log keeps the surrounding chat.
+//
+// Players call it. Guarantee: regional. The log reads the messages from its own state, so nobody can forge them. It
+// sends the report to `cases`, where staff review it.
+import { call, type ContextOf, eventTo, feature, reject, type StockFeature, stockFeature, t, table } from '../authoring/index.ts';
+import type { Capability } from '../authoring/capability.ts';
+import { CHAT_TEXT_MAX, type ChatMessage } from '../wire/regional-calls.ts';
+import { playerReported, reasons, REPORT_TEXT_MAX } from '../system/cases.ts';
+import { type Chat, messagesIn } from './chat.ts';
+
+const DAY_MS = 86_400_000;
+/** The evidence holds this many messages, including the reported one. */
+export const AROUND_MAX = 21;
+/** One player can send this many reports in a day. */
+export const REPORTS_A_DAY_MAX = 20;
+/** Evidence is kept for as long as an appeal can arrive. */
+export const EVIDENCE_MS: number = 90 * DAY_MS;
+/** Typical evidence takes 2 KB. At this limit, the oldest is deleted. */
+const EVIDENCE_MAX = 10_000;
+
+const message = { channel: t.text(32), region: t.text(32), number: t.int, player: t.player, text: t.text(CHAT_TEXT_MAX).personal, timeMs: t.int };
+const said = t.list(t.object(message), AROUND_MAX);
+const why = { why: t.word(...reasons), text: t.visibleText(REPORT_TEXT_MAX).optional };
+const refusals = ['same-player', 'already-reported', 'too-many-reports', 'too-busy'] as const;
+/** This rate limit covers all of a player's devices together. */
+const pace = { everyMs: 5_000, burst: 5 };
+
+/** Reads this region's chat messages, channel by channel. */
+const chat: Capability<{ readonly of: () => readonly (readonly ChatMessage[])[] }, 'regional'> = {
+  kind: 'capability',
+  of: 'chat',
+  guarantee: 'regional',
+  open: (state) => ({ of: () => messagesIn(state as Chat) }),
+  look: () => ({}),
+};
+
+const desk = feature('regional', {
+  chat,
+  evidence: table({ subject: t.text(64).key, said, endsAtMs: t.time }),
+  /** Holds the reports of the last day. */
+  reported: table({ by: t.player.withheld.key.index, subject: t.text(64).key, endsAtMs: t.time }),
+  sent: eventTo(playerReported),
+});
+type Desk = ContextOf<typeof desk>;
+
+const calls = desk
+  .commands({
+    /** Reports a message. `region` and `number` identify it, as the player saw it. */
+    message: call(
+      { takes: { region: t.text(1, 32), number: t.int(1), ...why }, refuses: ['no-such-message', ...refusals], pace, forMuted: true },
+      (state, { region, number, ...rest }) => {
+        for (const channel of state.chat.of()) {
+          const place = channel.findIndex((each) => each.number === number && each.region === region);
+          const found = channel[place];
+          if (found === undefined) continue;
+          const from = Math.max(0, Math.min(place - (AROUND_MAX - 1) / 2, channel.length - AROUND_MAX));
+          return report(state, { player: found.player, region, number, message: found.text, ...rest }, channel.slice(from, from + AROUND_MAX));
+        }
+        return reject('no-such-message');
+      },
+    ),
+    /** Reports a player for their name or behaviour. The log adds their recent messages in this region. */
+    player: call({ takes: { player: t.player, ...why }, refuses: refusals, pace, forMuted: true }, (state, about) => {
+      const theirs = state.chat.of().flat().filter(({ player }) => player === about.player);
+      return report(state, { ...about, region: '', number: 0, message: '' }, theirs.toSorted((a, b) => a.timeMs - b.timeMs).slice(-AROUND_MAX));
+    }),
+  })
+  .queriesBy('operator', {
+    /** Returns the messages that were saved with a report, oldest first. `subject` comes from the case. */
+    evidence: call({ takes: { subject: t.text(64) }, returns: said }, ({ evidence }, { subject }) => evidence.get(subject)?.said ?? []),
+  })
+  .at('evidence.endsAtMs', ({ evidence }, { subject }) => void evidence.delete(subject))
+  .at('reported.endsAtMs', ({ reported }, { by, subject }) => void reported.delete({ by, subject }));
+
+export const reports: StockFeature<typeof calls> = stockFeature('reports', calls);
+
+type Reported = Omit<Parameters<typeof playerReported.args.encode>[1], 'by' | 'subject' | 'seenIn' | 'text'> & { readonly text: string | null };
+
+function report({ evidence, reported, player: by, now, here, send }: Desk, about: Reported, messages: readonly ChatMessage[]) {
+  const subject = about.number === 0 ? `player/${about.player}` : `${about.region}/${about.number}`;
+  if (about.player === by) return reject('same-player');
+  if (reported.get({ by, subject }) !== undefined) return reject('already-reported');
+  if (reported.countBy('by', by) >= REPORTS_A_DAY_MAX) return reject('too-many-reports');
+  reported.insert({ by, subject, endsAtMs: now + DAY_MS });
+  const [oldest] = evidence.count >= EVIDENCE_MAX ? evidence.oldest(1) : [];
+  if (oldest !== undefined) evidence.delete(oldest.subject);
+  // Keep the evidence from a message's first report, which is closest to the message in time.
+  if (about.number === 0 || evidence.get(subject) === undefined) evidence.put({ subject, said: messages, endsAtMs: now + EVIDENCE_MS });
+  send('sent', { ...about, text: about.text ?? '', by, subject, seenIn: here.name });
+}

@@ -1,0 +1,68 @@
+// Succession: hands a guild over when its leader has been banned for a long time.
+//
+// `moderation` sends an event about such a ban. This feature uses the tables of `guilds`, in the same log. Guarantee:
+// linearizable. It picks the successor as `registrar` does when a leader leaves, but skips banned players. The former
+// leader stays as an officer.
+import { feature, schemaOf, stockFeature, t } from '../authoring/index.ts';
+import { describedVersion } from '../world/feature-versions.ts';
+import type { FeatureState } from '../authoring/feature-state.ts';
+import type { EventShape } from '../wire/events.ts';
+import { SANCTIONS } from '../wire/sanction-calls.ts';
+import type { Feature, NeededStates } from '../world/feature.ts';
+import { inForce, type SanctionList } from '../world/sanctions.ts';
+import { type Guilds, hall, memberOf, rules } from './guilds.ts';
+import { heirOf } from './registrar.ts';
+
+/** This event says that the player has been banned for a long time. */
+export const bannedForLong: EventShape<{ readonly player: number }> = { name: 'succession.due', args: schemaOf({ player: t.player }) };
+
+interface State {
+  readonly guilds: FeatureState;
+  readonly sanctions: SanctionList;
+}
+
+interface Due {
+  readonly player: number;
+  readonly isBanned: (player: number) => boolean;
+}
+
+const [taker] = stockFeature(
+  'guilds',
+  feature('linearizable', hall.parts).onEvent(bannedForLong, (state, due) => {
+    // The event names the player. The feature's own `take` adds `isBanned`, to skip banned successors.
+    const { player, isBanned } = due as Due;
+    const leader = memberOf(state, player);
+    // The context has all that the guild rules need. Only its extra pushes and events make the types differ.
+    const asLeader = { ...state, player } as unknown as Guilds;
+    const heir = leader && isBanned(player) ? heirOf(asLeader, leader, (other) => !isBanned(other)) : undefined;
+    if (heir !== undefined) rules.handOver(asLeader, { player: heir });
+  }),
+).events ?? [];
+
+export const succession: Feature<State> = {
+  name: 'succession',
+  promise: 'linearizable',
+  // It saves nothing.
+  version: describedVersion(''),
+  needs: ['guilds', SANCTIONS],
+  commands: {},
+  queries: {},
+  events: taker === undefined ? [] : [{
+    event: bannedForLong,
+    take({ guilds, sanctions }, { player }, context) {
+      const isBanned = (other: number): boolean => inForce(sanctions.of(other), 'ban', context.nowMs) !== undefined;
+      taker.take(guilds, { player, isBanned }, context);
+    },
+  }],
+  create: statesOf,
+  advance() {},
+  undoLog: ({ guilds }) => guilds.undoLog,
+  save() {},
+  *load(_reader, needed) {
+    return statesOf(needed);
+  },
+};
+
+function statesOf(needed: NeededStates): State {
+  return { guilds: needed.get('guilds') as FeatureState, sanctions: needed.get(SANCTIONS) as SanctionList };
+}

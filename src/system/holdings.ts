@@ -1,0 +1,176 @@
+// Holdings: keeps each player's gold and items, gives them their starting goods once, and audits the totals.
+//
+// Players open and read their own holdings. Operators read anyone's, and the audit. Guarantee: linearizable. `trade`
+// moves goods between players. Workshops send events to consume and make items, and guilds to collect and pay gold.
+// Each event gets one answer.
+// Invariant: gold and items are created and destroyed only through the ledger, by this feature or others like
+// `rewards`.
+import { type Decision, done, invariant, rejected } from '../base/errors.ts';
+import {
+  audit,
+  GOLD_MAX,
+  HELD_ITEMS_MAX,
+  type HoldingsView,
+  holdingsOf,
+  myHoldings,
+  openHoldings,
+} from '../wire/calls.ts';
+import type { EventShape } from '../wire/events.ts';
+import type { CountedQuery } from '../world/counting.ts';
+import { command, type CommandContext, type EventContext, type Feature, query, taker, travelling } from '../world/feature.ts';
+import { isIdle, vouched } from '../world/idle-promise.ts';
+import { bookedAs } from '../world/ledger/booked.ts';
+import {
+  ALREADY_MADE,
+  consumeItem,
+  itemConsumed,
+  itemMade,
+  lastWord,
+  lastWordSaid,
+  makeItem,
+} from './events/crafting-events.ts';
+import { type Holder, Ledger, type RoomRefusal, toldKind } from '../world/ledger/ledger.ts';
+import { collectGold, goldCollected, goldPaid, payGold } from './events/treasury-events.ts';
+
+/** Every player starts with this gold and these items. */
+export const FIRST_GOLD = 1_000;
+export const FIRST_ITEMS: readonly string[] = ['lantern', 'compass', 'rope'];
+
+const countedAudit: CountedQuery<Ledger> = {
+  ...query('operator', audit, (ledger: Ledger) => done(ledger.audit())),
+  count: (ledger) => ledger.count(),
+};
+
+/** This stock feature keeps players' gold and items. */
+export const holdings: Feature<Ledger> = vouched<Feature<Ledger>>({
+  name: 'holdings',
+  promise: 'linearizable',
+  version: 3,
+  isSharded: true,
+  needs: [],
+  commands: {
+    open: travelling(() => ({ isFirst: true }), command('player', openHoldings, applyOpen)),
+  },
+  queries: {
+    mine: {
+      ...query('player', myHoldings, (ledger: Ledger, _none, { player }) => readOf(ledger, player)),
+      isAtHome: true,
+    },
+    of: query('operator', holdingsOf, (ledger: Ledger, { player }) => readOf(ledger, player)),
+    audit: countedAudit,
+  },
+  events: [
+    taker(consumeItem, (ledger: Ledger, wish, context) => {
+      const { player, job, item, kind } = wish;
+      if (ledger.others?.fetch({ player, items: [item] }, consumeItem, wish, context.origin) === true) return;
+      bookedAs(context, 'crafting.start', wish);
+      const reason = consumptionRefusal(ledger, { player, item, kind });
+      if (reason === '') ledger.consume(item);
+      answer(context, itemConsumed, { player, job, reason });
+    }),
+    taker(makeItem, (ledger: Ledger, wish, context) => {
+      const { player, job, item, kind } = wish;
+      bookedAs(context, 'crafting.collect', wish);
+      const holder = ledger.holder(player);
+      const reason = makingRefusal(ledger, holder, item);
+      const made = holder !== undefined && reason === '' ? ledger.makeOf(item, kind, holder).id : 0;
+      answer(context, itemMade, { player, job, item: made, reason });
+    }),
+    taker(collectGold, (ledger: Ledger, wish, context) => {
+      const { player, gold } = wish;
+      if (ledger.others?.fetch({ player, gold }, collectGold, wish, context.origin) === true) return;
+      bookedAs(context, 'guilds.deposit', wish);
+      const holder = ledger.holder(player);
+      const reason = holder === undefined ? 'not-open' : holder.gold.balance < gold ? 'not-enough-gold' : '';
+      if (holder !== undefined && reason === '') ledger.move(holder.gold, ledger.vault(), gold);
+      answer(context, goldCollected, { ...wish, reason });
+    }),
+    taker(payGold, (ledger: Ledger, wish, context) => {
+      const { player, gold } = wish;
+      bookedAs(context, 'guilds.withdraw', wish);
+      const holder = ledger.holder(player);
+      const reason = holder === undefined ? 'not-open' : (ledger.roomRefusal(holder, { gold, items: 0 }) ?? '');
+      if (holder !== undefined && reason === '') ledger.move(ledger.vault(), holder.gold, gold);
+      answer(context, goldPaid, { ...wish, reason });
+    }),
+    taker(lastWord, (ledger: Ledger, job, context) => {
+      // Take the same route as earlier requests, so that this event can't overtake them.
+      if (ledger.others?.fetch({ player: job.player }, lastWord, job, context.origin) === true) return;
+      answer(context, lastWordSaid, job);
+    }),
+  ],
+  create: () => new Ledger(),
+  advance() {},
+  [isIdle]: () => true,
+  save: (ledger, writer) => ledger.save(writer),
+  load: (reader) => Ledger.load(reader),
+  slices: (ledger) => ledger.slices(),
+  undoLog: (ledger) => ledger.undoLog,
+  moves: (ledger) => ledger.takeMoves(),
+  moved: (ledger) => ledger.moves.length,
+  movesSoFar: (ledger) => ledger.moves,
+  facts: (ledger) => ledger.facts.take(),
+  noteAll: (ledger) => ledger.noteAll(),
+});
+
+/** Answers an event of another log. */
+function answer<Args>({ emit, origin }: EventContext, event: EventShape<Args>, args: Args): void {
+  const isSent = emit(event, args, { to: origin, keep: 'always' });
+  invariant(isSent, 'an event is taken only where there is room for its answer');
+}
+
+function applyOpen(
+  ledger: Ledger,
+  _none: null,
+  { player }: CommandContext,
+): Decision<HoldingsView, 'already-open' | 'world-full'> {
+  if (ledger.holder(player) !== undefined) return rejected('already-open');
+  if (ledger.full) return rejected('world-full');
+  const holder = ledger.open(player);
+  ledger.move(ledger.mint, holder.gold, FIRST_GOLD);
+  for (const kind of FIRST_ITEMS) ledger.mintItem(kind, holder);
+  return done(viewOf(ledger, player));
+}
+
+function consumptionRefusal(
+  ledger: Ledger,
+  { player, item: id, kind }: { readonly player: number; readonly item: number; readonly kind: string },
+): '' | 'not-open' | 'not-yours' | 'item-locked' | 'wrong-kind' {
+  if (ledger.holder(player) === undefined) return 'not-open';
+  const item = ledger.rows.item(id);
+  if (item === undefined || item.owner !== player) return 'not-yours';
+  if (item.lockedIn !== 0) return 'item-locked';
+  return item.kind === kind ? '' : 'wrong-kind';
+}
+
+function makingRefusal(
+  ledger: Ledger,
+  holder: Holder | undefined,
+  item: number,
+): '' | 'not-open' | typeof ALREADY_MADE | RoomRefusal {
+  if (holder === undefined) return 'not-open';
+  if (!ledger.isInWork(item)) return ALREADY_MADE;
+  return ledger.roomRefusal(holder, { gold: 0, items: 1 }) ?? '';
+}
+
+function readOf(ledger: Ledger, player: number): Decision<HoldingsView, 'not-open'> {
+  if (ledger.rows.balance(player) === undefined) return rejected('not-open');
+  const [here, there] = [viewOf(ledger, player), ledger.others?.standing(player)];
+  if (there === undefined) return done(here);
+  const standing = there.items.map((item) => ({ ...item, locked: true }));
+  // Goods from other shards are accepted even above the limits.
+  const items = [...here.items, ...standing].slice(0, HELD_ITEMS_MAX);
+  const [gold, goldLocked] = [here.gold, here.goldLocked + there.gold].map((sum) => Math.min(sum, GOLD_MAX)) as [
+    number,
+    number,
+  ];
+  return done({ gold, goldLocked, items });
+}
+
+function viewOf({ rows }: Ledger, player: number): HoldingsView {
+  const { gold = 0, goldLocked = 0 } = rows.balance(player) ?? {};
+  const items = rows
+    .itemsOf(player)
+    .map(({ id, kind, lockedIn }) => ({ id, kind: toldKind(kind), locked: lockedIn !== 0 }));
+  return { gold, goldLocked, items };
+}

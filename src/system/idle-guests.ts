@@ -1,0 +1,86 @@
+// Removes the accounts of guests who logged in once and never came back, to make room for other players.
+//
+// `bluemarble remove-guests` calls it, and then `idle-holdings.ts`. Guarantee: linearizable, in the log of `accounts`.
+// 1. Each removal checks the guest again, so a guest who has just come back stays.
+// 2. No later player gets the number of a removed guest.
+import type { Capability } from '../authoring/capability.ts';
+import type { FeatureState } from '../authoring/feature-state.ts';
+import { call, feature, type StockFeature, stockFeature, t } from '../authoring/index.ts';
+import { guestNumbers } from '../wire/played.ts';
+import { type AccountBook, accountBook, isKept } from './accounts.ts';
+import { erasureList, type ErasureList } from './erasures.ts';
+import type { ProofTables } from './proofs.ts';
+
+const DAY_MS = 86_400_000;
+/** A guest's first session is over by then. */
+export const IDLE_DAYS_MIN = 2;
+export const IDLE_DAYS_MAX = 3_650;
+
+const asked = { guests: guestNumbers, days: t.int(IDLE_DAYS_MIN, IDLE_DAYS_MAX) };
+
+interface GuestProofs {
+  /** Returns the player's devices, or `undefined` if the player also has an identity or a reset code. */
+  of(player: number): readonly { readonly keyNumber: number; readonly seenAtMs: number }[] | undefined;
+  forget(player: number): void;
+}
+
+/** Reads the devices of players who have no other proof in `proofs`. */
+const guestDevices: Capability<GuestProofs, 'linearizable'> = {
+  kind: 'capability',
+  of: 'proofs',
+  guarantee: 'linearizable',
+  open: (state) => devicesIn((state as FeatureState).parts),
+  look: (state) => devicesIn((state as FeatureState).reading),
+};
+
+function devicesIn(tables: FeatureState['parts']): GuestProofs {
+  const { devices, identities, codes } = tables as unknown as ProofTables;
+  return {
+    of: (player) =>
+      identities.countBy('player', player) > 0 || codes.get(player) !== undefined
+        ? undefined
+        : devices.by('player', player),
+    forget(player) {
+      for (const { number } of devices.by('player', player)) devices.delete(number);
+    },
+  };
+}
+
+const desk = feature('linearizable', { accounts: accountBook, devices: guestDevices, erasures: erasureList });
+
+interface Seen {
+  readonly accounts: Pick<AccountBook, 'of'>;
+  readonly devices: Pick<GuestProofs, 'of'>;
+  readonly erasures: ErasureList;
+  readonly now: number;
+}
+
+const calls = desk
+  .commandsBy('operator', {
+    /** Returns the guests that it removed. */
+    remove: call({ takes: asked, returns: guestNumbers }, (state, { guests, days }) =>
+      guests.filter((guest) => {
+        if (!isIdle(state, guest, days) || !state.accounts.remove(guest)) return false;
+        state.devices.forget(guest);
+        return true;
+      }),
+    ),
+  })
+  .queriesBy('operator', {
+    /** Finds the idle guests among these. `gone` lists the numbers that have no account. */
+    among: call({ takes: asked, returns: { idle: guestNumbers, gone: guestNumbers } }, (state, { guests, days }) => ({
+      idle: guests.filter((guest) => isIdle(state, guest, days)),
+      gone: guests.filter((guest) => state.accounts.of(guest) === undefined),
+    })),
+  });
+
+/** A guest without any device can't come back: the world forgets a device that its game doesn't keep. */
+function isIdle({ accounts, devices, erasures, now }: Seen, player: number, days: number): boolean {
+  // An erased player has no proof either, but keeps their account and their number.
+  if (erasures.has(player)) return false;
+  const account = accounts.of(player);
+  const known = account?.credential.length === 0 && !isKept(account) ? devices.of(player) : undefined;
+  return known?.every(({ keyNumber, seenAtMs }) => keyNumber === 1 && seenAtMs <= now - days * DAY_MS) === true;
+}
+
+export const idleGuests: StockFeature<typeof calls> = stockFeature('idle-guests', calls);

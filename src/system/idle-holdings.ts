@@ -1,0 +1,78 @@
+// Closes the holdings of removed guests, if they still hold only the starting goods.
+//
+// `bluemarble remove-guests` calls it after `idle-guests.ts`. Guarantee: linearizable, in the first log of `holdings`.
+// 1. The gold and items go back to the mint, so sums balance.
+// 2. Open offers and letters need their players' holdings, so these count as in use.
+// 3. So do the holdings of a player who lives in another shard or has goods there. This log can't see those.
+import type { Capability } from '../authoring/capability.ts';
+import type { FeatureState } from '../authoring/feature-state.ts';
+import { call, feature, ledger, type StockFeature, stockFeature } from '../authoring/index.ts';
+import { SHARDS } from '../wire/journeys.ts';
+import { guestNumbers } from '../wire/played.ts';
+import type { Shards } from '../world/shards/state.ts';
+import { FIRST_GOLD, FIRST_ITEMS } from './holdings.ts';
+import type { Ledger } from '../world/ledger/ledger.ts';
+import type { Trade } from './trade.ts';
+
+interface Ties {
+  has(player: number): boolean;
+}
+interface Letters {
+  countBy(column: 'from' | 'to', player: number): number;
+}
+
+/** Asks another feature of the log whether it still needs a player's holdings. */
+function tiesIn<State>(of: string, has: (state: State, player: number) => boolean): Capability<Ties, 'linearizable'> {
+  const look = (state: unknown): Ties => ({ has: (player) => has(state as State, player) });
+  return { kind: 'capability', of, guarantee: 'linearizable', open: look, look };
+}
+
+const desk = feature('linearizable', {
+  ledger,
+  offers: tiesIn<Trade>('trade', ({ offers }, player) => offers.count('from', player) + offers.count('to', player) > 0),
+  letters: tiesIn<FeatureState>('mail', ({ reading }, player) => {
+    const letters = reading['letters'] as Letters;
+    return letters.countBy('from', player) + letters.countBy('to', player) > 0;
+  }),
+  elsewhere: tiesIn<Shards>(SHARDS, ({ tables: { homes, leaving, standings, remoteCommands } }, player) =>
+    [homes, leaving, standings, remoteCommands].some((table) => table.has(player)),
+  ),
+});
+type Seen = Record<'offers' | 'letters' | 'elsewhere', Ties> & { readonly ledger: Pick<Ledger, 'rows'> };
+
+const asked = { guests: guestNumbers };
+
+const calls = desk
+  .commandsBy('operator', {
+    /** Returns the guests whose holdings it closed. */
+    close: call({ takes: asked, returns: guestNumbers }, (state, { guests }) =>
+      guests.filter((guest) => {
+        if (useOf(state, guest) !== 'untouched') return false;
+        state.ledger.close(guest);
+        return true;
+      }),
+    ),
+  })
+  .queriesBy('operator', {
+    /** Sorts guests by the use of their holdings. Guests in neither list have no holdings. */
+    among: call({ takes: asked, returns: { untouched: guestNumbers, inUse: guestNumbers } }, (state, { guests }) => ({
+      untouched: guests.filter((guest) => useOf(state, guest) === 'untouched'),
+      inUse: guests.filter((guest) => useOf(state, guest) === 'in-use'),
+    })),
+  });
+
+function useOf(
+  { ledger: { rows }, offers, letters, elsewhere }: Seen,
+  player: number,
+): 'none' | 'untouched' | 'in-use' {
+  if ([offers, letters, elsewhere].some((ties) => ties.has(player))) return 'in-use';
+  const balance = rows.balance(player);
+  if (balance === undefined) return 'none';
+  const items = rows.itemsOf(player);
+  const hasFirstItems =
+    items.length === FIRST_ITEMS.length &&
+    items.every(({ kind, lockedIn }, at) => kind === FIRST_ITEMS[at] && lockedIn === 0);
+  return hasFirstItems && balance.gold === FIRST_GOLD && balance.goldLocked === 0 ? 'untouched' : 'in-use';
+}
+
+export const idleHoldings: StockFeature<typeof calls> = stockFeature('idle-holdings', calls);

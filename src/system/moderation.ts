@@ -1,0 +1,362 @@
+// Moderation: staff ban, mute and hold players, end their sessions, and close calls for everybody.
+//
+// It decides in the log of `accounts`. Every other log learns each change at once, and rejects calls with its own copy
+// (`sanctions.ts`). Guarantee: linearizable. Change numbers also rise with the log's time. So they exceed those in
+// other logs, even after this log is restored from an older checkpoint.
+// A player has at most one ban, one mute and one hold. If there are two, the one that ends later stays, unless staff
+// `replace` it.
+import {
+  type ContextOf,
+  call,
+  eventTo,
+  feature,
+  push,
+  reject,
+  type StockFeature,
+  stockFeature,
+  t,
+  table,
+} from '../authoring/index.ts';
+import type { Capability } from '../authoring/capability.ts';
+import type { Call } from '../authoring/entry.ts';
+import type { FeatureState } from '../authoring/feature-state.ts';
+import {
+  ABOUT_MAX,
+  aboutOf,
+  isInForce,
+  MODERATION,
+  type Sanction,
+  sanctionColumns,
+  type SanctionKind,
+  SANCTION_REASON_MAX,
+  sanctionsAfter,
+  sanctionsPage,
+} from '../wire/sanction-calls.ts';
+import { staffName } from '../wire/staff-calls.ts';
+import { describedVersion } from '../world/feature-versions.ts';
+import { hasEnded, inForce } from '../world/sanctions.ts';
+import { type AccountBook, accountBook, SESSION_OPEN_MS } from './accounts.ts';
+import { appealCommands, appealParts, appealQueries, decideAppeal, decision, ownAppeals } from './appeals.ts';
+import { changesAfter, lastChange } from './sanctions.ts';
+import { bannedForLong } from '../stock/succession.ts';
+
+const DAY_MS = 86_400_000;
+/** Only a lead can decide longer bans. */
+export const BAN_MS_MAX: number = 30 * DAY_MS;
+/** At this limit, sign-outs aren't recorded. Manual bans never come near it, and always have room. */
+export const SANCTIONS_MAX = 1_000_000;
+/** After a ban of this length, the player's guild gets a new leader. */
+export const GUILD_KEPT_MS: number = 14 * DAY_MS;
+const NOTE_MAX = 400;
+const THE_PLAYER = 'the player';
+const LISTED_MAX = 100;
+/** Ended sessions aren't listed, because they're too common. */
+const LISTED: readonly SanctionKind[] = ['closed', 'ban', 'mute', 'hold'];
+/** One millisecond of log time has this many change numbers. They're exact in a double until the year 2240. */
+const CHANGES_PER_MS = 1_024;
+/** Gateways answer these calls by themselves, and players need them to learn what is closed. */
+const ALWAYS_OPEN: readonly string[] = ['account', 'position', MODERATION];
+
+const imposed = {
+  ...sanctionColumns,
+  /** This number identifies the sanction. */
+  number: t.serial,
+  by: staffName,
+  /** Only staff see the note. */
+  note: t.text(NOTE_MAX),
+  /** This case led to the sanction. */
+  report: t.int.optional,
+  /** A banned leader's guild gets a new leader at this time. */
+  guildKeptUntilMs: t.time.optional,
+};
+
+/** Other features in this log that act on players share these parts. */
+export const desk = feature('linearizable', {
+  accounts: accountBook,
+  list: table({
+    about: t.text(1, ABOUT_MAX).key,
+    ...imposed,
+    kind: imposed.kind.index,
+    player: imposed.player.index,
+    change: imposed.change.index,
+  }),
+  changed: push({ kind: imposed.kind, reason: imposed.reason, untilMs: imposed.untilMs }),
+  bannedForLong: eventTo(bannedForLong),
+  ...appealParts,
+});
+export type Desk = Pick<ContextOf<typeof desk>, 'list' | 'now' | 'order' | 'tell'>;
+type Row = ReturnType<Desk['list']['insert']>;
+
+interface Imposed
+  extends Pick<Row, 'kind' | 'reason' | 'by'>, Partial<Pick<Row, 'player' | 'session' | 'call' | 'note' | 'report'>> {
+  /** `null` means forever. */
+  readonly forMs: number | null;
+}
+
+/** Imposes a sanction, which replaces an earlier one of the same kind. */
+export function impose({ list, now, tell }: Desk, { forMs, ...said }: Imposed): Row {
+  const row = { player: 0, session: 0, call: '', note: '', report: null, ...said };
+  const about = aboutOf(row);
+  const untilMs = forMs === null ? null : now + forMs;
+  const former = list.get(about);
+  const forgottenAtMs = former === undefined ? untilMs : later(former.forgottenAtMs, untilMs);
+  // Consecutive bans count as one for the guild.
+  const keptUntilMs = former !== undefined && isInForce(former, now) ? former.guildKeptUntilMs : now + GUILD_KEPT_MS;
+  const guildKeptUntilMs = row.kind === 'ban' ? keptUntilMs : null;
+  const put = list.put({
+    about,
+    ...row,
+    guildKeptUntilMs,
+    atMs: now,
+    untilMs,
+    change: nextChange(list, now),
+    forgottenAtMs,
+  });
+  if (isShown(put.kind)) tell(put.player, 'changed', put);
+  return put;
+}
+
+/** Lifts a sanction. Returns false if none is in force. */
+export function lift(
+  { list, now, tell }: Desk,
+  of: Pick<Sanction, 'kind'> & Partial<Pick<Sanction, 'player' | 'session' | 'call'>>,
+): boolean {
+  const about = aboutOf({ player: 0, session: 0, call: '', ...of });
+  const row = list.get(about);
+  if (row === undefined || !isInForce(row, now)) return false;
+  const lifted = list.update(about, { untilMs: 0, change: nextChange(list, now) });
+  if (isShown(row.kind)) tell(row.player, 'changed', lifted);
+  return true;
+}
+
+/** Ends all of the player's current sessions. */
+export function signOut(state: Desk & { readonly accounts: AccountBook }, player: number, by: string): Row {
+  const session = state.accounts.sessionAt(state.order);
+  return impose(state, { kind: 'signed-out', player, session, reason: '', by, forMs: SESSION_OPEN_MS });
+}
+
+/** Ends one session. */
+export function endSession(
+  state: Desk,
+  { player, session, by }: { readonly player: number; readonly session: number; readonly by: string },
+): Row {
+  return impose(state, { kind: 'ended', player, session, reason: '', by, forMs: SESSION_OPEN_MS });
+}
+
+/** Ends sessions for the features in this log that let players change how they log in. */
+export interface SessionEnder {
+  /** Ends the player's sessions, except one that this entry opens. `by` names staff, whose calls always have room. */
+  signOut(player: number, by?: string): void;
+  endSession(player: number, session: number): void;
+  hasEnded(player: number, session: number): boolean;
+}
+
+export const sessionEnder: Capability<SessionEnder, 'linearizable'> = {
+  kind: 'capability',
+  of: MODERATION,
+  guarantee: 'linearizable',
+  open(state, call) {
+    const { parts, call: own } = state as FeatureState;
+    const list = parts['list'] as Desk['list'];
+    const accounts = parts['accounts'] as AccountBook;
+    const sanctions = { of: (player: number) => list.by('player', player) };
+    const change = (by: string, end: (state: Parameters<typeof signOut>[0]) => unknown): void => {
+      (call as Call).lendTo(own);
+      if (by !== THE_PLAYER || list.count < SANCTIONS_MAX)
+        end({ list, accounts, now: own.nowMs, order: call.order, tell: () => undefined });
+    };
+    return {
+      signOut: (player, by = THE_PLAYER) => change(by, (state) => signOut(state, player, by)),
+      endSession: (player, session) =>
+        change(THE_PLAYER, (state) => endSession(state, { player, session, by: THE_PLAYER })),
+      hasEnded: (player, session) => hasEnded(sanctions, { player, session, nowMs: (call as Call).nowMs }),
+    };
+  },
+  look: () => ({}),
+};
+
+/** Tells other features of this log who is banned. */
+export interface BanList {
+  has(player: number): boolean;
+}
+
+export const banList: Capability<BanList, 'linearizable'> = {
+  kind: 'capability',
+  of: MODERATION,
+  guarantee: 'linearizable',
+  open(state, call) {
+    const list = (state as FeatureState).parts['list'] as Desk['list'];
+    return { has: (player) => inForce(list.by('player', player), 'ban', (call as Call).nowMs) !== undefined };
+  },
+  look: () => ({}),
+};
+
+const who = { player: t.player };
+const why = { reason: t.text(1, SANCTION_REASON_MAX), note: t.text(NOTE_MAX).default(''), by: staffName };
+const untilWhen = { forMs: t.int(1_000, Number.MAX_SAFE_INTEGER - 2 ** 50).optional };
+const wish = { ...who, ...why, ...untilWhen, report: t.int(1).optional };
+const ended = { number: t.int, untilMs: imposed.untilMs };
+const closing = { call: t.text(1, 64) };
+const { change: _change, forgottenAtMs: _forgotten, guildKeptUntilMs: _kept, ...listed } = imposed;
+const shown = {
+  kind: imposed.kind,
+  reason: imposed.reason,
+  atMs: imposed.atMs,
+  untilMs: imposed.untilMs,
+  number: t.int,
+};
+
+type Wish = Omit<Imposed, 'kind'> & { readonly player: number };
+
+type Impose = (state: Desk, said: Wish & Pick<Imposed, 'kind'>) => Row;
+type Imposer = Desk & Pick<ContextOf<typeof desk>, 'accounts'>;
+
+/** Imposes a sanction, but returns the current one unchanged if that ends later. */
+const imposeUnlessShorter: Impose = (state, said) => {
+  const known = state.list.get(aboutOf({ session: 0, call: '', ...said }));
+  const endsLater = known !== undefined && (known.untilMs ?? Infinity) > state.now + (said.forMs ?? Infinity);
+  return endsLater ? known : impose(state, said);
+};
+
+function imposeOnPlayer(state: Imposer, said: Parameters<Impose>[1], how: Impose) {
+  return state.accounts.of(said.player) === undefined ? reject('no-such-player') : how(state, said);
+}
+
+/** Builds the calls that differ between the versions. */
+function imposingCalls(how: Impose) {
+  const imposing = (kind: SanctionKind) => (state: Imposer, said: Wish) =>
+    imposeOnPlayer(state, { ...said, kind }, how);
+  return {
+    ban: call({ takes: wish, returns: ended, refuses: ['no-such-player', 'too-long'] }, (state: Imposer, said) => {
+      if (isLong(said.forMs) || hasLongBan(state, said.player))
+        return reject('too-long', 'a lead decides about bans of more than 30 days, with moderation.banLonger');
+      return imposing('ban')(state, said);
+    }),
+    banLonger: call({ takes: wish, returns: ended, refuses: ['no-such-player'] }, imposing('ban')),
+    mute: call({ takes: wish, returns: ended, refuses: ['no-such-player'] }, imposing('mute')),
+    hold: call({ takes: wish, returns: ended, refuses: ['no-such-player'] }, imposing('hold')),
+  };
+}
+
+const firstCalls = desk
+  .commandsBy('operator', {
+    ...imposingCalls(impose),
+    unban: call({ takes: who, refuses: ['not-banned', 'too-long'] }, (state, { player }) => {
+      if (hasLongBan(state, player))
+        return reject('too-long', 'a lead decides about bans of more than 30 days, with moderation.unbanLonger');
+      return lift(state, { kind: 'ban', player }) ? undefined : reject('not-banned');
+    }),
+    unbanLonger: call({ takes: who, refuses: ['not-banned'] }, (state, { player }) =>
+      lift(state, { kind: 'ban', player }) ? undefined : reject('not-banned'),
+    ),
+    unmute: call({ takes: who, refuses: ['not-muted'] }, (state, { player }) =>
+      lift(state, { kind: 'mute', player }) ? undefined : reject('not-muted'),
+    ),
+    release: call({ takes: who, refuses: ['not-held'] }, (state, { player }) =>
+      lift(state, { kind: 'hold', player }) ? undefined : reject('not-held'),
+    ),
+    close: call({ takes: { ...closing, ...why }, refuses: ['always-open'] }, (state, { call: name, ...said }) => {
+      if (ALWAYS_OPEN.some((each) => name === each || name.startsWith(`${each}.`))) return reject('always-open');
+      impose(state, { kind: 'closed', call: name, forMs: null, ...said });
+    }),
+    decideAppeal: call(decision, (state, said) => decideAppeal(state, said, (of) => void lift(state, of))),
+    open: call({ takes: closing, refuses: ['not-closed'] }, (state, { call: name }) =>
+      lift(state, { kind: 'closed', call: name }) ? undefined : reject('not-closed'),
+    ),
+  })
+  .commands(appealCommands)
+  .commandsBy('service', {
+    /** Erasures use this call. Staff use `proofs.signOut`, which signs devices out too. */
+    signOut: call(
+      { takes: { ...who, by: staffName }, refuses: ['no-such-player', 'too-many'] },
+      (state, { player, by }) => {
+        if (state.accounts.of(player) === undefined) return reject('no-such-player');
+        if (state.list.count >= SANCTIONS_MAX) return reject('too-many');
+        signOut(state, player, by);
+      },
+    ),
+  })
+  .queriesBy('operator', {
+    ...appealQueries,
+    /**
+     * Lists sanctions in force: closed calls, then the newest on players. With `player`, it lists only that player's,
+     * including past ones.
+     */
+    list: call(
+      { takes: { player: t.player.optional }, returns: t.list(t.object(listed), LISTED_MAX) },
+      ({ list, now }, { player }) => {
+        if (player !== null) return list.by('player', player).slice(0, LISTED_MAX);
+        const [closed, ...others] = LISTED.map((kind) => list.by('kind', kind).filter((each) => isInForce(each, now)));
+        const newest = others.flat().sort((a, b) => b.change - a.change);
+        return [...(closed ?? []), ...newest].slice(0, LISTED_MAX);
+      },
+    ),
+  })
+  .queriesBy('service', {
+    changes: call({ takes: sanctionsAfter, returns: sanctionsPage }, ({ list }, { after }) => ({
+      list: changesAfter(list, after),
+    })),
+  })
+  .queries({
+    ...ownAppeals,
+    /** Lists the sanctions in force against the caller. */
+    mine: call({ returns: t.list(t.object(shown), LISTED_MAX), forBanned: true }, ({ list, now, player }) =>
+      list
+        .by('player', player)
+        .filter((each) => isShown(each.kind) && isInForce(each, now))
+        .slice(0, LISTED_MAX),
+    ),
+  })
+  .at('list.forgottenAtMs', ({ list }, { about }) => void list.delete(about))
+  .at('list.guildKeptUntilMs', ({ list, now, send, here }, row) => {
+    // A studio may have guilds of its own.
+    if (isInForce(row, now) && here.homeOf('succession') !== undefined) send('bannedForLong', row);
+    list.update(row.about, { guildKeptUntilMs: null });
+  })
+  .at('appeals.endsAtMs', ({ appeals }, { appeal }) => void appeals.delete(appeal));
+
+const replacement = { ...wish, kind: t.word('ban', 'mute', 'hold') };
+
+const calls = firstCalls.commandsBy('operator', {
+  ...imposingCalls(imposeUnlessShorter),
+  /** Replaces the sanction in force, even if that ends later. */
+  replace: call({ takes: replacement, returns: ended, refuses: ['no-such-player', 'too-long'] }, (state, said) => {
+    if (said.kind === 'ban' && (isLong(said.forMs) || hasLongBan(state, said.player)))
+      return reject('too-long', 'a lead decides about bans of more than 30 days, with moderation.replaceLonger');
+    return imposeOnPlayer(state, said, impose);
+  }),
+  replaceLonger: call({ takes: replacement, returns: ended, refuses: ['no-such-player'] }, (state, said) =>
+    imposeOnPlayer(state, said, impose),
+  ),
+});
+
+function isLong(forMs: number | null): boolean {
+  return forMs === null || forMs > BAN_MS_MAX;
+}
+
+function hasLongBan({ list, now }: Pick<Desk, 'list' | 'now'>, player: number): boolean {
+  const ban = list.by('player', player).find(({ kind }) => kind === 'ban');
+  return ban !== undefined && isInForce(ban, now) && isLong(ban.untilMs && ban.untilMs - ban.atMs);
+}
+
+/** Returns whether players are notified of this kind. They notice an ended session by themselves. */
+function isShown(kind: SanctionKind): boolean {
+  return kind === 'ban' || kind === 'mute' || kind === 'hold';
+}
+
+function nextChange(list: Parameters<typeof lastChange>[0], nowMs: number): number {
+  return Math.max(lastChange(list) + 1, nowMs * CHANGES_PER_MS);
+}
+
+function later(one: number | null, other: number | null): number | null {
+  return one === null || other === null ? null : Math.max(one, other);
+}
+
+/** In the first version, each sanction replaces the previous one. It replays the entries of its time. */
+export const moderation1: StockFeature<typeof firstCalls> = stockFeature(MODERATION, firstCalls);
+
+/** The tables are the same as in the first version, so the version also names the new rule. */
+export const moderation: StockFeature<typeof calls> = {
+  ...stockFeature(MODERATION, calls),
+  version: describedVersion(`${moderation1.version}, and the longer sanction stays`),
+};

@@ -1,0 +1,210 @@
+// Placement: decides for the whole world which replica of each region is its primary.
+//
+// Witnesses (failure detectors) report which nodes they suspect. Replicas promise epochs and report lost writes.
+// Operators move primaries. Guarantee: linearizable, because two primaries in one epoch can't merge. One witness's
+// report is only a suspicion. An election ("search") starts when a majority of witnesses agree, and the replicas'
+// promises end it (`../world/placement/succession.ts`). Any message may arrive late, twice or out of order. Numbers and
+// epochs show which still count.
+import { type Decision, done, rejected } from '../base/errors.ts';
+import { type NodeId, playerId } from '../base/id.ts';
+import { majority } from '../base/quorum.ts';
+import type { Shape } from '../wire/call-shape.ts';
+import {
+  COPIES_MAX,
+  type CopyReport,
+  type FoundedRegion,
+  foundRegions,
+  leaveRegion,
+  movePrimary,
+  observe,
+  PLACEMENT_PUSH,
+  promiseEpoch,
+  readMap,
+  reportBegun,
+  reportDesertion,
+  reportTail,
+  reportWiped,
+  returnHome,
+  type SoughtRegion,
+} from '../wire/placement.ts';
+import { type Caller, type Command, command, type CommandContext, type Feature, query } from '../world/feature.ts';
+import { placedRegion, Placement } from '../world/placement/state.ts';
+import { promised, search, succeeded } from '../world/placement/succession.ts';
+
+/** Pushes to player 0 go to the nodes themselves. */
+const NODES = playerId(0);
+const NOWHERE = { epoch: 0, sequence: 0 } as const;
+
+export const placement: Feature<Placement> = {
+  name: 'placement',
+  promise: 'linearizable',
+  version: 2,
+  needs: [],
+  commands: {
+    /** A topology that is older than the known one changes nothing. Its nodes will restart soon. */
+    found: command('service', foundRegions, (state: Placement, { version, witnesses, regions }, context) => {
+      const isNewer = state.witnesses.length === 0 || version > state.version;
+      if (isNewer) {
+        state.version = version;
+        state.setWitnesses(witnesses);
+      }
+      for (const founded of regions) {
+        const known = state.regions.get(founded.number);
+        if (known === undefined) addRegion(state, founded, context);
+        else if (isNewer) state.regions.set(known.number, { ...known, copies: founded.copies });
+      }
+      settle(state, context);
+      return done(null);
+    }),
+    observe: command('service', observe, (state: Placement, statement, context) => {
+      if (!state.witnesses.includes(statement.witness)) return rejected('no-such-witness');
+      const latest = state.hear(statement);
+      settle(state, context);
+      return done({ latest });
+    }),
+    promise: ofRegion('service', promiseEpoch, (region, promise, state, context) => {
+      if (!region.copies.includes(promise.node)) return rejected('not-a-copy');
+      if (region.search?.epoch !== promise.epoch) return rejected('not-being-fenced');
+      change(state, promised(region, promise), context);
+      settle(state, context);
+      return done(null);
+    }),
+    /** From now on, an empty log means data loss. Only an operator can start it again. */
+    begun: ofRegion('service', reportBegun, (region, report, state, context) => {
+      if (!isOfPrimary(report, region)) return rejected('not-primary');
+      if (!region.isBegun) change(state, { ...region, isBegun: true }, context);
+      return done(null);
+    }),
+    /** The primary has lost its disk. The other replicas have the writes that it acknowledged. */
+    wiped: ofRegion('service', reportWiped, (region, report, state, context) => {
+      if (!isOfPrimary(report, region)) return rejected('not-primary');
+      if (region.search === null) change(state, search(region, { cause: 'failed', to: null }, context.nowMs), context);
+      return done(null);
+    }),
+    /** Records lost writes. Only the first report for a replica and an epoch counts. */
+    lost: ofRegion('service', reportTail, (region, { epoch, node, from, to }, state, context) => {
+      const appointment = region.appointments.find((each) => each.epoch === epoch);
+      if (appointment === undefined) return rejected('no-such-epoch');
+      const { lost } = appointment;
+      if (lost.some((tail) => tail.node === node) || !region.copies.includes(node) || lost.length >= COPIES_MAX) return done(null);
+      const reported = { ...appointment, lost: [...lost, { node, from, to }] };
+      const appointments = region.appointments.map((each) => (each === appointment ? reported : each));
+      change(state, { ...region, appointments }, context);
+      return done(null);
+    }),
+    move: ofRegion('operator', movePrimary, (region, { to, acceptLoss }, state, context) => {
+      const { copies, primary } = region;
+      if (!copies.includes(to)) return rejected('not-a-copy');
+      if (state.hasFailed(to)) return rejected('has-failed');
+      if (acceptLoss) {
+        const isBlank = (copy: NodeId): boolean =>
+          region.search?.promises.some((promise) => promise.node === copy && promise.isBlank) === true;
+        const living = copies.filter((copy) => !state.hasFailed(copy) && !isBlank(copy)).length;
+        if (living >= majority(copies.length)) return rejected('majority-lives');
+      } else {
+        if (region.search !== null) return rejected('being-fenced');
+        if (to === primary) return rejected('is-primary');
+      }
+      return handOver(state, search(region, { cause: acceptLoss ? 'forced' : 'moved', to }, context.nowMs), context);
+    }),
+    /** Fails back one region at a time, and none while another has no primary. A failback can wait. */
+    return: ofRegion('service', returnHome, (region, report, state, context) => {
+      if (!isOfPrimary(report, region)) return rejected('not-primary');
+      const [home] = region.copies;
+      if (home === undefined || home === report.node) return rejected('is-primary');
+      if (state.hasFailed(home)) return rejected('has-failed');
+      if ([...state.regions.values()].some((each) => each.search !== null)) return rejected('being-fenced');
+      return handOver(state, search(region, { cause: 'returned', to: home }, context.nowMs), context);
+    }),
+    /** A node that shuts down gracefully can't wait for other elections. */
+    leave: ofRegion('service', leaveRegion, (region, report, state, context) =>
+      isOfPrimary(report, region) ? succeedBy(state, region, { cause: 'left', to: report.to }, context) : rejected('not-primary'),
+    ),
+    /** The primary reaches only a minority. The most up-to-date other replica takes over, as the others can commit. */
+    deserted: ofRegion('service', reportDesertion, (region, { epoch, node: to }, state, context) =>
+      region.epoch === epoch ? succeedBy(state, region, { cause: 'deserted', to }, context) : rejected('not-primary'),
+    ),
+  },
+  queries: {
+    map: query('service', readMap, (state: Placement) => done(state.map())),
+  },
+  create: () => new Placement(),
+  advance() {},
+  save: (state, writer) => state.save(writer),
+  *load(reader) {
+    return Placement.load(reader);
+  },
+};
+
+/** Builds a command about one region, which placement must know. */
+function ofRegion<Args extends { readonly region: number }, Value, Refusal extends string>(
+  by: Caller,
+  shape: Shape<Args, Value, Refusal | 'no-such-region'>,
+  rule: (region: SoughtRegion, args: Args, state: Placement, context: CommandContext) => Decision<Value, NoInfer<Refusal>>,
+): Command<Placement, Args, Value> {
+  return command(by, shape, (state: Placement, args, context) => {
+    const region = state.regions.get(args.region);
+    return region === undefined ? rejected('no-such-region') : rule(region, args, state, context);
+  });
+}
+
+/** Returns whether the reporting node is the region's primary in the current epoch. */
+function isOfPrimary({ epoch, node }: CopyReport, region: SoughtRegion): boolean {
+  return region.primary === node && region.epoch === epoch;
+}
+
+/**
+ * Adds a region. Epoch 1 has no serving primary, and the first replica is elected for epoch 2. So a replica that is
+ * empty later has certainly lost its disk. It never starts a second log in an old epoch.
+ */
+function addRegion(state: Placement, { number, copies }: FoundedRegion, { nowMs }: CommandContext): void {
+  const [primary] = copies;
+  if (primary === undefined) return;
+  const none = { number, copies, epoch: 1, primary, search: null, start: NOWHERE, isBegun: false, appointments: [] };
+  state.regions.set(number, search(none, { cause: 'founded', to: primary }, nowMs));
+}
+
+/** Starts an election for this replica, unless another election is running. */
+function succeedBy(
+  state: Placement,
+  region: SoughtRegion,
+  o: { readonly cause: 'left' | 'deserted'; readonly to: NodeId },
+  context: CommandContext,
+): Decision<{ readonly epoch: number }, 'not-a-copy' | 'is-primary' | 'has-failed' | 'being-fenced'> {
+  if (!region.copies.includes(o.to)) return rejected('not-a-copy');
+  if (region.primary === o.to) return rejected('is-primary');
+  if (state.hasFailed(o.to)) return rejected('has-failed');
+  if (region.search !== null) return rejected('being-fenced');
+  return handOver(state, search(region, o, context.nowMs), context);
+}
+
+/** Starts a requested election, and returns the epoch of the future primary. */
+function handOver(
+  state: Placement,
+  sought: SoughtRegion,
+  context: CommandContext,
+): Decision<{ readonly epoch: number }, never> {
+  change(state, sought, context);
+  settle(state, context);
+  return done({ epoch: sought.search?.epoch ?? sought.epoch });
+}
+
+/** Starts the elections that are due, and finishes those that can finish. */
+function settle(state: Placement, context: CommandContext): void {
+  const hasFailed = (node: SoughtRegion['primary']): boolean => state.hasFailed(node);
+  for (const region of state.regions.values()) {
+    const { copies, primary } = region;
+    const isHeadless = hasFailed(primary) || !copies.includes(primary);
+    const sought =
+      region.search === null && isHeadless
+        ? search(region, { cause: 'failed', to: null }, context.nowMs)
+        : region;
+    const next = succeeded(sought, hasFailed, context.nowMs) ?? sought;
+    if (next !== region) change(state, next, context);
+  }
+}
+
+function change(state: Placement, region: SoughtRegion, { tell }: CommandContext): void {
+  state.regions.set(region.number, region);
+  tell(NODES, PLACEMENT_PUSH, [placedRegion(region)]);
+}

@@ -1,0 +1,481 @@
+// Proofs: keeps the ways to log in besides a password, and handles changes to them.
+//
+// Gateways call it. An identity is a player's ID at an issuer, such as Google or Steam. A device has a key, which the
+// game stores for its player. The log sees only the SHA-256 of each secret. Guarantee: linearizable, in the log of
+// `accounts`.
+// 1. An identity belongs to at most one player. Its key is the issuer and subject, never an e-mail address.
+// 2. Each device log-in replaces the device's key, and keys are numbered. The previous key works until the new one is
+//    used, so a lost answer locks nobody out. An older key is a stolen copy, and signs the device out. A higher number
+//    means that a restore lost keys. The game then gets the known number, and retries with that key.
+// 3. A player with only devices is a guest, until they have a password or an identity. Guests can't give goods away,
+//    because each starts with some and costs nothing. Their sessions are marked (`BOUND_SESSIONS`), and every log
+//    checks that mark.
+// 4. An ended session changes nothing here, even if its gateway doesn't know yet that it ended.
+// 5. An identity that leaves a banned player stays banned (`identity-bans.ts`). A reset code removes all identities,
+//    because one may be a thief's.
+import {
+  call,
+  column,
+  type ContextOf,
+  feature,
+  type ObjectOf,
+  reject,
+  schemaOf,
+  type StockFeature,
+  stockFeature,
+  storedAs,
+  t,
+  table,
+} from '../authoring/index.ts';
+import { without } from '../authoring/stock-feature.ts';
+import type { Rejection } from '../wire/offer.ts';
+import { loginName } from '../wire/calls.ts';
+import { shape } from '../wire/call-shape.ts';
+import { BOUND_SESSIONS } from '../wire/command.ts';
+import { nothing, octets } from '../wire/schema.ts';
+import { type Account, accountBook, SESSION_OPEN_MS } from './accounts.ts';
+import { staffName } from '../wire/staff-calls.ts';
+import { bannedOwnerOf, barIfBanned, barParts, type Bars, checkBar, type Identity, unbar } from './identity-bans.ts';
+import { sessionEnder } from './moderation.ts';
+import { vouched } from '../world/idle-promise.ts';
+
+const DAY_MS = 86_400_000;
+/** A player can have this many devices. One more replaces the least recently used. */
+export const DEVICES_MAX = 16;
+export const IDENTITIES_MAX = 8;
+/** A device remembers this many sessions, which end when the device is signed out. */
+const SESSIONS_MAX = 8;
+/** A device expires after this time if its game doesn't store the key. Its session is over by then. */
+export const FORGOTTEN_AFTER_MS: number = 2 * DAY_MS;
+/** A key that was replaced this recently may be late, or come from another window of the game. */
+export const LATE_KEY_MS = 60_000;
+export const CODE_MS = 3_600_000;
+/** Thieves also ask support for codes. So a player can't give goods away for this long after using one. */
+export const CAUTION_MS: number = DAY_MS;
+const ONLY = 1;
+/** This is the end time of a device that never expires. */
+const NEVER: number = Number.MAX_SAFE_INTEGER;
+
+/** A digest is a SHA-256 in base64url. */
+const digest = t.text(43, 43).unexported;
+const player = { player: t.player };
+const session = {
+  ...player,
+  session: t.int(1),
+  expiresAtMs: t.int,
+  /** A guest can log in only with a device. */
+  isGuest: t.flag,
+};
+const inSession = { ...player, session: session.session };
+/** `isKept` means that the game stores the key after it exits. */
+const newDevice = { device: digest, key: digest, name: t.text(64), isKept: t.flag };
+const withDevice = { device: t.object(newDevice).optional };
+const identity = { issuer: t.text(1, 255), subject: t.text(1, 255) };
+const credential = column(octets(512));
+const found = { ...player, name: t.text(64), credential };
+const number = { number: t.int(1) };
+const proofsShown = {
+  name: t.text(64),
+  hasPassword: t.flag,
+  identities: t.list(t.object(identity), IDENTITIES_MAX),
+  devices: t.list(t.object({ ...number, name: t.text(64), seenAtMs: t.int, device: digest }), DEVICES_MAX),
+};
+
+const desk = feature('linearizable', {
+  accounts: accountBook,
+  sessions: sessionEnder,
+  identities: table({
+    issuer: identity.issuer.key,
+    subject: identity.subject.key.index,
+    player: t.player.index,
+    linkedAtMs: t.int,
+  }),
+  devices: table({
+    number: t.id,
+    player: t.player.index,
+    device: digest.unique,
+    key: digest,
+    keyNumber: t.int(1),
+    /** This is empty before the first log-in with a key. */
+    formerKey: t.text(43).unexported,
+    name: t.text(64),
+    isKept: t.flag,
+    /** Lists the latest sessions that the device opened, newest first. */
+    sessions: t.list(t.int, SESSIONS_MAX),
+    seenAtMs: t.int,
+    /** The device is signed out. The row stays, so that its game can learn that. */
+    isEnded: t.flag,
+    endsAtMs: t.time,
+  }),
+  /** Reset codes let in players who have lost every other proof. Each works once. */
+  codes: table({ player: t.player.key, code: digest, isOfStaff: t.flag, endsAtMs: t.time }),
+  /** These players logged in with a code from staff. */
+  cautions: table({ player: t.player.key, endsAtMs: t.time }),
+  /** Its one row holds the studio's settings. */
+  rules: table({ rule: t.int.key, mayGuestsGive: t.flag }),
+  ...barParts,
+});
+type Desk = Omit<ContextOf<typeof desk>, 'player'>;
+/** Features in this log that remove players use these tables. */
+export type ProofTables = Pick<Desk, 'devices' | 'identities' | 'codes'>;
+type Session = ObjectOf<typeof session>;
+type NewDevice = ObjectOf<typeof newDevice>;
+
+/** Gateways call with these shapes. */
+export const identify = shape(schemaOf({ ...identity, ...withDevice }), schemaOf(session), [
+  'world-full',
+  'identity-banned',
+]);
+export const linkIdentity = shape(schemaOf({ ...inSession, ...identity }), nothing, [
+  'session-ended',
+  'no-such-account',
+  'taken',
+  'too-many-identities',
+  'identity-banned',
+]);
+export const unlinkIdentity = shape(schemaOf({ ...inSession, issuer: identity.issuer }), nothing, [
+  'session-ended',
+  'not-linked',
+  'last-proof',
+]);
+export const openWithDevice = shape(schemaOf({ ...player, ...withDevice }), schemaOf(session), ['no-such-account']);
+export const enterAsGuest = shape(schemaOf(newDevice), schemaOf(session), ['world-full', 'device-known']);
+const mayBeOut = { session: t.object(session).optional };
+const keys = { device: digest, key: digest, keyNumber: t.int(1), next: digest };
+export const logInByDevice = shape(schemaOf(keys), schemaOf(mayBeOut), ['unknown-device', 'signed-out', 'other-key']);
+export const endDevice = shape(schemaOf({ ...inSession, ...number }), nothing, ['session-ended', 'no-such-device']);
+const newPassword = { ...player, name: column(loginName).optional, credential, ...withDevice };
+export const setPassword = shape(schemaOf({ ...newPassword, ...inSession }), schemaOf(session), [
+  'session-ended',
+  'no-such-account',
+  'name-taken',
+  'name-missing',
+]);
+export const useCode = shape(schemaOf({ ...newPassword, code: digest }), schemaOf(session), [
+  'wrong-code',
+  'name-taken',
+  'name-missing',
+]);
+export const forgetIdentities = shape(schemaOf(player), nothing, []);
+export const readAccount = shape(schemaOf(player), schemaOf(found), ['no-such-account']);
+export const knowsDevice = shape(schemaOf({ device: digest }), schemaOf({ isKnown: t.flag }), []);
+export const proofsOf = shape(schemaOf(player), schemaOf(proofsShown), ['no-such-account']);
+
+const calls = desk
+  .commandsBy('service', {
+    /** Logs in the player with this identity. A new identity creates a new player. */
+    identify: call(
+      { takes: { ...identity, ...withDevice }, returns: session, refuses: identify.refusals },
+      (state, { issuer, subject, device }) => {
+        const { identities, accounts, now: linkedAtMs } = state;
+        const known = identities.get({ issuer, subject })?.player;
+        if (known === undefined && bannedOwnerOf(state, { issuer, subject }) !== undefined)
+          return reject('identity-banned');
+        const player = known ?? accounts.open()?.player;
+        if (player === undefined) return reject('world-full');
+        if (known === undefined) unbar(state, { issuer, subject });
+        identities.put({ issuer, subject, player, linkedAtMs });
+        return opened(state, player, device);
+      },
+    ),
+    /** The gateway has verified both the session and the identity, so a rejection may name the other player. */
+    link: call(
+      { takes: { ...inSession, ...identity }, refuses: linkIdentity.refusals },
+      (state, { player, session, issuer, subject }) => {
+        const { identities, accounts, sessions, now: linkedAtMs } = state;
+        if (sessions.hasEnded(player, session)) return reject('session-ended');
+        const owner = identities.get({ issuer, subject })?.player ?? player;
+        if (accounts.of(player) === undefined) return reject('no-such-account');
+        if (owner !== player) return reject('taken', `player ${owner} has it`);
+        if (identities.get({ issuer, subject }) === undefined && identities.countBy('player', player) >= IDENTITIES_MAX)
+          return reject('too-many-identities');
+        if ((bannedOwnerOf(state, { issuer, subject }) ?? player) !== player) return reject('identity-banned');
+        unbar(state, { issuer, subject });
+        identities.put({ issuer, subject, player, linkedAtMs });
+      },
+    ),
+    unlink: call(
+      { takes: { ...inSession, issuer: identity.issuer }, refuses: unlinkIdentity.refusals },
+      (state, { player, session, issuer }) => {
+        const { identities, accounts, sessions } = state;
+        if (sessions.hasEnded(player, session)) return reject('session-ended');
+        const all = identities.by('player', player);
+        const gone = all.filter((each) => each.issuer === issuer);
+        if (gone.length === 0) return reject('not-linked');
+        // A device isn't enough: it can be lost, and doesn't help on another device.
+        if (gone.length === all.length && !hasPassword(accounts.of(player))) return reject('last-proof');
+        removeIdentities(state, player, gone);
+      },
+    ),
+    /** An erasure calls it before it deletes the player's rows. */
+    forgetIdentities: call({ takes: player }, (state, { player }) =>
+      removeIdentities(state, player, state.identities.by('player', player)),
+    ),
+    /** Opens a session for a player whose password the gateway has checked. */
+    open: call(
+      { takes: { ...player, ...withDevice }, returns: session, refuses: openWithDevice.refusals },
+      (state, { player, device }) =>
+        state.accounts.of(player) === undefined ? reject('no-such-account') : opened(state, player, device),
+    ),
+    /** Creates a player whose only proof is this device. A retry with the same key finds the same player. */
+    enterAsGuest: call({ takes: newDevice, returns: session, refuses: enterAsGuest.refusals }, (state, device) => {
+      const [known] = state.devices.by('device', device.device);
+      if (known !== undefined)
+        return known.key === device.key && !known.isEnded ? opened(state, known.player, null) : reject('device-known');
+      const player = state.accounts.open()?.player;
+      return player === undefined ? reject('world-full') : opened(state, player, device);
+    }),
+    /** Returns no session if it signs the device out. A rejection would roll the sign-out back. */
+    logInByDevice: call(
+      { takes: keys, returns: mayBeOut, refuses: logInByDevice.refusals },
+      (state, { device, key, keyNumber, next }) => {
+        const { devices, now: nowMs } = state;
+        const [known] = devices.by('device', device);
+        if (known === undefined) return reject('unknown-device');
+        if (known.isEnded) return reject('signed-out');
+        const { number, player } = known;
+        const isPresent = known.key === key && known.keyNumber === keyNumber;
+        const isFormer = known.formerKey === key && known.keyNumber === keyNumber + 1;
+        if (isPresent || isFormer) {
+          const session = sessionOf(state, player);
+          devices.update(number, {
+            key: next,
+            keyNumber: keyNumber + 1,
+            formerKey: key,
+            sessions: openedBy(known, session),
+            seenAtMs: nowMs,
+            endsAtMs: endOf(known, nowMs),
+          });
+          return { session };
+        }
+        if (keyNumber > known.keyNumber || nowMs < known.seenAtMs + LATE_KEY_MS)
+          return reject('other-key', String(known.keyNumber));
+        devices.update(number, { isEnded: true });
+        state.sessions.signOut(player);
+        return { session: null };
+      },
+    ),
+    endDevice: call(
+      { takes: { ...inSession, ...number }, refuses: endDevice.refusals },
+      ({ devices, sessions }, { player, session, number }) => {
+        if (sessions.hasEnded(player, session)) return reject('session-ended');
+        const device = devices.get(number);
+        if (device?.player !== player || device.isEnded) return reject('no-such-device');
+        devices.update(number, { isEnded: true });
+        for (const each of device.sessions) sessions.endSession(player, each);
+      },
+    ),
+    /** Signs all other devices out. */
+    setPassword: call(
+      { takes: { ...newPassword, ...inSession }, returns: session, refuses: setPassword.refusals },
+      (state, { player, session, ...asked }) => {
+        if (state.sessions.hasEnded(player, session)) return reject('session-ended');
+        return state.accounts.of(player) === undefined ? reject('no-such-account') : withPassword(state, player, asked);
+      },
+    ),
+    useCode: call(
+      { takes: { ...newPassword, code: digest }, returns: session, refuses: useCode.refusals },
+      (state, { player, code, ...asked }) => {
+        const { codes, cautions, now: nowMs } = state;
+        const known = codes.get(player);
+        if (known?.code !== code || known.endsAtMs <= nowMs) return reject('wrong-code');
+        codes.delete(player);
+        if (known.isOfStaff) cautions.put({ player, endsAtMs: nowMs + CAUTION_MS });
+        if (!isFirstVersion(state)) removeIdentities(state, player, state.identities.by('player', player));
+        return withPassword(state, player, asked);
+      },
+    ),
+  })
+  .commandsBy('operator', {
+    /** Signs the player out on all devices. Each then needs a proof other than its key. */
+    signOut: call({ takes: { ...player, by: staffName }, refuses: ['no-such-account'] }, (state, { player, by }) => {
+      if (state.accounts.of(player) === undefined) return reject('no-such-account');
+      if (!hasPassword(state.accounts.of(player))) state.accounts.keep(player);
+      endDevices(state, player);
+      state.sessions.signOut(player, by);
+    }),
+    /** Also signs the player out: a thief who is still logged in would link the identity again. */
+    removeIdentity: call(
+      { takes: { ...player, ...identity, by: staffName }, refuses: ['not-linked'] },
+      (state, { player, by, ...gone }) => {
+        if (state.identities.get(gone)?.player !== player) return reject('not-linked');
+        removeIdentities(state, player, [gone]);
+        if (!hasPassword(state.accounts.of(player))) state.accounts.keep(player);
+        endDevices(state, player);
+        state.sessions.signOut(player, by);
+      },
+    ),
+    /** Staff hand the code itself to the player. It replaces an earlier one. */
+    addCode: call(
+      {
+        takes: { ...player, code: digest },
+        returns: { endsAtMs: t.int },
+        refuses: ['no-such-account'],
+      },
+      ({ accounts, codes, now: nowMs }, { player, code }) => {
+        if (accounts.of(player) === undefined) return reject('no-such-account');
+        return codes.put({ player, code, isOfStaff: true, endsAtMs: nowMs + CODE_MS });
+      },
+    ),
+    /** Lets guests give goods, for games without starting goods. It applies from each guest's next log-in. */
+    letGuestsGive: call(
+      { takes: { may: t.flag } },
+      ({ rules }, { may }) => void rules.put({ rule: ONLY, mayGuestsGive: may }),
+    ),
+  })
+  .queriesBy('service', {
+    knowsDevice: call({ takes: { device: digest }, returns: { isKnown: t.flag } }, ({ devices }, { device }) => ({
+      isKnown: devices.countBy('device', device) > 0,
+    })),
+    account: call(
+      { takes: player, returns: found, refuses: readAccount.refusals },
+      ({ accounts }, { player }) => accounts.of(player) ?? reject('no-such-account'),
+    ),
+  })
+  .queriesBy('operator', {
+    /** Finds the players with this subject at any issuer. */
+    find: call(
+      { takes: { subject: identity.subject }, returns: t.list(t.player, IDENTITIES_MAX) },
+      ({ identities }, { subject }) =>
+        identities.by('subject', subject, { max: IDENTITIES_MAX }).map(({ player }) => player),
+    ),
+    /** Lists the ways in which a player can log in. */
+    of: call(
+      { takes: player, returns: proofsShown, refuses: proofsOf.refusals },
+      ({ accounts, identities, devices }, { player }) => {
+        const account = accounts.of(player);
+        if (account === undefined) return reject('no-such-account');
+        const open = devices.by('player', player).filter(({ isEnded }) => !isEnded);
+        return {
+          name: account.name,
+          hasPassword: hasPassword(account),
+          identities: identities.by('player', player),
+          devices: open,
+        };
+      },
+    ),
+  })
+  .at('devices.endsAtMs', ({ devices }, { number }) => void devices.delete(number))
+  .at('codes.endsAtMs', ({ codes }, { player }) => void codes.delete(player))
+  .at('cautions.endsAtMs', ({ cautions }, { player }) => void cautions.delete(player))
+  .at('barred.checkAtMs', checkBar);
+
+/** The first version lacks these parts and calls. */
+const ADDED: readonly string[] = [...Object.keys(barParts), 'forgetIdentities', 'removeIdentity'];
+
+/** The first version replays the entries of its time, so each later rule asks this first. */
+function isFirstVersion({ barred }: Bars): boolean {
+  return barred === undefined;
+}
+
+function removeIdentities(state: Desk, player: number, gone: readonly Identity[]): void {
+  for (const { issuer, subject } of gone) {
+    state.identities.delete({ issuer, subject });
+    barIfBanned(state, player, { issuer, subject });
+  }
+}
+
+function opened(state: Desk, player: number, device: NewDevice | null): Session {
+  const session = sessionOf(state, player);
+  if (device !== null) remember(state, session, device);
+  return session;
+}
+
+function sessionOf(state: Desk, player: number): Session {
+  const { accounts, identities, cautions, rules, order, now } = state;
+  const isGuest = !hasPassword(accounts.of(player)) && identities.countBy('player', player) === 0;
+  const isBound = (isGuest && rules.get(ONLY)?.mayGuestsGive !== true) || cautions.get(player) !== undefined;
+  const session = accounts.sessionAt(order);
+  return { player, session: isBound ? session + BOUND_SESSIONS : session, expiresAtMs: now + SESSION_OPEN_MS, isGuest };
+}
+
+function hasPassword(account: Pick<Account, 'credential'> | undefined): boolean {
+  return account !== undefined && account.credential.length > 0;
+}
+
+/** Stores a device. A known device gets a new key, perhaps for another player. */
+function remember({ devices, now: seenAtMs }: Desk, session: Session, device: NewDevice): void {
+  const { player } = session;
+  const [known] = devices.by('device', device.device);
+  if (known !== undefined) devices.delete(known.number);
+  const all = devices.by('player', player);
+  if (all.length >= DEVICES_MAX) {
+    const [oldest] = all.toSorted(
+      (a, b) => Number(b.isEnded) - Number(a.isEnded) || a.seenAtMs - b.seenAtMs || a.number - b.number,
+    );
+    if (oldest !== undefined) devices.delete(oldest.number);
+  }
+  devices.insert({
+    ...device,
+    player,
+    keyNumber: 1,
+    formerKey: '',
+    sessions: openedBy(known?.player === player ? known : undefined, session),
+    seenAtMs,
+    isEnded: false,
+    endsAtMs: endOf(device, seenAtMs),
+  });
+}
+
+function openedBy(
+  device: { readonly sessions: readonly number[] } | undefined,
+  { session }: Session,
+): readonly number[] {
+  return [session, ...(device?.sessions ?? [])].slice(0, SESSIONS_MAX);
+}
+
+function endDevices({ devices }: Desk, player: number): void {
+  for (const { number } of devices.by('player', player)) devices.update(number, { isEnded: true });
+}
+
+function endOf({ isKept }: Pick<NewDevice, 'isKept'>, nowMs: number): number {
+  return isKept ? NEVER : nowMs + FORGOTTEN_AFTER_MS;
+}
+
+interface NewPassword {
+  /** A player who has no typeable log-in name needs this one. */
+  readonly name: string | null;
+  readonly credential: Uint8Array;
+  readonly device: NewDevice | null;
+}
+
+function withPassword(
+  state: Desk,
+  player: number,
+  { name, credential, device }: NewPassword,
+): Session | Rejection<'name-taken' | 'name-missing'> {
+  const { accounts, sessions } = state;
+  const own = accounts.of(player)?.name ?? '';
+  const isNamed = !own.startsWith('#');
+  if (!isNamed && name === null) return reject('name-missing');
+  const chosen = isNamed || name === null ? own : name;
+  if (chosen !== own && accounts.has(chosen)) return reject('name-taken');
+  accounts.change(player, { name: chosen, credential });
+  endDevices(state, player);
+  sessions.signOut(player);
+  return opened(state, player, device);
+}
+
+const SHOWN: readonly string[] = ['account', 'knowsDevice', 'of', 'find'];
+/** Packs the rows, since every player has one and only log-ins read it. Only timers need them in order. */
+const stored = storedAs(calls, {
+  devices: { isPacked: true, ordered: ['endsAtMs'] },
+  identities: { isPacked: true, ordered: [] },
+});
+
+/**
+ * Removes the queries that let operators browse tables, and the audit log's line for each log-in. Proofs would help
+ * thieves more than staff.
+ */
+function discreet(made: StockFeature<typeof calls>): StockFeature<typeof calls> {
+  return vouched<StockFeature<typeof calls>>({
+    ...made,
+    shownTables: {},
+    facts: (state) => (made.facts?.(state) ?? []).filter(({ of }) => of === 'proofs.cautions'),
+    queries: Object.fromEntries(Object.entries(made.queries).filter(([name]) => SHOWN.includes(name))),
+  });
+}
+
+export const proofs: StockFeature<typeof calls> = discreet(stockFeature('proofs', stored));
+/** In the first version, an identity is free once it leaves a player. It replays the entries of its time. */
+export const proofs1: StockFeature<typeof calls> = discreet(stockFeature('proofs', without(stored, ADDED)));

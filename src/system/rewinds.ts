@@ -1,0 +1,41 @@
+// Shows other features in the log of accounts when the world last lost a part of its history.
+//
+// Staff calls, cases and appeals ask. No released log has a jump, so the entries of releases replay as they were.
+import type { Capability } from '../authoring/capability.ts';
+import type { FeatureState } from '../authoring/feature-state.ts';
+import { WrittenRows } from '../authoring/rows.ts';
+import { latestJump, type Numbering } from './account-numbers.ts';
+
+/** Player numbers follow the clock at 10 a second, so these rise by 100 a second. */
+const NUMBERS_A_PLAYER = 10;
+
+export interface Rewinds {
+  /** Returns whether a restore or a loss has paused the keys that were added at this log time. */
+  has(pause: { readonly ofKeysAddedAtMs: number }): boolean;
+  /** Returns a number above any that a counter reached in lost history. It's 0 if nothing was lost. */
+  numbersUsed(): number;
+  /** Makes the table's `t.id` continue from `numbersUsed`. Call it before an insert whose number people write down. */
+  skipUsedIds(rows: object): void;
+}
+
+export const rewinds: Capability<Rewinds, 'linearizable'> = {
+  kind: 'capability',
+  of: 'accounts',
+  guarantee: 'linearizable',
+  open: rewindsIn,
+  look: rewindsIn,
+};
+
+/** A studio's own `accounts` may have no tables at all. */
+function rewindsIn(state: unknown): Rewinds {
+  const jumps = (state as Partial<FeatureState> | undefined)?.reading?.['jumps'] as Numbering['jumps'];
+  const numbersUsed = (): number => {
+    const { atMs, firstPlayer } = latestJump({ jumps });
+    return atMs === 0 ? 0 : firstPlayer * NUMBERS_A_PLAYER;
+  };
+  return {
+    has: ({ ofKeysAddedAtMs }) => latestJump({ jumps }).keysPausedAtMs > ofKeysAddedAtMs,
+    numbersUsed,
+    skipUsedIds: (rows) => WrittenRows.skipIds(rows, numbersUsed()),
+  };
+}

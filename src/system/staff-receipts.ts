@@ -1,0 +1,113 @@
+// Keeps receipts for staff calls whose records were deleted to make room. Each takes about 20 bytes, enough to
+// recognize a repeat.
+//
+// `staff.ts` writes a receipt before it deletes a record early, and looks for one before it records a call.
+// 1. A receipt stays at least as long as its record would have stayed.
+// 2. If there is no room for the receipt, the record stays. The log then refuses new calls, and forgets no key.
+// One row holds many receipts, because a row for each would take several times the memory.
+import { column, type ContextOf, feature, t, table } from '../authoring/index.ts';
+import { ByteReader, ByteWriter } from '../base/bytes.ts';
+import { crc32c } from '../base/crc32c.ts';
+import { KEY_BYTES, keyedHash } from '../base/keyed-hash.ts';
+import { octets } from '../wire/schema.ts';
+import { REFUSED_BEFORE, type StaffOutcome, type WantedCall } from '../wire/staff-calls.ts';
+
+const DAY_MS = 86_400_000;
+const BUCKETS = 65_536;
+/** With 5 million receipts a bucket holds 76 on average, so a full one is rare. */
+export const BUCKET_RECEIPTS_MAX = 128;
+const RECEIPT_BYTES_MAX = 28;
+/** Two hashes give 80 bits, so keys don't collide. The hashes hide nothing, so their own keys are public. */
+const BUCKET_HASH: Uint8Array = new Uint8Array(KEY_BYTES);
+const RECEIPT_HASH: Uint8Array = new Uint8Array(KEY_BYTES).fill(1);
+const NOTHING: Uint8Array = new Uint8Array(0);
+
+const packed = column(octets(BUCKET_RECEIPTS_MAX * RECEIPT_BYTES_MAX));
+export const receiptParts = {
+  /** `forgottenAtMs` is when the bucket's last receipt expires. */
+  receipts: table({
+    bucket: t.int.key,
+    packed,
+    forgottenAtMs: t.time,
+  }),
+};
+const drawer = feature('linearizable', receiptParts);
+export type Receipts = Pick<ContextOf<typeof drawer>, 'receipts' | 'now'>;
+
+/** A repeat has the same values. */
+type Order = Pick<WantedCall, 'key' | 'call' | 'log'> & { readonly argsSum: number };
+
+interface Receipt {
+  /** `low` and `high` are the two halves of the key's hash. */
+  readonly low: number;
+  readonly high: number;
+  /** This checksum covers the call, its log and its arguments. */
+  readonly sum: number;
+  readonly staffCall: number;
+  readonly isDone: boolean;
+  /** The receipt is valid until this day begins. */
+  readonly endDay: number;
+}
+
+/** Writes the receipt of a call that has ended. Returns false, and writes nothing, if its bucket is full. */
+export function keepReceipt(
+  state: Receipts,
+  ended: Order & Pick<StaffOutcome, 'staffCall' | 'state'> & { readonly forgottenAtMs: number },
+): boolean {
+  const { bucket, low, high } = placeOf(ended.key);
+  const others = receiptsIn(state, bucket);
+  if (others.length >= BUCKET_RECEIPTS_MAX) return false;
+  const endDay = Math.ceil(ended.forgottenAtMs / DAY_MS);
+  const all = [
+    ...others,
+    { low, high, sum: sumOf(ended), staffCall: ended.staffCall, isDone: ended.state === 'done', endDay },
+  ];
+  state.receipts.put({
+    bucket,
+    packed: pack(all),
+    forgottenAtMs: DAY_MS * Math.max(...all.map((each) => each.endDay)),
+  });
+  return true;
+}
+
+/** Returns the first outcome of a repeat, without its value. Returns `undefined` for a key without a receipt. */
+export function outcomeInReceipt(state: Receipts, order: Order): StaffOutcome | 'key-reused' | undefined {
+  const { bucket, low, high } = placeOf(order.key);
+  const found = receiptsIn(state, bucket).find((each) => each.low === low && each.high === high);
+  if (found === undefined) return undefined;
+  if (found.sum !== sumOf(order)) return 'key-reused';
+  const { staffCall, isDone } = found;
+  const known = { staffCall, call: order.call, value: NOTHING };
+  return isDone
+    ? { ...known, state: 'done', reason: '' }
+    : { ...known, state: 'refused', reason: `${REFUSED_BEFORE}: the audit log has the reason for call ${staffCall}` };
+}
+
+/** Returns the number of the row that holds a key's receipt, and the hash that finds the receipt there. */
+export function placeOf(key: string): { readonly bucket: number; readonly low: number; readonly high: number } {
+  const bytes = new ByteWriter().text(key).finish();
+  return { bucket: keyedHash(BUCKET_HASH, bytes).low % BUCKETS, ...keyedHash(RECEIPT_HASH, bytes) };
+}
+
+function sumOf({ call, log, argsSum }: Order): number {
+  return crc32c(new ByteWriter().text(call).varint(log).varint(argsSum).finish());
+}
+
+/** Returns a bucket's receipts, without the expired ones. */
+function receiptsIn({ receipts, now }: Receipts, bucket: number): readonly Receipt[] {
+  const reader = new ByteReader(receipts.get(bucket)?.packed ?? NOTHING);
+  const all: Receipt[] = [];
+  while (reader.remaining > 0) {
+    const [low, high, sum] = [reader.u32(), reader.u32(), reader.u32()];
+    all.push({ low, high, sum, staffCall: reader.varint(), isDone: reader.u8() === 1, endDay: reader.varint() });
+  }
+  return all.filter(({ endDay }) => endDay * DAY_MS > now);
+}
+
+function pack(all: readonly Receipt[]): Uint8Array {
+  const writer = new ByteWriter();
+  for (const { low, high, sum, staffCall, isDone, endDay } of all)
+    writer.u32(low).u32(high).u32(sum).varint(staffCall).u8(Number(isDone)).varint(endDay);
+  // Copy the bytes to drop the writer's spare capacity.
+  return writer.finish().slice();
+}

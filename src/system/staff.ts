@@ -1,0 +1,413 @@
+// Staff calls: records what the studio's people and programs do to players and why, and runs each call once.
+//
+// 1. A gateway records the caller, the arguments and the reason here before the call runs.
+// 2. This log's leader sends the call to its target log, like a saga step. It runs once, whichever node fails.
+// 3. Another entry records the answer. A retry with the same key gets it, and other arguments are rejected.
+// 4. After a restore or a loss, the numbers of calls and their commands jump ahead. So `confirm` finds nothing for a
+//    lost number, and no log mistakes a new command for a retry.
+// 5. A call that waits for a second person ends if somebody declines it, or its author loses their key.
+// 6. The log remembers a call's key for 90 days. A call deleted earlier leaves a receipt (`staff-receipts.ts`).
+// Guarantee: linearizable, in the log of `accounts`.
+import {
+  call,
+  column,
+  type ContextOf,
+  feature,
+  reject,
+  type StockFeature,
+  stockFeature,
+  t,
+  table,
+} from '../authoring/index.ts';
+import { crc32c } from '../base/crc32c.ts';
+import { SERVICE_OUTSTANDING_MAX, SERVICE_SESSIONS } from '../wire/command.ts';
+import { REASON_MAX, STEPS_TOLD_MAX } from '../wire/saga-calls.ts';
+import {
+  AUTHOR_REMOVED,
+  confirmCall,
+  DECLINED,
+  heldCall,
+  mayAsk,
+  outcomeOfCall,
+  recordCall,
+  staffAnswers,
+  STAFF_BYTES_MAX,
+  staffColumns,
+  staffName,
+  staffSteps,
+  type WantedCall,
+} from '../wire/staff-calls.ts';
+import { describedVersion } from '../world/feature-versions.ts';
+import {
+  actsOnOwn,
+  callerCommands,
+  callerParts,
+  callerQueries,
+  giveBack,
+  keyStateOf,
+  refusalOf,
+  spend,
+} from './staff-callers.ts';
+import { keepReceipt, outcomeInReceipt, receiptParts } from './staff-receipts.ts';
+
+const DAY_MS = 86_400_000;
+/** The log remembers a call's idempotency key for this long. */
+export const REMEMBERED_MS: number = 90 * DAY_MS;
+/** At this limit, the oldest finished calls make room. Only their receipts stay. */
+export const CALLS_MAX = 300_000;
+/** In a one-person studio, the holder of the world's key can confirm their own call after this time. */
+export const ALONE_MS = 3_600_000;
+/** This many calls can wait for a second person. */
+export const WAITING_MAX = 1_000;
+/** One author can have this many waiting calls. Urgent calls count separately. */
+export const WAITING_SHARE = 250;
+/** One log can have this many unanswered calls. */
+const PENDING_MAX: number = SERVICE_OUTSTANDING_MAX / 2;
+/** These calls stop harm or have a legal deadline, so no backlog may block them. Logs replay by this list. */
+const URGENT: readonly string[] = [
+  'moderation.ban',
+  'moderation.banLonger',
+  'moderation.close',
+  'erasures.erase',
+  'erasures.repeat',
+  'sessions.endAll',
+  'staff.revokeCaller',
+  'staff.decline',
+];
+/** Urgent calls have `RESERVE` more rows than `CALLS_MAX`. One author can use `RESERVE_SHARE` of them a day. */
+const RESERVE = 10_000;
+export const RESERVE_SHARE = 1_000;
+/** The log tries to delete this many old calls before it counts as full. A few may have no room for receipts. */
+const FORGET_TRIES_MAX = 16;
+const WAITING_SHOWN_MAX = 100;
+/** No log reaches this length. Sagas in the same log use the sessions above the staff session. */
+const LOG_PLACES: number = 2 ** 40;
+const NOTHING: Uint8Array = new Uint8Array(0);
+const { question, wanted, outcome, number, confirmation } = staffColumns;
+const { args: _args, keyNumber: _keyNumber, ...kept } = wanted;
+const shown = { ...number, by: kept.by, call: kept.call, shownArgs: kept.shownArgs, why: kept.why, atMs: t.int };
+
+const office = feature('linearizable', {
+  calls: table({
+    ...kept,
+    ...outcome,
+    staffCall: t.id,
+    key: kept.key.unique,
+    /** This checksum detects different arguments after the arguments are deleted. */
+    argsSum: t.int,
+    /** Names the call's command as the audit log does: `<session>.<number>`. It's empty until the call is sent. */
+    command: t.text(40),
+    /** This is empty if nobody had to confirm the call. */
+    confirmedBy: t.text(64),
+    atMs: t.int,
+    forgottenAtMs: t.time,
+  }),
+  /** Holds the calls that have no answer yet. */
+  pending: table({ ticket: t.id, staffCall: t.int.unique, args: wanted.args, log: t.int.index, number: t.int }),
+  /** Holds the calls that wait for a second person. */
+  waiting: table({ staffCall: t.int.key, args: wanted.args }),
+  /** Its one row holds the last number that was given to a command. */
+  numbers: table({ session: t.int.key, last: t.int }),
+  ...callerParts,
+  ...receiptParts,
+});
+type Office = Omit<ContextOf<typeof office>, 'player'>;
+
+/** Says whether the log has room for one more call. */
+interface Room {
+  toRecord(state: Office, asked: WantedCall): boolean;
+  toWait(state: Office, asked: WantedCall): boolean;
+  /** The first version lacks this, and forgets the keys of calls that it deletes to make room. */
+  readonly recall?: typeof outcomeInReceipt;
+}
+
+/** In the first version, all callers share all room. */
+const sharedRoom: Room = {
+  toRecord: (state, { log }) =>
+    state.pending.countBy('log', log) < PENDING_MAX &&
+    (state.calls.count < CALLS_MAX || forgetOldest(state, () => true)),
+  toWait: ({ waiting }) => waiting.count < WAITING_MAX,
+};
+
+/** Urgent calls have a reserve, and one caller gets only a share of it. */
+const fairRoom: Room = {
+  recall: outcomeInReceipt,
+  toRecord(state, asked) {
+    const { calls: all, pending, now } = state;
+    if (pending.countBy('log', asked.log) >= PENDING_MAX + (isUrgent(asked) ? PENDING_MAX / 2 : 0)) return false;
+    if (all.count < CALLS_MAX) return true;
+    if (forgetOldest(state, keepReceipt)) {
+      // Forgetting a second call frees the reserve again.
+      if (all.count >= CALLS_MAX) forgetOldest(state, keepReceipt);
+      return true;
+    }
+    if (!isUrgent(asked) || all.count >= CALLS_MAX + RESERVE) return false;
+    const recent = all.newest(RESERVE).filter(({ atMs }) => atMs > now - DAY_MS);
+    return countAlike(recent, asked) < RESERVE_SHARE;
+  },
+  toWait: (state, asked) =>
+    state.waiting.count < (isUrgent(asked) ? 2 * WAITING_MAX : WAITING_MAX) &&
+    countAlike(waitingIn(state), asked) < WAITING_SHARE,
+};
+
+function recording(room: Room) {
+  return call({ takes: wanted, returns: outcome, refuses: recordCall.refusals }, (state: Office, asked) => {
+    const { calls: all, waiting, now: atMs } = state;
+    const { args, keyNumber: _keyNumber, ...rest } = asked;
+    const refused = refusalOf(state, asked);
+    if (refused !== undefined) return refused;
+    if (actsOnOwn(state, asked)) return reject('own-player');
+    const argsSum = sumOf(args);
+    const [known] = all.by('key', asked.key);
+    if (known !== undefined)
+      return known.call === asked.call && known.log === asked.log && known.argsSum === argsSum
+        ? known
+        : reject('key-reused');
+    const recalled = room.recall?.(state, { ...asked, argsSum });
+    if (recalled !== undefined) return recalled === 'key-reused' ? reject(recalled) : recalled;
+    if (!room.toRecord(state, asked)) return reject('too-many-calls');
+    const isTooMuch = spend(state, asked);
+    if (typeof isTooMuch === 'object') return isTooMuch;
+    // A lead, or a higher role, must confirm a call over a person's daily limit.
+    const needsSecond = asked.needsSecond || isTooMuch === 'needs-second';
+    state.rewinds.skipUsedIds(all);
+    const row = all.insert({
+      ...rest,
+      needsSecond,
+      role: isTooMuch === undefined || asked.role === 'operator' ? asked.role : 'lead',
+      state: 'waiting',
+      reason: '',
+      value: NOTHING,
+      argsSum,
+      command: '',
+      confirmedBy: '',
+      atMs,
+      forgottenAtMs: atMs + REMEMBERED_MS,
+    });
+    if (!needsSecond) return ask(state, row, args);
+    if (!room.toWait(state, asked)) return reject('too-many-calls');
+    waiting.insert({ staffCall: row.staffCall, args });
+    return row;
+  });
+}
+
+/** The first version refuses a repeat, and doesn't ask whether the author still has a key. */
+function confirming(isFirstVersion: boolean) {
+  return call(
+    { takes: confirmation, returns: outcome, refuses: confirmCall.refusals },
+    (state: Office, { staffCall, ...caller }) => {
+      const [row, held] = [state.calls.get(staffCall), state.waiting.get(staffCall)];
+      if (row === undefined) return reject('no-such-call');
+      const refused = refusalOf(state, { ...row, ...caller }, true);
+      if (refused !== undefined) return refused;
+      // The answer to their first try may have been lost.
+      if (held === undefined) return !isFirstVersion && row.confirmedBy === caller.by ? row : reject('not-waiting');
+      if (actsOnOwn(state, { ...row, ...caller })) return reject('own-player');
+      const isAlone = caller.keyNumber === 0 && state.now >= row.atMs + ALONE_MS;
+      if (row.by === caller.by && !isAlone) return reject('same-person');
+      const author = isFirstVersion || !isByOwnKey(row) ? 'works' : keyStateOf(state, row.by);
+      if (author === 'paused') return reject('author-paused', row.by);
+      if (author === 'ended') return drop(state, row, authorLeft(row));
+      state.waiting.delete(staffCall);
+      return ask(state, state.calls.update(staffCall, { confirmedBy: caller.by }), held.args);
+    },
+  );
+}
+
+/** Both versions have these calls. */
+const common = office
+  .commandsBy('service', {
+    /** Records the answers of other logs. */
+    answer: call({ takes: { answers: column(staffAnswers.args) } }, ({ calls: all, pending, spent }, { answers }) => {
+      for (const { ticket, outcome: said, value, reason } of answers) {
+        const asked = pending.get(ticket);
+        if (asked === undefined) continue;
+        pending.delete(ticket);
+        // If a log no longer has its answer, the call succeeded. A log can always report a rejection.
+        const recorded = all.get(asked.staffCall);
+        if (recorded === undefined) continue;
+        all.update(asked.staffCall, {
+          state: said === 'refused' ? 'refused' : 'done',
+          value,
+          reason: reason.slice(0, REASON_MAX),
+        });
+        if (said === 'refused') giveBack({ spent }, recorded);
+      }
+    }),
+  })
+  .queriesBy('operator', {
+    ...callerQueries,
+    /** Lists the calls that wait for a second person, oldest first. `after` is the previous page's last number. */
+    waiting: call(
+      { takes: { after: t.int }, returns: t.list(t.object(shown), WAITING_SHOWN_MAX) },
+      ({ calls: all, waiting }, { after }) =>
+        waiting.all(after, WAITING_SHOWN_MAX).flatMap(({ staffCall }) => all.get(staffCall) ?? []),
+    ),
+  })
+  .queriesBy('service', {
+    mayAsk: call({ takes: question, refuses: mayAsk.refusals }, (state, asked) =>
+      refusalOf(state, asked, asked.isForPeople),
+    ),
+    outcome: call(
+      { takes: number, returns: outcome, refuses: outcomeOfCall.refusals },
+      ({ calls: all }, { staffCall }) => all.get(staffCall) ?? reject('no-such-call'),
+    ),
+    steps: call(
+      { takes: { after: t.int }, returns: column(staffSteps.value) },
+      ({ calls: all, pending, numbers }, { after }) => {
+        const [{ session, last } = { session: 0, last: 0 }] = numbers;
+        return pending.all(after, STEPS_TOLD_MAX).map(({ ticket, staffCall, args, log: home, number: own }) => ({
+          ...{
+            ticket,
+            key: `staff/${staffCall}`,
+            home,
+            call: all.get(staffCall)?.call ?? '',
+            args,
+            began: null,
+            session,
+            number: own,
+          },
+          answeredBelow: pending.by('log', home, { max: 1 })[0]?.number ?? last + 1,
+        }));
+      },
+    ),
+  })
+  .at('calls.forgottenAtMs', ({ calls: all, pending, waiting }, { staffCall }) => {
+    // Keep a call that its log hasn't answered, so that it's sent again.
+    if (pending.countBy('staffCall', staffCall) > 0) return reject('pending');
+    waiting.delete(staffCall);
+    all.delete(staffCall);
+  });
+
+const calls1 = common
+  .commandsBy('service', { record: recording(sharedRoom), confirm: confirming(true) })
+  .commandsBy('operator', callerCommands);
+
+const calls = common
+  .at('receipts.forgottenAtMs', ({ receipts }, { bucket }) => void receipts.delete(bucket))
+  .commandsBy('service', { record: recording(fairRoom), confirm: confirming(false) })
+  .commandsBy('operator', {
+    ...callerCommands,
+    // A new key under an old name doesn't bring the calls of the old key back.
+    addCaller: dropping(callerCommands.addCaller, isByOwnKey),
+    revokeCaller: dropping(callerCommands.revokeCaller, () => true),
+    /** Ends a call that waits for a second person. Nobody can confirm it afterwards. */
+    decline: call(
+      { takes: { ...number, by: staffName }, refuses: ['no-such-call', 'not-waiting'] },
+      (state, { staffCall, by }) => {
+        const row = state.calls.get(staffCall);
+        if (row === undefined) return reject('no-such-call');
+        if (row.state === 'waiting') drop(state, row, `${DECLINED}: by ${by}`);
+        else if (row.command !== '') return reject('not-waiting');
+      },
+    ),
+  })
+  .queriesBy('service', {
+    /** Returns the full arguments of a waiting call. */
+    held: call(
+      { takes: number, returns: { args: wanted.args }, refuses: heldCall.refusals },
+      ({ waiting }, { staffCall }) => waiting.get(staffCall) ?? reject('not-waiting'),
+    ),
+  });
+
+type Recorded = ReturnType<Office['calls']['insert']>;
+
+/** Queues the call with a unique number, which lets its log run it only once. */
+function ask(state: Office, { staffCall, log }: Recorded, args: Uint8Array): Recorded {
+  const { calls: all, pending, numbers, rewinds, here } = state;
+  const session = SERVICE_SESSIONS + here.number * LOG_PLACES;
+  const last = Math.max(numbers.get(session)?.last ?? 0, rewinds.numbersUsed()) + 1;
+  numbers.put({ session, last });
+  pending.insert({ staffCall, args, log, number: last });
+  return all.update(staffCall, { state: 'asked', command: `${session}.${last}` });
+}
+
+/** Adds a rule to a command about a caller: it drops those of the caller's waiting calls that `isDropped` picks. */
+function dropping<Run extends (state: Office, asked: never) => unknown>(
+  run: Run,
+  isDropped: (row: Recorded) => boolean,
+): Run {
+  const andDrop = (state: Office, asked: { readonly name: string }): unknown => {
+    const hasRow = ({ by }: Recorded): boolean => state.callers.get(by) !== undefined;
+    const ofKnownCallers = new Set(
+      waitingIn(state)
+        .filter(hasRow)
+        .map(({ staffCall }) => staffCall),
+    );
+    const refused = run(state, asked as never);
+    if (refused !== undefined) return refused;
+    for (const row of waitingIn(state)) {
+      // A full table forgets a caller whose key has ended. Without their row, they would count as an operator.
+      const isForgotten = ofKnownCallers.has(row.staffCall) && !hasRow(row);
+      if ((row.by === asked.name || isForgotten) && isDropped(row)) drop(state, row, authorLeft(row));
+    }
+  };
+  return Object.assign(andDrop, run);
+}
+
+/** Refuses a call that waits. It no longer counts against its author's limit of the day. */
+function drop(state: Office, row: Recorded, reason: string): Recorded {
+  state.waiting.delete(row.staffCall);
+  giveBack(state, row);
+  return state.calls.update(row.staffCall, { state: 'refused', reason });
+}
+
+function authorLeft({ by }: Recorded): string {
+  return `${AUTHOR_REMOVED}: the key of ${by} was revoked or has ended`;
+}
+
+/** Gateways begin the key of a call with the name of the key that made it. */
+function isByOwnKey({ key, by }: Recorded): boolean {
+  return key.startsWith(`${by}/`);
+}
+
+function waitingIn({ calls: all, waiting }: Office): readonly Recorded[] {
+  return [...waiting].flatMap(({ staffCall }) => all.get(staffCall) ?? []);
+}
+
+function isUrgent({ call: name }: Pick<WantedCall, 'call'>): boolean {
+  return URGENT.includes(name);
+}
+
+/** Counts the calls that have the same author and the same urgency. */
+function countAlike(rows: readonly Recorded[], asked: WantedCall): number {
+  return rows.filter((row) => row.by === asked.by && isUrgent(row) === isUrgent(asked)).length;
+}
+
+/** Deletes one old call, and returns whether it could. A call stays if it has no answer, or `keep` has no room. */
+function forgetOldest(state: Office, keep: typeof keepReceipt): boolean {
+  const { calls: all, now } = state;
+  const isOver = (row: Recorded): boolean =>
+    row.atMs <= now - DAY_MS && (row.state === 'done' || row.state === 'refused');
+  const keepOneOf = (count: number): Recorded | undefined =>
+    all
+      .oldest(count)
+      .filter(isOver)
+      .slice(0, FORGET_TRIES_MAX)
+      .find((row) => keep(state, row));
+  const found = keepOneOf(1) ?? keepOneOf(SERVICE_OUTSTANDING_MAX);
+  return found !== undefined && all.delete(found.staffCall);
+}
+
+function sumOf(args: Uint8Array): number {
+  return crc32c(args) * 2 ** 17 + args.length;
+}
+
+/** The feature uses nothing from `accounts`. It needs `accounts` only to run in the same log. */
+const placed = { needs: ['accounts'], asksLogs: { bytesMax: STAFF_BYTES_MAX } };
+const made = stockFeature('staff', calls);
+
+const { receipts: _receipts, ...parts1 } = calls1['~plan'].parts;
+
+/** The first version replays the entries of its time, and has no table of receipts. */
+export const staff1: StockFeature<typeof calls1> = {
+  ...stockFeature('staff', { ...calls1, '~plan': { ...calls1['~plan'], parts: parts1 } }),
+  ...placed,
+};
+
+/** Its rules differ from the first version's, so its number must differ even if the tables are the same. */
+export const staff: StockFeature<typeof calls> = {
+  ...made,
+  ...placed,
+  version: describedVersion(`${made.version}, second rules`),
+};

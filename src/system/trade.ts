@@ -1,0 +1,260 @@
+// Trade: players give goods, or make offers in which both sides move atomically.
+//
+// Players call it. Guarantee: linearizable. Every call is one command on the ledger of `holdings`. So one side never
+// gives without the other, and no lock can be lost. Both sides are in one log, so it needs no saga.
+// 1. A command checks everything before it moves anything, so a rejection changes nothing.
+// 2. Offered goods are locked (gold moved aside, items marked) until the offer is settled. It's settled when it's
+//    accepted, withdrawn by either side, or expired by the log's time.
+// This feature is written by hand, because most of an economy's commands are trades. With several shards, each command
+// also names the player or offer that it's routed to.
+import { CorruptionError, type Decision, done, invariant, rejected } from '../base/errors.ts';
+import { playerId } from '../base/id.ts';
+import { type Shape, shape } from '../wire/call-shape.ts';
+import { GOLD_MAX, OPEN_OFFERS_MAX, TRADE_ITEMS_MAX } from '../wire/calls.ts';
+import { column, schemaOf, t } from '../wire/columns.ts';
+import { type Infer, integer, list, nothing, type Schema } from '../wire/schema.ts';
+import {
+  command,
+  type CommandContext,
+  type Feature,
+  type NeededStates,
+  query,
+  type Tell,
+  travelling,
+} from '../world/feature.ts';
+import { isIdle, vouched } from '../world/idle-promise.ts';
+import { createTable } from '../world/tables/of-tables.ts';
+import type { Table } from '../world/tables/table.ts';
+import { type Holder, type Ledger, ledgerOf, roomRefusals, type Stake, stakeRefusals } from '../world/ledger/ledger.ts';
+
+/** An offer stays open this long, by the log's time. */
+export const OFFER_OPEN_MS = 60_000;
+/** A large batch of expired offers is settled over several commands. None can be accepted meanwhile. */
+const EXPIRED_PER_COMMAND_MAX = 256;
+
+export interface Trade {
+  readonly ledger: Ledger;
+  /** All offers stay open equally long, so the oldest expires next. Their goods are locked in the ledger. */
+  readonly offers: Table<Offer, number>;
+}
+
+/** These pushes go to the player who didn't make the call. */
+export interface TradePushes {
+  readonly received: Stake & { readonly from: number };
+  readonly offered: Offer;
+  /** Both players get this push when an offer expires. */
+  readonly settled: OfferNumber & { readonly result: 'accepted' | 'withdrawn' | 'expired' };
+}
+
+const partnerRefusals = ['not-open', 'no-such-player', 'same-player', 'nothing-given'] as const;
+const gold = t.int(0, GOLD_MAX);
+const stake = { gold, items: t.items(TRADE_ITEMS_MAX) };
+const number = { offer: t.int(1) };
+const sides = { to: t.player, give: t.object(stake), want: t.object(stake) };
+const offer = schemaOf({ ...number, from: t.player, ...sides, expiresAtMs: t.int });
+
+/** These shapes define each call's arguments, result and rejections. */
+export const give = shape(schemaOf({ to: t.player, ...stake }), schemaOf({ gold }), [
+  ...partnerRefusals,
+  ...stakeRefusals,
+  ...roomRefusals,
+]);
+/** The offered goods are locked until the offer is settled. An offer may ask for nothing in return. */
+export const makeOffer = shape(schemaOf(sides), schemaOf(number), [
+  ...partnerRefusals,
+  ...stakeRefusals,
+  'too-many-offers',
+]);
+/** Rejections about a stake refer to the accepting player. Both sides must have room. */
+export const acceptOffer = shape(schemaOf(number), schemaOf({ gold }), [
+  'no-such-offer',
+  'not-for-you',
+  ...stakeRefusals,
+  ...roomRefusals,
+]);
+/** Either the sender or the recipient can withdraw an offer. */
+export const withdrawOffer = shape(schemaOf(number), nothing, ['no-such-offer', 'not-for-you']);
+/** Lists the offers that the player made, then those made to them, each oldest first. */
+export const myOffers = shape(nothing, list(offer, 2 * OPEN_OFFERS_MAX), []);
+
+export type Gift = Infer<typeof give.args>;
+export type GoldLeft = Infer<typeof give.value>;
+export type Offer = Infer<typeof offer>;
+export type OfferNumber = Infer<typeof makeOffer.value>;
+
+/** A rule handles a call of this shape. */
+type Rule<Call> =
+  Call extends Shape<infer Args, infer Value, infer Refusal>
+    ? (state: Trade, args: Args, context: CommandContext) => Decision<Value, Refusal>
+    : never;
+
+const applyGive: Rule<typeof give> = ({ ledger }, { to, gold, items }, { player, tell }) => {
+  const partners = partnersOf(ledger, player, to, { gold, items });
+  if (typeof partners === 'string') return rejected(partners);
+  const { giver, taker } = partners;
+  const refusal =
+    ledger.stakeRefusal(giver, { gold, items }) ?? ledger.roomRefusal(taker, { gold, items: items.length });
+  if (refusal !== undefined) return rejected(refusal);
+  ledger.move(giver.gold, taker.gold, gold);
+  for (const id of items) ledger.pass(id, taker);
+  const received: TradePushes['received'] = { from: player, gold, items };
+  tell(taker.player, 'trade.received', received);
+  return done({ gold: ledger.goldOf(giver) });
+};
+
+const applyOffer: Rule<typeof makeOffer> = (
+  { ledger, offers },
+  { to, give: stake, want },
+  { player, order, nowMs, tell },
+) => {
+  const partners = partnersOf(ledger, player, to, stake);
+  if (typeof partners === 'string') return rejected(partners);
+  const { giver, taker } = partners;
+  const refusal = ledger.stakeRefusal(giver, stake);
+  if (refusal !== undefined) return rejected(refusal);
+  const isFull = offers.count('from', player) >= OPEN_OFFERS_MAX || offers.count('to', to) >= OPEN_OFFERS_MAX;
+  if (isFull) return rejected('too-many-offers');
+  const offer: Offer = { offer: order, from: player, to, give: stake, want, expiresAtMs: nowMs + OFFER_OPEN_MS };
+  ledger.move(giver.gold, giver.goldLocked, stake.gold);
+  for (const id of stake.items) ledger.lock(id, order);
+  offers.insert(offer);
+  tell(taker.player, 'trade.offered', offer);
+  return done({ offer: order });
+};
+
+const applyAccept: Rule<typeof acceptOffer> = ({ ledger, offers }, { offer: number }, { player, nowMs, tell }) => {
+  const offer = openOffer(offers, number, nowMs);
+  if (offer === undefined) return rejected('no-such-offer');
+  if (offer.to !== player) return rejected('not-for-you');
+  const giver = holderOf(ledger, offer.from);
+  const taker = holderOf(ledger, offer.to);
+  const gold = offer.give.gold - offer.want.gold;
+  const items = offer.give.items.length - offer.want.items.length;
+  const refusal =
+    ledger.stakeRefusal(taker, offer.want) ??
+    ledger.roomRefusal(taker, { gold, items }) ??
+    ledger.roomRefusal(giver, { gold: -gold, items: -items });
+  if (refusal !== undefined) return rejected(refusal);
+  offers.delete(number);
+  ledger.move(giver.goldLocked, taker.gold, offer.give.gold);
+  ledger.move(taker.gold, giver.gold, offer.want.gold);
+  for (const id of offer.give.items) ledger.pass(id, taker);
+  for (const id of offer.want.items) ledger.pass(id, giver);
+  tellSettled(tell, offer.from, { offer: number, result: 'accepted' });
+  return done({ gold: taker.gold.balance });
+};
+
+const applyWithdraw: Rule<typeof withdrawOffer> = ({ ledger, offers }, { offer: number }, { player, nowMs, tell }) => {
+  const offer = openOffer(offers, number, nowMs);
+  if (offer === undefined) return rejected('no-such-offer');
+  if (offer.from !== player && offer.to !== player) return rejected('not-for-you');
+  returnStake(ledger, offers, offer);
+  const other = offer.from === player ? offer.to : offer.from;
+  tellSettled(tell, other, { offer: number, result: 'withdrawn' });
+  return done(null);
+};
+
+export const trade: Feature<Trade> = vouched<Feature<Trade>>({
+  name: 'trade',
+  promise: 'linearizable',
+  version: 1,
+  isSharded: true,
+  needs: ['holdings'],
+  commands: {
+    give: travelling(({ to, gold, items }) => ({ to, gold, items }), command('player', give, applyGive)),
+    offer: travelling(({ to, give: stake }) => ({ to, ...stake }), command('player', makeOffer, applyOffer)),
+    accept: travelling(
+      ({ offer: made }, state?: Trade) => ({ made, ...state?.offers.get(made)?.want }),
+      command('player', acceptOffer, applyAccept),
+    ),
+    withdraw: travelling(({ offer: made }) => ({ made }), command('player', withdrawOffer, applyWithdraw)),
+  },
+  pushes: {
+    received: schemaOf({ from: t.player, ...stake }),
+    offered: offer,
+    settled: schemaOf({ ...number, result: t.word('accepted', 'withdrawn', 'expired') }),
+  } satisfies { readonly [Name in keyof TradePushes]: Schema<TradePushes[Name]> },
+  queries: {
+    offers: {
+      ...query('player', myOffers, ({ offers }: Trade, _none, { player, nowMs }) =>
+        done([...offers.by('from', player), ...offers.by('to', player)].filter((offer) => offer.expiresAtMs > nowMs)),
+      ),
+      isGathered: true,
+    },
+  },
+  create,
+  advance: expireOffers,
+  due: ({ offers }) => offers.oldest?.expiresAtMs,
+  [isIdle]: () => true,
+  undoLog: ({ ledger }) => ledger.undoLog,
+  save: ({ offers }, writer) => offers.save(writer),
+  *load(reader, needed) {
+    const state = create(needed);
+    yield* state.offers.load(reader);
+    for (const offer of state.offers) mustHaveHolders(state.ledger, offer);
+    return state;
+  },
+  slices: ({ offers }) => offers.slices(),
+});
+
+function create(needed: NeededStates): Trade {
+  const ledger = ledgerOf(needed);
+  const id = integer(0, Number.MAX_SAFE_INTEGER);
+  const stake = schemaOf({ gold: column(id), items: column(list(id, TRADE_ITEMS_MAX)) });
+  const columns = { offer: id, from: id, to: id, expiresAtMs: id, give: stake, want: stake };
+  const plan = { name: 'offers', columns, key: 'offer', by: ['from', 'to'], told: [], isFrozen: false } as const;
+  return { ledger, offers: createTable(plan, ledger.undoLog) };
+}
+
+function expireOffers({ ledger, offers }: Trade, nowMs: number, tell: Tell): void {
+  for (let count = 0; count < EXPIRED_PER_COMMAND_MAX; count++) {
+    const offer = offers.oldest;
+    if (offer === undefined || offer.expiresAtMs > nowMs) return;
+    returnStake(ledger, offers, offer);
+    for (const player of [offer.from, offer.to]) tellSettled(tell, player, { offer: offer.offer, result: 'expired' });
+  }
+}
+
+function returnStake(ledger: Ledger, offers: Trade['offers'], offer: Offer): void {
+  const giver = holderOf(ledger, offer.from);
+  offers.delete(offer.offer);
+  ledger.move(giver.goldLocked, giver.gold, offer.give.gold);
+  for (const id of offer.give.items) ledger.lock(id, 0);
+}
+
+function tellSettled(tell: Tell, player: number, settled: TradePushes['settled']): void {
+  tell(playerId(player), 'trade.settled', settled);
+}
+
+function partnersOf(
+  ledger: Ledger,
+  from: number,
+  to: number,
+  { gold, items }: Stake,
+): { readonly giver: Holder; readonly taker: Holder } | (typeof partnerRefusals)[number] {
+  const giver = ledger.holder(from);
+  if (giver === undefined) return 'not-open';
+  if (to === from) return 'same-player';
+  const taker = ledger.holder(to);
+  if (taker === undefined) return 'no-such-player';
+  return gold === 0 && items.length === 0 ? 'nothing-given' : { giver, taker };
+}
+
+/** An offer that is due is no longer open, even if it is not settled yet. */
+function openOffer(offers: Trade['offers'], number: number, nowMs: number): Offer | undefined {
+  const offer = offers.get(number);
+  return offer !== undefined && offer.expiresAtMs > nowMs ? offer : undefined;
+}
+
+function holderOf(ledger: Ledger, player: number): Holder {
+  const holder = ledger.holder(player);
+  invariant(holder !== undefined, 'both sides of an offer have holdings');
+  return holder;
+}
+
+/** Checks the holders, not the items. A studio's rule may have freed those, and every reachable state must load. */
+function mustHaveHolders(ledger: Ledger, { offer, from, to }: Offer): void {
+  if (ledger.holder(from) === undefined || ledger.holder(to) === undefined) {
+    throw new CorruptionError(`offer ${offer} is of players who have no holdings`);
+  }
+}

@@ -1,0 +1,107 @@
+// What an operator is told of a promotion before it is done: what it costs, and what would spare it.
+import assert from 'node:assert/strict';
+import test from 'node:test';
+import { NodeProcess } from '../../../src/host/node-process.ts';
+import type { PlacedView } from '../../../src/wire/world-view.ts';
+import { lonePrimaries } from '../../../src/host/status/lone-primaries.ts';
+import { promoteCopy, type Promotion } from '../../../src/host/repair/promoting.ts';
+import { viewOf, type WorldView } from '../../../src/host/status/view.ts';
+import { type ChangeResult, InHand } from '../../../src/host/repair/changeable-world.ts';
+import { VirtualClock } from '../../support/virtual-clock.ts';
+import { factsOf, sampleOf, topology } from '../../support/world-views.ts';
+
+const TO_ASIA: Promotion = { region: 'eu', node: 'asia', acceptLoss: false };
+
+/** How far each copy of `eu` is by its own word; a copy that is not named does not answer. */
+type Places = Readonly<Record<string, number>>;
+
+function worldView(places: Places, placed: Partial<PlacedView> = {}): WorldView {
+  const around = { upMs: 0, nodes: factsOf(), leaderChanges: 0, linkFaults: [], crowd: undefined };
+  const view = viewOf(topology, sampleOf({}), undefined, around);
+  const regions = view.regions.map((region) => {
+    if (region.region !== 'eu') return region;
+    const copies = region.copies.map((copy) => ({ ...copy, last: places[copy.name] }));
+    return { ...region, copies, primary: 'eu', epoch: 2, isSought: false, ...placed };
+  });
+  return { ...view, regions };
+}
+
+/** Placement does as it is told: whoever is named is primary from then on. */
+function promote(view: WorldView, promotion: Promotion): Promise<ChangeResult> {
+  const clock = new VirtualClock();
+  let now = view;
+  const notify = (): void => {
+    const regions = view.regions.map((each) => {
+      return each.region === 'eu' ? { ...each, primary: promotion.node, epoch: 3 } : each;
+    });
+    now = { ...view, regions };
+  };
+  const child = { pid: 42, signal: () => {}, notify };
+  const nodeControl = (name: string): NodeProcess => {
+    const kept = new NodeProcess({ name, clock, start: () => child, notify: () => {} });
+    kept.start();
+    return kept;
+  };
+  return promoteCopy(
+    {
+      clock,
+      nodeControl,
+      topology: () => topology,
+      view: () => Promise.resolve(now),
+      membersOf: () => undefined,
+      adopt: () => assert.fail('no topology changes'),
+      event: () => {},
+      inHand: new InHand(),
+      isEnding: () => false,
+    },
+    promotion,
+  );
+}
+
+test('a copy that would go on alone is refused first, with what is known to be lost', async () => {
+  const { done, text } = await promote(worldView({ asia: 450 }, { heard: 455, isSought: true }), TO_ASIA);
+  assert.equal(done, false);
+  assert.match(
+    text,
+    /^Refused: only 1 of 3 copies of eu run, and 2 are needed\. .*--accept-loss\. Then .* lose entries 451 to 455, and possibly newer ones\.$/,
+  );
+  const nothing = await promote(worldView({ asia: 450 }, { heard: 450 }), TO_ASIA);
+  assert.match(nothing.text, /the log ends at entry 450, and you lose newer entries if there were any/);
+  const blank = await promote(worldView({}, { heard: 455 }), TO_ASIA);
+  assert.match(blank.text, /all data of eu is lost, because this copy is empty/);
+});
+
+test('where the loss is accepted it is done, and the loss told again', async () => {
+  const accepted = { ...TO_ASIA, acceptLoss: true };
+  const { done, text } = await promote(worldView({ asia: 450 }, { heard: 455 }), accepted);
+  assert.deepEqual([done, text.split(';')[0]], [true, 'asia is primary of eu']);
+  assert.match(text, /you lose entries 451 to 455/);
+});
+
+test('nothing need be accepted while a majority of the copies lives', async () => {
+  const places = { asia: 450, 'na-east': 455 };
+  const accepted = await promote(worldView(places), { ...TO_ASIA, acceptLoss: true });
+  assert.match(accepted.text, /^2 of 3 copies of eu run, so you don't need to lose anything/);
+  assert.deepEqual(await promote(worldView(places), TO_ASIA), { done: true, text: 'asia is primary of eu' });
+  const sought = await promote(worldView(places, { isSought: true }), TO_ASIA);
+  assert.match(sought.text, /^eu is choosing a new primary: try again/);
+  for (const acceptLoss of [false, true]) {
+    const already = await promote(worldView({ eu: 450, asia: 450 }), { region: 'eu', node: 'eu', acceptLoss });
+    assert.match(already.text, /^eu is already the primary of eu/);
+  }
+});
+
+test('a primary that is the last copy of its region is a trouble, and goes on when the loss is accepted', async () => {
+  const view = worldView({ eu: 450 });
+  const standingOf = (name: string) => (name === 'eu' ? ('trusted' as const) : ('failed' as const));
+  const alone = { ...view, nodes: view.nodes.map((node) => ({ ...node, standing: standingOf(node.name) })) };
+  const [trouble] = lonePrimaries(alone.regions, alone.nodes).filter(({ about }) => about === 'copies of eu');
+  assert.match(trouble?.text ?? '', /^only 1 of 3 copies of eu run.*`bluemarble replace /);
+  const two = worldView({ eu: 450, asia: 450 });
+  assert.deepEqual(lonePrimaries(two.regions, two.nodes), []);
+  const asked = await promote(alone, { region: 'eu', node: 'eu', acceptLoss: false });
+  assert.match(asked.text, /^Refused: only 1 of 3 copies of eu run/);
+  const { done, text } = await promote(alone, { region: 'eu', node: 'eu', acceptLoss: true });
+  assert.ok(done);
+  assert.match(text, /^eu is primary of eu.*`bluemarble replace asia`/);
+});

@@ -1,0 +1,164 @@
+// Replacing a node: one at a time, with nobody else started again, and not forgotten where the world ends meanwhile.
+import assert from 'node:assert/strict';
+import test from 'node:test';
+import { nodeId, type NodeId } from '../../../src/base/id.ts';
+import { InHand } from '../../../src/host/repair/changeable-world.ts';
+import { replacementHindrance } from '../../../src/host/repair/replacing.ts';
+import { Finishing, type FinishableWorld } from '../../../src/host/repair/finishing.ts';
+import { beginReplacement } from '../../../src/host/repair/replacing.ts';
+import type { WorldView } from '../../../src/host/status/view.ts';
+import type { Operation } from '../../../src/services/calls/operation.ts';
+import { seedTopology, type Topology } from '../../../src/services/topology/topology.ts';
+
+const ECONOMY: readonly number[] = [1, 2, 3, 4, 5];
+
+/** Until nothing is in hand any more. */
+async function whenDone({ inHand }: World): Promise<void> {
+  while (inHand.work !== undefined) await new Promise((resolve) => setImmediate(resolve));
+}
+
+/** A world whose economy has other members than its topology says, until it is told to exchange one. */
+class World implements FinishableWorld {
+  nowMs = 0;
+  /** When it ends. */
+  endsAtMs: number = Number.POSITIVE_INFINITY;
+  /** When its groups get their leaders. */
+  ledFromMs = 0;
+  members: readonly number[] = ECONOMY;
+  obeys = true;
+  /** Nodes that were started again. */
+  readonly restarts: string[] = [];
+  readonly reported: string[] = [];
+  readonly #finishing = new Finishing(this);
+  readonly inHand: InHand = new InHand();
+  /** What goes wrong when a topology is to be written. */
+  fault: Error | undefined;
+  readonly clock: FinishableWorld['clock'] = {
+    monotonicMs: () => this.nowMs,
+    wallMs: () => this.nowMs,
+    wakeAt: (atMs, wake) => {
+      this.nowMs = atMs;
+      queueMicrotask(wake);
+      return () => {};
+    },
+    defer: (run) => queueMicrotask(run),
+  };
+  #topology: Topology = seedTopology({ world: 'tests' });
+
+  topology(): Topology {
+    return this.#topology;
+  }
+
+  view(): Promise<WorldView> {
+    const leader = this.nowMs >= this.ledFromMs ? 'global-1' : undefined;
+    const groups = this.#topology.groups.map(({ name }) => ({ group: name, leader, members: [] }));
+    this.#finishing.goOn();
+    return Promise.resolve({ nodes: [], groups, regions: [] } as unknown as WorldView);
+  }
+
+  latest(): ReturnType<FinishableWorld['latest']> {
+    const statuses = this.#topology.nodes.map(({ id: node, name }) => {
+      const groups = name === 'global-1' ? [{ group: 'economy', role: 'leader' }] : [];
+      return [name, { node, groups, peersConnected: [], replaced: this.#topology.retired?.length }] as const;
+    });
+    return { view: {} as WorldView, statuses: new Map(statuses) as never };
+  }
+
+  isFirst(): boolean {
+    return true;
+  }
+
+  membersOf(group: string): readonly NodeId[] | undefined {
+    if (group === 'economy') return this.members.map(nodeId);
+    return this.#topology.groups.find(({ name }) => name === group)?.members;
+  }
+
+  nodeControl(name: string): ReturnType<FinishableWorld['nodeControl']> {
+    const notify = (operation: Operation): void => {
+      if (this.obeys && operation.group === 'economy') this.members = operation.nodes;
+    };
+    const restart = (): Promise<void> => {
+      this.restarts.push(name);
+      return Promise.resolve();
+    };
+    return { facts: { condition: 'down' }, restart, notify } as never;
+  }
+
+  adopt(topology: Topology): void {
+    if (this.fault !== undefined) throw this.fault;
+    this.#topology = topology;
+  }
+
+  event(text: string): void {
+    this.reported.push(text);
+  }
+
+  isEnding(): boolean {
+    return this.nowMs >= this.endsAtMs;
+  }
+}
+
+test('a dead node gets a successor, and no other node starts again', async () => {
+  const world = new World();
+  assert.equal(await beginReplacement(world, 'global-5'), undefined);
+  await whenDone(world);
+  assert.deepEqual([world.restarts, world.members], [['global-5'], [1, 2, 3, 4, 10]]);
+  assert.deepEqual(world.reported, ['global-5 is replaced: its new identity is 10, 5 is never used again']);
+});
+
+test('a world that ends is not held up by a replacement, and its next start does what is left', async () => {
+  const world = new World();
+  world.obeys = false;
+  world.endsAtMs = 500;
+  assert.equal(await beginReplacement(world, 'global-5'), undefined);
+  await whenDone(world);
+  assert.ok(world.nowMs < 1_000, `${world.nowMs} ms`);
+  assert.ok(!world.reported.some((text) => text.includes('is replaced')), 'it is not done, and not said to be');
+  assert.deepEqual(world.members, ECONOMY);
+
+  const again = new World();
+  again.adopt(world.topology());
+  await again.view();
+  const wanted = world.topology().groups.find(({ name }) => name === 'economy')?.members;
+  assert.deepEqual(again.members, wanted);
+});
+
+test('a node that led is replaced once others lead its groups, and not where nobody can', async () => {
+  const world = new World();
+  world.ledFromMs = 200;
+  assert.equal(await replacementHindrance(world, 'global-2'), undefined);
+  world.ledFromMs = Number.POSITIVE_INFINITY;
+  assert.match((await replacementHindrance(world, 'global-2')) ?? '', /^Can't replace this node yet, because \w+ has no leader\. Start most of its members/);
+});
+
+test('one node is replaced at a time: a second one is refused, and may follow once it is done', async () => {
+  const world = new World();
+  const [first, second] = await Promise.all([
+    beginReplacement(world, 'global-4'),
+    beginReplacement(world, 'global-5'),
+  ]);
+  assert.equal(first, undefined);
+  assert.match(second ?? '', /^global-4 is being replaced: try again/);
+  await whenDone(world);
+  assert.deepEqual(world.topology().retired, [4]);
+
+  assert.equal(await beginReplacement(world, 'global-5'), undefined);
+  await whenDone(world);
+  assert.deepEqual(world.topology().retired, [4, 5]);
+  assert.deepEqual(world.members, world.topology().groups.find(({ name }) => name === 'economy')?.members);
+});
+
+test('a replacement that is refused or fails does not stand in the way of others', async () => {
+  const world = new World();
+  world.ledFromMs = Number.POSITIVE_INFINITY;
+  assert.match((await beginReplacement(world, 'global-4')) ?? '', /has no leader/);
+  world.ledFromMs = 0;
+  world.fault = new Error('no space left');
+  assert.equal(await beginReplacement(world, 'global-4'), 'global-4 is not replaced: no space left');
+  assert.deepEqual([world.topology().retired, world.inHand.work], [[], undefined]);
+  world.fault = undefined;
+  assert.equal(await beginReplacement(world, 'global-5'), undefined);
+  await whenDone(world);
+  assert.ok(world.reported.includes('global-5 is replaced: its new identity is 10, 5 is never used again'));
+});
+

@@ -1,0 +1,77 @@
+// Erasures in the log that keeps them: each waits, can be cancelled, and then has its turn.
+import assert from 'node:assert/strict';
+import test from 'node:test';
+import type { Feature } from '../../src/world/feature.ts';
+import { accounts } from '../../src/system/accounts.ts';
+import { erasures } from '../../src/system/erasures.ts';
+import { answersOf } from '../support/asked-copies.ts';
+import { type Answer, AskedGroup, reasonOf } from '../support/asked-group.ts';
+import { OF_ALL_TABLES } from '../support/seen-refusals.ts';
+
+const DAY_MS = 86_400_000;
+const groups: AskedGroup[] = [];
+
+function open(...features: readonly unknown[]): AskedGroup {
+  const group = new AskedGroup(features as readonly Feature[]);
+  groups.push(group);
+  return group;
+}
+
+function valueOf(answer: Answer): unknown {
+  return answer.kind === 'done' ? answer.value : assert.fail(answer.reason);
+}
+
+test('an erasure begins after three days, and can be cancelled until then', () => {
+  const group = open(accounts, erasures);
+  const startMs = group.timeMs;
+  assert.equal(valueOf(group.query(1, 'erasures.mine')), null);
+  assert.deepEqual(valueOf(group.ask(1, 'erasures.ask')), { dueAtMs: startMs + 3 * DAY_MS });
+  assert.equal(group.notices[0]?.push, 'erasures.changed');
+  group.serve('erasures.erase', { player: 2, by: 'mara', days: 0 });
+  group.timeMs += 1_000;
+  assert.deepEqual(valueOf(group.ask(1, 'erasures.cancel')), null);
+  assert.equal(reasonOf(group.ask(1, 'erasures.cancel')), 'no-erasure');
+  assert.equal(reasonOf(group.serve('erasures.keep', { player: 2 })), 'already-erased');
+  assert.equal(reasonOf(group.ask(2, 'erasures.cancel')), 'already-erased');
+  assert.equal(reasonOf(group.ask(2, 'erasures.ask')), 'already-erased');
+  assert.equal(reasonOf(group.serve('erasures.erase', { player: 2, by: 'mara', days: 3 })), 'already-erased');
+  assert.deepEqual(valueOf(group.query(0, 'erasures.after', { after: 0 })), { number: 1, player: 2 });
+  assert.equal(valueOf(group.query(0, 'erasures.after', { after: 1 })), null);
+});
+
+test('logs take erasures in the order in which these were due', () => {
+  const group = open(accounts, erasures);
+  group.serve('erasures.erase', { player: 7, by: 'mara', days: 3 });
+  group.serve('erasures.erase', { player: 8, by: 'mara', days: 1 });
+  assert.equal(reasonOf(group.serve('erasures.keep', { player: 9 })), 'no-erasure');
+  group.ask(9, 'erasures.ask');
+  assert.equal(reasonOf(group.serve('erasures.keep', { player: 9 })), 'done');
+  group.timeMs += 9 * DAY_MS;
+  group.serve('erasures.erased', { log: 2, upTo: 0 });
+  group.restart();
+  const after = (number: number): unknown => valueOf(group.query(0, 'erasures.after', { after: number }));
+  assert.deepEqual([after(0), after(1)], [{ number: 1, player: 8 }, { number: 2, player: 7 }]);
+  group.serve('erasures.erased', { log: 2, upTo: 2 });
+  const standing = valueOf(group.query(0, 'erasures.standing', {})) as { last: number; recent: number; logs: { log: number; upTo: number }[] };
+  assert.deepEqual([standing.last, standing.recent, standing.logs.map(({ log, upTo }) => [log, upTo])], [2, 1, [[2, 2]]]);
+  const { erasures: listed } = valueOf(group.query(0, 'erasures.list', { before: null })) as { erasures: { player: number }[] };
+  assert.deepEqual(listed.map(({ player }) => player), [7, 8]);
+});
+
+test('a world that went back to a backup is told whom it had erased', () => {
+  const group = open(accounts, erasures);
+  group.serve('erasures.erase', { player: 2, by: 'mara', days: 0 });
+  group.timeMs += 1_000;
+  assert.deepEqual(valueOf(group.serve('erasures.repeat', { players: [1, 2, 3], by: 'mara' })), { begun: 2 });
+  group.timeMs += 1_000;
+  group.ask(4, 'erasures.ask');
+  assert.deepEqual(valueOf(group.query(0, 'erasures.after', { after: 2 })), { number: 3, player: 3 });
+});
+
+test('each refusal that is declared was answered above, and no other', () => {
+  const answers = (['player', 'service', 'operator'] as const).flatMap((caller) => [...answersOf(erasures, caller)]);
+  for (const [call, wanted] of answers) {
+    if (OF_ALL_TABLES.includes(call.slice(call.indexOf('.') + 1))) continue;
+    assert.deepEqual(new Set(groups.flatMap((group) => [...(group.reasons.get(call) ?? [])])), wanted, call);
+  }
+});

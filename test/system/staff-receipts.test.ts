@@ -1,0 +1,130 @@
+// A late repeat of a staff call whose record has made room for newer ones.
+import assert from 'node:assert/strict';
+import test from 'node:test';
+import { playerId } from '../../src/base/id.ts';
+import { decodeReply } from '../../src/wire/command.ts';
+import { encodeWith } from '../../src/wire/schema.ts';
+import type { Feature } from '../../src/world/feature.ts';
+import { changeRules, RULES_CHANGE, versionOfFeature } from '../../src/world/feature-versions.ts';
+import { accounts } from '../../src/system/accounts.ts';
+import { CALLS_MAX, REMEMBERED_MS, staff, staff1 } from '../../src/system/staff.ts';
+import {
+  BUCKET_RECEIPTS_MAX,
+  keepReceipt,
+  placeOf,
+  type Receipts,
+} from '../../src/system/staff-receipts.ts';
+import { createVersionedMachine } from '../../src/world/group-machine.ts';
+import { AskedGroup, serviceCommand, START_MS } from '../support/asked-group.ts';
+import { entryContext, NOWHERE } from '../support/entry-context.ts';
+
+const DAY_MS = 86_400_000;
+const wanted = {
+  by: 'shop',
+  call: 'shop.grant',
+  args: Uint8Array.of(7),
+  shownArgs: '7',
+  why: 'an order',
+  log: 2,
+  needsSecond: false,
+  keyNumber: 0,
+  role: 'support',
+  gold: 0,
+  items: 0,
+  players: [],
+};
+
+/** The log acts as if it had room for `room` more records. */
+function open(room: number, version: typeof staff | typeof staff1 = staff) {
+  const state = version.create(new Map([['accounts', accounts.create(new Map())]]));
+  const stored = state.reading['calls'] as { readonly count: number };
+  Object.defineProperty(state.parts['calls'], 'count', { get: () => CALLS_MAX - room + stored.count });
+  const log = { nowMs: START_MS, delivered: 0, entries: 0 };
+  const serve = (call: string, args: unknown): Readonly<Record<string, unknown>> => {
+    const context = { ...entryContext(++log.entries), nowMs: log.nowMs, player: playerId(0) };
+    const decision = version.commands[call]?.apply(state, args, context) ?? assert.fail(call);
+    state.undoLog.commit();
+    return decision.kind === 'done' ? (decision.value as Record<string, unknown>) : { state: decision.reason };
+  };
+  /** Records an order, and has its log answer if it is asked. */
+  const order = (key: string, more: object = {}, outcome = 'done') => {
+    const recorded = serve('record', { ...wanted, key, ...more });
+    if (recorded['state'] === 'asked')
+      serve('answer', { answers: [{ ticket: ++log.delivered, outcome, value: Uint8Array.of(1), reason: '' }] });
+    return recorded;
+  };
+  const receipts = (): Receipts => ({ receipts: state.parts['receipts'] as Receipts['receipts'], now: log.nowMs });
+  return { log, order, receipts };
+}
+
+test('no repeat within 90 days is delivered again, however many orders came since', () => {
+  const { log, order } = open(20);
+  const numbers: unknown[] = [];
+  for (let day = 0; day < 90; day++, log.nowMs += DAY_MS)
+    for (let each = 0; each < 10; each++) numbers.push(order(`order ${numbers.length}`)['staffCall']);
+  log.nowMs = START_MS + REMEMBERED_MS - 1;
+  for (const [at, number] of numbers.entries()) {
+    const { state, staffCall } = order(`order ${at}`);
+    assert.deepEqual([state, staffCall], ['done', number]);
+  }
+  assert.equal(log.delivered, 900);
+  log.nowMs += 2 * DAY_MS;
+  assert.equal(order('order 0')['state'], 'asked', 'a key ends after its time');
+});
+
+test('a receipt refuses other arguments, and keeps a refused order refused', () => {
+  const { log, order } = open(2);
+  order('paid');
+  order('refused', {}, 'refused');
+  log.nowMs += DAY_MS;
+  for (const key of ['newer', 'newest']) order(key);
+  for (const other of [{ args: Uint8Array.of(8) }, { log: 3 }, { call: 'shop.fine' }])
+    assert.equal(order('paid', other)['state'], 'key-reused');
+  const { state, reason } = order('refused');
+  assert.deepEqual([state, reason], ['refused', 'refused-before: the audit log has the reason for call 2']);
+  assert.equal(log.delivered, 4);
+});
+
+test('without room for a receipt, a new order waits and the old key stays known', () => {
+  const { log, order, receipts } = open(1);
+  order('old');
+  log.nowMs += DAY_MS;
+  const ended = { key: 'old', call: 'other', log: 1, argsSum: 0, staffCall: 2 ** 52, state: 'done' } as const;
+  const keep = (): boolean => keepReceipt(receipts(), { ...ended, forgottenAtMs: log.nowMs + DAY_MS });
+  for (let count = 0; count < BUCKET_RECEIPTS_MAX; count++) assert.ok(keep());
+  assert.deepEqual([keep(), order('new')['state'], order('old')['state']], [false, 'too-many-calls', 'done']);
+  log.nowMs += 2 * DAY_MS;
+  assert.deepEqual([order('new')['state'], order('old')['state']], ['asked', 'done']);
+  const { packed, forgottenAtMs = 0 } = receipts().receipts.get(placeOf('old').bucket) ?? {};
+  assert.equal(packed?.length, 17, 'the receipts that have ended are gone');
+  assert.ok(forgottenAtMs >= START_MS + REMEMBERED_MS);
+});
+
+test('the first version forgets a key as it did, so its entries replay', () => {
+  const { log, order } = open(1, staff1);
+  for (const key of ['first', 'second', 'first']) {
+    assert.equal(order(key)['state'], 'asked');
+    log.nowMs += DAY_MS;
+  }
+});
+
+test('a log of the first version keeps its keys when it gets the table of receipts', () => {
+  const [first, today] = [[accounts, staff1] as Feature[], [accounts, staff] as Feature[]];
+  const registry = {
+    founding: first.map((each) => versionOfFeature(each)),
+    find: ({ name, version }: Pick<Feature, 'name' | 'version'>) =>
+      [...first, ...today].find((each) => each.name === name && each.version === version),
+  };
+  const group = new AskedGroup(today, NOWHERE, () => createVersionedMachine(registry, NOWHERE).machine);
+  const record = (): string => JSON.stringify(group.serve('staff.record', { ...wanted, key: 'old' }));
+  record();
+  group.serve('staff.answer', { answers: [{ ticket: 1, outcome: 'done', value: Uint8Array.of(1), reason: '' }] });
+  const rules = encodeWith(
+    changeRules.args,
+    today.map((each) => versionOfFeature(each)),
+  );
+  assert.equal(decodeReply(group.apply(serviceCommand(RULES_CHANGE, rules))).kind, 'done');
+  group.restart();
+  assert.match(record(), /"staffCall":1,.*"state":"done"/);
+  assert.match(JSON.stringify(group.query(0, 'staff.row-counts')), /"receipts":0/);
+});
