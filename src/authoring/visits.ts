@@ -14,7 +14,10 @@ export function hearsOfPlayers({ joined, left }: Pick<FeaturePlan, 'joined' | 'l
 }
 
 /** `optionsOf` has the options of a rule by its name. */
-export function hearing({ joined, left }: FeaturePlan, optionsOf: (at: string) => RuleOptions): Readonly<Record<string, Command<FeatureState>>> {
+export function hearing(
+  { joined, left }: FeaturePlan,
+  optionsOf: (at: string) => RuleOptions,
+): Readonly<Record<string, Command<FeatureState>>> {
   return {
     ...(joined.length === 0 ? {} : { [JOINED]: heard(joined, optionsOf('joined')) }),
     ...(left.length === 0 ? {} : { [LEFT]: heard(left, optionsOf('left')) }),

@@ -24,14 +24,7 @@ import { wanDelays } from '../host/faults/wan.ts';
 import { pauseUntil } from '../host/waits.ts';
 import { Watch } from '../host/status/watch.ts';
 import type { WorldFile } from '../host/code/world-file.ts';
-import {
-  nodeCommand,
-  openWorld,
-  publishWorld,
-  retiredFolder,
-  setNodeAside,
-  type World,
-} from '../host/world-folder.ts';
+import { nodeCommand, openWorld, publishWorld, retiredFolder, setNodeAside, type World } from '../host/world-folder.ts';
 import type { Operation } from '../services/calls/operation.ts';
 import { seedTopology, type Topology } from '../services/topology/topology.ts';
 import { apart, buildShims, KernelNetwork, type Shims } from './native-faults.ts';
@@ -255,7 +248,11 @@ export class Cluster {
       if (!this.#narrowed.has(name)) continue;
       const present = this.watch.membersOf(name) ?? [];
       if (members.every((node) => present.includes(node))) continue;
-      this.change('reconfigure', name, members.map((id) => nameOf(this.world.topology, id)));
+      this.change(
+        'reconfigure',
+        name,
+        members.map((id) => nameOf(this.world.topology, id)),
+      );
     }
   }
 

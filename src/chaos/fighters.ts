@@ -69,7 +69,13 @@ export class Fighters {
     const { topology, seed, recorder, timeline } = options;
     const calls = ownCalls(topology, [wilds]);
     const none = (): void => {};
-    const note = ownBooks({ played: () => ({ calls }), recorder, store: { answered: none }, decided: none, refused: none });
+    const note = ownBooks({
+      played: () => ({ calls }),
+      recorder,
+      store: { answered: none },
+      decided: none,
+      refused: none,
+    });
     this.#o = options;
     this.#region = fightRegion(topology);
     this.party = new Party({ ...FIGHTERS, topology, seed, notes: () => [note, timeline.note] });
@@ -86,19 +92,24 @@ export class Fighters {
     const { party } = this;
     if ((await party.letIn()) === undefined) return false;
     const { giveUp } = party;
-    const entered = await Promise.all([...this.#fighters].map(([player, { walker }]) => {
-      player.client.onMotion((motion) => {
-        if (motion.kind === 'correction') walker.putBack(motion.correction);
-      });
-      return insist(() => player.client.enter(CAMP), giveUp);
-    }));
+    const entered = await Promise.all(
+      [...this.#fighters].map(([player, { walker }]) => {
+        player.client.onMotion((motion) => {
+          if (motion.kind === 'correction') walker.putBack(motion.correction);
+        });
+        return insist(() => player.client.enter(CAMP), giveUp);
+      }),
+    );
     if (entered.some((outcome) => outcome?.kind !== 'done')) return false;
     openOwnBook(this.#o.recorder, this.#o.topology);
     party.begin((player) => this.#act(player), PAUSE_MS);
-    party.begin(async (player) => {
-      const walker = this.#fighters.get(player)?.walker;
-      if (walker !== undefined) player.client.moveTo(walker.step(STEP_MS));
-    }, [STEP_MS, STEP_MS]);
+    party.begin(
+      async (player) => {
+        const walker = this.#fighters.get(player)?.walker;
+        if (walker !== undefined) player.client.moveTo(walker.step(STEP_MS));
+      },
+      [STEP_MS, STEP_MS],
+    );
     return true;
   }
 
@@ -106,7 +117,9 @@ export class Fighters {
   async judge(promotions: Promotions, giveUp: AbortSignal): Promise<readonly Check[]> {
     const { players } = this.party;
     const isBack = await Promise.all(players.map((player) => this.#comesBack(player, giveUp)));
-    const out = players.filter((_, at) => isBack[at] !== true).map(({ number }) => `player ${number} can't come into a lair any more`);
+    const out = players
+      .filter((_, at) => isBack[at] !== true)
+      .map(({ number }) => `player ${number} can't come into a lair any more`);
     let claws: readonly number[] | undefined;
     let truth: OwnTruth;
     let fight: LoggedFight;
@@ -122,15 +135,27 @@ export class Fighters {
     writeTruth(this.#o.recorder, truth, promotions.lostPlaces);
     await Promise.all(players.map(({ client }) => client.leave()));
     const { blows, felled, wrong } = fight;
-    const struck: Check = { name: 'fighters struck bears', result: blows > 0 ? 'held' : 'unknown', sentences: [`${blows} blows, ${felled} bears felled`] };
+    const struck: Check = {
+      name: 'fighters struck bears',
+      result: blows > 0 ? 'held' : 'unknown',
+      sentences: [`${blows} blows, ${felled} bears felled`],
+    };
     const unknown = [...truth.unknown, ...(claws === undefined ? ['nobody says what the fighters have'] : [])];
     return [
       struck,
-      { name: 'all that a fight leaves could be read', result: unknown.length > 0 ? 'unknown' : 'held', sentences: unknown },
+      {
+        name: 'all that a fight leaves could be read',
+        result: unknown.length > 0 ? 'unknown' : 'held',
+        sentences: unknown,
+      },
       check('each blow took one from the health of its bear', wrong),
       check('all who hurt a felled bear have one part of its loot', loot),
       check('no fighter was thrown out for good', out),
-      check('all nodes make the same of the fight, also when its log is replayed', [...truth.differing, ...truth.wrong, ...truth.forgotten]),
+      check('all nodes make the same of the fight, also when its log is replayed', [
+        ...truth.differing,
+        ...truth.wrong,
+        ...truth.forgotten,
+      ]),
     ];
   }
 
@@ -180,8 +205,12 @@ export class Fighters {
 
   /** How many each player has; `undefined` when some could not be asked. */
   async #claws(giveUp: AbortSignal): Promise<readonly number[] | undefined> {
-    const all = await Promise.all(this.party.players.map((player) => insist(() => player.call('holdings.mine', null), giveUp)));
-    const held = all.flatMap((mine) => (mine?.kind === 'done' ? [mine.value.items.filter(({ kind }) => kind === LOOT).length] : []));
+    const all = await Promise.all(
+      this.party.players.map((player) => insist(() => player.call('holdings.mine', null), giveUp)),
+    );
+    const held = all.flatMap((mine) =>
+      mine?.kind === 'done' ? [mine.value.items.filter(({ kind }) => kind === LOOT).length] : [],
+    );
     return held.length < all.length ? undefined : held;
   }
 
@@ -195,7 +224,13 @@ export class Fighters {
 
   #truth(promotions: Promotions): OwnTruth {
     const { topology, tapFolder } = this.#o;
-    return ownTruth({ topology, features: worldFeatures([]), own: [wilds], taken: readTaps(tapFolder), startOf: (region, epoch) => promotions.startOf(region, epoch) });
+    return ownTruth({
+      topology,
+      features: worldFeatures([]),
+      own: [wilds],
+      taken: readTaps(tapFolder),
+      startOf: (region, epoch) => promotions.startOf(region, epoch),
+    });
   }
 }
 

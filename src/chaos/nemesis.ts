@@ -11,7 +11,15 @@ import { parsePartition } from '../host/faults/partition.ts';
 import type { Clock } from '../runtime/ports.ts';
 import { pauseUntil } from '../host/waits.ts';
 import type { Cluster } from './cluster.ts';
-import { type Deed, describeDeed, describeStrike, drawSchedule, killsOf, type NemesisName, type Strike } from './schedule.ts';
+import {
+  type Deed,
+  describeDeed,
+  describeStrike,
+  drawSchedule,
+  killsOf,
+  type NemesisName,
+  type Strike,
+} from './schedule.ts';
 import { isLevel } from './world-facts.ts';
 
 /** Who leads may be away: it is asked again until the fault is over. */
@@ -57,16 +65,19 @@ const SHIMMED: readonly NemesisName[] = [
 function missingNemeses({ shims, kernel }: Cluster): ReadonlyMap<NemesisName, string> {
   const missing = (names: readonly NemesisName[], why: string | undefined): [NemesisName, string][] =>
     why === undefined ? [] : names.map((name) => [name, why]);
-  return new Map([
-    ...missing(SHIMMED, shims.absent),
-    ...missing(['slow-links'], kernel?.delayAbsent),
-  ]);
+  return new Map([...missing(SHIMMED, shims.absent), ...missing(['slow-links'], kernel?.delayAbsent)]);
 }
 
 /** Draws the schedule of the faults that this machine can have, and prints it. Throws `StartError` when none can come. */
 export function drawFaults(
   cluster: Cluster,
-  o: { readonly seed: number; readonly forMs: number; readonly nemeses: readonly NemesisName[]; readonly out: string; readonly fightsIn: string | undefined },
+  o: {
+    readonly seed: number;
+    readonly forMs: number;
+    readonly nemeses: readonly NemesisName[];
+    readonly out: string;
+    readonly fightsIn: string | undefined;
+  },
   note: (text: string) => void,
 ): readonly Strike[] {
   const { seed, forMs, nemeses, out, fightsIn } = o;
@@ -105,10 +116,7 @@ export function drawFaults(
 }
 
 /** Executes the schedule; resolves with what was done when the last fault has ended. */
-export async function strikeAll(
-  schedule: readonly Strike[],
-  options: NemesisOptions,
-): Promise<readonly Struck[]> {
+export async function strikeAll(schedule: readonly Strike[], options: NemesisOptions): Promise<readonly Struck[]> {
   const struck: Struck[] = [];
   const running: Promise<void>[] = [];
   for (const [place, strike] of schedule.entries()) {

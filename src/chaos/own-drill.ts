@@ -111,7 +111,8 @@ export class OwnDrill {
     if (opened?.every(({ kind }) => kind === 'done') !== true) return false;
     this.#known.players.push(...party.numbers);
     for (const [place, outcome] of opened.entries()) {
-      if (outcome.kind === 'done') learn(this.#known, { player: party.numbers[place] ?? 0 }, 'holdings.open', outcome.value);
+      if (outcome.kind === 'done')
+        learn(this.#known, { player: party.numbers[place] ?? 0 }, 'holdings.open', outcome.value);
     }
     if (!world.features.every(isConvergent)) {
       openOwnBook(recorder, topology);
@@ -129,7 +130,12 @@ export class OwnDrill {
     const { world, topology, folder, tapFolder, recorder } = this.#o;
     const [decided, fault] = [this.#decided, this.#fault];
     const reported = { topology, features: worldFeatures(world.features), own: world.features };
-    const truth = ownTruth({ ...reported, studio: studioCode(folder, world.digest), taken: readTaps(tapFolder), startOf: (region, epoch) => promotions.startOf(region, epoch) });
+    const truth = ownTruth({
+      ...reported,
+      studio: studioCode(folder, world.digest),
+      taken: readTaps(tapFolder),
+      startOf: (region, epoch) => promotions.startOf(region, epoch),
+    });
     if (!world.features.every(isConvergent)) {
       writeTruth(recorder, truth, promotions.lostPlaces);
     }
@@ -167,10 +173,18 @@ export function openOwnBook(recorder: Recorder, { regions }: Pick<Topology, 'reg
 /** What the logs say of each answer, behind the last call. */
 export function writeTruth(recorder: Recorder, truth: OwnTruth, lost: readonly LostPlaces[]): void {
   for (const f of ['applied', 'shown'] as const) {
-    recorder.observe(OWN_BOOK, f, truth[f].map(({ log: key, order, value }) => ({ key, order, value })));
+    recorder.observe(
+      OWN_BOOK,
+      f,
+      truth[f].map(({ log: key, order, value }) => ({ key, order, value })),
+    );
   }
   recorder.observe(OWN_BOOK, 'lost', lost);
-  recorder.observe(OWN_BOOK, 'log', truth.logs.map(({ log: key, entries }) => ({ key, value: { entries } })));
+  recorder.observe(
+    OWN_BOOK,
+    'log',
+    truth.logs.map(({ log: key, entries }) => ({ key, value: { entries } })),
+  );
 }
 
 /**
@@ -178,15 +192,22 @@ export function writeTruth(recorder: Recorder, truth: OwnTruth, lost: readonly L
  * its player wrote down.
  */
 function takenOtherwise(files: readonly DrawnWorldFile[]): ReadonlySet<string> {
-  const calls = Map.groupBy(files.flatMap(({ features }) => namedCalls(features)), ({ name }) => name);
-  const unlike = [...calls].filter(([, [first, ...others]]) => others.some(({ args }) => first !== undefined && !isWrittenAlike(first.args, args)));
+  const calls = Map.groupBy(
+    files.flatMap(({ features }) => namedCalls(features)),
+    ({ name }) => name,
+  );
+  const unlike = [...calls].filter(([, [first, ...others]]) =>
+    others.some(({ args }) => first !== undefined && !isWrittenAlike(first.args, args)),
+  );
   return new Set(unlike.map(([name]) => name));
 }
 
 /** Throws `StartError` for the folder of a world that has run: nobody has written down what its logs began with. */
 export function mustBeNew(folder: string | undefined, why: string): void {
   if (folder === undefined || findWorld(folder) === undefined) return;
-  throw new StartError(`The world in ${folder} has a past, and ${why} from the first entry on: choose another folder with --data, or leave it out.`);
+  throw new StartError(
+    `The world in ${folder} has a past, and ${why} from the first entry on: choose another folder with --data, or leave it out.`,
+  );
 }
 
 /**

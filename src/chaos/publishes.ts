@@ -78,7 +78,12 @@ export async function publishAll(o: PublishesOptions): Promise<readonly Publish[
 /** What a drill says of them. `spans` and `struck` tell how long players waited while nobody was killed. */
 export function publishChecks(
   publishes: readonly Publish[],
-  { times, spans, struck, misread }: {
+  {
+    times,
+    spans,
+    struck,
+    misread,
+  }: {
     readonly times: number;
     readonly spans: readonly Span[];
     readonly struck: readonly Struck[];
@@ -86,17 +91,29 @@ export function publishChecks(
     readonly misread: readonly string[];
   },
 ): readonly Check[] {
-  return [inForce(publishes, { times, spans, struck }), check('no published file has a call refused that it leaves as it was', misread)];
+  return [
+    inForce(publishes, { times, spans, struck }),
+    check('no published file has a call refused that it leaves as it was', misread),
+  ];
 }
 
 function inForce(
   publishes: readonly Publish[],
-  { times, spans, struck }: { readonly times: number; readonly spans: readonly Span[]; readonly struck: readonly Struck[] },
+  {
+    times,
+    spans,
+    struck,
+  }: { readonly times: number; readonly spans: readonly Span[]; readonly struck: readonly Struck[] },
 ): Check {
   const name = 'every published file came into force';
   const refused = publishes.filter(({ refusal }) => refusal !== undefined);
-  if (refused.length > 0) return check(name, refused.map((publish) => `${publish.file} ${endOf(publish)}`));
-  if (publishes.length < times) return { name, result: 'unknown', sentences: [`${publishes.length} of ${times} were published`] };
+  if (refused.length > 0)
+    return check(
+      name,
+      refused.map((publish) => `${publish.file} ${endOf(publish)}`),
+    );
+  if (publishes.length < times)
+    return { name, result: 'unknown', sentences: [`${publishes.length} of ${times} were published`] };
   const hit = publishes.filter(({ killed }) => killed.length > 0);
   const took = publishes.map(({ fromMs, toMs }) => toMs - fromMs).toSorted((a, b) => a - b);
   const [median = 0, longest = 0] = [took[Math.floor(took.length / 2)], took.at(-1)];
@@ -111,12 +128,16 @@ function inForce(
 /** The longest answer while a file was published and nothing else happened. */
 function calmWait(publishes: readonly Publish[], spans: readonly Span[], struck: readonly Struck[]): readonly string[] {
   const faults = [...struck, ...publishes.filter(({ killed }) => killed.length > 0)];
-  const calm = publishes.filter(({ fromMs, toMs }) => !faults.some((fault) => fault.fromMs < toMs && fromMs < fault.toMs + AFTERMATH_MS));
+  const calm = publishes.filter(
+    ({ fromMs, toMs }) => !faults.some((fault) => fault.fromMs < toMs && fromMs < fault.toMs + AFTERMATH_MS),
+  );
   if (calm.length === 0) return [];
   const waits = spans
     .filter(({ atMs }) => calm.some(({ fromMs, toMs }) => fromMs <= atMs && atMs <= toMs))
     .map(({ latency }) => latency?.maxMs ?? 0);
-  return [`during the ${calm.length} that nothing disturbed, no answer took longer than ${Math.max(0, ...waits).toFixed(0)} ms`];
+  return [
+    `during the ${calm.length} that nothing disturbed, no answer took longer than ${Math.max(0, ...waits).toFixed(0)} ms`,
+  ];
 }
 
 async function publishOnce(file: DrawnWorldFile, random: Random, o: PublishesOptions): Promise<Publish> {
@@ -135,8 +156,15 @@ async function publishOnce(file: DrawnWorldFile, random: Random, o: PublishesOpt
 }
 
 /** Why not, as the command says it. */
-async function tryPublish({ file }: DrawnWorldFile, { cluster, script, ending }: PublishesOptions): Promise<string | undefined> {
-  const { code, said } = await runCommand(script, ['publish', file, '--data', cluster.world.folder, ...ONLY_PUBLISH], ending);
+async function tryPublish(
+  { file }: DrawnWorldFile,
+  { cluster, script, ending }: PublishesOptions,
+): Promise<string | undefined> {
+  const { code, said } = await runCommand(
+    script,
+    ['publish', file, '--data', cluster.world.folder, ...ONLY_PUBLISH],
+    ending,
+  );
   return code === 0 ? undefined : said;
 }
 

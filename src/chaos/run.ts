@@ -93,7 +93,8 @@ export async function runDrill(
   judged: (drilled: Drilled) => void,
 ): Promise<number> {
   mustTakeFiles(options.out);
-  for (const world of [options.world, ...(options.publish?.files ?? [])]) if (world !== undefined) mustShow(world, options);
+  for (const world of [options.world, ...(options.publish?.files ?? [])])
+    if (world !== undefined) mustShow(world, options);
   if (options.isFight) mustBeNew(options.folder, 'a fight is judged by its logs');
   if (options.isKernel) enterOwnNetwork();
   const folder = options.folder ?? makeTempFolder('bluemarble-chaos-');
@@ -195,7 +196,11 @@ class Drill {
   }
 
   /** `undefined`: it was left without a verdict. */
-  async #drill(cluster: Cluster, schedule: readonly Strike[], stopped: Promise<void>): Promise<Omit<Drilled, 'isStopped'> | undefined> {
+  async #drill(
+    cluster: Cluster,
+    schedule: readonly Strike[],
+    stopped: Promise<void>,
+  ): Promise<Omit<Drilled, 'isStopped'> | undefined> {
     const { seed, clients, players, forMs, out, world, publish, isFight } = this.#options;
     const [{ clock }, { topology }] = [this.#doors, cluster.world];
     const timeline = new Timeline(() => this.#sinceBeginMs());
@@ -208,21 +213,50 @@ class Drill {
     recorder.begin('chat', []);
     recorder.begin('world', undefined);
     const residents = new Residents({ topology, seed, book, chat, timeline });
-    const merchants = new Merchants({ party: new Party({ ...MERCHANTS, topology, seed, notes: () => [timeline.note] }), regions, seed });
+    const merchants = new Merchants({
+      party: new Party({ ...MERCHANTS, topology, seed, notes: () => [timeline.note] }),
+      regions,
+      seed,
+    });
     const tapFolder = this.#tapFolder;
     const { folder } = cluster.world;
-    const own = world && new OwnDrill({ world, later: publish?.files ?? [], players, topology, seed, recorder, timeline, folder, tapFolder });
+    const own =
+      world &&
+      new OwnDrill({
+        world,
+        later: publish?.files ?? [],
+        players,
+        topology,
+        seed,
+        recorder,
+        timeline,
+        folder,
+        tapFolder,
+      });
     const fighters = isFight ? new Fighters({ topology, seed, recorder, timeline, tapFolder }) : undefined;
-    const kinds = [traders, residents, merchants, ...(own === undefined ? [] : [own]), ...(fighters === undefined ? [] : [fighters])];
+    const kinds = [
+      traders,
+      residents,
+      merchants,
+      ...(own === undefined ? [] : [own]),
+      ...(fighters === undefined ? [] : [fighters]),
+    ];
     const countOf = ({ party }: { readonly party: Party }): number => party.players.length;
-    const further = [...(own === undefined ? [] : [`, and ${countOf(own)} players of your features`]), ...(fighters === undefined ? [] : [`, and ${countOf(fighters)} fighters`])].join('');
-    this.note(`${clients} traders, ${countOf(merchants)} merchants and ${countOf(residents)} residents are coming${further}`);
+    const further = [
+      ...(own === undefined ? [] : [`, and ${countOf(own)} players of your features`]),
+      ...(fighters === undefined ? [] : [`, and ${countOf(fighters)} fighters`]),
+    ].join('');
+    this.note(
+      `${clients} traders, ${countOf(merchants)} merchants and ${countOf(residents)} residents are coming${further}`,
+    );
     this.#beganMs = performance.now();
     const progress = this.#showProgress(cluster, recorder, [promotions, merchants]);
     try {
       const areAllIn = await Promise.race([allBegin(kinds), stopped.then(() => false)]);
       this.#beganMs = performance.now();
-      const { struck, publishes } = areAllIn ? await this.#attack(cluster, schedule, own) : { struck: [], publishes: [] };
+      const { struck, publishes } = areAllIn
+        ? await this.#attack(cluster, schedule, own)
+        : { struck: [], publishes: [] };
       const faults = struck.filter(({ nodes }) => nodes.length > 0).length;
       if (areAllIn) await pause(forMs - this.#sinceBeginMs(), this.#ending.signal);
       const healedMs = this.#sinceBeginMs();
@@ -236,7 +270,8 @@ class Drill {
       const reported = { book, chat, promotions, recorder, leaders, losses };
       const played = { clients, traders, residents, merchants, own, fighters, ...reported, areAllIn, faults };
       const misread = own?.misread ?? [];
-      const published = publish && publishChecks(publishes, { times: publish.times, spans: timeline.spans, struck, misread });
+      const published =
+        publish && publishChecks(publishes, { times: publish.times, spans: timeline.spans, struck, misread });
       const verdict = await judgeWorld(cluster, { ...played, published, settledMs, clock, note });
       const story = {
         ...timeline.totals,
@@ -245,7 +280,18 @@ class Drill {
         lostEntries: promotions.lostEntries,
       };
       const [troubles, isStopped] = [this.#troubles.all, this.#ending.signal.aborted];
-      const ended = { schedule, struck, publishes, troubles, faults, healedMs, timeline, recorder, kernel: cluster.kernel, tale: progress.tale };
+      const ended = {
+        schedule,
+        struck,
+        publishes,
+        troubles,
+        faults,
+        healedMs,
+        timeline,
+        recorder,
+        kernel: cluster.kernel,
+        tale: progress.tale,
+      };
       const traces = leaveTraces({ verdict, story, ...ended, isStopped, note }, this.#options);
       return { seed, verdict, story, faults, traces };
     } finally {

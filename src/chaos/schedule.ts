@@ -95,7 +95,12 @@ const FIGHT_AWAY_MS = 6_000;
 export function killsOf(region: string, forMs: number): readonly Strike[] {
   const count = Math.max(0, Math.floor((forMs - FIGHT_AWAY_MS) / FIGHT_KILL_EVERY_MS));
   const deed = { kind: 'process', action: 'kill', nodes: [`primary:${region}`] } as const;
-  return Array.from({ length: count }, (_, at) => ({ atMs: (at + 1) * FIGHT_KILL_EVERY_MS, forMs: FIGHT_AWAY_MS, nemesis: 'kill-primary', deed }));
+  return Array.from({ length: count }, (_, at) => ({
+    atMs: (at + 1) * FIGHT_KILL_EVERY_MS,
+    forMs: FIGHT_AWAY_MS,
+    nemesis: 'kill-primary',
+    deed,
+  }));
 }
 
 /** In the order of their beginnings; none ends after the span. */
@@ -119,11 +124,7 @@ export function drawSchedule(options: ScheduleOptions): readonly Strike[] {
 }
 
 /** A primary whom its replicas do not hear is killed: what it alone holds is lost, and to be owned up to. */
-function losingTail(
-  { atMs, forMs }: Pick<Strike, 'atMs' | 'forMs'>,
-  random: Random,
-  o: Victims,
-): readonly Strike[] {
+function losingTail({ atMs, forMs }: Pick<Strike, 'atMs' | 'forMs'>, random: Random, o: Victims): readonly Strike[] {
   const { name } = regionOf(random, o);
   const nemesis = LOSE_TAIL;
   const fault: LinkFault = { ...HEALTHY, cut: 'silent' };
@@ -260,7 +261,12 @@ const WORLD_FAULTS = {
     const fault = { ...HEALTHY, lossPerMille: random.integer(10, 300) };
     return { kind: 'links', cuts: [`${victimOf(random, o)} / rest`], fault };
   },
-  'slow-disk': (random, _o, victim) => ({ kind: 'disk', what: 'slow', slowMs: random.integer(20, 400), nodes: [victim] }),
+  'slow-disk': (random, _o, victim) => ({
+    kind: 'disk',
+    what: 'slow',
+    slowMs: random.integer(20, 400),
+    nodes: [victim],
+  }),
   'failed-sync': onDisk('eio-fsync'),
   'failed-write': onDisk('eio-write'),
   'full-disk': onDisk('enospc'),
@@ -270,7 +276,12 @@ const WORLD_FAULTS = {
   'hand-over': (random, { groups, regions }) => {
     const region = random.pick(regions);
     if (region !== undefined && random.chance(1, 2)) {
-      return { kind: 'change', operation: 'promote', of: region.name, nodes: shuffled(region.copies, random).slice(0, 1) };
+      return {
+        kind: 'change',
+        operation: 'promote',
+        of: region.name,
+        nodes: shuffled(region.copies, random).slice(0, 1),
+      };
     }
     const { name = '', members = [] } = random.pick(groups) ?? {};
     return { kind: 'change', operation: 'transfer', of: name, nodes: shuffled(members, random).slice(0, 1) };
@@ -278,7 +289,12 @@ const WORLD_FAULTS = {
   'fewer-voters': (random, { groups }) => {
     const large = groups.filter(({ members }) => members.length > VOTERS_MIN);
     const { name = '', members = [] } = random.pick(large) ?? {};
-    return { kind: 'change', operation: 'reconfigure', of: name, nodes: shuffled(members, random).slice(0, VOTERS_MIN) };
+    return {
+      kind: 'change',
+      operation: 'reconfigure',
+      of: name,
+      nodes: shuffled(members, random).slice(0, VOTERS_MIN),
+    };
   },
   replace: (_random, _o, victim) => ({ kind: 'replacement', nodes: [victim] }),
   'older-folder': (_random, _o, victim) => ({ kind: 'older-folder', nodes: [victim] }),
@@ -290,7 +306,11 @@ const REGION_FAULTS = {
   'stop-primary': onPrimary('stop'),
   'crash-primary': onPrimary('crash-loop'),
   // All but one, whoever is primary: nobody may be appointed then.
-  'kill-copies': (random, o) => ({ kind: 'process', action: 'kill', nodes: shuffled(regionOf(random, o).copies, random).slice(1) }),
+  'kill-copies': (random, o) => ({
+    kind: 'process',
+    action: 'kill',
+    nodes: shuffled(regionOf(random, o).copies, random).slice(1),
+  }),
   'from-witnesses': fromPrimary((_region, { globals }) => globals),
   'from-copies': fromPrimary(({ name }) => [`replicas:${name}`]),
   'from-gateways': fromPrimary(({ name, copies }, { gateways }) => {

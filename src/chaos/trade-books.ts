@@ -24,7 +24,10 @@ export function tradeBooks(recorder: Recorder, isSharded: boolean): Note {
     const lines = linesOf(String(player), call, about, isSharded);
     const answered = lines.map(({ entry, read, refusals = {} }, place) => {
       // A process has one operation under way in a history.
-      return recorder.asks(`${player}${'+'.repeat(place)}`, entry, { read: ({ value }) => read?.(value), reasonOf: ({ reason }) => refusals[reason] });
+      return recorder.asks(`${player}${'+'.repeat(place)}`, entry, {
+        read: ({ value }) => read?.(value),
+        reasonOf: ({ reason }) => refusals[reason],
+      });
     });
     return (outcome) => {
       if (call === 'names.claim' && outcome.kind === 'done') claimed.set(player, nameIn(args));
@@ -38,17 +41,38 @@ function linesOf(player: string, call: string, args: unknown, isSharded: boolean
     case 'holdings.mine':
       return [
         // Accounts of one log are judged together, those of several each for itself.
-        { entry: { book: 'gold', f: 'read', ...(isSharded && { key: player }), value: player }, read: (mine) => (mine as HoldingsView).gold },
-        { entry: { book: 'items', f: 'inventory', key: player }, read: (mine) => (mine as HoldingsView).items.map(({ id }) => id) },
+        {
+          entry: { book: 'gold', f: 'read', ...(isSharded && { key: player }), value: player },
+          read: (mine) => (mine as HoldingsView).gold,
+        },
+        {
+          entry: { book: 'items', f: 'inventory', key: player },
+          read: (mine) => (mine as HoldingsView).items.map(({ id }) => id),
+        },
       ];
     case 'trade.give':
       return linesOfGift(player, args as Gift, isSharded);
     case 'names.owner':
-      return [{ entry: { book: 'names', f: 'owner', key: nameIn(args) }, read: (owner) => (owner as { readonly player: number | null }).player }];
+      return [
+        {
+          entry: { book: 'names', f: 'owner', key: nameIn(args) },
+          read: (owner) => (owner as { readonly player: number | null }).player,
+        },
+      ];
     case 'names.claim':
-      return [{ entry: { book: 'names', f: 'create', key: nameIn(args), value: { to: player } }, refusals: { 'name-taken': 'exists' } }];
+      return [
+        {
+          entry: { book: 'names', f: 'create', key: nameIn(args), value: { to: player } },
+          refusals: { 'name-taken': 'exists' },
+        },
+      ];
     case 'names.release':
-      return [{ entry: { book: 'names', f: 'destroy', key: nameIn(args), value: { from: player } }, refusals: { 'no-name': 'absent' } }];
+      return [
+        {
+          entry: { book: 'names', f: 'destroy', key: nameIn(args), value: { from: player } },
+          refusals: { 'no-name': 'absent' },
+        },
+      ];
     default:
       return [];
   }
@@ -58,10 +82,17 @@ function nameIn(args: unknown): string {
   return (args as { readonly name: string }).name;
 }
 
-function linesOfGift(from: string, { to: taker, gold: amount, items: [item] }: Gift, isSharded: boolean): readonly Line[] {
+function linesOfGift(
+  from: string,
+  { to: taker, gold: amount, items: [item] }: Gift,
+  isSharded: boolean,
+): readonly Line[] {
   const to = String(taker);
   if (item === undefined) {
-    const gives = { read: (left: unknown) => ({ left: (left as GoldLeft).gold }), refusals: { 'not-enough-gold': 'not-enough-gold' } };
+    const gives = {
+      read: (left: unknown) => ({ left: (left as GoldLeft).gold }),
+      refusals: { 'not-enough-gold': 'not-enough-gold' },
+    };
     if (!isSharded) return [{ ...gives, entry: { book: 'gold', f: 'transfer', value: { from, to, amount } } }];
     return [
       { ...gives, entry: { book: 'gold', f: 'withdraw', key: from, value: { from, amount } } },

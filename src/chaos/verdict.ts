@@ -75,10 +75,7 @@ export function judge(findings: Findings): Verdict {
     ...(findings.own === undefined ? [] : ownChecks(findings.own)),
     ...findings.published,
   ];
-  const results = [
-    ...checks.map(({ result }) => result),
-    ...Object.values(histories).map(({ verdict }) => verdict),
-  ];
+  const results = [...checks.map(({ result }) => result), ...Object.values(histories).map(({ verdict }) => verdict)];
   const isViolated = results.some((result) => result === 'broken' || result === 'violated');
   const verdict = isViolated ? 'violated' : results.includes('unknown') ? 'unknown' : 'ok';
   return { verdict, checks, histories };

@@ -49,16 +49,26 @@ export function chaosCommand(program: Command, script: string): void {
     )
     .option('--seed <n>', 'chooses the faults and the load (default: random)', wholeNumber(0, SEED_MAX))
     .addOption(
-      new Option('--nemesis <names>', `only these kinds of faults, separated by commas (default: all): ${NEMESES.join(', ')}`).argParser(nemeses),
+      new Option(
+        '--nemesis <names>',
+        `only these kinds of faults, separated by commas (default: all): ${NEMESES.join(', ')}`,
+      ).argParser(nemeses),
     )
     .addOption(
-      new Option('--fight', 'ten more players fight bears in one region, whose primary is killed every 10 s; other faults only with --nemesis')
+      new Option(
+        '--fight',
+        'ten more players fight bears in one region, whose primary is killed every 10 s; other faults only with --nemesis',
+      )
         .default(false)
         .conflicts(['world', 'each']),
     )
     .option('--clients <n>', 'players who trade', wholeNumber(2, CLIENTS_MAX), 12)
     .option('--world <file>', 'also test your features: a module whose default export lists them', folder)
-    .option('--players <n>', 'with --world: players who use your features (default: 6)', wholeNumber(1, OWN_PLAYERS_MAX))
+    .option(
+      '--players <n>',
+      'with --world: players who use your features (default: 6)',
+      wholeNumber(1, OWN_PLAYERS_MAX),
+    )
     .option('--publish <files>', 'publish these changed world files during the test, separated by commas', files)
     .option('--times <n>', 'publish so many times, in turn (default: each file once)', wholeNumber(1, TIMES_MAX))
     .option('--shards <n>', 'split the economy into this many logs', wholeNumber(1, SHARDS_MAX))
@@ -96,8 +106,10 @@ async function drill(options: ChaosOptions, script: string): Promise<void> {
   const { systemEntropy } = await import('../adapters/node/secrets.ts');
   const { readDrawnWorldFile } = await import('../host/code/world-file.ts');
   const { world: file, publish = [], times = publish.length } = options;
-  if (publish.length > 0 && file === undefined) throw new StartError('Name the file that the world begins with: --world <file>.');
-  if (publish.length === 0 && options.times !== undefined) throw new StartError('Name the files to publish: --publish <files>.');
+  if (publish.length > 0 && file === undefined)
+    throw new StartError('Name the file that the world begins with: --world <file>.');
+  if (publish.length === 0 && options.times !== undefined)
+    throw new StartError('Name the files to publish: --publish <files>.');
   const run = options.each ? runEach : runChaos;
   process.exitCode = await run(
     {

@@ -13,7 +13,9 @@ interface ReportsOptions extends AskOptions {
 export function reportsCommand(program: Command): void {
   const command = withData(program.command('reports'))
     .summary('show what players have reported, and close it')
-    .description('Lists what players have reported, the most urgent first, or shows one report with the chat around it.')
+    .description(
+      'Lists what players have reported, the most urgent first, or shows one report with the chat around it.',
+    )
     .argument('[report]', 'its number in the list', wholeNumber(1, Number.MAX_SAFE_INTEGER))
     .option('--close <note>', 'close it, and say for the staff what you found')
     .option('--acted', 'together with --close: a rule was broken, and you have acted', false);
@@ -30,15 +32,27 @@ Examples:
   bluemarble reports 17 --close "no rule broken"
 ${EXIT_HELP}`,
     )
-    .action(async (number: number | undefined, { data: folder, json: isJson, close: note, acted: isActedOn }: ReportsOptions) => {
-      const { closeCase, listCases, showCase } = await import('../host/staff/cases.ts');
-      const [options, doors] = [{ folder, isJson }, { terminal: openTerminal(), clock }];
-      if (isActedOn && note === undefined) throw new StartError('Say what you found, and the report is closed: `bluemarble reports 17 --acted --close "banned for a week"`.');
-      if (number === undefined && note !== undefined) throw new StartError('Name the report that you close: `bluemarble reports 17 --close "no rule broken"`.');
-      if (number === undefined) process.exitCode = await listCases(options, doors);
-      else if (note === undefined) process.exitCode = await showCase(number, options, doors);
-      else process.exitCode = await closeCase({ case: number, note, isActedOn }, options, doors);
-    });
+    .action(
+      async (
+        number: number | undefined,
+        { data: folder, json: isJson, close: note, acted: isActedOn }: ReportsOptions,
+      ) => {
+        const { closeCase, listCases, showCase } = await import('../host/staff/cases.ts');
+        const [options, doors] = [
+          { folder, isJson },
+          { terminal: openTerminal(), clock },
+        ];
+        if (isActedOn && note === undefined)
+          throw new StartError(
+            'Say what you found, and the report is closed: `bluemarble reports 17 --acted --close "banned for a week"`.',
+          );
+        if (number === undefined && note !== undefined)
+          throw new StartError('Name the report that you close: `bluemarble reports 17 --close "no rule broken"`.');
+        if (number === undefined) process.exitCode = await listCases(options, doors);
+        else if (note === undefined) process.exitCode = await showCase(number, options, doors);
+        else process.exitCode = await closeCase({ case: number, note, isActedOn }, options, doors);
+      },
+    );
 }
 
 interface AppealsOptions extends AskOptions {
@@ -67,11 +81,17 @@ ${EXIT_HELP}`,
     )
     .action(async (appeal: number | undefined, { data: folder, json: isJson, accept, reject }: AppealsOptions) => {
       const { decideAppeal, listAppeals } = await import('../host/staff/appeals.ts');
-      const [options, doors] = [{ folder, isJson }, { terminal: openTerminal(), clock }];
+      const [options, doors] = [
+        { folder, isJson },
+        { terminal: openTerminal(), clock },
+      ];
       const answer = accept ?? reject;
       if (appeal === undefined && answer === undefined) process.exitCode = await listAppeals(options, doors);
       else if (appeal === undefined || answer === undefined || (accept !== undefined && reject !== undefined)) {
-        throw new StartError('Name one appeal, and accept or reject it: `bluemarble appeals 5 --accept "We were wrong."`.');
-      } else process.exitCode = await decideAppeal({ appeal, isAccepted: accept !== undefined, answer }, options, doors);
+        throw new StartError(
+          'Name one appeal, and accept or reject it: `bluemarble appeals 5 --accept "We were wrong."`.',
+        );
+      } else
+        process.exitCode = await decideAppeal({ appeal, isAccepted: accept !== undefined, answer }, options, doors);
     });
 }

@@ -41,13 +41,21 @@ Examples:
 Exit codes: 0 the file is up to date now; 1 no world answers, or --check found the file out of date; 2 wrong usage,
 or the source or the file can't be used. The message says which.`,
     )
-    .action(async (given: string | undefined, { csharp, data, only, check: isCheck, json: isJson, ...words }: TypesWords) => {
-      if (!csharp) throw new StartError('Name the language: `bluemarble types --csharp`. TypeScript clients take their types from the world file.');
-      const { writeTypes } = await import('../codegen/write-types.ts');
-      const source = given === undefined ? undefined : { given, path: folder(given) };
-      const out = { file: resolve(words.out), folder: dirname(resolve(words.out)) };
-      process.exitCode = await writeTypes({ source, folder: data, out, namespace: words.namespace, only, isCheck, isJson }, openTerminal());
-    });
+    .action(
+      async (given: string | undefined, { csharp, data, only, check: isCheck, json: isJson, ...words }: TypesWords) => {
+        if (!csharp)
+          throw new StartError(
+            'Name the language: `bluemarble types --csharp`. TypeScript clients take their types from the world file.',
+          );
+        const { writeTypes } = await import('../codegen/write-types.ts');
+        const source = given === undefined ? undefined : { given, path: folder(given) };
+        const out = { file: resolve(words.out), folder: dirname(resolve(words.out)) };
+        process.exitCode = await writeTypes(
+          { source, folder: data, out, namespace: words.namespace, only, isCheck, isJson },
+          openTerminal(),
+        );
+      },
+    );
 }
 
 function csharpFile(text: string): string {
@@ -56,7 +64,8 @@ function csharpFile(text: string): string {
 }
 
 function namespace(text: string): string {
-  if (/^(?:BlueMarble|System)$/.test(text)) throw new InvalidArgumentError('That namespace belongs to a library. Choose your own, such as Game.');
+  if (/^(?:BlueMarble|System)$/.test(text))
+    throw new InvalidArgumentError('That namespace belongs to a library. Choose your own, such as Game.');
   if (isNamespace(text)) return text;
   throw new InvalidArgumentError('It must be a C# namespace, such as Game or Studio.Game.');
 }

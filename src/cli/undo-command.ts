@@ -28,7 +28,12 @@ export function undoCommand(program: Command): void {
     .argument('[call-or-plan]', 'the call that went wrong, or the number of a plan (default: list all plans)')
     .option('--from <time>', 'when it began, in UTC: 10:00, 2026-01-03T10:00 or 2h ago')
     .option('--to <time>', 'when it ended (default: now)')
-    .option('--rightful <gold>', 'how much gold a player should have got each time', wholeNumber(0, Number.MAX_SAFE_INTEGER), 0)
+    .option(
+      '--rightful <gold>',
+      'how much gold a player should have got each time',
+      wholeNumber(0, Number.MAX_SAFE_INTEGER),
+      0,
+    )
     .option('--once', 'each player could rightfully use it once', false)
     .option('--item <kind>', 'new items of this kind are wrong')
     .option('--entries <list>', 'only these entries of the audit log are wrong: economy/5120,economy/5130-5140')
@@ -72,7 +77,15 @@ ${EXIT_HELP}`,
     });
 }
 
-function planWishOf({ judge, hold: forMs, preview, do: does, giveBack, why, text }: Omit<UndoOptions, 'data' | 'json'>): PlanWish {
+function planWishOf({
+  judge,
+  hold: forMs,
+  preview,
+  do: does,
+  giveBack,
+  why,
+  text,
+}: Omit<UndoOptions, 'data' | 'json'>): PlanWish {
   if (judge !== undefined) return { kind: 'judge', verdicts: judge };
   if (giveBack !== undefined) return { kind: 'give-back', name: giveBack, why };
   if (forMs !== undefined) return { kind: 'hold', forMs, text };

@@ -7,12 +7,21 @@ import { type AskOptions, EXIT_HELP, withData, withJson } from './options.ts';
 export function whoCommand(program: Command): void {
   withJson(withData(program.command('who')), 'print all details as one line of JSON')
     .summary('show everything about a player')
-    .description("Shows a player's region, gold and items, letters, land and guild. Your name and the reason are recorded.")
+    .description(
+      "Shows a player's region, gold and items, letters, land and guild. Your name and the reason are recorded.",
+    )
     .argument('<player>', 'the number, the log-in name, or the name in the game')
     .option('--why <reason>', 'the reason, such as a ticket', 'looked up')
-    .addHelpText('after', `\nExamples:\n  bluemarble who ada\n  bluemarble who 12 --why "ticket 812" --json\n${EXIT_HELP}`)
+    .addHelpText(
+      'after',
+      `\nExamples:\n  bluemarble who ada\n  bluemarble who 12 --why "ticket 812" --json\n${EXIT_HELP}`,
+    )
     .action(async (player: string, { data, json: isJson, why }: AskOptions & { readonly why: string }) => {
       const { showPlayer } = await import('../host/staff/who.ts');
-      process.exitCode = await showPlayer({ player, why }, { folder: data, isJson }, { terminal: openTerminal(), clock });
+      process.exitCode = await showPlayer(
+        { player, why },
+        { folder: data, isJson },
+        { terminal: openTerminal(), clock },
+      );
     });
 }

@@ -46,5 +46,8 @@ export function planOf(
 }
 
 function worldIn({ file, features, drawDeed }: DrawnWorldFile, topology?: Topology): WorldUnderTest {
-  return orRefuse(() => worldOf(features, drawDeed, topology), (why) => `${file} can't be simulated: ${why}`);
+  return orRefuse(
+    () => worldOf(features, drawDeed, topology),
+    (why) => `${file} can't be simulated: ${why}`,
+  );
 }

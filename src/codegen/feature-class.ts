@@ -46,7 +46,9 @@ export function featureClass(named: NamedFeature, namespace: string): readonly s
   const calls = Object.entries(feature.calls).flatMap(([call, shown]) => callMethods(open, call, shown));
   const pushes = [
     ...Object.entries(feature.pushes ?? {}).map(([push, value]) => pushMethod(open, push, `${name}.${push}`, value)),
-    ...Object.entries(feature.renamedPushes ?? {}).map(([push, { sentAs, value }]) => pushMethod(open, push, sentAs, value)),
+    ...Object.entries(feature.renamedPushes ?? {}).map(([push, { sentAs, value }]) =>
+      pushMethod(open, push, sentAs, value),
+    ),
   ];
   const usesClient = calls.length + pushes.length > 0;
   return block(
@@ -62,17 +64,32 @@ export function featureClass(named: NamedFeature, namespace: string): readonly s
 }
 
 function callMethods(open: OpenClass, call: string, shown: ShownCall): readonly (readonly string[])[] {
-  const { feature: { guarantee }, scope, types } = open;
+  const {
+    feature: { guarantee },
+    scope,
+    types,
+  } = open;
   const [name, stem] = [`${open.name}.${call}`, pascalCase(call)];
   const method = scope.claim(`${stem}Async`);
   const hasOptions = guarantee === 'regional' || guarantee === 'tunable';
-  const names = new Scope(['cancel', ...(hasOptions ? ['options'] : []), ...(shown.isWatchable === true ? ['listener'] : [])]);
+  const names = new Scope([
+    'cancel',
+    ...(hasOptions ? ['options'] : []),
+    ...(shown.isWatchable === true ? ['listener'] : []),
+  ]);
   const refusal = types.refusals(shown.refusals ?? [], `${stem}Refusal`, name);
   const value = types.held(shown.value, `${stem}Value`);
   const generics = `<${value.type}, ${refusal.type}>`;
-  const typed = { ...argumentsOf(types, shown.args, stem, names), maker: `_Call${method}`, outcome: `${LIBRARY}.Outcome${generics}` };
+  const typed = {
+    ...argumentsOf(types, shown.args, stem, names),
+    maker: `_Call${method}`,
+    outcome: `${LIBRARY}.Outcome${generics}`,
+  };
   const refused = shown.refusals?.length ? ` Refusals: ${shown.refusals.join(', ')}.` : '';
-  const last = [...(hasOptions ? [`${LIBRARY}.CallOptions options = null`] : []), `${CANCEL} cancel = default(${CANCEL})`];
+  const last = [
+    ...(hasOptions ? [`${LIBRARY}.CallOptions options = null`] : []),
+    `${CANCEL} cancel = default(${CANCEL})`,
+  ];
   const calling = [
     docLine(`The ${shown.kind} ${name}.${refused}`),
     ...parameterDocs(typed),
@@ -95,7 +112,12 @@ function watchMethod(method: string, name: string, typed: TypedCall): readonly s
   return [
     docLine(`Watches ${name} until you dispose the result. The listener gets the result now and after each change.`),
     ...parameterDocs(typed),
-    ...signature(`global::System.IDisposable ${method}`, typed, [`global::System.Action<${typed.outcome}> listener`], []),
+    ...signature(
+      `global::System.IDisposable ${method}`,
+      typed,
+      [`global::System.Action<${typed.outcome}> listener`],
+      [],
+    ),
     ...body(typed, `_client.Watch(${typed.maker}(), _args, listener)`),
   ];
 }
@@ -104,7 +126,10 @@ function pushMethod({ scope, types }: OpenClass, push: string, sentAs: string, f
   const method = scope.claim(`On${pascalCase(push)}`);
   const { type, read } = types.held(form, `${pascalCase(push)}Push`);
   return block(
-    [docLine(`Listens to the push ${sentAs} until you dispose the result.`), `public global::System.IDisposable ${method}(global::System.Action<${type}> listener)`],
+    [
+      docLine(`Listens to the push ${sentAs} until you dispose the result.`),
+      `public global::System.IDisposable ${method}(global::System.Action<${type}> listener)`,
+    ],
     [
       [
         'if (listener == null) throw new global::System.ArgumentNullException("listener");',
@@ -115,25 +140,49 @@ function pushMethod({ scope, types }: OpenClass, push: string, sentAs: string, f
 }
 
 /** Returns one parameter for each field. Arguments that aren't an object become one parameter, `args`. */
-function argumentsOf(types: FeatureTypes, given: ShownForm, stem: string, names: Scope): Pick<TypedCall, 'parameters' | 'args'> {
+function argumentsOf(
+  types: FeatureTypes,
+  given: ShownForm,
+  stem: string,
+  names: Scope,
+): Pick<TypedCall, 'parameters' | 'args'> {
   const form = joinedForm([given]);
   if (form.kind === 'nothing') return { parameters: [], args: [`${JSON_VALUE}.Null`] };
   const fields = types.fields(form.kind === 'object' ? form : { kind: 'object', fields: { args: form } }, stem);
   const parameters = fields.map((field) => ({ ...field, name: names.claim(camelCase(field.key)) }));
   if (form.kind !== 'object') return { parameters, args: parameters.map(({ held, name }) => held.write(name)) };
-  return { parameters, args: [`${JSON_VALUE}.Object()`, ...indented(parameters.map(({ added, name }) => added(name)))] };
+  return {
+    parameters,
+    args: [`${JSON_VALUE}.Object()`, ...indented(parameters.map(({ added, name }) => added(name)))],
+  };
 }
 
 function parameterDocs({ parameters }: TypedCall): readonly string[] {
-  return parameters.filter(({ limits }) => limits !== '').map(({ name, limits }) => docLine(limits, 'param', ` name="${name.replace('@', '')}"`));
+  return parameters
+    .filter(({ limits }) => limits !== '')
+    .map(({ name, limits }) => docLine(limits, 'param', ` name="${name.replace('@', '')}"`));
 }
 
 /** C# requires parameters with defaults to come last. `between` goes before them, and `last` after them. */
-function signature(head: string, { parameters }: TypedCall, between: readonly string[], last: readonly string[]): readonly string[] {
-  const declared = ({ held, name, preset }: Parameter): string => `${held.taken ?? held.type} ${name}${preset === undefined ? '' : ` = ${preset}`}`;
+function signature(
+  head: string,
+  { parameters }: TypedCall,
+  between: readonly string[],
+  last: readonly string[],
+): readonly string[] {
+  const declared = ({ held, name, preset }: Parameter): string =>
+    `${held.taken ?? held.type} ${name}${preset === undefined ? '' : ` = ${preset}`}`;
   const required = parameters.filter(({ preset }) => preset === undefined).map(declared);
-  const all = [...required, ...between, ...parameters.filter(({ preset }) => preset !== undefined).map(declared), ...last];
-  return [`public ${head}(`, ...indented(all.map((parameter, place) => `${parameter}${place === all.length - 1 ? ')' : ','}`))];
+  const all = [
+    ...required,
+    ...between,
+    ...parameters.filter(({ preset }) => preset !== undefined).map(declared),
+    ...last,
+  ];
+  return [
+    `public ${head}(`,
+    ...indented(all.map((parameter, place) => `${parameter}${place === all.length - 1 ? ')' : ','}`)),
+  ];
 }
 
 function body({ args: [first, ...rest] }: TypedCall, result: string): readonly string[] {

@@ -4,7 +4,21 @@
 // that uses it, and only rows are shared. So changing one call never renames a type of another call.
 import { ANSWER_CHARACTERS_MAX, type ShownForm, type ShownTable } from '../wire/world-description.ts';
 import { grouped } from '../host/lines.ts';
-import { ANY, FLAG, type HeldValue, INTEGER, JSON_VALUE, LIBRARY, listOf, NOTHING, NUMBER, optionalOf, PLACE, recordOf, TEXT } from './held-value.ts';
+import {
+  ANY,
+  FLAG,
+  type HeldValue,
+  INTEGER,
+  JSON_VALUE,
+  LIBRARY,
+  listOf,
+  NOTHING,
+  NUMBER,
+  optionalOf,
+  PLACE,
+  recordOf,
+  TEXT,
+} from './held-value.ts';
 import { joinedForm } from './joined-form.ts';
 import { block, docLine, indented, INHERITED, literal, pascalCase, Scope } from './spelling.ts';
 
@@ -44,9 +58,15 @@ export class FeatureTypes {
 
   /** Declare the rows first: values of calls refer to them. */
   declareRow(feature: string, name: string, { columns, seen }: ShownTable): void {
-    const asThing = seen === undefined ? '' : ` Thing.Row has ${seen.length === 0 ? 'none of its columns' : `only ${seen.join(', ')}`}.`;
+    const asThing =
+      seen === undefined
+        ? ''
+        : ` Thing.Row has ${seen.length === 0 ? 'none of its columns' : `only ${seen.join(', ')}`}.`;
     const about = `A row of the table ${feature}.${name}.${asThing}`;
-    const table = [docLine("The table's name, as in Thing.Of."), `public const string Table = ${literal(`${feature}.${name}`)};`];
+    const table = [
+      docLine("The table's name, as in Thing.Of."),
+      `public const string Table = ${literal(`${feature}.${name}`)};`,
+    ];
     this.#rows.set(name, this.#class({ kind: 'object', fields: columns }, `${pascalCase(name)}Row`, { about, table }));
   }
 
@@ -102,13 +122,24 @@ export class FeatureTypes {
   }
 
   /** The type of a call's refusals, and the expression that reads one from a reason. */
-  refusals(reasons: readonly string[], wanted: string, call: string): { readonly type: string; read(reason: string): string } {
+  refusals(
+    reasons: readonly string[],
+    wanted: string,
+    call: string,
+  ): { readonly type: string; read(reason: string): string } {
     if (reasons.length === 0) return { type: `${LIBRARY}.NoRefusal`, read: () => `${LIBRARY}.NoRefusal.Other` };
     const type = this.#scope.claim(wanted);
     const scope = new Scope(['None', 'Other']);
     const members = new Map(reasons.map((reason) => [reason, scope.claim(pascalCase(reason))]));
-    const first = [docLine("The call wasn't rejected."), 'None,', docLine('A reason that any call can have, or one of a newer world. See Outcome.Reason.'), 'Other,'];
-    this.#declarations.push(block([docLine(`Why ${call} was rejected.`), `public enum ${type}`], [[...first, ...enumMembers(members)]]));
+    const first = [
+      docLine("The call wasn't rejected."),
+      'None,',
+      docLine('A reason that any call can have, or one of a newer world. See Outcome.Reason.'),
+      'Other,',
+    ];
+    this.#declarations.push(
+      block([docLine(`Why ${call} was rejected.`), `public enum ${type}`], [[...first, ...enumMembers(members)]]),
+    );
     const reader = this.#reader(type, members);
     return { type, read: (reason) => `${reader}(${reason})` };
   }
@@ -118,33 +149,56 @@ export class FeatureTypes {
     const scope = new Scope(['Other']);
     // A game that picks `Other` means the world's own word "other", if it has one.
     const members = new Map(words.map((word) => [word, word === 'other' ? 'Other' : scope.claim(pascalCase(word))]));
-    const other = members.has('other') ? 'other, or a word of a newer world.' : "A word of a newer world. Don't send it.";
+    const other = members.has('other')
+      ? 'other, or a word of a newer world.'
+      : "A word of a newer world. Don't send it.";
     const named = enumMembers(new Map([...members].filter(([word]) => word !== 'other')));
     this.#declarations.push(block([`public enum ${type}`], [[docLine(other), 'Other,', ...named]]));
     const reader = this.#reader(type, members);
-    const cases = [...members].map(([word, member]) => `case ${this.#path}.${type}.${member}: return ${literal(word)};`);
-    this.#declarations.push(block([`private static ${JSON_VALUE} _Write${type}(${type} word)`], [block(['switch (word)'], [[...cases, 'default: return "";']])]));
+    const cases = [...members].map(
+      ([word, member]) => `case ${this.#path}.${type}.${member}: return ${literal(word)};`,
+    );
+    this.#declarations.push(
+      block(
+        [`private static ${JSON_VALUE} _Write${type}(${type} word)`],
+        [block(['switch (word)'], [[...cases, 'default: return "";']])],
+      ),
+    );
     return {
       type,
       isValueType: true,
       jsonKind: 'String',
       read: (json) => `${reader}(${json}.AsString)`,
       write: (value) => `_Write${type}(${value})`,
-      constant: (json) => (typeof json === 'string' && members.has(json) ? `${this.#path}.${type}.${members.get(json)}` : undefined),
+      constant: (json) =>
+        typeof json === 'string' && members.has(json) ? `${this.#path}.${type}.${members.get(json)}` : undefined,
     };
   }
 
   /** Declares the method that finds an enum's member for a word, and returns its name. */
   #reader(type: string, members: ReadonlyMap<string, string>): string {
-    const cases = [...members].map(([word, member]) => `case ${literal(word)}: return ${this.#path}.${type}.${member};`);
+    const cases = [...members].map(
+      ([word, member]) => `case ${literal(word)}: return ${this.#path}.${type}.${member};`,
+    );
     const choice = block(['switch (word)'], [[...cases, `default: return ${this.#path}.${type}.Other;`]]);
     this.#declarations.push(block([`private static ${type} _Read${type}(string word)`], [choice]));
     return `_Read${type}`;
   }
 
-  #class(form: ObjectForm, wanted: string, row?: { readonly about: string; readonly table: readonly string[] }): HeldValue {
+  #class(
+    form: ObjectForm,
+    wanted: string,
+    row?: { readonly about: string; readonly table: readonly string[] },
+  ): HeldValue {
     const type = this.#scope.claim(wanted);
-    const scope = new Scope([...INHERITED, type, 'FromJson', 'ToJson', 'ToPlace', ...(row === undefined ? [] : ['Table'])]);
+    const scope = new Scope([
+      ...INHERITED,
+      type,
+      'FromJson',
+      'ToJson',
+      'ToPlace',
+      ...(row === undefined ? [] : ['Table']),
+    ]);
     const fields = this.fields(form, type).map((field) => ({ ...field, name: scope.claim(pascalCase(field.key)) }));
     const properties = fields.map(({ held, name, preset = held.empty, limits }) => [
       ...(limits === '' ? [] : [docLine(limits)]),
@@ -152,10 +206,24 @@ export class FeatureTypes {
     ]);
     const read = fields.map(({ held, name, key }) => `${name} = ${held.read(`_json[${literal(key)}]`)},`);
     const fromJson = block(
-      [docLine('Never throws. A field that is missing, or has another type, gets its default.'), `public static ${type} FromJson(${JSON_VALUE} json)`],
-      [[...(fields.length === 0 ? [] : [`${JSON_VALUE} _json = json ?? ${JSON_VALUE}.Null;`]), `return new ${type}`, '{', ...indented(read), '};']],
+      [
+        docLine('Never throws. A field that is missing, or has another type, gets its default.'),
+        `public static ${type} FromJson(${JSON_VALUE} json)`,
+      ],
+      [
+        [
+          ...(fields.length === 0 ? [] : [`${JSON_VALUE} _json = json ?? ${JSON_VALUE}.Null;`]),
+          `return new ${type}`,
+          '{',
+          ...indented(read),
+          '};',
+        ],
+      ],
     );
-    const toJson = statement([`public ${JSON_VALUE} ToJson() => ${JSON_VALUE}.Object()`, ...indented(fields.map(({ added, name }) => added(`this.${name}`)))]);
+    const toJson = statement([
+      `public ${JSON_VALUE} ToJson() => ${JSON_VALUE}.Object()`,
+      ...indented(fields.map(({ added, name }) => added(`this.${name}`))),
+    ]);
     const toPlace = hasPlace(form) ? [`public ${LIBRARY}.Place ToPlace() => ${LIBRARY}.Place.FromJson(ToJson());`] : [];
     const toText = ['public override string ToString() => ToJson().ToString();'];
     const head = [...(row === undefined ? [] : [docLine(row.about)]), `public sealed partial class ${type}`];
@@ -188,10 +256,15 @@ function hasPlace({ fields: { lat, lon } }: ObjectForm): boolean {
 function limitsOf(form: ShownForm): string {
   switch (form.kind) {
     case 'integer':
-      if (form.max < LIMIT_MAX) return form.min > -LIMIT_MAX ? `From ${grouped(form.min)} to ${grouped(form.max)}.` : `At most ${grouped(form.max)}.`;
+      if (form.max < LIMIT_MAX)
+        return form.min > -LIMIT_MAX
+          ? `From ${grouped(form.min)} to ${grouped(form.max)}.`
+          : `At most ${grouped(form.max)}.`;
       return form.min > 1 ? `At least ${grouped(form.min)}.` : '';
     case 'text':
-      return form.max < ANSWER_CHARACTERS_MAX ? `${form.min > 0 ? `${grouped(form.min)} to` : 'At most'} ${grouped(form.max)} characters.` : '';
+      return form.max < ANSWER_CHARACTERS_MAX
+        ? `${form.min > 0 ? `${grouped(form.min)} to` : 'At most'} ${grouped(form.max)} characters.`
+        : '';
     case 'list':
       return form.max < ANSWER_CHARACTERS_MAX ? `At most ${grouped(form.max)} items.` : '';
     case 'optional':

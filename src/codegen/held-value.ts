@@ -64,7 +64,13 @@ export const TEXT: HeldValue = {
   constant: (json) => (typeof json === 'string' ? literal(json) : undefined),
 };
 
-export const ANY: HeldValue = { type: JSON_VALUE, isValueType: false, empty: `${JSON_VALUE}.Null`, read: (json) => json, write: (value) => value };
+export const ANY: HeldValue = {
+  type: JSON_VALUE,
+  isValueType: false,
+  empty: `${JSON_VALUE}.Null`,
+  read: (json) => json,
+  write: (value) => value,
+};
 
 export const NOTHING: HeldValue = {
   type: `${LIBRARY}.Nothing`,
@@ -113,7 +119,10 @@ export function optionalOf(held: HeldValue): HeldValue {
     type,
     isValueType: false,
     empty: undefined,
-    read: (json) => (jsonKind === undefined ? held.read(json) : `${json}.Kind == ${LIBRARY}.JsonKind.${jsonKind} ? ${held.read(json)} : default(${type})`),
+    read: (json) =>
+      jsonKind === undefined
+        ? held.read(json)
+        : `${json}.Kind == ${LIBRARY}.JsonKind.${jsonKind} ? ${held.read(json)} : default(${type})`,
     write: (value) => `${value} == null ? ${JSON_VALUE}.Null : ${held.write(isValueType ? `${value}.Value` : value)}`,
     constant: (json) => (json === null ? 'null' : held.constant?.(json)),
   };

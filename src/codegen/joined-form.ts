@@ -25,8 +25,12 @@ function common(forms: readonly ShownForm[]): ShownForm {
   const [first = ANY] = forms;
   if (new Set(forms.map((form) => JSON.stringify(form))).size === 1) return first;
   const are = (...kinds: readonly ShownForm['kind'][]): boolean => forms.every(({ kind }) => kinds.includes(kind));
-  const items: ShownForm = { kind: 'either', of: forms.flatMap((form) => (form.kind === 'list' || form.kind === 'record' ? [form.of] : [])) };
-  if (are('word')) return { kind: 'word', words: [...new Set(forms.flatMap((form) => (form.kind === 'word' ? form.words : [])))] };
+  const items: ShownForm = {
+    kind: 'either',
+    of: forms.flatMap((form) => (form.kind === 'list' || form.kind === 'record' ? [form.of] : [])),
+  };
+  if (are('word'))
+    return { kind: 'word', words: [...new Set(forms.flatMap((form) => (form.kind === 'word' ? form.words : [])))] };
   if (are('word', 'text')) return { kind: 'text', min: 0, max: Infinity };
   if (are('integer')) return { kind: 'integer', min: -Infinity, max: Infinity };
   if (are('integer', 'number')) return { kind: 'number' };
@@ -35,6 +39,9 @@ function common(forms: readonly ShownForm[]): ShownForm {
   if (!are('object')) return ANY;
   const objects = forms.flatMap((form) => (form.kind === 'object' ? [new Map(Object.entries(form.fields))] : []));
   const names = [...new Set(objects.flatMap((fields) => [...fields.keys()]))];
-  const fieldOf = (name: string): ShownForm => ({ kind: 'either', of: objects.map((fields) => fields.get(name) ?? NOTHING) });
+  const fieldOf = (name: string): ShownForm => ({
+    kind: 'either',
+    of: objects.map((fields) => fields.get(name) ?? NOTHING),
+  });
   return { kind: 'object', fields: Object.fromEntries(names.map((name) => [name, fieldOf(name)])) };
 }

@@ -27,10 +27,18 @@ export interface ReadDescription {
 export function readDescription(json: unknown): ReadDescription {
   const { format, features } = fieldsOf(json);
   if (typeof format === 'number' && format > FORMAT) {
-    throw new InvalidInputError(`has format ${format}, but this release reads only format ${FORMAT}. Use the release of BlueMarble that the world runs`);
+    throw new InvalidInputError(
+      `has format ${format}, but this release reads only format ${FORMAT}. Use the release of BlueMarble that the world runs`,
+    );
   }
-  if (format !== FORMAT || !isObject(features) || !Object.values(features).every((feature) => isObject(fieldsOf(feature)['calls']))) {
-    throw new InvalidInputError("isn't the description of a world. Name a gateway, or the file that `bluemarble describe` writes");
+  if (
+    format !== FORMAT ||
+    !isObject(features) ||
+    !Object.values(features).every((feature) => isObject(fieldsOf(feature)['calls']))
+  ) {
+    throw new InvalidInputError(
+      "isn't the description of a world. Name a gateway, or the file that `bluemarble describe` writes",
+    );
   }
   const unknown: string[] = [];
   const names = Object.keys(features).filter((name) => !OF_THE_LIBRARY.has(name));
@@ -42,7 +50,10 @@ export function readDescription(json: unknown): ReadDescription {
   return { features: new Map(read), unknown };
 }
 
-function featureIn({ guarantee, tables, calls, pushes, renamedPushes }: Fields, skip: (call: string) => void): ShownFeature | undefined {
+function featureIn(
+  { guarantee, tables, calls, pushes, renamedPushes }: Fields,
+  skip: (call: string) => void,
+): ShownFeature | undefined {
   if (!isPromise(guarantee)) return undefined;
   const known = Object.entries(fieldsOf(calls)).flatMap(([name, given]): [string, ShownCall][] => {
     // Gateways describe `$personal`, but refuse every call of a player that begins with `$`.
@@ -73,7 +84,13 @@ function callIn({ kind, args, value, refusals, isWatchable }: Fields, hasTables:
 }
 
 function tableIn({ columns, key, seen }: Fields): ShownTable {
-  const table = { columns: eachOf(columns, (form) => formIn(form, 0)), key: wordsIn(key), indexes: [], unique: [], readBy: 'nobody' } as const;
+  const table = {
+    columns: eachOf(columns, (form) => formIn(form, 0)),
+    key: wordsIn(key),
+    indexes: [],
+    unique: [],
+    readBy: 'nobody',
+  } as const;
   return Array.isArray(seen) ? { ...table, seen: wordsIn(seen) } : table;
 }
 
@@ -104,7 +121,12 @@ function formIn(given: unknown, depth: number): ShownForm {
     case 'either':
       return Array.isArray(of) ? { kind, of: of.map(inner) } : ANY;
     case 'object':
-      return { kind, fields: eachOf(fields, inner), defaults: fieldsOf(defaults), ...(typeof row === 'string' ? { row } : {}) };
+      return {
+        kind,
+        fields: eachOf(fields, inner),
+        defaults: fieldsOf(defaults),
+        ...(typeof row === 'string' ? { row } : {}),
+      };
     default:
       return ANY;
   }

@@ -8,7 +8,9 @@ const KEYWORDS: ReadonlySet<string> = new Set(
   `abstract as async await base bool break byte case catch char checked class const continue decimal default delegate do double else
   enum event explicit extern false finally fixed float for foreach goto if implicit in int interface internal is lock long namespace
   new null object operator out override params private protected public readonly ref return sbyte sealed short sizeof stackalloc
-  static string struct switch this throw true try typeof uint ulong unchecked unsafe ushort using virtual void volatile while`.split(/\s+/),
+  static string struct switch this throw true try typeof uint ulong unchecked unsafe ushort using virtual void volatile while`.split(
+    /\s+/,
+  ),
 );
 /** Even the oldest compiler accepts these letters: Latin, Greek, Cyrillic, Hebrew, Arabic, kana, Han and Hangul. */
 const LETTERS =
@@ -23,12 +25,22 @@ const NAME_MAX = 120;
 const DOC_MAX = 600;
 
 /** Every class inherits these, and a member of the same name gives a warning. */
-export const INHERITED: readonly string[] = ['Equals', 'Finalize', 'GetHashCode', 'GetType', 'MemberwiseClone', 'ReferenceEquals', 'ToString'];
+export const INHERITED: readonly string[] = [
+  'Equals',
+  'Finalize',
+  'GetHashCode',
+  'GetType',
+  'MemberwiseClone',
+  'ReferenceEquals',
+  'ToString',
+];
 
 /** `not-enough-gold` becomes `NotEnoughGold`. An illegal character becomes its code point, such as `U1F409`. */
 export function pascalCase(name: string): string {
   const words = Array.from(name.matchAll(WORD), ([found, word]) =>
-    word === undefined ? `U${(found.codePointAt(0) ?? 0).toString(16).toUpperCase()}` : word.charAt(0).toUpperCase() + word.slice(1),
+    word === undefined
+      ? `U${(found.codePointAt(0) ?? 0).toString(16).toUpperCase()}`
+      : word.charAt(0).toUpperCase() + word.slice(1),
   );
   return words.join('') || 'Unnamed';
 }
@@ -63,7 +75,9 @@ export class Scope {
 
 /** A string literal in plain ASCII. */
 export function literal(text: string): string {
-  const escaped = text.replaceAll(/["\\]/g, '\\$&').replaceAll(/[^ -~]/g, (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`);
+  const escaped = text
+    .replaceAll(/["\\]/g, '\\$&')
+    .replaceAll(/[^ -~]/g, (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`);
   return `"${escaped}"`;
 }
 
@@ -76,7 +90,9 @@ export function docLine(text: string, tag: string = 'summary', attributes: strin
 
 /** A declaration with its members in braces, and an empty line between them. */
 export function block(head: readonly string[], members: readonly (readonly string[])[]): readonly string[] {
-  const lines = members.filter((member) => member.length > 0).flatMap((member, place) => (place === 0 ? member : ['', ...member]));
+  const lines = members
+    .filter((member) => member.length > 0)
+    .flatMap((member, place) => (place === 0 ? member : ['', ...member]));
   return [...head, '{', ...indented(lines), '}'];
 }
 

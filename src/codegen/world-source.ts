@@ -30,14 +30,25 @@ export function worldSource(features: ReadonlyMap<string, ShownFeature>, namespa
   const named = [...features].map(([name, feature]) => {
     const wanted = pascalCase(name);
     const isTaken = TAKEN_ELSEWHERE.has(wanted) || namespace.split('.').includes(wanted);
-    return { name, feature, type: classes.claim(isTaken ? `${wanted}Feature` : wanted), property: properties.claim(wanted) };
+    return {
+      name,
+      feature,
+      type: classes.claim(isTaken ? `${wanted}Feature` : wanted),
+      property: properties.claim(wanted),
+    };
   });
   const made = named.map(({ type, property }) => `${property} = new ${type}(client);`);
   const world = block(
     [docLine("The world's calls, pushes and live queries, by feature."), 'public sealed partial class World'],
     [
-      block([`public World(${LIBRARY}.Client client)`], [['if (client == null) throw new global::System.ArgumentNullException("client");', ...made]]),
-      ...named.map(({ name, type, property }) => [docLine(`The feature ${name}.`), `public ${type} ${property} { get; }`]),
+      block(
+        [`public World(${LIBRARY}.Client client)`],
+        [['if (client == null) throw new global::System.ArgumentNullException("client");', ...made]],
+      ),
+      ...named.map(({ name, type, property }) => [
+        docLine(`The feature ${name}.`),
+        `public ${type} ${property} { get; }`,
+      ]),
     ],
   );
   return [

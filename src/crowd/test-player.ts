@@ -92,8 +92,16 @@ export class TestPlayer {
     const { ledger, tally } = company;
     const notes = [timed((call, kind, durationMs) => tally.record(call, kind, durationMs))];
     this.#me = new Player({ client: connect({ urls }), random, notes });
-    const { place: start, city: { town: market } } = birth;
-    this.#walker = new Walker({ random: random.split('walk'), start, market, mayStand: (place) => company.isLand(place) });
+    const {
+      place: start,
+      city: { town: market },
+    } = birth;
+    this.#walker = new Walker({
+      random: random.split('walk'),
+      start,
+      market,
+      mayStand: (place) => company.isLand(place),
+    });
     this.#estate = new Estate({ number, player: this.#me, ledger });
     this.#listen();
   }
@@ -118,7 +126,8 @@ export class TestPlayer {
     await insist(() => me.call('holdings.open', null), giveUp);
     // Before their holdings are read: what was made until then is among them, or somebody else's.
     const shop = await insist(() => this.#look(), giveUp);
-    if (shop?.kind === 'done') for (const { job, state } of shop.value.jobs) if (state === 'made') this.#madeBefore.add(job);
+    if (shop?.kind === 'done')
+      for (const { job, state } of shop.value.jobs) if (state === 'made') this.#madeBefore.add(job);
     await this.#estate.begin(giveUp);
     const holdings = await this.count(giveUp);
     if (holdings === undefined) return false;
@@ -202,7 +211,10 @@ export class TestPlayer {
   #holds(holdings: HoldingsView): void {
     this.#enterFinds(holdings);
     this.#holdings = holdings;
-    this.#options.company.items.set(this.player, holdings.items.filter(({ locked }) => !locked).map(({ id }) => id));
+    this.#options.company.items.set(
+      this.player,
+      holdings.items.filter(({ locked }) => !locked).map(({ id }) => id),
+    );
   }
 
   async #tradeWith(to: number, random: Random): Promise<void> {
@@ -215,7 +227,8 @@ export class TestPlayer {
       const { gold, items } = deed.args as Gift;
       this.#enterMoves([{ from: this.player, to, stake: { gold, items } }], outcome);
     }
-    if (deed.call === 'trade.offer' && outcome.kind === 'done') this.#openOffers.add((outcome.value as OfferNumber).offer);
+    if (deed.call === 'trade.offer' && outcome.kind === 'done')
+      this.#openOffers.add((outcome.value as OfferNumber).offer);
     const isDecided = outcome.kind === 'done' || outcome.kind === 'rejected';
     if (deed.call === 'trade.withdraw' && isDecided) this.#openOffers.delete((deed.args as OfferNumber).offer);
   }
@@ -303,7 +316,9 @@ export class TestPlayer {
     const choices = random.split(`offer ${offer?.offer}`);
     if (offer === undefined || company.closing.aborted || !company.ledger.knows(offer.from)) return;
     if (this.#accepting.size >= ACCEPTS_MAX || choices.chance(1, 4)) return;
-    const accepting = this.#accept(offer, choices.integer(THINK_MS_MIN, THINK_MS_MAX)).finally(() => this.#accepting.delete(accepting));
+    const accepting = this.#accept(offer, choices.integer(THINK_MS_MIN, THINK_MS_MAX)).finally(() =>
+      this.#accepting.delete(accepting),
+    );
     this.#accepting.add(accepting);
   }
 
@@ -323,7 +338,10 @@ function isWorthIt({ of, row: { kind } }: SeenThing): boolean {
 
 /** Mostly what succeeds; `undefined` for an item where they have none. */
 export function drawTrade(trader: Trader): Deed | undefined {
-  const { random, known: { offers } } = trader;
+  const {
+    random,
+    known: { offers },
+  } = trader;
   const withdraws = offers.length >= OPEN_OFFERS_MAX || (offers.length > 0 && random.chance(1, 10));
   if (withdraws) return settleOffer(trader, 'withdraw');
   if (random.chance(1, 3)) return makeOffer(trader, GOLD_MAX);

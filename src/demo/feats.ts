@@ -40,17 +40,24 @@ const achievement = { achievement: t.slug(32), sinceMs: t.int };
 const known = { kills: t.list(t.object(killed), KINDS_MAX), achievements: t.list(t.object(achievement), KINDS_MAX) };
 export type Feats = ObjectOf<typeof known>;
 
-const calls = feature('convergent', { all: crdt<All>(mapOf(mapOf(mapOf(MVRegister))), { rows: (all, player) => [featsOf(all, player)], erase: forget }) })
+const calls = feature('convergent', {
+  all: crdt<All>(mapOf(mapOf(mapOf(MVRegister))), { rows: (all, player) => [featsOf(all, player)], erase: forget }),
+})
   .commands({
     /** Unlocks an achievement. If the player has it already, this returns the earlier time. */
     unlock: call(
-      { takes: { achievement: achievement.achievement }, returns: achievement, refuses: ['unknown-achievement', 'not-earned'] },
+      {
+        takes: { achievement: achievement.achievement },
+        returns: achievement,
+        refuses: ['unknown-achievement', 'not-earned'],
+      },
       ({ all, player, replica, now }, { achievement: name }) => {
         const rule = achievements.find((each) => each.name === name);
         if (rule === undefined) return reject('unknown-achievement');
         const unlocked = all.at(player).at(UNLOCKED).at(name);
         if (unlocked.values.length === 0) {
-          if (rule.kills !== undefined && killsOf(all, player, rule.kills.quarry) < rule.kills.count) return reject('not-earned');
+          if (rule.kills !== undefined && killsOf(all, player, rule.kills.quarry) < rule.kills.count)
+            return reject('not-earned');
           unlocked.set(replica, now);
         }
         return { achievement: name, sinceMs: Math.min(...unlocked.values) };
@@ -70,7 +77,10 @@ const calls = feature('convergent', { all: crdt<All>(mapOf(mapOf(mapOf(MVRegiste
 export const feats: StockFeature<typeof calls> = stockFeature('feats', calls);
 
 function featsOf(all: All, player: number): Feats {
-  const kills = [...Object.keys(quarries), ...Object.values(felledQuarries)].map((quarry) => ({ quarry, count: killsOf(all, player, quarry) }));
+  const kills = [...Object.keys(quarries), ...Object.values(felledQuarries)].map((quarry) => ({
+    quarry,
+    count: killsOf(all, player, quarry),
+  }));
   const unlocked = all.at(player).at(UNLOCKED);
   const achieved = achievements.filter(({ name }) => unlocked.has(name));
   return {

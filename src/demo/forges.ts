@@ -24,10 +24,13 @@ const calls = feature('regional', {
     ),
   })
   .commandsBy('operator', {
-    build: call({ takes: { place: t.place }, returns: { forge: t.int }, refuses: ['too-many'] }, ({ forges }, { place }) => {
-      if (forges.count >= FORGES_MAX) return reject('too-many');
-      return { forge: forges.insert({ place, kind: 'forge' }).id };
-    }),
+    build: call(
+      { takes: { place: t.place }, returns: { forge: t.int }, refuses: ['too-many'] },
+      ({ forges }, { place }) => {
+        if (forges.count >= FORGES_MAX) return reject('too-many');
+        return { forge: forges.insert({ place, kind: 'forge' }).id };
+      },
+    ),
     remove: call({ takes: { forge: t.int(1) }, refuses: ['no-such-forge'] }, ({ forges }, { forge }) => {
       if (!forges.delete(forge)) return reject('no-such-forge');
     }),

@@ -25,7 +25,10 @@ export const itemLeaves: EventShape<Departure> = { name: 'freight.leaves', args:
 /** `freight` handles this event. It asks which of the player's items with IDs above `after` are in the region. */
 export const recountWanted: EventShape<Infer<typeof asked>> = { name: 'freight.recount', args: asked };
 /** `stash` handles this event. The item is now in the region. */
-export const itemArrives: EventShape<Goods & { readonly player: number }> = { name: 'stash.arrives', args: object({ player: id, ...lying }) };
+export const itemArrives: EventShape<Goods & { readonly player: number }> = {
+  name: 'stash.arrives',
+  args: object({ player: id, ...lying }),
+};
 /** `stash` handles this event. The item has left the region, or `reason` says why it stays. */
 export const departureDecided: EventShape<Infer<typeof decided>> = { name: 'stash.decided', args: decided };
 /** `stash` handles this event. It lists all of the region's items with IDs above `after`, up to `upTo`. */

@@ -4,7 +4,18 @@
 // region, not single kills, so repeated and lost events do no harm.
 // 1. A count only grows, by one for each successful command.
 // 2. If the event queue is full, the count goes out with a later kill by any player.
-import { call, eventTo, feature, type ObjectOf, reject, schemaOf, type StockFeature, stockFeature, t, table } from '../authoring/index.ts';
+import {
+  call,
+  eventTo,
+  feature,
+  type ObjectOf,
+  reject,
+  schemaOf,
+  type StockFeature,
+  stockFeature,
+  t,
+  table,
+} from '../authoring/index.ts';
 import type { EventShape } from '../wire/events.ts';
 import type { Schema } from '../wire/schema.ts';
 import { STORE } from '../wire/levels.ts';
@@ -12,7 +23,11 @@ import { STORE } from '../wire/levels.ts';
 /** Maps each kind of game to the hunter's cooldown in ms. Never change the names: players' data holds them. */
 export const quarries: Readonly<Record<string, number>> = { boar: 1_000, wolf: 2_000, bear: 4_000 };
 /** Beasts from `wilds` count under separate names. The log has seen each kill, so no player can just claim one. */
-export const felledQuarries: Readonly<Record<'deer' | 'wolf' | 'bear', string>> = { deer: 'felled-deer', wolf: 'felled-wolf', bear: 'felled-bear' };
+export const felledQuarries: Readonly<Record<'deer' | 'wolf' | 'bear', string>> = {
+  deer: 'felled-deer',
+  wolf: 'felled-wolf',
+  bear: 'felled-bear',
+};
 /** Limits the hunters in one region. The region keeps every player who has ever hunted there. */
 const HUNTERS_MAX = 1_000_000;
 /** One kill also sends the unsent counts of at most this many hunters. */
@@ -34,7 +49,10 @@ const region = feature('regional', {
   untold: table({ player: t.player.key }),
   hunters: table({ player: t.player.key, readyAtMs: t.int, kills: t.list(t.object(killed), KINDS_MAX) }),
   counted: eventTo(killsCounted, () => [STORE]),
-}).savedAs(1, { untold: { name: 'untold', told: [], ordered: [] }, hunters: { name: 'hunters', told: [], ordered: [] } });
+}).savedAs(1, {
+  untold: { name: 'untold', told: [], ordered: [] },
+  hunters: { name: 'hunters', told: [], ordered: [] },
+});
 
 export const hunting: Hunting = huntingFor(HUNTERS_MAX);
 type Hunting = StockFeature<ReturnType<typeof callsFor>>;
@@ -60,7 +78,8 @@ function callsFor(huntersMax: number) {
           const others = kills.filter((each) => each.quarry !== quarry);
           const newest = { quarry, count: before + 1 };
           hunters.put({ player, kills: [...others, newest], readyAtMs: now + (quarries[quarry] ?? 0) });
-          const isTold = (hunter: number, all: typeof kills): boolean => all.every((each) => trySend('counted', { player: hunter, ...each }));
+          const isTold = (hunter: number, all: typeof kills): boolean =>
+            all.every((each) => trySend('counted', { player: hunter, ...each }));
           if (!isTold(player, [newest])) {
             untold.put({ player });
             return newest;
@@ -75,6 +94,9 @@ function callsFor(huntersMax: number) {
     })
     .queries({
       /** Returns the player's kills in this region. */
-      mine: call({ returns: t.list(t.object(killed), KINDS_MAX) }, ({ hunters, player }) => hunters.get(player)?.kills ?? []),
+      mine: call(
+        { returns: t.list(t.object(killed), KINDS_MAX) },
+        ({ hunters, player }) => hunters.get(player)?.kills ?? [],
+      ),
     });
 }

@@ -3,7 +3,18 @@
 // Players call it. Guarantee: linearizable, in the log of `holdings`. Two claims to one parcel are two entries, and the
 // first wins. The gateway finds a position's cell and whether it's land, because that needs floating point. Cells of
 // one size never overlap, even at the poles, the pentagons and the antimeridian.
-import { call, type ContextOf, event, feature, holdings, push, reject, type StockFeature, stockFeature, table } from '../authoring/index.ts';
+import {
+  call,
+  type ContextOf,
+  event,
+  feature,
+  holdings,
+  push,
+  reject,
+  type StockFeature,
+  stockFeature,
+  table,
+} from '../authoring/index.ts';
 import { shape } from '../wire/call-shape.ts';
 import { GOLD_MAX } from '../wire/calls.ts';
 import { type ObjectOf, schemaOf, t } from '../wire/columns.ts';
@@ -79,7 +90,16 @@ const calls = lands
         refuses: ['not-open', 'at-sea', 'taken', 'too-many-parcels', 'not-enough-gold'],
         spends: () => ({ gold: CLAIM_GOLD }),
       },
-      ({ holdings, parcels, player, now }, { at: { cell, isLand, place: { lat, lon } } }) => {
+      (
+        { holdings, parcels, player, now },
+        {
+          at: {
+            cell,
+            isLand,
+            place: { lat, lon },
+          },
+        },
+      ) => {
         if (!holdings.has(player)) return reject('not-open');
         if (!isLand) return reject('at-sea');
         if (parcels.get(cell)) return reject('taken');
@@ -99,10 +119,13 @@ const calls = lands
       },
     ),
     /** Offers the parcel for `gold`. A price of 0 ends the offer. */
-    sell: call({ takes: { at, gold: t.int(0, GOLD_MAX) }, refuses: ['not-yours'] }, ({ parcels, player }, { at: { cell }, gold }) => {
-      if (parcels.get(cell)?.owner !== player) return reject('not-yours');
-      parcels.update(cell, { gold });
-    }),
+    sell: call(
+      { takes: { at, gold: t.int(0, GOLD_MAX) }, refuses: ['not-yours'] },
+      ({ parcels, player }, { at: { cell }, gold }) => {
+        if (parcels.get(cell)?.owner !== player) return reject('not-yours');
+        parcels.update(cell, { gold });
+      },
+    ),
     /** `gold` is the price that the buyer saw. The call is rejected if the price differs. */
     buy: call(
       {
@@ -130,10 +153,23 @@ const calls = lands
   })
   .queries({
     /** Returns the parcel at a position. Its `owner` is 0 if nobody owns it. */
-    whose: call({ takes: { at }, returns: parcel }, ({ parcels }, { at: { cell, place: { lat, lon } } }) => {
-      return parcels.get(cell) ?? { cell, lat, lon, owner: 0, gold: 0 };
-    }),
-    mine: call({ returns: t.list(t.object(parcel), PARCELS_OF_A_PLAYER_MAX) }, ({ parcels, player }) => parcels.by('owner', player)),
+    whose: call(
+      { takes: { at }, returns: parcel },
+      (
+        { parcels },
+        {
+          at: {
+            cell,
+            place: { lat, lon },
+          },
+        },
+      ) => {
+        return parcels.get(cell) ?? { cell, lat, lon, owner: 0, gold: 0 };
+      },
+    ),
+    mine: call({ returns: t.list(t.object(parcel), PARCELS_OF_A_PLAYER_MAX) }, ({ parcels, player }) =>
+      parcels.by('owner', player),
+    ),
   })
   .queriesBy('operator', {
     /** Returns the number of parcels and the latest claims, in claim order, for views of the world. */
@@ -141,7 +177,8 @@ const calls = lands
   })
   .at('parcels.taxAtMs', (state, taxed) => {
     const { cell, claim, owner } = taxed;
-    if (state.holdings.bring(owner, { gold: TAX_GOLD }, 'taxDue', { claim, owner })) state.parcels.update(cell, { taxAtMs: null });
+    if (state.holdings.bring(owner, { gold: TAX_GOLD }, 'taxDue', { claim, owner }))
+      state.parcels.update(cell, { taxAtMs: null });
     else tax(state, taxed);
   })
   // Taxes an owner from another shard, once their gold has arrived.

@@ -8,10 +8,7 @@ export function countOf(stock: readonly Material[], kind: string): number {
 }
 
 /** Returns a new stock with `more` added. Negative counts subtract, and kinds that run out are removed. */
-export function withMore(
-  stock: readonly Material[],
-  more: readonly Material[],
-): readonly Material[] {
+export function withMore(stock: readonly Material[], more: readonly Material[]): readonly Material[] {
   const counts = new Map(stock.map(({ kind, count }) => [kind, count]));
   for (const { kind, count } of more) counts.set(kind, (counts.get(kind) ?? 0) + count);
   return [...counts].filter(([, count]) => count > 0).map(([kind, count]) => ({ kind, count }));

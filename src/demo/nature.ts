@@ -48,7 +48,10 @@ function isStock(feature: Feature, name: string): boolean {
 
 /** Returns whether to spawn here. A studio that places its own things decides for itself what lives there. */
 function isWild(features: readonly Feature[]): boolean {
-  return features.some((each) => isStock(each, wilds.name)) && !features.some((each) => isOwnFeature(each) && each.seesPlaces === true);
+  return (
+    features.some((each) => isStock(each, wilds.name)) &&
+    !features.some((each) => isOwnFeature(each) && each.seesPlaces === true)
+  );
 }
 
 interface GrowingLog {
@@ -77,7 +80,8 @@ export class Nature {
     const { clock } = this.#o;
     this.#cancel = clock.wakeAt(clock.monotonicMs() + GROW_MS, () => {
       this.start();
-      for (const log of this.#logs) if (log.set.standing.committed >= log.grownIn && isWild(log.features())) this.#grow(log);
+      for (const log of this.#logs)
+        if (log.set.standing.committed >= log.grownIn && isWild(log.features())) this.#grow(log);
     });
   }
 
@@ -96,20 +100,30 @@ export class Nature {
     for (let looks = Math.min(PLAYERS, people.length); looks > 0; looks--) {
       const player = people[this.#random.integer(0, people.length - 1)];
       if (player === undefined) return;
-      const near = space.thingsNear(set.number, player).map(({ of, row }) => ({ of, isGuard: row.includes('"guard"') }));
+      const near = space
+        .thingsNear(set.number, player)
+        .map(({ of, row }) => ({ of, isGuard: row.includes('"guard"') }));
       const place = this.#near(player);
       if (place === undefined) continue;
       // Add half of what's missing. The first player soon sees something, and nothing respawns all at once.
       const lie = near.filter(({ of }) => of === 'wilds.finds').length + finds.filter(isNear(player)).length;
       for (const at of this.#places(player, (FINDS - lie) / 2)) finds.push({ kind: this.#findKind(), place: at });
-      const live = near.filter(({ of, isGuard }) => of === 'wilds.beasts' && !isGuard).length + beasts.filter(isNear(player)).length;
+      const live =
+        near.filter(({ of, isGuard }) => of === 'wilds.beasts' && !isGuard).length +
+        beasts.filter(isNear(player)).length;
       for (const at of this.#places(player, (BEASTS - live) / 2)) beasts.push({ kind: this.#beastKind(), place: at });
-      const isTown = people.filter((other) => distanceMm(other, player) < TOWN_METRES * 1_000).length >= GUARDED_PLAYERS;
-      if (isTown && !near.some(({ of }) => of === 'forges.forges') && features().some((each) => isStock(each, forges.name))) {
+      const isTown =
+        people.filter((other) => distanceMm(other, player) < TOWN_METRES * 1_000).length >= GUARDED_PLAYERS;
+      if (
+        isTown &&
+        !near.some(({ of }) => of === 'forges.forges') &&
+        features().some((each) => isStock(each, forges.name))
+      ) {
         const build = callOf(forges, 'build');
         return this.#propose(log, serviceCommand(build, { place }));
       }
-      if (isTown && !near.some(({ isGuard }) => isGuard) && !beasts.some(({ kind }) => kind === 'guard')) beasts.push({ kind: 'guard', place: player });
+      if (isTown && !near.some(({ isGuard }) => isGuard) && !beasts.some(({ kind }) => kind === 'guard'))
+        beasts.push({ kind: 'guard', place: player });
     }
     if (finds.length + beasts.length === 0) return;
     const { name, shape } = callOf(wilds, 'grow');
@@ -117,9 +131,13 @@ export class Nature {
   }
 
   #propose(log: GrowingLog, command: Uint8Array): void {
-    log.set.propose(command, (answer) => {
-      if (answer.kind === 'answered') log.grownIn = decodeReply(answer.reply).order;
-    }, 'one');
+    log.set.propose(
+      command,
+      (answer) => {
+        if (answer.kind === 'answered') log.grownIn = decodeReply(answer.reply).order;
+      },
+      'one',
+    );
   }
 
   #places(player: Place, count: number): readonly Place[] {
@@ -129,7 +147,10 @@ export class Nature {
   #near(player: Place): Place | undefined {
     const reach = Math.round(FAR_METRES * UNITS_PER_METRE);
     const [north, east] = [this.#random.integer(-reach, reach), this.#random.integer(-reach, reach)];
-    const place = normalPlace({ lat: Math.max(-LAT_MAX, Math.min(LAT_MAX, player.lat + north)), lon: player.lon + east });
+    const place = normalPlace({
+      lat: Math.max(-LAT_MAX, Math.min(LAT_MAX, player.lat + north)),
+      lon: player.lon + east,
+    });
     return distanceMm(player, place) >= NEAR_METRES * 1_000 && this.#o.isLand(place) ? place : undefined;
   }
 

@@ -20,31 +20,36 @@ const calls = feature('linearizable', {
   picked: eventTo(thingPicked),
   forged: eventTo(toolForged),
   left: eventTo(thingLeft),
-}).onEvent(
-  thingPicked,
-  ({ holdings: held, tell, send }, picked) => {
-    const { player, kind, lat, lon, log } = picked;
-    // Fetch a player from another shard first. The event arrives again with them.
-    if (held.bring(player, {}, 'picked', picked)) return;
-    if (held.room(player, { items: 1 }) !== undefined) return send('left', { kind, lat, lon }, log);
-    tell(player, 'got', { item: held.make(player, kind), kind });
-  },
-  'wilds.pick',
-).onEvent(
-  toolForged,
-  ({ holdings: held, tell }, forged) => {
-    const { player, tool, items } = forged;
-    if (held.bring(player, { items }, 'forged', forged)) return;
-    const kinds = held.kindsOf(items).map(({ kind }) => kind).toSorted();
-    const free = held.of(player)?.items ?? [];
-    const isFree = items.every((id) => free.some((item) => item.id === id));
-    const reason = kinds.join() !== takes[tool].join() ? 'wrong-items' : isFree ? undefined : 'not-free';
-    if (reason !== undefined) return tell(player, 'kept', { tool, reason });
-    // This can't be rejected after the checks above. A rejection here would stop every node of the economy.
-    held.useUp(player, items);
-    tell(player, 'got', { item: held.make(player, tool), kind: tool });
-  },
-  'forges.make',
-);
+})
+  .onEvent(
+    thingPicked,
+    ({ holdings: held, tell, send }, picked) => {
+      const { player, kind, lat, lon, log } = picked;
+      // Fetch a player from another shard first. The event arrives again with them.
+      if (held.bring(player, {}, 'picked', picked)) return;
+      if (held.room(player, { items: 1 }) !== undefined) return send('left', { kind, lat, lon }, log);
+      tell(player, 'got', { item: held.make(player, kind), kind });
+    },
+    'wilds.pick',
+  )
+  .onEvent(
+    toolForged,
+    ({ holdings: held, tell }, forged) => {
+      const { player, tool, items } = forged;
+      if (held.bring(player, { items }, 'forged', forged)) return;
+      const kinds = held
+        .kindsOf(items)
+        .map(({ kind }) => kind)
+        .toSorted();
+      const free = held.of(player)?.items ?? [];
+      const isFree = items.every((id) => free.some((item) => item.id === id));
+      const reason = kinds.join() !== takes[tool].join() ? 'wrong-items' : isFree ? undefined : 'not-free';
+      if (reason !== undefined) return tell(player, 'kept', { tool, reason });
+      // This can't be rejected after the checks above. A rejection here would stop every node of the economy.
+      held.useUp(player, items);
+      tell(player, 'got', { item: held.make(player, tool), kind: tool });
+    },
+    'forges.make',
+  );
 
 export const spoils: StockFeature<typeof calls> = stockFeature('spoils', calls);

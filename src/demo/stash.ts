@@ -5,7 +5,17 @@
 // 1. A sent item stays here, marked as leaving, until the economy lets it go.
 // 2. A restored region may show items that have left, and miss items that have arrived. `recount` asks the economy for
 //    the true list. A departure with an old `passage` number moves nothing.
-import { call, type ContextOf, eventTo, feature, push, reject, type StockFeature, stockFeature, table } from '../authoring/index.ts';
+import {
+  call,
+  type ContextOf,
+  eventTo,
+  feature,
+  push,
+  reject,
+  type StockFeature,
+  stockFeature,
+  table,
+} from '../authoring/index.ts';
 import { HELD_ITEMS_MAX } from '../wire/calls.ts';
 import { column, type ObjectOf, t } from '../wire/columns.ts';
 import { text } from '../wire/schema.ts';
@@ -58,7 +68,10 @@ const calls = store
     recount: call({ refuses: ['too-busy'] }, ({ player, send }) => send('recountWanted', { player, after: 0 })),
   })
   .queries({
-    mine: call({ returns: t.list(t.object(shown), HELD_ITEMS_MAX) }, ({ stashes, player }) => stashes.get(player)?.items ?? []),
+    mine: call(
+      { returns: t.list(t.object(shown), HELD_ITEMS_MAX) },
+      ({ stashes, player }) => stashes.get(player)?.items ?? [],
+    ),
   })
   .onEvent(itemArrives, ({ stashes, tell }, { player, item, kind, passage }) => {
     change({ stashes }, player, item, { item, kind, passage, isLeaving: false });

@@ -7,7 +7,18 @@
 // 3. Every player who helps to kill a bear gets a share.
 // 4. A lair is private to the players who entered together. It lasts as long as its row, and its guests return to where
 //    they were.
-import { call, type ContextOf, eventTo, feature, push, reject, type StockFeature, stockFeature, t, table } from '../authoring/index.ts';
+import {
+  call,
+  type ContextOf,
+  eventTo,
+  feature,
+  push,
+  reject,
+  type StockFeature,
+  stockFeature,
+  t,
+  table,
+} from '../authoring/index.ts';
 import { distanceMm, normalLon, UNITS_PER_METRE } from '../base/earth.ts';
 import type { Place } from '../wire/calls.ts';
 import { placeAt, type Spot } from '../wire/spot.ts';
@@ -73,7 +84,13 @@ const id = { id: t.id, place: t.place.seen };
 
 const region = feature('regional', {
   finds: table({ ...id, kind: kind.seen, until: t.time }),
-  beasts: table({ ...id, kind: t.word(...beastKinds).seen, health: t.int.seen, turnsAt: t.time.optional, until: t.time }),
+  beasts: table({
+    ...id,
+    kind: t.word(...beastKinds).seen,
+    health: t.int.seen,
+    turnsAt: t.time.optional,
+    until: t.time,
+  }),
   /** Holds the damage that each player has done to a living beast. */
   wounds: table({ beast: t.int.key.index, player: t.player.key, damage: t.int }),
   /** `health` is the player's health at `atMs`. */
@@ -110,7 +127,11 @@ const calls = region
     ),
     /** Returns the beast's health after the strike. At 0, the beast is dead. */
     strike: call(
-      { takes: { beast: t.int(1) }, returns: { health: t.int }, refuses: ['gone', 'too-far', 'too-soon', 'down', 'protected'] },
+      {
+        takes: { beast: t.int(1) },
+        returns: { health: t.int },
+        refuses: ['gone', 'too-far', 'too-soon', 'down', 'protected'],
+      },
       (state, { beast: asked }) => {
         const { beasts, players, wounds, isNear, player, now } = state;
         const beast = beasts.get(asked);
@@ -123,7 +144,8 @@ const calls = region
         players.put({ player, health, atMs: now, strikesAtMs: now + STRIKE_MS });
         const { damage = 0 } = wounds.get({ beast: asked, player }) ?? {};
         wounds.put({ beast: asked, player, damage: damage + 1 });
-        if (beast.health > 1) return { health: beasts.update(asked, { health: beast.health - 1, turnsAt: beast.turnsAt ?? now }).health };
+        if (beast.health > 1)
+          return { health: beasts.update(asked, { health: beast.health - 1, turnsAt: beast.turnsAt ?? now }).health };
         fell(state, beast);
         return { health: 0 };
       },
@@ -150,7 +172,11 @@ const calls = region
         if (asked === undefined && lairs.count >= LAIRS_MAX) return reject('too-many');
         const lair = asked === undefined ? opened(state, standsAt) : lairs.get(asked);
         if (lair === undefined) return reject('no-such-lair');
-        guests.put({ player, lair: lair.id, back: guest !== undefined && isFarSouth(standsAt) ? guest.back : standsAt });
+        guests.put({
+          player,
+          lair: lair.id,
+          back: guest !== undefined && isFarSouth(standsAt) ? guest.back : standsAt,
+        });
         move(player, doorOf(lair));
         return { lair: lair.id };
       },
@@ -166,24 +192,36 @@ const calls = region
   })
   .queries({
     /** Returns the player's health. */
-    mine: call({ returns: { health: t.int } }, ({ players, player, now }) => ({ health: healthOf({ players, now }, player) })),
+    mine: call({ returns: { health: t.int } }, ({ players, player, now }) => ({
+      health: healthOf({ players, now }, player),
+    })),
   })
   .queriesBy('service', {
     /** Returns where a joining player must appear, which keeps guests in their lair. `null` allows any place. */
-    keptAt: call({ takes: { player: t.player, place: t.place }, returns: t.place.optional }, ({ guests, lairs }, { player, place }) => {
-      const lair = lairs.get(guests.get(player)?.lair ?? 0);
-      if (lair === undefined) return null;
-      const door = doorOf(lair);
-      return distanceMm(place, door) <= LAIR_METRES * 1_000 ? place : door;
-    }),
+    keptAt: call(
+      { takes: { player: t.player, place: t.place }, returns: t.place.optional },
+      ({ guests, lairs }, { player, place }) => {
+        const lair = lairs.get(guests.get(player)?.lair ?? 0);
+        if (lair === undefined) return null;
+        const door = doorOf(lair);
+        return distanceMm(place, door) <= LAIR_METRES * 1_000 ? place : door;
+      },
+    ),
   })
   .commandsBy('operator', {
     grow: call(
-      { takes: { finds: t.list(t.object({ kind, place: t.place }), GROWN_AT_ONCE), beasts: t.list(t.object({ kind: t.word(...beastKinds), place: t.place }), GROWN_AT_ONCE) } },
+      {
+        takes: {
+          finds: t.list(t.object({ kind, place: t.place }), GROWN_AT_ONCE),
+          beasts: t.list(t.object({ kind: t.word(...beastKinds), place: t.place }), GROWN_AT_ONCE),
+        },
+      },
       ({ finds, beasts, now }, grown) => {
-        for (const find of grown.finds) if (finds.count < FINDS_MAX) finds.insert({ ...find, until: now + FINDS_LIE_MS });
+        for (const find of grown.finds)
+          if (finds.count < FINDS_MAX) finds.insert({ ...find, until: now + FINDS_LIE_MS });
         for (const beast of grown.beasts) {
-          if (beasts.count < BEASTS_MAX) beasts.insert({ ...beast, health: natures[beast.kind].health, turnsAt: null, until: now + BEASTS_STAY_MS });
+          if (beasts.count < BEASTS_MAX)
+            beasts.insert({ ...beast, health: natures[beast.kind].health, turnsAt: null, until: now + BEASTS_STAY_MS });
         }
       },
     ),
@@ -198,29 +236,40 @@ const calls = region
   .met('beasts.place', WAKES_METRES, ({ beasts, now }, { id: beast, kind: met }) => {
     if (met !== 'guard') beasts.update(beast, { turnsAt: now });
   })
-  .at('beasts.turnsAt', (state, beast) => {
-    const { beasts, near, now, walk } = state;
-    const { speed, bite } = natures[beast.kind];
-    const standing = (metres: number) => near(beast.place, metres).find(({ player }) => healthOf(state, player) > 0);
-    const nearest = standing(SEES_METRES);
-    if (nearest === undefined) {
-      // Check again when downed players get up, even if no other player comes to wake the beast.
-      const isWatching = near(beast.place, SEES_METRES).length > 0;
-      return void beasts.update(beast.id, { turnsAt: isWatching ? now + DOWN_MS : null });
-    }
-    const guard = bite === 0 ? undefined : beasts.near(beast.place, GUARDED_METRES).find((other) => other.kind === 'guard');
-    if (bite === 0 || guard !== undefined) {
-      const place = walk(beast.place, awayFrom(beast.place, guard?.place ?? nearest.place), speed);
-      return void beasts.update(beast.id, { place, turnsAt: now + TURN_MS * 2 });
-    }
-    const caught = standing(BITE_METRES);
-    if (caught === undefined) return void beasts.update(beast.id, { place: walk(beast.place, nearest.place, speed), turnsAt: now + TURN_MS });
-    const health = Math.max(0, healthOf(state, caught.player) - bite);
-    const { strikesAtMs = 0 } = state.players.get(caught.player) ?? {};
-    state.players.put({ player: caught.player, health: health === 0 ? RISEN_HEALTH : health, atMs: health === 0 ? now + DOWN_MS : now, strikesAtMs });
-    state.tell(caught.player, 'bitten', { beast: beast.id, by: beast.kind, health });
-    beasts.update(beast.id, { turnsAt: now + TURN_MS * 2 });
-  }, { sees: SEES_METRES })
+  .at(
+    'beasts.turnsAt',
+    (state, beast) => {
+      const { beasts, near, now, walk } = state;
+      const { speed, bite } = natures[beast.kind];
+      const standing = (metres: number) => near(beast.place, metres).find(({ player }) => healthOf(state, player) > 0);
+      const nearest = standing(SEES_METRES);
+      if (nearest === undefined) {
+        // Check again when downed players get up, even if no other player comes to wake the beast.
+        const isWatching = near(beast.place, SEES_METRES).length > 0;
+        return void beasts.update(beast.id, { turnsAt: isWatching ? now + DOWN_MS : null });
+      }
+      const guard =
+        bite === 0 ? undefined : beasts.near(beast.place, GUARDED_METRES).find((other) => other.kind === 'guard');
+      if (bite === 0 || guard !== undefined) {
+        const place = walk(beast.place, awayFrom(beast.place, guard?.place ?? nearest.place), speed);
+        return void beasts.update(beast.id, { place, turnsAt: now + TURN_MS * 2 });
+      }
+      const caught = standing(BITE_METRES);
+      if (caught === undefined)
+        return void beasts.update(beast.id, { place: walk(beast.place, nearest.place, speed), turnsAt: now + TURN_MS });
+      const health = Math.max(0, healthOf(state, caught.player) - bite);
+      const { strikesAtMs = 0 } = state.players.get(caught.player) ?? {};
+      state.players.put({
+        player: caught.player,
+        health: health === 0 ? RISEN_HEALTH : health,
+        atMs: health === 0 ? now + DOWN_MS : now,
+        strikesAtMs,
+      });
+      state.tell(caught.player, 'bitten', { beast: beast.id, by: beast.kind, health });
+      beasts.update(beast.id, { turnsAt: now + TURN_MS * 2 });
+    },
+    { sees: SEES_METRES },
+  )
   // The player had no room for the thing.
   .onEvent(thingLeft, ({ finds, now }, { kind: left, lat, lon }) => {
     const known = findKinds.find((each) => each === left);
@@ -246,7 +295,9 @@ function fell(state: Wilds, beast: Beast): void {
   for (const { player } of woundsOf({ wounds }, beast.id)) {
     wounds.delete({ beast: beast.id, player });
     countsFelled(state, player, beast.kind);
-    const isGiven = beast.kind === 'bear' && trySend('picked', { player, kind: leaves, lat: place.lat, lon: place.lon, log: here.number });
+    const isGiven =
+      beast.kind === 'bear' &&
+      trySend('picked', { player, kind: leaves, lat: place.lat, lon: place.lon, log: here.number });
     if (beast.kind === 'bear' && !isGiven) finds.insert({ place, kind: leaves, until: now + FINDS_LIE_MS });
   }
   if (beast.kind !== 'bear') finds.insert({ place, kind: leaves, until: now + FINDS_LIE_MS });

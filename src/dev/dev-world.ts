@@ -123,7 +123,10 @@ export class DevWorld {
   /** Throws `StartError` for what the world can't have. */
   #changeTo(file: WorldFile, wasInForce: boolean): Save {
     this.#code.keep(file.digest, this.#reported(file.features));
-    const { folder: { world }, basePort } = this.#o;
+    const {
+      folder: { world },
+      basePort,
+    } = this.#o;
     if (world === undefined) return { file, topology: withAllFeatures(devTopology(basePort), file.features) };
     // Another topology for each save: it shows pages that there are other calls.
     return { file, topology: { ...changeInPlace(world, file, wasInForce).topology } };
@@ -199,12 +202,17 @@ function reportedRules(feature: Feature, threw: Threw): Feature {
     }) as Rule;
   // Its own methods may stand in its prototype.
   return Object.create(feature, {
-    commands: { value: mapped(commands, (command, call) => ({ ...command, apply: notifying(call, command.apply.bind(command)) })) },
+    commands: {
+      value: mapped(commands, (command, call) => ({ ...command, apply: notifying(call, command.apply.bind(command)) })),
+    },
     queries: { value: mapped(queries, (query, call) => ({ ...query, read: notifying(call, query.read.bind(query)) })) },
   }) as Feature;
 }
 
-function mapped<Call>(calls: Readonly<Record<string, Call>>, reported: (call: Call, name: string) => Call): Readonly<Record<string, Call>> {
+function mapped<Call>(
+  calls: Readonly<Record<string, Call>>,
+  reported: (call: Call, name: string) => Call,
+): Readonly<Record<string, Call>> {
   return Object.fromEntries(Object.entries(calls).map(([name, call]) => [name, reported(call, name)]));
 }
 

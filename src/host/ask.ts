@@ -50,12 +50,19 @@ function shownOf(answer: Answer, question: Question, { columns, paint }: Termina
     case 'status': {
       // A supervisor that was started by an earlier version knows of no troubles.
       const view = { ...answer.view, troubles: answer.view.troubles ?? [] };
-      return { json: view, lines: renderScreen(view, [], { columns, rows: Infinity }).map((line) => paintLine(line, paint)) };
+      return {
+        json: view,
+        lines: renderScreen(view, [], { columns, rows: Infinity }).map((line) => paintLine(line, paint)),
+      };
     }
     case 'page':
       return { json: { address: answer.address }, lines: [answer.address] };
     case 'acted':
-      return { json: answer.deeds, lines: answer.deeds.map(({ text }) => text), isDone: answer.deeds.every(({ done }) => done) };
+      return {
+        json: answer.deeds,
+        lines: answer.deeds.map(({ text }) => text),
+        isDone: answer.deeds.every(({ done }) => done),
+      };
     case 'network':
       return { json: { text: answer.text, faults: answer.faults }, lines: [answer.text] };
     case 'locks': {
@@ -83,10 +90,14 @@ export async function ask({ folder }: AskOptions, question: Question, terminal: 
   if (near.kind === 'answered') return near.answer as Answer;
   const far = near.kind === 'nobody' ? await askFar(folder, question) : undefined;
   if (far?.kind === 'answered') return far.answer as Answer;
-  if (far === undefined) terminal.note(`The world in ${folder} doesn't answer, because its supervisor hangs or is paused.\n`);
+  if (far === undefined)
+    terminal.note(`The world in ${folder} doesn't answer, because its supervisor hangs or is paused.\n`);
   else if (far.kind === 'no-part') terminal.note(`${noWorld(folder)}\n`);
   else if (far.kind === 'nobody') terminal.note(`No machine of the world answers. Tried: ${far.tried.join(', ')}.\n`);
-  else terminal.note("The supervisor didn't answer in time. The command may still take effect, so check `bluemarble status` before you repeat it.\n");
+  else
+    terminal.note(
+      "The supervisor didn't answer in time. The command may still take effect, so check `bluemarble status` before you repeat it.\n",
+    );
   return undefined;
 }
 
@@ -99,7 +110,8 @@ export function refuse(answer: Answer | undefined, terminal: Terminal): number {
 
 function lockLine({ name, player, token, endsAtMs, waiting, next }: LockedName): string {
   const until = new Date(endsAtMs).toISOString();
-  const held = token > 0 ? `token ${token}, until ${until}` : 'who wants several locks at once, and waits until all are free';
+  const held =
+    token > 0 ? `token ${token}, until ${until}` : 'who wants several locks at once, and waits until all are free';
   const more = waiting > next.length ? ` and ${waiting - next.length} more` : '';
   return `${name}  player ${player}, ${held}${waiting === 0 ? '' : `; then ${next.join(', ')}${more}`}`;
 }
@@ -131,8 +143,13 @@ export async function showSagas(saga: string | undefined, options: AskOptions, t
   }
   const lines = sagas.flatMap((each) => [sagaLine(each), ...(saga === undefined ? [] : storyLines(each))]);
   printResult(terminal, options.isJson, sagas, sagas.length === 0 ? ['No saga has run recently.'] : lines);
-  const isLong = saga === undefined && Map.groupBy(sagas, ({ feature }) => feature).values().some(({ length }) => length >= SAGAS_TOLD_MAX);
-  if (isLong && !options.isJson) terminal.note(`This lists ${SAGAS_TOLD_MAX} sagas of each feature. To see another one, give its name.\n`);
+  const isLong =
+    saga === undefined &&
+    Map.groupBy(sagas, ({ feature }) => feature)
+      .values()
+      .some(({ length }) => length >= SAGAS_TOLD_MAX);
+  if (isLong && !options.isJson)
+    terminal.note(`This lists ${SAGAS_TOLD_MAX} sagas of each feature. To see another one, give its name.\n`);
   return 0;
 }
 
@@ -144,7 +161,9 @@ function sagaLine(saga: NamedSaga): string {
 }
 
 function storyLines({ steps, history = [] }: NamedSaga): readonly string[] {
-  const standing = steps.map((step) => `  ${step.name}  ${step.state}${triesOf(step)}${step.reason === '' ? '' : `: ${step.reason}`}`);
+  const standing = steps.map(
+    (step) => `  ${step.name}  ${step.state}${triesOf(step)}${step.reason === '' ? '' : `: ${step.reason}`}`,
+  );
   return [...standing, ...history.map((deed) => `${timeOf(deed.atMs)}  ${describe(deed)}`)];
 }
 

@@ -23,14 +23,19 @@ export interface DownOptions extends AskOptions {
 }
 
 /** Resolves when nothing of it runs any more; 0 also where nothing did: scripts need not ask first. */
-export async function endWorld({ folder, isJson, isEverywhere }: DownOptions, { terminal, clock }: Doors): Promise<number> {
+export async function endWorld(
+  { folder, isJson, isEverywhere }: DownOptions,
+  { terminal, clock }: Doors,
+): Promise<number> {
   if (isEverywhere) return endEverywhere(folder, isJson, terminal);
   const world = findWorld(folder);
   const supervisor = await supervisorOf(folder);
   const isThere = supervisor !== undefined || (world !== undefined && livingNodes(world).length > 0);
   if (supervisor !== undefined) await endSupervisor(folder, supervisor, { terminal, clock });
   if (world !== undefined) await endNodes(world, clock);
-  const text = isThere ? `The world in ${folder} has stopped.` : `No world runs in ${folder}. If yours is in another folder, name it with --data.`;
+  const text = isThere
+    ? `The world in ${folder} has stopped.`
+    : `No world runs in ${folder}. If yours is in another folder, name it with --data.`;
   printResult(terminal, isJson, { ended: isThere, text }, [text]);
   return 0;
 }
@@ -44,7 +49,9 @@ async function endEverywhere(folder: string, isJson: boolean, terminal: Terminal
   const silent = await machines.notifyAll({ kind: 'world-ends', isOver: true });
   caller.close();
   const isWhole = silent.length === 0;
-  const text = isWhole ? 'The world stops on all machines.' : `The other machines stop. No supervisor answers on ${silent.join(', ')}: run \`bluemarble down\` there.`;
+  const text = isWhole
+    ? 'The world stops on all machines.'
+    : `The other machines stop. No supervisor answers on ${silent.join(', ')}: run \`bluemarble down\` there.`;
   printResult(terminal, isJson, { ended: isWhole, text }, [text]);
   return isWhole ? 0 : EXIT_NOT_DONE;
 }
@@ -63,7 +70,9 @@ async function endSupervisor(folder: string, pid: number, { terminal, clock }: D
 async function endNodes(world: World, clock: Clock): Promise<void> {
   for (const kind of ['region', 'global'] as const) {
     const left = (): readonly number[] =>
-      livingNodes(world).filter((node) => node.kind === kind).map(({ pid }) => pid);
+      livingNodes(world)
+        .filter((node) => node.kind === kind)
+        .map(({ pid }) => pid);
     for (const pid of left()) {
       signalProcess(pid, 'SIGTERM');
       signalProcess(pid, 'SIGCONT');

@@ -143,7 +143,12 @@ function judge(
     nodes: [],
     replicas: [],
   });
-  printResult(terminal, options.isJson, report, describeReport(report).map((line) => paintLine(line, terminal.paint)));
+  printResult(
+    terminal,
+    options.isJson,
+    report,
+    describeReport(report).map((line) => paintLine(line, terminal.paint)),
+  );
   return report.ok ? 0 : 1;
 }
 

@@ -44,9 +44,17 @@ function selectPart(view: WorldView, role: string, name: string): Selection {
     ? view.groups.map(({ group, leader, members }) => ({ of: group, head: leader, members }))
     : view.regions.map(({ region, primary, copies }) => ({ of: region, head: primary, members: copies }));
   const part = parts.find(({ of }) => of === name);
-  if (part === undefined) return unknown(notThere(isGroup ? 'group' : 'region', name, parts.map(({ of }) => of)));
+  if (part === undefined)
+    return unknown(
+      notThere(
+        isGroup ? 'group' : 'region',
+        name,
+        parts.map(({ of }) => of),
+      ),
+    );
   const { head, members } = part;
-  if (head === undefined) return nobody(`${name} has no ${isGroup ? 'leader' : 'primary'} at the moment: try again in a second.`);
+  if (head === undefined)
+    return nobody(`${name} has no ${isGroup ? 'leader' : 'primary'} at the moment: try again in a second.`);
   if (role === 'leader' || role === 'primary') return { kind: 'nodes', names: [head] };
   const others = members.map((member) => member.name).filter((other) => other !== head);
   if (role === 'replicas') return { kind: 'nodes', names: others };

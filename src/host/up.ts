@@ -13,7 +13,14 @@ import { EXIT_USAGE } from './ask.ts';
 import { onceBooted, requireHosts } from './machines/booting.ts';
 import { type ChangeToTry, type ChangeTrial, logLines, lossLines, refusalOf, tryChange } from './code/change-trial.ts';
 import { claimWorld } from './claim.ts';
-import { asBefore, type AskOthers, askOthers, isKnown, type KnownWorld, refuseFewerShards } from './machines/joining.ts';
+import {
+  asBefore,
+  type AskOthers,
+  askOthers,
+  isKnown,
+  type KnownWorld,
+  refuseFewerShards,
+} from './machines/joining.ts';
 import { fileForStart, isSameFiles, readAsInWorld } from './code/code-levels.ts';
 import { isCodeKept, keptFile, remembered, todaysStock } from './code/kept-code.ts';
 import { printResult } from './lines.ts';

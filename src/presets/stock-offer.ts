@@ -56,7 +56,12 @@ export interface StockWorld {
   readonly avatars: OfferOf<typeof avatars>;
   readonly auctions: OfferOf<typeof auctions>;
   readonly cases: OfferOf<typeof cases>;
-  readonly chat: FeatureOffer<'regional', Calls<{ say: typeof say }>, Calls<{ history: typeof chatHistory }>, { readonly said: ChatMessage }>;
+  readonly chat: FeatureOffer<
+    'regional',
+    Calls<{ say: typeof say }>,
+    Calls<{ history: typeof chatHistory }>,
+    { readonly said: ChatMessage }
+  >;
   readonly crafting: OfferOf<typeof crafting>;
   readonly erasures: OfferOf<typeof erasures>;
   readonly feats: OfferOf<typeof feats>;
@@ -65,7 +70,12 @@ export interface StockWorld {
   readonly friends: OfferOf<typeof friends>;
   readonly gifts: OfferOf<typeof gifts>;
   readonly guilds: OfferOf<typeof guilds>;
-  readonly holdings: FeatureOffer<'linearizable', Calls<{ open: typeof openHoldings }>, Calls<{ mine: typeof myHoldings }>, OfferOf<typeof holdingsStaff>['pushes']>;
+  readonly holdings: FeatureOffer<
+    'linearizable',
+    Calls<{ open: typeof openHoldings }>,
+    Calls<{ mine: typeof myHoldings }>,
+    OfferOf<typeof holdingsStaff>['pushes']
+  >;
   readonly hunting: OfferOf<typeof hunting>;
   readonly land: OfferOf<typeof land>;
   readonly locks: OfferOf<typeof locks>;

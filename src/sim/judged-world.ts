@@ -68,9 +68,11 @@ export class JudgedWorld {
     this.invariants = this.#watchGroups(topology);
     this.regionInvariants = new RegionInvariants(topology, verdicts);
     for (const invariants of [this.invariants, this.regionInvariants]) invariants.smallStateBytes = smallStateBytes;
-    this.store = plan.hasStore === true ? new StoreChecks(topology, verdicts, () => this.cluster.world.features) : undefined;
+    this.store =
+      plan.hasStore === true ? new StoreChecks(topology, verdicts, () => this.cluster.world.features) : undefined;
     const { histories } = this.regionInvariants;
-    this.things = plan.hasWilds === true ? new ThingInvariants({ topology, features, histories, queue, verdicts }) : undefined;
+    this.things =
+      plan.hasWilds === true ? new ThingInvariants({ topology, features, histories, queue, verdicts }) : undefined;
     this.cluster = new Cluster({
       plan,
       topology,

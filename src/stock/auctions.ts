@@ -5,7 +5,18 @@
 // 1. Each lot locks its items and the gold of its highest bid. An outbid player gets the gold back at once.
 // 2. A lot ends once, before the command in the same entry. So a bid at the last moment is too late.
 // 3. A bid in the last minute gives everyone another minute, so that speed doesn't decide the winner.
-import { call, feature, holdings, type ObjectOf, push, reject, type StockFeature, stockFeature, t, table } from '../authoring/index.ts';
+import {
+  call,
+  feature,
+  holdings,
+  type ObjectOf,
+  push,
+  reject,
+  type StockFeature,
+  stockFeature,
+  t,
+  table,
+} from '../authoring/index.ts';
 import { GOLD_MAX, TRADE_ITEMS_MAX } from '../wire/calls.ts';
 import { turnOf } from '../wire/journeys.ts';
 import type { Schema } from '../wire/schema.ts';
@@ -87,7 +98,15 @@ const calls = house
       {
         takes: { lot: t.int, gold },
         returns: lot,
-        refuses: ['not-open', 'no-such-lot', 'your-own', 'too-low', 'too-many-lots', 'not-enough-gold', 'too-many-items'],
+        refuses: [
+          'not-open',
+          'no-such-lot',
+          'your-own',
+          'too-low',
+          'too-many-lots',
+          'not-enough-gold',
+          'too-many-items',
+        ],
         spends: ({ gold }) => ({ gold, isAtMost: true }),
       },
       ({ holdings, lots, player, now, tell }, { lot: number, gold }) => {
@@ -104,7 +123,11 @@ const calls = house
         if (holdings.room(player, { items: lot.items.length })) return reject('too-many-items');
         if (bidder > 0 && bidder !== player) tell(bidder, 'outbid', { lot: number, gold });
         const isLate = endsAtMs - now < LAST_MS && prolonged < PROLONGED_MAX;
-        return lots.update(number, { bidder: player, gold, ...(isLate && { prolonged: prolonged + 1, endsAtMs: now + LAST_MS }) });
+        return lots.update(number, {
+          bidder: player,
+          gold,
+          ...(isLate && { prolonged: prolonged + 1, endsAtMs: now + LAST_MS }),
+        });
       },
     ),
     cancel: call(
@@ -123,9 +146,13 @@ const calls = house
     /** Lists lots with an item of this kind, or all lots, oldest first. `after` is the previous page's last lot. */
     search: call(
       { takes: { kind: kind.optional, after: t.int }, returns: t.list(t.object(lot), LOTS_PER_PAGE) },
-      ({ lots }, { kind, after }) => lots.by('kind', kind ?? ANY, { from: ({ lot }) => turnOf(lot) > turnOf(after), max: LOTS_PER_PAGE }),
+      ({ lots }, { kind, after }) =>
+        lots.by('kind', kind ?? ANY, { from: ({ lot }) => turnOf(lot) > turnOf(after), max: LOTS_PER_PAGE }),
     ),
-    lot: call({ takes: number, returns: lot, refuses: ['no-such-lot'] }, ({ lots }, { lot: number }) => lots.get(number) ?? reject('no-such-lot')),
+    lot: call(
+      { takes: number, returns: lot, refuses: ['no-such-lot'] },
+      ({ lots }, { lot: number }) => lots.get(number) ?? reject('no-such-lot'),
+    ),
     /** Returns the lots that the player sells, then those where they have the highest bid. */
     mine: call({ returns: t.list(t.object(lot), 2 * LOTS_OF_A_PLAYER_MAX) }, ({ lots, player }) => [
       ...lots.by('seller', player),
@@ -133,7 +160,8 @@ const calls = house
     ]),
   })
   .at('lots.endsAtMs', ({ holdings, lots, now, tell }, { lot, seller, bidder, gold, items, roomUntilMs }) => {
-    const isFull = bidder > 0 && (holdings.room(bidder, { items: items.length }) ?? holdings.room(seller, { gold })) !== undefined;
+    const isFull =
+      bidder > 0 && (holdings.room(bidder, { items: items.length }) ?? holdings.room(seller, { gold })) !== undefined;
     if (isFull && (roomUntilMs === 0 || now < roomUntilMs)) {
       lots.update(lot, { roomUntilMs: roomUntilMs || now + ROOM_MS_MAX, endsAtMs: now + AGAIN_MS });
       return;
@@ -148,13 +176,17 @@ const calls = house
       lots.update(lot, { bidder: 0 });
     }
     lots.delete(lot);
-    for (const each of bidder > 0 ? [seller, bidder] : [seller]) tell(each, 'ended', { lot, winner, gold: winner > 0 ? gold : 0 });
+    for (const each of bidder > 0 ? [seller, bidder] : [seller])
+      tell(each, 'ended', { lot, winner, gold: winner > 0 ? gold : 0 });
   });
 
 export const auctions: StockFeature<typeof calls> = stockFeature('auctions', calls);
 
 /** Returns the lot's row for the archive. If the lot is sold, the highest bid is its price. */
-function archived({ seller, items, gold, bidder }: Omit<Lot, 'endsAtMs'>, state: string): Readonly<Record<string, number | string>> {
+function archived(
+  { seller, items, gold, bidder }: Omit<Lot, 'endsAtMs'>,
+  state: string,
+): Readonly<Record<string, number | string>> {
   return { seller, items: idsOf(items).join(' '), gold, bidder, state };
 }
 
@@ -166,6 +198,9 @@ function idsOf(items: Lot['items']): readonly number[] {
 function savedItems(needed: NeededStates): { readonly items: Schema<Lot['items']> } {
   const ledger = ledgerOf(needed);
   const { schema: ids } = t.list(t.int, TRADE_ITEMS_MAX)['~column'];
-  const saved = { encode: (writer, set) => ids.encode(writer, idsOf(set)), decode: (reader) => ledger.told(ids.decode(reader)) } satisfies Partial<Schema<Lot['items']>>;
+  const saved = {
+    encode: (writer, set) => ids.encode(writer, idsOf(set)),
+    decode: (reader) => ledger.told(ids.decode(reader)),
+  } satisfies Partial<Schema<Lot['items']>>;
   return { items: { ...items['~column'].schema, ...saved } };
 }

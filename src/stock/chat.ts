@@ -24,7 +24,15 @@ import {
 } from '../wire/regional-calls.ts';
 import { type Infer, integer, list, object } from '../wire/schema.ts';
 import { RowChanges } from '../world/row-changes.ts';
-import { atPace, command, type CommandContext, type EventContext, type Feature, query, taker } from '../world/feature.ts';
+import {
+  atPace,
+  command,
+  type CommandContext,
+  type EventContext,
+  type Feature,
+  query,
+  taker,
+} from '../world/feature.ts';
 import { isIdle, vouched } from '../world/idle-promise.ts';
 import { UndoLog } from '../world/tables/undo-log.ts';
 import { Speakers } from './chat-speakers.ts';

@@ -5,7 +5,18 @@
 // 1. Two players are friends while both want it and neither blocks the other. No region can force a friendship.
 // 2. A block hides each player from the other, including concurrent requests in other regions. Nobody is notified.
 // 3. Ending a friendship removes only the requests that the player has seen. A newer one is a new request.
-import { call, type ContextOf, crdt, feature, type ObjectOf, push, reject, type StockFeature, stockFeature, t } from '../authoring/index.ts';
+import {
+  call,
+  type ContextOf,
+  crdt,
+  feature,
+  type ObjectOf,
+  push,
+  reject,
+  type StockFeature,
+  stockFeature,
+  t,
+} from '../authoring/index.ts';
 import { mapOf, type ORMap } from '../protocols/crdt/or-map.ts';
 import { LWWRegister } from '../protocols/crdt/registers.ts';
 
@@ -46,7 +57,14 @@ type Circle = ContextOf<typeof circle>;
 const calls = circle
   .commands({
     /** Sends or accepts a friend request. A blocked caller gets the same answer as any other. */
-    add: call({ takes: other, returns: { isFriend: t.flag }, refuses: ['oneself', 'blocked', 'too-many-friends', 'too-many-requests'] }, add),
+    add: call(
+      {
+        takes: other,
+        returns: { isFriend: t.flag },
+        refuses: ['oneself', 'blocked', 'too-many-friends', 'too-many-requests'],
+      },
+      add,
+    ),
     /** Ends a friendship, or withdraws or declines a request. No request remains in either direction. */
     remove: call({ takes: other }, part),
     /** Ends any friendship or request between the two, and hides the other's future requests. */
@@ -75,10 +93,19 @@ const calls = circle
   })
   .queries({
     list: call(page, listed(areFriends)),
-    received: call(page, listed((all, player, by) => !all.at(player).at('wants').has(by) && areOpen(all, player, by), 'wantedBy')),
+    received: call(
+      page,
+      listed((all, player, by) => !all.at(player).at('wants').has(by) && areOpen(all, player, by), 'wantedBy'),
+    ),
     /** A blocked player sees their request as pending, as if it were just unanswered. */
-    sent: call(page, listed((all, player, to) => !all.at(player).at('blocks').has(to) && !areFriends(all, player, to))),
-    blocked: call(page, listed(() => true, 'blocks')),
+    sent: call(
+      page,
+      listed((all, player, to) => !all.at(player).at('blocks').has(to) && !areFriends(all, player, to)),
+    ),
+    blocked: call(
+      page,
+      listed(() => true, 'blocks'),
+    ),
   });
 
 export const friends: StockFeature<typeof calls> = stockFeature('friends', calls);
@@ -101,7 +128,10 @@ function add({ all, player, replica, now, tell }: Circle, { player: asked }: Oth
 
 /** Removes the requests in both directions. */
 function part({ all, player, replica }: Pick<Circle, 'all' | 'player' | 'replica'>, { player: from }: Other): void {
-  for (const [one, two] of [[player, from], [from, player]] as const) {
+  for (const [one, two] of [
+    [player, from],
+    [from, player],
+  ] as const) {
     all.at(one).at('wants').remove(replica, two);
     all.at(two).at('wantedBy').remove(replica, one);
   }
@@ -109,8 +139,14 @@ function part({ all, player, replica }: Pick<Circle, 'all' | 'player' | 'replica
 
 function rowsOf(all: Friends, player: number): readonly Readonly<Record<string, unknown>>[] {
   const mine = all.at(player);
-  const known = new Set((['wants', 'wantedBy', 'blocks', 'notes'] as const).flatMap((saying) => mine.at(saying).keys()));
-  return Array.from(known, (other) => ({ ...seenBy(all, player, other), isFriend: areFriends(all, player, other), isBlocked: mine.at('blocks').has(other) }));
+  const known = new Set(
+    (['wants', 'wantedBy', 'blocks', 'notes'] as const).flatMap((saying) => mine.at(saying).keys()),
+  );
+  return Array.from(known, (other) => ({
+    ...seenBy(all, player, other),
+    isFriend: areFriends(all, player, other),
+    isBlocked: mine.at('blocks').has(other),
+  }));
 }
 
 /** Erases a player's lists. Other players keep their own blocks and notes. */
@@ -148,5 +184,9 @@ function seenBy(all: Friends, player: number, seen: number): Acquaintance {
   const mine = all.at(player);
   const since = (saying: Saying): number => Number(mine.at(saying).at(seen).value ?? 0);
   const note = mine.at('notes').at(seen).value;
-  return { player: seen, sinceMs: since('blocks') || Math.max(since('wants'), since('wantedBy')), note: note === undefined ? null : String(note) };
+  return {
+    player: seen,
+    sinceMs: since('blocks') || Math.max(since('wants'), since('wantedBy')),
+    note: note === undefined ? null : String(note),
+  };
 }

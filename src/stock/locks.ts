@@ -6,7 +6,18 @@
 // 1. A name has one holder, and each grant has a higher token than all before it.
 // 2. A lock gets all its names or none, and waits in all their queues at once. It never holds one name while it waits
 //    for another, so locks can't deadlock.
-import { call, type ContextOf, feature, type ObjectOf, push, reject, type StockFeature, stockFeature, t, table } from '../authoring/index.ts';
+import {
+  call,
+  type ContextOf,
+  feature,
+  type ObjectOf,
+  push,
+  reject,
+  type StockFeature,
+  stockFeature,
+  t,
+  table,
+} from '../authoring/index.ts';
 
 /** One lock can cover this many names. */
 const LOCK_NAMES_MAX = 8;
@@ -29,7 +40,14 @@ export type Lock = ObjectOf<typeof lock>;
  * Describes a queue: its first player, how many wait, and who's next. `token` is 0 while the first player waits for
  * another name.
  */
-const locked = { name, player: t.int, token: t.int, endsAtMs: t.int, waiting: t.int, next: t.list(t.int, NEXT_SHOWN_MAX) };
+const locked = {
+  name,
+  player: t.int,
+  token: t.int,
+  endsAtMs: t.int,
+  waiting: t.int,
+  next: t.list(t.int, NEXT_SHOWN_MAX),
+};
 /** Describes a name that a player holds or waits for. */
 export type LockedName = ObjectOf<typeof locked>;
 
@@ -62,7 +80,11 @@ interface Seen {
 const calls = keeper
   .commands({
     acquire: call(
-      { takes: { names: t.distinct(name, LOCK_NAMES_MAX), forMs }, returns: lock, refuses: ['nothing-named', 'too-many-locks', 'too-many-waiting'] },
+      {
+        takes: { names: t.distinct(name, LOCK_NAMES_MAX), forMs },
+        returns: lock,
+        refuses: ['nothing-named', 'too-many-locks', 'too-many-waiting'],
+      },
       ({ player, ...state }, { names, forMs }) => {
         const { asked } = state;
         if (names.length === 0) return reject('nothing-named');
@@ -72,12 +94,15 @@ const calls = keeper
         return shown(state, grantIfFirst(state, waiting) ?? waiting);
       },
     ),
-    renew: call({ takes: { ...number, forMs }, returns: lock, refuses: ['not-yours', 'not-granted'] }, (state, { lock: number, forMs }) => {
-      const found = state.asked.get(number);
-      if (found?.player !== state.player) return reject('not-yours');
-      if (found.token === 0) return reject('not-granted');
-      return shown(state, state.asked.update(number, { endsAtMs: state.now + forMs }));
-    }),
+    renew: call(
+      { takes: { ...number, forMs }, returns: lock, refuses: ['not-yours', 'not-granted'] },
+      (state, { lock: number, forMs }) => {
+        const found = state.asked.get(number);
+        if (found?.player !== state.player) return reject('not-yours');
+        if (found.token === 0) return reject('not-granted');
+        return shown(state, state.asked.update(number, { endsAtMs: state.now + forMs }));
+      },
+    ),
     /** A player who still waits gives up their place. */
     release: call({ takes: number, refuses: ['not-yours'] }, (state, { lock: number }) => {
       const found = state.asked.get(number);
@@ -92,17 +117,20 @@ const calls = keeper
   })
   .queriesBy('operator', {
     /** Lists the names with the longest queues first, or only the given name. */
-    named: call({ takes: { name: name.optional }, returns: t.list(t.object(locked), NAMES_SHOWN_MAX) }, ({ asked }, { name }) => {
-      const some = name === null ? new Set(Array.from(asked, ({ names }) => names).flat()) : [name];
-      const queues = Array.from(some, (each) => ({ name: each, waiting: asked.countBy('name', each) - 1 }));
-      const longest = queues.sort((a, b) => b.waiting - a.waiting).slice(0, NAMES_SHOWN_MAX);
-      return longest.flatMap((queue) => {
-        const [first, ...others] = asked.by('name', queue.name, { max: 1 + NEXT_SHOWN_MAX });
-        if (first === undefined) return [];
-        const { player, token, endsAtMs } = first;
-        return [{ ...queue, player, token, endsAtMs: endsAtMs ?? 0, next: others.map((each) => each.player) }];
-      });
-    }),
+    named: call(
+      { takes: { name: name.optional }, returns: t.list(t.object(locked), NAMES_SHOWN_MAX) },
+      ({ asked }, { name }) => {
+        const some = name === null ? new Set(Array.from(asked, ({ names }) => names).flat()) : [name];
+        const queues = Array.from(some, (each) => ({ name: each, waiting: asked.countBy('name', each) - 1 }));
+        const longest = queues.sort((a, b) => b.waiting - a.waiting).slice(0, NAMES_SHOWN_MAX);
+        return longest.flatMap((queue) => {
+          const [first, ...others] = asked.by('name', queue.name, { max: 1 + NEXT_SHOWN_MAX });
+          if (first === undefined) return [];
+          const { player, token, endsAtMs } = first;
+          return [{ ...queue, player, token, endsAtMs: endsAtMs ?? 0, next: others.map((each) => each.player) }];
+        });
+      },
+    ),
   })
   .at('asked.endsAtMs', (state, ended) => {
     state.tell(ended.player, 'ended', ended);
@@ -145,7 +173,10 @@ function passOn(state: Keeper, { lock, names }: Asked): void {
 function shown({ asked }: Seen, { lock, token, names, endsAtMs }: Asked): Lock {
   const before = (token > 0 ? [] : names).flatMap((name) => {
     const queue = asked.by('name', name);
-    return queue.slice(0, queue.findIndex((each) => each.lock === lock));
+    return queue.slice(
+      0,
+      queue.findIndex((each) => each.lock === lock),
+    );
   });
   return { lock, token, ahead: new Set(before).size, endsAtMs: endsAtMs ?? 0 };
 }

@@ -2,7 +2,19 @@
 //
 // Players call it. Guarantee: linearizable, in the log of `holdings`. Attachments stay the sender's, locked in the
 // ledger, until somebody takes or returns them. So they're claimed once, and the audit always finds them.
-import { call, type ContextOf, feature, holdings, type ObjectOf, push, reject, type StockFeature, stockFeature, t, table } from '../authoring/index.ts';
+import {
+  call,
+  type ContextOf,
+  feature,
+  holdings,
+  type ObjectOf,
+  push,
+  reject,
+  type StockFeature,
+  stockFeature,
+  t,
+  table,
+} from '../authoring/index.ts';
 import { GOLD_MAX, TRADE_ITEMS_MAX } from '../wire/calls.ts';
 
 export const TEXT_MAX = 400;
@@ -24,7 +36,9 @@ export const office = feature('linearizable', {
   received: push(letter),
   taken: push(number),
   returned: push(number),
-}).savedAs(1, { letters: { name: 'mail', told: [], ordered: [], timer: { column: 'endsAtMs', of: 'letter', isInRow: true } } });
+}).savedAs(1, {
+  letters: { name: 'mail', told: [], ordered: [], timer: { column: 'endsAtMs', of: 'letter', isInRow: true } },
+});
 
 type Office = Pick<ContextOf<typeof office>, 'holdings' | 'letters' | 'tell'>;
 type Sent = ReturnType<Office['letters']['insert']>;
@@ -38,16 +52,30 @@ const calls = office
   .commands({
     send: call(
       {
-        takes: { to: t.int, text: t.visibleText(TEXT_MAX), gold: t.int(0, GOLD_MAX), items: t.distinct(t.int, TRADE_ITEMS_MAX) },
+        takes: {
+          to: t.int,
+          text: t.visibleText(TEXT_MAX),
+          gold: t.int(0, GOLD_MAX),
+          items: t.distinct(t.int, TRADE_ITEMS_MAX),
+        },
         returns: number,
-        refuses: ['not-open', 'same-player', 'no-such-player', 'not-enough-gold', 'not-yours', 'item-locked', 'letterbox-full'],
+        refuses: [
+          'not-open',
+          'same-player',
+          'no-such-player',
+          'not-enough-gold',
+          'not-yours',
+          'item-locked',
+          'letterbox-full',
+        ],
         spends: ({ gold, items }) => ({ gold, items }),
       },
       ({ holdings, letters, player, now, tell }, { to, text, gold, items }) => {
         if (!holdings.has(player)) return reject('not-open');
         if (to === player) return reject('same-player');
         if (!holdings.has(to)) return reject('no-such-player');
-        if (letters.by('from', player).length >= LETTERS_MAX || letters.by('to', to).length >= LETTERS_MAX) return reject('letterbox-full');
+        if (letters.by('from', player).length >= LETTERS_MAX || letters.by('to', to).length >= LETTERS_MAX)
+          return reject('letterbox-full');
         const refused = holdings.hold(player, { gold, items });
         if (refused) return reject(refused);
         const sent = letters.insert({ from: player, to, text, gold, items, endsAtMs: now + LETTER_MS });
@@ -57,7 +85,12 @@ const calls = office
     ),
     /** Takes the attachments, once, and removes the letter from the letterbox. */
     take: call(
-      { takes: number, returns: letter, refuses: ['no-such-letter', 'too-much-gold', 'too-many-items'], spends: () => ({}) },
+      {
+        takes: number,
+        returns: letter,
+        refuses: ['no-such-letter', 'too-much-gold', 'too-many-items'],
+        spends: () => ({}),
+      },
       ({ holdings, letters, player, tell }, { letter: asked }) => {
         const sent = letters.get(asked);
         if (sent?.to !== player) return reject('no-such-letter');
@@ -81,12 +114,16 @@ const calls = office
   })
   .queries({
     /** Lists the player's received letters, then their sent letters that still wait, each oldest first. */
-    mine: call({ returns: t.list(t.object(letter), 2 * LETTERS_MAX) }, ({ player, ...state }) => lettersOf(state, player)),
+    mine: call({ returns: t.list(t.object(letter), 2 * LETTERS_MAX) }, ({ player, ...state }) =>
+      lettersOf(state, player),
+    ),
     /** Lists the same letters by number, in pages. `more` says whether others follow. */
     list: call(
       { takes: { after: t.int }, returns: { letters: t.list(t.object(letter), LETTERS_PER_PAGE), more: t.flag } },
       ({ player, ...state }, { after }) => {
-        const left = lettersOf(state, player).filter((sent) => sent.letter > after).sort((a, b) => a.letter - b.letter);
+        const left = lettersOf(state, player)
+          .filter((sent) => sent.letter > after)
+          .sort((a, b) => a.letter - b.letter);
         return { letters: left.slice(0, LETTERS_PER_PAGE), more: left.length > LETTERS_PER_PAGE };
       },
     ),

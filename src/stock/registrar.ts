@@ -10,7 +10,15 @@ import { actingFeature, call, eventTo, feature, push, type StockFeature } from '
 import { isRejection } from '../authoring/reject.ts';
 import { STORE } from '../wire/levels.ts';
 import { type Guilds, hall, invitationOf, type Member, memberOf, membershipNow, rules } from './guilds.ts';
-import { COUNTED_AT_ONCE, decided, guildCounted, ofPlayer, wishDecided, type WishToDecide, wishToDecide } from '../system/events/roster-events.ts';
+import {
+  COUNTED_AT_ONCE,
+  decided,
+  guildCounted,
+  ofPlayer,
+  wishDecided,
+  type WishToDecide,
+  wishToDecide,
+} from '../system/events/roster-events.ts';
 
 const calls = feature('linearizable', {
   ...hall.parts,
@@ -32,7 +40,10 @@ const calls = feature('linearizable', {
     const { trySend } = state;
     const guild = state.members.get(player)?.guild;
     if (guild === undefined) return void trySend('memberChanged', membershipNow(state, player));
-    const all = state.members.by('guild', guild).map((member) => member.player).sort((a, b) => a - b);
+    const all = state.members
+      .by('guild', guild)
+      .map((member) => member.player)
+      .sort((a, b) => a - b);
     let after = 0;
     for (let from = 0; from < all.length; from += COUNTED_AT_ONCE) {
       const some = all.slice(from, from + COUNTED_AT_ONCE);
@@ -52,7 +63,9 @@ function outcomeOf(state: Guilds, { guild, joined, kind, order, player, expiresA
   const member = found?.guild === guild ? found : undefined;
   if (kind === 'accept') {
     if (member !== undefined) return '';
-    return invitationOf(state, guild, player)?.expiresAtMs === expiresAtMs ? reasonOf(rules.accept(state, { guild })) : 'not-invited';
+    return invitationOf(state, guild, player)?.expiresAtMs === expiresAtMs
+      ? reasonOf(rules.accept(state, { guild }))
+      : 'not-invited';
   }
   const isSame = member?.joined === joined;
   if (kind === 'kick') return isSame ? reasonOf(rules.kick(state, { player })) : '';
@@ -73,7 +86,11 @@ function reasonOf(result: unknown): string {
 }
 
 /** Returns a leader's successor: the officer who joined first, or else the member who joined first. */
-export function heirOf({ members }: Guilds, { guild, player, rank }: Member, mayLead: (player: number) => boolean = () => true): number | undefined {
+export function heirOf(
+  { members }: Guilds,
+  { guild, player, rank }: Member,
+  mayLead: (player: number) => boolean = () => true,
+): number | undefined {
   if (rank !== 'leader') return undefined;
   const others = members.by('guild', guild).filter((each) => each.player !== player && mayLead(each.player));
   return (others.find(({ isOfficer }) => isOfficer) ?? others[0])?.player;

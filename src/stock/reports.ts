@@ -2,7 +2,17 @@
 //
 // Players call it. Guarantee: regional. The log reads the messages from its own state, so nobody can forge them. It
 // sends the report to `cases`, where staff review it.
-import { call, type ContextOf, eventTo, feature, reject, type StockFeature, stockFeature, t, table } from '../authoring/index.ts';
+import {
+  call,
+  type ContextOf,
+  eventTo,
+  feature,
+  reject,
+  type StockFeature,
+  stockFeature,
+  t,
+  table,
+} from '../authoring/index.ts';
 import type { Capability } from '../authoring/capability.ts';
 import { CHAT_TEXT_MAX, type ChatMessage } from '../wire/regional-calls.ts';
 import { playerReported, reasons, REPORT_TEXT_MAX } from '../system/cases.ts';
@@ -18,7 +28,14 @@ export const EVIDENCE_MS: number = 90 * DAY_MS;
 /** Typical evidence takes 2 KB. At this limit, the oldest is deleted. */
 const EVIDENCE_MAX = 10_000;
 
-const message = { channel: t.text(32), region: t.text(32), number: t.int, player: t.player, text: t.text(CHAT_TEXT_MAX).personal, timeMs: t.int };
+const message = {
+  channel: t.text(32),
+  region: t.text(32),
+  number: t.int,
+  player: t.player,
+  text: t.text(CHAT_TEXT_MAX).personal,
+  timeMs: t.int,
+};
 const said = t.list(t.object(message), AROUND_MAX);
 const why = { why: t.word(...reasons), text: t.visibleText(REPORT_TEXT_MAX).optional };
 const refusals = ['same-player', 'already-reported', 'too-many-reports', 'too-busy'] as const;
@@ -47,36 +64,61 @@ const calls = desk
   .commands({
     /** Reports a message. `region` and `number` identify it, as the player saw it. */
     message: call(
-      { takes: { region: t.text(1, 32), number: t.int(1), ...why }, refuses: ['no-such-message', ...refusals], pace, forMuted: true },
+      {
+        takes: { region: t.text(1, 32), number: t.int(1), ...why },
+        refuses: ['no-such-message', ...refusals],
+        pace,
+        forMuted: true,
+      },
       (state, { region, number, ...rest }) => {
         for (const channel of state.chat.of()) {
           const place = channel.findIndex((each) => each.number === number && each.region === region);
           const found = channel[place];
           if (found === undefined) continue;
           const from = Math.max(0, Math.min(place - (AROUND_MAX - 1) / 2, channel.length - AROUND_MAX));
-          return report(state, { player: found.player, region, number, message: found.text, ...rest }, channel.slice(from, from + AROUND_MAX));
+          return report(
+            state,
+            { player: found.player, region, number, message: found.text, ...rest },
+            channel.slice(from, from + AROUND_MAX),
+          );
         }
         return reject('no-such-message');
       },
     ),
     /** Reports a player for their name or behaviour. The log adds their recent messages in this region. */
     player: call({ takes: { player: t.player, ...why }, refuses: refusals, pace, forMuted: true }, (state, about) => {
-      const theirs = state.chat.of().flat().filter(({ player }) => player === about.player);
-      return report(state, { ...about, region: '', number: 0, message: '' }, theirs.toSorted((a, b) => a.timeMs - b.timeMs).slice(-AROUND_MAX));
+      const theirs = state.chat
+        .of()
+        .flat()
+        .filter(({ player }) => player === about.player);
+      return report(
+        state,
+        { ...about, region: '', number: 0, message: '' },
+        theirs.toSorted((a, b) => a.timeMs - b.timeMs).slice(-AROUND_MAX),
+      );
     }),
   })
   .queriesBy('operator', {
     /** Returns the messages that were saved with a report, oldest first. `subject` comes from the case. */
-    evidence: call({ takes: { subject: t.text(64) }, returns: said }, ({ evidence }, { subject }) => evidence.get(subject)?.said ?? []),
+    evidence: call(
+      { takes: { subject: t.text(64) }, returns: said },
+      ({ evidence }, { subject }) => evidence.get(subject)?.said ?? [],
+    ),
   })
   .at('evidence.endsAtMs', ({ evidence }, { subject }) => void evidence.delete(subject))
   .at('reported.endsAtMs', ({ reported }, { by, subject }) => void reported.delete({ by, subject }));
 
 export const reports: StockFeature<typeof calls> = stockFeature('reports', calls);
 
-type Reported = Omit<Parameters<typeof playerReported.args.encode>[1], 'by' | 'subject' | 'seenIn' | 'text'> & { readonly text: string | null };
+type Reported = Omit<Parameters<typeof playerReported.args.encode>[1], 'by' | 'subject' | 'seenIn' | 'text'> & {
+  readonly text: string | null;
+};
 
-function report({ evidence, reported, player: by, now, here, send }: Desk, about: Reported, messages: readonly ChatMessage[]) {
+function report(
+  { evidence, reported, player: by, now, here, send }: Desk,
+  about: Reported,
+  messages: readonly ChatMessage[],
+) {
   const subject = about.number === 0 ? `player/${about.player}` : `${about.region}/${about.number}`;
   if (about.player === by) return reject('same-player');
   if (reported.get({ by, subject }) !== undefined) return reject('already-reported');
@@ -85,6 +127,7 @@ function report({ evidence, reported, player: by, now, here, send }: Desk, about
   const [oldest] = evidence.count >= EVIDENCE_MAX ? evidence.oldest(1) : [];
   if (oldest !== undefined) evidence.delete(oldest.subject);
   // Keep the evidence from a message's first report, which is closest to the message in time.
-  if (about.number === 0 || evidence.get(subject) === undefined) evidence.put({ subject, said: messages, endsAtMs: now + EVIDENCE_MS });
+  if (about.number === 0 || evidence.get(subject) === undefined)
+    evidence.put({ subject, said: messages, endsAtMs: now + EVIDENCE_MS });
   send('sent', { ...about, text: about.text ?? '', by, subject, seenIn: here.name });
 }

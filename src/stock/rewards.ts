@@ -4,7 +4,19 @@
 // partition, so one log decides here. Guarantee: linearizable, in the log of `holdings`.
 // 1. A player never gets the same reward twice, whoever requests it and however often.
 // 2. If the holdings are closed or full, the reward isn't paid, and can be requested again.
-import { call, eventTo, feature, holdings, type ObjectOf, push, schemaOf, type StockFeature, stockFeature, t, table } from '../authoring/index.ts';
+import {
+  call,
+  eventTo,
+  feature,
+  holdings,
+  type ObjectOf,
+  push,
+  schemaOf,
+  type StockFeature,
+  stockFeature,
+  t,
+  table,
+} from '../authoring/index.ts';
 import { GOLD_MAX } from '../wire/calls.ts';
 import type { EventShape } from '../wire/events.ts';
 import type { Schema } from '../wire/schema.ts';
@@ -38,18 +50,21 @@ const calls = feature('linearizable', {
 })
   .savedAs(1, { rewarded: { name: 'rewards', told: [], ordered: [] } })
   .commandsBy('service', {
-    pay: call({ takes: reward }, ({ holdings, rewarded, tell, trySend }, { player, reward: what, gold, item: kind }) => {
-      const known = rewarded.get(player)?.rewards ?? [];
-      if (!known.includes(what)) {
-        const reason = holdings.room(player, { gold, items: kind === null ? 0 : 1 });
-        if (reason !== undefined) return tell(player, 'refused', { reward: what, reason });
-        holdings.earn(player, gold);
-        tell(player, 'paid', { reward: what, gold, item: kind === null ? null : holdings.make(player, kind) });
-        rewarded.put({ player, rewards: [...known, what] });
-      }
-      // If the queue is full, the player claims again, which sends the event again.
-      trySend('hasIt', { player, reward: what });
-    }),
+    pay: call(
+      { takes: reward },
+      ({ holdings, rewarded, tell, trySend }, { player, reward: what, gold, item: kind }) => {
+        const known = rewarded.get(player)?.rewards ?? [];
+        if (!known.includes(what)) {
+          const reason = holdings.room(player, { gold, items: kind === null ? 0 : 1 });
+          if (reason !== undefined) return tell(player, 'refused', { reward: what, reason });
+          holdings.earn(player, gold);
+          tell(player, 'paid', { reward: what, gold, item: kind === null ? null : holdings.make(player, kind) });
+          rewarded.put({ player, rewards: [...known, what] });
+        }
+        // If the queue is full, the player claims again, which sends the event again.
+        trySend('hasIt', { player, reward: what });
+      },
+    ),
   });
 
 export const rewards: StockFeature<typeof calls> = stockFeature('rewards', calls);

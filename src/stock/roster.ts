@@ -10,7 +10,18 @@
 // member whom a late event left on the guild's page.
 // 1. No region shows a member or a rank that the log hasn't reported.
 // 2. The reader's clock decides who is online, so a lease that nobody renews expires by itself.
-import { call, type ContextOf, crdt, feature, type ObjectOf, push, reject, type StockFeature, stockFeature, t } from '../authoring/index.ts';
+import {
+  call,
+  type ContextOf,
+  crdt,
+  feature,
+  type ObjectOf,
+  push,
+  reject,
+  type StockFeature,
+  stockFeature,
+  t,
+} from '../authoring/index.ts';
 import { type Kind, mapOf, type ORMap } from '../protocols/crdt/or-map.ts';
 import { MVRegister } from '../protocols/crdt/registers.ts';
 import type { Rejection } from '../wire/offer.ts';
@@ -91,7 +102,11 @@ const book = feature('convergent', {
 });
 type Book = ContextOf<typeof book>;
 
-const ofOther = { takes: ofPlayer, returns: made, refuses: ['no-guild', 'not-a-member', 'rank-too-low', 'too-many-wishes'] } as const;
+const ofOther = {
+  takes: ofPlayer,
+  returns: made,
+  refuses: ['no-guild', 'not-a-member', 'rank-too-low', 'too-many-wishes'],
+} as const;
 
 const calls = book
   .commands({
@@ -99,17 +114,20 @@ const calls = book
      * Marks the player as online or offline. A player goes offline after a minute without this call. Returns the
      * player's guild, as far as this replica knows.
      */
-    here: call({ takes: { isHere: t.flag }, returns: { guild: t.int.optional } }, ({ all, player, replica, now: atMs, errand }: Book, { isHere }) => {
-      const page = pageOf(all, player);
-      write(page.at('says'), 'here', { atMs, at: 0, said: isHere ? atMs + LEASE_MS : atMs }, replica);
-      const guild = memberOf(all, player)?.guild;
-      const counted = (guild === undefined ? page : guildPage(all, guild)).at('counted');
-      if (atMs - (read<null>(counted, 'last')?.atMs ?? 0) >= COUNT_EVERY_MS) {
-        write(counted, 'last', { atMs, at: 0, said: null }, replica);
-        errand(countGuild, { player });
-      }
-      return { guild: guild ?? null };
-    }),
+    here: call(
+      { takes: { isHere: t.flag }, returns: { guild: t.int.optional } },
+      ({ all, player, replica, now: atMs, errand }: Book, { isHere }) => {
+        const page = pageOf(all, player);
+        write(page.at('says'), 'here', { atMs, at: 0, said: isHere ? atMs + LEASE_MS : atMs }, replica);
+        const guild = memberOf(all, player)?.guild;
+        const counted = (guild === undefined ? page : guildPage(all, guild)).at('counted');
+        if (atMs - (read<null>(counted, 'last')?.atMs ?? 0) >= COUNT_EVERY_MS) {
+          write(counted, 'last', { atMs, at: 0, said: null }, replica);
+          errand(countGuild, { player });
+        }
+        return { guild: guild ?? null };
+      },
+    ),
     note: call(
       { takes: { note: t.visibleText(MEMBER_NOTE_MAX).optional }, refuses: ['no-guild'] },
       ({ all, player, replica, now: atMs }: Book, { note }) => {
@@ -139,7 +157,10 @@ const calls = book
   .queries({
     /** Lists members by player ID, starting after `after`. */
     members: call(
-      { takes: { guild: t.int(1), after: t.int }, returns: { members: t.list(t.object(member), ROSTER_PER_PAGE), more: t.flag } },
+      {
+        takes: { guild: t.int(1), after: t.int },
+        returns: { members: t.list(t.object(member), ROSTER_PER_PAGE), more: t.flag },
+      },
       ({ all, now }, { guild, after }) => {
         const pending = new Map(pendingIn(all, guild, now).map(({ kind, player }) => [player, kind]));
         const members: RosterMember[] = [];
@@ -153,9 +174,14 @@ const calls = book
         return { members, more: false };
       },
     ),
-    pending: call({ takes: { guild: t.int(1) }, returns: t.list(t.object(shownWish), PENDING_MAX) }, ({ all, now }, { guild }) => pendingIn(all, guild, now)),
+    pending: call(
+      { takes: { guild: t.int(1) }, returns: t.list(t.object(shownWish), PENDING_MAX) },
+      ({ all, now }, { guild }) => pendingIn(all, guild, now),
+    ),
     /** Lists the player's requests with their outcomes, oldest first. */
-    wishes: call({ returns: t.list(t.object(ownWish), OWN_WISHES_MAX) }, ({ all, player, now }) => wishesOf(all, player, now).slice(-OWN_WISHES_MAX)),
+    wishes: call({ returns: t.list(t.object(ownWish), OWN_WISHES_MAX) }, ({ all, player, now }) =>
+      wishesOf(all, player, now).slice(-OWN_WISHES_MAX),
+    ),
   })
   .onEvent(memberChanged, takeMembership)
   .onEvent(guildCounted, takeCounted)
@@ -174,14 +200,18 @@ function wishing(kind: 'kick' | 'promote' | 'demote') {
     if (mine === undefined) return reject('no-guild');
     const theirs = memberOf(state.all, player, mine.guild);
     if (theirs === undefined) return reject('not-a-member');
-    const isAbove = mine.rank === 'leader' ? theirs.rank !== 'leader' : mine.rank === 'officer' && theirs.rank === 'member';
+    const isAbove =
+      mine.rank === 'leader' ? theirs.rank !== 'leader' : mine.rank === 'officer' && theirs.rank === 'member';
     if (!isAbove || (kind !== 'kick' && mine.rank !== 'leader')) return reject('rank-too-low');
     return makeWish(state, { ...theirs, kind, expiresAtMs: 0 });
   };
 }
 
 /** Records a request. Repeating a pending request returns the existing one. */
-function makeWish(state: Book, asked: Omit<WishToDecide, 'by' | 'wish'>): ObjectOf<typeof made> | Rejection<'too-many-wishes'> {
+function makeWish(
+  state: Book,
+  asked: Omit<WishToDecide, 'by' | 'wish'>,
+): ObjectOf<typeof made> | Rejection<'too-many-wishes'> {
   const { all, errand, now: madeAtMs, order, player: by, replica } = state;
   const { guild, kind, player } = asked;
   const own = wishesOf(all, by, madeAtMs);
@@ -200,10 +230,18 @@ function makeWish(state: Book, asked: Omit<WishToDecide, 'by' | 'wish'>): Object
 /** Returns a player's requests with their outcomes, oldest first. */
 function wishesOf(all: Roster, player: number, nowMs: number): readonly OwnWish[] {
   const [wishes, ended] = [pageOf(all, player).at('wishes'), pageOf(all, player).at('ended')];
-  return wishes.keys().flatMap((id) => read<Wish>(wishes, id)?.said ?? []).toSorted(byAge).map((each) => {
-    const reason = read<string>(ended, each.wish)?.said ?? (isShown(each, nowMs) ? undefined : 'not-decided');
-    return { ...each, state: reason === undefined ? 'pending' : reason === '' ? 'done' : 'refused', reason: reason ?? '' };
-  });
+  return wishes
+    .keys()
+    .flatMap((id) => read<Wish>(wishes, id)?.said ?? [])
+    .toSorted(byAge)
+    .map((each) => {
+      const reason = read<string>(ended, each.wish)?.said ?? (isShown(each, nowMs) ? undefined : 'not-decided');
+      return {
+        ...each,
+        state: reason === undefined ? 'pending' : reason === '' ? 'done' : 'refused',
+        reason: reason ?? '',
+      };
+    });
 }
 
 /** Returns a guild's pending requests, oldest first. */

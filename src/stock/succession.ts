@@ -14,7 +14,10 @@ import { type Guilds, hall, memberOf, rules } from './guilds.ts';
 import { heirOf } from './registrar.ts';
 
 /** This event says that the player has been banned for a long time. */
-export const bannedForLong: EventShape<{ readonly player: number }> = { name: 'succession.due', args: schemaOf({ player: t.player }) };
+export const bannedForLong: EventShape<{ readonly player: number }> = {
+  name: 'succession.due',
+  args: schemaOf({ player: t.player }),
+};
 
 interface State {
   readonly guilds: FeatureState;
@@ -26,18 +29,19 @@ interface Due {
   readonly isBanned: (player: number) => boolean;
 }
 
-const [taker] = stockFeature(
-  'guilds',
-  feature('linearizable', hall.parts).onEvent(bannedForLong, (state, due) => {
-    // The event names the player. The feature's own `take` adds `isBanned`, to skip banned successors.
-    const { player, isBanned } = due as Due;
-    const leader = memberOf(state, player);
-    // The context has all that the guild rules need. Only its extra pushes and events make the types differ.
-    const asLeader = { ...state, player } as unknown as Guilds;
-    const heir = leader && isBanned(player) ? heirOf(asLeader, leader, (other) => !isBanned(other)) : undefined;
-    if (heir !== undefined) rules.handOver(asLeader, { player: heir });
-  }),
-).events ?? [];
+const [taker] =
+  stockFeature(
+    'guilds',
+    feature('linearizable', hall.parts).onEvent(bannedForLong, (state, due) => {
+      // The event names the player. The feature's own `take` adds `isBanned`, to skip banned successors.
+      const { player, isBanned } = due as Due;
+      const leader = memberOf(state, player);
+      // The context has all that the guild rules need. Only its extra pushes and events make the types differ.
+      const asLeader = { ...state, player } as unknown as Guilds;
+      const heir = leader && isBanned(player) ? heirOf(asLeader, leader, (other) => !isBanned(other)) : undefined;
+      if (heir !== undefined) rules.handOver(asLeader, { player: heir });
+    }),
+  ).events ?? [];
 
 export const succession: Feature<State> = {
   name: 'succession',
@@ -47,13 +51,19 @@ export const succession: Feature<State> = {
   needs: ['guilds', SANCTIONS],
   commands: {},
   queries: {},
-  events: taker === undefined ? [] : [{
-    event: bannedForLong,
-    take({ guilds, sanctions }, { player }, context) {
-      const isBanned = (other: number): boolean => inForce(sanctions.of(other), 'ban', context.nowMs) !== undefined;
-      taker.take(guilds, { player, isBanned }, context);
-    },
-  }],
+  events:
+    taker === undefined
+      ? []
+      : [
+          {
+            event: bannedForLong,
+            take({ guilds, sanctions }, { player }, context) {
+              const isBanned = (other: number): boolean =>
+                inForce(sanctions.of(other), 'ban', context.nowMs) !== undefined;
+              taker.take(guilds, { player, isBanned }, context);
+            },
+          },
+        ],
   create: statesOf,
   advance() {},
   undoLog: ({ guilds }) => guilds.undoLog,

@@ -35,10 +35,19 @@ const calls = feature('linearizable', {
   .queriesBy('operator', {
     /** Returns a day's players as parts of a bit set, in base64url. `from` is the first part to return. */
     on: call(
-      { takes: { day: t.int, from: t.int }, returns: { parts: t.list(t.object({ part: t.int, players: t.text(TEXT_MAX) }), PARTS_MAX), more: t.flag } },
+      {
+        takes: { day: t.int, from: t.int },
+        returns: { parts: t.list(t.object({ part: t.int, players: t.text(TEXT_MAX) }), PARTS_MAX), more: t.flag },
+      },
       ({ days }, { day, from }) => {
-        const left = days.by('day', day).filter(({ part }) => part >= from).sort((a, b) => a.part - b.part);
-        return { parts: left.slice(0, PARTS_MAX).map(({ part, players }) => ({ part, players: toBase64Url(players) })), more: left.length > PARTS_MAX };
+        const left = days
+          .by('day', day)
+          .filter(({ part }) => part >= from)
+          .sort((a, b) => a.part - b.part);
+        return {
+          parts: left.slice(0, PARTS_MAX).map(({ part, players }) => ({ part, players: toBase64Url(players) })),
+          more: left.length > PARTS_MAX,
+        };
       },
     ),
   });

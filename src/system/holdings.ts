@@ -17,7 +17,15 @@ import {
 } from '../wire/calls.ts';
 import type { EventShape } from '../wire/events.ts';
 import type { CountedQuery } from '../world/counting.ts';
-import { command, type CommandContext, type EventContext, type Feature, query, taker, travelling } from '../world/feature.ts';
+import {
+  command,
+  type CommandContext,
+  type EventContext,
+  type Feature,
+  query,
+  taker,
+  travelling,
+} from '../world/feature.ts';
 import { isIdle, vouched } from '../world/idle-promise.ts';
 import { bookedAs } from '../world/ledger/booked.ts';
 import {

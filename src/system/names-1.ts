@@ -80,16 +80,22 @@ export const names1: Feature<Names1> = {
   needs: [],
   commands: {
     claim: command('player', { args: named, value: named, refusals: ['name-taken', 'has-a-name'] }, applyClaim),
-    release: command('player', { args: nothing, value: nothing, refusals: ['no-name'] }, (state: Names1, _none, { player }) =>
-      state.release(player) ? done(null) : rejected('no-name'),
+    release: command(
+      'player',
+      { args: nothing, value: nothing, refusals: ['no-name'] },
+      (state: Names1, _none, { player }) => (state.release(player) ? done(null) : rejected('no-name')),
     ),
   },
   queries: {
-    owner: query('player', { args: named, value: object({ player: nullable(player) }), refusals: [] }, (state: Names1, { name }) =>
-      done({ player: state.ownerOf(name) ?? null }),
+    owner: query(
+      'player',
+      { args: named, value: object({ player: nullable(player) }), refusals: [] },
+      (state: Names1, { name }) => done({ player: state.ownerOf(name) ?? null }),
     ),
-    of: query('player', { args: object({ player }), value: object({ name: nullable(latinName) }), refusals: [] }, (state: Names1, { player }) =>
-      done({ name: state.nameOf(player) ?? null }),
+    of: query(
+      'player',
+      { args: object({ player }), value: object({ name: nullable(latinName) }), refusals: [] },
+      (state: Names1, { player }) => done({ name: state.nameOf(player) ?? null }),
     ),
   },
   create: () => new Names1(),

@@ -22,7 +22,14 @@ import { shape } from '../wire/call-shape.ts';
 import { text } from '../wire/schema.ts';
 import { FOUND_MAX } from './accounts.ts';
 import { NAMED_MAX } from '../wire/player-sets.ts';
-import { type Counting, eachInSlices, overFrozen, tableNamed, withCountedAudit, type WithTables } from '../world/counting.ts';
+import {
+  type Counting,
+  eachInSlices,
+  overFrozen,
+  tableNamed,
+  withCountedAudit,
+  type WithTables,
+} from '../world/counting.ts';
 import type { Names1 } from './names-1.ts';
 import { formsOf, isSpelledAlike, namesAlike } from '../world/names/name-forms.ts';
 import { NAME_BYTES_MAX, worldName } from '../world/names/world-name.ts';

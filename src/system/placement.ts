@@ -86,7 +86,8 @@ export const placement: Feature<Placement> = {
       const appointment = region.appointments.find((each) => each.epoch === epoch);
       if (appointment === undefined) return rejected('no-such-epoch');
       const { lost } = appointment;
-      if (lost.some((tail) => tail.node === node) || !region.copies.includes(node) || lost.length >= COPIES_MAX) return done(null);
+      if (lost.some((tail) => tail.node === node) || !region.copies.includes(node) || lost.length >= COPIES_MAX)
+        return done(null);
       const reported = { ...appointment, lost: [...lost, { node, from, to }] };
       const appointments = region.appointments.map((each) => (each === appointment ? reported : each));
       change(state, { ...region, appointments }, context);
@@ -118,7 +119,9 @@ export const placement: Feature<Placement> = {
     }),
     /** A node that shuts down gracefully can't wait for other elections. */
     leave: ofRegion('service', leaveRegion, (region, report, state, context) =>
-      isOfPrimary(report, region) ? succeedBy(state, region, { cause: 'left', to: report.to }, context) : rejected('not-primary'),
+      isOfPrimary(report, region)
+        ? succeedBy(state, region, { cause: 'left', to: report.to }, context)
+        : rejected('not-primary'),
     ),
     /** The primary reaches only a minority. The most up-to-date other replica takes over, as the others can commit. */
     deserted: ofRegion('service', reportDesertion, (region, { epoch, node: to }, state, context) =>
@@ -140,7 +143,12 @@ export const placement: Feature<Placement> = {
 function ofRegion<Args extends { readonly region: number }, Value, Refusal extends string>(
   by: Caller,
   shape: Shape<Args, Value, Refusal | 'no-such-region'>,
-  rule: (region: SoughtRegion, args: Args, state: Placement, context: CommandContext) => Decision<Value, NoInfer<Refusal>>,
+  rule: (
+    region: SoughtRegion,
+    args: Args,
+    state: Placement,
+    context: CommandContext,
+  ) => Decision<Value, NoInfer<Refusal>>,
 ): Command<Placement, Args, Value> {
   return command(by, shape, (state: Placement, args, context) => {
     const region = state.regions.get(args.region);
@@ -196,9 +204,7 @@ function settle(state: Placement, context: CommandContext): void {
     const { copies, primary } = region;
     const isHeadless = hasFailed(primary) || !copies.includes(primary);
     const sought =
-      region.search === null && isHeadless
-        ? search(region, { cause: 'failed', to: null }, context.nowMs)
-        : region;
+      region.search === null && isHeadless ? search(region, { cause: 'failed', to: null }, context.nowMs) : region;
     const next = succeeded(sought, hasFailed, context.nowMs) ?? sought;
     if (next !== region) change(state, next, context);
   }

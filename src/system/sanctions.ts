@@ -6,7 +6,16 @@
 // 1. A later change replaces the earlier sanction, so repeated and late changes do nothing.
 // 2. Changes arrive in order, so a log that has one has all earlier ones.
 import { call, feature, push, type StockFeature, stockFeature, t, table } from '../authoring/index.ts';
-import { ABOUT_MAX, aboutOf, sanctionColumns, SANCTIONS, SANCTIONS_AT_ONCE, sanctionsAfter, sanctionsPage, sanctionsUpTo } from '../wire/sanction-calls.ts';
+import {
+  ABOUT_MAX,
+  aboutOf,
+  sanctionColumns,
+  SANCTIONS,
+  SANCTIONS_AT_ONCE,
+  sanctionsAfter,
+  sanctionsPage,
+  sanctionsUpTo,
+} from '../wire/sanction-calls.ts';
 import type { SanctionList } from '../world/sanctions.ts';
 
 /** Pushes to player 0 go to the gateways themselves. */
@@ -24,7 +33,9 @@ const calls = feature('linearizable', {
 })
   .commandsBy('service', {
     learn: call({ takes: sanctionsPage, returns: sanctionsUpTo }, ({ list, now, tell }, { list: told }) => {
-      const news = told.filter((each) => each.change > (list.get(aboutOf(each))?.change ?? 0) && (each.forgottenAtMs ?? Infinity) > now);
+      const news = told.filter(
+        (each) => each.change > (list.get(aboutOf(each))?.change ?? 0) && (each.forgottenAtMs ?? Infinity) > now,
+      );
       for (const each of news) list.put({ about: aboutOf(each), ...each });
       // More changes follow a full page. Gateways then query for all of them.
       if (news.length > 0 && told.length < SANCTIONS_AT_ONCE) tell(GATEWAYS, 'changed', { list: news });
@@ -33,12 +44,17 @@ const calls = feature('linearizable', {
   })
   .queriesBy('service', {
     known: call({ returns: sanctionsUpTo }, ({ list }) => ({ upTo: lastChange(list) })),
-    changes: call({ takes: sanctionsAfter, returns: sanctionsPage }, ({ list }, { after }) => ({ list: changesAfter(list, after) })),
+    changes: call({ takes: sanctionsAfter, returns: sanctionsPage }, ({ list }, { after }) => ({
+      list: changesAfter(list, after),
+    })),
   })
   .at('list.forgottenAtMs', ({ list }, { about }) => void list.delete(about));
 
 interface Changes<Row> {
-  range(column: 'change', bounds: { readonly from?: number; readonly max: number; readonly descending?: boolean }): readonly Row[];
+  range(
+    column: 'change',
+    bounds: { readonly from?: number; readonly max: number; readonly descending?: boolean },
+  ): readonly Row[];
 }
 
 /** Returns a page of the changes after `after`. `moderation` uses it too. */

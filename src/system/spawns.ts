@@ -26,7 +26,9 @@ const calls = feature('regional', { points: table({ ...point, name: name.key }) 
   .queriesBy('service', {
     /** Returns the requested place if it's allowed, or else the nearest point. Returns `null` if there are none. */
     appearsAt: call({ takes: { place: t.place }, returns: t.place.optional }, ({ points: known }, { place }) => {
-      const near = known.all().map((each) => ({ at: each.place, mm: distanceMm(place, each.place) - each.metres * 1_000 }));
+      const near = known
+        .all()
+        .map((each) => ({ at: each.place, mm: distanceMm(place, each.place) - each.metres * 1_000 }));
       const [nearest] = near.sort((a, b) => a.mm - b.mm);
       if (nearest === undefined) return null;
       return nearest.mm <= 0 ? place : nearest.at;

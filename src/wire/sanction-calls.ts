@@ -46,7 +46,12 @@ export const sanctionColumns = {
 export type Sanction = ObjectOf<typeof sanctionColumns>;
 
 /** Names a sanction: a later one of the same name takes its place. */
-export function aboutOf({ kind, player, session, call }: Pick<Sanction, 'kind' | 'player' | 'session' | 'call'>): string {
+export function aboutOf({
+  kind,
+  player,
+  session,
+  call,
+}: Pick<Sanction, 'kind' | 'player' | 'session' | 'call'>): string {
   if (kind === 'closed') return `${kind} ${call}`;
   return kind === 'ended' ? `${kind} ${player} ${session}` : `${kind} ${player}`;
 }
@@ -64,17 +69,32 @@ export const sanctionsAfter = { after: t.int };
 
 const changes = shape(schemaOf(sanctionsAfter), schemaOf(sanctionsPage), []);
 /** What the log of `moderation` has decided. */
-export const decidedSanctions = { name: `${MODERATION}.changes`, shape: changes } satisfies ServiceCall<unknown, unknown>;
+export const decidedSanctions = { name: `${MODERATION}.changes`, shape: changes } satisfies ServiceCall<
+  unknown,
+  unknown
+>;
 /** What some log knows of it. */
 export const knownSanctions = { name: `${SANCTIONS}.changes`, shape: changes } satisfies ServiceCall<unknown, unknown>;
 /** How far it does. */
-export const sanctionsKnown = { name: `${SANCTIONS}.known`, shape: shape(schemaOf({}), schemaOf(sanctionsUpTo), []) } satisfies ServiceCall<unknown, unknown>;
+export const sanctionsKnown = {
+  name: `${SANCTIONS}.known`,
+  shape: shape(schemaOf({}), schemaOf(sanctionsUpTo), []),
+} satisfies ServiceCall<unknown, unknown>;
 /** Has it know more. */
-export const learnSanctions = { name: `${SANCTIONS}.learn`, shape: shape(schemaOf(sanctionsPage), schemaOf(sanctionsUpTo), []) } satisfies ServiceCall<unknown, unknown>;
+export const learnSanctions = {
+  name: `${SANCTIONS}.learn`,
+  shape: shape(schemaOf(sanctionsPage), schemaOf(sanctionsUpTo), []),
+} satisfies ServiceCall<unknown, unknown>;
 
 /**
  * Why logs and gateways refuse a call, with the public reason as detail. Nothing of the call has happened.
  * `call-closed`: nobody can make it for now. `may-not-give`: guests can't give goods away, nor can players who have just come in by a
  * code of support.
  */
-export type SanctionRefusal = 'player-banned' | 'player-muted' | 'goods-held' | 'may-not-give' | 'call-closed' | Extract<GroupRefusal, 'session-expired'>;
+export type SanctionRefusal =
+  | 'player-banned'
+  | 'player-muted'
+  | 'goods-held'
+  | 'may-not-give'
+  | 'call-closed'
+  | Extract<GroupRefusal, 'session-expired'>;

@@ -33,7 +33,8 @@ function logOf(next: readonly Feature[], before: readonly Feature[] = first) {
   const rules = {
     founding: [...stock.map((each) => versionOfFeature(each)), ...before.map((each) => versionOfFeature(each, 'one'))],
     wanted: [...stock.map((each) => versionOfFeature(each)), ...next.map((each) => versionOfFeature(each, 'two'))],
-    find: ({ name, code }: { readonly name: string; readonly code: string }) => codes[code]?.find((each) => each.name === name),
+    find: ({ name, code }: { readonly name: string; readonly code: string }) =>
+      codes[code]?.find((each) => each.name === name),
     refused: (why: string) => refusals.push(why),
   };
   const entries: { readonly index: number; readonly timeMs: number; readonly command: Uint8Array }[] = [];
@@ -57,7 +58,9 @@ function logOf(next: readonly Feature[], before: readonly Feature[] = first) {
     },
     all(code = 'two'): unknown {
       const { args, value } = shop(code).queries['all'] ?? assert.fail();
-      const reply = decodeReply(ruled.machine.query(encodeQuery({ player: 7, call: 'shop.all', args: encodeWith(args, null) }), 9, 9));
+      const reply = decodeReply(
+        ruled.machine.query(encodeQuery({ player: 7, call: 'shop.all', args: encodeWith(args, null) }), 9, 9),
+      );
       return reply.kind === 'done' ? decodeWith(value, reply.value) : reply.reason;
     },
     /** Whether a query without arguments waits for the next rules. */
@@ -82,10 +85,24 @@ function logOf(next: readonly Feature[], before: readonly Feature[] = first) {
 }
 
 test('a renamed table and column, new ones with a default, and an index need a word each, and rows go on waiting for their time', () => {
-  const columns = { lot: t.id, name: t.text(60).was('title').index, gold: t.int, least: t.int.default(10), endsAt: t.time };
+  const columns = {
+    lot: t.id,
+    name: t.text(60).was('title').index,
+    gold: t.int,
+    least: t.int.default(10),
+    endsAt: t.time,
+  };
   const next = world({
-    shop: feature('linearizable', { offers: table(columns).was('lots'), log: removed, bids: table({ player: t.player.key, gold: t.int }) })
-      .commands({ open: takes({ title: t.text(40) }, ({ offers, now }, { title }) => offers.insert({ name: title, gold: 0, endsAt: now + MINUTE_MS })) })
+    shop: feature('linearizable', {
+      offers: table(columns).was('lots'),
+      log: removed,
+      bids: table({ player: t.player.key, gold: t.int }),
+    })
+      .commands({
+        open: takes({ title: t.text(40) }, ({ offers, now }, { title }) =>
+          offers.insert({ name: title, gold: 0, endsAt: now + MINUTE_MS }),
+        ),
+      })
       .queries({ all: ({ offers }) => offers.by('name', 'rope') })
       .at('offers.endsAt', ({ offers }, { lot }) => void offers.update(lot, { gold: 2 })),
   });
@@ -98,12 +115,21 @@ test('a renamed table and column, new ones with a default, and an index need a w
   assert.deepEqual(log.all(), [{ ...rope, name: 'rope', gold: 0, least: 10, endsAt: 61_000 }]);
   const later = log.ask('open', { title: 'rope' }, { timeMs: 61_500, code: 'two' }) as { readonly lot: number };
   assert.ok(later.lot > (rope?.lot ?? 0) + 1, 'no number is given twice');
-  assert.deepEqual((log.all() as readonly { readonly gold: number }[]).map(({ gold }) => gold), [2, 0]);
+  assert.deepEqual(
+    (log.all() as readonly { readonly gold: number }[]).map(({ gold }) => gold),
+    [2, 0],
+  );
   for (const other of log.others()) assert.deepEqual(other, log.snapshot());
 });
 
 test('a player whose answer was lost while the rules changed gets it all the same', () => {
-  const log = logOf(world({ shop: feature('linearizable', { lots: table(lots), log: removed }).commands({ open: ({ lots: all, now }) => all.insert({ title: '', gold: 0, endsAt: now }) }) }));
+  const log = logOf(
+    world({
+      shop: feature('linearizable', { lots: table(lots), log: removed }).commands({
+        open: ({ lots: all, now }) => all.insert({ title: '', gold: 0, endsAt: now }),
+      }),
+    }),
+  );
   log.ask('open', { title: 'rope' });
   const before = log.again();
   assert.equal(log.change(), 'done');
@@ -111,18 +137,22 @@ test('a player whose answer was lost while the rules changed gets it all the sam
 });
 
 test('gold that was set aside before a change is free again behind it', () => {
-  const bidding = (level: number): readonly Feature[] => world({
-    shop: feature('linearizable', { holdings, bids: table({ lot: t.int.key, gold: t.int, bidder: t.player, level: t.int.default(level) }) }).commands({
-      bid: takes({ gold: t.int }, ({ bids, holdings: purses, player }, { gold }) => {
-        const found = bids.get(1);
-        if (found !== undefined) purses.free(found.bidder, { gold: found.gold });
-        const refused = purses.hold(player, { gold });
-        if (refused) return reject(refused);
-        bids.put({ lot: 1, gold, bidder: player });
-        return gold;
+  const bidding = (level: number): readonly Feature[] =>
+    world({
+      shop: feature('linearizable', {
+        holdings,
+        bids: table({ lot: t.int.key, gold: t.int, bidder: t.player, level: t.int.default(level) }),
+      }).commands({
+        bid: takes({ gold: t.int }, ({ bids, holdings: purses, player }, { gold }) => {
+          const found = bids.get(1);
+          if (found !== undefined) purses.free(found.bidder, { gold: found.gold });
+          const refused = purses.hold(player, { gold });
+          if (refused) return reject(refused);
+          bids.put({ lot: 1, gold, bidder: player });
+          return gold;
+        }),
       }),
-    }),
-  });
+    });
   const log = logOf(bidding(4), bidding(3));
   for (const player of [1, 2]) log.ask('enter', null, { player });
   assert.equal(log.ask('bid', { gold: 900 }, { player: 1 }), 900);
@@ -156,7 +186,10 @@ test('what the rows do not fit is refused in the words of its author', () => {
 
 test('players go on by the former rules where rows do not fit the new ones, but for calls that only these have', () => {
   const next = world({
-    shop: feature('linearizable', { lots: table({ ...lots, level: t.int }), log: removed }).queries({ all: ({ lots: all }) => all.all(), last: ({ lots: all }) => all.all(undefined, 1) }),
+    shop: feature('linearizable', { lots: table({ ...lots, level: t.int }), log: removed }).queries({
+      all: ({ lots: all }) => all.all(),
+      last: ({ lots: all }) => all.all(undefined, 1),
+    }),
   });
   const log = logOf(next);
   log.ask('open', { title: 'rope' });
@@ -166,30 +199,57 @@ test('players go on by the former rules where rows do not fit the new ones, but 
 });
 
 test('only what changes the bytes changes the version', () => {
-  const versionOf = (columns: object): number | undefined => world({ shop: feature('linearizable', { lots: table(columns as typeof lots) }) })[0]?.version;
+  const versionOf = (columns: object): number | undefined =>
+    world({ shop: feature('linearizable', { lots: table(columns as typeof lots) }) })[0]?.version;
   const version = versionOf({ lot: t.id, gold: t.int });
   assert.equal(versionOf({ lot: t.id, gold: t.int(0, 5).index.default(3) }), version);
-  for (const gold of [t.int(-5, 5), t.text(5), t.int.optional]) assert.notEqual(versionOf({ lot: t.id, gold }), version);
+  for (const gold of [t.int(-5, 5), t.text(5), t.int.optional])
+    assert.notEqual(versionOf({ lot: t.id, gold }), version);
   assert.notEqual(versionOf({ lot: t.id, silver: t.int }), version);
 });
 
 test('a feature that has another name keeps its rows, its numbers, and what is due', () => {
   const store = feature('linearizable', { lots: table(lots), log: table({ at: t.id, text: t.text(80) }) })
-    .commands({ open: takes({ title: t.text(40) }, ({ lots: all, now }, { title }) => all.insert({ title, gold: 0, endsAt: now + MINUTE_MS })) })
+    .commands({
+      open: takes({ title: t.text(40) }, ({ lots: all, now }, { title }) =>
+        all.insert({ title, gold: 0, endsAt: now + MINUTE_MS }),
+      ),
+    })
     .queries({ all: ({ lots: all }) => all.all().map(({ lot, gold }) => [lot, gold]) })
     .at('lots.endsAt', ({ lots: all }, { lot }) => void all.update(lot, { gold: 2 }));
   const [next] = world({ store: store.was('shop') });
   assert.ok(next !== undefined);
-  const find = ({ name }: { readonly name: string }): Feature | undefined => [...first, next].find((each) => each.name === name);
-  const { machine } = createVersionedMachine({ founding: first.map((each) => versionOfFeature(each)), wanted: [versionOfFeature(next)], find }, HERE);
+  const find = ({ name }: { readonly name: string }): Feature | undefined =>
+    [...first, next].find((each) => each.name === name);
+  const { machine } = createVersionedMachine(
+    { founding: first.map((each) => versionOfFeature(each)), wanted: [versionOfFeature(next)], find },
+    HERE,
+  );
   const open = next.commands['open'] ?? assert.fail();
   let index = 0;
-  const apply = (command: Uint8Array, timeMs: number) => decodeReply(machine.apply({ index: ++index, timeMs, command }).reply);
+  const apply = (command: Uint8Array, timeMs: number) =>
+    decodeReply(machine.apply({ index: ++index, timeMs, command }).reply);
   const ask = (title: string, timeMs: number) =>
-    apply(encodeCommand({ session: 5, sessionExpiresAtMs: 9e12, number: index + 1, answeredBelow: index + 1, player: 7, call: 'shop.open', args: encodeWith(open.args, { title }) }), timeMs);
+    apply(
+      encodeCommand({
+        session: 5,
+        sessionExpiresAtMs: 9e12,
+        number: index + 1,
+        answeredBelow: index + 1,
+        player: 7,
+        call: 'shop.open',
+        args: encodeWith(open.args, { title }),
+      }),
+      timeMs,
+    );
   ask('rope', 1_000);
   assert.equal(apply(machine.opening?.() ?? assert.fail(), 1_000).kind, 'done');
   assert.equal(ask('lamp', 62_000).kind, 'done', 'calls by the former name find it');
-  const reply = decodeReply(machine.query(encodeQuery({ player: 7, call: 'store.all', args: new Uint8Array(0) }), index, 62_000));
-  assert.deepEqual(reply.kind === 'done' && JSON.parse(new TextDecoder().decode(reply.value.slice(1))), [[1, 2], [2, 0]]);
+  const reply = decodeReply(
+    machine.query(encodeQuery({ player: 7, call: 'store.all', args: new Uint8Array(0) }), index, 62_000),
+  );
+  assert.deepEqual(reply.kind === 'done' && JSON.parse(new TextDecoder().decode(reply.value.slice(1))), [
+    [1, 2],
+    [2, 0],
+  ]);
 });

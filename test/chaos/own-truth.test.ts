@@ -53,10 +53,7 @@ function applied(own: Feature, amounts: readonly number[]): readonly Tapped[] {
   return entries;
 }
 
-function judged(
-  own: Feature,
-  lives: readonly (readonly (Tapped | TappedQuery)[])[],
-): OwnTruth {
+function judged(own: Feature, lives: readonly (readonly (Tapped | TappedQuery)[])[]): OwnTruth {
   const taken = lives.map((entries, at) => ({ node: `global-${at + 1}`, log: 'economy', entries }));
   const features = [...stockFeatures, own];
   return ownTruth({ topology: topologyWith(own), features, own: [own], taken });
@@ -71,7 +68,10 @@ function lookAt(index: number, timeMs: number = index): TappedQuery {
 test('of a sound feature the log says what was asked and answered, and what a reading had to be', () => {
   const own = purse();
   const entries = applied(own, [5, 6]);
-  const truth = judged(own, [[...entries, lookAt(2), lookAt(1)], [...entries, lookAt(3)]]);
+  const truth = judged(own, [
+    [...entries, lookAt(2), lookAt(1)],
+    [...entries, lookAt(3)],
+  ]);
   assert.deepEqual([truth.unknown, truth.differing, truth.wrong, truth.forgotten], [[], [], [], []]);
   const add = { process: '7', f: 'purse.add' } as const;
   assert.deepEqual(truth.applied, [
@@ -97,7 +97,10 @@ test('a reading is judged by the time that it was given, not by that of its plac
   );
   const own = { ...purse(), queries: { look } };
   const truth = judged(own, [[...applied(own, [5]), lookAt(2, 7), lookAt(2, 9)]]);
-  assert.deepEqual(truth.shown.map(({ value: shown }) => shown.answer), [{ hour: 7 }, { hour: 9 }]);
+  assert.deepEqual(
+    truth.shown.map(({ value: shown }) => shown.answer),
+    [{ hour: 7 }, { hour: 9 }],
+  );
 });
 
 test('a repeated command stands at its first place alone', () => {
@@ -105,7 +108,10 @@ test('a repeated command stands at its first place alone', () => {
   const entries = applied(own, [5]);
   const again = { ...entries[1], index: 3 } as Tapped;
   const truth = judged(own, [[...entries, again]]);
-  assert.deepEqual(truth.applied.map(({ order }) => order), [2]);
+  assert.deepEqual(
+    truth.applied.map(({ order }) => order),
+    [2],
+  );
   assert.deepEqual(truth.wrong, []);
 });
 
@@ -125,8 +131,7 @@ test('what a fresh machine answers otherwise is named', () => {
   const { wrong, differing } = judged(own, [applied(own, [5])]);
   assert.deepEqual(differing, []);
   assert.deepEqual(wrong, [
-    'economy at 2: purse.add {"amount":5} of player 7 -> {"sum":6,"adds":1}; ' +
-      'replayed it is {"sum":7,"adds":1}',
+    'economy at 2: purse.add {"amount":5} of player 7 -> {"sum":6,"adds":1}; ' + 'replayed it is {"sum":7,"adds":1}',
   ]);
 });
 
@@ -146,12 +151,18 @@ test("a state that is another one once it was saved and loaded is named, or why 
     return judged(own, [applied(own, [5])]).forgotten;
   };
   const differs = 'economy: the state after 1 is other bytes once it was saved and loaded';
-  assert.deepEqual(loads(() => 9), [differs]);
+  assert.deepEqual(
+    loads(() => 9),
+    [differs],
+  );
   const refuse = (): never => {
     throw new CorruptionError('no such sum');
   };
   assert.deepEqual(loads(refuse), ["economy: the state after 1 can't be loaded: no such sum"]);
-  assert.deepEqual(loads(() => 0), []);
+  assert.deepEqual(
+    loads(() => 0),
+    [],
+  );
 });
 
 test('a log that is not known from its first entry on is not judged', () => {
@@ -182,11 +193,17 @@ test('a log whose rules changed is read and decided by those that were in force 
   const topology = withAllFeatures(seedTopology({ world: 'changed' }), before);
   const plan = topology.groups.find(({ features }) => features.includes('market'));
   assert.ok(plan);
-  const files = new Map([['before', before], ['after', after]]);
+  const files = new Map([
+    ['before', before],
+    ['after', after],
+  ]);
   const former: StudioCode['former'] = ({ name, code }) => files.get(code)?.find((feature) => feature.name === name);
   const studio = { digest: 'before', former };
   const features = worldFeatures(before);
-  const { machine, featureVersions } = createVersionedMachine(logRules(plan, { features, studio }), surroundingsOf(topology, plan.number));
+  const { machine, featureVersions } = createVersionedMachine(
+    logRules(plan, { features, studio }),
+    surroundingsOf(topology, plan.number),
+  );
   const entries: Tapped[] = [];
   const apply = (command: Uint8Array): void => {
     const index = entries.length + 1;
@@ -195,20 +212,33 @@ test('a log whose rules changed is read and decided by those that were in force 
   };
   const open = (number: number): Uint8Array => {
     const args = encodeWith(object({ title: text(0, 40) }), { title: `lot ${number}` });
-    return encodeCommand({ session: 1, sessionExpiresAtMs: 1_000_000, number, answeredBelow: number, player: PLAYER, call: 'market.open', args });
+    return encodeCommand({
+      session: 1,
+      sessionExpiresAtMs: 1_000_000,
+      number,
+      answeredBelow: number,
+      player: PLAYER,
+      call: 'market.open',
+      args,
+    });
   };
   apply(open(1));
-  const changed = featureVersions().map((ruled) => (ruled.code === '' ? ruled : { ...ruled, version: versionIn(after, ruled.name), code: 'after' }));
+  const changed = featureVersions().map((ruled) =>
+    ruled.code === '' ? ruled : { ...ruled, version: versionIn(after, ruled.name), code: 'after' },
+  );
   apply(encodeCommand({ ...OF_A_SERVICE, call: RULES_CHANGE, args: encodeWith(changeRules.args, changed) }));
   apply(open(2));
   const taken = [{ node: 'global-1', log: plan.name, entries }];
   const truth = ownTruth({ topology, features, own: before, studio, taken });
   assert.deepEqual([truth.wrong, truth.forgotten, truth.differing], [[], [], []]);
   const lot = { seller: PLAYER, gold: 0, bidder: null };
-  assert.deepEqual(truth.applied.map(({ order, value }) => [order, value.answer]), [
-    [1, { lot: 1, title: 'lot 1', ...lot }],
-    [3, { lot: 2, title: 'lot 2', ...lot, bids: 0 }],
-  ]);
+  assert.deepEqual(
+    truth.applied.map(({ order, value }) => [order, value.answer]),
+    [
+      [1, { lot: 1, title: 'lot 1', ...lot }],
+      [3, { lot: 2, title: 'lot 2', ...lot, bids: 0 }],
+    ],
+  );
 });
 
 function versionIn(features: readonly Feature[], name: string): number {

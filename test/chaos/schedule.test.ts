@@ -111,8 +111,13 @@ test('leadership of groups and regions is handed to members and copies of theirs
 
 test('where players fight, the primary dies every ten seconds, and is back before the next one does', () => {
   const kills = killsOf('eu', 60_000);
-  assert.deepEqual(kills.map(({ atMs }) => atMs), [10_000, 20_000, 30_000, 40_000, 50_000]);
-  assert.ok(kills.every(({ forMs, deed }) => forMs < 10_000 && deed.kind === 'process' && deed.nodes.join() === 'primary:eu'));
+  assert.deepEqual(
+    kills.map(({ atMs }) => atMs),
+    [10_000, 20_000, 30_000, 40_000, 50_000],
+  );
+  assert.ok(
+    kills.every(({ forMs, deed }) => forMs < 10_000 && deed.kind === 'process' && deed.nodes.join() === 'primary:eu'),
+  );
   assert.deepEqual(killsOf('eu', 3_000), []);
 });
 
@@ -151,7 +156,10 @@ test('in a ring every node keeps exactly its two neighbours', () => {
 test('in a bridge one node reaches everybody', () => {
   const [bridge] = draw(3, ['bridge']);
   assert.ok(bridge?.deed.kind === 'links');
-  const named = bridge.deed.cuts.join().split(/[ ,/]+/).filter((word) => word !== '');
+  const named = bridge.deed.cuts
+    .join()
+    .split(/[ ,/]+/)
+    .filter((word) => word !== '');
   assert.equal(new Set(named).size, globals.length - 1);
 });
 

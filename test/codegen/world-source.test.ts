@@ -7,7 +7,8 @@ import { worldSource } from '../../src/codegen/world-source.ts';
 const nothing = { kind: 'nothing' };
 const query = { kind: 'query', args: nothing, value: nothing, refusals: [] };
 const sourceOf = (features: object): string => worldSource(readDescription({ format: 1, features }).features, 'Game');
-const watches = (feature: object): boolean => sourceOf({ shop: { guarantee: 'linearizable', ...feature } }).includes('WatchMine(');
+const watches = (feature: object): boolean =>
+  sourceOf({ shop: { guarantee: 'linearizable', ...feature } }).includes('WatchMine(');
 
 test('only a query that players can watch gets a method for it', () => {
   assert.equal(watches({ calls: { mine: { ...query, isWatchable: true } } }), true);
@@ -22,7 +23,10 @@ test("if an earlier release doesn't say what players can watch, it's the queries
 
 test("the library's own features, and calls that gateways refuse, get no types", () => {
   const feature = { guarantee: 'convergent', calls: { $personal: query } };
-  assert.doesNotMatch(sourceOf({ account: feature, position: feature, friends: feature }), /account|position|personal/i);
+  assert.doesNotMatch(
+    sourceOf({ account: feature, position: feature, friends: feature }),
+    /account|position|personal/i,
+  );
 });
 
 test('the order of features in a description changes nothing', () => {
@@ -32,5 +36,8 @@ test('the order of features in a description changes nothing', () => {
 
 test('a feature named like a class of the library or an engine keeps its property, and gets another class', () => {
   const feature = { guarantee: 'regional', calls: {} };
-  assert.match(sourceOf({ camera: feature, client: feature }), /public CameraFeature Camera \{[^]*public ClientFeature Client \{/);
+  assert.match(
+    sourceOf({ camera: feature, client: feature }),
+    /public CameraFeature Camera \{[^]*public ClientFeature Client \{/,
+  );
 });

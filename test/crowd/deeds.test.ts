@@ -11,7 +11,18 @@ import { crafting } from '../../src/demo/crafting.ts';
 import { give, makeOffer } from '../../src/system/trade.ts';
 
 const trader = (seed: string, offers: readonly number[] = [70]): Trader => {
-  return { random: new Random(seed), player: 4, to: 5, known: { items: new Map([[4, [1]], [5, [9]]]), offers: [...offers] } };
+  return {
+    random: new Random(seed),
+    player: 4,
+    to: 5,
+    known: {
+      items: new Map([
+        [4, [1]],
+        [5, [9]],
+      ]),
+      offers: [...offers],
+    },
+  };
 };
 
 test('every kind of trade comes up, with arguments that the calls accept', () => {
@@ -26,7 +37,9 @@ test('every kind of trade comes up, with arguments that the calls accept', () =>
       assert.ok(gold > 0 || items[0] === 1);
     } else if (deed.call === 'trade.offer') {
       const { give: given, want } = makeOffer.args.parse(deed.args, 'offer');
-      kinds.add(`offer ${given.items.length > 0 ? 'an item' : 'gold'} for ${want.items.length > 0 ? 'an item' : 'gold'}`);
+      kinds.add(
+        `offer ${given.items.length > 0 ? 'an item' : 'gold'} for ${want.items.length > 0 ? 'an item' : 'gold'}`,
+      );
     } else kinds.add(deed.call);
   }
   assert.deepEqual([...kinds].sort(), [

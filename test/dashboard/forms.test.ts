@@ -26,7 +26,10 @@ test('an offer is asked for field by field, and what is typed is an offer', () =
 test('a field that has a default may be left empty, and then the world fills it in', () => {
   const number = { kind: 'integer', min: 0, max: 99 } as const;
   const star = { kind: 'object', fields: { note: number, stars: number }, defaults: { stars: 1 } } as const;
-  assert.deepEqual(fieldsOf(star), [{ path: 'note', form: number }, { path: 'stars', form: number, fallback: 1 }]);
+  assert.deepEqual(fieldsOf(star), [
+    { path: 'note', form: number },
+    { path: 'stars', form: number, fallback: 1 },
+  ]);
   assert.deepEqual(valueOf(star, { note: '3', stars: '' }), { note: 3 });
   assert.deepEqual(valueOf(star, { note: '3', stars: '0' }), { note: 3, stars: 0 });
 });
@@ -51,9 +54,12 @@ test('every call of the stock world that has a place has a form', () => {
   }
 });
 
-test('the page\'s player can make every call that the page shows', () => {
+test("the page's player can make every call that the page shows", () => {
   const { calls } = factsOf(withAllFeatures(topology, []), { all: stockFeatures, own: [] }, 'build');
   const known = knownCalls(callsToName(calls));
-  assert.deepEqual(calls.filter(({ name }) => known.get(name) === undefined), []);
+  assert.deepEqual(
+    calls.filter(({ name }) => known.get(name) === undefined),
+    [],
+  );
   assert.ok(calls.some(({ name }) => name === 'wilds.strike'));
 });

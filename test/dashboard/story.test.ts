@@ -7,13 +7,30 @@ import { viewOf } from '../../src/host/status/view.ts';
 import type { Dot, Happening, Look, WorldFacts } from '../../src/wire/watch.ts';
 import { factsOf, sampleOf, topology } from '../support/world-views.ts';
 
-const facts: WorldFacts = { kind: 'world', build: 'b', world: 'w', regions: [], nodes: [], features: [], calls: [], engines: {} };
+const facts: WorldFacts = {
+  kind: 'world',
+  build: 'b',
+  world: 'w',
+  regions: [],
+  nodes: [],
+  features: [],
+  calls: [],
+  engines: {},
+};
 const dot = (player: number, east: number): Dot => ({ player, north: 30_000, east, region: 0, walks: true });
 
 function look(second: number, happenings: readonly Happening[] = []): Look {
   const around = { upMs: second * 1_000, leaderChanges: 0, linkFaults: [], crowd: undefined, nodes: factsOf() };
   const view = viewOf(topology, sampleOf({ economy: { leader: 1, term: second } }), undefined, around);
-  const body = { atMs: second * 1_000, view, standings: [], invariants: [], audits: [], underWay: underWay(new Map(), []), crowdAtMs: [] };
+  const body = {
+    atMs: second * 1_000,
+    view,
+    standings: [],
+    invariants: [],
+    audits: [],
+    underWay: underWay(new Map(), []),
+    crowdAtMs: [],
+  };
   return { kind: 'look', number: second, happenings, body };
 }
 
@@ -37,9 +54,15 @@ test('each moment is shown as it was, also out of a file', () => {
     const then = story.at(25_500);
     assert.equal(then.look?.view.upMs, 25_000);
     assert.equal(then.crowd.count, 25);
-    assert.deepEqual(then.happenings.map(({ text }) => text), ['second 10', 'second 20']);
+    assert.deepEqual(
+      then.happenings.map(({ text }) => text),
+      ['second 10', 'second 20'],
+    );
     assert.equal(then.lagsOf('economy', 'global-1').length, 25);
-    assert.deepEqual(story.deeds(24_000, 26_000).map(({ trades }) => trades[0]?.[1]), [25, 26]);
+    assert.deepEqual(
+      story.deeds(24_000, 26_000).map(({ trades }) => trades[0]?.[1]),
+      [25, 26],
+    );
     assert.deepEqual([story.title, story.toMs], ['a drill', 40_000]);
   }
 });
@@ -69,5 +92,6 @@ test('what is no story is refused with the line', () => {
     [`${head}\n{"atMs":1}`, /^line 2: /],
     [`${head}\n{"atMs":1,"frame":{"kind":"deeds","trades":[],"said":[],"others":0}}\nx`, /^line 3: /],
   ];
-  for (const [text, why] of wrong) assert.throws(() => Story.read(text), { name: 'InvalidInputError', message: why }, text);
+  for (const [text, why] of wrong)
+    assert.throws(() => Story.read(text), { name: 'InvalidInputError', message: why }, text);
 });

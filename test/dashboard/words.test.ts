@@ -18,8 +18,17 @@ const features: readonly FeatureFacts[] = [
 
 const LED = Object.fromEntries(topology.groups.map(({ name }) => [name, { leader: 3, term: 1 }]));
 
-function look(o: { readonly nodes?: Parameters<typeof factsOf>[0]; readonly linkFaults?: readonly string[] }): LookBody {
-  const around = { upMs: 1, leaderChanges: 0, linkFaults: o.linkFaults ?? [], crowd: undefined, nodes: factsOf(o.nodes) };
+function look(o: {
+  readonly nodes?: Parameters<typeof factsOf>[0];
+  readonly linkFaults?: readonly string[];
+}): LookBody {
+  const around = {
+    upMs: 1,
+    leaderChanges: 0,
+    linkFaults: o.linkFaults ?? [],
+    crowd: undefined,
+    nodes: factsOf(o.nodes),
+  };
   const view = viewOf(topology, sampleOf(LED, { placement: founded() }), undefined, around);
   return { atMs: 1, view, standings: [], invariants: [], audits: [], underWay: underWay(new Map(), []), crowdAtMs: [] };
 }

@@ -18,8 +18,7 @@ const [LANTERN, COMPASS, ROPE] = [1, 2, 3];
 function valueOf<Value>(answer: Answer): Value {
   return answer.kind === 'done' ? (answer.value as Value) : assert.fail(answer.reason);
 }
-const workshopOf = (log: AskedGroup, player: number): Workshop =>
-  valueOf<Workshop>(log.query(player, 'crafting.mine'));
+const workshopOf = (log: AskedGroup, player: number): Workshop => valueOf<Workshop>(log.query(player, 'crafting.mine'));
 const holdingsOf = (logs: LinkedLogs, player: number): HoldingsView =>
   valueOf<HoldingsView>(logs.economy.query(player, 'holdings.mine'));
 const stockOf = (log: AskedGroup, player: number): Record<string, number> =>
@@ -27,12 +26,15 @@ const stockOf = (log: AskedGroup, player: number): Record<string, number> =>
 const jobsOf = (log: AskedGroup, player: number): readonly Job[] => workshopOf(log, player).jobs;
 const start = (log: AskedGroup, player: number, recipe: string, item: number | null = null): Answer =>
   log.ask(player, 'crafting.start', { recipe, item });
-const collect = (log: AskedGroup, player: number, job: number): Answer =>
-  log.ask(player, 'crafting.collect', { job });
+const collect = (log: AskedGroup, player: number, job: number): Answer => log.ask(player, 'crafting.collect', { job });
 
 /** Gathers and makes what the rare recipes need, as often as asked. */
 function provide(log: AskedGroup, player: number, kinds: readonly string[]): void {
-  const from = new Map([['plank', 'wood'], ['brick', 'stone'], ['cord', 'fibre']]);
+  const from = new Map([
+    ['plank', 'wood'],
+    ['brick', 'stone'],
+    ['cord', 'fibre'],
+  ]);
   for (const kind of kinds) {
     log.timeMs += stockRules.gatherEveryMs;
     const material = from.get(kind) ?? kind;
@@ -59,8 +61,7 @@ function audited(logs: LinkedLogs): Audit {
 
 test('materials lie about, a few at a time, once a second', () => {
   const { eu } = opened();
-  const gather = (player: number, material: string): Answer =>
-    eu.ask(player, 'crafting.gather', { material });
+  const gather = (player: number, material: string): Answer => eu.ask(player, 'crafting.gather', { material });
   assert.deepEqual(valueOf(gather(ADA, 'wood')), { kind: 'wood', count: GATHERED_AT_ONCE });
   assert.equal(reasonOf(gather(ADA, 'stone')), 'too-soon');
   assert.equal(reasonOf(gather(2, 'stone')), 'done');
@@ -92,7 +93,11 @@ test('jobs are done one after the other, and what is finished is collected', () 
 
 test('a queue that is full takes no further job', () => {
   const { eu } = opened();
-  provide(eu, ADA, Array.from({ length: 5 }, () => 'wood'));
+  provide(
+    eu,
+    ADA,
+    Array.from({ length: 5 }, () => 'wood'),
+  );
   for (let count = 0; count < CRAFT_JOBS_MAX; count++) {
     assert.equal(reasonOf(start(eu, ADA, 'plank')), 'done');
   }
@@ -110,7 +115,10 @@ test('a rare item goes into a job and another one comes out of it', () => {
   assert.equal(reasonOf(collect(eu, ADA, job)), 'not-ready');
   logs.settle();
   assert.equal(jobsOf(eu, ADA)[0]?.state, 'working');
-  assert.deepEqual(holdingsOf(logs, ADA).items.map(({ id }) => id), [LANTERN, ROPE]);
+  assert.deepEqual(
+    holdingsOf(logs, ADA).items.map(({ id }) => id),
+    [LANTERN, ROPE],
+  );
   assert.equal(audited(logs).itemsConsumed, 1);
   assert.equal(reasonOf(collect(eu, ADA, job)), 'not-ready');
   eu.timeMs += 4_000;
@@ -305,8 +313,7 @@ test('a job that was delivered after the moment to which its region was put back
 
 test('every reason to refuse comes up, and no other', () => {
   const seen = new Seen();
-  const start = (recipe: string, item: number | null = null): Answer =>
-    seen.ask(1, 'crafting.start', { recipe, item });
+  const start = (recipe: string, item: number | null = null): Answer => seen.ask(1, 'crafting.start', { recipe, item });
   const gather = (material: string): Answer => seen.ask(1, 'crafting.gather', { material });
   gather('gold');
   start('plank');
@@ -317,7 +324,11 @@ test('every reason to refuse comes up, and no other', () => {
   }
   seen.query(1, 'crafting.mine');
   const state = crafting.create(new Map());
-  seen.apply(craftingBy({ ...stockRules, workshopsMax: 0 }) as Feature, 'gather', { state, args: { material: 'wood' }, player: 1 });
+  seen.apply(craftingBy({ ...stockRules, workshopsMax: 0 }) as Feature, 'gather', {
+    state,
+    args: { material: 'wood' },
+    player: 1,
+  });
   for (const recipe of ['gold', 'sextant']) start(recipe);
   start('plank', 7);
   const { order } = start('plank');

@@ -18,7 +18,10 @@ test('kills of all regions add up, however often and in whatever order they are 
   for (let seed = 1; seed <= 40; seed++) {
     const random = new Random(`feats ${seed}`);
     const world = new AskedCopies([feats], 3);
-    const highest = new Map([[EU, 0], [ASIA, 0]]);
+    const highest = new Map([
+      [EU, 0],
+      [ASIA, 0],
+    ]);
     for (let step = 0; step < 30; step++) {
       const region = random.pick([EU, ASIA]) ?? EU;
       const count = random.integer(1, 12);
@@ -28,7 +31,8 @@ test('kills of all regions add up, however often and in whatever order they are 
     }
     world.join();
     const count = [...highest.values()].reduce((sum, each) => sum + each);
-    for (const copy of [0, 1, 2]) assert.deepEqual(featsOf(world, copy).kills, [{ quarry: 'boar', count }], `seed ${seed}`);
+    for (const copy of [0, 1, 2])
+      assert.deepEqual(featsOf(world, copy).kills, [{ quarry: 'boar', count }], `seed ${seed}`);
   }
 });
 
@@ -51,7 +55,10 @@ test('an achievement for kills is unlocked by those of all regions', () => {
   const world = new AskedCopies([feats], 1);
   const unlock = (achievement: string): string => reasonOf(world.ask(0, ADA, 'feats.unlock', { achievement }));
   assert.equal(unlock('dragon-hunter'), 'unknown-achievement');
-  for (const [region, count] of [[EU, 1], [ASIA, 2]] as const) {
+  for (const [region, count] of [
+    [EU, 1],
+    [ASIA, 2],
+  ] as const) {
     assert.equal(unlock('bear-hunter'), 'not-earned');
     world.emit(0, killsCounted, { player: ADA, quarry: 'bear', count }, region);
   }
@@ -78,14 +85,18 @@ test('what could not be told of a kill is told with the next ones, whoever kills
   const told: unknown[] = [];
   const hunt = (player: number, order: number, isOpen: boolean): void => {
     const context = entryContext(order, order * 10_000);
-    hunting.commands['hunt']?.apply(state, { quarry: 'boar' }, {
-      ...context,
-      player: playerId(player),
-      emit: (event, args, { to }) => {
-        if (isOpen) told.push({ event: event.name, args: decodeWith(event.args, encodeWith(event.args, args)), to });
-        return isOpen;
+    hunting.commands['hunt']?.apply(
+      state,
+      { quarry: 'boar' },
+      {
+        ...context,
+        player: playerId(player),
+        emit: (event, args, { to }) => {
+          if (isOpen) told.push({ event: event.name, args: decodeWith(event.args, encodeWith(event.args, args)), to });
+          return isOpen;
+        },
       },
-    });
+    );
   };
   hunt(ADA, 1, false);
   hunt(ADA, 2, false);

@@ -25,27 +25,39 @@ function opened(found: readonly string[]) {
   const topology = seedTopology({ world: 'forges' });
   const economy = new AskedGroup([holdings, trade, spoils as Feature], surroundingsOf(topology, ECONOMY));
   const eu = new AskedGroup([wilds as Feature, forges as Feature], surroundingsOf(topology, EU));
-  const links = new LogLinks(new Map([[ECONOMY, economy], [EU, eu]]));
+  const links = new LogLinks(
+    new Map([
+      [ECONOMY, economy],
+      [EU, eu],
+    ]),
+  );
   economy.ask(ANN, 'holdings.open');
   eu.serve('forges.build', { place: FORGE });
   eu.serve('wilds.grow', { finds: found.map((kind) => ({ kind, place: FORGE })), beasts: [] });
-  const lying = eu.query(0, 'wilds.rows-of', { table: 'finds', after: null, max: null }) as { readonly value: readonly { readonly id: number }[] };
+  const lying = eu.query(0, 'wilds.rows-of', { table: 'finds', after: null, max: null }) as {
+    readonly value: readonly { readonly id: number }[];
+  };
   for (const { id } of lying.value) assert.equal(reasonOf(eu.ask(ANN, 'wilds.pick', { find: id }, FORGE)), 'done');
   links.settle();
   const items = (): Items => (economy.query(ANN, 'holdings.mine') as { readonly value: HoldingsView }).value.items;
   return { economy, eu, links, items };
 }
 
-const idsOf = (items: Items, ...kinds: readonly string[]) => items.flatMap(({ id, kind }) => (kinds.includes(kind) ? [id] : []));
+const idsOf = (items: Items, ...kinds: readonly string[]) =>
+  items.flatMap(({ id, kind }) => (kinds.includes(kind) ? [id] : []));
 
 test('wood and a fang become a spear, and only beside a forge', () => {
   const { eu, links, items } = opened(['wood', 'fang']);
-  const make = (at?: Place) => reasonOf(eu.ask(ANN, 'forges.make', { tool: 'spear', items: idsOf(items(), 'wood', 'fang') }, at));
+  const make = (at?: Place) =>
+    reasonOf(eu.ask(ANN, 'forges.make', { tool: 'spear', items: idsOf(items(), 'wood', 'fang') }, at));
   assert.equal(make(FAR), 'no-forge');
   assert.equal(make(), 'no-forge');
   assert.equal(make(FORGE), 'done');
   links.settle();
-  assert.deepEqual(items().map(({ kind }) => kind), ['lantern', 'compass', 'rope', 'spear']);
+  assert.deepEqual(
+    items().map(({ kind }) => kind),
+    ['lantern', 'compass', 'rope', 'spear'],
+  );
 });
 
 test('nothing is made of other things, and these are still there', () => {
@@ -63,10 +75,15 @@ test('one piece of wood makes one tool, however often it is asked for', () => {
   assert.equal(reasonOf(eu.ask(ANN, 'forges.make', { tool: 'spear', items: [wood, fang] }, FORGE)), 'done');
   assert.equal(reasonOf(eu.ask(ANN, 'forges.make', { tool: 'axe', items: [wood, stone] }, FORGE)), 'done');
   links.settle();
-  assert.deepEqual(items().slice(3).map(({ kind }) => kind), ['stone', 'spear']);
+  assert.deepEqual(
+    items()
+      .slice(3)
+      .map(({ kind }) => kind),
+    ['stone', 'spear'],
+  );
 });
 
-test('nothing is made of what is somebody else\'s, or stands in an offer', () => {
+test("nothing is made of what is somebody else's, or stands in an offer", () => {
   const { economy, eu, links, items } = opened(['wood', 'fang']);
   const before = items();
   const given = idsOf(before, 'wood', 'fang');
@@ -79,7 +96,13 @@ test('nothing is made of what is somebody else\'s, or stands in an offer', () =>
   make(BOB);
   assert.deepEqual(items(), before);
   const nothing = { gold: 0, items: [] };
-  assert.equal(reasonOf(economy.ask(ANN, 'trade.offer', { to: BOB, give: { gold: 0, items: given }, want: nothing })), 'done');
+  assert.equal(
+    reasonOf(economy.ask(ANN, 'trade.offer', { to: BOB, give: { gold: 0, items: given }, want: nothing })),
+    'done',
+  );
   make(ANN);
-  assert.deepEqual(items().map(({ id }) => id), before.map(({ id }) => id));
+  assert.deepEqual(
+    items().map(({ id }) => id),
+    before.map(({ id }) => id),
+  );
 });

@@ -22,8 +22,10 @@ function port(): LinkedLogs {
 
 const send = (region: AskedGroup, o: { to?: number; region?: string | null } = {}): string =>
   reasonOf(region.ask(1, 'stash.send', { item: 1, region: o.region ?? null, to: o.to ?? null }));
-const stashed = (region: AskedGroup, player: number): readonly StashedItem[] => valueOf(region.query(player, 'stash.mine'));
-const stored = ({ economy }: LinkedLogs, player: number): readonly StoredItem[] => valueOf(economy.query(player, 'freight.mine'));
+const stashed = (region: AskedGroup, player: number): readonly StashedItem[] =>
+  valueOf(region.query(player, 'stash.mine'));
+const stored = ({ economy }: LinkedLogs, player: number): readonly StoredItem[] =>
+  valueOf(economy.query(player, 'freight.mine'));
 const held = ({ economy }: LinkedLogs, player: number): boolean | undefined =>
   valueOf<HoldingsView>(economy.query(player, 'holdings.mine')).items.find(({ id }) => id === 1)?.locked;
 

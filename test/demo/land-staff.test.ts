@@ -11,16 +11,25 @@ import { type Answer, AskedGroup, reasonOf } from '../support/asked-group.ts';
 
 const group = new AskedGroup([holdings, land, landStaff] as readonly Feature[]);
 for (const player of [1, 2]) group.ask(player, 'holdings.open');
-const at = (cell: number, isLand = true): Parcel => ({ cell: cell.toString(16).padStart(15, '0'), isLand, place: { lat: 0, lon: cell } });
-const assign = (player: number | null, cell = 1, isLand = true): Answer => group.serve('land.assign', { at: at(cell, isLand), player });
-const parcelsOf = (player: number): number => ((group.query(player, 'land.mine') as { readonly value: readonly ParcelView[] }).value).length;
+const at = (cell: number, isLand = true): Parcel => ({
+  cell: cell.toString(16).padStart(15, '0'),
+  isLand,
+  place: { lat: 0, lon: cell },
+});
+const assign = (player: number | null, cell = 1, isLand = true): Answer =>
+  group.serve('land.assign', { at: at(cell, isLand), player });
+const parcelsOf = (player: number): number =>
+  (group.query(player, 'land.mine') as { readonly value: readonly ParcelView[] }).value.length;
 const told = (): readonly unknown[] => group.notices.map(({ player, push }) => [player, push]);
 
 test('a parcel changes its owner, is freed, and is taxed like any other', () => {
   assert.equal(reasonOf(assign(1)), 'done');
   assert.deepEqual(told(), [[1, 'land.received']]);
   assign(2);
-  assert.deepEqual(told(), [[1, 'land.lost'], [2, 'land.received']]);
+  assert.deepEqual(told(), [
+    [1, 'land.lost'],
+    [2, 'land.received'],
+  ]);
   // Who asks twice changes nothing.
   assign(2);
   assert.deepEqual([told(), parcelsOf(1), parcelsOf(2)], [[], 0, 1]);
@@ -28,7 +37,10 @@ test('a parcel changes its owner, is freed, and is taxed like any other', () => 
   group.timeMs += DAY_MS;
   // Any entry of that time will do.
   group.apply(new Uint8Array(1));
-  assert.equal((group.query(2, 'holdings.mine') as { readonly value: { readonly gold: number } }).value.gold, 1_000 - TAX_GOLD);
+  assert.equal(
+    (group.query(2, 'holdings.mine') as { readonly value: { readonly gold: number } }).value.gold,
+    1_000 - TAX_GOLD,
+  );
   assign(null);
   assert.deepEqual([told(), parcelsOf(2)], [[[2, 'land.lost']], 0]);
 });

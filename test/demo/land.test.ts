@@ -52,7 +52,10 @@ test('a parcel is sold at the price that the buyer has read, and not twice', () 
   group.ask(1, 'land.sell', { at: MEADOW, gold: 300 });
   assert.equal(reasonOf(group.ask(2, 'land.buy', { at: MEADOW, gold: 200 })), 'not-for-sale');
   assert.equal(reasonOf(group.ask(2, 'land.buy', { at: MEADOW, gold: 300 })), 'done');
-  assert.deepEqual(group.notices.map(({ player, push }) => [player, push]), [[1, 'land.sold']]);
+  assert.deepEqual(
+    group.notices.map(({ player, push }) => [player, push]),
+    [[1, 'land.sold']],
+  );
   assert.equal(reasonOf(group.ask(3, 'land.buy', { at: MEADOW, gold: 300 })), 'not-for-sale');
   assert.deepEqual([goldOf(group, 1), goldOf(group, 2)], [1_200, 700]);
   assert.deepEqual(valueOf<ParcelView[]>(group.query(1, 'land.mine')), []);

@@ -44,7 +44,10 @@ test('a quest that both sides of a cut finish is rewarded once', () => {
   }
   world.join();
   const asked = wanted(world, 0);
-  assert.deepEqual(asked, [0, 1].map(() => ({ player: ADA, reward: `quests/${quest}`, gold: lamp.gold, item: lamp.item })));
+  assert.deepEqual(
+    asked,
+    [0, 1].map(() => ({ player: ADA, reward: `quests/${quest}`, gold: lamp.gold, item: lamp.item })),
+  );
   for (const reward of asked) economy.serve('rewards.pay', reward);
   const audit = economy.query(0, 'holdings.audit');
   assert.ok(audit.kind === 'done');
@@ -65,7 +68,8 @@ test('what was rewarded shows so in all regions, and is not claimed again', () =
 
 test('calls about quests that there are not are refused', () => {
   const world = new AskedCopies([quests], 1);
-  const step = (...[name, which]: readonly string[]): string => reasonOf(world.ask(0, ADA, 'quests.step', { quest: name, step: which }));
+  const step = (...[name, which]: readonly string[]): string =>
+    reasonOf(world.ask(0, ADA, 'quests.step', { quest: name, step: which }));
   assert.deepEqual([step('slay-the-dragon', 'west'), step(quest, 'west')], ['unknown-quest', 'unknown-step']);
   assert.equal(reasonOf(world.ask(0, ADA, 'quests.claim', { quest: 'slay-the-dragon' })), 'unknown-quest');
   assert.deepEqual(seen(world, 0), []);

@@ -36,7 +36,20 @@ class Region {
     const number = (this.#numbers.get(player) ?? 0) + 1;
     this.#numbers.set(player, number);
     const bytes = encodeWith(shape.args, shape.args.parse(args, 'args'));
-    const reply = decodeReply(this.#apply(encodeCommand({ session: player, sessionExpiresAtMs: 2 ** 43, number, answeredBelow: number, player, call: `wilds.${call}`, args: bytes, ...(at && { at }) })));
+    const reply = decodeReply(
+      this.#apply(
+        encodeCommand({
+          session: player,
+          sessionExpiresAtMs: 2 ** 43,
+          number,
+          answeredBelow: number,
+          player,
+          call: `wilds.${call}`,
+          args: bytes,
+          ...(at && { at }),
+        }),
+      ),
+    );
     return reply.kind === 'done' ? decodeWith(shape.value, reply.value) : reply.reason;
   }
 
@@ -54,17 +67,31 @@ class Region {
   /** As the region's primary does: whose turn it is, and who is near. */
   turns(people: ReadonlyMap<number, Place>): void {
     const near = [...people].map(([player, place]) => ({ player, ...place }));
-    const turns = this.#world.space.looking(this.nowMs).flatMap(({ due }) => due.map(({ at, key }) => ({ at, key, near })));
+    const turns = this.#world.space
+      .looking(this.nowMs)
+      .flatMap(({ due }) => due.map(({ at, key }) => ({ at, key, near })));
     this.#apply(serviceCommand({ name: `wilds.${TURN}`, shape: turn }, turnsOf(turns)));
   }
 
   meets(key: number): void {
-    this.#apply(serviceCommand({ name: `wilds.${TURN}`, shape: turn }, turnsOf([{ at: 'beasts.place', key: String(key), near: [] }])));
+    this.#apply(
+      serviceCommand(
+        { name: `wilds.${TURN}`, shape: turn },
+        turnsOf([{ at: 'beasts.place', key: String(key), near: [] }]),
+      ),
+    );
   }
 
-  rows(of: string): readonly { readonly key: number; readonly kind: string; readonly health: number; readonly place: Place }[] {
+  rows(
+    of: string,
+  ): readonly { readonly key: number; readonly kind: string; readonly health: number; readonly place: Place }[] {
     const rows = (this.#world.space.shown() ?? []).filter((row) => row.of === `wilds.${of}`);
-    return rows.map(({ key, row, place }) => ({ key: Number(key), kind: String(row['kind']), health: Number(row['health']), place: place as Place }));
+    return rows.map(({ key, row, place }) => ({
+      key: Number(key),
+      kind: String(row['kind']),
+      health: Number(row['health']),
+      place: place as Place,
+    }));
   }
 
   /** The process ends, and another one takes over what was saved. */
@@ -124,7 +151,13 @@ test('a deer flees from a player on the other side of the antimeridian', () => {
 
 test('a deer flees, and a guard keeps wolves away', () => {
   const region = new Region();
-  region.grow({ beasts: [{ kind: 'deer', place: metresOff(10) }, { kind: 'wolf', place: metresOff(-15) }, { kind: 'guard', place: PARIS }] });
+  region.grow({
+    beasts: [
+      { kind: 'deer', place: metresOff(10) },
+      { kind: 'wolf', place: metresOff(-15) },
+      { kind: 'guard', place: PARIS },
+    ],
+  });
   for (const { key } of region.rows('beasts')) region.meets(key);
   for (let turns = 0; turns < 20; turns++) {
     region.turns(new Map([[ANN, PARIS]]));
@@ -141,18 +174,28 @@ test('a lair begins and ends as a row: its guests go in together, and come back 
   const [bear] = region.rows('beasts');
   assert.equal(bear?.kind, 'bear');
   const inside = region.notices.filter(({ push }) => push === MOVED_PUSH);
-  assert.deepEqual(inside.map(({ player }) => player), [ANN, BOB]);
+  assert.deepEqual(
+    inside.map(({ player }) => player),
+    [ANN, BOB],
+  );
   region.nowMs += 600_000;
   region.grow({});
   const moved = region.notices.filter(({ push }) => push === MOVED_PUSH).slice(2);
-  assert.deepEqual(moved.map(({ player, value }) => [player, value]), [[ANN, PARIS], [BOB, metresOff(5)]]);
+  assert.deepEqual(
+    moved.map(({ player, value }) => [player, value]),
+    [
+      [ANN, PARIS],
+      [BOB, metresOff(5)],
+    ],
+  );
   assert.deepEqual(region.rows('beasts'), []);
 });
 
 test('guests who lost their way out of a lair come to its door again, and go back to where they first were', () => {
   const region = new Region();
   const { lair } = region.ask(ANN, 'descend', { lair: null }, PARIS) as { lair: number };
-  const moved = (): readonly Place[] => region.notices.filter(({ push }) => push === MOVED_PUSH).map(({ value }) => value as Place);
+  const moved = (): readonly Place[] =>
+    region.notices.filter(({ push }) => push === MOVED_PUSH).map(({ value }) => value as Place);
   const [door] = moved();
   assert.deepEqual(region.ask(ANN, 'descend', { lair: null }, door), { lair });
   assert.equal(region.ask(ANN, 'ascend', null, door), null);

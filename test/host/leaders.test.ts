@@ -19,9 +19,7 @@ test('the first leader is no change', () => {
 test('a new leader is told once, with its term and who led before', () => {
   const leaders = new Leaders();
   leaders.note(GROUPS, led(2, 1));
-  assert.deepEqual(leaders.note(GROUPS, led(4, 2)), [
-    'economy: global-4 leads in term 2 (before: global-2, 1)',
-  ]);
+  assert.deepEqual(leaders.note(GROUPS, led(4, 2)), ['economy: global-4 leads in term 2 (before: global-2, 1)']);
   assert.deepEqual(leaders.note(GROUPS, led(4, 2)), []);
   assert.equal(leaders.changes, 1);
 });

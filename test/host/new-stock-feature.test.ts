@@ -46,7 +46,10 @@ test('a stock feature comes into a world that began without it, and nobody loses
       ...{ session: 9, sessionExpiresAtMs: 9_000_000, answeredBelow: number, player: 3, number, call },
       args: encodeWith(nothing, null),
     });
-  const before = createGroupMachine(stockFeatures.filter(({ name }) => economy.features.includes(name)), here);
+  const before = createGroupMachine(
+    stockFeatures.filter(({ name }) => economy.features.includes(name)),
+    here,
+  );
   before.apply({ index: 1, timeMs: 1_000, command: ask(1, 'holdings.open') });
 
   const { lines, topology } = changeBy(world, undefined, stock);
@@ -60,40 +63,79 @@ test('a stock feature comes into a world that began without it, and nobody loses
     assert.ok(bytes !== undefined);
     return decodeReply(machine.apply({ index: place + 2, timeMs: 1_000, command: bytes }).reply);
   });
-  assert.deepEqual(replies.map(({ kind }) => kind), ['done', 'done', 'rejected']);
+  assert.deepEqual(
+    replies.map(({ kind }) => kind),
+    ['done', 'done', 'rejected'],
+  );
   const [, , again] = replies;
   assert.equal(again?.kind === 'rejected' && again.reason, 'already-open');
 });
 
 test('things and creatures come into a world of 05569ab, unless its studio has a feature of its own by a name that they need', () => {
-  const { stock } = JSON.parse(Buffer.from(filesOf('05569ab-shards').get('world.json') ?? []).toString()) as { readonly stock: Readonly<Record<string, number>> };
+  const { stock } = JSON.parse(Buffer.from(filesOf('05569ab-shards').get('world.json') ?? []).toString()) as {
+    readonly stock: Readonly<Record<string, number>>;
+  };
   const known = stockFeatures.filter(({ name }) => Object.hasOwn(stock, name));
   const spoils = feature('linearizable', { meals: table({ id: t.id, kind: t.text(9) }) });
   const own = world({ spoils });
   const topology = withOwnFeatures(seedTopology({ world: 'old' }), known);
-  const newcomers = (of: ReturnType<typeof changeBy>): readonly string[] => of.lines.filter((line) => line.endsWith('comes in'));
+  const newcomers = (of: ReturnType<typeof changeBy>): readonly string[] =>
+    of.lines.filter((line) => line.endsWith('comes in'));
   const all = newcomers(changeBy({ folder: '/world', topology, stock }, undefined));
-  for (const name of ['staff', 'spoils', 'wilds', 'forges', 'spawns', 'avatars']) assert.ok(all.includes(`"${name}" comes in`), name);
+  for (const name of ['staff', 'spoils', 'wilds', 'forges', 'spawns', 'avatars'])
+    assert.ok(all.includes(`"${name}" comes in`), name);
 
   const versions = Object.fromEntries(own.map(({ name, version }) => [name, version]));
   const file = { file: '/world.ts', features: own, digest: 'one' };
-  const theirs = { folder: '/world', topology: withOwnFeatures(topology, own), stock, own: { file: file.file, versions, digest: 'one' } };
+  const theirs = {
+    folder: '/world',
+    topology: withOwnFeatures(topology, own),
+    stock,
+    own: { file: file.file, versions, digest: 'one' },
+  };
   const change = changeBy(theirs, file);
   const others = newcomers(change);
-  for (const [name, isIn] of [['spawns', true], ['avatars', true], ['wilds', false], ['forges', false]] as const) assert.equal(others.includes(`"${name}" comes in`), isIn, name);
+  for (const [name, isIn] of [
+    ['spawns', true],
+    ['avatars', true],
+    ['wilds', false],
+    ['forges', false],
+  ] as const)
+    assert.equal(others.includes(`"${name}" comes in`), isIn, name);
   assert.ok(change.topology.regions.every(({ features }) => !features.includes('wilds')));
 });
 
 test('a region of 05569ab has no creatures, and nothing about places in its log, before all nodes know them', () => {
-  const { stock } = JSON.parse(Buffer.from(filesOf('05569ab-shards').get('world.json') ?? []).toString()) as { readonly stock: Readonly<Record<string, number>> };
+  const { stock } = JSON.parse(Buffer.from(filesOf('05569ab-shards').get('world.json') ?? []).toString()) as {
+    readonly stock: Readonly<Record<string, number>>;
+  };
   const known = stockFeatures.filter(({ name }) => Object.hasOwn(stock, name));
-  const { topology } = changeBy({ folder: '/world', topology: withOwnFeatures(seedTopology({ world: 'old' }), known), stock }, undefined);
+  const { topology } = changeBy(
+    { folder: '/world', topology: withOwnFeatures(seedTopology({ world: 'old' }), known), stock },
+    undefined,
+  );
   const [plan] = topology.regions;
   assert.ok(plan !== undefined);
   let mayChange = false;
-  const { machine, space } = createVersionedMachine(logRules(plan, { features: stockFeatures }, { mayChange: () => mayChange }), surroundingsOf(topology, plan.number));
-  const pick = encodeCommand({ session: 9, sessionExpiresAtMs: 9_000_000, answeredBelow: 1, player: 3, number: 1, call: 'wilds.pick', args: Uint8Array.of(1) });
-  const seen = (): unknown => [space.looksAround, space.seeing(pick) !== undefined, space.shown() !== undefined, machine.isForeign?.(pick, 'command')];
+  const { machine, space } = createVersionedMachine(
+    logRules(plan, { features: stockFeatures }, { mayChange: () => mayChange }),
+    surroundingsOf(topology, plan.number),
+  );
+  const pick = encodeCommand({
+    session: 9,
+    sessionExpiresAtMs: 9_000_000,
+    answeredBelow: 1,
+    player: 3,
+    number: 1,
+    call: 'wilds.pick',
+    args: Uint8Array.of(1),
+  });
+  const seen = (): unknown => [
+    space.looksAround,
+    space.seeing(pick) !== undefined,
+    space.shown() !== undefined,
+    machine.isForeign?.(pick, 'command'),
+  ];
   assert.deepEqual([machine.opening?.(), seen()], [undefined, [false, false, false, true]]);
   mayChange = true;
   const change = machine.opening?.();

@@ -14,8 +14,11 @@ test('each type of plain data has its form', () => {
     ['true | false', { kind: 'flag' }],
     ['"b" | "a\\"" | null', { kind: 'optional', of: { kind: 'word', words: ['a"', 'b'] } }],
     ['(string | null)[]', { kind: 'list', of: { kind: 'optional', of: text }, max: 60_000 }],
-    ['{\n    readonly \'is-wet\'?: boolean;\n    [x: string]: number;\n}', { kind: 'record', of: { kind: 'number' } }],
-    ['{ a?: `x-${number}`; "b c": {}; }', { kind: 'object', fields: { a: { kind: 'optional', of: text }, 'b c': { kind: 'object', fields: {} } } }],
+    ["{\n    readonly 'is-wet'?: boolean;\n    [x: string]: number;\n}", { kind: 'record', of: { kind: 'number' } }],
+    [
+      '{ a?: `x-${number}`; "b c": {}; }',
+      { kind: 'object', fields: { a: { kind: 'optional', of: text }, 'b c': { kind: 'object', fields: {} } } },
+    ],
     ['unknown', { kind: 'any' }],
     ['/*elided*/ any', { kind: 'any' }],
     ['never', { kind: 'nothing' }],

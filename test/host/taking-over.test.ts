@@ -79,7 +79,10 @@ async function threeMachines(t: TestContext): Promise<{
   };
   const first = await read(rules('a'));
   const small = withAllFeatures(smallTopology({ basePort: 7_400, gateways: 0 }), first.features);
-  const topology = { ...small, nodes: small.nodes.map((node, at) => ({ ...node, host: HOSTS[at % HOSTS.length] ?? '' })) };
+  const topology = {
+    ...small,
+    nodes: small.nodes.map((node, at) => ({ ...node, host: HOSTS[at % HOSTS.length] ?? '' })),
+  };
   const away = new Set<string>();
   const asked = new Map<string, AskedMachine>();
   const readers = new Set<number>();
@@ -104,7 +107,8 @@ function machineAt(
   keepCode(folder, first);
   let world: World = { folder, basePort: 7_400, topology, own: remembered(first), stock: todaysStock(), here };
   publishWorld(world);
-  const start = (): LiveFeatures => new LiveFeatures(worldFeatures(first.features), findWorld(folder)?.own?.digest ?? '');
+  const start = (): LiveFeatures =>
+    new LiveFeatures(worldFeatures(first.features), findWorld(folder)?.own?.digest ?? '');
   const nodes = new Map(here.map((name) => [name, start()]));
   const factsOf = (name: string, condition: NodeFacts['condition'] = 'up'): NodeFacts => {
     return { name, condition, pid: 7, selfExits: 0, outsideEnds: 0, cause: undefined };
@@ -113,8 +117,11 @@ function machineAt(
     const live = nodes.get(name);
     const ask = (step: PublishStep): Promise<unknown> => {
       // To prepare takes the code itself, and holds up nobody.
-      if (step.step !== 'prepare') readers.add([...asked.values()].filter((other) => isCodeKept(other.folder, step.digest)).length);
-      return Promise.resolve(live && (takePublished(step, { folder, live, node: { async prepare() {}, hold() {}, become() {} } }) ?? null));
+      if (step.step !== 'prepare')
+        readers.add([...asked.values()].filter((other) => isCodeKept(other.folder, step.digest)).length);
+      return Promise.resolve(
+        live && (takePublished(step, { folder, live, node: { async prepare() {}, hold() {}, become() {} } }) ?? null),
+      );
     };
     return live && { facts: factsOf(name), ask };
   };
@@ -146,7 +153,10 @@ function machineAt(
     topology: () => world.topology,
     async view() {
       await others.look();
-      const seen = topology.nodes.map(({ name, host: at }) => ({ name, condition: isCut(at) && at !== host ? 'away' : 'up' }));
+      const seen = topology.nodes.map(({ name, host: at }) => ({
+        name,
+        condition: isCut(at) && at !== host ? 'away' : 'up',
+      }));
       return { nodes: seen, troubles: [], groups: [{ group: 'economy', leader: 'global-1' }] } as unknown as WorldView;
     },
     latest: () => {
@@ -168,7 +178,16 @@ function machineAt(
     report: (): MachineReport => {
       const { own, stock, published } = world;
       const facts = here.map((name) => factsOf(name));
-      return { kind: 'machine', keyMark: '', nodes: facts, inHand: inHand.work, topology: world.topology, own, stock, published };
+      return {
+        kind: 'machine',
+        keyMark: '',
+        nodes: facts,
+        inHand: inHand.work,
+        topology: world.topology,
+        own,
+        stock,
+        published,
+      };
     },
     takeOver: (from: string, step: 'keep' | 'take', digest?: string) => takeOver(changeable, from, { step, digest }),
   } as unknown as AskedMachine);
@@ -200,7 +219,10 @@ test('what is published on one machine is taken by the nodes of all, and so is t
   haveTaken(machines, second);
   assert.equal((await publishAt(machines[2], first)).kind, 'in-force');
   haveTaken(machines, first);
-  assert.deepEqual(machines.map(({ home }) => home.world().published?.number), [2, 2, 2]);
+  assert.deepEqual(
+    machines.map(({ home }) => home.world().published?.number),
+    [2, 2, 2],
+  );
   assert.deepEqual([...readers], [3], "no gateway hears of code that it can't read yet");
 });
 
@@ -209,11 +231,22 @@ test('a description that comes later than its code reaches all machines', async 
   const second = await read(rules('b'));
   await publishAt(machines[0], second);
   const write = { args: { kind: 'nothing' }, value: { kind: 'flag' }, refusals: [] };
-  writeDescription(second.file, { format: 1, version: '1', code: second.digest, features: { notes: { calls: { write } } } } as unknown as DescribedFile);
+  writeDescription(second.file, {
+    format: 1,
+    version: '1',
+    code: second.digest,
+    features: { notes: { calls: { write } } },
+  } as unknown as DescribedFile);
   assert.equal((await publishAt(machines[0], second)).kind, 'in-force');
   const known = machines.map(({ home }) => studioCode(home.folder, second.digest).answers?.(second.digest));
-  assert.deepEqual(known, Array.from(machines, () => ({ notes: { write } })));
-  assert.deepEqual(machines.map(({ home }) => home.world().published?.number), [2, 2, 2]);
+  assert.deepEqual(
+    known,
+    Array.from(machines, () => ({ notes: { write } })),
+  );
+  assert.deepEqual(
+    machines.map(({ home }) => home.world().published?.number),
+    [2, 2, 2],
+  );
 });
 
 test('a machine that was cut off takes what it missed as soon as it sees another one', async (t) => {
@@ -247,7 +280,10 @@ test('of two files that were published on both sides of a cut, all machines take
 });
 
 test('nodes that were stopped before they had the file take it with the next look', async (t) => {
-  const { machines: [one], read } = await threeMachines(t);
+  const {
+    machines: [one],
+    read,
+  } = await threeMachines(t);
   const second = await read(rules('b'));
   keepCode(one.home.folder, second);
   one.home.publish(one.world.topology(), { own: remembered(second), stock: todaysStock() });

@@ -48,20 +48,32 @@ async function stage(t: TestContext): Promise<Stage> {
   };
   const [first, second] = [await read('first.ts', rules('a')), await read('second.ts', rules('b'))];
   const small = smallTopology({ basePort: 7_400, gateways: 0 });
-  const placed = { ...small, nodes: small.nodes.map((node) => ({ ...node, host: HERE.includes(node.name) ? '10.0.0.1' : OTHER })) };
+  const placed = {
+    ...small,
+    nodes: small.nodes.map((node) => ({ ...node, host: HERE.includes(node.name) ? '10.0.0.1' : OTHER })),
+  };
   const topologyFile = join(studio, 'my.json');
   writeFileSync(topologyFile, JSON.stringify(placed));
   const { topology } = readOwnTopology(topologyFile, first.features, HERE);
   const published = publishedAfter(undefined, remembered(second), remembered(first));
-  const report = { kind: 'machine', keyMark: '', nodes: [], topology, own: published.own, stock: todaysStock(), published } as const;
+  const report = {
+    kind: 'machine',
+    keyMark: '',
+    nodes: [],
+    topology,
+    own: published.own,
+    stock: todaysStock(),
+    published,
+  } as const;
   keepCode(folder, second);
-  const ask: AskOthers = async (known) => knownWorld({ folder, keyMark: '', ...known, heard: new Map([[OTHER, report]]) });
+  const ask: AskOthers = async (known) =>
+    knownWorld({ folder, keyMark: '', ...known, heard: new Map([[OTHER, report]]) });
   const start = (worldFile?: string): Promise<PlannedWorld> =>
     planUp({ folder, topologyFile, worldFile, basePort: undefined, only: HERE }, systemEntropy, ask);
   return { folder, topologyFile, topology, first, second, read, start };
 }
 
-test('a new machine in a replaced one\'s place goes by what was published, with an old file and without any', async (t) => {
+test("a new machine in a replaced one's place goes by what was published, with an old file and without any", async (t) => {
   const { first, second, start } = await stage(t);
   const old = await start(first.file);
   assert.deepEqual([old.world.own?.digest, old.changes, old.passedOver], [second.digest, [], first.file]);

@@ -4,7 +4,17 @@ import test from 'node:test';
 import { waitingGifts } from '../../src/host/staff/gift/waiting-gifts.ts';
 import type { GroupAudit } from '../../src/wire/status.ts';
 
-const gift = { gift: 7, text: '', gold: 0, items: [], endsAtMs: 9, isOpen: false, players: 1_000_000, left: 1_000_000, waitsMs: 600_000 };
+const gift = {
+  gift: 7,
+  text: '',
+  gold: 0,
+  items: [],
+  endsAtMs: 9,
+  isOpen: false,
+  players: 1_000_000,
+  left: 1_000_000,
+  waitsMs: 600_000,
+};
 
 test('a gift that waits for more than ten minutes is named, with the command that ends it', () => {
   const sent = [gift, { ...gift, gift: 8, waitsMs: 599_999 }, { ...gift, gift: 9, isOpen: true, waitsMs: 0 }];
@@ -14,5 +24,11 @@ test('a gift that waits for more than ten minutes is named, with the command tha
   assert.equal(others.length, 0);
   assert.match(trouble?.text ?? '', /gift to 1,000,000 players isn't open yet: .*`bluemarble gift --withdraw 7`/);
   // Nodes of an earlier release know no gifts.
-  assert.deepEqual(waitingGifts([{ ...copy, facts: { 'gifts.sent': 'something else' } }, { ...copy, facts: {} }]), []);
+  assert.deepEqual(
+    waitingGifts([
+      { ...copy, facts: { 'gifts.sent': 'something else' } },
+      { ...copy, facts: {} },
+    ]),
+    [],
+  );
 });

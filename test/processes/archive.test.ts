@@ -10,7 +10,6 @@ import { untilNight } from '../support/nightly.ts';
 import { PROGRAM } from '../support/program.ts';
 import { end, order, traded, until, upSmall } from '../support/real-world.ts';
 
-
 function bluemarble(...words: readonly string[]): string {
   const { stdout, stderr, status } = spawnSync(process.execPath, [...PROGRAM, ...words], { encoding: 'utf8' });
   assert.equal(status, 0, stderr);
@@ -19,29 +18,37 @@ function bluemarble(...words: readonly string[]): string {
 
 await withEngine(postgres, (started) => {
   const { address } = started;
-  test('players do not notice that the archive dies, and it has all once it is back', { skip: untilNight }, async (t) => {
-    const { world } = await upSmall(t, '--players', '20', '--engine', `archive=${address}`);
-    await until(world, (view) => traded(10)(view) && (view.archive?.length ?? 0) > 0);
-    await started.crash();
-    const { crowd } = await until(world, ({ troubles }) => troubles.some(({ about }) => about === 'archive'));
-    await order(world, { kind: 'kill', nodes: ['leader:economy'] });
-    await until(world, traded((crowd?.trades ?? 0) + 20));
-    await started.restart();
-    await until(world, (view) => !view.troubles.some(({ about }) => about === 'archive'));
-    assert.equal(await end(world, 'SIGTERM'), 0);
+  test(
+    'players do not notice that the archive dies, and it has all once it is back',
+    { skip: untilNight },
+    async (t) => {
+      const { world } = await upSmall(t, '--players', '20', '--engine', `archive=${address}`);
+      await until(world, (view) => traded(10)(view) && (view.archive?.length ?? 0) > 0);
+      await started.crash();
+      const { crowd } = await until(world, ({ troubles }) => troubles.some(({ about }) => about === 'archive'));
+      await order(world, { kind: 'kill', nodes: ['leader:economy'] });
+      await until(world, traded((crowd?.trades ?? 0) + 20));
+      await started.restart();
+      await until(world, (view) => !view.troubles.some(({ about }) => about === 'archive'));
+      assert.equal(await end(world, 'SIGTERM'), 0);
 
-    const [item] = JSON.parse(bluemarble('archive', '--data', world.folder, '--json')) as readonly unknown[];
-    assert.ok(item !== undefined);
-    const client = new pg.Client(address);
-    await client.connect();
-    const { rows } = await client.query('select item from moves where item > 0 group by item order by count(*) desc limit 1');
-    const sums = await client.query('select sum(gold)::int as sum, count(*)::int as players from balances');
-    await client.end();
-    assert.equal(sums.rows[0]?.sum, 0);
-    const id = Number(rows[0]?.item);
-    const story = JSON.parse(bluemarble('audit', 'item', `${id}`, '--data', world.folder, '--json')) as readonly GroupAuditLine[];
-    const folders = [1, 2, 3].map((node) => `${world.folder}/global-${node}`);
-    assert.deepEqual(story, storyOf({ kind: 'item', id }, linesOfNodes(folders)));
-    assert.ok(story.length > 1);
-  });
+      const [item] = JSON.parse(bluemarble('archive', '--data', world.folder, '--json')) as readonly unknown[];
+      assert.ok(item !== undefined);
+      const client = new pg.Client(address);
+      await client.connect();
+      const { rows } = await client.query(
+        'select item from moves where item > 0 group by item order by count(*) desc limit 1',
+      );
+      const sums = await client.query('select sum(gold)::int as sum, count(*)::int as players from balances');
+      await client.end();
+      assert.equal(sums.rows[0]?.sum, 0);
+      const id = Number(rows[0]?.item);
+      const story = JSON.parse(
+        bluemarble('audit', 'item', `${id}`, '--data', world.folder, '--json'),
+      ) as readonly GroupAuditLine[];
+      const folders = [1, 2, 3].map((node) => `${world.folder}/global-${node}`);
+      assert.deepEqual(story, storyOf({ kind: 'item', id }, linesOfNodes(folders)));
+      assert.ok(story.length > 1);
+    },
+  );
 });

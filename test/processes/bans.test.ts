@@ -15,7 +15,9 @@ import { PROGRAM } from '../support/program.ts';
 import { allUp, order, until, upSmall } from '../support/real-world.ts';
 import { waitUntil } from '../support/wait-until.ts';
 
-async function bluemarble(...words: string[]): Promise<{ readonly code: number | null; readonly out: string; readonly err: string }> {
+async function bluemarble(
+  ...words: string[]
+): Promise<{ readonly code: number | null; readonly out: string; readonly err: string }> {
   const child = spawn(process.execPath, [...PROGRAM, ...words], { stdio: ['ignore', 'pipe', 'pipe'] });
   const [out, err] = await Promise.all([text(child.stdout), text(child.stderr), once(child, 'exit')]);
   return { code: child.exitCode, out: out.trim(), err: err.trim() };
@@ -27,36 +29,50 @@ test('a banned player is stopped in every log, also at a gateway that reaches no
   const { world, basePort } = await upSmall(t);
   await until(world, allUp);
   const calls = playerCalls([moderation as Feature]);
-  const [ann, ben] = [await player(t, { name: 'ann', ports: [basePort + 4], calls }), await player(t, { name: 'ben', ports: [basePort + 5], calls })];
+  const [ann, ben] = [
+    await player(t, { name: 'ann', ports: [basePort + 4], calls }),
+    await player(t, { name: 'ben', ports: [basePort + 5], calls }),
+  ];
   for (const each of [ann, ben]) valueOf(await each.call('holdings.open', null));
   const run = async (...words: string[]): Promise<string> => {
     const { code, out, err } = await bluemarble(...words, '--data', world.folder);
     assert.equal(code, 0, err);
     return out;
   };
-  const give = async (): Promise<string> => reasonOf(await ann.call('trade.give', { to: ben.player, gold: 1, items: [] }));
+  const give = async (): Promise<string> =>
+    reasonOf(await ann.call('trade.give', { to: ben.player, gold: 1, items: [] }));
   const say = async (): Promise<string> => reasonOf(await ann.call('chat.say', { channel: 'region', text: 'hello' }));
   assert.deepEqual([await give(), await say()], ['done', 'done']);
 
   // The gateway of ann reaches the economy and its region, and nobody tells it of the ban but they.
-  const leads = ({ groups }: WorldView, name: string): string | undefined => groups.find(({ group }) => group === name)?.leader;
+  const leads = ({ groups }: WorldView, name: string): string | undefined =>
+    groups.find(({ group }) => group === name)?.leader;
   const { groups } = await until(world, (view) => leads(view, 'economy') !== undefined);
   const other = groups[0]?.members.find(({ name }) => name !== leads({ groups } as WorldView, 'economy'))?.name ?? '';
   await order(world, { kind: 'transfer', group: 'auth', node: other }, (view) => leads(view, 'auth') === other);
   await order(world, { kind: 'partition', sides: `west / ${other}`, fault: { ...HEALTHY, cut: 'silent' } });
-  assert.match(await run('ban', 'ann', '--for', '7d', '--reason', 'sold gold'), /^ann \(player 1\) is banned, until \d{4}-\d\d-\d\d \d\d:\d\d UTC: sold gold$/);
+  assert.match(
+    await run('ban', 'ann', '--for', '7d', '--reason', 'sold gold'),
+    /^ann \(player 1\) is banned, until \d{4}-\d\d-\d\d \d\d:\d\d UTC: sold gold$/,
+  );
   await waitUntil('ann can give nothing', async () => (await give()) === 'player-banned');
   await waitUntil('ann can say nothing', async () => (await say()) === 'player-banned');
   assert.equal(reasonOf(await ben.call('trade.give', { to: ann.player, gold: 1, items: [] })), 'done');
   await order(world, { kind: 'heal' });
   const mine = valueOf(await ann.ask('moderation.mine', null)) as readonly { readonly reason: string }[];
-  assert.deepEqual(mine.map(({ reason }) => reason), ['sold gold']);
+  assert.deepEqual(
+    mine.map(({ reason }) => reason),
+    ['sold gold'],
+  );
 
   await order(world, { kind: 'kill', nodes: ['leader:auth'] });
   await run('unban', 'ann', '--why', 'a mistake');
   await waitUntil('ann plays again', async () => (await give()) === 'done' && (await say()) === 'done');
   assert.equal(await run('sanctions'), 'Nobody is banned, muted or held, and no call is closed.');
-  assert.match(await run('hold', 'ann', '--for', 'good', '--reason', 'a look'), /^ann \(player 1\) is held: nothing leaves their holdings, for good: a look$/);
+  assert.match(
+    await run('hold', 'ann', '--for', 'good', '--reason', 'a look'),
+    /^ann \(player 1\) is held: nothing leaves their holdings, for good: a look$/,
+  );
   await waitUntil('ann gives nothing', async () => (await give()) === 'goods-held');
   assert.match(await run('sanctions'), /^hold {2}player 1, for good {2}by \S+: a look$/);
   await run('release', 'ann', '--why', 'looked');

@@ -22,7 +22,8 @@ test('a machine that took the place of another gets its certificates, though the
   writeFileSync(topologyFile, JSON.stringify(founded));
   const notes: string[] = [];
   const terminal = { print: () => undefined, note: (text: string) => notes.push(text) } as unknown as Terminal;
-  const make = (): Promise<void> => makeCertificates({ topologyFile, out, days: 10, renewsAll: false, isJson: false }, terminal);
+  const make = (): Promise<void> =>
+    makeCertificates({ topologyFile, out, days: 10, renewsAll: false, isJson: false }, terminal);
   await make();
   assert.deepEqual(notes, []);
   // As any command leaves it there once the world knows.
@@ -37,15 +38,24 @@ test('the folder of an IPv6 machine is no option to a shell command, and one tha
   const folder = mkdtempSync(join(tmpdir(), 'bm-certs-'));
   t.after(() => rmSync(folder, { recursive: true }));
   const [topologyFile, out] = [join(folder, 'my.json'), join(folder, 'keys')];
-  writeFileSync(topologyFile, JSON.stringify(smallTopology({ basePort: await freeBasePort(), gateways: 0, host: '::1' })));
+  writeFileSync(
+    topologyFile,
+    JSON.stringify(smallTopology({ basePort: await freeBasePort(), gateways: 0, host: '::1' })),
+  );
   let printed = '';
   const terminal = { print: (text: string) => void (printed = text), note: () => undefined } as unknown as Terminal;
   const foldersMade = async (): Promise<readonly string[]> => {
     await makeCertificates({ topologyFile, out, days: 10, renewsAll: false, isJson: true }, terminal);
-    return readdirSync(out, { withFileTypes: true }).filter((each) => each.isDirectory()).map(({ name }) => name).sort();
+    return readdirSync(out, { withFileTypes: true })
+      .filter((each) => each.isDirectory())
+      .map(({ name }) => name)
+      .sort();
   };
   assert.deepEqual(await foldersMade(), ['0--1', 'operator']);
   renameSync(join(out, '0--1'), join(out, '--1'));
   assert.deepEqual(await foldersMade(), ['--1', 'operator']);
-  assert.ok(JSON.parse(printed).every(({ isNew }: { isNew: boolean }) => !isNew), 'its certificates stay');
+  assert.ok(
+    JSON.parse(printed).every(({ isNew }: { isNew: boolean }) => !isNew),
+    'its certificates stay',
+  );
 });

@@ -25,7 +25,9 @@ import { waitUntil } from '../support/wait-until.ts';
 
 const MAIN = fileURLToPath(new URL('../../src/cli/main.ts', import.meta.url));
 const PURSES = fileURLToPath(new URL('../chaos/worlds/purses.ts', import.meta.url));
-const [first = '', ...changed] = [1, 2, 3, 4].map((file) => fileURLToPath(new URL(`../chaos/worlds/market/${file}.ts`, import.meta.url)));
+const [first = '', ...changed] = [1, 2, 3, 4].map((file) =>
+  fileURLToPath(new URL(`../chaos/worlds/market/${file}.ts`, import.meta.url)),
+);
 const FORGETFUL = fileURLToPath(new URL('../chaos/worlds/forgetful-purse.ts', import.meta.url));
 
 function leaderOf(view: WorldView): string | undefined {
@@ -60,48 +62,49 @@ async function drilled(t: TestContext, parent: string, ...words: readonly string
   return JSON.parse((await said).trimEnd().split('\n').at(-1) ?? '') as Verdict & Traces;
 }
 
-const goldOf = async (client: Client): Promise<number> =>
-  valueOf(await client.call('holdings.mine', null)).gold;
+const goldOf = async (client: Client): Promise<number> => valueOf(await client.call('holdings.mine', null)).gold;
 
-test('a minority is never told done, its late writes are refused, and healed it follows', { skip: untilNight }, async (t) => {
-  const basePort = await freeBasePort();
-  const world = up(t, folderOf(t), '--json', '--port', String(basePort));
-  const view = await until(world, (now) => allUp(now) && leaderOf(now) !== undefined);
-  const ports = { cutOff: basePort + GATEWAYS.eu, free: basePort + GATEWAYS.asia };
-  const [there, free] = await Promise.all([owner(t, ports.cutOff), owner(t, ports.free)]);
-  const cutOff = await impatient(t, there, ports.cutOff);
-  const old = leaderOf(view);
-  const sides = `${old},follower:economy,eu / rest`;
-  const fault = { ...HEALTHY, cut: 'silent' } as const;
-  await order(world, { kind: 'partition', sides, fault });
-  // The old leader takes these into its log at best, and can commit none of them.
-  const gifts = Array.from({ length: 10 }, () =>
-    cutOff.call('trade.give', { to: free.player, gold: 5, items: [] }),
-  );
-  await until(world, (now) => leaderOf(now) !== old && leaderOf(now) !== undefined);
-  const back = { to: cutOff.player, gold: 1, items: [] };
-  for (let count = 0; count < 5; count++) valueOf(await free.call('trade.give', back));
-  for (const { kind } of await Promise.all(gifts)) {
-    assert.ok(kind === 'unavailable' || kind === 'uncertain', kind);
-  }
-  const shown = await ask(world, { kind: 'status' });
-  assert.equal(shown?.kind === 'status' && shown.view.linkFaults.length, 1);
-  // A node that starts during the partition is on its side of it again.
-  await order(world, { kind: 'restart', nodes: ['eu'] });
-  const read = await cutOff.call('holdings.mine', null);
-  assert.notEqual(read.kind, 'done');
-  await order(world, { kind: 'heal' });
-  const healed = await until(world, ({ groups, linkFaults }) => {
-    const lags = groups.flatMap(({ members }) => members.map(({ lag }) => lag));
-    return linkFaults.length === 0 && lags.every((lag) => lag === 0);
-  });
-  assert.ok(leaderOf(healed) !== undefined);
-  // Whatever the minority was asked never happened: all of it was in an old term, and nobody asks it anew.
-  const again = await player(t, { name: `player-at-${ports.cutOff}`, ports: [ports.cutOff] });
-  const [theirs, ours] = [await goldOf(again), await goldOf(free)];
-  assert.equal(theirs - ours, 10);
-  assert.equal(await end(world, 'SIGTERM'), 0);
-});
+test(
+  'a minority is never told done, its late writes are refused, and healed it follows',
+  { skip: untilNight },
+  async (t) => {
+    const basePort = await freeBasePort();
+    const world = up(t, folderOf(t), '--json', '--port', String(basePort));
+    const view = await until(world, (now) => allUp(now) && leaderOf(now) !== undefined);
+    const ports = { cutOff: basePort + GATEWAYS.eu, free: basePort + GATEWAYS.asia };
+    const [there, free] = await Promise.all([owner(t, ports.cutOff), owner(t, ports.free)]);
+    const cutOff = await impatient(t, there, ports.cutOff);
+    const old = leaderOf(view);
+    const sides = `${old},follower:economy,eu / rest`;
+    const fault = { ...HEALTHY, cut: 'silent' } as const;
+    await order(world, { kind: 'partition', sides, fault });
+    // The old leader takes these into its log at best, and can commit none of them.
+    const gifts = Array.from({ length: 10 }, () => cutOff.call('trade.give', { to: free.player, gold: 5, items: [] }));
+    await until(world, (now) => leaderOf(now) !== old && leaderOf(now) !== undefined);
+    const back = { to: cutOff.player, gold: 1, items: [] };
+    for (let count = 0; count < 5; count++) valueOf(await free.call('trade.give', back));
+    for (const { kind } of await Promise.all(gifts)) {
+      assert.ok(kind === 'unavailable' || kind === 'uncertain', kind);
+    }
+    const shown = await ask(world, { kind: 'status' });
+    assert.equal(shown?.kind === 'status' && shown.view.linkFaults.length, 1);
+    // A node that starts during the partition is on its side of it again.
+    await order(world, { kind: 'restart', nodes: ['eu'] });
+    const read = await cutOff.call('holdings.mine', null);
+    assert.notEqual(read.kind, 'done');
+    await order(world, { kind: 'heal' });
+    const healed = await until(world, ({ groups, linkFaults }) => {
+      const lags = groups.flatMap(({ members }) => members.map(({ lag }) => lag));
+      return linkFaults.length === 0 && lags.every((lag) => lag === 0);
+    });
+    assert.ok(leaderOf(healed) !== undefined);
+    // Whatever the minority was asked never happened: all of it was in an old term, and nobody asks it anew.
+    const again = await player(t, { name: `player-at-${ports.cutOff}`, ports: [ports.cutOff] });
+    const [theirs, ours] = [await goldOf(again), await goldOf(free)];
+    assert.equal(theirs - ours, 10);
+    assert.equal(await end(world, 'SIGTERM'), 0);
+  },
+);
 
 test('a drill that could show nothing is refused before the world starts, and leaves nothing', async (t) => {
   const parent = mkdtempSync(join(tmpdir(), 'bm-drill-'));
@@ -130,33 +133,37 @@ test('a drill that could show nothing is refused before the world starts, and le
   }
 });
 
-test('a long drill shows the first of its schedule, and stopped it tells what was drilled', { skip: untilNight }, async (t) => {
-  const parent = mkdtempSync(join(tmpdir(), 'bm-drill-'));
-  t.after(() => rmSync(parent, { recursive: true, force: true }));
-  const out = join(parent, 'out');
-  const port = String(await freeBasePort());
-  const words = ['--for', '2h', '--seed', '3', '--clients', '4', '--out', out, '--port', port];
-  const drill = spawn(process.execPath, [...process.execArgv, MAIN, 'chaos', ...words], {
-    stdio: ['ignore', 'pipe', 'pipe'],
-    env: { ...process.env, TMPDIR: parent },
-  });
-  t.after(() => drill.kill('SIGKILL'));
-  let said = '';
-  drill.stdout.setEncoding('utf8').on('data', (more: string) => {
-    // Once players are in the world and faults may come.
-    if (!/\d+ operations/.test(said) && /\d+ operations/.test(said + more)) drill.kill('SIGINT');
-    said += more;
-  });
-  const reported = text(drill.stderr);
-  await once(drill, 'exit');
-  assert.equal(drill.exitCode, 130, `${said}${await reported}`);
-  assert.match(said, /stopped: .* of 2 h 00 min were drilled/);
-  assert.match(said, new RegExp(`again: npm run .* --port ${port} --out ${out}\n`));
-  const hidden = Number(/ and ([\d,]+) more: /.exec(said)?.[1]?.replaceAll(',', ''));
-  const all = readFileSync(join(out, 'seed-3-schedule.txt'), 'utf8').trimEnd().split('\n');
-  assert.equal(all.length - hidden, 100);
-  assert.ok(said.includes(`${all[99]}\n`) && !said.includes(`${all[100]}\n`));
-});
+test(
+  'a long drill shows the first of its schedule, and stopped it tells what was drilled',
+  { skip: untilNight },
+  async (t) => {
+    const parent = mkdtempSync(join(tmpdir(), 'bm-drill-'));
+    t.after(() => rmSync(parent, { recursive: true, force: true }));
+    const out = join(parent, 'out');
+    const port = String(await freeBasePort());
+    const words = ['--for', '2h', '--seed', '3', '--clients', '4', '--out', out, '--port', port];
+    const drill = spawn(process.execPath, [...process.execArgv, MAIN, 'chaos', ...words], {
+      stdio: ['ignore', 'pipe', 'pipe'],
+      env: { ...process.env, TMPDIR: parent },
+    });
+    t.after(() => drill.kill('SIGKILL'));
+    let said = '';
+    drill.stdout.setEncoding('utf8').on('data', (more: string) => {
+      // Once players are in the world and faults may come.
+      if (!/\d+ operations/.test(said) && /\d+ operations/.test(said + more)) drill.kill('SIGINT');
+      said += more;
+    });
+    const reported = text(drill.stderr);
+    await once(drill, 'exit');
+    assert.equal(drill.exitCode, 130, `${said}${await reported}`);
+    assert.match(said, /stopped: .* of 2 h 00 min were drilled/);
+    assert.match(said, new RegExp(`again: npm run .* --port ${port} --out ${out}\n`));
+    const hidden = Number(/ and ([\d,]+) more: /.exec(said)?.[1]?.replaceAll(',', ''));
+    const all = readFileSync(join(out, 'seed-3-schedule.txt'), 'utf8').trimEnd().split('\n');
+    assert.equal(all.length - hidden, 100);
+    assert.ok(said.includes(`${all[99]}\n`) && !said.includes(`${all[100]}\n`));
+  },
+);
 
 test('a drill strikes, heals, judges a studio’s features too, and leaves only what it names', async (t) => {
   const parent = mkdtempSync(join(tmpdir(), 'bm-drill-'));
@@ -169,12 +176,14 @@ test('a drill strikes, heals, judges a studio’s features too, and leaves only 
   assert.ok(verdict.struck.length > 0);
   const asked = verdict.checks.find(({ name }) => name === 'your features were asked');
   assert.match(asked?.sentences.join() ?? '', /purse [1-9]\d* decided calls,jar [1-9]\d* decided calls/);
-  const judged = verdict.files.filter((path) => /-(?:regions|own|store)\.jsonl$/.test(path)).map((path) => {
-    const verify = [...PROGRAM, 'verify', path];
-    const { status, stdout } = spawnSync(process.execPath, verify, { encoding: 'utf8' });
-    assert.equal(status, 0, `${path}: ${stdout}`);
-    return stdout;
-  });
+  const judged = verdict.files
+    .filter((path) => /-(?:regions|own|store)\.jsonl$/.test(path))
+    .map((path) => {
+      const verify = [...PROGRAM, 'verify', path];
+      const { status, stdout } = spawnSync(process.execPath, verify, { encoding: 'utf8' });
+      assert.equal(status, 0, `${path}: ${stdout}`);
+      return stdout;
+    });
   assert.match(judged.join(), /model regional: [1-9]\d+ operations of 9 processes/);
   assert.match(judged.join(), /held +each answer is the one that the log has .*\n +[1-9]\d+ answers/);
   assert.match(judged.join(), /held +no answer misses what enough copies had before\n +[1-9]\d* answers/);
@@ -185,40 +194,70 @@ test('a drill strikes, heals, judges a studio’s features too, and leaves only 
   assert.deepEqual(readdirSync(parent), ['out']);
 });
 
-test('players notice nothing while changed files are published and whoever leads is killed', { skip: untilNight }, async (t) => {
-  const parent = mkdtempSync(join(tmpdir(), 'bm-drill-'));
-  t.after(() => rmSync(parent, { recursive: true, force: true }));
-  const words = ['--for', '20s', '--seed', '3', '--clients', '2', '--players', '20', '--out', join(parent, 'out'), '--json'];
-  const files = ['--world', first, '--publish', [...changed, first].join(), '--times', '5'];
-  const { publishes } = await drilled(t, parent, ...words, '--nemesis', 'kill', ...files);
-  assert.deepEqual(publishes.map(({ refusal }) => refusal ?? 'in force'), Array.from({ length: 5 }, () => 'in force'));
-  assert.ok(publishes.some(({ killed }) => killed.length > 0));
-});
+test(
+  'players notice nothing while changed files are published and whoever leads is killed',
+  { skip: untilNight },
+  async (t) => {
+    const parent = mkdtempSync(join(tmpdir(), 'bm-drill-'));
+    t.after(() => rmSync(parent, { recursive: true, force: true }));
+    const words = [
+      '--for',
+      '20s',
+      '--seed',
+      '3',
+      '--clients',
+      '2',
+      '--players',
+      '20',
+      '--out',
+      join(parent, 'out'),
+      '--json',
+    ];
+    const files = ['--world', first, '--publish', [...changed, first].join(), '--times', '5'];
+    const { publishes } = await drilled(t, parent, ...words, '--nemesis', 'kill', ...files);
+    assert.deepEqual(
+      publishes.map(({ refusal }) => refusal ?? 'in force'),
+      Array.from({ length: 5 }, () => 'in force'),
+    );
+    assert.ok(publishes.some(({ killed }) => killed.length > 0));
+  },
+);
 
-test('ten players fight on while the primary of their region is killed every ten seconds', { skip: untilNight }, async (t) => {
-  const parent = mkdtempSync(join(tmpdir(), 'bm-drill-'));
-  t.after(() => rmSync(parent, { recursive: true, force: true }));
-  const words = ['--fight', '--for', '45s', '--seed', '3', '--clients', '2', '--out', join(parent, 'out'), '--json'];
-  const { checks, struck } = await drilled(t, parent, ...words);
-  assert.deepEqual([...new Set(struck.map(({ nemesis }) => nemesis))], ['kill-primary']);
-  assert.match(checks.find(({ name }) => name === 'fighters struck bears')?.sentences.join() ?? '', /^[1-9]\d* blows/);
-});
+test(
+  'ten players fight on while the primary of their region is killed every ten seconds',
+  { skip: untilNight },
+  async (t) => {
+    const parent = mkdtempSync(join(tmpdir(), 'bm-drill-'));
+    t.after(() => rmSync(parent, { recursive: true, force: true }));
+    const words = ['--fight', '--for', '45s', '--seed', '3', '--clients', '2', '--out', join(parent, 'out'), '--json'];
+    const { checks, struck } = await drilled(t, parent, ...words);
+    assert.deepEqual([...new Set(struck.map(({ nemesis }) => nemesis))], ['kill-primary']);
+    assert.match(
+      checks.find(({ name }) => name === 'fighters struck bears')?.sentences.join() ?? '',
+      /^[1-9]\d* blows/,
+    );
+  },
+);
 
-test('what a studio’s feature forgets when it is saved is broken, named by its place', { skip: untilNight }, async (t) => {
-  const parent = mkdtempSync(join(tmpdir(), 'bm-drill-'));
-  t.after(() => rmSync(parent, { recursive: true, force: true }));
-  const words = ['--for', '3s', '--seed', '3', '--clients', '2', '--out', join(parent, 'out')];
-  const drill = spawn(
-    process.execPath,
-    [...process.execArgv, MAIN, 'chaos', ...words, '--nemesis', 'kill', '--world', FORGETFUL],
-    { stdio: ['ignore', 'pipe', 'pipe'], env: { ...process.env, TMPDIR: parent } },
-  );
-  t.after(() => drill.kill('SIGKILL'));
-  const [said, reported] = [text(drill.stdout), text(drill.stderr)];
-  await once(drill, 'exit');
-  assert.equal(drill.exitCode, 1, `${await said}${await reported}`);
-  assert.match(await said, /BROKEN +your features forget nothing when they are saved and loaded\n/);
-  assert.match(await said, /economy at \d+: purse\.add \{"amount":\d\} of player \d+ -> \{.*\}; /);
-  assert.match(await said, /saved after \d+ it is \{"sum":\d+,"adds":1\}\n/);
-  assert.match(await said, /VIOLATED: what was promised was not kept/);
-});
+test(
+  'what a studio’s feature forgets when it is saved is broken, named by its place',
+  { skip: untilNight },
+  async (t) => {
+    const parent = mkdtempSync(join(tmpdir(), 'bm-drill-'));
+    t.after(() => rmSync(parent, { recursive: true, force: true }));
+    const words = ['--for', '3s', '--seed', '3', '--clients', '2', '--out', join(parent, 'out')];
+    const drill = spawn(
+      process.execPath,
+      [...process.execArgv, MAIN, 'chaos', ...words, '--nemesis', 'kill', '--world', FORGETFUL],
+      { stdio: ['ignore', 'pipe', 'pipe'], env: { ...process.env, TMPDIR: parent } },
+    );
+    t.after(() => drill.kill('SIGKILL'));
+    const [said, reported] = [text(drill.stdout), text(drill.stderr)];
+    await once(drill, 'exit');
+    assert.equal(drill.exitCode, 1, `${await said}${await reported}`);
+    assert.match(await said, /BROKEN +your features forget nothing when they are saved and loaded\n/);
+    assert.match(await said, /economy at \d+: purse\.add \{"amount":\d\} of player \d+ -> \{.*\}; /);
+    assert.match(await said, /saved after \d+ it is \{"sum":\d+,"adds":1\}\n/);
+    assert.match(await said, /VIOLATED: what was promised was not kept/);
+  },
+);

@@ -2,7 +2,16 @@
 import assert from 'node:assert/strict';
 import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import {
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
 import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -53,7 +62,9 @@ function assertRefused(done: ReturnType<typeof run>, sentence: RegExp): void {
 function summaries(): readonly { readonly command: string; readonly summary: string }[] {
   // Each group of commands begins with its name; the options come first, the examples after the last group.
   const [, ...parts] = run('--help').out.split(/\n\n(?=[A-Z][^\n]*:\n)/);
-  const lines = parts.filter((part) => !part.startsWith('Options:')).flatMap((part) => (part.split('\n\n')[0] ?? '').split('\n').slice(1));
+  const lines = parts
+    .filter((part) => !part.startsWith('Options:'))
+    .flatMap((part) => (part.split('\n\n')[0] ?? '').split('\n').slice(1));
   return lines.map((line) => {
     const [, command = '', summary = ''] = /^ {2}(\S+)(?: \S+)* {2,}(\S.*)$/.exec(line) ?? assert.fail(line);
     return { command, summary };
@@ -66,18 +77,27 @@ test('every command has a help with examples', () => {
   const { commands } = makeProgram(MAIN);
   for (const command of listed.filter((each) => each !== 'help')) {
     let out = '';
-    commands.find((each) => each.name() === command)?.configureOutput({ writeOut: (text) => (out += text) }).outputHelp();
+    commands
+      .find((each) => each.name() === command)
+      ?.configureOutput({ writeOut: (text) => (out += text) })
+      .outputHelp();
     assert.match(out, new RegExp(`Examples?:\\n(?:  bluemarble .*\\n)*  bluemarble ${command}`));
     assert.match(out, /Exit codes: 0 /, command);
     const gone = WORDS_OF_8791E2F[command]?.filter((words) => !out.includes(words)) ?? [];
     assert.deepEqual(gone, [], `scripts of an earlier release use this of ${command}`);
   }
-  assert.deepEqual(Object.keys(WORDS_OF_8791E2F).filter((command) => !listed.includes(command)), []);
+  assert.deepEqual(
+    Object.keys(WORDS_OF_8791E2F).filter((command) => !listed.includes(command)),
+    [],
+  );
 });
 
 test('a program of a studio runs as if Node had started it, with its own words and exit code', (t) => {
   const file = join(freshFolder(t), 'play.ts');
-  writeFileSync(file, 'console.log(import.meta.main, ...process.argv.slice(1));\nprocess.exitCode = 7 satisfies number;\n');
+  writeFileSync(
+    file,
+    'console.log(import.meta.main, ...process.argv.slice(1));\nprocess.exitCode = 7 satisfies number;\n',
+  );
   assert.deepEqual(run('run', file, 'a', '--help'), { code: 7, out: `true ${file} a --help\n`, err: '' });
   assertRefused(run('run', `${file}x`), /^There is no file .*play\.tsx\.$/m);
 });
@@ -226,14 +246,21 @@ test("a folder that can't be one, or not be written, is refused", (t) => {
   assertRefused(run('up', '--data', join(file, 'inside')), /--data/);
 });
 
-test('a world that finds no room on its disk says so and ends', { skip: !existsSync('/dev/full') && 'no /dev/full here' }, async (t) => {
-  const port = String(await freeBasePort());
-  for (const name of ['control.json', 'world.json']) {
-    const folder = freshFolder(t);
-    symlinkSync('/dev/full', join(folder, `${name}.tmp`));
-    assertRefused(run('up', '--data', folder, '--port', port), new RegExp(`${name} can't be written \\(ENOSPC\\): make room`));
-  }
-});
+test(
+  'a world that finds no room on its disk says so and ends',
+  { skip: !existsSync('/dev/full') && 'no /dev/full here' },
+  async (t) => {
+    const port = String(await freeBasePort());
+    for (const name of ['control.json', 'world.json']) {
+      const folder = freshFolder(t);
+      symlinkSync('/dev/full', join(folder, `${name}.tmp`));
+      assertRefused(
+        run('up', '--data', folder, '--port', port),
+        new RegExp(`${name} can't be written \\(ENOSPC\\): make room`),
+      );
+    }
+  },
+);
 
 test('worlds that are damaged, or of a newer version, are refused', (t) => {
   const folder = freshFolder(t);

@@ -47,14 +47,18 @@ test('a question is answered, and nobody answers once the server is closed', asy
 
 const hasFullDisk = existsSync('/dev/full');
 
-test('a server that finds no room on the disk listens no longer', { skip: !hasFullDisk && 'no /dev/full here' }, async (t) => {
-  const folder = freshFolder(t);
-  // What is written beside its place first goes to a disk that is full.
-  symlinkSync('/dev/full', join(folder, 'control.json.tmp'));
-  await assert.rejects(serve(folder), /control\.json can't be written \(ENOSPC\): make room on its disk/);
-  assert.deepEqual(readdirSync(folder), []);
-  await (await serve(folder)).close();
-});
+test(
+  'a server that finds no room on the disk listens no longer',
+  { skip: !hasFullDisk && 'no /dev/full here' },
+  async (t) => {
+    const folder = freshFolder(t);
+    // What is written beside its place first goes to a disk that is full.
+    symlinkSync('/dev/full', join(folder, 'control.json.tmp'));
+    await assert.rejects(serve(folder), /control\.json can't be written \(ENOSPC\): make room on its disk/);
+    assert.deepEqual(readdirSync(folder), []);
+    await (await serve(folder)).close();
+  },
+);
 
 test('a folder that never had a world has nobody to answer', async (t) => {
   assert.deepEqual(await askControl(freshFolder(t), {}), { kind: 'nobody' });
@@ -75,9 +79,13 @@ test("a command ends with 2 where it names what is not there, with 1 where it ca
     { kind: 'kill', nodes: ['primary:mars'] },
     { kind: 'heal' },
   ];
-  const codes = (): Promise<readonly number[]> => Promise.all(questions.map((question) => askAndShow(question, wish, terminal)));
+  const codes = (): Promise<readonly number[]> =>
+    Promise.all(questions.map((question) => askAndShow(question, wish, terminal)));
   assert.deepEqual(await codes(), [2, 2, 2, 2]);
-  assert.deepEqual(notes, Array.from({ length: 4 }, () => 'There is no region "mars".\n'));
+  assert.deepEqual(
+    notes,
+    Array.from({ length: 4 }, () => 'There is no region "mars".\n'),
+  );
   answer = { kind: 'refused', sentence: 'Nobody leads guild.' };
   assert.deepEqual(await codes(), [1, 1, 1, 1]);
   await server.close();

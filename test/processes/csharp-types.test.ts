@@ -19,7 +19,10 @@ import { allUp, folderOf, until, upSmall } from '../support/real-world.ts';
 
 const WORLD = fileURLToPath(import.meta.resolve('../support/studio/typed-world.ts'));
 const TERMINAL = openTerminal();
-const SMALL = { format: 1, features: { shop: { guarantee: 'linearizable', calls: { buy: { kind: 'command', refusals: ['sold-out'] } } } } };
+const SMALL = {
+  format: 1,
+  features: { shop: { guarantee: 'linearizable', calls: { buy: { kind: 'command', refusals: ['sold-out'] } } } },
+};
 
 const endings: (() => unknown)[] = [];
 after(() => Promise.all(endings.map((end) => end())));
@@ -27,16 +30,28 @@ let library: Promise<string> | undefined;
 
 /** Against the library's DLL, so that generated code can use only what is public. */
 async function compiled(t: Ending, program: string, types: string): Promise<string> {
-  library ??= compileCSharp({ after: (end) => void endings.push(end as () => unknown) }, 'BlueMarble.dll', librarySources());
+  library ??= compileCSharp(
+    { after: (end) => void endings.push(end as () => unknown) },
+    'BlueMarble.dll',
+    librarySources(),
+  );
   const dll = await library;
-  const exe = await compileCSharp(t, 'game.exe', [join(CSHARP, 'tests/types', program), types], `-r:${dll}`, `-doc:${types}.xml`);
+  const exe = await compileCSharp(
+    t,
+    'game.exe',
+    [join(CSHARP, 'tests/types', program), types],
+    `-r:${dll}`,
+    `-doc:${types}.xml`,
+  );
   copyFileSync(dll, join(dirname(exe), 'BlueMarble.dll'));
   return exe;
 }
 
 function bluemarble(cwd: string, ...words: string[]): Promise<{ code: unknown; out: string; err: string }> {
   return new Promise((resolve) => {
-    execFile(process.execPath, [...PROGRAM, 'types', '--csharp', ...words], { cwd }, (error, out, err) => resolve({ code: error?.code ?? 0, out, err }));
+    execFile(process.execPath, [...PROGRAM, 'types', '--csharp', ...words], { cwd }, (error, out, err) =>
+      resolve({ code: error?.code ?? 0, out, err }),
+    );
   });
 }
 
@@ -48,8 +63,20 @@ function studio(t: Ending, description: unknown = SMALL) {
   writeFileSync(path, JSON.stringify(description));
   const types = async (o: Partial<TypesOptions> = {}) => {
     const said = { out: '', err: '' };
-    const terminal = { ...TERMINAL, print: (text: string) => void (said.out += text), note: (text: string) => void (said.err += text) };
-    const usual = { source: { given: path, path }, folder: join(folder, '.bluemarble'), out: { file, folder }, namespace: 'Game', only: undefined, isCheck: false, isJson: false };
+    const terminal = {
+      ...TERMINAL,
+      print: (text: string) => void (said.out += text),
+      note: (text: string) => void (said.err += text),
+    };
+    const usual = {
+      source: { given: path, path },
+      folder: join(folder, '.bluemarble'),
+      out: { file, folder },
+      namespace: 'Game',
+      only: undefined,
+      isCheck: false,
+      isJson: false,
+    };
     return { code: await writeTypes({ ...usual, ...o }, terminal), ...said };
   };
   return { folder, path, file, types };
@@ -57,56 +84,72 @@ function studio(t: Ending, description: unknown = SMALL) {
 
 const refusal = (message: RegExp) => (cause: unknown) => cause instanceof StartError && message.test(cause.message);
 
-test('a C# game trades, bids, watches and sees things through the types of a world file', { skip: withoutMono }, async (t) => {
-  const { folder } = studio(t);
-  const { world, basePort } = await upSmall(t, '--world', WORLD);
-  const written = await bluemarble(folder, WORLD, '--out', 'Assets/Scripts/World.cs');
-  assert.deepEqual([written.code, written.err], [0, '']);
-  const game = await compiled(t, 'Play.cs', join(folder, 'Assets/Scripts/World.cs'));
-  await until(world, allUp);
-  assert.deepEqual((await runMono(game, urlOf(basePort + 4), '1')).trim().split('\n'), [
-    'gave 5 None 5',
-    'refused NotEnoughGold Other',
-    'offer Accepted',
-    'opened a rope True YourOwn',
-    'watched 7',
-    'shaken True',
-    'planted Elm 1 True 0',
-    'at sea AtSea',
-    'counted oak',
-    'felled True',
-    'seen Sage 0',
-    'heard hello',
-  ]);
+test(
+  'a C# game trades, bids, watches and sees things through the types of a world file',
+  { skip: withoutMono },
+  async (t) => {
+    const { folder } = studio(t);
+    const { world, basePort } = await upSmall(t, '--world', WORLD);
+    const written = await bluemarble(folder, WORLD, '--out', 'Assets/Scripts/World.cs');
+    assert.deepEqual([written.code, written.err], [0, '']);
+    const game = await compiled(t, 'Play.cs', join(folder, 'Assets/Scripts/World.cs'));
+    await until(world, allUp);
+    assert.deepEqual((await runMono(game, urlOf(basePort + 4), '1')).trim().split('\n'), [
+      'gave 5 None 5',
+      'refused NotEnoughGold Other',
+      'offer Accepted',
+      'opened a rope True YourOwn',
+      'watched 7',
+      'shaken True',
+      'planted Elm 1 True 0',
+      'at sea AtSea',
+      'counted oak',
+      'felled True',
+      'seen Sage 0',
+      'heard hello',
+    ]);
 
-  const running = await bluemarble(folder, '--data', world.folder, '--only', 'trade,auction', '--json');
-  assert.deepEqual([running.code, JSON.parse(running.out).features], [0, ['auction', 'trade']]);
-  assert.match(running.err, /^Calls of auction return plain JSON.*\n.*`bluemarble describe`/);
-  const checked = await bluemarble(folder, urlOf(basePort + 5), '--only', 'auction,trade', '--check');
-  assert.deepEqual([checked.code, checked.out.endsWith('World.cs is up to date.\n')], [0, true]);
-});
+    const running = await bluemarble(folder, '--data', world.folder, '--only', 'trade,auction', '--json');
+    assert.deepEqual([running.code, JSON.parse(running.out).features], [0, ['auction', 'trade']]);
+    assert.match(running.err, /^Calls of auction return plain JSON.*\n.*`bluemarble describe`/);
+    const checked = await bluemarble(folder, urlOf(basePort + 5), '--only', 'auction,trade', '--check');
+    assert.deepEqual([checked.code, checked.out.endsWith('World.cs is up to date.\n')], [0, true]);
+  },
+);
 
-test('awkward names compile, texts stay text, and values of older and newer worlds are read without an exception', { skip: withoutMono }, async (t) => {
-  const { file, types } = studio(t, awkwardDescription);
-  assert.match((await types()).err, /leaves out forms\.stream, future,/);
-  const lines = (await runMono(await compiled(t, 'Read.cs', file))).trim().split('\n');
-  const empty = { count: 0, title: '', mood: '', tags: [], inner: { deep: [] }, byName: {}, later: null };
-  const newer = {
-    ...empty,
-    count: 2,
-    title: 'a',
-    tags: ['x', ''],
-    maybe: 4,
-    at: { lat: 1, lon: 2 },
-    inner: { deep: [[1.5]] },
-    byName: { a: 'calm' },
-    shape: { kind: 'circle', radius: 3 },
-    later: [1],
-  };
-  assert.deepEqual(lines.slice(0, -1).map((line) => JSON.parse(line)), [empty, empty, empty, newer, empty]);
-  const columns = Object.keys(awkwardDescription.features.class.tables.plain.columns).length;
-  assert.equal(lines.at(-1), `${columns} ${AWKWARD_TEXT.split('').map((unit) => unit.charCodeAt(0)).join()}`);
-});
+test(
+  'awkward names compile, texts stay text, and values of older and newer worlds are read without an exception',
+  { skip: withoutMono },
+  async (t) => {
+    const { file, types } = studio(t, awkwardDescription);
+    assert.match((await types()).err, /leaves out forms\.stream, future,/);
+    const lines = (await runMono(await compiled(t, 'Read.cs', file))).trim().split('\n');
+    const empty = { count: 0, title: '', mood: '', tags: [], inner: { deep: [] }, byName: {}, later: null };
+    const newer = {
+      ...empty,
+      count: 2,
+      title: 'a',
+      tags: ['x', ''],
+      maybe: 4,
+      at: { lat: 1, lon: 2 },
+      inner: { deep: [[1.5]] },
+      byName: { a: 'calm' },
+      shape: { kind: 'circle', radius: 3 },
+      later: [1],
+    };
+    assert.deepEqual(
+      lines.slice(0, -1).map((line) => JSON.parse(line)),
+      [empty, empty, empty, newer, empty],
+    );
+    const columns = Object.keys(awkwardDescription.features.class.tables.plain.columns).length;
+    assert.equal(
+      lines.at(-1),
+      `${columns} ${AWKWARD_TEXT.split('')
+        .map((unit) => unit.charCodeAt(0))
+        .join()}`,
+    );
+  },
+);
 
 test('--check fails for a missing or outdated file and writes nothing, but takes a file that Windows has saved', async (t) => {
   const { folder, file, types } = studio(t);
@@ -139,8 +182,14 @@ test("a studio's own World.cs is never replaced", async (t) => {
 test("a source that can't be used is refused with its cause and what helps", async (t) => {
   const { path, file, types } = studio(t);
   await assert.rejects(types({ only: ['shop', 'shpo'] }), refusal(/no types for shpo\..*choose from: shop\./));
-  await assert.rejects(types({ source: { given: 'localhost:7406', path: `${path}.no` } }), refusal(/no file .* write its address as ws:/));
-  await assert.rejects(types({ source: { given: 'ftp://localhost', path } }), refusal(/isn't the address of a gateway/));
+  await assert.rejects(
+    types({ source: { given: 'localhost:7406', path: `${path}.no` } }),
+    refusal(/no file .* write its address as ws:/),
+  );
+  await assert.rejects(
+    types({ source: { given: 'ftp://localhost', path } }),
+    refusal(/isn't the address of a gateway/),
+  );
   const texts = new Map([
     ['{"format":1,', /can't be read as JSON .*`bluemarble describe`/],
     ['{"name":"game"}', /isn't the description of a world/],
@@ -159,7 +208,9 @@ test('without a world that answers, the command fails and says where it asked', 
   assert.deepEqual([none.code, none.out], [1, '']);
   assert.match(none.err, /^No world runs in .*\n.*`bluemarble types --csharp world.ts`/);
 
-  const server = createServer(({ url }, response) => response.writeHead(url === '/v1/calls' ? 200 : 404).end('<html>')).listen(0, '127.0.0.1');
+  const server = createServer(({ url }, response) =>
+    response.writeHead(url === '/v1/calls' ? 200 : 404).end('<html>'),
+  ).listen(0, '127.0.0.1');
   t.after(() => server.close());
   await once(server, 'listening');
   const host = `127.0.0.1:${(server.address() as AddressInfo).port}`;

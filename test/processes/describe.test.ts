@@ -22,12 +22,19 @@ const TSC = join(ROOT, 'node_modules/typescript/bin/tsc');
 function project(t: TestContext): string {
   const folder = studioFolder(t);
   symlinkSync(join(ROOT, 'node_modules/typescript'), join(folder, 'node_modules/typescript'), 'junction');
-  writeFileSync(join(folder, 'tsconfig.json'), JSON.stringify({ extends: join(ROOT, 'tsconfig.json'), include: ['*.ts'], exclude: [] }));
+  writeFileSync(
+    join(folder, 'tsconfig.json'),
+    JSON.stringify({ extends: join(ROOT, 'tsconfig.json'), include: ['*.ts'], exclude: [] }),
+  );
   copyFileSync(join(ROOT, 'test/support/studio/every-form.ts'), join(folder, 'world.ts'));
   return folder;
 }
 
-function describe(folder: string): { readonly status: number | null; readonly stdout: string; readonly stderr: string } {
+function describe(folder: string): {
+  readonly status: number | null;
+  readonly stdout: string;
+  readonly stderr: string;
+} {
   const words = [...process.execArgv, join(ROOT, 'src/cli/main.ts'), 'describe'];
   return spawnSync(process.execPath, words, { cwd: folder, encoding: 'utf8' });
 }
@@ -95,7 +102,19 @@ test('a typed client can be made out of the description alone', async (t) => {
 
   writeFileSync(join(folder, 'declared.ts'), clientTypes(description));
   writeFileSync(join(folder, 'client.ts'), CLIENT);
-  const words = ['--noEmit', '--strict', '--pretty', 'false', '--target', 'es2024', '--module', 'nodenext', '--allowImportingTsExtensions', 'client.ts', '--ignoreConfig'];
+  const words = [
+    '--noEmit',
+    '--strict',
+    '--pretty',
+    'false',
+    '--target',
+    'es2024',
+    '--module',
+    'nodenext',
+    '--allowImportingTsExtensions',
+    'client.ts',
+    '--ignoreConfig',
+  ];
   const compiled = spawnSync(process.execPath, [TSC, ...words], { cwd: folder, encoding: 'utf8' });
   assert.deepEqual([compiled.status, compiled.stdout], [0, '']);
 });
@@ -105,7 +124,12 @@ test('a spoiled description, and one of other code, describe nothing and hinder 
   const { features } = await served(folder, 'without');
   const { digest } = await readWorldFile(join(folder, 'world.ts'));
   const answer = { args: { kind: 'nothing' }, value: { kind: 'flag' }, refusals: [] };
-  const texts = ['{"half', '[]', 'null', JSON.stringify({ code: digest, features: { trees: { calls: { shake: 7 } } } })];
+  const texts = [
+    '{"half',
+    '[]',
+    'null',
+    JSON.stringify({ code: digest, features: { trees: { calls: { shake: 7 } } } }),
+  ];
   const other = JSON.stringify({ code: 'c0ffee', features: { trees: { calls: { shake: answer } } } });
   for (const [place, text] of [...texts, other].entries()) {
     writeFileSync(join(folder, 'world.calls.json'), text);

@@ -73,8 +73,19 @@ async function shown(run: (terminal: Terminal) => Promise<number>): Promise<Show
   return { code, out, err };
 }
 
-function tried(folder: string, worldFile: string | undefined, more: { readonly isJson?: boolean; readonly trialMs?: number } = {}): Promise<Shown> {
-  const options = { folder, worldFile, topologyFile: undefined, basePort: undefined, isJson: false, trialMs: undefined };
+function tried(
+  folder: string,
+  worldFile: string | undefined,
+  more: { readonly isJson?: boolean; readonly trialMs?: number } = {},
+): Promise<Shown> {
+  const options = {
+    folder,
+    worldFile,
+    topologyFile: undefined,
+    basePort: undefined,
+    isJson: false,
+    trialMs: undefined,
+  };
   return shown((terminal) => dryRun({ ...options, ...more }, { terminal, clock: systemClock, entropy: systemEntropy }));
 }
 
@@ -122,16 +133,25 @@ test('a world whose kept code is gone says what to put back, and keeps it again 
 test('a world of the first release, which kept no code, takes what the stock world has got since', async (t) => {
   const { world: folder, write } = await homeOf(t);
   const { own, basePort } = JSON.parse(readFileSync(join(folder, 'world.json'), 'utf8')) as Record<string, unknown>;
-  const topology = withOwnFeatures(seedTopology({ world: 'old' }), (await readWorldFile(write('a.ts', FORMER))).features);
+  const topology = withOwnFeatures(
+    seedTopology({ world: 'old' }),
+    (await readWorldFile(write('a.ts', FORMER))).features,
+  );
   writeFileSync(join(folder, 'world.json'), JSON.stringify({ format: 1, basePort, own, topology }));
   writeFileSync(join(folder, 'topology.json'), JSON.stringify(topology));
   rmSync(join(folder, 'code'), { recursive: true });
-  for (const [name, source] of [['same.ts', FORMER], ['changed.ts', FORMER.replace('harbour', 'lighthouse')]] as const) {
+  for (const [name, source] of [
+    ['same.ts', FORMER],
+    ['changed.ts', FORMER.replace('harbour', 'lighthouse')],
+  ] as const) {
     const { code, out, err } = await tried(folder, write(name, source));
     assert.equal(code, 0, err);
     assert.match(out, /"locks" comes in/);
   }
-  await assert.rejects(tried(folder, write('later.ts', sign('version: 2', 'migrate: { 1: (former) => former }'))), /is not kept there/);
+  await assert.rejects(
+    tried(folder, write('later.ts', sign('version: 2', 'migrate: { 1: (former) => former }'))),
+    /is not kept there/,
+  );
 });
 
 test('a file takes a world back only if it was in force before, and says so first', async (t) => {
@@ -143,7 +163,12 @@ test('a file takes a world back only if it was in force before, and says so firs
   const server = await serveControl({ folder, inUse: '' }, async () => ({ kind: 'status', view: {} }));
   t.after(() => server.close());
   const published = (file: string): Promise<Shown> => {
-    return shown((terminal) => publishFile({ folder, file, isDryRun: true, isJson: false, trialMs: undefined }, { terminal, clock: systemClock }));
+    return shown((terminal) =>
+      publishFile(
+        { folder, file, isDryRun: true, isJson: false, trialMs: undefined },
+        { terminal, clock: systemClock },
+      ),
+    );
   };
   await assert.rejects(published(neverInForce), /has the feature "flag", and .*never\.ts does not: put it back/);
   const { code, err } = await published(join(folder, '..', 'former.ts'));

@@ -46,109 +46,124 @@ async function ownTopology(t: TestContext, gateways: number): Promise<Own> {
 /** By the first gateway without a copy, as long as it lives. */
 const portsOf = ({ basePort }: Own): readonly number[] => [GATE, 4].map((id) => basePort + id);
 
-test('players do all through a gateway without a copy, and resume elsewhere when it dies', { skip: untilNight }, async (t) => {
-  const own = await ownTopology(t, 1);
-  const world = up(t, own.folder, '--topology', own.file, '--players', '8', '--json');
-  await until(world, (view) => allUp(view) && traded(3)(view));
-  const answer = await fetch(`http://127.0.0.1:${own.basePort + GATE}/v1/status`);
-  const status = (await answer.json()) as NodeStatus;
-  assert.deepEqual([status.ready, status.copies, status.spaces], [true, [], []]);
-  assert.ok((status.gateway?.connections ?? 0) > 0, 'no test player came through the gateway');
-  assert.ok(!existsSync(join(own.folder, 'gate-1', 'regions')));
+test(
+  'players do all through a gateway without a copy, and resume elsewhere when it dies',
+  { skip: untilNight },
+  async (t) => {
+    const own = await ownTopology(t, 1);
+    const world = up(t, own.folder, '--topology', own.file, '--players', '8', '--json');
+    await until(world, (view) => allUp(view) && traded(3)(view));
+    const answer = await fetch(`http://127.0.0.1:${own.basePort + GATE}/v1/status`);
+    const status = (await answer.json()) as NodeStatus;
+    assert.deepEqual([status.ready, status.copies, status.spaces], [true, [], []]);
+    assert.ok((status.gateway?.connections ?? 0) > 0, 'no test player came through the gateway');
+    assert.ok(!existsSync(join(own.folder, 'gate-1', 'regions')));
 
-  const [walker, watcher] = await Promise.all([
-    player(t, { name: 'walker', ports: portsOf(own) }),
-    player(t, { name: 'watcher', ports: portsOf(own) }),
-  ]);
-  const entered: string[] = [];
-  walker.onMotion((motion) => {
-    if (motion.kind === 'entered') entered.push(motion.entered.region);
-  });
-  let at = ahead(EDGE, -EAST, 6);
-  assert.equal((await walker.enter(at)).kind, 'done');
-  assert.equal((await watcher.enter(ahead(EDGE, EAST, 20))).kind, 'done');
-  await waitUntil('he is in the next region', async () => {
-    // Well beyond the edge he stands and waits for whoever must let him in.
-    if (at.lon < BEYOND.lon) at = ahead(at, EAST, 0.4);
-    walker.moveTo(at);
-    await sleep(STEP_MS);
-    return entered.at(-1) === 'east';
-  });
-  const say = (text: string) => walker.call('chat.say', { channel: 'region', text }, { ack: 'quorum' });
-  const heard = async (): Promise<readonly string[]> => {
-    const options = { region: 'east', bound: { msOld: 0 } };
-    const said = valueOf(await watcher.call('chat.history', { channel: 'region' }, options));
-    return said.filter(({ player }) => player === walker.player).map(({ text }) => text);
-  };
-  assert.equal((await say('before')).kind, 'done');
-  assert.deepEqual(await heard(), ['before']);
+    const [walker, watcher] = await Promise.all([
+      player(t, { name: 'walker', ports: portsOf(own) }),
+      player(t, { name: 'watcher', ports: portsOf(own) }),
+    ]);
+    const entered: string[] = [];
+    walker.onMotion((motion) => {
+      if (motion.kind === 'entered') entered.push(motion.entered.region);
+    });
+    let at = ahead(EDGE, -EAST, 6);
+    assert.equal((await walker.enter(at)).kind, 'done');
+    assert.equal((await watcher.enter(ahead(EDGE, EAST, 20))).kind, 'done');
+    await waitUntil('he is in the next region', async () => {
+      // Well beyond the edge he stands and waits for whoever must let him in.
+      if (at.lon < BEYOND.lon) at = ahead(at, EAST, 0.4);
+      walker.moveTo(at);
+      await sleep(STEP_MS);
+      return entered.at(-1) === 'east';
+    });
+    const say = (text: string) => walker.call('chat.say', { channel: 'region', text }, { ack: 'quorum' });
+    const heard = async (): Promise<readonly string[]> => {
+      const options = { region: 'east', bound: { msOld: 0 } };
+      const said = valueOf(await watcher.call('chat.history', { channel: 'region' }, options));
+      return said.filter(({ player }) => player === walker.player).map(({ text }) => text);
+    };
+    assert.equal((await say('before')).kind, 'done');
+    assert.deepEqual(await heard(), ['before']);
 
-  const before = await until(world, allUp);
-  await order(world, { kind: 'kill', nodes: ['gate-1'] });
-  valueOf(await say('after'));
-  assert.deepEqual(await heard(), ['before', 'after']);
-  await waitUntil('they see each other again', () => {
-    walker.moveTo(at);
-    return watcher.others.has(walker.player ?? 0);
-  });
-  const after = await until(world, (view) => nodeOf(view, 'gate-1').standing === 'failed');
-  assert.deepEqual(epochsOf(after), epochsOf(before), 'a region got another primary');
-  await order(world, { kind: 'restart', nodes: ['gate-1'] });
-  await until(world, (view) => allUp(view) && nodeOf(view, 'gate-1').standing === 'trusted');
-  assert.equal(await end(world, 'SIGTERM'), 0);
-  const report = await reportOf(world);
-  assert.deepEqual(report.invariants.filter(({ held }) => !held), []);
-});
+    const before = await until(world, allUp);
+    await order(world, { kind: 'kill', nodes: ['gate-1'] });
+    valueOf(await say('after'));
+    assert.deepEqual(await heard(), ['before', 'after']);
+    await waitUntil('they see each other again', () => {
+      walker.moveTo(at);
+      return watcher.others.has(walker.player ?? 0);
+    });
+    const after = await until(world, (view) => nodeOf(view, 'gate-1').standing === 'failed');
+    assert.deepEqual(epochsOf(after), epochsOf(before), 'a region got another primary');
+    await order(world, { kind: 'restart', nodes: ['gate-1'] });
+    await until(world, (view) => allUp(view) && nodeOf(view, 'gate-1').standing === 'trusted');
+    assert.equal(await end(world, 'SIGTERM'), 0);
+    const report = await reportOf(world);
+    assert.deepEqual(
+      report.invariants.filter(({ held }) => !held),
+      [],
+    );
+  },
+);
 
-test('a world takes a further gateway from its file at the next start, and nothing else', { skip: untilNight }, async (t) => {
-  const own = await ownTopology(t, 0);
-  const write = (topology: object): void => writeFileSync(own.file, JSON.stringify(topology));
-  const refusal = async (...words: string[]): Promise<string> => {
-    const refused = up(t, own.folder, ...words);
-    assert.deepEqual(await once(refused.process, 'exit'), [2, null]);
-    return refused.err;
-  };
-  const first = up(t, own.folder, '--topology', own.file, '--players', '4', '--json');
-  await until(first, (now) => allUp(now) && traded(2)(now));
-  assert.equal(await end(first, 'SIGTERM'), 0);
+test(
+  'a world takes a further gateway from its file at the next start, and nothing else',
+  { skip: untilNight },
+  async (t) => {
+    const own = await ownTopology(t, 0);
+    const write = (topology: object): void => writeFileSync(own.file, JSON.stringify(topology));
+    const refusal = async (...words: string[]): Promise<string> => {
+      const refused = up(t, own.folder, ...words);
+      assert.deepEqual(await once(refused.process, 'exit'), [2, null]);
+      return refused.err;
+    };
+    const first = up(t, own.folder, '--topology', own.file, '--players', '4', '--json');
+    await until(first, (now) => allUp(now) && traded(2)(now));
+    assert.equal(await end(first, 'SIGTERM'), 0);
 
-  const { regions, ...grown } = smallTopology({ basePort: own.basePort, gateways: 1 });
-  write({ ...grown, regions: regions.map((region) => ({ ...region, sightMetres: 500 })) });
-  assert.match(await refusal('--topology', own.file), /has another topology than .*leave --topology out/);
-  const written = join(own.folder, 'topology.json');
-  const asWritten = readFileSync(written);
-  writeFileSync(written, JSON.stringify({ ...grown, regions }));
-  assert.match(await refusal(), /topology\.json in .* is not as it was written.*--topology/);
-  writeFileSync(written, asWritten);
+    const { regions, ...grown } = smallTopology({ basePort: own.basePort, gateways: 1 });
+    write({ ...grown, regions: regions.map((region) => ({ ...region, sightMetres: 500 })) });
+    assert.match(await refusal('--topology', own.file), /has another topology than .*leave --topology out/);
+    const written = join(own.folder, 'topology.json');
+    const asWritten = readFileSync(written);
+    writeFileSync(written, JSON.stringify({ ...grown, regions }));
+    assert.match(await refusal(), /topology\.json in .* is not as it was written.*--topology/);
+    writeFileSync(written, asWritten);
 
-  write({ ...grown, regions });
-  const port = String(await freeBasePort());
-  const second = up(t, own.folder, '--topology', own.file, '--players', '4', '--json', '--port', port);
-  const view = await until(second, (now) => allUp(now) && traded(2)(now));
-  assert.equal(nodeOf(view, 'gate-1').standing, 'trusted');
-  assert.equal(await end(second, 'SIGTERM'), 0);
-});
+    write({ ...grown, regions });
+    const port = String(await freeBasePort());
+    const second = up(t, own.folder, '--topology', own.file, '--players', '4', '--json', '--port', port);
+    const view = await until(second, (now) => allUp(now) && traded(2)(now));
+    assert.equal(nodeOf(view, 'gate-1').standing, 'trusted');
+    assert.equal(await end(second, 'SIGTERM'), 0);
+  },
+);
 
-test('a world that runs takes a gateway once its nodes started again with the new file', { skip: untilNight }, async (t) => {
-  const own = await ownTopology(t, 0);
-  const world = up(t, own.folder, '--topology', own.file, '--players', '4', '--json');
-  const first = await until(world, (view) => allUp(view) && traded(2)(view));
-  const file = join(own.folder, 'topology.json');
-  // What the logs began with stands there, too, and stays.
-  const { nodes } = smallTopology({ basePort: own.basePort, gateways: 1 });
-  writeFileSync(file, JSON.stringify({ ...JSON.parse(readFileSync(file, 'utf8')), nodes }));
-  const words = ['node', '--topology', file, '--name', 'gate-1', '--data', join(own.folder, 'gate-1')];
-  const gateway = spawn(process.execPath, [...PROGRAM, ...words], { stdio: 'ignore' });
-  t.after(() => gateway.kill('SIGKILL'));
-  for (const { name, pid } of first.nodes) {
-    await order(world, { kind: 'restart', nodes: [name] });
-    await until(world, (view) => allUp(view) && nodeOf(view, name).pid !== pid);
-  }
-  const client = await player(t, { name: 'newcomer', ports: portsOf(own) });
-  assert.equal((await client.enter(EDGE)).kind, 'done');
-  const traders = await until(world, allUp);
-  await until(world, traded((traders.crowd?.trades ?? 0) + 2));
-  gateway.kill('SIGTERM');
-  assert.deepEqual(await once(gateway, 'exit'), [0, null]);
-  assert.equal(await end(world, 'SIGTERM'), 0);
-});
+test(
+  'a world that runs takes a gateway once its nodes started again with the new file',
+  { skip: untilNight },
+  async (t) => {
+    const own = await ownTopology(t, 0);
+    const world = up(t, own.folder, '--topology', own.file, '--players', '4', '--json');
+    const first = await until(world, (view) => allUp(view) && traded(2)(view));
+    const file = join(own.folder, 'topology.json');
+    // What the logs began with stands there, too, and stays.
+    const { nodes } = smallTopology({ basePort: own.basePort, gateways: 1 });
+    writeFileSync(file, JSON.stringify({ ...JSON.parse(readFileSync(file, 'utf8')), nodes }));
+    const words = ['node', '--topology', file, '--name', 'gate-1', '--data', join(own.folder, 'gate-1')];
+    const gateway = spawn(process.execPath, [...PROGRAM, ...words], { stdio: 'ignore' });
+    t.after(() => gateway.kill('SIGKILL'));
+    for (const { name, pid } of first.nodes) {
+      await order(world, { kind: 'restart', nodes: [name] });
+      await until(world, (view) => allUp(view) && nodeOf(view, name).pid !== pid);
+    }
+    const client = await player(t, { name: 'newcomer', ports: portsOf(own) });
+    assert.equal((await client.enter(EDGE)).kind, 'done');
+    const traders = await until(world, allUp);
+    await until(world, traded((traders.crowd?.trades ?? 0) + 2));
+    gateway.kill('SIGTERM');
+    assert.deepEqual(await once(gateway, 'exit'), [0, null]);
+    assert.equal(await end(world, 'SIGTERM'), 0);
+  },
+);

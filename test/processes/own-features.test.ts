@@ -36,7 +36,9 @@ export default [auction, ...waves, { ...auction, name: 'market', promise: 'regio
 /** A studio's folder with the package and the listings of the guide, whose lots outlast any machine. */
 function studio(t: TestContext): string {
   const folder = studioFolder(t);
-  const pages = ['docs/reference/feature-interface.md', 'docs/quickstart.md'].map((page) => readFileSync(join(ROOT, page), 'utf8'));
+  const pages = ['docs/reference/feature-interface.md', 'docs/quickstart.md'].map((page) =>
+    readFileSync(join(ROOT, page), 'utf8'),
+  );
   for (const [, name = '', source = ''] of pages.join('').matchAll(/^```ts\n\/\/ ([a-z-]+\.ts)\n([^]*?)^```$/gm)) {
     writeFileSync(join(folder, name), source.replace('OPEN_MS = 3_000', 'OPEN_MS = 3_600_000'));
   }
@@ -82,82 +84,90 @@ async function refused(world: Up, sentence: RegExp): Promise<void> {
   assert.match(await world.err, sentence);
 }
 
-test('players ask a studio’s features over real links, and find them again after a restart', { skip: untilNight }, async (t) => {
-  const home = studio(t);
-  const file = join(home, 'market.ts');
-  const basePort = await freeBasePort();
-  const { nodes } = seedTopology({ world: 'any', basePort });
-  const portOf = (name: string): number => nodes.find((node) => node.name === name)?.httpPort ?? 0;
-  const first = up(t, folderOf(t), '--world', file, '--port', String(basePort));
-  await until(first, allUp);
-  const played = runPlay(home, portOf('eu'));
-  assert.match(played, /value: \{ lot: 1 \}.*title: 'a rope'.*reason: 'your-own'/s);
-  assert.match(runPlay(home, portOf('eu'), 'wave.ts'), /count: 1 \}.*count: 2 \}/s);
-  const calls = await callsOf(file);
-  const bea = await player(t, { name: 'bea', ports: [portOf('eu')], calls });
-  const bob = await player(t, { name: 'bob', ports: [portOf('asia')], calls });
-  const { promise: outbid, resolve } = Promise.withResolvers<unknown>();
-  bob.on('auction.outbid', resolve);
-  const cid = await player(t, { name: 'cid', ports: [portOf('na-east')], calls });
-  await soldAt(bea, bob, cid);
-  assert.deepEqual(await outbid, { lot: 2, gold: 7 });
-  const regional = [
-    await bea.ask('market.open', { title: 'eggs' }, { region: 'eu', ack: 'all' }),
-    await bob.ask('market.open', { title: 'tea' }, { region: 'asia' }),
-    await bob.ask('market.open', { title: 'rice' }),
-  ];
-  assert.deepEqual(regional.map(valueOf), [{ lot: 1 }, { lot: 1 }, { lot: 2 }]);
-  const misplaced = await bea.ask('auction.lots', null, { region: 'eu' });
-  assert.ok(misplaced.kind === 'rejected' && misplaced.reason === 'bad-arguments', JSON.stringify(misplaced));
+test(
+  'players ask a studio’s features over real links, and find them again after a restart',
+  { skip: untilNight },
+  async (t) => {
+    const home = studio(t);
+    const file = join(home, 'market.ts');
+    const basePort = await freeBasePort();
+    const { nodes } = seedTopology({ world: 'any', basePort });
+    const portOf = (name: string): number => nodes.find((node) => node.name === name)?.httpPort ?? 0;
+    const first = up(t, folderOf(t), '--world', file, '--port', String(basePort));
+    await until(first, allUp);
+    const played = runPlay(home, portOf('eu'));
+    assert.match(played, /value: \{ lot: 1 \}.*title: 'a rope'.*reason: 'your-own'/s);
+    assert.match(runPlay(home, portOf('eu'), 'wave.ts'), /count: 1 \}.*count: 2 \}/s);
+    const calls = await callsOf(file);
+    const bea = await player(t, { name: 'bea', ports: [portOf('eu')], calls });
+    const bob = await player(t, { name: 'bob', ports: [portOf('asia')], calls });
+    const { promise: outbid, resolve } = Promise.withResolvers<unknown>();
+    bob.on('auction.outbid', resolve);
+    const cid = await player(t, { name: 'cid', ports: [portOf('na-east')], calls });
+    await soldAt(bea, bob, cid);
+    assert.deepEqual(await outbid, { lot: 2, gold: 7 });
+    const regional = [
+      await bea.ask('market.open', { title: 'eggs' }, { region: 'eu', ack: 'all' }),
+      await bob.ask('market.open', { title: 'tea' }, { region: 'asia' }),
+      await bob.ask('market.open', { title: 'rice' }),
+    ];
+    assert.deepEqual(regional.map(valueOf), [{ lot: 1 }, { lot: 1 }, { lot: 2 }]);
+    const misplaced = await bea.ask('auction.lots', null, { region: 'eu' });
+    assert.ok(misplaced.kind === 'rejected' && misplaced.reason === 'bad-arguments', JSON.stringify(misplaced));
 
-  await harvest(bea);
-  assert.equal(await end(first, 'SIGTERM'), 0);
-  const second = up(t, first.folder);
-  await until(second, allUp);
-  const two = { opened: 2, open: 2, sold: 0 };
-  for (const [node, group, call] of [
-    ['global-1', 'economy', 'auction.audit'],
-    ['asia', 'asia', 'market.audit'],
-  ] as const) {
-    await waitUntil(`${node} counts two lots`, async () => {
-      return isDeepStrictEqual(await audit(portOf(node), group, call), two);
-    });
-  }
-  assert.equal(await end(second, 'SIGTERM'), 0);
-  const back = bluemarble('restore', 'asia', '--to', '1', '--data', first.folder);
-  assert.equal(back.code, 0, back.err);
-});
+    await harvest(bea);
+    assert.equal(await end(first, 'SIGTERM'), 0);
+    const second = up(t, first.folder);
+    await until(second, allUp);
+    const two = { opened: 2, open: 2, sold: 0 };
+    for (const [node, group, call] of [
+      ['global-1', 'economy', 'auction.audit'],
+      ['asia', 'asia', 'market.audit'],
+    ] as const) {
+      await waitUntil(`${node} counts two lots`, async () => {
+        return isDeepStrictEqual(await audit(portOf(node), group, call), two);
+      });
+    }
+    assert.equal(await end(second, 'SIGTERM'), 0);
+    const back = bluemarble('restore', 'asia', '--to', '1', '--data', first.folder);
+    assert.equal(back.code, 0, back.err);
+  },
+);
 
-test('a world that runs keeps the code of its features, whatever happens to the file, and commands need none', { skip: untilNight }, async (t) => {
-  const home = studio(t);
-  const [file, moved, auction] = ['market.ts', 'moved.ts', 'auction.ts'].map((name) => join(home, name));
-  assert.ok(file !== undefined && moved !== undefined && auction !== undefined);
-  const first = up(t, folderOf(t), '--world', file, '--port', String(await freeBasePort()));
-  await until(first, allUp);
-  const source = readFileSync(auction, 'utf8');
-  writeFileSync(auction, `${source}// edited\n`);
-  await ask(first, { kind: 'restart', nodes: ['global-5'] });
-  renameSync(file, moved);
-  await ask(first, { kind: 'restart', nodes: ['global-4'] });
-  await until(first, allUp);
-  assert.equal(bluemarble('status', '--data', first.folder).code, 0);
-  await end(first, 'SIGTERM');
-  await refused(up(t, first.folder), /market\.ts does not exist: the world in .* put it back, or name it/);
-  const back = bluemarble('restore', 'eu', '--to', '1', '--data', first.folder);
-  assert.equal(back.code, 0, back.err);
-  const other = up(t, first.folder, '--world', join(home, 'my-world.ts'));
-  await refused(other, /has the feature "waves", and .*my-world/);
-  const starts = [
-    [source, ['--world', moved]],
-    [`${source}// edited\n`, []],
-  ] as const;
-  for (const [text, words] of starts) {
-    writeFileSync(auction, text);
-    const again = up(t, first.folder, ...words, '--for', '1s');
-    assert.equal((await once(again.process, 'exit'))[0], 0, await again.err);
-    assert.equal(/This world changes: your features run their changed code/.test(await again.err), text !== source);
-  }
-});
+test(
+  'a world that runs keeps the code of its features, whatever happens to the file, and commands need none',
+  { skip: untilNight },
+  async (t) => {
+    const home = studio(t);
+    const [file, moved, auction] = ['market.ts', 'moved.ts', 'auction.ts'].map((name) => join(home, name));
+    assert.ok(file !== undefined && moved !== undefined && auction !== undefined);
+    const first = up(t, folderOf(t), '--world', file, '--port', String(await freeBasePort()));
+    await until(first, allUp);
+    const source = readFileSync(auction, 'utf8');
+    writeFileSync(auction, `${source}// edited\n`);
+    await ask(first, { kind: 'restart', nodes: ['global-5'] });
+    renameSync(file, moved);
+    await ask(first, { kind: 'restart', nodes: ['global-4'] });
+    await until(first, allUp);
+    assert.equal(bluemarble('status', '--data', first.folder).code, 0);
+    await end(first, 'SIGTERM');
+    await refused(up(t, first.folder), /market\.ts does not exist: the world in .* put it back, or name it/);
+    const back = bluemarble('restore', 'eu', '--to', '1', '--data', first.folder);
+    assert.equal(back.code, 0, back.err);
+    const other = up(t, first.folder, '--world', join(home, 'my-world.ts'));
+    await refused(other, /has the feature "waves", and .*my-world/);
+    const starts = [
+      [source, ['--world', moved]],
+      [`${source}// edited\n`, []],
+    ] as const;
+    for (const [text, words] of starts) {
+      writeFileSync(auction, text);
+      const again = up(t, first.folder, ...words, '--for', '1s');
+      assert.equal((await once(again.process, 'exit'))[0], 0, await again.err);
+      assert.equal(/This world changes: your features run their changed code/.test(await again.err), text !== source);
+    }
+  },
+);
 
 /** What a region tells all who are there, and what a group tells one player when the event has come to it. */
 async function harvest(player: Client): Promise<void> {
@@ -185,8 +195,16 @@ const broken: readonly (readonly [name: string, source: string, sentence: RegExp
   ['parts', `${IMPORT}export default [{ ...auction, save: 1 }];`, /number 1 lacks a function save/],
   ['call', `${IMPORT}export default [{ ...auction, queries: { all: {} } }];`, /a whole description of "all"/],
   ['twice', `${IMPORT}export default [auction, auction];`, /two features are named "auction"/],
-  ['formerly', `${IMPORT}const a = { ...auction, formerly: 'sale' };\nexport default [a, { ...a, name: 'b' }];`, /two features were formerly "sale"/],
-  ['both', `${IMPORT}export const retired = ['auction'];\nexport default [auction];`, /has "auction" in its list and in retired/],
+  [
+    'formerly',
+    `${IMPORT}const a = { ...auction, formerly: 'sale' };\nexport default [a, { ...a, name: 'b' }];`,
+    /two features were formerly "sale"/,
+  ],
+  [
+    'both',
+    `${IMPORT}export const retired = ['auction'];\nexport default [auction];`,
+    /has "auction" in its list and in retired/,
+  ],
   ['awaits', `${IMPORT}await Promise.resolve();\nexport default [auction];`, /awaits something on its top level/],
   ['stock', `${IMPORT}export default [{ ...auction, name: 'trade' }];`, /"trade" is a feature of the stock/],
 ];

@@ -33,38 +33,47 @@ async function readsOf(basePort: number): Promise<readonly number[]> {
 const economy = ({ groups }: WorldView): GroupView =>
   groups.find(({ group }) => group === 'economy') ?? assert.fail('there is an economy');
 
-test('any member serves reads, which see what was answered before, also when the leader dies', { skip: untilNight }, async (t) => {
-  const folder = folderOf(t);
-  const basePort = await freeBasePort();
-  const topology = smallTopology({ basePort, gateways: 0 });
-  const groups = topology.groups.map((group) => ({ ...group, reads: 'any', leaseDriftPerMille: 10 }));
-  const file = join(folder, '..', 'my.json');
-  writeFileSync(file, JSON.stringify({ ...topology, groups }));
-  const world = up(t, folder, '--topology', file, '--json');
-  await until(world, (view) => allUp(view) && economy(view).leader !== undefined);
-  const [giver, taker] = await Promise.all([owner(t, basePort, 'ada'), owner(t, basePort, 'bob')]);
-  const goldOf = async (client: Client): Promise<number> =>
-    valueOf(await client.call('holdings.mine', null)).gold;
-  const give = async (): Promise<void> => {
-    valueOf(await giver.call('trade.give', { to: taker.player ?? 0, gold: 1, items: [] }));
-  };
-  const [givers, takers] = [await goldOf(giver), await goldOf(taker)];
-  for (let given = 1; given <= GIFTS; given++) {
-    await give();
-    assert.deepEqual([await goldOf(giver), await goldOf(taker)], [givers - given, takers + given]);
-  }
-  const reads = await readsOf(basePort);
-  assert.ok(reads.every((count) => count > 0), `they answered ${reads.join(', ')} queries`);
+test(
+  'any member serves reads, which see what was answered before, also when the leader dies',
+  { skip: untilNight },
+  async (t) => {
+    const folder = folderOf(t);
+    const basePort = await freeBasePort();
+    const topology = smallTopology({ basePort, gateways: 0 });
+    const groups = topology.groups.map((group) => ({ ...group, reads: 'any', leaseDriftPerMille: 10 }));
+    const file = join(folder, '..', 'my.json');
+    writeFileSync(file, JSON.stringify({ ...topology, groups }));
+    const world = up(t, folder, '--topology', file, '--json');
+    await until(world, (view) => allUp(view) && economy(view).leader !== undefined);
+    const [giver, taker] = await Promise.all([owner(t, basePort, 'ada'), owner(t, basePort, 'bob')]);
+    const goldOf = async (client: Client): Promise<number> => valueOf(await client.call('holdings.mine', null)).gold;
+    const give = async (): Promise<void> => {
+      valueOf(await giver.call('trade.give', { to: taker.player ?? 0, gold: 1, items: [] }));
+    };
+    const [givers, takers] = [await goldOf(giver), await goldOf(taker)];
+    for (let given = 1; given <= GIFTS; given++) {
+      await give();
+      assert.deepEqual([await goldOf(giver), await goldOf(taker)], [givers - given, takers + given]);
+    }
+    const reads = await readsOf(basePort);
+    assert.ok(
+      reads.every((count) => count > 0),
+      `they answered ${reads.join(', ')} queries`,
+    );
 
-  const { leader } = economy(await until(world, allUp));
-  await order(world, { kind: 'kill', nodes: [leader ?? ''] });
-  await give();
-  assert.deepEqual([await goldOf(giver), await goldOf(taker)], [givers - GIFTS - 1, takers + GIFTS + 1]);
-  await order(world, { kind: 'restart', nodes: [leader ?? ''] });
-  await until(world, allUp);
-  giver.close();
-  taker.close();
-  assert.equal(await end(world, 'SIGTERM'), 0);
-  const report = await reportOf(world);
-  assert.deepEqual(report.invariants.filter(({ held }) => !held), []);
-});
+    const { leader } = economy(await until(world, allUp));
+    await order(world, { kind: 'kill', nodes: [leader ?? ''] });
+    await give();
+    assert.deepEqual([await goldOf(giver), await goldOf(taker)], [givers - GIFTS - 1, takers + GIFTS + 1]);
+    await order(world, { kind: 'restart', nodes: [leader ?? ''] });
+    await until(world, allUp);
+    giver.close();
+    taker.close();
+    assert.equal(await end(world, 'SIGTERM'), 0);
+    const report = await reportOf(world);
+    assert.deepEqual(
+      report.invariants.filter(({ held }) => !held),
+      [],
+    );
+  },
+);

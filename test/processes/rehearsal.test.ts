@@ -31,7 +31,11 @@ export default world({ shop });
 /** Tries a changed shop for a world that has the former one. */
 async function rehearsed(t: TestContext, change: (source: string) => string): Promise<readonly string[]> {
   const home = studioFolder(t);
-  const [folder, former, file] = ['world', 'former.ts', 'shop.ts'].map((name) => join(home, name)) as [string, string, string];
+  const [folder, former, file] = ['world', 'former.ts', 'shop.ts'].map((name) => join(home, name)) as [
+    string,
+    string,
+    string,
+  ];
   writeFileSync(former, SHOP);
   publishWorld(openWorld({ folder, file: await readWorldFile(former), basePort: undefined, entropy: systemEntropy }));
   writeFileSync(file, change(SHOP));
@@ -43,16 +47,37 @@ async function rehearsed(t: TestContext, change: (source: string) => string): Pr
 }
 
 test('a change that holds while servers fail says how much was simulated', async (t) => {
-  const [line = ''] = await rehearsed(t, (source) => source.replace('seller: t.player', 'seller: t.player, level: t.int.default(3)').replace('seller: player', 'seller: player, level: 1').replace('lot: t.int, gold: t.int }', 'lot: t.int, gold: t.int, more: t.int.default(0) }'));
-  assert.match(line, /^Simulated with all of your 0 rows: in \d worlds with failing servers, [\d,]+ calls found no new fault/);
+  const [line = ''] = await rehearsed(t, (source) =>
+    source
+      .replace('seller: t.player', 'seller: t.player, level: t.int.default(3)')
+      .replace('seller: player', 'seller: player, level: 1')
+      .replace('lot: t.int, gold: t.int }', 'lot: t.int, gold: t.int, more: t.int.default(0) }'),
+  );
+  assert.match(
+    line,
+    /^Simulated with all of your 0 rows: in \d worlds with failing servers, [\d,]+ calls found no new fault/,
+  );
 });
 
 test('a rule that throws is not published: its file, line and seed are told', async (t) => {
-  const change = (source: string): string => source.replace("if (found === undefined) return reject('no-such-lot');", 'if (found!.gold >= gold) return reject("too-low");');
-  await assert.rejects(rehearsed(t, change), /Nothing was published.*\n?.*TypeError: .*gold.* \(.*shop\.ts:\d+:\d+\)[^]*seed \d[^]*--no-simulation/);
+  const change = (source: string): string =>
+    source.replace(
+      "if (found === undefined) return reject('no-such-lot');",
+      'if (found!.gold >= gold) return reject("too-low");',
+    );
+  await assert.rejects(
+    rehearsed(t, change),
+    /Nothing was published.*\n?.*TypeError: .*gold.* \(.*shop\.ts:\d+:\d+\)[^]*seed \d[^]*--no-simulation/,
+  );
 });
 
 test('a rule that comes to another result on each copy is not published', async (t) => {
-  const change = (source: string): string => source.replace('const shop', 'let bids = 0;\nconst shop').replace('lots.update(lot, { gold })', 'lots.update(lot, { gold: gold + ++bids })');
-  await assert.rejects(rehearsed(t, change), /copies of the world came to different results.* \(.*shop\.ts:\d+:1\)[^]*shop\.bid/);
+  const change = (source: string): string =>
+    source
+      .replace('const shop', 'let bids = 0;\nconst shop')
+      .replace('lots.update(lot, { gold })', 'lots.update(lot, { gold: gold + ++bids })');
+  await assert.rejects(
+    rehearsed(t, change),
+    /copies of the world came to different results.* \(.*shop\.ts:\d+:1\)[^]*shop\.bid/,
+  );
 });

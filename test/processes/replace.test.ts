@@ -91,7 +91,9 @@ async function comesBack(t: TestContext, world: Up, former: Former): Promise<voi
 
 /** Whether the node's log says that it turned away one whom its topology does not hold. */
 function hasRefused({ folder }: Up, name: string): boolean {
-  const lines = readFileSync(join(folder, name, 'log.jsonl'), 'utf8').trim().split('\n');
+  const lines = readFileSync(join(folder, name, 'log.jsonl'), 'utf8')
+    .trim()
+    .split('\n');
   return lines.some((line) => {
     const { event, facts } = JSON.parse(line);
     return event === 'peer-refused' && facts.cause === 'wrong-node';
@@ -115,7 +117,10 @@ test('a dead node is replaced for good, and its old identity is refused', { skip
   await comesBack(t, world, { name: 'global-2', id: 2, topology: before, refusedBy: 'global-1' });
   const code = await end(world, 'SIGTERM');
   const report = await reportOf(world);
-  assert.deepEqual(report.invariants.filter(({ held }) => !held), []);
+  assert.deepEqual(
+    report.invariants.filter(({ held }) => !held),
+    [],
+  );
   assert.deepEqual(report.gold?.counted, report.gold?.expected);
   assert.equal(code, 0);
 });
@@ -138,7 +143,10 @@ test('a dead region node is replaced, its copies are filled, and one of them can
 
   await replace(world, 'west');
   const copies = topologyOf(world).regions.map((region) => region.copies);
-  assert.deepEqual(copies, [[7, 5, 6], [5, 6, 7]]);
+  assert.deepEqual(copies, [
+    [7, 5, 6],
+    [5, 6, 7],
+  ]);
   await say(ada, 'after');
   await promote(world, 'west', 'west');
   await until(world, (view) => west(view).primary === 'west' && !west(view).isSought);
@@ -148,54 +156,65 @@ test('a dead region node is replaced, its copies are filled, and one of them can
   await comesBack(t, world, { name: 'west', id: 4, topology: before, refusedBy: 'global-1' });
   const code = await end(world, 'SIGTERM');
   const report = await reportOf(world);
-  assert.deepEqual(report.invariants.filter(({ held }) => !held), []);
+  assert.deepEqual(
+    report.invariants.filter(({ held }) => !held),
+    [],
+  );
   assert.deepEqual(report.gold?.counted, report.gold?.expected);
   assert.equal(code, 0);
 });
 
-test('a region goes on with its last copy at a word, and a replaced node is filled by it', { skip: untilNight }, async (t) => {
-  const { world, basePort } = await upSmall(t);
-  await until(world, isWhole);
-  const ada = await player(t, { name: 'ada', ports: [basePort + 5] });
-  await say(ada, 'before');
-  await order(world, { kind: 'kill', nodes: ['west', 'spare'] });
-  await until(world, (view) => west(view).isSought);
-  const alone = { kind: 'promote', region: 'west', node: 'east' } as const;
-  const refused = await ask(world, { ...alone, acceptLoss: false });
-  assert.ok(refused?.kind === 'refused');
-  assert.match(refused.sentence, /^Refused: only 1 of 3 copies of west run, and 2 are needed\. .*--accept-loss/);
-  await order(world, { ...alone, acceptLoss: true }, (view) => !west(view).isSought);
-  await until(world, (view) => !west(view).isSought);
-  const options = { region: 'west', ack: 'one' } as const;
-  valueOf(await ada.call('chat.say', { channel: 'region', text: 'alone' }, options));
+test(
+  'a region goes on with its last copy at a word, and a replaced node is filled by it',
+  { skip: untilNight },
+  async (t) => {
+    const { world, basePort } = await upSmall(t);
+    await until(world, isWhole);
+    const ada = await player(t, { name: 'ada', ports: [basePort + 5] });
+    await say(ada, 'before');
+    await order(world, { kind: 'kill', nodes: ['west', 'spare'] });
+    await until(world, (view) => west(view).isSought);
+    const alone = { kind: 'promote', region: 'west', node: 'east' } as const;
+    const refused = await ask(world, { ...alone, acceptLoss: false });
+    assert.ok(refused?.kind === 'refused');
+    assert.match(refused.sentence, /^Refused: only 1 of 3 copies of west run, and 2 are needed\. .*--accept-loss/);
+    await order(world, { ...alone, acceptLoss: true }, (view) => !west(view).isSought);
+    await until(world, (view) => !west(view).isSought);
+    const options = { region: 'west', ack: 'one' } as const;
+    valueOf(await ada.call('chat.say', { channel: 'region', text: 'alone' }, options));
 
-  await order(world, { kind: 'restart', nodes: ['spare'] });
-  await replace(world, 'west');
-  assert.deepEqual(await saidIn(ada), ['before', 'alone']);
-  ada.close();
-  assert.equal(await end(world, 'SIGTERM'), 0);
-});
+    await order(world, { kind: 'restart', nodes: ['spare'] });
+    await replace(world, 'west');
+    assert.deepEqual(await saidIn(ada), ['before', 'alone']);
+    ada.close();
+    assert.equal(await end(world, 'SIGTERM'), 0);
+  },
+);
 
-test('a wiped folder is refused under its old id, and its place can be given a new one', { skip: untilNight }, async (t) => {
-  const { world: first } = await upSmall(t, '--json', '--players', '6');
-  const isWithout = ({ nodes }: WorldView): boolean =>
-    nodes.every(({ name, condition }) => condition === (name === 'global-3' ? 'failed' : 'up'));
-  await until(first, traded(3));
-  await order(first, { kind: 'kill', nodes: ['global-3'] });
-  rmSync(join(first.folder, 'global-3'), { recursive: true });
-  await ask(first, { kind: 'restart', nodes: ['global-3'] });
-  await until(first, isWithout);
-  const words = readFileSync(join(first.folder, 'global-3.stderr'), 'utf8');
-  assert.match(words, /has lost the data of its folder.*bluemarble replace global-3/);
-  await end(first, 'SIGTERM');
-  const { invariants, gold } = await reportOf(first);
-  const broken = invariants.filter(({ held }) => !held).map((invariant) => invariant.name);
-  assert.deepEqual(broken, ['no node ended by itself']);
-  assert.deepEqual(gold?.counted, gold?.expected);
+test(
+  'a wiped folder is refused under its old id, and its place can be given a new one',
+  { skip: untilNight },
+  async (t) => {
+    const { world: first } = await upSmall(t, '--json', '--players', '6');
+    const isWithout = ({ nodes }: WorldView): boolean =>
+      nodes.every(({ name, condition }) => condition === (name === 'global-3' ? 'failed' : 'up'));
+    await until(first, traded(3));
+    await order(first, { kind: 'kill', nodes: ['global-3'] });
+    rmSync(join(first.folder, 'global-3'), { recursive: true });
+    await ask(first, { kind: 'restart', nodes: ['global-3'] });
+    await until(first, isWithout);
+    const words = readFileSync(join(first.folder, 'global-3.stderr'), 'utf8');
+    assert.match(words, /has lost the data of its folder.*bluemarble replace global-3/);
+    await end(first, 'SIGTERM');
+    const { invariants, gold } = await reportOf(first);
+    const broken = invariants.filter(({ held }) => !held).map((invariant) => invariant.name);
+    assert.deepEqual(broken, ['no node ended by itself']);
+    assert.deepEqual(gold?.counted, gold?.expected);
 
-  // It starts without that node too, so that it can be replaced.
-  const second = up(t, first.folder);
-  await until(second, isWithout);
-  await replace(second, 'global-3');
-  await end(second, 'SIGTERM');
-});
+    // It starts without that node too, so that it can be replaced.
+    const second = up(t, first.folder);
+    await until(second, isWithout);
+    await replace(second, 'global-3');
+    await end(second, 'SIGTERM');
+  },
+);

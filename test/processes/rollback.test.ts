@@ -38,42 +38,49 @@ async function done<Value>(attempt: () => Promise<Outcome<Value>>): Promise<Valu
   return outcome.value;
 }
 
-test('nodes whose folders went back are named, brought level, and worth as much as before', { skip: untilNight }, async (t) => {
-  const basePort = await freeBasePort();
-  const folder = folderOf(t);
-  const file = join(dirname(folder), 'own.json');
-  const topology = smallTopology({ basePort, gateways: 1 });
-  writeFileSync(file, JSON.stringify(topology));
-  const world = up(t, folder, '--json', '--topology', file);
-  const view = await until(world, isSettled);
-  const leader = view.groups.find(({ group }) => group === 'auth')?.leader ?? assert.fail('auth has a leader');
-  const follower = ['global-1', 'global-2', 'global-3'].find((name) => name !== leader) ?? '';
-  const victims = [follower, 'spare'];
-  const gate = topology.nodes.at(-1)?.httpPort ?? 0;
-  const player = clientAt(t, gate);
-  assert.equal((await player.register({ name: 'ada', password: PASSWORD })).kind, 'done');
-  const aside = join(dirname(folder), 'older');
-  for (const name of victims) cpSync(join(folder, name), join(aside, name), { recursive: true });
-  for (const text of WORDS) {
-    const options = { region: 'west', ack: 'all' } as const;
-    await done(() => player.call('chat.say', { channel: 'region', text }, options));
-    const friend = clientAt(t, gate);
-    assert.equal((await friend.register({ name: `friend-${text}`, password: PASSWORD })).kind, 'done');
-  }
-  assert.equal((await ask(world, { kind: 'kill', nodes: victims }))?.kind, 'acted');
-  for (const name of victims) {
-    rmSync(join(folder, name), { recursive: true });
-    cpSync(join(aside, name), join(folder, name), { recursive: true });
-  }
-  assert.equal((await ask(world, { kind: 'restart', nodes: victims }))?.kind, 'acted');
-  await until(world, (now) => isSettled(now) && areNamed(now, victims));
-  assert.equal((await ask(world, { kind: 'kill', nodes: [leader, 'primary:west'] }))?.kind, 'acted');
-  const options = { region: 'west', bound: { msOld: 0 } };
-  const heard = await done(() => player.call('chat.history', { channel: 'region' }, options));
-  assert.deepEqual(heard.map(({ text }) => text), WORDS);
-  for (const text of WORDS) {
-    const friend = clientAt(t, gate);
-    await done(() => friend.logIn({ name: `friend-${text}`, password: PASSWORD }));
-  }
-  assert.equal(await end(world, 'SIGTERM'), 0);
-});
+test(
+  'nodes whose folders went back are named, brought level, and worth as much as before',
+  { skip: untilNight },
+  async (t) => {
+    const basePort = await freeBasePort();
+    const folder = folderOf(t);
+    const file = join(dirname(folder), 'own.json');
+    const topology = smallTopology({ basePort, gateways: 1 });
+    writeFileSync(file, JSON.stringify(topology));
+    const world = up(t, folder, '--json', '--topology', file);
+    const view = await until(world, isSettled);
+    const leader = view.groups.find(({ group }) => group === 'auth')?.leader ?? assert.fail('auth has a leader');
+    const follower = ['global-1', 'global-2', 'global-3'].find((name) => name !== leader) ?? '';
+    const victims = [follower, 'spare'];
+    const gate = topology.nodes.at(-1)?.httpPort ?? 0;
+    const player = clientAt(t, gate);
+    assert.equal((await player.register({ name: 'ada', password: PASSWORD })).kind, 'done');
+    const aside = join(dirname(folder), 'older');
+    for (const name of victims) cpSync(join(folder, name), join(aside, name), { recursive: true });
+    for (const text of WORDS) {
+      const options = { region: 'west', ack: 'all' } as const;
+      await done(() => player.call('chat.say', { channel: 'region', text }, options));
+      const friend = clientAt(t, gate);
+      assert.equal((await friend.register({ name: `friend-${text}`, password: PASSWORD })).kind, 'done');
+    }
+    assert.equal((await ask(world, { kind: 'kill', nodes: victims }))?.kind, 'acted');
+    for (const name of victims) {
+      rmSync(join(folder, name), { recursive: true });
+      cpSync(join(aside, name), join(folder, name), { recursive: true });
+    }
+    assert.equal((await ask(world, { kind: 'restart', nodes: victims }))?.kind, 'acted');
+    await until(world, (now) => isSettled(now) && areNamed(now, victims));
+    assert.equal((await ask(world, { kind: 'kill', nodes: [leader, 'primary:west'] }))?.kind, 'acted');
+    const options = { region: 'west', bound: { msOld: 0 } };
+    const heard = await done(() => player.call('chat.history', { channel: 'region' }, options));
+    assert.deepEqual(
+      heard.map(({ text }) => text),
+      WORDS,
+    );
+    for (const text of WORDS) {
+      const friend = clientAt(t, gate);
+      await done(() => friend.logIn({ name: `friend-${text}`, password: PASSWORD }));
+    }
+    assert.equal(await end(world, 'SIGTERM'), 0);
+  },
+);

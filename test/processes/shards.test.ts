@@ -57,15 +57,22 @@ async function buy(client: Client): Promise<{ readonly ended: readonly string[];
 
 test('players of all shards buy by sagas, also those who are moved meanwhile', { skip: untilNight }, async (t) => {
   const module = studio(t);
-  const calls: OwnCalls = playerCalls(((await import(pathToFileURL(module).href)) as { default: readonly Feature[] }).default);
+  const calls: OwnCalls = playerCalls(
+    ((await import(pathToFileURL(module).href)) as { default: readonly Feature[] }).default,
+  );
   const { world, basePort } = await upSharded(t, 3, '--world', module);
   await until(world, allUp);
   const names = Array.from({ length: PLAYERS }, (_, place) => `buyer-${place}`);
-  const buyers = await Promise.all(names.map((name) => player(t, { name, ports: [basePort + 4, basePort + 5], calls })));
+  const buyers = await Promise.all(
+    names.map((name) => player(t, { name, ports: [basePort + 4, basePort + 5], calls })),
+  );
   const buying = buyers.map(buy);
   await ask(world, { kind: 'move', from: 1, upTo: 3, shard: 'economy-2' });
   const bought = await Promise.all(buying);
-  assert.deepEqual(bought.map(({ ended }) => ended), names.map(() => ['done', 'done']));
+  assert.deepEqual(
+    bought.map(({ ended }) => ended),
+    names.map(() => ['done', 'done']),
+  );
   for (const buyer of buyers) {
     await waitUntil('all that he has is at home', async () => {
       const { gold, items } = valueOf(await buyer.call('holdings.mine', null));

@@ -13,10 +13,14 @@ export type StockCode = Pick<typeof catalogue, 'stockFeatures'> &
   Pick<typeof groupMachine, 'createVersionedMachine'>;
 
 /** One function had another name then. */
-type Released = Omit<StockCode, 'createVersionedMachine'> & { readonly createRuledMachine: StockCode['createVersionedMachine'] };
+type Released = Omit<StockCode, 'createVersionedMachine'> & {
+  readonly createRuledMachine: StockCode['createVersionedMachine'];
+};
 
 export async function formerCode(commit: string): Promise<StockCode> {
-  const files = ['catalogue', 'edition', 'group-machine'].map((name) => join(sourcesOf(commit), 'src/world', `${name}.ts`));
+  const files = ['catalogue', 'edition', 'group-machine'].map((name) =>
+    join(sourcesOf(commit), 'src/world', `${name}.ts`),
+  );
   const modules: readonly object[] = await Promise.all(files.map((file) => import(file) as Promise<object>));
   const loaded = Object.assign({}, ...modules) as Released;
   return { ...loaded, createVersionedMachine: loaded.createRuledMachine };

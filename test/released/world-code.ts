@@ -26,7 +26,9 @@ export function codeOfWorld(files: Files): ReleasedCode {
   const features = own === undefined ? [] : keptIn(files, own.digest);
   const ruled = (name: string): FeatureVersions[number] => {
     const version = own?.versions[name];
-    return version === undefined ? versionOfFeature({ name, version: stock?.[name] ?? 1 }) : versionOfFeature({ name, version }, own?.digest);
+    return version === undefined
+      ? versionOfFeature({ name, version: stock?.[name] ?? 1 })
+      : versionOfFeature({ name, version }, own?.digest);
   };
   return {
     features: worldFeatures(features),

@@ -43,16 +43,28 @@ test('things from before the books are in the archive as they were, and go on fr
   group.machine = featureVersion.machine;
   group.ask(2, 'trade.give', { to: 1, gold: 15, items: [] });
 
-  const projector = new Projector({ archive, readers: [new AuditLogReader(home)], isOurs: () => true, mayPassGap: () => true });
+  const projector = new Projector({
+    archive,
+    readers: [new AuditLogReader(home)],
+    isOurs: () => true,
+    mayPassGap: () => true,
+  });
   await waitUntil('all of it is entered', async () => valueOf(await projector.round())[0]?.place === group.index);
   const database = new DatabaseSync(join(home, 'archive.db'));
-  const ask = (query: string): readonly unknown[] => database.prepare(query).all().map((row) => ({ ...row }));
+  const ask = (query: string): readonly unknown[] =>
+    database
+      .prepare(query)
+      .all()
+      .map((row) => ({ ...row }));
   assert.deepEqual(ask('select player, gold from balances order by player'), [
     { player: 0, gold: -2_000 },
     { player: 1, gold: 975 },
     { player: 2, gold: 1_025 },
   ]);
-  assert.deepEqual(ask('select owner, count(*) as count from items group by owner'), [{ owner: 1, count: 2 }, { owner: 2, count: 4 }]);
+  assert.deepEqual(ask('select owner, count(*) as count from items group by owner'), [
+    { owner: 1, count: 2 },
+    { owner: 2, count: 4 },
+  ]);
   assert.deepEqual(ask('select player, name from names'), [{ player: 1, name: 'Ada' }]);
   assert.deepEqual(ask('select name, leader from guilds'), [{ name: 'Masons', leader: 1 }]);
   assert.deepEqual(ask('select place, from_player from moves'), [{ place: group.index, from_player: 2 }]);

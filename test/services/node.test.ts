@@ -20,7 +20,10 @@ test('every region has one primary that serves, level replicas, and players who 
   await world.clock.live(2_000);
   for (const { number, name, copies } of world.topology.regions) {
     const statuses = copies.map((id) => {
-      const copy = world.node(id).status().copies.find(({ region }) => region === name);
+      const copy = world
+        .node(id)
+        .status()
+        .copies.find(({ region }) => region === name);
       assert.ok(copy, `${id} holds a copy of region ${number}`);
       return copy;
     });
@@ -124,7 +127,10 @@ test('a status tells what the node is, holds and sees', async () => {
   assert.deepEqual(status.spaces, []);
   const region = world.node(REGION).status();
   assert.equal(region.gateway?.connections, 0);
-  assert.deepEqual(region.spaces.map((space) => space.region), ['eu']);
+  assert.deepEqual(
+    region.spaces.map((space) => space.region),
+    ['eu'],
+  );
   assert.ok((region.spaces[0]?.ticks ?? 0) > 10);
   assert.deepEqual(region.groups, []);
 });
@@ -196,7 +202,13 @@ test('a node whose folder was wiped must not go on, and says which command helps
   for (const other of world.nodes.keys()) if (other !== wiped) world.network.mend(wiped, other);
   await world.clock.live(2_000);
   assert.match(String(world.failures[0]), /bluemarble replace global-4/);
-  assert.equal(world.node(wiped).status().groups.every(({ term }) => term === 0), true);
+  assert.equal(
+    world
+      .node(wiped)
+      .status()
+      .groups.every(({ term }) => term === 0),
+    true,
+  );
 });
 
 test('what is said to the world is told to everybody, whichever gateway he is at', async () => {
@@ -208,7 +220,10 @@ test('what is said to the world is told to everybody, whichever gateway he is at
   assert.equal(said['kind'], 'done');
   await world.clock.live(500);
   const reported = bob.link.frames.filter(({ push }) => push === 'chat').map(({ value }) => value as Json);
-  assert.deepEqual(reported.map(({ text, region }) => [text, region]), [['hello', 'eu']]);
+  assert.deepEqual(
+    reported.map(({ text, region }) => [text, region]),
+    [['hello', 'eu']],
+  );
   const history = await bob.link.call('chat.history', { channel: 'world' });
   assert.deepEqual(history['value'], reported);
   const own = await ada.link.call('chat.history', { channel: 'world' });
@@ -227,7 +242,10 @@ test('a rare item leaves the holdings for a workshop, and its product comes back
     return (outcome['value'] ?? {}) as Json;
   };
   await ask('holdings.open', null);
-  for (const [material, product] of [['wood', 'plank'], ['stone', 'brick']]) {
+  for (const [material, product] of [
+    ['wood', 'plank'],
+    ['stone', 'brick'],
+  ]) {
     await ask('crafting.gather', { material });
     const { job } = await ask('crafting.start', { recipe: product, item: null });
     await world.clock.live(2_100);
@@ -240,8 +258,14 @@ test('a rare item leaves the holdings for a workshop, and its product comes back
   assert.equal((await ask('crafting.collect', { job }))['state'], 'delivering');
   await world.clock.live(500);
   const states = link.frames.filter(({ push }) => push === 'crafting').map(({ value }) => value as Json);
-  assert.deepEqual(states.map(({ state }) => state), ['working', 'made']);
+  assert.deepEqual(
+    states.map(({ state }) => state),
+    ['working', 'made'],
+  );
   const after = (await ask('holdings.mine', null))['items'] as { kind: string }[];
-  assert.deepEqual(after.map(({ kind }) => kind), ['lantern', 'rope', 'sextant']);
+  assert.deepEqual(
+    after.map(({ kind }) => kind),
+    ['lantern', 'rope', 'sextant'],
+  );
   assert.deepEqual(world.failures, []);
 });

@@ -16,7 +16,13 @@ test('rules that a log refuses again and again are one line and one trouble', ()
   const rules = openRules({ topology, features: stockFeatures, doors, troubles } as unknown as NodeSetting, group);
   for (let leaders = 0; leaders < 3; leaders++) rules.refused?.('add migrate[1]');
   assert.deepEqual(lines, ['rules-refused']);
-  assert.match(troubles.list().map(({ text }) => text).join('\n'), /^auth: the new rules were refused, .*: add migrate\[1\]$/);
+  assert.match(
+    troubles
+      .list()
+      .map(({ text }) => text)
+      .join('\n'),
+    /^auth: the new rules were refused, .*: add migrate\[1\]$/,
+  );
 });
 
 test('while an upgrade is not over, an operator is told of a log that runs out of room for players, and who is waited for', () => {
@@ -25,10 +31,21 @@ test('while an upgrade is not over, an operator is told of a log that runs out o
   assert.ok(group !== undefined);
   const troubles = new Troubles({ monotonicMs: () => 0 });
   const watchers: (() => void)[] = [];
-  const releases = { awaited: 'eu (older release)', areAlike: false, watch: (changed: () => void) => void watchers.push(changed) };
+  const releases = {
+    awaited: 'eu (older release)',
+    areAlike: false,
+    watch: (changed: () => void) => void watchers.push(changed),
+  };
   const doors = { logger: { log() {} } };
-  const rules = openRules({ topology, features: stockFeatures, doors, troubles, releases } as unknown as NodeSetting, group);
-  const said = (): string => troubles.list().map(({ text }) => text).join();
+  const rules = openRules(
+    { topology, features: stockFeatures, doors, troubles, releases } as unknown as NodeSetting,
+    group,
+  );
+  const said = (): string =>
+    troubles
+      .list()
+      .map(({ text }) => text)
+      .join();
   rules.crowded?.(false);
   assert.equal(said(), '');
   rules.crowded?.(true);
@@ -45,9 +62,19 @@ test('an operator is told that a log waits for new indexes, as long as it does',
   assert.ok(group !== undefined);
   const troubles = new Troubles({ monotonicMs: () => 0 });
   const preparation = { isAwaited: true, settled() {} };
-  const setting = { topology, features: stockFeatures, doors: { logger: { log() {} } }, troubles, preparations: { of: () => preparation } };
+  const setting = {
+    topology,
+    features: stockFeatures,
+    doors: { logger: { log() {} } },
+    troubles,
+    preparations: { of: () => preparation },
+  };
   const rules = openRules(setting as unknown as NodeSetting, group);
-  const said = (): string => troubles.list().map(({ text }) => text).join();
+  const said = (): string =>
+    troubles
+      .list()
+      .map(({ text }) => text)
+      .join();
   rules.settled?.(false);
   assert.equal(rules.mayChange?.(), false);
   assert.match(said(), /^auth: upgrade in progress, old rules still apply\. Most nodes still build indexes/);

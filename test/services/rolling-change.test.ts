@@ -29,7 +29,12 @@ function began(): Partial<ReturnType<typeof seedTopology>> {
   const own = codes['one'] ?? assert.fail();
   const { groups } = withOwnFeatures(seedTopology({ world: 'seed' }), [own]);
   const features = [...stockFeatures, own];
-  return { groups: groups.map((group) => ({ ...group, began: featureVersionsOf(featuresNamed(group.features, features), 'one') })) };
+  return {
+    groups: groups.map((group) => ({
+      ...group,
+      began: featureVersionsOf(featuresNamed(group.features, features), 'one'),
+    })),
+  };
 }
 
 test('players go on through a rolling change, a node can go back until the last one is new, and then all rows have the new columns', async () => {

@@ -16,8 +16,12 @@ const PLAYERS = 100;
 
 function open() {
   const clock = new VirtualClock(START_MS);
-  const [auth, eu] = [new AskedGroup([accounts, moderation] as readonly unknown[] as readonly Feature[]), new AskedGroup([sanctions as Feature])];
-  for (let player = 1; player <= PLAYERS; player++) auth.serve('accounts.register', { name: `player-${player}`, credential: new Uint8Array(0), nonce: 'one' });
+  const [auth, eu] = [
+    new AskedGroup([accounts, moderation] as readonly unknown[] as readonly Feature[]),
+    new AskedGroup([sanctions as Feature]),
+  ];
+  for (let player = 1; player <= PLAYERS; player++)
+    auth.serve('accounts.register', { name: `player-${player}`, credential: new Uint8Array(0), nonce: 'one' });
   const troubles = new Troubles(clock);
   const link = { isUp: true, asks: 0 };
   const log: LedLog = {
@@ -28,22 +32,35 @@ function open() {
   };
   const ask = ({ mode, body, answer }: Ask): void => {
     link.asks += 1;
-    if (!link.isUp) return void clock.wakeAt(clock.monotonicMs() + 100, () => answer({ kind: 'unavailable', retryAfterMs: 100 }));
+    if (!link.isUp)
+      return void clock.wakeAt(clock.monotonicMs() + 100, () => answer({ kind: 'unavailable', retryAfterMs: 100 }));
     const reply = mode === 'query' ? eu.machine.query(body, eu.index, eu.timeMs) : eu.apply(body);
     clock.wakeAt(clock.monotonicMs() + 10, () => answer({ kind: 'answered', reply }));
   };
-  const dispatcher = new Dispatcher(clock, [new SanctionsOutbox(log, { clock, route: { ask }, troubles, logs: [{ number: 101, name: 'eu' }] })]);
+  const dispatcher = new Dispatcher(clock, [
+    new SanctionsOutbox(log, { clock, route: { ask }, troubles, logs: [{ number: 101, name: 'eu' }] }),
+  ]);
   dispatcher.start();
   const known = (): number => {
     let [count, after] = [0, 0];
     for (;;) {
       const answer = eu.query(0, 'sanctions.changes', { after });
-      const { list } = (answer.kind === 'done' ? answer.value : {}) as { readonly list: readonly { readonly change: number }[] };
+      const { list } = (answer.kind === 'done' ? answer.value : {}) as {
+        readonly list: readonly { readonly change: number }[];
+      };
       if (list.length === 0) return count;
       [count, after] = [count + list.length, list.at(-1)?.change ?? 0];
     }
   };
-  const ban = (player: number): void => void auth.serve('moderation.ban', { player, reason: 'sold gold', note: '', by: 'mara', forMs: 3_600_000, report: null });
+  const ban = (player: number): void =>
+    void auth.serve('moderation.ban', {
+      player,
+      reason: 'sold gold',
+      note: '',
+      by: 'mara',
+      forMs: 3_600_000,
+      report: null,
+    });
   return { clock, auth, eu, troubles, link, known, ban };
 }
 

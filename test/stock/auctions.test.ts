@@ -39,9 +39,15 @@ test('the highest bid has the items when the time is over, and the seller his go
   group.timeMs += HOUR_MS;
   assert.equal(reasonOf(bid(group, 2, lot, 100)), 'no-such-lot');
   const ended = { lot, winner: 3, gold: 25 };
-  assert.deepEqual(group.notices, [1, 3].map((player) => ({ player, push: 'auctions.ended', value: ended })));
+  assert.deepEqual(
+    group.notices,
+    [1, 3].map((player) => ({ player, push: 'auctions.ended', value: ended })),
+  );
   assert.equal(has(group, 1).gold, 1_025);
-  assert.deepEqual(has(group, 3).items.map(({ id }) => id), [7, 8, 9, 1, 2]);
+  assert.deepEqual(
+    has(group, 3).items.map(({ id }) => id),
+    [7, 8, 9, 1, 2],
+  );
   assert.equal(has(group, 3).gold, 975);
 });
 

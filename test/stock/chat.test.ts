@@ -73,7 +73,7 @@ test('who talks too fast is refused until he has been silent for a while; others
   assert.equal(reasonOf(say(eu, 1, 'region', 'and now')), 'too-fast');
 });
 
-test('a history keeps the newest messages, and those of a loud region push out no other region\'s', () => {
+test("a history keeps the newest messages, and those of a loud region push out no other region's", () => {
   const logs = new LinkedLogs();
   say(logs.asia, 9, 'world', 'from far');
   for (let count = 1; count <= CHAT_HISTORY_MAX + 20; count++) {

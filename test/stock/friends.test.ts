@@ -1,7 +1,15 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { Random } from '../../src/base/random.ts';
-import { type Acquaintances, BLOCKS_MAX, friends, FRIENDS_MAX, FRIENDS_PER_PAGE, NOTES_MAX, WANTED_MAX } from '../../src/stock/friends.ts';
+import {
+  type Acquaintances,
+  BLOCKS_MAX,
+  friends,
+  FRIENDS_MAX,
+  FRIENDS_PER_PAGE,
+  NOTES_MAX,
+  WANTED_MAX,
+} from '../../src/stock/friends.ts';
 import { answersOf, AskedCopies } from '../support/asked-copies.ts';
 import { reasonOf } from '../support/asked-group.ts';
 

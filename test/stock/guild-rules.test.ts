@@ -106,7 +106,8 @@ for (const seed of [1, 2, 3]) {
       const [player, other] = [random.integer(1, PLAYERS), random.integer(1, PLAYERS)];
       const guild = random.pick([...model.guilds.keys()]) ?? 1;
       const name = random.pick(NAMES) ?? '';
-      const args = call === 'found' ? { name } : call === 'accept' || call === 'decline' ? { guild } : { player: other };
+      const args =
+        call === 'found' ? { name } : call === 'accept' || call === 'decline' ? { guild } : { player: other };
       const isBare = call === 'leave' || call === 'disband';
       const reason = reasonOf(group.ask(player, `guilds.${call}`, isBare ? null : args));
       const expected = model.ask(player, call, { other, guild, name, order: group.index });

@@ -69,14 +69,24 @@ test('two guilds never have a name that is taken for the same, and one may be ca
 test('only who outranks another acts on him', () => {
   const { group } = staffed();
   for (const call of ['kick', 'ban', 'promote', 'demote', 'handOver']) {
-    for (const [by, player] of [[3, 4], [3, 2], [3, 1], [2, 1], [2, 2], [1, 1]] as const) {
+    for (const [by, player] of [
+      [3, 4],
+      [3, 2],
+      [3, 1],
+      [2, 1],
+      [2, 2],
+      [1, 1],
+    ] as const) {
       assert.equal(act(group, by, call, player), 'rank-too-low', `${by} may not ${call} ${player}`);
     }
   }
   for (const call of ['promote', 'demote', 'handOver']) assert.equal(act(group, 2, call, 3), 'rank-too-low');
   assert.equal(act(group, 2, 'kick', 3), 'done');
   assert.equal(act(group, 1, 'kick', 2), 'done');
-  assert.deepEqual([1, 2, 3, 4].map((player) => rankOf(group, player)), ['leader', 'none', 'none', 'member']);
+  assert.deepEqual(
+    [1, 2, 3, 4].map((player) => rankOf(group, player)),
+    ['leader', 'none', 'none', 'member'],
+  );
 });
 
 test('an officer who was demoted kicks nobody, though he asked before he knew', () => {
@@ -92,12 +102,18 @@ test('a guild has one leader until it is disbanded', () => {
   assert.equal(reasonOf(group.ask(1, 'guilds.leave')), 'leader-stays');
   const after = valueOf<Guild>(group.ask(1, 'guilds.handOver', { player: 3 }));
   assert.deepEqual(after.leader, { player: 3, name: null });
-  assert.deepEqual([1, 2, 3, 4].map((player) => rankOf(group, player)), ['officer', 'officer', 'leader', 'member']);
+  assert.deepEqual(
+    [1, 2, 3, 4].map((player) => rankOf(group, player)),
+    ['officer', 'officer', 'leader', 'member'],
+  );
   assert.equal(reasonOf(group.ask(1, 'guilds.disband')), 'rank-too-low');
   assert.equal(reasonOf(group.ask(1, 'guilds.leave')), 'done');
   assert.equal(act(group, 3, 'invite', 5), 'done');
   assert.equal(reasonOf(group.ask(3, 'guilds.disband')), 'done');
-  assert.deepEqual([1, 2, 3, 4].map((player) => rankOf(group, player)), ['none', 'none', 'none', 'none']);
+  assert.deepEqual(
+    [1, 2, 3, 4].map((player) => rankOf(group, player)),
+    ['none', 'none', 'none', 'none'],
+  );
   assert.equal(reasonOf(group.query(5, 'guilds.get', { guild })), 'no-such-guild');
   assert.equal(reasonOf(group.ask(5, 'guilds.accept', { guild })), 'not-invited');
   assert.equal(reasonOf(group.ask(4, 'guilds.found', { name: 'Sea Wolves' })), 'done');
@@ -126,7 +142,10 @@ test('who is banned is out and is not invited until that is over', () => {
   assert.equal(reasonOf(group.ask(5, 'guilds.accept', { guild })), 'not-invited');
   assert.equal(act(group, 1, 'invite', 3), 'banned');
   const banned = valueOf<readonly { readonly player: number }[]>(group.query(4, 'guilds.banned'));
-  assert.deepEqual(banned.map(({ player }) => player), [3, 5]);
+  assert.deepEqual(
+    banned.map(({ player }) => player),
+    [3, 5],
+  );
   assert.equal(act(group, 2, 'unban', 3), 'done');
   assert.equal(act(group, 2, 'unban', 3), 'not-banned');
   join(group, 3, guild);
@@ -139,7 +158,10 @@ test('an invitation lasts a week by the log’s time, and is open no longer thou
   assert.equal(act(group, 2, 'invite', 5), 'already-invited');
   const invitations = (): readonly GuildInvitation[] => valueOf(group.query(5, 'guilds.invitations'));
   group.timeMs = expiresAtMs - 1;
-  assert.deepEqual(invitations().map((each) => [each.guild, each.guildName, each.by.player]), [[guild, 'Sea Wolves', 2]]);
+  assert.deepEqual(
+    invitations().map((each) => [each.guild, each.guildName, each.by.player]),
+    [[guild, 'Sea Wolves', 2]],
+  );
   assert.equal(group.machine.dueMs?.(group.timeMs), expiresAtMs);
   group.timeMs = expiresAtMs;
   assert.deepEqual(invitations(), []);
@@ -172,7 +194,7 @@ test('a guild never has more members than its limit, however many were invited b
   assert.equal(reasonOf(group.ask(5_000, 'guilds.accept', { guild })), 'done');
   assert.equal(reasonOf(group.ask(5_001, 'guilds.accept', { guild })), 'guild-full');
   const seen: number[] = [];
-  for (let after = 0, more = true; more; ) {
+  for (let after = 0, more = true; more;) {
     const page = valueOf<{ members: readonly GuildMember[]; more: boolean }>(
       group.query(9_999, 'guilds.members', { guild, after }),
     );

@@ -42,7 +42,8 @@ test('a lock ends by the time of the log, unless it is renewed', () => {
 
 test('the boss of the manual is struck by who has his lock now, and by nobody else', async (t) => {
   const group = new AskedGroup([locks, ...(await listedFeatures(t, 'reference/stock-features.md', 'boss.ts'))]);
-  const strike = (player: number, token: number): string => reasonOf(group.ask(player, 'boss.strike', { token, damage: 5 }));
+  const strike = (player: number, token: number): string =>
+    reasonOf(group.ask(player, 'boss.strike', { token, damage: 5 }));
   assert.equal(strike(1, 1), 'lock-is-over');
   acquire(group, 1, 'boss');
   acquire(group, 2, 'boss');
@@ -71,7 +72,10 @@ test('only who asked for a lock can release it, also while he waits', () => {
   assert.equal(reasonOf(group.ask(3, 'locks.release', { lock: 1 })), 'not-yours');
   group.ask(2, 'locks.release', { lock: 2 });
   group.ask(1, 'locks.release', { lock: 1 });
-  assert.deepEqual(group.notices.map(({ player, push }) => [player, push]), [[3, 'locks.granted']]);
+  assert.deepEqual(
+    group.notices.map(({ player, push }) => [player, push]),
+    [[3, 'locks.granted']],
+  );
 });
 
 test('what a lock guards refuses whoever held it before', () => {
@@ -92,9 +96,15 @@ test('several names are had together or not at all, so that nobody waits for eac
   assert.equal(acquire(group, 2, 'south', 'east').token, 0);
   assert.equal(acquire(group, 3, 'east', 'north').token, 0);
   group.ask(1, 'locks.release', { lock: 1 });
-  assert.deepEqual(group.notices.map(({ player }) => player), [2]);
+  assert.deepEqual(
+    group.notices.map(({ player }) => player),
+    [2],
+  );
   group.ask(2, 'locks.release', { lock: 2 });
-  assert.deepEqual(group.notices.map(({ player }) => player), [3]);
+  assert.deepEqual(
+    group.notices.map(({ player }) => player),
+    [3],
+  );
 });
 
 test('a player who hoards locks is refused, and so is one who names nothing', () => {

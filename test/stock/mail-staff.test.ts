@@ -23,7 +23,8 @@ function open() {
   groups.push(group);
   group.ask(1, 'holdings.open');
   const valueOf = (answer: Answer) => (answer.kind === 'done' ? answer.value : assert.fail(answer.reason));
-  const post = (player = 1, gold = 0, ...items: string[]): Answer => group.serve('mail.post', { player, text: 'Sorry for the storm.', gold, items });
+  const post = (player = 1, gold = 0, ...items: string[]): Answer =>
+    group.serve('mail.post', { player, text: 'Sorry for the storm.', gold, items });
   const held = (): HoldingsView => valueOf(group.query(1, 'holdings.mine')) as HoldingsView;
   return { group, valueOf, post, held };
 }
@@ -31,18 +32,24 @@ function open() {
 test('a letter by the studio is in the letterbox once, and its goods are taken once', () => {
   const { group, valueOf, post, held } = open();
   const { letter } = valueOf(post(1, 30, 'sextant')) as { readonly letter: number };
-  assert.deepEqual(group.notices.map(({ player, push }) => [player, push]), [[1, 'mail.received']]);
+  assert.deepEqual(
+    group.notices.map(({ player, push }) => [player, push]),
+    [[1, 'mail.received']],
+  );
   assert.deepEqual([held().gold, held().goldLocked], [1_000, 30]);
   group.restart();
   const [mine, ...others] = valueOf(group.query(1, 'mail.mine')) as readonly Record<string, unknown>[];
   assert.deepEqual(others, []);
-  assert.deepEqual([mine?.['letter'], mine?.['from'], mine?.['gold'], mine?.['items']], [letter, 1, 30, [{ id: 4, kind: 'sextant' }]]);
+  assert.deepEqual(
+    [mine?.['letter'], mine?.['from'], mine?.['gold'], mine?.['items']],
+    [letter, 1, 30, [{ id: 4, kind: 'sextant' }]],
+  );
   assert.equal(reasonOf(group.ask(1, 'mail.take', { letter })), 'done');
   assert.equal(reasonOf(group.ask(1, 'mail.take', { letter })), 'no-such-letter');
   assert.deepEqual([held().gold, held().goldLocked, held().items.filter(({ locked }) => locked)], [1_030, 0, []]);
 });
 
-test('what nobody takes within 30 days is the player\'s without the letter', () => {
+test("what nobody takes within 30 days is the player's without the letter", () => {
   const { group, valueOf, post, held } = open();
   post(1, 30, 'sextant');
   month(group);
@@ -58,7 +65,12 @@ test('a letter that could not be delivered whole is not written', () => {
   for (let place = 0; place < 100; place++) post();
   assert.equal(reasonOf(post()), 'letterbox-full');
   month(group);
-  while (held().items.length < HELD_ITEMS_MAX) group.serve('holdings.give', { player: 1, gold: 0, items: Array<string>(Math.min(100, HELD_ITEMS_MAX - held().items.length)).fill('stone') });
+  while (held().items.length < HELD_ITEMS_MAX)
+    group.serve('holdings.give', {
+      player: 1,
+      gold: 0,
+      items: Array<string>(Math.min(100, HELD_ITEMS_MAX - held().items.length)).fill('stone'),
+    });
   assert.equal(reasonOf(post(1, 0, 'rope')), 'too-many-items');
 });
 

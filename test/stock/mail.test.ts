@@ -30,7 +30,10 @@ test('what is attached waits until it is taken, once', () => {
   const group = office();
   const letter = send(group, 50, 1);
   assert.deepEqual([has(group, 1).gold, has(group, 1).goldLocked], [950, 50]);
-  assert.deepEqual(valueOf<readonly Received[]>(group.query(2, 'mail.mine')).map(({ text }) => text), ['for you']);
+  assert.deepEqual(
+    valueOf<readonly Received[]>(group.query(2, 'mail.mine')).map(({ text }) => text),
+    ['for you'],
+  );
   assert.equal(reasonOf(group.ask(2, 'mail.take', { letter })), 'done');
   assert.equal(reasonOf(group.ask(2, 'mail.take', { letter })), 'no-such-letter');
   assert.deepEqual([has(group, 2).gold, has(group, 2).items.map(({ id }) => id)], [1_050, [4, 5, 6, 1]]);
@@ -58,8 +61,10 @@ test('a full letterbox can be read in pages, each letter once, also while others
   const letters = Array.from({ length: 100 }, () => send(group, 0));
   group.ask(2, 'mail.send', { to: 1, text: 'thanks', gold: 0, items: [] });
   const read: number[] = [];
-  for (let isMore = true; isMore; ) {
-    const page = valueOf<{ letters: readonly Received[]; more: boolean }>(group.query(2, 'mail.list', { after: read.at(-1) ?? 0 }));
+  for (let isMore = true; isMore;) {
+    const page = valueOf<{ letters: readonly Received[]; more: boolean }>(
+      group.query(2, 'mail.list', { after: read.at(-1) ?? 0 }),
+    );
     assert.ok(page.letters.length <= 20);
     read.push(...page.letters.map(({ letter }) => letter));
     isMore = page.more;

@@ -45,10 +45,19 @@ test('a message to the world can be reported in every region, and makes one case
   const { auth, eu, asia } = world;
   const number = world.say(eu, BEN, 'you fools', 'world');
   world.settle();
-  for (const [region, player] of [[eu, ANN], [asia, CAT]] as const) region.ask(player, 'reports.message', { region: 'eu', number, ...insult });
+  for (const [region, player] of [
+    [eu, ANN],
+    [asia, CAT],
+  ] as const)
+    region.ask(player, 'reports.message', { region: 'eu', number, ...insult });
   world.settle();
-  assert.deepEqual(world.listed().cases.map((each) => [each.player, each.reports]), [[BEN, 2]]);
-  const found = valueOf<{ reports: readonly { by: number }[] }>(auth.query(0, 'cases.get', { case: world.listed().cases[0]?.case }));
+  assert.deepEqual(
+    world.listed().cases.map((each) => [each.player, each.reports]),
+    [[BEN, 2]],
+  );
+  const found = valueOf<{ reports: readonly { by: number }[] }>(
+    auth.query(0, 'cases.get', { case: world.listed().cases[0]?.case }),
+  );
   assert.deepEqual(found.reports.map(({ by }) => by).toSorted(), [ANN, CAT]);
 });
 
@@ -63,15 +72,24 @@ test('one player can not flood the staff', () => {
   for (const region of [eu, asia]) region.ask(ANN, 'reports.player', { player: BEN, ...insult });
   assert.equal(reasonOf(eu.ask(ANN, 'reports.player', { player: BEN, ...insult })), 'already-reported');
   for (let player = 10; player < 8 + REPORTS_A_DAY_MAX; player++) eu.ask(ANN, 'reports.player', { player, ...insult });
-  for (const [call, args] of [['message', { region: 'eu', number: world.say(eu, BEN, 'again') }], ['player', { player: CAT }]] as const) {
+  for (const [call, args] of [
+    ['message', { region: 'eu', number: world.say(eu, BEN, 'again') }],
+    ['player', { player: CAT }],
+  ] as const) {
     assert.equal(reasonOf(eu.ask(ANN, `reports.${call}`, { ...args, ...insult })), 'too-many-reports');
   }
   world.settle();
   // From two regions, and still one report each.
-  assert.deepEqual(world.listed().cases.map((each) => each.reports), [1, 1]);
+  assert.deepEqual(
+    world.listed().cases.map((each) => each.reports),
+    [1, 1],
+  );
   world.wait(DAY_MS);
   const nextDay = { session: 5, sessionExpiresAtMs: eu.timeMs + DAY_MS, number: 1 };
-  const answer = eu.answer('reports.player', eu.apply(eu.command(ANN, 'reports.player', { player: CAT, ...insult }, nextDay)));
+  const answer = eu.answer(
+    'reports.player',
+    eu.apply(eu.command(ANN, 'reports.player', { player: CAT, ...insult }, nextDay)),
+  );
   assert.equal(reasonOf(answer), 'done');
 });
 
@@ -79,8 +97,12 @@ test('a region that can not send a report says so, and keeps nothing of it', () 
   const region = new AskedGroup([chat, reports] as unknown as readonly Feature[], { ...NOWHERE, name: 'eu' });
   logs.push(region);
   region.ask(BEN, 'chat.say', { channel: 'region', text: 'you fool' });
-  for (const [call, args] of [['message', { region: 'eu', number: 1 }], ['player', { player: BEN }]] as const) {
-    for (let time = 1; time <= 2; time++) assert.equal(reasonOf(region.ask(ANN, `reports.${call}`, { ...args, ...insult })), 'too-busy');
+  for (const [call, args] of [
+    ['message', { region: 'eu', number: 1 }],
+    ['player', { player: BEN }],
+  ] as const) {
+    for (let time = 1; time <= 2; time++)
+      assert.equal(reasonOf(region.ask(ANN, `reports.${call}`, { ...args, ...insult })), 'too-busy');
   }
   assert.deepEqual(valueOf(region.query(0, 'reports.evidence', { subject: 'eu/1' })), []);
 });

@@ -17,7 +17,10 @@ test('every region shows who is in a guild, with rank and name, as their log has
   world.notify(0);
   world.world.join();
   for (const copy of [0, 1]) assert.deepEqual(world.ranks(copy, guild), { [ADA]: 'leader', [BOB]: 'officer' });
-  assert.deepEqual(world.members(1, guild).map(({ name }) => name), [null, 'Bob']);
+  assert.deepEqual(
+    world.members(1, guild).map(({ name }) => name),
+    [null, 'Bob'],
+  );
 });
 
 test('a late event never undoes a newer one, at whichever copy it comes in', () => {
@@ -62,7 +65,8 @@ test('what was lost on the way is told anew while somebody of the guild is here'
 test('who is online says so again, or is taken to be gone by the time of who asks', () => {
   const world = new RosteredGuilds(1);
   const guild = world.found(BOB);
-  const online = (): readonly number[] => world.members(0, guild).flatMap(({ isOnline, player }) => (isOnline ? player : []));
+  const online = (): readonly number[] =>
+    world.members(0, guild).flatMap(({ isOnline, player }) => (isOnline ? player : []));
   assert.deepEqual(online(), []);
   world.wish(0, ADA, 'here', { isHere: true });
   world.wish(0, BOB, 'here', { isHere: true });
@@ -84,18 +88,27 @@ test('a wish is shown as pending in all regions until the guilds’ log has deci
   assert.equal(world.wish(0, ADA, 'kick', { player: EVE }), 'done');
   assert.equal(world.wish(0, BOB, 'leave'), 'done');
   world.world.join();
-  assert.deepEqual(world.members(1, guild).map(({ pending }) => pending), [null, 'leave', 'kick']);
-  assert.deepEqual(world.pending(1, guild).map(({ by, kind, player }) => [by, kind, player]), [
-    [ADA, 'kick', EVE],
-    [BOB, 'leave', BOB],
-  ]);
+  assert.deepEqual(
+    world.members(1, guild).map(({ pending }) => pending),
+    [null, 'leave', 'kick'],
+  );
+  assert.deepEqual(
+    world.pending(1, guild).map(({ by, kind, player }) => [by, kind, player]),
+    [
+      [ADA, 'kick', EVE],
+      [BOB, 'leave', BOB],
+    ],
+  );
   world.run(0);
   // The other copy hears how it ended before it hears that it was done.
   world.notify(1);
   assert.deepEqual(world.pending(1, guild), []);
   world.world.join();
   for (const copy of [0, 1]) assert.deepEqual(world.ranks(copy, guild), { [ADA]: 'leader' });
-  assert.deepEqual(world.wishes(0, BOB).map(({ kind, state }) => [kind, state]), [['leave', 'done']]);
+  assert.deepEqual(
+    world.wishes(0, BOB).map(({ kind, state }) => [kind, state]),
+    [['leave', 'done']],
+  );
 });
 
 test('the log decides by the ranks of its own moment, and says why not', () => {
@@ -107,7 +120,10 @@ test('the log decides by the ranks of its own moment, and says why not', () => {
   world.act(ADA, 'demote', { player: BOB });
   world.run(0);
   world.notify(0);
-  assert.deepEqual(world.wishes(0, BOB).map(({ state, reason }) => [state, reason]), [['refused', 'rank-too-low']]);
+  assert.deepEqual(
+    world.wishes(0, BOB).map(({ state, reason }) => [state, reason]),
+    [['refused', 'rank-too-low']],
+  );
   assert.deepEqual(world.ranks(0, guild), { [ADA]: 'leader', [BOB]: 'member', [EVE]: 'member' });
 });
 
@@ -136,7 +152,10 @@ test('a wish that is asked again later does not touch who has come back since', 
   assert.deepEqual(world.truth(guild), { [ADA]: 'leader', [BOB]: 'member', [EVE]: 'member' });
   world.notify(0);
   // What was told first is what became of them.
-  assert.deepEqual(world.wishes(0, ADA).map(({ state }) => state), ['done', 'done']);
+  assert.deepEqual(
+    world.wishes(0, ADA).map(({ state }) => state),
+    ['done', 'done'],
+  );
 });
 
 test('an invitation that is accepted while the log is away makes a member of it, and a withdrawn one does not', () => {
@@ -183,7 +202,8 @@ test('what nobody may wish is refused at once, and so are too many wishes', () =
   world.notify(0);
   assert.deepEqual([wish(ADA, 'promote', { player: EVE }), wish(ADA, 'demote', { player: BOB })], ['done', 'done']);
   assert.equal(world.wishes(0, ADA).length, 2);
-  for (let other = 1; other <= WISHES_MAX; other++) assert.equal(wish(ZOE, 'accept', { guild: other, expiresAtMs: 1 }), 'done');
+  for (let other = 1; other <= WISHES_MAX; other++)
+    assert.equal(wish(ZOE, 'accept', { guild: other, expiresAtMs: 1 }), 'done');
   assert.equal(wish(ZOE, 'accept', { guild: 99, expiresAtMs: 1 }), 'too-many-wishes');
   wish(DAN, 'here', { isHere: true });
   wish(DAN, 'leave');

@@ -30,10 +30,20 @@ class BannedWorld extends LogLinks {
 
   constructor() {
     const topology = withAllFeatures(seedTopology({ world: 'banned' }), []);
-    const log = (number: number, features: readonly unknown[]): AskedGroup => new AskedGroup(features as readonly Feature[], surroundingsOf(topology, number));
-    const [auth, guild] = [log(AUTH, [accounts, sanctions, moderation]), log(GUILD, [sanctions, names, guilds, succession])];
-    super(new Map([[AUTH, auth], [GUILD, guild]]));
-    for (const player of [ANN, BEN, CAT]) auth.serve('accounts.register', { name: `player-${player}`, credential: new Uint8Array(0), nonce: 'one' });
+    const log = (number: number, features: readonly unknown[]): AskedGroup =>
+      new AskedGroup(features as readonly Feature[], surroundingsOf(topology, number));
+    const [auth, guild] = [
+      log(AUTH, [accounts, sanctions, moderation]),
+      log(GUILD, [sanctions, names, guilds, succession]),
+    ];
+    super(
+      new Map([
+        [AUTH, auth],
+        [GUILD, guild],
+      ]),
+    );
+    for (const player of [ANN, BEN, CAT])
+      auth.serve('accounts.register', { name: `player-${player}`, credential: new Uint8Array(0), nonce: 'one' });
     const { guild: founded } = valueOf<{ guild: number }>(guild.ask(ANN, 'guilds.found', { name: 'Wolves' }));
     for (const player of [CAT, BEN]) {
       guild.ask(ANN, 'guilds.invite', { player });
@@ -45,7 +55,16 @@ class BannedWorld extends LogLinks {
   }
 
   ban(player: number, forMs: number | null): void {
-    valueOf(this.auth.serve('moderation.banLonger', { player, forMs, reason: 'sold gold', note: '', by: 'mara', report: null }));
+    valueOf(
+      this.auth.serve('moderation.banLonger', {
+        player,
+        forMs,
+        reason: 'sold gold',
+        note: '',
+        by: 'mara',
+        report: null,
+      }),
+    );
     this.#learn();
   }
 
@@ -61,7 +80,8 @@ class BannedWorld extends LogLinks {
   }
 
   get leader(): number {
-    return valueOf<{ guild: { leader: { player: number } } }>(this.guild.query(ANN, 'guilds.of', { player: ANN })).guild.leader.player;
+    return valueOf<{ guild: { leader: { player: number } } }>(this.guild.query(ANN, 'guilds.of', { player: ANN })).guild
+      .leader.player;
   }
 }
 

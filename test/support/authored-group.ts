@@ -17,7 +17,12 @@ export class AuthoredGroup extends AskedGroup {
   /** A player with holdings, who asks as a client does; returns the value of what is done, else the reason. */
   player(player: number): (call: string, args?: unknown) => unknown {
     this.ask(player, 'holdings.open');
-    return (call, args = null) => outcomeOf(this.#isQuery(call) ? this.query(player, call, this.#said(call, args)) : this.ask(player, call, this.#said(call, args)));
+    return (call, args = null) =>
+      outcomeOf(
+        this.#isQuery(call)
+          ? this.query(player, call, this.#said(call, args))
+          : this.ask(player, call, this.#said(call, args)),
+      );
   }
 
   #isQuery(name: string): boolean {

@@ -48,7 +48,11 @@ interface FragileOptions {
 }
 
 /** Events of the number 13 are its bane. */
-export function fragile({ needs = false, promise = 'linearizable', isLogged = false }: FragileOptions = {}): Feature<Fragile> {
+export function fragile({
+  needs = false,
+  promise = 'linearizable',
+  isLogged = false,
+}: FragileOptions = {}): Feature<Fragile> {
   const shape = {
     args: object({ key: count, how: oneOf(ways) }),
     value: object({ counts }),

@@ -15,8 +15,31 @@ const ECONOMY = 2;
 /** Some can be taken for one another. */
 const NAMES = ['Wolves', 'WOLVES', 'Wоlves', 'Bears', 'Foxes', 'F0xes', 'Волки'];
 const OF_A_PLAYER = ['invite', 'promote', 'demote', 'kick', 'handOver', 'uninvite', 'ban', 'unban'];
-const OFTEN = ['invite', 'invite', 'accept', 'accept', 'accept', 'accept', 'promote', 'promote', 'demote', 'demote', 'decline'];
-const CALLS = [...OF_A_PLAYER, ...OFTEN, 'decline', 'found', 'rename', 'leave', 'disband', 'deposit', 'withdraw', 'claim'];
+const OFTEN = [
+  'invite',
+  'invite',
+  'accept',
+  'accept',
+  'accept',
+  'accept',
+  'promote',
+  'promote',
+  'demote',
+  'demote',
+  'decline',
+];
+const CALLS = [
+  ...OF_A_PLAYER,
+  ...OFTEN,
+  'decline',
+  'found',
+  'rename',
+  'leave',
+  'disband',
+  'deposit',
+  'withdraw',
+  'claim',
+];
 const REMEMBERED = 3;
 
 export class GuildCalls {
@@ -25,7 +48,12 @@ export class GuildCalls {
   /** Those that were founded last, with their founders. */
   #guilds: readonly { readonly guild: number; readonly founder: number }[] = [{ guild: 1, founder: 1 }];
   /** What the economy has not answered yet, oldest first. */
-  readonly #asked: { readonly event: typeof goldCollected; readonly guild: number; readonly player: number; readonly gold: number }[] = [];
+  readonly #asked: {
+    readonly event: typeof goldCollected;
+    readonly guild: number;
+    readonly player: number;
+    readonly gold: number;
+  }[] = [];
   #answers = 0;
 
   constructor(random: Random, players: number) {
@@ -44,15 +72,18 @@ export class GuildCalls {
       return { player: by, call: `guilds.${call}`, args: { player: random.integer(1, this.#players) } };
     }
     if (call === 'accept' || call === 'decline') return { player, call: `guilds.${call}`, args: { guild } };
-    if (call === 'found' || call === 'rename') return { player, call: `guilds.${call}`, args: { name: random.pick(NAMES) } };
-    if (call === 'deposit' || call === 'withdraw') return { player, call: `guilds.${call}`, args: { gold: random.integer(1, 9) } };
+    if (call === 'found' || call === 'rename')
+      return { player, call: `guilds.${call}`, args: { name: random.pick(NAMES) } };
+    if (call === 'deposit' || call === 'withdraw')
+      return { player, call: `guilds.${call}`, args: { gold: random.integer(1, 9) } };
     if (call === 'claim') return { player, call: 'names.claim', args: { name: `Player ${player}` } };
     return { player, call: `guilds.${call}`, args: null };
   }
 
   answered({ player, call, args }: GuildCall, answer: Answer, guildOf: (player: number) => number): void {
     if (answer.kind !== 'done') return;
-    if (call === 'guilds.found') this.#guilds = [...this.#guilds, { guild: answer.order, founder: player }].slice(-REMEMBERED);
+    if (call === 'guilds.found')
+      this.#guilds = [...this.#guilds, { guild: answer.order, founder: player }].slice(-REMEMBERED);
     if (call !== 'guilds.deposit' && call !== 'guilds.withdraw') return;
     const event = call === 'guilds.deposit' ? goldCollected : goldPaid;
     this.#asked.push({ event, player, guild: guildOf(player), ...(args as { readonly gold: number }) });

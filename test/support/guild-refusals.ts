@@ -1,7 +1,13 @@
 // Everything that guilds refuse, once: `refusals.test.ts` asks for it.
 import { GOLD_MAX } from '../../src/wire/calls.ts';
 import type { FeatureState } from '../../src/authoring/feature-state.ts';
-import { GUILD_BANS_MAX, GUILD_INVITATIONS_MAX, GUILD_MEMBERS_MAX, guilds, GUILDS_MAX } from '../../src/stock/guilds.ts';
+import {
+  GUILD_BANS_MAX,
+  GUILD_INVITATIONS_MAX,
+  GUILD_MEMBERS_MAX,
+  guilds,
+  GUILDS_MAX,
+} from '../../src/stock/guilds.ts';
 import type { Feature } from '../../src/world/feature.ts';
 import type { Answer } from './asked-group.ts';
 import type { Seen } from './seen-refusals.ts';
@@ -30,7 +36,12 @@ export function refuseGuilds(seen: Seen): void {
   act('promote', [1, 2]);
   act('ban', [9, 5], [3, 5], [2, 5], [2, 5]);
   act('invite', [1, 5]);
-  for (const [call, player] of [['invited', 1], ['banned', 1], ['invited', 9], ['banned', 9]] as const) {
+  for (const [call, player] of [
+    ['invited', 1],
+    ['banned', 1],
+    ['invited', 9],
+    ['banned', 9],
+  ] as const) {
     seen.query(player, `guilds.${call}`);
   }
   act('unban', [9, 5], [3, 5], [2, 5], [2, 5]);
@@ -76,7 +87,8 @@ function refuseGold(seen: Seen): void {
   const state = guildLedBy(1, 5);
   addMember(state, 2);
   for (const isLinked of [false, true]) {
-    for (const call of ['deposit', 'withdraw']) seen.apply(guilds as Feature, call, { state, args: { gold: 1 }, player: 1, isLinked });
+    for (const call of ['deposit', 'withdraw'])
+      seen.apply(guilds as Feature, call, { state, args: { gold: 1 }, player: 1, isLinked });
   }
   seen.apply(guilds as Feature, 'withdraw', { state, args: { gold: 1 }, player: 2 });
   seen.query(0, 'guilds.audit');

@@ -14,7 +14,12 @@ const HOUR_MS = 3_600_000;
 export function reportedHistory(): readonly AuditLine[] {
   const lines: AuditLine[] = [];
   const group = new AskedGroup([holdings, trade, auctions, mail]);
-  const { machine } = createVersionedMachine(onlyThese(group.features), NOWHERE, undefined, (line) => void lines.push(line));
+  const { machine } = createVersionedMachine(
+    onlyThese(group.features),
+    NOWHERE,
+    undefined,
+    (line) => void lines.push(line),
+  );
   machine.restore(group.machine.snapshot());
   group.machine = machine;
   const numberOf = (player: number, call: string, args: unknown): number => {

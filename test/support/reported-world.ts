@@ -32,10 +32,18 @@ export class ReportedWorld extends LogLinks {
 
   constructor(players: number = 3) {
     const topology = withAllFeatures(seedTopology({ world: 'reported' }), []);
-    const log = (number: number, features: readonly unknown[]): AskedGroup => new AskedGroup(features as readonly Feature[], surroundingsOf(topology, number));
+    const log = (number: number, features: readonly unknown[]): AskedGroup =>
+      new AskedGroup(features as readonly Feature[], surroundingsOf(topology, number));
     const [auth, eu, asia] = [log(AUTH, [accounts, cases]), log(EU, [chat, reports]), log(ASIA, [chat, reports])];
-    super(new Map([[AUTH, auth], [EU, eu], [ASIA, asia]]));
-    for (let player = 1; player <= players; player++) auth.serve('accounts.register', { name: `player-${player}`, credential: new Uint8Array(0), nonce: 'one' });
+    super(
+      new Map([
+        [AUTH, auth],
+        [EU, eu],
+        [ASIA, asia],
+      ]),
+    );
+    for (let player = 1; player <= players; player++)
+      auth.serve('accounts.register', { name: `player-${player}`, credential: new Uint8Array(0), nonce: 'one' });
     this.auth = auth;
     this.eu = eu;
     this.asia = asia;
@@ -58,7 +66,13 @@ export class ReportedWorld extends LogLinks {
   close(number: number): Answer {
     const about = this.auth.query(0, 'cases.get', { case: number });
     const player = about.kind === 'done' ? (about.value as { readonly case: ShownCase }).case.player : BEN;
-    return this.auth.serve('cases.close', { case: number, player, isActedOn: false, note: 'no rule broken', by: 'mara' });
+    return this.auth.serve('cases.close', {
+      case: number,
+      player,
+      isActedOn: false,
+      note: 'no rule broken',
+      by: 'mara',
+    });
   }
 
   /** Any entry has a log do what is due. */

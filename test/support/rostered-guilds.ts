@@ -88,8 +88,12 @@ export class RosteredGuilds {
   truth(guild: number): Readonly<Record<number, string>> {
     const answer = this.log.query(9, 'guilds.members', { guild, after: 0 });
     if (answer.kind === 'rejected') return {};
-    const { members } = answer.value as { readonly members: readonly { readonly player: number; readonly rank: string }[] };
-    return Object.fromEntries(members.toSorted((a, b) => a.player - b.player).map(({ player, rank }) => [player, rank]));
+    const { members } = answer.value as {
+      readonly members: readonly { readonly player: number; readonly rank: string }[];
+    };
+    return Object.fromEntries(
+      members.toSorted((a, b) => a.player - b.player).map(({ player, rank }) => [player, rank]),
+    );
   }
 
   pending(copy: number, guild: number): readonly Wish[] {

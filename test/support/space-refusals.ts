@@ -25,14 +25,29 @@ function refuseWilds(seen: Seen): void {
   const [finds, beasts, , players] = state.tables as readonly Table[];
   const place = { ...HERE, up: 0 };
   for (const id of [1, 2]) finds?.insert({ id, place, kind: 'herb', until: 9 });
-  for (const [id, kind] of [[11, 'wolf'], [12, 'guard']]) beasts?.insert({ id, kind, place, health: 8, turnsAt: null, until: 9 });
+  for (const [id, kind] of [
+    [11, 'wolf'],
+    [12, 'guard'],
+  ])
+    beasts?.insert({ id, kind, place, health: 8, turnsAt: null, until: 9 });
   const [ann, down, quick] = [1, 2, 3];
   players?.insert({ player: down, health: 0, atMs: 9, strikesAtMs: 0 });
   players?.insert({ player: quick, health: 100, atMs: 0, strikesAtMs: 9 });
   state.undoLog.commit();
-  const apply = (call: string, player: number, args: unknown, o: { at?: Place | undefined; isLinked?: boolean } = {}): void => {
+  const apply = (
+    call: string,
+    player: number,
+    args: unknown,
+    o: { at?: Place | undefined; isLinked?: boolean } = {},
+  ): void => {
     const { at = HERE, isLinked = true } = o;
-    seen.apply(wilds as Feature, call, { state, args, player, isLinked, context: 'at' in o && o.at === undefined ? {} : { at } });
+    seen.apply(wilds as Feature, call, {
+      state,
+      args,
+      player,
+      isLinked,
+      context: 'at' in o && o.at === undefined ? {} : { at },
+    });
   };
   apply('pick', ann, { find: 9 });
   apply('pick', ann, { find: 1 }, { at: AWAY });
@@ -73,7 +88,11 @@ function refuseSpawns(seen: Seen): void {
   const state = spawns.create(new Map());
   const set = (isHere: boolean): void => {
     const here = { ...NOWHERE, holds: () => isHere };
-    seen.apply(spawns as Feature, 'set', { state, args: { name: 'harbour', place: HERE, metres: 5 }, context: { here } });
+    seen.apply(spawns as Feature, 'set', {
+      state,
+      args: { name: 'harbour', place: HERE, metres: 5 },
+      context: { here },
+    });
   };
   for (const isHere of [false, true]) set(isHere);
   for (let count = 0; count < 2; count++) seen.apply(spawns as Feature, 'remove', { state, args: { name: 'harbour' } });

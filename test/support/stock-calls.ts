@@ -58,7 +58,10 @@ export class StockCalls {
     const stake = this.#stakeOf(player);
     const forMs = random.integer(1, 20) * MINUTE_MS;
     const by = (call: string, args: unknown = null): StockCall => ({ player, call, args });
-    const lock = { names: ['bridge', 'gate', 'tower'].filter(() => random.chance(1, 2)), forMs: random.integer(1, MINUTE_MS) };
+    const lock = {
+      names: ['bridge', 'gate', 'tower'].filter(() => random.chance(1, 2)),
+      forMs: random.integer(1, MINUTE_MS),
+    };
     return this.#oneOf([
       () => by('trade.give', { to, ...stake }),
       () => by('trade.offer', { to, give: stake, want: { gold: random.integer(0, 9), items: [] } }),
@@ -96,7 +99,10 @@ export class StockCalls {
     const ended = ENDS[call];
     if (ended === undefined) return;
     const { [ended]: number } = args as Readonly<Record<string, number>>;
-    this.#made.set(ended, (this.#made.get(ended) ?? []).filter((each) => each.number !== number));
+    this.#made.set(
+      ended,
+      (this.#made.get(ended) ?? []).filter((each) => each.number !== number),
+    );
   }
 
   /** Mostly asked by one of the two whom it concerns. */
@@ -142,5 +148,9 @@ export class StockCalls {
 
 /** A cell, as gateways find it; the first is at sea. */
 export function parcel(number: number): object {
-  return { cell: `8a${number.toString(16).padStart(10, '0')}fff`, isLand: number > 1, place: { lat: 9 - number, lon: -number } };
+  return {
+    cell: `8a${number.toString(16).padStart(10, '0')}fff`,
+    isLand: number > 1,
+    place: { lat: 9 - number, lon: -number },
+  };
 }

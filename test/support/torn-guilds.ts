@@ -55,7 +55,8 @@ export async function tearGuilds(
   await until(world, allUp);
   const guilds: Guild[] = [];
   for (let number = 1; number <= players / GUILD_SIZE; number++) guilds.push(await found(t, basePort, number));
-  for (const guild of guilds) await shown(guild, ['leader', 'officer', ...Array(4).fill('member'), 'officer', 'gone', 'gone', 'member']);
+  for (const guild of guilds)
+    await shown(guild, ['leader', 'officer', ...Array(4).fill('member'), 'officer', 'gone', 'gone', 'member']);
 
   await order(world, { kind: 'partition', sides: 'east / rest', fault: SILENT });
   const healAtMs = performance.now() + cutMs;
@@ -74,7 +75,10 @@ export async function tearGuilds(
   for (const guild of guilds) await judge(guild);
   for (const { members } of guilds) for (const member of members) for (const side of SIDES) member[side].close();
   assert.equal(await end(world, 'SIGTERM'), 0, await world.err);
-  assert.deepEqual((await reportOf(world)).invariants.filter(({ held }) => !held), []);
+  assert.deepEqual(
+    (await reportOf(world)).invariants.filter(({ held }) => !held),
+    [],
+  );
   return { equalAfterMs };
 }
 
@@ -82,7 +86,8 @@ export async function tearGuilds(
 async function found(t: Ending, basePort: number, number: number): Promise<Guild> {
   const members = await Promise.all(
     ENDINGS.map(async (_, place): Promise<Member> => {
-      const at = (side: Side): Promise<Client> => player(t, { name: `g${number}-${place}`, ports: [basePort + NODES[side]] });
+      const at = (side: Side): Promise<Client> =>
+        player(t, { name: `g${number}-${place}`, ports: [basePort + NODES[side]] });
       const [west, east] = [await at('west'), await at('east')];
       valueOf(await west.call('holdings.open', null));
       return { west, east, player: west.player };
@@ -103,7 +108,15 @@ async function found(t: Ending, basePort: number, number: number): Promise<Guild
 /** Both sides at once: the west asks the guilds' log, the east can only wish. */
 async function quarrel({ guild, members }: Guild): Promise<void> {
   const [leader, officer, leaver, kicked, kickedToo, spared, demoted, joiner, joinerToo] = members as readonly [
-    Member, Member, Member, Member, Member, Member, Member, Member, Member,
+    Member,
+    Member,
+    Member,
+    Member,
+    Member,
+    Member,
+    Member,
+    Member,
+    Member,
   ];
   const inWest = async (): Promise<void> => {
     valueOf(await leader.west.call('guilds.promote', { player: leaver.player }));
@@ -118,7 +131,10 @@ async function quarrel({ guild, members }: Guild): Promise<void> {
     valueOf(await demoted.east.call('roster.kick', { player: spared.player }));
     valueOf(await joiner.east.call('roster.accept', { guild, expiresAtMs: invitation?.expiresAtMs ?? 0 }));
     const pending = valueOf(await spared.east.call('roster.pending', { guild }));
-    assert.deepEqual(pending.map(({ kind }) => kind), ['leave', 'kick', 'kick', 'accept']);
+    assert.deepEqual(
+      pending.map(({ kind }) => kind),
+      ['leave', 'kick', 'kick', 'accept'],
+    );
   };
   await Promise.all([inWest(), inEast()]);
 }
@@ -152,7 +168,9 @@ function shown({ guild, members }: Guild, ranks: readonly string[]): Promise<tru
   const wanted = JSON.stringify(expected.toSorted((a, b) => a.player - b.player));
   return waitUntil(`both regions show ${wanted}`, async () => {
     const rosters = await Promise.all(SIDES.map((side) => rosterOf(members[0]?.[side], guild)));
-    const seen = rosters.map((roster) => roster.map(({ player: number, rank, pending }) => ({ player: number, rank, pending })));
+    const seen = rosters.map((roster) =>
+      roster.map(({ player: number, rank, pending }) => ({ player: number, rank, pending })),
+    );
     return seen.every((roster) => JSON.stringify(roster) === wanted);
   });
 }

@@ -1,13 +1,7 @@
 // Small worlds to look at, for the tests of what the host shows and answers.
 import type { NodeFacts, Sample } from '../../src/host/status/view.ts';
 import { seedTopology, type Topology } from '../../src/services/topology/topology.ts';
-import type {
-  GroupAudit,
-  GroupStatus,
-  NodeAudit,
-  NodeStatus,
-  PlacementStatus,
-} from '../../src/wire/status.ts';
+import type { GroupAudit, GroupStatus, NodeAudit, NodeStatus, PlacementStatus } from '../../src/wire/status.ts';
 import { nodeId } from '../../src/base/id.ts';
 
 export const topology: Topology = seedTopology({ world: 'world-test' });
@@ -88,10 +82,7 @@ export function sampleOf(
               bytesIn: done * 10,
               framesSkipped: 0,
             },
-      spaces:
-        region === undefined
-          ? []
-          : [{ region: region.name, players: 50, ticks: done, tickMsMax: 2 }],
+      spaces: region === undefined ? [] : [{ region: region.name, players: 50, ticks: done, tickMsMax: 2 }],
       outcomes: { done, rejected: 0, unavailable: 0, uncertain: 0 },
       seesMajority: o.blind !== plan.name,
       placement: plan.kind === 'region' ? (o.placement ?? { regions: [], nodes: [] }) : undefined,

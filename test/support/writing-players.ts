@@ -15,16 +15,34 @@ import { AskedGroup, reasonOf } from './asked-group.ts';
 
 const diaries = feature('linearizable', {
   /** Neither column has an index: such rows are found by reading all of them. */
-  entries: table({ entry: t.id, writer: t.player, about: t.player.optional, text: t.visibleText(80), secret: t.text(40).personal, pages: t.int }),
+  entries: table({
+    entry: t.id,
+    writer: t.player,
+    about: t.player.optional,
+    text: t.visibleText(80),
+    secret: t.text(40).personal,
+    pages: t.int,
+  }),
   signs: table({ sign: t.id, owner: t.player.index, label: t.visibleText(40).unique, stars: t.int }),
   talks: table({ talk: t.id, lines: t.list(t.object({ by: t.player, said: t.visibleText(40) }), 10) }),
   mottos: table({ motto: t.visibleText(40).key, by: t.player.index }),
   bans: table({ player: t.player.key, by: t.player.withheld, reason: t.visibleText(80).kept }),
 }).commands({
   write({ entries, signs, talks, mottos, bans, player }) {
-    entries.insert({ writer: player, about: player === 1 ? 2 : 1, text: `diary of ${player}`, secret: `secret of ${player}`, pages: player });
+    entries.insert({
+      writer: player,
+      about: player === 1 ? 2 : 1,
+      text: `diary of ${player}`,
+      secret: `secret of ${player}`,
+      pages: player,
+    });
     for (const sign of [1, 2]) signs.insert({ owner: player, label: `sign ${sign} of ${player}`, stars: 3 });
-    talks.insert({ lines: [{ by: 1, said: `ada says ${player}` }, { by: 2, said: `bob says ${player}` }] });
+    talks.insert({
+      lines: [
+        { by: 1, said: `ada says ${player}` },
+        { by: 2, said: `bob says ${player}` },
+      ],
+    });
     mottos.put({ motto: `motto of ${player}`, by: player });
     bans.put({ player, by: 2, reason: `reason for ${player}` });
   },
@@ -34,17 +52,43 @@ const own: readonly Feature[] = world({ diaries });
 /** What each of them has written. */
 export const texts = (player: 'ada' | 'bob'): readonly string[] => {
   const number = player === 'ada' ? 1 : 2;
-  return [`diary of ${number}`, `secret of ${number}`, `sign 1 of ${number}`, `sign 2 of ${number}`, `${player} says 1`, `${player} says 2`, `motto of ${number}`, `letter of ${player}`, `name-of-${player}`];
+  return [
+    `diary of ${number}`,
+    `secret of ${number}`,
+    `sign 1 of ${number}`,
+    `sign 2 of ${number}`,
+    `${player} says 1`,
+    `${player} says 2`,
+    `motto of ${number}`,
+    `letter of ${player}`,
+    `name-of-${player}`,
+  ];
 };
 
 /** Two players, 1 and 2, who wrote wherever one can. */
 export function played(machineOf?: typeof createGroupMachine): AskedGroup {
-  const group = new AskedGroup([accounts, names, guilds, registrar, holdings, trade, mail, ...own] as readonly Feature[], undefined, machineOf);
+  const group = new AskedGroup(
+    [accounts, names, guilds, registrar, holdings, trade, mail, ...own] as readonly Feature[],
+    undefined,
+    machineOf,
+  );
   for (const name of ['ada', 'bob']) {
-    group.serve('accounts.register', { name: `login-of-${name}`, credential: new TextEncoder().encode(`hash of ${name}`), nonce: `nonce of ${name}` });
+    group.serve('accounts.register', {
+      name: `login-of-${name}`,
+      credential: new TextEncoder().encode(`hash of ${name}`),
+      nonce: `nonce of ${name}`,
+    });
   }
-  for (const [player, name] of [[1, 'ada'], [2, 'bob']] as const) {
-    for (const [call, args] of [['guilds.found', { name: `Guild of ${name}` }], ['names.claim', { name: `Name-of-${name}` }], ['holdings.open', null], ['diaries.write', null]] as const) {
+  for (const [player, name] of [
+    [1, 'ada'],
+    [2, 'bob'],
+  ] as const) {
+    for (const [call, args] of [
+      ['guilds.found', { name: `Guild of ${name}` }],
+      ['names.claim', { name: `Name-of-${name}` }],
+      ['holdings.open', null],
+      ['diaries.write', null],
+    ] as const) {
       assert.equal(reasonOf(group.ask(player, call, args)), 'done', call);
     }
   }
@@ -56,5 +100,7 @@ export function played(machineOf?: typeof createGroupMachine): AskedGroup {
 }
 
 export function erase(group: AskedGroup, player: number): Promise<boolean> {
-  return eraseInLog(player, async (mode, body) => (mode === 'command' ? group.apply(body) : group.machine.query(body, group.index, group.timeMs)));
+  return eraseInLog(player, async (mode, body) =>
+    mode === 'command' ? group.apply(body) : group.machine.query(body, group.index, group.timeMs),
+  );
 }

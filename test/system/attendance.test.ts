@@ -20,8 +20,14 @@ function report(day: number, ...players: readonly number[]): void {
 
 function on(day: number, from = 0): { readonly players: readonly number[]; readonly more: boolean } {
   const answer = group.query(0, 'attendance.on', { day, from });
-  const { parts, more } = answer.kind === 'done' ? (answer.value as { parts: readonly { part: number; players: string }[]; more: boolean }) : assert.fail(answer.reason);
-  return { players: parts.flatMap(({ part, players }) => [...playersIn({ part, players: fromBase64Url(players) })]), more };
+  const { parts, more } =
+    answer.kind === 'done'
+      ? (answer.value as { parts: readonly { part: number; players: string }[]; more: boolean })
+      : assert.fail(answer.reason);
+  return {
+    players: parts.flatMap(({ part, players }) => [...playersIn({ part, players: fromBase64Url(players) })]),
+    more,
+  };
 }
 
 test('a player is there on each day on which any gateway reports them, and days are forgotten after a month', () => {
@@ -44,11 +50,15 @@ test('many players are read in pages', () => {
   report(day, ...players.slice(PARTS_MAX));
   const first = on(day);
   assert.equal(first.more, true);
-  assert.deepEqual(on(day, Math.floor((first.players.at(-1) ?? 0) / 1_024) + 1), { players: players.slice(PARTS_MAX - 1), more: false });
+  assert.deepEqual(on(day, Math.floor((first.players.at(-1) ?? 0) / 1_024) + 1), {
+    players: players.slice(PARTS_MAX - 1),
+    more: false,
+  });
 });
 
 test('no call is refused', () => {
   for (const [call, answers] of [...answersOf(attendance, 'service'), ...answersOf(attendance, 'operator')]) {
-    if (!OF_ALL_TABLES.includes(call.slice('attendance.'.length))) assert.deepEqual(group.reasons.get(call), answers, call);
+    if (!OF_ALL_TABLES.includes(call.slice('attendance.'.length)))
+      assert.deepEqual(group.reasons.get(call), answers, call);
   }
 });

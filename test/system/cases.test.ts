@@ -19,13 +19,17 @@ test('the most urgent cases come first', () => {
   const world = open(5);
   const { eu } = world;
   const spam = world.say(eu, ANN, 'cheap gold');
-  for (const player of [BEN, CAT]) eu.ask(player, 'reports.message', { region: 'eu', number: spam, why: 'spam', text: null });
+  for (const player of [BEN, CAT])
+    eu.ask(player, 'reports.message', { region: 'eu', number: spam, why: 'spam', text: null });
   eu.ask(ANN, 'reports.player', { player: 4, why: 'threat', text: 'He says that he knows where I live.' });
   eu.ask(ANN, 'reports.player', { player: 5, why: 'name', text: null });
   // Nobody has this number.
   eu.ask(ANN, 'reports.player', { player: 99, why: 'threat', text: null });
   world.settle();
-  assert.deepEqual(world.listed().cases.map(({ player }) => player), [4, ANN, 5]);
+  assert.deepEqual(
+    world.listed().cases.map(({ player }) => player),
+    [4, ANN, 5],
+  );
 });
 
 test('players who report hear that it was looked at, and nothing else', () => {
@@ -49,8 +53,13 @@ test('players who report hear that it was looked at, and nothing else', () => {
   eu.ask(CAT, 'reports.player', { player: BEN, ...insult });
   world.settle();
   assert.equal(world.listed().open, 1);
-  const later = valueOf<{ earlier: readonly ShownCase[] }>(auth.query(0, 'cases.get', { case: world.listed().cases[0]?.case }));
-  assert.deepEqual(later.earlier.map((each) => each.case), [closed]);
+  const later = valueOf<{ earlier: readonly ShownCase[] }>(
+    auth.query(0, 'cases.get', { case: world.listed().cases[0]?.case }),
+  );
+  assert.deepEqual(
+    later.earlier.map((each) => each.case),
+    [closed],
+  );
   assert.equal(valueOf<readonly ShownCase[]>(auth.query(0, 'cases.about', { player: BEN })).length, 2);
 });
 
@@ -61,7 +70,10 @@ test('a case that many report keeps some of the reports, and the count of all', 
   world.settle();
   const [found] = world.listed().cases;
   assert.equal(found?.reports, 2 * REPORTS_OF_CASE_MAX);
-  assert.equal(valueOf<{ reports: readonly object[] }>(auth.query(0, 'cases.get', { case: found.case })).reports.length, REPORTS_OF_CASE_MAX);
+  assert.equal(
+    valueOf<{ reports: readonly object[] }>(auth.query(0, 'cases.get', { case: found.case })).reports.length,
+    REPORTS_OF_CASE_MAX,
+  );
 });
 
 test('each refusal that is declared was answered above, and no other', () => {

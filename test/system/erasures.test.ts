@@ -50,12 +50,30 @@ test('logs take erasures in the order in which these were due', () => {
   group.serve('erasures.erased', { log: 2, upTo: 0 });
   group.restart();
   const after = (number: number): unknown => valueOf(group.query(0, 'erasures.after', { after: number }));
-  assert.deepEqual([after(0), after(1)], [{ number: 1, player: 8 }, { number: 2, player: 7 }]);
+  assert.deepEqual(
+    [after(0), after(1)],
+    [
+      { number: 1, player: 8 },
+      { number: 2, player: 7 },
+    ],
+  );
   group.serve('erasures.erased', { log: 2, upTo: 2 });
-  const standing = valueOf(group.query(0, 'erasures.standing', {})) as { last: number; recent: number; logs: { log: number; upTo: number }[] };
-  assert.deepEqual([standing.last, standing.recent, standing.logs.map(({ log, upTo }) => [log, upTo])], [2, 1, [[2, 2]]]);
-  const { erasures: listed } = valueOf(group.query(0, 'erasures.list', { before: null })) as { erasures: { player: number }[] };
-  assert.deepEqual(listed.map(({ player }) => player), [7, 8]);
+  const standing = valueOf(group.query(0, 'erasures.standing', {})) as {
+    last: number;
+    recent: number;
+    logs: { log: number; upTo: number }[];
+  };
+  assert.deepEqual(
+    [standing.last, standing.recent, standing.logs.map(({ log, upTo }) => [log, upTo])],
+    [2, 1, [[2, 2]]],
+  );
+  const { erasures: listed } = valueOf(group.query(0, 'erasures.list', { before: null })) as {
+    erasures: { player: number }[];
+  };
+  assert.deepEqual(
+    listed.map(({ player }) => player),
+    [7, 8],
+  );
 });
 
 test('a world that went back to a backup is told whom it had erased', () => {

@@ -109,10 +109,14 @@ test('an item whose kind players could not read is refused, and read in part whe
     version: 1,
     needs: ['holdings'],
     commands: {
-      make: command('player', { args: object({ kind: text(0, 100) }), value: nothing, refusals: [] }, (ledger: Ledger, { kind }, { player }) => {
-        ledger.mintItem(kind, ledger.holder(player) ?? assert.fail());
-        return done(null);
-      }),
+      make: command(
+        'player',
+        { args: object({ kind: text(0, 100) }), value: nothing, refusals: [] },
+        (ledger: Ledger, { kind }, { player }) => {
+          ledger.mintItem(kind, ledger.holder(player) ?? assert.fail());
+          return done(null);
+        },
+      ),
     },
     queries: {},
     create: (needed) => needed.get('holdings') as Ledger,
@@ -127,13 +131,19 @@ test('an item whose kind players could not read is refused, and read in part whe
   const older = new AskedGroup([holdings, auctions, forge] as readonly Feature[]);
   for (const group of [today, older]) group.ask(1, 'holdings.open');
   assert.equal(reasonOf(today.ask(1, 'forge.make', { kind: 'x'.repeat(32) })), 'done');
-  assert.deepEqual(kinds.map((kind) => reasonOf(today.ask(1, 'forge.make', { kind }))), kinds.map(() => 'faulty-call'));
+  assert.deepEqual(
+    kinds.map((kind) => reasonOf(today.ask(1, 'forge.make', { kind }))),
+    kinds.map(() => 'faulty-call'),
+  );
   for (const kind of kinds) assert.equal(reasonOf(older.ask(1, 'forge.make', { kind })), 'done');
   older.restart();
   const told = ['?', 'x'.repeat(32), `${'x'.repeat(31)}\uFFFD`];
   const mine = older.query(1, 'holdings.mine');
   const { items } = (mine as { readonly value: HoldingsView }).value;
-  assert.deepEqual(items.slice(3).map(({ kind }) => kind), told);
+  assert.deepEqual(
+    items.slice(3).map(({ kind }) => kind),
+    told,
+  );
   const lot = older.ask(1, 'auctions.open', { items: items.slice(3).map(({ id }) => id), gold: 1, forMs: 300_000 });
   assert.equal(reasonOf(lot), 'done', 'and can be sold');
 });

@@ -7,15 +7,19 @@ import type { Feature } from '../../src/world/feature.ts';
 import { answersOf } from '../support/asked-copies.ts';
 import { AskedGroup, reasonOf } from '../support/asked-group.ts';
 
-test('a player gets another name or none, and never one that could be taken for somebody else\'s', () => {
+test("a player gets another name or none, and never one that could be taken for somebody else's", () => {
   const group = new AskedGroup([names, namesStaff] as readonly Feature[]);
-  const nameOf = (player: number): unknown => (group.query(player, 'names.of', { player }) as { readonly value: { readonly name: string | null } }).value.name;
+  const nameOf = (player: number): unknown =>
+    (group.query(player, 'names.of', { player }) as { readonly value: { readonly name: string | null } }).value.name;
   const assign = (player: number, name: string): string => reasonOf(group.serve('names.assign', { player, name }));
   group.ask(1, 'names.claim', { name: 'Ada' });
   group.ask(2, 'names.claim', { name: 'Rude Word' });
   assert.deepEqual([assign(2, 'ADA'), nameOf(2)], ['name-taken', 'Rude Word']);
   assert.deepEqual([assign(2, 'Bob'), nameOf(2)], ['done', 'Bob']);
-  assert.deepEqual(group.notices.map(({ player, push, value }) => [player, push, value]), [[2, 'names.changed', { name: 'Bob', order: 4 }]]);
+  assert.deepEqual(
+    group.notices.map(({ player, push, value }) => [player, push, value]),
+    [[2, 'names.changed', { name: 'Bob', order: 4 }]],
+  );
   // The old name is free, and one's own may be spelled anew.
   assert.deepEqual([assign(1, 'rude word'), assign(1, 'Rude-Word')], ['done', 'done']);
   assert.equal(reasonOf(group.serve('names.free', { player: 1 })), 'done');

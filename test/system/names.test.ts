@@ -9,8 +9,7 @@ import { Names1 } from '../../src/system/names-1.ts';
 import { createVersionedMachine } from '../../src/world/group-machine.ts';
 import { type Answer, AskedGroup, reasonOf } from '../support/asked-group.ts';
 
-const claim = (group: AskedGroup, player: number, name: string): Answer =>
-  group.ask(player, 'names.claim', { name });
+const claim = (group: AskedGroup, player: number, name: string): Answer => group.ask(player, 'names.claim', { name });
 const ownerOf = (group: AskedGroup, name: string): unknown => {
   const answer = group.query(9, 'names.owner', { name });
   return answer.kind === 'done' ? answer.value : answer;
@@ -32,7 +31,10 @@ test('operators look up many names at once', () => {
   const group = new AskedGroup([names]);
   for (const [place, name] of ['Ada', 'Sea Wolf', 'Zoë'].entries()) claim(group, place + 1, name);
   const found = group.query(0, 'names.named', { names: ['sea wolf', 'Zoe', 'nobody', '', '\u0000', 'Ada'] });
-  assert.deepEqual(found.kind === 'done' && found.value, [{ player: 2, name: 'sea wolf' }, { player: 1, name: 'Ada' }]);
+  assert.deepEqual(found.kind === 'done' && found.value, [
+    { player: 2, name: 'sea wolf' },
+    { player: 1, name: 'Ada' },
+  ]);
 });
 
 test('names that people would take for the same are the same', () => {
@@ -100,9 +102,15 @@ test('names of before that look alike by now stay with their owners, and are gra
   const group = new AskedGroup([names]);
   group.machine = machine;
   for (const [place, name] of ['Barn', 'Bam', 'Ada'].entries()) claim(group, place + 1, name);
-  assert.deepEqual(featureVersions().map(({ version }) => version), [1]);
+  assert.deepEqual(
+    featureVersions().map(({ version }) => version),
+    [1],
+  );
   group.apply(machine.opening?.() ?? assert.fail());
-  assert.deepEqual(featureVersions().map(({ version }) => version), [2]);
+  assert.deepEqual(
+    featureVersions().map(({ version }) => version),
+    [2],
+  );
   for (const [place, name] of ['Barn', 'Bam', 'Ada'].entries()) {
     assert.deepEqual(nameOf(group, place + 1), { name });
     assert.deepEqual(ownerOf(group, name.toLowerCase()), { player: place + 1 });

@@ -1,16 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { reasonOf } from '../support/asked-group.ts';
-import {
-  ASIA,
-  at,
-  EU,
-  headed,
-  Placed,
-  REGIONS,
-  WITNESSES,
-  type Word,
-} from '../support/asked-placement.ts';
+import { ASIA, at, EU, headed, Placed, REGIONS, WITNESSES, type Word } from '../support/asked-placement.ts';
 
 describe('a new region', () => {
   const founded = (): Placed => {

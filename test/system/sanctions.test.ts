@@ -25,12 +25,25 @@ import { AskedGroup, reasonOf, START_MS } from '../support/asked-group.ts';
 const HOUR_MS = 3_600_000;
 const [ANN, BOB, CAT] = [1, 2, 3] as const;
 
-function open(features: readonly unknown[] = [holdings, trade, mail, names, sanctions], here?: ConstructorParameters<typeof AskedGroup>[1]) {
+function open(
+  features: readonly unknown[] = [holdings, trade, mail, names, sanctions],
+  here?: ConstructorParameters<typeof AskedGroup>[1],
+) {
   const group = new AskedGroup(features as readonly Feature[], here);
   let change = 0;
   const learn = (said: Partial<Sanction> & Pick<Sanction, 'kind'>): void => {
     change += 1;
-    const sanction: Sanction = { player: 0, session: 0, call: '', reason: `no ${said.kind}`, atMs: START_MS, untilMs: START_MS + HOUR_MS, change, forgottenAtMs: START_MS + 2 * HOUR_MS, ...said };
+    const sanction: Sanction = {
+      player: 0,
+      session: 0,
+      call: '',
+      reason: `no ${said.kind}`,
+      atMs: START_MS,
+      untilMs: START_MS + HOUR_MS,
+      change,
+      forgottenAtMs: START_MS + 2 * HOUR_MS,
+      ...said,
+    };
     assert.equal(reasonOf(group.serve('sanctions.learn', { list: [sanction] })), 'done', aboutOf(sanction));
   };
   return { group, learn };
@@ -46,7 +59,10 @@ test('a banned player is refused with the reason until the ban ends, and a repea
   learn({ kind: 'ban', player: ANN });
   assert.deepEqual(group.apply(before), first);
   const refused = group.ask(ANN, 'trade.give', gift(BOB, 5));
-  assert.deepEqual([refused.kind, reasonOf(refused), refused.kind === 'rejected' && refused.detail], ['rejected', 'player-banned', 'no ban']);
+  assert.deepEqual(
+    [refused.kind, reasonOf(refused), refused.kind === 'rejected' && refused.detail],
+    ['rejected', 'player-banned', 'no ban'],
+  );
   assert.equal(reasonOf(group.ask(BOB, 'trade.give', gift(ANN, 5))), 'done');
   group.restart();
   assert.equal(reasonOf(group.ask(ANN, 'trade.give', gift(BOB, 5))), 'player-banned');
@@ -89,8 +105,12 @@ test('a muted player sends no text that others see, and does everything else', (
 test("a studio's own chat is covered, and texts that only staff read are not", () => {
   const lines = table({ id: t.id, text: t.text(40) });
   const own = world({
-    hall: feature('linearizable', { lines }).commands({ say: call({ takes: { text: t.visibleText(40) } }, (state, { text }) => void state.lines.insert({ text })) }),
-    desk: feature('linearizable', { lines }).commands({ report: call({ takes: { text: t.text(40) } }, (state, { text }) => void state.lines.insert({ text })) }),
+    hall: feature('linearizable', { lines }).commands({
+      say: call({ takes: { text: t.visibleText(40) } }, (state, { text }) => void state.lines.insert({ text })),
+    }),
+    desk: feature('linearizable', { lines }).commands({
+      report: call({ takes: { text: t.text(40) } }, (state, { text }) => void state.lines.insert({ text })),
+    }),
   });
   const { group, learn } = open([...own, sanctions]);
   learn({ kind: 'mute', player: ANN });
@@ -138,50 +158,100 @@ test('a held player keeps their land', () => {
   for (const player of [ANN, BOB]) group.ask(player, 'holdings.open');
   assert.equal(reasonOf(group.ask(ANN, 'land.claim', { at })), 'done');
   learn({ kind: 'hold', player: ANN });
-  assert.deepEqual([reasonOf(group.ask(ANN, 'land.give', { at, to: BOB })), reasonOf(group.ask(ANN, 'land.sell', { at, gold: 5 }))], ['goods-held', 'goods-held']);
+  assert.deepEqual(
+    [reasonOf(group.ask(ANN, 'land.give', { at, to: BOB })), reasonOf(group.ask(ANN, 'land.sell', { at, gold: 5 }))],
+    ['goods-held', 'goods-held'],
+  );
 });
 
 test('a held player chats, and asks nothing of the log that has their gold', () => {
-  const here = { number: 3, name: 'guild', otherRegions: [], homeOf: (name: string) => (name === 'holdings' ? 2 : undefined) };
+  const here = {
+    number: 3,
+    name: 'guild',
+    otherRegions: [],
+    homeOf: (name: string) => (name === 'holdings' ? 2 : undefined),
+  };
   const { group, learn } = open([names, guilds, chat, sanctions], here);
-  for (const player of [ANN, BOB]) assert.equal(reasonOf(group.ask(player, 'guilds.found', { name: `Guild of ${player === ANN ? 'Ann' : 'Bob'}` })), 'done');
+  for (const player of [ANN, BOB])
+    assert.equal(
+      reasonOf(group.ask(player, 'guilds.found', { name: `Guild of ${player === ANN ? 'Ann' : 'Bob'}` })),
+      'done',
+    );
   learn({ kind: 'hold', player: ANN });
-  assert.deepEqual([ANN, BOB].map((player) => reasonOf(group.ask(player, 'guilds.deposit', { gold: 5 }))), ['goods-held', 'done']);
+  assert.deepEqual(
+    [ANN, BOB].map((player) => reasonOf(group.ask(player, 'guilds.deposit', { gold: 5 }))),
+    ['goods-held', 'done'],
+  );
   assert.equal(reasonOf(group.ask(ANN, 'chat.say', { channel: REGION_CHANNEL, text: 'hi' })), 'done');
 });
 
 test('a copy of the store refuses by the list of its node, and answers a repeat as before', () => {
   const list: Sanction[] = [];
-  const known = { of: (player: number) => list.filter((each) => each.player === player), count: () => list.length, countOf: () => 0 };
+  const known = {
+    of: (player: number) => list.filter((each) => each.player === player),
+    count: () => list.length,
+    countOf: () => 0,
+  };
   const failed = ({ cause }: { readonly cause: unknown }): never => {
     throw cause;
   };
-  const store = new ConvergentStates({ features: [friends], here: NOWHERE, failed, sanctions: () => (list.length === 0 ? undefined : known) });
+  const store = new ConvergentStates({
+    features: [friends],
+    here: NOWHERE,
+    failed,
+    sanctions: () => (list.length === 0 ? undefined : known),
+  });
   store.did({ kind: 'life', replica: 1 });
   const ask = (player: number, number: number, call: string, args: object): string => {
     const bytes = encodeWith(friends.commands[call]?.args as Schema<unknown>, args);
-    const command = encodeCommand({ session: 9 + player, sessionExpiresAtMs: START_MS + HOUR_MS, number, answeredBelow: 1, player, call: `friends.${call}`, args: bytes });
+    const command = encodeCommand({
+      session: 9 + player,
+      sessionExpiresAtMs: START_MS + HOUR_MS,
+      number,
+      answeredBelow: 1,
+      player,
+      call: `friends.${call}`,
+      args: bytes,
+    });
     const reply = decodeReply(store.decide(command, { index: number, timeMs: START_MS }).reply);
     return reply.kind === 'rejected' ? reply.reason : reply.kind;
   };
   assert.equal(ask(ANN, 1, 'note', { player: BOB, note: 'a friend' }), 'done');
   const about = { session: 0, call: '', reason: '', atMs: 0, untilMs: null, change: 1, forgottenAtMs: null };
   list.push({ kind: 'mute', player: ANN, ...about });
-  assert.deepEqual([ask(ANN, 1, 'note', { player: BOB, note: 'a friend' }), ask(ANN, 2, 'note', { player: CAT, note: 'hi' }), ask(ANN, 3, 'note', { player: BOB, note: null })], ['done', 'player-muted', 'done']);
+  assert.deepEqual(
+    [
+      ask(ANN, 1, 'note', { player: BOB, note: 'a friend' }),
+      ask(ANN, 2, 'note', { player: CAT, note: 'hi' }),
+      ask(ANN, 3, 'note', { player: BOB, note: null }),
+    ],
+    ['done', 'player-muted', 'done'],
+  );
   list.push({ kind: 'ban', player: BOB, ...about });
   assert.equal(ask(BOB, 1, 'remove', { player: ANN }), 'player-banned');
 });
 
 test('where another shard decides, its list counts, and what the command brought is at home again', () => {
   const shards = new LinkedShards([], undefined, [sanctions as Feature]);
-  for (const [player, home] of [[ANN, SECOND], [BOB, HUB]] as const) shards.enter(player, home);
+  for (const [player, home] of [
+    [ANN, SECOND],
+    [BOB, HUB],
+  ] as const)
+    shards.enter(player, home);
   shards.settle();
-  const goldOf = (player: number): number => (shards.look(player) as { readonly value: { readonly gold: number } }).value.gold;
+  const goldOf = (player: number): number =>
+    (shards.look(player) as { readonly value: { readonly gold: number } }).value.gold;
   const said = { session: 0, call: '', reason: 'a look', atMs: START_MS, untilMs: null, forgottenAtMs: null };
   const learn = (change: number, kind: Sanction['kind'], untilMs: number | null = null): void => {
-    for (const log of [HUB, SECOND]) shards.log(log).serve('sanctions.learn', { list: [{ kind, player: ANN, ...said, untilMs, change }] });
+    for (const log of [HUB, SECOND])
+      shards.log(log).serve('sanctions.learn', { list: [{ kind, player: ANN, ...said, untilMs, change }] });
   };
-  for (const [place, [kind, reason]] of ([['ban', 'player-banned'], ['hold', 'goods-held']] as const).entries()) {
+  for (const [place, [kind, reason]] of (
+    [
+      ['ban', 'player-banned'],
+      ['hold', 'goods-held'],
+    ] as const
+  ).entries()) {
     learn(2 * place + 1, kind);
     assert.equal(reasonOf(shards.play(ANN, 'trade.give', gift(BOB, 100))), reason);
     shards.settle();

@@ -5,14 +5,7 @@ import { playerId } from '../../src/base/id.ts';
 import { SERVICE_OUTSTANDING_MAX } from '../../src/wire/command.ts';
 import { foundingVersions } from '../../src/presets/catalogue.ts';
 import { accounts } from '../../src/system/accounts.ts';
-import {
-  CALLS_MAX,
-  RESERVE_SHARE,
-  staff,
-  staff1,
-  WAITING_MAX,
-  WAITING_SHARE,
-} from '../../src/system/staff.ts';
+import { CALLS_MAX, RESERVE_SHARE, staff, staff1, WAITING_MAX, WAITING_SHARE } from '../../src/system/staff.ts';
 import { START_MS } from '../support/asked-group.ts';
 import { entryContext } from '../support/entry-context.ts';
 

@@ -8,12 +8,7 @@ import type { Feature } from '../../src/world/feature.ts';
 import { changeRules, RULES_CHANGE, versionOfFeature } from '../../src/world/feature-versions.ts';
 import { accounts } from '../../src/system/accounts.ts';
 import { CALLS_MAX, REMEMBERED_MS, staff, staff1 } from '../../src/system/staff.ts';
-import {
-  BUCKET_RECEIPTS_MAX,
-  keepReceipt,
-  placeOf,
-  type Receipts,
-} from '../../src/system/staff-receipts.ts';
+import { BUCKET_RECEIPTS_MAX, keepReceipt, placeOf, type Receipts } from '../../src/system/staff-receipts.ts';
 import { createVersionedMachine } from '../../src/world/group-machine.ts';
 import { AskedGroup, serviceCommand, START_MS } from '../support/asked-group.ts';
 import { entryContext, NOWHERE } from '../support/entry-context.ts';

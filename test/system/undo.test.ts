@@ -19,7 +19,15 @@ const DAY_MS = 86_400_000;
 const groups: AskedGroup[] = [];
 /** Of calls that no log has seen. */
 const reasons = new Map<string, Set<string>>();
-const loss = (player: number, gold: number, items: readonly number[] = [], more: object = {}): object => ({ player, verdict: 'guilty', gold, items, refund: 0, evidence: 'used it 9 times', ...more });
+const loss = (player: number, gold: number, items: readonly number[] = [], more: object = {}): object => ({
+  player,
+  verdict: 'guilty',
+  gold,
+  items,
+  refund: 0,
+  evidence: 'used it 9 times',
+  ...more,
+});
 
 /** Players 1 and 2 have 1,000 gold and three items each. */
 function open() {
@@ -27,13 +35,28 @@ function open() {
   groups.push(group);
   for (const player of [1, 2]) group.ask(player, 'holdings.open');
   const has = (player: number): HoldingsView => valueOf(group.query(player, 'holdings.mine'));
-  const plans = (): readonly { readonly plan: number; readonly revision: number; readonly left: number; readonly unjudged: number }[] => valueOf(group.query(0, 'undo.plans', { after: 0 }));
+  const plans = (): readonly {
+    readonly plan: number;
+    readonly revision: number;
+    readonly left: number;
+    readonly unjudged: number;
+  }[] => valueOf(group.query(0, 'undo.plans', { after: 0 }));
   const plan = (...losses: readonly object[]): number => {
-    const { plan: number } = valueOf<{ plan: number }>(group.serve('undo.open', { cause: 'too much gold', planned: losses.length }));
+    const { plan: number } = valueOf<{ plan: number }>(
+      group.serve('undo.open', { cause: 'too much gold', planned: losses.length }),
+    );
     assert.equal(reasonOf(group.serve('undo.add', { plan: number, losses })), 'done');
     return number;
   };
-  const approve = (number: number): string => reasonOf(group.serve('undo.approve', { plan: number, revision: plans()[number - 1]?.revision, why: 'ticket 9', text: 'An exploit was undone.' }));
+  const approve = (number: number): string =>
+    reasonOf(
+      group.serve('undo.approve', {
+        plan: number,
+        revision: plans()[number - 1]?.revision,
+        why: 'ticket 9',
+        text: 'An exploit was undone.',
+      }),
+    );
   const take = (number: number, player: number, gold: number, items: readonly number[] = []): unknown => {
     const answer = group.serve('undo.take', { plan: number, player, goldLeft: gold, itemsLeft: items });
     return answer.kind === 'done' ? answer.value : answer.reason;
@@ -50,13 +73,17 @@ test('nothing is taken before the plan is approved as it stands, and each loss o
   const [first = 0] = has(1).items.map(({ id }) => id);
   const number = plan(loss(1, 400, [first]), loss(2, 5_000, [first]));
   assert.equal(take(number, 1, 400, [first]), 'not-approved');
-  assert.equal(reasonOf(group.serve('undo.approve', { plan: number, revision: 1, why: 'x', text: 'x' })), 'changed-since');
+  assert.equal(
+    reasonOf(group.serve('undo.approve', { plan: number, revision: 1, why: 'x', text: 'x' })),
+    'changed-since',
+  );
   assert.equal(approve(number), 'done');
   assert.equal(approve(number), 'done');
   assert.deepEqual(take(number, 1, 400, [first]), { gold: 400, items: [first], left: 0 });
-  assert.deepEqual(group.notices.map(({ player, push, value }) => [player, push, value]), [
-    [1, 'undo.taken', { plan: number, gold: 400, items: [first], text: 'An exploit was undone.' }],
-  ]);
+  assert.deepEqual(
+    group.notices.map(({ player, push, value }) => [player, push, value]),
+    [[1, 'undo.taken', { plan: number, gold: 400, items: [first], text: 'An exploit was undone.' }]],
+  );
   group.restart();
   assert.deepEqual(take(number, 1, 400, [first]), { gold: 0, items: [], left: 0 });
   // Of gold what there is, and nobody's else items.
@@ -69,7 +96,9 @@ test('nothing is taken before the plan is approved as it stands, and each loss o
 test('what is locked waits until it is free, and no other gold is taken for it', () => {
   const { group, has, plans, plan, approve, take } = open();
   const [rope = 0, lamp = 0] = has(1).items.map(({ id }) => id);
-  const { letter } = valueOf<{ letter: number }>(group.ask(1, 'mail.send', { to: 2, text: 'hide this', gold: 900, items: [rope] }));
+  const { letter } = valueOf<{ letter: number }>(
+    group.ask(1, 'mail.send', { to: 2, text: 'hide this', gold: 900, items: [rope] }),
+  );
   const number = plan(loss(1, 950, [rope, lamp]));
   approve(number);
   assert.deepEqual(take(number, 1, 950, [rope, lamp]), { gold: 100, items: [lamp], left: 851 });
@@ -94,8 +123,13 @@ test('a player gets back exactly what was taken, once, and reads about both', ()
   assert.equal(back(1), 'done');
   assert.deepEqual([has(1), back(1), back(9)], [before, 'nothing-taken', 'not-in-plan']);
   group.restart();
-  const mine = valueOf<readonly { readonly text: string; readonly isGivenBack: boolean }[]>(group.query(1, 'undo.mine'));
-  assert.deepEqual(mine.map(({ text, isGivenBack }) => [text, isGivenBack]), [['An exploit was undone.', true]]);
+  const mine = valueOf<readonly { readonly text: string; readonly isGivenBack: boolean }[]>(
+    group.query(1, 'undo.mine'),
+  );
+  assert.deepEqual(
+    mine.map(({ text, isGivenBack }) => [text, isGivenBack]),
+    [['An exploit was undone.', true]],
+  );
   const audit = valueOf<Record<string, number>>(group.query(0, 'holdings.audit'));
   assert.deepEqual([audit['goldMinted'], audit['goldHeld'], audit['itemsHeld']], [1_300, 1_300, 6]);
 });
@@ -125,7 +159,8 @@ test('a plan that was saved in part is not approved', () => {
 test('a person judges every possible helper first, and can clear players later', () => {
   const { group, has, plans, plan, approve, take } = open();
   const number = plan(loss(1, 10, [], { verdict: 'perhaps' }), loss(2, 10));
-  const judge = (player: number, isGuilty: boolean): string => reasonOf(group.serve('undo.judge', { plan: number, player, isGuilty }));
+  const judge = (player: number, isGuilty: boolean): string =>
+    reasonOf(group.serve('undo.judge', { plan: number, player, isGuilty }));
   assert.equal(approve(number), 'not-judged');
   assert.equal(judge(1, true), 'done');
   assert.equal(plans()[0]?.unjudged, 0);
@@ -142,7 +177,11 @@ test('a person judges every possible helper first, and can clear players later',
 
 test('a player of another shard loses and gets back the same', () => {
   const shards = new LinkedShards([undo as Feature]);
-  for (const [player, home] of [[1, SECOND], [2, HUB]] as const) assert.equal(shards.enter(player, home).kind, 'done');
+  for (const [player, home] of [
+    [1, SECOND],
+    [2, HUB],
+  ] as const)
+    assert.equal(shards.enter(player, home).kind, 'done');
   const mine = (): HoldingsView => (shards.look(1) as { readonly value: HoldingsView }).value;
   const before = mine();
   const ids = before.items.map(({ id }) => id);
@@ -162,7 +201,15 @@ test('a player of another shard loses and gets back the same', () => {
   ask('undo.take', { plan: 1, player: 1, goldLeft: 5_000, itemsLeft: ids });
   assert.deepEqual([mine().gold, mine().items], [0, []]);
   ask('undo.giveBack', { plan: 1, player: 1 });
-  assert.deepEqual([mine().gold, mine().items.map(({ id }) => id).sort()], [before.gold, ids.toSorted()]);
+  assert.deepEqual(
+    [
+      mine().gold,
+      mine()
+        .items.map(({ id }) => id)
+        .sort(),
+    ],
+    [before.gold, ids.toSorted()],
+  );
 });
 
 test('plans are forgotten after their time, and more than a hundred are refused', () => {
@@ -171,17 +218,28 @@ test('plans are forgotten after their time, and more than a hundred are refused'
   approve(plan(loss(1, 10), ...many.slice(1)));
   approve(plan(...many));
   assert.equal(take(2, 12, 10), 'not-open');
-  for (const [call, more] of [['add', { losses: [] }], ['approve', { revision: 0, why: '', text: '' }]] as const) {
+  for (const [call, more] of [
+    ['add', { losses: [] }],
+    ['approve', { revision: 0, why: '', text: '' }],
+  ] as const) {
     assert.equal(reasonOf(group.serve(`undo.${call}`, { plan: 99, ...more })), 'no-such-plan');
   }
   // Drafts make room for each other, plans that were approved don't.
-  for (let more = 0; more < PLANS_MAX; more++) assert.equal(reasonOf(group.serve('undo.open', { cause: '', planned: 0 })), 'done');
-  assert.deepEqual([plans().length, valueOf<readonly unknown[]>(group.query(0, 'undo.losses', { plan: 1, after: 0 })).length], [PLANS_MAX, LOSSES_AT_ONCE]);
-  for (const { plan: number, revision } of plans()) group.serve('undo.approve', { plan: number, revision, why: '', text: '' });
+  for (let more = 0; more < PLANS_MAX; more++)
+    assert.equal(reasonOf(group.serve('undo.open', { cause: '', planned: 0 })), 'done');
+  assert.deepEqual(
+    [plans().length, valueOf<readonly unknown[]>(group.query(0, 'undo.losses', { plan: 1, after: 0 })).length],
+    [PLANS_MAX, LOSSES_AT_ONCE],
+  );
+  for (const { plan: number, revision } of plans())
+    group.serve('undo.approve', { plan: number, revision, why: '', text: '' });
   assert.equal(reasonOf(group.serve('undo.open', { cause: '', planned: 0 })), 'too-many-plans');
   group.timeMs += 400 * DAY_MS;
   group.serve('undo.open', { cause: 'a year later', planned: 0 });
-  assert.deepEqual([plans().length, valueOf<readonly unknown[]>(group.query(0, 'undo.losses', { plan: 1, after: 0 }))], [1, []]);
+  assert.deepEqual(
+    [plans().length, valueOf<readonly unknown[]>(group.query(0, 'undo.losses', { plan: 1, after: 0 }))],
+    [1, []],
+  );
 });
 
 test('nothing is given back to players who have no room for it', () => {
@@ -189,12 +247,41 @@ test('nothing is given back to players who have no room for it', () => {
   const state = undo.create(new Map([['holdings', ledger]]));
   const [plans, losses] = state.tables as readonly [Table, Table];
   const ask = (call: string, args: object): void => {
-    const decision = undo.commands[call]?.apply(state, args, { ...entryContext(1), here: NOWHERE, emit: () => true, player: playerId(0) });
+    const decision = undo.commands[call]?.apply(state, args, {
+      ...entryContext(1),
+      here: NOWHERE,
+      emit: () => true,
+      player: playerId(0),
+    });
     const known = reasons.get(`undo.${call}`) ?? new Set();
     reasons.set(`undo.${call}`, known.add(decision?.kind === 'rejected' ? decision.reason : 'done'));
   };
-  plans.insert({ plan: 1, cause: '', planned: 0, why: '', text: '', revision: 0, isApproved: false, players: 0, left: 0, unjudged: 0, madeAtMs: 0, forgottenAtMs: 1 });
-  const lost = { verdict: 'guilty', gold: 1, items: [], refund: 0, evidence: '', state: 'done', tries: 1, goldLeft: 0, itemsLeft: [], goldTaken: 1 };
+  plans.insert({
+    plan: 1,
+    cause: '',
+    planned: 0,
+    why: '',
+    text: '',
+    revision: 0,
+    isApproved: false,
+    players: 0,
+    left: 0,
+    unjudged: 0,
+    madeAtMs: 0,
+    forgottenAtMs: 1,
+  });
+  const lost = {
+    verdict: 'guilty',
+    gold: 1,
+    items: [],
+    refund: 0,
+    evidence: '',
+    state: 'done',
+    tries: 1,
+    goldLeft: 0,
+    itemsLeft: [],
+    goldTaken: 1,
+  };
   const itemsTaken = [{ id: 9_000, kind: 'rope' }];
   for (let player = 1; player <= LOSSES_MAX; player++) losses.insert({ plan: 1, player, ...lost, itemsTaken });
   state.undoLog.commit();

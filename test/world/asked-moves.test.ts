@@ -22,7 +22,9 @@ test('each is told with the command that a player gave in the other log', () => 
   const { economy, eu, guild } = logs;
   const lines: AuditLine[] = [];
   const here = surroundingsOf(seedTopology({ world: 'linked' }), ECONOMY);
-  economy.machine = createVersionedMachine(onlyThese(economy.features), here, undefined, (line) => lines.push(line)).machine;
+  economy.machine = createVersionedMachine(onlyThese(economy.features), here, undefined, (line) =>
+    lines.push(line),
+  ).machine;
   economy.ask(1, 'holdings.open');
   economy.ask(1, 'freight.store', { item: 1, region: 'eu' });
   logs.settle();
@@ -49,7 +51,10 @@ test('each is told with the command that a player gave in the other log', () => 
 });
 
 const loot = object({ player: integer(1, Number.MAX_SAFE_INTEGER), gold: integer(1, 1_000) });
-const lootWon: EventShape<Infer<typeof loot> & { readonly command?: CommandId }> = { name: 'dragons.lootWon', args: askedBy(loot) };
+const lootWon: EventShape<Infer<typeof loot> & { readonly command?: CommandId }> = {
+  name: 'dragons.lootWon',
+  args: askedBy(loot),
+};
 const shape = { args: nothing, value: nothing, refusals: [] };
 
 /** A dragon lives in a region, and its gold comes out of the economy. */
@@ -98,15 +103,25 @@ function dragons(isNamed: boolean): readonly Feature[] {
 }
 
 test("what a studio's event brings is told by its name, or by the blow that earned it", () => {
-  for (const [isNamed, expected] of [[false, ['dragons.lootWon', 0, '']], [true, ['dragons.strike', 1, '1001.1']]] as const) {
+  for (const [isNamed, expected] of [
+    [false, ['dragons.lootWon', 0, '']],
+    [true, ['dragons.strike', 1, '1001.1']],
+  ] as const) {
     const [lair, hoard] = dragons(isNamed) as [Feature, Feature];
     const topology = seedTopology({ world: 'linked' });
     const lines: AuditLine[] = [];
     const eu = new AskedGroup([lair], surroundingsOf(topology, EU));
     const economy = new AskedGroup([holdings, hoard], surroundingsOf(topology, ECONOMY));
     const here = surroundingsOf(topology, ECONOMY);
-    economy.machine = createVersionedMachine(onlyThese(economy.features), here, undefined, (line) => lines.push(line)).machine;
-    const logs = new LogLinks(new Map([[EU, eu], [ECONOMY, economy]]));
+    economy.machine = createVersionedMachine(onlyThese(economy.features), here, undefined, (line) =>
+      lines.push(line),
+    ).machine;
+    const logs = new LogLinks(
+      new Map([
+        [EU, eu],
+        [ECONOMY, economy],
+      ]),
+    );
     economy.ask(1, 'holdings.open');
     eu.ask(1, 'dragons.strike');
     logs.settle();

@@ -3,21 +3,11 @@ import test from 'node:test';
 import fc from 'fast-check';
 import { InvariantError } from '../../src/base/errors.ts';
 import type { Audit, HoldingsView } from '../../src/wire/calls.ts';
-import {
-  encodeEvent,
-  EVENT_BYTES_MAX,
-  type EventBatch,
-  type NumberedEvent,
-} from '../../src/wire/events.ts';
+import { encodeEvent, EVENT_BYTES_MAX, type EventBatch, type NumberedEvent } from '../../src/wire/events.ts';
 import type { ChatMessage, Job, Workshop } from '../../src/wire/regional-calls.ts';
 import { chatHeard } from '../../src/stock/chat.ts';
 import { itemConsumed } from '../../src/system/events/crafting-events.ts';
-import {
-  ALWAYS_EVENTS_MAX,
-  ANSWERED_EVENTS_MAX,
-  LATEST_EVENTS_MAX,
-  Outboxes,
-} from '../../src/world/outboxes.ts';
+import { ALWAYS_EVENTS_MAX, ANSWERED_EVENTS_MAX, LATEST_EVENTS_MAX, Outboxes } from '../../src/world/outboxes.ts';
 import { UndoLog } from '../../src/world/tables/undo-log.ts';
 import { type Answer, AskedGroup, START_MS } from '../support/asked-group.ts';
 import { ASIA, ECONOMY, EU, LinkedLogs } from '../support/linked-logs.ts';
@@ -59,7 +49,10 @@ test('an old batch that comes late changes nothing, and acknowledges what is new
   const whole = logs.pending(EU, ASIA) ?? assert.fail();
   const taken = logs.deliver(whole);
   assert.deepEqual(logs.deliver(old), taken);
-  assert.deepEqual(worldOf(logs.asia).map(({ text }) => text), ['one', 'two']);
+  assert.deepEqual(
+    worldOf(logs.asia).map(({ text }) => text),
+    ['one', 'two'],
+  );
 });
 
 test('a state that was put back to an older one uses no number twice', () => {
@@ -72,7 +65,10 @@ test('a state that was put back to an older one uses no number twice', () => {
   logs.wait(1);
   logs.eu.ask(1, 'chat.say', { channel: 'world', text: 'said anew' });
   logs.send(EU, ASIA);
-  assert.deepEqual(worldOf(logs.asia).map(({ text }) => text), ['forgotten', 'said anew']);
+  assert.deepEqual(
+    worldOf(logs.asia).map(({ text }) => text),
+    ['forgotten', 'said anew'],
+  );
 });
 
 test("an event that this world does not know, or can't read, is skipped, and the next is taken", () => {
@@ -95,15 +91,13 @@ test("an event that this world does not know, or can't read, is skipped, and the
 test('events that must arrive are refused beyond a limit; of others the oldest give way', () => {
   const outboxes = new Outboxes(new UndoLog());
   const body = Uint8Array.of(1);
-  const emit = (keep: 'always' | 'latest'): boolean =>
-    outboxes.emit(7, body, { keep, order: 1, nowMs: 5 });
+  const emit = (keep: 'always' | 'latest'): boolean => outboxes.emit(7, body, { keep, order: 1, nowMs: 5 });
   for (let count = 0; count < ALWAYS_EVENTS_MAX; count++) assert.ok(emit('always'));
   assert.ok(!outboxes.hasRoom(7, ALWAYS_EVENTS_MAX));
   assert.ok(!emit('always'));
   for (let count = 0; count < LATEST_EVENTS_MAX + 9; count++) assert.ok(emit('latest'));
   let [seen, last] = [0, 0];
-  const next = (): readonly NumberedEvent[] =>
-    outboxes.batches({ committed: 1, busy: [], taken: [] })[0]?.events ?? [];
+  const next = (): readonly NumberedEvent[] => outboxes.batches({ committed: 1, busy: [], taken: [] })[0]?.events ?? [];
   assert.deepEqual(outboxes.batches({ committed: 1, busy: [7], taken: [] }), []);
   for (let events = next(); events.length > 0; events = next()) {
     for (const { number } of events) {
@@ -233,7 +227,10 @@ class Run {
     for (const player of [EU, ASIA]) assert.deepEqual(jobsOf(this.#logs.log(player), player), []);
     const held = [EU, ASIA].flatMap((player) => this.#itemsOf(player));
     assert.deepEqual(
-      held.filter(({ kind }) => kind === 'sextant').map(({ id }) => id).sort((a, b) => a - b),
+      held
+        .filter(({ kind }) => kind === 'sextant')
+        .map(({ id }) => id)
+        .sort((a, b) => a - b),
       made.sort((a, b) => a - b),
     );
     const { itemsMinted, itemsConsumed } = this.#audit();
@@ -285,7 +282,10 @@ function jobsOf(log: AskedGroup, player: number): readonly Job[] {
 function gatherFor(log: AskedGroup, player: number, count: number): void {
   log.timeMs = START_MS - 1_000_000;
   for (let round = 0; round < count; round++) {
-    for (const [material, product] of [['wood', 'plank'], ['stone', 'brick']] as const) {
+    for (const [material, product] of [
+      ['wood', 'plank'],
+      ['stone', 'brick'],
+    ] as const) {
       log.timeMs += 4_000;
       log.ask(player, 'crafting.gather', { material });
       const answer = log.ask(player, 'crafting.start', { recipe: product, item: null });

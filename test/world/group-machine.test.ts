@@ -11,13 +11,7 @@ import { holdings } from '../../src/system/holdings.ts';
 import { names } from '../../src/system/names.ts';
 import { trade } from '../../src/system/trade.ts';
 import { createGroupMachine } from '../../src/world/group-machine.ts';
-import {
-  AskedGroup,
-  reasonOf,
-  serviceCommand,
-  SESSION_END_MS,
-  varints,
-} from '../support/asked-group.ts';
+import { AskedGroup, reasonOf, serviceCommand, SESSION_END_MS, varints } from '../support/asked-group.ts';
 
 const nothing = new Uint8Array(0);
 /** Damaged, of another program, or no snapshot at all. */
@@ -179,10 +173,7 @@ test('a snapshot of other features, of another version, or cut anywhere is refus
     assert.throws(() => createGroupMachine(features).restore(snapshot), isRefusal);
   }
   for (let length = 0; length < snapshot.length; length++) {
-    assert.throws(
-      () => createGroupMachine([names, holdings]).restore(snapshot.subarray(0, length)),
-      isRefusal,
-    );
+    assert.throws(() => createGroupMachine([names, holdings]).restore(snapshot.subarray(0, length)), isRefusal);
   }
 });
 
@@ -202,8 +193,11 @@ test("what is due by the time of the log is done before the command, though it c
   group.ask(1, 'trade.offer', offer);
   group.timeMs += 60_000;
   group.apply(nothing);
-  assert.deepEqual(group.notices.map(({ player, push }) => [player, push]), [
-    [1, 'trade.settled'],
-    [2, 'trade.settled'],
-  ]);
+  assert.deepEqual(
+    group.notices.map(({ player, push }) => [player, push]),
+    [
+      [1, 'trade.settled'],
+      [2, 'trade.settled'],
+    ],
+  );
 });

@@ -7,7 +7,8 @@ import { playerCalls } from '../../src/world/named-calls.ts';
 test('what the client knows of the stock world’s calls is what their features say', () => {
   const said = playerCalls(stockFeatures);
   for (const [name, { kind, promise }] of stockCalls) {
-    if (kind === 'command' || kind === 'query') assert.deepEqual({ kind: said[name]?.kind, promise: said[name]?.promise }, { kind, promise }, name);
+    if (kind === 'command' || kind === 'query')
+      assert.deepEqual({ kind: said[name]?.kind, promise: said[name]?.promise }, { kind, promise }, name);
   }
 });
 

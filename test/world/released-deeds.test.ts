@@ -22,7 +22,12 @@ import { entryContext, NOWHERE } from '../support/entry-context.ts';
 
 const FORMER = await formerCode('05569ab');
 const ECONOMY = 2;
-const REGION: Surroundings = { ...NOWHERE, number: 103, name: 'eu', homeOf: (feature) => (feature === 'holdings' ? ECONOMY : undefined) };
+const REGION: Surroundings = {
+  ...NOWHERE,
+  number: 103,
+  name: 'eu',
+  homeOf: (feature) => (feature === 'holdings' ? ECONOMY : undefined),
+};
 
 /** What another log says to this one. */
 class Heard {
@@ -56,12 +61,20 @@ test('regions gather, craft, hunt, save and ask the economy as in 05569ab, and e
       else if (dice < 60) {
         const recipe = random.pick(recipes);
         const item = recipe?.item === undefined || random.chance(1, 9) ? null : random.integer(1, 5);
-        const begun = log.play(player, 'crafting.start', { recipe: recipe?.name ?? '', item: random.chance(1, 20) ? 3 : item });
+        const begun = log.play(player, 'crafting.start', {
+          recipe: recipe?.name ?? '',
+          item: random.chance(1, 20) ? 3 : item,
+        });
         if (begun.kind === 'done') jobs.push({ player, job: begun.order });
       } else if (dice < 75) log.play(owner, 'crafting.collect', { job });
       else if (dice < 80) economy.event(itemConsumed, { player: owner, job, reason });
       else if (dice < 85) economy.event(itemMade, { player: owner, job, item: step, reason });
-      else if (dice < 87) economy.event(lastWordSaid, { player: owner, job, state: random.pick(['claiming', 'delivering'] as const) ?? 'claiming' });
+      else if (dice < 87)
+        economy.event(lastWordSaid, {
+          player: owner,
+          job,
+          state: random.pick(['claiming', 'delivering'] as const) ?? 'claiming',
+        });
       else if (dice < 88) log.serve('crafting.wentBack', new Uint8Array(0));
       else log.play(player, 'hunting.hunt', { quarry: random.pick([...Object.keys(quarries), 'dragon']) });
       if (random.chance(1, 8)) {
@@ -80,19 +93,33 @@ test('regions gather, craft, hunt, save and ask the economy as in 05569ab, and e
     push: ['crafting'],
   };
   const wanted = Object.entries(answers).flatMap(([call, reasons]) => reasons.map((reason) => `${call} ${reason}`));
-  assert.deepEqual(wanted.filter((each) => !seen.has(each)), [], 'the calls come to all of these');
+  assert.deepEqual(
+    wanted.filter((each) => !seen.has(each)),
+    [],
+    'the calls come to all of these',
+  );
 });
 
 test("a region that can't tell of all kills tells of them later, as in 05569ab", () => {
-  const both = [stockFeatures, FORMER.stockFeatures].map((all) => all.find(({ name }) => name === 'hunting') ?? assert.fail());
+  const both = [stockFeatures, FORMER.stockFeatures].map(
+    (all) => all.find(({ name }) => name === 'hunting') ?? assert.fail(),
+  );
   const states = both.map((hunting) => hunting.create(new Map()));
   const random = new Random('released hunting');
   for (let order = 1; order <= 600; order++) {
-    const [player, quarry, room] = [playerId(random.integer(1, 30)), random.pick(Object.keys(quarries)), random.chance(1, 3) ? random.integer(0, 9) : 0];
+    const [player, quarry, room] = [
+      playerId(random.integer(1, 30)),
+      random.pick(Object.keys(quarries)),
+      random.chance(1, 3) ? random.integer(0, 9) : 0,
+    ];
     const [today, former] = both.map((hunting, place) => {
       const reported: Uint8Array[] = [];
       const emit: Emit = (event, args) => reported.length < room && reported.push(encodeEvent(event, args)) > 0;
-      const answer = hunting.commands['hunt']?.apply(states[place], { quarry }, { ...entryContext(order, order * 900), player, emit });
+      const answer = hunting.commands['hunt']?.apply(
+        states[place],
+        { quarry },
+        { ...entryContext(order, order * 900), player, emit },
+      );
       const saved = new ByteWriter();
       hunting.save(states[place], saved);
       return { answer, reported, saved: saved.finish() };
@@ -114,12 +141,17 @@ test('rewards are paid, refused, booked and saved as in 05569ab', () => {
     for (const { push } of log.today.notices) seen.add(push);
     if (random.chance(1, 20)) log.swap();
   }
-  assert.deepEqual(['rewards.paid', 'rewards.refused'].filter((push) => !seen.has(push)), []);
+  assert.deepEqual(
+    ['rewards.paid', 'rewards.refused'].filter((push) => !seen.has(push)),
+    [],
+  );
 });
 
 test('quests and feats answer, and change their copies, as in 05569ab', () => {
   const named = (all: readonly Feature[]): readonly ConvergentFeature[] =>
-    all.filter(({ name }) => name === 'quests' || name === 'feats') as readonly Feature[] as readonly ConvergentFeature[];
+    all.filter(
+      ({ name }) => name === 'quests' || name === 'feats',
+    ) as readonly Feature[] as readonly ConvergentFeature[];
   const random = new Random('released store');
   // The others came with the wilds.
   const formerQuests = quests.filter(({ name }) => name !== 'wolf-at-the-gate');
@@ -139,7 +171,10 @@ test('quests and feats answer, and change their copies, as in 05569ab', () => {
     const quarry = random.pick(Object.keys(quarries)) ?? '';
     const region = random.integer(103, 105);
     const ask = (call: string, args: unknown = null): void => {
-      const answer = compare((copies) => copies.ask(copy, player, call, args)) as { readonly kind: string; readonly reason?: string };
+      const answer = compare((copies) => copies.ask(copy, player, call, args)) as {
+        readonly kind: string;
+        readonly reason?: string;
+      };
       seen.add(`${call} ${answer.reason ?? answer.kind}`);
     };
     const works: readonly (() => unknown)[] = [
@@ -150,7 +185,9 @@ test('quests and feats answer, and change their copies, as in 05569ab', () => {
       () => ask('feats.unlock', { achievement: random.pick(formerFeats)?.name ?? '' }),
       () => ask('feats.of', { player }),
       () => compare((copies) => copies.emit(copy, killsCounted, { player, quarry, count }, region)),
-      () => random.chance(1, 9) && compare((copies) => copies.emit(copy, rewardPaid, { player, reward: `quests/${quest.name}` })),
+      () =>
+        random.chance(1, 9) &&
+        compare((copies) => copies.emit(copy, rewardPaid, { player, reward: `quests/${quest.name}` })),
       () => compare((copies) => copies.notify(copy, 1 - copy)),
     ];
     random.pick(works)?.();
@@ -158,6 +195,16 @@ test('quests and feats answer, and change their copies, as in 05569ab', () => {
     compare((copies) => copies.errands(copy));
     for (const copies of both) copies.timeMs += 1_000;
   }
-  const answers = ['quests.claim done', 'quests.claim not-finished', 'quests.claim already-paid', 'feats.unlock done', 'feats.unlock not-earned'];
-  assert.deepEqual(answers.filter((each) => !seen.has(each)), [], 'the calls come to all of these');
+  const answers = [
+    'quests.claim done',
+    'quests.claim not-finished',
+    'quests.claim already-paid',
+    'feats.unlock done',
+    'feats.unlock not-earned',
+  ];
+  assert.deepEqual(
+    answers.filter((each) => !seen.has(each)),
+    [],
+    'the calls come to all of these',
+  );
 });

@@ -12,15 +12,26 @@ const FORMER = await formerCode('05569ab');
 
 /** Today's forms also say what is distinct, which texts others see, and that gateways make a parcel of a place. */
 function asThen(_name: string, form: unknown): unknown {
-  const { kind, looks, isDistinct: _isDistinct, isShown: _isShown, ...rest } = (typeof form === 'object' && !Array.isArray(form) ? (form ?? {}) : {}) as Readonly<Record<string, unknown>>;
+  const {
+    kind,
+    looks,
+    isDistinct: _isDistinct,
+    isShown: _isShown,
+    ...rest
+  } = (typeof form === 'object' && !Array.isArray(form) ? (form ?? {}) : {}) as Readonly<Record<string, unknown>>;
   if (kind === undefined) return form;
   return kind === 'any' && looks !== undefined ? looks : { kind, ...rest };
 }
 
 function formsOf({ name, commands, queries, events = [] }: Feature): readonly (readonly [string, unknown])[] {
-  const calls = Object.entries({ ...commands, ...queries }).map(([call, { args }]) => [`${name}.${call}`, args] as const);
+  const calls = Object.entries({ ...commands, ...queries }).map(
+    ([call, { args }]) => [`${name}.${call}`, args] as const,
+  );
   const taken = events.map(({ event }) => [`event ${event.name}`, event.args] as const);
-  return [...calls, ...taken].map(([of, args]) => [of, JSON.parse(JSON.stringify(formOf(args as Schema<unknown>), asThen))]);
+  return [...calls, ...taken].map(([of, args]) => [
+    of,
+    JSON.parse(JSON.stringify(formOf(args as Schema<unknown>), asThen)),
+  ]);
 }
 
 test('each command, query and event of 05569ab takes what it took', () => {

@@ -5,13 +5,7 @@ import { Random } from '../../src/base/random.ts';
 import { deliverEvents, encodeEvent, type EventShape } from '../../src/wire/events.ts';
 import { encodeWith } from '../../src/wire/schema.ts';
 import type { Surroundings } from '../../src/world/feature.ts';
-import {
-  departureDecided,
-  itemArrives,
-  itemLeaves,
-  recounted,
-  recountWanted,
-} from '../../src/demo/freight-events.ts';
+import { departureDecided, itemArrives, itemLeaves, recounted, recountWanted } from '../../src/demo/freight-events.ts';
 import { formerCode } from '../released/former-code.ts';
 import { ComparedLogs } from '../support/compared-logs.ts';
 import { NOWHERE } from '../support/entry-context.ts';
@@ -22,7 +16,12 @@ const PLAYERS = 3;
 const ITEMS: number = 3 * PLAYERS;
 const ECONOMY = 2;
 const REGIONS: Readonly<Record<string, number>> = { eu: 103, asia: 104 };
-const here = (number: number): Surroundings => ({ ...NOWHERE, number, homeOf: () => ECONOMY, regionNamed: (name) => REGIONS[name] });
+const here = (number: number): Surroundings => ({
+  ...NOWHERE,
+  number,
+  homeOf: () => ECONOMY,
+  regionNamed: (name) => REGIONS[name],
+});
 
 /** Another log sends one event after the other. */
 class Sender {
@@ -43,7 +42,12 @@ class Sender {
 test('freight decides, notifies, books, sends and saves as in 05569ab', () => {
   const seen = new Set<string>();
   const random = new Random('released freight');
-  const log = new ComparedLogs({ former: FORMER, features: ['holdings', 'trade', 'freight'], seen, here: here(ECONOMY) });
+  const log = new ComparedLogs({
+    former: FORMER,
+    features: ['holdings', 'trade', 'freight'],
+    seen,
+    here: here(ECONOMY),
+  });
   const other = new Sender(log);
   const lying = new Map<number, { readonly log: number; readonly passage: number }>();
   for (let player = 1; player <= PLAYERS; player++) log.play(player, 'holdings.open', null);
@@ -60,7 +64,11 @@ test('freight decides, notifies, books, sends and saves as in 05569ab', () => {
     else if (berth !== undefined) {
       const [passage, next] = [berth.passage - Number(random.chance(1, 9)), random.chance(1, 3) ? '' : region];
       const leaves = { player, item, passage, to, log: REGIONS[next] ?? 0, region: next };
-      other.send(berth.log, itemLeaves, random.chance(1, 2) ? leaves : { ...leaves, command: { session: 7, number: step } });
+      other.send(
+        berth.log,
+        itemLeaves,
+        random.chance(1, 2) ? leaves : { ...leaves, command: { session: 7, number: step } },
+      );
       lying.set(item, { log: REGIONS[next] ?? berth.log, passage: log.today.index });
     }
     if (random.chance(1, 8)) {
@@ -70,7 +78,10 @@ test('freight decides, notifies, books, sends and saves as in 05569ab', () => {
     if (random.chance(1, 40)) log.swap();
   }
   const wanted = ['done', 'not-yours', 'item-locked', 'unknown-region'].map((reason) => `freight.store ${reason}`);
-  assert.deepEqual([...wanted, 'push freight.received'].filter((each) => !seen.has(each)), []);
+  assert.deepEqual(
+    [...wanted, 'push freight.received'].filter((each) => !seen.has(each)),
+    [],
+  );
 });
 
 test('stashes answer, notify, send and save as in 05569ab', () => {
@@ -84,20 +95,31 @@ test('stashes answer, notify, send and save as in 05569ab', () => {
     const goods = { item, kind: pick(random, 'rope', 'lantern'), passage };
     const way = random.integer(0, 9);
     if (way < 3) other.send(ECONOMY, itemArrives, { player, ...goods });
-    else if (way < 5) other.send(ECONOMY, departureDecided, { player, item, passage, reason: pick(random, '', 'no-such-player') });
+    else if (way < 5)
+      other.send(ECONOMY, departureDecided, { player, item, passage, reason: pick(random, '', 'no-such-player') });
     else if (way === 5) {
       const upTo = pick(random, item, Number.MAX_SAFE_INTEGER);
       other.send(ECONOMY, recounted, { player, after: item - 1, upTo, goods: random.chance(1, 2) ? [goods] : [] });
     } else if (way === 6) log.play(player, 'stash.recount', null);
-    else log.play(player, 'stash.send', { item, region: pick(random, null, 'asia', 'eu', 'atlantis'), to: pick(random, null, 2) });
+    else
+      log.play(player, 'stash.send', {
+        item,
+        region: pick(random, null, 'asia', 'eu', 'atlantis'),
+        to: pick(random, null, 2),
+      });
     if (random.chance(1, 8)) {
       log.open();
       log.look(player, 'stash.mine');
     }
     if (random.chance(1, 40)) log.swap();
   }
-  const wanted = ['done', 'not-here', 'is-leaving', 'unknown-region', 'already-here'].map((reason) => `stash.send ${reason}`);
-  assert.deepEqual([...wanted, 'stash.recount done', 'push stash.arrived', 'push stash.decided'].filter((each) => !seen.has(each)), []);
+  const wanted = ['done', 'not-here', 'is-leaving', 'unknown-region', 'already-here'].map(
+    (reason) => `stash.send ${reason}`,
+  );
+  assert.deepEqual(
+    [...wanted, 'stash.recount done', 'push stash.arrived', 'push stash.decided'].filter((each) => !seen.has(each)),
+    [],
+  );
 });
 
 function pick<Choice>(random: Random, ...choices: readonly [Choice, ...(readonly Choice[])]): Choice {

@@ -22,7 +22,15 @@ const SEEN = [
   ...['found', 'rename', 'disband', 'handOver', 'promote', 'demote', 'kick', 'leave', 'invite', 'uninvite'],
   ...['accept', 'decline', 'ban', 'unban', 'deposit', 'withdraw'],
 ].map((call) => `guilds.${call} done`);
-const REFUSED = ['found name-taken', 'found in-a-guild', 'rename name-taken', 'invite already-invited', 'invite banned', 'disband has-gold', 'accept not-invited'];
+const REFUSED = [
+  'found name-taken',
+  'found in-a-guild',
+  'rename name-taken',
+  'invite already-invited',
+  'invite banned',
+  'disband has-gold',
+  'accept not-invited',
+];
 const PUSHED = ['invited', 'changed', 'collected', 'paid'];
 
 function lookAround(log: ComparedLogs, random: Random): void {
@@ -39,22 +47,37 @@ function lookAround(log: ComparedLogs, random: Random): void {
 
 /** What others have taken makes the bytes that are compared no longer. */
 function trim(log: ComparedLogs): void {
-  for (const to of [ECONOMY, STORE]) log.serve('events.trim', encodeWith(trimEvents.args, { to, upTo: Number.MAX_SAFE_INTEGER }));
+  for (const to of [ECONOMY, STORE])
+    log.serve('events.trim', encodeWith(trimEvents.args, { to, upTo: Number.MAX_SAFE_INTEGER }));
 }
 
 /** As the roster does, which may know less than is true by now. Returns what became of the wish. */
 function askRegistrar(log: ComparedLogs, random: Random): string {
-  const [player, kind] = [random.integer(1, PLAYERS), random.pick(['leave', 'accept', 'accept', 'kick', 'promote', 'promote', 'demote']) ?? ''];
+  const [player, kind] = [
+    random.integer(1, PLAYERS),
+    random.pick(['leave', 'accept', 'accept', 'kick', 'promote', 'promote', 'demote']) ?? '',
+  ];
   const known = valueOf<{ readonly member: GuildMember; readonly guild: Guild } | null>(log, player, 'of', { player });
   const other = random.chance(2, 3) ? known?.guild.leader.player : undefined;
   const by = kind === 'leave' || kind === 'accept' ? player : (other ?? random.integer(1, PLAYERS));
   const [invitation] = valueOf<readonly GuildInvitation[]>(log, player, 'invitations', null);
   const guild = (kind === 'accept' ? invitation?.guild : known?.guild.guild) ?? 1;
   const { joined, order } = known?.member ?? { joined: 1, order: 1 };
-  const wish = { wish: '1.1', kind, guild, by, player, joined: random.chance(1, 9) ? 1 : joined, order: random.chance(1, 9) ? 1 : order, expiresAtMs: invitation?.expiresAtMs ?? 0 };
+  const wish = {
+    wish: '1.1',
+    kind,
+    guild,
+    by,
+    player,
+    joined: random.chance(1, 9) ? 1 : joined,
+    order: random.chance(1, 9) ? 1 : order,
+    expiresAtMs: invitation?.expiresAtMs ?? 0,
+  };
   log.serve('registrar.count', log.today.argsOf('registrar.count', { player }));
   log.serve('registrar.decide', log.today.argsOf('registrar.decide', wish));
-  const { reason } = log.today.notices.find(({ push }) => push === 'roster.decided')?.value as { readonly reason: string };
+  const { reason } = log.today.notices.find(({ push }) => push === 'roster.decided')?.value as {
+    readonly reason: string;
+  };
   return `${kind} ${reason === '' ? 'done' : reason}`;
 }
 
@@ -77,12 +100,21 @@ test('guilds decide, notify, book, save and are due as in 05569ab, and each open
     }
   }
   const wanted = [...SEEN, ...REFUSED.map((each) => `guilds.${each}`), ...PUSHED.map((each) => `push guilds.${each}`)];
-  assert.deepEqual(wanted.filter((each) => !seen.has(each)), [], 'the calls come to all of these');
+  assert.deepEqual(
+    wanted.filter((each) => !seen.has(each)),
+    [],
+    'the calls come to all of these',
+  );
 });
 
 test('the registrar decides wishes and reports members as in 05569ab', () => {
   const random = new Random('released registrar');
-  const log = new ComparedLogs({ former: FORMER, features: ['names', 'guilds', 'registrar'], seen: new Set(), here: { ...NOWHERE, number: 3 } });
+  const log = new ComparedLogs({
+    former: FORMER,
+    features: ['names', 'guilds', 'registrar'],
+    seen: new Set(),
+    here: { ...NOWHERE, number: 3 },
+  });
   const calls = new GuildCalls(random.split('calls'), PLAYERS);
   const seen = new Set<string>();
   for (let step = 0; step < 500; step++) {
@@ -91,8 +123,22 @@ test('the registrar decides wishes and reports members as in 05569ab', () => {
     seen.add(askRegistrar(log, random.split(`wish ${step}`)));
     if (step % 20 === 0) trim(log);
   }
-  const wanted = ['accept done', 'accept not-invited', 'leave done', 'kick done', 'kick rank-too-low', 'promote done', 'promote not-a-member', 'demote done', 'promote changed-since'];
-  assert.deepEqual(wanted.filter((each) => !seen.has(each)), [], [...seen].join());
+  const wanted = [
+    'accept done',
+    'accept not-invited',
+    'leave done',
+    'kick done',
+    'kick rank-too-low',
+    'promote done',
+    'promote not-a-member',
+    'demote done',
+    'promote changed-since',
+  ];
+  assert.deepEqual(
+    wanted.filter((each) => !seen.has(each)),
+    [],
+    [...seen].join(),
+  );
 });
 
 function guildOf(log: ComparedLogs, player: number): number {

@@ -37,7 +37,9 @@ const SHARED: Readonly<Record<string, Saved>> = {
 
 const released = new Map<string, StateDigests>(
   worldNames().flatMap((name) => {
-    const { states } = JSON.parse(readFileSync(join(WORLDS, `${name}.json`), 'utf8')) as { readonly states?: StateDigests };
+    const { states } = JSON.parse(readFileSync(join(WORLDS, `${name}.json`), 'utf8')) as {
+      readonly states?: StateDigests;
+    };
     return states === undefined ? [] : [[name, states]];
   }),
 );
@@ -70,7 +72,11 @@ test('there is a saved state of each version of each stock feature', () => {
   const versions = written.map(({ name, version }) => `${name} ${version}`);
   const missing = versions.filter((version) => !known.has(version));
   const found = missing.length === 0 ? '' : JSON.stringify(unreleasedStates(known), null, 2);
-  assert.deepEqual(missing, [], `add a state of each to test/released/states.json. In the logs of released worlds: ${found}`);
+  assert.deepEqual(
+    missing,
+    [],
+    `add a state of each to test/released/states.json. In the logs of released worlds: ${found}`,
+  );
 });
 
 function savedAs(named: string): Saved {
@@ -78,5 +84,8 @@ function savedAs(named: string): Saved {
   if (shared !== undefined) return shared;
   const feature = [...stockFeatures, ...formerFeatures].find(({ name, version }) => `${name} ${version}` === named);
   assert.ok(feature !== undefined, `no code saves ${named} any more: keep it in formerFeatures`);
-  return { load: (reader, needed) => atOnce(feature.load(reader, needed)), save: (state, writer) => feature.save(state, writer) };
+  return {
+    load: (reader, needed) => atOnce(feature.load(reader, needed)),
+    save: (state, writer) => feature.save(state, writer),
+  };
 }

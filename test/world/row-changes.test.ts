@@ -60,11 +60,14 @@ test('accounts, names and guilds are told as they come, change and go', () => {
   group.facts = [];
   group.restart();
   group.ask(2, 'guilds.disband');
-  assert.deepEqual(group.facts.map(({ of, row }) => [of, row]), [
-    ['guild_members', null],
-    ['guild_members', null],
-    ['guilds', null],
-  ]);
+  assert.deepEqual(
+    group.facts.map(({ of, row }) => [of, row]),
+    [
+      ['guild_members', null],
+      ['guild_members', null],
+      ['guilds', null],
+    ],
+  );
 });
 
 test('land and lots are told with their owners and prices', () => {

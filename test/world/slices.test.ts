@@ -173,7 +173,10 @@ function landDeed(group: AskedGroup, random: Random, player: number): void {
   else if (dice === 9) group.ask(player, 'auctions.open', { items: [3 * player - 1], gold: 1, forMs: 300_000 });
   else if (dice <= 12) {
     const lots = group.query(to, 'auctions.mine');
-    const [first] = (lots.kind === 'done' ? lots.value : []) as readonly { readonly lot: number; readonly gold: number }[];
+    const [first] = (lots.kind === 'done' ? lots.value : []) as readonly {
+      readonly lot: number;
+      readonly gold: number;
+    }[];
     if (first === undefined) return;
     if (dice === 10) group.ask(to, 'auctions.cancel', { lot: first.lot });
     else group.ask(player, 'auctions.bid', { lot: first.lot, gold: first.gold + 1 });

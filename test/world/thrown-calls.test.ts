@@ -52,7 +52,10 @@ class Economy extends AskedGroup {
 
 test('every feature of the economy has an undo log, so that no copy of their states is kept', () => {
   const without = stockFeatures.filter(({ name, undoLog }) => ECONOMY.includes(name) && undoLog === undefined);
-  assert.deepEqual(without.map(({ name }) => name), []);
+  assert.deepEqual(
+    without.map(({ name }) => name),
+    [],
+  );
 });
 
 test('a call that throws in the middle leaves the economy as it was, loads no state, and the next trade goes on', () => {
@@ -106,13 +109,18 @@ function ledgerIn(needed: NeededStates): Ledger {
 
 test('books tell nothing of what was undone', () => {
   const group = new Economy([superstitious as Feature]);
-  const { order: lot } = group.ask(1, 'auctions.open', { items: [1], gold: 5, forMs: 3_600_000 }) as { readonly order: number };
+  const { order: lot } = group.ask(1, 'auctions.open', { items: [1], gold: 5, forMs: 3_600_000 }) as {
+    readonly order: number;
+  };
   group.takeAuditLog();
   assert.equal(reasonOf(group.ask(2, 'auctions.bid', { lot, gold: UNLUCKY })), 'faulty-call');
   assert.deepEqual(group.takeAuditLog(), []);
   assert.equal(reasonOf(group.ask(2, 'auctions.bid', { lot, gold: UNLUCKY + 1 })), 'done');
   const facts = group.takeAuditLog().flatMap((line) => line.facts ?? []);
-  assert.deepEqual(facts.map(({ row }) => row?.['gold']), [UNLUCKY + 1]);
+  assert.deepEqual(
+    facts.map(({ row }) => row?.['gold']),
+    [UNLUCKY + 1],
+  );
 });
 
 test('a rule that catches an exception in the middle of a change, and goes on, has done nothing', () => {

@@ -35,7 +35,11 @@ interface Shop {
 
 function inMap(): Spent {
   const spent = new Map<number, number>();
-  return { get: (player) => spent.get(player) ?? 0, set: (player, gold) => void spent.set(player, gold), all: () => [...spent] };
+  return {
+    get: (player) => spent.get(player) ?? 0,
+    set: (player, gold) => void spent.set(player, gold),
+    all: () => [...spent],
+  };
 }
 
 function inTable({ undoLog }: Ledger): Spent {
@@ -91,9 +95,15 @@ function shop(spentIn: (ledger: Ledger) => Spent, undo: Pick<Feature<Shop>, 'und
   return feature as Feature;
 }
 
-function economy({ stockFeatures: all, onlyThese: rulesOf, createVersionedMachine: create }: StockCode, studio: Feature): AskedGroup {
+function economy(
+  { stockFeatures: all, onlyThese: rulesOf, createVersionedMachine: create }: StockCode,
+  studio: Feature,
+): AskedGroup {
   const features = [...all.filter(({ name }) => name === 'holdings' || name === 'trade'), studio];
-  const group = new AskedGroup([...stockFeatures.filter(({ name }) => name === 'holdings' || name === 'trade'), studio]);
+  const group = new AskedGroup([
+    ...stockFeatures.filter(({ name }) => name === 'holdings' || name === 'trade'),
+    studio,
+  ]);
   group.machine = create(rulesOf(features), NOWHERE).machine;
   return group;
 }
@@ -105,7 +115,10 @@ test('a call that threw leaves the same bytes, whether it was undone or all stat
     const random = new Random(`undone ${seed}`);
     const groups = [
       economy(former, shop(inMap, {})),
-      economy({ stockFeatures, onlyThese, createVersionedMachine }, shop(inTable, { undoLog: ({ ledger }) => ledger.undoLog })),
+      economy(
+        { stockFeatures, onlyThese, createVersionedMachine },
+        shop(inTable, { undoLog: ({ ledger }) => ledger.undoLog }),
+      ),
     ] as const;
     const both = <Answer>(ask: (group: AskedGroup) => Answer): Answer => {
       const [one, other] = [ask(groups[0]), ask(groups[1])];
@@ -116,9 +129,12 @@ test('a call that threw leaves the same bytes, whether it was undone or all stat
     for (let step = 0; step < 80; step++) {
       const player = random.integer(1, PLAYERS);
       const way = random.chance(1, 8) ? 'recurses' : random.pick(['stays', 'stays', 'is refused', 'throws'] as const);
-      const answer = both((group) => group.ask(player, 'shop.buy', { gold: random.split(`${step}`).integer(0, 90), way }));
+      const answer = both((group) =>
+        group.ask(player, 'shop.buy', { gold: random.split(`${step}`).integer(0, 90), way }),
+      );
       if (reasonOf(answer) === 'faulty-call') thrown += 1;
-      if (random.chance(1, 3)) both((group) => group.ask(player, 'trade.give', { to: (player % PLAYERS) + 1, gold: 1, items: [player * 3] }));
+      if (random.chance(1, 3))
+        both((group) => group.ask(player, 'trade.give', { to: (player % PLAYERS) + 1, gold: 1, items: [player * 3] }));
       both(({ machine }) => Buffer.from(machine.snapshot()).toString('base64'));
       // Each opens what the other has saved.
       if (random.chance(1, 10)) {

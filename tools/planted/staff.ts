@@ -81,9 +81,7 @@ export const inStaffLimits: readonly PlantedFault[] = [
   {
     name: 'staff-help-own-player',
     what: 'people act on their own players',
-    changes: [
-      { file: 'system/staff.ts', from: `if (actsOnOwn(state, asked)) return reject('own-player');`, to: `` },
-    ],
+    changes: [{ file: 'system/staff.ts', from: `if (actsOnOwn(state, asked)) return reject('own-player');`, to: `` }],
   },
   {
     name: 'staff-raise-own-role',

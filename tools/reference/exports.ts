@@ -13,9 +13,17 @@ const ENTRIES: readonly Entry[] = [
   { name: 'bluemarble', file: 'src/index.ts', use: 'features with tables, and nodes that a program of your own runs' },
   { name: 'bluemarble/client', file: 'src/client/index.ts', use: 'players, in browsers and in Node.js' },
   { name: 'bluemarble/test', file: 'src/sim/simulate/index.ts', use: 'tests that run a whole world' },
-  { name: 'bluemarble/feature', file: 'src/feature.ts', use: '[features that write their own bytes](feature-interface.md), sagas and convergent features' },
+  {
+    name: 'bluemarble/feature',
+    file: 'src/feature.ts',
+    use: '[features that write their own bytes](feature-interface.md), sagas and convergent features',
+  },
   { name: 'bluemarble/crdt', file: 'src/protocols/crdt/index.ts', use: '[convergent data types](crdt.md)' },
-  { name: 'bluemarble/raft', file: 'src/protocols/raft/index.ts', use: '[Raft in a program of your own](../internals/raft.md#in-a-program-of-your-own)' },
+  {
+    name: 'bluemarble/raft',
+    file: 'src/protocols/raft/index.ts',
+    use: '[Raft in a program of your own](../internals/raft.md#in-a-program-of-your-own)',
+  },
   { name: 'bluemarble/archive', file: 'src/adapters/archive/open.ts', use: 'the [archive](archive.md)' },
   { name: 'bluemarble/kafka', file: 'src/adapters/streams/kafka.ts', use: '[Kafka](streams.md)' },
   { name: 'bluemarble/redis', file: 'src/adapters/cache/redis.ts', use: '[Redis](engines.md#cache)' },
@@ -56,14 +64,20 @@ function cell({ signature, comment }: Export): string {
 
 function exportsOf(root: string, file: string): readonly Export[] {
   const text = readFileSync(join(root, file), 'utf8');
-  const own = [...text.matchAll(/^export (?:declare )?(?:abstract )?(?:async )?(?:function|class|const|interface|type)\*? (\w+)/gm)].map(([, name = '']) =>
-    declared(text, name, name),
-  );
-  const handed = [...text.matchAll(/^export (?:type )?\{([^}]+)\} from '([^']+)'/gm)].flatMap(([, names = '', from = '']) =>
-    names.split(',').flatMap((each) => {
-      const [name = '', as = name] = each.trim().replace(/^type /, '').split(' as ');
-      return name === '' ? [] : [declaredIn(root, join(dirname(file), from), name, as)];
-    }),
+  const own = [
+    ...text.matchAll(
+      /^export (?:declare )?(?:abstract )?(?:async )?(?:function|class|const|interface|type)\*? (\w+)/gm,
+    ),
+  ].map(([, name = '']) => declared(text, name, name));
+  const handed = [...text.matchAll(/^export (?:type )?\{([^}]+)\} from '([^']+)'/gm)].flatMap(
+    ([, names = '', from = '']) =>
+      names.split(',').flatMap((each) => {
+        const [name = '', as = name] = each
+          .trim()
+          .replace(/^type /, '')
+          .split(' as ');
+        return name === '' ? [] : [declaredIn(root, join(dirname(file), from), name, as)];
+      }),
   );
   const each = new Map([...own, ...handed].map((one) => [one.name, one]));
   return [...each.values()].toSorted((a, b) => (a.name.toLowerCase() < b.name.toLowerCase() ? -1 : 1));
@@ -71,8 +85,12 @@ function exportsOf(root: string, file: string): readonly Export[] {
 
 function declaredIn(root: string, file: string, name: string, as: string): Export {
   const text = readFileSync(join(root, file), 'utf8');
-  const handedOn = [...text.matchAll(/^export (?:type )?\{([^}]+)\} from '([^']+)'/gm)].find(([, names = '']) => new RegExp(`\\b${name}\\b`).test(names));
-  return handedOn === undefined ? declared(text, name, as) : declaredIn(root, join(dirname(file), handedOn[2] ?? ''), name, as);
+  const handedOn = [...text.matchAll(/^export (?:type )?\{([^}]+)\} from '([^']+)'/gm)].find(([, names = '']) =>
+    new RegExp(`\\b${name}\\b`).test(names),
+  );
+  return handedOn === undefined
+    ? declared(text, name, as)
+    : declaredIn(root, join(dirname(file), handedOn[2] ?? ''), name, as);
 }
 
 function declared(text: string, name: string, as: string): Export {
@@ -82,7 +100,12 @@ function declared(text: string, name: string, as: string): Export {
   ).exec(text);
   if (found === null) throw new Error(`no declaration of ${name} was found`);
   const [, comment = '', kind = '', rest = ''] = found;
-  return { name: as, kind, signature: kind === 'function' ? signatureOf(as, rest) : '', comment: firstParagraph(comment) };
+  return {
+    name: as,
+    kind,
+    signature: kind === 'function' ? signatureOf(as, rest) : '',
+    comment: firstParagraph(comment),
+  };
 }
 
 /** What a function takes, if that fits a line and needs no type parameters. */
@@ -94,7 +117,10 @@ function signatureOf(name: string, rest: string): string {
 
 /** Up to the first empty line or list. */
 function firstParagraph(comment: string): string {
-  const text = comment.replace(/^\/\*\*|\*\/\s*$/g, '').replace(/^\s*\* ?/gm, '').trim();
+  const text = comment
+    .replace(/^\/\*\*|\*\/\s*$/g, '')
+    .replace(/^\s*\* ?/gm, '')
+    .trim();
   const [first = ''] = text.split(/\n(?:\n|- )/);
   return first.replace(/\s+/g, ' ').replace(/:$/, '.');
 }

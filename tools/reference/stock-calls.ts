@@ -12,14 +12,18 @@ export function callTables(): readonly [string, string][] {
   const { features } = JSON.parse(text ?? '{}') as WorldDescription;
   return Object.entries(features).map(([feature, { calls }]) => {
     const rows = Object.entries(calls).map(([name, call]) => `| \`${feature}.${name}\` | ${rowOf(call)} |`);
-    return [`calls of ${feature}`, ['| Call | | Arguments | Value | Refusals |', '|---|---|---|---|---|', ...rows, ''].join('\n')];
+    return [
+      `calls of ${feature}`,
+      ['| Call | | Arguments | Value | Refusals |', '|---|---|---|---|---|', ...rows, ''].join('\n'),
+    ];
   });
 }
 
 /** The default world names only the features of the first release: the others find their logs when a world starts. */
 function topologyOfAll(): Pick<Topology, 'groups' | 'regions'> {
   const { groups, regions } = seedTopology({ world: 'stock' });
-  const living = (promise: Feature['promise']): readonly string[] => stockFeatures.filter((each) => each.promise === promise).map(({ name }) => name);
+  const living = (promise: Feature['promise']): readonly string[] =>
+    stockFeatures.filter((each) => each.promise === promise).map(({ name }) => name);
   return {
     groups: groups.slice(0, 1).map((group) => ({ ...group, features: living('linearizable') })),
     regions: regions.map((region) => ({ ...region, features: living('regional') })),
@@ -27,12 +31,19 @@ function topologyOfAll(): Pick<Topology, 'groups' | 'regions'> {
 }
 
 function rowOf({ kind, args, value, refusals = [] }: ShownCall): string {
-  return [kind, args.kind === 'nothing' ? '' : fieldsOf(args), valueOf(value), refusals.map((reason) => `\`${reason}\``).join(', ')].join(' | ');
+  return [
+    kind,
+    args.kind === 'nothing' ? '' : fieldsOf(args),
+    valueOf(value),
+    refusals.map((reason) => `\`${reason}\``).join(', '),
+  ].join(' | ');
 }
 
 function fieldsOf(form: ShownForm): string {
   if (form.kind !== 'object') return wordsOf(form);
-  return Object.entries(form.fields).map(([name, field]) => `\`${name}\`${limitOf(field)}`).join(', ');
+  return Object.entries(form.fields)
+    .map(([name, field]) => `\`${name}\`${limitOf(field)}`)
+    .join(', ');
 }
 
 function valueOf(form: ShownForm): string {
@@ -40,7 +51,9 @@ function valueOf(form: ShownForm): string {
     case 'nothing':
       return '`null`';
     case 'object':
-      return Object.keys(form.fields).map((name) => `\`${name}\``).join(', ');
+      return Object.keys(form.fields)
+        .map((name) => `\`${name}\``)
+        .join(', ');
     case 'list':
       return `a list (up to ${count(form.max)}) of ${valueOf(form.of)}`;
     case 'optional':
@@ -63,7 +76,9 @@ function limitOf(form: ShownForm): string {
       return `${limitOf(form.of)} or \`null\``;
     case 'integer':
       // Gold has one limit everywhere, which the page names once.
-      return form.max === Number.MAX_SAFE_INTEGER || form.max === GOLD_MAX ? '' : ` (${count(form.min)} to ${count(form.max)})`;
+      return form.max === Number.MAX_SAFE_INTEGER || form.max === GOLD_MAX
+        ? ''
+        : ` (${count(form.min)} to ${count(form.max)})`;
     case 'object':
       return ` {${Object.keys(form.fields).join(', ')}}`;
     default:

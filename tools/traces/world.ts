@@ -96,7 +96,10 @@ export class TracedWorld {
     });
     life.take('start', () => {
       const doors = this.#doorsOf(life);
-      this.nodes.set(node, startWorldNode({ topology, features: stockFeatures, studio: undefined, node, doors }, 'traced'));
+      this.nodes.set(
+        node,
+        startWorldNode({ topology, features: stockFeatures, studio: undefined, node, doors }, 'traced'),
+      );
     });
   }
 
@@ -123,10 +126,14 @@ export class TracedWorld {
   }
 
   /** Sockets of one player, each a link in virtual time. */
-  #socketsTo(players: PlayerListener, { name, gateway }: { readonly name: string; readonly gateway: NodeId }): SocketConstructor {
+  #socketsTo(
+    players: PlayerListener,
+    { name, gateway }: { readonly name: string; readonly gateway: NodeId },
+  ): SocketConstructor {
     const queue = this.#queue;
     let links = 0;
-    const arrives = (actor: string | NodeId, work: () => void): void => void queue.after(LINK_US, () => received(actor, work));
+    const arrives = (actor: string | NodeId, work: () => void): void =>
+      void queue.after(LINK_US, () => received(actor, work));
     return class implements Socket {
       binaryType = '';
       readonly bufferedAmount = 0;
@@ -147,7 +154,9 @@ export class TracedWorld {
       }
 
       send(data: string | Uint8Array): void {
-        arrives(gateway, () => (typeof data === 'string' ? players.text(this.#link, data) : players.binary(this.#link, data)));
+        arrives(gateway, () =>
+          typeof data === 'string' ? players.text(this.#link, data) : players.binary(this.#link, data),
+        );
       }
 
       close(): void {

@@ -15,9 +15,14 @@ export interface StaffKey {
 }
 
 /** `undefined` where there is none. Throws `StartError` with what is missing. */
-export function staffKey({ [KEY]: key = '', [URL_NAME]: url = '' }: Readonly<Record<string, string | undefined>> = process.env): StaffKey | undefined {
+export function staffKey(
+  { [KEY]: key = '', [URL_NAME]: url = '' }: Readonly<Record<string, string | undefined>> = process.env,
+): StaffKey | undefined {
   if (key === '') return undefined;
   const { protocol, hostname } = URL.parse(url) ?? { protocol: '', hostname: '' };
-  if (protocol === 'https:' || (protocol === 'http:' && isLoopback(hostname.replace(/^\[|\]$/g, '')))) return { key, url: url.replace(/\/+$/, '') };
-  throw new StartError(`${KEY} is set, so ${URL_NAME} must name a gateway of the world, such as https://eu.game.example.`);
+  if (protocol === 'https:' || (protocol === 'http:' && isLoopback(hostname.replace(/^\[|\]$/g, ''))))
+    return { key, url: url.replace(/\/+$/, '') };
+  throw new StartError(
+    `${KEY} is set, so ${URL_NAME} must name a gateway of the world, such as https://eu.game.example.`,
+  );
 }

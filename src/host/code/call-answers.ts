@@ -7,7 +7,13 @@ import { describedWorld } from '../../services/calls/described-world.ts';
 import { withAllFeatures } from '../../services/topology/own-features.ts';
 import { seedTopology } from '../../services/topology/topology.ts';
 import { InvalidInputError } from '../../base/errors.ts';
-import { ANSWER_CHARACTERS_MAX, type CallAnswer, type CallAnswers, type ShownForm, type WorldDescription } from '../../wire/world-description.ts';
+import {
+  ANSWER_CHARACTERS_MAX,
+  type CallAnswer,
+  type CallAnswers,
+  type ShownForm,
+  type WorldDescription,
+} from '../../wire/world-description.ts';
 import { worldFeatures } from '../../presets/catalogue.ts';
 import { type DescribedFile, writeDescription } from './kept-code.ts';
 import type { WorldFile } from './world-file.ts';
@@ -63,7 +69,9 @@ export async function describeFile(world: WorldFile): Promise<string> {
 export async function fileDescription({ file, features, digest: code }: WorldFile): Promise<DescribedFile> {
   const project = projectOf(file);
   if (project === undefined) {
-    throw new StartError(`${file} lies in no project with TypeScript: add a tsconfig.json, and run \`npm install --save-dev typescript\`.`);
+    throw new StartError(
+      `${file} lies in no project with TypeScript: add a tsconfig.json, and run \`npm install --save-dev typescript\`.`,
+    );
   }
   const answers = await callAnswers(file, project).catch((cause: unknown) => {
     if (!(cause instanceof InvalidInputError)) throw cause;
@@ -81,7 +89,11 @@ export async function fileDescription({ file, features, digest: code }: WorldFil
  * Returns the call types of the world file at this absolute path. Returns `undefined` if the compiler was stopped, or
  * couldn't read the file. Rejects with `InvalidInputError` if a type isn't plain data.
  */
-export async function callAnswers(file: string, project: Project, signal?: AbortSignal): Promise<CallAnswers | undefined> {
+export async function callAnswers(
+  file: string,
+  project: Project,
+  signal?: AbortSignal,
+): Promise<CallAnswers | undefined> {
   const text = await declaredTypes(project, questionAbout(file), signal);
   return text === undefined ? undefined : answersIn(text);
 }
@@ -97,7 +109,11 @@ function answersIn(text: string): CallAnswers {
 function answerIn(reader: TypeReader): CallAnswer {
   const parts = reader.fields(() => reader.form());
   const [args = ANY, value = ANY, refusals = ANY] = ['args', 'value', 'refusals'].map((part) => parts.get(part));
-  return { args, value, refusals: refusals.kind === 'word' ? refusals.words : refusals.kind === 'nothing' ? [] : undefined };
+  return {
+    args,
+    value,
+    refusals: refusals.kind === 'word' ? refusals.words : refusals.kind === 'nothing' ? [] : undefined,
+  };
 }
 
 // The code below parses the compiler's output into the forms of a world's description. The compiler has expanded each
@@ -231,11 +247,18 @@ function unquoted(text: string): string {
 
 /** Returns the union of these forms. */
 function eitherOf(forms: readonly ShownForm[]): ShownForm {
-  const all = forms.flatMap((form) => (form.kind === 'either' ? form.of : form.kind === 'optional' ? [form.of, NOTHING] : [form]));
+  const all = forms.flatMap((form) =>
+    form.kind === 'either' ? form.of : form.kind === 'optional' ? [form.of, NOTHING] : [form],
+  );
   if (all.some(({ kind }) => kind === 'any')) return ANY;
   const rest = all.filter(({ kind }) => kind !== 'nothing' && kind !== 'word');
   const said = [...new Set(all.flatMap((form) => (form.kind === 'word' ? form.words : [])))].sort();
-  const texts = new Map([...rest, ...(said.length === 0 ? [] : [{ kind: 'word', words: said } as const])].map((form) => [JSON.stringify(form), form]));
+  const texts = new Map(
+    [...rest, ...(said.length === 0 ? [] : [{ kind: 'word', words: said } as const])].map((form) => [
+      JSON.stringify(form),
+      form,
+    ]),
+  );
   const different = [...texts.keys()].sort().map((text) => texts.get(text) ?? ANY);
   const [first = NOTHING] = different;
   const one: ShownForm = different.length > 1 ? { kind: 'either', of: different } : first;

@@ -3,13 +3,7 @@
 // `run.ts` owns one for the operator, and `chaos/cluster` one for its fault tests. A link may have several faults:
 // delays add up, and the worst cut wins. The latencies of `--wan` aren't faults, so `heal` leaves them. Each node
 // applies faults to what it sends. So a fault from A to B goes to A, and again when A restarts.
-import {
-  DELAY_MS_MAX,
-  type FaultyLink,
-  type LinkFault,
-  type LinkFaults,
-  LOSS_MAX,
-} from '../../wire/link-faults.ts';
+import { DELAY_MS_MAX, type FaultyLink, type LinkFault, type LinkFaults, LOSS_MAX } from '../../wire/link-faults.ts';
 import type { Topology } from '../../services/topology/topology.ts';
 
 /** More faults at once are probably a mistake. The operator must heal before adding more. */
@@ -109,11 +103,7 @@ export function between(sides: readonly (readonly string[])[], fault: LinkFault)
 }
 
 /** Puts the fault on the links from each node of one side to each node of the other. */
-export function oneWay(
-  from: readonly string[],
-  to: readonly string[],
-  fault: LinkFault,
-): readonly DirectedFault[] {
+export function oneWay(from: readonly string[], to: readonly string[], fault: LinkFault): readonly DirectedFault[] {
   return from.flatMap((each) =>
     to.filter((other) => other !== each).map((other) => ({ from: each, to: other, fault })),
   );

@@ -41,7 +41,8 @@ export function parsePartition(view: WorldView, text: string, fault: LinkFault):
   }
   const rest = view.nodes.map(({ name }) => name).filter((name) => !named.has(name));
   const whole = sides.map((side) => (side === 'rest' ? rest : side));
-  if (whole.some((side) => side.length === 0)) return unknown('"rest" is empty because you named every node. Leave at least one out.');
+  if (whole.some((side) => side.length === 0))
+    return unknown('"rest" is empty because you named every node. Leave at least one out.');
   const [left = [], right = []] = whole;
   return {
     kind: 'cut',

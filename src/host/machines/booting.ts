@@ -37,7 +37,8 @@ export async function onceBooted<Result>(attempt: () => Promise<Result>, { clock
       return await attempt();
     } catch (cause) {
       if (!(cause instanceof StartError && isArriving(cause)) || clock.monotonicMs() >= untilMs) throw cause;
-      if (tries === 0) note(`${cause.message} Trying again for ${BOOT_MS_MAX / 1_000} s, in case this machine is still booting.\n`);
+      if (tries === 0)
+        note(`${cause.message} Trying again for ${BOOT_MS_MAX / 1_000} s, in case this machine is still booting.\n`);
     }
     await waitFor(clock, AGAIN_MS).over;
   }
@@ -93,7 +94,8 @@ export function openProofs(o: {
     const all = [own, players?.trouble(), ...engines.map((each) => each())];
     return all.filter((each) => each !== undefined).join('; ') || undefined;
   };
-  if (!hasCertificates(folder, name)) return { key, wire: PLAIN, players, trouble: () => trouble(isFar ? OPEN_LINKS : undefined) };
+  if (!hasCertificates(folder, name))
+    return { key, wire: PLAIN, players, trouble: () => trouble(isFar ? OPEN_LINKS : undefined) };
   const certificates = new Certificates({ folder, name, world });
   const wire = secureWire({ world, certificates, letsPlain, handshakeMs: TLS_MS_MAX });
   return { key, wire, players, trouble: () => trouble(certificates.trouble()) };

@@ -47,7 +47,9 @@ export class Learner {
 /** Adopts a newer topology from another machine. Does nothing if this machine is up to date. */
 export async function catchUp(world: ChangeableWorld, learner: Learner): Promise<void> {
   const mine = world.topology();
-  const later = [...(world.machines?.reports.values() ?? [])].find(({ topology }) => lineageOf(mine, topology).kind === 'earlier');
+  const later = [...(world.machines?.reports.values() ?? [])].find(
+    ({ topology }) => lineageOf(mine, topology).kind === 'earlier',
+  );
   if (later === undefined) return;
   const gone = goneSince(mine, later.topology);
   const lost = lostIn(later.topology).filter(({ id }) => mine.lost?.includes(id) !== true);
@@ -95,7 +97,9 @@ export async function takeOver(
 /** Fetches each kept version of the code that this machine lacks. Throws `StartError` if one can't be stored. */
 export async function fetchCode(worldFolder: string, machines: Pick<Machines, 'askOne'>, host: string): Promise<void> {
   for (;;) {
-    const found = (await machines.askOne(host, { kind: 'code', known: knownCode(worldFolder) }, CODE_MS_MAX)) as MachineAnswer | undefined;
+    const found = (await machines.askOne(host, { kind: 'code', known: knownCode(worldFolder) }, CODE_MS_MAX)) as
+      | MachineAnswer
+      | undefined;
     if (found?.kind !== 'code' || found.code === undefined) return;
     unpackKept(codeFolder(worldFolder), found.code);
   }

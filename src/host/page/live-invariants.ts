@@ -49,7 +49,8 @@ export class LiveInvariants {
       ];
       for (const reign of reigns) {
         const other = this.#reigns.get(reign);
-        if (other !== undefined && other !== node) return { text: `${other} and ${node} both lead ${reign}`, isHeld: false };
+        if (other !== undefined && other !== node)
+          return { text: `${other} and ${node} both lead ${reign}`, isHeld: false };
         setBounded(this.#reigns, reign, node, REIGNS_MAX);
       }
     }

@@ -119,7 +119,10 @@ export class PageBroadcaster implements PlayerListener {
     if (this.#pages.size > 1) return;
     this.#shares.start();
     const { clock } = this.#options;
-    this.#rounds = [repeat(clock, SHARE_EVERY_MS, () => this.#showActions()), repeat(clock, LAND_EVERY_MS, () => this.#readLand())];
+    this.#rounds = [
+      repeat(clock, SHARE_EVERY_MS, () => this.#showActions()),
+      repeat(clock, LAND_EVERY_MS, () => this.#readLand()),
+    ];
   }
 
   text(link: PlayerLink, text: string): void {
@@ -140,7 +143,13 @@ export class PageBroadcaster implements PlayerListener {
   #show(page: PageStream): void {
     if (this.#latest === undefined || page.isBehind) return;
     this.#body ??= JSON.stringify(this.#bodyOf(this.#latest));
-    page.look({ facts: this.#facts, body: this.#body, happenings: this.#happenings.list, crowd: this.#crowd, land: this.#land });
+    page.look({
+      facts: this.#facts,
+      body: this.#body,
+      happenings: this.#happenings.list,
+      crowd: this.#crowd,
+      land: this.#land,
+    });
   }
 
   #bodyOf({ watch: { view, statuses, audits: copies }, invariants, audits }: Latest): LookBody {
@@ -150,7 +159,10 @@ export class PageBroadcaster implements PlayerListener {
       standings: standingsOf(this.#topology, this.#facts.features, { statuses }),
       invariants,
       audits: audits.filter(({ call }) => !isSagas(call)),
-      underWay: underWay(statuses, [...copies.values()].flatMap(({ groups }) => groups)),
+      underWay: underWay(
+        statuses,
+        [...copies.values()].flatMap(({ groups }) => groups),
+      ),
       crowdAtMs: this.#topology.regions.map((_, at) => this.#crowdAtMs[at] ?? 0),
     };
   }
@@ -174,7 +186,9 @@ export class PageBroadcaster implements PlayerListener {
 
   /** Beyond `NEWEST_PARCELS_MAX` parcels those that were claimed last are shown. */
   async #readLand(): Promise<void> {
-    const [newest] = await this.#copies.read('land.newest', newestParcels, [{ player: 0, args: { max: NEWEST_PARCELS_MAX } }]);
+    const [newest] = await this.#copies.read('land.newest', newestParcels, [
+      { player: 0, args: { max: NEWEST_PARCELS_MAX } },
+    ]);
     if (newest === undefined) return;
     const parcels = newest.parcels.map(({ cell, owner, gold }) => ({ owner, gold, ...outlineOf(cell) }));
     this.#land = JSON.stringify({ kind: 'land', count: newest.count, parcels } satisfies Land);
@@ -183,7 +197,9 @@ export class PageBroadcaster implements PlayerListener {
 
 function auditFacts(audits: Sample['audits']): readonly AuditFact[] {
   const copies = farthestCopies([...audits.values()].flatMap(({ groups }) => groups));
-  return copies.flatMap(({ group: log, facts }) => Object.entries(facts).map(([call, value]) => ({ log, call, value })));
+  return copies.flatMap(({ group: log, facts }) =>
+    Object.entries(facts).map(([call, value]) => ({ log, call, value })),
+  );
 }
 
 /**
@@ -193,14 +209,23 @@ function auditFacts(audits: Sample['audits']): readonly AuditFact[] {
  */
 async function namesOf(players: readonly number[], copies: CopyReader): Promise<Named> {
   const asked = players.filter((player) => player > 0);
-  const answers = await copies.read('names.of', nameOf, asked.map((player) => ({ player, args: { player } })));
-  return { kind: 'named', names: answers.flatMap((answer, at) => (answer === undefined ? [] : [[asked[at] ?? 0, answer.name]])) };
+  const answers = await copies.read(
+    'names.of',
+    nameOf,
+    asked.map((player) => ({ player, args: { player } })),
+  );
+  return {
+    kind: 'named',
+    names: answers.flatMap((answer, at) => (answer === undefined ? [] : [[asked[at] ?? 0, answer.name]])),
+  };
 }
 
 async function ownerOf(name: string, copies: CopyReader): Promise<PlayerFound> {
   try {
     // As a player whom there always was: only players may ask for names.
-    const [answer] = await copies.read('names.owner', ownerOfName, [{ player: 1, args: { name: worldName.parse(name, 'name') } }]);
+    const [answer] = await copies.read('names.owner', ownerOfName, [
+      { player: 1, args: { name: worldName.parse(name, 'name') } },
+    ]);
     return { kind: 'found', name, player: answer?.player ?? null };
   } catch (cause) {
     if (!(cause instanceof InvalidInputError)) throw cause;

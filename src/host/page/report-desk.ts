@@ -10,24 +10,46 @@ import { chatAround, isMeantBy, namesOf } from '../staff/cases.ts';
 import type { World } from '../world-folder.ts';
 
 export async function reportsShown(world: World, clock: Clock): Promise<SupportAnswer> {
-  const [listed, appealed] = await Promise.all([valueOf(world, 'cases.list', {}, clock), valueOf(world, 'moderation.appeals', { player: null }, clock)]);
-  if (listed === undefined || appealed === undefined) return { kind: 'reports', open: 0, cases: [], appeals: [], isAway: true };
+  const [listed, appealed] = await Promise.all([
+    valueOf(world, 'cases.list', {}, clock),
+    valueOf(world, 'moderation.appeals', { player: null }, clock),
+  ]);
+  if (listed === undefined || appealed === undefined)
+    return { kind: 'reports', open: 0, cases: [], appeals: [], isAway: true };
   const { open, cases } = listed as { readonly open: number; readonly cases: readonly ShownCase[] };
   const { appeals } = appealed as { readonly appeals: readonly ShownAppeal[] };
-  const named = await naming(world, [...cases, ...appeals].map(({ player }) => player), clock);
-  return { kind: 'reports', open, cases: cases.map((each) => ({ ...each, ...named(each.player) })), appeals: appeals.map((each) => ({ ...each, ...named(each.player) })) };
+  const named = await naming(
+    world,
+    [...cases, ...appeals].map(({ player }) => player),
+    clock,
+  );
+  return {
+    kind: 'reports',
+    open,
+    cases: cases.map((each) => ({ ...each, ...named(each.player) })),
+    appeals: appeals.map((each) => ({ ...each, ...named(each.player) })),
+  };
 }
 
 export async function caseShown(number: number, world: World, clock: Clock): Promise<SupportAnswer> {
   const found = (await valueOf(world, 'cases.get', { case: number }, clock)) as FoundCase | undefined;
   if (found === undefined) return { kind: 'case', reports: [], earlier: [] };
   const chat = await chatAround(world, found.case, clock);
-  const named = await naming(world, [...found.reports.map(({ by }) => by), ...(chat ?? []).map(({ player }) => player)], clock);
+  const named = await naming(
+    world,
+    [...found.reports.map(({ by }) => by), ...(chat ?? []).map(({ player }) => player)],
+    clock,
+  );
   return {
     kind: 'case',
     reports: found.reports.map(({ by, why, text }) => `${named(by).name}, ${why}${text === '' ? '' : `: ${text}`}`),
-    earlier: found.earlier.map(({ why, message, note, isOpen }) => `${why}${message === '' ? '' : `: "${message}"`}${isOpen ? '' : `, closed: ${note}`}`),
-    ...(chat === undefined ? {} : { chat: chat.map((each) => ({ ...each, ...named(each.player), isMeant: isMeantBy(found.case, each) })) }),
+    earlier: found.earlier.map(
+      ({ why, message, note, isOpen }) =>
+        `${why}${message === '' ? '' : `: "${message}"`}${isOpen ? '' : `, closed: ${note}`}`,
+    ),
+    ...(chat === undefined
+      ? {}
+      : { chat: chat.map((each) => ({ ...each, ...named(each.player), isMeant: isMeantBy(found.case, each) })) }),
   };
 }
 
@@ -36,7 +58,11 @@ async function valueOf(world: World, call: string, args: object | null, clock: C
   return outcome.kind === 'done' ? outcome.value : undefined;
 }
 
-async function naming(world: World, players: readonly number[], clock: Clock): Promise<(player: number) => ListedPlayer> {
+async function naming(
+  world: World,
+  players: readonly number[],
+  clock: Clock,
+): Promise<(player: number) => ListedPlayer> {
   const names = await namesOf(world, players, { clock });
   return (player) => ({ player, name: names.get(player) ?? `player ${player}` });
 }

@@ -28,7 +28,12 @@ export class StoryWriter implements PlayerLink {
   readonly #clock: Clock;
   #looks = 0;
 
-  constructor(o: { readonly broadcaster: PageBroadcaster; readonly lines: Lines; readonly clock: Clock; readonly title: string }) {
+  constructor(o: {
+    readonly broadcaster: PageBroadcaster;
+    readonly lines: Lines;
+    readonly clock: Clock;
+    readonly title: string;
+  }) {
     this.#broadcaster = o.broadcaster;
     this.#lines = o.lines;
     this.#clock = o.clock;
@@ -103,7 +108,10 @@ export class SampledStory {
     this.#reported = happenings.at(-1)?.number ?? this.#reported;
     const body = this.#bodyOf(statuses, atMs);
     this.#add(frameLine(atMs, { kind: 'look', number: this.#looks, happenings, body }));
-    this.#crowd.notify(this.#topology.regions.map((_, region) => region), players);
+    this.#crowd.notify(
+      this.#topology.regions.map((_, region) => region),
+      players,
+    );
     const { version, frames } = this.#crowd.since(this.#crowdVersion);
     this.#crowdVersion = version;
     for (const frame of frames) this.#add(crowdLine(atMs, decodeCrowd(frame)));

@@ -36,7 +36,8 @@ export async function listAll({ folder, region, isJson }: RegionOptions, termina
   const others = await openOthers(folder);
   const unknown = others && unknownName(others.topology, region === undefined ? {} : { region });
   if (unknown !== undefined) throw new StartError(unknown);
-  const { reported, silent } = others === undefined ? NOTHING : await askFolders(others, { kind: 'checkpoints', region });
+  const { reported, silent } =
+    others === undefined ? NOTHING : await askFolders(others, { kind: 'checkpoints', region });
   const here = others === undefined || findWorld(folder) !== undefined ? checkpointsOf(folder, region) : [];
   const all = [...here, ...reported.flatMap((found) => (found.kind === 'checkpoints' ? found.copies : []))];
   printResult(terminal, isJson, all.map(shown), all.flatMap(lines));
@@ -193,7 +194,9 @@ async function restoreApart(wish: RestoreWish, others: Others, { terminal, clock
   const silent = hosts.filter(({ host }) => reported.get(host) === undefined);
   if (silent.length > 0) {
     const names = silent.map(({ host }) => host).join(', ');
-    return untouched(`${names} ${silent.length === 1 ? 'holds a copy' : 'hold copies'} of ${region}, and no supervisor answers there.`);
+    return untouched(
+      `${names} ${silent.length === 1 ? 'holds a copy' : 'hold copies'} of ${region}, and no supervisor answers there.`,
+    );
   }
   const found = hosts.flatMap(({ host }) => [...reported].filter(([each]) => each === host));
   const best = nearest(found.flatMap(([host, each]) => (each?.kind === 'restorable' ? [{ host, ...each }] : [])));
@@ -204,10 +207,16 @@ async function restoreApart(wish: RestoreWish, others: Others, { terminal, clock
   const killed = await ask(wish, { kind: 'kill', nodes: holders }, terminal);
   if (killed?.kind !== 'acted') return { restored: undefined, code: refuse(killed, terminal) };
   try {
-    const restored = await others.machines.askOne(best.host, { kind: 'restore', region, target, beyond: best.beyond }, FOLDER_MS_MAX);
+    const restored = await others.machines.askOne(
+      best.host,
+      { kind: 'restore', region, target, beyond: best.beyond },
+      FOLDER_MS_MAX,
+    );
     const done = restored as MachineAnswer | undefined;
     if (done?.kind !== 'restored') {
-      return untouched(done?.kind === 'refused' ? done.sentence : `${best.host} doesn't answer. ${region} is unchanged.`);
+      return untouched(
+        done?.kind === 'refused' ? done.sentence : `${best.host} doesn't answer. ${region} is unchanged.`,
+      );
     }
     for (const { host } of hosts) {
       if (host !== best.host) await others.machines.askOne(host, { kind: 'set-aside', region }, FOLDER_MS_MAX);

@@ -37,7 +37,8 @@ export class Finishing {
     const topology = world.topology();
     const { statuses } = world.latest();
     for (const name of toTeach(topology, statuses)) world.nodeControl(name)?.notify({ kind: 'topology', topology });
-    for (const { group, node, lost } of takeOversIn(topology, statuses)) notify(world, node, { kind: 'take-over', group, nodes: lost });
+    for (const { group, node, lost } of takeOversIn(topology, statuses))
+      notify(world, node, { kind: 'take-over', group, nodes: lost });
     const running = [...statuses.values()].map(({ node }) => node);
     const exchanges = exchangesIn(topology, {
       membersOf: (group) => world.membersOf(group),
@@ -59,7 +60,8 @@ export class Finishing {
     const leader = members.find(({ role }) => role === 'leader');
     if (leader?.isAware === true) return notify(world, leader.name, { kind: 'reconfigure', group, nodes: next });
     const heir = members.find(({ isAware, role }) => isAware && role === 'follower');
-    if (leader !== undefined && heir !== undefined) notify(world, leader.name, { kind: 'transfer', group, nodes: [heir.node] });
+    if (leader !== undefined && heir !== undefined)
+      notify(world, leader.name, { kind: 'transfer', group, nodes: [heir.node] });
   }
 
   async #restartOne(): Promise<void> {
@@ -86,9 +88,12 @@ export function canSpare({ groups, nodes, regions }: WorldView, name: string): b
     const left = members.filter((member) => others.includes(member.name) && member.lag !== undefined);
     return !members.some((member) => member.name === name) || left.length >= majority(members.length);
   });
-  return areLeft && regions.every(({ copies }) => {
-    return !copies.some((copy) => copy.name === name) || copies.some((copy) => copy.name !== name && copy.isHealthy);
-  });
+  return (
+    areLeft &&
+    regions.every(({ copies }) => {
+      return !copies.some((copy) => copy.name === name) || copies.some((copy) => copy.name !== name && copy.isHealthy);
+    })
+  );
 }
 
 /**
@@ -99,7 +104,9 @@ export function canSpare({ groups, nodes, regions }: WorldView, name: string): b
 export function isSteadyAfter({ nodes, groups, regions }: WorldView, name: string): boolean {
   const node = nodes.find((each) => each.name === name);
   if (node?.condition !== 'up' || (node.kind === 'region' && node.standing !== 'trusted')) return false;
-  const isDoubted = nodes.some(({ condition, standing }) => condition === 'up' && (standing === 'suspected' || standing === 'failed'));
+  const isDoubted = nodes.some(
+    ({ condition, standing }) => condition === 'up' && (standing === 'suspected' || standing === 'failed'),
+  );
   const isFollowing = groups.every(({ leader, members }) => {
     return leader !== undefined && members.every((each) => each.name !== name || each.lag !== undefined);
   });

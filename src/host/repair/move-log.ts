@@ -22,7 +22,10 @@ export function beginLogMove(world: ChangeableWorld, name: string, to: LogHome):
   if (home === undefined) return { done: false, text: "The logs of this world can't be moved." };
   if ((group.log ?? 'embedded') === to) return { done: false, text: `The log of ${name} is ${placeOf(to)} already.` };
   if (topology.engines?.log === undefined) {
-    return { done: false, text: "This world doesn't use etcd yet: stop it, and start it with --engine log=etcd://HOST:PORT." };
+    return {
+      done: false,
+      text: "This world doesn't use etcd yet: stop it, and start it with --engine log=etcd://HOST:PORT.",
+    };
   }
   const work = `the log of ${name} moves ${to === 'etcd' ? 'into etcd' : 'to its members'}`;
   if (!world.inHand.take(work)) return { done: false, text: 'Something else is being changed: wait until it is done.' };
@@ -46,19 +49,24 @@ async function carry(world: ChangeableWorld, way: Way): Promise<string> {
   const { group, to, topology, home } = way;
   const stays = `the log of ${group.name} stays where it is`;
   const nodeControls = group.members.flatMap((member) => home.nodeControl(nodePlan(topology, member).name) ?? []);
-  if (nodeControls.length < group.members.length) return `${stays}, because not all nodes of ${group.name} run on this machine`;
+  if (nodeControls.length < group.members.length)
+    return `${stays}, because not all nodes of ${group.name} run on this machine`;
   const members = new Members(group, nodeControls);
   try {
     await members.all({ step: 'save' });
     const beganMs = clock.monotonicMs();
     const fault = await members.moved(to);
     // A node that starts from now on finds the log at its new location. The others keep the group closed and wait.
-    if (fault === undefined) home.publish({ ...topology, groups: topology.groups.map((plan) => (plan.name === group.name ? moved(plan, to) : plan)) });
+    if (fault === undefined)
+      home.publish({
+        ...topology,
+        groups: topology.groups.map((plan) => (plan.name === group.name ? moved(plan, to) : plan)),
+      });
     await members.open(fault === undefined ? to : (group.log ?? 'embedded'));
     if (fault !== undefined) return `${stays}: ${fault}`;
     const isLed = await pauseUntil(clock, LED_MS_MAX, async () => (await leaderOf(world, group.name)) !== undefined);
     const pause = formatDuration(clock.monotonicMs() - beganMs);
-    return `the log of ${group.name} is ${placeOf(to)} now; ${isLed ? `nobody was answered for ${pause}`: 'it has no leader yet'}`;
+    return `the log of ${group.name} is ${placeOf(to)} now; ${isLed ? `nobody was answered for ${pause}` : 'it has no leader yet'}`;
   } catch (cause) {
     if (cause instanceof StepFailed) return `${stays}: ${cause.message}`;
     throw cause;
@@ -90,7 +98,8 @@ class Members {
   async moved(to: LogHome): Promise<string | undefined> {
     try {
       const closed = await this.all({ step: 'close' });
-      if (to === 'etcd') await this.#one(this.#longest(closed), { step: 'carry', from: Math.min(...closed.map(({ saved }) => saved)) });
+      if (to === 'etcd')
+        await this.#one(this.#longest(closed), { step: 'carry', from: Math.min(...closed.map(({ saved }) => saved)) });
       else await this.all({ step: 'take' });
       const again = this.#nodeControls.find(({ facts }, at) => facts.pid !== this.#pids[at]);
       return again === undefined ? undefined : `${again.name} started again meanwhile`;

@@ -98,7 +98,8 @@ async function seeThrough(world: ChangeableWorld, { id, old, reported, topology 
   if (world.isEnding()) return;
   const left = groupsWithout(world, id).join(', ');
   if (left === '') world.event(`${name} is replaced: its new identity is ${id}, ${old.id} is never used again`);
-  else world.event(`${name} has the new identity ${id}, and ${left} will exchange their member as soon as it can be done`);
+  else
+    world.event(`${name} has the new identity ${id}, and ${left} will exchange their member as soon as it can be done`);
 }
 
 /** Returns the node's groups that haven't finished the exchange, or whose leader can't be asked. */
@@ -132,10 +133,7 @@ function isAway(world: ChangeableWorld, id: NodeId): boolean {
 const ELECTION_MS_MAX = 3_000;
 
 /** Returns why the node can't be replaced now, or `undefined` if it can. The node must exist. */
-export async function replacementHindrance(
-  world: ChangeableWorld,
-  name: string,
-): Promise<string | undefined> {
+export async function replacementHindrance(world: ChangeableWorld, name: string): Promise<string | undefined> {
   const plan = world.topology().nodes.find((node) => node.name === name);
   invariant(plan !== undefined, 'the node is there');
   const reported = world.nodeControl(name)?.facts.condition;
@@ -159,9 +157,7 @@ export async function replacementHindrance(
   // The caller took the lock before this poll, so at most one of two machines proceeds.
   const elsewhere = world.inHandElsewhere?.();
   if (elsewhere !== undefined) return `${elsewhere}: try again when that is done.`;
-  return view.regions
-    .map((region) => copyHindrance(view, region, name))
-    .find((sentence) => sentence !== undefined);
+  return view.regions.map((region) => copyHindrance(view, region, name)).find((sentence) => sentence !== undefined);
 }
 
 /** The primary fills an empty copy. Without a primary, the replacement would only cost the region a copy. */
@@ -189,8 +185,6 @@ function copyHindrance(
 /** Returns the groups that must decide the replacement. For a region node, that's the group that appoints primaries. */
 function concerned({ groups }: Topology, { id, kind }: NodePlan): readonly string[] {
   return groups
-    .filter(({ members, features }) =>
-      kind === 'region' ? features.includes(placement.name) : members.includes(id),
-    )
+    .filter(({ members, features }) => (kind === 'region' ? features.includes(placement.name) : members.includes(id)))
     .map(({ name }) => name);
 }

@@ -14,7 +14,13 @@ import { removeFolder } from '../../adapters/node/process-files.ts';
 import { StartError } from '../../adapters/node/start-error.ts';
 import { type CheckpointFile, listCheckpoints } from '../../runtime/checkpoints.ts';
 import { COPIES_FOLDER, RESTORED } from '../../runtime/copy-journal.ts';
-import { findState, type LogEnd, type Restorable, type RestoreTarget, writeRestored } from '../../runtime/copy-restore.ts';
+import {
+  findState,
+  type LogEnd,
+  type Restorable,
+  type RestoreTarget,
+  writeRestored,
+} from '../../runtime/copy-restore.ts';
 import type { Clock } from '../../runtime/ports.ts';
 import { serviceCommand, serviceValue } from '../../wire/command.ts';
 import { logRules, type WorldCode } from '../../services/topology/log-rules.ts';

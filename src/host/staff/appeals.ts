@@ -11,7 +11,11 @@ export async function listAppeals({ folder, isJson }: AskOptions, doors: Doors):
   const answer = world && (await doneAsOperator(world, { call: 'moderation.appeals', args: { player: null } }, doors));
   if (world === undefined || answer === undefined) return EXIT_NOT_DONE;
   const { open, appeals } = answer.value as { readonly open: number; readonly appeals: readonly ShownAppeal[] };
-  const names = await namesOf(world, appeals.map(({ player }) => player), doors);
+  const names = await namesOf(
+    world,
+    appeals.map(({ player }) => player),
+    doors,
+  );
   const nowMs = doors.clock.wallMs();
   const lines = appeals.flatMap(({ appeal, kind, player, reason, by, untilMs, report, text, atMs }) => [
     `${appeal}  ${called(player, names)}  ${kind} by ${plainText(by)} ${untilWhen(untilMs)}: ${plainText(reason)}${report === null ? '' : ` (report ${report})`}`,
@@ -19,7 +23,12 @@ export async function listAppeals({ folder, isJson }: AskOptions, doors: Doors):
   ]);
   const more = open > appeals.length ? [`and ${open - appeals.length} newer ones`] : [];
   const next = ['Decide with `bluemarble appeals NUMBER --accept "…"` or `--reject "…"`. The player reads your words.'];
-  printResult(doors.terminal, isJson, { open, appeals }, appeals.length === 0 ? ['There are no open appeals.'] : [...lines, ...more, ...next]);
+  printResult(
+    doors.terminal,
+    isJson,
+    { open, appeals },
+    appeals.length === 0 ? ['There are no open appeals.'] : [...lines, ...more, ...next],
+  );
   return 0;
 }
 
@@ -35,16 +44,29 @@ export async function decideAppeal(decision: Decision, { folder, isJson }: AskOp
   const world = worldIn(folder, doors.terminal);
   const listed = world && (await doneAsOperator(world, { call: 'moderation.appeals', args: { player: null } }, doors));
   if (world === undefined || listed === undefined) return EXIT_NOT_DONE;
-  const found = (listed.value as { readonly appeals: readonly ShownAppeal[] }).appeals.find((each) => each.appeal === appeal);
+  const found = (listed.value as { readonly appeals: readonly ShownAppeal[] }).appeals.find(
+    (each) => each.appeal === appeal,
+  );
   if (found === undefined) {
     doors.terminal.note(`There is no open appeal ${appeal}. \`bluemarble appeals\` lists the oldest that are.\n`);
     return EXIT_NOT_DONE;
   }
-  const isDecided = await doneAsOperator(world, { call: 'moderation.decideAppeal', args: { ...decision, player: found.player }, why: answer }, doors, (reason) => {
-    if (reason === 'already-decided') return `Appeal ${appeal} is decided already.`;
-    return reason === 'same-person' ? 'You banned or muted this player yourself, so somebody else has to decide.' : undefined;
-  });
+  const isDecided = await doneAsOperator(
+    world,
+    { call: 'moderation.decideAppeal', args: { ...decision, player: found.player }, why: answer },
+    doors,
+    (reason) => {
+      if (reason === 'already-decided') return `Appeal ${appeal} is decided already.`;
+      return reason === 'same-person'
+        ? 'You banned or muted this player yourself, so somebody else has to decide.'
+        : undefined;
+    },
+  );
   if (isDecided === undefined) return EXIT_NOT_DONE;
-  printResult(doors.terminal, isJson, decision, [isAccepted ? `Appeal ${appeal} is accepted, and the ban or mute has ended.` : `Appeal ${appeal} is rejected. The player reads your answer.`]);
+  printResult(doors.terminal, isJson, decision, [
+    isAccepted
+      ? `Appeal ${appeal} is accepted, and the ban or mute has ended.`
+      : `Appeal ${appeal} is rejected. The player reads your answer.`,
+  ]);
   return 0;
 }

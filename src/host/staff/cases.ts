@@ -20,10 +20,15 @@ export async function listCases({ folder, isJson }: AskOptions, doors: Doors): P
   const answer = world && (await doneAsOperator(world, { call: 'cases.list', args: {} }, doors));
   if (world === undefined || answer === undefined) return EXIT_NOT_DONE;
   const { open, cases } = answer.value as { readonly open: number; readonly cases: readonly ShownCase[] };
-  const names = await namesOf(world, cases.map(({ player }) => player), doors);
+  const names = await namesOf(
+    world,
+    cases.map(({ player }) => player),
+    doors,
+  );
   const nowMs = doors.clock.wallMs();
   const more = open > cases.length ? [`and ${open - cases.length} more that are less urgent`] : [];
-  const lines = cases.length === 0 ? ['There are no open reports.'] : [...cases.map((each) => lineOf(each, names, nowMs)), ...more];
+  const lines =
+    cases.length === 0 ? ['There are no open reports.'] : [...cases.map((each) => lineOf(each, names, nowMs)), ...more];
   printResult(doors.terminal, isJson, { open, cases }, lines);
   return 0;
 }
@@ -34,8 +39,17 @@ export async function showCase(number: number, { folder, isJson }: AskOptions, d
   const found = world && (await caseNumbered(number, world, doors));
   if (world === undefined || found === undefined) return EXIT_NOT_DONE;
   const chat = await chatAround(world, found.case, doors.clock);
-  const names = await namesOf(world, [found.case.player, ...found.reports.map(({ by }) => by), ...(chat ?? []).map(({ player }) => player)], doors);
-  printResult(doors.terminal, isJson, { ...found, chat: chat ?? null }, linesOf(found, chat, names, doors.clock.wallMs()));
+  const names = await namesOf(
+    world,
+    [found.case.player, ...found.reports.map(({ by }) => by), ...(chat ?? []).map(({ player }) => player)],
+    doors,
+  );
+  printResult(
+    doors.terminal,
+    isJson,
+    { ...found, chat: chat ?? null },
+    linesOf(found, chat, names, doors.clock.wallMs()),
+  );
   return 0;
 }
 
@@ -46,8 +60,16 @@ export async function caseNumbered(number: number, world: World, doors: Doors): 
 }
 
 /** Returns the chat around a reported message or player, or `undefined` if the region doesn't answer. */
-export async function chatAround(world: World, { subject, seenIn }: ShownCase, clock: Clock): Promise<readonly ChatMessage[] | undefined> {
-  const outcome = await callAsOperator(world, { call: 'reports.evidence', args: JSON.stringify({ subject }), region: seenIn }, clock);
+export async function chatAround(
+  world: World,
+  { subject, seenIn }: ShownCase,
+  clock: Clock,
+): Promise<readonly ChatMessage[] | undefined> {
+  const outcome = await callAsOperator(
+    world,
+    { call: 'reports.evidence', args: JSON.stringify({ subject }), region: seenIn },
+    clock,
+  );
   return outcome.kind === 'done' ? (outcome.value as readonly ChatMessage[]) : undefined;
 }
 
@@ -56,29 +78,48 @@ export function isMeantBy({ player, region, number }: ShownCase, said: ChatMessa
   return number === 0 ? said.player === player : said.number === number && said.region === region;
 }
 
-export async function closeCase(wish: { readonly case: number; readonly note: string; readonly isActedOn: boolean }, { folder, isJson }: AskOptions, doors: Doors): Promise<number> {
+export async function closeCase(
+  wish: { readonly case: number; readonly note: string; readonly isActedOn: boolean },
+  { folder, isJson }: AskOptions,
+  doors: Doors,
+): Promise<number> {
   const world = worldIn(folder, doors.terminal);
   const found = world && (await caseNumbered(wish.case, world, doors));
   if (world === undefined || found === undefined) return EXIT_NOT_DONE;
   const { player } = found.case;
-  const isClosed = await doneAsOperator(world, { call: 'cases.close', args: { ...wish, player }, why: wish.note }, doors, explained(wish.case));
+  const isClosed = await doneAsOperator(
+    world,
+    { call: 'cases.close', args: { ...wish, player }, why: wish.note },
+    doors,
+    explained(wish.case),
+  );
   if (isClosed === undefined) return EXIT_NOT_DONE;
-  printResult(doors.terminal, isJson, wish, [`Report ${wish.case} is closed. Those who reported it hear that somebody has looked at it.`]);
+  printResult(doors.terminal, isJson, wish, [
+    `Report ${wish.case} is closed. Those who reported it hear that somebody has looked at it.`,
+  ]);
   return 0;
 }
 
 function explained(number: number): (reason: string) => string | undefined {
   return (reason) => {
-    if (reason === 'no-such-case') return `There is no report ${number}. \`bluemarble reports\` lists those that are open.`;
-    return reason === 'already-closed' ? `Report ${number} is closed already. \`bluemarble reports ${number}\` says by whom.` : undefined;
+    if (reason === 'no-such-case')
+      return `There is no report ${number}. \`bluemarble reports\` lists those that are open.`;
+    return reason === 'already-closed'
+      ? `Report ${number} is closed already. \`bluemarble reports ${number}\` says by whom.`
+      : undefined;
   };
 }
 
 /** Looks up the names of at most `NAMED_MAX` players, which is the limit of one call. */
-export async function namesOf(world: World, players: readonly number[], { clock }: Pick<Doors, 'clock'>): Promise<Names> {
+export async function namesOf(
+  world: World,
+  players: readonly number[],
+  { clock }: Pick<Doors, 'clock'>,
+): Promise<Names> {
   const args = JSON.stringify({ name: null, players: [...new Set(players)].slice(0, NAMED_MAX) });
   const outcome = await callAsOperator(world, { call: 'names.find', args, region: undefined }, clock);
-  const found = outcome.kind === 'done' ? (outcome.value as readonly { readonly player: number; readonly name: string }[]) : [];
+  const found =
+    outcome.kind === 'done' ? (outcome.value as readonly { readonly player: number; readonly name: string }[]) : [];
   return new Map(found.map(({ player, name }) => [player, plainText(name)]));
 }
 
@@ -89,26 +130,51 @@ export function called(player: number, names: Names): string {
 }
 
 /** `17  insult  3 reports  Ben (player 12): "you fool"  2 h 04 min ago` */
-function lineOf({ case: number, why, reports, player, message, openedAtMs, ...rest }: ShownCase, names: Names, nowMs: number): string {
+function lineOf(
+  { case: number, why, reports, player, message, openedAtMs, ...rest }: ShownCase,
+  names: Names,
+  nowMs: number,
+): string {
   const said = message === '' ? '' : `: "${plainText(message)}"`;
-  const state = rest.isOpen ? `${formatDuration(nowMs - openedAtMs)} ago` : `closed by ${plainText(rest.closedBy)}: ${plainText(rest.note)}`;
+  const state = rest.isOpen
+    ? `${formatDuration(nowMs - openedAtMs)} ago`
+    : `closed by ${plainText(rest.closedBy)}: ${plainText(rest.note)}`;
   return `${number}  ${why}  ${reports === 1 ? '1 report' : `${reports} reports`}  ${called(player, names)}${said}  ${state}`;
 }
 
-function linesOf({ case: about, reports, earlier }: FoundCase, chat: readonly ChatMessage[] | undefined, names: Names, nowMs: number): readonly string[] {
+function linesOf(
+  { case: about, reports, earlier }: FoundCase,
+  chat: readonly ChatMessage[] | undefined,
+  names: Names,
+  nowMs: number,
+): readonly string[] {
   const { player, seenIn, case: own } = about;
-  const said = (chat ?? []).map((each) => `${isMeantBy(about, each) ? '>' : ' '} ${new Date(each.timeMs).toISOString().slice(0, 19)}  ${called(each.player, names)}: ${plainText(each.text)}`);
-  const none = chat === undefined ? `The chat is in region ${seenIn}, which doesn't answer now.` : 'Nothing was said, or the chat is forgotten by now.';
+  const said = (chat ?? []).map(
+    (each) =>
+      `${isMeantBy(about, each) ? '>' : ' '} ${new Date(each.timeMs).toISOString().slice(0, 19)}  ${called(each.player, names)}: ${plainText(each.text)}`,
+  );
+  const none =
+    chat === undefined
+      ? `The chat is in region ${seenIn}, which doesn't answer now.`
+      : 'Nothing was said, or the chat is forgotten by now.';
   const next = about.isOpen
-    ? ['', `Ban or mute the player: bluemarble ban ${player} --for 7d --reason "…" --report ${own}`, `Or close it:            bluemarble reports ${own} --close "no rule broken"`]
+    ? [
+        '',
+        `Ban or mute the player: bluemarble ban ${player} --for 7d --reason "…" --report ${own}`,
+        `Or close it:            bluemarble reports ${own} --close "no rule broken"`,
+      ]
     : [];
   return [
     lineOf(about, names, nowMs),
     '',
     ...(said.length === 0 ? [none] : said),
     '',
-    ...reports.map(({ by, why, text }) => `Reported by ${called(by, names)} for ${why}${text === '' ? '' : `: ${plainText(text)}`}`),
-    ...(earlier.length === 0 ? ['Nothing else was reported about this player.'] : ['Also reported about this player:', ...earlier.map((each) => `  ${lineOf(each, names, nowMs)}`)]),
+    ...reports.map(
+      ({ by, why, text }) => `Reported by ${called(by, names)} for ${why}${text === '' ? '' : `: ${plainText(text)}`}`,
+    ),
+    ...(earlier.length === 0
+      ? ['Nothing else was reported about this player.']
+      : ['Also reported about this player:', ...earlier.map((each) => `  ${lineOf(each, names, nowMs)}`)]),
     ...next,
   ];
 }

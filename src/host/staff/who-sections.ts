@@ -39,23 +39,42 @@ export const sections: readonly Section[] = [
     const received = letters.filter(({ to }) => to === player);
     const sent = letters.length - received.length;
     const full = received.filter(({ gold, items }) => gold > 0 || items.length > 0).length;
-    return listed([received.length > 0 && `${received.length} in the letterbox${full === 0 ? '' : `, ${full} with goods`}`, sent > 0 && `${sent} sent that nobody has taken`]);
+    return listed([
+      received.length > 0 && `${received.length} in the letterbox${full === 0 ? '' : `, ${full} with goods`}`,
+      sent > 0 && `${sent} sent that nobody has taken`,
+    ]);
   }),
   ofPlayer('land', 'land.mine', (parcels) => {
     const forSale = parcels.filter(({ gold }) => gold > 0).length;
-    return parcels.length === 0 ? '' : `${count(parcels.length, 'parcel')}${forSale === 0 ? '' : `, ${forSale} for sale`}`;
+    return parcels.length === 0
+      ? ''
+      : `${count(parcels.length, 'parcel')}${forSale === 0 ? '' : `, ${forSale} for sale`}`;
   }),
-  ofPlayer('guild', 'guilds.of', (found) => (found === null ? '' : `${found.member.rank} of ${found.guild.name}`), (player) => ({ player })),
+  ofPlayer(
+    'guild',
+    'guilds.of',
+    (found) => (found === null ? '' : `${found.member.rank} of ${found.guild.name}`),
+    (player) => ({ player }),
+  ),
   ofStaff<ListedSanction[]>('bans', 'moderation.list', (list, { nowMs }) => {
-    const inForce = list.filter(({ kind, untilMs }) => PUNISHMENTS.includes(kind) && (untilMs === null || untilMs > nowMs));
+    const inForce = list.filter(
+      ({ kind, untilMs }) => PUNISHMENTS.includes(kind) && (untilMs === null || untilMs > nowMs),
+    );
     return inForce.map(({ kind, reason, untilMs }) => `${kind} ${untilWhen(untilMs)}: ${reason}`).join('; ');
   }),
   ofStaff<{ readonly isOpen: boolean }[]>('reports', 'cases.about', (cases) => {
     const open = cases.filter(({ isOpen }) => isOpen).length;
-    return listed([open > 0 && `${count(open, 'case')} open`, cases.length > open && `${count(cases.length - open, 'case')} closed`]);
+    return listed([
+      open > 0 && `${count(open, 'case')} open`,
+      cases.length > open && `${count(cases.length - open, 'case')} closed`,
+    ]);
   }),
   ofStaff<Proofs>('log-ins', 'proofs.of', ({ hasPassword, identities, devices }) =>
-    [...(hasPassword ? ['password'] : []), ...identities.map(({ issuer }) => issuer), ...(devices.length === 0 ? [] : [count(devices.length, 'device')])].join(', '),
+    [
+      ...(hasPassword ? ['password'] : []),
+      ...identities.map(({ issuer }) => issuer),
+      ...(devices.length === 0 ? [] : [count(devices.length, 'device')]),
+    ].join(', '),
   ),
 ];
 
@@ -87,7 +106,9 @@ function ofStaff<Value>(title: string, call: string, words: (value: Value, about
 /** `12 rope, 9 lantern and 10 others` */
 function kindsOf(items: readonly { readonly kind: string }[]): string {
   const kinds = [...Map.groupBy(items, ({ kind }) => kind)].toSorted(([, one], [, other]) => other.length - one.length);
-  const shown = kinds.slice(0, KINDS_SHOWN_MAX).map(([kind, all]) => (all.length === 1 ? kind : `${all.length} ${kind}`));
+  const shown = kinds
+    .slice(0, KINDS_SHOWN_MAX)
+    .map(([kind, all]) => (all.length === 1 ? kind : `${all.length} ${kind}`));
   const others = kinds.slice(KINDS_SHOWN_MAX).reduce((sum, [, all]) => sum + all.length, 0);
   return `${shown.join(', ')}${others === 0 ? '' : ` and ${count(others, 'other')}`}`;
 }

@@ -93,8 +93,6 @@ function largestAlike(copies: readonly GroupAudit[]): readonly GroupAudit[] {
   const places = Map.groupBy(copies, ({ applied, epoch = 0 }) => `${epoch} ${applied}`);
   const newestFirst = (a: GroupAudit | undefined, b: GroupAudit | undefined): number =>
     (b?.epoch ?? 0) - (a?.epoch ?? 0) || (b?.applied ?? 0) - (a?.applied ?? 0);
-  const [largest = []] = [...places.values()].sort(
-    (a, b) => b.length - a.length || newestFirst(a[0], b[0]),
-  );
+  const [largest = []] = [...places.values()].sort((a, b) => b.length - a.length || newestFirst(a[0], b[0]));
   return largest;
 }

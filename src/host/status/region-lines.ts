@@ -66,7 +66,11 @@ function widthsOf(regions: readonly RegionView[], columns: number, isWide: boole
   const holders = [SOUGHT, ...regions.flatMap(({ copies }) => copies.map(({ name }) => name))];
   const at = (name: number): Widths => {
     const copies = regions.map((region) => {
-      return rowWidth(region.copies.map((copy) => copy.name), name, LAG_WIDTH);
+      return rowWidth(
+        region.copies.map((copy) => copy.name),
+        name,
+        LAG_WIDTH,
+      );
     });
     return {
       name,

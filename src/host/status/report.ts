@@ -254,7 +254,12 @@ function callLines(calls: Report['calls']): readonly Line[] {
 }
 
 function totalsLines({ gold, items }: Report): readonly Line[] {
-  return ([['gold', gold], ['items', items]] as const).flatMap(([what, totals]): Line[] => {
+  return (
+    [
+      ['gold', gold],
+      ['items', items],
+    ] as const
+  ).flatMap(([what, totals]): Line[] => {
     if (totals === undefined) return [];
     const text = `${what}: expected ${grouped(totals.expected)}, counted ${grouped(totals.counted)}`;
     return [[piece(text, totals.expected === totals.counted ? 'good' : 'bad')]];

@@ -96,14 +96,24 @@ export class Show {
 
   report(report: Report): void {
     this.leaveScreen();
-    printResult(this.#terminal, this.#isJson, report, describeReport(report).map((line) => paintLine(line, this.#terminal.paint)));
+    printResult(
+      this.#terminal,
+      this.#isJson,
+      report,
+      describeReport(report).map((line) => paintLine(line, this.#terminal.paint)),
+    );
   }
 
   #draw(view: WorldView): void {
     const { columns, rows, paint } = this.#terminal;
     const [title = [], ...rest] = renderScreen(view, this.#events, { columns, rows: rows - 1 });
-    const places = [['PLAY AT    ', this.#gameAddress], ['SEE IT AT  ', this.#address]] as const;
-    const addresses = places.flatMap(([words, place]) => (place === undefined ? [] : [fit([piece(words, 'faint'), piece(place)], columns)]));
+    const places = [
+      ['PLAY AT    ', this.#gameAddress],
+      ['SEE IT AT  ', this.#address],
+    ] as const;
+    const addresses = places.flatMap(([words, place]) =>
+      place === undefined ? [] : [fit([piece(words, 'faint'), piece(place)], columns)],
+    );
     const lines = [title, ...addresses, ...rest]
       .map((line) => `${paintLine(line, paint)}${CLEAR_TO_END_OF_LINE}`)
       .join('\r\n');

@@ -67,7 +67,8 @@ export class DailyPlayers {
     this.#isWaiting = false;
     const { parts } = this.#fresh;
     this.#fresh = new PlayerSet();
-    for (let first = 0; first < parts.length; first += PARTS_MAX) this.#send(this.#day, parts.slice(first, first + PARTS_MAX));
+    for (let first = 0; first < parts.length; first += PARTS_MAX)
+      this.#send(this.#day, parts.slice(first, first + PARTS_MAX));
   }
 
   #send(day: number, parts: PlayerSet['parts']): void {

@@ -8,14 +8,7 @@ import { type OpenedSession, ownAccountCalls, type Ticket } from '../../wire/cal
 import type { Shape } from '../../wire/call-shape.ts';
 import type { GroupRefusal } from '../../wire/command.ts';
 import type { Infer } from '../../wire/schema.ts';
-import {
-  endDevice,
-  linkIdentity,
-  proofsOf,
-  readAccount,
-  setPassword,
-  unlinkIdentity,
-} from '../../system/proofs.ts';
+import { endDevice, linkIdentity, proofsOf, readAccount, setPassword, unlinkIdentity } from '../../system/proofs.ts';
 import type { AccountLog } from './account-log.ts';
 import type { Caller, LogInLine } from './log-in-line.ts';
 import type { ProvenTickets } from './proven-tickets.ts';

@@ -22,7 +22,11 @@ export interface CallerKey {
 
 export function makeCallerKey(secrets: Secrets, entropy: Entropy, name: string): CallerKey & { readonly text: string } {
   const number = 1 + entropy.bytes(NUMBER_BYTES).reduce((all, byte) => all * 256 + byte, 0);
-  return { name, number, text: KEY_BEGINS + seal(secrets, new ByteWriter().u8(KEY_VERSION).text(name).varint(number).finish()) };
+  return {
+    name,
+    number,
+    text: KEY_BEGINS + seal(secrets, new ByteWriter().u8(KEY_VERSION).text(name).varint(number).finish()),
+  };
 }
 
 /** `undefined` for any text that `makeCallerKey` did not make with this world's key. */

@@ -35,7 +35,9 @@ export class Looks {
     const key = JSON.stringify([look.player, look.by, look.why]);
     const known = this.#known.get(key);
     if (known !== undefined && nowMs < known.atMs + LOOK_MS) return known.isNoted;
-    const isNoted = new Promise<boolean>((resolve) => calls.serve(NOTE, noteLook, look, ({ kind }) => resolve(kind === 'done')));
+    const isNoted = new Promise<boolean>((resolve) =>
+      calls.serve(NOTE, noteLook, look, ({ kind }) => resolve(kind === 'done')),
+    );
     if (this.#known.size >= KNOWN_MAX) this.#known.clear();
     this.#known.set(key, { atMs: nowMs, isNoted });
     void isNoted.then((isDone) => isDone || this.#known.delete(key));

@@ -94,9 +94,7 @@ function callFaults({ name: of, commands, queries }: Feature): readonly string[]
   const calls = [...Object.entries(commands), ...Object.entries(queries)];
   return [
     ...calls.flatMap(([call]) => lengthFaults(`${of}.${call}`, 'a call')),
-    ...calls.flatMap(([, { refusals = [] }]) =>
-      refusals.flatMap((reason) => lengthFaults(reason, 'a refusal')),
-    ),
+    ...calls.flatMap(([, { refusals = [] }]) => refusals.flatMap((reason) => lengthFaults(reason, 'a refusal'))),
     ...both.map((call) => `"${of}.${call}" is a command and a query: give one of them another name`),
   ];
 }
@@ -149,7 +147,10 @@ function sagaFaults(feature: Feature, all: readonly Feature[]): readonly string[
     feature.sagas.every((other) => other.name !== name || other.version <= version);
   return feature.sagas.filter(isNewest).flatMap(({ name, steps }) =>
     steps.flatMap((step) => {
-      const calls = [{ call: step.call, what: `step "${step.name}"` }, ...(step.undo === undefined ? [] : [{ call: step.undo, what: `undo of "${step.name}"` }])];
+      const calls = [
+        { call: step.call, what: `step "${step.name}"` },
+        ...(step.undo === undefined ? [] : [{ call: step.undo, what: `undo of "${step.name}"` }]),
+      ];
       return calls.flatMap(({ call, what }) => {
         const fault = call.isOutside === true ? outsideFault(call.name, feature) : commandFault(call.name, all);
         return fault === undefined ? [] : [`"${feature.name}.${name}": its ${what} names "${call.name}", ${fault}`];

@@ -33,7 +33,15 @@ export function withOwnFeatures(topology: Topology, features: readonly Feature[]
   const groups = topology.groups.map((group) => withFeatures(withoutOthers(group, features), everywhere));
   return {
     ...topology,
-    groups: grouped.reduce<readonly GroupPlan[]>((all, { name, needs }) => withFeature(all, name, needs.filter((need) => !everywhere.includes(need))), groups),
+    groups: grouped.reduce<readonly GroupPlan[]>(
+      (all, { name, needs }) =>
+        withFeature(
+          all,
+          name,
+          needs.filter((need) => !everywhere.includes(need)),
+        ),
+      groups,
+    ),
     regions: topology.regions.map((region) => withFeatures(region, [...everywhere, ...regional])),
   };
 }
@@ -57,9 +65,7 @@ export function isLater(feature: Feature): boolean {
 function withoutOthers(group: GroupPlan, own: readonly Feature[]): GroupPlan {
   const isOther = (name: string): boolean =>
     own.some((feature) => feature.name === name && feature.promise !== 'linearizable');
-  return group.features.some(isOther)
-    ? { ...group, features: group.features.filter((name) => !isOther(name)) }
-    : group;
+  return group.features.some(isOther) ? { ...group, features: group.features.filter((name) => !isOther(name)) } : group;
 }
 
 /** `needs`: without those that every group has. */
@@ -67,7 +73,5 @@ function withFeature(groups: readonly GroupPlan[], name: string, needs: readonly
   if (groups.some(({ features }) => features.includes(name))) return groups;
   const needed = groups.find(({ features }) => needs.some((need) => features.includes(need)));
   const home = needed?.name ?? HOME;
-  return groups.map((group) =>
-    group.name === home ? { ...group, features: [...group.features, name] } : group,
-  );
+  return groups.map((group) => (group.name === home ? { ...group, features: [...group.features, name] } : group));
 }

@@ -49,6 +49,11 @@ export class SavedCode {
     const former = ({ name, version, code }: FeatureVersion): Feature | undefined => {
       return this.featuresOf(code).find((feature) => feature.name === name && feature.version === version);
     };
-    return { digest: this.#now, former, featuresOf: (save) => this.featuresOf(save).filter(isOwnFeature), live: this.#live };
+    return {
+      digest: this.#now,
+      former,
+      featuresOf: (save) => this.featuresOf(save).filter(isOwnFeature),
+      live: this.#live,
+    };
   }
 }

@@ -22,7 +22,15 @@ const TRAFFIC = { name: 'shards.audit', shape: auditShards };
 /** How many rows there are in each table of a stock feature by whose rules gold leaves the world, or more comes into it. */
 const LAND = callOf<null, RowCounts>(land as Feature, 'row-counts');
 const REWARDS = callOf<null, RowCounts>(rewards as Feature, 'row-counts');
-const NO_TRAFFIC = { goldSent: 0, goldTaken: 0, itemsSent: 0, itemsTaken: 0, leaving: 0, openVisits: 0, miscounts: 0 } as const;
+const NO_TRAFFIC = {
+  goldSent: 0,
+  goldTaken: 0,
+  itemsSent: 0,
+  itemsTaken: 0,
+  leaving: 0,
+  openVisits: 0,
+  miscounts: 0,
+} as const;
 
 type RowCounts = Readonly<Record<string, number>>;
 /** Undefined where the log has no such call. */
@@ -66,7 +74,9 @@ export class Books {
     const all = this.all ?? books;
     const isRight = isBalanced(own) && own.miscounts === 0 && (this.#hasOwnMint || this.#isByStockRules(all, ask));
     if (isRight) return;
-    const story = this.#hasShards ? `${JSON.stringify(own)}, of all shards ${JSON.stringify(all)}` : JSON.stringify(own);
+    const story = this.#hasShards
+      ? `${JSON.stringify(own)}, of all shards ${JSON.stringify(all)}`
+      : JSON.stringify(own);
     this.#verdicts.broken('GOLD', `the books do not balance after ${index}: ${story}`);
   }
 
@@ -77,7 +87,9 @@ export class Books {
     // The first entry that changes the sum leaves a row, which may be gone later.
     if (gold < 0) this.#isLandSold ||= hasRows(ask(LAND));
     if (gold > 0 || made > itemsConsumed) this.#areRewardsPaid ||= hasRows(ask(REWARDS));
-    return made >= 0 && (gold >= 0 || this.#isLandSold) && ((gold <= 0 && made <= itemsConsumed) || this.#areRewardsPaid);
+    return (
+      made >= 0 && (gold >= 0 || this.#isLandSold) && ((gold <= 0 && made <= itemsConsumed) || this.#areRewardsPaid)
+    );
   }
 }
 

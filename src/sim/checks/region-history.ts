@@ -97,7 +97,11 @@ export class RegionHistory extends LogHistory {
    * A query was answered from the state at this place. It holds all that was acknowledged before, or before its age; and
    * what its own session has seen, unless a promotion lost it.
    */
-  read(name: string, place: LogPosition, { msOld, seen, beganUs }: Asking & { readonly msOld: number | undefined }): void {
+  read(
+    name: string,
+    place: LogPosition,
+    { msOld, seen, beganUs }: Asking & { readonly msOld: number | undefined },
+  ): void {
     const ageUs = msOld === undefined ? 0 : Math.ceil(msOld * 1_000 * SLOWEST_CLOCK) + CLOCK_STEP_US;
     const story = `${name} reads ${textOf(place)}`;
     // Without a bound the session reads at the primary, or what it has seen itself.

@@ -64,9 +64,7 @@ export class RegionInvariants {
 
   constructor(topology: Topology, verdicts: Verdicts) {
     this.#verdicts = verdicts;
-    this.histories = new Map(
-      topology.regions.map((region) => [region.number, new RegionHistory(region, verdicts)]),
-    );
+    this.histories = new Map(topology.regions.map((region) => [region.number, new RegionHistory(region, verdicts)]));
   }
 
   /** How often a primary was appointed, in all regions. */
@@ -92,7 +90,11 @@ export class RegionInvariants {
   }
 
   /** A copy's journal was read. */
-  recovered(node: number, region: number, { found, machineDied, isDamaged }: { found: Recovered | undefined } & FoundOn): void {
+  recovered(
+    node: number,
+    region: number,
+    { found, machineDied, isDamaged }: { found: Recovered | undefined } & FoundOn,
+  ): void {
     this.histories.get(region)?.recovered(node, found, { machineDied, mayLack: isDamaged, mayForget: isDamaged });
   }
 
@@ -156,7 +158,10 @@ export class RegionInvariants {
     if (history.leads(node, epoch)) this.note?.(node, `is primary of ${history.name} in epoch ${epoch}`);
     const { chain, copies: incoming } = history;
     const place = { epoch: chain.epochAt(history.diskOf(node).last, committed) ?? epoch, sequence: committed };
-    history.commits(node, place, { leading: epoch, quorum: (isSo) => haveMajorities({ incoming, outgoing: [] }, isSo) });
+    history.commits(node, place, {
+      leading: epoch,
+      quorum: (isSo) => haveMajorities({ incoming, outgoing: [] }, isSo),
+    });
   }
 
   #served(node: number, number: number, request: Uint8Array): void {

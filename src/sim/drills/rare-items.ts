@@ -23,9 +23,7 @@ const MINE = { call, args: encodeWith(workshop.args, null) };
 /** No workshop waits for a word of the economy. */
 export function areWorkshopsAnswered(cluster: Cluster, players: readonly number[]): boolean {
   const waits = ({ state }: Job): boolean => awaiting.some((each) => each === state);
-  return primariesOf(cluster).every((primary) =>
-    players.every((player) => !jobsOf(primary, player).some(waits)),
-  );
+  return primariesOf(cluster).every((primary) => players.every((player) => !jobsOf(primary, player).some(waits)));
 }
 
 /** `books`: of the economy, after its last entry. */

@@ -38,7 +38,10 @@ export class Operator {
     let isOver = false;
     const ask = (): void => {
       if (isOver) return;
-      this.reconfigure(group, voters.map((node) => nodeId(this.#cluster.today(node))));
+      this.reconfigure(
+        group,
+        voters.map((node) => nodeId(this.#cluster.today(node))),
+      );
       this.#cluster.world.queue.after(ASK_AGAIN_US, ask);
     };
     ask();

@@ -3,7 +3,16 @@
 // `client.ts` asks for one deed after the other. A studio's own world brings deeds of its own (`worlds.ts`).
 import type { Random } from '../../base/random.ts';
 import type { AckLevel } from '../../wire/levels.ts';
-import { type Deed, type DrawDeed, giveGold, giveItem, jobsOf, type Known, makeOffer, settleOffer } from '../../world/deed.ts';
+import {
+  type Deed,
+  type DrawDeed,
+  giveGold,
+  giveItem,
+  jobsOf,
+  type Known,
+  makeOffer,
+  settleOffer,
+} from '../../world/deed.ts';
 import { crafting, craftingBy } from '../../demo/crafting.ts';
 import type { Feature } from '../../world/feature.ts';
 import { type CraftingRules, gathered, type Recipe } from '../../demo/recipes.ts';
@@ -44,7 +53,8 @@ function drawGuildDeed(
   if (guild === undefined || dice < 10) return { call: 'guilds.found', args: { name } };
   if (dice < 36) return { call: 'guilds.accept', args: { guild } };
   if (dice < 62) return { call: 'guilds.invite', args: { player: to } };
-  if (dice < 73) return { call: `guilds.${dice < 69 ? 'deposit' : 'withdraw'}`, args: { gold: random.integer(1, GOLD_MAX) } };
+  if (dice < 73)
+    return { call: `guilds.${dice < 69 ? 'deposit' : 'withdraw'}`, args: { gold: random.integer(1, GOLD_MAX) } };
   if (dice < 81) return { call: dice < 80 ? 'guilds.leave' : 'guilds.disband', args: null };
   if (dice < 83) return { call: 'guilds.of', args: { player: to } };
   const action = ACTIONS[Math.min(random.integer(0, ACTIONS.length - 1), random.integer(0, ACTIONS.length - 1))];
@@ -119,7 +129,8 @@ export function drawCraftDeed(random: Random, player: number, o: { known: Known;
   const item = random.pick(known.items.get(player) ?? []);
   const dice = random.integer(0, 99);
   if (job !== undefined && dice < 45) return { call: 'crafting.collect', args: { job } };
-  if (item !== undefined && dice < 75) return { call: 'crafting.start', args: { recipe: random.pick(RARE)?.name, item } };
+  if (item !== undefined && dice < 75)
+    return { call: 'crafting.start', args: { recipe: random.pick(RARE)?.name, item } };
   if (dice < 85) return { call: 'crafting.mine', args: null };
   return { call: 'crafting.gather', args: { material: random.pick(gathered) } };
 }

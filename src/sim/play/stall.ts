@@ -23,7 +23,10 @@ const buyer: Schema<Buyer> = object({ player: number });
 const gold = integer(0, GOLD_MAX);
 const payment: Schema<Payment> = object({ player: number, gold });
 const sword: Schema<{ readonly item: number }> = object({ item: number });
-const pay: Shape<Payment, null, 'not-open' | 'not-enough-gold'> = shape(payment, nothing, ['not-open', 'not-enough-gold']);
+const pay: Shape<Payment, null, 'not-open' | 'not-enough-gold'> = shape(payment, nothing, [
+  'not-open',
+  'not-enough-gold',
+]);
 const payBack: Shape<Payment, null, 'not-open'> = shape(payment, nothing, ['not-open']);
 const give: Shape<Buyer, { readonly item: number }, 'not-open'> = shape(buyer, sword, ['not-open']);
 const melting: Schema<Melting> = object({ player: number, item: number });
@@ -83,10 +86,20 @@ export const stall: Feature<Ledger> = {
 
 /** A title costs gold and a lantern, and comes from another feature. */
 export const buyTitle = saga('buyTitle', 1, object({ gold, item: number }))
-  .step('gold', { name: 'stall.pay', args: payment, value: nothing }, ({ player, input }) => ({ player, gold: input.gold }), {
-    undo: { name: 'stall.payBack' },
-  })
-  .step('lantern', { name: 'stall.melt', args: melting, value: nothing }, ({ player, input }) => ({ player, item: input.item }), {
-    undo: { name: 'stall.remake' },
-  })
+  .step(
+    'gold',
+    { name: 'stall.pay', args: payment, value: nothing },
+    ({ player, input }) => ({ player, gold: input.gold }),
+    {
+      undo: { name: 'stall.payBack' },
+    },
+  )
+  .step(
+    'lantern',
+    { name: 'stall.melt', args: melting, value: nothing },
+    ({ player, input }) => ({ player, item: input.item }),
+    {
+      undo: { name: 'stall.remake' },
+    },
+  )
   .step('title', giving('titles'), ({ player }) => ({ player }), { undo: { name: 'titles.back' } });

@@ -45,7 +45,9 @@ export class WatchedRules {
         value: mapped(commands, (command, call) => ({
           ...command,
           apply: (state: unknown, args: unknown, context: CommandContext) =>
-            this.#run(`${name}.${call}`, String(context.order - this.#behind), () => command.apply(state, args, context)),
+            this.#run(`${name}.${call}`, String(context.order - this.#behind), () =>
+              command.apply(state, args, context),
+            ),
         })),
       },
       queries: {
@@ -91,7 +93,9 @@ export class WatchedRules {
     const thrown = this.#thrown.get(`${call} ${outcome.order}`) ?? this.#thrown.get(`${call} `);
     if (isError(thrown)) return thrown;
     if (thrown !== undefined) return new Error(`${call} threw ${String(thrown)}`, { cause: thrown });
-    return new PausedCallError(`${call} was not tried, since it threw several times in a row for this player: await game.pass('10 s') first`);
+    return new PausedCallError(
+      `${call} was not tried, since it threw several times in a row for this player: await game.pass('10 s') first`,
+    );
   }
 
   /** Hands over each error once that no caller was told. */
@@ -120,7 +124,10 @@ export class WatchedRules {
   }
 }
 
-function mapped<Call>(calls: Readonly<Record<string, Call>>, watched: (call: Call, name: string) => Call): Readonly<Record<string, Call>> {
+function mapped<Call>(
+  calls: Readonly<Record<string, Call>>,
+  watched: (call: Call, name: string) => Call,
+): Readonly<Record<string, Call>> {
   return Object.fromEntries(Object.entries(calls).map(([name, call]) => [name, watched(call, name)]));
 }
 

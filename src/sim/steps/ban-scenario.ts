@@ -2,7 +2,13 @@
 //
 // The log of accounts decides, and its leader tells the others. In the end each log knows the latest word on the player, and refuses or accepts by
 // it. A log that has learned of the last ban accepts nothing of the player's any more, whatever comes late.
-import { decodeReply, encodeCommand, SERVICE_SESSION_END_MS, SERVICE_SESSIONS, serviceCommand } from '../../wire/command.ts';
+import {
+  decodeReply,
+  encodeCommand,
+  SERVICE_SESSION_END_MS,
+  SERVICE_SESSIONS,
+  serviceCommand,
+} from '../../wire/command.ts';
 import { aboutOf, isInForce, knownSanctions, type Sanction } from '../../wire/sanction-calls.ts';
 import { encodeWith } from '../../wire/schema.ts';
 import { SanctionsOutbox } from '../../services/sanctions-outbox.ts';
@@ -19,7 +25,10 @@ import { Harness } from './harness.ts';
 import type { InjectedFault, Played, Scenario } from './scenario.ts';
 
 const [AUTH, ECONOMY] = [1, 2];
-const LOGS = [{ number: AUTH, name: 'auth' }, { number: ECONOMY, name: 'economy' }];
+const LOGS = [
+  { number: AUTH, name: 'auth' },
+  { number: ECONOMY, name: 'economy' },
+];
 const [ANN, BEN] = [1, 2];
 const HOUR_MS = 3_600_000;
 const TRADE_EVERY_MS = 500;
@@ -51,15 +60,31 @@ class Ban {
       const here = { number, name, otherRegions: [], homeOf: () => undefined };
       const leads = (life: VirtualProcess): (() => void) => {
         const { clock } = life;
-        return dispatchFor(life, { groups: this.#groups, number, outboxes: (log, route) => [new SanctionsOutbox(log, { clock, route, troubles: NO_TROUBLES, logs: LOGS })] });
+        return dispatchFor(life, {
+          groups: this.#groups,
+          number,
+          outboxes: (log, route) => [new SanctionsOutbox(log, { clock, route, troubles: NO_TROUBLES, logs: LOGS })],
+        });
       };
-      return new SteppedGroup(harness, { here, features: features as readonly Feature[], ...(number === AUTH ? { leads } : {}) });
+      return new SteppedGroup(harness, {
+        here,
+        features: features as readonly Feature[],
+        ...(number === AUTH ? { leads } : {}),
+      });
     };
     const auth = group(AUTH, 'auth', [accounts, sanctions, moderation]);
     const economy = group(ECONOMY, 'economy', [holdings, trade, sanctions]);
-    this.#groups = new Map([[AUTH, auth], [ECONOMY, economy]]);
+    this.#groups = new Map([
+      [AUTH, auth],
+      [ECONOMY, economy],
+    ]);
     for (const player of [ANN, BEN]) {
-      auth.found(serviceCommand({ name: 'accounts.register', shape: registerAccount }, { name: `player-${player}`, credential: new Uint8Array(0), nonce: 'one' }));
+      auth.found(
+        serviceCommand(
+          { name: 'accounts.register', shape: registerAccount },
+          { name: `player-${player}`, credential: new Uint8Array(0), nonce: 'one' },
+        ),
+      );
       economy.found(playersCommand(player, 1, 'holdings.open', new Uint8Array(0)));
     }
     harness.join('staff', (life) => this.#decide(life), true);
@@ -69,7 +94,8 @@ class Ban {
   play(): Played {
     return this.#harness.play({
       isOver: () => this.#isStopped && LOGS.every(({ number }) => this.#listOf(number).length > 0),
-      state: () => `${this.#decided} decisions are made, and the logs know ${JSON.stringify(LOGS.map(({ number }) => this.#listOf(number)))}`,
+      state: () =>
+        `${this.#decided} decisions are made, and the logs know ${JSON.stringify(LOGS.map(({ number }) => this.#listOf(number)))}`,
       wrong: () => this.#broken ?? this.#difference(),
     });
   }
@@ -81,12 +107,20 @@ class Ban {
     const number = this.#decided + 1;
     const { name, shape } = callOf(moderation as Feature, decision);
     const said = { player: ANN, reason: `ban ${number}`, note: '', by: 'mara', forMs: HOUR_MS, report: null };
-    const head = { session: SERVICE_SESSIONS + 1, sessionExpiresAtMs: SERVICE_SESSION_END_MS, number, answeredBelow: number, player: 0 };
-    this.#groups.get(AUTH)?.askUntil(life, encodeCommand({ ...head, call: name, args: encodeWith(shape.args, said) }), () => {
-      this.#decided = number;
-      this.#decide(life);
-      return true;
-    });
+    const head = {
+      session: SERVICE_SESSIONS + 1,
+      sessionExpiresAtMs: SERVICE_SESSION_END_MS,
+      number,
+      answeredBelow: number,
+      player: 0,
+    };
+    this.#groups
+      .get(AUTH)
+      ?.askUntil(life, encodeCommand({ ...head, call: name, args: encodeWith(shape.args, said) }), () => {
+        this.#decided = number;
+        this.#decide(life);
+        return true;
+      });
   }
 
   #trade(life: VirtualProcess): void {
@@ -94,12 +128,16 @@ class Ban {
     const number = (this.#trades += 1) + 1;
     const isKnown = this.#isLastBanIn(ECONOMY);
     const { name, shape } = callOf(trade as Feature, 'give');
-    economy?.ask(life, playersCommand(ANN, number, name, encodeWith(shape.args, { to: BEN, gold: 1, items: [] })), (answer) => {
-      if (answer.kind !== 'answered') return;
-      const reply = decodeReply(answer.reply);
-      if (reply.kind === 'done' && isKnown) this.#broken = 'the economy knows of the ban, and a trade was done';
-      if (reply.kind === 'rejected' && reply.reason === 'player-banned' && isKnown) this.#isStopped = true;
-    });
+    economy?.ask(
+      life,
+      playersCommand(ANN, number, name, encodeWith(shape.args, { to: BEN, gold: 1, items: [] })),
+      (answer) => {
+        if (answer.kind !== 'answered') return;
+        const reply = decodeReply(answer.reply);
+        if (reply.kind === 'done' && isKnown) this.#broken = 'the economy knows of the ban, and a trade was done';
+        if (reply.kind === 'rejected' && reply.reason === 'player-banned' && isKnown) this.#isStopped = true;
+      },
+    );
     if (!this.#isStopped) life.clock.wakeAt(life.clock.monotonicMs() + TRADE_EVERY_MS, () => this.#trade(life));
   }
 
@@ -112,9 +150,14 @@ class Ban {
   }
 
   #difference(): string | undefined {
-    const wrong = LOGS.find(({ number }) => !this.#isLastBanIn(number) || !this.#listOf(number).every((each) => isInForce(each, this.#harness.wallMs)));
+    const wrong = LOGS.find(
+      ({ number }) =>
+        !this.#isLastBanIn(number) || !this.#listOf(number).every((each) => isInForce(each, this.#harness.wallMs)),
+    );
     if (wrong === undefined) return undefined;
-    const known = this.#listOf(wrong.number).map((each) => `${aboutOf(each)} (${each.reason}, until ${each.untilMs})`).join();
+    const known = this.#listOf(wrong.number)
+      .map((each) => `${aboutOf(each)} (${each.reason}, until ${each.untilMs})`)
+      .join();
     return `the player is banned, and ${wrong.name} goes by ${known === '' ? 'nothing' : known}`;
   }
 }

@@ -19,7 +19,10 @@ const LOCKED_MS = 100;
 const THINK_MS = 50;
 const FAR_MS = 4_000_000_000_000;
 
-const ACQUIRE = callOf<{ readonly names: readonly string[]; readonly forMs: number }, Lock>(locks as Feature, 'acquire');
+const ACQUIRE = callOf<{ readonly names: readonly string[]; readonly forMs: number }, Lock>(
+  locks as Feature,
+  'acquire',
+);
 const RELEASE = callOf<Pick<Lock, 'lock'>, null>(locks as Feature, 'release');
 const MINE = callOf<null, readonly Lock[]>(locks as Feature, 'mine');
 const STRIKE = { name: 'boss.strike', shape: strikeBoss };

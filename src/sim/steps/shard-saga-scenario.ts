@@ -74,7 +74,11 @@ class Office {
   }
 
   play(): Played {
-    return this.#harness.play({ isOver: () => this.#isOver, state: () => JSON.stringify(this.#saga), wrong: () => this.#wrong() });
+    return this.#harness.play({
+      isOver: () => this.#isOver,
+      state: () => JSON.stringify(this.#saga),
+      wrong: () => this.#wrong(),
+    });
   }
 
   get #hub(): SteppedGroup {

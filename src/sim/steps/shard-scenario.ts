@@ -63,7 +63,13 @@ export const offerScenario: Scenario = scenarioOf('an offer to another shard', {
 
 function gift(from: number, to: number, stake: { readonly gold: number; readonly items: readonly number[] }): Deed {
   const shape = give as Shape<unknown, unknown>;
-  return { player: from, call: 'trade.give', shape, journey: { partner: to, ...stake }, args: () => ({ to, ...stake }) };
+  return {
+    player: from,
+    call: 'trade.give',
+    shape,
+    journey: { partner: to, ...stake },
+    args: () => ({ to, ...stake }),
+  };
 }
 
 /** `gold`: what of Ann's has become Bob's in the end; so has her first item, unless that is nothing. */
@@ -96,14 +102,20 @@ class Market {
   }
 
   play(): Played {
-    return this.#harness.play({ isOver: () => this.#isOver, state: () => `${this.#answers.length} answers`, wrong: () => this.#wrong() });
+    return this.#harness.play({
+      isOver: () => this.#isOver,
+      state: () => `${this.#answers.length} answers`,
+      wrong: () => this.#wrong(),
+    });
   }
 
   get #isOver(): boolean {
     const audits = LOGS.map((log) => this.#groups.get(log)?.see(0, 'shards.audit', auditShards, null));
     const sum = (of: (audit: NonNullable<(typeof audits)[number]>) => number): number =>
       audits.reduce((all, audit) => all + (audit === undefined ? 0 : of(audit)), 0);
-    const isThere = sum(({ goldSent, itemsSent }) => goldSent + itemsSent) === sum(({ goldTaken, itemsTaken }) => goldTaken + itemsTaken);
+    const isThere =
+      sum(({ goldSent, itemsSent }) => goldSent + itemsSent) ===
+      sum(({ goldTaken, itemsTaken }) => goldTaken + itemsTaken);
     return this.#answers.length === this.#deeds.length && isThere && sum(({ openVisits }) => openVisits) === 0;
   }
 
@@ -123,7 +135,8 @@ class Market {
     if (deed === undefined) return;
     const { player, call, shape, journey } = deed;
     const last = this.#answers.at(-1);
-    const before = last?.kind === 'done' ? decodeWith(this.#deeds[place - 1]?.shape.value ?? shape.value, last.value) : undefined;
+    const before =
+      last?.kind === 'done' ? decodeWith(this.#deeds[place - 1]?.shape.value ?? shape.value, last.value) : undefined;
     const carried = { log: 0, partner: 0, likely: 0, isFirst: false, gold: 0, isAtMost: false, items: [], ...journey };
     const args = encodeWith(carry.args, { ...carried, call, args: encodeWith(shape.args, deed.args(before)) });
     const session = { session: player, sessionExpiresAtMs: FAR_MS, number: 1 + place, answeredBelow: 1 };
@@ -138,16 +151,23 @@ class Market {
   }
 
   #wrong(): string | undefined {
-    const [ann, bob] = [ANN, BOB].map((player) => this.#groups.get(homeOf(player))?.see(player, 'holdings.mine', myHoldings, null));
+    const [ann, bob] = [ANN, BOB].map((player) =>
+      this.#groups.get(homeOf(player))?.see(player, 'holdings.mine', myHoldings, null),
+    );
     const isMoved = this.#moved !== 0;
     const refused = this.#answers.find(({ kind }) => kind === 'rejected');
-    if ((refused === undefined) !== isMoved) return `the answers are ${this.#answers.map(({ kind }) => kind).join(', ')}`;
+    if ((refused === undefined) !== isMoved)
+      return `the answers are ${this.#answers.map(({ kind }) => kind).join(', ')}`;
     const story = `Ann has ${describe(ann)}, Bob ${describe(bob)}`;
     if (ann?.gold !== FIRST_GOLD - this.#moved || bob?.gold !== FIRST_GOLD + this.#moved) return story;
     const mine = FIRST_ITEMS.length - (isMoved ? 1 : 0);
     if (ann.items.length !== mine || bob.items.length !== 2 * FIRST_ITEMS.length - mine) return story;
-    const miscounts = LOGS.map((log) => this.#groups.get(log)?.see(0, 'shards.audit', auditShards, null)?.miscounts ?? 0);
-    return miscounts.every((count) => count === 0) ? undefined : `${miscounts.join()} deliveries were not what was sent`;
+    const miscounts = LOGS.map(
+      (log) => this.#groups.get(log)?.see(0, 'shards.audit', auditShards, null)?.miscounts ?? 0,
+    );
+    return miscounts.every((count) => count === 0)
+      ? undefined
+      : `${miscounts.join()} deliveries were not what was sent`;
   }
 }
 
@@ -160,5 +180,7 @@ function nameOf(log: number): string {
 }
 
 function describe(view: HoldingsView | undefined): string {
-  return view === undefined ? 'nothing' : `${view.gold} gold (${view.goldLocked} locked) and ${view.items.length} items`;
+  return view === undefined
+    ? 'nothing'
+    : `${view.gold} gold (${view.goldLocked} locked) and ${view.items.length} items`;
 }

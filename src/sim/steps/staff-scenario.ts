@@ -22,7 +22,11 @@ interface Gift {
   readonly player: number;
   readonly needsSecond?: boolean;
 }
-const GIFTS: readonly Gift[] = [{ of: 'swords', player: 1 }, { of: 'swords', player: 2, needsSecond: true }, { of: 'titles', player: NAMELESS }];
+const GIFTS: readonly Gift[] = [
+  { of: 'swords', player: 1 },
+  { of: 'swords', player: 2, needsSecond: true },
+  { of: 'titles', player: NAMELESS },
+];
 
 export const staffScenario: Scenario = {
   name: 'staff who give',
@@ -48,7 +52,14 @@ class Office {
       const number = HOMES[feature.name] ?? 0;
       const here = { number, name: feature.name, otherRegions: [], homeOf: (name: string) => HOMES[name] };
       const leads = (life: VirtualProcess) => dispatchFor(life, { groups: this.#groups, number, feature });
-      return [number, new SteppedGroup(harness, { here, features: feature === (staff as Feature) ? [accounts as Feature, feature] : [feature], ...(feature.asksLogs === undefined ? {} : { leads }) })];
+      return [
+        number,
+        new SteppedGroup(harness, {
+          here,
+          features: feature === (staff as Feature) ? [accounts as Feature, feature] : [feature],
+          ...(feature.asksLogs === undefined ? {} : { leads }),
+        }),
+      ];
     };
     this.#groups = new Map([group(swords as Feature), group(titles as Feature), group(staff as Feature)]);
     harness.join('gateway', (life) => GIFTS.forEach((_, place) => this.#give(life, place)), true);
@@ -69,13 +80,28 @@ class Office {
   #give(life: VirtualProcess, place: number): void {
     const { of, player, needsSecond = false } = GIFTS[place] as Gift;
     const args = encodeWith(giving(of).args, { player });
-    const wanted: WantedCall = { key: `gift ${place}`, by: 'mara', call: `${of}.give`, args, shownArgs: '', why: 'a ticket', log: HOMES[of] ?? 0, needsSecond, keyNumber: 0, role: 'support', gold: 0, items: 0, players: [player] };
+    const wanted: WantedCall = {
+      key: `gift ${place}`,
+      by: 'mara',
+      call: `${of}.give`,
+      args,
+      shownArgs: '',
+      why: 'a ticket',
+      log: HOMES[of] ?? 0,
+      needsSecond,
+      keyNumber: 0,
+      role: 'support',
+      gold: 0,
+      items: 0,
+      players: [player],
+    };
     this.#staff.askUntil(life, serviceCommand({ name: 'staff.record', shape: recordCall }, wanted), (reply) => {
       const answer = decodeReply(reply);
       if (answer.kind === 'rejected') return false;
       const { staffCall, state } = decodeWith(recordCall.value, answer.value);
       if (state === 'waiting') {
-        if ((this.#groups.get(HOMES[of] ?? 0)?.see(0, `${of}.of`, stockOf, { player })?.now ?? 0) > 0) this.#wasEarly = true;
+        if ((this.#groups.get(HOMES[of] ?? 0)?.see(0, `${of}.of`, stockOf, { player })?.now ?? 0) > 0)
+          this.#wasEarly = true;
         this.#confirm(life, staffCall);
       }
       if (state === 'waiting' || state === 'asked') {
@@ -90,7 +116,11 @@ class Office {
   }
 
   #confirm(life: VirtualProcess, staffCall: number): void {
-    this.#staff.ask(life, serviceCommand({ name: 'staff.confirm', shape: confirmCall }, { staffCall, by: 'ole', keyNumber: 0 }), () => undefined);
+    this.#staff.ask(
+      life,
+      serviceCommand({ name: 'staff.confirm', shape: confirmCall }, { staffCall, by: 'ole', keyNumber: 0 }),
+      () => undefined,
+    );
   }
 
   #wrong(): string | undefined {
@@ -100,7 +130,9 @@ class Office {
       const wanted = player === NAMELESS ? 0 : 1;
       if (now !== wanted) return `player ${player} has ${now} ${of}, and not ${wanted}`;
     }
-    const recorded = GIFTS.map((_, place) => this.#staff.see(0, 'staff.outcome', outcomeOfCall, { staffCall: place + 1 }));
+    const recorded = GIFTS.map((_, place) =>
+      this.#staff.see(0, 'staff.outcome', outcomeOfCall, { staffCall: place + 1 }),
+    );
     const states = recorded.map((each) => each?.state ?? 'missing').toSorted();
     if (states.join() !== 'done,done,refused') return `the calls are recorded as ${states.join()}`;
     const open = this.#staff.see(0, 'staff.steps', staffSteps, { after: 0 }) ?? [];

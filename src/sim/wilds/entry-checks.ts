@@ -64,15 +64,22 @@ export class EntryChecks {
   #isUnseen({ index, notices, asleep }: CommittedEntry): void {
     const bitten = notices.find(({ push }) => push === BITTEN);
     const [slept] = asleep;
-    if (bitten !== undefined) this.#history.broken('LOOK', `entry ${index}: player ${bitten.player} is bitten, and nobody looked who is near`);
-    if (slept !== undefined) this.#history.broken('LOOK', `entry ${index}: the rule for ${slept} has run, and nobody looked who is near`);
+    if (bitten !== undefined)
+      this.#history.broken('LOOK', `entry ${index}: player ${bitten.player} is bitten, and nobody looked who is near`);
+    if (slept !== undefined)
+      this.#history.broken('LOOK', `entry ${index}: the rule for ${slept} has run, and nobody looked who is near`);
   }
 
   #takes(entry: CommittedEntry, player: number, find: number): void {
     this.done.taken += 1;
-    if (entry.reply?.kind === 'done') this.taken.push(`${player} ${decodeWith(pick.shape.value, entry.reply.value).kind}`);
+    if (entry.reply?.kind === 'done')
+      this.taken.push(`${player} ${decodeWith(pick.shape.value, entry.reply.value).kind}`);
     const taker = this.#takers.get(find);
-    if (taker !== undefined) this.#history.broken('TAKEN', `entry ${entry.index}: player ${player} takes find ${find}, which player ${taker} has`);
+    if (taker !== undefined)
+      this.#history.broken(
+        'TAKEN',
+        `entry ${entry.index}: player ${player} takes find ${find}, which player ${taker} has`,
+      );
     this.#takers.set(find, player);
     this.#isReached(entry, `wilds.finds ${find}`);
   }
@@ -87,7 +94,11 @@ export class EntryChecks {
   #looks(entry: CommittedEntry, { rules, people, turns }: Turns): void {
     const { index, notices, placeOf } = entry;
     const steady = this.#steady();
-    const bites = new Map(notices.flatMap(({ push, player, value }) => (push === BITTEN ? [[(value as { readonly beast: number }).beast, player]] : [])));
+    const bites = new Map(
+      notices.flatMap(({ push, player, value }) =>
+        push === BITTEN ? [[(value as { readonly beast: number }).beast, player]] : [],
+      ),
+    );
     for (const { rule, key, near } of turns) {
       const place = placeOf(`wilds.beasts ${key}`);
       if (place === undefined || rules[rule] !== 'beasts.turnsAt') continue;
@@ -97,23 +108,41 @@ export class EntryChecks {
       if (bites.delete(Number(key))) this.done.bitten += 1;
       const seen = shown.find(({ player }) => player === bitten);
       if (bitten !== undefined && (seen === undefined || distanceMm(place, seen) > BITE_MM)) {
-        this.#history.broken('LOOK', `entry ${index}: beast ${key} bites player ${bitten}, and is not shown them within its reach`);
+        this.#history.broken(
+          'LOOK',
+          `entry ${index}: beast ${key} bites player ${bitten}, and is not shown them within its reach`,
+        );
       }
-      const missed = steady.find(({ player, place: at }) => distanceMm(place, at) < NEAR_MM && !shown.some((each) => each.player === player));
+      const missed = steady.find(
+        ({ player, place: at }) => distanceMm(place, at) < NEAR_MM && !shown.some((each) => each.player === player),
+      );
       if (missed === undefined) continue;
       const metres = Math.round(distanceMm(place, missed.place) / 1_000);
-      this.#history.broken('TURN', `entry ${index}: beast ${key} is not shown player ${missed.player}, who stands ${metres} metres away all the while`);
+      this.#history.broken(
+        'TURN',
+        `entry ${index}: beast ${key} is not shown player ${missed.player}, who stands ${metres} metres away all the while`,
+      );
     }
     for (const { push, player, value } of notices) {
-      if (push === BITTEN && (value as { readonly health: number }).health === 0) this.#downMs.set(player, entry.timeMs + DOWN_MS);
+      if (push === BITTEN && (value as { readonly health: number }).health === 0)
+        this.#downMs.set(player, entry.timeMs + DOWN_MS);
     }
     for (const row of entry.asleep) {
-      const seen = turns.find(({ rule, key }) => `${rules[rule]} ${key}` === row)?.near.flatMap((each) => people[each] ?? []);
+      const seen = turns
+        .find(({ rule, key }) => `${rules[rule]} ${key}` === row)
+        ?.near.flatMap((each) => people[each] ?? []);
       const prey = seen?.find(({ player }) => (this.#downMs.get(player) ?? 0) < entry.timeMs);
       if (seen !== undefined && prey === undefined) continue;
-      this.#history.broken('LOOK', `entry ${index}: ${row} rests, and ${prey === undefined ? 'nobody looked' : `was shown player ${prey.player}`}`);
+      this.#history.broken(
+        'LOOK',
+        `entry ${index}: ${row} rests, and ${prey === undefined ? 'nobody looked' : `was shown player ${prey.player}`}`,
+      );
     }
     const [other] = bites;
-    if (other !== undefined) this.#history.broken('LOOK', `entry ${index}: beast ${other[0]} bites player ${other[1]}, and it is not its turn`);
+    if (other !== undefined)
+      this.#history.broken(
+        'LOOK',
+        `entry ${index}: beast ${other[0]} bites player ${other[1]}, and it is not its turn`,
+      );
   }
 }

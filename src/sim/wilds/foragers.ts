@@ -37,7 +37,10 @@ const PROMOTE_MS_MAX = 14_000;
 /** Beasts stand still for 1.5 seconds after a promotion. */
 const HUNT_MS_MAX = 4_000;
 
-const grow = callOf<{ readonly finds: readonly object[]; readonly beasts: readonly object[] }, unknown>(wilds as Feature, 'grow');
+const grow = callOf<{ readonly finds: readonly object[]; readonly beasts: readonly object[] }, unknown>(
+  wilds as Feature,
+  'grow',
+);
 
 export class Foragers {
   readonly #cluster: Cluster;
@@ -61,10 +64,20 @@ export class Foragers {
   }
 
   begin(walkers: readonly Walker[]): void {
-    const { queue, topology: { regions } } = this.#cluster.world;
+    const {
+      queue,
+      topology: { regions },
+    } = this.#cluster.world;
     for (const walker of walkers) {
       const random = this.#random.split(`forager ${walker.player}`);
-      const forager = new Forager({ walker, random, regions, stage: this.#stage, things: this.#things, nowMs: () => Math.floor(queue.nowMs) });
+      const forager = new Forager({
+        walker,
+        random,
+        regions,
+        stage: this.#stage,
+        things: this.#things,
+        nowMs: () => Math.floor(queue.nowMs),
+      });
       this.#all.set(walker.player, forager);
       forager.begin();
     }
@@ -101,7 +114,9 @@ export class Foragers {
     };
     if (!progress.until(isHunting, WAKE_MS_MAX)) return this.#rest(false);
     progress.parts.mark(`node ${primary}, primary of ${region.name}, dies while beasts hunt`);
-    const steady = [...this.#all.values()].filter(({ walker }) => walker.isIn && walker.nearSinceUs < Infinity && walker.gateway !== primary);
+    const steady = [...this.#all.values()].filter(
+      ({ walker }) => walker.isIn && walker.nearSinceUs < Infinity && walker.gateway !== primary,
+    );
     this.#cluster.kill(primary, false);
     // Elsewhere players who have appeared of late are not seen yet.
     this.#things.steady = (number) => {
@@ -113,7 +128,10 @@ export class Foragers {
     const before = checks.done.turns;
     const isOn = (): boolean => !isHunting() || checks.done.turns > before;
     if (!progress.until(isOn, HUNT_MS_MAX)) {
-      progress.broken('TURN', `${committed.waiting.size} beasts of ${region.name} stand still ${HUNT_MS_MAX} ms after another node has it`);
+      progress.broken(
+        'TURN',
+        `${committed.waiting.size} beasts of ${region.name} stand still ${HUNT_MS_MAX} ms after another node has it`,
+      );
     }
     progress.for(HUNT_MS_MAX);
     this.#things.catchUp();
@@ -149,14 +167,26 @@ export class Foragers {
     this.#beasts += kept.length;
     const finds = this.#finds < FINDS_MAX ? places.slice(beasts.length).map((place) => ({ kind: 'herb', place })) : [];
     this.#finds += finds.length;
-    const args = grow.shape.args.parse({ finds, beasts: kept.map((kind, at) => ({ kind, place: places[at] })) }, 'grown');
+    const args = grow.shape.args.parse(
+      { finds, beasts: kept.map((kind, at) => ({ kind, place: places[at] })) },
+      'grown',
+    );
     const gateway = this.#cluster.regions.get(this.#stage.anyGateway(this.#random));
-    gateway?.ask({ group: number, mode: 'command', body: serviceCommand(grow, args), deadlineMs: ASK_DEADLINE_MS, answer: () => {} });
+    gateway?.ask({
+      group: number,
+      mode: 'command',
+      body: serviceCommand(grow, args),
+      deadlineMs: ASK_DEADLINE_MS,
+      answer: () => {},
+    });
   }
 
   #place(): Place {
     const off = this.#random.chance(1, 4) ? DASH_METRES : 0;
     const metres = this.#random.integer(off - WAY_METRES, off + WAY_METRES) * (this.#random.chance(1, 2) ? 1 : -1);
-    return normalPlace({ lat: this.#edge.lat - SOUTH_UNITS, lon: this.#edge.lon + Math.round((metres * UNITS_PER_METRE) / cosine(this.#edge.lat)) });
+    return normalPlace({
+      lat: this.#edge.lat - SOUTH_UNITS,
+      lon: this.#edge.lon + Math.round((metres * UNITS_PER_METRE) / cosine(this.#edge.lat)),
+    });
   }
 }

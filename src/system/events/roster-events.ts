@@ -35,7 +35,13 @@ export type Membership = ObjectOf<typeof membership>;
 export const memberChanged: EventShape<Membership> = { name: 'roster.changed', args: schemaOf(membership) };
 
 /** All members with numbers above `after` and up to `upTo` are in the list. */
-const counted = { ...moment, guild: t.int(1), after: t.int, upTo: t.int, members: t.list(t.object(membership), COUNTED_AT_ONCE) };
+const counted = {
+  ...moment,
+  guild: t.int(1),
+  after: t.int,
+  upTo: t.int,
+  members: t.list(t.object(membership), COUNTED_AT_ONCE),
+};
 export type Counted = ObjectOf<typeof counted>;
 export const guildCounted: EventShape<Counted> = { name: 'roster.counted', args: schemaOf(counted) };
 

@@ -73,7 +73,10 @@ class ShardTables {
   constructor(undoLog: UndoLog) {
     const first = { moves: 0, miscounts: 0 };
     this.counters = new SingleRow({ name: 'shards', columns: counters, first }, undoLog);
-    this.underWay = new SingleRow({ name: 'underWay', columns: underWay, first: { seenMoves: 0, wanted: [] } }, undoLog);
+    this.underWay = new SingleRow(
+      { name: 'underWay', columns: underWay, first: { seenMoves: 0, wanted: [] } },
+      undoLog,
+    );
     this.flows = createTable({ ...OWN, name: 'flows', columns: flows, key: 'log' }, undoLog);
     this.remoteCommands = createTable({ ...OWN, name: 'visits', columns: remoteCommands, key: 'player' }, undoLog);
     this.standings = createTable({ ...OWN, name: 'standings', columns: standings, key: 'player' }, undoLog);
@@ -253,7 +256,11 @@ export class Shards implements OtherShards {
     const after = { log, ...together(isAnew ? NO_GOODS : (known ?? NO_GOODS), { gold, items }) };
     const others = before.filter((each) => each !== known);
     const isGone = after.gold === 0 && after.items.length === 0;
-    const now = isGone ? others : known === undefined ? [...before, after] : before.map((each) => (each === known ? after : each));
+    const now = isGone
+      ? others
+      : known === undefined
+        ? [...before, after]
+        : before.map((each) => (each === known ? after : each));
     if (now.length === 0) standings.delete(player);
     else standings.put({ player, logs: now });
   }
@@ -273,7 +280,8 @@ export class Shards implements OtherShards {
   taken(log: number, { gold, items, goldBefore, itemsBefore }: Transfer): void {
     const { counters, flows } = this.tables;
     const flow = this.#flow(log);
-    if (flow.goldTaken !== goldBefore || flow.itemsTaken !== itemsBefore) counters.update({ miscounts: counters.get().miscounts + 1 });
+    if (flow.goldTaken !== goldBefore || flow.itemsTaken !== itemsBefore)
+      counters.update({ miscounts: counters.get().miscounts + 1 });
     flows.update(log, { goldTaken: goldBefore + gold, itemsTaken: itemsBefore + items.length });
   }
 
@@ -291,13 +299,19 @@ export function goodsOf({ gold, goldLocked, items }: Holder): { readonly free: P
 }
 
 /** An item that is named twice is there once: a studio's feature may take any list. */
-export function purseOf({ ledger }: Shards, { gold, items }: { readonly gold: number; readonly items: readonly number[] }): Purse {
+export function purseOf(
+  { ledger }: Shards,
+  { gold, items }: { readonly gold: number; readonly items: readonly number[] },
+): Purse {
   return { gold, items: ledger.told([...new Set(items)]) };
 }
 
 /** What a player has at home besides what leaves it. */
 export function leftOf({ gold, items }: Holder, leaving: Purse = NO_GOODS): Left {
-  return { goldAtHome: Math.min(GOLD_MAX, gold.balance - leaving.gold), itemsAtHome: items.size - leaving.items.length };
+  return {
+    goldAtHome: Math.min(GOLD_MAX, gold.balance - leaving.gold),
+    itemsAtHome: items.size - leaving.items.length,
+  };
 }
 
 /** The reply to a command that came to nothing. */

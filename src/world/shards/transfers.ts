@@ -67,7 +67,11 @@ export function returnAll(state: Shards, context: EntryContext): ReadonlySet<num
 function returnGoods(
   state: Shards,
   player: number,
-  { home, isMoving, isAsked = false }: { readonly home: number; readonly isMoving: boolean; readonly isAsked?: boolean },
+  {
+    home,
+    isMoving,
+    isAsked = false,
+  }: { readonly home: number; readonly isMoving: boolean; readonly isAsked?: boolean },
   context: EntryContext,
 ): boolean {
   const holder = state.ledger.holder(player);
@@ -136,7 +140,8 @@ export function takeReturned(state: Shards, coming: Returned, context: EventCont
 
 /** Taken where something may be locked of a player who lives where this comes from. */
 export function reportLocked(state: Shards, { player }: { readonly player: number }, context: EventContext): void {
-  if (!state.isResident(player)) returnGoods(state, player, { home: context.origin, isMoving: false, isAsked: true }, context);
+  if (!state.isResident(player))
+    returnGoods(state, player, { home: context.origin, isMoving: false, isAsked: true }, context);
 }
 
 /** So many in each as fit an event; one part where there is nothing. */
@@ -165,7 +170,11 @@ export function waitsForGoods(
 export function sendForGoods(state: Shards, context: EntryContext): void {
   const { number: log } = context.here;
   for (const request of state.takeWanted()) {
-    nestedContextOf(context).emitSurely(goodsWanted, { ...request, from: request.from ?? log, log }, state.homeOf(request.player) ?? log);
+    nestedContextOf(context).emitSurely(
+      goodsWanted,
+      { ...request, from: request.from ?? log, log },
+      state.homeOf(request.player) ?? log,
+    );
   }
 }
 
@@ -196,7 +205,10 @@ export function takeGoodsWanted(state: Shards, request: GoodsRequest, context: E
     const item = state.ledger.item(id);
     return item?.owner === player && item.lockedIn === 0;
   };
-  const purse = purseOf(state, { gold: Math.min(request.gold, holder.gold.balance), items: request.items.filter(isFree) });
+  const purse = purseOf(state, {
+    gold: Math.min(request.gold, holder.gold.balance),
+    items: request.items.filter(isFree),
+  });
   state.ledger.release(holder, purse);
   within.emitSurely(goodsBrought, { player, event, from, ...leftOf(holder), ...state.loaded(log, purse) }, log);
   state.sent(log, purse);

@@ -45,8 +45,13 @@ export interface Findings {
 
 export function findingsOf(taint: Taint): Findings {
   const owned = Map.groupBy(taint.items, ([, { owner }]) => owner);
-  const guilds = [...taint.trails.keys()].flatMap((player) => (player < 0 && taint.of(player).tainted > 0 ? [{ guild: -player, gold: taint.of(player).tainted }] : []));
-  const trails = [...taint.trails].filter(([player]) => player > 0).sort(([one], [other]) => one - other).map(([player, trail]) => [player, priced(taint, trail)] as const);
+  const guilds = [...taint.trails.keys()].flatMap((player) =>
+    player < 0 && taint.of(player).tainted > 0 ? [{ guild: -player, gold: taint.of(player).tainted }] : [],
+  );
+  const trails = [...taint.trails]
+    .filter(([player]) => player > 0)
+    .sort(([one], [other]) => one - other)
+    .map(([player, trail]) => [player, priced(taint, trail)] as const);
   const [made, uses] = trails.reduce(([gold, times], [, trail]) => [gold + trail.made, times + trail.uses], [0, 0]);
   const small = (HELPED_PART * made) / Math.max(1, uses);
   const suspects = trails.flatMap(([player, trail]) => {
@@ -54,7 +59,10 @@ export function findingsOf(taint: Taint): Findings {
     return verdict === undefined ? [] : [suspectOf(taint, { player, verdict, trail }, owned.get(player) ?? [])];
   });
   const named = new Set(suspects.map(({ player }) => player));
-  const kept = trails.reduce((sum, [player]) => (named.has(player) ? sum : sum + taint.of(player).tainted + worthOf(owned.get(player) ?? [])), 0);
+  const kept = trails.reduce(
+    (sum, [player]) => (named.has(player) ? sum : sum + taint.of(player).tainted + worthOf(owned.get(player) ?? [])),
+    0,
+  );
   return { made, suspects, guilds, kept, lost: taint.lost, unknownGold: taint.unknownGold };
 }
 
@@ -81,7 +89,15 @@ function suspectOf(
   const gold = tainted + (verdict === 'perhaps' ? Math.min(doubtful, trail.surplus) : 0);
   const paid = taken.reduce((sum, [, item]) => sum + (item.paid ?? 0), 0);
   const isLikely = trail.gifts + trail.sales > 1;
-  return { player, verdict, gold: Math.max(0, gold - paid), refund: Math.max(0, paid - gold), items: taken.map(([item]) => item), trail, isLikely };
+  return {
+    player,
+    verdict,
+    gold: Math.max(0, gold - paid),
+    refund: Math.max(0, paid - gold),
+    items: taken.map(([item]) => item),
+    trail,
+    isLikely,
+  };
 }
 
 function worthOf(owned: readonly (readonly [number, TaintedItem])[]): number {

@@ -7,7 +7,13 @@ import test, { type TestContext } from 'node:test';
 import { loadKept } from '../../../src/adapters/node/kept-module.ts';
 import { systemEntropy as entropy } from '../../../src/adapters/node/secrets.ts';
 import { API_LEVEL } from '../../../src/base/api-level.ts';
-import { commonLevel, fileForPublish, fileForStart, readAsDigest, readAsKept } from '../../../src/host/code/code-levels.ts';
+import {
+  commonLevel,
+  fileForPublish,
+  fileForStart,
+  readAsDigest,
+  readAsKept,
+} from '../../../src/host/code/code-levels.ts';
 import { codeFolder } from '../../../src/host/code/kept-code.ts';
 import { planUp } from '../../../src/host/up.ts';
 import { readWorldFile, type WorldFile } from '../../../src/host/code/world-file.ts';

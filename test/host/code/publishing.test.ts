@@ -44,7 +44,10 @@ async function stage(t: TestContext): Promise<Stage> {
 }
 
 /** Its nodes answer each step with `answer`, and have these troubles afterwards. */
-function running(world: World, o: { condition?: NodeCondition; answer?: string; trouble?: string; isBusy?: boolean } = {}) {
+function running(
+  world: World,
+  o: { condition?: NodeCondition; answer?: string; trouble?: string; isBusy?: boolean } = {},
+) {
   const { condition = 'up', answer = null, trouble } = o;
   const asked: string[] = [];
   const published: World[] = [];
@@ -69,7 +72,8 @@ function running(world: World, o: { condition?: NodeCondition; answer?: string; 
       folder: world.folder,
       world: () => world,
       nodeControl,
-      publish: (topology: World['topology'], code: Pick<World, 'own' | 'stock'>) => void published.push({ ...world, ...code, topology }),
+      publish: (topology: World['topology'], code: Pick<World, 'own' | 'stock'>) =>
+        void published.push({ ...world, ...code, topology }),
     },
     inHand: new InHand(),
     isEnding: () => false,
@@ -83,9 +87,15 @@ test('published code is written down once all nodes are prepared, and then these
   keepCode(world.folder, second);
   const { asked, changeable, published } = running(world);
   assert.equal((await publishCode(changeable, second)).kind, 'in-force');
-  assert.deepEqual(published.map(({ own }) => own?.digest), [second.digest]);
+  assert.deepEqual(
+    published.map(({ own }) => own?.digest),
+    [second.digest],
+  );
   const { length } = world.topology.nodes;
-  assert.deepEqual(asked, ['prepare', ...PUBLISH_STEPS].flatMap((step) => Array.from({ length }, () => step)));
+  assert.deepEqual(
+    asked,
+    ['prepare', ...PUBLISH_STEPS].flatMap((step) => Array.from({ length }, () => step)),
+  );
   assert.equal(changeable.inHand.work, undefined);
 });
 
@@ -100,7 +110,10 @@ test('nothing is published while a node starts with the former code, other work 
   const busy = running(world);
   busy.changeable.inHand.take('global-2 is replaced');
   assert.match((await publishCode(busy.changeable, second)).text, /global-2 is replaced/);
-  assert.deepEqual([absent, starting, busy].flatMap(({ published }) => published), []);
+  assert.deepEqual(
+    [absent, starting, busy].flatMap(({ published }) => published),
+    [],
+  );
 });
 
 test('a change is not published over features that came while it was tried', async (t) => {
@@ -139,7 +152,8 @@ test('a log or node that refuses the code is named, with its reason', async (t) 
   const { read, world } = await stage(t);
   const second = await read('second.ts', RULES('b'));
   keepCode(world.folder, second);
-  const trouble = "economy: the new rules were refused, and the old ones still apply. Calls that need the new ones fail: a row does not fit";
+  const trouble =
+    'economy: the new rules were refused, and the old ones still apply. Calls that need the new ones fail: a row does not fit';
   const log = await publishCode(running(world, { trouble }).changeable, second);
   assert.deepEqual(log, { kind: 'refused', text: trouble });
   const node = await publishCode(running(world, { answer: 'its disk is gone' }).changeable, second);
@@ -148,7 +162,8 @@ test('a log or node that refuses the code is named, with its reason', async (t) 
 
 test('a running world takes features that come, go or get another name, and the former file again', async (t) => {
   const { read, world } = await stage(t);
-  const others = "const others = feature('linearizable', { rows: table({ id: t.id }) }).queries({ all: ({ rows }) => rows.all() });";
+  const others =
+    "const others = feature('linearizable', { rows: table({ id: t.id }) }).queries({ all: ({ rows }) => rows.all() });";
   const named = (file: WorldFile) => {
     const { lines, topology } = changeInPlace(world, file, false);
     return { lines, economy: topology.groups.find(({ name }) => name === 'economy')?.features.slice(-2) };
@@ -163,25 +178,41 @@ test('a running world takes features that come, go or get another name, and the 
     keepCode(world.folder, file);
     const { topology } = changeInPlace(world, file, false);
     const back = changeInPlace({ ...world, topology, own: remembered(file) }, first, true);
-    assert.deepEqual(back.topology.groups.map(({ features }) => features), world.topology.groups.map(({ features }) => features));
+    assert.deepEqual(
+      back.topology.groups.map(({ features }) => features),
+      world.topology.groups.map(({ features }) => features),
+    );
   }
   const { topology } = changeInPlace(world, further, false);
   const without = await read('without.ts', RULES('c'));
-  assert.throws(() => changeInPlace({ ...world, topology, own: remembered(further) }, without, false), /put it back .* or take it out with `export const retired = \['others'\]`/);
+  assert.throws(
+    () => changeInPlace({ ...world, topology, own: remembered(further) }, without, false),
+    /put it back .* or take it out with `export const retired = \['others'\]`/,
+  );
 });
 
 test('kept code is read as its file was, also where a feature states its guarantee and what it was renamed from', async (t) => {
-  const { read, world: { folder } } = await stage(t);
-  const usual = "const [{ promise: guarantee, ...rest }] = $1;\nexport default [{ ...rest, guarantee, renamedFrom: 'pages' }];";
+  const {
+    read,
+    world: { folder },
+  } = await stage(t);
+  const usual =
+    "const [{ promise: guarantee, ...rest }] = $1;\nexport default [{ ...rest, guarantee, renamedFrom: 'pages' }];";
   const file = await read('usual-words.ts', RULES('a').replace(/export default (.*);/, usual));
   keepCode(folder, file);
   for (const features of [file.features, keptFeatures(folder, file.digest), keptFile(folder, file).features]) {
-    assert.deepEqual(features.map(({ name, promise, formerly }) => [name, promise, formerly]), [['notes', 'linearizable', 'pages']]);
+    assert.deepEqual(
+      features.map(({ name, promise, formerly }) => [name, promise, formerly]),
+      [['notes', 'linearizable', 'pages']],
+    );
   }
 });
 
 test("a node decides by published code, also by the former one again, and says why it can't", async (t) => {
-  const { read, world: { folder, topology, own } } = await stage(t);
+  const {
+    read,
+    world: { folder, topology, own },
+  } = await stage(t);
   const second = await read('second.ts', RULES('b'));
   const live = new LiveFeatures(worldFeatures(second.features), 'started with');
   const log = topology.groups.find(({ features }) => features.includes('notes')) ?? assert.fail('no log has it');
@@ -189,8 +220,13 @@ test("a node decides by published code, also by the former one again, and says w
   let changes = 0;
   live.watch(() => (changes += 1));
   const done: string[] = [];
-  const node = { prepare: async () => void done.push('prepare'), hold: async () => void done.push('hold'), become: () => void done.push('become') };
-  const take = (step: PublishStep['step'], digest: string) => takePublished({ kind: 'publish', step, digest, logs: [] }, { folder, live, node });
+  const node = {
+    prepare: async () => void done.push('prepare'),
+    hold: async () => void done.push('hold'),
+    become: () => void done.push('become'),
+  };
+  const take = (step: PublishStep['step'], digest: string) =>
+    takePublished({ kind: 'publish', step, digest, logs: [] }, { folder, live, node });
   assert.match((await take('decide', second.digest)) ?? '', /is not in/);
   assert.deepEqual([codeNow(), changes], ['started with', 0]);
   keepCode(folder, second);

@@ -44,7 +44,10 @@ test('features come into a world that was there before them, and each log rememb
   const change = changeBy(stock, fileOf(auction, garden));
   assert.deepEqual(change.lines, ['"auction" comes in', '"garden" comes in']);
   assert.deepEqual(logOf(change, 'economy')?.features, ['holdings', 'trade', 'auction']);
-  assert.deepEqual(logOf(change, 'economy')?.began?.map(({ name }) => name), ['holdings', 'trade']);
+  assert.deepEqual(
+    logOf(change, 'economy')?.began?.map(({ name }) => name),
+    ['holdings', 'trade'],
+  );
   assert.deepEqual(logOf(change, 'eu')?.features, ['chat', 'crafting', 'garden']);
   const later = changeBy({ ...mine, topology: change.topology }, { ...fileOf(auction, garden), digest: 'b2' });
   assert.deepEqual(logOf(later, 'economy')?.began, logOf(change, 'economy')?.began);
@@ -54,11 +57,14 @@ test('changed code is told, and decides from there on', () => {
   const change = changeBy(mine, { ...fileOf(auction, garden), digest: 'b2' });
   assert.deepEqual(change.lines, ['your features run their changed code']);
   assert.deepEqual(change.logs, ['economy', 'na-west', 'na-east', 'eu', 'asia']);
-  assert.deepEqual(logOf(change, 'eu')?.began?.map(({ name, code }) => [name, code]), [
-    ['chat', ''],
-    ['crafting', ''],
-    ['garden', 'a1'],
-  ]);
+  assert.deepEqual(
+    logOf(change, 'eu')?.began?.map(({ name, code }) => [name, code]),
+    [
+      ['chat', ''],
+      ['crafting', ''],
+      ['garden', 'a1'],
+    ],
+  );
 });
 
 test('a feature is raised, renamed or taken out, and each is told in a line', () => {
@@ -69,7 +75,9 @@ test('a feature is raised, renamed or taken out, and each is told in a line', ()
     '"garden" is renamed to "yard"',
   ]);
   const without = changeBy(mine, { ...fileOf(auction), retired: ['garden', 'never-there'] });
-  assert.deepEqual(without.lines, ['"garden" is removed, and its calls stop working. Its data is kept in case you add it back']);
+  assert.deepEqual(without.lines, [
+    '"garden" is removed, and its calls stop working. Its data is kept in case you add it back',
+  ]);
   assert.deepEqual(logOf(without, 'eu')?.features, ['chat', 'crafting']);
 });
 
@@ -86,28 +94,56 @@ test('guilds come into worlds of the first release, to the names that they show,
   const change = changeBy({ folder: '/world', topology: stock.topology }, undefined);
   assert.ok(change.lines.includes('"names" goes from version 1 to 2'));
   assert.ok(change.lines.includes('"guilds" comes in'));
-  assert.deepEqual(logOf(change, 'guild')?.features, ['names', 'sanctions', 'names-staff', 'guilds', 'registrar', 'succession']);
-  assert.deepEqual(logOf(change, 'guild')?.began?.map(({ name, version }) => [name, version]), [['names', 1]]);
+  assert.deepEqual(logOf(change, 'guild')?.features, [
+    'names',
+    'sanctions',
+    'names-staff',
+    'guilds',
+    'registrar',
+    'succession',
+  ]);
+  assert.deepEqual(
+    logOf(change, 'guild')?.began?.map(({ name, version }) => [name, version]),
+    [['names', 1]],
+  );
 });
 
 test('a log whose rules changed at the first start of its world remembers those that it began with', () => {
   const change = changeBy(stock, fileOf(auction));
   assert.ok(!change.logs.includes('guild'));
-  assert.deepEqual(logOf(change, 'guild')?.began?.map(({ name, version }) => [name, version]), [['names', 1]]);
+  assert.deepEqual(
+    logOf(change, 'guild')?.began?.map(({ name, version }) => [name, version]),
+    [['names', 1]],
+  );
 });
 
 test('a world that a newer BlueMarble has given a feature asks for that one', () => {
   const groups = stock.topology.groups.map((group) => ({ ...group, features: ['dungeons'] }));
   const newer = { ...stock, topology: { ...stock.topology, groups }, stock: { dungeons: 1 } };
-  assert.throws(() => changeBy(newer, undefined), /has the feature "dungeons" of a newer BlueMarble: start it with that/);
+  assert.throws(
+    () => changeBy(newer, undefined),
+    /has the feature "dungeons" of a newer BlueMarble: start it with that/,
+  );
 });
 
 type Case = readonly [what: string, NamedFeatures | undefined, RegExp];
 const refused: readonly Case[] = [
   ['no file', undefined, /has the feature "auction": name the file that has it with --world/],
-  ['a missing feature', fileOf(auction), /has the feature "garden", and \/my-world\.ts does not: put it back.*retired = \['garden'\]/],
-  ['another promise', fileOf({ ...auction, promise: 'regional' }, garden), /is linearizable in the world in .* and regional in /],
-  ['a version that nothing leads to', fileOf(auction, { ...garden, version: 2 }), /"garden" is at version 1 .* at 2 .*: add migrate\[1\]/],
+  [
+    'a missing feature',
+    fileOf(auction),
+    /has the feature "garden", and \/my-world\.ts does not: put it back.*retired = \['garden'\]/,
+  ],
+  [
+    'another promise',
+    fileOf({ ...auction, promise: 'regional' }, garden),
+    /is linearizable in the world in .* and regional in /,
+  ],
+  [
+    'a version that nothing leads to',
+    fileOf(auction, { ...garden, version: 2 }),
+    /"garden" is at version 1 .* at 2 .*: add migrate\[1\]/,
+  ],
   [
     'a former name that is there as well',
     fileOf(auction, garden, { ...auction, name: 'sale', formerly: 'auction' }),
@@ -118,16 +154,23 @@ const refused: readonly Case[] = [
     { ...fileOf(garden, { ...auction, name: 'sale', formerly: 'auction' }), retired: ['auction'] },
     /"sale" was formerly "auction" .* only one of them can have its state/,
   ],
-  ['an older version', fileOf({ ...auction, version: 0 }, garden), /"auction" is at version 1 .* at 0 .*: put version 1 back/],
+  [
+    'an older version',
+    fileOf({ ...auction, version: 0 }, garden),
+    /"auction" is at version 1 .* at 0 .*: put version 1 back/,
+  ],
 ];
 
 for (const [what, file, sentence] of refused) {
   test(`a world is not changed by ${what}, and is told what to do`, () => {
-    assert.throws(() => changeBy(mine, file), (error) => {
-      assert.ok(error instanceof StartError);
-      assert.match(error.message, sentence);
-      return true;
-    });
+    assert.throws(
+      () => changeBy(mine, file),
+      (error) => {
+        assert.ok(error instanceof StartError);
+        assert.match(error.message, sentence);
+        return true;
+      },
+    );
   });
 }
 
@@ -154,11 +197,20 @@ test('a feature of tables gets other columns without a version or a migration, a
   const ran = (feature: Feature): FormerWorld => {
     return { ...mine, own: { file: '/my-world.ts', versions: { auction: feature.version, garden: 1 }, digest: 'a1' } };
   };
-  for (const [from, to] of [[before, now], [now, before]] as const) {
+  for (const [from, to] of [
+    [before, now],
+    [now, before],
+  ] as const) {
     const change = changeBy(ran(from), { ...fileOf(to, garden), digest: 'b2' });
     assert.deepEqual(change.lines, ['the columns of "auction" change', 'your features run their changed code']);
     assert.ok(change.logs.includes('economy'));
   }
-  assert.throws(() => changeBy(ran(now), fileOf(auction, garden)), /"auction" keeps its state in tables in .*, and saves its state itself in/);
-  assert.throws(() => changeBy(mine, fileOf(now, garden)), /"auction" saves its state itself in .*, and keeps its state in tables in .*another name/);
+  assert.throws(
+    () => changeBy(ran(now), fileOf(auction, garden)),
+    /"auction" keeps its state in tables in .*, and saves its state itself in/,
+  );
+  assert.throws(
+    () => changeBy(mine, fileOf(now, garden)),
+    /"auction" saves its state itself in .*, and keeps its state in tables in .*another name/,
+  );
 });

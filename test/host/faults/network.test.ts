@@ -32,12 +32,7 @@ function reported(base: ConstructorParameters<typeof Network>[0]['base'] = []): 
 }
 
 test('sides are cut in both directions, and a node on no side is not', () => {
-  assert.deepEqual(waysOf('global-1, global-2 / eu'), [
-    'eu global-1',
-    'eu global-2',
-    'global-1 eu',
-    'global-2 eu',
-  ]);
+  assert.deepEqual(waysOf('global-1, global-2 / eu'), ['eu global-1', 'eu global-2', 'global-1 eu', 'global-2 eu']);
 });
 
 test('an arrow cuts one direction only', () => {
@@ -85,9 +80,7 @@ test('faults on one link add up, and healing takes all of them off', () => {
   const slow = { ...HEALTHY, delayMs: 50, lossPerMille: 500 };
   network.lay('one', oneWay(['global-1'], ['eu'], slow));
   network.lay('two', between([['global-1'], ['eu']], { ...slow, jitterMs: 5 }));
-  assert.deepEqual(latest.get('global-1'), [
-    { to: 8, cut: 'no', delayMs: 100, jitterMs: 5, lossPerMille: 750 },
-  ]);
+  assert.deepEqual(latest.get('global-1'), [{ to: 8, cut: 'no', delayMs: 100, jitterMs: 5, lossPerMille: 750 }]);
   assert.deepEqual(network.heal(), ['one', 'two']);
   assert.deepEqual([latest.get('global-1'), latest.get('eu')], [[], []]);
 });

@@ -13,7 +13,8 @@ class HastyClock extends VirtualClock {
   }
 }
 
-const missing = (code: string): StartError => new StartError(`There is ${code}.`, { cause: Object.assign(new Error(code), { code }) });
+const missing = (code: string): StartError =>
+  new StartError(`There is ${code}.`, { cause: Object.assign(new Error(code), { code }) });
 
 test('what arrives after a few seconds is waited for, and said once', async () => {
   for (const code of ['EADDRNOTAVAIL', 'ENOTFOUND', 'EAI_AGAIN', 'CERT_NOT_YET_VALID']) {
@@ -32,7 +33,10 @@ test('what arrives after a few seconds is waited for, and said once', async () =
 test('what does not arrive is refused in the end, and anything else at once', async () => {
   const clock = new HastyClock();
   const refused = (code: string): Promise<void> =>
-    assert.rejects(onceBooted(() => Promise.reject(missing(code)), { clock, note: () => undefined }), new RegExp(code));
+    assert.rejects(
+      onceBooted(() => Promise.reject(missing(code)), { clock, note: () => undefined }),
+      new RegExp(code),
+    );
   await refused('EADDRINUSE');
   assert.equal(clock.monotonicMs(), 0);
   await refused('EADDRNOTAVAIL');

@@ -91,7 +91,8 @@ class World implements FinishableWorld {
 }
 
 const replaced = replaceNode(founded, nodeId(3)).topology;
-const all = (known: number | undefined, ...ids: number[]): readonly Running[] => ids.map((id) => ({ id, replaced: known }));
+const all = (known: number | undefined, ...ids: number[]): readonly Running[] =>
+  ids.map((id) => ({ id, replaced: known }));
 
 test('a member is exchanged however late its group has a leader, by whichever supervisor looks then', () => {
   const world = new World(replaced, all(1, 1, 7));
@@ -165,10 +166,16 @@ test('nodes of an earlier release start again one at a time, once, and only when
 
 test('a region can spare a copy where another one is whole', () => {
   const view = (isHealthy: boolean): WorldView => {
-    const copies = [{ name: 'west', isHealthy: true }, { name: 'east', isHealthy }];
+    const copies = [
+      { name: 'west', isHealthy: true },
+      { name: 'east', isHealthy },
+    ];
     return { groups: [], nodes: [], regions: [{ copies }] } as unknown as WorldView;
   };
-  assert.deepEqual([canSpare(view(true), 'west'), canSpare(view(false), 'west'), canSpare(view(false), 'spare')], [true, false, true]);
+  assert.deepEqual(
+    [canSpare(view(true), 'west'), canSpare(view(false), 'west'), canSpare(view(false), 'spare')],
+    [true, false, true],
+  );
 });
 
 test('status names the groups that still count on a replaced node, and the command that helps', () => {
@@ -177,11 +184,18 @@ test('status names the groups that still count on a replaced node, and the comma
   const said = (condition: string): string | undefined => {
     return awaitedTroubles(replaced, known, [{ name: 'global-3', condition } as never])[0]?.text;
   };
-  assert.match(said('away') ?? '', /^auth, economy, guild still count on .*Start it on 127\.0\.0\.1 with `bluemarble up --only global-3`/);
+  assert.match(
+    said('away') ?? '',
+    /^auth, economy, guild still count on .*Start it on 127\.0\.0\.1 with `bluemarble up --only global-3`/,
+  );
   assert.match(said('down') ?? '', /`bluemarble restart global-3`/);
   assert.match(said('up') ?? '', /until it has caught up$/);
   const learning = { ...known, membersOf: () => [1, 2, 3, 7].map(nodeId) };
-  assert.match(awaitedTroubles(replaced, learning, [])[0]?.text ?? '', /^auth, economy, guild, world still count on/, 'it is there and does not vote');
+  assert.match(
+    awaitedTroubles(replaced, learning, [])[0]?.text ?? '',
+    /^auth, economy, guild, world still count on/,
+    'it is there and does not vote',
+  );
   assert.deepEqual(awaitedTroubles(founded, known, []), []);
 });
 
@@ -221,8 +235,7 @@ function view(changes: Changes): WorldView {
   } as unknown as WorldView;
 }
 
-const isSteady = (name: string, changes: Changes = {}): boolean =>
-  isSteadyAfter(view(changes), name);
+const isSteady = (name: string, changes: Changes = {}): boolean => isSteadyAfter(view(changes), name);
 
 test('a node that is up, trusted and level lets the next one start', () => {
   for (const name of ['eu', 'global-1']) assert.ok(isSteady(name));

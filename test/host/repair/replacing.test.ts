@@ -128,15 +128,15 @@ test('a node that led is replaced once others lead its groups, and not where nob
   world.ledFromMs = 200;
   assert.equal(await replacementHindrance(world, 'global-2'), undefined);
   world.ledFromMs = Number.POSITIVE_INFINITY;
-  assert.match((await replacementHindrance(world, 'global-2')) ?? '', /^Can't replace this node yet, because \w+ has no leader\. Start most of its members/);
+  assert.match(
+    (await replacementHindrance(world, 'global-2')) ?? '',
+    /^Can't replace this node yet, because \w+ has no leader\. Start most of its members/,
+  );
 });
 
 test('one node is replaced at a time: a second one is refused, and may follow once it is done', async () => {
   const world = new World();
-  const [first, second] = await Promise.all([
-    beginReplacement(world, 'global-4'),
-    beginReplacement(world, 'global-5'),
-  ]);
+  const [first, second] = await Promise.all([beginReplacement(world, 'global-4'), beginReplacement(world, 'global-5')]);
   assert.equal(first, undefined);
   assert.match(second ?? '', /^global-4 is being replaced: try again/);
   await whenDone(world);
@@ -161,4 +161,3 @@ test('a replacement that is refused or fails does not stand in the way of others
   await whenDone(world);
   assert.ok(world.reported.includes('global-5 is replaced: its new identity is 10, 5 is never used again'));
 });
-

@@ -21,17 +21,21 @@ const AUDITS = [
 ];
 
 test('what needs an eye comes first, whichever feature it is of, as the farthest copy has it', () => {
-  assert.deepEqual(sagasIn(AUDITS).map((saga) => [idOf(saga), saga.state]), [
-    ['estate/5', 'stuck'],
-    ['estate/8', 'running'],
-    ['shop/4', 'done'],
-  ]);
+  assert.deepEqual(
+    sagasIn(AUDITS).map((saga) => [idOf(saga), saga.state]),
+    [
+      ['estate/5', 'stuck'],
+      ['estate/8', 'running'],
+      ['shop/4', 'done'],
+    ],
+  );
 });
 
 test('a saga that nobody can take back is a trouble of the world, and a studio may have a call of that name', () => {
-  assert.deepEqual(stuckSagas(AUDITS).map(({ text }) => text), [
-    "estate/5 can't be undone: see `bluemarble sagas estate/5`",
-  ]);
+  assert.deepEqual(
+    stuckSagas(AUDITS).map(({ text }) => text),
+    ["estate/5 can't be undone: see `bluemarble sagas estate/5`"],
+  );
   const own = copy(9, { 'norse.sagas': { reported: 9 } });
   assert.deepEqual([stuckSagas([own]), sagasIn([own])], [[], []]);
 });
@@ -45,5 +49,6 @@ test('a saga that is not listed any more is found with its history, and where no
   const sources = { counted: () => Promise.resolve(AUDITS), copies };
   assert.deepEqual(await findSaga(sources, 'shop/2'), { feature: 'shop', ...story });
   assert.equal((await findSaga({ ...sources, copies: undefined }, 'shop/4'))?.state, 'done');
-  for (const id of ['shop/3', '74', 'shop/', 'shop/99999999999999999999']) assert.equal(await findSaga(sources, id), undefined, id);
+  for (const id of ['shop/3', '74', 'shop/', 'shop/99999999999999999999'])
+    assert.equal(await findSaga(sources, id), undefined, id);
 });

@@ -18,13 +18,9 @@ test('the first primary is no promotion', () => {
 test('a region without a primary is told once, then who has it and who had it before', () => {
   const primaries = new Primaries();
   primaries.note(placed('eu', 2));
-  assert.deepEqual(primaries.note(placed('eu', 2, true)), [
-    'eu: primary eu has failed, choosing a new one',
-  ]);
+  assert.deepEqual(primaries.note(placed('eu', 2, true)), ['eu: primary eu has failed, choosing a new one']);
   assert.deepEqual(primaries.note(placed('eu', 2, true)), []);
-  assert.deepEqual(primaries.note(placed('asia', 3)), [
-    'eu: asia is primary in epoch 3 (before: eu, 2)',
-  ]);
+  assert.deepEqual(primaries.note(placed('asia', 3)), ['eu: asia is primary in epoch 3 (before: eu, 2)']);
   assert.deepEqual(primaries.note(placed('asia', 3)), []);
   assert.equal(primaries.promotions, 1);
 });
@@ -35,9 +31,7 @@ test('what promotions cost adds up, also when placement has forgotten the older 
   const [, reported] = primaries.note(placed('asia', 3, false, 4));
   assert.equal(reported, 'eu: 4 entries are lost (entries 71 to 74 before epoch 3)');
   assert.deepEqual(primaries.note(placed('asia', 3, false, 0)), []);
-  assert.deepEqual(primaries.note(placed('asia', 3, false, 1)), [
-    'eu: 1 entry is lost (entry 71 before epoch 3)',
-  ]);
+  assert.deepEqual(primaries.note(placed('asia', 3, false, 1)), ['eu: 1 entry is lost (entry 71 before epoch 3)']);
   primaries.note(placed('asia', 3, false, 3));
   assert.equal(primaries.lostEntries, 7);
 });

@@ -24,9 +24,7 @@ function crowdResult(changes: Partial<CrowdResult['comparison']> = {}, trades = 
 }
 
 function findings(changes: Partial<Findings> = {}): Findings {
-  const replicas = [
-    { group: 'economy', index: 40, stateHash: 7, compared: 5, members: 5, trailing: 0, isEqual: true },
-  ];
+  const replicas = [{ group: 'economy', index: 40, stateHash: 7, compared: 5, members: 5, trailing: 0, isEqual: true }];
   return {
     world: 'world-test',
     startMs: 2_100,
@@ -127,7 +125,9 @@ test('replicas that differ break the report, those that nobody could compare are
     const report = reportOf(findings({ replicas: [{ ...standing, compared, isEqual: true }] }));
     const { held, isUnshown } = report.invariants.find(({ name }) => name === names[0]) ?? {};
     assert.deepEqual([report.ok, held, isUnshown], [true, true, true]);
-    const text = describeReport(report).map((line) => line.map((each) => each.text).join('')).join('\n');
+    const text = describeReport(report)
+      .map((line) => line.map((each) => each.text).join(''))
+      .join('\n');
     assert.match(text, /skipped +the copies of auth agree/);
   }
   assert.deepEqual(broken({ replicas: [{ ...standing, compared: 1, isEqual: false }] }), names);

@@ -69,12 +69,19 @@ test('gateways of nodes that are first in no region have lines of their own', ()
   const around = { upMs: 1_000, nodes: [], leaderChanges: 0, linkFaults: [], crowd: undefined };
   const before = { ...now, statuses: new Map([['gate-1', { ...gate, uptimeMs: 1, ...UNUSED }]]) };
   const view = viewOf(small, now, before, around);
-  assert.deepEqual(view.gateways.map(({ gateway }) => gateway), ['spare', 'gate-1']);
+  assert.deepEqual(
+    view.gateways.map(({ gateway }) => gateway),
+    ['spare', 'gate-1'],
+  );
   const text = textOf(renderScreen(view, [], { columns: 80, rows: 24 })).join('\n');
   assert.match(text, /^GATEWAY +LINKS +PLAYERS +OUT\/S +IN\/S +SKIPPED$/m);
   assert.match(text, /^spare +\? +\? +\? +\? +\?$/m);
   assert.match(text, /^gate-1 +50 +50 +3 kB +300 B +0$/m);
-  assert.ok(!textOf(renderScreen(busyView(), [], { columns: 80, rows: 40 })).join().includes('GATEWAY'));
+  assert.ok(
+    !textOf(renderScreen(busyView(), [], { columns: 80, rows: 40 }))
+      .join()
+      .includes('GATEWAY'),
+  );
 });
 
 test('a small terminal shows the top and the last events, and nothing beyond its edges', () => {
@@ -88,7 +95,11 @@ test('a small terminal shows the top and the last events, and nothing beyond its
 test('the first line says that all is well only while all nodes run', () => {
   const view = busyView();
   const firstOf = (condition: NodeView['condition']): string => {
-    const nodes = view.nodes.map((node, place) => ({ ...node, condition: place === 0 ? condition : ('up' as const), cause: undefined }));
+    const nodes = view.nodes.map((node, place) => ({
+      ...node,
+      condition: place === 0 ? condition : ('up' as const),
+      cause: undefined,
+    }));
     return textOf(renderScreen({ ...view, nodes }, [], { columns: 80, rows: 24 }))[0] ?? '';
   };
   assert.match(firstOf('up'), /^All is well  9 of 9 nodes/);
@@ -277,5 +288,8 @@ test('why a node does not run, and what nodes report, stands there in whole sent
 
 test('the status says where players connect, to be copied', () => {
   const lines = textOf(renderScreen(busyView(), [], { columns: 80, rows: Infinity }));
-  assert.ok(lines.some((line) => /^eu +ws:\/\/127\.0\.0\.1:7408\/v1\/ws\b/.test(line)), lines.join('\n'));
+  assert.ok(
+    lines.some((line) => /^eu +ws:\/\/127\.0\.0\.1:7408\/v1\/ws\b/.test(line)),
+    lines.join('\n'),
+  );
 });

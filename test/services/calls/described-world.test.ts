@@ -13,7 +13,9 @@ const shop = feature('linearizable', {
   sold: push({ to: t.player, isText: t.flag }),
 })
   .commands({
-    buy: takes({ count: t.int(1, 9), at: t.parcel }, ({ sales, player }, { count }) => (count > 5 ? reject('too-many') : sales.add(player, { count }))),
+    buy: takes({ count: t.int(1, 9), at: t.parcel }, ({ sales, player }, { count }) =>
+      count > 5 ? reject('too-many') : sales.add(player, { count }),
+    ),
   })
   .commandsBy('operator', { close: () => null });
 
@@ -30,24 +32,52 @@ test('calls of players are described with what they take, return and may be refu
   const { format, version, features } = described([...stockFeatures, ...world({ shop })]);
   assert.deepEqual([format, typeof version], [1, 'string']);
   const { args, refusals, kind } = features.trade.calls.accept;
-  assert.deepEqual([kind, args], ['command', { kind: 'object', fields: { offer: { kind: 'integer', min: 1, max: Number.MAX_SAFE_INTEGER } } }]);
+  assert.deepEqual(
+    [kind, args],
+    ['command', { kind: 'object', fields: { offer: { kind: 'integer', min: 1, max: Number.MAX_SAFE_INTEGER } } }],
+  );
   assert.ok(refusals.includes('no-such-offer'));
-  assert.deepEqual(Object.keys(features.account.calls), ['register', 'logIn', 'resume', 'enterAsGuest', 'logInByDevice', 'logInBy', 'logInByCode', 'link', 'unlink', 'changePassword', 'proofs', 'endDevice']);
+  assert.deepEqual(Object.keys(features.account.calls), [
+    'register',
+    'logIn',
+    'resume',
+    'enterAsGuest',
+    'logInByDevice',
+    'logInBy',
+    'logInByCode',
+    'link',
+    'unlink',
+    'changePassword',
+    'proofs',
+    'endDevice',
+  ]);
   assert.deepEqual(Object.keys(features.position.calls), ['enter', 'leave', 'of', 'scene']);
   assert.equal(features.accounts, undefined, 'services alone call it');
 
-  const place = { lat: { kind: 'integer', min: -900_000_000, max: 900_000_000 }, lon: { kind: 'integer', min: -1_800_000_000, max: 1_800_000_000 } };
+  const place = {
+    lat: { kind: 'integer', min: -900_000_000, max: 900_000_000 },
+    lon: { kind: 'integer', min: -1_800_000_000, max: 1_800_000_000 },
+  };
   const counts = { min: -(2 ** 52) + 1, max: 2 ** 52 - 1 };
   const player = { kind: 'integer', min: 1, max: Number.MAX_SAFE_INTEGER };
   assert.deepEqual(features.shop, {
     guarantee: 'linearizable',
     tables: {
-      sales: { columns: { player, count: { kind: 'integer', ...counts } }, key: ['player'], indexes: [], unique: [], readBy: 'operator' },
+      sales: {
+        columns: { player, count: { kind: 'integer', ...counts } },
+        key: ['player'],
+        indexes: [],
+        unique: [],
+        readBy: 'operator',
+      },
     },
     calls: {
       buy: {
         kind: 'command',
-        args: { kind: 'object', fields: { count: { kind: 'integer', min: 1, max: 9 }, at: { kind: 'object', fields: place } } },
+        args: {
+          kind: 'object',
+          fields: { count: { kind: 'integer', min: 1, max: 9 }, at: { kind: 'object', fields: place } },
+        },
         value: { kind: 'any' },
       },
     },
@@ -63,15 +93,22 @@ function featuresOfWorld(own: readonly Feature[]) {
 
 test('pushes are described also if they are written by hand, sent for staff, or of a feature without calls', () => {
   const features = featuresOfWorld([]);
-  const pushes = ['trade', 'holdings', 'names', 'rewards', 'spoils'].map((name) => Object.keys(features[name].pushes).join());
+  const pushes = ['trade', 'holdings', 'names', 'rewards', 'spoils'].map((name) =>
+    Object.keys(features[name].pushes).join(),
+  );
   assert.deepEqual(pushes, ['received,offered,settled', 'given,taken', 'changed', 'paid,refused', 'got,kept']);
   assert.deepEqual([features.sanctions, features['holdings-staff']], [undefined, undefined]);
 });
 
 test("a stock push with a short name is described apart, and a studio's push of the same name isn't", () => {
   const { chat, crafting } = featuresOfWorld([]);
-  assert.deepEqual([chat.pushes, crafting.pushes, chat.renamedPushes.said.sentAs, crafting.renamedPushes.changed.sentAs], [{}, {}, 'chat', 'crafting']);
-  const own = featuresOfWorld(world({ chat: feature('regional', { said: push({ text: t.text(9) }) }).commands({ say: () => null }) })).chat;
+  assert.deepEqual(
+    [chat.pushes, crafting.pushes, chat.renamedPushes.said.sentAs, crafting.renamedPushes.changed.sentAs],
+    [{}, {}, 'chat', 'crafting'],
+  );
+  const own = featuresOfWorld(
+    world({ chat: feature('regional', { said: push({ text: t.text(9) }) }).commands({ say: () => null }) }),
+  ).chat;
   assert.deepEqual([Object.keys(own.pushes), own.renamedPushes], [['said'], undefined]);
 });
 
@@ -81,12 +118,20 @@ test('a query says whether players can watch it, and a table which columns they 
     secrets: table({ id: t.id }),
   }).commandsBy('operator', { weed: () => null });
   const { holdings, mail, garden: shown } = featuresOfWorld(world({ garden }));
-  assert.deepEqual([holdings.calls.mine.isWatchable, mail.calls.mine.isWatchable, mail.calls.send.isWatchable], [false, true, undefined]);
-  assert.deepEqual([Object.keys(shown.tables), shown.tables.herbs.seen, mail.tables.letters.seen], [['herbs'], ['kind'], undefined]);
+  assert.deepEqual(
+    [holdings.calls.mine.isWatchable, mail.calls.mine.isWatchable, mail.calls.send.isWatchable],
+    [false, true, undefined],
+  );
+  assert.deepEqual(
+    [Object.keys(shown.tables), shown.tables.herbs.seen, mail.tables.letters.seen],
+    [['herbs'], ['kind'], undefined],
+  );
 });
 
 test('another description has another version', () => {
-  const versions = [described(stockFeatures), described([...stockFeatures, ...world({ shop })])].map(({ version }) => version);
+  const versions = [described(stockFeatures), described([...stockFeatures, ...world({ shop })])].map(
+    ({ version }) => version,
+  );
   assert.notEqual(versions[0], versions[1]);
   assert.equal(described(stockFeatures).version, versions[0]);
 });
@@ -99,9 +144,14 @@ test('a description that would be too long leaves the tables out', () => {
 });
 
 test('a world whose calls alone would be too long to describe has no description', () => {
-  const words = Array.from({ length: 60_000 }, (_, place) => `a-reason-that-is-long-enough-to-fill-a-description-${place}`);
+  const words = Array.from(
+    { length: 60_000 },
+    (_, place) => `a-reason-that-is-long-enough-to-fill-a-description-${place}`,
+  );
   const [trade] = stockFeatures.filter(({ name }) => name === 'trade');
   assert.ok(trade !== undefined);
-  const commands = Object.fromEntries(Object.entries(trade.commands).map(([name, call]) => [name, { ...call, refusals: words }]));
+  const commands = Object.fromEntries(
+    Object.entries(trade.commands).map(([name, call]) => [name, { ...call, refusals: words }]),
+  );
   assert.equal(described([{ ...trade, commands }]), undefined);
 });

@@ -23,7 +23,12 @@ test('things grow around a player anywhere on Earth, and only where there is lan
     const places: Place[] = [];
     const space = { near: () => [], people: () => [player], thingsNear: () => [] };
     const random = new Random('wilds');
-    const nature = new Nature({ clock, entropy: { bytes: () => Uint8Array.of(random.integer(0, 255)) }, space, isLand: ({ lat }) => lat % 2 === 0 });
+    const nature = new Nature({
+      clock,
+      entropy: { bytes: () => Uint8Array.of(random.integer(0, 255)) },
+      space,
+      isLand: ({ lat }) => lat % 2 === 0,
+    });
     const propose = (command: Uint8Array): void => {
       const { call, args } = decodeCommand(command);
       const grow = wilds.commands[call.split('.')[1] ?? ''];
@@ -36,7 +41,10 @@ test('things grow around a player anywhere on Earth, and only where there is lan
     clock.advance(300_000);
     nature.stop();
     assert.ok(places.length > 5);
-    assert.ok(places.every((place) => place.lat % 2 === 0 && distanceMm(place, player) < 110_000), JSON.stringify(player));
+    assert.ok(
+      places.every((place) => place.lat % 2 === 0 && distanceMm(place, player) < 110_000),
+      JSON.stringify(player),
+    );
   }
 });
 

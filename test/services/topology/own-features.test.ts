@@ -90,7 +90,10 @@ function changed(fields: Readonly<Record<string, unknown>>): unknown {
 test('what works with a stock feature makes way together with it', () => {
   const left = worldFeatures([named('guilds'), named('rewards')]).filter((feature) => !isOwnFeature(feature));
   const names = left.map(({ name }) => name);
-  assert.deepEqual(['registrar', 'roster', 'quests'].filter((name) => names.includes(name)), []);
+  assert.deepEqual(
+    ['registrar', 'roster', 'quests'].filter((name) => names.includes(name)),
+    [],
+  );
   assert.ok(names.includes('friends'));
 });
 
@@ -98,7 +101,10 @@ const event = { name: 'x'.repeat(65), args: nothing };
 const unsound: readonly (readonly [features: readonly unknown[], sentence: RegExp])[] = [
   [[], /^the list of features is empty$/],
   [[7], /^number 1 lacks all that a feature has$/],
-  [[auction, { name: 'a', needs: [1] }], /^number 2 lacks a promise, a version, .*, a list of needs.*, a function load$/],
+  [
+    [auction, { name: 'a', needs: [1] }],
+    /^number 2 lacks a promise, a version, .*, a list of needs.*, a function load$/,
+  ],
   [[changed({ version: 1.5 })], /lacks a version, an integer from 0/],
   [[changed({ version: -1 })], /lacks a version, an integer from 0/],
   [[changed({ commands: { open: () => null } })], /lacks a whole description of "open" in commands/],
@@ -132,9 +138,36 @@ const unsound: readonly (readonly [features: readonly unknown[], sentence: RegEx
     /^"a" can't make, save and load the state of a new world: .*no map/,
   ],
   [[counting({ create: () => ({ count: ++created }) })], /^"count" creates another state each time/],
-  [[counting({ *load() { return { count: 0 }; } })], /^"count" loads 1 bytes fewer than it saves$/],
-  [[counting({ *load(reader) { return { count: reader.varint() + 1 }; } })], /^"count" loads another state/],
-  [[counting({ *slices() { return []; } })], /^"count" saves other bytes by slices than by save$/],
+  [
+    [
+      counting({
+        *load() {
+          return { count: 0 };
+        },
+      }),
+    ],
+    /^"count" loads 1 bytes fewer than it saves$/,
+  ],
+  [
+    [
+      counting({
+        *load(reader) {
+          return { count: reader.varint() + 1 };
+        },
+      }),
+    ],
+    /^"count" loads another state/,
+  ],
+  [
+    [
+      counting({
+        *slices() {
+          return [];
+        },
+      }),
+    ],
+    /^"count" saves other bytes by slices than by save$/,
+  ],
 ];
 
 let created = 0;
@@ -146,39 +179,58 @@ function counting(rest: Partial<Feature<{ count: number }>>): unknown {
 
 for (const [features, sentence] of unsound) {
   test(`features that no world could have are refused: ${sentence.source}`, () => {
-    assert.throws(() => refuseUnsound(features), (error) => {
-      assert.ok(error instanceof InvalidInputError);
-      assert.match(error.message, sentence);
-      return true;
-    });
+    assert.throws(
+      () => refuseUnsound(features),
+      (error) => {
+        assert.ok(error instanceof InvalidInputError);
+        assert.match(error.message, sentence);
+        return true;
+      },
+    );
   });
 }
 
 test('all that is wrong with a list of features is said at once', () => {
   const shop = named('shop', { promise: 'regional', needs: ['holdings', 'letters', 'odd'] });
-  assert.throws(() => refuseUnsound([named('trade'), shop, changed({ version: '1' })]), (error) => {
-    assert.ok(error instanceof InvalidInputError);
-    const [lacking, ...further] = error.message.split('; ');
-    assert.match(lacking ?? '', /^number 3 lacks a version/);
-    assert.match(further[0] ?? '', /^"trade" is a feature of the stock world/);
-    assert.match(further[1] ?? '', /^"shop" is regional and needs "holdings"/);
-    assert.match(further[2] ?? '', /^"shop" needs "letters", which there is not/);
-    assert.equal(further.length, 3);
-    return true;
-  });
+  assert.throws(
+    () => refuseUnsound([named('trade'), shop, changed({ version: '1' })]),
+    (error) => {
+      assert.ok(error instanceof InvalidInputError);
+      const [lacking, ...further] = error.message.split('; ');
+      assert.match(lacking ?? '', /^number 3 lacks a version/);
+      assert.match(further[0] ?? '', /^"trade" is a feature of the stock world/);
+      assert.match(further[1] ?? '', /^"shop" is regional and needs "holdings"/);
+      assert.match(further[2] ?? '', /^"shop" needs "letters", which there is not/);
+      assert.equal(further.length, 3);
+      return true;
+    },
+  );
 });
 
 test('a feature that answers with a promise is refused, whatever part of it is async', () => {
   const dig = { ...give, apply: async () => ({ kind: 'done', value: null }) } as unknown as Command;
   const feature = named('garden', { commands: { dig }, after: (async () => {}) as () => void });
-  assert.throws(() => refuseUnsound([feature]), (error) => {
-    assert.match(String(error), /"garden" has an async command "dig": a feature must decide at once, so use a saga for work that takes time/);
-    assert.match(String(error), /"garden" has an async after/);
-    return error instanceof InvalidInputError;
-  });
+  assert.throws(
+    () => refuseUnsound([feature]),
+    (error) => {
+      assert.match(
+        String(error),
+        /"garden" has an async command "dig": a feature must decide at once, so use a saga for work that takes time/,
+      );
+      assert.match(String(error), /"garden" has an async after/);
+      return error instanceof InvalidInputError;
+    },
+  );
   const shape = { args: nothing, value: nothing, refusals: [] };
   const cheer = update('player', shape, (async () => done(null)) as unknown as () => Decision<null, never>);
-  const fair = convergentFeature({ name: 'fair', promise: 'convergent', version: 1, type: gmapOf(EWFlag), commands: { cheer }, queries: {} });
+  const fair = convergentFeature({
+    name: 'fair',
+    promise: 'convergent',
+    version: 1,
+    type: gmapOf(EWFlag),
+    commands: { cheer },
+    queries: {},
+  });
   assert.throws(() => refuseUnsound([fair]), /"fair" has an async command "cheer"/);
 });
 
@@ -187,7 +239,11 @@ test('a saga is refused whose step, or undo, nobody can do', () => {
   const swords = named('swords', { commands: { give: service, steal: give } });
   const fields = named('fields', { promise: 'regional', commands: { sow: service } });
   const shop = (call: Partial<StepCall<null, null>>, undo?: Partial<StepCall<null, null>>): Feature => {
-    const begun = saga('buy', 1, nothing).step('one', { name: 'swords.give', args: nothing, value: nothing }, () => null);
+    const begun = saga('buy', 1, nothing).step(
+      'one',
+      { name: 'swords.give', args: nothing, value: nothing },
+      () => null,
+    );
     const asked = { name: 'swords.give', args: nothing, value: nothing, ...call };
     const back = undo && { undo: { name: 'swords.give', ...undo } };
     const sagas = [begun.step('two', asked, () => null, back)];
@@ -202,8 +258,14 @@ test('a saga is refused whose step, or undo, nobody can do', () => {
     }
   };
   assert.equal(faultOf(shop({}, { name: 'charge', isOutside: true })), '');
-  assert.match(faultOf(shop({ name: 'swords.giv' })), /"shop.buy": its step "two" names "swords.giv", and no feature has that command/);
-  assert.match(faultOf(shop({ name: 'charge' })), /names "charge", and no feature has that command: .* or say isOutside/);
+  assert.match(
+    faultOf(shop({ name: 'swords.giv' })),
+    /"shop.buy": its step "two" names "swords.giv", and no feature has that command/,
+  );
+  assert.match(
+    faultOf(shop({ name: 'charge' })),
+    /names "charge", and no feature has that command: .* or say isOutside/,
+  );
   assert.match(faultOf(shop({ name: 'swords.steal' })), /which services may not ask/);
   assert.match(faultOf(shop({ name: 'fields.sow' })), /which is regional/);
   assert.match(faultOf(shop({ name: 'refund', isOutside: true })), /names "refund", which is not among its functions/);

@@ -23,7 +23,13 @@ test('a replaced node keeps its place and gets an id above all that were ever us
 test('members change with a replacement, founders never do', () => {
   const { topology } = replaceNode(replaceNode(seed, nodeId(3)).topology, nodeId(10));
   const [auth, economy] = topology.groups;
-  assert.deepEqual([auth?.members, auth?.founders], [[1, 2, 11], [1, 2, 3]]);
+  assert.deepEqual(
+    [auth?.members, auth?.founders],
+    [
+      [1, 2, 11],
+      [1, 2, 3],
+    ],
+  );
   assert.deepEqual(economy?.founders, [1, 2, 3, 4, 5]);
   assert.deepEqual(parseTopology(JSON.parse(JSON.stringify(topology))), topology);
 });

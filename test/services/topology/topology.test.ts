@@ -20,16 +20,12 @@ function faultOf(topology: Topology): string {
 }
 
 function withGroup(number: number, change: Partial<Topology['groups'][number]>): Topology {
-  const groups = seed.groups.map((group) =>
-    group.number === number ? { ...group, ...change } : group,
-  );
+  const groups = seed.groups.map((group) => (group.number === number ? { ...group, ...change } : group));
   return { ...seed, groups };
 }
 
 function withRegion(name: string, change: Partial<Topology['regions'][number]>): Topology {
-  const regions = seed.regions.map((region) =>
-    region.name === name ? { ...region, ...change } : region,
-  );
+  const regions = seed.regions.map((region) => (region.name === name ? { ...region, ...change } : region));
   return { ...seed, regions };
 }
 
@@ -125,10 +121,7 @@ test('a member must be a global node of the topology', () => {
 
 test('a feature is in exactly one group', () => {
   assert.match(faultOf(withGroup(3, { features: [] })), /"names" is in no group/);
-  assert.match(
-    faultOf(withGroup(1, { features: ['accounts', 'names'] })),
-    /"names" is in group auth and in guild/,
-  );
+  assert.match(faultOf(withGroup(1, { features: ['accounts', 'names'] })), /"names" is in group auth and in guild/);
 });
 
 test('a feature that the world does not have is refused', () => {
@@ -220,9 +213,7 @@ test("a topology that can't be run is refused with all of its faults", () => {
   assert.throws(
     () => soundTopology(JSON.parse(JSON.stringify(bad)), stockFeatures),
     (cause: unknown) =>
-      cause instanceof InvalidInputError &&
-      /world "!"/.test(cause.message) &&
-      /1 replicas/.test(cause.message),
+      cause instanceof InvalidInputError && /world "!"/.test(cause.message) && /1 replicas/.test(cause.message),
   );
 });
 

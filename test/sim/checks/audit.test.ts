@@ -32,10 +32,12 @@ test('a feature that pays for quests out of the mint and burns swords keeps ever
 });
 
 test('a feature that changes a balance past the ledger fails, and no gold is made or lost', () => {
-  const past = (amount: number): Pay => (_ledger, { gold }) => {
-    const changed: { balance: number } = gold;
-    changed.balance += amount;
-  };
+  const past =
+    (amount: number): Pay =>
+    (_ledger, { gold }) => {
+      const changed: { balance: number } = gold;
+      changed.balance += amount;
+    };
   for (const amount of [100, -1]) {
     const { result, what, decidedOf } = run([questsPaying(past(amount))], 5);
     assert.equal(result, 'ok', what);
@@ -46,7 +48,10 @@ test('a feature that changes a balance past the ledger fails, and no gold is mad
 type Log = Pick<StateMachine, 'query'>;
 
 /** A log of one player who has so much more than at first. `rows`: of stock features with a table, by name. */
-function logWith(more: { readonly gold?: number; readonly items?: number }, rows: Readonly<Record<string, number>> = {}): Log {
+function logWith(
+  more: { readonly gold?: number; readonly items?: number },
+  rows: Readonly<Record<string, number>> = {},
+): Log {
   const [gold, items] = [FIRST_GOLD + (more.gold ?? 0), FIRST_ITEMS.length + (more.items ?? 0)];
   const held = { goldHeld: gold, goldLocked: 0, itemsHeld: items, itemsLocked: 0, itemsConsumed: 0 };
   const counts = callOf<null, unknown>(land as Feature, 'row-counts').shape.value;
@@ -54,7 +59,9 @@ function logWith(more: { readonly gold?: number; readonly items?: number }, rows
     query(request) {
       const [feature = '', query] = decodeQuery(request).call.split('.');
       const isAudit = query === 'audit';
-      const value = isAudit ? encodeWith(audit.value, { players: 1, goldMinted: gold, itemsMinted: items, ...held }) : encodeWith(counts, { table: rows[feature] ?? 0 });
+      const value = isAudit
+        ? encodeWith(audit.value, { players: 1, goldMinted: gold, itemsMinted: items, ...held })
+        : encodeWith(counts, { table: rows[feature] ?? 0 });
       return encodeReply({ kind: 'done', order: 1, value });
     },
   };
@@ -69,7 +76,11 @@ test('gold that land has cost and what a reward has brought are accounted for, a
   };
   const isPoorer = { gold: -100 };
   assert.equal(broken(logWith({}), logWith(isPoorer)), 'GOLD');
-  assert.equal(broken(logWith({}), logWith(isPoorer, { land: 1 }), logWith(isPoorer)), undefined, 'also once the land is left');
+  assert.equal(
+    broken(logWith({}), logWith(isPoorer, { land: 1 }), logWith(isPoorer)),
+    undefined,
+    'also once the land is left',
+  );
   assert.equal(broken(logWith({ gold: 100 }, { land: 1 })), 'GOLD');
   assert.equal(broken(logWith({ items: 1 }, { land: 1 })), 'GOLD');
   assert.equal(broken(logWith({ gold: 100, items: 1 }, { rewards: 1 })), undefined);

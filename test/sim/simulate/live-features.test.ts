@@ -38,9 +38,16 @@ const purse = feature('linearizable', { holdings, gifts: table({ gift: t.id }) }
 /** Purchases that are paid and then end with this step. */
 const orders = (last: string): Feature => {
   const outside = (name: string) => ({ name, args: nothing, value: nothing, isOutside: true });
-  const buy = saga('buy', 1, nothing).step('payment', outside('charge'), () => null).step(last, outside(last), () => null);
+  const buy = saga('buy', 1, nothing)
+    .step('payment', outside('charge'), () => null)
+    .step(last, outside(last), () => null);
   const answer = async () => answered(null);
-  return sagaFeature({ name: 'orders', version: 1, sagas: [buy], outside: { charge: answer, [last]: answer } }) as unknown as Feature;
+  return sagaFeature({
+    name: 'orders',
+    version: 1,
+    sagas: [buy],
+    outside: { charge: answer, [last]: answer },
+  }) as unknown as Feature;
 };
 
 interface File {
@@ -55,11 +62,20 @@ const notes = book();
 const FILES: readonly File[] = [
   { name: 'begins', features: world({ notes }) },
   { name: 'features of each kind come', features: [...world({ notes, camp, polls, purse }), orders('thanks')] },
-  { name: 'one gets another name', features: [...world({ letters: book().was('notes'), camp, polls, purse }), orders('receipt')] },
+  {
+    name: 'one gets another name',
+    features: [...world({ letters: book().was('notes'), camp, polls, purse }), orders('receipt')],
+  },
   { name: 'three go', features: world({ letters: book().was('notes') }), retired: ['camp', 'purse', 'orders'] },
   { name: 'they return', features: [...world({ letters: book().was('notes'), camp, polls, purse }), orders('stars')] },
-  { name: 'the name is back', features: [...world({ notes: book().was('letters'), camp, polls, purse }), orders('stars')] },
-  { name: 'it has the other one again', features: [...world({ letters: book().was('notes'), camp, polls, purse }), orders('thanks')] },
+  {
+    name: 'the name is back',
+    features: [...world({ notes: book().was('letters'), camp, polls, purse }), orders('stars')],
+  },
+  {
+    name: 'it has the other one again',
+    features: [...world({ letters: book().was('notes'), camp, polls, purse }), orders('thanks')],
+  },
   {
     name: 'that is taken back',
     features: [...world({ notes, camp, polls, purse }), orders('stars')],
@@ -74,7 +90,11 @@ interface Player {
 async function play(seed: number): Promise<void> {
   const random = new Random(`live features ${seed}`);
   const [first = assert.fail(), ...later] = FILES;
-  let world = { folder: 'none', topology: withAllFeatures(seedTopology({ world: 'live' }), first.features), stock: todaysStock() };
+  let world = {
+    folder: 'none',
+    topology: withAllFeatures(seedTopology({ world: 'live' }), first.features),
+    stock: todaysStock(),
+  };
   let own = remembered({ file: 'world.ts', features: first.features, digest: first.name });
   const copy = { topology: world.topology, states: new Map(), wallMs: 0, digest: first.name, earlier: new Map() };
   const game = new SimulatedGame(first.features, { seed, regions: true, copy });
@@ -92,7 +112,11 @@ async function play(seed: number): Promise<void> {
     written.lines += 1;
     assert.equal(((await done(ann, `${pages}.all`)) as readonly unknown[]).length, written.lines, 'no line is missing');
     if (!names.includes('camp')) return;
-    await Promise.all([done(ann, 'camp.light'), done(ben, 'purse.count'), done(ann, 'polls.vote', { choice: `${written.fires}` })]);
+    await Promise.all([
+      done(ann, 'camp.light'),
+      done(ben, 'purse.count'),
+      done(ann, 'polls.vote', { choice: `${written.fires}` }),
+    ]);
     [written.fires, written.gifts] = [written.fires + 1, written.gifts + 1];
     assert.equal(((await done(ann, 'camp.fires')) as readonly unknown[]).length, written.fires, 'fires burn on');
     assert.equal(((await done(ann, 'purse.all')) as readonly unknown[]).length, written.gifts);
@@ -118,7 +142,12 @@ async function play(seed: number): Promise<void> {
     const file = { file: 'world.ts', features: takenBack, retired, digest };
     const { topology }: { readonly topology: Topology } = changeBy({ ...world, own }, file);
     const change = game.become(features, digest, logFeaturesOf(topology));
-    const victims: readonly (Victim | undefined)[] = [undefined, 'leader of economy', 'primary of eu', 'leader of economy'];
+    const victims: readonly (Victim | undefined)[] = [
+      undefined,
+      'leader of economy',
+      'primary of eu',
+      'leader of economy',
+    ];
     const victim = random.pick(victims);
     if (victim !== undefined) {
       await game.pass(`${random.integer(1, 400)} ms`);
@@ -141,5 +170,6 @@ async function play(seed: number): Promise<void> {
 }
 
 for (const seed of [1, 2, 3]) {
-  test(`features come, go, get other names and return with all that they had, whoever fails meanwhile (seed ${seed})`, () => play(seed));
+  test(`features come, go, get other names and return with all that they had, whoever fails meanwhile (seed ${seed})`, () =>
+    play(seed));
 }

@@ -43,7 +43,11 @@ interface Trader {
 
 test('players trade on while files are published one after the other and whoever leads is killed', async () => {
   const random = new Random(11);
-  const world = { folder: 'none', topology: withAllFeatures(seedTopology({ world: 'published' }), first), stock: todaysStock() };
+  const world = {
+    folder: 'none',
+    topology: withAllFeatures(seedTopology({ world: 'published' }), first),
+    stock: todaysStock(),
+  };
   const own = remembered({ file: 'first.ts', features: first, digest: 'file 0' });
   // As it is published: nodes that start later know what the logs began with.
   const { topology } = changeBy({ ...world, own }, { file: 'second.ts', features: second, digest: 'file 1' });
@@ -66,28 +70,52 @@ test('players trade on while files are published one after the other and whoever
     if (victim !== undefined) await game.heal();
   }
   const lots = valueOf(await ann.market.lots({}));
-  assert.deepEqual(lots.map((each) => each.gold), [2 * TIMES * CALLS]);
+  assert.deepEqual(
+    lots.map((each) => each.gold),
+    [2 * TIMES * CALLS],
+  );
   game.check();
   game.finish();
   game.end();
 });
 
 test('a call that is gone with a file is no fault of it, also where players make it in that moment', async () => {
-  const played = (features: readonly Feature[], digest: string): PlayedCode => ({ features, digest, drawDeed: drawnCalls(features) });
+  const played = (features: readonly Feature[], digest: string): PlayedCode => ({
+    features,
+    digest,
+    drawDeed: drawnCalls(features),
+  });
   const [before, after] = [played(fourth, 'former'), played(third, 'next')];
   const topology = withAllFeatures(seedTopology({ world: 'rehearsed' }), fourth);
   const own = remembered({ file: 'fourth.ts', ...before });
   const changed = changeBy({ folder: 'none', topology, stock: todaysStock(), own }, { file: 'third.ts', ...after });
   const copy = { topology: changed.topology, states: new Map(), wallMs: 0, digest: before.digest, earlier: new Map() };
-  const { decided, faults } = await rehearse({ seed: 2, copy, before, after, victims: ['leader of economy'], alive() {} });
+  const { decided, faults } = await rehearse({
+    seed: 2,
+    copy,
+    before,
+    after,
+    victims: ['leader of economy'],
+    alive() {},
+  });
   assert.ok(decided > 0);
   assert.deepEqual([...faults.keys()], []);
 });
 
 test('a call that throws again and again is one fault, also once it is paused', async () => {
-  const broken = world({ hoard: feature('linearizable', { piles: table({ pile: t.id, gold: t.int }) }).commands({ add: ({ piles }) => piles.update(1, { gold: 1 }) }) });
+  const broken = world({
+    hoard: feature('linearizable', { piles: table({ pile: t.id, gold: t.int }) }).commands({
+      add: ({ piles }) => piles.update(1, { gold: 1 }),
+    }),
+  });
   const before = { features: broken, digest: 'broken', drawDeed: drawnCalls(broken) };
-  const copy = { topology: withAllFeatures(seedTopology({ world: 'rehearsed' }), broken), states: new Map(), wallMs: 0, digest: before.digest, earlier: new Map() };
+  const copy = {
+    topology: withAllFeatures(seedTopology({ world: 'rehearsed' }), broken),
+    states: new Map(),
+    wallMs: 0,
+    digest: before.digest,
+    earlier: new Map(),
+  };
   const { faults } = await rehearse({ seed: 1, copy, before, victims: ['leader of economy'], alive() {} });
   assert.deepEqual([...faults.keys()], ['hoard.add: hoard.piles has no row # to update: look with get() first']);
 });

@@ -17,7 +17,9 @@ const FORMER = await formerCode('05569ab');
 /** On the ledger of either. Some of its calls throw: the release loads its states again then, and today's code undoes them. */
 const ofBoth: Feature = {
   ...(stall as Feature),
-  commands: Object.fromEntries(Object.entries((stall as Feature).commands).map(([name, call]) => [name, throwingAtTimes(call)])),
+  commands: Object.fromEntries(
+    Object.entries((stall as Feature).commands).map(([name, call]) => [name, throwingAtTimes(call)]),
+  ),
   create: (needed) => needed.get('holdings'),
   undoLog: (ledger) => (ledger as Ledger).undoLog,
   *load(_reader, needed) {
@@ -54,19 +56,32 @@ const besideReloaded: typeof createGroupMachine = (features, here) => {
 for (const [title, bothMachines] of [
   ['three shards come to what they came to in 05569ab', besideRelease],
   ['three shards come to the same, whether exceptions are undone or states loaded again', besideReloaded],
-] as const) test(`in any order of events ${title}`, () => {
-  thrown = 0;
-  const done = new Set<string>();
-  fc.assert(
-    fc.property(fc.array(anyStep, { minLength: 60, maxLength: 160 }), (steps) => {
-      const play = new ShardsPlay(new LinkedShards([ofBoth], bothMachines));
-      for (const each of steps) play.do(each);
-      play.end();
-      for (const call of play.done) done.add(call);
-    }),
-    { numRuns: Number(process.env['RUNS'] ?? 15), seed: Number(process.env['SEED'] ?? 3) },
-  );
-  const calls = ['trade.give', 'trade.accept', 'auctions.bid', 'mail.take', 'freight.store', 'rewards.pay', 'stall.pay', 'stall.melt'];
-  assert.deepEqual(calls.filter((call) => !done.has(call)), []);
-  assert.ok(thrown > 20, `${thrown} calls threw`);
-});
+] as const)
+  test(`in any order of events ${title}`, () => {
+    thrown = 0;
+    const done = new Set<string>();
+    fc.assert(
+      fc.property(fc.array(anyStep, { minLength: 60, maxLength: 160 }), (steps) => {
+        const play = new ShardsPlay(new LinkedShards([ofBoth], bothMachines));
+        for (const each of steps) play.do(each);
+        play.end();
+        for (const call of play.done) done.add(call);
+      }),
+      { numRuns: Number(process.env['RUNS'] ?? 15), seed: Number(process.env['SEED'] ?? 3) },
+    );
+    const calls = [
+      'trade.give',
+      'trade.accept',
+      'auctions.bid',
+      'mail.take',
+      'freight.store',
+      'rewards.pay',
+      'stall.pay',
+      'stall.melt',
+    ];
+    assert.deepEqual(
+      calls.filter((call) => !done.has(call)),
+      [],
+    );
+    assert.ok(thrown > 20, `${thrown} calls threw`);
+  });

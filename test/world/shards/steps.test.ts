@@ -17,7 +17,11 @@ const [ANN, CID] = [1, 3];
 
 function world(): LinkedShards {
   const shards = new LinkedShards([stall as Feature]);
-  for (const [player, home] of [[ANN, SECOND], [CID, HUB]] as const) shards.enter(player, home);
+  for (const [player, home] of [
+    [ANN, SECOND],
+    [CID, HUB],
+  ] as const)
+    shards.enter(player, home);
   shards.settle();
   return shards;
 }
@@ -44,7 +48,13 @@ test('players of every shard are given things, and pay for them, by the steps of
     assert.equal(done(shards, 2 * place + 2, 'stall.give', { player }), 'done');
   });
   shards.settle();
-  assert.deepEqual([has(shards, ANN), has(shards, CID)], [[600, 4], [600, 4]]);
+  assert.deepEqual(
+    [has(shards, ANN), has(shards, CID)],
+    [
+      [600, 4],
+      [600, 4],
+    ],
+  );
 });
 
 test('a step that is asked again while gold is on its way is done once', () => {
@@ -173,7 +183,14 @@ test('a shard that is away holds up no steps but those of its players, and these
   const answer = step(1, ANN);
   assert.equal(answer?.kind === 'rejected' && answer.reason, 'shard-away');
   shards.settle();
-  assert.deepEqual([has(shards, ANN), has(shards, CID)], [[1_000, 3], [402, 3]], 'what came late is home again');
+  assert.deepEqual(
+    [has(shards, ANN), has(shards, CID)],
+    [
+      [1_000, 3],
+      [402, 3],
+    ],
+    'what came late is home again',
+  );
 });
 
 test('an item that a feature names twice leaves its shard once', () => {
@@ -182,8 +199,14 @@ test('an item that a feature names twice leaves its shard once', () => {
     ...(stall as Feature<Ledger>),
     name: 'bin',
     commands: {
-      look: travelling((items) => ({ items }), command('player', shape, () => answer(null))),
-      lookAt: travelling((items) => ({ player: ANN, items }), command('service', shape, () => answer(null))),
+      look: travelling(
+        (items) => ({ items }),
+        command('player', shape, () => answer(null)),
+      ),
+      lookAt: travelling(
+        (items) => ({ player: ANN, items }),
+        command('service', shape, () => answer(null)),
+      ),
     },
   };
   const shards = new LinkedShards([bin as Feature]);

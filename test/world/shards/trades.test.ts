@@ -9,7 +9,11 @@ const [ANN, BOB, CID] = [1, 2, 3];
 
 function world(): LinkedShards {
   const shards = new LinkedShards();
-  for (const [player, home] of [[ANN, SECOND], [BOB, THIRD], [CID, HUB]] as const) {
+  for (const [player, home] of [
+    [ANN, SECOND],
+    [BOB, THIRD],
+    [CID, HUB],
+  ] as const) {
     assert.equal(reasonOf(shards.enter(player, home)), 'done');
   }
   shards.settle();
@@ -63,13 +67,23 @@ test('an offer to another shard is accepted there, and both sides have what they
   assert.equal(reasonOf(shards.play(ANN, 'trade.give', { to: CID, gold: 0, items: [item] })), 'item-locked');
   assert.equal(reasonOf(shards.play(BOB, 'trade.accept', made.kind === 'done' ? made.value : {})), 'done');
   shards.settle();
-  assert.deepEqual([goldOf(shards, ANN), goldOf(shards, BOB)], [[1_070, 0], [930, 0]]);
+  assert.deepEqual(
+    [goldOf(shards, ANN), goldOf(shards, BOB)],
+    [
+      [1_070, 0],
+      [930, 0],
+    ],
+  );
   assert.ok(itemsOf(shards, BOB).includes(item) && !itemsOf(shards, ANN).includes(item));
 });
 
 test('who made an offer to another shard can withdraw it, and has his stake when he is told', () => {
   const shards = world();
-  const made = shards.play(ANN, 'trade.offer', { to: BOB, give: { gold: 300, items: [] }, want: { gold: 0, items: [] } });
+  const made = shards.play(ANN, 'trade.offer', {
+    to: BOB,
+    give: { gold: 300, items: [] },
+    want: { gold: 0, items: [] },
+  });
   shards.settle();
   assert.deepEqual(goldOf(shards, ANN), [700, 300]);
   assert.equal(reasonOf(shards.play(ANN, 'trade.withdraw', made.kind === 'done' ? made.value : {})), 'done');
@@ -86,13 +100,26 @@ test('players of all shards bid on one lot, and each has his gold or his item in
   assert.deepEqual(goldOf(shards, BOB), [950, 50]);
   assert.equal(reasonOf(shards.play(CID, 'auctions.bid', { lot, gold: 60 })), 'done');
   shards.settle();
-  assert.deepEqual([goldOf(shards, BOB), goldOf(shards, CID)], [[1_000, 0], [940, 60]]);
+  assert.deepEqual(
+    [goldOf(shards, BOB), goldOf(shards, CID)],
+    [
+      [1_000, 0],
+      [940, 60],
+    ],
+  );
   assert.equal(reasonOf(shards.play(BOB, 'auctions.bid', { lot, gold: 990 })), 'done');
   assert.equal(reasonOf(shards.play(BOB, 'auctions.bid', { lot, gold: 1_000 })), 'done', 'he adds what he has left');
   shards.wait(400_000);
   shards.hub.serve('shards.settle', { player: 50, among: [HUB] });
   shards.settle();
-  assert.deepEqual([goldOf(shards, ANN), goldOf(shards, BOB), goldOf(shards, CID)], [[2_000, 0], [0, 0], [1_000, 0]]);
+  assert.deepEqual(
+    [goldOf(shards, ANN), goldOf(shards, BOB), goldOf(shards, CID)],
+    [
+      [2_000, 0],
+      [0, 0],
+      [1_000, 0],
+    ],
+  );
   assert.ok(itemsOf(shards, BOB).includes(item) && !itemsOf(shards, ANN).includes(item));
 });
 
@@ -100,23 +127,27 @@ test('lots that one entry opens are all found, in their order, also when others 
   const shards = world();
   // Ann's lots arrive together, and so do Bob's afterwards.
   for (const player of [ANN, BOB]) {
-    for (const item of itemsOf(shards, player)) shards.ask(player, 'auctions.open', { items: [item], gold: 10, forMs: 60_000 });
+    for (const item of itemsOf(shards, player))
+      shards.ask(player, 'auctions.open', { items: [item], gold: 10, forMs: 60_000 });
     shards.settle();
   }
   const found = (after = 0): readonly Lot[] => {
-    const { value } = shards.hub.query(CID, 'auctions.search', { kind: null, after }) as { readonly value: readonly Lot[] };
+    const { value } = shards.hub.query(CID, 'auctions.search', { kind: null, after }) as {
+      readonly value: readonly Lot[];
+    };
     return value;
   };
   const sellers = (lots: readonly Lot[]): readonly number[] => lots.map(({ seller }) => seller);
   assert.deepEqual(sellers(found()), [ANN, ANN, ANN, BOB, BOB, BOB]);
   assert.deepEqual(found(found()[1]?.lot), found().slice(2), 'page by page');
   const [, second, third] = found();
-  for (const lot of [third, second]) assert.equal(reasonOf(shards.play(ANN, 'auctions.cancel', { lot: lot?.lot })), 'done');
+  for (const lot of [third, second])
+    assert.equal(reasonOf(shards.play(ANN, 'auctions.cancel', { lot: lot?.lot })), 'done');
   assert.deepEqual(sellers(found()), [ANN, BOB, BOB, BOB]);
   assert.deepEqual(sellers(found(second?.lot)), [BOB, BOB, BOB], 'behind one that is over');
 });
 
-test('what is for sale in another shard, or on its way there, is locked and not somebody else\'s', () => {
+test("what is for sale in another shard, or on its way there, is locked and not somebody else's", () => {
   const shards = world();
   const [lantern = 0, compass = 0] = itemsOf(shards, ANN);
   const give = (item: number): string => reasonOf(shards.play(ANN, 'trade.give', { to: BOB, gold: 0, items: [item] }));
@@ -141,7 +172,13 @@ test('a command that is asked again while another shard decides it is decided on
   const answer = shards.answer(ANN, number, 'trade.give');
   assert.deepEqual(answer.kind === 'done' && answer.value, { gold: 995 });
   shards.settle();
-  assert.deepEqual([goldOf(shards, ANN), goldOf(shards, BOB)], [[995, 0], [1_005, 0]]);
+  assert.deepEqual(
+    [goldOf(shards, ANN), goldOf(shards, BOB)],
+    [
+      [995, 0],
+      [1_005, 0],
+    ],
+  );
 });
 
 test('land is claimed, taxed and lost by owners of any shard', () => {
@@ -182,9 +219,22 @@ test('who moves keeps what he has, and what stands of his elsewhere', () => {
   shards.hub.serve('shards.move', { from: ANN, upTo: ANN, to: THIRD });
   shards.settle();
   assert.deepEqual(goldOf(shards, ANN), [700, 300]);
-  assert.deepEqual([...itemsOf(shards, ANN)].sort(), [...(before as { value: { items: { id: number }[] } }).value.items.map(({ id }) => id)].sort());
-  assert.equal(reasonOf(shards.play(ANN, 'trade.give', { to: CID, gold: 1, items: [] })), 'done', 'his old session goes on');
-  assert.deepEqual([goldOf(shards, ANN), goldOf(shards, CID)], [[699, 300], [1_001, 0]]);
+  assert.deepEqual(
+    [...itemsOf(shards, ANN)].sort(),
+    [...(before as { value: { items: { id: number }[] } }).value.items.map(({ id }) => id)].sort(),
+  );
+  assert.equal(
+    reasonOf(shards.play(ANN, 'trade.give', { to: CID, gold: 1, items: [] })),
+    'done',
+    'his old session goes on',
+  );
+  assert.deepEqual(
+    [goldOf(shards, ANN), goldOf(shards, CID)],
+    [
+      [699, 300],
+      [1_001, 0],
+    ],
+  );
 });
 
 test('what stands of somebody who moves is seen, also where older news comes the longer way', () => {
@@ -222,7 +272,13 @@ test('an offer that was made to somebody before they moved is accepted for what 
     shards.settle();
     assert.equal(reasonOf(shards.play(ANN, 'trade.accept', made.kind === 'done' ? made.value : {})), 'done');
     shards.settle();
-    assert.deepEqual([goldOf(shards, ANN), goldOf(shards, CID)], [[930, 0], [1_070, 0]]);
+    assert.deepEqual(
+      [goldOf(shards, ANN), goldOf(shards, CID)],
+      [
+        [930, 0],
+        [1_070, 0],
+      ],
+    );
     assert.ok(itemsOf(shards, ANN).includes(item) && itemsOf(shards, CID).includes(wanted));
     assert.deepEqual((shards.look(ANN, 'shards.mine') as { value: unknown }).value, []);
   }
@@ -236,5 +292,11 @@ test("who can't pay what such an offer wants is told so, and keeps what he has",
   shards.settle();
   assert.equal(reasonOf(shards.play(ANN, 'trade.accept', made.kind === 'done' ? made.value : {})), 'not-enough-gold');
   shards.settle();
-  assert.deepEqual([goldOf(shards, ANN), goldOf(shards, CID)], [[1_000, 0], [995, 5]]);
+  assert.deepEqual(
+    [goldOf(shards, ANN), goldOf(shards, CID)],
+    [
+      [1_000, 0],
+      [995, 5],
+    ],
+  );
 });

@@ -14,9 +14,13 @@ const SOON_MS = 600_000;
 export function waitingGifts(audits: readonly GroupAudit[]): readonly TroubleView[] {
   const schema = gifts.queries['sent']?.value;
   if (schema === undefined) return [];
-  const sent = farthestCopies(audits, (call) => call === SENT).flatMap(({ facts }) => (readFact(schema, facts[SENT]) ?? []) as readonly SentGift[]);
-  return sent.filter(({ isOpen, waitsMs }) => !isOpen && waitsMs >= SOON_MS).map(({ gift, players, waitsMs }) => {
-    const text = `the gift to ${count(players, 'player')} isn't open yet: a second person confirms it, or end it with \`bluemarble gift --withdraw ${gift}\``;
-    return { node: `gift ${gift}`, about: 'gifts', text, times: 1, lastsMs: waitsMs };
-  });
+  const sent = farthestCopies(audits, (call) => call === SENT).flatMap(
+    ({ facts }) => (readFact(schema, facts[SENT]) ?? []) as readonly SentGift[],
+  );
+  return sent
+    .filter(({ isOpen, waitsMs }) => !isOpen && waitsMs >= SOON_MS)
+    .map(({ gift, players, waitsMs }) => {
+      const text = `the gift to ${count(players, 'player')} isn't open yet: a second person confirms it, or end it with \`bluemarble gift --withdraw ${gift}\``;
+      return { node: `gift ${gift}`, about: 'gifts', text, times: 1, lastsMs: waitsMs };
+    });
 }

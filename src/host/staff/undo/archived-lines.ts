@@ -25,12 +25,18 @@ export class ArchivedLines {
   }
 
   /** Returns the next page, or `undefined` at the end. Throws `StartError` if the archive doesn't answer. */
-  async next(log: string, after: number): Promise<{ readonly upTo: number; readonly lines: readonly AuditLine[] } | undefined> {
+  async next(
+    log: string,
+    after: number,
+  ): Promise<{ readonly upTo: number; readonly lines: readonly AuditLine[] } | undefined> {
     if (!this.#begun.has(log)) {
       this.#begun.add(log);
-      const { place, players } = valueOf(await this.#archive.balancesBefore(log, { atMs: this.#fromMs, moves: this.#movesBefore }));
+      const { place, players } = valueOf(
+        await this.#archive.balancesBefore(log, { atMs: this.#fromMs, moves: this.#movesBefore }),
+      );
       const moves = players.map(({ player, gold }) => ({ from: 0, to: player, isLocked: false, gold }));
-      if (place > 0) return { upTo: place, lines: [{ order: place, atMs: 0, call: OPENING, player: 0, commandId: '', moves }] };
+      if (place > 0)
+        return { upTo: place, lines: [{ order: place, atMs: 0, call: OPENING, player: 0, commandId: '', moves }] };
     }
     const lines = valueOf(await this.#archive.lines(log, after));
     const last = lines.at(-1);

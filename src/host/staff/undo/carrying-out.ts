@@ -43,7 +43,9 @@ export async function carryOut(plans: SavedPlans, plan: number, why: string): Pr
 }
 
 function mayLose({ verdict, state, goldLeft, itemsLeft, refund }: Loss): boolean {
-  return verdict !== 'cleared' && (state === 'planned' || state === 'waiting') && goldLeft + itemsLeft.length + refund > 0;
+  return (
+    verdict !== 'cleared' && (state === 'planned' || state === 'waiting') && goldLeft + itemsLeft.length + refund > 0
+  );
 }
 
 interface Answer {
@@ -61,7 +63,12 @@ async function takeFrom(
 ): Promise<{ readonly gold: number; readonly items: number; readonly left: number } | undefined> {
   let [gold, items, left] = [0, 0, 0];
   for (let at = 0; at === 0 || at < itemsLeft.length; at += TAKEN_AT_ONCE) {
-    const args = { plan, player, goldLeft: at === 0 ? goldLeft : 0, itemsLeft: itemsLeft.slice(at, at + TAKEN_AT_ONCE) };
+    const args = {
+      plan,
+      player,
+      goldLeft: at === 0 ? goldLeft : 0,
+      itemsLeft: itemsLeft.slice(at, at + TAKEN_AT_ONCE),
+    };
     const answer = await plans.try('take', args, { why });
     if (answer.kind === 'rejected') return undefined;
     if (answer.kind !== 'done') throw new NotDone('undo.take', answer);

@@ -28,7 +28,8 @@ interface Shard {
 export async function* linesInOrder(logs: ReadonlyMap<string, ReadMore>): AsyncGenerator<readonly LoggedMoves[]> {
   const [only] = logs;
   if (only !== undefined && logs.size === 1) {
-    for (let page = await only[1](); page !== undefined; page = await only[1]()) yield page.flatMap((line) => movesIn(only[0], line));
+    for (let page = await only[1](); page !== undefined; page = await only[1]())
+      yield page.flatMap((line) => movesIn(only[0], line));
     return;
   }
   const shards = [...logs].map(([log, more]): Shard => ({ log, more, lines: [], at: 0, isOver: false }));
@@ -94,9 +95,12 @@ function step(shard: Shard, journeys: Journeys, lines: LoggedMoves[]): void {
     if (isDeparture(move)) continue;
     const departure = move.from === 0 ? journeys.endIn(move, line) : undefined;
     if (departure === undefined) moves.push(move);
-    else while ((departure.shard.lines[departure.shard.at]?.order ?? Infinity) <= departure.order) step(departure.shard, journeys, lines);
+    else
+      while ((departure.shard.lines[departure.shard.at]?.order ?? Infinity) <= departure.order)
+        step(departure.shard, journeys, lines);
   }
-  if (moves.length > 0 || line.members !== undefined) lines.push(moves.length === line.moves.length ? line : { ...line, moves });
+  if (moves.length > 0 || line.members !== undefined)
+    lines.push(moves.length === line.moves.length ? line : { ...line, moves });
 }
 
 interface Departure {

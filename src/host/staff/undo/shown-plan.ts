@@ -5,7 +5,12 @@ import { grouped, plainText } from '../../lines.ts';
 
 /** The table shows this many players. The JSON output has them all. */
 const SHOWN_MAX = 50;
-const WORDS: Readonly<Record<Verdict, string>> = { guilty: 'guilty', used: 'used it', perhaps: 'JUDGE', cleared: 'innocent' };
+const WORDS: Readonly<Record<Verdict, string>> = {
+  guilty: 'guilty',
+  used: 'used it',
+  perhaps: 'JUDGE',
+  cleared: 'innocent',
+};
 
 export function lossOf({ player, verdict, gold, items, refund, trail, isLikely }: Suspect): PlannedLoss {
   const { uses, made, given, gifts, surplus, sales, givers } = trail;
@@ -16,19 +21,32 @@ export function lossOf({ player, verdict, gold, items, refund, trail, isLikely }
     ...(surplus <= 0 ? [] : [`sold ${count(sales, 'thing')} for ${grouped(surplus)} gold above the usual price`]),
   ];
   const sure = verdict !== 'perhaps' ? '' : isLikely ? 'likely a helper: ' : 'perhaps a helper: ';
-  return { player, verdict, gold, items, refund, evidence: `${sure}${deeds.join('; ')}${givers.size === 0 ? '' : ` (${others})`}` };
+  return {
+    player,
+    verdict,
+    gold,
+    items,
+    refund,
+    evidence: `${sure}${deeds.join('; ')}${givers.size === 0 ? '' : ` (${others})`}`,
+  };
 }
 
 /** Returns a line for each player who may lose something, largest loss first. */
-export function lossLines(losses: readonly (PlannedLoss & Partial<Loss>)[], names: ReadonlyMap<number, string>): readonly string[] {
+export function lossLines(
+  losses: readonly (PlannedLoss & Partial<Loss>)[],
+  names: ReadonlyMap<number, string>,
+): readonly string[] {
   const sorted = losses.toSorted((a, b) => b.gold - a.gold || b.items.length - a.items.length);
-  const rows = sorted.slice(0, SHOWN_MAX).map((loss) => [nameOf(loss.player, names), WORDS[loss.verdict], costOf(loss), loss.evidence]);
+  const rows = sorted
+    .slice(0, SHOWN_MAX)
+    .map((loss) => [nameOf(loss.player, names), WORDS[loss.verdict], costOf(loss), loss.evidence]);
   const more = losses.length > SHOWN_MAX ? [`... and ${losses.length - SHOWN_MAX} more: --json has them all.`] : [];
   return [...inColumns([['PLAYER', 'VERDICT', 'LOSES', 'WHAT THEY DID'], ...rows]), ...more];
 }
 
 export function planLine({ plan, cause, isApproved, players, planned, left, unjudged }: Plan): string {
-  const draft = players < planned ? 'saved in part: make a new one' : unjudged === 0 ? 'judged' : `${unjudged} to judge`;
+  const draft =
+    players < planned ? 'saved in part: make a new one' : unjudged === 0 ? 'judged' : `${unjudged} to judge`;
   const state = !isApproved ? `draft, ${draft}` : left === 0 ? 'done' : `not finished, ${count(left, 'player')} left`;
   return `${plan}  ${state}  ${count(players, 'player')}  ${plainText(cause)}`;
 }
@@ -40,20 +58,34 @@ export function nameOf(player: number, names: ReadonlyMap<number, string>): stri
 
 export function inColumns(rows: readonly (readonly string[])[]): readonly string[] {
   const widths = (rows[0] ?? []).map((_, column) => Math.max(...rows.map((row) => row[column]?.length ?? 0)));
-  return rows.map((row) => row.map((cell, column) => (column === row.length - 1 ? cell : cell.padEnd(widths[column] ?? 0))).join('  '));
+  return rows.map((row) =>
+    row.map((cell, column) => (column === row.length - 1 ? cell : cell.padEnd(widths[column] ?? 0))).join('  '),
+  );
 }
 
 export function count(number: number, thing: string): string {
   return `${grouped(number)} ${thing}${number === 1 ? '' : 's'}`;
 }
 
-function costOf({ verdict, gold, items, refund, state, goldTaken = 0, itemsTaken = [] }: PlannedLoss & Partial<Loss>): string {
+function costOf({
+  verdict,
+  gold,
+  items,
+  refund,
+  state,
+  goldTaken = 0,
+  itemsTaken = [],
+}: PlannedLoss & Partial<Loss>): string {
   if (state === 'given-back') return 'has it back';
   if (state === 'done' || state === 'waiting') {
     return `lost ${grouped(goldTaken)} gold, ${count(itemsTaken.length, 'item')}${state === 'waiting' ? '; the rest is locked' : ''}`;
   }
   if (verdict === 'cleared') return 'nothing';
-  const parts = [...(gold > 0 ? [`${grouped(gold)} gold`] : []), ...(items.length > 0 ? [count(items.length, 'item')] : []), ...(refund > 0 ? [`gets ${grouped(refund)} gold back`] : [])];
+  const parts = [
+    ...(gold > 0 ? [`${grouped(gold)} gold`] : []),
+    ...(items.length > 0 ? [count(items.length, 'item')] : []),
+    ...(refund > 0 ? [`gets ${grouped(refund)} gold back`] : []),
+  ];
   return `${verdict === 'perhaps' ? 'if guilty: ' : ''}${parts.join(', ') || 'nothing is left'}`;
 }
 

@@ -13,7 +13,10 @@ export function unfinishedPlans(audits: readonly GroupAudit[]): readonly Trouble
   const schema = undo.queries['unfinished']?.value;
   if (schema === undefined) return [];
   return farthestCopies(audits, (call) => call === UNFINISHED).flatMap(({ facts }) => {
-    const plans = (readFact(schema, facts[UNFINISHED]) ?? []) as readonly { readonly plan: number; readonly left: number }[];
+    const plans = (readFact(schema, facts[UNFINISHED]) ?? []) as readonly {
+      readonly plan: number;
+      readonly left: number;
+    }[];
     return plans.map(({ plan, left }) => {
       const text = `the undoing of an exploit isn't finished, ${count(left, 'player')} left: run \`bluemarble undo ${plan} --do\``;
       return { node: `undo ${plan}`, about: 'undo', text, times: 1, lastsMs: 0 };

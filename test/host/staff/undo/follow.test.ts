@@ -11,7 +11,11 @@ import { createVersionedMachine } from '../../../../src/world/group-machine.ts';
 import { Taint } from '../../../../src/world/undo/taint.ts';
 import { HUB, LinkedShards, SECOND, THIRD } from '../../../support/linked-shards.ts';
 
-const studio = world({ bounty: feature('linearizable', { holdings: purses }).commands({ claim: ({ holdings, player }) => void holdings.earn(player, 5_000) }) });
+const studio = world({
+  bounty: feature('linearizable', { holdings: purses }).commands({
+    claim: ({ holdings, player }) => void holdings.earn(player, 5_000),
+  }),
+});
 
 /** Pages of two lines, so that logs are read by turns. */
 function pagesOf(lines: readonly AuditLine[]): ReadMore {
@@ -28,9 +32,15 @@ test('goods that travel between shards have not changed hands', async () => {
   const shards = new LinkedShards(studio, (features, here) => {
     const lines: AuditLine[] = [];
     written.set(here?.name ?? '', lines);
-    return createVersionedMachine(onlyThese(features), here ?? assert.fail(), undefined, (line) => lines.push(line)).machine;
+    return createVersionedMachine(onlyThese(features), here ?? assert.fail(), undefined, (line) => lines.push(line))
+      .machine;
   });
-  for (const [player, home] of [[1, SECOND], [2, THIRD], [3, HUB]] as const) assert.equal(shards.enter(player, home).kind, 'done');
+  for (const [player, home] of [
+    [1, SECOND],
+    [2, THIRD],
+    [3, HUB],
+  ] as const)
+    assert.equal(shards.enter(player, home).kind, 'done');
   const play = (player: number, call: string, args: unknown = null): void => {
     assert.equal(shards.play(player, call, args).kind, 'done', call);
     shards.settle();
@@ -39,17 +49,32 @@ test('goods that travel between shards have not changed hands', async () => {
   play(1, 'trade.give', { to: 2, gold: 9_000, items: [] });
   play(2, 'trade.give', { to: 3, gold: 4_000, items: [] });
   play(3, 'trade.give', { to: 1, gold: 10, items: [] });
-  const logs = (): ReadonlyMap<string, ReadMore> => new Map([...written].flatMap(([log, lines]) => (lines.some(({ moves }) => moves.length > 0) ? [[log, pagesOf(lines)]] : [])));
+  const logs = (): ReadonlyMap<string, ReadMore> =>
+    new Map(
+      [...written].flatMap(([log, lines]) =>
+        lines.some(({ moves }) => moves.length > 0) ? [[log, pagesOf(lines)]] : [],
+      ),
+    );
   assert.equal(logs().size, 3);
 
   const cause = { fromMs: 0, toMs: Infinity, call: 'bounty.claim', rightful: 50 };
   const taint = new Taint(cause);
   for await (const page of linesInOrder(logs())) for (const line of page) taint.take(line);
   const has = (player: number): number => (shards.look(player) as { readonly value: HoldingsView }).value.gold;
-  assert.deepEqual([1, 2, 3].map((player) => taint.of(player).gold), [1, 2, 3].map(has));
+  assert.deepEqual(
+    [1, 2, 3].map((player) => taint.of(player).gold),
+    [1, 2, 3].map(has),
+  );
 
   const { made, suspects, sources } = await follow(logs(), cause);
   assert.equal(made, 3 * 4_950);
-  assert.deepEqual(suspects.map(({ player, verdict }) => [player, verdict]), [[1, 'guilty'], [2, 'perhaps'], [3, 'perhaps']]);
+  assert.deepEqual(
+    suspects.map(({ player, verdict }) => [player, verdict]),
+    [
+      [1, 'guilty'],
+      [2, 'perhaps'],
+      [3, 'perhaps'],
+    ],
+  );
   assert.equal(sources[0]?.call, 'bounty.claim');
 });
