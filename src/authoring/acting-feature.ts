@@ -17,9 +17,11 @@ const SAVES_NOTHING: number = describedVersion('');
 export function actingFeature<F extends SomeFeature>(name: string, on: string, calls: F): StockFeature<F> {
   const described = stockFeature(on, calls) as unknown as Feature<FeatureState>;
   const hasTables = Object.values(calls.parts).some(({ kind }) => kind === 'table');
-  const stateOf: Feature<FeatureState>['create'] = (needed) => (hasTables ? (needed.get(on) as FeatureState) : described.create(needed));
+  const stateOf: Feature<FeatureState>['create'] = (needed) =>
+    hasTables ? (needed.get(on) as FeatureState) : described.create(needed);
   const feature: Feature<FeatureState> = {
     name,
+    stockName: name,
     promise: 'linearizable',
     version: SAVES_NOTHING,
     needs: [on],

@@ -49,7 +49,8 @@ function made(name: string, feature: SomeFeature, methods: Described['methods'])
   const { guarantee } = feature;
   // No digest names the code of a stock feature, so its level can't rise without a new version.
   const plan = { ...feature['~plan'], apiLevel: FIRST_API_LEVEL };
-  if (guarantee === 'convergent' || guarantee === 'tunable') return mergingFeature(name, guarantee, plan);
+  if (guarantee === 'convergent' || guarantee === 'tunable')
+    return { ...mergingFeature(name, guarantee, plan), stockName: name };
   // A log of stock features alone has no secret to draw chance from.
   return {
     ...loggedFeature({
@@ -59,6 +60,7 @@ function made(name: string, feature: SomeFeature, methods: Described['methods'])
       takersOf: () => [],
       methods,
     }),
+    stockName: name,
     drawsChance: false,
   };
 }

@@ -8,7 +8,7 @@ import type { Clock, Entropy } from '../runtime/ports.ts';
 import type { ReplicaSet } from '../runtime/replica-set.ts';
 import type { Place } from '../wire/calls.ts';
 import { decodeReply, serviceCommand } from '../wire/command.ts';
-import { isOwnFeature } from '../presets/catalogue.ts';
+import { isOwnFeature } from '../world/stock-mark.ts';
 import type { Feature } from '../world/feature.ts';
 import type { beastKinds, findKinds } from './wilds.ts';
 import { forges } from './forges.ts';

@@ -14,7 +14,7 @@ import { logRules, type WorldCode } from '../services/topology/log-rules.ts';
 import { surroundingsOf } from '../services/topology/surroundings.ts';
 import type { GroupPlan, RegionPlan, Topology } from '../services/topology/topology.ts';
 import type { CopiedWorld } from '../sim/simulate/game.ts';
-import { isOwnFeature } from '../presets/catalogue.ts';
+import { isOwnFeature } from '../world/stock-mark.ts';
 import type { KnownValues } from '../world/drawn-calls.ts';
 import type { FeatureRegistry, FeatureVersions } from '../world/feature-versions.ts';
 import type { Feature } from '../world/feature.ts';

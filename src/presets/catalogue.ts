@@ -3,6 +3,7 @@
 // `services/topology` names them per group, and `services/node` looks them up here.
 import { isConvergent } from '../world/convergent/feature.ts';
 import type { Feature } from '../world/feature.ts';
+import { asOwn } from '../world/stock-mark.ts';
 import { accounts, accounts1 } from '../system/accounts.ts';
 import { attendance } from '../system/attendance.ts';
 import { auctions } from '../stock/auctions.ts';
@@ -135,18 +136,6 @@ export function worldFeatures(own: readonly Feature[]): readonly Feature[] {
     return !out.has(feature.name);
   });
   return [...kept, ...own.map(asOwn)];
-}
-
-/** Marks a feature as the studio's, even if a stock feature has the same name. */
-export function asOwn(feature: Feature): Feature {
-  if (findFeature(feature.name) === undefined) return feature;
-  // Inherit instead of copying, because its methods may be on its prototype.
-  return Object.create(feature, { isStudios: { value: true } }) as Feature;
-}
-
-/** Returns whether the feature isn't a stock one. BlueMarble vouches only for stock features. */
-export function isOwnFeature(feature: Pick<Feature, 'name'>): boolean {
-  return 'isStudios' in feature || findFeature(feature.name) === undefined;
 }
 
 /** These features came after the first releases, and stayed at version 1 until `sessions` was added. */

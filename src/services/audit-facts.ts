@@ -4,7 +4,7 @@
 import type { Group } from '../runtime/group.ts';
 import { decodeReply, encodeQuery } from '../wire/command.ts';
 import { decodeWith, encodeWith, nothing } from '../wire/schema.ts';
-import { isOwnFeature } from '../presets/catalogue.ts';
+import { isOwnFeature } from '../world/stock-mark.ts';
 import { type Counting, isCounted } from '../world/counting.ts';
 import type { Feature, Query } from '../world/feature.ts';
 import { isSagaFeature } from '../world/sagas/feature.ts';

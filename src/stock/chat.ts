@@ -61,6 +61,7 @@ export const chatHeard: EventShape<ChatMessage> = {
 
 export const chat: Feature<Chat> = vouched<Feature<Chat>>({
   name: 'chat',
+  stockName: 'chat',
   promise: 'regional',
   version: 1,
   needs: [],

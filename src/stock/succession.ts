@@ -45,6 +45,7 @@ const [taker] =
 
 export const succession: Feature<State> = {
   name: 'succession',
+  stockName: 'succession',
   promise: 'linearizable',
   // It saves nothing.
   version: describedVersion(''),

@@ -52,6 +52,7 @@ const countedAudit: CountedQuery<Ledger> = {
 /** This stock feature keeps players' gold and items. */
 export const holdings: Feature<Ledger> = vouched<Feature<Ledger>>({
   name: 'holdings',
+  stockName: 'holdings',
   promise: 'linearizable',
   version: 3,
   isSharded: true,

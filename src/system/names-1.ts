@@ -75,6 +75,7 @@ export class Names1 {
 
 export const names1: Feature<Names1> = {
   name: 'names',
+  stockName: 'names',
   promise: 'linearizable',
   version: 1,
   needs: [],

@@ -37,6 +37,7 @@ const NOWHERE = { epoch: 0, sequence: 0 } as const;
 
 export const placement: Feature<Placement> = {
   name: 'placement',
+  stockName: 'placement',
   promise: 'linearizable',
   version: 2,
   needs: [],

@@ -156,6 +156,7 @@ const applyWithdraw: Rule<typeof withdrawOffer> = ({ ledger, offers }, { offer: 
 
 export const trade: Feature<Trade> = vouched<Feature<Trade>>({
   name: 'trade',
+  stockName: 'trade',
   promise: 'linearizable',
   version: 1,
   isSharded: true,

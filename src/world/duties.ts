@@ -2,7 +2,7 @@
 //
 // A rollback scope has one `Duties` for each feature with any. It skips a feature that says `isIdle`, until its work is due
 // or its undo log notes a change. So the cost of an entry doesn't grow with the number of idle features.
-import { isOwnFeature } from '../presets/catalogue.ts';
+import { isOwnFeature } from './stock-mark.ts';
 import { EVENTS } from './events.ts';
 import type { Feature } from './feature.ts';
 import { isIdle, promisesIdle } from './idle-promise.ts';

@@ -14,7 +14,7 @@ import { LATER, numberOf, SHARDS } from '../wire/journeys.ts';
 import { mustBeNotice } from '../wire/peer.ts';
 import type { RowEdit } from '../wire/personal.ts';
 import { Blame } from './blame.ts';
-import { isOwnFeature } from '../presets/catalogue.ts';
+import { isOwnFeature } from './stock-mark.ts';
 import { EntryChance } from './chance.ts';
 import type { Duties } from './duties.ts';
 import { EntryEffects } from './entry-effects.ts';

@@ -10,7 +10,7 @@ import { ELSEWHERE, SHARDS } from '../wire/journeys.ts';
 import { FIND_PERSONAL } from '../wire/personal.ts';
 import { FIND_PLAYED } from '../wire/played.ts';
 import { PREVIEW } from '../wire/preview.ts';
-import { isOwnFeature } from '../presets/catalogue.ts';
+import { isOwnFeature } from './stock-mark.ts';
 import { AWAKE } from './duties.ts';
 import type { EntryWork, Fault } from './entry-work.ts';
 import type { Faults } from './faults.ts';

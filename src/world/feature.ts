@@ -259,6 +259,8 @@ export function asFeature<State>(given: Feature<State> | GivenFeature<State>): F
  * `feature()` with tables is simpler for most uses.
  */
 export interface Feature<State = unknown> {
+  /** BlueMarble's stock features repeat their name here. Leave it out of your features. */
+  readonly stockName?: string | undefined;
   /** The feature's name. Its calls are named `name.call`. */
   readonly name: string;
   /** The feature's guarantee: the consistency that it keeps through crashes and network splits. */

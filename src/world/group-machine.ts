@@ -42,7 +42,7 @@ import {
   type FeatureRegistry,
   wantedOf,
 } from './feature-versions.ts';
-import { isOwnFeature } from '../presets/catalogue.ts';
+import { isOwnFeature } from './stock-mark.ts';
 import { deliversEarly } from './early-events.ts';
 import { EntryWork, type EntryWorkOptions, type Fault } from './entry-work.ts';
 import { Faults, throwIfStock } from './faults.ts';

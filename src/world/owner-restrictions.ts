@@ -4,7 +4,7 @@
 // A log without the feature `restrictions` restricts nobody here, so its entries replay as they were decided.
 import { isBoundSession, sessionPlace } from '../wire/command.ts';
 import { type BoundOwners, type Restriction, RESTRICTIONS, type SessionNote } from '../wire/restriction-calls.ts';
-import { isOwnFeature } from '../presets/catalogue.ts';
+import { isOwnFeature } from './stock-mark.ts';
 import type { CommandContext } from './feature.ts';
 import type { Part } from './parts.ts';
 import { inForce, type SanctionList } from './sanctions.ts';

@@ -14,7 +14,7 @@ import type { SanctionRefusal } from '../wire/sanction-calls.ts';
 import { isExact } from '../wire/exact-schemas.ts';
 import { decodeWith, encodeExactly, type Schema } from '../wire/schema.ts';
 import type { Caller } from './feature.ts';
-import { isOwnFeature } from '../presets/catalogue.ts';
+import { isOwnFeature } from './stock-mark.ts';
 import type { Part } from './parts.ts';
 
 export function mayAsk(by: Caller, isPlayer: boolean): boolean {

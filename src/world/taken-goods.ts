@@ -6,7 +6,7 @@ import { type Decision, rejected } from '../base/errors.ts';
 import type { Move } from '../wire/audit-log.ts';
 import { isBoundSession } from '../wire/command.ts';
 import type { SanctionRefusal } from '../wire/sanction-calls.ts';
-import { isOwnFeature } from '../presets/catalogue.ts';
+import { isOwnFeature } from './stock-mark.ts';
 import type { Feature } from './feature.ts';
 import { inForce, type SanctionList } from './sanctions.ts';
 

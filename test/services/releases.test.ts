@@ -10,7 +10,8 @@ import { withAllFeatures } from '../../src/services/topology/own-features.ts';
 import { seedTopology } from '../../src/services/topology/topology.ts';
 import { decodePeerMessage } from '../../src/wire/peer.ts';
 import { formOf } from '../../src/wire/schema.ts';
-import { asOwn, formerFeatures, sameCallsAs, stockFeatures } from '../../src/presets/catalogue.ts';
+import { formerFeatures, sameCallsAs, stockFeatures } from '../../src/presets/catalogue.ts';
+import { asOwn } from '../../src/world/stock-mark.ts';
 import { namedCalls } from '../../src/world/named-calls.ts';
 
 test('a node with the same features that does not know how a log gets room for more sessions is of another release', () => {

@@ -6,7 +6,8 @@
 import { StartError } from '../../adapters/node/start-error.ts';
 import { withOwnFeatures } from '../../services/topology/own-features.ts';
 import type { GroupPlan, RegionPlan, Topology } from '../../services/topology/topology.ts';
-import { formerFeatures, foundingVersions, isOwnFeature, standsOn, stockFeatures } from '../../presets/catalogue.ts';
+import { formerFeatures, foundingVersions, standsOn, stockFeatures } from '../../presets/catalogue.ts';
+import { isOwnFeature } from '../../world/stock-mark.ts';
 import { isHandedOver } from '../../world/handed-over.ts';
 import { areSameVersions, type FeatureVersions, isDescribed, versionOfFeature } from '../../world/feature-versions.ts';
 import { isConvergent } from '../../world/convergent/feature.ts';

@@ -19,7 +19,7 @@ import type {
   ShownTable,
   WorldDescription,
 } from '../../wire/world-description.ts';
-import { isOwnFeature } from '../../presets/catalogue.ts';
+import { isOwnFeature } from '../../world/stock-mark.ts';
 import type { Caller, Feature } from '../../world/feature.ts';
 import type { Topology } from '../topology/topology.ts';
 import { groupCalls, refusedToPlayers } from './group-calls.ts';

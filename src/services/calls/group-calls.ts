@@ -13,7 +13,7 @@ import { decodeReply, encodeCommand, type Reply, serviceRequest } from '../../wi
 import { type AckLevel, type ReadBound, STORE } from '../../wire/levels.ts';
 import { type CommonRefusal, parseCommandId, type PlayerFrame } from '../../wire/player.ts';
 import { decodeWith, isWrittenAlike, type Schema } from '../../wire/schema.ts';
-import { isOwnFeature } from '../../presets/catalogue.ts';
+import { isOwnFeature } from '../../world/stock-mark.ts';
 import type { Feature } from '../../world/feature.ts';
 import { isEngineCall, type NamedCall, namedCalls } from '../../world/named-calls.ts';
 import type { Releases } from '../releases.ts';

@@ -12,7 +12,7 @@ import { keptSchema } from '../../wire/columns.ts';
 import { encodeWith } from '../../wire/schema.ts';
 import { parsedJson } from '../../wire/json-checks.ts';
 import type { PeerMessage } from '../../wire/peer.ts';
-import { isOwnFeature } from '../../presets/catalogue.ts';
+import { isOwnFeature } from '../../world/stock-mark.ts';
 import { nameChange, nameOf } from '../../system/names.ts';
 import type { GroupCalls } from '../calls/group-calls.ts';
 import type { Presences } from '../space/presences.ts';

@@ -18,7 +18,7 @@ import { CallPaces } from '../gateway/token-bucket.ts';
 import { FIND_PERSONAL } from '../../wire/personal.ts';
 import { PREVIEW, previewCall } from '../../wire/preview.ts';
 import { ADD_CALLER, PLAYERS_MAX, STAFF_BYTES_MAX } from '../../wire/staff-calls.ts';
-import { isOwnFeature } from '../../presets/catalogue.ts';
+import { isOwnFeature } from '../../world/stock-mark.ts';
 import type { GatewayParts } from '../gateway/player-session.ts';
 import type { RewindGuard } from '../gateway/rewind-guard.ts';
 import type { RegionPlan } from '../topology/topology.ts';

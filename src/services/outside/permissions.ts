@@ -6,7 +6,7 @@ import type { OutsideCall } from '../../wire/outside-call.ts';
 import { FIND_PERSONAL } from '../../wire/personal.ts';
 import { FIND_PLAYED } from '../../wire/played.ts';
 import type { StaffRole } from '../../wire/staff-calls.ts';
-import { isOwnFeature } from '../../presets/catalogue.ts';
+import { isOwnFeature } from '../../world/stock-mark.ts';
 import { isEngineCall, type NamedCall } from '../../world/named-calls.ts';
 import { isOfStore } from '../calls/group-calls.ts';
 import type { ServiceKey } from './service-key.ts';

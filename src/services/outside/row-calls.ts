@@ -9,7 +9,7 @@ import { STORE } from '../../wire/levels.ts';
 import { areEdits, EDIT_ROWS, editRows, FIND_PERSONAL, findPersonal, STORE_AS_LOG } from '../../wire/personal.ts';
 import { FIND_PLAYED, findPlayed } from '../../wire/played.ts';
 import { DROP_EVENTS, dropEvents, RETRY_EVENTS, retryEvents } from '../../wire/skipped-events.ts';
-import { isOwnFeature } from '../../presets/catalogue.ts';
+import { isOwnFeature } from '../../world/stock-mark.ts';
 import type { Correctable, Correction } from '../../world/corrections.ts';
 import type { Feature } from '../../world/feature.ts';
 import type { GroupCall } from '../calls/group-calls.ts';

@@ -4,7 +4,8 @@
 import { InvalidInputError } from '../../base/errors.ts';
 import type { LogIns } from '../../wire/log-ins.ts';
 import type { CallAnswers } from '../../wire/world-description.ts';
-import { formerFeatures, foundingVersions, isOwnFeature } from '../../presets/catalogue.ts';
+import { formerFeatures, foundingVersions } from '../../presets/catalogue.ts';
+import { isOwnFeature } from '../../world/stock-mark.ts';
 import {
   type FeatureRegistry,
   type FeatureVersion,

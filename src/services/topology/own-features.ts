@@ -4,7 +4,8 @@
 import { InvalidInputError } from '../../base/errors.ts';
 import type { PromiseKind } from '../../wire/feature-calls.ts';
 import { firstFeatures } from '../../wire/stock-facts.ts';
-import { isOwnFeature, worldFeatures } from '../../presets/catalogue.ts';
+import { worldFeatures } from '../../presets/catalogue.ts';
+import { isOwnFeature } from '../../world/stock-mark.ts';
 import type { Feature } from '../../world/feature.ts';
 import { featureFaults, inOrderOfNeeds } from './feature-faults.ts';
 import type { GroupPlan, RegionPlan, Topology } from './topology.ts';

@@ -6,7 +6,7 @@ import type { Outcome } from '../../base/errors.ts';
 import { RuleError } from '../../base/rule-guard.ts';
 import type { GroupRefusal } from '../../wire/command.ts';
 import type { CommandContext, Feature, QueryContext } from '../../world/feature.ts';
-import { isOwnFeature } from '../../presets/catalogue.ts';
+import { isOwnFeature } from '../../world/stock-mark.ts';
 import type { Fault } from '../../world/entry-work.ts';
 import { isError } from './story.ts';
 import { guarded } from './this-process.ts';

@@ -6,7 +6,7 @@ import type { QueryEnvelope } from '../../wire/command.ts';
 import { playersNamedIn } from '../../wire/personal-marks.ts';
 import type { PersonalPlace, RowValues } from '../../wire/personal.ts';
 import { findPlayed, type PlayedPage } from '../../wire/played.ts';
-import { isOwnFeature } from '../../presets/catalogue.ts';
+import { isOwnFeature } from '../stock-mark.ts';
 import { argsOf, mayAsk, refusal, valueReply } from '../replies.ts';
 import type { Table } from '../tables/table.ts';
 import { READ_MAX, rowsBehind, rowsBy, tablesOf } from './find-rows.ts';

@@ -7,7 +7,7 @@ import type { QueryEnvelope } from '../../wire/command.ts';
 import { blankedIn, isAbout, type PersonalMarks, readableBy } from '../../wire/personal-marks.ts';
 import { findPersonal, type PersonalPage, type PersonalPlace, type PersonalRow } from '../../wire/personal.ts';
 import { STAFF_CALLS } from '../../wire/staff-records.ts';
-import { isOwnFeature } from '../../presets/catalogue.ts';
+import { isOwnFeature } from '../stock-mark.ts';
 import { argsOf, mayAsk, refusal, valueReply } from '../replies.ts';
 import { keyName, keysOf } from '../tables/plan.ts';
 import type { Value } from '../tables/slots.ts';

@@ -10,7 +10,7 @@ import { type EventShape, openEvent } from '../../wire/events.ts';
 import { blankedIn, isAbout, type PersonalMarks, readableBy } from '../../wire/personal-marks.ts';
 import type { PersonalRow, RowEdit, RowValues } from '../../wire/personal.ts';
 import { decodeWith, encodeWith } from '../../wire/schema.ts';
-import { isOwnFeature } from '../../presets/catalogue.ts';
+import { isOwnFeature } from '../stock-mark.ts';
 import { EVENTS, type EventState } from '../events.ts';
 import { goodsBrought, goodsWanted } from '../shards/events.ts';
 import { markedStockEvent } from './stock-events.ts';

@@ -49,6 +49,7 @@ import {
 
 export const shards: Feature<Shards> = vouched<Feature<Shards>>({
   name: SHARDS,
+  stockName: SHARDS,
   promise: 'linearizable',
   version: 1,
   isSharded: true,

@@ -12,7 +12,10 @@ const clock = { monotonicMs: () => 0, wallMs: () => 1_000, wakeAt: () => () => {
 test('a question about three players looks at these three, however many are at the gateway', async () => {
   const cache = new MemoryCache(clock);
   const named = { value: 'Ada', place: 1, forMs: 1_000 };
-  await cache.put([{ ...named, key: '{player/7}/name' }, { ...named, key: '{player/9}/region', value: 'asia' }]);
+  await cache.put([
+    { ...named, key: '{player/7}/name' },
+    { ...named, key: '{player/9}/region', value: 'asia' },
+  ]);
   const looked: number[] = [];
   const presences = {
     regions: () => assert.fail('it walked over all players'),
@@ -37,8 +40,10 @@ test('lists have a name that staff have changed at once, and never an older one 
   const calls = { find: () => undefined } as unknown as GroupCalls;
   const presences = { regions: () => new Map<number, string>(), regionOf: () => undefined };
   const profiles = new Profiles({ cache: new MemoryCache(clock), clock, calls, presences });
-  const nameOf = async (): Promise<string | null | undefined> => (await new Promise<readonly Whereabouts[]>((resolve) => profiles.of([7], resolve)))[0]?.name;
-  const changed = (name: string | null, order: number): void => profiles.heard({ player: 7, push: 'names.changed', value: JSON.stringify({ name, order }) });
+  const nameOf = async (): Promise<string | null | undefined> =>
+    (await new Promise<readonly Whereabouts[]>((resolve) => profiles.of([7], resolve)))[0]?.name;
+  const changed = (name: string | null, order: number): void =>
+    profiles.heard({ player: 7, push: 'names.changed', value: JSON.stringify({ name, order }) });
   profiles.named(playerId(7), { kind: 'done', order: 3, value: { name: 'Rude' } });
   assert.equal(await nameOf(), 'Rude');
   changed('Bob', 5);
@@ -49,7 +54,7 @@ test('lists have a name that staff have changed at once, and never an older one 
 });
 
 test("what a studio's own names say to players is nothing to lists", () => {
-  const names = { name: 'names', isStudios: true };
+  const names = { name: 'names' };
   const calls = { find: () => ({ feature: names }) } as unknown as GroupCalls;
   const presences = { regions: () => new Map<number, string>(), regionOf: () => undefined };
   const profiles = new Profiles({ cache: new MemoryCache(clock), clock, calls, presences });

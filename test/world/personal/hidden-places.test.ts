@@ -133,7 +133,7 @@ test('without the code of a removed feature, `status`, `erasures` and the refusa
 });
 
 test("a studio's feature that has the name of a stock one is exported and erased", async () => {
-  const log = new ChangingLog(world({ trade: wall() }).map((each) => Object.assign(each, { isStudios: true })));
+  const log = new ChangingLog(world({ trade: wall() }));
   log.ask(1, 'trade.write');
   assert.match(exportOf(log, 1), /address of 1/);
   assert.equal(await erase(log, 1), true);

@@ -1,0 +1,16 @@
+// Tells BlueMarble's own features from a studio's.
+//
+// The log trusts stock features more: it checks less of what they return, and no code digest names them.
+import type { Feature } from './feature.ts';
+
+/** Returns true for a studio's feature. A renamed copy of a stock feature is the studio's too. */
+export function isOwnFeature({ name, stockName }: Pick<Feature, 'name' | 'stockName'>): boolean {
+  return stockName !== name;
+}
+
+/** Returns the feature as a studio's, even if the studio copied it from a stock feature. */
+export function asOwn(feature: Feature): Feature {
+  if (isOwnFeature(feature)) return feature;
+  // A spread would lose the methods in the feature's prototype.
+  return Object.create(feature, { stockName: { value: undefined } }) as Feature;
+}
