@@ -3,8 +3,8 @@
 #
 # Replace registry.example with your own registry, here and below. Then, in this folder:
 #
-#   docker build -t registry.example/bluemarble:0.1.0 -f Dockerfile ..
-#   docker push registry.example/bluemarble:0.1.0
+#   docker build -t registry.example/bluemarble:0.2.0 -f Dockerfile ..
+#   docker push registry.example/bluemarble:0.2.0
 #   bluemarble certs --topology topology.json
 #   kubectl create configmap bluemarble-topology --from-file=topology.json
 #   kubectl create secret generic bluemarble-keys --from-file=keys/world.key --from-file=keys/authority.crt \
@@ -60,7 +60,7 @@ spec:
       initContainers:
         # A key that others can read is refused, and volumes of secrets are links.
         - name: keys
-          image: registry.example/bluemarble:0.1.0
+          image: registry.example/bluemarble:0.2.0
           command: [sh, -ec]
           args:
             - |
@@ -72,7 +72,7 @@ spec:
           volumeMounts: [{ name: data, mountPath: /data }, { name: keys, mountPath: /keys }]
       containers:
         - name: node
-          image: registry.example/bluemarble:0.1.0
+          image: registry.example/bluemarble:0.2.0
           args: [up, --data, /data, --topology, /topology/topology.json, --only, $(POD)]
           env: [{ name: POD, valueFrom: { fieldRef: { fieldPath: metadata.name } } }]
           ports:
@@ -122,7 +122,7 @@ spec:
       initContainers:
         # A key that others can read is refused, and volumes of secrets are links.
         - name: keys
-          image: registry.example/bluemarble:0.1.0
+          image: registry.example/bluemarble:0.2.0
           command: [sh, -ec]
           args:
             - |
@@ -137,7 +137,7 @@ spec:
           volumeMounts: [{ name: data, mountPath: /data }, { name: keys, mountPath: /keys }]
       containers:
         - name: node
-          image: registry.example/bluemarble:0.1.0
+          image: registry.example/bluemarble:0.2.0
           args: [up, --data, /data, --topology, /topology/topology.json, --only, $(POD), --players-port, '7480']
           env: [{ name: POD, valueFrom: { fieldRef: { fieldPath: metadata.name } } }]
           ports:
