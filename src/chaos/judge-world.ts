@@ -4,20 +4,15 @@
 import { pauseUntil, waitFor } from '../host/waits.ts';
 import type { Clock } from '../runtime/ports.ts';
 import type { Appointment } from '../verify/invariants.ts';
-import type { ChatHistory } from './chat-history.ts';
 import type { Check } from './check.ts';
 import type { Cluster } from './cluster.ts';
-import type { Fighters } from './fighters.ts';
+import type { DrillPlayers } from './drill-players.ts';
 import { endsIn } from './gone-disks.ts';
-import type { Merchants } from './merchants.ts';
-import type { OwnDrill } from './own-drill.ts';
 import { PATIENCE_MS } from './patience.ts';
 import type { Promotions } from './promotions.ts';
 import type { Recorder } from './recorder.ts';
-import type { RegionBook } from './region-book.ts';
-import type { ChannelsRead, Residents } from './residents.ts';
+import type { ChannelsRead } from './residents.ts';
 import type { Loss } from './store-book.ts';
-import type { Traders } from './traders.ts';
 import { judge, type Verdict } from './verdict.ts';
 import { appointed, digests, standingIn } from './world-facts.ts';
 
@@ -25,16 +20,9 @@ import { appointed, digests, standingIn } from './world-facts.ts';
 const LAST_ASKS_MS = 3_500;
 
 export interface Played {
-  readonly clients: number;
-  readonly traders: Traders;
-  readonly residents: Residents;
-  readonly merchants: Merchants;
-  readonly own: OwnDrill | undefined;
-  readonly fighters: Fighters | undefined;
+  readonly players: DrillPlayers;
   /** What became of changed files. */
   readonly published: readonly Check[] | undefined;
-  readonly book: RegionBook;
-  readonly chat: ChatHistory;
   readonly promotions: Promotions;
   readonly recorder: Recorder;
   /** Of the groups, as they were seen. */
@@ -50,13 +38,14 @@ export interface Played {
 }
 
 export async function judgeWorld(cluster: Cluster, o: Played): Promise<Verdict> {
-  const { clock, traders, residents, book, promotions, recorder, leaders } = o;
+  const { clock, promotions, recorder, leaders } = o;
+  const { traders, residents, merchants, fighters, book, chat } = o.players;
   await waitFor(clock, LAST_ASKS_MS).over;
   const giveUp = AbortSignal.timeout(PATIENCE_MS);
   const closing = await traders.lastReads(giveUp);
   await residents.settle(giveUp);
-  const markets = await o.merchants.judge(giveUp);
-  const fight = o.areAllIn ? await o.fighters?.judge(promotions, giveUp) : undefined;
+  const markets = await merchants.judge(giveUp);
+  const fight = o.areAllIn ? await fighters?.judge(promotions, giveUp) : undefined;
   if (o.settledMs !== undefined) book.noteWhole();
   let channels: ChannelsRead = { unread: [], areEqual: true };
   await pauseUntil(clock, PATIENCE_MS, async () => {
@@ -71,13 +60,13 @@ export async function judgeWorld(cluster: Cluster, o: Played): Promise<Verdict> 
   });
   for (const end of endsIn(cluster.goneFolders, cluster.world.topology)) promotions.noteGone(end);
   book.finish(promotions.lostPlaces, standingIn(cluster));
-  recorder.add('chat', o.chat.lines(recorder.beganMs));
+  recorder.add('chat', chat.lines(recorder.beganMs));
   recorder.observe('world', 'primary', appointed([...leaders, ...promotions.appointments]));
   recorder.observe('world', 'digest', digests(cluster));
-  const own = o.own?.judge(promotions, o.losses);
+  const own = o.players.own?.judge(promotions, o.losses);
   o.note(`checking ${recorder.operations} operations`);
   return judge({
-    players: o.clients,
+    players: traders.party.players.length,
     areAllIn: o.areAllIn,
     faults: o.faults,
     histories: recorder.finish(),

@@ -15,8 +15,8 @@ import type { WorldView } from '../host/status/view.ts';
 import type { DrawnWorldFile } from '../host/code/world-file.ts';
 import { pauseUntil } from '../host/waits.ts';
 import type { Appointment } from '../verify/invariants.ts';
-import { ChatHistory } from './chat-history.ts';
 import { Cluster } from './cluster.ts';
+import { DrillPlayers } from './drill-players.ts';
 import { judgeWorld } from './judge-world.ts';
 import {
   describeStop,
@@ -28,22 +28,18 @@ import {
   type Traces,
   writeStory,
 } from './leave-traces.ts';
-import { MERCHANTS, Merchants } from './merchants.ts';
-import { Fighters, fightRegion } from './fighters.ts';
+import type { Merchants } from './merchants.ts';
+import { fightRegion } from './fighters.ts';
 import { drawFaults, strikeAll, type Struck } from './nemesis.ts';
-import { mustBeNew, mustShow, OwnDrill } from './own-drill.ts';
-import { Party } from './party.ts';
+import { mustBeNew, mustShow, type OwnDrill } from './own-drill.ts';
 import { PATIENCE_MS } from './patience.ts';
 import { lookEverySecond, ReportedTroubles } from './progress.ts';
 import { Promotions } from './promotions.ts';
 import { type Publish, publishAll, publishChecks, type PublishPlan } from './publishes.ts';
 import { Recorder } from './recorder.ts';
-import { RegionBook } from './region-book.ts';
-import { Residents } from './residents.ts';
 import type { Strike } from './schedule.ts';
 import { lossesAmong } from './store-book.ts';
 import { Timeline } from './timeline.ts';
-import { Traders } from './traders.ts';
 import type { Story, Verdict } from './verdict.ts';
 import { isWhole, moved } from './world-facts.ts';
 
@@ -72,6 +68,21 @@ export interface Drilled {
   readonly faults: number;
   /** The operator ended it before its time. */
   readonly isStopped: boolean;
+}
+
+/** What happened in a drill, before anything is checked. */
+interface DrillRecord extends Pick<Traces, 'schedule' | 'struck' | 'publishes'> {
+  readonly players: DrillPlayers;
+  readonly timeline: Timeline;
+  readonly recorder: Recorder;
+  readonly promotions: Promotions;
+  /** The path of the recording. */
+  readonly tale: string;
+  readonly areAllIn: boolean;
+  /** The faults ended at this time. */
+  readonly healedMs: number;
+  /** How long the world took to recover, or `undefined` if it never did. */
+  readonly settledMs: number | undefined;
 }
 
 /** Runs a drill; the exit code. Throws `StartError` when the world can't start, or no fault can come. */
@@ -201,103 +212,57 @@ class Drill {
     schedule: readonly Strike[],
     stopped: Promise<void>,
   ): Promise<Omit<Drilled, 'isStopped'> | undefined> {
-    const { seed, clients, players, forMs, out, world, publish, isFight } = this.#options;
-    const [{ clock }, { topology }] = [this.#doors, cluster.world];
+    const { seed, forMs, out, publish } = this.#options;
+    const { topology, folder } = cluster.world;
     const timeline = new Timeline(() => this.#sinceBeginMs());
     const recorder = new Recorder(out, `seed-${seed}`);
-    const traders = new Traders({ topology, seed, clients, recorder, timeline });
-    const promotions = new Promotions(topology, (node) => cluster.nameOf(node));
-    const regions = topology.regions.map(({ name }) => name);
-    const book = new RegionBook(recorder, regions);
-    const chat = new ChatHistory();
-    recorder.begin('chat', []);
     recorder.begin('world', undefined);
-    const residents = new Residents({ topology, seed, book, chat, timeline });
-    const merchants = new Merchants({
-      party: new Party({ ...MERCHANTS, topology, seed, notes: () => [timeline.note] }),
-      regions,
-      seed,
-    });
-    const tapFolder = this.#tapFolder;
-    const { folder } = cluster.world;
-    const own =
-      world &&
-      new OwnDrill({
-        world,
-        later: publish?.files ?? [],
-        players,
-        topology,
-        seed,
-        recorder,
-        timeline,
-        folder,
-        tapFolder,
-      });
-    const fighters = isFight ? new Fighters({ topology, seed, recorder, timeline, tapFolder }) : undefined;
-    const kinds = [
-      traders,
-      residents,
-      merchants,
-      ...(own === undefined ? [] : [own]),
-      ...(fighters === undefined ? [] : [fighters]),
-    ];
-    const countOf = ({ party }: { readonly party: Party }): number => party.players.length;
-    const further = [
-      ...(own === undefined ? [] : [`, and ${countOf(own)} players of your features`]),
-      ...(fighters === undefined ? [] : [`, and ${countOf(fighters)} fighters`]),
-    ].join('');
-    this.note(
-      `${clients} traders, ${countOf(merchants)} merchants and ${countOf(residents)} residents are coming${further}`,
-    );
+    const promotions = new Promotions(topology, (node) => cluster.nameOf(node));
+    const where = { topology, folder, tapFolder: this.#tapFolder };
+    const players = new DrillPlayers({ ...this.#options, ...where, later: publish?.files ?? [], recorder, timeline });
+    this.note(players.describe());
     this.#beganMs = performance.now();
-    const progress = this.#showProgress(cluster, recorder, [promotions, merchants]);
+    const progress = this.#showProgress(cluster, recorder, [promotions, players.merchants]);
     try {
-      const areAllIn = await Promise.race([allBegin(kinds), stopped.then(() => false)]);
+      const areAllIn = await Promise.race([players.begin(), stopped.then(() => false)]);
       this.#beganMs = performance.now();
-      const { struck, publishes } = areAllIn
-        ? await this.#attack(cluster, schedule, own)
-        : { struck: [], publishes: [] };
-      const faults = struck.filter(({ nodes }) => nodes.length > 0).length;
+      const attack = areAllIn ? await this.#attack(cluster, schedule, players.own) : { struck: [], publishes: [] };
       if (areAllIn) await pause(forMs - this.#sinceBeginMs(), this.#ending.signal);
       const healedMs = this.#sinceBeginMs();
       this.note(`${seconds(healedMs)}  all faults end`);
       const settledMs = await this.#settle(cluster);
       if (this.#leaving.signal.aborted) return undefined;
       await pause(ORDINARY_MS, this.#ending.signal);
-      await Promise.all(kinds.map(({ party }) => party.finish()));
-      const [leaders, note] = [this.#leaders, this.note];
-      const losses = lossesAmong(struck, topology, this.#beganMs);
-      const reported = { book, chat, promotions, recorder, leaders, losses };
-      const played = { clients, traders, residents, merchants, own, fighters, ...reported, areAllIn, faults };
-      const misread = own?.misread ?? [];
-      const published =
-        publish && publishChecks(publishes, { times: publish.times, spans: timeline.spans, struck, misread });
-      const verdict = await judgeWorld(cluster, { ...played, published, settledMs, clock, note });
-      const story = {
-        ...timeline.totals,
-        leaderChanges: cluster.watch.leaderChanges,
-        promotions: promotions.count,
-        lostEntries: promotions.lostEntries,
-      };
-      const [troubles, isStopped] = [this.#troubles.all, this.#ending.signal.aborted];
-      const ended = {
-        schedule,
-        struck,
-        publishes,
-        troubles,
-        faults,
-        healedMs,
-        timeline,
-        recorder,
-        kernel: cluster.kernel,
-        tale: progress.tale,
-      };
-      const traces = leaveTraces({ verdict, story, ...ended, isStopped, note }, this.#options);
-      return { seed, verdict, story, faults, traces };
+      await players.finish();
+      const recorded = { players, timeline, recorder, promotions, tale: progress.tale };
+      return await this.#judge(cluster, { ...recorded, ...attack, schedule, areAllIn, healedMs, settledMs });
     } finally {
       await progress.stop();
-      for (const { party } of kinds) party.leave();
+      players.leave();
     }
+  }
+
+  /** Checks the world, prints the verdict, and writes the picture. */
+  async #judge(cluster: Cluster, record: DrillRecord): Promise<Omit<Drilled, 'isStopped'>> {
+    const { seed, publish } = this.#options;
+    const { players, timeline, promotions, struck, publishes } = record;
+    const [{ clock }, note] = [this.#doors, this.note];
+    const faults = struck.filter(({ nodes }) => nodes.length > 0).length;
+    const losses = lossesAmong(struck, cluster.world.topology, this.#beganMs);
+    const misread = players.own?.misread ?? [];
+    const published =
+      publish && publishChecks(publishes, { times: publish.times, spans: timeline.spans, struck, misread });
+    const leaders = this.#leaders;
+    const verdict = await judgeWorld(cluster, { ...record, leaders, losses, faults, published, clock, note });
+    const story = {
+      ...timeline.totals,
+      leaderChanges: cluster.watch.leaderChanges,
+      promotions: promotions.count,
+      lostEntries: promotions.lostEntries,
+    };
+    const ended = { troubles: this.#troubles.all, kernel: cluster.kernel, isStopped: this.#ending.signal.aborted };
+    const traces = leaveTraces({ ...record, ...ended, verdict, story, faults, note }, this.#options);
+    return { seed, verdict, story, faults, traces };
   }
 
   /** Until the last fault is over and the last file is published. */
@@ -376,13 +341,6 @@ class Drill {
   #sinceBeginMs(): number {
     return performance.now() - this.#beganMs;
   }
-}
-
-/** Everybody comes before anybody plays, or log-ins would wait for calls; false as soon as not all of one kind could be let in. */
-async function allBegin(kinds: readonly { readonly party: Party; begin(): Promise<boolean> }[]): Promise<boolean> {
-  await Promise.all(kinds.map(({ party }) => party.letIn()));
-  for (const kind of kinds) if (!(await kind.begin())) return false;
-  return true;
 }
 
 function seconds(ms: number): string {
