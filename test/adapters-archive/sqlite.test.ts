@@ -12,11 +12,14 @@ after(() => rmSync(home, { recursive: true, force: true }));
 let count = 0;
 
 testArchiveContract('sqlite', () => ({
-  open: (world) => openArchive('sqlite:', { folder: join(home, `${count}`), world }),
+  open: (world, stock) => openArchive('sqlite:', { folder: join(home, `${count}`), world, stock }),
   async ask(query) {
     const database = new DatabaseSync(join(home, `${count}`, 'archive.db'));
     try {
-      return database.prepare(query).all().map((row) => ({ ...row }));
+      return database
+        .prepare(query)
+        .all()
+        .map((row) => ({ ...row }));
     } finally {
       database.close();
     }

@@ -9,7 +9,8 @@ import type { AuditLine } from '../../src/wire/audit-log.ts';
 import { reportedHistory } from './reported-history.ts';
 
 export interface ArchiveBench {
-  open(world: string): Promise<Archive>;
+  /** `stock`: the stock features that the world has chosen. The default is all. */
+  open(world: string, stock?: readonly string[]): Promise<Archive>;
   /** Rows of a query in plain SQL, as a studio asks. */
   ask(query: string): Promise<readonly Record<string, unknown>[]>;
   /** Empties what the test before has left. */
@@ -76,6 +77,25 @@ export function testArchiveContract(database: string, bench: () => ArchiveBench)
   };
   testEntering(database, bench, opened);
   testFaults(database, bench, opened);
+  testChosenStock(database, bench);
+}
+
+function testChosenStock(database: string, bench: () => ArchiveBench): void {
+  test(`${database}: the table of a stock feature that the world lacks appears with its first row`, async (t) => {
+    const { ask, open, reset } = bench();
+    await reset();
+    const archive = await open('a-world', ['auctions']);
+    t.after(() => archive.close());
+    valueOf(await archive.erase('eu', [1]));
+    valueOf(await archive.clear());
+    assert.deepEqual(await ask('select lot from auctions'), []);
+    for (const table of ['chat', 'guilds', 'guild_members', 'land'])
+      await assert.rejects(ask(`select log from ${table}`), new RegExp(table));
+    valueOf(await archive.take(batchOf(LINES, 0)));
+    valueOf(await archive.erase('economy', [1]));
+    assert.deepEqual(await ask('select player, text from chat'), [{ player: 1, text: '' }]);
+    await assert.rejects(ask('select log from guilds'), /guilds/);
+  });
 }
 
 type Open = (t: TestContext, world?: string) => Promise<Archive>;

@@ -4,6 +4,7 @@
 import { resolve } from 'node:path';
 import type { Archive } from '../../runtime/ports.ts';
 import { StartError } from '../node/start-error.ts';
+import type { ArchivedWorld } from './tables.ts';
 
 const FILE = 'archive.db';
 
@@ -14,15 +15,15 @@ const FILE = 'archive.db';
  */
 export async function openArchive(
   address: string,
-  { folder, world }: { readonly folder: string; readonly world: string },
+  { folder, world, stock }: ArchivedWorld & { readonly folder: string },
 ): Promise<Archive> {
   if (address.startsWith('sqlite:')) {
     const { openSqliteArchive } = await import('./sqlite.ts');
-    return openSqliteArchive(resolve(folder, address.slice('sqlite:'.length) || FILE), world);
+    return openSqliteArchive(resolve(folder, address.slice('sqlite:'.length) || FILE), world, stock);
   }
   if (/^postgres(?:ql)?:\/\//.test(address)) {
     const { openPostgresArchive } = await import('./postgres.ts');
-    return openPostgresArchive(address, world);
+    return openPostgresArchive(address, world, stock);
   }
   // What was given may have a password in it.
   throw new StartError('An archive is at sqlite:FILE or postgres://USER@HOST:PORT/DATABASE.');

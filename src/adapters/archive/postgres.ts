@@ -19,36 +19,22 @@ import type {
 import type { AuditLine } from '../../wire/audit-log.ts';
 import { type FileNames, missingDriver, readTlsFiles, startingWith, tlsFault } from '../node/engine-tls.ts';
 import {
-  columnsOf,
-  type ColumnType,
-  type Dialect,
+  type ArchivedWorld,
   ERASED_AT_ONCE,
-  GAPS,
-  keyOf,
   linesOf,
   listOf,
   MIGRATIONS,
   migrationsAfter,
   type MoveRow,
-  onConflict,
   quoted,
   readingStatements,
   TABLES,
   unfit,
   WRITTEN,
 } from './tables.ts';
-import { createHash } from 'node:crypto';
 import type { Fact } from '../../wire/audit-log.ts';
-import { changesBy, type Row, type TableChange } from './rows.ts';
+import { DIALECT, enterBatch, enterSparing, existing, isOfRow, MIGRATION_LOCK } from './postgres-batches.ts';
 import { blankedThings, POSTGRES_STAFF, STAFF_KINDS, type StaffThing } from './staff-things.ts';
-
-const DIALECT: Dialect = { number: 'bigint', text: 'text', flag: 'boolean', time: 'timestamptz', json: 'jsonb' };
-/** An entry of an index has 2,704 bytes at most, some of them its own. */
-const KEY_BYTES_MAX = 2_600;
-/** What is left of a text in a key that is too long, before the hash of all of it. */
-const START_LENGTH = 200;
-/** Classes of errors: "data exception", and "program limit exceeded". */
-const OF_ROW = /^(?:22|54)/;
 
 type Driver = new (config: ClientConfig) => Client;
 
@@ -60,8 +46,6 @@ const ANSWER_MS_MAX = 65_000;
 const COMMIT_MS_MAX = 10_000;
 /** The first that replaces a row which is there. */
 const VERSION_MIN = { number: 90_500, name: '9.5' };
-/** Any number: whoever makes or changes the tables has this lock. */
-const MIGRATION_LOCK = 7_400;
 const RELEASE = "select pg_cancel_backend(pid) from pg_stat_activity where pid = $1 and wait_event = 'SyncRep'";
 /** `int8`: what we store in one fits a number. */
 const INT8 = 20;
@@ -75,11 +59,15 @@ const READING = readingStatements({
 const FILE_NAMES: FileNames = { ca: 'sslrootcert=FILE', own: 'sslcert=FILE&sslkey=FILE' };
 
 /** Throws `StartError` for an address that is none, and where the driver is not installed. */
-export async function openPostgresArchive(address: string, world: string): Promise<Archive> {
+export async function openPostgresArchive(
+  address: string,
+  world: string,
+  stock?: ArchivedWorld['stock'],
+): Promise<Archive> {
   const files = startingWith(() => parseArchiveAddress(address));
   const addresses = startingWith(() => postgresServers(address));
   const { default: driver } = await import('pg').catch(missingDriver('pg', 'An archive in PostgreSQL'));
-  return new PostgresArchive(driver.Client, { addresses, files }, world);
+  return new PostgresArchive(driver.Client, { addresses, files }, { world, stock });
 }
 
 /** The database is another world's, or a newer version's, or its server too old. */
@@ -90,7 +78,7 @@ class PostgresArchive implements Archive {
   /** One for each server; the first of them was there last. */
   #addresses: readonly string[];
   readonly #files: TlsFiles;
-  readonly #world: string;
+  readonly #world: ArchivedWorld;
   #client: Client | undefined;
   /** One transaction at a time. */
   #turn: Promise<unknown> = Promise.resolve();
@@ -104,7 +92,7 @@ class PostgresArchive implements Archive {
   constructor(
     driver: Driver,
     { addresses, files }: { readonly addresses: readonly string[]; readonly files: TlsFiles },
-    world: string,
+    world: ArchivedWorld,
   ) {
     this.#driver = driver;
     this.#addresses = addresses;
@@ -214,11 +202,11 @@ class PostgresArchive implements Archive {
   erase(log: string, players: readonly number[]): Promise<EngineAnswer<null>> {
     const { table, key, player, text } = WRITTEN;
     return this.#answer(async (client) => {
-      const { rows } = await this.#transact(client, () =>
-        client.query<{ last: number | null }>(
-          `select max(${quoted(key)}) as last from ${quoted(table)} where log = $1`,
-          [log],
-        ),
+      const newest = `select max(${quoted(key)}) as last from ${quoted(table)} where log = $1`;
+      const rows = await this.#transact(client, async () =>
+        (await existing(client, [table])).length === 0
+          ? []
+          : (await client.query<{ last: number | null }>(newest, [log])).rows,
       );
       const statement = `update ${quoted(table)} set ${quoted(text)} = '' where log = $1 and ${quoted(key)} between $2 and $3 and ${quoted(player)} = any($4)`;
       for (let from = 0; from <= (rows[0]?.last ?? -1); from += ERASED_AT_ONCE) {
@@ -235,9 +223,8 @@ class PostgresArchive implements Archive {
 
   clear(): Promise<EngineAnswer<null>> {
     return this.#answer(async (client) => {
-      await this.#transact(client, () =>
-        client.query(`truncate ${listOf([...TABLES.map(({ name }) => name), 'places'])}`),
-      );
+      const names = [...TABLES.map(({ name }) => name), 'places'];
+      await this.#transact(client, async () => client.query(`truncate ${listOf(await existing(client, names))}`));
       return null;
     });
   }
@@ -345,13 +332,14 @@ class PostgresArchive implements Archive {
     await client.query('create table if not exists archive (world text, version bigint)');
     await client.query('create table if not exists places (log text primary key, place bigint, at timestamptz)');
     const { rows } = await client.query<{ world: string; version: number }>('select world, version from archive');
-    const [found = { world: this.#world, version: 0 }] = rows;
-    const refusal = unfit(found, this.#world);
+    const { world } = this.#world;
+    const [found = { world, version: 0 }] = rows;
+    const refusal = unfit(found, world);
     if (refusal !== undefined) throw new UnfitDatabase(refusal);
     if (found.version === MIGRATIONS.length) return true;
-    for (const statement of migrationsAfter(found.version, DIALECT)) await client.query(statement);
+    for (const statement of migrationsAfter(found.version, DIALECT, this.#world)) await client.query(statement);
     await client.query('delete from archive');
-    await client.query('insert into archive values ($1, $2)', [this.#world, MIGRATIONS.length]);
+    await client.query('insert into archive values ($1, $2)', [world, MIGRATIONS.length]);
     return true;
   }
 }
@@ -382,106 +370,4 @@ async function refuseUnfit(client: Client): Promise<void> {
 
 function unixMs(column: string): string {
   return `(extract(epoch from ${quoted(column)}) * 1000)::bigint`;
-}
-
-// How the lines of a batch get into the tables. Features of a studio report what they like: none of it may stop the
-// archive of a log, which takes its lines in order. Source: PostgreSQL 15 documentation, appendix A and chapter 67.4
-// (what an entry of a B-tree may have).
-
-/** Whether the row itself is at fault, so that the database would refuse it each time. */
-function isOfRow(cause: unknown): boolean {
-  return cause instanceof Error && 'code' in cause && OF_ROW.test(String(cause.code));
-}
-
-/** False if the archive has another position in the log than `after`. */
-async function enterBatch(
-  client: Client,
-  batch: ArchiveBatch,
-  enter: typeof enterChange = enterChange,
-): Promise<boolean> {
-  const { log, after, upTo, atMs } = batch;
-  if (after === 0) await client.query('insert into places values ($1, 0, now()) on conflict do nothing', [log]);
-  const moved = await client.query(
-    'update places set place = $3, at = to_timestamp($4 / 1000.0) where log = $1 and place = $2',
-    [log, after, upTo, atMs],
-  );
-  if (moved.rowCount !== 1) return false;
-  for (const change of changesBy(batch)) await enter(client, log, change);
-  return true;
-}
-
-/** Like `enterBatch`, without the rows that the database refuses: they are a gap. */
-async function enterSparing(client: Client, batch: ArchiveBatch): Promise<boolean> {
-  let refused = 0;
-  const isEntered = await enterBatch(client, batch, async (...given) => void (refused += await enterOrHalve(...given)));
-  const gap = { after_place: batch.after, place: batch.upTo, at: batch.atMs };
-  if (isEntered && refused > 0) await enterChange(client, batch.log, { table: GAPS, rows: [gap], gone: [] });
-  return isEntered;
-}
-
-/** How many rows were refused. */
-async function enterOrHalve(client: Client, log: string, change: TableChange): Promise<number> {
-  await client.query('savepoint whole');
-  try {
-    await enterChange(client, log, change);
-    await client.query('release whole');
-    return 0;
-  } catch (cause) {
-    if (!isOfRow(cause)) throw cause;
-    await client.query('rollback to whole; release whole');
-  }
-  const { table, rows, gone } = change;
-  if (rows.length + gone.length === 1) return 1;
-  const middle = Math.ceil(Math.max(rows.length, gone.length) / 2);
-  // Removed and present rows are about different things, so their order does not matter.
-  const parts =
-    rows.length > 0 && gone.length > 0
-      ? [{ rows }, { gone }]
-      : [
-          { rows: rows.slice(0, middle), gone: gone.slice(0, middle) },
-          { rows: rows.slice(middle), gone: gone.slice(middle) },
-        ];
-  let refused = 0;
-  for (const part of parts) refused += await enterOrHalve(client, log, { table, rows: [], gone: [], ...part });
-  return refused;
-}
-
-async function enterChange(client: Client, log: string, { table, rows, gone }: TableChange): Promise<void> {
-  const { name } = table;
-  const texts = Object.entries(table.key).flatMap(([column, type]) => (type === 'text' ? [column] : []));
-  const json = (given: readonly Row[]): string =>
-    JSON.stringify(texts.length === 0 ? given : given.map((row) => fitted(row, texts)));
-  if (gone.length > 0) {
-    const key = Object.keys(table.key);
-    const found = `select $1, ${listOf(key)} from ${recordset(table.key)}`;
-    await client.query(`delete from ${quoted(name)} where (${listOf(keyOf(table))}) in (${found})`, [log, json(gone)]);
-  }
-  if (rows.length === 0) return;
-  const given = { ...table.key, ...table.columns };
-  const values = Object.entries(given).map(([column, type]) => {
-    if (type === 'time') return `to_timestamp(${quoted(column)} / 1000.0)`;
-    return type === 'json' ? `${quoted(column)}::jsonb` : quoted(column);
-  });
-  const found = `select $1, ${values.join(', ')} from ${recordset(given)}`;
-  const names = listOf(Object.keys(columnsOf(table)));
-  await client.query(`insert into ${quoted(name)} (${names}) ${found}${onConflict(table)}`, [log, json(rows)]);
-}
-
-/** Shortens keys that are too long for an index. Equal keys stay equal, and different ones different. */
-function fitted(row: Row, texts: readonly string[]): Row {
-  const key = texts.map((column) => [column, String(row[column])] as const);
-  if (key.reduce((sum, [, text]) => sum + Buffer.byteLength(text), 0) <= KEY_BYTES_MAX) return row;
-  return { ...row, ...Object.fromEntries(key.map(([column, text]) => [column, shortened(text)])) };
-}
-
-function shortened(text: string): string {
-  if (text.length <= START_LENGTH) return text;
-  return `${text.slice(0, START_LENGTH).toWellFormed()}... ${createHash('sha256').update(text).digest('hex')}`;
-}
-
-/** The rows of the second parameter, which is JSON: one statement for all of them. JSON within it is text. */
-function recordset(columns: Readonly<Record<string, ColumnType>>): string {
-  const types = { ...DIALECT, time: 'bigint', json: 'text' };
-  const typed = Object.entries(columns).map(([name, type]) => `${quoted(name)} ${types[type]}`);
-  return `json_to_recordset($2::json) as given(${typed.join(', ')})`;
 }

@@ -19,7 +19,9 @@ import type { Fact } from '../../wire/audit-log.ts';
 import { changesBy, type TableChange, type Value } from './rows.ts';
 import { blankedThings, SQLITE_STAFF, STAFF_KINDS, type StaffThing } from './staff-things.ts';
 import {
+  type ArchivedWorld,
   columnsOf,
+  creationOf,
   type Dialect,
   ERASED_AT_ONCE,
   keyOf,
@@ -42,14 +44,14 @@ const READING = readingStatements({ mark: '?', time: (parameter) => parameter, a
 const BUSY_MS_MAX = 10_000;
 
 /** The file is opened, and made, when it is needed first. */
-export function openSqliteArchive(file: string, world: string): Archive {
-  return new SqliteArchive(file, () => openFile(file, world));
+export function openSqliteArchive(file: string, world: string, stock?: ArchivedWorld['stock']): Archive {
+  return new SqliteArchive(file, () => openFile(file, { world, stock }));
 }
 
 /** A file that is another world's, or a newer version's, is left as it is. */
 class UnfitFile extends Error {}
 
-function openFile(file: string, world: string): DatabaseSync {
+function openFile(file: string, world: ArchivedWorld): DatabaseSync {
   mkdirSync(dirname(file), { recursive: true });
   const database = new DatabaseSync(file, { timeout: BUSY_MS_MAX });
   try {
@@ -63,7 +65,7 @@ function openFile(file: string, world: string): DatabaseSync {
   }
 }
 
-function migrate(database: DatabaseSync, world: string): void {
+function migrate(database: DatabaseSync, { world, stock }: ArchivedWorld): void {
   inTransaction(database, () => {
     database.exec(
       'create table if not exists archive (world text, version integer);' +
@@ -73,7 +75,7 @@ function migrate(database: DatabaseSync, world: string): void {
     const version = Number(found?.['version'] ?? 0);
     const refusal = unfit({ world: String(found?.['world'] ?? world), version }, world);
     if (refusal !== undefined) throw new UnfitFile(refusal);
-    for (const statement of migrationsAfter(version, DIALECT)) database.exec(statement);
+    for (const statement of migrationsAfter(version, DIALECT, { world, stock })) database.exec(statement);
     database.exec('delete from archive');
     database.prepare('insert into archive values (?, ?)').run(world, MIGRATIONS.length);
     return true;
@@ -172,17 +174,8 @@ class SqliteArchive implements Archive {
   }
 
   erase(log: string, players: readonly number[]): Promise<EngineAnswer<null>> {
-    const { table, key, player, text } = WRITTEN;
     return this.#answer(() => {
-      const last = Number(
-        this.#prepared(`select max(${quoted(key)}) as last from ${quoted(table)} where log = ?`).get(log)?.['last'] ??
-          0,
-      );
-      const blank = this.#prepared(
-        `update ${quoted(table)} set ${quoted(text)} = '' where log = ? and ${quoted(key)} between ? and ? and ${quoted(player)} in (select value from json_each(?))`,
-      );
-      for (let from = 0; from <= last; from += ERASED_AT_ONCE)
-        blank.run(log, from, from + ERASED_AT_ONCE - 1, JSON.stringify(players));
+      if (this.#has(WRITTEN.table)) this.#blankMessages(log, players);
       const things = this.#prepared(SQLITE_STAFF.find).all(log, JSON.stringify(STAFF_KINDS), JSON.stringify(players));
       for (const { kind, id, row } of blankedThings(things as unknown as readonly StaffThing[], players))
         this.#prepared(SQLITE_STAFF.update).run(row, log, kind, id);
@@ -192,10 +185,27 @@ class SqliteArchive implements Archive {
     });
   }
 
+  #blankMessages(log: string, players: readonly number[]): void {
+    const { table, key, player, text } = WRITTEN;
+    const last = Number(
+      this.#prepared(`select max(${quoted(key)}) as last from ${quoted(table)} where log = ?`).get(log)?.['last'] ?? 0,
+    );
+    const blank = this.#prepared(
+      `update ${quoted(table)} set ${quoted(text)} = '' where log = ? and ${quoted(key)} between ? and ? and ${quoted(player)} in (select value from json_each(?))`,
+    );
+    for (let from = 0; from <= last; from += ERASED_AT_ONCE)
+      blank.run(log, from, from + ERASED_AT_ONCE - 1, JSON.stringify(players));
+  }
+
+  #has(table: string): boolean {
+    return this.#prepared("select 1 from sqlite_schema where type = 'table' and name = ?").get(table) !== undefined;
+  }
+
   clear(): Promise<EngineAnswer<null>> {
     return this.#answer(() => {
       inTransaction(this.#database, () => {
-        for (const { name } of [...TABLES, { name: 'places' }]) this.#database.exec(`delete from ${quoted(name)}`);
+        for (const { name } of [...TABLES, { name: 'places' }])
+          if (this.#has(name)) this.#database.exec(`delete from ${quoted(name)}`);
         return true;
       });
       return null;
@@ -218,6 +228,7 @@ class SqliteArchive implements Archive {
   }
 
   #change(log: string, { table, rows, gone }: TableChange): void {
+    if (table.feature !== undefined) this.#prepared(creationOf(table, DIALECT)).run();
     const names = Object.keys(columnsOf(table));
     const marks = names.map(() => '?').join(', ');
     const put = `insert into ${quoted(table.name)} (${listOf(names)}) values (${marks})${onConflict(table)}`;

@@ -19,6 +19,8 @@ export interface Table {
    * only appended there never is one.
    */
   readonly entered: 'appended' | 'put' | 'added';
+  /** The stock feature that fills it. The archive of a world without that feature doesn't have the table. */
+  readonly feature?: string;
 }
 
 export const MOVES: Table = {
@@ -72,11 +74,18 @@ export const THINGS: Table = {
 export const FACT_TABLES: readonly Table[] = [
   facts('accounts', { player: 'number' }, { name: 'text' }),
   facts('names', { player: 'number' }, { name: 'text' }),
-  facts('guilds', { guild: 'number' }, { name: 'text', leader: 'number', gold: 'number' }),
-  facts('guild_members', { player: 'number' }, { guild: 'number', rank: 'text' }),
-  facts('land', { cell: 'text' }, { lat: 'number', lon: 'number', owner: 'number', gold: 'number' }),
-  facts('auctions', { lot: 'number' }, { seller: 'number', items: 'text', gold: 'number', bidder: 'number', state: 'text' }),
-  facts('chat', { number: 'number' }, { channel: 'text', player: 'number', text: 'text' }),
+  filledBy('guilds', facts('guilds', { guild: 'number' }, { name: 'text', leader: 'number', gold: 'number' })),
+  filledBy('guilds', facts('guild_members', { player: 'number' }, { guild: 'number', rank: 'text' })),
+  filledBy('land', facts('land', { cell: 'text' }, { lat: 'number', lon: 'number', owner: 'number', gold: 'number' })),
+  filledBy(
+    'auctions',
+    facts(
+      'auctions',
+      { lot: 'number' },
+      { seller: 'number', items: 'text', gold: 'number', bidder: 'number', state: 'text' },
+    ),
+  ),
+  filledBy('chat', facts('chat', { number: 'number' }, { channel: 'text', player: 'number', text: 'text' })),
 ];
 
 /** Its rows stay for ever, whoever wrote them: all other tables have what there is now. */
@@ -115,6 +124,23 @@ function facts(name: string, key: Table['key'], columns: Table['columns']): Tabl
   return { name, key, columns: { ...columns, at: 'time' }, entered: 'put' };
 }
 
+function filledBy(feature: string, table: Table): Table {
+  return { ...table, feature };
+}
+
+/** Identifies the world that an archive belongs to. */
+export interface ArchivedWorld {
+  /** The name of the world. */
+  readonly world: string;
+  /** The stock features that the world has chosen. The default is all. Other tables appear with their first row. */
+  readonly stock?: readonly string[] | undefined;
+}
+
+/** Returns false for the table of a stock feature that the world hasn't chosen. */
+export function isWanted({ feature }: Table, { stock }: ArchivedWorld): boolean {
+  return feature === undefined || stock === undefined || stock.includes(feature);
+}
+
 // What both databases of the archive have in common: names, definitions and the statements that enter rows.
 
 /** The type of each column in a database's own words. */
@@ -138,17 +164,24 @@ export function keyOf(table: Table): readonly string[] {
 }
 
 /** What makes of one version the next, in order; `from` is 0 for an empty database. */
-export function migrationsAfter(from: number, dialect: Dialect): readonly string[] {
+export function migrationsAfter(from: number, dialect: Dialect, world: ArchivedWorld): readonly string[] {
   return MIGRATIONS.slice(from).flatMap(({ tables, indexes }) => [
-    ...tables.map((table) => {
-      const columns = Object.entries(columnsOf(table)).map(([name, type]) => `${quoted(name)} ${dialect[type]}`);
-      return `create table ${quoted(table.name)} (${columns.join(', ')}, primary key (${listOf(keyOf(table))}))`;
-    }),
+    ...tables.filter((table) => isWanted(table, world)).map((table) => `create table ${definitionOf(table, dialect)}`),
     ...indexes.map(({ table, column, isSparse }) => {
       const where = isSparse === true ? ` where ${quoted(column)} is not null` : '';
       return `create index ${quoted(`${table}_by_${column}`)} on ${quoted(table)} (${quoted(column)})${where}`;
     }),
   ]);
+}
+
+/** Returns the statement that adds the table of a stock feature which joined the world later. */
+export function creationOf(table: Table, dialect: Dialect): string {
+  return `create table if not exists ${definitionOf(table, dialect)}`;
+}
+
+function definitionOf(table: Table, dialect: Dialect): string {
+  const columns = Object.entries(columnsOf(table)).map(([name, type]) => `${quoted(name)} ${dialect[type]}`);
+  return `${quoted(table.name)} (${columns.join(', ')}, primary key (${listOf(keyOf(table))}))`;
 }
 
 /** Why what was found in a database can't be gone on with. */
@@ -188,7 +221,15 @@ export interface MoveRow {
 const MOVES_AT_ONCE = 10_000;
 
 /** How lines are read in their order. Parameters begin with `mark`, a time is `time(parameter)`, and `all` are the columns of a row. */
-export function readingStatements({ mark, time, all }: { readonly mark: string; readonly time: (parameter: string) => string; readonly all: string }): {
+export function readingStatements({
+  mark,
+  time,
+  all,
+}: {
+  readonly mark: string;
+  readonly time: (parameter: string) => string;
+  readonly all: string;
+}): {
   readonly end: string;
   readonly lines: string;
   readonly start: string;

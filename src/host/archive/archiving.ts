@@ -3,6 +3,7 @@
 // `cli/node` starts it where the topology names an archive. The thread enters what the node leads; what another one
 // leads and does not enter (its machine may be gone) it takes up after a while.
 import { openArchive } from '../../adapters/archive/open.ts';
+import type { ArchivedWorld } from '../../adapters/archive/tables.ts';
 import { AuditLogReader } from '../../adapters/node/audit-log-file.ts';
 import { systemClock } from '../../adapters/node/clock.ts';
 import { StartError } from '../../adapters/node/start-error.ts';
@@ -25,11 +26,10 @@ const SILENT_MS = 15_000;
 /** A thread that ended by itself is started again. */
 const AGAIN_MS = 5_000;
 
-export interface ArchivingTask {
+export interface ArchivingTask extends ArchivedWorld {
   readonly address: string;
   /** The world's, for an archive in a file. */
   readonly worldFolder: string;
-  readonly world: string;
   /** The node's own. */
   readonly folder: string;
 }
@@ -106,14 +106,14 @@ class Standstill {
 }
 
 workInThread(import.meta.url, async (given, say, hear) => {
-  const { address, worldFolder, world, folder } = given as ArchivingTask;
+  const { address, worldFolder, world, stock, folder } = given as ArchivingTask;
   let leads: readonly string[] = [];
   hear((logs) => (leads = logs as readonly string[]));
   const notify = (said: ArchiverMessage): void => say(said);
   const still = new Standstill();
   try {
     const projector = new Projector({
-      archive: await openArchive(address, { folder: worldFolder, world }),
+      archive: await openArchive(address, { folder: worldFolder, world, stock }),
       readers: [new AuditLogReader(folder)],
       lostHistory: new LostHistory([new AuditLogReader(folder)], () => rewindIn(worldFolder)),
       isOurs: (log, at) => leads.includes(log) || still.msOf(log, at) >= ABANDONED_MS,
