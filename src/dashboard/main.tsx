@@ -5,7 +5,7 @@ import { render } from 'preact';
 import type { Topology } from 'topojson-specification';
 import type { Outcome } from '../base/errors.ts';
 import type { SupportAnswer, SupportQuestion } from '../wire/support-questions.ts';
-import type { PlayerFound, WorldFacts } from '../wire/watch.ts';
+import { offersStock, type PlayerFound, type WorldFacts } from '../wire/watch.ts';
 import { centresOf, type Drill } from './drills.tsx';
 import type { FeaturesProps } from './features.tsx';
 import { followTheme, switchTheme } from './look.ts';
@@ -53,7 +53,11 @@ let supported = '';
 let isShowing = false;
 
 const names = new Names((who) => stream.ask({ who }));
-const tables = new Tables({ ask: (question) => operator.ask(question), changed: () => show(), isSeen: () => !document.hidden });
+const tables = new Tables({
+  ask: (question) => operator.ask(question),
+  changed: () => show(),
+  isSeen: () => !document.hidden,
+});
 const stage = new Stage(model, {
   cut: (nodes) => part(nodes),
   follows: (player) => stream.lookAt(player),
@@ -67,6 +71,7 @@ const stage = new Stage(model, {
 const player = new Player({
   gatewaysNear: (place) => gatewaysNear(place),
   calls: () => model.facts?.calls ?? [],
+  hasStock,
   changed() {
     stage.eyes = player.isIn ? player : undefined;
     stage.refresh();
@@ -93,6 +98,10 @@ const stream: Stream = new Stream(`${location.origin.replace('http', 'ws')}/v1/w
   },
   near: (bytes) => stage.near(bytes),
 });
+
+function hasStock(feature: string): boolean {
+  return offersStock(model.facts?.features ?? [], feature);
+}
 
 /** Whoever has no name, or is not known yet, is called by his number. */
 function nameOf(player: number): string {
@@ -139,9 +148,11 @@ function gatewaysNear({ lon }: { readonly lon: number }): readonly string[] {
   const places = model.facts?.nodes ?? [];
   const away = (name: string): number => {
     const at = places.find((place) => place.name === name)?.lon ?? 0;
-    return Math.abs(((at - lon) / UNITS + 540) % 360 - 180);
+    return Math.abs((((at - lon) / UNITS + 540) % 360) - 180);
   };
-  const doors = nodes.filter(({ playersAt }) => playersAt !== undefined).toSorted((a, b) => away(a.name) - away(b.name));
+  const doors = nodes
+    .filter(({ playersAt }) => playersAt !== undefined)
+    .toSorted((a, b) => away(a.name) - away(b.name));
   return doors.flatMap(({ playersAt }) => playersAt ?? []);
 }
 
@@ -239,7 +250,9 @@ async function enter(name: string, password: string): Promise<void> {
 /** By a player of this tab's own, where nobody has logged in yet. */
 async function callAsPlayer(call: string, args: unknown): Promise<Outcome<unknown>> {
   if (!player.isIn) {
-    const random = Array.from(crypto.getRandomValues(new Uint8Array(TESTER_BYTES)), (byte) => byte.toString(36)).join('');
+    const random = Array.from(crypto.getRandomValues(new Uint8Array(TESTER_BYTES)), (byte) => byte.toString(36)).join(
+      '',
+    );
     await player.enter({ name: `tester-${random.slice(0, 4)}`, password: random }, stage.middle);
   }
   return player.ask(call, args);
@@ -262,7 +275,8 @@ function find(whom: string): void {
 function went({ name, player: found }: Pick<PlayerFound, 'name' | 'player'>): void {
   const isThere = found !== null && stage.find(found);
   // Support says it, too.
-  if (!isThere && !operator.mayOrder) say(found === null ? `Nobody is called ${name}.` : `${name} is not in the world now.`);
+  if (!isThere && !operator.mayOrder)
+    say(found === null ? `Nobody is called ${name}.` : `${name} is not in the world now.`);
 }
 
 /** At most once a frame, however much changed. */
@@ -286,7 +300,14 @@ const askSupport = (question: SupportQuestion): Promise<SupportAnswer | undefine
 
 function featuresShown(regions: readonly string[]): FeaturesProps {
   const counts = countsIn(shown.look?.audits ?? []);
-  return { tables, mayLook: operator.mayOrder, regions, counts, caller: player.isIn ? player.name : '', onCall: callAsPlayer };
+  return {
+    tables,
+    mayLook: operator.mayOrder,
+    regions,
+    counts,
+    caller: player.isIn ? player.name : '',
+    onCall: callAsPlayer,
+  };
 }
 
 function playShown(): PlayProps {
@@ -296,6 +317,7 @@ function playShown(): PlayProps {
     chosen,
     calls: shown.facts?.calls ?? [],
     land: model.land?.parcels ?? [],
+    hasStock,
     nameOf,
     onEnter: (name, password) => void enter(name, password),
   };
@@ -304,7 +326,10 @@ function playShown(): PlayProps {
 function draw(into: Element): void {
   const { facts, look } = shown;
   const nowMs = replay?.atMs ?? Date.now();
-  const [fromMs, toMs] = replay === undefined || replay.story === lately ? [Date.now() - SPAN_MS, Date.now()] : [replay.story.fromMs, replay.story.toMs];
+  const [fromMs, toMs] =
+    replay === undefined || replay.story === lately
+      ? [Date.now() - SPAN_MS, Date.now()]
+      : [replay.story.fromMs, replay.story.toMs];
   const regions = facts?.regions.map(({ name }) => name) ?? [];
   render(
     <Page
@@ -321,7 +346,9 @@ function draw(into: Element): void {
         onSave: saveStory,
         onOpen: (file) => void openStory(file),
       }}
-      replay={replay && { speed: replay.speed, onRun: (speed) => replay?.run(speed), onNow: isStoryAlone ? undefined : goNow }}
+      replay={
+        replay && { speed: replay.speed, onRun: (speed) => replay?.run(speed), onNow: isStoryAlone ? undefined : goNow }
+      }
       drills={{
         hasServers: facts?.isOneProcess !== true,
         view: look?.view,
@@ -339,7 +366,13 @@ function draw(into: Element): void {
         },
       }}
       features={featuresShown(regions)}
-      support={{ mayLook: operator.mayOrder, whom: supported, ask: askSupport, onFind: find }}
+      support={{
+        mayLook: operator.mayOrder,
+        whom: supported,
+        hasReports: hasStock('reports'),
+        ask: askSupport,
+        onFind: find,
+      }}
       play={playShown()}
       onTab={(next) => {
         tab = next;

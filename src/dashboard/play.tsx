@@ -20,6 +20,8 @@ export interface PlayProps extends Pick<AskProps, 'calls'> {
   /** Who was pressed in the magnifier; 0 for nobody. */
   readonly chosen: number;
   readonly land: readonly ParcelFacts[];
+  /** Tells whether the world has a stock feature. The panel shows only what players can do in this world. */
+  hasStock(feature: string): boolean;
   nameOf(player: number): string;
   onEnter(name: string, password: string): void;
 }
@@ -39,16 +41,51 @@ function Door({ player, town, onEnter }: PlayProps): JSX.Element {
     <form class="door" onSubmit={enter}>
       <h2>Walk into the world</h2>
       <p class="soft">You appear in {town}. A second window is a second player.</p>
-      <label>Name <input name="name" required minlength={3} maxlength={32} pattern="[a-z0-9_.\-]+" title="a-z 0-9 _ . -" autocomplete="username" /></label>
-      <label>Password <input name="password" type="password" required minlength={8} maxlength={128} autocomplete="current-password" /></label>
-      <button type="submit" disabled={isBusy}>{isBusy ? 'Coming' : 'Enter'}</button>
-      <p class="bad" role="status">{player.notice}</p>
+      <label>
+        Name{' '}
+        <input
+          name="name"
+          required
+          minlength={3}
+          maxlength={32}
+          pattern="[a-z0-9_.\-]+"
+          title="a-z 0-9 _ . -"
+          autocomplete="username"
+        />
+      </label>
+      <label>
+        Password{' '}
+        <input name="password" type="password" required minlength={8} maxlength={128} autocomplete="current-password" />
+      </label>
+      <button type="submit" disabled={isBusy}>
+        {isBusy ? 'Coming' : 'Enter'}
+      </button>
+      <p class="bad" role="status">
+        {player.notice}
+      </p>
     </form>
   );
 }
 
 function Inside(props: PlayProps): JSX.Element {
-  const { player, calls } = props;
+  const { player, calls, hasStock } = props;
+  return (
+    <>
+      <You {...props} />
+      <Near {...props} />
+      <Things player={player} />
+      {hasStock('chat') && <Talk {...props} />}
+      <Ask
+        calls={calls}
+        near={player.near.map((each) => each.player)}
+        onAsk={(call, args) => void player.ask(call, args)}
+        place={player.place}
+      />
+    </>
+  );
+}
+
+function Talk({ player, nameOf }: PlayProps): JSX.Element {
   const say = (event: TargetedEvent<HTMLFormElement>): void => {
     event.preventDefault();
     const form = event.currentTarget;
@@ -57,53 +94,76 @@ function Inside(props: PlayProps): JSX.Element {
     form.reset();
   };
   return (
-    <>
-      <You {...props} />
-      <Near {...props} />
-      <Things player={player} />
-      <section>
-        <h2>Talk</h2>
-        <ol class="heard" aria-live="polite">
-          {player.heard.map(({ player: who, text }, place) => <li key={place}><span class="soft">{who === player.player ? 'you' : props.nameOf(who)}</span> {text}</li>)}
-        </ol>
-        <form class="say" onSubmit={say}>
-          <input name="text" aria-label="Say to your region" placeholder="Say to your region" maxlength={200} autocomplete="off" />
-        </form>
-      </section>
-      <Ask calls={calls} near={player.near.map((each) => each.player)} onAsk={(call, args) => void player.ask(call, args)} place={player.place} />
-    </>
+    <section>
+      <h2>Talk</h2>
+      <ol class="heard" aria-live="polite">
+        {player.heard.map(({ player: who, text }, place) => (
+          <li key={place}>
+            <span class="soft">{who === player.player ? 'you' : nameOf(who)}</span> {text}
+          </li>
+        ))}
+      </ol>
+      <form class="say" onSubmit={say}>
+        <input
+          name="text"
+          aria-label="Say to your region"
+          placeholder="Say to your region"
+          maxlength={200}
+          autocomplete="off"
+        />
+      </form>
+    </section>
   );
 }
 
-function You({ player, calls, land, nameOf }: PlayProps): JSX.Element {
+function You({ player, hasStock, land, nameOf }: PlayProps): JSX.Element {
   const { holdings, region, chances } = player;
-  const has = (call: string): boolean => calls.some(({ name }) => name === call);
   return (
     <section>
       <h2>You</h2>
       <ul class="near">
         <li>
-          <span><b>{player.name}</b> <span class="soft">{region === '' ? 'on the way back into the world' : `player ${player.player} in ${region}`}</span></span>
+          <span>
+            <b>{player.name}</b>{' '}
+            <span class="soft">
+              {region === '' ? 'on the way back into the world' : `player ${player.player} in ${region}`}
+            </span>
+          </span>
           {holdings !== undefined && <span>{holdings.gold.toLocaleString('en')} gold</span>}
-          <button type="button" onClick={() => player.leave()}>Leave</button>
+          <button type="button" onClick={() => player.leave()}>
+            Leave
+          </button>
         </li>
-        {has('auctions.open') && holdings !== undefined && holdings.items.length > 0 && (
+        {hasStock('auctions') && holdings !== undefined && holdings.items.length > 0 && (
           <li class="things">
             <span>Sell by auction</span>
             {holdings.items.slice(0, THINGS_MAX).map(({ id, kind, locked }) => (
-              <button key={id} type="button" disabled={locked} onClick={() => void player.ask('auctions.open', { items: [id], ...LOT })}>{kind}</button>
+              <button
+                key={id}
+                type="button"
+                disabled={locked}
+                onClick={() => void player.ask('auctions.open', { items: [id], ...LOT })}
+              >
+                {kind}
+              </button>
             ))}
           </li>
         )}
-        {has('land.claim') && <Ground player={player} land={land} nameOf={nameOf} />}
+        {hasStock('land') && <Ground player={player} land={land} nameOf={nameOf} />}
         {chances.map(({ by, text, act, call, args }) => (
           <li key={`${call} ${JSON.stringify(args)}`}>
-            <span>{by === 0 ? '' : nameOf(by)} <span class="soft">{text}</span></span>
-            <button type="button" onClick={() => void player.ask(call, args)}>{act}</button>
+            <span>
+              {by === 0 ? '' : nameOf(by)} <span class="soft">{text}</span>
+            </span>
+            <button type="button" onClick={() => void player.ask(call, args)}>
+              {act}
+            </button>
           </li>
         ))}
       </ul>
-      <p class="notice" role="status">{player.notice || 'Walk by arrow keys, or press where to go in the magnifier.'}</p>
+      <p class="notice" role="status">
+        {player.notice || 'Walk by arrow keys, or press where to go in the magnifier.'}
+      </p>
     </section>
   );
 }
@@ -113,12 +173,30 @@ function Ground({ player, land, nameOf }: Pick<PlayProps, 'player' | 'land' | 'n
   const parcel = parcelAt(player.place, land);
   const at = player.place;
   const buy = (call: string, args: object, word: string): JSX.Element => (
-    <button type="button" onClick={() => void player.ask(call, { at, ...args })}>{word}</button>
+    <button type="button" onClick={() => void player.ask(call, { at, ...args })}>
+      {word}
+    </button>
   );
-  if (parcel === undefined) return <li><span>This land is free</span>{buy('land.claim', {}, `Claim for ${CLAIM_GOLD}`)}</li>;
-  if (parcel.owner === player.player) return <li><span>This land is yours</span></li>;
+  if (parcel === undefined)
+    return (
+      <li>
+        <span>This land is free</span>
+        {buy('land.claim', {}, `Claim for ${CLAIM_GOLD}`)}
+      </li>
+    );
+  if (parcel.owner === player.player)
+    return (
+      <li>
+        <span>This land is yours</span>
+      </li>
+    );
   const { gold } = parcel;
-  return <li><span>Land of {nameOf(parcel.owner)}</span>{gold > 0 && buy('land.buy', { gold }, `Buy for ${gold}`)}</li>;
+  return (
+    <li>
+      <span>Land of {nameOf(parcel.owner)}</span>
+      {gold > 0 && buy('land.buy', { gold }, `Buy for ${gold}`)}
+    </li>
+  );
 }
 
 function Things({ player }: Pick<PlayProps, 'player'>): JSX.Element | null {
@@ -132,8 +210,12 @@ function Things({ player }: Pick<PlayProps, 'player'>): JSX.Element | null {
       <ul class="near">
         {shown.map(({ thing, name, metres, act }) => (
           <li key={thing}>
-            <span>{name} <span class="soft">{metres} m</span></span>
-            <button type="button" aria-pressed={thing === sought} onClick={() => player.seek(thing)}>{act}</button>
+            <span>
+              {name} <span class="soft">{metres} m</span>
+            </span>
+            <button type="button" aria-pressed={thing === sought} onClick={() => player.seek(thing)}>
+              {act}
+            </button>
           </li>
         ))}
       </ul>
@@ -151,8 +233,17 @@ function Near({ player, chosen, nameOf }: PlayProps): JSX.Element {
       <ul class="near">
         {shown.slice(0, NEAR_MAX).map(({ player: other, metres }) => (
           <li key={other} class={other === chosen ? 'chosen' : ''}>
-            <span>{nameOf(other)} <span class="soft">{metres} m</span></span>
-            <button type="button" onClick={() => void player.give(other, GIFT)} aria-label={`Give ${GIFT} gold to ${nameOf(other)}`}>Give {GIFT} gold</button>
+            <span>
+              {nameOf(other)} <span class="soft">{metres} m</span>
+            </span>
+            <button
+              type="button"
+              disabled={(player.holdings?.gold ?? 0) < GIFT}
+              onClick={() => void player.give(other, GIFT)}
+              aria-label={`Give ${GIFT} gold to ${nameOf(other)}`}
+            >
+              Give {GIFT} gold
+            </button>
           </li>
         ))}
       </ul>

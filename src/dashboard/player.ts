@@ -21,7 +21,15 @@ const ARM_METRES = 2;
 const ACT_MS = 400;
 const CHANGES_MS = 300;
 /** Pushes after which they look at what they have. */
-const HINTS: readonly string[] = ['trade.received', 'trade.settled', 'trade.offered', 'guilds.invited', 'auctions.outbid', 'auctions.ended', 'spoils.got'];
+const HINTS: readonly string[] = [
+  'trade.received',
+  'trade.settled',
+  'trade.offered',
+  'guilds.invited',
+  'auctions.outbid',
+  'auctions.ended',
+  'spoils.got',
+];
 const AGAIN: readonly string[] = ['too-far', 'too-soon'];
 /** And without any. */
 const LOOK_MS = 5_000;
@@ -72,6 +80,8 @@ export interface PlayerOptions {
   /** Gateways, the nearest to a place first. */
   gatewaysNear(place: Place): readonly string[];
   calls(): readonly CallFacts[];
+  /** Tells whether the world has a stock feature. A studio's feature of the same name has other calls. */
+  hasStock(feature: string): boolean;
   /** Something that is shown has changed. */
   changed(): void;
 }
@@ -148,7 +158,10 @@ export class Player implements Eyes {
   /** Who is in sight, and how many metres away, the nearest first. */
   get near(): readonly Neighbour[] {
     const others = [...(this.#client?.others ?? [])];
-    const near = others.map(([player, place]) => ({ player, metres: Math.round(distanceMm(this.#place, place) / 1_000) }));
+    const near = others.map(([player, place]) => ({
+      player,
+      metres: Math.round(distanceMm(this.#place, place) / 1_000),
+    }));
     return near.sort((a, b) => a.metres - b.metres);
   }
 
@@ -166,11 +179,26 @@ export class Player implements Eyes {
   }
 
   #usable(): readonly NearThing[] {
+    if (!this.#options.hasStock('wilds')) return [];
     const near = [...this.things.values()].flatMap(({ thing, of, key, row, place }): readonly NearThing[] => {
-      const [call, act] = of === 'wilds.finds' ? (['wilds.pick', 'Pick up'] as const) : of === 'wilds.beasts' ? (['wilds.strike', 'Strike'] as const) : [];
+      const [call, act] =
+        of === 'wilds.finds'
+          ? (['wilds.pick', 'Pick up'] as const)
+          : of === 'wilds.beasts'
+            ? (['wilds.strike', 'Strike'] as const)
+            : [];
       const metres = Math.round(distanceMm(this.#place, place) / 1_000);
       if (call === undefined || row['kind'] === 'guard') return [];
-      return [{ thing, name: String(row['kind']), metres, act, call, args: call === 'wilds.pick' ? { find: key } : { beast: key } }];
+      return [
+        {
+          thing,
+          name: String(row['kind']),
+          metres,
+          act,
+          call,
+          args: call === 'wilds.pick' ? { find: key } : { beast: key },
+        },
+      ];
     });
     return near.sort((a, b) => a.metres - b.metres);
   }
@@ -275,8 +303,8 @@ export class Player implements Eyes {
     this.#client = client;
     client.onState(() => this.#options.changed());
     client.onThing(() => this.#changesSoon());
-    client.on('chat', (value) => this.#hear(value));
-    client.on('wilds.bitten', (value) => this.#bitten(value));
+    if (this.#options.hasStock('chat')) client.on('chat', (value) => this.#hear(value));
+    if (this.#options.hasStock('wilds')) client.on('wilds.bitten', (value) => this.#bitten(value));
     for (const push of HINTS) client.on(push, () => void this.#count());
     client.onMotion((motion) => {
       if (motion.kind === 'correction') this.#place = { lat: motion.correction.lat, lon: motion.correction.lon };
@@ -343,7 +371,12 @@ export class Player implements Eyes {
     if (outcome === undefined || (outcome.kind === 'rejected' && AGAIN.includes(outcome.reason))) return;
     const isOver = outcome.kind !== 'done' || health === 0;
     if (isOver && this.#sought === thing) this.#sought = 0;
-    this.#notice = outcome.kind !== 'done' ? `${name}: ${wordsOf(outcome)}` : health > 0 ? `The ${name} has ${health} health left.` : `The ${name} is yours.`;
+    this.#notice =
+      outcome.kind !== 'done'
+        ? `${name}: ${wordsOf(outcome)}`
+        : health > 0
+          ? `The ${name} has ${health} health left.`
+          : `The ${name} is yours.`;
     this.#options.changed();
   }
 
@@ -351,7 +384,7 @@ export class Player implements Eyes {
     const client = this.#client;
     if (client === undefined) return;
     this.#lookedAtMs = Date.now();
-    const [held, chances] = await Promise.all([client.call('holdings.mine', null), chancesOf(client)]);
+    const [held, chances] = await Promise.all([client.call('holdings.mine', null), chancesOf(client, this.#options)]);
     if (held.kind === 'done') this.#holdings = held.value;
     this.#chances = chances;
     this.store();
@@ -366,7 +399,8 @@ export class Player implements Eyes {
 
   #bitten(value: unknown): void {
     const { by, health } = value as { readonly by: string; readonly health: number };
-    this.#notice = health > 0 ? `A ${by} bites you: you have ${health} health left.` : `The ${by} has you. Rest for ten seconds.`;
+    this.#notice =
+      health > 0 ? `A ${by} bites you: you have ${health} health left.` : `The ${by} has you. Rest for ten seconds.`;
     this.#options.changed();
   }
 
@@ -402,11 +436,14 @@ export function wordsOf(outcome: Outcome<unknown>): string {
   }
 }
 
-async function chancesOf(client: Pick<Client, 'call' | 'player'>): Promise<readonly Chance[]> {
+async function chancesOf(
+  client: Pick<Client, 'call' | 'player'>,
+  world: Pick<PlayerOptions, 'hasStock'>,
+): Promise<readonly Chance[]> {
   const [offers, invitations, lots] = await Promise.all([
     client.call('trade.offers', null),
-    client.call('guilds.invitations', null),
-    client.call('auctions.search', { kind: null, after: 0 }),
+    world.hasStock('guilds') ? client.call('guilds.invitations', null) : undefined,
+    world.hasStock('auctions') ? client.call('auctions.search', { kind: null, after: 0 }) : undefined,
   ]);
   const received = valuesOf(offers).filter(({ to }) => to === client.player);
   const others = valuesOf(lots).filter(({ seller, bidder }) => seller !== client.player && bidder !== client.player);
@@ -416,7 +453,13 @@ async function chancesOf(client: Pick<Client, 'call' | 'player'>): Promise<reado
       return { by: from, text, act: 'Accept', call: 'trade.accept', args: { offer } };
     }),
     ...valuesOf(invitations).map(({ guild, guildName, by }): Chance => {
-      return { by: by.player, text: `invites you to ${guildName}`, act: 'Join', call: 'guilds.accept', args: { guild } };
+      return {
+        by: by.player,
+        text: `invites you to ${guildName}`,
+        act: 'Join',
+        call: 'guilds.accept',
+        args: { guild },
+      };
     }),
     ...others.slice(0, LOTS_MAX).map(({ lot, seller, items, gold, bidder }): Chance => {
       const bid = bidder === 0 ? gold : gold + 1;
@@ -426,14 +469,20 @@ async function chancesOf(client: Pick<Client, 'call' | 'player'>): Promise<reado
   ];
 }
 
-/** Nothing where nobody can answer now: it is asked again soon. */
+/** Returns no values for a query that failed or wasn't made. The page repeats its queries every few seconds. */
 function valuesOf<Each>(
-  outcome: { readonly kind: 'done'; readonly value: readonly Each[] } | { readonly kind: 'rejected' | 'unavailable' | 'uncertain' },
+  outcome:
+    | { readonly kind: 'done'; readonly value: readonly Each[] }
+    | { readonly kind: 'rejected' | 'unavailable' | 'uncertain' }
+    | undefined,
 ): readonly Each[] {
-  return outcome.kind === 'done' ? outcome.value : [];
+  return outcome?.kind === 'done' ? outcome.value : [];
 }
 
 function stakeWords({ gold, items }: { readonly gold: number; readonly items: readonly number[] }): string {
-  const words = [...(gold > 0 ? [`${gold} gold`] : []), ...(items.length > 0 ? [items.length === 1 ? 'an item' : `${items.length} items`] : [])];
+  const words = [
+    ...(gold > 0 ? [`${gold} gold`] : []),
+    ...(items.length > 0 ? [items.length === 1 ? 'an item' : `${items.length} items`] : []),
+  ];
   return words.join(' and ') || 'nothing';
 }

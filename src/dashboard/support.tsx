@@ -5,7 +5,13 @@
 import type { JSX, TargetedEvent } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
 import type { Form } from '../wire/schema.ts';
-import type { FoundPlayer, ShownPlayer, ShownSection, ShownStaffCall, SupportAnswer } from '../wire/support-questions.ts';
+import type {
+  FoundPlayer,
+  ShownPlayer,
+  ShownSection,
+  ShownStaffCall,
+  SupportAnswer,
+} from '../wire/support-questions.ts';
 import { Input, typedIn } from './ask.tsx';
 import { Rows } from './features.tsx';
 import { fieldsOf, valueOf } from './forms.ts';
@@ -18,13 +24,15 @@ export interface SupportProps {
   readonly mayLook: boolean;
   /** Any name of a player; empty before somebody was looked for. */
   readonly whom: string;
+  /** Whether the world has the stock feature `reports`. */
+  readonly hasReports: boolean;
   readonly ask: Asking;
   onFind(whom: string): void;
 }
 
 type Found = Extract<SupportAnswer, { kind: 'player' }>;
 
-export function Support({ mayLook, whom, ask, onFind }: SupportProps): JSX.Element {
+export function Support({ mayLook, whom, hasReports, ask, onFind }: SupportProps): JSX.Element {
   const [found, setFound] = useState<Found | undefined>(undefined);
   const [calls, setCalls] = useState<readonly ShownStaffCall[]>([]);
   /** Counts corrections: after each the player is read anew. */
@@ -32,33 +40,70 @@ export function Support({ mayLook, whom, ask, onFind }: SupportProps): JSX.Eleme
   useEffect(() => {
     let isLatest = true;
     if (mayLook && whom !== '') {
-      void ask({ kind: 'staff-calls' }).then((answer) => isLatest && answer?.kind === 'staff-calls' && setCalls(answer.calls));
-      void ask({ kind: 'player', text: whom }).then((answer) => isLatest && setFound(answer?.kind === 'player' ? answer : { kind: 'player', isAway: true }));
+      void ask({ kind: 'staff-calls' }).then(
+        (answer) => isLatest && answer?.kind === 'staff-calls' && setCalls(answer.calls),
+      );
+      void ask({ kind: 'player', text: whom }).then(
+        (answer) => isLatest && setFound(answer?.kind === 'player' ? answer : { kind: 'player', isAway: true }),
+      );
     }
     return () => void (isLatest = false);
   }, [mayLook, whom, turn, ask]);
-  if (!mayLook) return <p class="soft">Players are shown to operators. Open the address that <code>bluemarble dashboard</code> prints.</p>;
+  if (!mayLook)
+    return (
+      <p class="soft">
+        Players are shown to operators. Open the address that <code>bluemarble dashboard</code> prints.
+      </p>
+    );
   if (whom === '') return <Reports ask={ask} onFind={onFind} />;
   const { shown, others, isAway = false } = found ?? {};
   return (
     <>
-      <button type="button" onClick={() => onFind('')}>Reports and appeals</button>
+      <button type="button" onClick={() => onFind('')}>
+        {hasReports ? 'Reports and appeals' : 'Appeals'}
+      </button>
       {found === undefined && <p class="soft">Looking for {whom} …</p>}
-      {shown !== undefined && <PlayerView key={shown.player} shown={shown} calls={calls} ask={ask} onDone={() => setTurn(turn + 1)} />}
+      {shown !== undefined && (
+        <PlayerView key={shown.player} shown={shown} calls={calls} ask={ask} onDone={() => setTurn(turn + 1)} />
+      )}
       {others !== undefined && <Others whom={whom} others={others} onFind={onFind} />}
-      {isAway && <p class="bad" role="status">The world doesn't answer, so nobody was looked up.</p>}
-      {found !== undefined && !isAway && (shown ?? others) === undefined && <p class="soft" role="status">Nobody is called {whom}.</p>}
+      {isAway && (
+        <p class="bad" role="status">
+          The world doesn't answer, so nobody was looked up.
+        </p>
+      )}
+      {found !== undefined && !isAway && (shown ?? others) === undefined && (
+        <p class="soft" role="status">
+          Nobody is called {whom}.
+        </p>
+      )}
     </>
   );
 }
 
-function Others({ whom, others, onFind }: Pick<SupportProps, 'whom' | 'onFind'> & { readonly others: readonly FoundPlayer[] }): JSX.Element {
+function Others({
+  whom,
+  others,
+  onFind,
+}: Pick<SupportProps, 'whom' | 'onFind'> & { readonly others: readonly FoundPlayer[] }): JSX.Element {
   return (
     <section>
-      <h2>{whom} fits {others.length} players</h2>
+      <h2>
+        {whom} fits {others.length} players
+      </h2>
       <ul class="near">
         {others.map(({ player, name, logIn }) => (
-          <li key={player}><span>{name ?? 'without a name'} <span class="soft">player {player}, log-in {logIn}</span></span><button type="button" onClick={() => onFind(`#${player}`)}>Show</button></li>
+          <li key={player}>
+            <span>
+              {name ?? 'without a name'}{' '}
+              <span class="soft">
+                player {player}, log-in {logIn}
+              </span>
+            </span>
+            <button type="button" onClick={() => onFind(`#${player}`)}>
+              Show
+            </button>
+          </li>
         ))}
       </ul>
     </section>
@@ -73,25 +118,57 @@ interface PlayerProps extends Omit<Correcting, 'player'> {
 function PlayerView({ shown, calls, ask, onDone }: PlayerProps): JSX.Element {
   const { player, name, logIn, region, sections } = shown;
   const known = new Set(sections.map(({ of }) => of));
-  const others = [...Map.groupBy(calls.filter((call) => !known.has(featureOf(call))), featureOf)];
+  const others = [
+    ...Map.groupBy(
+      calls.filter((call) => !known.has(featureOf(call))),
+      featureOf,
+    ),
+  ];
   const correcting = { player, ask, onDone };
   return (
     <section class="feature support" aria-label={`Player ${player}`}>
-      <h2><b>{name ?? 'without a name'}</b> player {player}, log-in {logIn}, {region === undefined ? 'offline' : `online in ${region}`}</h2>
-      {sections.map((section) => <SectionView key={section.title} section={section} calls={calls.filter((call) => featureOf(call) === section.of)} {...correcting} />)}
+      <h2>
+        <b>{name ?? 'without a name'}</b> player {player}, log-in {logIn},{' '}
+        {region === undefined ? 'offline' : `online in ${region}`}
+      </h2>
+      {sections.map((section) => (
+        <SectionView
+          key={section.title}
+          section={section}
+          calls={calls.filter((call) => featureOf(call) === section.of)}
+          {...correcting}
+        />
+      ))}
       <OtherRows {...correcting} />
-      {others.map(([feature, some]) => <SectionView key={feature} section={{ title: feature, of: feature, words: '' }} calls={some} {...correcting} />)}
+      {others.map(([feature, some]) => (
+        <SectionView key={feature} section={{ title: feature, of: feature, words: '' }} calls={some} {...correcting} />
+      ))}
     </section>
   );
 }
 
-function SectionView({ section, calls, ...correcting }: Correcting & { readonly section: ShownSection; readonly calls: readonly ShownStaffCall[] }): JSX.Element {
+function SectionView({
+  section,
+  calls,
+  ...correcting
+}: Correcting & { readonly section: ShownSection; readonly calls: readonly ShownStaffCall[] }): JSX.Element {
   const { title, value, trouble, words } = section;
   return (
     <details>
-      <summary><b>{title}</b> {trouble === undefined ? <span>{words || (value === undefined ? calls.map(({ name }) => shortName(name)).join(', ') : 'none')}</span> : <span class="bad">can't be read now: {trouble}</span>}</summary>
-      {listsIn(value).map(([name, rows]) => <List key={name} rows={rows} />)}
-      {calls.map((call) => <Correction key={call.name} call={call} {...correcting} />)}
+      <summary>
+        <b>{title}</b>{' '}
+        {trouble === undefined ? (
+          <span>{words || (value === undefined ? calls.map(({ name }) => shortName(name)).join(', ') : 'none')}</span>
+        ) : (
+          <span class="bad">can't be read now: {trouble}</span>
+        )}
+      </summary>
+      {listsIn(value).map(([name, rows]) => (
+        <List key={name} rows={rows} />
+      ))}
+      {calls.map((call) => (
+        <Correction key={call.name} call={call} {...correcting} />
+      ))}
     </details>
   );
 }
@@ -99,8 +176,13 @@ function SectionView({ section, calls, ...correcting }: Correcting & { readonly 
 /** Lists of rows in what a call returns. */
 function listsIn(value: unknown): readonly (readonly [string, readonly Row[]])[] {
   if (typeof value !== 'object' || value === null) return [];
-  const lists = Array.isArray(value) ? [['', value] as const] : Object.entries(value).filter((field): field is [string, Row[]] => Array.isArray(field[1]));
-  return lists.filter(([, rows]) => typeof rows[0] === 'object' && rows[0] !== null) as readonly (readonly [string, readonly Row[]])[];
+  const lists = Array.isArray(value)
+    ? [['', value] as const]
+    : Object.entries(value).filter((field): field is [string, Row[]] => Array.isArray(field[1]));
+  return lists.filter(([, rows]) => typeof rows[0] === 'object' && rows[0] !== null) as readonly (readonly [
+    string,
+    readonly Row[],
+  ])[];
 }
 
 function List({ rows }: { readonly rows: readonly Row[] }): JSX.Element {
@@ -137,7 +219,9 @@ function Correction({ call, player, ask, onDone }: Correcting & { readonly call:
     event.preventDefault();
     if (trial === undefined) return;
     const said = await make(trial.args, String(new FormData(event.currentTarget).get('why') ?? ''), trial.id);
-    setAnswer(said === undefined ? 'The world does not answer: confirm again, and nothing is done twice.' : wordsOf(said));
+    setAnswer(
+      said === undefined ? 'The world does not answer: confirm again, and nothing is done twice.' : wordsOf(said),
+    );
     const kind = said?.outcome.kind;
     // What was refused is refused for ever under its id: another try begins anew.
     if (kind === 'done' || kind === 'waiting' || kind === 'rejected') setTrial(undefined);
@@ -150,17 +234,43 @@ function Correction({ call, player, ask, onDone }: Correcting & { readonly call:
   return (
     <div class="correction">
       <form class="call" onSubmit={(event) => void tryOut(event)} onInput={() => setTrial(undefined)}>
-        <button type="submit" disabled={isAsking} title="Shows what would change, and changes nothing">{shortName(call.name)} …</button>
-        <div class="fields">{fieldsOf(withoutPlayer(call.args)).map((field) => <Input key={field.path} field={field} />)}</div>
+        <button type="submit" disabled={isAsking} title="Shows what would change, and changes nothing">
+          {shortName(call.name)} …
+        </button>
+        <div class="fields">
+          {fieldsOf(withoutPlayer(call.args)).map((field) => (
+            <Input key={field.path} field={field} />
+          ))}
+        </div>
       </form>
       {trial !== undefined && (
         <form class="confirm" onSubmit={(event) => void confirm(event)}>
-          {outcome?.kind === 'done' ? <ul>{trial.said.changes.map((change) => <li key={change}>{change}</li>)}</ul> : <p class={isUnknown ? 'soft' : 'bad'}>{isUnknown ? `Nobody can say before what would change: ${outcome.detail}.` : wordsOf(trial.said)}</p>}
-          {isPossible && <label>Reason <input name="why" required maxlength={400} autocomplete="off" placeholder="ticket 812" /></label>}
-          {isPossible && <button type="submit" disabled={isAsking}>{call.needsSecond ? 'Ask a second person' : 'Do it'}</button>}
+          {outcome?.kind === 'done' ? (
+            <ul>
+              {trial.said.changes.map((change) => (
+                <li key={change}>{change}</li>
+              ))}
+            </ul>
+          ) : (
+            <p class={isUnknown ? 'soft' : 'bad'}>
+              {isUnknown ? `Nobody can say before what would change: ${outcome.detail}.` : wordsOf(trial.said)}
+            </p>
+          )}
+          {isPossible && (
+            <label>
+              Reason <input name="why" required maxlength={400} autocomplete="off" placeholder="ticket 812" />
+            </label>
+          )}
+          {isPossible && (
+            <button type="submit" disabled={isAsking}>
+              {call.needsSecond ? 'Ask a second person' : 'Do it'}
+            </button>
+          )}
         </form>
       )}
-      <p role="status" class="soft">{answer}</p>
+      <p role="status" class="soft">
+        {answer}
+      </p>
     </div>
   );
 }

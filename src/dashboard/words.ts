@@ -14,14 +14,25 @@ export interface Sentence {
 
 /** The promises as players meet them, the strictest first. */
 export const PROMISES = [
-  { kind: 'linearizable', deeds: ['trade'], rule: 'one order for all' },
-  { kind: 'regional', deeds: ['talk', 'craft'], rule: 'one writer in each region' },
-  { kind: 'convergent', deeds: ['make friends'], rule: 'copies that merge' },
-  { kind: 'ephemeral', deeds: ['walk'], rule: 'the newest wins' },
+  { kind: 'linearizable', rule: 'one order for all' },
+  { kind: 'regional', rule: 'one writer in each region' },
+  { kind: 'convergent', rule: 'copies that merge' },
+  { kind: 'ephemeral', rule: 'the newest wins' },
 ] as const;
 export type ShownPromise = (typeof PROMISES)[number]['kind'];
 
+/** Verbs for the best-known features that come with BlueMarble. They stand for all others with the same guarantee. */
+const VERBS: ReadonlyMap<string, string> = new Map([
+  ['trade', 'trade'],
+  ['chat', 'talk'],
+  ['crafting', 'craft'],
+  ['friends', 'make friends'],
+  ['position', 'walk'],
+]);
+
 const NAMED_MAX = 3;
+/** A row of the table has room for this many names of features. */
+const FEATURES_NAMED_MAX = 2;
 /** No clock of a machine is that far behind. */
 const SIMULATED_MS_MAX = 1e11;
 const CONDITIONS = {
@@ -40,7 +51,10 @@ export function stateOf(model: WorldModel, nowMs: number): Sentence {
   const { look, heardAtMs } = model;
   if (heardAtMs === undefined) return { text: 'Looking for the world', isBad: false };
   if (model.isAway(nowMs)) {
-    return { text: `The world does not answer since ${clock(heardAtMs)}. This is how it was; trying again.`, isBad: true };
+    return {
+      text: `The world does not answer since ${clock(heardAtMs)}. This is how it was; trying again.`,
+      isBad: true,
+    };
   }
   if (look === undefined) return { text: 'The world is there', isBad: false };
   const broken = look.invariants.find(({ isHeld }) => !isHeld);
@@ -81,6 +95,15 @@ export function shownAs(promise: PromiseKind): ShownPromise {
   return promise === 'tunable' ? 'convergent' : promise;
 }
 
+/** Lists what players do under a guarantee, such as "trade" and "use shop". It's empty if no feature has it. */
+export function deedsOf(promise: ShownPromise, features: readonly FeatureFacts[]): readonly string[] {
+  const all = features.filter((feature) => shownAs(feature.promise) === promise);
+  const verbs = all.flatMap(({ name, isOwn }) => (isOwn ? [] : (VERBS.get(name) ?? [])));
+  const others = all.filter(({ isOwn }) => isOwn || verbs.length === 0).map(({ name }) => name);
+  if (others.length === 0) return verbs;
+  return [...verbs, `use ${others.length > FEATURES_NAMED_MAX ? `${others.length} features` : others.join(', ')}`];
+}
+
 export interface Cell {
   readonly region: string;
   /** Features of this promise whose calls wait in the region. */
@@ -114,18 +137,23 @@ export function meanwhile(features: readonly FeatureFacts[], standings: readonly
 
 function sayOf(features: readonly FeatureFacts[], standing: RegionStanding): string {
   if (standing.gateway === undefined) return 'no gateway is left for its players.';
-  const fares = PROMISES.map((promise) => ({ promise, cell: cellsOf(promise.kind, features, [standing])[0] }));
-  const on = fares.toReversed().flatMap(({ promise, cell }) => (cell?.waiting.length === 0 ? promise.deeds : []));
-  const off = fares.flatMap(({ promise, cell }) => (cell?.isAll === true ? promise.deeds : []));
+  const fares = PROMISES.map(({ kind }) => ({
+    deeds: deedsOf(kind, features),
+    cell: cellsOf(kind, features, [standing])[0],
+  }));
+  const on = fares.toReversed().flatMap(({ deeds, cell }) => (cell?.waiting.length === 0 ? deeds : []));
+  const off = fares.flatMap(({ deeds, cell }) => (cell?.isAll === true ? deeds : []));
   const some = fares.flatMap(({ cell }) => (cell === undefined || cell.isAll ? [] : cell.waiting));
-  // Who can't walk, but trade, has lost his region alone.
+  // If players can trade but not walk, only their region is down.
   const isLeaderless = off.includes('walk') && !off.includes('trade');
   const until = isLeaderless ? 'until another copy takes the region over' : 'for a majority';
   return [
     on.length === 0 ? '' : `players ${listed(on)} on.`,
     off.length === 0 ? '' : `To ${listed(off)} they wait ${until}.`,
     some.length === 0 ? '' : `Without an answer for now: ${listed(some.slice(0, NAMED_MAX))}.`,
-  ].filter((part) => part !== '').join(' ');
+  ]
+    .filter((part) => part !== '')
+    .join(' ');
 }
 
 /** "a, b and c". */

@@ -31,7 +31,12 @@ export function Work({ model }: { readonly model: WorldModel }): JSX.Element {
       </section>
       <Engines of={facts.engines} archive={look.view.archive ?? []} />
       {ours.length > 0 && <Audits title="Your features" of={ours} />}
-      {theirs.length > 0 && <details><summary class="more">What stock features count</summary><Audits title="" of={theirs} /></details>}
+      {theirs.length > 0 && (
+        <details>
+          <summary class="more">What built-in features count</summary>
+          <Audits title="" of={theirs} />
+        </details>
+      )}
     </>
   );
 }
@@ -63,29 +68,62 @@ function workFigures({ underWay, view: { holdings } }: LookBody): readonly Figur
   return [
     { name: 'calls that wait for a log', value: whole(calls) },
     { name: 'changes that a copy has yet to get', value: whole(changes) },
-    ...rare.filter(([, count]) => count > 0).map(([name, count, isBad = false]) => ({ name, value: whole(count), isBad })),
+    ...rare
+      .filter(([, count]) => count > 0)
+      .map(([name, count, isBad = false]) => ({ name, value: whole(count), isBad })),
   ];
 }
 
-function Engines({ of, archive }: { readonly of: WorldFacts['engines']; readonly archive: readonly ArchivedStatus[] }): JSX.Element {
-  const lags = archive.map(({ log, lagMs }): Figure => ({ name: `archive of ${log}`, value: lagMs === 0 ? 'has all' : `${span(lagMs)} behind` }));
+function Engines({
+  of,
+  archive,
+}: {
+  readonly of: WorldFacts['engines'];
+  readonly archive: readonly ArchivedStatus[];
+}): JSX.Element {
+  const lags = archive.map(({ log, lagMs }): Figure => ({
+    name: `archive of ${log}`,
+    value: lagMs === 0 ? 'has all' : `${span(lagMs)} behind`,
+  }));
   const figures = [...Object.entries(of).map(([name, value]) => ({ name, value })), ...lags];
-  return figures.length === 0 ? <></> : <section><h2>Engines</h2><Figures of={figures} /></section>;
+  return figures.length === 0 ? (
+    <></>
+  ) : (
+    <section>
+      <h2>Engines</h2>
+      <Figures of={figures} />
+    </section>
+  );
 }
 
 function Figures({ of }: { readonly of: readonly Figure[] }): JSX.Element {
   return (
     <dl class="figures">
-      {of.map(({ name, value, isBad = false }) => <div key={name} class={isBad ? 'bad' : ''}><dt>{name}</dt><dd>{value}</dd></div>)}
+      {of.map(({ name, value, isBad = false }) => (
+        <div key={name} class={isBad ? 'bad' : ''}>
+          <dt>{name}</dt>
+          <dd>{value}</dd>
+        </div>
+      ))}
     </dl>
   );
 }
 
 function Audits({ title, of }: { readonly title: string; readonly of: readonly AuditFact[] }): JSX.Element {
   const figures = of.flatMap(({ log, call, value }) => {
-    return leavesOf(value).map(([path, leaf]) => ({ name: [call, path, of.some((other) => other.call === call && other.log !== log) ? `(${log})` : ''].filter(Boolean).join(' '), value: leaf }));
+    return leavesOf(value).map(([path, leaf]) => ({
+      name: [call, path, of.some((other) => other.call === call && other.log !== log) ? `(${log})` : '']
+        .filter(Boolean)
+        .join(' '),
+      value: leaf,
+    }));
   });
-  return <section>{title !== '' && <h2>{title}</h2>}<Figures of={figures} /></section>;
+  return (
+    <section>
+      {title !== '' && <h2>{title}</h2>}
+      <Figures of={figures} />
+    </section>
+  );
 }
 
 /** Each number, text or flag in it with the way there; a list is told by its length. */

@@ -113,6 +113,8 @@ export type SupportAnswer =
   /** `open`: how many cases there are; the most urgent are listed. `isAway`: the world doesn't answer. */
   | {
       readonly kind: 'reports';
+      /** Whether players can send reports. A world that gave that feature up may still have open cases. */
+      readonly hasReports: boolean;
       readonly open: number;
       readonly cases: readonly ListedCase[];
       readonly appeals: readonly ListedAppeal[];

@@ -48,6 +48,11 @@ export interface FeatureFacts {
   readonly isOwn: boolean;
 }
 
+/** Returns true if players can call this stock feature. A studio's feature of that name doesn't count. */
+export function offersStock(features: readonly FeatureFacts[], name: string): boolean {
+  return features.some((feature) => feature.name === name && !feature.isOwn);
+}
+
 /** A call as a player is asked for it. */
 export interface CallFacts extends Required<OwnCall> {
   /** `feature.call`. */

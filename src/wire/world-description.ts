@@ -84,4 +84,6 @@ export interface WorldDescription {
   /** Another description has another one. */
   readonly version: string;
   readonly features: Readonly<Record<string, ShownFeature>>;
+  /** The names in `features` that are the studio's own. It's absent if there are none, and before version 0.2.0. */
+  readonly own?: readonly string[];
 }

@@ -12,6 +12,7 @@ const features: readonly FeatureFacts[] = [
   { name: 'trade', promise: 'linearizable', isOwn: false },
   { name: 'land', promise: 'linearizable', isOwn: false },
   { name: 'chat', promise: 'regional', isOwn: false },
+  { name: 'crafting', promise: 'regional', isOwn: false },
   { name: 'friends', promise: 'convergent', isOwn: false },
   { name: 'position', promise: 'ephemeral', isOwn: false },
 ];
@@ -61,14 +62,29 @@ test('a world that falls silent is away, and there again when it speaks', () => 
 test('what each promise does meanwhile is said for the regions that it concerns', () => {
   const calm = { region: 'eu', gateway: 'eu', waiting: [] };
   assert.deepEqual(meanwhile(features, [calm]), []);
-  const cut = { gateway: 'asia', waiting: ['trade', 'land', 'chat'] };
+  const cut = { gateway: 'asia', waiting: ['trade', 'land', 'chat', 'crafting'] };
   assert.deepEqual(meanwhile(features, [calm, { region: 'asia', ...cut }, { region: 'na-west', ...cut }]), [
     'asia and na-west: players walk and make friends on. To trade, talk and craft they wait for a majority.',
   ]);
-  assert.deepEqual(meanwhile(features, [{ region: 'asia', gateway: 'eu', waiting: ['chat', 'position'] }]), [
-    'asia: players make friends and trade on. To talk, craft and walk they wait until another copy takes the region over.',
-  ]);
+  assert.deepEqual(
+    meanwhile(features, [{ region: 'asia', gateway: 'eu', waiting: ['chat', 'crafting', 'position'] }]),
+    [
+      'asia: players make friends and trade on. To talk, craft and walk they wait until another copy takes the region over.',
+    ],
+  );
   assert.deepEqual(meanwhile(features, [{ region: 'eu', gateway: 'eu', waiting: ['land'] }]), [
     'eu: players walk, make friends, talk and craft on. Without an answer for now: land.',
+  ]);
+});
+
+test("the words name only what the world has, and a studio's own chat is called by its name", () => {
+  const few: readonly FeatureFacts[] = [
+    { name: 'trade', promise: 'linearizable', isOwn: false },
+    { name: 'shop', promise: 'linearizable', isOwn: true },
+    { name: 'chat', promise: 'regional', isOwn: true },
+    { name: 'position', promise: 'ephemeral', isOwn: false },
+  ];
+  assert.deepEqual(meanwhile(few, [{ region: 'eu', gateway: 'eu', waiting: ['trade', 'shop', 'chat'] }]), [
+    'eu: players walk on. To trade, use shop and use chat they wait for a majority.',
   ]);
 });

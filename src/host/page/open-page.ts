@@ -12,21 +12,20 @@ import type { Feature } from '../../world/feature.ts';
 import { isCodeKept, keptFeatures } from '../code/kept-code.ts';
 import { orRefuse } from '../refusals.ts';
 import { KEY_FILE, type World } from '../world-folder.ts';
-import { CopyReader, readJsonOf } from './ask-node.ts';
+import { CopyReader } from './ask-node.ts';
 import { PageBroadcaster } from './page-broadcaster.ts';
 import { factsOf } from './page-facts.ts';
 import { answerSupport } from './support-desk.ts';
 
 import type { TablesAnswer } from '../../wire/table-questions.ts';
-import type { WorldDescription } from '../../wire/world-description.ts';
 import { callAsOperator } from '../staff/calls.ts';
+import { readDescription } from '../staff/described-features.ts';
 import { readLines } from '../../adapters/node/drill-files.ts';
 import type { Terminal } from '../../adapters/node/terminal.ts';
 import { InvalidInputError } from '../../base/errors.ts';
 import { readHead } from '../../wire/story.ts';
 
 const LINE_BYTES_MAX: number = 64 * 1024 * 1024;
-const ANSWER_MS_MAX = 2_000;
 const OPERATOR_KEY_FILE = 'operator.key';
 
 export interface OpenedPage {
@@ -117,7 +116,8 @@ interface TablesSource {
 function answerTables(question: unknown, { world, clock }: TablesSource): Promise<TablesAnswer> | undefined {
   if (typeof question !== 'object' || question === null) return undefined;
   const { kind, table, region, after = null }: Readonly<Record<string, unknown>> = { ...question };
-  if (kind === 'describe') return describe(world());
+  if (kind === 'describe')
+    return readDescription(world()).then((described) => ({ kind: 'described', world: described }));
   if (kind !== 'rows' || typeof table !== 'string') return undefined;
   const [feature = '', name = ''] = table.split('.', 2);
   const args = JSON.stringify({ table: name, after, max: null });
@@ -126,14 +126,6 @@ function answerTables(question: unknown, { world, clock }: TablesSource): Promis
     { call: `${feature}.rows-of`, args, region: typeof region === 'string' ? region : undefined },
     clock,
   ).then((outcome) => ({ kind: 'rows', outcome }));
-}
-
-async function describe({ topology }: World): Promise<TablesAnswer> {
-  for (const node of topology.nodes.filter(({ kind }) => kind === 'region')) {
-    const described = (await readJsonOf(node, '/v1/calls', ANSWER_MS_MAX)) as WorldDescription | undefined;
-    if (described !== undefined) return { kind: 'described', world: described };
-  }
-  return { kind: 'described', world: undefined };
 }
 
 // `bluemarble replay`: the page with a story in it and no world behind it, until Ctrl-C.

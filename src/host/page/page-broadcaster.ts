@@ -7,15 +7,16 @@ import { InvalidInputError } from '../../base/errors.ts';
 import type { Clock, PlayerLink, PlayerListener } from '../../runtime/ports.ts';
 import type { Topology } from '../../services/topology/topology.ts';
 import type { Share } from '../../wire/share.ts';
-import type {
-  AuditFact,
-  HappeningKind,
-  Land,
-  LiveInvariant,
-  LookBody,
-  Named,
-  PlayerFound,
-  WorldFacts,
+import {
+  type AuditFact,
+  type HappeningKind,
+  type Land,
+  type LiveInvariant,
+  type LookBody,
+  type Named,
+  offersStock,
+  type PlayerFound,
+  type WorldFacts,
 } from '../../wire/watch.ts';
 import { NEWEST_PARCELS_MAX, newestParcels } from '../../demo/land.ts';
 import { nameOf, ownerOfName } from '../../system/names.ts';
@@ -186,6 +187,11 @@ export class PageBroadcaster implements PlayerListener {
 
   /** Beyond `NEWEST_PARCELS_MAX` parcels those that were claimed last are shown. */
   async #readLand(): Promise<void> {
+    if (!offersStock(this.#facts.features, 'land')) {
+      // Open pages still draw the parcels of a world that has just given up its land.
+      if (this.#land !== '') this.#land = JSON.stringify({ kind: 'land', count: 0, parcels: [] } satisfies Land);
+      return;
+    }
     const [newest] = await this.#copies.read('land.newest', newestParcels, [
       { player: 0, args: { max: NEWEST_PARCELS_MAX } },
     ]);

@@ -7,15 +7,17 @@ import type { ShownAppeal } from '../../system/appeals.ts';
 import type { FoundCase, ShownCase } from '../../system/cases.ts';
 import { callAsOperator } from '../staff/calls.ts';
 import { chatAround, isMeantBy, namesOf } from '../staff/cases.ts';
+import { hasStockFeature } from '../stock-in-world.ts';
 import type { World } from '../world-folder.ts';
 
 export async function reportsShown(world: World, clock: Clock): Promise<SupportAnswer> {
+  const hasReports = hasStockFeature(world, 'reports');
   const [listed, appealed] = await Promise.all([
-    valueOf(world, 'cases.list', {}, clock),
+    hasStockFeature(world, 'cases') ? valueOf(world, 'cases.list', {}, clock) : { open: 0, cases: [] },
     valueOf(world, 'moderation.appeals', { player: null }, clock),
   ]);
   if (listed === undefined || appealed === undefined)
-    return { kind: 'reports', open: 0, cases: [], appeals: [], isAway: true };
+    return { kind: 'reports', open: 0, cases: [], appeals: [], hasReports, isAway: true };
   const { open, cases } = listed as { readonly open: number; readonly cases: readonly ShownCase[] };
   const { appeals } = appealed as { readonly appeals: readonly ShownAppeal[] };
   const named = await naming(
@@ -25,6 +27,7 @@ export async function reportsShown(world: World, clock: Clock): Promise<SupportA
   );
   return {
     kind: 'reports',
+    hasReports,
     open,
     cases: cases.map((each) => ({ ...each, ...named(each.player) })),
     appeals: appeals.map((each) => ({ ...each, ...named(each.player) })),

@@ -16,6 +16,7 @@ import type { Feature } from '../../world/feature.ts';
 import { callAsOperator, changesIn } from '../staff/calls.ts';
 import { findPlayers } from '../staff/find-player.ts';
 import { lookAt } from '../staff/who.ts';
+import { hasStockFeature } from '../stock-in-world.ts';
 import type { World } from '../world-folder.ts';
 import { caseShown, reportsShown } from './report-desk.ts';
 
@@ -109,7 +110,9 @@ async function correctRow(
 /** Those that name a player, in the order of the features. */
 function staffCalls({ world, own }: SupportDesk): readonly ShownStaffCall[] {
   const calls = [...groupCalls(world().topology, worldFeatures(own())).values()].map(withRight);
-  return calls.flatMap(({ name, by, mode, args, isSurveyed, needsSecond = false }): readonly ShownStaffCall[] => {
+  // Only `reports` opens cases.
+  const useful = calls.filter(({ name }) => name !== 'cases.close' || hasStockFeature(world(), 'reports'));
+  return useful.flatMap(({ name, by, mode, args, isSurveyed, needsSecond = false }): readonly ShownStaffCall[] => {
     const form = formOf(args);
     if (by !== 'operator' || mode !== 'command' || form.kind !== 'object' || !Object.hasOwn(form.fields, 'player'))
       return [];

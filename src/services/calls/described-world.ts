@@ -43,17 +43,20 @@ const known = new WeakMap<readonly Feature[], { readonly text: string | undefine
 export function describedWorld(world: DescribedWorld): string | undefined {
   const { features } = world;
   const found = known.get(features) ?? {
-    text: textOf(featuresOf(world, world.answers?.() ?? {})) ?? textOf(featuresOf(world, undefined)),
+    text:
+      textOf(featuresOf(world, world.answers?.() ?? {}), features) ?? textOf(featuresOf(world, undefined), features),
   };
   known.set(features, found);
   return found.text;
 }
 
-function textOf(features: WorldDescription['features']): string | undefined {
+function textOf(features: WorldDescription['features'], all: readonly Feature[]): string | undefined {
   const text = JSON.stringify(features);
   const bytes = new TextEncoder().encode(text);
   const version = crc32c(bytes).toString(16);
-  const described = `{"format":${FORMAT},"version":"${version}","features":${text}}`;
+  const own = all.filter((each) => isOwnFeature(each) && Object.hasOwn(features, each.name)).map(({ name }) => name);
+  const ownField = own.length === 0 ? '' : `,"own":${JSON.stringify(own)}`;
+  const described = `{"format":${FORMAT},"version":"${version}","features":${text}${ownField}}`;
   return described.length - text.length + bytes.length > DESCRIPTION_BYTES_MAX ? undefined : described;
 }
 
