@@ -113,7 +113,7 @@ function signOutCommand(program: Command): void {
 }
 
 function closingCommands(program: Command): void {
-  const CALLS = 'a call such as mail.send, or a feature such as trade';
+  const CALLS = 'a call such as trade.give, or a feature such as trade';
   const close = reading(program, 'close')
     .summary('close calls for all players')
     .description('Refuses calls to all players at once, for example while an exploit is open.')

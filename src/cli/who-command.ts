@@ -8,7 +8,7 @@ export function whoCommand(program: Command): void {
   withJson(withData(program.command('who')), 'print all details as one line of JSON')
     .summary('show everything about a player')
     .description(
-      "Shows a player's region, gold and items, letters, land and guild. Your name and the reason are recorded.",
+      "Shows a player's region, gold, items and sanctions, and their data in the world's stock features. Your name and the reason are recorded.",
     )
     .argument('<player>', 'the number, the log-in name, or the name in the game')
     .option('--why <reason>', 'the reason, such as a ticket', 'looked up')

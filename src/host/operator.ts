@@ -23,6 +23,7 @@ import { beginReplacement } from './repair/replacing.ts';
 import { saveCopies } from './repair/restoring.ts';
 import { selectNodes, SELECTORS_MAX } from './selectors.ts';
 import type { WorldView } from './status/view.ts';
+import { missingStock } from './stock-in-world.ts';
 import { pauseUntil } from './waits.ts';
 
 /** For a leader to decide it. */
@@ -84,6 +85,8 @@ export interface Operated extends SagaSources {
   view(): Promise<WorldView>;
   nodeControl(name: string): NodeControl | undefined;
   readonly network: Network;
+  /** Tells whether the world has a stock feature. It's absent in a fault test. */
+  hasStock?(feature: string): boolean;
   /** Absent where the world has none, as in a drill. */
   readonly pageAddress?: string | undefined;
   /** Absent in a world on one machine. */
@@ -190,7 +193,8 @@ async function sagas(world: Operated, saga: unknown): Promise<readonly NamedSaga
   return [await findSaga(world, saga)].filter((found) => found !== undefined);
 }
 
-async function locks({ copies }: Operated, { name = null }: Asked): Promise<Answer> {
+async function locks({ copies, hasStock }: Operated, { name = null }: Asked): Promise<Answer> {
+  if (hasStock?.('locks') === false) return refused(missingStock('locks'));
   if (name !== null && typeof name !== 'string') return refused('A lock has a name.');
   const named = callOf<{ readonly name: string | null }, readonly LockedName[]>(lockKeeper, 'named');
   const [found] = (await copies?.read(named.name, named.shape, [{ player: 0, args: { name } }])) ?? [];

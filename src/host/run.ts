@@ -24,6 +24,7 @@ import { answerMachine, type AskedMachine } from './machines/machine-questions.t
 import { Network } from './faults/network.ts';
 import type { ProcessEvent } from './node-process.ts';
 import { answerOperator } from './operator.ts';
+import { hasStockFeature } from './stock-in-world.ts';
 import { kindOf } from './page/happenings.ts';
 import { openCopies, type OpenedPage, openPage } from './page/open-page.ts';
 import { type Findings, type Report, reportOf } from './status/report.ts';
@@ -179,6 +180,7 @@ export class Run {
         view: () => this.#look(watch),
         counted: () => watch.count(),
         copies: openCopies(() => this.#world),
+        hasStock: (feature) => hasStockFeature(this.#world, feature),
         nodeControl: (name) => this.#nodeControl(name),
         network: this.#network,
         pageAddress: this.#page?.operatorAddress,

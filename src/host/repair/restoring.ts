@@ -26,7 +26,7 @@ import { serviceCommand, serviceValue } from '../../wire/command.ts';
 import { logRules, type WorldCode } from '../../services/topology/log-rules.ts';
 import { featuresNamed, surroundingsOf } from '../../services/topology/surroundings.ts';
 import { nodePlan, type NodePlan, type RegionPlan } from '../../services/topology/topology.ts';
-import { crafting } from '../../demo/crafting.ts';
+import { isOwnFeature } from '../../world/stock-mark.ts';
 import type { Feature } from '../../world/feature.ts';
 import { createVersionedMachine } from '../../world/group-machine.ts';
 import { callOf } from '../../world/named-calls.ts';
@@ -39,7 +39,8 @@ import { findWorld, isHere, type World } from '../world-folder.ts';
 
 /** The suffix of a folder that may be half written, and is ignored. */
 const DRAFT = '.draft';
-const WENT_BACK = callOf<null, WaitingJobs>(crafting as Feature, 'wentBack');
+/** A stock feature declares this command if it has work to settle after a restore. */
+const WENT_BACK = 'wentBack';
 /** How many times to try reading a folder that keeps changing. */
 const LOOKS_MAX = 10;
 const NO_JOBS = { asked: 0, unasked: 0 };
@@ -149,7 +150,12 @@ export function restoreRegion(folder: string, region: string, wanted: Wanted): R
     }
     const aside = copies.flatMap(({ parent }) => takePlace(parent, plan.name));
     const { sequence, timeMs, mark } = found;
-    const jobs = found.replies.map((reply) => serviceValue(WENT_BACK, reply))[0] ?? NO_JOBS;
+    const settling = settlingCalls(plan, wanted.code);
+    const counts = found.replies.flatMap((reply, at) => (settling[at] ? [serviceValue(settling[at], reply)] : []));
+    const jobs = counts.reduce(
+      (all, each) => ({ asked: all.asked + each.asked, unasked: all.unasked + each.unasked }),
+      NO_JOBS,
+    );
     return { kind: 'restored', sequence, timeMs, goesOnAt: mark.sequence, aside, jobs };
   } finally {
     for (const claim of claims) claim.release();
@@ -158,15 +164,20 @@ export function restoreRegion(folder: string, region: string, wanted: Wanted): R
 
 function findIn(world: World, plan: RegionPlan, { target, code, beyond }: Wanted): Restorable {
   const { topology } = world;
-  const features = featuresNamed(plan.features, code.features);
   const name = { number: plan.number, name: plan.name, world: topology.world };
   return findState(name, {
     copies: copiesOf(world, plan).map(({ copy }) => lookInto(copy)),
     target,
     beyond,
     machine: createVersionedMachine(logRules(plan, code), surroundingsOf(topology, plan.number)).machine,
-    afterwards: features.includes(crafting) ? [serviceCommand(WENT_BACK, null)] : [],
+    afterwards: settlingCalls(plan, code).map((call) => serviceCommand(call, null)),
   });
+}
+
+function settlingCalls(plan: RegionPlan, code: WorldCode): readonly ReturnType<typeof callOf<null, WaitingJobs>>[] {
+  return featuresNamed(plan.features, code.features)
+    .filter((feature) => !isOwnFeature(feature) && Object.hasOwn(feature.commands, WENT_BACK))
+    .map((feature) => callOf(feature, WENT_BACK));
 }
 
 /** Empties this machine's copies, so that a copy on another machine can fill them. Their nodes must be down. */

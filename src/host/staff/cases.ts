@@ -3,6 +3,8 @@
 // The accounts log holds the cases, and each region's log holds its chat.
 import { type AskOptions, type Doors, EXIT_NOT_DONE } from '../ask.ts';
 import { callAsOperator, doneAsOperator, worldIn } from './calls.ts';
+import { readStock } from './described-features.ts';
+import { missingStock } from '../stock-in-world.ts';
 import { formatDuration } from '../duration.ts';
 import { plainText, printResult } from '../lines.ts';
 import type { Clock } from '../../runtime/ports.ts';
@@ -11,15 +13,21 @@ import type { ChatMessage } from '../../wire/regional-calls.ts';
 import type { FoundCase, ShownCase } from '../../system/cases.ts';
 
 const NAMED_MAX = 100;
+const NO_REPORTS = `Players can't send reports. ${missingStock('reports')}`;
 
 /** Maps player numbers to names. Players without a name are missing. */
 type Names = ReadonlyMap<number, string>;
 
 export async function listCases({ folder, isJson }: AskOptions, doors: Doors): Promise<number> {
   const world = worldIn(folder, doors.terminal);
-  const answer = world && (await doneAsOperator(world, { call: 'cases.list', args: {} }, doors));
+  const answer = world && (await doneAsOperator(world, { call: 'cases.list', args: {} }, doors, withoutCases));
   if (world === undefined || answer === undefined) return EXIT_NOT_DONE;
   const { open, cases } = answer.value as { readonly open: number; readonly cases: readonly ShownCase[] };
+  // A world that gave up `reports` may still have open cases.
+  if (open === 0 && !(await readStock(world))('reports')) {
+    doors.terminal.note(`${NO_REPORTS}\n`);
+    return EXIT_NOT_DONE;
+  }
   const names = await namesOf(
     world,
     cases.map(({ player }) => player),
@@ -65,6 +73,7 @@ export async function chatAround(
   { subject, seenIn }: ShownCase,
   clock: Clock,
 ): Promise<readonly ChatMessage[] | undefined> {
+  if (!(await readStock(world))('reports')) return [];
   const outcome = await callAsOperator(
     world,
     { call: 'reports.evidence', args: JSON.stringify({ subject }), region: seenIn },
@@ -100,13 +109,17 @@ export async function closeCase(
   return 0;
 }
 
+function withoutCases(reason: string): string | undefined {
+  return reason === 'unknown-call' ? NO_REPORTS : undefined;
+}
+
 function explained(number: number): (reason: string) => string | undefined {
   return (reason) => {
     if (reason === 'no-such-case')
       return `There is no report ${number}. \`bluemarble reports\` lists those that are open.`;
     return reason === 'already-closed'
       ? `Report ${number} is closed already. \`bluemarble reports ${number}\` says by whom.`
-      : undefined;
+      : withoutCases(reason);
   };
 }
 

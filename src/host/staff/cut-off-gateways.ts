@@ -14,7 +14,7 @@ export function cutOffGateways(
     .map(
       ({ name, seesMajority }) =>
         `Gateway ${name} ${seesMajority ? "doesn't answer" : 'is cut off'}, so it may lack the latest sanctions. ` +
-        'Until it is back, its players may still move and make calls that need no log, such as friends.add. ' +
+        'Until it is back, its players may still move and make calls that need no log. ' +
         'To end that now, stop the node on its machine.',
     );
 }

@@ -17,6 +17,7 @@ import { type AskOptions, type Doors, EXIT_NOT_DONE } from '../ask.ts';
 import { linesOfNodes } from './audit-lines.ts';
 import { storyAbout } from './audit.ts';
 import { callAsOperator } from './calls.ts';
+import { readDescription } from './described-features.ts';
 import { wholeWorldIn } from './erasures.ts';
 import { openOthers, whatIsMissing } from '../machines/far-world.ts';
 import { playerMeant } from './find-player.ts';
@@ -76,14 +77,22 @@ export async function exportPlayer(
   const history = story.told.map((line) =>
     line.staff === undefined ? line : { ...line, staff: shownTo(player, line.staff) },
   );
-  const purposes = Object.fromEntries([...tables, 'moves', 'staff'].map((of) => [of, purposeOf(of)]));
+  const own = world.own === undefined ? (await readDescription(world))?.own : Object.keys(world.own.versions);
+  const purposes = Object.fromEntries([...tables, 'moves', 'staff'].map((of) => [of, purposeOf(of, own)]));
   terminal.print(
     `\n],\n"history":[${history.map((line) => `\n${JSON.stringify(line)}`).join()}\n],\n"purposes":${JSON.stringify(purposes, null, 1)}}\n`,
   );
   const missing = whatIsMissing(story.silent, terminal);
   if (!world.topology.nodes.some(({ kind, name }) => kind === 'region' && !isHere(world, name))) return missing;
+  if (messages.size === 0 && !mayHaveChat(world.topology, own)) return missing;
   terminal.note('Older chat messages that only other machines have are missing: run this there, too.\n');
   return EXIT_NOT_DONE;
+}
+
+/** Returns false if no audit log can hold messages of the stock `chat`. A world that gave it up still has them. */
+function mayHaveChat({ regions }: World['topology'], own: readonly string[] = []): boolean {
+  const beganWithChat = regions.some(({ began = [] }) => began.some(({ name, code }) => name === 'chat' && !code));
+  return beganWithChat || (!own.includes('chat') && regions.some(({ features }) => features.includes('chat')));
 }
 
 interface Asked {

@@ -54,8 +54,12 @@ const PURPOSES: Readonly<Record<string, Purpose>> = {
 };
 const OF_A_STUDIO: Purpose = { why: "a feature of the game: see the studio's privacy notice", keptFor: WHILE_PLAYING };
 
-/** `of` names a table. A table without a standalone name is written as `feature.table`. */
-export function purposeOf(of: string): Purpose {
+/**
+ * `of` names a table. A table without a standalone name is written as `feature.table`. `own` lists the studio's
+ * features, which may have the names of stock features.
+ */
+export function purposeOf(of: string, own: readonly string[] = []): Purpose {
   const [feature = ''] = of.split('.');
+  if (of !== feature && own.includes(feature)) return OF_A_STUDIO;
   return PURPOSES[of] ?? PURPOSES[feature] ?? OF_A_STUDIO;
 }

@@ -4,20 +4,18 @@
 // haven't received it yet.
 import { SANCTION_REASON_MAX, type SanctionKind } from '../../wire/sanction-calls.ts';
 import type { FoundPlayer } from '../../wire/support-questions.ts';
-import type { WorldDescription } from '../../wire/world-description.ts';
 import { type AskOptions, ask, type Doors, EXIT_NOT_DONE, EXIT_USAGE } from '../ask.ts';
 import { doneAsOperator, worldIn } from './calls.ts';
 import { called, caseNumbered, closeCase, namesOf } from './cases.ts';
 import { cutOffGateways } from './cut-off-gateways.ts';
+import { readDescription } from './described-features.ts';
 import { playerInWorld } from './find-player.ts';
 import { plainText, printResult, untilWhen } from '../lines.ts';
-import { readNodePage } from '../machines/operators-folder.ts';
 import type { World } from '../world-folder.ts';
 
 /** This must match the limit in `moderation`. */
 const BAN_MS_MAX = 2_592_000_000;
 const WHY_MAX = 400;
-const DESCRIBED_MS_MAX = 2_000;
 /** The most sanctions that one call returns. */
 const LISTED_MAX = 100;
 
@@ -298,17 +296,14 @@ function named({ player, name, logIn }: FoundPlayer): string {
 }
 
 /** Returns the names of all features and calls open to players, or `undefined` if no gateway answers. */
-async function callsOf({ folder, topology }: World): Promise<ReadonlySet<string> | undefined> {
-  for (const node of topology.nodes.filter(({ kind }) => kind === 'region')) {
-    const described = (await readNodePage(folder, node, '/v1/calls', DESCRIBED_MS_MAX)) as WorldDescription | undefined;
-    if (described === undefined) continue;
-    return new Set(
-      Object.entries(described.features).flatMap(([name, { calls }]) =>
-        Object.keys(calls).flatMap((call) => [name, `${name}.${call}`]),
-      ),
-    );
-  }
-  return undefined;
+async function callsOf(world: World): Promise<ReadonlySet<string> | undefined> {
+  const described = await readDescription(world);
+  if (described === undefined) return undefined;
+  return new Set(
+    Object.entries(described.features).flatMap(([name, { calls }]) =>
+      Object.keys(calls).flatMap((call) => [name, `${name}.${call}`]),
+    ),
+  );
 }
 
 /** Suggests names: the calls of the same feature, or else all features. */

@@ -1,7 +1,8 @@
 // Defines the sections that `bluemarble who` and the dashboard show about a player.
 //
 // Each section is a query and a formatter for its answer. To add one, add a line to the list. Use `ofPlayer` for a call
-// that the player could make, or `ofStaff` for an operator's call. If a world lacks the call, the section is left out.
+// that the player could make, or `ofStaff` for an operator's call. A section that names a stock feature in `needs` is
+// left out of a world without that feature.
 import type { CallName, StockCalls } from '../../client/stock-world.ts';
 import type { Shape } from '../../wire/call-shape.ts';
 import { count, grouped, untilWhen } from '../lines.ts';
@@ -19,6 +20,8 @@ export interface Section {
   /** The section's label, and its key in the JSON output. */
   readonly title: string;
   readonly call: string;
+  /** The stock feature that the section is about. It's absent for the system's features, which every world has. */
+  readonly needs?: string;
   /** Whether it is asked as the player. */
   readonly isAsPlayer: boolean;
   args(player: number): unknown;
@@ -35,26 +38,35 @@ export const sections: readonly Section[] = [
     const aside = goldLocked === 0 ? '' : ` and ${grouped(goldLocked)} set aside`;
     return `${grouped(gold)} gold${aside}, ${count(items.length, 'item')}${items.length === 0 ? '' : `: ${kindsOf(items)}`}`;
   }),
-  ofPlayer('letters', 'mail.mine', (letters, { player }) => {
-    const received = letters.filter(({ to }) => to === player);
-    const sent = letters.length - received.length;
-    const full = received.filter(({ gold, items }) => gold > 0 || items.length > 0).length;
-    return listed([
-      received.length > 0 && `${received.length} in the letterbox${full === 0 ? '' : `, ${full} with goods`}`,
-      sent > 0 && `${sent} sent that nobody has taken`,
-    ]);
-  }),
-  ofPlayer('land', 'land.mine', (parcels) => {
-    const forSale = parcels.filter(({ gold }) => gold > 0).length;
-    return parcels.length === 0
-      ? ''
-      : `${count(parcels.length, 'parcel')}${forSale === 0 ? '' : `, ${forSale} for sale`}`;
-  }),
-  ofPlayer(
-    'guild',
-    'guilds.of',
-    (found) => (found === null ? '' : `${found.member.rank} of ${found.guild.name}`),
-    (player) => ({ player }),
+  needing(
+    'mail',
+    ofPlayer('letters', 'mail.mine', (letters, { player }) => {
+      const received = letters.filter(({ to }) => to === player);
+      const sent = letters.length - received.length;
+      const full = received.filter(({ gold, items }) => gold > 0 || items.length > 0).length;
+      return listed([
+        received.length > 0 && `${received.length} in the letterbox${full === 0 ? '' : `, ${full} with goods`}`,
+        sent > 0 && `${sent} sent that nobody has taken`,
+      ]);
+    }),
+  ),
+  needing(
+    'land',
+    ofPlayer('land', 'land.mine', (parcels) => {
+      const forSale = parcels.filter(({ gold }) => gold > 0).length;
+      return parcels.length === 0
+        ? ''
+        : `${count(parcels.length, 'parcel')}${forSale === 0 ? '' : `, ${forSale} for sale`}`;
+    }),
+  ),
+  needing(
+    'guilds',
+    ofPlayer(
+      'guild',
+      'guilds.of',
+      (found) => (found === null ? '' : `${found.member.rank} of ${found.guild.name}`),
+      (player) => ({ player }),
+    ),
   ),
   ofStaff<ListedSanction[]>('bans', 'moderation.list', (list, { nowMs }) => {
     const inForce = list.filter(
@@ -62,13 +74,16 @@ export const sections: readonly Section[] = [
     );
     return inForce.map(({ kind, reason, untilMs }) => `${kind} ${untilWhen(untilMs)}: ${reason}`).join('; ');
   }),
-  ofStaff<{ readonly isOpen: boolean }[]>('reports', 'cases.about', (cases) => {
-    const open = cases.filter(({ isOpen }) => isOpen).length;
-    return listed([
-      open > 0 && `${count(open, 'case')} open`,
-      cases.length > open && `${count(cases.length - open, 'case')} closed`,
-    ]);
-  }),
+  needing(
+    'reports',
+    ofStaff<{ readonly isOpen: boolean }[]>('reports', 'cases.about', (cases) => {
+      const open = cases.filter(({ isOpen }) => isOpen).length;
+      return listed([
+        open > 0 && `${count(open, 'case')} open`,
+        cases.length > open && `${count(cases.length - open, 'case')} closed`,
+      ]);
+    }),
+  ),
   ofStaff<Proofs>('log-ins', 'proofs.of', ({ hasPassword, identities, devices }) =>
     [
       ...(hasPassword ? ['password'] : []),
@@ -87,6 +102,10 @@ interface Proofs {
   readonly hasPassword: boolean;
   readonly identities: readonly { readonly issuer: string }[];
   readonly devices: readonly unknown[];
+}
+
+function needing(needs: string, section: Section): Section {
+  return { ...section, needs };
 }
 
 function ofPlayer<Name extends CallName>(

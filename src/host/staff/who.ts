@@ -7,6 +7,7 @@ import { whereabouts } from '../../wire/position-calls.ts';
 import type { FoundPlayer, ShownPlayer, ShownSection } from '../../wire/support-questions.ts';
 import { type AskOptions, type Doors, EXIT_NOT_DONE } from '../ask.ts';
 import { callAsOperator, callEachRegionNode } from './calls.ts';
+import { readStock } from './described-features.ts';
 import { lineOf, playerInWorld } from './find-player.ts';
 import { plainText, printResult } from '../lines.ts';
 import { sections } from './who-sections.ts';
@@ -37,7 +38,9 @@ export async function showPlayer(
 /** Reads all sections about a player. `why` is recorded with the caller's name. */
 export async function lookAt(world: World, found: FoundPlayer, why: string, clock: Clock): Promise<ShownPlayer> {
   const { player } = found;
-  const read = sections.map(async ({ title, call, isAsPlayer, args, words }): Promise<readonly ShownSection[]> => {
+  const hasStock = await readStock(world);
+  const wanted = sections.filter(({ needs }) => needs === undefined || hasStock(needs));
+  const read = wanted.map(async ({ title, call, isAsPlayer, args, words }): Promise<readonly ShownSection[]> => {
     const section = { title, of: call.slice(0, call.lastIndexOf('.')) };
     const asked = {
       call,

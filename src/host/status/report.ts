@@ -10,6 +10,7 @@ import type { CallSummary } from '../../wire/world-view.ts';
 import type { ReplicaStanding } from './agreement.ts';
 import { formatDuration } from '../duration.ts';
 import { grouped, type Line, milliseconds, type Piece, piece } from '../lines.ts';
+import { deeds } from './screen.ts';
 import type { NodeFacts } from './view.ts';
 import type { HoldingsTotals, Totals } from '../../wire/world-view.ts';
 
@@ -93,10 +94,7 @@ export function describeReport(report: Report): readonly Line[] {
   ];
   if (report.playersWanted > 0) {
     lines.push(
-      [
-        piece(`${playersOf(report)}, ${grouped(report.trades)} trades, `),
-        piece(`${grouped(report.crafted)} crafts, ${grouped(report.said)} messages`),
-      ],
+      [piece(`${playersOf(report)}, ${deeds(report)}`)],
       [
         piece(`outcomes: ${grouped(done)} done, ${grouped(rejected)} rejected, `),
         piece(`${grouped(unavailable)} unavailable, ${grouped(uncertain)} uncertain`),

@@ -93,8 +93,11 @@ export function renderPlain(view: WorldView): string {
   return parts.join(' | ');
 }
 
-function deeds({ trades, crafted, said }: CrowdStats): string {
-  return `${grouped(trades)} trades, ${grouped(crafted)} crafts, ${grouped(said)} messages`;
+/** Counts what test players did. It omits crafts and messages until there are some: the world may lack both. */
+export function deeds({ trades, crafted, said }: Pick<CrowdStats, 'trades' | 'crafted' | 'said'>): string {
+  const crafts = crafted === 0 ? '' : `, ${grouped(crafted)} crafts`;
+  const messages = said === 0 ? '' : `, ${grouped(said)} messages`;
+  return `${grouped(trades)} trades${crafts}${messages}`;
 }
 
 /** Renders the crowd's statistics as one line. */

@@ -43,7 +43,7 @@ export function momentOf(text: string, nowMs: number): number | undefined {
 /** Returns the cause, or a sentence that says what is wrong with it. */
 export function causeOf({ call, from, to, item, entries, rightful, once }: CauseWish, nowMs: number): Cause | string {
   if (call === undefined && item === undefined && entries === undefined)
-    return 'Name the call that went wrong, such as quests.claim, or --item or --entries.';
+    return 'Name the call that went wrong, as FEATURE.CALL, or use --item or --entries.';
   if (call !== undefined && !/^[^.\s]+\.[^.\s]+$/.test(call))
     return `"${call}" is no call and no plan: write feature.call, or the number of a plan.`;
   const [fromMs, toMs] = [

@@ -41,7 +41,7 @@ interface Desk {
 export function listPlans(options: AskOptions, doors: Doors): Promise<number> {
   return atDesk(options, doors, async ({ plans }) => {
     const all = await plans.all();
-    const none = 'No exploit is being undone. To begin: bluemarble undo quests.claim --from 10:00 --rightful 50';
+    const none = 'No exploit is being undone. To begin: bluemarble undo FEATURE.CALL --from 10:00 --rightful 50';
     printResult(doors.terminal, options.isJson, all, all.length === 0 ? [none] : all.map(planLine));
     return 0;
   });
@@ -247,7 +247,7 @@ function linesOf(plan: number, { gold, items, players, waiting, failed }: Taken)
     ...(waiting.length === 0
       ? []
       : [
-          `Something of ${count(waiting.length, 'player')} is locked in letters, lots or offers: ${again} when those have ended.`,
+          `Something of ${count(waiting.length, 'player')} is set aside, for example in an offer: ${again} when it's free.`,
         ]),
     ...(failed.length === 0 ? [] : [`${count(failed.length, 'player')} could not be reached: ${again}.`]),
   ];
