@@ -4,7 +4,7 @@
 import type { JSX } from 'preact';
 import { troublesOf } from '../wire/troubles.ts';
 import type { RegionStanding } from '../wire/watch.ts';
-import type { NodeView } from '../wire/world-view.ts';
+import type { NodeView, WorldView } from '../wire/world-view.ts';
 import { SeriesLines } from './series-lines.tsx';
 import type { DrillProps } from './drills.tsx';
 import { hueOf } from './look.ts';
@@ -50,15 +50,7 @@ export function Health({ model, drills }: HealthProps): JSX.Element {
     const who = view.players.toLocaleString('en');
     return { name: view.region, who, reign: `epoch ${view.epoch}`, copies, hue: hueOf(place), isCut };
   });
-  const groups = look.view.groups.map(({ group, leader, term, members }): RowOf => {
-    const copies = members.map(({ name, lag }) => ({
-      name,
-      leads: name === leader,
-      lag,
-      lags: model.lagsOf(group, name),
-    }));
-    return { name: group, who: leader ?? 'nobody', reign: `term ${term}`, copies, isCut: leader === undefined };
-  });
+  const groups = look.view.groups.map((group) => groupRow(group, model));
   const waits = meanwhile(facts.features, look.standings);
   const troubles = troublesOf(look.view);
   return (
@@ -101,6 +93,16 @@ export function Health({ model, drills }: HealthProps): JSX.Element {
       />
     </>
   );
+}
+
+function groupRow({ group, leader, term, members }: WorldView['groups'][number], model: WorldModel): RowOf {
+  const copies = members.map(({ name, lag }) => ({
+    name,
+    leads: name === leader,
+    lag,
+    lags: model.lagsOf(group, name),
+  }));
+  return { name: group, who: leader ?? 'nobody', reign: `term ${term}`, copies, isCut: leader === undefined };
 }
 
 function Rows(props: {

@@ -17,6 +17,7 @@ import { Replay } from './replay.tsx';
 import { Stage } from './stage.ts';
 import { Story } from './story.ts';
 import { Names, Stream } from './stream.ts';
+import type { SupportProps } from './support.tsx';
 import { countsIn, Tables } from './tables.ts';
 import { nearestTown } from './town-names.ts';
 import { WorldModel } from './world-model.ts';
@@ -310,6 +311,16 @@ function featuresShown(regions: readonly string[]): FeaturesProps {
   };
 }
 
+function supportShown(): SupportProps {
+  return {
+    mayLook: operator.mayOrder,
+    whom: supported,
+    hasReports: hasStock('reports'),
+    ask: askSupport,
+    onFind: find,
+  };
+}
+
 function playShown(): PlayProps {
   return {
     player,
@@ -366,13 +377,7 @@ function draw(into: Element): void {
         },
       }}
       features={featuresShown(regions)}
-      support={{
-        mayLook: operator.mayOrder,
-        whom: supported,
-        hasReports: hasStock('reports'),
-        ask: askSupport,
-        onFind: find,
-      }}
+      support={supportShown()}
       play={playShown()}
       onTab={(next) => {
         tab = next;

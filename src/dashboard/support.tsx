@@ -227,10 +227,6 @@ function Correction({ call, player, ask, onDone }: Correcting & { readonly call:
     if (kind === 'done' || kind === 'waiting' || kind === 'rejected') setTrial(undefined);
     if (kind === 'done' || kind === 'waiting') onDone();
   };
-  const { outcome } = trial?.said ?? {};
-  // A player of another shard is reached by the call itself alone.
-  const isUnknown = outcome?.kind === 'rejected' && outcome.reason === 'no-preview';
-  const isPossible = outcome?.kind === 'done' || isUnknown;
   return (
     <div class="correction">
       <form class="call" onSubmit={(event) => void tryOut(event)} onInput={() => setTrial(undefined)}>
@@ -245,33 +241,52 @@ function Correction({ call, player, ask, onDone }: Correcting & { readonly call:
       </form>
       {trial !== undefined && (
         <form class="confirm" onSubmit={(event) => void confirm(event)}>
-          {outcome?.kind === 'done' ? (
-            <ul>
-              {trial.said.changes.map((change) => (
-                <li key={change}>{change}</li>
-              ))}
-            </ul>
-          ) : (
-            <p class={isUnknown ? 'soft' : 'bad'}>
-              {isUnknown ? `Nobody can say before what would change: ${outcome.detail}.` : wordsOf(trial.said)}
-            </p>
-          )}
-          {isPossible && (
-            <label>
-              Reason <input name="why" required maxlength={400} autocomplete="off" placeholder="ticket 812" />
-            </label>
-          )}
-          {isPossible && (
-            <button type="submit" disabled={isAsking}>
-              {call.needsSecond ? 'Ask a second person' : 'Do it'}
-            </button>
-          )}
+          <Confirmation preview={trial.said} needsSecond={call.needsSecond} isAsking={isAsking} />
         </form>
       )}
       <p role="status" class="soft">
         {answer}
       </p>
     </div>
+  );
+}
+
+interface ConfirmationProps {
+  readonly preview: Tried;
+  readonly needsSecond: boolean;
+  readonly isAsking: boolean;
+}
+
+/** Shows what a call would change, and asks for the reason if the call can be made. */
+function Confirmation({ preview, needsSecond, isAsking }: ConfirmationProps): JSX.Element {
+  const { outcome } = preview;
+  // A player of another shard is reached by the call itself alone.
+  const isUnknown = outcome.kind === 'rejected' && outcome.reason === 'no-preview';
+  const isPossible = outcome.kind === 'done' || isUnknown;
+  return (
+    <>
+      {outcome.kind === 'done' ? (
+        <ul>
+          {preview.changes.map((change) => (
+            <li key={change}>{change}</li>
+          ))}
+        </ul>
+      ) : (
+        <p class={isUnknown ? 'soft' : 'bad'}>
+          {isUnknown ? `Nobody can say before what would change: ${outcome.detail}.` : wordsOf(preview)}
+        </p>
+      )}
+      {isPossible && (
+        <label>
+          Reason <input name="why" required maxlength={400} autocomplete="off" placeholder="ticket 812" />
+        </label>
+      )}
+      {isPossible && (
+        <button type="submit" disabled={isAsking}>
+          {needsSecond ? 'Ask a second person' : 'Do it'}
+        </button>
+      )}
+    </>
   );
 }
 

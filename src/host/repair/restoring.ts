@@ -27,7 +27,6 @@ import { logRules, type WorldCode } from '../../services/topology/log-rules.ts';
 import { featuresNamed, surroundingsOf } from '../../services/topology/surroundings.ts';
 import { nodePlan, type NodePlan, type RegionPlan } from '../../services/topology/topology.ts';
 import { isOwnFeature } from '../../world/stock-mark.ts';
-import type { Feature } from '../../world/feature.ts';
 import { createVersionedMachine } from '../../world/group-machine.ts';
 import { callOf } from '../../world/named-calls.ts';
 import { codeOf } from '../code/remembered-code.ts';
@@ -151,7 +150,7 @@ export function restoreRegion(folder: string, region: string, wanted: Wanted): R
     const aside = copies.flatMap(({ parent }) => takePlace(parent, plan.name));
     const { sequence, timeMs, mark } = found;
     const settling = settlingCalls(plan, wanted.code);
-    const counts = found.replies.flatMap((reply, at) => (settling[at] ? [serviceValue(settling[at], reply)] : []));
+    const counts = found.replies.flatMap((reply, at) => (settling[at] && serviceValue(settling[at], reply)) ?? []);
     const jobs = counts.reduce(
       (all, each) => ({ asked: all.asked + each.asked, unasked: all.unasked + each.unasked }),
       NO_JOBS,
