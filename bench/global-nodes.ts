@@ -19,7 +19,7 @@ import type { Logger, Peers } from '../src/runtime/ports.ts';
 import { BatchedSender } from '../src/services/calls/batched-sender.ts';
 import { outcomeOf } from '../src/services/calls/group-calls.ts';
 import { type Ask, Route } from '../src/services/calls/route.ts';
-import { withAllFeatures } from '../src/services/topology/own-features.ts';
+import { withAllFeatures } from '../src/presets/world-topology.ts';
 import { withShards } from '../src/services/topology/shards.ts';
 import { seedTopology, type NodePlan, type Topology } from '../src/services/topology/topology.ts';
 import { decodePeerMessage, type PeerMessage } from '../src/wire/peer.ts';

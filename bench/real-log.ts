@@ -1,5 +1,5 @@
 // The state machine of one log, with all features that it has in a new world.
-import { withAllFeatures } from '../src/services/topology/own-features.ts';
+import { withAllFeatures } from '../src/presets/world-topology.ts';
 import { surroundingsOf } from '../src/services/topology/surroundings.ts';
 import { seedTopology } from '../src/services/topology/topology.ts';
 import { worldFeatures } from '../src/presets/catalogue.ts';

@@ -43,6 +43,7 @@ export {
 } from './authoring/table.ts';
 export { type Answer, type StandardSchema, type Taken, takes, type Taking } from './authoring/takes.ts';
 export { type World, world } from './authoring/world.ts';
+export type { WorldOptions } from './authoring/world-options.ts';
 export type { Outcome } from './base/errors.ts';
 export { flat, metresOf } from './base/flat-map.ts';
 export { InvalidInputError } from './base/errors.ts';
@@ -88,3 +89,4 @@ export type { Spot, Way } from './wire/spot.ts';
 export type { NodeStatus } from './wire/status.ts';
 export { stockFeatures } from './presets/catalogue.ts';
 export type { Feature } from './world/feature.ts';
+export type { ListedFeature, NewPlayers } from './world/world-setup.ts';

@@ -1,7 +1,8 @@
-// A world out of its features: the list of `Feature`s that `bluemarble up --world` runs, which still knows its types.
+// Builds the list of `Feature`s that `bluemarble up --world` runs. The list's type keeps the types of its calls.
 import { InvalidInputError } from '../base/errors.ts';
-import type { Offering } from '../wire/offer.ts';
+import type { Listing, Offering } from '../wire/offer.ts';
 import type { Feature } from '../world/feature.ts';
+import type { ListedFeature } from '../world/world-setup.ts';
 import { visits } from './visits-feature.ts';
 import type { OfferedBy } from './feature.ts';
 import { loggedFeature } from './logged-feature.ts';
@@ -9,23 +10,38 @@ import { mergingFeature } from './merging-feature.ts';
 import { Names } from './names.ts';
 import type { SomeFeature } from './plan.ts';
 import { hearsOfPlayers } from './visits.ts';
+import { isOptions, refuseMisplaced, setupBy, type WorldOptions } from './world-options.ts';
 
 type Features = Readonly<Record<string, SomeFeature>>;
 
-/** The list of features that `world()` returns. Clients and tests take the types of their calls from it. */
-export interface World<F extends Features>
-  extends ReadonlyArray<Feature>, Offering<{ readonly [Name in keyof F]: OfferedBy<F[Name]> }> {}
+/**
+ * The list of features that `world()` returns. Clients and tests take the types of their calls from it. `Stock` holds
+ * the names of the listed stock features.
+ */
+export interface World<F extends Features, Stock extends string = string>
+  extends ReadonlyArray<Feature>, Offering<{ readonly [Name in keyof F]: OfferedBy<F[Name]> }>, Listing<Stock> {}
 
 /**
  * Builds a world from features, and gives each feature its name. Make the result the default export of your world file.
+ * `options` lists the stock features that the world has. Without options, it has all stock features of release 0.1.0.
  * Pass features that write their own bytes, and those from `convergentFeature()` and `sagaFeature()`, as further
  * arguments.
  */
-export function world<F extends Features>(features: F, ...others: readonly Feature[]): World<F> {
+export function world<F extends Features, Listed extends ListedFeature = ListedFeature>(
+  features: F,
+  options?: WorldOptions<Listed> | Feature,
+  ...others: readonly Feature[]
+): World<F, Listed['name']> {
+  const hasOptions = isOptions(options);
+  const further = hasOptions || options === undefined ? others : [options as Feature, ...others];
+  refuseMisplaced([...Object.values(features), ...further]);
+  // An invalid entry of `further` has no name. The check of the whole world file reports it.
+  const own = [...Object.keys(features), ...further.map((feature) => feature?.name)];
+  const setup = hasOptions ? [setupBy(options, own)] : [];
   const names = new Names(features);
   const all = Object.entries(features).map(([name, feature]) => featureOf(name, feature, { features, names }));
   const hears = Object.values(features).some(({ '~plan': plan }) => hearsOfPlayers(plan));
-  return [...(hears ? [visits as Feature] : []), ...all, ...others] as unknown as World<F>;
+  return [...setup, ...(hears ? [visits as Feature] : []), ...all, ...further] as unknown as World<F, Listed['name']>;
 }
 
 function featureOf(
@@ -59,10 +75,10 @@ function featureOf(
   return loggedFeature({ name, plan, names: o.names, takersOf }) as Feature;
 }
 
-/** Clients find features by name beside their own face, and a promise has a `then`. */
+/** A client has its own `session` and `position`, and `await` would call a `then`. */
 const NAMES_TAKEN: readonly string[] = ['session', 'position', 'then'];
 
-/** Clients find calls and pushes of a feature by one name each. */
+/** A client finds each call and push of a feature by its name, so no two may share one. */
 function refuseNames(feature: string, { parts, '~plan': { commands, queries } }: SomeFeature): void {
   const pushes = Object.entries(parts).flatMap(([name, { kind }]) => (kind === 'push' ? [name] : []));
   const names = [...Object.keys(commands), ...Object.keys(queries), ...pushes];

@@ -36,4 +36,4 @@ const calls = feature('regional', {
     }),
   });
 
-export const forges: StockFeature<typeof calls> = stockFeature('forges', calls);
+export const forges: StockFeature<typeof calls> = { ...stockFeature('forges', calls), sendsTo: ['spoils'] };

@@ -88,7 +88,7 @@ const calls = feature('tunable', { done: crdt<Steps>(mapOf(mapOf(ORSet)), { rows
     if (reward.startsWith(PREFIX)) addOnce(done.at(player).at(reward.slice(PREFIX.length)), REWARDED, replica);
   });
 
-export const quests: StockFeature<typeof calls> = stockFeature('quests', calls);
+export const quests: StockFeature<typeof calls> = { ...stockFeature('quests', calls), sendsTo: ['rewards'] };
 
 function questsOf(done: Steps, player: number): readonly Quest[] {
   const mine = done.at(player);

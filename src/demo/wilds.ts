@@ -276,7 +276,7 @@ const calls = region
     if (known !== undefined) finds.insert({ place: { lat, lon }, kind: known, until: now + FINDS_LIE_MS });
   });
 
-export const wilds: StockFeature<typeof calls> = stockFeature('wilds', calls);
+export const wilds: StockFeature<typeof calls> = { ...stockFeature('wilds', calls), sendsTo: ['spoils'] };
 
 /** Returns a place to flee to, on the side opposite the danger. */
 function awayFrom(from: Spot, danger: Spot): Place {

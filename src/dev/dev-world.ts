@@ -17,7 +17,7 @@ import type { NodeDoors } from '../services/node-role.ts';
 import { startWorldNode, type WorldNode } from '../services/node.ts';
 import { isOfRules } from '../services/open-rules.ts';
 import { Incarnations } from '../services/topology/incarnations.ts';
-import { withAllFeatures } from '../services/topology/own-features.ts';
+import { withAllFeatures } from '../presets/world-topology.ts';
 import { SavedCode } from '../services/topology/saved-code.ts';
 import { logFeaturesOf, type NodePlan, type Topology } from '../services/topology/topology.ts';
 import { worldFeatures } from '../presets/catalogue.ts';

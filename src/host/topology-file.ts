@@ -7,7 +7,7 @@ import { readTopologyFile } from '../adapters/node/process-files.ts';
 import { InvalidInputError } from '../base/errors.ts';
 import { isLoopback } from '../base/host.ts';
 import { withHistory } from '../services/topology/lineage.ts';
-import { withAllFeatures } from '../services/topology/own-features.ts';
+import { withAllFeatures } from '../presets/world-topology.ts';
 import { addressFaults, soundTopology, validateTopology } from '../services/topology/topology-rules.ts';
 import {
   type GroupPlan,

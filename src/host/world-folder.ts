@@ -9,7 +9,7 @@ import { makeFolder, namesIn, publishJson, readJson, setAside } from '../adapter
 import { StartError } from '../adapters/node/start-error.ts';
 import { InvalidInputError } from '../base/errors.ts';
 import type { Entropy } from '../runtime/ports.ts';
-import { withAllFeatures } from '../services/topology/own-features.ts';
+import { withAllFeatures } from '../presets/world-topology.ts';
 import { type NodePlan, parseTopology, seedTopology, type Topology } from '../services/topology/topology.ts';
 import { withShards } from '../services/topology/shards.ts';
 import { validateTopology } from '../services/topology/topology-rules.ts';

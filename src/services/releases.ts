@@ -10,7 +10,7 @@ import type { NodeId } from '../base/id.ts';
 import type { Peers } from '../runtime/ports.ts';
 import { encodePeerMessage, type PeerMessage } from '../wire/peer.ts';
 import { STORE } from '../wire/levels.ts';
-import { sameCallsAs } from '../presets/catalogue.ts';
+import { sameCallsAs } from '../system/released-features.ts';
 import { isOwnFeature } from '../world/stock-mark.ts';
 import {
   areSameVersions,

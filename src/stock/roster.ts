@@ -191,7 +191,7 @@ const calls = book
     if (!ended.has(id)) write(ended, id, { atMs, at, said: reason }, replica);
   });
 
-export const roster: StockFeature<typeof calls> = stockFeature('roster', calls);
+export const roster: StockFeature<typeof calls> = { ...stockFeature('roster', calls), sendsTo: ['registrar'] };
 
 /** Builds a request that is checked against this replica. The log decides later, with its own state. */
 function wishing(kind: 'kick' | 'promote' | 'demote') {

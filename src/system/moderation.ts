@@ -358,5 +358,6 @@ export const moderation1: StockFeature<typeof firstCalls> = stockFeature(MODERAT
 /** The tables are the same as in the first version, so the version also names the new rule. */
 export const moderation: StockFeature<typeof calls> = {
   ...stockFeature(MODERATION, calls),
+  sendsTo: ['sanctions'],
   version: describedVersion(`${moderation1.version}, and the longer sanction stays`),
 };

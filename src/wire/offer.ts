@@ -47,3 +47,11 @@ export interface Offering<Offer> {
 }
 /** The `FeatureOffer` of each feature of a world, by name. */
 export type OfferOf<World> = World extends Offering<infer Offer> ? Exclude<Offer, undefined> : never;
+
+declare const STOCK: unique symbol;
+/** Attaches the names of a world's listed stock features to its type. It adds nothing at run time. */
+export interface Listing<Name extends string> {
+  readonly [STOCK]?: readonly Name[];
+}
+/** The names of the stock features that a world lists. It's `string` for a world without options, which has them all. */
+export type StockOf<World> = World extends Listing<infer Name> ? Name : string;

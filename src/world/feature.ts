@@ -289,6 +289,8 @@ export interface Feature<State = unknown> {
   shown?(state: State): Iterable<ShownRow>;
   /** The features whose state this one uses. They must come before it in the same group. */
   readonly needs: readonly string[];
+  /** The features in other logs that a stock feature sends events or background tasks to. It can't work without them. */
+  readonly sendsTo?: readonly string[];
   /** The calls that change the state, by name. */
   readonly commands: Readonly<Record<string, Command<State>>>;
   /** The calls that only read, by name. */

@@ -4,7 +4,7 @@ import test from 'node:test';
 import { CorruptionError, done } from '../../src/base/errors.ts';
 import { ownTruth, type OwnTruth } from '../../src/chaos/own-truth.ts';
 import { logRules, type StudioCode } from '../../src/services/topology/log-rules.ts';
-import { withAllFeatures } from '../../src/services/topology/own-features.ts';
+import { withAllFeatures } from '../../src/presets/world-topology.ts';
 import { surroundingsOf } from '../../src/services/topology/surroundings.ts';
 import { seedTopology, type Topology } from '../../src/services/topology/topology.ts';
 import { encodeCommand, encodeQuery, OF_A_SERVICE } from '../../src/wire/command.ts';

@@ -4,7 +4,7 @@ import test from 'node:test';
 import { knownCalls } from '../../src/client/known-calls.ts';
 import { callsToName, fieldsOf, hintOf, valueOf } from '../../src/dashboard/forms.ts';
 import { factsOf } from '../../src/host/page/page-facts.ts';
-import { withAllFeatures } from '../../src/services/topology/own-features.ts';
+import { withAllFeatures } from '../../src/presets/world-topology.ts';
 import { makeOffer } from '../../src/system/trade.ts';
 import { formOf, type Schema } from '../../src/wire/schema.ts';
 import { stockFeatures } from '../../src/presets/catalogue.ts';

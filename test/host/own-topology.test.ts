@@ -1,15 +1,10 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { withAllFeatures } from '../../src/services/topology/own-features.ts';
+import { withAllFeatures } from '../../src/presets/world-topology.ts';
 import { StartError } from '../../src/adapters/node/start-error.ts';
 import { asGrown, asNew, movedBy, spreadBy } from '../../src/host/topology-file.ts';
 import { printTopology } from '../../src/host/topology-file.ts';
-import {
-  type NodePlan,
-  parseTopology,
-  seedTopology,
-  type Topology,
-} from '../../src/services/topology/topology.ts';
+import { type NodePlan, parseTopology, seedTopology, type Topology } from '../../src/services/topology/topology.ts';
 import { smallTopology } from '../support/small-topology.ts';
 
 const read = (topology: Topology): Topology => parseTopology(JSON.parse(JSON.stringify(topology)));

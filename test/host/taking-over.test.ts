@@ -18,7 +18,7 @@ import { remembered, todaysStock } from '../../src/host/code/kept-code.ts';
 import { readWorldFile, type WorldFile } from '../../src/host/code/world-file.ts';
 import { findWorld, publishWorld, type World } from '../../src/host/world-folder.ts';
 import { LiveFeatures } from '../../src/services/topology/live-features.ts';
-import { withAllFeatures } from '../../src/services/topology/own-features.ts';
+import { withAllFeatures } from '../../src/presets/world-topology.ts';
 import type { Clock } from '../../src/runtime/ports.ts';
 import type { Topology } from '../../src/services/topology/topology.ts';
 import type { NodeStatus } from '../../src/wire/status.ts';

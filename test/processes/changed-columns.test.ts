@@ -9,7 +9,7 @@ import { keepCode } from '../../src/host/code/kept-code.ts';
 import { changeBy } from '../../src/host/code/world-change.ts';
 import { remembered, todaysStock } from '../../src/host/code/kept-code.ts';
 import { readWorldFile } from '../../src/host/code/world-file.ts';
-import { withAllFeatures } from '../../src/services/topology/own-features.ts';
+import { withAllFeatures } from '../../src/presets/world-topology.ts';
 import { parseTopology } from '../../src/services/topology/topology.ts';
 import { playerCalls } from '../../src/world/named-calls.ts';
 import { Fleet } from '../support/fleet.ts';

@@ -19,7 +19,7 @@ import test, { type TestContext } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import { makeProgram } from '../../src/cli/commands.ts';
 import { openWorld, publishWorld } from '../../src/host/world-folder.ts';
-import { withAllFeatures } from '../../src/services/topology/own-features.ts';
+import { withAllFeatures } from '../../src/presets/world-topology.ts';
 import { validateTopology } from '../../src/services/topology/topology-rules.ts';
 import { parseTopology, seedTopology } from '../../src/services/topology/topology.ts';
 import { stockFeatures } from '../../src/presets/catalogue.ts';

@@ -8,7 +8,7 @@ import { fileURLToPath } from 'node:url';
 import { keepCode, studioCode } from '../../src/host/code/kept-code.ts';
 import { readWorldFile } from '../../src/host/code/world-file.ts';
 import { describedWorld } from '../../src/services/calls/described-world.ts';
-import { withAllFeatures } from '../../src/services/topology/own-features.ts';
+import { withAllFeatures } from '../../src/presets/world-topology.ts';
 import { seedTopology } from '../../src/services/topology/topology.ts';
 import type { WorldDescription } from '../../src/wire/world-description.ts';
 import { worldFeatures } from '../../src/presets/catalogue.ts';

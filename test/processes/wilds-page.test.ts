@@ -10,7 +10,7 @@ import { WebSocketServer } from 'ws';
 import { openGamePage } from '../../src/adapters/node/game-page.ts';
 import { ThingsInSight } from '../../src/client/things.ts';
 import type { PlayerLink } from '../../src/runtime/ports.ts';
-import { withAllFeatures } from '../../src/services/topology/own-features.ts';
+import { withAllFeatures } from '../../src/presets/world-topology.ts';
 import { seedTopology } from '../../src/services/topology/topology.ts';
 import type { Place } from '../../src/wire/calls.ts';
 import { decodeUpdate } from '../../src/wire/motion.ts';

@@ -3,7 +3,7 @@ import test from 'node:test';
 import { nodeId } from '../../src/base/id.ts';
 import { Troubles } from '../../src/runtime/troubles.ts';
 import { CLOSED_MS, LOOK_EVERY_MS, type NodeSizes, PlayerRoom } from '../../src/services/player-room.ts';
-import { withAllFeatures } from '../../src/services/topology/own-features.ts';
+import { withAllFeatures } from '../../src/presets/world-topology.ts';
 import { seedTopology } from '../../src/services/topology/topology.ts';
 import { decodePeerMessage } from '../../src/wire/peer.ts';
 import { SeedWorld } from '../support/seed-world.ts';

@@ -6,7 +6,7 @@ import { Releases } from '../../src/services/releases.ts';
 import { LiveFeatures } from '../../src/services/topology/live-features.ts';
 import { featureVersionsOf } from '../../src/services/topology/log-rules.ts';
 import { featuresNamed } from '../../src/services/topology/surroundings.ts';
-import { withAllFeatures } from '../../src/services/topology/own-features.ts';
+import { withAllFeatures } from '../../src/presets/world-topology.ts';
 import { seedTopology } from '../../src/services/topology/topology.ts';
 import { decodePeerMessage } from '../../src/wire/peer.ts';
 import { formOf } from '../../src/wire/schema.ts';

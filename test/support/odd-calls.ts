@@ -1,7 +1,7 @@
 // Every call that a node takes from outside, with seeded arguments that are extreme or ill-formed.
 import assert from 'node:assert/strict';
 import { Random } from '../../src/base/random.ts';
-import { withAllFeatures } from '../../src/services/topology/own-features.ts';
+import { withAllFeatures } from '../../src/presets/world-topology.ts';
 import { seedTopology, type Topology } from '../../src/services/topology/topology.ts';
 import { accountCalls } from '../../src/wire/calls.ts';
 import { UNWATCH, unwatchArgs, WATCH, watchArgs } from '../../src/wire/live-queries.ts';

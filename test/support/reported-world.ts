@@ -1,7 +1,7 @@
 // Two regions with chat and the log of accounts: what players report there, and what staff see of it.
 import assert from 'node:assert/strict';
 import { surroundingsOf } from '../../src/services/topology/surroundings.ts';
-import { withAllFeatures } from '../../src/services/topology/own-features.ts';
+import { withAllFeatures } from '../../src/presets/world-topology.ts';
 import { seedTopology } from '../../src/services/topology/topology.ts';
 import type { ChatMessage } from '../../src/wire/regional-calls.ts';
 import type { Feature } from '../../src/world/feature.ts';

@@ -19,7 +19,7 @@ import type { AskOptions, Doors } from '../../src/host/ask.ts';
 import { KEY_FILE } from '../../src/host/world-folder.ts';
 import type { Secrets } from '../../src/runtime/ports.ts';
 import { issueKey } from '../../src/services/outside/service-key.ts';
-import { withAllFeatures } from '../../src/services/topology/own-features.ts';
+import { withAllFeatures } from '../../src/presets/world-topology.ts';
 import { seedTopology } from '../../src/services/topology/topology.ts';
 import { VirtualDisk } from '../../src/sim/machine/disk.ts';
 import { encodeLine } from '../../src/wire/audit-log.ts';

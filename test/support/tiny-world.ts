@@ -14,7 +14,7 @@ import { askingAmong, SagaOutbox } from '../../src/services/sagas/saga-outbox.ts
 import { SanctionsOutbox } from '../../src/services/sanctions-outbox.ts';
 import { BatchedSender } from '../../src/services/calls/batched-sender.ts';
 import { openRegionNode } from '../../src/services/region-node.ts';
-import { withAllFeatures } from '../../src/services/topology/own-features.ts';
+import { withAllFeatures } from '../../src/presets/world-topology.ts';
 import { featuresNamed } from '../../src/services/topology/surroundings.ts';
 import { seedTopology, type Topology } from '../../src/services/topology/topology.ts';
 import { decodePeerMessage, type GroupAnswer } from '../../src/wire/peer.ts';

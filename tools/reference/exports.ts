@@ -11,6 +11,11 @@ interface Entry {
 }
 const ENTRIES: readonly Entry[] = [
   { name: 'bluemarble', file: 'src/index.ts', use: 'features with tables, and nodes that a program of your own runs' },
+  {
+    name: 'bluemarble/stock',
+    file: 'src/presets/stock.ts',
+    use: 'the [stock features](stock-features.md) that a world lists',
+  },
   { name: 'bluemarble/client', file: 'src/client/index.ts', use: 'players, in browsers and in Node.js' },
   { name: 'bluemarble/test', file: 'src/sim/simulate/index.ts', use: 'tests that run a whole world' },
   {

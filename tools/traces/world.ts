@@ -11,7 +11,7 @@ import type { Clock, Peers, PlayerLink, PlayerListener, Secrets } from '../../sr
 import type { NodeDoors } from '../../src/services/node-role.ts';
 import { startWorldNode, type WorldNode } from '../../src/services/node.ts';
 import { Incarnations } from '../../src/services/topology/incarnations.ts';
-import { withAllFeatures } from '../../src/services/topology/own-features.ts';
+import { withAllFeatures } from '../../src/presets/world-topology.ts';
 import { seedTopology, type Topology } from '../../src/services/topology/topology.ts';
 import { EventQueue, MachineClock } from '../../src/sim/machine/queue.ts';
 import { VirtualDisk } from '../../src/sim/machine/disk.ts';

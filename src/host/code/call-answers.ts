@@ -4,7 +4,7 @@
 import { declaredTypes, type Project, projectOf } from '../../adapters/node/studio-project.ts';
 import { StartError } from '../../adapters/node/start-error.ts';
 import { describedWorld } from '../../services/calls/described-world.ts';
-import { withAllFeatures } from '../../services/topology/own-features.ts';
+import { withAllFeatures } from '../../presets/world-topology.ts';
 import { seedTopology } from '../../services/topology/topology.ts';
 import { InvalidInputError } from '../../base/errors.ts';
 import {

@@ -7,7 +7,7 @@ import { issuerPackages } from '../../adapters/issuers/known-issuer.ts';
 import { type LoadedModule, loadModule, type LoadOptions, type ModuleCode } from '../../adapters/node/module-file.ts';
 import { tryKept } from '../../adapters/node/kept-module.ts';
 import { StartError } from '../../adapters/node/start-error.ts';
-import { refuseUnsound } from '../../services/topology/own-features.ts';
+import { refuseUnsound } from '../../presets/sound-features.ts';
 import { type LogIns, readLogIns } from '../../wire/log-ins.ts';
 import type { DrawDeed } from '../../world/deed.ts';
 import { drawnCalls } from '../../world/drawn-calls.ts';

@@ -4,6 +4,7 @@
 import type { NodeId } from '../../base/id.ts';
 import { type ConvergentFeature, isConvergent } from '../../world/convergent/feature.ts';
 import type { Feature } from '../../world/feature.ts';
+import { setupOf } from '../../world/world-setup.ts';
 import type { Topology } from '../topology/topology.ts';
 
 export const STORE_NAME = 'store';
@@ -15,4 +16,9 @@ export function storeCopies({ regions }: Pick<Topology, 'regions'>): readonly No
 
 export function storeFeatures(features: readonly Feature[]): readonly ConvergentFeature[] {
   return features.filter(isConvergent);
+}
+
+/** Listed stock features may send events to the store even if no feature there handles them. The store then drops them. */
+export function hasStore(features: readonly Feature[]): boolean {
+  return features.some(isConvergent) || (setupOf(features)?.stock.length ?? 0) > 0;
 }

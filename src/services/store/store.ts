@@ -24,7 +24,7 @@ import { homeIn } from '../topology/surroundings.ts';
 import { regionNodesOf, type Topology } from '../topology/topology.ts';
 import { Dispatcher } from '../dispatcher.ts';
 import { StoreOutbox } from './store-outbox.ts';
-import { STORE_NAME, storeCopies, storeFeatures } from './store-plan.ts';
+import { hasStore, STORE_NAME, storeCopies, storeFeatures } from './store-plan.ts';
 
 /** So many numbers there are for the copies of one node, one of which is drawn at a time. */
 const REPLICAS_PER_NODE: number = 2 ** 20;
@@ -176,7 +176,7 @@ function answerHere(
 function openCopy(setting: NodeSetting, o: CopyOptions): StoreCopy | undefined {
   const { doors } = setting;
   // A running world may get its first one.
-  const mayBeAsked = setting.studio?.live !== undefined || storeFeatures(setting.features).length > 0;
+  const mayBeAsked = setting.studio?.live !== undefined || hasStore(setting.features);
   if (!mayBeAsked || doors.openStore === undefined) return undefined;
   const setAside = doors.setStoreAside?.bind(doors);
   return openWhole({ logger: doors.logger, name: STORE_NAME, setAside }, () => openFolder(setting, o));

@@ -1,17 +1,18 @@
-// What is wrong with a studio's features: all that can be known before a world starts, a sentence each.
+// Finds the faults in a studio's features that can be known before a world starts. Each fault is one sentence.
 //
-// `own-features` refuses with it what would otherwise end each node as it starts, again and again.
+// `presets/sound-features.ts` refuses a world file with them. Otherwise each node would end as it starts, every time.
 import { ByteReader, ByteWriter, joined } from '../../base/bytes.ts';
 import { atOnce } from '../../base/slices.ts';
 import { CALL_NAME_MAX } from '../../wire/player.ts';
 import { firstFeatures } from '../../wire/stock-facts.ts';
-import { worldFeatures } from '../../presets/catalogue.ts';
+import { isSystemName } from '../../system/system-features.ts';
 import { ERRANDS } from '../../world/convergent/outbox-tasks.ts';
 import { isConvergent } from '../../world/convergent/feature.ts';
 import { EVENTS } from '../../world/events.ts';
 import type { Feature, NeededStates } from '../../world/feature.ts';
 import { isSagaFeature, type SagaFeature } from '../../world/sagas/feature.ts';
 import type { Saga } from '../../world/sagas/saga.ts';
+import { listedWith, setupOf, unlistedIn } from '../../world/world-setup.ts';
 import { asyncIn, isFeature, lacksOf, nameOf } from './feature-shape.ts';
 
 /** As topologies have it; as saved states have it. */
@@ -22,8 +23,11 @@ const NAMES_TAKEN: readonly string[] = ['account', 'position', EVENTS];
 
 const AT_ONCE = 'a feature must decide at once, so use a saga for work that takes time';
 
-/** Of what a module exports; empty when all of them could stand beside the stock features in some world. */
-export function featureFaults(given: readonly unknown[]): readonly string[] {
+/** Checks the default export of a world file. `worldFeatures` returns all features of a world with these own ones. */
+export function featureFaults(
+  given: readonly unknown[],
+  worldFeatures: (own: readonly Feature[]) => readonly Feature[],
+): readonly string[] {
   if (given.length === 0) return ['the list of features is empty'];
   const lacking = given.flatMap((each, place) => {
     const lacks = lacksOf(each);
@@ -34,19 +38,20 @@ export function featureFaults(given: readonly unknown[]): readonly string[] {
   const twice = new Set(names.filter(isRepeated));
   const formerly = new Set(features.flatMap((feature) => feature.formerly ?? []).filter(isRepeated));
   const { ordered, circular } = inOrderOfNeeds(features);
+  const all = worldFeatures(features);
   return [
     ...lacking,
     ...[...twice].map((name) => `two features are named "${name}"`),
     ...[...formerly].map((name) => `two features were formerly "${name}": only one can have its state`),
     ...features.flatMap((feature) => [
-      ...nameFaults(feature.name),
+      ...nameFaults(feature.name, setupOf(features) !== undefined),
       ...promiseFaults(feature),
       ...callFaults(feature),
       ...(feature.events ?? []).flatMap(({ event }) => lengthFaults(event.name, 'an event')),
       ...asyncIn(feature).map((what) => `"${feature.name}" has an async ${what}: ${AT_ONCE}`),
     ]),
-    ...features.flatMap((feature) => needFaults(feature, features, given)),
-    ...features.flatMap((feature) => sagaFaults(feature, worldFeatures(features))),
+    ...features.flatMap((feature) => needFaults(feature, all, given)),
+    ...features.flatMap((feature) => sagaFaults(feature, all)),
     ...circularFaults(circular),
     ...(twice.size > 0 ? [] : stateFaults(worldFeatures(ordered), features)),
   ];
@@ -71,12 +76,15 @@ function isRepeated(name: string, place: number, names: readonly string[]): bool
   return names.indexOf(name) !== place;
 }
 
-function nameFaults(name: string): readonly string[] {
+function nameFaults(name: string, hasOptions: boolean): readonly string[] {
   if (name.length === 0 || name.length > NAME_MAX || bytesOf(name) > NAME_BYTES_MAX) {
     return [`"${name}" is no name of a feature: it needs 1 to ${NAME_MAX} characters, ${NAME_BYTES_MAX} bytes at most`];
   }
   if (NAMES_TAKEN.includes(name)) return [`"${name}" means something else in a world: give your feature another name`];
-  return firstFeatures.includes(name) ? [`"${name}" is a feature of the stock world: give yours another name`] : [];
+  if (hasOptions) return isSystemName(name) ? [`every world has the feature "${name}": give yours another name`] : [];
+  if (!firstFeatures.includes(name)) return [];
+  const choice = isSystemName(name) ? '' : ', or list your stock features with world({ … }, { stock: [] })';
+  return [`"${name}" is a feature of the stock world: give yours another name${choice}`];
 }
 
 function promiseFaults(feature: Feature): readonly string[] {
@@ -108,14 +116,16 @@ function lengthFaults(name: string, what: string): readonly string[] {
 /** Only features of one log can work on each other's states. */
 function needFaults(
   { name, promise, needs }: Feature,
-  own: readonly Feature[],
+  all: readonly Feature[],
   given: readonly unknown[],
 ): readonly string[] {
   return needs.flatMap((need) => {
-    const needed = worldFeatures(own).find((feature) => feature.name === need);
+    const needed = all.find((feature) => feature.name === need);
     if (needed === undefined) {
-      // One that lacks something is there, and was spoken of.
+      // The needed feature is incomplete, and has its own fault.
       if (given.some((each) => nameOf(each) === need)) return [];
+      const unlisted = unlistedFault(need, all);
+      if (unlisted !== undefined) return [`"${name}" needs "${need}", ${unlisted}`];
       return [`"${name}" needs "${need}", which there is not: add it to the list, or take it out of needs`];
     }
     if (needed.promise === promise) return [];
@@ -124,6 +134,11 @@ function needFaults(
         `make "${name}" ${needed.promise} too, or take "${need}" out of needs and send it events`,
     ];
   });
+}
+
+function unlistedFault(name: string, all: readonly Feature[]): string | undefined {
+  const stock = listedWith(name, unlistedIn(all))?.name;
+  return stock && `but the world doesn't list the stock feature "${stock}": add ${stock} to stock`;
 }
 
 function circularFaults(circular: readonly Feature[]): readonly string[] {
@@ -168,6 +183,8 @@ function commandFault(name: string, all: readonly Feature[]): string | undefined
   const dot = name.lastIndexOf('.');
   const [of, word] = [name.slice(0, dot), name.slice(dot + 1)];
   const feature = all.find((each) => each.name === of) ?? all.find((each) => each.formerly === of);
+  const unlisted = feature === undefined ? unlistedFault(of, all) : undefined;
+  if (unlisted !== undefined) return unlisted;
   if (feature === undefined || !Object.hasOwn(feature.commands, word)) {
     return 'and no feature has that command: name it as `feature.command`, or say isOutside';
   }

@@ -4,7 +4,7 @@
 import { InvalidInputError } from '../../base/errors.ts';
 import type { LogIns } from '../../wire/log-ins.ts';
 import type { CallAnswers } from '../../wire/world-description.ts';
-import { formerFeatures, foundingVersions } from '../../presets/catalogue.ts';
+import { formerFeatures, foundingVersions } from '../../system/released-features.ts';
 import { isOwnFeature } from '../../world/stock-mark.ts';
 import {
   type FeatureRegistry,
@@ -13,6 +13,7 @@ import {
   versionOfFeature,
 } from '../../world/feature-versions.ts';
 import type { Feature } from '../../world/feature.ts';
+import { unlistedIn } from '../../world/world-setup.ts';
 import { featuresNamed } from './surroundings.ts';
 import type { GroupPlan, LogFeatures } from './topology.ts';
 
@@ -117,7 +118,7 @@ export function logRules(
     },
     watch: (changed) => studio?.live?.watch(changed),
     find: (featureVersion) => {
-      const stock = featureVersion.code === '' ? formerFeatures.find((each) => isOf(each, featureVersion)) : undefined;
+      const stock = featureVersion.code === '' ? findStock(featureVersion, { features, studio }) : undefined;
       if (stock !== undefined) return stock;
       const today = features.find((each) => isOf(each, featureVersion));
       const isToday =
@@ -131,6 +132,18 @@ export function logRules(
       studio?.live?.refused(sentence, rules);
     },
   };
+}
+
+/** Finds any version of any stock feature, even one that the world has given up or has gained since the node started. */
+function findStock(featureVersion: FeatureVersion, code: WorldCode): Feature | undefined {
+  const findIn = (features: readonly Feature[]): Feature | undefined =>
+    features.find((each) => isOf(each, featureVersion) && !isOwnFeature(each));
+  return (
+    findIn(formerFeatures) ??
+    findIn(code.features) ??
+    findIn(featuresNow(code)) ??
+    findIn(unlistedIn(code.features).flatMap(({ features }) => features))
+  );
 }
 
 function isOf({ name, version }: Feature, featureVersion: FeatureVersion): boolean {

@@ -1,28 +1,19 @@
-// A studio's own features beside the stock ones: which may stand there, and in which logs they live.
+// Places features in the logs of a topology.
 //
-// The simulator and the host place them with it, so that what was simulated is what runs.
-import { InvalidInputError } from '../../base/errors.ts';
+// The simulator and the host both use it, so a simulated world has the same layout as a real one.
 import type { PromiseKind } from '../../wire/feature-calls.ts';
 import { firstFeatures } from '../../wire/stock-facts.ts';
-import { worldFeatures } from '../../presets/catalogue.ts';
 import { isOwnFeature } from '../../world/stock-mark.ts';
 import type { Feature } from '../../world/feature.ts';
-import { featureFaults, inOrderOfNeeds } from './feature-faults.ts';
+import { inOrderOfNeeds } from './feature-faults.ts';
 import type { GroupPlan, RegionPlan, Topology } from './topology.ts';
 
-/** The group that takes what is `linearizable` and needs nothing: the one of five. */
+/** A linearizable feature that needs no other goes into this group, which has five members. */
 const HOME = 'economy';
 
-/** Throws `InvalidInputError` with all that keeps them from standing beside the stock ones in any world. */
-export function refuseUnsound(given: readonly unknown[]): asserts given is readonly Feature[] {
-  const faults = featureFaults(given);
-  if (faults.length > 0) throw new InvalidInputError(faults.join('; '));
-}
-
 /**
- * The topology with these features: what is `linearizable` in the group of those that it needs, else in
- * `economy`, what is `regional` in every region, what is everywhere in each log, unless the topology names it itself. `validateTopology`
- * tells whether that can be run.
+ * Adds the features that the topology doesn't name yet. A linearizable feature joins the group of the features that it
+ * needs, or else `economy`. A regional feature joins every region. `validateTopology` says whether the result can run.
  */
 export function withOwnFeatures(topology: Topology, features: readonly Feature[]): Topology {
   const { ordered, circular } = inOrderOfNeeds(features);
@@ -34,15 +25,7 @@ export function withOwnFeatures(topology: Topology, features: readonly Feature[]
   const groups = topology.groups.map((group) => withFeatures(withoutOthers(group, features), everywhere));
   return {
     ...topology,
-    groups: grouped.reduce<readonly GroupPlan[]>(
-      (all, { name, needs }) =>
-        withFeature(
-          all,
-          name,
-          needs.filter((need) => !everywhere.includes(need)),
-        ),
-      groups,
-    ),
+    groups: grouped.reduce<readonly GroupPlan[]>((all, feature) => withFeature(all, feature, features), groups),
     regions: topology.regions.map((region) => withFeatures(region, [...everywhere, ...regional])),
   };
 }
@@ -52,27 +35,30 @@ function withFeatures<Plan extends GroupPlan | RegionPlan>(plan: Plan, names: re
   return further.length === 0 ? plan : { ...plan, features: [...plan.features, ...further] };
 }
 
-/** The same for a whole new world, which has the stock features too that came after the first release. */
-export function withAllFeatures(topology: Topology, own: readonly Feature[]): Topology {
-  return withOwnFeatures(topology, [...worldFeatures(own).filter(isLater), ...own]);
-}
-
-/** Topologies of the first release do not name them: a world may do without. */
-export function isLater(feature: Feature): boolean {
+/** Topologies of the first release don't name the stock features that came later, so a topology may lack them. */
+export function mayBeLeftOut(feature: Feature): boolean {
   return !isOwnFeature(feature) && !firstFeatures.includes(feature.name);
 }
 
-/** A stock feature that makes way for one of another promise leaves its group. */
+/** A stock feature leaves its group if a studio's feature with another guarantee replaces it. */
 function withoutOthers(group: GroupPlan, own: readonly Feature[]): GroupPlan {
   const isOther = (name: string): boolean =>
     own.some((feature) => feature.name === name && feature.promise !== 'linearizable');
   return group.features.some(isOther) ? { ...group, features: group.features.filter((name) => !isOther(name)) } : group;
 }
 
-/** `needs`: without those that every group has. */
-function withFeature(groups: readonly GroupPlan[], name: string, needs: readonly string[]): readonly GroupPlan[] {
-  if (groups.some(({ features }) => features.includes(name))) return groups;
-  const needed = groups.find(({ features }) => needs.some((need) => features.includes(need)));
-  const home = needed?.name ?? HOME;
-  return groups.map((group) => (group.name === home ? { ...group, features: [...group.features, name] } : group));
+function withFeature(groups: readonly GroupPlan[], feature: Feature, all: readonly Feature[]): readonly GroupPlan[] {
+  if (groups.some(({ features }) => features.includes(feature.name))) return groups;
+  // A feature that every group has says nothing about the right group.
+  const needs = feature.needs.filter((need) => !all.some(({ name, isEverywhere }) => name === need && isEverywhere));
+  const home = groups.find(({ features }) => needs.some((need) => features.includes(need)))?.name ?? HOME;
+  return groups.map((group) =>
+    group.name === home ? { ...group, features: withInserted(group.features, feature, all) } : group,
+  );
+}
+
+/** Adds the feature at the end, or before the first feature that needs it. */
+function withInserted(names: readonly string[], feature: Feature, all: readonly Feature[]): readonly string[] {
+  const first = names.findIndex((name) => all.some((each) => each.name === name && each.needs.includes(feature.name)));
+  return names.toSpliced(first < 0 ? names.length : first, 0, feature.name);
 }

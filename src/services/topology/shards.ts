@@ -4,8 +4,9 @@
 // holdings; the others have holdings and trade, and what is in every log.
 import { InvalidInputError, invariant } from '../../base/errors.ts';
 import { SHARDS, SHARDS_MAX } from '../../wire/journeys.ts';
-import { stockFeatures } from '../../presets/catalogue.ts';
+import { systemFeatures } from '../../system/system-features.ts';
 import type { Feature } from '../../world/feature.ts';
+import { SETUP } from '../../world/world-setup.ts';
 import type { GroupPlan, Topology } from './topology.ts';
 
 /** The topology with so many shards: a world may get more, never fewer. Throws `InvalidInputError`. */
@@ -23,7 +24,8 @@ export function withShards(topology: Topology, count: number): Topology {
   }
   const isInEach = ({ name, isSharded, isEverywhere }: Feature): boolean =>
     isSharded === true || (isEverywhere === true && hub.features.includes(name));
-  const features = stockFeatures.filter(isInEach).map(({ name }) => name);
+  const setup = hub.features.filter((name) => name === SETUP);
+  const features = [...setup, ...systemFeatures.filter(isInEach).map(({ name }) => name)];
   const taken = new Set([...groups, ...regions].map(({ number }) => number));
   const names = new Set(groups.map(({ name }) => name));
   const further: GroupPlan[] = [];

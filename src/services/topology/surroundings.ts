@@ -4,9 +4,11 @@
 // every entry. So the features that a log asks for are those of the code that decides it, whatever the world has by now.
 import { invariant } from '../../base/errors.ts';
 import { SHARDS } from '../../wire/journeys.ts';
-import { findFeature } from '../../presets/catalogue.ts';
+import { defaultFeatureNames } from '../../system/released-features.ts';
+import { isSystemName, systemFeatures } from '../../system/system-features.ts';
 import type { Feature, Surroundings } from '../../world/feature.ts';
 import { within } from '../../world/space/region-map.ts';
+import { isSetup } from '../../world/world-setup.ts';
 import { withOwnFeatures } from './own-features.ts';
 import type { Topology } from './topology.ts';
 
@@ -49,18 +51,28 @@ function homesIn(topology: Topology): Surroundings['homeOf'] {
   };
 }
 
-/** The number of the group that holds a feature while a studio has these; the topology is that of the node's start. */
+/**
+ * Returns the number of the group that holds a feature while the studio's code is `own`. Nodes that started at different
+ * times have different features in their topologies, but must all give the same answer.
+ */
 function homeBy(topology: Topology, name: string, own: readonly Feature[]): number | undefined {
-  const feature = own.find((each) => each.name === name);
-  // It's gone by that code: what its log began with is known there all the same, as it always was.
-  if (feature === undefined && own.length > 0 && findFeature(name) === undefined) {
-    return topology.groups.find(({ began, features }) => (began?.map((ruled) => ruled.name) ?? features).includes(name))
-      ?.number;
+  const listed = own.find(isSetup)?.listed;
+  const stock = listed === undefined ? [] : [...systemFeatures, ...listed.flatMap(({ features }) => features)];
+  const chosen = [...stock, ...own];
+  const feature = chosen.find((each) => each.name === name);
+  if (feature === undefined && own.length > 0 && !isSystemName(name)) {
+    // This code has no such feature. A removed feature of the studio keeps the home that it began with.
+    if (!defaultFeatureNames.includes(name)) return firstHomeIn(topology, name);
+    if (listed !== undefined) return undefined;
   }
   const known = homeIn(topology, name);
   if (known !== undefined || feature?.promise !== 'linearizable') return known;
-  // It came after that start, or is gone by now: it is where every world puts it.
-  return withOwnFeatures(topology, own).groups.find(({ features }) => features.includes(name))?.number;
+  // The feature came after the node started, or is gone by now. Every node places it in the same way.
+  return withOwnFeatures(topology, chosen).groups.find(({ features }) => features.includes(name))?.number;
+}
+
+function firstHomeIn({ groups }: Topology, name: string): number | undefined {
+  return groups.find(({ began, features }) => (began?.map((ruled) => ruled.name) ?? features).includes(name))?.number;
 }
 
 /** The number of the group that holds a feature. */

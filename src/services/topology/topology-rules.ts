@@ -9,7 +9,7 @@ import { VOTERS_MAX } from '../../protocols/raft/messages.ts';
 import type { PromiseKind } from '../../wire/feature-calls.ts';
 import { SHARDS_MAX } from '../../wire/journeys.ts';
 import type { Feature } from '../../world/feature.ts';
-import { isLater } from './own-features.ts';
+import { mayBeLeftOut } from './own-features.ts';
 import { type GroupPlan, parseTopology, type RegionPlan, type Topology } from './topology.ts';
 
 /** Two copies can't outvote a dead third: fewer than three keep no `linearizable` promise. */
@@ -191,7 +191,7 @@ function featureFaults(topology: Topology, features: readonly Feature[]): string
   }
   faults.push(...shardFaults(topology, features));
   for (const feature of features) {
-    if (feature.promise !== 'linearizable' || homes.has(feature.name) || isLater(feature)) continue;
+    if (feature.promise !== 'linearizable' || homes.has(feature.name) || mayBeLeftOut(feature)) continue;
     faults.push(`Feature "${feature.name}" is in no group: add it to one.`);
   }
   return faults;
@@ -274,7 +274,7 @@ function copyFaults(topology: Topology, region: RegionPlan): string[] {
 function regionalFeatureFaults(topology: Topology, features: readonly Feature[]): string[] {
   const promising = features.filter(({ promise, isEverywhere }) => promise === 'regional' || isEverywhere === true);
   const regional = promising.map(({ name }) => name);
-  const needed = promising.filter((feature) => !isLater(feature)).map(({ name }) => name);
+  const needed = promising.filter((feature) => !mayBeLeftOut(feature)).map(({ name }) => name);
   return topology.regions.flatMap(({ name, features: held }) => [
     ...held
       .filter((feature) => !regional.includes(feature))

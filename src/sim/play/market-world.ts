@@ -1,7 +1,7 @@
 // The world of players who buy in a shop, whose sagas go through three logs and a bank, and who fight a boss by a lock.
 //
 // Some runs with regions have it in the place of the stock world, which it is besides.
-import { withAllFeatures } from '../../services/topology/own-features.ts';
+import { withAllFeatures } from '../../presets/world-topology.ts';
 import { seedTopology, type Topology } from '../../services/topology/topology.ts';
 import type { DrawDeed } from '../../world/deed.ts';
 import type { Feature } from '../../world/feature.ts';
@@ -24,7 +24,9 @@ const drawDeed: DrawDeed = (random, player, known) => {
   const lock = known.locks?.get(player);
   if (lock === undefined) {
     const forMs = random.integer(LOCK_MS_MIN, LOCK_MS_MAX);
-    return random.chance(1, 2) ? { call: 'locks.acquire', args: { names: ['boss'], forMs } } : { call: 'locks.mine', args: null };
+    return random.chance(1, 2)
+      ? { call: 'locks.acquire', args: { names: ['boss'], forMs } }
+      : { call: 'locks.mine', args: null };
   }
   if (lock.token === 0) return { call: 'locks.mine', args: null };
   if (dice < 8) return { call: 'boss.strike', args: { token: lock.token } };
@@ -35,6 +37,9 @@ export const marketWorld: WorldUnderTest = worldOf(features, drawDeed, topologyO
 
 function topologyOf(): Topology {
   const seed = seedTopology({ world: 'simulated' });
-  const groups = seed.groups.map((group) => ({ ...group, features: [...group.features, ...(HOMES[group.name] ?? [])] }));
+  const groups = seed.groups.map((group) => ({
+    ...group,
+    features: [...group.features, ...(HOMES[group.name] ?? [])],
+  }));
   return simulated(withAllFeatures({ ...seed, groups }, features), IN_SPACE);
 }

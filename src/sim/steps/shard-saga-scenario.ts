@@ -4,7 +4,7 @@
 // done whole or undone whole, and gold and items are where their players live.
 import { shardsOf, surroundingsOf } from '../../services/topology/surroundings.ts';
 import { IN_SPACE, simulated } from '../play/worlds.ts';
-import { withAllFeatures } from '../../services/topology/own-features.ts';
+import { withAllFeatures } from '../../presets/world-topology.ts';
 import { withShards } from '../../services/topology/shards.ts';
 import { seedTopology, type Topology } from '../../services/topology/topology.ts';
 import { myHoldings, openHoldings } from '../../wire/calls.ts';

@@ -5,7 +5,7 @@
 import { shardsOf, surroundingsOf } from '../../services/topology/surroundings.ts';
 import { withShards } from '../../services/topology/shards.ts';
 import { IN_SPACE, simulated } from '../play/worlds.ts';
-import { withAllFeatures } from '../../services/topology/own-features.ts';
+import { withAllFeatures } from '../../presets/world-topology.ts';
 import { seedTopology, type Topology } from '../../services/topology/topology.ts';
 import type { Shape } from '../../wire/call-shape.ts';
 import { type HoldingsView, myHoldings, openHoldings } from '../../wire/calls.ts';

@@ -13,7 +13,7 @@ import { remembered, todaysStock } from '../../../src/host/code/kept-code.ts';
 import { readWorldFile, type WorldFile } from '../../../src/host/code/world-file.ts';
 import { findWorld, publishWorld, type World } from '../../../src/host/world-folder.ts';
 import { LiveFeatures } from '../../../src/services/topology/live-features.ts';
-import { withAllFeatures } from '../../../src/services/topology/own-features.ts';
+import { withAllFeatures } from '../../../src/presets/world-topology.ts';
 import { seedTopology } from '../../../src/services/topology/topology.ts';
 import { worldFeatures } from '../../../src/presets/catalogue.ts';
 import { studioFolder } from '../../support/studio-folder.ts';

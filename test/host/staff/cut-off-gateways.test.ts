@@ -4,7 +4,7 @@ import test from 'node:test';
 import { nodeId } from '../../../src/base/id.ts';
 import { cutOffGateways } from '../../../src/host/staff/cut-off-gateways.ts';
 import { issueKey } from '../../../src/services/outside/service-key.ts';
-import { withAllFeatures } from '../../../src/services/topology/own-features.ts';
+import { withAllFeatures } from '../../../src/presets/world-topology.ts';
 import { seedTopology } from '../../../src/services/topology/topology.ts';
 import { VirtualDisk } from '../../../src/sim/machine/disk.ts';
 import { closings } from '../../../src/wire/player.ts';

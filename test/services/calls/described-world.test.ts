@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { describedWorld } from '../../../src/services/calls/described-world.ts';
-import { withAllFeatures } from '../../../src/services/topology/own-features.ts';
+import { withAllFeatures } from '../../../src/presets/world-topology.ts';
 import { seedTopology } from '../../../src/services/topology/topology.ts';
 import { feature, push, reject, t, table, takes, world } from '../../../src/index.ts';
 import { stockFeatures, worldFeatures } from '../../../src/presets/catalogue.ts';

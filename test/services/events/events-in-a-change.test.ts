@@ -4,7 +4,7 @@ import test from 'node:test';
 import { event, feature, t, table, world } from 'bluemarble';
 import { atApiLevel, FIRST_API_LEVEL } from '../../../src/base/api-level.ts';
 import { issueKey } from '../../../src/services/outside/service-key.ts';
-import { withAllFeatures } from '../../../src/services/topology/own-features.ts';
+import { withAllFeatures } from '../../../src/presets/world-topology.ts';
 import { SavedCode } from '../../../src/services/topology/saved-code.ts';
 import { logFeaturesOf } from '../../../src/services/topology/topology.ts';
 import type { Columns } from '../../../src/wire/columns.ts';

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import test from 'node:test';
 import { ByteWriter } from '../../../src/base/bytes.ts';
-import { withAllFeatures } from '../../../src/services/topology/own-features.ts';
+import { withAllFeatures } from '../../../src/presets/world-topology.ts';
 import { seedTopology } from '../../../src/services/topology/topology.ts';
 import type * as motion from '../../../src/wire/motion.ts';
 import { encodeUpdate } from '../../../src/wire/motion.ts';
@@ -25,20 +25,26 @@ test('whoever does not ask for things gets ticks, corrections and pushes as befo
   await seed.clock.live(10_000);
   assert.ok(ann.things.length > 0);
 
-  const kinds = new Set(link.motion.map((frame) => {
-    const read = former.decodeServerMotion(frame);
-    if (read.kind === 'correction') {
-      assert.deepEqual(former.encodeCorrection(read.correction), frame);
-    } else {
-      const writer = new ByteWriter(64);
-      former.writeTickHead(writer as never, read.timeMs);
-      for (const avatar of read.avatars) former.writeAvatar(writer as never, { ...avatar, atMs: read.timeMs }, read.timeMs);
-      assert.deepEqual(writer.finish(), frame);
-    }
-    return read.kind;
-  }));
+  const kinds = new Set(
+    link.motion.map((frame) => {
+      const read = former.decodeServerMotion(frame);
+      if (read.kind === 'correction') {
+        assert.deepEqual(former.encodeCorrection(read.correction), frame);
+      } else {
+        const writer = new ByteWriter(64);
+        former.writeTickHead(writer as never, read.timeMs);
+        for (const avatar of read.avatars)
+          former.writeAvatar(writer as never, { ...avatar, atMs: read.timeMs }, read.timeMs);
+        assert.deepEqual(writer.finish(), frame);
+      }
+      return read.kind;
+    }),
+  );
   assert.deepEqual([...kinds].toSorted(), ['correction', 'tick']);
   const pushes = link.frames.flatMap(({ push }) => (typeof push === 'string' ? [push] : []));
-  assert.deepEqual(pushes.filter((push) => /things|\$/.test(push)), []);
+  assert.deepEqual(
+    pushes.filter((push) => /things|\$/.test(push)),
+    [],
+  );
   assert.deepEqual(seed.failures, []);
 });

@@ -4,7 +4,7 @@ import test from 'node:test';
 import { feature, t, table, takes, world } from '../../../src/index.ts';
 import { distanceMm } from '../../../src/base/earth.ts';
 import { issueKey } from '../../../src/services/outside/service-key.ts';
-import { withAllFeatures } from '../../../src/services/topology/own-features.ts';
+import { withAllFeatures } from '../../../src/presets/world-topology.ts';
 import { seedTopology } from '../../../src/services/topology/topology.ts';
 import { decodeServerMotion } from '../../../src/wire/motion.ts';
 import { SeedWorld, REGION } from '../../support/seed-world.ts';
@@ -12,7 +12,9 @@ import { plainSecrets } from '../../support/tiny-world.ts';
 import { METRE, PARIS, WorldWalker } from '../../support/world-walker.ts';
 
 const pits = feature('regional', { pits: table({ id: t.id, place: t.place }) }).commands({
-  fall: takes({ metres: t.int }, ({ player, move }, { metres }) => move(player, { lat: PARIS.lat + metres * METRE, lon: PARIS.lon })),
+  fall: takes({ metres: t.int }, ({ player, move }, { metres }) =>
+    move(player, { lat: PARIS.lat + metres * METRE, lon: PARIS.lon }),
+  ),
 });
 
 function stands(who: WorldWalker): { readonly lat: number; readonly lon: number } | undefined {

@@ -1,7 +1,7 @@
 // The stock feature `wilds` in a whole world: things grow where players are, one taker has each, and beasts fight back.
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { withAllFeatures } from '../../../src/services/topology/own-features.ts';
+import { withAllFeatures } from '../../../src/presets/world-topology.ts';
 import { seedTopology } from '../../../src/services/topology/topology.ts';
 import { placeAt } from '../../../src/wire/spot.ts';
 import type { SeenThing } from '../../../src/wire/things.ts';

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import type { Pending } from '../../../src/client/world-calls.ts';
 import { event, feature, t, table, world } from '../../../src/index.ts';
-import { withAllFeatures } from '../../../src/services/topology/own-features.ts';
+import { withAllFeatures } from '../../../src/presets/world-topology.ts';
 import { seedTopology } from '../../../src/services/topology/topology.ts';
 import { SimulatedGame } from '../../../src/sim/simulate/game.ts';
 import { valueOf } from '../../support/players.ts';

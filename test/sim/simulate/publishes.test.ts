@@ -8,7 +8,7 @@ import { Random } from '../../../src/base/random.ts';
 import type { Pending } from '../../../src/client/world-calls.ts';
 import { changeBy } from '../../../src/host/code/world-change.ts';
 import { remembered, todaysStock } from '../../../src/host/code/kept-code.ts';
-import { withAllFeatures } from '../../../src/services/topology/own-features.ts';
+import { withAllFeatures } from '../../../src/presets/world-topology.ts';
 import { seedTopology } from '../../../src/services/topology/topology.ts';
 import { SimulatedGame } from '../../../src/sim/simulate/game.ts';
 import { type PlayedCode, rehearse } from '../../../src/sim/simulate/rehearse.ts';

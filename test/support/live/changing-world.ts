@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import type { NodeId } from '../../../src/base/id.ts';
 import { issueKey } from '../../../src/services/outside/service-key.ts';
 import { featureVersionsOf } from '../../../src/services/topology/log-rules.ts';
-import { withAllFeatures } from '../../../src/services/topology/own-features.ts';
+import { withAllFeatures } from '../../../src/presets/world-topology.ts';
 import { SavedCode } from '../../../src/services/topology/saved-code.ts';
 import { withShards } from '../../../src/services/topology/shards.ts';
 import { featuresNamed } from '../../../src/services/topology/surroundings.ts';

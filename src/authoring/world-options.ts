@@ -1,0 +1,127 @@
+// Checks the options of `world()`, and turns them into the feature `$setup`.
+//
+// `world.ts` calls it while a world file loads. Each error says what to write.
+import { InvalidInputError } from '../base/errors.ts';
+import type { Feature } from '../world/feature.ts';
+import { KIND_MAX } from '../world/ledger/ledger.ts';
+import { type ListedFeature, listedWith, type NewPlayers, setupFeature } from '../world/world-setup.ts';
+
+/** The options of `world()`. A world with options has only the system's features, the listed ones and your own. */
+export interface WorldOptions<Listed extends ListedFeature = ListedFeature> {
+  /** The stock features that players can use, from `bluemarble/stock`. Write `[]` for none. */
+  readonly stock: readonly Listed[];
+  /** The gold and items that each new player gets. */
+  readonly newPlayers?: Partial<NewPlayers>;
+}
+
+/** The gold of a full shard of such players still adds up to an exact integer. */
+const FIRST_GOLD_MAX = 1_000_000_000;
+/** One entry creates all of a player's first items. */
+const FIRST_ITEMS_MAX = 16;
+
+const IMPORT = "import { chat } from 'bluemarble/stock'";
+const GOODS = "write newPlayers: { gold: 0, items: ['sword'] }";
+
+type Fields = Readonly<Record<string, unknown>>;
+
+/** Tells the options from a feature, which `world()` accepts in the same place. */
+export function isOptions(value: unknown): boolean {
+  if (value === undefined || isListed(value)) return false;
+  return !isFields(value) || !['commands', 'promise', 'guarantee'].some((field) => field in value);
+}
+
+/** `own` holds the names of the studio's features. Throws `InvalidInputError`. */
+export function setupBy(options: unknown, own: readonly string[]): Feature {
+  if (!isFields(options)) {
+    throw new InvalidInputError('the options of world() must be an object: write world({ … }, { stock: [chat] })');
+  }
+  refuseUnknownKeys(options, ['stock', 'newPlayers'], 'world()');
+  const listed = readStock(options['stock']);
+  refuseDoubleNames(listed, own);
+  refuseMissingNeeds(listed);
+  const { newPlayers } = options;
+  return setupFeature(listed, newPlayers === undefined ? undefined : readNewPlayers(newPlayers)) as Feature;
+}
+
+/** Throws `InvalidInputError` for a stock feature, or for options, that stand among the studio's own features. */
+export function refuseMisplaced(own: readonly unknown[]): void {
+  if (own.some((each) => isFields(each) && isOptions(each) && 'stock' in each)) {
+    throw new InvalidInputError(
+      'the options of world() must be its second argument: write world({ … }, { stock: [] })',
+    );
+  }
+  const name = own.find(isListed)?.name;
+  if (name === undefined) return;
+  throw new InvalidInputError(`"${name}" is a stock feature: list it as world({ … }, { stock: [${name}] })`);
+}
+
+function refuseUnknownKeys(fields: Fields, known: readonly string[], owner: string): void {
+  const unknown = Object.keys(fields).find((key) => !known.includes(key));
+  if (unknown === undefined) return;
+  throw new InvalidInputError(`${owner} has no option "${unknown}": write ${known.join(' or ')}`);
+}
+
+function readStock(stock: unknown): readonly ListedFeature[] {
+  if (!Array.isArray(stock)) {
+    throw new InvalidInputError('the options of world() need a list of stock features: write stock: [] for none');
+  }
+  return Array.from(stock, (each: unknown, place) => {
+    if (isListed(each)) return each;
+    const what = typeof each === 'string' ? `the text "${each}"` : `number ${place + 1}`;
+    throw new InvalidInputError(
+      `${what} in stock is no stock feature: write ${IMPORT} and stock: [chat]. ` +
+        'Your own features belong in the first argument of world()',
+    );
+  });
+}
+
+function refuseDoubleNames(listed: readonly ListedFeature[], own: readonly string[]): void {
+  const twice = listed.find(({ name }, place) => listed.findIndex((other) => other.name === name) !== place);
+  if (twice !== undefined) throw new InvalidInputError(`stock lists "${twice.name}" twice: remove one of them`);
+  for (const name of own) {
+    const stock = listedWith(name, listed)?.name;
+    if (stock === undefined) continue;
+    const what = stock === name ? 'is in stock' : `comes with the stock feature "${stock}"`;
+    throw new InvalidInputError(
+      `"${name}" is your own feature and also ${what}: remove ${stock} from stock, or give yours another name`,
+    );
+  }
+}
+
+function refuseMissingNeeds(listed: readonly ListedFeature[]): void {
+  const faults = listed.flatMap(({ name, needs }) =>
+    needs
+      .filter((need) => !listed.some((other) => other.name === need))
+      .map((need) => `the stock feature "${name}" needs the stock feature "${need}": add ${need} to stock`),
+  );
+  if (faults.length > 0) throw new InvalidInputError(faults.join('; '));
+}
+
+function readNewPlayers(given: unknown): NewPlayers {
+  if (!isFields(given)) throw new InvalidInputError(`newPlayers must be an object: ${GOODS}`);
+  refuseUnknownKeys(given, ['gold', 'items'], 'newPlayers');
+  const { gold = 0, items = [] } = given;
+  if (typeof gold !== 'number' || !Number.isInteger(gold) || gold < 0 || gold > FIRST_GOLD_MAX) {
+    throw new InvalidInputError(`newPlayers.gold must be a whole number from 0 to ${FIRST_GOLD_MAX}: ${GOODS}`);
+  }
+  const kinds: readonly unknown[] | undefined = Array.isArray(items) ? Array.from(items) : undefined;
+  if (kinds === undefined || kinds.length > FIRST_ITEMS_MAX || !kinds.every(isKind)) {
+    throw new InvalidInputError(
+      `newPlayers.items must list up to ${FIRST_ITEMS_MAX} kinds, each of 1 to ${KIND_MAX} characters: ${GOODS}`,
+    );
+  }
+  // `Math.abs` turns -0 into 0, which the ledger can store.
+  return { gold: Math.abs(gold), items: kinds };
+}
+
+function isKind(kind: unknown): kind is string {
+  return typeof kind === 'string' && kind.length >= 1 && kind.length <= KIND_MAX && kind.isWellFormed();
+}
+
+function isListed(value: unknown): value is ListedFeature {
+  return isFields(value) && value['kind'] === 'stock' && Array.isArray(value['features']);
+}
+
+function isFields(value: unknown): value is Fields {
+  return typeof value === 'object' && value !== null && !Array.isArray(value);
+}

@@ -1,0 +1,36 @@
+// Places all features of a new world in a topology.
+//
+// `up`, `dev` and the simulator call it with the default topology, or with an operator's file.
+import { mayBeLeftOut, withOwnFeatures } from '../services/topology/own-features.ts';
+import type { GroupPlan, RegionPlan, Topology } from '../services/topology/topology.ts';
+import type { Feature } from '../world/feature.ts';
+import { isOwnFeature } from '../world/stock-mark.ts';
+import { setupOf } from '../world/world-setup.ts';
+import { findFeature, worldFeatures } from './catalogue.ts';
+
+/**
+ * Returns the topology with the features of a world whose file exports `own`. If that file has options, the topology
+ * loses the stock features that the file doesn't list. So one topology file serves any selection.
+ */
+export function withAllFeatures(topology: Topology, own: readonly Feature[]): Topology {
+  const all = worldFeatures(own);
+  if (setupOf(own) === undefined) return withOwnFeatures(topology, [...all.filter(mayBeLeftOut), ...own]);
+  return withOwnFeatures(withoutUnlisted(topology, all), all);
+}
+
+/** A studio's feature doesn't inherit the place of a stock feature with the same name, unless both have one guarantee. */
+function withoutUnlisted(topology: Topology, all: readonly Feature[]): Topology {
+  const kept = <Plan extends GroupPlan | RegionPlan>(plan: Plan, promise: Feature['promise']): Plan => ({
+    ...plan,
+    features: plan.features.filter((name) => {
+      if (findFeature(name) === undefined) return true;
+      const feature = all.find((each) => each.name === name);
+      return feature !== undefined && (!isOwnFeature(feature) || feature.promise === promise);
+    }),
+  });
+  return {
+    ...topology,
+    groups: topology.groups.map((group) => kept(group, 'linearizable')),
+    regions: topology.regions.map((region) => kept(region, 'regional')),
+  };
+}

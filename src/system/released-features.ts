@@ -1,0 +1,52 @@
+// Records which features, and which versions of them, released worlds have.
+//
+// Nodes replay old entries by this record, and use it to talk to nodes of earlier releases. Never change what it says.
+import type { Feature } from '../world/feature.ts';
+import { accounts1 } from './accounts.ts';
+import { moderation1 } from './moderation.ts';
+import { names1 } from './names-1.ts';
+import { proofs1 } from './proofs.ts';
+import { staff1 } from './staff.ts';
+
+/** A world file without options has these features, in this order. The list is frozen. */
+export const defaultFeatureNames: readonly string[] = [
+  'accounts sanctions moderation proofs sessions staff looks erasures cases',
+  'names names-staff guilds registrar succession',
+  'holdings holdings-staff trade shards locks auctions mail mail-staff land land-staff freight rewards gifts',
+  'attendance spoils undo idle-guests idle-holdings restrictions',
+  'placement',
+  'chat reports erased crafting hunting stash wilds forges spawns avatars',
+  'friends feats quests roster',
+].flatMap((line) => line.split(' '));
+
+/** These features came after the first releases, and stayed at version 1 until `sessions` was added. */
+const BEFORE_SESSIONS = [moderation1, proofs1, staff1] as readonly unknown[] as readonly Feature[];
+
+/** These earlier versions of stock features replay the log entries of their time. */
+export const formerFeatures: readonly Feature[] = [names1 as Feature, accounts1 as Feature, ...BEFORE_SESSIONS];
+
+/** Maps a stock feature to an earlier version whose calls its newest version still accepts in full. */
+export const sameCallsAs: Readonly<Record<string, number>> = { accounts: 1, ...versionsOf(BEFORE_SESSIONS) };
+
+/** Stock features had these versions in 0.1.0. */
+export const firstVersions: Readonly<Record<string, number>> = {
+  accounts: 1,
+  names: 1,
+  holdings: 3,
+  trade: 1,
+  placement: 2,
+  chat: 1,
+  crafting: 1,
+};
+const WITH_GUILDS: Readonly<Record<string, number>> = { ...firstVersions, names: 2, guilds: 1 };
+
+/** Returns the versions that a log started with, if nothing records them. Its features show how old it is. */
+export function foundingVersions(features: readonly string[]): Readonly<Record<string, number>> {
+  const versions = features.includes('guilds') ? WITH_GUILDS : firstVersions;
+  if (features.includes('sessions')) return { ...versions, accounts: 2 };
+  return { ...versions, ...versionsOf(BEFORE_SESSIONS.filter(({ name }) => features.includes(name))) };
+}
+
+function versionsOf(features: readonly Feature[]): Readonly<Record<string, number>> {
+  return Object.fromEntries(features.map(({ name, version }) => [name, version]));
+}
