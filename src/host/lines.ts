@@ -3,6 +3,9 @@
 // `screen.ts` and `report.ts` make them, the terminal colours them. Pure, and written
 // without `Intl`, so that output is the same everywhere.
 import type { Terminal, Tone } from '../adapters/node/terminal.ts';
+import { grouped } from '../base/grouped.ts';
+
+export { grouped };
 
 const NAME_MAX = 32;
 /** Fewer tell nothing: beyond it the line is cut at its end. */
@@ -52,12 +55,6 @@ export function plainText(text: string): string {
 /** The end of a ban or its like, `null` for none: `until 2026-12-24 10:00 UTC`, `for good`. */
 export function untilWhen(untilMs: number | null): string {
   return untilMs === null ? 'for good' : `until ${new Date(untilMs).toISOString().slice(0, 16).replace('T', ' ')} UTC`;
-}
-
-/** `12,345`; fractions are rounded. */
-export function grouped(value: number): string {
-  const digits = String(Math.round(value));
-  return digits.replaceAll(/\B(?=(?:\d{3})+$)/g, ',');
 }
 
 /** `1 player`, `1,000 players` */

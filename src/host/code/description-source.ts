@@ -1,9 +1,9 @@
 // Gets a world's description from a gateway, a world file, or the output of `bluemarble describe`.
 //
-// `write-types.ts` calls it. `read-description.ts` checks the description.
-import { readGivenJson } from '../adapters/node/process-files.ts';
-import { StartError } from '../adapters/node/start-error.ts';
-import { DESCRIPTION_BYTES_MAX } from '../services/calls/described-world.ts';
+// `write-types.ts` calls it. `codegen/read-description.ts` checks the description.
+import { readGivenJson } from '../../adapters/node/process-files.ts';
+import { StartError } from '../../adapters/node/start-error.ts';
+import { DESCRIPTION_BYTES_MAX } from '../../services/calls/described-world.ts';
 
 /** A gateway answers at once, but the link to it may be slow. */
 const ANSWER_MS_MAX = 20_000;
@@ -59,8 +59,8 @@ export async function servedAt(url: string): Promise<Served> {
 export async function describedIn(file: string, given: string): Promise<unknown> {
   if (/\.[cm]?[jt]s$/.test(file)) {
     const [{ readWorldFile }, { fileDescription }] = await Promise.all([
-      import('../host/code/world-file.ts'),
-      import('../host/code/call-answers.ts'),
+      import('./world-file.ts'),
+      import('./call-answers.ts'),
     ]);
     return fileDescription(await readWorldFile(file, 'name your world file, or the address of a gateway'));
   }

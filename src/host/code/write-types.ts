@@ -3,21 +3,21 @@
 // `cli/types-command.ts` calls it.
 // 1. It replaces the file atomically, and only if it generated that file.
 // 2. It doesn't touch a file that is up to date, so a game engine's editor doesn't recompile.
-import { makeWithParents } from '../adapters/node/process-files.ts';
-import { publishFile } from '../adapters/node/publish.ts';
-import { StartError } from '../adapters/node/start-error.ts';
-import type { Terminal } from '../adapters/node/terminal.ts';
-import { readTextFile } from '../adapters/node/text-files.ts';
-import { InvalidInputError } from '../base/errors.ts';
-import { playersAddress } from '../crowd/gateways.ts';
-import type { ShownFeature } from '../wire/world-description.ts';
-import { ask } from '../host/ask.ts';
-import { count, plainText, printResult } from '../host/lines.ts';
-import { toType } from '../host/refusals.ts';
-import { findWorld } from '../host/world-folder.ts';
+import { makeWithParents } from '../../adapters/node/process-files.ts';
+import { publishFile } from '../../adapters/node/publish.ts';
+import { StartError } from '../../adapters/node/start-error.ts';
+import type { Terminal } from '../../adapters/node/terminal.ts';
+import { readTextFile } from '../../adapters/node/text-files.ts';
+import { InvalidInputError } from '../../base/errors.ts';
+import { playersAddress } from '../../crowd/gateways.ts';
+import type { ShownFeature } from '../../wire/world-description.ts';
+import { ask } from '../ask.ts';
+import { count, plainText, printResult } from '../lines.ts';
+import { toType } from '../refusals.ts';
+import { findWorld } from '../world-folder.ts';
 import { describedIn, descriptionUrl, isAddress, servedAt } from './description-source.ts';
-import { type ReadDescription, readDescription } from './read-description.ts';
-import { GENERATED_MARK, worldSource } from './world-source.ts';
+import { type ReadDescription, readDescription } from '../../codegen/read-description.ts';
+import { GENERATED_MARK, worldSource } from '../../codegen/world-source.ts';
 
 const EXIT_NOT_DONE = 1;
 
