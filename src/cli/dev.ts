@@ -6,6 +6,7 @@ import type { Command } from 'commander';
 import { openTerminal } from '../adapters/node/terminal.ts';
 import type { News } from '../dev/development.ts';
 import { EXIT_HELP, folder, PORT, wholeNumber } from './options.ts';
+import { DEV_FOLDER } from './running-dev.ts';
 import { version } from './version.ts';
 
 const PORT_MIN = 1_024;
@@ -13,9 +14,6 @@ const PORT_MAX = 65_435;
 /** `EX_SOFTWARE` of sysexits. */
 const EXIT_FAULT = 70;
 const BELOW_WORLD = 10;
-
-/** Beside that of `up`: this one has other nodes. */
-const DATA_FOLDER = '.bluemarble-dev';
 
 interface DevOptions {
   readonly data: string;
@@ -35,7 +33,7 @@ export function devCommand(program: Command): void {
     .argument('[file]', 'a module whose default export lists your features', folder, folder('world.ts'))
     .option('--port <n>', 'the first of the 100 ports that the world uses', wholeNumber(PORT_MIN, PORT_MAX), PORT)
     .option('--page <folder>', "serve your game's web page from this folder, on --port minus 10", folder)
-    .option('--data <folder>', 'where the world stores its data', folder, folder(DATA_FOLDER))
+    .option('--data <folder>', 'where the world stores its data', folder, folder(DEV_FOLDER))
     .option('--reset', 'delete the data of earlier runs first', false)
     .option('--json', 'print events as lines of JSON', false)
     .addHelpText(
@@ -43,6 +41,7 @@ export function devCommand(program: Command): void {
       `
 If a file has an error, the world keeps the last version that worked.
 Data is kept for the next start.
+While it runs, commands such as \`status\`, \`call\` and \`who\` find it from the same folder.
 
 Examples:
   bluemarble dev

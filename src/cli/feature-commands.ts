@@ -12,7 +12,7 @@ import { InvalidInputError } from '../base/errors.ts';
 import { playersAddress } from '../crowd/gateways.ts';
 import type { ChangeToTry } from '../host/code/change-trial.ts';
 import { parseTopology } from '../services/topology/topology.ts';
-import { type AskOptions, duration, EXIT_HELP, folder, withData, withJson, worldFolder } from './options.ts';
+import { type AskOptions, duration, EXIT_HELP, folder, withData, withJson } from './options.ts';
 
 /** As `client/world-addresses.ts` reads it. */
 const VARIABLE = 'BLUEMARBLE_URL';
@@ -58,13 +58,11 @@ Exit codes: 0 all passed; 1 some failed.`,
  * options too.
  */
 export function runCommand(program: Command): void {
-  program
-    .command('run')
+  withData(program.command('run'), 'the world that connect() finds')
     .summary('run a JavaScript or TypeScript file')
     .description('Runs your program with the same version of Node.js as the world.')
     .argument('<file>', 'the program')
     .argument('[words...]', 'its arguments')
-    .option('--data <folder>', 'the world that connect() finds', folder, worldFolder())
     .passThroughOptions()
     .addHelpText(
       'after',

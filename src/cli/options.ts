@@ -7,6 +7,7 @@ import { openTerminal } from '../adapters/node/terminal.ts';
 import { hostFault } from '../base/host.ts';
 import { parseDuration } from '../host/duration.ts';
 import type { Question } from '../host/operator.ts';
+import { findRunningDev } from './running-dev.ts';
 
 const DATA_FOLDER = '.bluemarble';
 /** Of the page, and the first that a world uses. */
@@ -25,16 +26,19 @@ export interface AskOptions {
   readonly json: boolean;
 }
 
-export function withData(command: Command): Command {
-  return command.option('--data <folder>', "the world's folder", folder, worldFolder());
+/** Adds `--data`. Without that option, the command also finds a running `dev`. */
+export function withData(command: Command, description: string = "the world's folder"): Command {
+  return command
+    .option('--data <folder>', description, folder, worldFolder())
+    .hook('preAction', (first, action) => findRunningDev(action, first.name()));
 }
 
 export function withJson(command: Command, description: string = 'print the result as one line of JSON'): Command {
   return command.option('--json', description, false);
 }
 
-/** The folder in which a world is unless another one is named. */
-export function worldFolder(): string {
+/** Returns the default folder of a world. */
+function worldFolder(): string {
   return folder(DATA_FOLDER);
 }
 

@@ -1,10 +1,14 @@
 // `bluemarble types`: writes a world's calls, pushes and rows as types for a client in another language.
 import { dirname, resolve } from 'node:path';
+import { fileURLToPath } from 'node:url';
 import { type Command, InvalidArgumentError } from 'commander';
 import { StartError } from '../adapters/node/start-error.ts';
 import { openTerminal } from '../adapters/node/terminal.ts';
 import { isNamespace } from '../codegen/spelling.ts';
 import { type AskOptions, folder, withData, withJson } from './options.ts';
+
+/** The package ships the C# client, so this folder exists in a project and in a clone. */
+const CSHARP_CLIENT: string = fileURLToPath(new URL('../../clients/csharp/bluemarble', import.meta.url));
 
 interface TypesWords extends AskOptions {
   readonly csharp: boolean;
@@ -31,6 +35,7 @@ export function typesCommand(program: Command): void {
       `
 Run it again after you change a feature. For a world file, your project needs TypeScript, and no world has to run.
 A running world knows what your own calls return only if you ran \`bluemarble describe\` before you started or published it.
+In a project, the C# client is in node_modules/bluemarble/clients/csharp/bluemarble.
 
 Examples:
   bluemarble types --csharp
@@ -51,7 +56,7 @@ or the source or the file can't be used. The message says which.`,
         const source = given === undefined ? undefined : { given, path: folder(given) };
         const out = { file: resolve(words.out), folder: dirname(resolve(words.out)) };
         process.exitCode = await writeTypes(
-          { source, folder: data, out, namespace: words.namespace, only, isCheck, isJson },
+          { source, folder: data, out, namespace: words.namespace, only, isCheck, isJson, client: CSHARP_CLIENT },
           openTerminal(),
         );
       },

@@ -6,10 +6,13 @@ import { InvalidInputError } from '../base/errors.ts';
 import { type PlayedCall, readCalls } from '../wire/described-calls.ts';
 import { isPromise, type OwnCall, type OwnCalls, type PromiseKind } from '../wire/feature-calls.ts';
 import { CALL_NAME_MAX } from '../wire/player.ts';
-import { firstFeatures, stockCalls } from '../wire/stock-facts.ts';
+import { stockCalls } from '../wire/stock-facts.ts';
 import { UNWATCH, WATCH } from '../wire/live-queries.ts';
 
-/** By name, `feature.call`. */
+/** Every world has these features, so no studio's feature can have their names. */
+const RESERVED: readonly string[] = ['account', 'holdings', 'names', 'position', 'trade'];
+
+/** Finds a call by its name, `feature.call`. */
 export type KnownCalls = Pick<ReadonlyMap<string, PlayedCall>, 'get'>;
 
 /** Throws `InvalidInputError` for calls that no gateway could tell from others, or would take. */
@@ -19,7 +22,7 @@ export function knownCalls(own: OwnCalls): ReadonlyMap<string, PlayedCall> {
     if (kind === 'command' || kind === 'query') known.set(name, { kind, promise });
   }
   for (const [name, call] of Object.entries(own)) {
-    if (stockCalls.has(name) && firstFeatures.includes(name.slice(0, name.lastIndexOf('.')))) {
+    if (stockCalls.has(name) && RESERVED.includes(name.slice(0, name.lastIndexOf('.')))) {
       throw new InvalidInputError(`"${name}" is a call of the stock world: leave it out of calls`);
     }
     if (name.length > CALL_NAME_MAX) {
@@ -50,7 +53,9 @@ function promiseOf({ promise, isRegional }: OwnCall): PromiseKind | undefined {
 // again.
 
 /** What gateways answer themselves, whatever the world. Earlier releases refuse it as unknown. */
-const ofGateways: ReadonlyMap<string, PlayedCall> = new Map([WATCH, UNWATCH].map((name) => [name, { kind: 'query', promise: 'linearizable' }]));
+const ofGateways: ReadonlyMap<string, PlayedCall> = new Map(
+  [WATCH, UNWATCH].map((name) => [name, { kind: 'query', promise: 'linearizable' }]),
+);
 
 export class HeardCalls implements KnownCalls {
   #version = '';

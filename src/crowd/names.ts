@@ -11,7 +11,8 @@ const LAST = ['bert', 'dan', 'fred', 'gard', 'lena', 'mar', 'nia', 'rik', 'ros',
 /** The account of the player with this number, from 1. */
 export function accountOf(who: { world: string; seed: number; number: number }): LogIn {
   const { world, seed, number } = who;
-  return { name: `walker-${seed}-${number}`, password: `${world}-${seed}-${number}` };
+  // A password needs 8 characters, also in a world with a short name such as `dev`.
+  return { name: `walker-${seed}-${number}`, password: `${world}-${seed}-${number}`.padEnd(8, '-') };
 }
 
 /** The name he claims in the world, unique among all seeds and numbers. */

@@ -11,10 +11,11 @@ import { checkTypes, SavedFiles, type TypeCheck } from '../adapters/node/studio-
 import { StartError } from '../adapters/node/start-error.ts';
 import { landWhenAsked } from '../host/machines/booting.ts';
 import { settleCode } from '../host/code/kept-code.ts';
-import type { Answer } from '../host/operator.ts';
+import { type Answer, READINGS } from '../host/operator.ts';
 import { forSupervisors, routesOf } from '../host/page/ask-node.ts';
-import { type OpenedPage, openPage } from '../host/page/open-page.ts';
+import { openCopies, type OpenedPage, openPage } from '../host/page/open-page.ts';
 import type { NodeFacts } from '../host/status/view.ts';
+import { hasStockFeature } from '../host/stock-in-world.ts';
 import { repeat } from '../host/waits.ts';
 import { Watch } from '../host/status/watch.ts';
 import { proveKept, readWorldFile, unkeptNotes, type WorldFile } from '../host/code/world-file.ts';
@@ -257,7 +258,11 @@ async function openDevPage(
   { kept, clock }: { kept(): World; readonly clock: Clock },
 ): Promise<DevPage> {
   const answer = async (question: unknown): Promise<Answer> => {
-    const { kind }: { readonly kind?: unknown } = { ...(question as object | null) };
+    const asked: Readonly<Record<string, unknown>> = { ...(question as object | null) };
+    const { kind } = asked;
+    const read = READINGS.get(String(kind));
+    const hasStock = (feature: string): boolean => hasStockFeature(kept(), feature);
+    if (read !== undefined) return read({ counted: () => watch.count(), copies: openCopies(kept), hasStock }, asked);
     if (kind === 'page') return { kind, address: page.operatorAddress };
     if (kind !== 'status') return { kind: 'refused', sentence: ONE_PROCESS };
     await watch.look();
@@ -289,7 +294,7 @@ async function openDevPage(
 }
 
 const ONE_PROCESS =
-  'This world runs in one process, so no server of it can be killed or cut off. Start it with `bluemarble up` for that.';
+  "`bluemarble dev` runs the world in one process, so it can't do that. Start the world with `bluemarble up` instead.";
 
 function factsOf(name: string): NodeFacts {
   return { name, condition: 'up', pid: process.pid, selfExits: 0, outsideEnds: 0, cause: undefined };

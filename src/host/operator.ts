@@ -95,10 +95,21 @@ export interface Operated extends SagaSources {
   readonly changeable?: ChangeableWorld;
 }
 
+type Readable = Pick<Operated, 'counted' | 'copies' | 'hasStock'>;
+
 /** What came from outside, by field. */
 type Asked = Readonly<Record<string, unknown>>;
 
 type Answering<World> = (world: World, asked: Asked) => Answer | Promise<Answer>;
+
+/** These questions only read the copies of logs, so `dev` answers them too. */
+export const READINGS: ReadonlyMap<string, Answering<Readable>> = new Map(
+  Object.entries<Answering<Readable>>({
+    sagas: async (world, { saga }) => ({ kind: 'sagas', sagas: await sagas(world, saga) }),
+    locks,
+    shards: async ({ counted }) => ({ kind: 'shards', shards: shardsIn(await counted()) }),
+  }),
+);
 
 const ANSWERS: ReadonlyMap<string, Answering<Operated>> = new Map(
   Object.entries<Answering<Operated>>({
@@ -111,9 +122,6 @@ const ANSWERS: ReadonlyMap<string, Answering<Operated>> = new Map(
     heal,
     partition,
     checkpoint,
-    sagas: async (world, { saga }) => ({ kind: 'sagas', sagas: await sagas(world, saga) }),
-    locks,
-    shards: async ({ counted }) => ({ kind: 'shards', shards: shardsIn(await counted()) }),
     move,
     'skip-undo': skip,
   }),
@@ -135,7 +143,7 @@ export async function answerOperator(world: Operated, question: unknown): Promis
   }
   const kind = String(question.kind);
   const asked: Asked = { ...question };
-  const [answer, change] = [ANSWERS.get(kind), CHANGES.get(kind)];
+  const [answer, change] = [READINGS.get(kind) ?? ANSWERS.get(kind), CHANGES.get(kind)];
   if (answer !== undefined) return answer(world, asked);
   if (change !== undefined)
     return world.changeable === undefined
@@ -188,12 +196,12 @@ async function checkpoint(world: Operated, { region }: Asked): Promise<Answer> {
   return { kind: 'acted', deeds: await saveCopies(world, view, wanted) };
 }
 
-async function sagas(world: Operated, saga: unknown): Promise<readonly NamedSaga[]> {
+async function sagas(world: SagaSources, saga: unknown): Promise<readonly NamedSaga[]> {
   if (typeof saga !== 'string') return sagasIn(await world.counted());
   return [await findSaga(world, saga)].filter((found) => found !== undefined);
 }
 
-async function locks({ copies, hasStock }: Operated, { name = null }: Asked): Promise<Answer> {
+async function locks({ copies, hasStock }: Readable, { name = null }: Asked): Promise<Answer> {
   if (hasStock?.('locks') === false) return refused(missingStock('locks'));
   if (name !== null && typeof name !== 'string') return refused('A lock has a name.');
   const named = callOf<{ readonly name: string | null }, readonly LockedName[]>(lockKeeper, 'named');

@@ -12,6 +12,11 @@ test('the stock world’s commands and queries are known, and a studio’s besid
   for (const name of ['account.logIn', 'position.enter', 'toString']) assert.ok(!calls.has(name));
 });
 
+test("a studio's own chat takes the place of the stock one", () => {
+  const calls = knownCalls({ 'chat.say': { kind: 'command', promise: 'linearizable' } });
+  assert.deepEqual(calls.get('chat.say'), { kind: 'command', promise: 'linearizable' });
+});
+
 const wrong: readonly (readonly [calls: unknown, sentence: RegExp])[] = [
   [{ 'trade.give': { kind: 'query', isRegional: false } }, /"trade.give" is a call of the stock world/],
   [{ 'account.logIn': { kind: 'query', isRegional: false } }, /"account.logIn" is a call of the stock world/],
@@ -22,10 +27,13 @@ const wrong: readonly (readonly [calls: unknown, sentence: RegExp])[] = [
 
 test('calls that no gateway would take for what they are, are refused before anything is sent', () => {
   for (const [calls, sentence] of wrong) {
-    assert.throws(() => knownCalls(calls as OwnCalls), (error) => {
-      assert.ok(error instanceof InvalidInputError);
-      assert.match(error.message, sentence);
-      return true;
-    });
+    assert.throws(
+      () => knownCalls(calls as OwnCalls),
+      (error) => {
+        assert.ok(error instanceof InvalidInputError);
+        assert.match(error.message, sentence);
+        return true;
+      },
+    );
   }
 });

@@ -1,6 +1,6 @@
 // `bluemarble dev` as an author uses it: files are saved while a player is connected.
 import assert from 'node:assert/strict';
-import { spawn } from 'node:child_process';
+import { execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -34,7 +34,7 @@ async function developing(t: TestContext) {
     writeFileSync(join(folder, `${name}.draft`), source);
     renameSync(join(folder, `${name}.draft`), join(folder, name));
   };
-  return { save, run: (...words: readonly string[]) => running(t, folder, ['--port', String(port), ...words]) };
+  return { folder, save, run: (...words: readonly string[]) => running(t, folder, ['--port', String(port), ...words]) };
 }
 
 function running(t: TestContext, folder: string, options: readonly string[]) {
@@ -212,6 +212,34 @@ test(
     await end();
   },
 );
+
+function bluemarble(cwd: string, ...words: readonly string[]): Promise<{ code: unknown; said: string }> {
+  return new Promise((resolve) => {
+    execFile(process.execPath, [...PROGRAM, ...words], { cwd }, (error, out, err) =>
+      resolve({ code: error?.code ?? 0, said: out + err }),
+    );
+  });
+}
+
+test("commands in the project's folder find a running dev, and say what it can't do", async (t) => {
+  const { folder, run } = await developing(t);
+  const { next } = run();
+  await countOf(await entered(t, (await next('ready')).address));
+  const expectations: readonly (readonly [words: string, code: number, said: RegExp])[] = [
+    ['who ann', 0, /player 1/i],
+    ['shards', 0, /economy/],
+    ['types --csharp', 0, /^Wrote .*\nIt needs the C# client\..*clients.csharp.bluemarble\n/],
+    ['kill leader:economy', 1, /^`bluemarble dev` runs the world in one process/],
+    ['publish world.ts', 2, /^`publish` doesn't work with `bluemarble dev`.*Save your file instead/],
+    ['status --data .bluemarble', 1, /^No world runs in /],
+    ['down', 0, /\.bluemarble-dev has stopped/],
+  ];
+  for (const [words, code, said] of expectations) {
+    const result = await bluemarble(folder, ...words.split(' '));
+    assert.match(result.said, said);
+    assert.equal(result.code, code, words);
+  }
+});
 
 test('a type check that nobody waits for ends, whatever signals its compiler blocks', async (t) => {
   const folder = studioFolder(t);

@@ -31,6 +31,8 @@ export interface TypesOptions {
   readonly only: readonly string[] | undefined;
   readonly isCheck: boolean;
   readonly isJson: boolean;
+  /** The folder of the C# client. The command names it when it writes a file for the first time. */
+  readonly client?: string;
 }
 
 interface Found {
@@ -72,7 +74,9 @@ export async function writeTypes(o: TypesOptions, terminal: Terminal): Promise<n
     outdated: `${file} is out of date, so the game's types differ from the world's. Run the same command without --check.`,
     missing: `There is no file ${file}. Run the same command without --check, or name your file with --out.`,
   }[state];
-  printResult(terminal, o.isJson, { file, state, features: [...features.keys()], calls, untyped, unknown }, [line]);
+  const isFirst = state === 'written' && before === undefined && o.client !== undefined;
+  const lines = isFirst ? [line, `It needs the C# client. Add this folder to your game: ${o.client}`] : [line];
+  printResult(terminal, o.isJson, { file, state, features: [...features.keys()], calls, untyped, unknown }, lines);
   return state === 'written' || state === 'unchanged' ? 0 : EXIT_NOT_DONE;
 }
 
