@@ -76,14 +76,17 @@ export function commandOf(o: Described, call: string, run: Run): Command<Feature
   return asDescribed(run, brought);
 }
 
-export function queryOf({ name: feature, plan: { callers } }: Described, call: string, run: Run): Query<FeatureState> {
+export function queryOf({ name: feature, plan }: Described, call: string, run: Run): Query<FeatureState> {
   const name = `${feature}.${call}`;
-  const read = ({ reading }: FeatureState, args: unknown, { player, nowMs }: QueryContext): Decision<unknown> =>
-    answerOf(
+  const read = ({ reading }: FeatureState, args: unknown, { player, nowMs, here }: QueryContext): Decision<unknown> => {
+    // Only stock features get `here`, for `partsOf`.
+    const context = plan.isStock === true ? { here, ...reading, player, now: nowMs } : { ...reading, player, now: nowMs };
+    return answerOf(
       run,
-      decide(name, () => run({ ...reading, player, now: nowMs }, args)),
+      decide(name, () => run(context, args)),
     );
-  return asDescribed(run, query(callers[call] ?? 'player', shapeOf(run), read));
+  };
+  return asDescribed(run, query(plan.callers[call] ?? 'player', shapeOf(run), read));
 }
 
 export function takerOf(o: Described, { from, event: name, shape, run, by }: TakenRun): EventTaker<FeatureState> {

@@ -57,6 +57,8 @@ export function standsOn({
 /** A studio's feature replaces the stock feature of the same name, and all stock features that depend on that one. */
 function defaultsBeside(own: readonly Feature[]): readonly Feature[] {
   const out = new Set(own.map(({ name }) => name));
+  // In released worlds, this feature needed the stock `mail`.
+  if (out.has('mail')) out.add('idle-holdings');
   return stockFeatures.filter((feature) => {
     if (standsOn(feature).some((name) => out.has(name))) out.add(feature.name);
     return !out.has(feature.name);

@@ -28,6 +28,10 @@ import {
 } from '../world/feature.ts';
 import { isIdle, vouched } from '../world/idle-promise.ts';
 import { bookedAs } from '../world/ledger/booked.ts';
+import { partsOf } from '../world/log-parts.ts';
+import { Shards } from '../world/shards/state.ts';
+import { openAtHome } from '../world/shards/transfers.ts';
+import { setupOf } from '../world/world-setup.ts';
 import {
   ALREADY_MADE,
   consumeItem,
@@ -40,9 +44,22 @@ import {
 import { type Holder, Ledger, type RoomRefusal, toldKind } from '../world/ledger/ledger.ts';
 import { collectGold, goldCollected, goldPaid, payGold } from './events/treasury-events.ts';
 
-/** Every player starts with this gold and these items. */
+/** In a world whose file has no options, every player starts with this gold and these items. */
 export const FIRST_GOLD = 1_000;
 export const FIRST_ITEMS: readonly string[] = ['lantern', 'compass', 'rope'];
+
+/** The gold and the kinds of items that a player gets by opening their holdings. */
+export interface StartingGoods {
+  readonly gold: number;
+  readonly items: readonly string[];
+}
+
+/** Returns what new players get in a world or log with these features. */
+export function startingGoodsOf(features: readonly Feature[]): StartingGoods {
+  const setup = setupOf(features);
+  if (setup === undefined) return { gold: FIRST_GOLD, items: FIRST_ITEMS };
+  return setup.newPlayers ?? { gold: 0, items: [] };
+}
 
 const countedAudit: CountedQuery<Ledger> = {
   ...query('operator', audit, (ledger: Ledger) => done(ledger.audit())),
@@ -131,13 +148,17 @@ function answer<Args>({ emit, origin }: EventContext, event: EventShape<Args>, a
 function applyOpen(
   ledger: Ledger,
   _none: null,
-  { player }: CommandContext,
+  context: CommandContext,
 ): Decision<HoldingsView, 'already-open' | 'world-full'> {
+  const { player } = context;
   if (ledger.holder(player) !== undefined) return rejected('already-open');
   if (ledger.full) return rejected('world-full');
   const holder = ledger.open(player);
-  ledger.move(ledger.mint, holder.gold, FIRST_GOLD);
-  for (const kind of FIRST_ITEMS) ledger.mintItem(kind, holder);
+  // The first shard decides this call for players of all shards, so its setup holds for all of them.
+  const { gold, items } = startingGoodsOf(partsOf(context).map(({ feature }) => feature));
+  ledger.move(ledger.mint, holder.gold, gold);
+  for (const kind of items) ledger.mintItem(kind, holder);
+  if (gold === 0 && items.length === 0 && ledger.others instanceof Shards) openAtHome(ledger.others, player, context);
   return done(viewOf(ledger, player));
 }
 

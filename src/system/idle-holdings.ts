@@ -4,13 +4,18 @@
 // 1. The gold and items go back to the mint, so sums balance.
 // 2. Open offers and letters need their players' holdings, so these count as in use.
 // 3. So do the holdings of a player who lives in another shard or has goods there. This log can't see those.
+// 4. Nothing records what a player started with. So the starting goods are those of today's `newPlayers`, or those of a
+//    world file without options. A guest who started under any other setting stays.
 import type { Capability } from '../authoring/capability.ts';
 import type { FeatureState } from '../authoring/feature-state.ts';
 import { call, feature, ledger, type StockFeature, stockFeature } from '../authoring/index.ts';
 import { SHARDS } from '../wire/journeys.ts';
 import { guestNumbers } from '../wire/played.ts';
 import type { Shards } from '../world/shards/state.ts';
-import { FIRST_GOLD, FIRST_ITEMS } from './holdings.ts';
+import type { Surroundings } from '../world/feature.ts';
+import { partsOf } from '../world/log-parts.ts';
+import { isOwnFeature } from '../world/stock-mark.ts';
+import { type StartingGoods, startingGoodsOf } from './holdings.ts';
 import type { Ledger } from '../world/ledger/ledger.ts';
 import type { Trade } from './trade.ts';
 
@@ -30,15 +35,15 @@ function tiesIn<State>(of: string, has: (state: State, player: number) => boolea
 const desk = feature('linearizable', {
   ledger,
   offers: tiesIn<Trade>('trade', ({ offers }, player) => offers.count('from', player) + offers.count('to', player) > 0),
-  letters: tiesIn<FeatureState>('mail', ({ reading }, player) => {
-    const letters = reading['letters'] as Letters;
-    return letters.countBy('from', player) + letters.countBy('to', player) > 0;
-  }),
   elsewhere: tiesIn<Shards>(SHARDS, ({ tables: { homes, leaving, standings, remoteCommands } }, player) =>
     [homes, leaving, standings, remoteCommands].some((table) => table.has(player)),
   ),
 });
-type Seen = Record<'offers' | 'letters' | 'elsewhere', Ties> & { readonly ledger: Pick<Ledger, 'rows'> };
+
+interface Seen extends Record<'offers' | 'elsewhere', Ties> {
+  readonly ledger: Pick<Ledger, 'rows'>;
+  readonly here?: Surroundings;
+}
 
 const asked = { guests: guestNumbers };
 
@@ -61,18 +66,28 @@ const calls = desk
     })),
   });
 
-function useOf(
-  { ledger: { rows }, offers, letters, elsewhere }: Seen,
-  player: number,
-): 'none' | 'untouched' | 'in-use' {
-  if ([offers, letters, elsewhere].some((ties) => ties.has(player))) return 'in-use';
+function useOf(seen: Seen, player: number): 'none' | 'untouched' | 'in-use' {
+  const { offers, elsewhere } = seen;
+  const { rows } = seen.ledger;
+  if (offers.has(player) || elsewhere.has(player) || hasLetters(seen, player)) return 'in-use';
   const balance = rows.balance(player);
   if (balance === undefined) return 'none';
-  const items = rows.itemsOf(player);
-  const hasFirstItems =
-    items.length === FIRST_ITEMS.length &&
-    items.every(({ kind, lockedIn }, at) => kind === FIRST_ITEMS[at] && lockedIn === 0);
-  return hasFirstItems && balance.gold === FIRST_GOLD && balance.goldLocked === 0 ? 'untouched' : 'in-use';
+  const held = rows.itemsOf(player);
+  const holdsOnly = ({ gold, items }: StartingGoods): boolean =>
+    balance.gold === gold &&
+    balance.goldLocked === 0 &&
+    held.length === items.length &&
+    held.every(({ kind, lockedIn }, at) => kind === items[at] && lockedIn === 0);
+  const features = partsOf(seen).map(({ feature: each }) => each);
+  return holdsOnly(startingGoodsOf(features)) || holdsOnly(startingGoodsOf([])) ? 'untouched' : 'in-use';
+}
+
+/** A world may lack the stock `mail`. */
+function hasLetters(seen: Seen, player: number): boolean {
+  const mail = partsOf(seen).find((part) => part.feature.name === 'mail' && !isOwnFeature(part.feature));
+  if (mail === undefined) return false;
+  const letters = (mail.state as FeatureState).reading['letters'] as Letters;
+  return letters.countBy('from', player) + letters.countBy('to', player) > 0;
 }
 
 export const idleHoldings: StockFeature<typeof calls> = stockFeature('idle-holdings', calls);

@@ -77,7 +77,7 @@ export class FeatureReads {
     if (args instanceof InvalidInputError) return refusal('invalid-input', index, args.message);
     const home = call.isAtHome === true ? this.#homeOf(query.player) : undefined;
     if (home !== undefined) return encodeReply({ ...rejected(ELSEWHERE, String(home)), order: index });
-    const context = { player: playerId(query.player), nowMs: timeMs, order: index };
+    const context = { player: playerId(query.player), nowMs: timeMs, order: index, here: this.#o.here };
     return replyOf(found, call.read(part.state, args, context), index);
   }
 

@@ -130,6 +130,8 @@ export interface QueryContext {
   readonly nowMs: number;
   /** The position of this copy's last entry. */
   readonly order?: number;
+  /** Describes this log and the world's other logs. It's absent in convergent and tunable features. */
+  readonly here?: Surroundings;
 }
 
 /**

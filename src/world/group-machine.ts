@@ -50,6 +50,7 @@ import { FeatureReads } from './feature-reads.ts';
 import type { Feature, Surroundings } from './feature.ts';
 import { type LogSecret, NEW_SECRET, newSecret, SecretOffer } from './chance.ts';
 import { headOf, savedHead } from './log-head.ts';
+import { withParts } from './log-parts.ts';
 import { LogScopes } from './log-scopes.ts';
 import { type Chore, type Part, Parts, RulesRefused, savedWhole } from './parts.ts';
 import { editsIn } from './personal/edit-rows.ts';
@@ -182,7 +183,8 @@ class FeatureMachine implements StateMachine {
     const [events, faults] = [() => this.#parts.events, () => this.#faults];
     const command: EntryWorkOptions['command'] = (name) => this.#parts.command(name);
     // What the world has by now, copies learn at different entries.
-    const decided: Surroundings = { ...here, homeOf: (feature, own = this.#own) => here.homeOf(feature, own) };
+    const homeOf: Surroundings['homeOf'] = (feature, own = this.#own) => here.homeOf(feature, own);
+    const decided = withParts({ ...here, homeOf }, () => this.#parts.all);
     this.#work = new EntryWork({
       here: decided,
       command,
@@ -192,7 +194,7 @@ class FeatureMachine implements StateMachine {
       sanctions: () => this.#knownSanctions,
     });
     const [parts, scopes] = [() => this.#parts, () => this.#scopes];
-    this.#reads = new FeatureReads({ here, work: this.#work, rules, parts, scopes, faults, failed });
+    this.#reads = new FeatureReads({ here: decided, work: this.#work, rules, parts, scopes, faults, failed });
     this.#rules = withSessionRule(this.#work.taking(rules));
     this.#offer = new SecretOffer(rules.entropy);
     this.#parts = Parts.founded(this.#rules, here.number);

@@ -13,7 +13,7 @@ test('the stock world’s commands and queries are known, and a studio’s besid
 });
 
 test("a studio's own chat takes the place of the stock one", () => {
-  const calls = knownCalls({ 'chat.say': { kind: 'command', promise: 'linearizable' } });
+  const calls = knownCalls({ 'chat.say': { kind: 'command', isRegional: false } });
   assert.deepEqual(calls.get('chat.say'), { kind: 'command', promise: 'linearizable' });
 });
 

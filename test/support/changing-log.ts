@@ -22,7 +22,6 @@ import { createVersionedMachine, type VersionedMachine } from '../../src/world/g
 import type { LostValues } from '../../src/world/tables/renaming.ts';
 
 const HERE = { number: 2, name: 'economy', otherRegions: [], homeOf: () => undefined };
-const STOCK = [holdings as Feature];
 
 export class ChangingLog {
   /** The last change has deleted these values. */
@@ -31,13 +30,15 @@ export class ChangingLog {
   readonly audited: AuditLine[] = [];
   /** Hears of each exception in a feature or a read. */
   failed: (fault: Fault) => void = () => {};
+  readonly #stock: readonly Feature[];
   readonly #files: (readonly Feature[])[];
   readonly #entries: { readonly index: number; readonly timeMs: number; readonly command: Uint8Array }[] = [];
   #live: VersionedMachine;
   #inForce = 0;
   #timeMs = 1_000;
 
-  constructor(first: readonly Feature[]) {
+  constructor(first: readonly Feature[], stock: readonly Feature[] = [holdings as Feature]) {
+    this.#stock = stock;
     this.#files = [first];
     this.#live = this.#machine(0);
   }
@@ -60,7 +61,7 @@ export class ChangingLog {
   /** Returns the value, or the reason of a refusal. Player 0 is an operator. */
   ask(player: number, call: string, said: unknown = null): unknown {
     const [of, name = ''] = call.split('.');
-    const feature = [...STOCK, ...(this.#files[this.#inForce] ?? [])].find((each) => each.name === of);
+    const feature = [...this.#stock, ...(this.#files[this.#inForce] ?? [])].find((each) => each.name === of);
     const { args: schema, value } = feature?.commands[name] ?? feature?.queries[name] ?? assert.fail(call);
     const args = encodeWith(schema, said);
     const reply = decodeReply(
@@ -150,14 +151,14 @@ export class ChangingLog {
 
   #versionsOf(file: number): FeatureVersions {
     const own = (this.#files[file] ?? []).map((each) => versionOfFeature(each, String(file)));
-    return [...STOCK.map((each) => versionOfFeature(each)), ...own];
+    return [...this.#stock.map((each) => versionOfFeature(each)), ...own];
   }
 
   #machine(wanted: number): VersionedMachine {
     const rules: FeatureRegistry = {
       founding: this.#versionsOf(0),
       wanted: this.#versionsOf(wanted),
-      find: ({ name, code }) => (code === '' ? STOCK : this.#files[Number(code)])?.find((each) => each.name === name),
+      find: ({ name, code }) => (code === '' ? this.#stock : this.#files[Number(code)])?.find((each) => each.name === name),
       loses: (lost) => this.lost.push(...lost),
     };
     return createVersionedMachine(

@@ -20,7 +20,7 @@ import { argsOf, mayAsk, refusal, valueReply } from '../replies.ts';
 import type { Holding } from './holdings.ts';
 
 type Asked = Pick<QueryEnvelope, 'player' | 'call' | 'args'>;
-type Moment = Required<Omit<QueryContext, 'player'>>;
+type Moment = Required<Pick<QueryContext, 'nowMs' | 'order'>>;
 
 /** A feature may read all its rows for each guest, so a page asks about few. */
 const GUESTS_PER_PAGE = 25;

@@ -63,6 +63,12 @@ export function returnAll(state: Shards, context: EntryContext): ReadonlySet<num
   return reported;
 }
 
+/** Opens a new player's empty holdings in their own shard too. Otherwise the arrival of their starting goods does that. */
+export function openAtHome(state: Shards, player: number, context: EntryContext): void {
+  const home = state.homeOf(player);
+  if (home !== undefined) returnGoods(state, player, { home, isMoving: false, isAsked: true }, context);
+}
+
 /** False where there was nothing to send, and nothing to say. */
 function returnGoods(
   state: Shards,
