@@ -80,7 +80,8 @@ export function queryOf({ name: feature, plan }: Described, call: string, run: R
   const name = `${feature}.${call}`;
   const read = ({ reading }: FeatureState, args: unknown, { player, nowMs, here }: QueryContext): Decision<unknown> => {
     // Only stock features get `here`, for `partsOf`.
-    const context = plan.isStock === true ? { here, ...reading, player, now: nowMs } : { ...reading, player, now: nowMs };
+    const context =
+      plan.isStock === true ? { here, ...reading, player, now: nowMs } : { ...reading, player, now: nowMs };
     return answerOf(
       run,
       decide(name, () => run(context, args)),

@@ -6,7 +6,7 @@ import type { Call, Rejection } from '../wire/offer.ts';
 import type { positionCalls } from '../wire/position-calls.ts';
 import type { StockWorld } from '../presets/stock-offer.ts';
 
-export type { StockWorld } from '../presets/stock-offer.ts';
+export type { StockWorld, SystemName } from '../presets/stock-offer.ts';
 
 /** Players name places; gateways find the parcels. */
 export type Unsurveyed<Args> = Args extends { readonly at: Parcel } ? Omit<Args, 'at'> & { readonly at: Place } : Args;

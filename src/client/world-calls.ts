@@ -3,9 +3,9 @@
 // `facing.ts` makes the values that fit them, for `connect` and for the simulator alike.
 import type { CallError } from './call-error.ts';
 import type { CallOptions } from './calls.ts';
-import type { ReasonOf, Shown, StockWorld, ValueOf } from './stock-world.ts';
+import type { ReasonOf, Shown, StockWorld, SystemName, ValueOf } from './stock-world.ts';
 import type { Outcome } from '../base/errors.ts';
-import type { Call, FeatureOffer, OfferOf } from '../wire/offer.ts';
+import type { Call, FeatureOffer, OfferOf, StockOf } from '../wire/offer.ts';
 
 /** A function that removes a listener. */
 export type Stop = () => void;
@@ -87,15 +87,18 @@ type CallsTo<Feature, IsLive = true> =
       >
     : never;
 
-/** Of a whole world file, which knows its `logIns` as well, this is what it exports by default. */
+/** `World` may be the type of a whole module, with its `logIns`. The features are then its default export. */
 type Features<World> = World extends { readonly default: infer File } ? File : World;
 /** A world file without types offers nothing that is known here. */
 type KnownOffer<World> = [OfferOf<Features<World>>] extends [never] ? unknown : OfferOf<Features<World>>;
 
+/** A world without options has all stock features, and so does one whose type isn't known. */
+type StockName<World> = SystemName | Extract<keyof StockWorld, StockOf<Features<World>>>;
+
 /**
- * All calls and pushes of a world, as `feature.call`. It includes the stock features that your own don't replace.
+ * All calls and pushes of a world, as `feature.call`: your own, the system's, and those of the listed stock features.
  * `World` is the type of the world file's export.
  */
 export type WorldCalls<World> = {
   readonly [Name in keyof KnownOffer<World>]: CallsTo<KnownOffer<World>[Name]>;
-} & { readonly [Name in Exclude<keyof StockWorld, keyof KnownOffer<World>>]: CallsTo<StockWorld[Name], false> };
+} & { readonly [Name in Exclude<StockName<World>, keyof KnownOffer<World>>]: CallsTo<StockWorld[Name], false> };

@@ -2,6 +2,7 @@
 //
 // `client/stock-world.ts` uses them. Features written with the studio API supply their own types. For the others, the
 // types come from the shapes of their calls.
+import type * as listable from './stock.ts';
 import type { Shape } from '../wire/call-shape.ts';
 import type { myHoldings, openHoldings } from '../wire/calls.ts';
 import type { Shown } from '../wire/columns.ts';
@@ -51,6 +52,9 @@ interface TradeCommands {
   readonly accept: typeof acceptOffer;
   readonly withdraw: typeof withdrawOffer;
 }
+
+/** The names of the features that every world offers, because no world file lists them. */
+export type SystemName = Exclude<keyof StockWorld, keyof typeof listable>;
 
 export interface StockWorld {
   readonly avatars: OfferOf<typeof avatars>;

@@ -5,7 +5,10 @@ import type { Player } from '../../src/client/player.ts';
 import type { IssuerLogIn, StoreLogIn } from '../../src/wire/log-ins.ts';
 import type { Feature } from '../../src/world/feature.ts';
 import type { OfferedWorld } from './offered-world.ts';
+import type { Player as SimulatedPlayer } from '../../src/sim/simulate/index.ts';
 import type world from '../support/auction-world.ts';
+import type chosen from '../support/own-chat-world.ts';
+import type bare from '../../examples/waves.ts';
 
 type Same<A, B> = (<X>() => X extends A ? 1 : 2) extends <X>() => X extends B ? 1 : 2 ? true : false;
 /** Compiles only for `true`. */
@@ -53,8 +56,13 @@ declare function latestOf<Value>(query: { watch(listener: (value: Value) => void
 export function watchedQueries(me: Player<OfferedWorld>): void {
   const stop = me.auction.lots.watch((lots) => holds<Same<(typeof lots)[number]['lot'], number>>());
   stop();
-  me.auction.find.watch({ lot: 1 }, (lot) => holds<Same<typeof lot, { readonly lot: number; readonly title: string; readonly bidder: number | null } | null>>());
-  me.auction.page.watch((lots) => void lots.length, ({ reason }) => void reason);
+  me.auction.find.watch({ lot: 1 }, (lot) =>
+    holds<Same<typeof lot, { readonly lot: number; readonly title: string; readonly bidder: number | null } | null>>(),
+  );
+  me.auction.page.watch(
+    (lots) => void lots.length,
+    ({ reason }) => void reason,
+  );
   me.auction.page.watch({ after: 50 }, (lots) => void lots.length);
   const [lots, page] = [latestOf(me.auction.lots), latestOf(me.auction.page)];
   holds<Same<typeof lots, typeof page>>();
@@ -67,7 +75,11 @@ export function watchedQueries(me: Player<OfferedWorld>): void {
   void me.holdings.mine.watch;
 }
 
-export async function stockCalls(me: Player<OfferedWorld>, other: Player<readonly Feature[]>, none: Player<unknown>): Promise<void> {
+export async function stockCalls(
+  me: Player<OfferedWorld>,
+  other: Player<readonly Feature[]>,
+  none: Player<unknown>,
+): Promise<void> {
   const given = await me.trade.give({ to: 12, gold: 5, items: [] });
   if (given.kind === 'done') holds<Same<typeof given.value.gold, number>>();
   if (given.kind === 'rejected' && given.reason === 'not-enough-gold') return;
@@ -88,7 +100,8 @@ export async function stockCalls(me: Player<OfferedWorld>, other: Player<readonl
 /** A world of the authoring API, as a studio's page imports it. */
 export async function authoredWorld(me: Player<typeof world>): Promise<void> {
   const bid = await me.auction.bid({ lot: 1, gold: 5 });
-  if (bid.kind === 'rejected') holds<Same<typeof bid.reason, 'no-such-lot' | 'your-own' | 'too-low' | 'not-open' | 'not-enough-gold'>>();
+  if (bid.kind === 'rejected')
+    holds<Same<typeof bid.reason, 'no-such-lot' | 'your-own' | 'too-low' | 'not-open' | 'not-enough-gold'>>();
   if (bid.kind === 'done') holds<Same<typeof bid.value.bidder, number | null>>();
   const lots = await me.auction.lots().orThrow();
   holds<Same<(typeof lots)[number]['title'], string>>();
@@ -100,6 +113,36 @@ export async function authoredWorld(me: Player<typeof world>): Promise<void> {
   void me.auction.holdings;
   // @ts-expect-error: a title is a text.
   await me.auction.open({ title: 5 });
+}
+
+type System =
+  | 'cases'
+  | 'erasures'
+  | 'gifts'
+  | 'holdings'
+  | 'moderation'
+  | 'names'
+  | 'shards'
+  | 'spawns'
+  | 'trade'
+  | 'undo';
+
+export async function worldsWithOptions(
+  me: Player<typeof chosen>,
+  tester: SimulatedPlayer<typeof chosen>,
+): Promise<void> {
+  holds<Same<keyof Player<typeof bare>, System | 'waves' | 'session' | 'position' | 'account'>>();
+  holds<Same<keyof Player<{ readonly default: typeof chosen }>, keyof typeof me>>();
+  holds<Same<keyof typeof tester, System | 'chat' | 'mail' | 'session' | 'position'>>();
+  holds<Same<keyof typeof me, keyof typeof tester | 'account'>>();
+  for (const each of [me, tester]) {
+    const { line } = await each.chat.say({ words: 'hello' }).orThrow();
+    holds<Same<typeof line, number>>();
+    each.chat.said.on(({ words }) => holds<Same<typeof words, string>>());
+    await each.mail.mine();
+    // @ts-expect-error: these are the arguments of the stock chat.
+    await each.chat.say({ channel: 'world', text: 'hello' });
+  }
 }
 
 /** A whole world file, as `import type * as file` gives it. */

@@ -158,7 +158,8 @@ export class ChangingLog {
     const rules: FeatureRegistry = {
       founding: this.#versionsOf(0),
       wanted: this.#versionsOf(wanted),
-      find: ({ name, code }) => (code === '' ? this.#stock : this.#files[Number(code)])?.find((each) => each.name === name),
+      find: ({ name, code }) =>
+        (code === '' ? this.#stock : this.#files[Number(code)])?.find((each) => each.name === name),
       loses: (lost) => this.lost.push(...lost),
     };
     return createVersionedMachine(

@@ -31,7 +31,7 @@ const ANSWERS = 'answers: ';
  */
 const questionAbout = (file: string): string => `import type given from ${JSON.stringify(file.replaceAll('\\', '/'))};
 type World = typeof given extends { readonly default: infer Inner } ? Inner : typeof given;
-type Offer = 0 extends 1 & World ? never : NonNullable<World[Exclude<keyof World, keyof readonly unknown[]>]>;
+type Offer = 0 extends 1 & World ? never : Exclude<NonNullable<World[Exclude<keyof World, keyof readonly unknown[]>]>, readonly unknown[]>;
 type IsSame<One, Other> = (<T>() => T extends One ? 1 : 2) extends <T>() => T extends Other ? 1 : 2 ? true : false;
 type IsWithin<Value, Outer extends unknown[]> = Outer extends [infer Nearest, ...infer Rest]
   ? IsSame<Value, Nearest> extends true ? true : IsWithin<Value, Rest>

@@ -1,6 +1,7 @@
 // Mistakes in a client's program, each with what the compiler says. `npm run mistakes` writes the lines with //!.
 import { connect } from 'bluemarble/client';
 import type world from '../../support/auction-world.ts';
+import type chosen from '../../support/own-chat-world.ts';
 
 const me = await connect<typeof world>('ws://127.0.0.1:7408').enter({ name: 'ann', password: 'long enough' });
 
@@ -29,3 +30,11 @@ if (bid.kind === 'rejected' && bid.reason === 'to-low') console.log('too low');
 // A push is handled that there is not.
 me.auction.outbit.on(() => {});
 //! Property 'outbit' does not exist on type '{ readonly outbid: Pushed<{ lot: number; gold: number; }>; readonly sold: Pushed<{ lot: number; gold: number; }>; readonly open: (args: { title: string; }) => Pending<Readonly<{ lot: number; title: string; seller: number; gold: number; bidder: number | null; endsAt: number; }>, "too-many-lots">; readonly bid: (args:...'. Did you mean 'outbid'?
+
+const mia = await connect<typeof chosen>().enter();
+
+// The world doesn't list this stock feature.
+await mia.guilds.leave();
+
+// The world has its own chat, and these are the arguments of the stock one.
+await mia.chat.say({ channel: 'world', text: 'hello' });
