@@ -6,7 +6,7 @@ import { drawTrade } from '../../src/crowd/test-player.ts';
 import { chooseCraft } from '../../src/crowd/workshop.ts';
 import type { HoldingsView } from '../../src/wire/calls.ts';
 import type { Job } from '../../src/wire/regional-calls.ts';
-import type { Trader } from '../../src/world/deed.ts';
+import type { Trader } from '../../src/presets/stock-deeds.ts';
 import { crafting } from '../../src/demo/crafting.ts';
 import { give, makeOffer } from '../../src/system/trade.ts';
 

@@ -11,7 +11,8 @@ import type { OpenedSession } from '../../wire/calls.ts';
 import type { Reply } from '../../wire/command.ts';
 import { type AckLevel, STORE } from '../../wire/levels.ts';
 import { decodeWith, encodeWith } from '../../wire/schema.ts';
-import { learn, sound } from '../../world/deed.ts';
+import { learn } from '../../presets/stock-deeds.ts';
+import { sound } from '../../world/deed.ts';
 import { drawCraftDeed, drawLevels, drawRegionalDeed } from './deeds.ts';
 import {
   askUntilDecided,

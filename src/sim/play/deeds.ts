@@ -3,16 +3,8 @@
 // `client.ts` asks for one deed after the other. A studio's own world brings deeds of its own (`worlds.ts`).
 import type { Random } from '../../base/random.ts';
 import type { AckLevel } from '../../wire/levels.ts';
-import {
-  type Deed,
-  type DrawDeed,
-  giveGold,
-  giveItem,
-  jobsOf,
-  type Known,
-  makeOffer,
-  settleOffer,
-} from '../../world/deed.ts';
+import { giveGold, giveItem, jobsOf, makeOffer, settleOffer } from '../../presets/stock-deeds.ts';
+import type { Deed, DrawDeed, Known } from '../../world/deed.ts';
 import { crafting, craftingBy } from '../../demo/crafting.ts';
 import type { Feature } from '../../world/feature.ts';
 import { type CraftingRules, gathered, type Recipe } from '../../demo/recipes.ts';
