@@ -4,33 +4,39 @@
 // decision record. Imports that carry types only count like all others.
 import type { OxlintConfig, OxlintOverride } from 'oxlint';
 
-const BELOW_PLACES = ['base', 'wire', 'protocols', 'world', 'runtime'];
-const BELOW_DRILLS = [...BELOW_PLACES, 'services', 'adapters', 'client', 'verify'];
+const ENGINE = ['base', 'wire', 'protocols', 'world'];
+const FEATURES = ['system', 'stock', 'demo', 'presets'];
+const PARTS = [...ENGINE, ...FEATURES, 'runtime', 'services', 'adapters', 'client', 'verify'];
 
-/** Which other rooms of `src` a room may import. */
-const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
+/** Lists the rooms of `src` that each room may import. They all come before it, so no two rooms import each other. */
+export const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
   base: [],
   wire: ['base'],
   protocols: ['base'],
   world: ['base', 'wire', 'protocols'],
-  authoring: ['base', 'wire', 'protocols', 'world'],
+  authoring: ENGINE,
+  system: [...ENGINE, 'authoring'],
+  stock: [...ENGINE, 'authoring', 'system'],
+  demo: [...ENGINE, 'authoring', 'system', 'stock'],
   runtime: ['base', 'wire', 'protocols'],
-  services: BELOW_PLACES,
+  services: [...ENGINE, 'system', 'runtime'],
+  presets: [...ENGINE, 'authoring', 'system', 'stock', 'demo', 'services'],
   adapters: ['base', 'wire', 'runtime'],
-  client: ['base', 'wire'],
+  client: ['base', 'wire', 'presets'],
   dashboard: ['base', 'wire', 'client'],
   verify: ['base'],
-  crowd: BELOW_DRILLS,
-  host: [...BELOW_DRILLS, 'crowd'],
-  sim: [...BELOW_DRILLS.filter((room) => room !== 'adapters'), 'authoring'],
-  chaos: [...BELOW_DRILLS, 'host', 'crowd'],
-  dev: [...BELOW_DRILLS, 'host', 'sim'],
-  cli: [...BELOW_DRILLS, 'host', 'crowd', 'sim', 'chaos', 'dev'],
+  crowd: PARTS,
+  host: [...PARTS, 'crowd'],
+  codegen: [...PARTS, 'host', 'crowd'],
+  sim: [...PARTS.filter((room) => room !== 'adapters'), 'authoring'],
+  chaos: [...PARTS, 'host', 'crowd'],
+  dev: [...PARTS, 'host', 'sim'],
+  cli: [...PARTS, 'host', 'crowd', 'codegen', 'sim', 'chaos', 'dev'],
 };
 const ROOMS = Object.keys(MAY_IMPORT);
 
 /** All copies compute the same here. */
-const DETERMINISTIC = ['base', 'wire', 'protocols', 'world', 'authoring'];
+const DETERMINISTIC = [...ENGINE, 'authoring', ...FEATURES];
 /** Time and chance reach these through ports, so that tests bring their own. */
 const THROUGH_PORTS = ['runtime', 'services', 'sim'];
 const ASKS_THE_MACHINE =
@@ -64,10 +70,11 @@ function restrictImports(
     });
   }
   if (room === 'client') {
-    patterns.push({
-      group: ['**/world/*', '!**/world/stock-offer.ts'],
-      message: 'Clients know the types alone that stock features offer.',
-    });
+    const message = 'Clients import only the types that stock features offer.';
+    patterns.push(
+      { group: ['**/presets/*', '!**/presets/stock-offer.ts'], message },
+      { group: ['**/presets/stock-offer.ts'], allowTypeImports: true, message },
+    );
   }
   if (room === 'adapters') {
     patterns.push({ group: ['**/runtime/*', '!**/ports.ts'], message: 'Adapters know the ports alone.' });
@@ -124,9 +131,7 @@ const config: OxlintConfig = {
       excludeFiles: ['src/cli/**'],
       rules: { 'eslint/no-console': 'error' },
     },
-    ...ROOMS.map((room) => restrictImports(room, room === 'client' ? { more: ['world'] } : {})),
-    // Stock features are written as a studio's are. The linter refuses circles of files.
-    restrictImports('world', { files: ['src/world/features/**', 'src/presets/stock-offer.ts'], more: ['authoring'] }),
+    ...ROOMS.map((room) => restrictImports(room)),
     {
       files: filesOf(THROUGH_PORTS),
       rules: {

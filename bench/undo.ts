@@ -8,7 +8,7 @@ import { encodeLine } from '../src/wire/audit-log.ts';
 import { seedTopology } from '../src/services/topology/topology.ts';
 import { openAuditLogs } from '../src/host/staff/undo/audit-logs.ts';
 import { follow } from '../src/host/staff/undo/follow.ts';
-import type { Cause, LoggedMoves } from '../src/world/undo/taint.ts';
+import type { Cause, LoggedMoves } from '../src/system/taint/taint.ts';
 import { exploit, type Outcome, outcomeOf, slyExploit } from '../test/support/exploit.ts';
 import { CAUSE, claim, ExploitedWorld, type Found, give, goldOf } from '../test/support/exploited-world.ts';
 import { traded, until } from '../test/support/real-world.ts';

@@ -3,10 +3,12 @@
 // `npm test -- --checks` runs only these.
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
-import { copyFileSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { copyFileSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import test from 'node:test';
+import { MAY_IMPORT } from '../oxlint.config.ts';
+import { stockFeatures } from '../src/presets/catalogue.ts';
 import { checkDocs } from '../tools/check-docs.ts';
 import { changedCodeFiles, NO_HISTORY, runFormatter } from '../tools/format.ts';
 import { referencePages } from '../tools/reference.ts';
@@ -56,10 +58,62 @@ test('reference pages are what the sources say: `npm run reference` writes them'
   assert.deepEqual(withoutComment(pages.get('docs/reference/feature-api.md') ?? ''), [], 'exports without a comment');
 });
 
+test('every folder of src is a room of the linter, and imports only rooms that come before it', () => {
+  const rooms = Object.keys(MAY_IMPORT);
+  const folders = readdirSync(join(root, 'src'), { withFileTypes: true }).filter((each) => each.isDirectory());
+  assert.deepEqual(folders.map(({ name }) => name).sort(), rooms.toSorted());
+  const upwards = rooms.flatMap((room, at) =>
+    (MAY_IMPORT[room] ?? []).filter((other) => !rooms.slice(0, at).includes(other)).map((other) => `${room} ${other}`),
+  );
+  assert.deepEqual(upwards, []);
+});
+
+/** Returns the code lines of a room, each with its file in front. */
+function codeIn(room: string): readonly string[] {
+  const files = readdirSync(join(root, 'src', room), { recursive: true, encoding: 'utf8' });
+  return files
+    .filter((file) => file.endsWith('.ts'))
+    .flatMap((file) =>
+      readFileSync(join(root, 'src', room, file), 'utf8')
+        .split('\n')
+        .filter((line) => !/^\s*(\/\/|\/?\*)/.test(line))
+        .map((line) => `${room}/${file}: ${line.trim()}`),
+    );
+}
+
+test('no text in the engine or its services names a feature that a world can do without', () => {
+  const files = ['stock', 'demo'].flatMap((room) => readdirSync(join(root, 'src', room)));
+  const names = stockFeatures.map(({ name }) => name).filter((name) => files.includes(`${name}.ts`));
+  assert.ok(names.includes('chat') && names.includes('wilds'));
+  // `land` alone is also the ground that a region's players stand on.
+  const naming = new RegExp(`['"\`](?!land')(${names.join('|')})['"\`.]|['"].* (${names.join('|')})\\.\\w.*['"]`);
+  const lines = ['world', 'authoring', 'services'].flatMap(codeIn);
+  assert.deepEqual(
+    lines.filter((line) => naming.test(line) && !line.startsWith('services/topology/')),
+    [],
+  );
+});
+
 /** One fault each, and the rule that finds it. */
 const faults: readonly (readonly [path: string, code: string, rule: string])[] = [
   ['src/base/a.ts', "export type * from '../wire/x.ts';", 'no-restricted-imports'],
-  ['src/world/features/b.ts', "export * from '../../runtime/turn.ts';", 'no-restricted-imports'],
+  ['src/stock/b.ts', "export * from '../runtime/turn.ts';", 'no-restricted-imports'],
+  ['src/world/features/n.ts', "import '../../authoring/index.ts';", 'no-restricted-imports'],
+  ['src/world/o.ts', "export type * from '../system/trade.ts';", 'no-restricted-imports'],
+  ['src/authoring/p.ts', "import '../system/holdings.ts';", 'no-restricted-imports'],
+  ['src/system/q.ts', "import '../stock/guilds.ts';", 'no-restricted-imports'],
+  ['src/stock/r.ts', "import '../demo/wilds.ts';", 'no-restricted-imports'],
+  ['src/demo/s.ts', "import '../services/node.ts';", 'no-restricted-imports'],
+  ['src/services/t.ts', "import '../demo/wilds.ts';", 'no-restricted-imports'],
+  ['src/services/u.ts', "import '../presets/catalogue.ts';", 'no-restricted-imports'],
+  ['src/presets/v.ts', "export type * from '../client/client.ts';", 'no-restricted-imports'],
+  ['src/client/w.ts', "import { a } from '../presets/stock-offer.ts';\na();", 'no-restricted-imports'],
+  ['src/client/x.ts', "export type * from '../presets/catalogue.ts';", 'no-restricted-imports'],
+  ['src/host/y.ts', "import '../codegen/write-types.ts';", 'no-restricted-imports'],
+  ['src/system/z.ts', 'export const now = Date.now();', 'no-restricted-globals'],
+  ['src/stock/z.ts', 'export const some = Math.random();', 'no-restricted-properties'],
+  ['src/demo/z.ts', 'setTimeout(() => 1, 1);', 'no-restricted-globals'],
+  ['src/presets/z.ts', '(async () => 2)();', 'no-async-await'],
   ['src/protocols/raft/c.ts', "import '../primary/log.ts';", 'no-restricted-imports'],
   ['src/adapters/node/d.ts', "import '../../runtime/turn.ts';", 'no-restricted-imports'],
   ['src/host/e.ts', "import 'node:fs';", 'no-restricted-imports'],
@@ -75,7 +129,9 @@ const faults: readonly (readonly [path: string, code: string, rule: string])[] =
 const allowed: Readonly<Record<string, string>> = {
   'src/adapters/node/clock.ts': "import 'node:fs';\nimport '../../runtime/ports.ts';\nDate.now();",
   'src/protocols/raft/log.ts': "import '../state-machine.ts';\nimport '../../base/a.ts';",
-  'src/services/node.ts': "import '../world/economy.ts';\n(async () => 1)();",
+  'src/demo/wilds.ts': "import '../authoring/index.ts';\nimport '../stock/rewards.ts';",
+  'src/client/stock-world.ts': "import type { A } from '../presets/stock-offer.ts';\nexport type B = A;",
+  'src/services/node.ts': "import '../system/accounts.ts';\n(async () => 1)();",
 };
 
 test('the linter finds imports against the architecture, and what differs from run to run', (context) => {

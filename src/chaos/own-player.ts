@@ -43,7 +43,10 @@ export interface Played {
 }
 
 /** The calls of a studio's features that players may ask, by name. */
-export function ownCalls({ groups }: Pick<Topology, 'groups'>, features: readonly Feature[]): ReadonlyMap<string, OwnCall> {
+export function ownCalls(
+  { groups }: Pick<Topology, 'groups'>,
+  features: readonly Feature[],
+): ReadonlyMap<string, OwnCall> {
   const asked = playerCalls(features);
   return new Map(
     namedCalls(features).flatMap(({ name, feature, ack = 'quorum', args }) => {
@@ -58,9 +61,19 @@ export function ownCalls({ groups }: Pick<Topology, 'groups'>, features: readonl
 export async function playOwn(
   player: Player,
   random: Random,
-  o: { readonly played: Played; readonly known: Known; readonly regions: readonly string[]; readonly unlike: ReadonlySet<string> },
+  o: {
+    readonly played: Played;
+    readonly known: Known;
+    readonly regions: readonly string[];
+    readonly unlike: ReadonlySet<string>;
+  },
 ): Promise<void> {
-  const { played: { drawDeed, calls }, known, regions, unlike } = o;
+  const {
+    played: { drawDeed, calls },
+    known,
+    regions,
+    unlike,
+  } = o;
   const deed = drawDeed(random, player.number, known);
   const args = mustFit(deed, calls);
   const { call } = deed;
@@ -95,13 +108,18 @@ export function ownBooks(o: {
     const how = isRegional ? (kind === 'command' ? { level } : bound) : {};
     const entry = { book: OWN_BOOK, f, key: group ?? region ?? '', value: { [kind]: args, ...how } } as const;
     // A refusal without a place is a gateway's, and nothing happened.
-    const answered = isStored ? undefined : o.recorder.asks(process, entry, { reasonOf: ({ reason, order }) => (order === undefined ? undefined : reason) });
+    const answered = isStored
+      ? undefined
+      : o.recorder.asks(process, entry, {
+          reasonOf: ({ reason, order }) => (order === undefined ? undefined : reason),
+        });
     return (outcome) => {
       // A refusal by the session says nothing of former attempts: one that went another way may have been applied.
       const isUnknown = outcome.kind === 'rejected' && isSessionRefusal(outcome);
       answered?.(isUnknown ? { kind: 'uncertain' } : outcome);
       if (isUnknown || (outcome.kind !== 'done' && outcome.kind !== 'rejected')) return;
-      if (outcome.kind === 'rejected' && groupRefusals.some((reason) => reason === outcome.reason)) o.refused(f, outcome.reason);
+      if (outcome.kind === 'rejected' && groupRefusals.some((reason) => reason === outcome.reason))
+        o.refused(f, outcome.reason);
       const { order } = outcome;
       if (order === undefined) return;
       o.decided(f);
@@ -126,5 +144,7 @@ function optionsOf(call: OwnCall | undefined, regions: readonly string[], random
 function mustFit(deed: Deed, calls: ReadonlyMap<string, OwnCall>): unknown {
   const own = calls.get(deed.call);
   const args = deed.args ?? null;
-  return sound(deed, own !== undefined || STOCK_CALLS.has(deed.call), () => (own === undefined ? args : own.args.parse(args, 'args')));
+  return sound(deed, own !== undefined || STOCK_CALLS.has(deed.call), () =>
+    own === undefined ? args : own.args.parse(args, 'args'),
+  );
 }

@@ -60,7 +60,14 @@ export class Traders {
     this.#o = options;
     this.#isSharded = shardsOf(topology).length > 0;
     const notes = [tradeBooks(recorder, this.#isSharded), timeline.note];
-    this.party = new Party({ topology, seed, count: clients, firstNumber: 1, deadlineMs: DEADLINE_MS, notes: () => notes });
+    this.party = new Party({
+      topology,
+      seed,
+      count: clients,
+      firstNumber: 1,
+      deadlineMs: DEADLINE_MS,
+      notes: () => notes,
+    });
   }
 
   /** What everybody held before the first call was recorded. */
@@ -77,7 +84,8 @@ export class Traders {
     await Promise.all(party.players.map(({ client }) => insist(() => client.call('names.release', null), giveUp)));
     this.#opening = await standingsOf(party.players, giveUp, ({ client }) => client.call('holdings.mine', null));
     if (this.#opening.length < party.players.length) return false;
-    for (const { player, holdings } of this.#opening) learn(this.#known, { player: Number(player) }, 'holdings.mine', holdings);
+    for (const { player, holdings } of this.#opening)
+      learn(this.#known, { player: Number(player) }, 'holdings.mine', holdings);
     this.#enterOpening();
     party.begin((player, random) => this.#act(player, random), PAUSE_MS);
     return true;
@@ -94,7 +102,9 @@ export class Traders {
   #enterOpening(): void {
     const { recorder } = this.#o;
     const gold = this.#opening.map(({ player, holdings }) => [player, holdings.gold] as const);
-    const items = this.#opening.flatMap(({ player, holdings }) => holdings.items.map(({ id }) => [String(id), player] as const));
+    const items = this.#opening.flatMap(({ player, holdings }) =>
+      holdings.items.map(({ id }) => [String(id), player] as const),
+    );
     if (this.#isSharded) for (const [player, balance] of gold) recorder.begin('gold', { [player]: balance }, player);
     else recorder.begin('gold', Object.fromEntries(gold));
     recorder.begin('items', Object.fromEntries(items));
@@ -119,7 +129,9 @@ export class Traders {
     const name = `N${this.#namesOfRun} ${Math.floor(performance.now() / NAME_EVERY_MS)}`;
     const mine = this.#names.get(player);
     if (mine === 'unknown' || random.chance(1, 3)) return void (await player.call('names.owner', { name }));
-    const { kind } = await (mine === undefined ? player.call('names.claim', { name }) : player.call('names.release', null));
+    const { kind } = await (mine === undefined
+      ? player.call('names.claim', { name })
+      : player.call('names.release', null));
     if (kind === 'uncertain') this.#names.set(player, 'unknown');
     else if (mine === undefined && kind === 'done') this.#names.set(player, name);
     else if (mine !== undefined && kind !== 'unavailable') this.#names.delete(player);

@@ -1,7 +1,7 @@
 // Forges: players who stand near one make tools from items that they found.
 //
 // Players call it. Guarantee: regional, because the region knows where players stand. The items are in the economy.
-// There, `spoils` takes them and makes the tool atomically. Operators build forges, and `demo/nature.ts`
+// There, `spoils` takes them and makes the tool atomically. Operators build forges, and `nature.ts`
 // builds them in towns.
 import { call, eventTo, feature, reject, type StockFeature, stockFeature, t, table } from '../authoring/index.ts';
 import { toolForged, tools } from './wilds-events.ts';
@@ -36,4 +36,12 @@ const calls = feature('regional', {
     }),
   });
 
-export const forges: StockFeature<typeof calls> = { ...stockFeature('forges', calls), sendsTo: ['spoils'] };
+export const forges: StockFeature<typeof calls> = {
+  ...stockFeature('forges', calls),
+  sendsTo: ['spoils'],
+  stockTraits: {
+    staffRights: [
+      { role: 'operator', does: 'place things in the world', calls: 'forges.build forges.remove', needsNoReason: true },
+    ],
+  },
+};

@@ -46,4 +46,7 @@ const calls = feature('linearizable', lands.parts).commandsBy('operator', {
   ),
 });
 
-export const landStaff: StockFeature<typeof calls> = actingFeature('land-staff', 'land', calls);
+export const landStaff: StockFeature<typeof calls> = {
+  ...actingFeature('land-staff', 'land', calls),
+  stockTraits: { staffRights: [{ role: 'lead', does: 'give or take land', calls: 'land.assign' }] },
+};

@@ -188,7 +188,13 @@ const calls = lands
     else if (taxed !== undefined) state.parcels.update(taxed.cell, { taxAtMs: state.now });
   });
 
-export const land: StockFeature<typeof calls> = stockFeature('land', calls);
+export const land: StockFeature<typeof calls> = {
+  ...stockFeature('land', calls),
+  stockTraits: {
+    giving: ['land.give', 'land.sell'],
+    staffRights: [{ role: 'support', does: 'list new parcels', calls: 'land.newest' }],
+  },
+};
 
 /** Collects the daily tax. An owner who can't pay for three days loses the parcel. */
 function tax({ holdings, parcels, tell, now }: Lands, taxed: Parcel): void {

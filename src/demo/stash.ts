@@ -21,6 +21,7 @@ import { column, type ObjectOf, t } from '../wire/columns.ts';
 import { text } from '../wire/schema.ts';
 import type { Surroundings } from '../world/feature.ts';
 import { departureDecided, itemArrives, itemLeaves, recounted, recountWanted } from './freight-events.ts';
+import { PLAYER_MARK } from '../world/personal/personal-rules.ts';
 
 /** After a restore, a stash may hold stale items on top of the most that a player can own. */
 const STASHED_MAX = 1_000_000;
@@ -89,7 +90,10 @@ const calls = store
     if (upTo < Number.MAX_SAFE_INTEGER) send('recountWanted', { player, after: upTo }, origin);
   });
 
-export const stash: StockFeature<typeof calls> = stockFeature('stash', calls);
+export const stash: StockFeature<typeof calls> = {
+  ...stockFeature('stash', calls),
+  stockTraits: { personal: { tables: { stashes: { marks: { player: PLAYER_MARK } } } } },
+};
 
 /** Replaces or removes one item. A changed item moves to the end of the player's list. */
 function change(state: Stashes, player: number, item: number, now: Stashed | undefined): void {

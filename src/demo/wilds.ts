@@ -1,6 +1,6 @@
 // Wilds: keeps the finds (herbs, wood, stone) and the beasts (deer, wolves, bears) near players.
 //
-// Players call it, and beasts act by themselves while a player is near. Guarantee: regional. `demo/nature.ts`
+// Players call it, and beasts act by themselves while a player is near. Guarantee: regional. `nature.ts`
 // spawns things around players. `spoils` turns a picked-up thing into an item in the economy.
 // 1. Only one player can take a thing. It returns to the ground if that player has no room.
 // 2. A beast's health and wounds are rows, so they survive any crash.
@@ -24,11 +24,10 @@ import type { Place } from '../wire/calls.ts';
 import { placeAt, type Spot } from '../wire/spot.ts';
 import { STORE } from '../wire/levels.ts';
 import { felledQuarries, killsCounted } from './hunting.ts';
+import { type BeastKind, beastKinds, findKinds, growNature } from './nature.ts';
 import { stepSeen, thingLeft, thingPicked } from './wilds-events.ts';
 
-export const findKinds = ['herb', 'wood', 'stone', 'hide', 'fang', 'claw'] as const;
-export const beastKinds = ['deer', 'wolf', 'bear', 'guard'] as const;
-type BeastKind = (typeof beastKinds)[number];
+export { findKinds };
 
 interface Nature {
   readonly health: number;
@@ -276,7 +275,15 @@ const calls = region
     if (known !== undefined) finds.insert({ place: { lat, lon }, kind: known, until: now + FINDS_LIE_MS });
   });
 
-export const wilds: StockFeature<typeof calls> = { ...stockFeature('wilds', calls), sendsTo: ['spoils'] };
+export const wilds: StockFeature<typeof calls> = {
+  ...stockFeature('wilds', calls),
+  sendsTo: ['spoils'],
+  stockTraits: {
+    regionTask: growNature,
+    keptAt: 'keptAt',
+    staffRights: [{ role: 'operator', does: 'place things in the world', calls: 'wilds.grow', needsNoReason: true }],
+  },
+};
 
 /** Returns a place to flee to, on the side opposite the danger. */
 function awayFrom(from: Spot, danger: Spot): Place {

@@ -230,6 +230,7 @@ function erasuresOf(setting: NodeSetting, log: LedLog, route: Route): readonly E
       route,
       groups: numbers(groups),
       regions: numbers(regions),
+      features: () => featuresNow(setting),
       areNodesAlike: () => releases?.areAlike !== false,
     }),
   ];

@@ -18,12 +18,13 @@ import { type CommandEnvelope, encodeCommand, serviceQuery, serviceValue } from 
 import type { PeerMessage } from '../wire/peer.ts';
 import type { CopyStatus } from '../wire/status.ts';
 import type { Fault } from '../world/entry-work.ts';
+import type { Feature } from '../world/feature.ts';
 import { createVersionedMachine } from '../world/group-machine.ts';
 import { spawns } from '../system/spawns.ts';
-import { wilds } from '../demo/wilds.ts';
 import { callOf } from '../world/named-calls.ts';
 import { shownNotice } from '../world/shown-rows.ts';
 import type { SpaceRules } from '../world/space-rules.ts';
+import { traitsOf } from '../world/stock-mark.ts';
 import { Auditor } from './auditor.ts';
 import { Dispatcher, type LedLog } from './dispatcher.ts';
 import { EventOutbox, toLogs } from './events/event-outbox.ts';
@@ -34,13 +35,12 @@ import type { NodeSetting } from './node-role.ts';
 import { readCheckpointWish } from './calls/operation.ts';
 import { BatchedSender } from './calls/batched-sender.ts';
 import { openRules } from './open-rules.ts';
-import { Nature, type NatureOptions } from '../demo/nature.ts';
+import { RegionTasks, type TaskSpace } from './space/region-tasks.ts';
 import { type SeenSpace, Turns } from './space/turns.ts';
 import { surroundingsOf } from './topology/surroundings.ts';
 import { type RegionPlan, regionNodesOf, type Topology } from './topology/topology.ts';
 
 const appearsAt = callOf<{ readonly place: Place }, Place | null>(spawns, 'appearsAt');
-const keptAt = callOf<{ readonly player: number; readonly place: Place }, Place | null>(wilds, 'keptAt');
 
 /** What a drill changes of the copies that a node holds. */
 export interface CopyTuning {
@@ -50,7 +50,7 @@ export interface CopyTuning {
 }
 
 /** The space of this node's regions, as their logs need it. */
-export interface CopiedSpace extends SeenSpace, Pick<NatureOptions, 'isLand'> {
+export interface CopiedSpace extends SeenSpace, Pick<TaskSpace, 'isLand'> {
   /** Takes out of a region's notices what they say of things that players see; returns the others. */
   ofLog(region: number, notices: readonly Notice[]): readonly Notice[];
   /** Where rules see a player: see `Space.seenAt`. */
@@ -63,7 +63,9 @@ export class RegionCopies {
   readonly #tuning: CopyTuning;
   readonly #space: CopiedSpace | undefined;
   readonly #turns: Turns | undefined;
-  readonly #nature: Nature | undefined;
+  readonly #tasks: RegionTasks | undefined;
+  /** Maps a region's number to a function that returns its log's current features. */
+  readonly #features = new Map<number, () => readonly Feature[]>();
   readonly #dispatcher: Dispatcher;
   readonly #asked: GroupRequestServer;
   readonly #forwarding: Forwarding;
@@ -74,14 +76,7 @@ export class RegionCopies {
     this.#tuning = tuning;
     this.#space = space;
     this.#turns = space && new Turns(setting.doors.clock, space);
-    this.#nature =
-      space &&
-      new Nature({
-        clock: setting.doors.clock,
-        entropy: setting.doors.entropy,
-        space,
-        isLand: (place) => space.isLand(place),
-      });
+    this.#tasks = space && new RegionTasks(setting.doors, space);
     this.#failed = failedFeatures(setting);
     const { topology, node: self, doors } = setting;
     const { clock, entropy, peers } = doors;
@@ -116,7 +111,7 @@ export class RegionCopies {
     for (const set of this.sets.values()) set.start();
     this.#dispatcher.start();
     this.#turns?.start();
-    this.#nature?.start();
+    this.#tasks?.start();
   }
 
   /** Where a player appears who wants to appear there: at the nearest spawn point, if the region has any. */
@@ -125,10 +120,17 @@ export class RegionCopies {
     return (set && serviceValue(appearsAt, set.read(serviceQuery(appearsAt, { place })))) ?? undefined;
   }
 
-  /** Guests of a lair are in it, wherever they want to appear, and also if it lies in the sea. */
+  /** Returns the place where a feature keeps this player, wherever they want to appear. */
   keptAt(region: number, player: PlayerId, place: Place): Place | undefined {
     const set = this.sets.get(region);
-    return (set && serviceValue(keptAt, set.read(serviceQuery(keptAt, { player, place })))) ?? undefined;
+    for (const feature of this.#features.get(region)?.() ?? []) {
+      const { keptAt } = traitsOf(feature);
+      if (keptAt === undefined) continue;
+      const query = callOf<{ readonly player: number; readonly place: Place }, Place | null>(feature, keptAt);
+      const kept = (set && serviceValue(query, set.read(serviceQuery(query, { player, place })))) ?? undefined;
+      if (kept !== undefined) return kept;
+    }
+    return undefined;
   }
 
   /** Nodes were replaced: their places in the regions' copies are those of others now. */
@@ -173,7 +175,7 @@ export class RegionCopies {
   stop(): void {
     this.#dispatcher.stop();
     this.#turns?.stop();
-    this.#nature?.stop();
+    this.#tasks?.stop();
     for (const set of this.sets.values()) set.stop();
   }
 
@@ -236,7 +238,9 @@ export class RegionCopies {
       () => versionedMachine.parts(),
     );
     this.#turns?.add(set, versionedMachine);
-    this.#nature?.add(set, () => versionedMachine.features());
+    const features = (): readonly Feature[] => versionedMachine.features();
+    this.#features.set(number, features);
+    this.#tasks?.add(set, features);
     return set;
   }
 }

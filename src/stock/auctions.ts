@@ -22,6 +22,7 @@ import { turnOf } from '../wire/journeys.ts';
 import type { Schema } from '../wire/schema.ts';
 import type { NeededStates } from '../world/feature.ts';
 import { ledgerOf } from '../world/ledger/ledger.ts';
+import { PLAYER_MARK } from '../world/personal/personal-rules.ts';
 
 export const LOT_MS_MIN = 60_000;
 const LOT_MS_MAX = 7 * 86_400_000;
@@ -180,7 +181,10 @@ const calls = house
       tell(each, 'ended', { lot, winner, gold: winner > 0 ? gold : 0 });
   });
 
-export const auctions: StockFeature<typeof calls> = stockFeature('auctions', calls);
+export const auctions: StockFeature<typeof calls> = {
+  ...stockFeature('auctions', calls),
+  stockTraits: { personal: { tables: { auctions: { marks: { seller: PLAYER_MARK, bidder: PLAYER_MARK } } } } },
+};
 
 /** Returns the lot's row for the archive. If the lot is sold, the highest bid is its price. */
 function archived(

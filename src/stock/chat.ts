@@ -14,6 +14,7 @@ import { CorruptionError, type Decision, done, rejected } from '../base/errors.t
 import type { Pace } from '../base/pace.ts';
 import { atOnce, type Loading, type Slices } from '../base/slices.ts';
 import type { EventShape } from '../wire/events.ts';
+import type { PersonalRow, RowEdit } from '../wire/personal.ts';
 import {
   CHAT_HISTORY_MAX,
   chatHistory,
@@ -34,12 +35,15 @@ import {
   taker,
 } from '../world/feature.ts';
 import { isIdle, vouched } from '../world/idle-promise.ts';
+import { PLAYER_MARK, TEXT_MARK } from '../world/personal/personal-rules.ts';
 import { UndoLog } from '../world/tables/undo-log.ts';
 import { Speakers } from './chat-speakers.ts';
 
 export const REGION_CHANNEL = 'region';
 export const WORLD_CHANNEL = 'world';
 export const SAY_PACE: Pace = { everyMs: 1_000, burst: 5 };
+/** This text replaces an erased message, because a message can't be empty. */
+const BLANK = '-';
 
 type History = readonly ChatMessage[];
 
@@ -56,7 +60,7 @@ export interface Chat {
 export const chatHeard: EventShape<ChatMessage> = {
   name: 'chat.heard',
   args: chatMessage,
-  personal: { marks: { player: { kind: 'player' }, text: { kind: 'text', blank: '-' } } },
+  personal: { marks: { player: { kind: 'player' }, text: { kind: 'text', blank: BLANK } } },
 };
 
 export const chat: Feature<Chat> = vouched<Feature<Chat>>({
@@ -84,6 +88,13 @@ export const chat: Feature<Chat> = vouched<Feature<Chat>>({
   load,
   slices,
   facts: ({ facts }) => facts.take(),
+  stockTraits: {
+    personal: {
+      rowsOf: messagesOf,
+      edit: editMessage,
+      written: { chat: { key: 'number', marks: { player: PLAYER_MARK, text: TEXT_MARK } } },
+    },
+  },
 });
 
 /** Returns the region's messages, then the world's, as players see them, oldest first. */
@@ -125,8 +136,40 @@ function hear(state: Chat, message: ChatMessage, { origin, tellRegion }: EventCo
   tellRegion('chat', message);
 }
 
+function allMessages({ region, world }: Chat): History {
+  return [...region, ...[...world.values()].flat()];
+}
+
+function messagesOf(player: number, state: Chat): readonly PersonalRow[] {
+  return allMessages(state)
+    .filter((message) => message.player === player)
+    .map((message) => ({
+      of: 'chat',
+      key: `${message.region}/${message.number}`,
+      row: { ...message },
+      ...(message.text === BLANK ? {} : { erased: { was: {}, set: { text: BLANK } } }),
+    }));
+}
+
+function editMessage(state: Chat, { of, key, set }: RowEdit, log: string): boolean {
+  const text = set?.['text'];
+  if (of !== 'chat' || typeof text !== 'string') return false;
+  const [region, number] = String(key).split('/');
+  const isMeant = (message: ChatMessage): boolean => message.region === region && message.number === Number(number);
+  const found = allMessages(state).find(isMeant);
+  if (found === undefined) return false;
+  const edited = (history: History): History =>
+    history.some(isMeant) ? history.map((each) => (isMeant(each) ? { ...each, text } : each)) : history;
+  noteHistories(state);
+  state.region = edited(state.region);
+  for (const [origin, history] of state.world) state.world.set(origin, edited(history));
+  // The archive gets each message from the region in which it was said.
+  if (region === log) state.facts.note('chat', found.number, { channel: found.channel, player: found.player, text });
+  return true;
+}
+
 /** Call it before a history changes. Histories never change in place, so references are enough to restore them. */
-export function noteHistories(state: Chat): void {
+function noteHistories(state: Chat): void {
   const [region, world] = [state.region, new Map(state.world)];
   state.undoLog.begin({ undo: () => void Object.assign(state, { region, world }) }, 0, undefined);
   state.undoLog.end();

@@ -143,12 +143,15 @@ export interface Locks {
   holds(name: string, held: { readonly player: number; readonly token: number }): boolean;
 }
 
-export const locks: StockFeature<typeof calls> = stockFeature('locks', calls, (state): Locks => ({
-  holds(name, { player, token }) {
-    const first = firstFor(state, name);
-    return token > 0 && first?.token === token && first.player === player;
-  },
-}));
+export const locks: StockFeature<typeof calls> = {
+  ...stockFeature('locks', calls, (state): Locks => ({
+    holds(name, { player, token }) {
+      const first = firstFor(state, name);
+      return token > 0 && first?.token === token && first.player === player;
+    },
+  })),
+  stockTraits: { staffRights: [{ role: 'support', does: 'list locks', calls: 'locks.named' }] },
+};
 
 function firstFor({ asked }: Seen, name: string): Asked | undefined {
   return asked.by('name', name, { max: 1 })[0];

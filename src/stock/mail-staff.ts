@@ -36,4 +36,9 @@ const calls = feature('linearizable', office.parts).commandsBy('operator', {
   ),
 });
 
-export const mailStaff: StockFeature<typeof calls> = actingFeature('mail-staff', 'mail', calls);
+export const mailStaff: StockFeature<typeof calls> = {
+  ...actingFeature('mail-staff', 'mail', calls),
+  stockTraits: {
+    staffRights: [{ role: 'support', does: 'give or take gold and items, up to a daily limit', calls: 'mail.post' }],
+  },
+};

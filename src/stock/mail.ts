@@ -16,6 +16,7 @@ import {
   table,
 } from '../authoring/index.ts';
 import { GOLD_MAX, TRADE_ITEMS_MAX } from '../wire/calls.ts';
+import { PLAYER_MARK, TEXT_MARK } from '../world/personal/personal-rules.ts';
 
 export const TEXT_MAX = 400;
 /** A letterbox holds this many letters, and a player can have as many sent letters waiting. */
@@ -130,7 +131,10 @@ const calls = office
   })
   .at('letters.endsAtMs', goesBack);
 
-export const mail: StockFeature<typeof calls> = stockFeature('mail', calls);
+export const mail: StockFeature<typeof calls> = {
+  ...stockFeature('mail', calls),
+  stockTraits: { personal: { tables: { mail: { marks: { from: PLAYER_MARK, to: PLAYER_MARK, text: TEXT_MARK } } } } },
+};
 
 function goesBack({ holdings, letters, tell }: Office, sent: Sent): void {
   holdings.free(sent.from, sent);

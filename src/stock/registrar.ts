@@ -8,17 +8,21 @@
 // 3. A player who asks to leave does leave. If they became the leader meanwhile, the guild is handed over first.
 import { actingFeature, call, eventTo, feature, push, type StockFeature } from '../authoring/index.ts';
 import { isRejection } from '../authoring/reject.ts';
+import { serviceCommand } from '../wire/command.ts';
 import { STORE } from '../wire/levels.ts';
+import type { PersonalRow } from '../wire/personal.ts';
+import { nothing } from '../wire/schema.ts';
 import { type Guilds, hall, invitationOf, type Member, memberOf, membershipNow, rules } from './guilds.ts';
 import {
   COUNTED_AT_ONCE,
   decided,
+  decideWish,
   guildCounted,
   ofPlayer,
   wishDecided,
   type WishToDecide,
   wishToDecide,
-} from '../system/events/roster-events.ts';
+} from './roster-events.ts';
 
 const calls = feature('linearizable', {
   ...hall.parts,
@@ -55,7 +59,30 @@ const calls = feature('linearizable', {
   }),
 });
 
-export const registrar: StockFeature<typeof calls> = { ...actingFeature('registrar', 'guilds', calls), version: 1 };
+export const registrar: StockFeature<typeof calls> = {
+  ...actingFeature('registrar', 'guilds', calls),
+  version: 1,
+  stockTraits: { personal: { beforeErasing: leaveGuild } },
+};
+
+/** An erased player leaves their guild, as if they had asked the roster. A guild that they lead is handed over. */
+function leaveGuild({ of, key, row }: PersonalRow, player: number): Uint8Array | undefined {
+  if (of !== 'guild_members' || key !== player) return undefined;
+  const wish: WishToDecide = {
+    wish: `erased.${player}`,
+    kind: 'leave',
+    guild: Number(row['guild']),
+    by: player,
+    player,
+    joined: Number(row['joined']),
+    order: Number(row['order']),
+    expiresAtMs: 0,
+  };
+  return serviceCommand(
+    { name: decideWish.name, shape: { args: decideWish.args, value: nothing, refusals: [] } },
+    wish,
+  );
+}
 
 /** Applies the request. Returns the reason why it failed, or an empty string on success. */
 function outcomeOf(state: Guilds, { guild, joined, kind, order, player, expiresAtMs }: WishToDecide): string {

@@ -108,7 +108,11 @@ const calls = desk
   .at('evidence.endsAtMs', ({ evidence }, { subject }) => void evidence.delete(subject))
   .at('reported.endsAtMs', ({ reported }, { by, subject }) => void reported.delete({ by, subject }));
 
-export const reports: StockFeature<typeof calls> = { ...stockFeature('reports', calls), sendsTo: ['cases'] };
+export const reports: StockFeature<typeof calls> = {
+  ...stockFeature('reports', calls),
+  sendsTo: ['cases'],
+  stockTraits: { staffRights: [{ role: 'moderator', does: 'read reports and appeals', calls: 'reports.evidence' }] },
+};
 
 type Reported = Omit<Parameters<typeof playerReported.args.encode>[1], 'by' | 'subject' | 'seenIn' | 'text'> & {
   readonly text: string | null;

@@ -41,7 +41,7 @@ import {
   wish,
   wishDecided,
   type WishToDecide,
-} from '../system/events/roster-events.ts';
+} from './roster-events.ts';
 
 /** Players renew their lease two or three times within this period. */
 export const LEASE_MS = 60_000;

@@ -3,21 +3,15 @@
 // `moderation` sends an event about such a ban. This feature uses the tables of `guilds`, in the same log. Guarantee:
 // linearizable. It picks the successor as `registrar` does when a leader leaves, but skips banned players. The former
 // leader stays as an officer.
-import { feature, schemaOf, stockFeature, t } from '../authoring/index.ts';
+import { feature, stockFeature } from '../authoring/index.ts';
 import { describedVersion } from '../world/feature-versions.ts';
 import type { FeatureState } from '../authoring/feature-state.ts';
-import type { EventShape } from '../wire/events.ts';
+import { bannedForLong } from '../system/events/succession-events.ts';
 import { SANCTIONS } from '../wire/sanction-calls.ts';
 import type { Feature, NeededStates } from '../world/feature.ts';
 import { inForce, type SanctionList } from '../world/sanctions.ts';
 import { type Guilds, hall, memberOf, rules } from './guilds.ts';
 import { heirOf } from './registrar.ts';
-
-/** This event says that the player has been banned for a long time. */
-export const bannedForLong: EventShape<{ readonly player: number }> = {
-  name: 'succession.due',
-  args: schemaOf({ player: t.player }),
-};
 
 interface State {
   readonly guilds: FeatureState;

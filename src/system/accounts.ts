@@ -34,6 +34,7 @@ import {
   playerRanges,
   sessionAt,
 } from './account-numbers.ts';
+import { keyedRow, type PersonalRules, PLAYER_MARK, TEXT_MARK } from '../world/personal/personal-rules.ts';
 
 /** A session lasts this long from the log-in, by the log's time. Then the player logs in again. */
 export const SESSION_OPEN_MS: number = 24 * 60 * 60 * 1000;
@@ -147,13 +148,24 @@ const calls = book
     ),
   });
 
+const personal: PersonalRules = {
+  tables: { accounts: { marks: {}, written: { key: 'player', marks: { player: PLAYER_MARK, name: TEXT_MARK } } } },
+  // An erasure frees the login name. Nobody can type the name that replaces it.
+  rowsOf: (player, _state, tables) =>
+    keyedRow(tables.get('accounts'), player, ({ name }) => ({
+      name: `#${player}`,
+      ...(name === `#${player}` ? {} : { credential: new Uint8Array(0), nonce: '-' }),
+    })),
+  showsNoPlay: true,
+};
+
 /** These queries show operators no password hash. */
 const SHOWN: readonly string[] = ['readCredential', 'find', 'named', 'count', 'ranges'];
 
 /** Drops the queries that let operators browse tables, so that nobody sees password hashes. */
 function withoutTables<Made extends Feature<FeatureState>>(made: Made): Made {
   const queries = Object.fromEntries(Object.entries(made.queries).filter(([name]) => SHOWN.includes(name)));
-  return { ...made, shownTables: {}, queries };
+  return { ...made, shownTables: {}, queries, stockTraits: { personal } };
 }
 
 export const accounts: StockFeature<typeof calls> = withoutTables(

@@ -17,9 +17,12 @@ import {
 import type { Capability } from '../authoring/capability.ts';
 import type { FeatureState } from '../authoring/feature-state.ts';
 import type { ObjectOf } from '../wire/columns.ts';
-import type { EventShape } from '../wire/events.ts';
+import type { EventShape, PersonalEvent } from '../wire/events.ts';
+import type { PersonalMark } from '../wire/personal-marks.ts';
 import { CHAT_TEXT_MAX } from '../wire/regional-calls.ts';
+import { decodeWith, encodeWith } from '../wire/schema.ts';
 import { staffName } from '../wire/staff-calls.ts';
+import { PLAYER_MARK } from '../world/personal/personal-rules.ts';
 import { rewinds } from './rewinds.ts';
 
 const DAY_MS = 86_400_000;
@@ -44,9 +47,29 @@ const one = { by: t.player.withheld, why: t.word(...reasons), text: t.text(REPOR
 /** `message` is the reported text. The log of the region `seenIn` keeps the surrounding chat under `subject`. */
 const place = { subject: t.text(64), seenIn: t.text(32), message: t.text(CHAT_TEXT_MAX).personal };
 const reported = { ...about, ...one, ...place };
+const reportedArgs = schemaOf(reported);
+
+const OWN_TEXT: PersonalMark = { kind: 'text', blank: '', isWithheld: true };
+/** A report has the texts of two players. The reported player must not learn who sent it. */
+const personalReport: PersonalEvent = {
+  marks: {
+    player: PLAYER_MARK,
+    message: OWN_TEXT,
+    report: { kind: 'fields', of: { by: { ...PLAYER_MARK, isWithheld: true }, text: OWN_TEXT } },
+  },
+  byName(bytes) {
+    const { by, text, ...rest } = decodeWith(reportedArgs, bytes);
+    return {
+      values: { ...rest, report: { by, text } },
+      bytesOf: ({ report, ...others }) => encodeWith<unknown>(reportedArgs, { ...others, ...(report as object) }),
+    };
+  },
+};
+
 export const playerReported: EventShape<ObjectOf<typeof reported>> = {
   name: 'cases.reported',
-  args: schemaOf(reported),
+  args: reportedArgs,
+  personal: personalReport,
 };
 
 const outcome = {

@@ -43,6 +43,7 @@ import {
 } from './events/crafting-events.ts';
 import { type Holder, Ledger, type RoomRefusal, toldKind } from '../world/ledger/ledger.ts';
 import { collectGold, goldCollected, goldPaid, payGold } from './events/treasury-events.ts';
+import { ledgerRowsOf } from '../world/ledger/personal-rows.ts';
 
 /** In a world whose file has no options, every player starts with this gold and these items. */
 export const FIRST_GOLD = 1_000;
@@ -70,6 +71,8 @@ const countedAudit: CountedQuery<Ledger> = {
 export const holdings: Feature<Ledger> = vouched<Feature<Ledger>>({
   name: 'holdings',
   stockName: 'holdings',
+  // `idle-holdings.ts` judges whether a guest has used their holdings.
+  stockTraits: { personal: { rowsOf: ledgerRowsOf, showsNoPlay: true } },
   promise: 'linearizable',
   version: 3,
   isSharded: true,

@@ -27,4 +27,8 @@ const calls = feature('linearizable', {
   })
   .at('looks.forgottenAtMs', ({ looks }, { look }) => void looks.delete(look));
 
-export const looks: StockFeature<typeof calls> = { ...stockFeature('looks', calls), needs: ['accounts'] };
+export const looks: StockFeature<typeof calls> = {
+  ...stockFeature('looks', calls),
+  needs: ['accounts'],
+  stockTraits: { personal: { showsNoPlay: true } },
+};

@@ -38,7 +38,8 @@ import { hasEnded, inForce } from '../world/sanctions.ts';
 import { type AccountBook, accountBook, SESSION_OPEN_MS } from './accounts.ts';
 import { appealCommands, appealParts, appealQueries, decideAppeal, decision, ownAppeals } from './appeals.ts';
 import { changesAfter, lastChange } from './sanctions.ts';
-import { bannedForLong } from '../stock/succession.ts';
+import { type PersonalRules, PLAYER_MARK } from '../world/personal/personal-rules.ts';
+import { bannedForLong, SUCCESSION } from './events/succession-events.ts';
 
 const DAY_MS = 86_400_000;
 /** Only a lead can decide longer bans. */
@@ -309,8 +310,8 @@ const firstCalls = desk
   })
   .at('list.forgottenAtMs', ({ list }, { about }) => void list.delete(about))
   .at('list.guildKeptUntilMs', ({ list, now, send, here }, row) => {
-    // A studio may have guilds of its own.
-    if (isInForce(row, now) && here.homeOf('succession') !== undefined) send('bannedForLong', row);
+    // A world without stock guilds has no feature that takes the event.
+    if (isInForce(row, now) && here.homeOf(SUCCESSION) !== undefined) send('bannedForLong', row);
     list.update(row.about, { guildKeptUntilMs: null });
   })
   .at('appeals.endsAtMs', ({ appeals }, { appeal }) => void appeals.delete(appeal));
@@ -352,12 +353,27 @@ function later(one: number | null, other: number | null): number | null {
   return one === null || other === null ? null : Math.max(one, other);
 }
 
+const personal: PersonalRules = {
+  tables: {
+    'moderation.list': {
+      // The column `player` is a plain number, because a closed call has no player.
+      marks: { player: PLAYER_MARK, note: { kind: 'text', blank: '', isUnexported: true } },
+      versionColumn: 'change',
+    },
+  },
+  showsNoPlay: true,
+};
+
 /** In the first version, each sanction replaces the previous one. It replays the entries of its time. */
-export const moderation1: StockFeature<typeof firstCalls> = stockFeature(MODERATION, firstCalls);
+export const moderation1: StockFeature<typeof firstCalls> = {
+  ...stockFeature(MODERATION, firstCalls),
+  stockTraits: { personal },
+};
 
 /** The tables are the same as in the first version, so the version also names the new rule. */
 export const moderation: StockFeature<typeof calls> = {
   ...stockFeature(MODERATION, calls),
   sendsTo: ['sanctions'],
+  stockTraits: { personal },
   version: describedVersion(`${moderation1.version}, and the longer sanction stays`),
 };

@@ -33,6 +33,7 @@ import {
 import type { Names1 } from './names-1.ts';
 import { formsOf, isSpelledAlike, namesAlike } from '../world/names/name-forms.ts';
 import { NAME_BYTES_MAX, worldName } from '../world/names/world-name.ts';
+import { keyedRow, PLAYER_MARK, TEXT_MARK } from '../world/personal/personal-rules.ts';
 
 /** Accepts a name that any version's rule has granted. */
 const name = t.text(1, NAME_BYTES_MAX);
@@ -134,6 +135,12 @@ export const names: StockFeature<typeof calls> = {
   ...withCountedAudit(today, (state: WithTables) =>
     overFrozen(tableNamed<{ name: string }>(state, 'names'), countNames),
   ),
+  stockTraits: {
+    personal: {
+      tables: { names: { marks: {}, written: { key: 'player', marks: { player: PLAYER_MARK, name: TEXT_MARK } } } },
+      rowsOf: (player, _state, tables) => keyedRow(tables.get('names'), player, () => null),
+    },
+  },
   migrate: {
     // Players keep their names, even if the new rule counts them as the same.
     1: (former: Names1) => {

@@ -456,6 +456,8 @@ function withPassword(
   return opened(state, player, device);
 }
 
+/** A row of these tables means nothing without its player, so an erasure deletes it. */
+const DELETED = ['proofs.identities', 'proofs.devices', 'proofs.codes', 'proofs.cautions'];
 const SHOWN: readonly string[] = ['account', 'knowsDevice', 'of', 'find'];
 /** Packs the rows, since every player has one and only log-ins read it. Only timers need them in order. */
 const stored = storedAs(calls, {
@@ -471,6 +473,9 @@ function discreet(made: StockFeature<typeof calls>): StockFeature<typeof calls> 
   return vouched<StockFeature<typeof calls>>({
     ...made,
     shownTables: {},
+    stockTraits: {
+      personal: { tables: Object.fromEntries(DELETED.map((name) => [name, { areDeleted: true }])), showsNoPlay: true },
+    },
     facts: (state) => (made.facts?.(state) ?? []).filter(({ of }) => of === 'proofs.cautions'),
     queries: Object.fromEntries(Object.entries(made.queries).filter(([name]) => SHOWN.includes(name))),
   });

@@ -43,6 +43,7 @@ const made = stockFeature(RESTRICTIONS, calls, ({ owners }): BoundOwners => ({
 
 export const restrictions: StockFeature<typeof calls> = vouched<StockFeature<typeof calls>>({
   ...made,
+  stockTraits: { personal: { showsNoPlay: true } },
   // The audit log needs no line for each log-in of a guest.
   facts: (state) => made.facts?.(state).slice(0, 0) ?? [],
 });

@@ -73,6 +73,7 @@ export const sanctions: StockFeature<typeof calls> = {
     countOf: (kind) => list.countBy('kind', kind),
   })),
   isEverywhere: true,
+  stockTraits: { personal: { showsNoPlay: true } },
   // Only gateways get its push, so clients need no description of it.
   pushes: {},
 };

@@ -394,7 +394,11 @@ function sumOf(args: Uint8Array): number {
 }
 
 /** The feature uses nothing from `accounts`. It needs `accounts` only to run in the same log. */
-const placed = { needs: ['accounts'], asksLogs: { bytesMax: STAFF_BYTES_MAX } };
+const placed = {
+  needs: ['accounts'],
+  asksLogs: { bytesMax: STAFF_BYTES_MAX },
+  stockTraits: { personal: { showsNoPlay: true } },
+} as const;
 const made = stockFeature('staff', calls);
 
 const { receipts: _receipts, ...parts1 } = calls1['~plan'].parts;

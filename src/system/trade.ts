@@ -12,6 +12,7 @@ import { playerId } from '../base/id.ts';
 import { type Shape, shape } from '../wire/call-shape.ts';
 import { GOLD_MAX, OPEN_OFFERS_MAX, TRADE_ITEMS_MAX } from '../wire/calls.ts';
 import { column, schemaOf, t } from '../wire/columns.ts';
+import type { PersonalRow } from '../wire/personal.ts';
 import { type Infer, integer, list, nothing, type Schema } from '../wire/schema.ts';
 import {
   command,
@@ -157,6 +158,7 @@ const applyWithdraw: Rule<typeof withdrawOffer> = ({ ledger, offers }, { offer: 
 export const trade: Feature<Trade> = vouched<Feature<Trade>>({
   name: 'trade',
   stockName: 'trade',
+  stockTraits: { personal: { rowsOf: offerRowsOf } },
   promise: 'linearizable',
   version: 1,
   isSharded: true,
@@ -258,4 +260,9 @@ function mustHaveHolders(ledger: Ledger, { offer, from, to }: Offer): void {
   if (ledger.holder(from) === undefined || ledger.holder(to) === undefined) {
     throw new CorruptionError(`offer ${offer} is of players who have no holdings`);
   }
+}
+
+function offerRowsOf(player: number, { offers }: Trade): readonly PersonalRow[] {
+  const open = [...offers.by('from', player), ...offers.by('to', player)];
+  return open.map((each) => ({ of: 'offers', key: each.offer, row: { ...each } }));
 }

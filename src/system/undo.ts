@@ -21,7 +21,7 @@ import {
 } from '../authoring/index.ts';
 import { GOLD_MAX, HELD_ITEMS_MAX } from '../wire/calls.ts';
 import { CARRIED_ITEMS_MAX } from '../wire/journeys.ts';
-import { verdicts } from '../world/undo/verdicts.ts';
+import { verdicts } from './taint/verdicts.ts';
 import type { Holder, Stake } from '../world/ledger/ledger.ts';
 
 export const PLANS_MAX = 100;

@@ -25,6 +25,7 @@ import type { GoodsRecord } from './held-rows.ts';
 import type { Renaming } from './tables/renaming.ts';
 import type { Table } from './tables/table.ts';
 import type { UndoLog } from './tables/undo-log.ts';
+import type { StockTraits } from './stock-traits.ts';
 import type { isIdle } from './idle-promise.ts';
 
 /**
@@ -263,6 +264,8 @@ export function asFeature<State>(given: Feature<State> | GivenFeature<State>): F
 export interface Feature<State = unknown> {
   /** BlueMarble's stock features repeat their name here. Leave it out of your features. */
   readonly stockName?: string | undefined;
+  /** BlueMarble's stock features declare further duties here. Leave it out of your features. */
+  readonly stockTraits?: StockTraits<State>;
   /** The feature's name. Its calls are named `name.call`. */
   readonly name: string;
   /** The feature's guarantee: the consistency that it keeps through crashes and network splits. */

@@ -11,7 +11,7 @@ import type { OwnCalls } from '../wire/feature-calls.ts';
 
 export interface NamedCall {
   readonly name: string;
-  readonly feature: Pick<Feature, 'name' | 'promise'>;
+  readonly feature: Pick<Feature, 'name' | 'promise' | 'stockName' | 'stockTraits'>;
   readonly mode: 'command' | 'query';
   readonly by: Caller;
   readonly args: Schema<unknown>;

@@ -2,10 +2,18 @@
 //
 // The log trusts stock features more: it checks less of what they return, and no code digest names them.
 import type { Feature } from './feature.ts';
+import type { StockTraits } from './stock-traits.ts';
+
+const NO_TRAITS: StockTraits = {};
 
 /** Returns true for a studio's feature. A renamed copy of a stock feature is the studio's too. */
 export function isOwnFeature({ name, stockName }: Pick<Feature, 'name' | 'stockName'>): boolean {
   return stockName !== name;
+}
+
+/** Returns what a stock feature declares. A studio's feature declares nothing, even if it's a copy of a stock one. */
+export function traitsOf(feature: Pick<Feature, 'name' | 'stockName' | 'stockTraits'>): StockTraits {
+  return (isOwnFeature(feature) ? undefined : feature.stockTraits) ?? NO_TRAITS;
 }
 
 /** Returns the feature as a studio's, even if the studio copied it from a stock feature. */

@@ -1,17 +1,15 @@
-// Whose gold and items a player's command takes away, and why that may not be now.
+// Refuses a player's command if it takes away gold or items that must stay.
 //
-// `entry-work.ts` asks before and after it has done the command, which it then takes back. Staff hold players' goods while they look.
-// Players whose session is bound, such as guests, keep their own: each guest begins with some, and costs nothing.
+// `entry-work.ts` asks before and after it runs the command, and rolls a refused command back. Staff hold a player's
+// goods while they investigate. Guests can't give theirs away, because anybody can create guests for free.
 import { type Decision, rejected } from '../base/errors.ts';
 import type { Move } from '../wire/audit-log.ts';
 import { isBoundSession } from '../wire/command.ts';
 import type { SanctionRefusal } from '../wire/sanction-calls.ts';
-import { isOwnFeature } from './stock-mark.ts';
+import { isOwnFeature, traitsOf } from './stock-mark.ts';
 import type { Feature } from './feature.ts';
 import { inForce, type SanctionList } from './sanctions.ts';
 
-/** Stock calls by which a player gives something away that is no move of the economy: land, and gold that the economy sends on. */
-const GIVING: readonly string[] = ['land.give', 'land.sell', 'guilds.deposit'];
 const BOUND = rejected('may-not-give', 'guests link their account first, and a code of support takes a day');
 
 /** A player's command under way. */
@@ -25,23 +23,22 @@ export interface GoodsAsked {
 }
 type Refusal = Extract<Decision<never, SanctionRefusal>, { readonly kind: 'rejected' }>;
 
-/** Whether somebody's goods may have to stay. */
+/** Returns whether any player's goods may have to stay. */
 export function mayHaveToStay({ list, session }: GoodsAsked): boolean {
   return isBoundSession(session) || (list !== undefined && list.countOf('hold') > 0);
 }
 
-/** `isUndone`: whether the command can be taken back. What can't is refused before, where it may be about goods. */
+/** `isUndone` says whether the command can be rolled back. If it can't and may move goods, it's refused now. */
 export function refusedBefore(asked: GoodsAsked, feature: Feature, isUndone: boolean): Refusal | undefined {
+  const isGiving = traitsOf(feature).giving?.includes(asked.call) === true;
   const own = holdOn(asked, asked.player);
-  if (own !== undefined && (isOwnFeature(feature) ? !isUndone : GIVING.includes(asked.call)))
-    return rejected('goods-held', own.reason);
+  if (own !== undefined && (isOwnFeature(feature) ? !isUndone : isGiving)) return rejected('goods-held', own.reason);
   const mayGive =
-    !isBoundSession(asked.session) ||
-    (isOwnFeature(feature) ? isUndone || feature.needs.length === 0 : !GIVING.includes(asked.call));
+    !isBoundSession(asked.session) || (isOwnFeature(feature) ? isUndone || feature.needs.length === 0 : !isGiving);
   return mayGive ? undefined : BOUND;
 }
 
-/** `asksEconomy`: the command asks it for something, by an event. What was bid or sent before goes on, since nobody asks for that now. */
+/** `asksEconomy` says whether the command sent an event to the economy. Earlier bids and letters go on. */
 export function refusedAfter(asked: GoodsAsked, moves: readonly Move[], asksEconomy: boolean): Refusal | undefined {
   const { player, session } = asked;
   const own = asksEconomy ? holdOn(asked, player) : undefined;
@@ -63,12 +60,12 @@ function holdOn({ list, nowMs }: GoodsAsked, player: number): ReturnType<typeof 
   return list && inForce(list.of(player), 'hold', nowMs);
 }
 
-/** It leaves holdings, or is locked in them. */
+/** Returns whether the goods leave the player's holdings, or are locked in them. */
 function isTaken(move: Move): boolean {
   return move.from > 0 && (isGiven(move) || (move.to === 0 && !move.isLocked));
 }
 
-/** Another player has it, or can get it out of the lock. */
+/** Returns whether another player gets the goods, or can take them out of the lock. */
 function isGiven({ from, to, isLocked }: Move): boolean {
   return to === from ? isLocked : to !== 0;
 }

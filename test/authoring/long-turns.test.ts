@@ -11,7 +11,7 @@ import { findFeature, loggedFeatures } from '../../src/presets/catalogue.ts';
 import type { Feature } from '../../src/world/feature.ts';
 import { handedOver } from '../../src/world/handed-over.ts';
 import { isScanned } from '../../src/world/personal/naming-columns.ts';
-import { marksOf } from '../../src/world/personal/stock-rows.ts';
+import { markedTablesOf } from '../../src/world/personal/declared-rows.ts';
 import { type Fields, keyName, ordersOf, type Plan } from '../../src/world/tables/plan.ts';
 import { Table } from '../../src/world/tables/table.ts';
 import { UndoLog } from '../../src/world/tables/undo-log.ts';
@@ -98,8 +98,8 @@ function stateOf({ create, needs }: Feature): unknown {
 }
 
 test('each stock table that is read page by page keeps its keys in order, so that no read sorts it', () => {
-  const tables = loggedFeatures.flatMap((each) => each.tables?.(stateOf(each)) ?? []);
-  const paged = tables.filter((each) => isScanned(each.plan, marksOf(each)));
+  const tables = loggedFeatures.flatMap((each) => markedTablesOf({ feature: each, state: stateOf(each) }));
+  const paged = tables.filter(({ table, marks }) => isScanned(table.plan, marks)).map(({ table }) => table);
   assert.ok(paged.length > 1);
   const unordered = paged.filter(({ plan }) => !ordersOf(plan).includes(keyName(plan)));
   assert.deepEqual(

@@ -12,6 +12,7 @@ import { registrar } from '../../src/stock/registrar.ts';
 import { trade } from '../../src/system/trade.ts';
 import type { createGroupMachine } from '../../src/world/group-machine.ts';
 import { AskedGroup, reasonOf } from './asked-group.ts';
+import { stockFeatures } from '../../src/presets/catalogue.ts';
 
 const diaries = feature('linearizable', {
   /** Neither column has an index: such rows are found by reading all of them. */
@@ -100,7 +101,10 @@ export function played(machineOf?: typeof createGroupMachine): AskedGroup {
 }
 
 export function erase(group: AskedGroup, player: number): Promise<boolean> {
-  return eraseInLog(player, async (mode, body) =>
-    mode === 'command' ? group.apply(body) : group.machine.query(body, group.index, group.timeMs),
+  return eraseInLog(
+    player,
+    async (mode, body) =>
+      mode === 'command' ? group.apply(body) : group.machine.query(body, group.index, group.timeMs),
+    stockFeatures,
   );
 }

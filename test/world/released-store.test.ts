@@ -12,7 +12,7 @@ import {
   memberChanged,
   type Membership,
   wishDecided,
-} from '../../src/system/events/roster-events.ts';
+} from '../../src/stock/roster-events.ts';
 import { formerCode } from '../released/former-code.ts';
 import { type Answer, reasonOf } from '../support/asked-group.ts';
 import { AskedCopies } from '../support/asked-copies.ts';

@@ -1,9 +1,22 @@
 // The table of staff calls and roles in the manual, from the table that gateways decide by.
+import { stockFeatures } from '../../src/presets/catalogue.ts';
 import { staffRights } from '../../src/services/outside/staff-roles.ts';
 import { staffRoles } from '../../src/wire/staff-calls.ts';
+import type { StaffRight } from '../../src/world/stock-traits.ts';
+
+/** Joins the rights of the system and of the stock features. Rights with the same text share a row. */
+function allRights(): readonly StaffRight[] {
+  const rows = new Map<string, StaffRight>();
+  for (const right of [...staffRights, ...stockFeatures.flatMap(({ stockTraits }) => stockTraits?.staffRights ?? [])]) {
+    const key = `${right.role} ${right.needsSecond} ${right.does}`;
+    const known = rows.get(key);
+    rows.set(key, known === undefined ? right : { ...known, calls: `${known.calls} ${right.calls}` });
+  }
+  return [...rows.values()].toSorted((a, b) => staffRoles.indexOf(a.role) - staffRoles.indexOf(b.role));
+}
 
 export function rolesTable(): string {
-  const rows = staffRights.map(({ role, does, calls, needsSecond }) => {
+  const rows = allRights().map(({ role, does, calls, needsSecond }) => {
     const may = needsSecond === true ? 'with a second person' : 'yes';
     const cells = staffRoles.map((_, place) => (place >= staffRoles.indexOf(role) ? may : 'no'));
     return [does, `\`${calls.split(' ').join('`, `')}\``, ...cells];

@@ -1,9 +1,8 @@
-// Blanks what a player wrote in one log, a group's or a region's, while others go on with it.
+// Blanks what a player wrote in the log of one group or region, while other players go on using it.
 //
-// `erasure-outbox.ts` runs it. It finds the player's rows page by page and has the log edit them, until a whole pass finds nothing. So it may be
-// cut off at any moment, and begun again by anybody.
-import { encodeWith, nothing } from '../../wire/schema.ts';
-import { decideWish } from '../../system/events/roster-events.ts';
+// `erasure-outbox.ts` runs it. It finds the player's rows page by page and has the log edit them, until a whole pass
+// finds nothing. So it may be interrupted at any moment, and any node can start it again.
+import { encodeWith } from '../../wire/schema.ts';
 import {
   EDIT_ROWS,
   editRows,
@@ -12,14 +11,16 @@ import {
   FIND_PERSONAL,
   findPersonal,
   type PersonalPlace,
+  type PersonalRow,
   type RowEdit,
-  type RowValues,
 } from '../../wire/personal.ts';
 import { COMMAND_BYTES_MAX, serviceCommand, serviceQuery, serviceValue } from '../../wire/command.ts';
+import type { Feature } from '../../world/feature.ts';
+import { traitsOf } from '../../world/stock-mark.ts';
 
 const FIND = { name: FIND_PERSONAL, shape: findPersonal };
 const EDIT = { name: EDIT_ROWS, shape: editRows };
-/** Others may write to the player's rows meanwhile. Who still finds some after so many passes tries again later. */
+/** Others may write to the player's rows meanwhile. After this many passes, the erasure is retried later. */
 const PASSES_MAX = 10;
 /** Besides the edits, a command has its call and session. */
 const EDIT_BYTES_MAX: number = COMMAND_BYTES_MAX - 1_024;
@@ -27,8 +28,8 @@ const EDIT_BYTES_MAX: number = COMMAND_BYTES_MAX - 1_024;
 /** Asks the log until it answers; `undefined` where nobody does. */
 export type AskLog = (mode: 'command' | 'query', body: Uint8Array) => Promise<Uint8Array | undefined>;
 
-/** Returns whether nothing is left of the player. */
-export async function eraseInLog(player: number, ask: AskLog): Promise<boolean> {
+/** Returns whether nothing is left of the player. `features` are those of the world. */
+export async function eraseInLog(player: number, ask: AskLog, features: readonly Feature[]): Promise<boolean> {
   /** Rows that an edit has left as they were. */
   let stubborn = new Set<string>();
   for (let pass = 0; pass < PASSES_MAX; pass++) {
@@ -38,8 +39,8 @@ export async function eraseInLog(player: number, ask: AskLog): Promise<boolean> 
       const reply: Uint8Array | undefined = await ask('query', serviceQuery(FIND, { player, from }));
       const page = reply && serviceValue(FIND, reply);
       if (page === undefined) return false;
-      const member = pass === 0 ? page.rows.find(({ of, key }) => of === 'guild_members' && key === player) : undefined;
-      if (member !== undefined && (await ask('command', leaving(player, member.row))) === undefined) return false;
+      for (const command of pass === 0 ? commandsBefore(page.rows, player, features) : [])
+        if ((await ask('command', command)) === undefined) return false;
       const wanted = page.rows.flatMap(({ of, key, erased }) => (erased === undefined ? [] : [{ of, key, ...erased }]));
       for (const edit of wanted) found.add(idOf(edit));
       // A row that can't be without its text goes as a whole.
@@ -58,21 +59,15 @@ export async function eraseInLog(player: number, ask: AskLog): Promise<boolean> 
   return false;
 }
 
-/** As if the player wished it in the roster. A guild that they lead is handed on, unless nobody else is in it. */
-function leaving(player: number, { guild, joined, order }: RowValues): Uint8Array {
-  const wish = {
-    wish: `erased.${player}`,
-    kind: 'leave' as const,
-    guild: Number(guild),
-    by: player,
-    player,
-    joined: Number(joined),
-    order: Number(order),
-    expiresAtMs: 0,
-  };
-  return serviceCommand(
-    { name: decideWish.name, shape: { args: decideWish.args, value: nothing, refusals: [] } },
-    wish,
+/** Returns the commands that features want to run before these rows are erased. */
+function commandsBefore(
+  rows: readonly PersonalRow[],
+  player: number,
+  features: readonly Feature[],
+): readonly Uint8Array[] {
+  const rules = features.flatMap((feature) => traitsOf(feature).personal ?? []);
+  return rows.flatMap((row) =>
+    rules.map((each) => each.beforeErasing?.(row, player)).filter((each) => each !== undefined),
   );
 }
 

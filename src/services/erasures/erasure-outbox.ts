@@ -21,6 +21,7 @@ import { erased, erasedUpTo } from '../../system/erased.ts';
 import { erasureAfter, erasures, erasuresStanding, logErased } from '../../system/erasures.ts';
 import { moderation } from '../../system/moderation.ts';
 import { forgetIdentities, proofs, proofsOf } from '../../system/proofs.ts';
+import type { Feature } from '../../world/feature.ts';
 import type { LedLog, LogOutbox, Recording, Task } from '../dispatcher.ts';
 import { type AskLog, eraseInLog } from './erase-in-log.ts';
 
@@ -44,6 +45,8 @@ export interface ErasureOutboxOptions {
   /** The numbers of all logs that may have something of players. */
   readonly groups: readonly number[];
   readonly regions: readonly number[];
+  /** Returns the world's current features. */
+  readonly features: () => readonly Feature[];
   /** Whether all nodes know how to erase. */
   readonly areNodesAlike: () => boolean;
 }
@@ -149,7 +152,10 @@ export class ErasureOutbox implements LogOutbox<Erasing, Through> {
       if (next === null || next.number > last) return upTo;
       if (to === this.log.number && !(await this.#signOut(next.player, ask))) return undefined;
       if (to === this.log.number && !(await this.#forgetIdentities(next.player, ask))) return undefined;
-      const isDone = to === STORE ? await this.#eraseMerged(next.player, ask) : await eraseInLog(next.player, ask);
+      const isDone =
+        to === STORE
+          ? await this.#eraseMerged(next.player, ask)
+          : await eraseInLog(next.player, ask, this.#o.features());
       if (!isDone) return undefined;
       upTo = next.number;
       if (isRegion && (await ask('command', serviceCommand(NOTE, { upTo }))) === undefined) return undefined;

@@ -6,11 +6,12 @@ import type { OutsideCall } from '../../wire/outside-call.ts';
 import { FIND_PERSONAL } from '../../wire/personal.ts';
 import { FIND_PLAYED } from '../../wire/played.ts';
 import type { StaffRole } from '../../wire/staff-calls.ts';
-import { isOwnFeature } from '../../world/stock-mark.ts';
+import { isOwnFeature, traitsOf } from '../../world/stock-mark.ts';
+import type { StaffRight } from '../../world/stock-traits.ts';
 import { isEngineCall, type NamedCall } from '../../world/named-calls.ts';
 import { isOfStore } from '../calls/group-calls.ts';
 import type { ServiceKey } from './service-key.ts';
-import { AS_PLAYER, rightNamed, type StaffRight } from './staff-roles.ts';
+import { AS_PLAYER, rightNamed } from './staff-roles.ts';
 
 /** What the world's key opens. People with keys of their own get a part of it. */
 export const OPERATOR: Pick<ServiceKey, 'name' | 'calls'> = { name: 'operator', calls: undefined };
@@ -31,8 +32,10 @@ export function isForPrograms(call: NamedCall): boolean {
   );
 }
 
-/** Returns the call's row in `staff-roles.ts`. A studio's call has none, even under the name of a stock call. */
+/** Returns the call's row in the table of roles. A studio's call has none, even under the name of a stock call. */
 export function rightOf(call: NamedCall): StaffRight | undefined {
+  const declared = traitsOf(call.feature).staffRights?.find(({ calls }) => calls.split(' ').includes(call.name));
+  if (declared !== undefined) return declared;
   const right = rightNamed(call.name);
   const isOfEngine =
     call.feature.name.startsWith('$') || right?.calls.includes(`*.${call.name.split('.')[1]}`) === true;

@@ -2,7 +2,7 @@
 //
 // Gateways ask before a second person approves a plan (`waiting-guard.ts`), and `bluemarble undo` asks before it saves one. Pure.
 import type { Plan } from '../../system/undo.ts';
-import type { Cause } from '../../world/undo/taint.ts';
+import type { Cause } from '../../system/taint/taint.ts';
 
 export const ENTRY: RegExp = /^([^\s/]+)\/(\d{1,15})(?:-(\d{1,15}))?$/;
 /** They are named one by one: for more there is a time. */

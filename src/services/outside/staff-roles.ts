@@ -1,22 +1,8 @@
-// Every stock call that staff can make, and the least role that may make it.
+// Lists the system's calls that staff can make, and the least role for each. Other stock features declare their own.
 //
 // Gateways decide by this table (`permissions.ts`), and `npm run reference` writes the manual's table from it.
 // Logs record the role with each call, so a change here doesn't change how old entries replay.
-import type { StaffRole } from '../../wire/staff-calls.ts';
-
-export interface StaffRight {
-  readonly role: StaffRole;
-  /** The manual shows this text. */
-  readonly does: string;
-  /** The calls, with spaces between them. */
-  readonly calls: string;
-  /** Another person confirms the call before it's made. */
-  readonly needsSecond?: true;
-  /** The command needs no reason. */
-  readonly needsNoReason?: true;
-  /** The call would bring an erased player back, so gateways refuse it for them. */
-  readonly refusesErased?: true;
-}
+import type { StaffRight } from '../../world/stock-traits.ts';
 
 /** These stand for a kind of call, and not for one name. */
 export const AS_PLAYER = '--as';
@@ -38,12 +24,12 @@ export const staffRights: readonly StaffRight[] = [
   {
     role: 'support',
     does: 'read totals',
-    calls: `accounts.count names.audit guilds.audit holdings.audit shards.audit undo.unfinished ${ROW_COUNTS}`,
+    calls: `accounts.count names.audit holdings.audit shards.audit undo.unfinished ${ROW_COUNTS}`,
   },
   {
     role: 'support',
-    does: 'list gifts and their receivers, erasures, new parcels and locks',
-    calls: 'gifts.sent gifts.receivers erasures.list land.newest locks.named',
+    does: 'list gifts, their receivers, and erasures',
+    calls: 'gifts.sent gifts.receivers erasures.list',
   },
   {
     role: 'support',
@@ -53,7 +39,7 @@ export const staffRights: readonly StaffRight[] = [
   {
     role: 'support',
     does: 'give or take gold and items, up to a daily limit',
-    calls: 'holdings.give holdings.take mail.post',
+    calls: 'holdings.give holdings.take',
   },
   { role: 'support', does: 'print a reset code', calls: 'proofs.addCode', refusesErased: true },
   { role: 'support', does: 'remove a linked identity from an account', calls: 'proofs.removeIdentity' },
@@ -62,7 +48,7 @@ export const staffRights: readonly StaffRight[] = [
   {
     role: 'moderator',
     does: 'read reports and appeals',
-    calls: 'cases.list cases.get cases.about reports.evidence moderation.appeals',
+    calls: 'cases.list cases.get cases.about moderation.appeals',
   },
   { role: 'moderator', does: 'close a report', calls: 'cases.close' },
   {
@@ -78,7 +64,6 @@ export const staffRights: readonly StaffRight[] = [
   },
   { role: 'lead', does: 'decide an appeal', calls: 'moderation.decideAppeal' },
   { role: 'lead', does: 'close or open a call for all players', calls: 'moderation.close moderation.open' },
-  { role: 'lead', does: 'give or take land', calls: 'land.assign' },
   { role: 'lead', does: 'give a player a name', calls: 'names.assign', refusesErased: true },
   { role: 'lead', does: 'let guests give goods away', calls: 'proofs.letGuestsGive' },
   { role: 'lead', does: 'prepare or withdraw a gift', calls: 'gifts.address gifts.withdraw' },
@@ -111,7 +96,7 @@ export const staffRights: readonly StaffRight[] = [
   {
     role: 'operator',
     does: 'place things in the world',
-    calls: 'wilds.grow forges.build forges.remove spawns.set spawns.remove',
+    calls: 'spawns.set spawns.remove',
     needsNoReason: true,
   },
 ];

@@ -9,9 +9,8 @@ import type { Fact } from '../../wire/audit-log.ts';
 import { areEdits, EDIT_ROWS, editRows, ERASED, type RowEdit } from '../../wire/personal.ts';
 import type { Value } from '../tables/slots.ts';
 import { argsOf, mayCommand } from '../replies.ts';
-import { tablesOf } from './find-rows.ts';
+import { type HeldFeature, personalRulesOf, tablesOf } from './declared-rows.ts';
 import { editSkipped, keepsEvents, SKIPPED_ROWS } from './skipped-rows.ts';
-import { editStockRow, type HeldFeature } from './stock-rows.ts';
 import { writtenColumns } from './written-columns.ts';
 
 type Row = Readonly<Record<string, unknown>>;
@@ -43,7 +42,7 @@ export function holderOf<Part extends HeldFeature>(
 export function editRow(part: HeldFeature, edit: RowEdit, log: string): boolean {
   if (edit.of === SKIPPED_ROWS) return editSkipped(part, edit);
   const table = tablesOf(part).find(({ name }) => name === edit.of);
-  if (table === undefined) return editStockRow(part, edit, log);
+  if (table === undefined) return personalRulesOf(part).edit?.(part.state, edit, log) === true;
   const key = edit.key as Value;
   const row = table.get(key) as Row | undefined;
   if (row === undefined || !isStill(row, edit.was)) return false;

@@ -8,11 +8,16 @@ import type { PersonalPlace, RowValues } from '../../wire/personal.ts';
 import { findPlayed, type PlayedPage } from '../../wire/played.ts';
 import { isOwnFeature } from '../stock-mark.ts';
 import { argsOf, mayAsk, refusal, valueReply } from '../replies.ts';
-import type { Table } from '../tables/table.ts';
-import { READ_MAX, rowsBehind, rowsBy, tablesOf } from './find-rows.ts';
+import {
+  type HeldFeature,
+  type MarkedTable,
+  markedTablesOf,
+  personalRulesOf,
+  unmarkedRowsIn,
+} from './declared-rows.ts';
+import { READ_MAX, rowsBehind, rowsBy } from './find-rows.ts';
 import { isScanned, namingColumns } from './naming-columns.ts';
 import { openedSkipped, SKIPPED_ROWS } from './skipped-rows.ts';
-import { type HeldFeature, marksOf, showsPlay, stockRowsOf } from './stock-rows.ts';
 
 interface Place {
   readonly of: string;
@@ -47,18 +52,14 @@ function playedPage(parts: readonly HeldFeature[], guests: readonly number[], fr
 }
 
 function placesOf(part: HeldFeature, guests: readonly number[]): readonly Place[] {
-  const { name } = part.feature;
-  const tables = tablesOf(part);
-  const inTables = tables.map((table) => placeIn(table, guests));
+  if (personalRulesOf(part).showsNoPlay === true) return [];
+  const inTables = markedTablesOf(part).map((table) => placeIn(table, guests));
   if (isOwnFeature(part.feature)) return inTables;
-  if (!showsPlay(name)) return [];
-  const byName = new Map(tables.map((table) => [table.name, table]));
-  const hasRows = (guest: number): boolean => stockRowsOf(name, byName, part.state, guest).length > 0;
-  return [wholePlace(`${name}.`, () => guests.filter(hasRows)), ...inTables];
+  const rowsOf = unmarkedRowsIn(part);
+  return [wholePlace(`${part.feature.name}.`, () => guests.filter((guest) => rowsOf(guest).length > 0)), ...inTables];
 }
 
-function placeIn(table: Table, guests: readonly number[]): Place {
-  const marks = marksOf(table);
+function placeIn({ table, marks }: MarkedTable, guests: readonly number[]): Place {
   if (!isScanned(table.plan, marks)) {
     const naming = namingColumns(marks);
     const hasRows = (guest: number): boolean => naming.some((name) => rowsBy(table, name, guest).length > 0);

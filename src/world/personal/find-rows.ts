@@ -4,7 +4,7 @@
 // or are the key are asked for these rows alone. Others are read a page at a time, in the order of their keys.
 import { done, InvalidInputError } from '../../base/errors.ts';
 import type { QueryEnvelope } from '../../wire/command.ts';
-import { blankedIn, isAbout, type PersonalMarks, readableBy } from '../../wire/personal-marks.ts';
+import { blankedIn, isAbout, readableBy } from '../../wire/personal-marks.ts';
 import { findPersonal, type PersonalPage, type PersonalPlace, type PersonalRow } from '../../wire/personal.ts';
 import { STAFF_CALLS } from '../../wire/staff-records.ts';
 import { isOwnFeature } from '../stock-mark.ts';
@@ -12,11 +12,11 @@ import { argsOf, mayAsk, refusal, valueReply } from '../replies.ts';
 import { keyName, keysOf } from '../tables/plan.ts';
 import type { Value } from '../tables/slots.ts';
 import type { Table } from '../tables/table.ts';
+import { type HeldFeature, type MarkedTable, markedTablesOf, unmarkedRowsIn } from './declared-rows.ts';
 import { isScanned, namingColumns } from './naming-columns.ts';
 import { CHARACTERS_MAX, type FoundRows, lengthOf, pageOf, ROWS_MAX, type Source } from './pages.ts';
 import { SKIPPED_ROWS, skippedRowsOf } from './skipped-rows.ts';
 import { staffCallRow } from './staff-rows.ts';
-import { areDeleted, type HeldFeature, marksOf, stockRowsOf, versionOf } from './stock-rows.ts';
 
 /** About a millisecond. */
 export const READ_MAX = 5_000;
@@ -61,16 +61,10 @@ function personalPage(
   return { rows, next: null };
 }
 
-export function tablesOf({ feature, state }: HeldFeature): readonly Table[] {
-  return feature.tables?.(state) ?? [];
-}
-
 function sourcesOf(part: HeldFeature, player: number): readonly Source[] {
-  const tables = tablesOf(part);
   const { name } = part.feature;
   const isStock = !isOwnFeature(part.feature);
-  const known = (): readonly PersonalRow[] =>
-    stockRowsOf(name, new Map(tables.map((table) => [table.name, table])), part.state, player);
+  const known = (): readonly PersonalRow[] => unmarkedRowsIn(part)(player);
   const adapt = (found: PersonalRow, row: Row): PersonalRow => {
     if (isStock && found.of === STAFF_CALLS) return staffCallRow(found, row, player);
     if (part.isRetired !== true || found.erased === undefined) return found;
@@ -79,19 +73,19 @@ function sourcesOf(part: HeldFeature, player: number): readonly Source[] {
   return [
     // A studio's feature may have the name of a stock one.
     ...(isStock ? [{ of: `${name}.`, read: (after: unknown) => pageOf(known(), after) }] : []),
-    ...tables.flatMap((table) => sourceIn(table, player, adapt)),
+    ...markedTablesOf(part).flatMap((table) => sourceIn(table, player, adapt)),
   ];
 }
 
 function sourceIn(
-  table: Table,
+  marked: MarkedTable,
   player: number,
   adapt: (found: PersonalRow, row: Row) => PersonalRow,
 ): readonly Source[] {
-  const marks = marksOf(table);
+  const { table, marks } = marked;
   const naming = namingColumns(marks);
   if (naming.length === 0) return [];
-  const told = (row: Row): PersonalRow => adapt(shown(table, marks, { row, player }), row);
+  const told = (row: Row): PersonalRow => adapt(shown(marked, row, player), row);
   if (isScanned(table.plan, marks))
     return [
       {
@@ -130,21 +124,17 @@ function scanned(table: Table, after: unknown, read: (row: Row) => readonly Pers
   return { rows, next: last === undefined || looked.length < READ_MAX ? null : table.keyOf(last) };
 }
 
-function shown(
-  table: Table,
-  marks: PersonalMarks,
-  { row, player }: { readonly row: Row; readonly player: number },
-): PersonalRow {
+function shown({ table, marks, areDeleted, versionColumn }: MarkedTable, row: Row, player: number): PersonalRow {
   const key = table.keyOf(row);
   const told = { of: table.name, key, row: readableBy(marks, row, player) };
   const changes = blankedIn(marks, row, player);
   const names = Object.keys(changes);
-  if (areDeleted(table)) return { ...told, erased: { was: {}, set: null } };
+  if (areDeleted === true) return { ...told, erased: { was: {}, set: null } };
   if (names.length === 0) return told;
   const players = Object.fromEntries(
     Object.entries(marks).flatMap(([name, { kind }]) => (kind === 'player' ? [[name, row[name]]] : [])),
   );
-  const was = { ...players, ...versionOf(table, row) };
+  const was = versionColumn === undefined ? players : { ...players, [versionColumn]: row[versionColumn] };
   // A key never changes, and is all that its row is found by.
   if (names.some((name) => keysOf(table.plan).includes(name))) return { ...told, erased: { was, set: null } };
   const unique = names.filter((name) => table.plan.unique?.includes(name) === true && changes[name] !== null);

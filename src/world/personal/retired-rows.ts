@@ -12,7 +12,7 @@ import type { Feature, NeededStates } from '../feature.ts';
 import type { Parts } from '../parts.ts';
 import { editRow, erasuresIn } from './edit-rows.ts';
 import { RETIRED } from './find-rows.ts';
-import type { HeldFeature } from './stock-rows.ts';
+import type { HeldFeature } from './declared-rows.ts';
 
 type Rules = Pick<FeatureRegistry, 'find'>;
 

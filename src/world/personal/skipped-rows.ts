@@ -14,7 +14,7 @@ import { isOwnFeature } from '../stock-mark.ts';
 import { EVENTS, type EventState } from '../events.ts';
 import { goodsBrought, goodsWanted } from '../shards/events.ts';
 import { markedStockEvent } from './stock-events.ts';
-import type { HeldFeature } from './stock-rows.ts';
+import type { HeldFeature } from './declared-rows.ts';
 
 /** No table of a feature can have this name. */
 export const SKIPPED_ROWS = `${EVENTS}.$skipped`;

@@ -16,6 +16,7 @@ import { names } from '../../../src/system/names.ts';
 import { proofs, proofs1 } from '../../../src/system/proofs.ts';
 import { AskedCopies } from '../../support/asked-copies.ts';
 import { AskedGroup, reasonOf } from '../../support/asked-group.ts';
+import { stockFeatures } from '../../../src/presets/catalogue.ts';
 
 const [AUTH, GUILD, EU] = [1, 3, 103];
 
@@ -50,6 +51,7 @@ class ErasingWorld {
       route: { ask: (ask) => this.#ask(ask) },
       groups: [AUTH, GUILD],
       regions: [EU],
+      features: () => stockFeatures,
       areNodesAlike,
     });
   }

@@ -4,9 +4,9 @@ import { readFileSync } from 'node:fs';
 import test from 'node:test';
 import { call, feature, t, table, world as studioWorld } from 'bluemarble';
 import { makeCallerKey } from '../../../src/services/outside/caller-key.ts';
+import { rightOf } from '../../../src/services/outside/permissions.ts';
 import { rowCallNamed } from '../../../src/services/outside/row-calls.ts';
 import { issueKey } from '../../../src/services/outside/service-key.ts';
-import { rightNamed } from '../../../src/services/outside/staff-roles.ts';
 import type { OutsideCall, StaffAnswer } from '../../../src/wire/outside-call.ts';
 import { type Form, formOf } from '../../../src/wire/schema.ts';
 import { staffRoles } from '../../../src/wire/staff-calls.ts';
@@ -106,9 +106,9 @@ function cellOf(answer: StaffAnswer): string {
 
 test('the table of roles has every stock call for staff', () => {
   assert.deepEqual(
-    STOCK.filter(({ name }) => rightNamed(name) === undefined).map(({ name }) => name),
+    STOCK.filter((each) => rightOf(each) === undefined).map(({ name }) => name),
     [],
-    'add these calls to src/services/outside/staff-roles.ts, and run `npm run reference`',
+    "add these calls to src/services/outside/staff-roles.ts or to their feature's traits, and run `npm run reference`",
   );
 });
 

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { distanceMm } from '../../../src/base/earth.ts';
 import { Random } from '../../../src/base/random.ts';
-import { Nature } from '../../../src/demo/nature.ts';
+import { RegionTasks } from '../../../src/services/space/region-tasks.ts';
 import type { Place } from '../../../src/wire/calls.ts';
 import { decodeCommand, encodeReply } from '../../../src/wire/command.ts';
 import type { GroupAnswer } from '../../../src/wire/peer.ts';
@@ -21,14 +21,9 @@ test('things grow around a player anywhere on Earth, and only where there is lan
   for (const player of [degrees(48, 2), degrees(90, 0), degrees(-90, 7), degrees(10, 180), degrees(10, -179.99999)]) {
     const clock = new VirtualClock();
     const places: Place[] = [];
-    const space = { near: () => [], people: () => [player], thingsNear: () => [] };
+    const space = { people: () => [player], thingsNear: () => [], isLand: ({ lat }: Place) => lat % 2 === 0 };
     const random = new Random('wilds');
-    const nature = new Nature({
-      clock,
-      entropy: { bytes: () => Uint8Array.of(random.integer(0, 255)) },
-      space,
-      isLand: ({ lat }) => lat % 2 === 0,
-    });
+    const nature = new RegionTasks({ clock, entropy: { bytes: () => Uint8Array.of(random.integer(0, 255)) } }, space);
     const propose = (command: Uint8Array): void => {
       const { call, args } = decodeCommand(command);
       const grow = wilds.commands[call.split('.')[1] ?? ''];
@@ -50,8 +45,8 @@ test('things grow around a player anywhere on Earth, and only where there is lan
 
 test('nothing more grows until a majority of the copies has what grew last', () => {
   const clock = new VirtualClock();
-  const space = { near: () => [], people: () => [degrees(48, 2)], thingsNear: () => [] };
-  const nature = new Nature({ clock, entropy: { bytes: () => Uint8Array.of(7) }, space, isLand: () => true });
+  const space = { people: () => [degrees(48, 2)], thingsNear: () => [], isLand: () => true };
+  const nature = new RegionTasks({ clock, entropy: { bytes: () => Uint8Array.of(7) } }, space);
   const standing = { committed: 4 };
   let grown = 0;
   const propose = (_command: Uint8Array, answer: (given: GroupAnswer) => void): void => {

@@ -22,7 +22,7 @@ import { VirtualClock } from '../../support/virtual-clock.ts';
 const exportOf = (log: ChangingLog, player: number): string =>
   exported(personalRows((query) => log.read(query), player));
 const erase = (log: ChangingLog, player: number): Promise<boolean> =>
-  eraseInLog(player, async (mode, body) => (mode === 'query' ? log.read(body) : log.write(body)));
+  eraseInLog(player, async (mode, body) => (mode === 'query' ? log.read(body) : log.write(body)), []);
 
 function wall() {
   return feature('linearizable', {

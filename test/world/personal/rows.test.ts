@@ -9,6 +9,7 @@ import { chat } from '../../../src/stock/chat.ts';
 import { AskedGroup, reasonOf } from '../../support/asked-group.ts';
 import { personalRows } from '../../support/personal-rows.ts';
 import { erase, played, texts } from '../../support/writing-players.ts';
+import { stockFeatures } from '../../../src/presets/catalogue.ts';
 
 const rowsOf = (group: AskedGroup, player: number): readonly PersonalRow[] =>
   personalRows((query) => group.machine.query(query, group.index, group.timeMs), player);
@@ -46,11 +47,15 @@ test('what players hold is the same after an erasure, and the books balance', as
 test('a copy that replays an erasure comes to the same state as one that was given it', async () => {
   const [group, other] = [played(), played()];
   const entries: Uint8Array[] = [];
-  await eraseInLog(1, async (mode, body) => {
-    if (mode === 'query') return group.machine.query(body, group.index, group.timeMs);
-    entries.push(body);
-    return group.apply(body);
-  });
+  await eraseInLog(
+    1,
+    async (mode, body) => {
+      if (mode === 'query') return group.machine.query(body, group.index, group.timeMs);
+      entries.push(body);
+      return group.apply(body);
+    },
+    stockFeatures,
+  );
   other.restart();
   for (const entry of entries) other.apply(entry);
   assert.deepEqual(other.machine.snapshot(), group.machine.snapshot());

@@ -3,7 +3,7 @@
 // `cli/undo-command.ts` reads the options. A time without a date means its latest occurrence. Times are in UTC, as in
 // the audit log. These functions are pure.
 import { entriesIn, ENTRY } from '../../../services/outside/plan-causes.ts';
-import type { Cause } from '../../../world/undo/taint.ts';
+import type { Cause } from '../../../system/taint/taint.ts';
 import { parseDuration } from '../../duration.ts';
 
 const DAY_MS = 86_400_000;

@@ -1,8 +1,8 @@
 // Traces an exploit from its cause through the audit logs, to find the players who hold its gains.
 //
 // `investigation.ts` shows the findings and saves them as a plan. Measurements and tests use it, too.
-import { type Cause, type LoggedMoves, Taint } from '../../../world/undo/taint.ts';
-import { type Findings, findingsOf } from '../../../world/undo/verdicts.ts';
+import { type Cause, type LoggedMoves, Taint } from '../../../system/taint/taint.ts';
+import { type Findings, findingsOf } from '../../../system/taint/verdicts.ts';
 import type { EarlierLosses } from './earlier-losses.ts';
 import { linesInOrder, type ReadMore } from './lines-in-order.ts';
 

@@ -3,7 +3,7 @@
 // The world may be running or stopped. If it's stopped, the findings are shown but no plan is saved.
 import { openArchive } from '../../../adapters/archive/open.ts';
 import type { PlannedLoss } from '../../../system/undo.ts';
-import type { Cause } from '../../../world/undo/taint.ts';
+import type { Cause } from '../../../system/taint/taint.ts';
 import { type AskOptions, type Doors, EXIT_NOT_DONE, EXIT_USAGE } from '../../ask.ts';
 import { openOthers, type Others } from '../../machines/far-world.ts';
 import { grouped, printResult } from '../../lines.ts';

@@ -4,7 +4,7 @@
 // departures and their arrivals are left out. Each log has its own clock, so an arrival may seem earlier than its
 // departure. The lines that led to the departure still come first. It's pure.
 import { type AuditLine, linesByCause, type Move } from '../../../wire/audit-log.ts';
-import type { LoggedMoves } from '../../../world/undo/taint.ts';
+import type { LoggedMoves } from '../../../system/taint/taint.ts';
 import { isDeparture } from '../audit-lines.ts';
 
 /** The largest expected skew between the clocks of two logs. */

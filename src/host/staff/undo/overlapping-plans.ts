@@ -6,7 +6,7 @@
 //    revision that was asked for. So if two drafts wait at once, at most one is approved.
 import { causeDescribed, deductedFrom, narrowed, rivalsOf, sharedBy } from '../../../services/outside/plan-causes.ts';
 import type { Loss, Plan } from '../../../system/undo.ts';
-import type { Cause } from '../../../world/undo/taint.ts';
+import type { Cause } from '../../../system/taint/taint.ts';
 import { describeCause } from './cause.ts';
 import type { EarlierPlan } from './earlier-losses.ts';
 import { NotDone, type SavedPlans } from './saved-plans.ts';

@@ -1,6 +1,6 @@
 // Formats a plan for people: who loses what, and the evidence. It's pure.
 import type { Loss, Plan, PlannedLoss } from '../../../system/undo.ts';
-import type { Suspect, Verdict } from '../../../world/undo/verdicts.ts';
+import type { Suspect, Verdict } from '../../../system/taint/verdicts.ts';
 import { grouped, plainText } from '../../lines.ts';
 
 /** The table shows this many players. The JSON output has them all. */

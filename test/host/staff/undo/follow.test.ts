@@ -8,7 +8,7 @@ import type { AuditLine } from '../../../../src/wire/audit-log.ts';
 import type { HoldingsView } from '../../../../src/wire/calls.ts';
 import { onlyThese } from '../../../../src/world/feature-versions.ts';
 import { createVersionedMachine } from '../../../../src/world/group-machine.ts';
-import { Taint } from '../../../../src/world/undo/taint.ts';
+import { Taint } from '../../../../src/system/taint/taint.ts';
 import { HUB, LinkedShards, SECOND, THIRD } from '../../../support/linked-shards.ts';
 
 const studio = world({

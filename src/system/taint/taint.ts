@@ -14,6 +14,7 @@ import { UsualPrices } from './usual-prices.ts';
 const FAIR_TIMES = 3;
 /** Of those who gave a player tainted gold or things. */
 const GIVERS_MAX = 5;
+/** `holdings` books the gold of guilds under these calls. */
 const [DEPOSIT, WITHDRAW] = ['guilds.deposit', 'guilds.withdraw'];
 
 /** Which lines of the audit log made too much. */

@@ -9,8 +9,8 @@ import { holdingsStaff } from '../../../src/system/holdings-staff.ts';
 import { land } from '../../../src/demo/land.ts';
 import { undo } from '../../../src/system/undo.ts';
 import { createVersionedMachine } from '../../../src/world/group-machine.ts';
-import { Taint } from '../../../src/world/undo/taint.ts';
-import { findingsOf } from '../../../src/world/undo/verdicts.ts';
+import { Taint } from '../../../src/system/taint/taint.ts';
+import { findingsOf } from '../../../src/system/taint/verdicts.ts';
 import { type Answer, AskedGroup } from '../../support/asked-group.ts';
 import { NOWHERE } from '../../support/entry-context.ts';
 

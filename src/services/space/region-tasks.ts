@@ -1,0 +1,91 @@
+// Runs the tasks that features declare for the primary of their region, and proposes the commands that they return.
+//
+// `region-copies.ts` owns one instance for all its regions. Only a primary sees players, so tasks on replicas find
+// nothing to do.
+import { invariant } from '../../base/errors.ts';
+import { Random } from '../../base/random.ts';
+import type { Clock, Entropy } from '../../runtime/ports.ts';
+import type { ReplicaSet } from '../../runtime/replica-set.ts';
+import type { Place } from '../../wire/calls.ts';
+import { decodeReply, serviceCommand } from '../../wire/command.ts';
+import type { Feature } from '../../world/feature.ts';
+import { callOf } from '../../world/named-calls.ts';
+import { REGION_TASK_MS, type TaskCommand, type TaskRegion } from '../../world/region-task.ts';
+import type { SeenPerson } from '../../world/space/region.ts';
+import { isOwnFeature, traitsOf } from '../../world/stock-mark.ts';
+import type { SeenSpace } from './turns.ts';
+
+export interface TaskSpace extends Pick<SeenSpace, 'people' | 'thingsNear'> {
+  isLand(place: Place): boolean;
+}
+
+interface TaskLog {
+  readonly set: Pick<ReplicaSet, 'number' | 'propose'> & { readonly standing: { readonly committed: number } };
+  readonly features: () => readonly Feature[];
+  /** Maps a feature to its task's last entry. The task waits until that commits, or it would repeat the work. */
+  readonly lastEntries: Map<string, number>;
+}
+
+export class RegionTasks {
+  readonly #clock: Clock;
+  readonly #space: TaskSpace;
+  readonly #random: Random;
+  readonly #logs: TaskLog[] = [];
+  #cancel: () => void = () => {};
+
+  constructor({ clock, entropy }: { readonly clock: Clock; readonly entropy: Entropy }, space: TaskSpace) {
+    this.#clock = clock;
+    this.#space = space;
+    // Recorded seeds of the simulator depend on this name.
+    this.#random = new Random(`nature ${entropy.bytes(8).join()}`);
+  }
+
+  add(set: TaskLog['set'], features: TaskLog['features']): void {
+    this.#logs.push({ set, features, lastEntries: new Map() });
+  }
+
+  start(): void {
+    this.#cancel = this.#clock.wakeAt(this.#clock.monotonicMs() + REGION_TASK_MS, () => {
+      this.start();
+      for (const log of this.#logs) for (const feature of log.features()) this.#run(log, feature);
+    });
+  }
+
+  stop(): void {
+    this.#cancel();
+  }
+
+  #run(log: TaskLog, feature: Feature): void {
+    const { set, features, lastEntries } = log;
+    const { regionTask } = traitsOf(feature);
+    if (regionTask === undefined || set.standing.committed < (lastEntries.get(feature.name) ?? 0)) return;
+    const command = regionTask(this.#regionOf(log));
+    if (command === undefined) return;
+    set.propose(
+      encoded(command, features()),
+      (answer) => {
+        if (answer.kind === 'answered') lastEntries.set(feature.name, decodeReply(answer.reply).order);
+      },
+      'one',
+    );
+  }
+
+  #regionOf({ set: { number }, features }: TaskLog): TaskRegion {
+    const space = this.#space;
+    return {
+      random: this.#random,
+      // The neighbouring region runs the tasks for players beyond the border.
+      people: () => space.people(number).filter(({ isBeyond }: SeenPerson) => isBeyond !== true),
+      thingsNear: (place) => space.thingsNear(number, place),
+      isLand: (place) => space.isLand(place),
+      hasStock: (name) => features().some((each) => each.name === name && !isOwnFeature(each)),
+      hasOwnThings: () => features().some((each) => isOwnFeature(each) && each.seesPlaces === true),
+    };
+  }
+}
+
+function encoded({ feature: name, call, args }: TaskCommand, features: readonly Feature[]): Uint8Array {
+  const feature = features.find((each) => each.name === name);
+  invariant(feature !== undefined, `a task calls only features of its log (${name})`);
+  return serviceCommand(callOf<unknown, unknown>(feature, call), args);
+}

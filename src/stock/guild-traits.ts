@@ -1,0 +1,25 @@
+// Declares the personal rows, the giving command and the staff roles of `guilds`.
+import { keyedRow, type PersonalRules, PLAYER_MARK } from '../world/personal/personal-rules.ts';
+import type { StockTraits } from '../world/stock-traits.ts';
+
+const personal: PersonalRules = {
+  tables: {
+    guild_members: { marks: { player: PLAYER_MARK } },
+    invitations: { marks: { player: PLAYER_MARK } },
+    guilds: { marks: {} },
+  },
+  // A guild's name belongs to all its members, so only the erasure of the last member blanks it.
+  rowsOf(player, _state, tables) {
+    const members = tables.get('guild_members');
+    const guild = (members?.get(player) as { readonly guild: number } | undefined)?.guild ?? 0;
+    return keyedRow(tables.get('guilds'), guild, () =>
+      members?.count('guild', guild) === 1 ? { name: `#${guild}` } : {},
+    );
+  },
+};
+
+export const guildTraits: StockTraits = {
+  personal,
+  giving: ['guilds.deposit'],
+  staffRights: [{ role: 'support', does: 'read totals', calls: 'guilds.audit' }],
+};

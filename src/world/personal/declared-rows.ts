@@ -1,0 +1,44 @@
+// Reads what a feature declares about its data of players: by the marks of its columns, or by its `PersonalRules`.
+//
+// Exports, erasures and the search for idle guests ask here.
+import type { PersonalMarks } from '../../wire/personal-marks.ts';
+import type { PersonalRow } from '../../wire/personal.ts';
+import type { Feature } from '../feature.ts';
+import { traitsOf } from '../stock-mark.ts';
+import type { Table } from '../tables/table.ts';
+import type { PersonalRules, PersonalTable } from './personal-rules.ts';
+
+/** A feature with its state. */
+export interface HeldFeature {
+  readonly feature: Feature;
+  readonly state: unknown;
+  /** The feature was removed from its log. */
+  readonly isRetired?: boolean;
+}
+
+/** A table with its rules, and the marks that apply to it. */
+export interface MarkedTable extends PersonalTable {
+  readonly table: Table;
+  readonly marks: PersonalMarks;
+}
+
+export function personalRulesOf({ feature }: Pick<HeldFeature, 'feature'>): PersonalRules {
+  return traitsOf(feature).personal ?? {};
+}
+
+export function tablesOf({ feature, state }: HeldFeature): readonly Table[] {
+  return feature.tables?.(state) ?? [];
+}
+
+/** A studio's copy of a stock feature has the same tables, so their rules apply to the copy too. */
+export function markedTablesOf(part: HeldFeature): readonly MarkedTable[] {
+  const declared = part.feature.stockTraits?.personal?.tables;
+  return tablesOf(part).map((table) => ({ table, marks: table.plan.personal ?? {}, ...declared?.[table.name] }));
+}
+
+/** Returns a function that lists a player's rows that no marks find. */
+export function unmarkedRowsIn(part: HeldFeature): (player: number) => readonly PersonalRow[] {
+  const rules = personalRulesOf(part);
+  const tables = new Map(tablesOf(part).map((table) => [table.name, table]));
+  return (player) => rules.rowsOf?.(player, part.state, tables) ?? [];
+}

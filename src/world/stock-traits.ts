@@ -1,0 +1,41 @@
+// Defines what a stock feature can declare beyond its calls and state, so that the engine needs no list of names.
+//
+// Features set `stockTraits`. The state machine and the services read them with `traitsOf` of `stock-mark.ts`.
+import type { StaffRole } from '../wire/staff-calls.ts';
+import type { PersonalRules } from './personal/personal-rules.ts';
+import type { RegionTask } from './region-task.ts';
+
+export interface StockTraits<State = unknown> {
+  /** Says where the feature keeps data of players, if the columns of its tables don't. */
+  readonly personal?: PersonalRules<State>;
+  /**
+   * Names the commands, as `feature.call`, that give goods away without a move in this log's ledger. Guests and
+   * players with held goods can't make them.
+   */
+  readonly giving?: readonly string[];
+  /** The primary of each region runs this task regularly. */
+  readonly regionTask?: RegionTask;
+  /**
+   * Names a service query that takes `player` and `place`. A joining player must appear at the place that it returns,
+   * even in the sea. `null` allows any place.
+   */
+  readonly keptAt?: string;
+  /** Lists the staff roles that may make the feature's calls for operators. */
+  readonly staffRights?: readonly StaffRight[];
+}
+
+/** A row of the manual's table of staff roles. */
+export interface StaffRight {
+  /** The least role that may make the calls. */
+  readonly role: StaffRole;
+  /** The manual shows this text. */
+  readonly does: string;
+  /** The calls, with spaces between them. */
+  readonly calls: string;
+  /** Another person confirms the call before it's made. */
+  readonly needsSecond?: true;
+  /** The command needs no reason. */
+  readonly needsNoReason?: true;
+  /** The call would bring an erased player back, so gateways refuse it for them. */
+  readonly refusesErased?: true;
+}
