@@ -15,10 +15,10 @@ import type { Saga } from '../../world/sagas/saga.ts';
 import { listedWith, setupOf, unlistedIn } from '../../world/world-setup.ts';
 import { asyncIn, isFeature, lacksOf, nameOf } from './feature-shape.ts';
 
-/** As topologies have it; as saved states have it. */
+/** Topologies limit a name's characters, and saved states limit its bytes. */
 const NAME_MAX = 32;
 const NAME_BYTES_MAX = 64;
-/** Of gateways' own calls, and of the events that each log may keep. */
+/** Gateways use these names for their own calls, and each log for its events. */
 const NAMES_TAKEN: readonly string[] = ['account', 'position', EVENTS];
 
 const AT_ONCE = 'a feature must decide at once, so use a saga for work that takes time';
@@ -57,7 +57,7 @@ export function featureFaults(
   ];
 }
 
-/** The features with each after those that it needs, else as they were; and those that wait for each other. */
+/** Sorts each feature after those that it needs, and otherwise keeps the order. `circular` ones need each other. */
 export function inOrderOfNeeds(features: readonly Feature[]): {
   readonly ordered: readonly Feature[];
   readonly circular: readonly Feature[];
@@ -152,9 +152,8 @@ function bytesOf(text: string): number {
 }
 
 /**
- * What is wrong with a studio's sagas: a step that nobody can do, found before a player pays for the steps before it.
- * Older versions are passed over: no saga begins with them any more.
- * A sentence for each step, or undo, that names nothing; `all`: the features of the whole world.
+ * Finds saga steps that no feature can run, before a player pays for the earlier steps. It skips older versions,
+ * because no saga starts with them any more. `all` holds the features of the whole world.
  */
 function sagaFaults(feature: Feature, all: readonly Feature[]): readonly string[] {
   if (!isSagaFeature(feature)) return [];
@@ -193,15 +192,12 @@ function commandFault(name: string, all: readonly Feature[]): string | undefined
   return "which services may not ask: make it command('service', ...)";
 }
 
-/** Some time that a log may have. */
+/** The trial needs some realistic time. */
 const NOW_MS = 1_800_000_000_000;
 
 /**
- * Features' states, made, saved and loaded once before any world has them.
- * What fails here would fail in every copy, at its start or at its first saved state, and again after each restart.
- * Nothing of the trial is kept.
- * A sentence for each of `own` whose new state can't be made, or does not come back as it was saved.
- * `features` are all of the world, each after those that it needs; one that lacks any is passed over.
+ * Creates, saves and loads the state of each feature in `own` once. A fault here would end every copy at each start.
+ * `features` holds all features of the world, in the order of their needs. One whose needs are missing is skipped.
  */
 function stateFaults(features: readonly Feature[], own: readonly Feature[]): readonly string[] {
   const states = new Map<string, unknown>();

@@ -1,6 +1,6 @@
-// By which rules a log of this world was and is decided: today's features, and the code of its past.
+// Finds the features that decide a log's entries: today's features, and earlier code for earlier entries.
 //
-// The roles of nodes hand it to the state machines of their logs; a restore and the drills replay with it.
+// Nodes pass the result to the state machines of their logs. Restores and fault tests replay logs with it.
 import { InvalidInputError } from '../../base/errors.ts';
 import type { LogIns } from '../../wire/log-ins.ts';
 import type { CallAnswers } from '../../wire/world-description.ts';
@@ -19,11 +19,11 @@ import type { GroupPlan, LogFeatures } from './topology.ts';
 
 /** The code of a studio's features, as the world's logs name it. */
 export interface StudioCode {
-  /** Of today's. */
+  /** The digest of today's code. */
   readonly digest: string;
-  /** What was kept of earlier code; `undefined` where it is not. */
+  /** Returns a feature of earlier code, or `undefined` if that code isn't kept. */
   former(featureVersion: FeatureVersion): Feature | undefined;
-  /** All of the studio's features by some code; `undefined` where it is not kept. */
+  /** Returns all of the studio's features in this code, or `undefined` if the code isn't kept. */
   featuresOf?(digest: string): readonly Feature[] | undefined;
   /** Returns all kept features of this name, the newest first. */
   named?(name: string): Iterable<Feature>;
@@ -100,7 +100,7 @@ export type RulesListener = Pick<
   'mayChange' | 'entropy' | 'refused' | 'settled' | 'crowded' | 'changed'
 >;
 
-/** Of a group or region. */
+/** Returns the rules of a group or region. */
 export function logRules(
   plan: PlannedLog & Pick<GroupPlan, 'began'>,
   { features, studio }: WorldCode,
@@ -150,7 +150,7 @@ function isOf({ name, version }: Feature, featureVersion: FeatureVersion): boole
   return name === featureVersion.name && version === featureVersion.version;
 }
 
-/** Of a log that never changed, as far as is known: stock features may be newer than it. */
+/** Returns the first rules of a log that records no change. Its stock features may have had older versions then. */
 export function foundingOf(wanted: FeatureVersions): FeatureVersions {
   const versions = foundingVersions(wanted.filter(({ code }) => code === '').map(({ name }) => name));
   return wanted.map((featureVersion) => {
@@ -160,7 +160,7 @@ export function foundingOf(wanted: FeatureVersions): FeatureVersions {
   });
 }
 
-/** How the world's logs name these features. */
+/** Returns the names, versions and digests by which logs record these features. */
 export function featureVersionsOf(features: readonly Feature[], digest: string = ''): FeatureVersions {
   return features.map((feature) => {
     return versionOfFeature(feature, isOwnFeature(feature) ? digest : '');

@@ -1,7 +1,7 @@
-// The shards of the economy in a topology: the groups over which players and their holdings are spread.
+// Adds shards to a topology. Shards are the groups that share the economy's players and their holdings.
 //
-// `up --shards` makes them, in a new world or in one that grows. The first, the hub, has all features that work on
-// holdings; the others have holdings and trade, and what is in every log.
+// `up --shards` calls it for a new world, or for one that grows. The first shard, the hub, has all features that use
+// holdings. The others have only holdings, trade and the features that every log has.
 import { InvalidInputError, invariant } from '../../base/errors.ts';
 import { SHARDS, SHARDS_MAX } from '../../wire/journeys.ts';
 import { systemFeatures } from '../../system/system-features.ts';
@@ -9,7 +9,7 @@ import type { Feature } from '../../world/feature.ts';
 import { SETUP } from '../../world/world-setup.ts';
 import type { GroupPlan, Topology } from './topology.ts';
 
-/** The topology with so many shards: a world may get more, never fewer. Throws `InvalidInputError`. */
+/** Returns the topology with `count` shards. A world can get more shards, but never fewer. Throws `InvalidInputError`. */
 export function withShards(topology: Topology, count: number): Topology {
   const { groups, regions } = topology;
   const shards = shardsOf(topology);

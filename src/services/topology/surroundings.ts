@@ -1,7 +1,7 @@
-// What the log of a group or region holds, and where it stands among the world's others.
+// Tells the rules of a log about the world's other logs, such as which group holds a feature.
 //
-// The roles of nodes hand it to the state machines of the groups and regions that they hold. It must be the same on every copy at
-// every entry. So the features that a log asks for are those of the code that decides it, whatever the world has by now.
+// Nodes pass this to the state machines of their groups and regions. Every copy must get the same answers at each
+// entry. So the answers depend on the code that decides the entry, and not on the world's newest code.
 import { invariant } from '../../base/errors.ts';
 import { SHARDS } from '../../wire/journeys.ts';
 import { defaultFeatureNames } from '../../system/released-features.ts';
@@ -14,7 +14,7 @@ import type { Topology } from './topology.ts';
 
 const NO_FEATURES: readonly Feature[] = [];
 
-/** Of the group or region with this number. */
+/** Returns the surroundings of the group or region with this number. */
 export function surroundingsOf(topology: Topology, number: number): Surroundings {
   const { groups, regions } = topology;
   const log = [...groups, ...regions].find((each) => each.number === number);
@@ -32,7 +32,7 @@ export function surroundingsOf(topology: Topology, number: number): Surroundings
   };
 }
 
-/** The numbers of the groups that share the economy, the one that all others are in first; none where it is one. */
+/** Returns the numbers of the economy's shards, the hub first. The list is empty if one group holds the economy. */
 export function shardsOf({ groups }: Pick<Topology, 'groups'>): readonly number[] {
   const shards = groups.filter(({ features }) => features.includes(SHARDS)).map(({ number }) => number);
   return shards.length > 1 ? shards : [];
