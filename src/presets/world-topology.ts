@@ -5,7 +5,7 @@ import { mayBeLeftOut, withOwnFeatures } from '../services/topology/own-features
 import type { GroupPlan, RegionPlan, Topology } from '../services/topology/topology.ts';
 import type { Feature } from '../world/feature.ts';
 import { isOwnFeature } from '../world/stock-mark.ts';
-import { setupOf } from '../world/world-setup.ts';
+import { SETUP, setupOf } from '../world/world-setup.ts';
 import { findFeature, worldFeatures } from './catalogue.ts';
 
 /**
@@ -14,7 +14,9 @@ import { findFeature, worldFeatures } from './catalogue.ts';
  */
 export function withAllFeatures(topology: Topology, own: readonly Feature[]): Topology {
   const all = worldFeatures(own);
-  if (setupOf(own) === undefined) return withOwnFeatures(topology, [...all.filter(mayBeLeftOut), ...own]);
+  // A topology that names the setup was printed for a file with options, and may lack any stock feature.
+  const hasOptions = setupOf(own) !== undefined || topology.groups.some(({ features }) => features.includes(SETUP));
+  if (!hasOptions) return withOwnFeatures(topology, [...all.filter(mayBeLeftOut), ...own]);
   return withOwnFeatures(withoutUnlisted(topology, all), all);
 }
 
@@ -23,6 +25,7 @@ function withoutUnlisted(topology: Topology, all: readonly Feature[]): Topology 
   const kept = <Plan extends GroupPlan | RegionPlan>(plan: Plan, promise: Feature['promise']): Plan => ({
     ...plan,
     features: plan.features.filter((name) => {
+      if (name === SETUP) return setupOf(all) !== undefined;
       if (findFeature(name) === undefined) return true;
       const feature = all.find((each) => each.name === name);
       return feature !== undefined && (!isOwnFeature(feature) || feature.promise === promise);

@@ -86,6 +86,11 @@ test('a topology file of a small selection serves a larger one, and further shar
   assertRuns(withShards(withAllFeatures(withAllFeatures(SEED, world({}, { stock: [] })), own), 3), own);
 });
 
+test('a topology file that was printed for a file with options serves a file without them', () => {
+  const printed = withAllFeatures(SEED, world({}, { stock: [] }));
+  assert.deepEqual(validateTopology(withAllFeatures(printed, []), stockFeatures), []);
+});
+
 test("a studio's features can have the names of unlisted stock features, with any guarantee", () => {
   const [chat, crafting, mail] = [feature('linearizable', {}), feature('regional', {}), feature('regional', {})];
   const own = world({ chat, crafting, mail }, { stock: [] });
