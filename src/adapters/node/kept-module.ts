@@ -239,9 +239,13 @@ function hooksFor(home: string, files: readonly KeptSource[]): RegisterHooksOpti
   };
 }
 
-/** A module of this package has the same place in the sources and as it is built, with the ending of either. */
+/**
+ * Returns today's path of a module of this package. Sources and builds use the same paths, with different endings.
+ * Kept code names an export by its path, so add a rule here whenever the file behind an export moves.
+ */
 function asHere(place: string): string {
-  return place.replace(/\.[jt]s$/, extname(import.meta.url));
+  // Earlier releases had `bluemarble/feature` in `world/index`.
+  return place.replace(/^world\/index\./, 'feature.').replace(/\.[jt]s$/, extname(import.meta.url));
 }
 
 function contentsOf(home: string): Contents {
