@@ -66,6 +66,6 @@ function defaultsBeside(own: readonly Feature[]): readonly Feature[] {
 }
 
 function allBut(unlisted: readonly ListedFeature[]): readonly Feature[] {
-  const out = new Set(unlisted.flatMap(({ features }) => features.map(({ name }) => name)));
-  return allFeatures.filter(({ name, needs }) => ![name, ...needs].some((each) => out.has(each)));
+  const out = new Set(unlisted.flatMap(({ features }) => features));
+  return allFeatures.filter((feature) => !out.has(feature));
 }

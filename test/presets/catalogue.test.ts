@@ -64,7 +64,7 @@ test("without options, a studio's feature replaces the stock one, and those that
 });
 
 test('a file with options has the listed features with their helpers, and no other stock feature', () => {
-  assert.deepEqual(beyondTheSystem(world({}, { stock: [] })), [SETUP]);
+  assert.deepEqual(namesOf(worldFeatures(world({}, { stock: [] }))), [...namesOf(systemFeatures), SETUP]);
   assert.deepEqual(beyondTheSystem(world({ shop: feature('linearizable', {}) }, { stock: [chat, mail, guilds] })), [
     ...['guilds', 'succession', 'mail', 'mail-staff', 'chat'],
     ...[SETUP, 'shop'],
