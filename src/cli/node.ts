@@ -56,6 +56,7 @@ import { LiveFeatures } from '../services/topology/live-features.ts';
 import type { WorldCode } from '../services/topology/log-rules.ts';
 import type { NodePlan, Topology } from '../services/topology/topology.ts';
 import type { LogIns } from '../wire/log-ins.ts';
+import { setupOf } from '../world/world-setup.ts';
 import { stockFeatures, worldFeatures } from '../presets/catalogue.ts';
 import type { Feature } from '../world/feature.ts';
 import { version } from './version.ts';
@@ -152,7 +153,7 @@ async function start(options: NodeOptions, parent: ParentLink | undefined): Prom
     issuers: openIssuers({ clock: systemClock }),
     machine: machineOf(options, proofs),
     ...foldersOf(options.data, topology.world, logger),
-    ...(await enginesOf(topology, options, logger)),
+    ...(await enginesOf({ topology, stock: setupOf(code.features)?.stock }, options, logger)),
     parcelOf: (place) => cellOf(place, PARCEL_RESOLUTION),
     loadLand: landWhenAsked,
     fail,
@@ -224,12 +225,12 @@ type EngineDoors = 'archiving' | 'cache' | 'openLog' | 'streams';
 
 /** The servers of a studio that the world uses. Each adapter is loaded where it is wanted. */
 async function enginesOf(
-  topology: Topology,
+  { topology, stock }: { readonly topology: Topology; readonly stock: readonly string[] | undefined },
   options: NodeOptions,
   logger: OwnedLogger,
 ): Promise<Pick<NodeDoors, EngineDoors>> {
   const { engines: { archive, cache, events, log } = {}, world } = topology;
-  const task = { worldFolder: dirname(resolve(options.topologyFile)), world, folder: resolve(options.data) };
+  const task = { worldFolder: dirname(resolve(options.topologyFile)), world, stock, folder: resolve(options.data) };
   const etcd = log === undefined ? undefined : new (await import('../adapters/log/etcd.ts')).Etcd(log, 'awaited');
   return {
     archiving:

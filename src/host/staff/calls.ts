@@ -17,6 +17,8 @@ import { CALL_PATH, CALLS_PATH, ID_HEADER, type StaffAnswer, statusOfRefusal } f
 import type { Preview } from '../../wire/preview.ts';
 import { type AskOptions, type Doors, EXIT_NOT_DONE, EXIT_USAGE, noWorld } from '../ask.ts';
 import { describeMove } from './audit-lines.ts';
+import { readStock } from './described-features.ts';
+import { missingStock } from '../stock-in-world.ts';
 import { plainText, printResult } from '../lines.ts';
 import { isOperatorsFolder, operatedWorld, relay, relayedValue } from '../machines/operators-folder.ts';
 import type { RelayedCall } from '../machines/relayed-questions.ts';
@@ -87,10 +89,20 @@ export async function makeCall(
   else if (outcome.kind !== 'done') terminal.note(`${sentenceOf(wish.call, id, outcome)}\n`);
   else if (wish.isPreview === true) terminal.print(previewText(wish.call, outcome.value as Preview));
   else terminal.print(`${JSON.stringify(outcome.value)}\n`);
+  if (outcome.kind === 'rejected' && outcome.reason === 'unknown-call' && !isJson)
+    await noteMissingStock(world, wish.call.split('.')[0] ?? '', terminal);
   if (outcome.kind === 'done' && outcome.staffCall !== undefined && wish.why !== undefined && !isJson)
     terminal.note(`Recorded as staff call ${outcome.staffCall}.\n`);
   if (outcome.kind === 'done' || outcome.kind === 'waiting') return 0;
   return outcome.kind === 'rejected' && Object.hasOwn(statusOfRefusal, outcome.reason) ? EXIT_USAGE : EXIT_NOT_DONE;
+}
+
+/** Says how to add a stock feature, if `feature` is one that the world lacks. */
+async function noteMissingStock(world: World, feature: string, terminal: Terminal): Promise<void> {
+  const { groups, regions } = world.topology;
+  if ([...groups, ...regions].some(({ features }) => features.includes(feature))) return;
+  const isListable = Object.hasOwn(await import('../../presets/stock.ts'), feature);
+  if (isListable && !(await readStock(world))(feature)) terminal.note(`${missingStock(feature)}\n`);
 }
 
 /** Calls a running world. The caller must be authenticated as its operator, or have a staff key. */
