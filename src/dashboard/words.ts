@@ -99,7 +99,8 @@ export function shownAs(promise: PromiseKind): ShownPromise {
 export function deedsOf(promise: ShownPromise, features: readonly FeatureFacts[]): readonly string[] {
   const all = features.filter((feature) => shownAs(feature.promise) === promise);
   const verbs = all.flatMap(({ name, isOwn }) => (isOwn ? [] : (VERBS.get(name) ?? [])));
-  const others = all.filter(({ isOwn }) => isOwn || verbs.length === 0).map(({ name }) => name);
+  const own = all.filter(({ isOwn }) => isOwn);
+  const others = (own.length + verbs.length === 0 ? all : own).map(({ name }) => name);
   if (others.length === 0) return verbs;
   return [...verbs, `use ${others.length > FEATURES_NAMED_MAX ? `${others.length} features` : others.join(', ')}`];
 }

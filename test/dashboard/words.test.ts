@@ -81,10 +81,11 @@ test("the words name only what the world has, and a studio's own chat is called 
   const few: readonly FeatureFacts[] = [
     { name: 'trade', promise: 'linearizable', isOwn: false },
     { name: 'shop', promise: 'linearizable', isOwn: true },
+    { name: 'spawns', promise: 'regional', isOwn: false },
     { name: 'chat', promise: 'regional', isOwn: true },
     { name: 'position', promise: 'ephemeral', isOwn: false },
   ];
-  assert.deepEqual(meanwhile(few, [{ region: 'eu', gateway: 'eu', waiting: ['trade', 'shop', 'chat'] }]), [
+  assert.deepEqual(meanwhile(few, [{ region: 'eu', gateway: 'eu', waiting: ['trade', 'shop', 'spawns', 'chat'] }]), [
     'eu: players walk on. To trade, use shop and use chat they wait for a majority.',
   ]);
 });
