@@ -26,7 +26,12 @@ export async function loadWorld({ worldFile, beforeFile }: WorldFiles): Promise<
   if (beforeFile === undefined) return worldIn(today);
   const before = await readDrawnWorldFile(beforeFile);
   const begun = worldIn(before);
-  const former = { folder: beforeFile, topology: begun.topology, own: remembered(before), stock: todaysStock() };
+  const former = {
+    folder: beforeFile,
+    topology: begun.topology,
+    own: remembered(before),
+    stock: todaysStock(before.features),
+  };
   const { lines, topology } = changeBy(former, today);
   if (lines.length === 0) {
     throw new StartError(`${worldFile} has the code of ${beforeFile}: name the file as it was with --before`);

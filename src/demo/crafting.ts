@@ -31,6 +31,7 @@ import {
 } from '../system/events/crafting-events.ts';
 import { type CraftingRules, gathered, type Recipe, stockRules } from './recipes.ts';
 import { countOf, withMore } from './materials.ts';
+import { goodsInRows } from '../stock/held-goods.ts';
 
 export { job };
 export const GATHERED_AT_ONCE = 4;
@@ -55,7 +56,14 @@ type Crafting = StockFeature<ReturnType<typeof callsBy>>;
 
 /** Builds the feature with these rules. All replicas must use the same rules, or they diverge. */
 export function craftingBy(rules: CraftingRules): Crafting {
-  return stockFeature('crafting', callsBy(rules));
+  const heldGoods = goodsInRows({
+    table: 'workshops',
+    holds: ({ jobs }: Workshop) =>
+      jobs.some(({ item, state }) => item !== 0 && state !== 'made' && state !== 'refused'),
+    goods: ['rare items in 1 workshop', 'rare items in # workshops'],
+    advice: 'Run `bluemarble close crafting.start --why closing`, and have the players collect their jobs',
+  });
+  return { ...stockFeature('crafting', callsBy(rules)), stockTraits: { heldGoods } };
 }
 
 // oxlint-disable-next-line eslint/max-lines-per-function -- a feature is one expression, which these rules go through

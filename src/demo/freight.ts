@@ -32,6 +32,7 @@ import {
   recountWanted,
 } from './freight-events.ts';
 import { type HeldItem, toldKind } from '../world/ledger/ledger.ts';
+import { goodsInRows } from '../stock/held-goods.ts';
 
 const name = column(text(1, 32));
 const item = { item: t.int(1), kind: name };
@@ -97,7 +98,16 @@ const calls = port
     state.send('recounted', { player, after, upTo, goods: some });
   });
 
-export const freight: StockFeature<typeof calls> = stockFeature('freight', calls);
+export const freight: StockFeature<typeof calls> = {
+  ...stockFeature('freight', calls),
+  stockTraits: {
+    heldGoods: goodsInRows({
+      table: 'berths',
+      goods: ['1 item in a stash', '# items in stashes'],
+      advice: 'Run `bluemarble close freight.store --why closing`, and have the players empty their stashes',
+    }),
+  },
+};
 
 /** Returns the player's items in the region, sorted by ID. */
 function goodsIn({ ledger, berths }: Port, log: number, player: number): readonly Goods[] {

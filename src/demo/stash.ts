@@ -22,6 +22,7 @@ import { text } from '../wire/schema.ts';
 import type { Surroundings } from '../world/feature.ts';
 import { departureDecided, itemArrives, itemLeaves, recounted, recountWanted } from './freight-events.ts';
 import { PLAYER_MARK } from '../world/personal/personal-rules.ts';
+import { goodsInRows } from '../stock/held-goods.ts';
 
 /** After a restore, a stash may hold stale items on top of the most that a player can own. */
 const STASHED_MAX = 1_000_000;
@@ -92,7 +93,14 @@ const calls = store
 
 export const stash: StockFeature<typeof calls> = {
   ...stockFeature('stash', calls),
-  stockTraits: { personal: { tables: { stashes: { marks: { player: PLAYER_MARK } } } } },
+  stockTraits: {
+    heldGoods: goodsInRows({
+      table: 'stashes',
+      goods: ['items of 1 player', 'items of # players'],
+      advice: 'Run `bluemarble close freight.store --why closing`, and have the players empty their stashes',
+    }),
+    personal: { tables: { stashes: { marks: { player: PLAYER_MARK } } } },
+  },
 };
 
 /** Replaces or removes one item. A changed item moves to the end of the player's list. */

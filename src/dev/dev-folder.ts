@@ -138,7 +138,7 @@ export class DevFolder {
       basePort: this.#basePort,
       topology,
       own: remembered(file),
-      stock: todaysStock(),
+      stock: todaysStock(file.features),
     };
     publishWorld(world);
     this.#world = { ...world, file };

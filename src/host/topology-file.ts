@@ -210,7 +210,7 @@ function unread(topology: Topology): Topology {
     return { ...plan, features: plan.features.toSorted() };
   };
   const groups = topology.groups.map(({ reads: _, leaseDriftPerMille: __, ...group }) => inAnyOrder(group));
-  const { engines: _, rewind: __, ...rest } = topology;
+  const { engines: _, rewind: __, removed: ___, ...rest } = topology;
   return { ...rest, groups, regions: topology.regions.map(inAnyOrder) };
 }
 

@@ -180,7 +180,9 @@ export async function planUp(wish: UpWish, entropy: Entropy, askOthers: AskOther
   if (file !== undefined && !isCodeKept(folder, file.digest)) await proveKept(file);
   const given = topologyWith(file?.features);
   const isTaken = reported === undefined || mayChange(reported, file);
-  const former = isTaken ? reported : asBefore(reported, { own: file && remembered(file), stock: todaysStock() });
+  const former = isTaken
+    ? reported
+    : asBefore(reported, { own: file && remembered(file), stock: todaysStock(file?.features) });
   // On several machines the same words start a world for years.
   const isOld = here !== undefined && former !== undefined && given !== undefined && isKnown(given.topology, former);
   const world = planWorld({ ...wish, here, former, own: isOld ? undefined : given, file, entropy });

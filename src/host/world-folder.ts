@@ -104,7 +104,8 @@ export function planWorld(o: WorldWish): World {
   const fault = validateTopology(world.topology, worldFeatures(o.file?.features ?? [])).join(' ');
   if (fault !== '') throw new StartError(o.own === undefined ? ofFile(fault, o.file) : fault);
   const { file, here } = o;
-  return { ...world, stock: todaysStock(), here, ...(file === undefined ? {} : { own: remembered(file), file }) };
+  const stock = todaysStock(file?.features);
+  return { ...world, stock, here, ...(file === undefined ? {} : { own: remembered(file), file }) };
 }
 
 /**
@@ -420,12 +421,13 @@ function publishedOf(value: unknown): PublishedCode | undefined {
 /** Throws `InvalidInputError` for what no version has written. */
 function ownOf(value: unknown): OwnFeatures | undefined {
   if (value === undefined) return undefined;
-  const { file, versions, digest } = isObject(value) ? value : {};
+  const { file, versions, digest, stock } = isObject(value) ? value : {};
   const isSound = isObject(versions) && Object.values(versions).every(Number.isSafeInteger);
   if (!isSound || typeof file !== 'string' || typeof digest !== 'string') {
     throw new InvalidInputError('own must be a file, its digest and the versions of its features');
   }
-  return { file, versions: versions as OwnFeatures['versions'], digest };
+  const chosen = namesOf(stock, 'own.stock');
+  return { file, versions: versions as OwnFeatures['versions'], digest, ...(chosen && { stock: chosen }) };
 }
 
 function isObject(value: unknown): value is Record<string, unknown> {

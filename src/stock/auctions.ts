@@ -23,6 +23,7 @@ import type { Schema } from '../wire/schema.ts';
 import type { NeededStates } from '../world/feature.ts';
 import { ledgerOf } from '../world/ledger/ledger.ts';
 import { PLAYER_MARK } from '../world/personal/personal-rules.ts';
+import { goodsInRows } from './held-goods.ts';
 
 export const LOT_MS_MIN = 60_000;
 const LOT_MS_MAX = 7 * 86_400_000;
@@ -183,7 +184,14 @@ const calls = house
 
 export const auctions: StockFeature<typeof calls> = {
   ...stockFeature('auctions', calls),
-  stockTraits: { personal: { tables: { auctions: { marks: { seller: PLAYER_MARK, bidder: PLAYER_MARK } } } } },
+  stockTraits: {
+    heldGoods: goodsInRows({
+      table: 'auctions',
+      goods: ['the goods of 1 lot', 'the goods of # lots'],
+      advice: 'Run `bluemarble close auctions.open --why closing`, and wait until the lots have ended',
+    }),
+    personal: { tables: { auctions: { marks: { seller: PLAYER_MARK, bidder: PLAYER_MARK } } } },
+  },
 };
 
 /** Returns the lot's row for the archive. If the lot is sold, the highest bid is its price. */

@@ -1,6 +1,8 @@
 // Declares the personal rows, the giving command and the staff roles of `guilds`.
 import { keyedRow, type PersonalRules, PLAYER_MARK } from '../world/personal/personal-rules.ts';
 import type { StockTraits } from '../world/stock-traits.ts';
+import { goodsInRows } from './held-goods.ts';
+import { sumOf, type Treasury } from './guild-treasury.ts';
 
 const personal: PersonalRules = {
   tables: {
@@ -19,6 +21,12 @@ const personal: PersonalRules = {
 };
 
 export const guildTraits: StockTraits = {
+  heldGoods: goodsInRows({
+    table: 'guilds',
+    holds: ({ treasury }: { readonly treasury: Treasury }) => sumOf(treasury) > 0,
+    goods: ['gold in 1 treasury', 'gold in # treasuries'],
+    advice: 'Run `bluemarble close guilds.deposit --why closing`, and have the guilds withdraw their gold',
+  }),
   personal,
   giving: ['guilds.deposit'],
   staffRights: [{ role: 'support', does: 'read totals', calls: 'guilds.audit' }],

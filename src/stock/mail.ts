@@ -17,6 +17,7 @@ import {
 } from '../authoring/index.ts';
 import { GOLD_MAX, TRADE_ITEMS_MAX } from '../wire/calls.ts';
 import { PLAYER_MARK, TEXT_MARK } from '../world/personal/personal-rules.ts';
+import { goodsInRows } from './held-goods.ts';
 
 export const TEXT_MAX = 400;
 /** A letterbox holds this many letters, and a player can have as many sent letters waiting. */
@@ -133,7 +134,15 @@ const calls = office
 
 export const mail: StockFeature<typeof calls> = {
   ...stockFeature('mail', calls),
-  stockTraits: { personal: { tables: { mail: { marks: { from: PLAYER_MARK, to: PLAYER_MARK, text: TEXT_MARK } } } } },
+  stockTraits: {
+    heldGoods: goodsInRows({
+      table: 'mail',
+      holds: ({ gold, items }: Sent) => gold > 0 || items.length > 0,
+      goods: ['gold or items in 1 letter', 'gold or items in # letters'],
+      advice: 'Run `bluemarble close mail.send --why closing`, and wait until the letters are taken or have expired',
+    }),
+    personal: { tables: { mail: { marks: { from: PLAYER_MARK, to: PLAYER_MARK, text: TEXT_MARK } } } },
+  },
 };
 
 function goesBack({ holdings, letters, tell }: Office, sent: Sent): void {

@@ -32,12 +32,24 @@ export const RENAMES_FOLLOW = 'values and hidden state follow each rename';
 /** The rule by which a log keeps the events that it skips (`skipped-events.ts`). Code from API level 2 on implies it. */
 export const EVENTS_ARE_KEPT = 'skipped events are kept';
 
+/**
+ * The rule by which a log checks the removal of a stock feature (`removed-stock.ts`). It implies `EVENTS_ARE_KEPT`,
+ * because an event with goods may still be on its way to that feature.
+ */
+export const STOCK_IS_CHECKED = 'removals of stock features are checked';
+
 /** The rules that a log asks for by itself. */
-export const LOG_RULES: readonly string[] = [MANY_SESSIONS, SAGAS_KEEP_CODE, RENAMES_FOLLOW, EVENTS_ARE_KEPT];
+export const LOG_RULES: readonly string[] = [
+  MANY_SESSIONS,
+  SAGAS_KEEP_CODE,
+  RENAMES_FOLLOW,
+  EVENTS_ARE_KEPT,
+  STOCK_IS_CHECKED,
+];
 
 /** Whether this feature makes its log keep skipped events. No earlier release runs such a log. */
 export function keepsSkippedEvents({ name, renaming }: Feature): boolean {
-  return name === EVENTS_ARE_KEPT || renaming?.isCorrected === true;
+  return name === EVENTS_ARE_KEPT || name === STOCK_IS_CHECKED || renaming?.isCorrected === true;
 }
 
 /** A feature and the rules that it has. */

@@ -56,6 +56,7 @@ import { type Chore, type Part, Parts, RulesRefused, savedWhole } from './parts.
 import { editsIn } from './personal/edit-rows.ts';
 import { finishEdits } from './personal/retired-rows.ts';
 import { releaseIn } from './removed-goods.ts';
+import { checkStockChange, withStockRule } from './removed-stock.ts';
 import { SagaStates } from './sagas/saga-states.ts';
 import type { SanctionList } from './sanctions.ts';
 import { argsOf, mayCommand, readable, refusal, valueReply } from './replies.ts';
@@ -172,6 +173,8 @@ class FeatureMachine implements StateMachine {
   #wanted: FeatureVersions | undefined;
   /** Whether this log has refused the wanted rules. */
   #isRefused = false;
+  /** Numbers the offers of refused rules that the world wants again. A leader appends equal bytes only once a term. */
+  #offers = 0;
   /** What an entry that changes the rules has done by the former ones, and what it says of the log itself. */
   #factsBefore = NO_FACTS;
   /** What was read last: its session is asked for first. */
@@ -200,7 +203,12 @@ class FeatureMachine implements StateMachine {
     this.#parts = Parts.founded(this.#rules, here.number);
     this.#scopes = new LogScopes(this.#parts.all);
     this.#settle();
-    rules.watch?.(() => this.#settle());
+    let { wanted } = rules;
+    rules.watch?.(() => {
+      if (this.#isRefused && rules.wanted !== wanted) this.#offers += 1;
+      ({ wanted } = rules);
+      this.#settle();
+    });
   }
 
   allFacts(): readonly Fact[] {
@@ -242,7 +250,8 @@ class FeatureMachine implements StateMachine {
   /** The command for it; `undefined` for no other rules, or while some node may not know them. */
   changeTo(to: FeatureVersions | undefined): Uint8Array | undefined {
     if (to === undefined || this.#rules.mayChange?.() === false) return undefined;
-    return encodeCommand({ ...OF_A_SERVICE, call: RULES_CHANGE, args: encodeWith(changeRules.args, to) });
+    const args = encodeWith(changeRules.args, to);
+    return encodeCommand({ ...OF_A_SERVICE, number: this.#offers, call: RULES_CHANGE, args });
   }
 
   /**
@@ -419,6 +428,7 @@ class FeatureMachine implements StateMachine {
     const before = this.#parts;
     this.#factsBefore = before.factsOfRows();
     try {
+      checkStockChange(to, before, this.#rules);
       this.#parts = this.#parts.changed(to, order, { rules: this.#rules, number: this.#here.number });
       this.#scopes.close();
       this.#scopes = new LogScopes(this.#parts.all);
@@ -474,7 +484,7 @@ class FeatureMachine implements StateMachine {
     );
     const target = wantedOf(wanted, formerly, this.featureVersions);
     if (areSameVersions(target, this.featureVersions)) return undefined;
-    return withLogRules(target, this.#parts.all, this.#rules);
+    return withLogRules(withStockRule(target, this.featureVersions, this.#rules), this.#parts.all, this.#rules);
   }
 
   #commandIn(bytes: Uint8Array): CommandEnvelope | undefined {

@@ -13,6 +13,8 @@ export interface StockTraits<State = unknown> {
    * players with held goods can't make them.
    */
   readonly giving?: readonly string[];
+  /** Returns the players' gold and items that the feature holds, if any. Its log then refuses to remove it. */
+  heldGoods?(state: State): HeldGoods | undefined;
   /** The primary of each region runs this task regularly. */
   readonly regionTask?: RegionTask;
   /**
@@ -38,4 +40,12 @@ export interface StaffRight {
   readonly needsNoReason?: true;
   /** The call would bring an erased player back, so gateways refuse it for them. */
   readonly refusesErased?: true;
+}
+
+/** Describes the goods that keep a stock feature in its log. */
+export interface HeldGoods {
+  /** Completes the sentence "it holds …". */
+  readonly goods: string;
+  /** Tells the operator how the goods get back to the players. */
+  readonly advice: string;
 }

@@ -7,6 +7,7 @@ import {
   DESCRIPTION,
   descriptionMark,
   keepModule,
+  keptLevel,
   keptModules,
   loadKept,
   newestModules,
@@ -22,11 +23,12 @@ import type { LiveFeatures } from '../../services/topology/live-features.ts';
 import type { StudioCode } from '../../services/topology/log-rules.ts';
 import { type LogIns, readLogIns } from '../../wire/log-ins.ts';
 import type { CallAnswers, WorldDescription } from '../../wire/world-description.ts';
-import { stockFeatures, worldFeatures } from '../../presets/catalogue.ts';
-import { asOwn } from '../../world/stock-mark.ts';
+import { findFeature, stockFeatures, worldFeatures } from '../../presets/catalogue.ts';
+import { asOwn, isOwnFeature } from '../../world/stock-mark.ts';
 import type { FeatureVersion } from '../../world/feature-versions.ts';
 import { asFeature, type Feature, type GivenFeature } from '../../world/feature.ts';
-import type { OwnFeatures } from './world-change.ts';
+import { withoutRetiredStock } from './retired-stock.ts';
+import type { OwnFeatures } from './former-world.ts';
 import type { WorldFile } from './world-file.ts';
 
 /** How many earlier versions of the code a world remembers. Nobody rolls back further. */
@@ -69,20 +71,19 @@ export function isCodeKept(worldFolder: string, digest: string): boolean {
 
 /** Throws `StartError` if the code isn't kept. A process loads each version only once. */
 export function keptFeatures(worldFolder: string, digest: string): readonly Feature[] {
-  return featuresIn(loadKept(codeFolder(worldFolder), digest));
+  const folder = codeFolder(worldFolder);
+  const loaded = loadKept(folder, digest);
+  const [features, retired] = [featuresIn(loaded), retiredIn(loaded)];
+  // The level is on disk, so read it only if it can matter.
+  if (!retired.some((name) => findFeature(name) !== undefined)) return features;
+  return withoutRetiredStock({ features, retired, apiLevel: keptLevel(folder, digest) });
 }
 
 /** Loads the kept copy of a world file, because the original may have changed. Throws like `keptFeatures`. */
 export function keptFile(worldFolder: string, { file, digest }: Pick<WorldFile, 'file' | 'digest'>): WorldFile {
   const loaded = loadKept(codeFolder(worldFolder), digest);
-  const { retired = [] } = loaded;
-  return {
-    file,
-    digest,
-    features: featuresIn(loaded),
-    retired: retired as WorldFile['retired'],
-    logIns: logInsIn(loaded),
-  };
+  const features = keptFeatures(worldFolder, digest);
+  return { file, digest, features, retired: retiredIn(loaded), logIns: logInsIn(loaded) };
 }
 
 /**
@@ -95,6 +96,10 @@ export function keptLogIns(worldFolder: string, digest: string): LogIns {
 
 function logInsIn({ logIns }: Readonly<Record<string, unknown>>): LogIns {
   return readLogIns(logIns);
+}
+
+function retiredIn({ retired = [] }: Readonly<Record<string, unknown>>): WorldFile['retired'] {
+  return retired as WorldFile['retired'];
 }
 
 /** Converts the features in the same way as `world-file.ts` did before they were kept. */
@@ -118,7 +123,10 @@ export function studioCode(worldFolder: string, digest: string): StudioCode {
   };
 }
 
-/** Skips code that can't be loaded any more: older code of the feature may still read its rows. */
+/**
+ * Skips code that can't be loaded any more: older code of the feature may still read its rows. The stock feature of
+ * this name comes last, because the world may have retired it.
+ */
 function* keptNamed(worldFolder: string, name: string): Generator<Feature> {
   for (const digest of newestModules(codeFolder(worldFolder))) {
     try {
@@ -127,17 +135,17 @@ function* keptNamed(worldFolder: string, name: string): Generator<Feature> {
       if (!(cause instanceof StartError)) throw cause;
     }
   }
+  const stock = findFeature(name);
+  if (stock !== undefined) yield stock;
 }
 
-/** The versions of the stock features of this program. */
-export function todaysStock(): Readonly<Record<string, number>> {
-  return Object.fromEntries(stockFeatures.map(({ name, version }) => [name, version]));
+/** Returns the versions of this program's stock features, in a world whose file exports `own`. */
+export function todaysStock(own: readonly Feature[] = []): Readonly<Record<string, number>> {
+  const all = [...stockFeatures, ...worldFeatures(own).filter((feature) => !isOwnFeature(feature))];
+  return Object.fromEntries(all.map(({ name, version }) => [name, version]));
 }
 
-/** Returns the record that a world stores about this file's features. */
-export function remembered({ file, features, digest }: Pick<WorldFile, 'file' | 'features' | 'digest'>): OwnFeatures {
-  return { file, versions: Object.fromEntries(features.map(({ name, version }) => [name, version])), digest };
-}
+export { remembered } from './former-world.ts';
 
 // The machines of a world exchange code with the functions below.
 

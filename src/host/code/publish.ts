@@ -11,6 +11,7 @@ import { hiddenValueLines } from './hidden-values.ts';
 import { keepCode } from './kept-code.ts';
 import { printResult } from '../lines.ts';
 import { changeInPlace, formerFeaturesOf, type Published } from './publishing.ts';
+import { StockChange } from './stock-change.ts';
 import { waitFor } from '../waits.ts';
 import { proveKept, unkeptNotes, type WorldFile } from './world-file.ts';
 import { findWorld, type World } from '../world-folder.ts';
@@ -69,22 +70,52 @@ export async function publishFile(options: PublishOptions, { terminal, clock }: 
     return 0;
   }
   keepCode(folder, read);
+  const doors = { terminal, clock };
+  const answer = await askUntilDecided({ file, digest: read.digest, over: world.own?.digest ?? '' }, options, doors);
+  if (answer?.kind !== 'published') return refuse(answer, terminal);
+  const { kind, text } = answer.published;
+  const remedy = kind === 'refused' ? await restoreStock({ world, read }, options, doors) : [];
+  notify({ kind, text: [text, ...remedy].join('\n') });
+  return kind === 'in-force' ? 0 : EXIT_NOT_DONE;
+}
+
+type PublishDoors = Pick<Doors, 'terminal' | 'clock'>;
+
+/** Returns the supervisor's last answer. That is `later` if the time ran out. */
+async function askUntilDecided(
+  code: { readonly file: string; readonly digest: string; readonly over: string },
+  options: AskOptions,
+  { terminal, clock }: PublishDoors,
+): ReturnType<typeof ask> {
   const endMs = clock.monotonicMs() + PUBLISH_MS_MAX;
   for (;;) {
-    const answer = await ask(
-      options,
-      { kind: 'publish', file, digest: read.digest, over: world.own?.digest ?? '' },
-      terminal,
-    );
-    if (answer?.kind !== 'published') return refuse(answer, terminal);
-    const { published } = answer;
-    if (published.kind === 'later' && clock.monotonicMs() < endMs) {
-      await waitFor(clock, ASK_EVERY_MS).over;
-      continue;
-    }
-    notify(published);
-    return published.kind === 'in-force' ? 0 : EXIT_NOT_DONE;
+    const answer = await ask(options, { kind: 'publish', ...code }, terminal);
+    if (answer?.kind !== 'published' || answer.published.kind !== 'later' || clock.monotonicMs() >= endMs)
+      return answer;
+    await waitFor(clock, ASK_EVERY_MS).over;
   }
+}
+
+/**
+ * A player may give goods to a stock feature after the trial, and its log then refuses the removal. Gateways have
+ * dropped its calls by then, so nobody could get those goods. This puts the previous file back, and returns lines to
+ * print. `world` is the world before the publish.
+ */
+async function restoreStock(
+  { world, read }: { readonly world: World; readonly read: WorldFile },
+  options: AskOptions,
+  doors: PublishDoors,
+): Promise<readonly string[]> {
+  const leaving = new StockChange(world, read).leaving.map(({ name }) => name);
+  if (leaving.length === 0 || findWorld(world.folder)?.own?.digest !== read.digest) return [];
+  const { own } = world;
+  // A world's API level never falls, so the previous code must have the same level.
+  if (own !== undefined && levelOf(world) === read.code?.apiLevel) {
+    const answer = await askUntilDecided({ file: own.file, digest: own.digest, over: read.digest }, options, doors);
+    if (answer?.kind === 'published' && answer.published.kind === 'in-force')
+      return ['The previous file applies again.'];
+  }
+  return [`The change isn't finished. To undo the removal, publish a file that keeps ${leaving.join(', ')}.`];
 }
 
 function levelNotes(world: World, { code }: WorldFile): readonly string[] {

@@ -26,6 +26,7 @@ import {
   todaysStock,
 } from './kept-code.ts';
 import type { Machines } from '../machines/machines.ts';
+import { StockChange } from './stock-change.ts';
 import { waitFor } from '../waits.ts';
 import { changeBy, type FormerWorld, type NamedFeatures, type OwnFeatures, type WorldChange } from './world-change.ts';
 
@@ -46,10 +47,11 @@ export interface Published {
  * allowed.
  */
 export function changeInPlace(world: FormerWorld, file: NamedFeatures, wasInForce: boolean): WorldChange {
-  return changeBy(world, wasInForce ? takenBack(file, formerFeaturesOf(world)) : file);
+  return changeBy(world, wasInForce ? takenBack(file, world) : file);
 }
 
-function takenBack(file: NamedFeatures, today: readonly Feature[]): NamedFeatures {
+function takenBack(file: NamedFeatures, world: FormerWorld): NamedFeatures {
+  const today = formerFeaturesOf(world);
   const isAmong = (features: readonly Feature[], name: string): boolean =>
     features.some((each) => each.name === name || each.formerly === name);
   const features = file.features.map((feature): Feature => {
@@ -58,7 +60,8 @@ function takenBack(file: NamedFeatures, today: readonly Feature[]): NamedFeature
     return Object.create(feature, { formerly: { value: heir.name } }) as Feature;
   });
   const gone = today.map(({ name }) => name).filter((name) => !isAmong(features, name));
-  return { ...file, features, retired: [...(file.retired ?? []), ...gone] };
+  const { missing } = new StockChange(world, file);
+  return { ...file, features, retired: [...(file.retired ?? []), ...gone, ...missing] };
 }
 
 /**
@@ -101,7 +104,7 @@ export async function publishCode(
     const own = remembered(next);
     home.publish(topology, {
       own,
-      stock: todaysStock(),
+      stock: todaysStock(next.features),
       published: world.machines && publishedNow(world.machines, home, own),
     });
     void notifyOthers(world, home, { step: 'take' });

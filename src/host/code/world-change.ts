@@ -6,31 +6,25 @@
 import { StartError } from '../../adapters/node/start-error.ts';
 import { withOwnFeatures } from '../../services/topology/own-features.ts';
 import type { GroupPlan, RegionPlan, Topology } from '../../services/topology/topology.ts';
-import { formerFeatures, foundingVersions, standsOn, stockFeatures } from '../../presets/catalogue.ts';
+import {
+  findFeature,
+  formerFeatures,
+  foundingVersions,
+  standsOn,
+  stockFeatures,
+  worldFeatures,
+} from '../../presets/catalogue.ts';
 import { isOwnFeature } from '../../world/stock-mark.ts';
 import { isHandedOver } from '../../world/handed-over.ts';
 import { areSameVersions, type FeatureVersions, isDescribed, versionOfFeature } from '../../world/feature-versions.ts';
 import { isConvergent } from '../../world/convergent/feature.ts';
 import type { Feature } from '../../world/feature.ts';
-import type { WorldFile } from './world-file.ts';
+import { type ListedFeature, setupOf } from '../../world/world-setup.ts';
+import { retiredLine } from './retired-stock.ts';
+import { StockChange } from './stock-change.ts';
+import { type FormerWorld, type NamedFeatures, remembered } from './former-world.ts';
 
-/** What a world remembers of its studio's features. */
-export interface OwnFeatures {
-  /** The absolute path of the world file. */
-  readonly file: string;
-  /** The version of each feature, by name. */
-  readonly versions: Readonly<Record<string, number>>;
-  /** The digest of the code that the world last started with. */
-  readonly digest: string;
-}
-
-export interface FormerWorld {
-  readonly folder: string;
-  readonly topology: Topology;
-  readonly own?: OwnFeatures | undefined;
-  /** The versions of all stock features that existed when the world last ran. */
-  readonly stock?: Readonly<Record<string, number>> | undefined;
-}
+export type { FormerWorld, NamedFeatures, OwnFeatures } from './former-world.ts';
 
 export interface WorldChange {
   readonly topology: Topology;
@@ -39,9 +33,6 @@ export interface WorldChange {
   /** The groups and regions whose rules change. */
   readonly logs: readonly string[];
 }
-
-/** The parts of a world file that a change depends on. */
-export type NamedFeatures = Pick<WorldFile, 'file' | 'features' | 'digest'> & Partial<Pick<WorldFile, 'retired'>>;
 
 /** Throws `StartError` with all reasons if the world can't change this way. */
 export function changeBy(
@@ -59,28 +50,29 @@ export function changeBy(
 
 /** Throws `StartError` if the world has a feature that the file lacks. A missing file lacks all of them. */
 export function refuseLost(world: FormerWorld, file: NamedFeatures | undefined): void {
-  const [loss] = new Change(world, file, stockFeatures).losses();
-  if (loss !== undefined) throw new StartError(loss);
+  // A bare topology doesn't say which of its features are the studio's.
+  const own = world.own ?? (file && remembered(file));
+  const losses = new Change({ ...world, own }, file, stockFeatures).losses();
+  if (losses.length > 0) throw new StartError(losses.join('\n'));
 }
 
 class Change {
   readonly #world: FormerWorld;
   readonly #file: NamedFeatures | undefined;
+  /** The features of a world without options, in this release. */
+  readonly #known: readonly Feature[];
+  /** The system and stock features of the world after the change. */
   readonly #stock: readonly Feature[];
+  readonly #stockChange: StockChange;
   /** The guarantee of each feature that has a log. It follows from the kind of log that holds the feature. */
   readonly #before: ReadonlyMap<string, Feature['promise']>;
 
   constructor(world: FormerWorld, file: NamedFeatures | undefined, stock: readonly Feature[]) {
     this.#world = world;
     this.#file = file;
-    // A stock feature yields to a studio's feature of the same name, which may be older. So do the stock features that
-    // depend on it.
-    const isStudios = (name: string): boolean =>
-      Object.hasOwn(world.own?.versions ?? {}, name) ||
-      file?.features.some((feature) => feature.name === name) === true;
-    this.#stock = stock.filter(
-      (feature) => !(isConvergent(feature) ? [feature.name, ...feature.needs] : standsOn(feature)).some(isStudios),
-    );
+    this.#known = stock;
+    this.#stock = stockAfter(world, file, stock);
+    this.#stockChange = new StockChange(world, file);
     const named = (plans: readonly { readonly features: readonly string[] }[]): readonly string[] =>
       plans.flatMap(({ features }) => features);
     const grouped = named(world.topology.groups);
@@ -93,24 +85,34 @@ class Change {
   }
 
   losses(): readonly string[] {
-    return [...this.#before.keys()].filter((name) => this.#isOwn(name)).flatMap((name) => this.#lossOf(name));
+    const lost = [...this.#before.keys()].filter((name) => this.#wasOwn(name) && !this.#isAccountedFor(name));
+    const allMissing = [...lost, ...this.#stockChange.missing];
+    return [...lost.map((name) => this.#lossOf(name, allMissing)), ...this.#stockChange.losses(allMissing)];
   }
 
   faults(): readonly string[] {
+    const ofStock = this.#stockChange.faults();
+    // These faults would cause misleading further ones, such as a wrong version.
+    if (ofStock.length > 0) return ofStock;
     return [...this.losses(), ...this.#today.flatMap((each) => this.#faultsOf(each))];
   }
 
   featureLines(): readonly string[] {
+    const { leaving, arriving } = this.#stockChange;
+    const gone = [...this.#gone.filter((name) => this.#wasOwn(name) && !isOfOurs(name)), ...namesOf(leaving)];
     return [
-      ...this.#gone
-        .filter((name) => !isOfOurs(name))
-        .map((name) => `"${name}" is removed, and its calls stop working. Its data is kept in case you add it back`),
+      ...gone.map(
+        (name) => `"${name}" is removed, and its calls stop working. Its data is kept in case you add it back`,
+      ),
+      ...namesOf(arriving).map((name) => `"${name}" comes in`),
       ...this.#today.filter(({ name }) => !isOfOurs(name)).flatMap((feature) => this.#linesOf(feature)),
     ];
   }
 
   codeLines(): readonly string[] {
     const { own } = this.#world;
+    // A world's first file may have nothing but options.
+    if (own === undefined && setupOf(this.#file?.features ?? []) !== undefined) return ["the file's options apply"];
     const isSame = own === undefined || this.#file === undefined || this.#file.digest === own.digest;
     return isSame ? [] : ['your features run their changed code'];
   }
@@ -123,7 +125,10 @@ class Change {
       began: plan.began ?? this.#beganWith(plan),
       features: plan.features.filter((name) => !this.#gone.includes(name)).map((name) => renamed.get(name) ?? name),
     });
-    const moved = { ...topology, groups: topology.groups.map(kept), regions: topology.regions.map(kept) };
+    const { removed: _, ...rest } = topology;
+    const { removed } = this.#stockChange;
+    const logs = { groups: topology.groups.map(kept), regions: topology.regions.map(kept) };
+    const moved = { ...rest, ...logs, ...(removed.length === 0 ? {} : { removed }) };
     return withOwnFeatures(
       moved,
       this.#today.filter((feature) => this.#isIn(feature)),
@@ -149,12 +154,13 @@ class Change {
   }
 
   /**
-   * Whether the feature belongs in the topology. An existing stock feature that this world left out stays out. Every
-   * world has the stock features of the CRDT store, and they change no log.
+   * Whether the feature belongs in the topology. An existing stock feature that this world left out stays out, until a
+   * file chooses it. The stock features of the CRDT store change no log.
    */
   #isIn(feature: Feature): boolean {
     const { name } = feature;
     if (isConvergent(feature) && !this.#isOwn(name)) return false;
+    if (this.#stockChange.isChosen) return true;
     return this.#isOwn(name) || this.#before.has(name) || !Object.hasOwn(this.#formerStock, name);
   }
 
@@ -164,18 +170,28 @@ class Change {
 
   /** The first release didn't record its stock versions. */
   get #formerStock(): Readonly<Record<string, number>> {
-    return this.#world.stock ?? foundingVersions([...this.#before.keys()].filter((name) => !this.#isOwn(name)));
+    return this.#world.stock ?? foundingVersions([...this.#before.keys()].filter((name) => !this.#wasOwn(name)));
   }
 
   get #gone(): readonly string[] {
     const { features = [], retired = [] } = this.#file ?? {};
     const isUnnamed = (name: string): boolean =>
       this.#file !== undefined && isOfOurs(name) && !features.some((each) => each.name === name);
-    return [...this.#before.keys()].filter((name) => retired.includes(name) || isUnnamed(name));
+    const isLeaving = (name: string): boolean => this.#stockChange.isChosen && this.#isOwn(name);
+    return [...this.#before.keys()].filter((name) =>
+      this.#wasOwn(name) ? retired.includes(name) || isUnnamed(name) : isLeaving(name),
+    );
   }
 
+  /** Whether no stock feature has the name after the change. */
   #isOwn(name: string): boolean {
     return !this.#stock.some((feature) => feature.name === name);
+  }
+
+  /** Whether the name was a studio's before the change. */
+  #wasOwn(name: string): boolean {
+    if (Object.hasOwn(this.#world.own?.versions ?? {}, name)) return true;
+    return findFeature(name) === undefined && !this.#known.some((each) => each.name === name);
   }
 
   #formerName({ name, formerly }: Feature): string {
@@ -192,13 +208,13 @@ class Change {
    * at the world's first start.
    */
   #beganWith({ features }: GroupPlan | RegionPlan): FeatureVersions {
-    const founding = foundingVersions(features.filter((name) => !this.#isOwn(name)));
+    const founding = foundingVersions(features.filter((name) => !this.#wasOwn(name)));
     return this.#versionOfFeature(features, { ...this.#formerStock, ...founding });
   }
 
   #versionOfFeature(features: readonly string[], stock: Readonly<Record<string, number>>): FeatureVersions {
     return features.map((name) => {
-      const isOwn = this.#isOwn(name);
+      const isOwn = this.#wasOwn(name);
       const version = isOwn ? this.#world.own?.versions[name] : stock[name];
       return versionOfFeature({ name, version: version ?? 1 }, isOwn ? this.#world.own?.digest : '');
     });
@@ -207,7 +223,10 @@ class Change {
   #linesOf(feature: Feature): readonly string[] {
     const { name, version } = feature;
     const former = this.#formerName(feature);
-    if (this.#wasInStore(name)) return [];
+    const { leaving, arriving } = this.#stockChange;
+    // The lines of the listed features cover their helpers, and the system features that adapt to them.
+    const isCovered = leaving.length + arriving.length > 0 && (!this.#before.has(name) || isDescribed(version));
+    if (this.#wasInStore(name) || (isCovered && !this.#isOwn(name))) return [];
     if (!this.#before.has(former)) return this.#isIn(feature) ? [`"${name}" comes in`] : [];
     const from = this.#formerVersion(former) ?? version;
     return [
@@ -221,20 +240,24 @@ class Change {
     return !this.#before.has(name) && this.#formerVersion(name) !== undefined && this.#isOwn(name);
   }
 
-  #lossOf(name: string): readonly string[] {
-    const [{ folder }, file] = [this.#world, this.#file];
-    if (Object.hasOwn(this.#formerStock, name)) {
-      return [`The world in ${folder} has the feature "${name}" of a newer BlueMarble: start it with that.`];
+  /** Whether the file keeps, renames or retires this feature of the studio's. */
+  #isAccountedFor(name: string): boolean {
+    const stays = this.#file?.features.some((feature) => feature.name === name || this.#formerName(feature) === name);
+    return stays === true || this.#gone.includes(name);
+  }
+
+  #lossOf(name: string, allMissing: readonly string[]): string {
+    const [{ folder, own }, file] = [this.#world, this.#file];
+    if (Object.hasOwn(this.#formerStock, name) && !Object.hasOwn(own?.versions ?? {}, name)) {
+      return `The world in ${folder} has the feature "${name}" of a newer BlueMarble: start it with that.`;
     }
     if (file === undefined) {
-      return [`The world in ${folder} has the feature "${name}": name the file that has it with --world.`];
+      return `The world in ${folder} has the feature "${name}": name the file that has it with --world.`;
     }
-    const stays = file.features.some((feature) => feature.name === name || this.#formerName(feature) === name);
-    if (stays || this.#gone.includes(name)) return [];
-    return [
+    return (
       `The world in ${folder} has the feature "${name}", and ${file.file} does not: put it back into the list, ` +
-        `or take it out with \`export const retired = ['${name}']\`.`,
-    ];
+      `or take it out with \`${retiredLine([...(file.retired ?? []), ...allMissing])}\`.`
+    );
   }
 
   #faultsOf(feature: Feature): readonly string[] {
@@ -275,6 +298,24 @@ class Change {
         `today's state out of that of version ${from}.`,
     ];
   }
+}
+
+/** Returns the system and stock features that a world has with this file. `all` are those of a world without options. */
+function stockAfter(world: FormerWorld, file: NamedFeatures | undefined, all: readonly Feature[]): readonly Feature[] {
+  const own = file?.features ?? [];
+  const chosen = worldFeatures(own).filter((feature) => !isOwnFeature(feature));
+  if (setupOf(own) !== undefined) return chosen;
+  // A stock feature yields to a studio's feature of the same name, which may be older. So do the stock features that
+  // depend on it.
+  const isStudios = (name: string): boolean =>
+    Object.hasOwn(world.own?.versions ?? {}, name) || own.some((feature) => feature.name === name);
+  const isReplaced = (feature: Feature): boolean =>
+    (stockFeatures.includes(feature) && !chosen.includes(feature)) || standsOn(feature).some(isStudios);
+  return all.filter((feature) => !isReplaced(feature));
+}
+
+function namesOf(listed: readonly ListedFeature[]): readonly string[] {
+  return listed.map(({ name }) => name);
 }
 
 /** Whether a stock feature gets the rows of its former version in memory, and so needs no migration. */

@@ -12,6 +12,7 @@ import { type LogIns, readLogIns } from '../../wire/log-ins.ts';
 import type { DrawDeed } from '../../world/deed.ts';
 import { drawnCalls } from '../../world/drawn-calls.ts';
 import { asFeature, type Feature, type GivenFeature } from '../../world/feature.ts';
+import { retiredFaults, type RetiringFile, withoutRetiredStock } from './retired-stock.ts';
 import { orRefuse } from '../refusals.ts';
 
 const GUIDE = 'docs/build/features.md';
@@ -61,7 +62,7 @@ export async function readDrawnWorldFile(file: string): Promise<DrawnWorldFile> 
 }
 
 /** Throws `StartError` unless a kept copy of the file loads and has the same features. Nodes run that copy. */
-export async function proveKept({ file, features, code }: WorldFile): Promise<void> {
+export async function proveKept({ file, features, retired, code }: WorldFile): Promise<void> {
   if (code === undefined) return;
   const cure = 'Import what it needs, or read it with readFileSync while the file loads (docs/build/change.md).';
   const exports = await tryKept(code).catch((cause: unknown) => {
@@ -70,7 +71,8 @@ export async function proveKept({ file, features, code }: WorldFile): Promise<vo
     throw new StartError(`${file} loads here, but the copy that servers would run doesn't: ${why}. ${cure}`, { cause });
   });
   const shown = (list: readonly Feature[]): string => list.map(({ name, version }) => `${name} ${version}`).join();
-  if (shown(featuresIn(file, exports['default'], true)) === shown(features)) return;
+  const kept = { features: featuresIn(file, exports['default'], true), retired, apiLevel: code.apiLevel };
+  if (shown(withoutRetiredStock(kept)) === shown(features)) return;
   throw new StartError(`${file} has other features or tables in the copy that servers would run. ${cure}`);
 }
 
@@ -97,12 +99,21 @@ function worldFileOf(file: string, { exports, digest, isAwaiting, ...code }: Loa
     () => readLogIns(exports['logIns']),
     (why) => `${file} can't be run: ${why}`,
   );
-  const features = featuresIn(file, exports['default'], Object.keys(logIns).length > 0);
+  const features = featuresIn(file, exports['default'], Object.keys(logIns).length + retired.length > 0);
   const both = features.find(({ name }) => retired.includes(name));
   if (both !== undefined) {
     throw new StartError(`${file} has "${both.name}" in its list and in retired: take it out of one of them`);
   }
-  return { file, features, retired, logIns, digest, code };
+  const chosen = featuresAfterRetiring(file, { features, retired, apiLevel: code.apiLevel });
+  return { file, features: chosen, retired, logIns, digest, code };
+}
+
+function featuresAfterRetiring(file: string, retiring: RetiringFile): readonly Feature[] {
+  const faults = retiredFaults(retiring);
+  if (faults.length > 0) throw new StartError(`${file} can't be run: ${faults.join('; ')}`);
+  const features = withoutRetiredStock(retiring);
+  // A studio's feature or saga may need a retired stock feature.
+  return features === retiring.features ? features : featuresIn(file, features, false);
 }
 
 /** `mayBeNone` allows an empty list, because the file configures something else, such as logins. */

@@ -8,7 +8,7 @@ import { goneSince, lineageOf, withHistory } from '../../services/topology/linea
 import { lostIn, type NodePlan, type Topology } from '../../services/topology/topology.ts';
 import type { Statuses } from '../repair/awaited-members.ts';
 import type { ChangeableWorld, WorldHome } from '../repair/changeable-world.ts';
-import { codeFolder, isCodeKept, isLater, knownCode } from '../code/kept-code.ts';
+import { codeFolder, isCodeKept, isLater, keptFeatures, knownCode, todaysStock } from '../code/kept-code.ts';
 import type { MachineAnswer, MachineReport } from './machine-questions.ts';
 import type { Machines } from './machines.ts';
 import { giveToNodes, prepareNodes, startingAt } from '../code/publishing.ts';
@@ -87,7 +87,8 @@ export async function takeOver(
     const { own } = published;
     await fetchCode(home.folder, machines, host);
     if (!isCodeKept(home.folder, own.digest)) return false;
-    home.publish(withHistory(home.world().topology, topology), { own, stock: home.world().stock, published });
+    const stock = todaysStock(keptFeatures(home.folder, own.digest));
+    home.publish(withHistory(home.world().topology, topology), { own, stock, published });
     await giveToNodes(world, home, own.digest);
     return true;
   });

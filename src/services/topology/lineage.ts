@@ -47,7 +47,9 @@ export function withHistory(topology: Topology, before: Topology): Topology {
   };
   const rewind = laterRewind(before, topology);
   const logs = { groups: topology.groups.map(old), regions: topology.regions.map(old) };
-  return { ...topology, ...logs, ...(rewind === undefined ? {} : { rewind }) };
+  const { removed: _, ...rest } = topology;
+  const { removed } = before;
+  return { ...rest, ...logs, ...(rewind === undefined ? {} : { rewind }), ...(removed && { removed }) };
 }
 
 /** The nodes of the earlier one whose ids are retired in the later one. */

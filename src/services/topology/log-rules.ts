@@ -5,6 +5,7 @@ import { InvalidInputError } from '../../base/errors.ts';
 import type { LogIns } from '../../wire/log-ins.ts';
 import type { CallAnswers } from '../../wire/world-description.ts';
 import { formerFeatures, foundingVersions } from '../../system/released-features.ts';
+import { systemFeatures } from '../../system/system-features.ts';
 import { isOwnFeature } from '../../world/stock-mark.ts';
 import {
   type FeatureRegistry,
@@ -142,6 +143,7 @@ function findStock(featureVersion: FeatureVersion, code: WorldCode): Feature | u
     findIn(formerFeatures) ??
     findIn(code.features) ??
     findIn(featuresNow(code)) ??
+    findIn(systemFeatures) ??
     findIn(unlistedIn(code.features).flatMap(({ features }) => features))
   );
 }

@@ -65,7 +65,8 @@ function homeBy(topology: Topology, name: string, own: readonly Feature[]): numb
     if (!defaultFeatureNames.includes(name)) return firstHomeIn(topology, name);
     if (listed !== undefined) return undefined;
   }
-  const known = homeIn(topology, name);
+  // Entries from before a stock feature's removal must get the answer that they got then.
+  const known = homeIn(topology, name) ?? topology.removed?.find((each) => each.name === name && each.group > 0)?.group;
   if (known !== undefined || feature?.promise !== 'linearizable') return known;
   // The feature came after the node started, or is gone by now. Every node places it in the same way.
   return withOwnFeatures(topology, chosen).groups.find(({ features }) => features.includes(name))?.number;

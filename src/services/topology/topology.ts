@@ -40,6 +40,8 @@ const TUNABLE = {
 } as const;
 /** Below all ports of the default world. */
 export const OPERATOR_PORT = 7_399;
+/** BlueMarble has far fewer stock features. */
+const REMOVED_MAX = 256;
 const LOG_DEFAULTS = { began: [] } as const;
 const SPACE_DEFAULTS = { tickMs: DEFAULT_TICK_MS, sightMetres: DEFAULT_SIGHT_METRES };
 
@@ -139,6 +141,8 @@ export interface Topology {
   readonly lagEntriesMax?: number;
   /** The IDs of replaced nodes. They're never used again. */
   readonly retired?: readonly NodeId[];
+  /** The stock features that the world has given up. Only a change of its features writes this list. */
+  readonly removed?: readonly RemovedStock[];
   /** The IDs of members that were given up with `promote --accept-loss`. The other nodes ignore them. */
   readonly lost?: readonly NodeId[];
   /**
@@ -279,6 +283,7 @@ const topology: Schema<Omit<Topology, 'rewind'> & { readonly rewind: Rewind | nu
   homeAfterMs: integer(HOME_AFTER_MS_MIN, HOME_AFTER_MS_MAX),
   lagEntriesMax: integer(LAG_ENTRIES_MIN, LAG_ENTRIES_MAX),
   retired: list(node, RETIRED_MAX),
+  removed: list(object({ name, group: integer(0, 1_000) }), REMOVED_MAX),
   lost: list(node, RETIRED_MAX),
   rewind: nullable(rewind),
   engines,
@@ -294,6 +299,7 @@ export function parseTopology(input: unknown): Topology {
     engines: named,
     operatorPort,
     lost = [],
+    removed = [],
     rewind: last,
     ...parsed
   } = topology.parse(filled(input), 'topology');
@@ -304,7 +310,7 @@ export function parseTopology(input: unknown): Topology {
     regions: parsed.regions.map(onLand).map(unchanged),
   };
   const past = { ...(lost.length === 0 ? {} : { lost }), ...(last === null ? {} : { rewind: last }) };
-  return { ...parsed, ...plans, ...used, ...heard, ...past };
+  return { ...parsed, ...plans, ...used, ...heard, ...past, ...(removed.length === 0 ? {} : { removed }) };
 }
 
 /** What never changed is not mentioned: an older release then reads the topology too. */
@@ -331,7 +337,7 @@ function filled(input: unknown): unknown {
   const said = failbackAfterMs === undefined ? rest : { homeAfterMs: failbackAfterMs, ...rest };
   const groups = each(said['groups'], groupDefaults);
   const regions = each(said['regions'], () => ({ ...LOG_DEFAULTS, ...SPACE_DEFAULTS, ground: 'land' }));
-  return { ...TUNABLE, retired: [], lost: [], operatorPort: OPERATOR_PORT, ...said, groups, regions };
+  return { ...TUNABLE, retired: [], removed: [], lost: [], operatorPort: OPERATOR_PORT, ...said, groups, regions };
 }
 
 /** Each object of a list on top of its defaults; everything else as it is, to be refused by its name. */
@@ -345,6 +351,13 @@ function each(list: unknown, defaultsOf: (item: object) => object): unknown {
 function groupDefaults(group: object): object {
   const founders = 'members' in group ? { founders: group.members } : {};
   return { ...founders, ...LOG_DEFAULTS, ...READ_DEFAULTS, log: 'embedded' };
+}
+
+/** Names a stock feature that a world has given up. Its data is still stored. */
+export interface RemovedStock {
+  readonly name: string;
+  /** The number of the group that had the feature, or 0 if the regions or the CRDT store had it. */
+  readonly group: number;
 }
 
 /** The names of the features that each log has, by its number. */

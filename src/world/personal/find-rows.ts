@@ -65,14 +65,15 @@ function sourcesOf(part: HeldFeature, player: number): readonly Source[] {
   const { name } = part.feature;
   const isStock = !isOwnFeature(part.feature);
   const known = (): readonly PersonalRow[] => unmarkedRowsIn(part)(player);
-  const adapt = (found: PersonalRow, row: Row): PersonalRow => {
-    if (isStock && found.of === STAFF_CALLS) return staffCallRow(found, row, player);
-    if (part.isRetired !== true || found.erased === undefined) return found;
-    return { ...found, erased: { ...found.erased, of: RETIRED + found.of } };
-  };
+  const marked = (found: PersonalRow): PersonalRow =>
+    part.isRetired === true && found.erased !== undefined
+      ? { ...found, erased: { ...found.erased, of: RETIRED + found.of } }
+      : found;
+  const adapt = (found: PersonalRow, row: Row): PersonalRow =>
+    isStock && found.of === STAFF_CALLS ? staffCallRow(found, row, player) : marked(found);
   return [
     // A studio's feature may have the name of a stock one.
-    ...(isStock ? [{ of: `${name}.`, read: (after: unknown) => pageOf(known(), after) }] : []),
+    ...(isStock ? [{ of: `${name}.`, read: (after: unknown) => pageOf(known().map(marked), after) }] : []),
     ...markedTablesOf(part).flatMap((table) => sourceIn(table, player, adapt)),
   ];
 }

@@ -10,7 +10,8 @@ import type { DisabledFeature } from '../disabled-feature.ts';
 import type { FeatureRegistry } from '../feature-versions.ts';
 import type { Feature, NeededStates } from '../feature.ts';
 import type { Parts } from '../parts.ts';
-import { editRow, erasuresIn } from './edit-rows.ts';
+import { isOwnFeature } from '../stock-mark.ts';
+import { editRow, erasuresIn, holderOf } from './edit-rows.ts';
 import { RETIRED } from './find-rows.ts';
 import type { HeldFeature } from './declared-rows.ts';
 
@@ -44,11 +45,14 @@ export function finishEdits(
   const facts: Fact[] = [];
   let [parts, edited] = [before, 0];
   for (const { sleeper, feature, needed } of meant.length === 0 ? [] : retiredIn(before, rules)) {
-    const own = meant.filter(({ of }) => of.startsWith(`${feature.name}.`));
+    // The tables of stock features don't begin with their feature's name.
+    const own = isOwnFeature(feature)
+      ? meant.filter(({ of }) => of.startsWith(`${feature.name}.`))
+      : meant.filter((edit) => holderOf([{ feature, state: sleeper.opened(feature, needed) }], edit) !== undefined);
     if (own.length === 0) continue;
     const next = sleeper.edited(feature, needed, (state) => {
       for (const edit of own) if (editRow({ feature, state }, edit, '')) edited += 1;
-      feature.undoLog?.(state).commit();
+      (feature.undoLog ?? feature.faultUndoLog)?.(state).commit();
       facts.push(...(feature.facts?.(state) ?? []));
     });
     parts = parts.withDisabled(next);
@@ -68,13 +72,13 @@ function emptyOf(sleeper: DisabledFeature, { all }: Parts, rules: Rules): readon
   }
 }
 
-/** Only the tables of a studio's features can be loaded without the features that they need. */
+/** Only stock features, and the tables of a studio's features, can be loaded without the features that they need. */
 function retiredIn({ all, disabled }: Pick<Parts, 'all' | 'disabled'>, rules: Rules): readonly Retired[] {
   return disabled.flatMap((sleeper) => {
     const { name, code } = sleeper.featureVersion;
     const feature = sleeper.codeIn(rules);
     if (feature === undefined && code !== '') throw new ForeignDataError(lackOf(name, code));
-    if (feature?.renaming === undefined) return [];
+    if (feature === undefined || (isOwnFeature(feature) && feature.renaming === undefined)) return [];
     // No rule runs here, so an empty object can stand in for a feature that was removed, too.
     const stateOf = (need: string): unknown => all.find(({ feature: each }) => each.name === need)?.state ?? {};
     return [{ sleeper, feature, needed: new Map(feature.needs.map((need) => [need, stateOf(need)])) }];

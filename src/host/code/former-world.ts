@@ -1,0 +1,37 @@
+// Describes both sides of a change: what a stored world remembers of its features, and what a file brings.
+//
+// `world-change.ts` and `stock-change.ts` compare them.
+import type { Topology } from '../../services/topology/topology.ts';
+import { setupOf } from '../../world/world-setup.ts';
+import type { WorldFile } from './world-file.ts';
+
+/** What a world remembers of its studio's features. */
+export interface OwnFeatures {
+  /** The absolute path of the world file. */
+  readonly file: string;
+  /** The version of each feature, by name. */
+  readonly versions: Readonly<Record<string, number>>;
+  /** The digest of the code that the world last started with. */
+  readonly digest: string;
+  /** The names of the stock features that the file chose. It's absent if the file has no options. */
+  readonly stock?: readonly string[];
+}
+
+export interface FormerWorld {
+  readonly folder: string;
+  readonly topology: Topology;
+  readonly own?: OwnFeatures | undefined;
+  /** The versions of all stock features that existed when the world last ran. */
+  readonly stock?: Readonly<Record<string, number>> | undefined;
+}
+
+/** The parts of a world file that a change depends on. */
+export type NamedFeatures = Pick<WorldFile, 'file' | 'features' | 'digest'> &
+  Partial<Pick<WorldFile, 'retired' | 'code'>>;
+
+/** Returns the record that a world stores about this file's features. */
+export function remembered({ file, features, digest }: NamedFeatures): OwnFeatures {
+  const versions = Object.fromEntries(features.map(({ name, version }) => [name, version]));
+  const stock = setupOf(features)?.stock;
+  return { file, versions, digest, ...(stock === undefined ? {} : { stock }) };
+}

@@ -1,0 +1,56 @@
+// Reads the stock features that a world file names in `retired`.
+//
+// `world-file.ts` calls it for a file, and `kept-code.ts` for its kept copy. A file without options gets the options
+// that list all other stock features. So the rest of the program knows only one way to leave a stock feature out.
+// Earlier releases ignored these names, so code of the first API level keeps all stock features.
+import { FIRST_API_LEVEL } from '../../base/api-level.ts';
+import { listableFeatures, worldFeatures } from '../../presets/catalogue.ts';
+import { FIRST_GOLD, FIRST_ITEMS } from '../../system/holdings.ts';
+import { isSystemName } from '../../system/system-features.ts';
+import type { Feature } from '../../world/feature.ts';
+import { isOwnFeature } from '../../world/stock-mark.ts';
+import { type ListedFeature, listedWith, setupFeature, setupOf } from '../../world/world-setup.ts';
+
+export interface RetiringFile {
+  /** The file's default export. */
+  readonly features: readonly Feature[];
+  readonly retired: readonly string[];
+  readonly apiLevel: number;
+}
+
+/** Returns the studio's features, with options that leave the retired stock features out. */
+export function withoutRetiredStock({ features, retired, apiLevel }: RetiringFile): readonly Feature[] {
+  if (apiLevel === FIRST_API_LEVEL || retired.length === 0 || setupOf(features) !== undefined) return features;
+  const all = listedIn(features);
+  const kept = all.filter(({ name }) => !retired.includes(name));
+  if (kept.length === all.length) return features;
+  return [setupFeature(kept, { gold: FIRST_GOLD, items: FIRST_ITEMS }) as Feature, ...features];
+}
+
+/** Returns a sentence for each name in `retired` that the world can't do without. */
+export function retiredFaults({ features, retired, apiLevel }: RetiringFile): readonly string[] {
+  if (apiLevel === FIRST_API_LEVEL) return [];
+  const kept = listedIn(features).filter(({ name }) => !retired.includes(name));
+  return retired.flatMap((name) => {
+    if (isSystemName(name)) return [`every world needs the system feature "${name}": take it out of retired`];
+    if (setupOf(features)?.stock.includes(name) === true) {
+      return [`"${name}" is in stock and in retired: take it out of one of them`];
+    }
+    const owner = listedWith(name, kept)?.name;
+    if (owner !== undefined) return [`"${name}" is a part of the stock feature "${owner}": retire '${owner}' instead`];
+    return kept
+      .filter(({ needs }) => needs.includes(name))
+      .map((user) => `the stock feature "${user.name}" needs "${name}": retire '${user.name}' too, or keep "${name}"`);
+  });
+}
+
+/** Returns the stock features of a world whose file exports `own`. */
+export function listedIn(own: readonly Feature[]): readonly ListedFeature[] {
+  const all = worldFeatures(own);
+  return listableFeatures.filter(({ name }) => all.some((each) => each.name === name && !isOwnFeature(each)));
+}
+
+/** Returns the line that a world file needs in order to retire these features. */
+export function retiredLine(names: readonly string[]): string {
+  return `export const retired = [${[...new Set(names)].map((name) => `'${name}'`).join(', ')}]`;
+}

@@ -1,0 +1,138 @@
+// Compares the stock features that a stored world has with those that its next file chooses.
+//
+// `world-change.ts` plans the change with it. It's pure, so it can't see goods: each log checks those itself
+// (`world/removed-stock.ts`).
+import { FIRST_API_LEVEL } from '../../base/api-level.ts';
+import { findFeature, listableFeatures, standsOn } from '../../presets/catalogue.ts';
+import type { RemovedStock } from '../../services/topology/topology.ts';
+import { isConvergent } from '../../world/convergent/feature.ts';
+import { type ListedFeature, listedWith, setupOf } from '../../world/world-setup.ts';
+import { listedIn, retiredLine } from './retired-stock.ts';
+import type { FormerWorld, NamedFeatures } from './former-world.ts';
+
+/** Stands for the regions and the CRDT store in `RemovedStock`. */
+const NO_GROUP = 0;
+
+export class StockChange {
+  /** The stock features that the world gives up, and those that it gets. */
+  readonly leaving: readonly ListedFeature[];
+  readonly arriving: readonly ListedFeature[];
+  /** Whether this file or the previous one has options. Otherwise only a new release changes the stock features. */
+  readonly isChosen: boolean;
+  readonly #world: FormerWorld;
+  readonly #file: NamedFeatures | undefined;
+  readonly #before: readonly ListedFeature[];
+  readonly #after: readonly ListedFeature[];
+  readonly #hasOptions: boolean;
+
+  constructor(world: FormerWorld, file: NamedFeatures | undefined) {
+    this.#world = world;
+    this.#file = file;
+    this.#hasOptions = setupOf(file?.features ?? []) !== undefined;
+    this.#before = listableFeatures.filter(({ name }) => this.#has(name));
+    this.#after = listedIn(file?.features ?? []);
+    this.isChosen = this.#hasOptions || world.own?.stock !== undefined;
+    this.leaving = this.isChosen ? this.#before.filter((each) => !this.#after.includes(each)) : [];
+    this.arriving = this.isChosen ? this.#after.filter((each) => !this.#before.includes(each)) : [];
+  }
+
+  /** The names of the stock features that leave, and that the file doesn't name in `retired`. */
+  get missing(): readonly string[] {
+    const isNamed = (name: string): boolean => this.#file?.retired?.includes(name) === true || this.#isOwnNext(name);
+    return this.leaving.map(({ name }) => name).filter((name) => !isNamed(name));
+  }
+
+  /** Returns the topology's record of the stock features that the world has given up, after this change. */
+  get removed(): readonly RemovedStock[] {
+    const { groups, removed = [] } = this.#world.topology;
+    const further = this.leaving
+      .flatMap(({ features }) => features)
+      .map(({ name }) => ({ name, group: groups.find(({ features }) => features.includes(name))?.number ?? NO_GROUP }));
+    return [...removed.filter(({ name }) => listedWith(name, this.arriving) === undefined), ...further];
+  }
+
+  /** `allMissing` has the names of all features that the file lacks, the studio's too. */
+  losses(allMissing: readonly string[]): readonly string[] {
+    const [{ missing }, file] = [this, this.#file];
+    if (missing.length === 0 || file === undefined) return [];
+    const [noun, pronoun] = missing.length === 1 ? ['feature', 'it'] : ['features', 'them'];
+    const kept = listableFeatures.filter((each) => this.#after.includes(each) || missing.includes(each.name));
+    return [
+      `The world in ${this.#world.folder} has the stock ${noun} ${quoted(missing)}, and ${file.file} does not.\n` +
+        `To keep ${pronoun}, write \`stock: [${kept.map(({ name }) => name).join(', ')}]\`, and import these from ` +
+        `'bluemarble/stock'.\nTo remove ${pronoun}, write \`${retiredLine([...(file.retired ?? []), ...allMissing])}\`.`,
+    ];
+  }
+
+  faults(): readonly string[] {
+    const file = this.#file;
+    if (file === undefined || file.digest === this.#world.own?.digest) return [];
+    return [...this.#levelFaults(file), ...this.#nameFaults(file), ...this.#optionFaults(file)];
+  }
+
+  /** Nodes of earlier releases can't run options. A world's API level rises once it has no such node. */
+  #levelFaults({ file, code, retired = [] }: NamedFeatures): readonly string[] {
+    if (code?.apiLevel !== FIRST_API_LEVEL || this.#world.own?.stock !== undefined) return [];
+    if (!this.#hasOptions && !this.#before.some(({ name }) => retired.includes(name))) return [];
+    return [
+      `${file} chooses the world's stock features, which machines of earlier releases can't do. Run all machines with ` +
+        `this release and the previous file. Then run \`bluemarble publish ${file}\`.`,
+    ];
+  }
+
+  /** Logs and the CRDT store find a feature's data by its name. */
+  #nameFaults({ file, features }: NamedFeatures): readonly string[] {
+    const { folder, topology } = this.#world;
+    const isTaken = (name: string): boolean => {
+      const stock = findFeature(name);
+      if (stock === undefined || this.#wasOwn(name)) return false;
+      // A file without options has always been allowed to replace a stock feature of the CRDT store.
+      if (isConvergent(stock) && !this.#hasOptions) return false;
+      return this.#has(name) || topology.removed?.some((each) => each.name === name) === true;
+    };
+    return features
+      .flatMap(({ name, formerly }) => (formerly === undefined || this.#wasOwn(name) ? [name] : [name, formerly]))
+      .filter(isTaken)
+      .map(
+        (name) =>
+          `The world in ${folder} keeps the data of the stock feature "${name}", so no feature in ${file} can take ` +
+          `that name. Give yours another name, without .was('${name}'). Only a new world can have its own "${name}".`,
+      );
+  }
+
+  /** Entries without options must find each stock feature in the same log, whenever their node started. */
+  #optionFaults({ file }: NamedFeatures): readonly string[] {
+    const { folder, topology } = this.#world;
+    const added = this.arriving.filter(({ name }) => topology.removed?.some((each) => each.name === name) !== true);
+    if (this.#hasOptions || added.length === 0) return [];
+    return [
+      `${file} has no options, so it would add ${quoted(added.map(({ name }) => name))} to the world in ${folder}. ` +
+        `List the stock features that you want: world({ … }, { stock: [${this.#before.map(({ name }) => name).join(', ')}] }).`,
+    ];
+  }
+
+  /** Whether the stored world has the stock feature of this name. */
+  #has(name: string): boolean {
+    const { topology, own, stock = {} } = this.#world;
+    const feature = findFeature(name);
+    if (feature === undefined || this.#wasOwn(name)) return false;
+    if (!isConvergent(feature)) {
+      return [...topology.groups, ...topology.regions].some(({ features }) => features.includes(name));
+    }
+    // No topology names the features of the CRDT store.
+    if (own?.stock !== undefined) return own.stock.includes(name);
+    return Object.hasOwn(stock, name) && !standsOn(feature).some((each) => this.#wasOwn(each));
+  }
+
+  #wasOwn(name: string): boolean {
+    return Object.hasOwn(this.#world.own?.versions ?? {}, name);
+  }
+
+  #isOwnNext(name: string): boolean {
+    return this.#file?.features.some((feature) => feature.name === name) === true;
+  }
+}
+
+function quoted(names: readonly string[]): string {
+  return names.map((name) => `"${name}"`).join(', ');
+}

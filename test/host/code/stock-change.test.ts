@@ -1,0 +1,179 @@
+// The plan of a world whose file chooses other stock features, and the sentences that refuse such a file.
+import assert from 'node:assert/strict';
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import test, { type TestContext } from 'node:test';
+import { keepCode, keptFeatures, remembered, studioCode, todaysStock } from '../../../src/host/code/kept-code.ts';
+import { changeInPlace } from '../../../src/host/code/publishing.ts';
+import { changeBy, type FormerWorld, type NamedFeatures } from '../../../src/host/code/world-change.ts';
+import { proveKept, readWorldFile, type WorldFile } from '../../../src/host/code/world-file.ts';
+import { findWorld, publishWorld } from '../../../src/host/world-folder.ts';
+import { feature, t as type, table, world } from '../../../src/index.ts';
+import { listableFeatures, worldFeatures } from '../../../src/presets/catalogue.ts';
+import { withAllFeatures } from '../../../src/presets/world-topology.ts';
+import { surroundingsOf } from '../../../src/services/topology/surroundings.ts';
+import { validateTopology } from '../../../src/services/topology/topology-rules.ts';
+import { seedTopology } from '../../../src/services/topology/topology.ts';
+import { setupOf } from '../../../src/world/world-setup.ts';
+import { studioFolder } from '../../support/studio-folder.ts';
+
+const ALL = listableFeatures.map(({ name }) => name);
+const rows = { rows: table({ id: type.id, text: type.text(20) }) };
+let files = 0;
+
+function fileOf(names: readonly string[], retired: readonly string[] = [], own = {}): NamedFeatures {
+  const stock = listableFeatures.filter(({ name }) => names.includes(name));
+  return { file: 'world.ts', features: world(own, { stock }), retired, digest: `digest-${(files += 1)}` };
+}
+
+function founded(file?: NamedFeatures): FormerWorld {
+  const topology = withAllFeatures(seedTopology({ world: 'mine' }), file?.features ?? []);
+  return { folder: '/world', topology, own: file && remembered(file), stock: todaysStock(file?.features) };
+}
+
+function changed(former: FormerWorld, file: NamedFeatures): FormerWorld {
+  const { topology } = changeBy(former, file);
+  assert.deepEqual(validateTopology(topology, worldFeatures(file.features)), []);
+  return { ...former, topology, own: remembered(file), stock: todaysStock(file.features) };
+}
+
+const featuresOf = ({ topology }: FormerWorld): readonly string[] =>
+  [...topology.groups, ...topology.regions].flatMap(({ features }) => features);
+
+function read(t: TestContext, lines: string, apiLevel?: number): Promise<WorldFile> {
+  const file = join(studioFolder(t), 'world.ts');
+  const imports = "import { feature, t, table, world } from 'bluemarble';\nimport { chat } from 'bluemarble/stock';";
+  writeFileSync(file, `${imports}\nconst shop = feature('linearizable', { rows: table({ id: t.id }) });\n${lines}\n`);
+  return readWorldFile(file, undefined, apiLevel === undefined ? {} : { apiLevel });
+}
+
+const retiring = (...names: readonly string[]): string =>
+  `export default world({ shop });\nexport const retired = ${JSON.stringify(names)};`;
+
+test('a refusal names every missing feature, with the lines that keep or remove them', () => {
+  const former = founded(fileOf(['chat', 'friends', 'land', 'mail'], [], { shop: feature('linearizable', rows) }));
+  assert.throws(
+    () => changeBy(former, fileOf(['chat'], ['mail'])),
+    ({ message }: Error) => {
+      assert.match(message, /has the feature "shop"/);
+      assert.match(message, /has the stock features "friends", "land", and world\.ts does not/);
+      assert.match(message, /To keep them, write `stock: \[chat, friends, land\]`/);
+      assert.match(message, /To remove them, write `export const retired = \['mail', 'shop', 'friends', 'land'\]`/);
+      return true;
+    },
+  );
+});
+
+test('a retired stock feature leaves with its helpers, and the same file then changes nothing', () => {
+  const file = fileOf(['chat'], ['friends', 'land', 'mail']);
+  const former = founded(fileOf(['chat', 'friends', 'land', 'mail']));
+  assert.deepEqual(
+    changeBy(former, file).lines.map((line) => line.split(',')[0]),
+    ['"friends" is removed', '"land" is removed', '"mail" is removed', 'your features run their changed code'],
+  );
+  const next = changed(former, file);
+  assert.deepEqual(
+    featuresOf(next).filter((name) => /land|mail/.test(name)),
+    [],
+  );
+  assert.deepEqual(changeBy(next, file), { topology: next.topology, lines: [], logs: [] });
+});
+
+test('each stock feature can leave a world and return to its log', () => {
+  const former = founded();
+  const back = changed(changed(former, fileOf([], ALL)), fileOf(ALL));
+  assert.deepEqual(
+    featuresOf(back)
+      .filter((name) => name !== '$setup')
+      .toSorted(),
+    featuresOf(former).toSorted(),
+  );
+  assert.equal(back.topology.removed, undefined);
+});
+
+test('a world without options that lists all its stock features loses and gains none', () => {
+  assert.deepEqual(changeBy(founded(), fileOf(ALL)).lines, ["the file's options apply"]);
+});
+
+test('publishing the previous file removes the stock features that came since', () => {
+  const first = fileOf(['chat']);
+  const later = changed(founded(first), fileOf(['chat', 'friends', 'mail']));
+  assert.throws(() => changeInPlace(later, first, false), /retired = \['friends', 'mail'\]/);
+  assert.equal(changeInPlace(later, first, true).lines.filter((line) => line.includes('is removed')).length, 2);
+});
+
+test("a studio's feature can't take the name of a stock feature that the world has or had", () => {
+  for (const [name, guarantee] of [
+    ['chat', 'regional'],
+    ['friends', 'convergent'],
+  ] as const) {
+    const own = { [name]: feature(guarantee, { rows: table({ player: type.player.key, text: type.text(20) }) }) };
+    const has = founded(fileOf([name]));
+    for (const former of [has, changed(has, fileOf([], [name]))]) {
+      assert.throws(() => changeBy(former, fileOf([], [], own)), /keeps the data of the stock feature .* another name/);
+    }
+    const mine = fileOf([], [], own);
+    assert.deepEqual(changeBy(changed(founded(fileOf([])), mine), mine).lines, []);
+  }
+  const talk = feature('regional', rows).was('chat');
+  assert.throws(() => changeBy(founded(fileOf(['chat'])), fileOf([], ['chat'], { talk })), /without \.was\('chat'\)/);
+});
+
+test("a file that drops its options doesn't bring in stock features that the world never had", () => {
+  const plain = { file: 'world.ts', features: world({ shop: feature('linearizable', rows) }), digest: 'plain' };
+  assert.throws(() => changeBy(founded(fileOf(['chat'])), plain), /has no options, so it would add .*stock: \[chat\]/);
+  assert.ok(featuresOf(changed(changed(founded(), fileOf([], ALL)), plain)).includes('land-staff'));
+});
+
+test('old entries find the log of a removed feature that came by an upgrade', () => {
+  const first = { folder: '/world', topology: seedTopology({ world: 'first' }) };
+  const upgraded = { ...first, topology: changeBy(first, undefined).topology, stock: todaysStock() };
+  const { topology } = changed(upgraded, fileOf([], ALL));
+  assert.equal(surroundingsOf(topology, 1).homeOf('succession'), 3);
+});
+
+test("a world's folder remembers the chosen and the removed stock features", (t) => {
+  const folder = join(studioFolder(t), 'node_modules');
+  const next = changed(founded(fileOf(['chat', 'friends', 'land'])), fileOf(['friends'], ['chat', 'land']));
+  publishWorld({ ...next, folder, basePort: 7_400 });
+  const found = findWorld(folder);
+  assert.deepEqual([found?.own?.stock, found?.topology.removed], [['friends'], next.topology.removed]);
+});
+
+test('a file without options retires stock features, and so does its kept copy', async (t) => {
+  const file = await read(t, retiring('land', 'friends'));
+  const rest = ALL.filter((name) => !['land', 'friends'].includes(name));
+  assert.deepEqual(setupOf(file.features), {
+    stock: rest,
+    newPlayers: { gold: 1_000, items: ['lantern', 'compass', 'rope'] },
+  });
+  assert.ok(!featuresOf(changed(founded(), file)).includes('land'));
+  await proveKept(file);
+  const folder = studioFolder(t);
+  keepCode(folder, file);
+  assert.deepEqual(setupOf(keptFeatures(folder, file.digest)), setupOf(file.features));
+  // Exports and erasures read the CRDT store's removed rows with this code.
+  assert.deepEqual(
+    Array.from(studioCode(folder, file.digest).named?.('friends') ?? [], ({ stockName }) => stockName),
+    ['friends'],
+  );
+});
+
+test('stock features change only after all machines are upgraded, and released code keeps its meaning', async (t) => {
+  const released = await read(t, retiring('avatars'), 1);
+  assert.equal(setupOf(released.features), undefined);
+  assert.deepEqual(changeBy(founded(released), released).lines, []);
+  for (const file of [released, await read(t, 'export default world({}, { stock: [chat] });', 1)]) {
+    assert.throws(() => changeBy(founded(), file), /machines of earlier releases can't.*bluemarble publish/);
+  }
+});
+
+test('a feature that the world needs stays, and the file is told what to write', async (t) => {
+  const refusals = [
+    [retiring('holdings'), /every world needs the system feature "holdings": take it out of retired/],
+    [retiring('chat'), /"reports" needs "chat": retire 'reports' too, or keep "chat"/],
+    [retiring('land-staff'), /"land-staff" is a part of the stock feature "land": retire 'land' instead/],
+    ["export default world({}, { stock: [chat] });\nexport const retired = ['chat'];", /in stock and in retired/],
+  ] as const;
+  for (const [lines, sentence] of refusals) await assert.rejects(read(t, lines), sentence);
+});

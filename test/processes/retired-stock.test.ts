@@ -1,0 +1,99 @@
+// A real world gives up stock features while a player plays, restarts, and gets them back with their data.
+import assert from 'node:assert/strict';
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { text } from 'node:stream/consumers';
+import test from 'node:test';
+import { stockFeatures } from '../../src/presets/catalogue.ts';
+import type { HoldingsView } from '../../src/wire/calls.ts';
+import { playerCalls } from '../../src/world/named-calls.ts';
+import { player, valueOf } from '../support/players.ts';
+import { PROGRAM } from '../support/program.ts';
+import { allUp, end, until, up, upSmall } from '../support/real-world.ts';
+import { studioFolder } from '../support/studio-folder.ts';
+import { waitUntil } from '../support/wait-until.ts';
+
+const [WEST, EAST] = [4, 5];
+const LISTED = ['auctions', 'chat', 'friends', 'guilds', 'mail'];
+
+function source(stock: readonly string[], retired: readonly string[] = []): string {
+  return `import { world } from 'bluemarble';
+import { ${LISTED.join(', ')} } from 'bluemarble/stock';
+export default world({}, { stock: [${stock.join(', ')}], newPlayers: { gold: 100, items: ['sword'] } });
+export const retired = ${JSON.stringify(retired)};
+`;
+}
+
+async function run(folder: string, ...words: string[]): Promise<{ code: number | null; said: string }> {
+  const child = spawn(process.execPath, [...PROGRAM, ...words, '--data', folder], {
+    stdio: ['ignore', 'pipe', 'pipe'],
+  });
+  const printed = [text(child.stdout), text(child.stderr)];
+  await once(child, 'exit');
+  return { code: child.exitCode, said: (await Promise.all(printed)).join('') };
+}
+
+test('stock features leave a running world unless they hold goods, and return with their data', async (t) => {
+  const file = join(studioFolder(t), 'world.ts');
+  writeFileSync(file, source(LISTED));
+  const { world, basePort } = await upSmall(t, '--world', file);
+  const publish = (next: string): ReturnType<typeof run> => {
+    writeFileSync(file, next);
+    return run(world.folder, 'publish', file);
+  };
+  await until(world, allUp);
+  const who = { ports: [EAST, WEST].map((id) => basePort + id), calls: playerCalls(stockFeatures) };
+  const [ann, ben] = [await player(t, { ...who, name: 'ann' }), await player(t, { ...who, name: 'ben' })];
+  const { items } = valueOf(await ann.ask('holdings.open')) as HoldingsView;
+  valueOf(await ben.ask('holdings.open'));
+  valueOf(await ann.ask('mail.send', { to: ben.player, text: 'a kept letter', gold: 0, items: [] }));
+  valueOf(await ann.ask('guilds.found', { name: 'Kept Rangers' }));
+  valueOf(await ann.ask('chat.say', { channel: 'world', text: 'a kept word' }));
+  valueOf(await ann.ask('friends.add', { player: ben.player }));
+  const lot = valueOf(await ann.ask('auctions.open', { items: items.map(({ id }) => id), gold: 5, forMs: 3_600_000 }));
+
+  const refused = await publish(source([], LISTED));
+  assert.equal(refused.code, 2, refused.said);
+  assert.match(refused.said, /"auctions" can't be removed while it holds the goods of 1 lot/);
+  valueOf(await ann.ask('auctions.cancel', { lot: (lot as { readonly lot: number }).lot }));
+
+  let [isOver, gifts] = [false, 0];
+  const giving = (async () => {
+    for (; !isOver; gifts += 1) {
+      const [from, to] = gifts % 2 === 0 ? [ann, ben] : [ben, ann];
+      valueOf(await from.ask('trade.give', { to: to.player, gold: 1, items: [] }));
+    }
+  })();
+  const removed = await publish(source([], LISTED)).finally(() => (isOver = true));
+  await giving;
+  assert.equal(removed.code, 0, removed.said);
+  assert.ok(gifts > 0);
+  assert.equal(((await ann.ask('mail.mine')) as { readonly reason?: string }).reason, 'unknown-call');
+
+  assert.equal(await end(world, 'SIGINT'), 0);
+  const again = up(t, world.folder);
+  await until(again, allUp);
+  const exported = await waitUntil('the export is complete', async () => {
+    const { code, said } = await run(world.folder, 'export', 'ann', '--why', 'asked for it');
+    return code === 0 && said;
+  });
+  for (const kept of [/a kept letter/, /Kept Rangers/, /a kept word/, /friends/]) assert.match(exported, kept);
+
+  const back = await publish(source(LISTED));
+  assert.equal(back.code, 0, back.said);
+  const calls = [
+    ['mail.mine'],
+    ['guilds.of', { player: ann.player }],
+    ['chat.history', { channel: 'world' }],
+    ['friends.sent', { after: 0 }],
+  ] as const;
+  const answers = await Promise.all(
+    calls.map(async ([call, args]) => JSON.stringify(valueOf(await ann.ask(call, args)))),
+  );
+  for (const [place, kept] of [/a kept letter/, /Kept Rangers/, /a kept word/, new RegExp(`${ben.player}`)].entries()) {
+    assert.match(answers[place] ?? '', kept);
+  }
+  assert.equal(await end(again, 'SIGINT'), 0);
+});
