@@ -11,14 +11,16 @@ const LOG_EVERY_MS = 10_000;
 /** Of what was thrown: a status stays readable, whatever a studio puts into an error. */
 const CAUSE_MAX = 500;
 
-export function failedFeatures({ doors, troubles }: NodeSetting): (fault: Fault) => void {
+export function failedFeatures({ doors, troubles, threw }: NodeSetting): (fault: Fault) => void {
   const { clock, logger } = doors;
   /** As many as there are calls in the logs of this node. */
   const silentUntilMs = new Map<string, number>();
-  return ({ log, at, cause, isStock }) => {
+  return (fault) => {
+    const { log, at, cause, isStock } = fault;
     // No code has failed here: the code of a removed feature is missing.
     if (at === FIND_PERSONAL && cause instanceof ForeignDataError)
       return troubles.report(ERASURES_OF + log, cause.message);
+    threw?.(fault);
     const about = `${at} in ${log}`;
     const what = textOf(cause);
     troubles.report(about, isStock === true ? stockTrouble(at, what) : studioTrouble(at, what));

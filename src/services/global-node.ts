@@ -27,6 +27,7 @@ import { featuresNow } from './topology/log-rules.ts';
 import { ClusterJoin } from './cluster-join.ts';
 import { ExternalLogGroups } from './external-log-groups.ts';
 import { MovingLogs, type MovingLogsOptions } from './moving-logs.ts';
+import type { GlobalProbe } from './node-probe.ts';
 import type { NodeRole, NodeSetting, Storage } from './node-role.ts';
 import { operate } from './calls/operation.ts';
 import { LateAnswers } from './calls/late-answers.ts';
@@ -51,27 +52,29 @@ const NO_REGIONS = {
   outcomes: () => ({ done: 0, rejected: 0, unavailable: 0, uncertain: 0 }),
 } as const;
 
-export function openGlobalNode(setting: NodeSetting): NodeRole {
+export function openGlobalNode(setting: NodeSetting, probe: GlobalProbe = {}): NodeRole {
   const { doors } = setting;
   const { clock, peers } = doors;
   const storage = doors.openStorage();
   const groupLoop = openGroupLoop(setting, storage, {
     requestServer: () => requestServer,
     turned: () => dispatcher.turned(),
+    tuning: probe.tuning,
   });
   const auditor = new Auditor(clock);
   const logged = new ExternalLogGroups(setting, storage.checkpoints, () => requestServer);
-  const moving = openGroups(setting, { storage, groupLoop, logged, auditor });
+  const moving = openGroups(setting, { storage, groupLoop, logged, auditor, probe });
   const { groups } = moving;
   const sender = new BatchedSender(clock, peers);
   const route = openRoute(setting, sender);
-  const dispatcher = openGroupOutboxes(setting, groups, route);
+  const dispatcher = openGroupOutboxes(setting, groups, route, probe.outside);
   const requestServer = openGlobal(setting, { groups, sender, changed: (group) => dispatcher.changed(group) });
   const clusterJoin = new ClusterJoin(setting, sender);
   const witness = openWitness(setting, { groups, sender, route });
   const receivers = { groupLoop, logged, requestServer, route, witness, clusterJoin };
   const readiness = new Readiness();
   const statuses = (): GroupStatus[] => Array.from(groups.values(), (group) => group.status());
+  probe.opened?.({ groups, groupLoop });
   return {
     ...NO_REGIONS,
     start() {
@@ -155,7 +158,8 @@ function openGlobal(
 function openGroupLoop(
   setting: NodeSetting,
   storage: Storage,
-  { requestServer, turned }: { readonly requestServer: () => GroupRequestServer; readonly turned: () => void },
+  { requestServer, turned, tuning }: {
+ readonly requestServer: () => GroupRequestServer; readonly turned: () => void; readonly tuning: GlobalProbe['tuning'] },
 ): GroupLoop {
   const { node: self, doors, troubles } = setting;
   const { clock, peers, logger } = doors;
@@ -164,6 +168,7 @@ function openGroupLoop(
     clock,
     peers,
     ...storage,
+    ...tuning,
     logger,
     random: new Random(doors.entropy.bytes(SEED_BYTES).join('.')),
     onNotices: (notices) => requestServer().notify(notices),
@@ -244,6 +249,7 @@ function openGroups(
     readonly groupLoop: GroupLoop;
     readonly logged: ExternalLogGroups;
     readonly auditor: Auditor;
+    readonly probe: GlobalProbe;
   },
 ): MovingLogs {
   const { topology, node, doors } = setting;
@@ -271,10 +277,12 @@ function opener(
     groupLoop,
     logged,
     machines,
+    probe,
   }: {
     readonly groupLoop: GroupLoop;
     readonly logged: ExternalLogGroups;
     readonly machines: Map<number, VersionedMachine>;
+    readonly probe: GlobalProbe;
   },
 ): MovingLogsOptions['open'] {
   const { topology, doors } = setting;
@@ -290,7 +298,8 @@ function opener(
     kept.set(number, { rules, auditLog: write });
     const auditLog = checked?.listener(write) ?? write;
     const versionedMachine = createVersionedMachine(rules, surroundingsOf(topology, number), failed, auditLog);
-    const machine = checked?.guard(versionedMachine.machine) ?? versionedMachine.machine;
+    const guarded = checked?.guard(versionedMachine.machine) ?? versionedMachine.machine;
+    const machine = probe.watched?.(plan, guarded) ?? guarded;
     machines.set(number, versionedMachine);
     const raft = leaseDriftPerMille === 0 ? {} : { leaseDriftPerMille };
     const { begun, notify } = lateAuditLog(auditLog, versionedMachine);

@@ -40,6 +40,7 @@ import type {
   SpaceStatus,
   StoreStatus,
 } from '../wire/status.ts';
+import type { Fault } from '../world/entry-work.ts';
 import type { LogStep, LogStepDone } from './calls/operation.ts';
 import type { OutcomeChecks } from './outcome-checks.ts';
 import type { PlayerRoom } from './player-room.ts';
@@ -159,6 +160,8 @@ export interface NodeSetting extends GivenSetting {
   readonly outcomeChecks?: OutcomeChecks | undefined;
   /** Absent in simulated worlds, which never fill up. */
   readonly playerRoom?: PlayerRoom | undefined;
+  /** See `NodeProbe.threw`. */
+  readonly threw?: ((fault: Fault) => void) | undefined;
   /** Where anything of this node tells the operator what is wrong. */
   readonly troubles: Troubles;
 }

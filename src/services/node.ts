@@ -20,6 +20,7 @@ import { nodeSizes } from './node-sizes.ts';
 import { PlayerRoom } from './player-room.ts';
 import { Preparations } from './preparations.ts';
 import { Releases } from './releases.ts';
+import type { NodeProbe } from './node-probe.ts';
 import type { GivenSetting, NodeRole, NodeSetting } from './node-role.ts';
 import { withOwnLink } from './calls/batched-sender.ts';
 import { RecentMax } from '../base/recent-max.ts';
@@ -101,20 +102,20 @@ export interface WorldNode {
 
 /**
  * Starts one node of a world inside your own program. Check the topology with `validateTopology` first, because it must
- * have no faults. `version` is the release that the node reports.
+ * have no faults. `version` is the release that the node reports. Only BlueMarble's simulator passes `probe`.
  */
-export function startWorldNode(given: GivenSetting, version: string): WorldNode {
-  const { setting, known, common, preparations, outcomeChecks, playerRoom } = sharedParts(given, version);
+export function startWorldNode(given: GivenSetting, version: string, probe: NodeProbe = {}): WorldNode {
+  const { setting, known, common, preparations, outcomeChecks, playerRoom } = sharedParts(given, version, probe);
   const { node, doors, troubles, releases } = setting;
   const { clock } = doors;
   const { name, kind } = nodePlan(known.now, node);
-  const role = kind === 'global' ? openGlobalNode(setting) : openRegionNode(setting);
+  const role = kind === 'global' ? openGlobalNode(setting, probe.global) : openRegionNode(setting, probe.region);
   const { share, read, moveLog, call, logInPages, hold, become } = role;
   const startedAtMs = clock.monotonicMs();
   const lateness = watchLateness(setting);
   const archive = watchArchive(setting, role);
   const audit = doors.machine.disk && new AuditRoom({ clock, troubles, look: doors.machine.disk });
-  listenToPeers(setting, role, common);
+  listenToPeers(setting, role, common, probe);
   common.start();
   role.start();
   outcomeChecks.start();
@@ -169,7 +170,7 @@ interface SharedParts {
 }
 
 /** Makes the parts that every kind of node has, and that its role needs. */
-function sharedParts(given: GivenSetting, version: string): SharedParts {
+function sharedParts(given: GivenSetting, version: string, { trustsOwnClock, threw }: NodeProbe): SharedParts {
   const { node } = given;
   const own = given.doors.clock;
   const known = new KnownTopology(given.topology, node);
@@ -179,12 +180,13 @@ function sharedParts(given: GivenSetting, version: string): SharedParts {
   const peers = withOwnLink({ self: node, ...given.doors });
   const troubles = new Troubles(own);
   const common = commonClock({ own, peers, troubles }, known);
-  const doors = { ...given.doors, peers, clock: common.clock };
+  const doors = { ...given.doors, peers, clock: trustsOwnClock === true ? own : common.clock };
   const releases = releasesFor(given, { peers, known, release: version });
   const preparations = preparationsFor(doors, { self: node, known, releases });
   const outcomeChecks = outcomeChecksFor(doors, { self: node, known, troubles, releases });
   const playerRoom = new PlayerRoom({ ...doors, troubles, gateways: () => gatewaysToTell(known.now, node) });
-  const setting = settingOf({ ...given, doors, troubles, releases, preparations, outcomeChecks, playerRoom }, known);
+  const parts = { doors, troubles, releases, preparations, outcomeChecks, playerRoom, threw };
+  const setting = settingOf({ ...given, ...parts }, known);
   return { setting, known, common, preparations, outcomeChecks, playerRoom };
 }
 
@@ -321,13 +323,14 @@ function troublesOf({ trouble }: NodeSetting['doors']['machine']): NodeStatus['t
   return text === undefined ? [] : [{ about: 'machine', text, times: 1, lastsMs: 0 }];
 }
 
-function listenToPeers(setting: NodeSetting, role: NodeRole, common: CommonClock): void {
+function listenToPeers(setting: NodeSetting, role: NodeRole, common: CommonClock, probe: NodeProbe): void {
   const { doors, troubles } = setting;
   const { peers, logger } = doors;
   peers.listen({
     received(from, frame) {
       try {
         const message = decodePeerMessage(frame);
+        probe.received?.(from, message);
         if (message.kind === 'clock' || message.kind === 'clock-asked') common.received(from, message);
         else if (message.kind === 'release') setting.releases?.received(from, message);
         else if (message.kind === 'prepared') setting.preparations?.received(from, message);

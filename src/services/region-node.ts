@@ -21,6 +21,7 @@ import { openSurvey } from './gateway/survey.ts';
 import { Visits } from './gateway/visits.ts';
 import { type AskingRoute, GroupCalls } from './calls/group-calls.ts';
 import { hearRefusal } from './cluster-join.ts';
+import type { ProbedRegionParts, RegionProbe } from './node-probe.ts';
 import type { NodeRole, NodeSetting } from './node-role.ts';
 import { OutsideCalls } from './outside/outside-calls.ts';
 import { RowCalls } from './outside/row-calls.ts';
@@ -31,7 +32,7 @@ import { type CopiedSpace, RegionCopies } from './region-copies.ts';
 import { type Ask, ASK_DEADLINE_MS, openRoute, type Route, routedLogs } from './calls/route.ts';
 import { Sharing } from './sharing.ts';
 import { ShardCalls } from './calls/shard-calls.ts';
-import { Spaces } from './space/spaces.ts';
+import { Spaces, type SpacesOptions } from './space/spaces.ts';
 import { Store } from './store/store.ts';
 import { featuresNow, openLogIns } from './topology/log-rules.ts';
 import {
@@ -46,10 +47,12 @@ import { type EngineWatch, watchEngine } from './watch-engine.ts';
 
 type IsLand = ReturnType<NodeSetting['doors']['loadLand']>;
 
-export function openRegionNode(setting: NodeSetting): NodeRole {
+export function openRegionNode(setting: NodeSetting, probe: RegionProbe = {}): NodeRole {
   const { topology } = setting;
   const { clock } = setting.doors;
-  const { route, events, copies, store, spaces, gateway, fromOutside, identities, appointments } = openParts(setting);
+  const parts = openParts(setting, probe);
+  const { route, events, copies, store, spaces, gateway, fromOutside, identities, appointments } = parts;
+  probe.opened?.(parts);
   /** Since a supervisor has asked. */
   let sharing: Sharing | undefined;
   const reach = new Reach(route, topology.groups);
@@ -96,36 +99,27 @@ export function openRegionNode(setting: NodeSetting): NodeRole {
   };
 }
 
-interface RegionParts extends ReturnType<typeof openGateway> {
-  readonly route: Route;
+interface RegionParts extends ReturnType<typeof openGateway>, ProbedRegionParts {
   readonly events: ReturnType<typeof openEvents>;
-  readonly copies: RegionCopies;
-  readonly store: Store;
-  readonly spaces: Spaces;
-  readonly appointments: Appointments;
 }
 
-function openParts(setting: NodeSetting): RegionParts {
+function openParts(setting: NodeSetting, probe: RegionProbe): RegionParts {
   const { topology, features, doors } = setting;
   const { clock, logger, peers } = doors;
   const sender = new BatchedSender(clock, peers);
   const route = openRoute(setting, sender, (node) => appointments.isDoubted(node));
   const events = openEvents(setting, route);
-  const copies = new RegionCopies(
-    setting,
-    events.events,
-    {},
-    spaceOf(
-      () => spaces,
-      (place) => isLand(place),
-    ),
+  const space = spaceOf(
+    () => spaces,
+    (place) => isLand(place),
   );
-  const store = new Store(setting, { sender, route, sanctions: () => gateway.parts.sanctions.list });
-  const asked = { ask: (ask: Ask): void => (ask.group === STORE ? store : route).ask(ask) };
+  const copies = new RegionCopies(setting, events.events, probe.copies, probe.copiedSpace?.(space) ?? space);
+  const store = new Store(setting, { sender, route, sanctions: () => gateway.parts.sanctions.list }, probe.store);
+  const asked = overheard({ ask: (ask) => (ask.group === STORE ? store : route).ask(ask) }, probe);
   const calls = new GroupCalls({ route: asked, logger, topology, features, releases: setting.releases });
   const isLand = groundOf(topology, doors.loadLand());
-  const spaces = openSpaces(setting, { sender, isLand, copies });
-  const { gateway, fromOutside, identities } = openGateway(setting, { asked, calls, spaces, store, isLand });
+  const spaces = openSpaces(setting, { sender, isLand, copies }, probe);
+  const { gateway, fromOutside, identities } = openGateway(setting, { asked, calls, spaces, store, isLand }, probe);
   const appointments = openAppointments(setting, {
     sender,
     calls,
@@ -133,6 +127,19 @@ function openParts(setting: NodeSetting): RegionParts {
     placed: placedFor(topology.regions, { route, spaces, gateway }),
   });
   return { route, events, copies, store, spaces, gateway, fromOutside, identities, appointments };
+}
+
+function overheard(route: AskingRoute, { answered }: RegionProbe): AskingRoute {
+  if (answered === undefined) return route;
+  const ask = (asked: Ask): void =>
+    route.ask({
+      ...asked,
+      answer(answer) {
+        answered(answer);
+        asked.answer(answer);
+      },
+    });
+  return { ask };
 }
 
 /** What a log tells a player, or all in a region. */
@@ -184,9 +191,10 @@ function openSpaces(
     isLand,
     copies,
   }: { readonly sender: BatchedSender; readonly isLand: IsLand; readonly copies: RegionCopies },
+  probe: RegionProbe,
 ): Spaces {
   const { clock, logger } = doors;
-  return new Spaces({
+  const options: SpacesOptions = {
     self,
     clock,
     logger,
@@ -196,12 +204,14 @@ function openSpaces(
     spawnFor: (region, place) => copies.spawnFor(region, place),
     keptAt: (region, player, place) => copies.keptAt(region, player, place),
     isAlike: (node) => node === self || releases?.isLike(node) !== false,
-  });
+  };
+  return new Spaces(probe.spaces?.(options) ?? options);
 }
 
 function openGateway(
   setting: NodeSetting,
   o: { asked: AskingRoute; calls: GroupCalls; spaces: Spaces; store: Store; isLand: IsLand },
+  probe: RegionProbe,
 ): {
   readonly gateway: Gateway;
   readonly fromOutside: Pick<NodeRole, 'call' | 'logInPages'>;
@@ -215,7 +225,8 @@ function openGateway(
     store,
   } = o;
   const { topology, node: self, doors } = setting;
-  const { clock, logger, secrets } = doors;
+  const { logger, secrets } = doors;
+  const clock = probe.gatewayClock ?? doors.clock;
   const { regions } = topology;
   const home = (regions.find(({ copies }) => copies[0] === self) ?? regions[0])?.name ?? '';
   const shards = ShardCalls.open({ route: asked, logger, topology });
@@ -224,7 +235,7 @@ function openGateway(
   const { identities, browser } = openIdentities(setting, cache);
   const accounts = openAccounts(setting, { cache, calls, region: home, shards, identities });
   const standsIn = (player: PlayerId): string | undefined => presences.regionOf(player)?.name;
-  const regional = new RegionCalls({ calls, self, regions, home, standsIn });
+  const regional = new RegionCalls({ calls, self, regions, home, standsIn: probe.standsIn ?? standsIn });
   const arrive: Store['arrive'] = (session, welcome) => store.arrive(session, welcome);
   const survey = openSurvey({ cellOf: doors.parcelOf, isLand });
   const visits = new Visits({ clock, node: self, calls });

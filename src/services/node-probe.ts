@@ -1,0 +1,66 @@
+// The hooks by which a simulated world tunes a shipped node and looks inside it.
+//
+// The hosts in `sim/cluster` pass one to `startWorldNode`. A real process passes none. Ports such as the clock, the disks
+// and the links aren't here: `NodeDoors` has them.
+import type { NodeId, PlayerId } from '../base/id.ts';
+import type { StateMachine } from '../protocols/state-machine.ts';
+import type { GroupLoop, GroupLoopOptions } from '../runtime/group-loop.ts';
+import type { OperatedGroup } from '../runtime/group.ts';
+import type { Clock } from '../runtime/ports.ts';
+import type { PeerMessage } from '../wire/peer.ts';
+import type { Fault } from '../world/entry-work.ts';
+import type { Route, RouteAnswer } from './calls/route.ts';
+import type { Gateway } from './gateway/gateway.ts';
+import type { Appointments } from './placement/appointments.ts';
+import type { CopiedSpace, CopyTuning, RegionCopies } from './region-copies.ts';
+import type { AskOutside } from './sagas/outside.ts';
+import type { Spaces, SpacesOptions } from './space/spaces.ts';
+import type { Store, StoreTuning } from './store/store.ts';
+import type { GroupPlan } from './topology/topology.ts';
+
+export interface NodeProbe {
+  /** Makes the node trust its own clock. A test that moves all clocks at once needs that. */
+  readonly trustsOwnClock?: boolean;
+  /** Sees each message from another node before the node handles it. */
+  received?(from: NodeId, message: PeerMessage): void;
+  /** Gets each exception of a feature. The node's log has only some of them, and only as text. */
+  readonly threw?: (fault: Fault) => void;
+  readonly global?: GlobalProbe;
+  readonly region?: RegionProbe;
+}
+
+export interface GlobalProbe {
+  readonly tuning?: Pick<GroupLoopOptions, 'limits' | 'raft'>;
+  /** Answers in place of the external functions of sagas. */
+  readonly outside?: AskOutside;
+  /** Returns a machine that stands between a group and its state. */
+  watched?(group: GroupPlan, machine: StateMachine): StateMachine;
+  /** Gets the node's parts before they start. */
+  opened?(parts: { readonly groups: ReadonlyMap<number, OperatedGroup>; readonly groupLoop: GroupLoop }): void;
+}
+
+export interface RegionProbe {
+  readonly copies?: CopyTuning;
+  readonly store?: StoreTuning;
+  /** Returns the options that the node's spaces get instead. */
+  spaces?(options: SpacesOptions): SpacesOptions;
+  /** Returns the space that the rules of regions see instead. */
+  copiedSpace?(space: CopiedSpace): CopiedSpace;
+  /** Returns the name of a player's region, if a test places its players itself. */
+  readonly standsIn?: ((player: PlayerId) => string | undefined) | undefined;
+  /** The clock for the gateway's rate limits, and for players who have left. */
+  readonly gatewayClock?: Clock | undefined;
+  /** Sees each answer to one of the gateway's calls, in bytes, just before the caller gets it. */
+  readonly answered?: (answer: RouteAnswer) => void;
+  /** Gets the node's parts before they start. */
+  opened?(parts: ProbedRegionParts): void;
+}
+
+export interface ProbedRegionParts {
+  readonly route: Route;
+  readonly copies: RegionCopies;
+  readonly store: Store;
+  readonly spaces: Spaces;
+  readonly gateway: Gateway;
+  readonly appointments: Appointments;
+}
