@@ -158,8 +158,15 @@ function openGlobal(
 function openGroupLoop(
   setting: NodeSetting,
   storage: Storage,
-  { requestServer, turned, tuning }: {
- readonly requestServer: () => GroupRequestServer; readonly turned: () => void; readonly tuning: GlobalProbe['tuning'] },
+  {
+    requestServer,
+    turned,
+    tuning,
+  }: {
+    readonly requestServer: () => GroupRequestServer;
+    readonly turned: () => void;
+    readonly tuning: GlobalProbe['tuning'];
+  },
 ): GroupLoop {
   const { node: self, doors, troubles } = setting;
   const { clock, peers, logger } = doors;

@@ -13,7 +13,7 @@ import { Verdicts } from './checks/violation.ts';
 import { Cluster } from './cluster/cluster.ts';
 import type { CopiedSpace } from '../services/region-copies.ts';
 import type { CopiedStates } from './cluster/copied-state.ts';
-import type { Overheard } from './cluster/setting.ts';
+import type { ClusterSetting, Overheard } from './cluster/setting.ts';
 import { EventQueue } from './machine/queue.ts';
 import { Nemesis } from './nemesis/nemesis.ts';
 import { Operator } from './nemesis/operator.ts';
@@ -43,6 +43,7 @@ export interface JudgedOptions extends Overheard {
   /** What its logs begin with; absent where they begin empty. */
   readonly copied?: CopiedStates | undefined;
   readonly virtualSpace?: CopiedSpace | undefined;
+  readonly standsIn?: ClusterSetting['standsIn'];
 }
 
 export class JudgedWorld {

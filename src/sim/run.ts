@@ -10,6 +10,7 @@ import { surroundingsOf } from '../services/topology/surroundings.ts';
 import type { Topology } from '../services/topology/topology.ts';
 import { createVersionedMachine } from '../world/group-machine.ts';
 import { type ClusterLook, isGroupLevel, lookAt } from './cluster/levels.ts';
+import { topologyOfNodes } from './cluster/shipped-node.ts';
 import { comeBack, deposePrimary } from './drills/leader-drills.ts';
 import { RunProgress } from './drills/run-progress.ts';
 import { crossTheEdge } from './drills/crossing-drill.ts';
@@ -120,7 +121,13 @@ class Run {
     const judged = new JudgedWorld({ plan, world, topology, note: marks });
     const { queue, verdicts, cluster, operator, workload, invariants, regionInvariants } = judged;
     this.#judged = judged;
-    [this.#queue, this.#verdicts, this.#cluster, this.#operator, this.#workload] = [queue, verdicts, cluster, operator, workload];
+    [this.#queue, this.#verdicts, this.#cluster, this.#operator, this.#workload] = [
+      queue,
+      verdicts,
+      cluster,
+      operator,
+      workload,
+    ];
     [this.#invariants, this.#regionInvariants] = [invariants, regionInvariants];
     [this.#nemesis, this.#answerChecker] = [judged.nemesis, judged.answerChecker];
     [this.#store, this.#books] = [judged.store, judged.books];
@@ -260,7 +267,8 @@ class Run {
     if (open > 0) return `${open} calls of players have no answer`;
     if (!this.#progress.areRegionsLevel) return `not all copies of regions have caught up: ${this.#progress.picture()}`;
     if (!areOutboxesEmpty(this.#cluster)) return 'an event of a region has not been taken';
-    if (this.#store?.invariants.areLevel === false) return `copies of the store differ: ${this.#store.invariants.picture()}`;
+    if (this.#store?.invariants.areLevel === false)
+      return `copies of the store differ: ${this.#store.invariants.picture()}`;
     if (!areWorkshopsAnswered(this.#cluster, known.players)) return 'a workshop waits for its rare item';
     if (!this.#books.areAtRest) return 'gold or items are on their way between shards';
     const group = this.#cluster.world.topology.groups.find(({ number }) => !isGroupLevel(this.#cluster, number));
@@ -275,7 +283,10 @@ class Run {
     orderChat(this.#cluster, this.#verdicts);
     const { all: books } = this.#books;
     if (books !== undefined) {
-      countRareItems(this.#regionInvariants.histories.values(), this.#verdicts, { books, hasOwnMint: this.#hasOwnMint });
+      countRareItems(this.#regionInvariants.histories.values(), this.#verdicts, {
+        books,
+        hasOwnMint: this.#hasOwnMint,
+      });
     }
     this.#judged.things?.countItems(this.#invariants.histories.values());
     this.#judged.compareCopies();
@@ -295,12 +306,13 @@ class Run {
 
   #replay(): void {
     const { world } = this.#cluster;
-    const { groups, regions } = world.topology;
+    const topology = topologyOfNodes(world);
+    const { groups, regions } = topology;
     const histories = [...this.#invariants.histories, ...this.#regionInvariants.histories];
     for (const plan of [...groups, ...regions]) {
       const [, log] = histories.find(([number]) => number === plan.number) ?? [];
       const rules = logRules(plan, world);
-      const { machine } = createVersionedMachine(rules, surroundingsOf(world.topology, plan.number));
+      const { machine } = createVersionedMachine(rules, surroundingsOf(topology, plan.number));
       if (log !== undefined) replay(log, machine, { features: world.features, verdicts: this.#verdicts });
     }
   }

@@ -1,8 +1,7 @@
 // The whole seed topology in one process: shipped code on virtual clocks, links and disks.
 //
-// `run.ts` makes one per seed, `nemesis.ts` disturbs it. A global node is the shipped loop, journal,
-// checkpoints, groups and their ear; a region node is the shipped route of a gateway. A node outlives
-// its processes: its disk and its machine's clock stay.
+// `run.ts` makes one per seed, `nemesis.ts` disturbs it. Each process is the shipped node. A node outlives its
+// processes: its disk and its machine's clock stay.
 import { CorruptionError } from '../../base/errors.ts';
 import { type NodeId, nodeId } from '../../base/id.ts';
 import type { Voters } from '../../base/quorum.ts';

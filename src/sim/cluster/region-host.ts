@@ -1,8 +1,7 @@
-// A region node of a simulated world: the shipped way from a gateway to groups and regions, and copies.
+// The machine of a region node in a simulated world: its disks, and the shipped node that runs on it.
 //
-// `cluster.ts` owns it; `workload.ts` asks through it. Where regions live, it holds the shipped copies of
-// them, each on a drive of its own, and beats, promises and serves as placement says; else it keeps
-// nothing on disk. Where players walk, it has the shipped spaces and presences too.
+// `cluster.ts` owns it. Each copy of a region has a disk of its own. A test's players connect to the node's gateway. The
+// simulator's own players ask behind it, because their answers are compared with the logs byte by byte.
 import type { NodeId, PlayerId } from '../../base/id.ts';
 import type { StateMachine } from '../../protocols/state-machine.ts';
 import { Checkpoints } from '../../runtime/checkpoints.ts';
@@ -10,50 +9,25 @@ import { COPY_CHECKPOINTS_KEPT, type CopyStorage } from '../../runtime/copy-jour
 import { Journal } from '../../runtime/journal.ts';
 import type { Clock, Peers } from '../../runtime/ports.ts';
 import type { ReplicaSet } from '../../runtime/replica-set.ts';
-import type { Appointments } from '../../services/placement/appointments.ts';
-import { GroupCalls } from '../../services/calls/group-calls.ts';
-import { openAppointments, spaceOf } from '../../services/region-node.ts';
-import { BatchedSender, withOwnLink } from '../../services/calls/batched-sender.ts';
-import { PeerEvents } from '../../services/events/event-outbox.ts';
-import { type RegionalAsk, RegionCalls } from '../../services/calls/region-calls.ts';
-import { type CopiedSpace, RegionCopies } from '../../services/region-copies.ts';
-import { type Ask, openRoute, Route, type RouteAnswer } from '../../services/calls/route.ts';
-import { LiveQueries } from '../../services/gateway/live-queries.ts';
-import { Visits } from '../../services/gateway/visits.ts';
+import type { RegionalAsk } from '../../services/calls/region-calls.ts';
+import type { Ask, RouteAnswer } from '../../services/calls/route.ts';
+import type { Visits } from '../../services/gateway/visits.ts';
+import type { ProbedRegionParts, RegionProbe } from '../../services/node-probe.ts';
+import type { WorldNode } from '../../services/node.ts';
+import type { CopiedSpace } from '../../services/region-copies.ts';
 import type { Spaces } from '../../services/space/spaces.ts';
-import type { Store } from '../../services/store/store.ts';
-import type { Place } from '../../wire/calls.ts';
-import { decodePeerMessage, type PeerMessage } from '../../wire/peer.ts';
-import { PLACEMENT_PUSH, type PlacedRegion } from '../../wire/placement.ts';
-import { STORE } from '../../wire/levels.ts';
-import { goingOn } from './copied-state.ts';
-import { commonClockOf, gatewayClockOf, openSpaces, settingOf, survey } from './doors.ts';
+import type { RegionPlan } from '../../services/topology/topology.ts';
+import { encodePeerMessage, type PeerMessage } from '../../wire/peer.ts';
+import type { PlacedRegion } from '../../wire/placement.ts';
+import type { StoreStatus } from '../../wire/status.ts';
+import type { SpaceRules } from '../../world/space-rules.ts';
 import { Drive } from '../machine/drive.ts';
 import type { VirtualProcess } from '../machine/process.ts';
-import type { StoreStatus } from '../../wire/status.ts';
-import type { Feature } from '../../world/feature.ts';
-import type { SpaceRules } from '../../world/space-rules.ts';
+import { goingOn } from './copied-state.ts';
+import { looseSpaces } from './loose-spaces.ts';
 import type { World } from './setting.ts';
+import { joinNetwork, startShippedNode, topologyOfNodes } from './shipped-node.ts';
 import { StoreHost } from './store-host.ts';
-
-/** What a living process of it is made of. */
-interface Running {
-  readonly route: Route;
-  readonly regional: RegionCalls;
-  readonly calls: GroupCalls;
-  readonly copies: RegionCopies | undefined;
-  readonly appointments: Appointments | undefined;
-  readonly spaces: Spaces | undefined;
-  readonly store: Store | undefined;
-  readonly visits?: Visits | undefined;
-  readonly live?: LiveQueries | undefined;
-}
-
-/** How it meets the others, and the time. */
-interface Links {
-  readonly peers: Peers;
-  readonly clock: Clock;
-}
 
 /** A call of a region, as the gateway takes it from a player. */
 export type RegionalCall = Pick<RegionalAsk, 'frame' | 'player' | 'seen' | 'body'> & {
@@ -73,46 +47,46 @@ export class RegionHost {
   readonly machines: Map<number, StateMachine> = new Map();
   /** By the number of the region. */
   readonly spaceRules: Map<number, SpaceRules> = new Map();
+  /** The node that its process runs. */
+  running: WorldNode | undefined;
   readonly #world: World;
-  #running: Running | undefined;
-  /** All by which its process knows the world's calls. */
-  #calls: GroupCalls[] = [];
-  /** The latest answer of the route, in bytes. */
+  #parts: ProbedRegionParts | undefined;
+  /** The latest answer to one of the gateway's calls, in bytes. */
   #heard: RouteAnswer | undefined;
 
   constructor(world: World, node: number) {
     this.#world = world;
     this.node = node;
     const random = world.random.split(`host ${node}`);
-    const { plan, topology } = world;
-    const held = topology.regions.filter(({ copies }) => copies.some((id) => id === node));
+    const held = topologyOfNodes(world).regions.filter(({ copies }) => copies.some((id) => id === node));
     const drives = held.map(({ number }): [number, Drive] => {
       const durable = (name: string, bytes: Uint8Array): void =>
         world.regionInvariants.durable(node, number, { name, bytes });
       return [number, new Drive({ ...world, random: random.split(`drive ${number}`), durable })];
     });
-    this.drives = new Map(plan.regions === undefined ? [] : drives);
+    this.drives = new Map(drives);
     const { storeInvariants } = world;
     const hasStore = storeInvariants?.copies.some((id) => id === node) ?? false;
     this.store = storeInvariants && hasStore ? new StoreHost(world, node, storeInvariants) : undefined;
   }
 
+  /** `undefined` in runs where nobody walks. */
   get spaces(): Spaces | undefined {
-    return this.#running?.spaces;
+    return this.#world.plan.motion && this.#parts?.spaces;
   }
 
   get storeStatus(): StoreStatus | undefined {
-    return this.#running?.store?.status();
+    return this.#parts?.store.status();
   }
 
   /** The copies that its process holds. */
   get sets(): ReadonlyMap<number, ReplicaSet> {
-    return this.#running?.copies?.sets ?? new Map<number, ReplicaSet>();
+    return this.#parts?.copies.sets ?? new Map<number, ReplicaSet>();
   }
 
-  /** What it was told of a region last. */
+  /** Returns the latest that the node has heard of a region's primary. */
   placed(region: number): PlacedRegion | undefined {
-    return this.#running?.appointments?.region(region);
+    return this.#parts?.appointments.region(region);
   }
 
   /** By what it was told last. */
@@ -122,56 +96,21 @@ export class RegionHost {
 
   /** Hands over what it is primary of, where another copy can have it. */
   leave(): void {
-    this.life?.take('order', () => void this.#running?.appointments?.leave());
+    this.life?.take('order', () => void this.#parts?.appointments.leave());
   }
 
   run(life: VirtualProcess): void {
-    const { network, topology, regionInvariants, spaceInvariants } = this.#world;
-    const self = life.node;
-    const joined = network.join(life, (id) => topology.nodes.some((node) => node.id === id));
-    const isWhole = this.drives.size > 0;
-    this.#calls = [];
-    const own = { self, clock: life.clock, peers: joined };
-    const peers = isWhole ? this.#seen(withOwnLink(own), self) : joined;
-    const common = commonClockOf(this.#world, life, peers);
-    const links = { peers, clock: common.clock };
-    const running = isWhole ? this.#openWhole(life, links) : this.#openGateway(life, links);
-    const visits = new Visits({
-      clock: gatewayClockOf(this.#world, links.clock),
-      node: this.node,
-      calls: running.calls,
+    const peers = joinNetwork(this.#world, life);
+    const running = startShippedNode(this.#world, life, {
+      peers,
+      disks: {
+        openCopy: (name) => this.#openCopy(life, name),
+        setCopyAside: (name) => this.#setCopyAside(name),
+        ...this.store?.doors(life),
+      },
+      probe: { region: this.#probe(life, peers), received: (from, message) => this.#received(from, message) },
     });
-    this.#running = { ...running, visits, live: this.#openLive(running, links.clock) };
-    const { appointments, copies, route, spaces, store } = running;
-    regionInvariants.lives(this.node, this.sets);
-    if (spaces !== undefined) spaceInvariants.lives(this.node, spaces);
-    peers.listen({
-      received: (from, frame) => {
-        const message = decodePeerMessage(frame);
-        if (common.received(from, message)) return;
-        if (message.kind === 'notice') this.#world.notified?.(this.node, message);
-        if (message.kind === 'space') this.#moves(running, from, message);
-        else received(running, from, message);
-      },
-      up(node) {
-        common.up(node);
-        copies?.up(node);
-        store?.up(node);
-        appointments?.up(node);
-      },
-      lost(node) {
-        copies?.lost(node);
-        store?.lost(node);
-        appointments?.lost(node);
-        route.lost(node);
-      },
-    });
-    common.start();
-    copies?.start();
-    store?.start();
-    spaces?.start();
-    appointments?.start();
-    visits?.start();
+    if (life.alive) this.running = running;
   }
 
   /** What a player's link brings about where he is; without a process, nothing ever happens. */
@@ -186,32 +125,19 @@ export class RegionHost {
 
   /** Whom the gateway tells of its players; without a process, nobody. */
   visits(notify: (visits: Visits) => void): void {
-    const visits = this.#running?.visits;
+    const visits = this.#parts?.gateway.parts.visits;
     if (visits !== undefined) this.life?.take('order', () => notify(visits));
-  }
-
-  /** What its players watch; without a process, nobody is told anything. */
-  live(notify: (live: LiveQueries) => void): void {
-    const live = this.#running?.live;
-    if (live !== undefined) this.life?.take('order', () => notify(live));
-  }
-
-  /** Its gateway goes on with the calls of other features. */
-  become(features: readonly Feature[]): void {
-    for (const calls of this.#calls) calls.become(this.#world.topology, features);
-    this.visits((visits) => visits.start());
-    this.#running?.live?.codeChanged();
   }
 
   /** Asks a group; without a process, nobody ever answers. */
   ask(ask: Ask): void {
-    this.life?.take('order', () => this.#running?.route.ask(ask));
+    this.life?.take('order', () => this.#parts?.route.ask(ask));
   }
 
   /** Asks a region as a player's frame does; `settle` is told what came back in bytes. */
   askRegion(call: RegionalCall, settle: (answer: RouteAnswer) => void): void {
     this.life?.take('order', () => {
-      const { calls, regional } = this.#running ?? {};
+      const { calls, regional } = this.#parts?.gateway.parts ?? {};
       const found = calls?.find(call.name);
       if (found === undefined) return;
       regional?.ask({
@@ -225,7 +151,8 @@ export class RegionHost {
   }
 
   ended(power: boolean, cause: unknown): void {
-    this.#running = undefined;
+    this.running = undefined;
+    this.#parts = undefined;
     for (const drive of this.drives.values()) drive.ended(power, cause);
     this.store?.ended(power, cause);
   }
@@ -236,126 +163,54 @@ export class RegionHost {
     return drives.some((drive) => drive.mayEndBy(cause));
   }
 
-  /** What a node sends to itself passes no link. */
-  #seen(peers: Peers, self: NodeId): Peers {
-    const send: Peers['send'] = (to, frame) => {
-      if (to === self) this.#world.regionInvariants.sent(self, self, frame);
-      peers.send(to, frame);
+  #probe(life: VirtualProcess, peers: Peers): RegionProbe {
+    const { plan, standsIn } = this.#world;
+    const { motion, regions } = plan;
+    const limits = regions && { ...regions, pieceMs: 0 };
+    return {
+      copies: { limits, watched: (region, machine, space) => this.#watched(region, machine, space) },
+      store: { limits, watched: (states) => this.store?.opens(states) },
+      spaces: (options) => (motion ? looseSpaces(this.#world, options, { life, peers, links: motion.links }) : options),
+      copiedSpace: (space) => this.#copiedSpace(space),
+      standsIn,
+      gatewayClock: plan.hasOneClock === true ? jumpingClock(life.clock) : undefined,
+      answered: (answer) => void (this.#heard = answer),
+      opened: (parts) => this.#opened(parts),
     };
-    return { ...peers, send };
   }
 
-  #openGateway(life: VirtualProcess, { peers, clock }: Links): Running {
-    const { random, topology, features } = this.#world;
-    const sender = new BatchedSender(clock, peers);
-    const groups = topology.groups;
-    const route = new Route({ clock, peers, sender, groups, firstNumber: random.uint32() });
-    const calls = this.#knowing(new GroupCalls({ route, logger: { log: () => {} }, topology, features }));
-    const nothing = { copies: undefined, appointments: undefined, spaces: undefined, store: undefined };
-    return { route, calls, ...this.#regional(calls, life), ...nothing };
+  #watched(region: RegionPlan, machine: StateMachine, space: SpaceRules): StateMachine {
+    const { copied, regionInvariants } = this.#world;
+    const watched = regionInvariants.watched(this.node, region, goingOn(machine, region.number, copied));
+    this.machines.set(region.number, watched);
+    this.spaceRules.set(region.number, space);
+    return watched;
   }
 
-  #openWhole(life: VirtualProcess, links: Links): Running {
-    const { plan, queue, random, topology, features, regionInvariants } = this.#world;
-    const { peers, clock } = links;
-    const setting = settingOf(this.#world, life, {
-      ...links,
-      random: random.split(`entropy ${this.node} at ${queue.nowUs}`),
-      openCopy: (name) => this.#openCopy(life, name),
-      setCopyAside: (name) => this.#setCopyAside(name),
-      ...this.store?.doors(life),
-    });
-    const sender = new BatchedSender(clock, peers);
-    const route = openRoute(setting, sender, (node) => appointments.isDoubted(node));
-    const copies = new RegionCopies(
-      setting,
-      new PeerEvents(route),
-      {
-        limits: plan.regions && { ...plan.regions, pieceMs: 0 },
-        watched: (region, machine, space) => {
-          const watched = regionInvariants.watched(
-            this.node,
-            region,
-            goingOn(machine, region.number, this.#world.copied),
-          );
-          this.machines.set(region.number, watched);
-          this.spaceRules.set(region.number, space);
-          return watched;
-        },
-      },
-      this.#spaceOf(() => spaces),
-    );
-    const store = this.store?.open(setting, { sender, route });
-    const heard = {
-      ask: (ask: Ask): void =>
-        route.ask({
-          ...ask,
-          answer: (answer) => {
-            this.#heard = answer;
-            ask.answer(answer);
-          },
-        }),
-    };
-    const calls = this.#knowing(new GroupCalls({ route: heard, logger: setting.doors.logger, topology, features }));
-    const spaces = this.#openSpaces(life, links, copies);
-    const placed = (region: PlacedRegion): void => {
-      const { number, primary, epoch } = region;
-      route.appointed(number, primary, epoch);
-      this.#world.spaceInvariants.touched(this.node);
-      spaces?.appointed(number, primary);
-    };
-    const appointments = openAppointments(setting, { sender, calls, copies, placed });
-    return { route, calls, ...this.#regional(calls, life), copies, appointments, spaces, store };
-  }
-
-  /** What its copies see of space: the shipped one where players hunt, and what a test says in a studio's test. */
-  #spaceOf(spaces: () => Spaces | undefined): CopiedSpace | undefined {
+  /** Rules see the node's own space, unless a studio's test says where its players stand. */
+  #copiedSpace(space: CopiedSpace): CopiedSpace {
     const { thingInvariants, virtualSpace } = this.#world;
-    const isHere = (region: number, player: PlayerId): boolean => spaces()?.residentsOf(region)?.has(player) === true;
-    return (
-      thingInvariants?.watched(
-        this.node,
-        spaceOf(
-          () => spaces() as Spaces,
-          () => true,
-        ),
-        isHere,
-      ) ?? virtualSpace
-    );
+    const isHere = (region: number, player: PlayerId): boolean =>
+      this.spaces?.residentsOf(region)?.has(player) === true;
+    return thingInvariants?.watched(this.node, space, isHere) ?? virtualSpace ?? space;
   }
 
-  #openSpaces(life: VirtualProcess, links: Links, copies: RegionCopies): Spaces | undefined {
-    const { plan, spaceInvariants, thingInvariants } = this.#world;
-    if (plan.motion === undefined) return undefined;
-    const touched = (): void => spaceInvariants.touched(this.node);
-    const spawns = thingInvariants && { spawnFor: (region: number, place: Place) => copies.spawnFor(region, place) };
-    return openSpaces(this.#world, life, { ...links, links: plan.motion.links, touched, ...spawns });
+  #opened(parts: ProbedRegionParts): void {
+    const { regionInvariants, spaceInvariants } = this.#world;
+    this.#parts = parts;
+    this.store?.opened(parts.store);
+    regionInvariants.lives(this.node, this.sets);
+    if (this.spaces !== undefined) spaceInvariants.lives(this.node, this.spaces);
   }
 
-  #moves({ spaces }: Running, from: NodeId, { region, body }: Extract<PeerMessage, { kind: 'space' }>): void {
-    const { spaceInvariants } = this.#world;
-    spaceInvariants.touched(this.node);
-    spaceInvariants.heard(this.node, from, region, body);
-    spaces?.received(from, region, body);
-  }
-
-  #regional(calls: GroupCalls, { node: self }: VirtualProcess): { readonly regional: RegionCalls } {
-    const { regions } = this.#world.topology;
-    const home = (regions.find(({ copies }) => copies[0] === self) ?? regions[0])?.name ?? '';
-    return { regional: new RegionCalls({ calls, self, regions, home, standsIn: () => undefined }) };
-  }
-
-  #knowing(calls: GroupCalls): GroupCalls {
-    this.#calls.push(calls);
-    return calls;
-  }
-
-  #openLive({ route, regional, store }: Running, clock: Clock): LiveQueries {
-    const { topology, features } = this.#world;
-    const asked = { ask: (ask: Ask): void => (ask.group === STORE && store !== undefined ? store : route).ask(ask) };
-    const calls = this.#knowing(new GroupCalls({ route: asked, logger: { log: () => {} }, topology, features }));
-    const regionFor = (player: PlayerId): number | undefined => regional.hears(player);
-    return new LiveQueries({ clock, calls, regionFor, survey });
+  #received(from: NodeId, message: PeerMessage): void {
+    const { notified, regionInvariants, spaceInvariants } = this.#world;
+    // The network reports all other frames when they leave. Frames of a node to itself pass no link.
+    if (from === this.node) regionInvariants.sent(from, from, encodePeerMessage(message));
+    if (message.kind === 'notice') notified?.(this.node, message);
+    // Notices and the answers of the global nodes may name another primary.
+    if (['space', 'notice', 'answer'].includes(message.kind)) spaceInvariants.touched(this.node);
+    if (message.kind === 'space') spaceInvariants.heard(this.node, from, message.region, message.body);
   }
 
   #openCopy(life: VirtualProcess, name: string): CopyStorage {
@@ -388,14 +243,11 @@ export class RegionHost {
   }
 }
 
-function received(running: Running, from: NodeId, message: PeerMessage): void {
-  const { appointments, copies, route, store } = running;
-  if (store?.received(from, message) === true) return;
-  if (copies?.received(from, message) === true) return;
-  if (message.kind === 'answer') route.answered(from, message);
-  else if (message.kind === 'leads') route.led(from, message);
-  else if (message.kind === 'beat-heard') appointments?.heard(from, message);
-  else if (message.kind === 'notice' && message.push === PLACEMENT_PUSH) {
-    appointments?.notify(message.value);
-  }
+/** A test makes the wall clock jump. Rate limits and the wait for a player who has left must count that time, too. */
+function jumpingClock(clock: Clock): Clock {
+  return {
+    ...clock,
+    monotonicMs: () => clock.wallMs(),
+    wakeAt: (atMs, wake) => clock.wakeAt(clock.monotonicMs() + atMs - clock.wallMs(), wake),
+  };
 }

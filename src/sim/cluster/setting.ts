@@ -52,6 +52,8 @@ export interface ClusterSetting extends Overheard {
   readonly copied?: CopiedStates | undefined;
   /** Where a test says that players stand; absent where rules can't ask for it. */
   readonly virtualSpace?: CopiedSpace | undefined;
+  /** Returns the name of the region that a test has put a player in. */
+  readonly standsIn?: ((player: number) => string | undefined) | undefined;
 }
 
 /** What a node's host needs to start a process. */

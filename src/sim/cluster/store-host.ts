@@ -1,15 +1,16 @@
-// The copy of features without one order at a simulated region node: the shipped one, on a drive of its own.
+// The disk of the CRDT store at a simulated region node, and the way of the simulator's players to that store.
 //
-// `region-host.ts` owns it, and hands it messages and asks.
+// `region-host.ts` owns it, and hands it the store of each process.
 import { Checkpoints } from '../../runtime/checkpoints.ts';
 import { COPY_CHECKPOINTS_KEPT, type CopyStorage } from '../../runtime/copy-journal.ts';
 import { Journal } from '../../runtime/journal.ts';
-import { ASK_DEADLINE_MS, type Ask, type Route, type RouteAnswer } from '../../services/calls/route.ts';
-import type { BatchedSender } from '../../services/calls/batched-sender.ts';
+import { ASK_DEADLINE_MS, type Ask, type RouteAnswer } from '../../services/calls/route.ts';
 import { Arrival } from '../../services/gateway/arrival.ts';
-import type { NodeDoors, NodeSetting } from '../../services/node-role.ts';
-import { Store } from '../../services/store/store.ts';
+import type { NodeDoors } from '../../services/node-role.ts';
+import type { Store } from '../../services/store/store.ts';
 import { STORE } from '../../wire/levels.ts';
+import type { ConvergentStates } from '../../world/convergent/states.ts';
+import type { FoundOn } from '../checks/region-invariants.ts';
 import type { StoreInvariants } from '../checks/store-invariants.ts';
 import type { StoredPart } from '../checks/store-levels.ts';
 import { Drive } from '../machine/drive.ts';
@@ -22,6 +23,8 @@ export class StoreHost {
   readonly #node: number;
   readonly #invariants: StoreInvariants;
   #store: Store | undefined;
+  /** The disk's condition when the process started. */
+  #found: FoundOn = { machineDied: true, isDamaged: false };
   /** Sessions at this process, by client; what they did elsewhere is learnt first. */
   #arrivals = new Map<number, { readonly session: number; readonly arrival: Arrival }>();
 
@@ -33,22 +36,22 @@ export class StoreHost {
     this.drive = new Drive({ ...world, random: world.random.split(`store drive ${node}`), durable });
   }
 
+  /** Call this when a process starts. */
   doors(life: VirtualProcess): Required<Pick<NodeDoors, 'openStore' | 'setStoreAside'>> {
+    const { machineDied, isDamaged, isOlder } = this.drive;
+    this.#found = { machineDied, isDamaged: isDamaged || isOlder };
     return { openStore: () => this.#openStorage(life), setStoreAside: () => this.#setAside() };
   }
 
-  open(setting: NodeSetting, ways: { readonly sender: BatchedSender; readonly route: Pick<Route, 'ask'> }): Store {
-    const { regions } = this.#world.plan;
-    const { machineDied, isDamaged, isOlder } = this.drive;
-    const store = new Store(setting, ways, {
-      limits: regions && { ...regions, pieceMs: 0 },
-      watched: (states) => this.#invariants.opens(this.#node, states),
-    });
-    const found = { machineDied, isDamaged: isDamaged || isOlder };
-    if (store.copy !== undefined) this.#invariants.lives(this.#node, store.copy, found);
+  /** The process is about to read the disk into these states. */
+  opens(states: ConvergentStates): void {
+    this.#invariants.opens(this.#node, states);
+  }
+
+  opened(store: Store): void {
+    if (store.copy !== undefined) this.#invariants.lives(this.#node, store.copy, this.#found);
     this.#store = store;
     this.#arrivals = new Map();
-    return store;
   }
 
   /** As a gateway asks for a player; one who was elsewhere is first told of here. */
@@ -68,7 +71,7 @@ export class StoreHost {
     known.arrival.after(() => store.ask(ask));
   }
 
-  /** The client goes on elsewhere: when he is back, what he did there is learnt. */
+  /** The client goes on elsewhere: when it's back, this copy first learns what it did there. */
   leaves(client: number): void {
     this.#arrivals.delete(client);
   }

@@ -1,7 +1,7 @@
 // The space of a simulated world in which tests say where players stand.
 //
 // `region-host.ts` hands it to the copies of regions in place of shipped spaces, so that rules ask who is near and players see
-// things. `sim/simulate` has one. Walks, links and frames are simulated elsewhere (`doors.ts`).
+// things. `sim/simulate` has one. Walks, links and frames are simulated elsewhere (`loose-spaces.ts`).
 import { distanceMm } from '../../base/earth.ts';
 import type { PlayerId } from '../../base/id.ts';
 import type { Notice } from '../../protocols/state-machine.ts';
@@ -44,7 +44,9 @@ export class VirtualSpace implements CopiedSpace {
   seenBy(player: PlayerId): readonly ShownRow[] {
     const place = this.#places.get(player);
     if (place === undefined) return [];
-    return [...this.#rows.values()].flatMap((rows) => [...rows.values()].filter((row) => this.#isNear(place, this.#placeIn(row), SIGHT_METRES)));
+    return [...this.#rows.values()].flatMap((rows) =>
+      [...rows.values()].filter((row) => this.#isNear(place, this.#placeIn(row), SIGHT_METRES)),
+    );
   }
 
   ofLog(region: number, notices: readonly Notice[]): readonly Notice[] {
@@ -68,8 +70,12 @@ export class VirtualSpace implements CopiedSpace {
   }
 
   near(region: number, place: Place, metres: number): readonly NearPlayer[] {
-    const near = [...this.#places].filter(([player, at]) => this.seenAt(region, player) !== undefined && this.#isNear(place, at, metres));
-    return near.sort(([, a], [, b]) => distanceMm(place, a) - distanceMm(place, b)).map(([player, { lat, lon }]) => ({ player, lat, lon }));
+    const near = [...this.#places].filter(
+      ([player, at]) => this.seenAt(region, player) !== undefined && this.#isNear(place, at, metres),
+    );
+    return near
+      .sort(([, a], [, b]) => distanceMm(place, a) - distanceMm(place, b))
+      .map(([player, { lat, lon }]) => ({ player, lat, lon }));
   }
 
   people(region: number): readonly Place[] {
@@ -77,8 +83,15 @@ export class VirtualSpace implements CopiedSpace {
   }
 
   thingsNear(region: number, place: Place): readonly Thing[] {
-    const rows = [...(this.#rows.get(region)?.values() ?? [])].filter((row) => this.#isNear(place, this.#placeIn(row), SIGHT_METRES));
-    return rows.map((row) => ({ of: row.of, key: JSON.stringify(row.key), place: this.#placeIn(row) ?? place, row: JSON.stringify(row.row) }));
+    const rows = [...(this.#rows.get(region)?.values() ?? [])].filter((row) =>
+      this.#isNear(place, this.#placeIn(row), SIGHT_METRES),
+    );
+    return rows.map((row) => ({
+      of: row.of,
+      key: JSON.stringify(row.key),
+      place: this.#placeIn(row) ?? place,
+      row: JSON.stringify(row.row),
+    }));
   }
 
   /** Nothing grows by itself in a test. */

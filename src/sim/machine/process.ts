@@ -59,6 +59,7 @@ export class VirtualProcess {
   };
   #busyUntilUs = 0;
   #callsLeft = Number.POSITIVE_INFINITY;
+  #isStepping = false;
 
   constructor(options: ProcessOptions) {
     this.#options = options;
@@ -123,11 +124,14 @@ export class VirtualProcess {
   #step(kind: StepKind, run: () => void): void {
     const { watcher } = this.#options;
     watcher.stepping(this, kind);
+    const wasStepping = this.#isStepping;
+    this.#isStepping = true;
     try {
       run();
     } catch (cause) {
       this.end(cause);
     }
+    this.#isStepping = wasStepping;
     if (this.alive) watcher.stepped(this);
   }
 
@@ -148,7 +152,13 @@ export class VirtualProcess {
     return Math.floor((this.#options.machine.monotonicUs - this.#originUs) / 1_000);
   }
 
+  /** A promise or a listener of a dead process may still run between steps. Nothing would catch `Killed` there. */
+  get #isGone(): boolean {
+    return !this.alive && !this.#isStepping;
+  }
+
   #wakeAt(atMs: number, wake: () => void): () => void {
+    if (this.#isGone) return () => {};
     this.touch();
     const { machine, queue, random, timerLateUsMax } = this.#options;
     let cancelled = false;
@@ -171,6 +181,7 @@ export class VirtualProcess {
   }
 
   #defer(run: () => void): void {
+    if (this.#isGone) return;
     this.touch();
     this.#deferred.push(run);
     if (this.#deferred.length > 1) return;

@@ -1,7 +1,6 @@
 // The calls of one player's session as a gateway hands them on: bytes for a log, and what judges need to know.
 //
-// `client.ts`, whose players draw what they do, asks by it, and so do the players of a studio's tests
-// (`simulate/player.ts`).
+// `client.ts`, whose players draw what they do, asks by it. So does `game.call` in a studio's test.
 import { InvalidInputError, type Outcome, rejected } from '../../base/errors.ts';
 import type { GroupCall } from '../../services/calls/group-calls.ts';
 import type { RegionPlan } from '../../services/topology/topology.ts';
@@ -48,7 +47,8 @@ export function commandCall(
   const { plan, args, where, ack, number, answeredBelow } = asked;
   const { shards } = stage;
   const bytes = encodeWith(plan.args, args);
-  const carried = where === undefined && shards?.concerns(plan) === true ? shards.carried(plan, args, bytes) : undefined;
+  const carried =
+    where === undefined && shards?.concerns(plan) === true ? shards.carried(plan, args, bytes) : undefined;
   const body = encodeCommand({
     session,
     sessionExpiresAtMs: expiresAtMs,
@@ -64,10 +64,19 @@ export function commandCall(
   return { ...call, stored: storedPart(plan, { client, session, ack }) };
 }
 
-export function queryCall(stage: Stage, { client, player, session, shard }: Identity, { plan, args, where, ack }: SessionCall): Call {
+export function queryCall(
+  stage: Stage,
+  { client, player, session, shard }: Identity,
+  { plan, args, where, ack }: SessionCall,
+): Call {
   const body = encodeQuery({ player, call: plan.name, args: encodeWith(plan.args, args) });
   const isAtHome = stage.shards !== undefined && plan.isAtHome === true;
-  const call = stage.newCall(isAtHome ? { ...plan, group: shard } : plan, body, { session: 0, number: 0 }, regionalPart(plan, client, where));
+  const call = stage.newCall(
+    isAtHome ? { ...plan, group: shard } : plan,
+    body,
+    { session: 0, number: 0 },
+    regionalPart(plan, client, where),
+  );
   return { ...call, stored: storedPart(plan, { client, session, ack }) };
 }
 
@@ -78,7 +87,12 @@ export function serviceCall(stage: Stage, plan: GroupCall, args: unknown): Call 
 }
 
 /** Asks until there is a decision. */
-export function askUntilDecided(stage: Stage, gateway: () => number, call: Call, decided: (reply: Reply) => void): void {
+export function askUntilDecided(
+  stage: Stage,
+  gateway: () => number,
+  call: Call,
+  decided: (reply: Reply) => void,
+): void {
   stage.ask(gateway(), call, (ended) => {
     if (ended.kind === 'answered') {
       decided(stage.answered(call, ended));
@@ -113,13 +127,21 @@ export interface OutsideCall {
 }
 
 /** Asks until there is a decision, or an answer was lost: nothing says then whether a command has happened. */
-export function callFromOutside(stage: Stage, { name, args, region }: OutsideCall, settle: (outcome: Outcome<unknown>) => void): void {
+export function callFromOutside(
+  stage: Stage,
+  { name, args, region }: OutsideCall,
+  settle: (outcome: Outcome<unknown>) => void,
+): void {
   const plan = stage.calls.get(name);
   if (plan === undefined) return settle(rejected('unknown-call' satisfies CommonRefusal));
   if (plan.by !== 'operator' && plan.by !== 'service') {
     throw new InvalidInputError(`${name} is a call of players: make it as one, with game.player('ann')`);
   }
-  const asked = { plan, args: plan.args.parse(args, 'args'), where: plan.group === undefined ? { region, ack: undefined, msOld: undefined } : undefined };
+  const asked = {
+    plan,
+    args: plan.args.parse(args, 'args'),
+    where: plan.group === undefined ? { region, ack: undefined, msOld: undefined } : undefined,
+  };
   const call: Call =
     plan.mode === 'query'
       ? queryCall(stage, NOBODY, asked)
@@ -143,7 +165,11 @@ export function callFromOutside(stage: Stage, { name, args, region }: OutsideCal
 }
 
 /** What judges must know of an ask that ended without a decision. */
-export function noteUndecided(answerChecker: AnswerChecker, call: Call, ended: Exclude<Ended, { kind: 'answered' }>): void {
+export function noteUndecided(
+  answerChecker: AnswerChecker,
+  call: Call,
+  ended: Exclude<Ended, { kind: 'answered' }>,
+): void {
   if (ended.kind === 'unavailable') answerChecker.unavailable += 1;
   if (ended.kind !== 'uncertain') return;
   answerChecker.uncertain += 1;

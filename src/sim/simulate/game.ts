@@ -1,50 +1,50 @@
 // A whole world in a studio's test: nodes, links and disks in virtual time, players with typed calls, faults by name.
 //
-// `index.ts` opens one. It's the shipped simulator without its own players and faults, and every check of
-// `bluemarble sim` runs here, too. What fails is thrown with the seed and the end of the story.
+// `index.ts` opens one. The nodes are the shipped ones, and the test brings the players and the faults. The simulator
+// checks logs, disks and copies after every step. An error is thrown with the seed and the end of the timeline.
 import { InvalidInputError, type Outcome } from '../../base/errors.ts';
 import { playerId } from '../../base/id.ts';
 import { Random } from '../../base/random.ts';
 import { type Carrier, facing, partOf } from '../../client/facing.ts';
 import type { Pending } from '../../client/world-calls.ts';
-import { type OpenedSession, register } from '../../wire/calls.ts';
-import { groupCalls, misreadCalls } from '../../services/calls/group-calls.ts';
+import type { CodedFeatures } from '../../services/topology/live-features.ts';
 import type { StudioCode } from '../../services/topology/log-rules.ts';
 import { SavedCode } from '../../services/topology/saved-code.ts';
 import {
   type LogFeatures,
   logFeaturesOf,
-  type RegionPlan,
+  seedTopology,
   type Topology,
   withLogFeatures,
 } from '../../services/topology/topology.ts';
 import type { Place } from '../../wire/calls.ts';
-import { decodeWith } from '../../wire/schema.ts';
 import { VISITS } from '../../wire/visit-calls.ts';
 import { worldFeatures } from '../../presets/catalogue.ts';
+import { refuseUnsound } from '../../presets/sound-features.ts';
+import { withAllFeatures } from '../../presets/world-topology.ts';
 import type { Feature } from '../../world/feature.ts';
 import { MOVED_PUSH } from '../../world/shown-rows.ts';
+import { isSetup } from '../../world/world-setup.ts';
 import { visitsBy } from '../../authoring/visits-feature.ts';
 import { BEHIND, type CopiedStates } from '../cluster/copied-state.ts';
 import { VirtualSpace } from '../cluster/virtual-space.ts';
 import { areLogsOpen, areRegionsLevel, haveLivingCopiesApplied, isGroupLevel } from '../cluster/levels.ts';
 import { JudgedWorld } from '../judged-world.ts';
+import type { VirtualProcess } from '../machine/process.ts';
 import type { MachineClock } from '../machine/queue.ts';
 import { calmPlan } from '../plan/plan.ts';
-import { askUntilDecided, callFromOutside, type OutsideCall, serviceCall, settleIn } from '../play/session-calls.ts';
+import { callFromOutside, type OutsideCall } from '../play/session-calls.ts';
 import { beganAs, worldMadeOf } from '../play/worlds.ts';
 import { positionIn } from './position.ts';
 import { passTime } from './pass-time.ts';
 import { msOf, type Span, VirtualTime } from './virtual-time.ts';
 import { placeOf, type Region, regionOf, type Victim } from './places.ts';
-import { HeldCalls, TestPlayer } from './player.ts';
+import { TestPlayer } from './player.ts';
 import { describeOutcome, describeViolation, Story } from './story.ts';
 import { WatchedRules } from './watched-rules.ts';
 
 /** Long after even a region has its first primary. */
 const SERVE_MS_MAX = 30_000;
-/** So long a client waits for an answer to its log-in. */
-const REGISTER_MS_MAX = 15_000;
 /** Connections of a node that is cut off break within so long. */
 const BREAKS_MS_MAX = 2_000;
 /** Copying more after each entry on each node would show in a test's time. */
@@ -80,10 +80,11 @@ export class SimulatedGame {
   readonly #rules: WatchedRules;
   /** Of a copied world. */
   readonly #code = new SavedCode();
-  readonly #held = new HeldCalls();
   readonly #random: Random;
   readonly #hasRegions: boolean;
   readonly #players = new Map<string, TestPlayer>();
+  /** The region of each player, by the player's number. A player stays in it at any gateway. */
+  readonly #regionNames = new Map<number, string>();
   /** What ends each cut, by region. */
   readonly #cuts = new Map<string, () => void>();
   readonly #beganMs: number;
@@ -92,26 +93,27 @@ export class SimulatedGame {
 
   constructor(features: readonly Feature[], { seed, regions, copy }: GameOptions) {
     this.#rules = new WatchedRules(copy === undefined ? 0 : BEHIND);
-    const world = worldMadeOf(features, { drawDeed: nobodyPlays, made: this.#made, placed: copy?.topology });
+    refuseUnsound(features);
+    const placed = copy?.topology ?? withAllFeatures(seedTopology({ world: 'simulated' }), features);
+    const made = worldMadeOf(features, { drawDeed: nobodyPlays, made: this.#made, placed });
+    // Staff can make gold and items in every world.
+    const world = { ...made, hasOwnMint: true };
     this.#hasRegions = regions || needsRegions(features);
     this.#random = new Random(`test ${seed}`);
     this.#space = new VirtualSpace(world.topology.regions, () => this.#wallMs);
     this.#judged = new JudgedWorld({
       virtualSpace: this.#space,
+      standsIn: (player) => this.#regionNames.get(player),
       plan: calmPlan(seed, { hasRegions: this.#hasRegions, hasStore: this.#hasRegions }),
-      world: copy === undefined ? world : { ...world, studio: this.#codeOf(copy, world.features), hasOwnMint: true },
+      world: copy === undefined ? world : { ...world, studio: this.#codeOf(copy, world.features) },
       topology: world.topology,
       smallStateBytes: SMALL_STATE_BYTES,
       copied: copy?.states,
       note: (node, what) => {
         if (this.#isNoting) this.#story.happens(node === 0 ? 'world' : `node ${node}`, what);
       },
-      notified: (gateway, { player, region, push, value }) => {
-        if (push === MOVED_PUSH) return this.#space.stands(playerId(player), JSON.parse(value) as Place);
-        for (const each of this.#players.values()) {
-          const isMeant = player === 0 ? region === each.region.number : player === each.player;
-          if (isMeant && each.gateway === gateway) each.pushed(push, JSON.parse(value));
-        }
+      notified: (_gateway, { player, push, value }) => {
+        if (push === MOVED_PUSH) this.#space.stands(playerId(player), JSON.parse(value) as Place);
       },
       failed: (fault) => {
         if (this.#rules.failed(fault)) this.#story.happens('world', `${fault.at} threw ${String(fault.cause)}`);
@@ -155,30 +157,23 @@ export class SimulatedGame {
   async player(name: string, at: Region = 'eu'): Promise<object> {
     this.#mustLive();
     const region = regionOf(at, this.#judged.cluster.world.topology);
-    if (this.#players.get(name)?.isClosed === false) {
+    if (this.#players.get(name)?.isLoggedOut === false) {
       throw new InvalidInputError(
         `there is a player "${name}" already: keep what game.player('${name}') gave you, or choose another name`,
       );
     }
-    const opened = await this.#register(name, region);
     const surrounding = {
       judged: this.#judged,
       time: this.#time,
       story: this.#story,
       rules: this.#rules,
-      held: this.#held,
       random: this.#random,
     };
-    const player = new TestPlayer(surrounding, {
-      name,
-      region,
-      opened,
-      shard: await this.#settle(opened.player, region),
-    });
+    const player = new TestPlayer(surrounding, name, region);
     this.#players.set(name, player);
+    await player.logIn();
+    this.#regionNames.set(player.player, region.name);
     this.#story.happens(name, `enters in ${at}`);
-    // The gateway notifies features that hear of players.
-    void player.gateway;
     await player.openHoldings();
     const carrier = {
       ask: (...words: Parameters<TestPlayer['ask']>) => this.#ask(player, words),
@@ -187,8 +182,8 @@ export class SimulatedGame {
       failed: (error: Error) => this.#story.addTo(error),
     };
     return facing(carrier, {
-      session: { player: opened.player, close: () => player.close() },
-      position: positionIn(this.#space, playerId(opened.player)),
+      session: { player: player.player, close: () => player.close() },
+      position: positionIn(this.#space, playerId(player.player)),
     });
   }
 
@@ -243,7 +238,6 @@ export class SimulatedGame {
     this.#cuts.clear();
     this.#judged.nemesis.heal();
     await this.#untilServed('heal');
-    this.#relink();
     this.#throwUnasked();
   }
 
@@ -257,16 +251,14 @@ export class SimulatedGame {
     const { world } = this.#judged.cluster;
     const made = worldFeatures(features).map(this.#made);
     const topology = withLogFeatures(beganAs({ digest: world.studio?.digest ?? '', world }, world.topology), logs);
-    this.#held.hold(misreadCalls(this.#judged.workload.calls, groupCalls(topology, made)));
-    await this.#time.untilTrue(() => !this.#held.areUnderWay, SERVE_MS_MAX);
+    await this.#holdCalls({ features: made, digest, logs: logFeaturesOf(topology) });
     this.#code.keep(digest, made);
     world.topology = topology;
     world.features = made;
     if (world.studio !== undefined) world.studio = { ...world.studio, digest };
     this.#code.want(digest, logFeaturesOf(topology));
     const { cluster } = this.#judged;
-    for (const region of cluster.regions.values()) region.become(made);
-    this.#held.release();
+    for (const { life, running } of cluster.regions.values()) life?.take('order', () => running?.become?.());
     const isOver = (): boolean => this.#code.refusal !== undefined || areLogsOpen(cluster);
     const isInTime = await this.#time.untilTrue(isOver, SERVE_MS_MAX);
     const why =
@@ -298,6 +290,7 @@ export class SimulatedGame {
 
   async #askFromOutside(asked: OutsideCall): Promise<Outcome<unknown>> {
     this.#mustLive();
+    this.#mustBeServed(asked.name);
     const notify = this.#story.calls('operator', asked.name, asked.args);
     const outcome = await this.#time.until<Outcome<unknown>>((settle) =>
       callFromOutside(this.#judged.workload, asked, settle),
@@ -310,47 +303,26 @@ export class SimulatedGame {
 
   #ask(player: TestPlayer, words: Parameters<TestPlayer['ask']>): ReturnType<TestPlayer['ask']> {
     this.#mustLive();
+    this.#mustBeServed(words[0]);
     return player.ask(...words);
   }
 
-  /** Players whose gateway is gone, or began anew, have a link again. */
+  /** Players whose gateway has died move to another one. */
   #relink(): void {
-    for (const player of this.#players.values()) void player.gateway;
+    for (const player of this.#players.values()) player.checkLink();
   }
 
-  #register(name: string, region: RegionPlan): Promise<OpenedSession> {
-    const { queue, workload } = this.#judged;
-    const plan = workload.calls.get('accounts.register');
-    if (plan === undefined) throw new InvalidInputError('this world has no accounts, so nobody can play in it');
-    // Whatever a gateway would refuse, too.
-    register.args.parse({ name, password: 'of a simulated player' }, 'a player');
-    // The same registration again opens another session.
-    const call = serviceCall(workload, plan, { name, credential: new Uint8Array(1), nonce: `of ${name}` });
-    return this.#time.until((settle, fail) => {
-      queue.after(REGISTER_MS_MAX * 1_000, () => {
-        fail(
-          new InvalidInputError(
-            `"${name}" can't register in ${region.name} while so much of the world is down: await game.heal() first`,
-          ),
-        );
-      });
-      askUntilDecided(
-        workload,
-        () => region.copies[0] ?? 0,
-        call,
-        (reply) => {
-          if (reply.kind === 'done') settle(decodeWith(plan.value, reply.value) as OpenedSession);
-          else fail(new InvalidInputError(`"${name}" can't register: ${reply.reason}`));
-        },
-      );
-    });
-  }
-
-  /** The log in which a new player lives, where several share the economy; else 0. */
-  #settle(player: number, region: RegionPlan): Promise<number> {
-    const { workload } = this.#judged;
-    if (workload.shards === undefined) return Promise.resolve(0);
-    return this.#time.until((settle) => settleIn(workload, () => region.copies[0] ?? 0, player, settle));
+  /** Gateways pause the calls that the next code would misread. Resolves once none of those is under way. */
+  async #holdCalls(next: CodedFeatures): Promise<void> {
+    const holding = new Set<VirtualProcess>();
+    for (const { life, running } of this.#judged.cluster.regions.values()) {
+      if (life === undefined) continue;
+      holding.add(life);
+      life.take('order', () => void running?.hold?.(next)?.then(() => holding.delete(life)));
+    }
+    this.#time.needsPromises(holding, true);
+    await this.#time.untilTrue(() => [...holding].every(({ alive }) => !alive), SERVE_MS_MAX);
+    this.#time.needsPromises(holding, false);
   }
 
   async #untilServed(what: string): Promise<void> {
@@ -364,10 +336,15 @@ export class SimulatedGame {
     throw this.#story.addTo(new Error(`the world did not ${what} within ${SERVE_MS_MAX / 1_000} s of its time`));
   }
 
-  #mustHaveRegions(victim: string): void {
+  #mustBeServed(call: string): void {
+    const feature = this.#judged.workload.calls.get(call)?.feature;
+    if (feature !== undefined && REGIONS.has(feature.promise)) this.#mustHaveRegions(`region for ${call}`);
+  }
+
+  #mustHaveRegions(what: string): void {
     if (this.#hasRegions) return;
     throw new InvalidInputError(
-      `there is no ${victim}, since no feature of this world needs regions: write simulate(world, { regions: true })`,
+      `there is no ${what}, since no feature of this world needs regions: write simulate(world, { regions: true })`,
     );
   }
 
@@ -411,8 +388,10 @@ export class SimulatedGame {
   }
 }
 
-export function needsRegions(features: readonly Feature[]): boolean {
-  return features.some(({ promise }) => REGIONS.has(promise));
+/** Stock features count only if the world lists them. */
+function needsRegions(features: readonly Feature[]): boolean {
+  const listed = features.find(isSetup)?.listed.flatMap((each) => each.features) ?? [];
+  return [...features, ...listed].some(({ promise }) => REGIONS.has(promise));
 }
 
 /** Clocks that jump would have a log take every gateway for dead, with all players there. */

@@ -9,7 +9,7 @@ import type { Pending } from '../../client/world-calls.ts';
 import type { LogFeatures } from '../../services/topology/topology.ts';
 import type { DrawDeed, Known } from '../../world/deed.ts';
 import type { Feature } from '../../world/feature.ts';
-import { type CopiedWorld, needsRegions, SimulatedGame } from './game.ts';
+import { type CopiedWorld, SimulatedGame } from './game.ts';
 import type { Region, Victim } from './places.ts';
 import { PausedCallError } from './watched-rules.ts';
 
@@ -20,7 +20,14 @@ const CALLS = 160;
 const CALLS_AFTER = 40;
 /** Why a call is refused that players made by the one file, and a gateway read by the other. */
 const OF_OTHER_FILE: ReadonlySet<string> = new Set(['unknown-call', 'bad-arguments']);
-const NOBODY: Known = { players: [1, 2, 3, 4], items: new Map(), offers: [], jobs: new Map(), guilds: [], locks: new Map() };
+const NOBODY: Known = {
+  players: [1, 2, 3, 4],
+  items: new Map(),
+  offers: [],
+  jobs: new Map(),
+  guilds: [],
+  locks: new Map(),
+};
 
 /** A studio's features, and what players do with them. */
 export interface PlayedCode {
@@ -51,8 +58,9 @@ export interface Rehearsed {
 }
 
 export async function rehearse(rehearsal: Rehearsal): Promise<Rehearsed> {
-  const { copy, seed, before, after } = rehearsal;
-  const game = new SimulatedGame(before.features, { seed, regions: after !== undefined && needsRegions(after.features), copy });
+  const { copy, seed, before } = rehearsal;
+  // A copied log may hold events that are on their way to regions.
+  const game = new SimulatedGame(before.features, { seed, regions: true, copy });
   const run = new Run(rehearsal, game);
   try {
     await game.start();
@@ -121,8 +129,14 @@ class Run implements Rehearsed {
     const cutOff = victim?.startsWith('primary') === true ? undefined : region;
     const steps: readonly Step[] = [
       { atCall: change, act: () => this.#publish() },
-      { atCall: change + random.integer(-8, 8), act: () => victim === undefined || this.#strikes(() => this.#game.kill(victim)) },
-      { atCall: random.integer(1, CALLS / 2), act: () => cutOff === undefined || this.#strikes(() => this.#game.cut(cutOff)) },
+      {
+        atCall: change + random.integer(-8, 8),
+        act: () => victim === undefined || this.#strikes(() => this.#game.kill(victim)),
+      },
+      {
+        atCall: random.integer(1, CALLS / 2),
+        act: () => cutOff === undefined || this.#strikes(() => this.#game.cut(cutOff)),
+      },
     ];
     return steps.toSorted((a, b) => a.atCall - b.atCall);
   }
@@ -159,14 +173,18 @@ class Run implements Rehearsed {
         await this.#call(player, random);
       }
     };
-    await Promise.all(players.map((player, place) => play(player, this.#random.split(`player ${place} until ${calls}`))));
+    await Promise.all(
+      players.map((player, place) => play(player, this.#random.split(`player ${place} until ${calls}`))),
+    );
   }
 
   async #call(player: object, random: Random): Promise<void> {
     const { call, args } = this.#drawDeed(random, 1, NOBODY);
     const [feature = '', name = ''] = call.split('.');
     const stage = this.#stage;
-    const calls = player as Readonly<Record<string, Readonly<Record<string, (args: unknown) => Pending<unknown, string>>>>>;
+    const calls = player as Readonly<
+      Record<string, Readonly<Record<string, (args: unknown) => Pending<unknown, string>>>>
+    >;
     try {
       const outcome = await calls[feature]?.[name]?.(args);
       if (outcome?.kind === 'done' || outcome?.kind === 'rejected') this.decided += 1;

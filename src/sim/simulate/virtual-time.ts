@@ -23,6 +23,8 @@ export class VirtualTime {
   readonly #judged: Pick<JudgedWorld, 'queue' | 'verdicts'>;
   readonly #whyEnded: () => Error;
   readonly #waiting = new Set<Ended>();
+  /** While anybody is in here, each step is a turn of its own. */
+  readonly #needingPromises = new Set<object>();
   #lingersUntilUs = 0;
   #isTurning = false;
   #isNews = false;
@@ -79,6 +81,15 @@ export class VirtualTime {
     this.#isNews = true;
   }
 
+  /**
+   * Promises run only between turns, and a turn may take seconds of virtual time. While `who` waits for a part of a node
+   * that uses promises, they run after each step.
+   */
+  needsPromises(who: object, isNeeded: boolean): void {
+    if (isNeeded) this.#needingPromises.add(who);
+    else this.#needingPromises.delete(who);
+  }
+
   #turn(): void {
     if (this.#isTurning) return;
     this.#isTurning = true;
@@ -100,6 +111,7 @@ export class VirtualTime {
       const isAwaited = this.#waiting.size > 0;
       if (!isAwaited && (this.listeners === 0 || queue.nowUs >= this.#lingersUntilUs)) return false;
       queue.step(isAwaited ? Number.POSITIVE_INFINITY : this.#lingersUntilUs);
+      if (this.#needingPromises.size > 0) break;
     }
     return true;
   }

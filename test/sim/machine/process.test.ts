@@ -59,7 +59,8 @@ test('a process dies between any two calls of its doors, and then none lets anyt
   assert.equal(ends.length, 1);
   assert.ok(ends[0] instanceof Killed);
   process.take('order', () => assert.fail('it is dead'));
-  assert.throws(() => process.clock.defer(() => {}), Killed);
+  assert.throws(() => process.touch(), Killed);
+  process.clock.defer(() => assert.fail('it is dead'));
   while (queue.step(1_000));
 });
 

@@ -1,0 +1,74 @@
+// A connection between a test's player and the gateway of a simulated node. It takes the place of a WebSocket.
+//
+// `simulated-client.ts` opens one each time the client dials. Frames keep their order, and none is lost while it's open.
+import type { PlayerLink, PlayerListener } from '../../runtime/ports.ts';
+import type { VirtualProcess } from '../machine/process.ts';
+import type { EventQueue } from '../machine/queue.ts';
+
+/** The time between a player and the gateway, one way. */
+const TRAVEL_US = 200;
+
+export interface GatewayEnd {
+  readonly life: VirtualProcess;
+  readonly players: PlayerListener;
+}
+
+export interface ClientEnd {
+  /** The client's number for this connection. */
+  readonly number: number;
+  received(text: string): void;
+  /** The gateway has closed the connection with this WebSocket code. */
+  closed(code: number): void;
+}
+
+export class GatewayLink {
+  readonly number: number;
+  readonly #queue: EventQueue;
+  readonly #gateway: GatewayEnd;
+  readonly #link: PlayerLink;
+  #isClosed = false;
+
+  constructor(queue: EventQueue, gateway: GatewayEnd, client: ClientEnd) {
+    this.number = client.number;
+    this.#queue = queue;
+    this.#gateway = gateway;
+    this.#link = {
+      number: client.number,
+      sendText: (text) => this.#toClient(() => client.received(text)),
+      // Only players who walk get binary frames, and a test's players don't.
+      sendBinary: () => false,
+      queuedBytes: () => 0,
+      close: (code) => {
+        this.#toClient(() => client.closed(code));
+        this.close();
+      },
+    };
+    this.#toGateway((players) => players.opened(this.#link));
+  }
+
+  /** Whether the gateway's process has ended. */
+  get isDead(): boolean {
+    return !this.#gateway.life.alive;
+  }
+
+  send(text: string): void {
+    if (!this.#isClosed) this.#toGateway((players) => players.text(this.#link, text));
+  }
+
+  close(): void {
+    if (this.#isClosed) return;
+    this.#isClosed = true;
+    this.#toGateway((players) => players.closed(this.#link));
+  }
+
+  #toGateway(arrive: (players: PlayerListener) => void): void {
+    const { life, players } = this.#gateway;
+    this.#queue.after(TRAVEL_US, () => life.take('frames', () => arrive(players)));
+  }
+
+  #toClient(arrive: () => void): boolean {
+    if (this.#isClosed || this.isDead) return false;
+    this.#queue.after(TRAVEL_US, arrive);
+    return true;
+  }
+}
