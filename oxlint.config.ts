@@ -26,8 +26,8 @@ export const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
   dashboard: ['base', 'wire', 'client'],
   verify: ['base'],
   crowd: PARTS,
-  host: [...PARTS, 'crowd'],
-  codegen: [...PARTS, 'host', 'crowd'],
+  codegen: ['base', 'wire'],
+  host: [...PARTS, 'crowd', 'codegen'],
   sim: [...PARTS.filter((room) => room !== 'adapters'), 'authoring'],
   chaos: [...PARTS, 'host', 'crowd'],
   dev: [...PARTS, 'host', 'sim'],
@@ -71,10 +71,7 @@ function restrictImports(
   }
   if (room === 'client') {
     const message = 'Clients import only the types that stock features offer.';
-    patterns.push(
-      { group: ['**/presets/*', '!**/presets/stock-offer.ts'], message },
-      { group: ['**/presets/stock-offer.ts'], allowTypeImports: true, message },
-    );
+    patterns.push({ group: ['**/presets/*'], allowTypeImports: true, message });
   }
   if (room === 'adapters') {
     patterns.push({ group: ['**/runtime/*', '!**/ports.ts'], message: 'Adapters know the ports alone.' });

@@ -88,8 +88,10 @@ test('no text in the engine or its services names a feature that a world can do 
   // `land` alone is also the ground that a region's players stand on.
   const naming = new RegExp(`['"\`](?!land')(${names.join('|')})['"\`.]|['"].* (${names.join('|')})\\.\\w.*['"]`);
   const lines = ['world', 'authoring', 'services'].flatMap(codeIn);
+  // The released `seedTopology` must return what it returned.
+  const released = "services/topology/topology.ts: features: ['chat', 'crafting'],";
   assert.deepEqual(
-    lines.filter((line) => naming.test(line) && !line.startsWith('services/topology/')),
+    lines.filter((line) => naming.test(line) && line !== released),
     [],
   );
 });
@@ -108,8 +110,8 @@ const faults: readonly (readonly [path: string, code: string, rule: string])[] =
   ['src/services/u.ts', "import '../presets/catalogue.ts';", 'no-restricted-imports'],
   ['src/presets/v.ts', "export type * from '../client/client.ts';", 'no-restricted-imports'],
   ['src/client/w.ts', "import { a } from '../presets/stock-offer.ts';\na();", 'no-restricted-imports'],
-  ['src/client/x.ts', "export type * from '../presets/catalogue.ts';", 'no-restricted-imports'],
-  ['src/host/y.ts', "import '../codegen/write-types.ts';", 'no-restricted-imports'],
+  ['src/client/x.ts', "export type * from '../stock/chat.ts';", 'no-restricted-imports'],
+  ['src/codegen/y.ts', "import '../host/lines.ts';", 'no-restricted-imports'],
   ['src/system/z.ts', 'export const now = Date.now();', 'no-restricted-globals'],
   ['src/stock/z.ts', 'export const some = Math.random();', 'no-restricted-properties'],
   ['src/demo/z.ts', 'setTimeout(() => 1, 1);', 'no-restricted-globals'],
