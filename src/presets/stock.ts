@@ -41,7 +41,7 @@ export const chat: ListedFeature<'chat'> = listed('chat', [chatFeature]);
 export const friends: ListedFeature<'friends'> = listed('friends', [friendsFeature]);
 
 /** Players found guilds with ranks and a treasury. */
-export const guilds: ListedFeature<'guilds'> = listed('guilds', [guildsFeature, succession]);
+export const guilds: ListedFeature<'guilds'> = listed('guilds', [guildsFeature, registrar, succession]);
 
 /** One player at a time holds a named lock, for a limited time. */
 export const locks: ListedFeature<'locks'> = listed('locks', [locksFeature]);
@@ -56,7 +56,11 @@ export const reports: ListedFeature<'reports'> = listed('reports', [reportsFeatu
 export const rewards: ListedFeature<'rewards'> = listed('rewards', [rewardsFeature]);
 
 /** Players see which guild members are online, even during a network split. It needs `guilds`. */
-export const roster: ListedFeature<'roster'> = listed('roster', [rosterFeature, registrar]);
+export const roster: ListedFeature<'roster'> = {
+  ...listed('roster', [rosterFeature]),
+  // It sends its tasks to `registrar`, which comes with `guilds`.
+  needs: ['guilds'],
+};
 
 /** Players gather materials and craft items with the demo's recipes. */
 export const crafting: ListedFeature<'crafting'> = listed('crafting', [craftingFeature]);

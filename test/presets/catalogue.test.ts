@@ -66,7 +66,7 @@ test("without options, a studio's feature replaces the stock one, and those that
 test('a file with options has the listed features with their helpers, and no other stock feature', () => {
   assert.deepEqual(namesOf(worldFeatures(world({}, { stock: [] }))), [...namesOf(systemFeatures), SETUP]);
   assert.deepEqual(beyondTheSystem(world({ shop: feature('linearizable', {}) }, { stock: [chat, mail, guilds] })), [
-    ...['guilds', 'succession', 'mail', 'mail-staff', 'chat'],
+    ...['guilds', 'registrar', 'succession', 'mail', 'mail-staff', 'chat'],
     ...[SETUP, 'shop'],
   ]);
   const everything = worldFeatures(world({}, { stock: listableFeatures }));

@@ -18,7 +18,10 @@ export function storeFeatures(features: readonly Feature[]): readonly Convergent
   return features.filter(isConvergent);
 }
 
-/** Listed stock features may send events to the store even if no feature there handles them. The store then drops them. */
+/**
+ * A world with options has a store even if no feature runs there. Erasures wait for its answer, and it drops the events
+ * that stock features send to a feature that the world lacks.
+ */
 export function hasStore(features: readonly Feature[]): boolean {
-  return features.some(isConvergent) || (setupOf(features)?.stock.length ?? 0) > 0;
+  return features.some(isConvergent) || setupOf(features) !== undefined;
 }
