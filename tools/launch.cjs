@@ -30,6 +30,8 @@ const PROGRAM = {
   built: 'dist/cli/main.js',
   sources: ['src', 'package.json', 'package-lock.json'],
 };
+/** `npm start` creates a new world from this file, unless `--world` names another. */
+const DEMO = path.join(ROOT, 'examples', 'demo.ts');
 /** These test the sources themselves, and need what no bundle has. */
 const DRILLS = ['chaos', 'sim'];
 /** Where npm clones a repository that somebody installs from, to pack it and remove it. */
@@ -44,7 +46,8 @@ function launch(words) {
     const node = finder.findNode();
     installWhenNeeded(node);
     linkCommand();
-    if (!build(PAGE, node)) finder.say('the page that shows the world in a browser could not be built; all else works.');
+    if (!build(PAGE, node))
+      finder.say('the page that shows the world in a browser could not be built; all else works.');
     if (target.isBuilt && build(PROGRAM, node)) {
       newNode.runUntilItEnds(node, [path.join(ROOT, PROGRAM.built)].concat(target.words), environment());
       return;
@@ -63,7 +66,7 @@ class SetUpError extends Error {}
 function targetOf(words) {
   const rest = words.slice(1);
   const main = 'src/cli/main.ts';
-  if (words[0] === 'start') return { file: main, words: ['up'].concat(rest), isBuilt: true };
+  if (words[0] === 'start') return { file: main, words: ['up', '--default-world', DEMO].concat(rest), isBuilt: true };
   if (words[0] === 'command') return { file: main, words: rest, isBuilt: DRILLS.indexOf(rest[0]) === -1 };
   if (words[0] === 'test') return { file: 'tools/test.ts', words: rest, isBuilt: false };
   if (words[0] === 'prepare') {
@@ -164,9 +167,11 @@ function sourcesNow(places) {
   const visit = function (place) {
     const stats = fs.statSync(path.join(ROOT, place));
     if (!stats.isDirectory()) return hash.update([place, stats.size, stats.mtimeMs, ''].join('\n'));
-    fs.readdirSync(path.join(ROOT, place)).sort().forEach(function (name) {
-      visit(place + '/' + name);
-    });
+    fs.readdirSync(path.join(ROOT, place))
+      .sort()
+      .forEach(function (name) {
+        visit(place + '/' + name);
+      });
   };
   places.forEach(visit);
   return hash.digest('hex');

@@ -40,6 +40,7 @@ interface UpOptions extends AskOptions {
   readonly playersPort?: number;
   readonly trustProxy?: readonly string[];
   readonly world?: string;
+  readonly defaultWorld?: string;
   readonly shards?: number;
   readonly for?: number;
   readonly acceptLoss?: readonly string[];
@@ -82,6 +83,8 @@ export function upCommand(program: Command, script: string): void {
     .option('--only <nodes>', 'the nodes that run on this machine, if there are several machines: global-1,eu', names);
   withLinkOptions(up, 'with --only: ')
     .option('--world <file>', 'your features: a module whose default export lists them', folder)
+    // `npm start` in a clone names the demo this way.
+    .addOption(new Option('--default-world <file>').argParser(folder).hideHelp())
     .option(
       '--engine <door=address>',
       'use your own PostgreSQL, Redis, Kafka or etcd: see `bluemarble engines`; also --service',
@@ -136,6 +139,7 @@ async function start(options: UpOptions, script: string): Promise<void> {
     folder: data,
     topologyFile: options.topology,
     worldFile: options.world,
+    defaultFile: options.defaultWorld,
     basePort: options.port,
     shards: options.shards,
     only,

@@ -22,6 +22,7 @@ import {
   refuseFewerShards,
 } from './machines/joining.ts';
 import { fileForStart, isSameFiles, readAsInWorld } from './code/code-levels.ts';
+import { defaultFileFor, type DefaultWorldWish } from './code/default-world.ts';
 import { isCodeKept, keptFile, remembered, todaysStock } from './code/kept-code.ts';
 import { printResult } from './lines.ts';
 import { toType, unknownName } from './refusals.ts';
@@ -134,7 +135,7 @@ function linesOf({ world, former, changes }: PlannedWorld, { logs }: ChangeTrial
   ];
 }
 
-export interface UpWish {
+export interface UpWish extends DefaultWorldWish {
   readonly folder: string;
   /** A topology file of one's own; `undefined`: the world in the folder, or a new default one. */
   readonly topologyFile: string | undefined;
@@ -164,8 +165,9 @@ export interface PlannedWorld {
 
 /** What a start makes of the world in a folder: it writes nothing. Throws `StartError` for what can't be started. */
 export async function planUp(wish: UpWish, entropy: Entropy, askOthers: AskOthers): Promise<PlannedWorld> {
-  const { folder, topologyFile, worldFile, only } = wish;
+  const { folder, topologyFile, only } = wish;
   const found = spread(findWorld(folder, only), wish);
+  const worldFile = wish.worldFile ?? (await defaultFileFor(found, wish));
   const here = only ?? found?.here;
   const named = worldFile === undefined ? undefined : await readAsInWorld(found, worldFile);
   const topologyWith = (features: readonly Feature[] = []): OwnTopology | undefined =>

@@ -10,7 +10,9 @@ import { isAlive } from '../support/processes.ts';
 import { waitUntil } from '../support/wait-until.ts';
 
 const root: string = join(import.meta.dirname, '../..');
-const ECHO = 'console.log(JSON.stringify(process.argv.slice(2)));\n';
+/** Prints its words, with paths relative to the clone. */
+const ECHO = `console.log(JSON.stringify(process.argv.slice(2).map((word) => word.replace(process.cwd(), '.'))));\n`;
+const UP = '"up","--default-world","./examples/demo.ts"';
 const NEEDS_99 = '{ "type": "module", "engines": { "node": ">=99.0" } }';
 /** Where a package is a Node, this one is put into its place. */
 const PRETENDED_NPM = `
@@ -85,7 +87,7 @@ function launch(folder: string, ...words: readonly string[]): SpawnSyncReturns<s
 test('a new clone is installed once, with one line that says why', (context) => {
   const folder = makeClone(context);
   const first = launch(folder, 'start', '--players', '2');
-  assert.equal(first.stdout, '["up","--players","2"]\n');
+  assert.equal(first.stdout, `[${UP},"--players","2"]\n`);
   assert.match(first.stderr, /^bluemarble: installing .*`npm ci`, because node_modules is missing/);
   assert.match(first.stderr, /pretended npm ci/);
   const second = launch(folder, 'test', '--unit');
@@ -120,12 +122,14 @@ test('a failed installation ends in one sentence and code 2, and runs nothing', 
 
 test('a clone that yarn starts is installed by npm, since yarn knows no `ci`', (context) => {
   const folder = makeClone(context, { 'yarn.js': "console.log('yarn');\nprocess.exit(1);\n" });
-  writeFileSync(join(folder, 'npm'), `#!/bin/sh\nexec '${process.execPath}' '${folder}/npm-cli.cjs' "$@"\n`, { mode: 0o755 });
+  writeFileSync(join(folder, 'npm'), `#!/bin/sh\nexec '${process.execPath}' '${folder}/npm-cli.cjs' "$@"\n`, {
+    mode: 0o755,
+  });
   const { stdout, stderr } = spawnSync(process.execPath, [join(folder, 'tools/launch.cjs'), 'start'], {
     encoding: 'utf8',
     env: { ...environment(folder), npm_execpath: join(folder, 'yarn.js'), PATH: `${folder}:${process.env['PATH']}` },
   });
-  assert.equal(stdout, '["up"]\n');
+  assert.equal(stdout, `[${UP}]\n`);
   assert.match(stderr, /pretended npm ci/);
 });
 
@@ -160,7 +164,7 @@ test('the command is linked, and runs the sources of its clone', (context) => {
 test('where this Node is too old for the servers, npm fetches one, once', (context) => {
   const folder = makeClone(context, { 'bin/node/package.json': NEEDS_99, 'bin/node/package-lock.json': PINNED_NODE });
   const first = launch(folder, 'start');
-  assert.equal(first.stdout, '["up"]\n');
+  assert.equal(first.stdout, `[${UP}]\n`);
   assert.match(first.stderr, /^bluemarble: the servers need Node\.js 99\.0 or newer, and found .*: fetching .* once/);
   assert.equal(launch(folder, 'start').stderr, '');
 });
@@ -189,7 +193,7 @@ test('the program is built when a source has changed, was removed or put back, a
 const files = readdirSync('src');
 if (files.includes('broken.ts')) process.exit(1);
 mkdirSync('dist/cli', { recursive: true });
-writeFileSync('dist/cli/main.js', 'console.log("built of ' + files + '", ...process.argv.slice(2));');
+writeFileSync('dist/cli/main.js', 'console.log("built of ' + files + '", process.argv[2]);');
 console.log('building');
 `,
   });
@@ -204,7 +208,7 @@ console.log('building');
   rmSync(join(folder, 'src/a.ts'));
   assert.equal(start(), 'building, built of cli up\n');
   writeFileSync(join(folder, 'src/broken.ts'), '');
-  assert.equal(start(), '["up"]\n', "what can't be built runs as its source, and says why");
+  assert.equal(start(), `[${UP}]\n`, "what can't be built runs as its source, and says why");
 });
 
 test('the launcher ends as its child ends, by code and by signal', (context) => {

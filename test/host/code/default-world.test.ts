@@ -1,0 +1,89 @@
+// Which worlds get the demo's file from `npm start`, and which keep what they have.
+import assert from 'node:assert/strict';
+import { copyFileSync, mkdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import test, { type TestContext } from 'node:test';
+import demo from '../../../examples/demo.ts';
+import { systemEntropy } from '../../../src/adapters/node/secrets.ts';
+import { defaultFileFor } from '../../../src/host/code/default-world.ts';
+import { type PlannedWorld, planUp, type UpWish } from '../../../src/host/up.ts';
+import { publishWorld } from '../../../src/host/world-folder.ts';
+import { stockFeatures, worldFeatures } from '../../../src/presets/catalogue.ts';
+import { SETUP } from '../../../src/world/world-setup.ts';
+import { studioFolder } from '../../support/studio-folder.ts';
+
+/** Returns a copy of the demo's file, and a function that plans a start and stores the world. */
+function clone(t: TestContext) {
+  const root = studioFolder(t);
+  const [folder, defaultFile] = [join(root, 'data'), join(root, 'demo.ts')];
+  copyFileSync(join(import.meta.dirname, '../../../examples/demo.ts'), defaultFile);
+  mkdirSync(folder);
+  const start = async (more: Partial<UpWish>): Promise<PlannedWorld> => {
+    const wish = { folder, topologyFile: undefined, worldFile: undefined, basePort: undefined, ...more };
+    const plan = await planUp(wish, systemEntropy, () => assert.fail('one machine asks no other'));
+    publishWorld(plan.world);
+    return plan;
+  };
+  return { root, defaultFile, start };
+}
+
+test('the demo has every feature of a world without a file', () => {
+  const names = worldFeatures(demo).map(({ name }) => name);
+  assert.deepEqual(
+    stockFeatures.map(({ name }) => name).filter((name) => !names.includes(name)),
+    [],
+  );
+  assert.ok(names.includes(SETUP));
+});
+
+test('a new world gets the default file, and its next start changes nothing', async (t) => {
+  const { defaultFile, start } = clone(t);
+  assert.equal((await start({ defaultFile })).world.own?.file, defaultFile);
+  for (const next of [await start({ defaultFile }), await start({})])
+    assert.deepEqual([next.changes, next.world.own?.file], [[], defaultFile]);
+});
+
+test('a stored world without a file stays without one', async (t) => {
+  const { defaultFile, start } = clone(t);
+  assert.equal((await start({})).world.own, undefined);
+  const { changes, world } = await start({ defaultFile });
+  assert.deepEqual([changes, world.own], [[], undefined]);
+});
+
+test('a machine of a world on several machines never gets the default file', async () => {
+  assert.equal(await defaultFileFor(undefined, { defaultFile: '/clone/demo.ts', only: ['eu'] }), undefined);
+});
+
+test('a demo world finds its file after the clone was moved', async (t) => {
+  const { root, defaultFile, start } = clone(t);
+  await start({ defaultFile });
+  const moved = join(root, 'moved', 'demo.ts');
+  mkdirSync(join(root, 'moved'));
+  renameSync(defaultFile, moved);
+  const { changes, world } = await start({ defaultFile: moved });
+  assert.deepEqual([changes, world.own?.file], [[], moved]);
+});
+
+test("a studio's world never becomes the demo, even if its file is gone", async (t) => {
+  const { root, defaultFile, start } = clone(t);
+  const worldFile = join(root, 'mine.ts');
+  writeFileSync(worldFile, "import { world } from 'bluemarble';\nexport default world({}, { stock: [] });");
+  await start({ defaultFile, worldFile });
+  assert.equal((await start({ defaultFile })).world.own?.file, worldFile);
+  rmSync(worldFile);
+  await assert.rejects(start({ defaultFile }), /mine\.ts does not exist/);
+});
+
+test("a demo world takes a studio's file without options, and loses no feature", async (t) => {
+  const { root, defaultFile, start } = clone(t);
+  await start({ defaultFile });
+  const worldFile = join(root, 'mine.ts');
+  const notes = "feature('linearizable', { notes: table({ id: t.id }) })";
+  writeFileSync(
+    worldFile,
+    `import { feature, t, table, world } from 'bluemarble';\nexport default world({ notes: ${notes} });`,
+  );
+  const { changes } = await start({ defaultFile, worldFile });
+  assert.match(changes.join('\n'), /"notes"/);
+  assert.doesNotMatch(changes.join('\n'), /removed/);
+});
