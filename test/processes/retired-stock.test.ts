@@ -6,12 +6,13 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import test from 'node:test';
-import { stockFeatures } from '../../src/presets/catalogue.ts';
 import type { HoldingsView } from '../../src/wire/calls.ts';
-import { playerCalls } from '../../src/world/named-calls.ts';
-import { player, valueOf } from '../support/players.ts';
+import { unpack } from '../released/archive.ts';
+import { freeBasePort } from '../support/free-base-port.ts';
+import { untilNight } from '../support/nightly.ts';
+import { GATEWAYS, player, valueOf } from '../support/players.ts';
 import { PROGRAM } from '../support/program.ts';
-import { allUp, end, until, up, upSmall } from '../support/real-world.ts';
+import { allUp, end, folderOf, until, up, upSmall } from '../support/real-world.ts';
 import { studioFolder } from '../support/studio-folder.ts';
 import { waitUntil } from '../support/wait-until.ts';
 
@@ -19,9 +20,11 @@ const [WEST, EAST] = [4, 5];
 const LISTED = ['auctions', 'chat', 'friends', 'guilds', 'mail'];
 
 function source(stock: readonly string[], retired: readonly string[] = []): string {
-  return `import { world } from 'bluemarble';
+  return `import { feature, t, table, world } from 'bluemarble';
 import { ${LISTED.join(', ')} } from 'bluemarble/stock';
-export default world({}, { stock: [${stock.join(', ')}], newPlayers: { gold: 100, items: ['sword'] } });
+const waves = feature('linearizable', { rows: table({ player: t.player.key }) });
+const waving = waves.commands({ wave: ({ rows, player }) => rows.put({ player }) });
+export default world({ waving }, { stock: [${stock.join(', ')}], newPlayers: { gold: 100, items: ['sword'] } });
 export const retired = ${JSON.stringify(retired)};
 `;
 }
@@ -44,7 +47,7 @@ test('stock features leave a running world unless they hold goods, and return wi
     return run(world.folder, 'publish', file);
   };
   await until(world, allUp);
-  const who = { ports: [EAST, WEST].map((id) => basePort + id), calls: playerCalls(stockFeatures) };
+  const who = { ports: [EAST, WEST].map((id) => basePort + id) };
   const [ann, ben] = [await player(t, { ...who, name: 'ann' }), await player(t, { ...who, name: 'ben' })];
   const { items } = valueOf(await ann.ask('holdings.open')) as HoldingsView;
   valueOf(await ben.ask('holdings.open'));
@@ -96,4 +99,56 @@ test('stock features leave a running world unless they hold goods, and return wi
     assert.match(answers[place] ?? '', kept);
   }
   assert.equal(await end(again, 'SIGINT'), 0);
+});
+
+test('a saved file removes a stock feature in dev, and brings it back', { skip: untilNight }, async (t) => {
+  const [folder, port] = [studioFolder(t), await freeBasePort()];
+  const file = join(folder, 'world.ts');
+  writeFileSync(file, source(LISTED));
+  const words = [...PROGRAM, 'dev', '--json', '--port', String(port)];
+  const child = spawn(process.execPath, words, { cwd: folder, stdio: ['ignore', 'pipe', 'inherit'] });
+  t.after(() => child.kill('SIGKILL'));
+  let printed = '';
+  child.stdout.setEncoding('utf8').on('data', (part: string) => (printed += part));
+  const save = (next: string, news: RegExp): Promise<unknown> => {
+    printed = '';
+    writeFileSync(file, next);
+    return waitUntil(`dev prints ${news}`, () => news.test(printed));
+  };
+  await waitUntil('dev is ready', () => printed.includes('"ready"'));
+  const ann = await player(t, { name: 'ann', ports: [port + GATEWAYS['na-east']] });
+  valueOf(await ann.ask('holdings.open'));
+  valueOf(await ann.ask('guilds.found', { name: 'Kept Rangers' }));
+  const treasury = async (): Promise<string> => JSON.stringify(await ann.ask('guilds.treasury'));
+  valueOf(await ann.ask('guilds.deposit', { gold: 5 }));
+  await save(source([], LISTED), /"refused".*gold in 1 treasury/);
+  await waitUntil('the gold has arrived', async () => (await treasury()).includes('"gold":5'));
+  valueOf(await ann.ask('guilds.withdraw', { gold: 5 }));
+  await waitUntil('the gold has left', async () => (await treasury()).includes('"leaving":0'));
+  await save(`${source([], LISTED)}\n`, /"saved"/);
+  assert.match(await treasury(), /unknown-call/);
+  await save(source(LISTED), /"saved"/);
+  assert.match(JSON.stringify(await ann.ask('guilds.of', { player: ann.player })), /Kept Rangers/);
+  child.kill('SIGINT');
+  await once(child, 'exit');
+});
+
+test('a stopped world of a release retires stock features at its next start', { skip: untilNight }, async (t) => {
+  const [folder, port] = [folderOf(t), await freeBasePort()];
+  unpack('8791e2f-ended', folder);
+  const file = join(studioFolder(t), 'world.ts');
+  const retired = ['chat', 'land', 'reports'];
+  writeFileSync(file, `export default [];\nexport const retired = ${JSON.stringify(retired)};\n`);
+  for (const words of [['--world', file], []]) {
+    const world = up(t, folder, '--port', String(port), ...words);
+    await until(world, (view) => allUp(view) && view.troubles.length === 0);
+    const { features } = (await (await fetch(`http://127.0.0.1:${port + GATEWAYS.eu}/v1/calls`)).json()) as {
+      readonly features: object;
+    };
+    assert.deepEqual(
+      ['crafting', 'mail', ...retired].filter((name) => name in features),
+      ['crafting', 'mail'],
+    );
+    assert.equal(await end(world, 'SIGINT'), 0);
+  }
 });
