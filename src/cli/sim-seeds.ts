@@ -9,6 +9,7 @@ import type { Terminal } from '../adapters/node/terminal.ts';
 import { shellWord } from '../base/shell-word.ts';
 import { spanOf } from '../host/duration.ts';
 import { SampledStory } from '../host/page/story-writer.ts';
+import { uncheckedIn } from '../sim/checks/unchecked.ts';
 import { minimise } from '../sim/minimise.ts';
 import { describePlan, type Plan } from '../sim/plan/plan.ts';
 import { digestOf, type Note, runPlan, type Verdict } from '../sim/run.ts';
@@ -55,6 +56,8 @@ interface Tally {
   decided: number;
   /** Of those, by feature of a studio that players can ask something of. */
   readonly decidedOf: Map<string, number>;
+  /** Lists the checks that were left out, because the world lacks their features. */
+  readonly notChecked: readonly string[];
   readonly failures: Failure[];
   /** Of each run, by seed. */
   readonly digests: Map<number, string>;
@@ -67,7 +70,7 @@ export async function runSeeds(wish: SeedsWish, terminal: Terminal): Promise<num
   mustTakeFiles(wish.out);
   const none = { seeds: 0, isStopped: false, virtualMs: 0, steps: 0, decided: 0 };
   const decidedOf = new Map(world.asked.map((feature) => [feature, 0]));
-  const tally: Tally = { ...none, decidedOf, failures: [], digests: new Map() };
+  const tally: Tally = { ...none, decidedOf, notChecked: uncheckedIn(world), failures: [], digests: new Map() };
   const beganMs = performance.now();
   if (wish.isTold) {
     count(tally, reportSeed(wish, world, terminal));
@@ -146,6 +149,7 @@ function summary(tally: Tally, wish: SeedsWish, seconds: number): string {
   // A run ends where a promise breaks, so that then little is asked of anybody.
   const silent = failed === '' ? unasked(tally).join(', ') : '';
   return [
+    ...tally.notChecked.map((what) => `not checked: ${what}`),
     ...(tally.isStopped ? [`STOPPED before all ${wish.count} seeds were run`] : []),
     `${tally.seeds} seeds in ${seconds.toFixed(1)} s: ${simulated.toFixed(0)} simulated seconds, ` +
       `${tally.steps} steps, ${tally.decided} decided calls; ` +

@@ -6,10 +6,12 @@ import { StartError } from '../adapters/node/start-error.ts';
 import { remembered, todaysStock } from '../host/code/kept-code.ts';
 import { orRefuse } from '../host/refusals.ts';
 import { changeBy } from '../host/code/world-change.ts';
-import { type DrawnWorldFile, readDrawnWorldFile } from '../host/code/world-file.ts';
+import { type DrawnWorldFile, readDrawnWorldFile, readHoldings } from '../host/code/world-file.ts';
+import { worldFeatures } from '../presets/catalogue.ts';
 import type { Topology } from '../services/topology/topology.ts';
 import { drawPlan } from '../sim/plan/faults.ts';
 import type { Plan } from '../sim/plan/plan.ts';
+import { stockDeedsIn } from '../sim/play/deeds.ts';
 import { changingWorld, stockWorld, worldOf, type WorldUnderTest } from '../sim/play/worlds.ts';
 
 export interface WorldFiles {
@@ -51,8 +53,9 @@ export function planOf(
 }
 
 function worldIn({ file, features, drawDeed }: DrawnWorldFile, topology?: Topology): WorldUnderTest {
+  const played = drawDeed === readHoldings ? stockDeedsIn(worldFeatures(features)) : drawDeed;
   return orRefuse(
-    () => worldOf(features, drawDeed, topology),
+    () => worldOf(features, played, topology),
     (why) => `${file} can't be simulated: ${why}`,
   );
 }

@@ -26,6 +26,8 @@ import { decodeWith, encodeWith } from '../wire/schema.ts';
 import { type Guild, GUILD_MEMBERS_MAX, type GuildMember, guilds } from '../stock/guilds.ts';
 import { storeCopies } from '../services/store/store-plan.ts';
 import type { Feature } from '../world/feature.ts';
+import { includesStock } from '../world/stock-mark.ts';
+import { startingGoodsOf } from '../system/holdings.ts';
 import { StoreInvariants } from './checks/store-invariants.ts';
 import { StoreLevels } from './checks/store-levels.ts';
 import { ThingInvariants } from './wilds/thing-invariants.ts';
@@ -61,13 +63,16 @@ export class JudgedWorld {
   readonly nemesis: Nemesis;
   readonly answerChecker: AnswerChecker;
   readonly workload: Workload;
+  readonly #versions: readonly WorldUnderTest[];
 
   constructor({ plan, world, topology, smallStateBytes = 0, ...overheard }: JudgedOptions) {
     const { queue, verdicts } = this;
     const { features, studio, drawDeed, hasOwnMint, later } = world;
-    this.books = new Books(verdicts, { hasOwnMint, hasShards: shardsOf(topology).length > 0 });
+    this.#versions = [world, ...later];
+    const newPlayers = [startingGoodsOf(features), ...later.map((each) => startingGoodsOf(each.features))] as const;
+    this.books = new Books(verdicts, { hasOwnMint, hasShards: shardsOf(topology).length > 0, newPlayers });
     this.invariants = this.#watchGroups(topology);
-    this.regionInvariants = new RegionInvariants(topology, verdicts);
+    this.regionInvariants = new RegionInvariants(topology, verdicts, () => this.keepsStock('chat'));
     for (const invariants of [this.invariants, this.regionInvariants]) invariants.smallStateBytes = smallStateBytes;
     this.store =
       plan.hasStore === true ? new StoreChecks(topology, verdicts, () => this.cluster.world.features) : undefined;
@@ -99,6 +104,11 @@ export class JudgedWorld {
     this.workload = new Workload(this.cluster, { plan, answerChecker: this.answerChecker });
   }
 
+  /** Returns true if every version of the world's code has this stock feature. Only then can a check read its data. */
+  keepsStock(name: string): boolean {
+    return [this.cluster.world, ...this.#versions].every(({ features }) => includesStock(features, name));
+  }
+
   /** The states of all copies that live, each held against the others at the same entry. */
   compareCopies(): void {
     for (const [number, history] of this.regionInvariants.histories) {
@@ -118,7 +128,8 @@ export class JudgedWorld {
   #watchGroups(topology: Topology): Invariants {
     return new Invariants(topology, this.verdicts, (group, index, machine) => {
       const home = topology.groups.find(({ number }) => number === group);
-      if (home?.features.includes('guilds') === true) checkGuilds(machine, index, this.verdicts);
+      if (home?.features.includes('guilds') === true && this.keepsStock('guilds'))
+        checkGuilds(machine, index, this.verdicts);
       if (home?.features.includes('holdings') === true) this.books.applied(group, index, machine);
     });
   }

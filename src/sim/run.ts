@@ -269,7 +269,9 @@ class Run {
     if (!areOutboxesEmpty(this.#cluster)) return 'an event of a region has not been taken';
     if (this.#store?.invariants.areLevel === false)
       return `copies of the store differ: ${this.#store.invariants.picture()}`;
-    if (!areWorkshopsAnswered(this.#cluster, known.players)) return 'a workshop waits for its rare item';
+    const hasWorkshops = this.#workload.hasStock('crafting');
+    if (hasWorkshops && !areWorkshopsAnswered(this.#cluster, known.players))
+      return 'a workshop waits for its rare item';
     if (!this.#books.areAtRest) return 'gold or items are on their way between shards';
     const group = this.#cluster.world.topology.groups.find(({ number }) => !isGroupLevel(this.#cluster, number));
     if (group !== undefined) return `not all copies of ${group.name} have caught up: ${this.#progress.picture()}`;
@@ -279,12 +281,15 @@ class Run {
   #compare(): void {
     this.#store?.compare();
     if (this.#plan.hasMarket === true) countPurchases(this.#cluster, this.#verdicts);
-    compareChat(this.#cluster, this.#verdicts);
-    orderChat(this.#cluster, this.#verdicts);
-    const { all: books } = this.#books;
-    if (books !== undefined) {
+    if (this.#judged.keepsStock('chat')) {
+      compareChat(this.#cluster, this.#verdicts);
+      orderChat(this.#cluster, this.#verdicts);
+    }
+    const { all: books, startingItems } = this.#books;
+    if (books !== undefined && this.#judged.keepsStock('crafting')) {
       countRareItems(this.#regionInvariants.histories.values(), this.#verdicts, {
         books,
+        startingItems,
         hasOwnMint: this.#hasOwnMint,
       });
     }

@@ -22,3 +22,13 @@ export function asOwn(feature: Feature): Feature {
   // A spread would lose the methods in the feature's prototype.
   return Object.create(feature, { stockName: { value: undefined } }) as Feature;
 }
+
+/** Returns true if the list has this stock feature. A studio's feature of that name doesn't count. */
+export function includesStock(features: readonly Feature[], name: string): boolean {
+  return features.some((feature) => feature.name === name && !isOwnFeature(feature));
+}
+
+/** Returns the features that a studio wrote. It leaves out those that `world()` adds to its list, such as `$visits`. */
+export function studioFeatures(features: readonly Feature[]): readonly Feature[] {
+  return features.filter((feature) => isOwnFeature(feature) && !feature.name.startsWith('$'));
+}

@@ -12,6 +12,7 @@ import { type LogIns, readLogIns } from '../../wire/log-ins.ts';
 import type { DrawDeed } from '../../world/deed.ts';
 import { drawnCalls } from '../../world/drawn-calls.ts';
 import { asFeature, type Feature, type GivenFeature } from '../../world/feature.ts';
+import { studioFeatures } from '../../world/stock-mark.ts';
 import { retiredFaults, type RetiringFile, withoutRetiredStock } from './retired-stock.ts';
 import { orRefuse } from '../refusals.ts';
 
@@ -48,6 +49,9 @@ export async function readWorldFile(
   return world;
 }
 
+/** This is the `drawDeed` of a file that has only stock features, and doesn't say what players do. */
+export const readHoldings: DrawDeed = () => ({ call: 'holdings.mine', args: null });
+
 /** Works like `readWorldFile`, for a world with simulated players. */
 export async function readDrawnWorldFile(file: string): Promise<DrawnWorldFile> {
   const loaded = await loadModule(file, ABSENT);
@@ -56,6 +60,7 @@ export async function readDrawnWorldFile(file: string): Promise<DrawnWorldFile> 
   const world = worldFileOf(file, loaded);
   if (typeof drawDeed === 'function') return { ...world, drawDeed: drawDeed as DrawDeed };
   if (drawDeed !== undefined) throw new StartError(`${file} exports a drawDeed or nextAction that isn't a function`);
+  if (studioFeatures(world.features).length === 0) return { ...world, drawDeed: readHoldings };
   const missing = (why: string): string =>
     `${file} must export a function nextAction, which says what players do: ${why}`;
   return { ...world, drawDeed: orRefuse(() => drawnCalls(world.features), missing) };

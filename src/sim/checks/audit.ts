@@ -10,11 +10,11 @@ import type { Shape } from '../../wire/call-shape.ts';
 import { audit, type Audit } from '../../wire/calls.ts';
 import { auditShards, type ShardsAudit } from '../../wire/shard-calls.ts';
 import type { Feature } from '../../world/feature.ts';
-import { FIRST_GOLD, FIRST_ITEMS } from '../../system/holdings.ts';
 import { land } from '../../demo/land.ts';
 import { rewards } from '../../stock/rewards.ts';
 import { callOf } from '../../world/named-calls.ts';
 import { inAllShards } from '../../world/shards/feature.ts';
+import type { StartingGoods } from '../../system/holdings.ts';
 import type { Verdicts } from './violation.ts';
 
 const BOOKS = { name: 'holdings.audit', shape: audit };
@@ -37,19 +37,35 @@ type RowCounts = Readonly<Record<string, number>>;
 type Ask = <Value>(call: { readonly name: string; readonly shape: Shape<null, Value> }) => Value | undefined;
 type ShardBooks = Audit & Omit<ShardsAudit, 'residents' | 'moves' | 'oldestVisitMs'>;
 
+export interface BooksOptions {
+  readonly hasOwnMint: boolean;
+  readonly hasShards: boolean;
+  /** What new players get in each version of the world's code, starting with the first version. */
+  readonly newPlayers: readonly [StartingGoods, ...StartingGoods[]];
+}
+
 export class Books {
   readonly #verdicts: Verdicts;
   readonly #hasOwnMint: boolean;
   readonly #hasShards: boolean;
+  readonly #newPlayers: BooksOptions['newPlayers'];
+  /** Counts the gold and items that players got when they opened their holdings. */
+  readonly #started = { gold: 0, items: 0 };
   /** Of each log that has holdings, after its last entry. */
   readonly #logs = new Map<number, ShardBooks>();
   #isLandSold = false;
   #areRewardsPaid = false;
 
-  constructor(verdicts: Verdicts, o: { readonly hasOwnMint: boolean; readonly hasShards: boolean }) {
+  constructor(verdicts: Verdicts, o: BooksOptions) {
     this.#verdicts = verdicts;
     this.#hasOwnMint = o.hasOwnMint;
     this.#hasShards = o.hasShards;
+    this.#newPlayers = o.newPlayers;
+  }
+
+  /** Counts the items that players got when they opened their holdings. */
+  get startingItems(): number {
+    return this.#started.items;
   }
 
   /** Of the whole world; `undefined` where nobody keeps any. */
@@ -70,8 +86,10 @@ export class Books {
     const books = ask(BOOKS);
     if (books === undefined) return;
     const own = { ...books, ...((this.#hasShards ? ask(TRAFFIC) : undefined) ?? NO_TRAFFIC) };
+    const before = this.all;
     this.#logs.set(log, own);
     const all = this.all ?? books;
+    this.#countNewPlayers(before, all);
     const isRight = isBalanced(own) && own.miscounts === 0 && (this.#hasOwnMint || this.#isByStockRules(all, ask));
     if (isRight) return;
     const story = this.#hasShards
@@ -80,10 +98,21 @@ export class Books {
     this.#verdicts.broken('GOLD', `the books do not balance after ${index}: ${story}`);
   }
 
+  /** If the code changes, a new player must get what one of its versions says. */
+  #countNewPlayers(before: Audit | undefined, after: Audit): void {
+    const { players = 0, goldMinted = 0, itemsMinted = 0 } = before ?? {};
+    const count = after.players - players;
+    const isGiven = ({ gold, items }: StartingGoods): boolean =>
+      after.goldMinted - goldMinted === count * gold && after.itemsMinted - itemsMinted === count * items.length;
+    const { gold, items } = this.#newPlayers.find(isGiven) ?? this.#newPlayers[0];
+    this.#started.gold += count * gold;
+    this.#started.items += count * items.length;
+  }
+
   /** Each item that was made took the place of one that was consumed, but for rewards. */
-  #isByStockRules({ players, goldMinted, itemsMinted, itemsConsumed }: Audit, ask: Ask): boolean {
-    const made = itemsMinted - players * FIRST_ITEMS.length;
-    const gold = goldMinted - players * FIRST_GOLD;
+  #isByStockRules({ goldMinted, itemsMinted, itemsConsumed }: Audit, ask: Ask): boolean {
+    const made = itemsMinted - this.#started.items;
+    const gold = goldMinted - this.#started.gold;
     // The first entry that changes the sum leaves a row, which may be gone later.
     if (gold < 0) this.#isLandSold ||= hasRows(ask(LAND));
     if (gold > 0 || made > itemsConsumed) this.#areRewardsPaid ||= hasRows(ask(REWARDS));

@@ -58,11 +58,14 @@ export class RegionInvariants {
   /** Copies compare smaller states after each entry. */
   smallStateBytes = 0;
   readonly #verdicts: Verdicts;
+  readonly #hasStockChat: () => boolean;
   readonly #living = new Map<number, readonly LivingCopy[]>();
   /** Asks that were sent to a node by their askers. */
   readonly #asked = new Set<number>();
 
-  constructor(topology: Topology, verdicts: Verdicts) {
+  /** A studio's own `chat` can have pushes and events with the stock names, and other content. */
+  constructor(topology: Topology, verdicts: Verdicts, hasStockChat: () => boolean) {
+    this.#hasStockChat = hasStockChat;
     this.#verdicts = verdicts;
     this.histories = new Map(topology.regions.map((region) => [region.number, new RegionHistory(region, verdicts)]));
   }
@@ -211,7 +214,7 @@ export class RegionInvariants {
     if (mode === 'query') return;
     const { call, args } = decodeCommand(body);
     if (call === PROMISE) this.#promises(node, args);
-    else if (DELIVER.includes(call)) this.#emits(node, args);
+    else if (DELIVER.includes(call) && this.#hasStockChat()) this.#emits(node, args);
   }
 
   /** A node hands on only what it was asked by the asker itself. */
@@ -256,7 +259,7 @@ export class RegionInvariants {
 
   #tells(node: number, frame: Uint8Array): void {
     const message = decodePeerMessage(frame);
-    if (message.kind !== 'notice' || message.push !== 'chat') return;
+    if (message.kind !== 'notice' || message.push !== 'chat' || !this.#hasStockChat()) return;
     const { region, number } = JSON.parse(message.value) as { readonly region: string; readonly number: number };
     this.#leave(node, [number], ({ history }) => history.name === region);
   }

@@ -72,7 +72,7 @@ export function deposePrimary(
   for (const heal of heals) heal();
   quicken();
   progress.for(CALM_MS);
-  orderChat(cluster, verdicts);
+  if (workload.hasStock('chat')) orderChat(cluster, verdicts);
 }
 
 /** The primary hears no copy, and only one of them hears it. */
@@ -84,7 +84,10 @@ function unansweredOf({ copies }: RegionPlan, primary: number): readonly Way[] {
 
 function allButOf({ globals, regions }: Cluster, primary: number, beside: number): readonly Way[] {
   const others = [...globals.keys(), ...regions.keys()];
-  return acrossOf([primary], others.filter((node) => node !== primary && node !== beside));
+  return acrossOf(
+    [primary],
+    others.filter((node) => node !== primary && node !== beside),
+  );
 }
 
 /** Of the region's copies, so that what is appointed, sent and applied lies apart; returns what ends it. */
@@ -126,7 +129,14 @@ export function comeBack(progress: RunProgress, nemesis: Nemesis): void {
   const successor = cluster.leaderOf(group) ?? leader;
   mark(`node ${successor}, which leads by now, is cut off, and ${leader} alone reaches the others`);
   const others = [...cluster.globals.keys()].filter((node) => node !== leader);
-  const heals = others.map((node) => nemesis.block(acrossOf([node], others.filter((other) => other > node))));
+  const heals = others.map((node) =>
+    nemesis.block(
+      acrossOf(
+        [node],
+        others.filter((other) => other > node),
+      ),
+    ),
+  );
   heals.push(nemesis.block(acrossOf([leader], [successor])));
   release();
   progress.for(ALONE_ELECTIONS * electionMs);

@@ -10,7 +10,6 @@ import { decodeWith, encodeWith } from '../../wire/schema.ts';
 import type { Feature } from '../../world/feature.ts';
 import { crafting } from '../../demo/crafting.ts';
 import { awaiting } from '../../system/events/crafting-events.ts';
-import { FIRST_ITEMS } from '../../system/holdings.ts';
 import { callOf } from '../../world/named-calls.ts';
 import { type Primary, primariesOf } from './region-events.ts';
 import type { Cluster } from '../cluster/cluster.ts';
@@ -30,7 +29,11 @@ export function areWorkshopsAnswered(cluster: Cluster, players: readonly number[
 export function countRareItems(
   histories: Iterable<RegionHistory>,
   verdicts: Verdicts,
-  { books, hasOwnMint }: { readonly books: Audit; readonly hasOwnMint: boolean },
+  {
+    books,
+    startingItems,
+    hasOwnMint,
+  }: { readonly books: Audit; readonly startingItems: number; readonly hasOwnMint: boolean },
 ): void {
   const claims = new Map<number, string>();
   const made = new Map<number, string>();
@@ -47,8 +50,8 @@ export function countRareItems(
       }
     }
   }
-  const { players, itemsConsumed, itemsMinted } = books;
-  const minted = itemsMinted - players * FIRST_ITEMS.length;
+  const { itemsConsumed, itemsMinted } = books;
+  const minted = itemsMinted - startingItems;
   const further = [itemsConsumed - claims.size, minted - made.size];
   if (further.every((count) => (hasOwnMint ? count >= 0 : count === 0))) return;
   const reported = `workshops were told of ${claims.size} claims and ${made.size} products`;

@@ -21,8 +21,15 @@ export function areOutboxesEmpty(cluster: Cluster): boolean {
   const committed = Number.MAX_SAFE_INTEGER;
   const request = serviceQuery(PENDING, { committed, busy: [], taken: [] });
   return primariesOf(cluster).every((primary) => {
-    return serviceValue(PENDING, primary.read(request))?.length === 0;
+    const reply = primary.read(request);
+    return hasNoOutbox(reply) || serviceValue(PENDING, reply)?.length === 0;
   });
+}
+
+/** A log has an outbox only if one of its features sends or handles events. */
+function hasNoOutbox(bytes: Uint8Array): boolean {
+  const reply = decodeReply(bytes);
+  return reply.kind === 'rejected' && reply.reason === 'unknown-call';
 }
 
 /** What was said to the whole world is the same everywhere, once all of it has arrived. */

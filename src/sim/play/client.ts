@@ -13,7 +13,9 @@ import { type AckLevel, STORE } from '../../wire/levels.ts';
 import { decodeWith, encodeWith } from '../../wire/schema.ts';
 import { learn } from '../../presets/stock-deeds.ts';
 import { sound } from '../../world/deed.ts';
+import { isOwnFeature } from '../../world/stock-mark.ts';
 import { drawCraftDeed, drawLevels, drawRegionalDeed } from './deeds.ts';
+import { isStockDeed, regionalWrites } from './regional-calls.ts';
 import {
   askUntilDecided,
   commandCall,
@@ -65,11 +67,13 @@ export class Client {
     this.#script = [['holdings.open', null]];
     if (!o.isProbe) return;
     this.#script.push(['names.claim', { name: `Probe${o.id}` }], ['holdings.mine', null]);
-    // Said in each region, and on the disks of all its copies.
-    for (const region of stage.regions) {
-      const args = { channel: 'region', text: 'Here I am' };
-      this.#script.push(['chat.say', args, { region, ack: 'all', msOld: undefined }]);
-    }
+    // A probe writes in each region, to the disks of all its copies.
+    const [write] = stage.hasStock('chat')
+      ? [{ call: 'chat.say', args: { channel: 'region', text: 'Here I am' } }]
+      : regionalWrites(stage, { player: stage.known.players[0] ?? 1, random: o.random.split('regions') });
+    if (write === undefined) return;
+    for (const region of stage.regions)
+      this.#script.push([write.call, write.args, { region, ack: 'all', msOld: undefined }]);
   }
 
   begin(): void {
@@ -130,18 +134,23 @@ export class Client {
 
   #drawn(): Step {
     const { regions, drawDeed, known } = this.#stage;
-    if (regions.length > 0 && this.#random.chance(1, 2)) {
-      const { call, args, ack, msOld } = drawRegionalDeed(this.#random);
-      const region = this.#someRegion();
-      if (region !== undefined && this.#random.chance(2, 5)) {
-        const at = { known, region: region.number };
-        const craft = drawCraftDeed(this.#random, this.#identity.player, at);
-        return [craft.call, craft.args, { region, ack: undefined, msOld: undefined }];
-      }
-      if (region !== undefined) return [call, args, { region, ack, msOld }];
-    }
+    const regional = regions.length > 0 && this.#random.chance(1, 2) ? this.#drawInRegion() : undefined;
+    if (regional !== undefined && isStockDeed(this.#stage, { call: regional[0] })) return regional;
     const { call, args } = drawDeed(this.#random, this.#identity.player, known);
     return this.#sound(call, args);
+  }
+
+  /** Draws a call of the stock chat or crafting. */
+  #drawInRegion(): Step | undefined {
+    const { call, args, ack, msOld } = drawRegionalDeed(this.#random);
+    const region = this.#someRegion();
+    if (region === undefined) return undefined;
+    if (!this.#random.chance(2, 5)) return [call, args, { region, ack, msOld }];
+    const craft = drawCraftDeed(this.#random, this.#identity.player, {
+      known: this.#stage.known,
+      region: region.number,
+    });
+    return [craft.call, craft.args, { region, ack: undefined, msOld: undefined }];
   }
 
   /** Mostly where they live, so that their own traces are there. */
@@ -199,12 +208,10 @@ export class Client {
   #over(plan: GroupCall, call: Call, reply: Reply): void {
     this.#unanswered.delete(call.number);
     if (reply.kind === 'done') {
-      learn(
-        this.#stage.known,
-        { player: this.#identity.player, region: call.group },
-        plan.name,
-        decodeWith(call.shape.value, reply.value),
-      );
+      const value = decodeWith(call.shape.value, reply.value);
+      const asker = { player: this.#identity.player, region: call.group };
+      // A studio's call can have the name of a stock call, and return something else.
+      if (!isOwnFeature(plan.feature)) learn(this.#stage.known, asker, plan.name, value);
     } else if (reply.reason === 'session-expired') {
       this.#renew();
       return;

@@ -7,6 +7,7 @@ import { giveGold, giveItem, jobsOf, makeOffer, settleOffer } from '../../preset
 import type { Deed, DrawDeed, Known } from '../../world/deed.ts';
 import { crafting, craftingBy } from '../../demo/crafting.ts';
 import type { Feature } from '../../world/feature.ts';
+import { includesStock, isOwnFeature } from '../../world/stock-mark.ts';
 import { type CraftingRules, gathered, type Recipe } from '../../demo/recipes.ts';
 
 const NAMES: readonly string[] = ['Ada', 'Ben', 'Cy', 'Dora', 'Eve', 'Finn', 'Gus'];
@@ -30,6 +31,15 @@ export const drawStockDeed: DrawDeed = (random, player, known) => {
   if (dice < 92) return { call: 'names.owner', args: { name } };
   return drawGuildDeed(random, { name, to, known });
 };
+
+/** Draws like `drawStockDeed`, in a world that may lack guilds. */
+export function stockDeedsIn(features: readonly Feature[]): DrawDeed {
+  const hasGuilds = includesStock(features, 'guilds');
+  return (random, player, known) => {
+    const deed = drawStockDeed(random, player, known);
+    return hasGuilds || !deed.call.startsWith('guilds.') ? deed : { call: 'holdings.mine', args: null };
+  };
+}
 
 /** The later ones more seldom. */
 const ACTIONS: readonly string[] = ['invite', 'promote', 'kick', 'demote', 'handOver', 'ban', 'unban', 'uninvite'];
@@ -111,7 +121,9 @@ function quick(name: string, item: string, material: string): Recipe {
 
 /** The feature of a simulated world in the place of the one that is shipped. */
 export function quickened(feature: Feature<unknown>): Feature<unknown> {
-  return feature.name === crafting.name ? (craftingBy(QUICK_RULES) as Feature<unknown>) : feature;
+  return feature.name === crafting.name && !isOwnFeature(feature)
+    ? (craftingBy(QUICK_RULES) as Feature<unknown>)
+    : feature;
 }
 
 /** The next thing that a player does at their workshop in that region. */

@@ -3,13 +3,16 @@
 // Drills begin some. The players of `workload.ts` are everywhere and think in between: what a fault may lose shows only if
 // somebody writes there at that very moment.
 import { nodeId } from '../../base/id.ts';
+import { Random } from '../../base/random.ts';
 import type { GroupCall } from '../../services/calls/group-calls.ts';
 import type { RegionPlan } from '../../services/topology/topology.ts';
 import { encodeCommand, encodeQuery } from '../../wire/command.ts';
 import type { AckLevel } from '../../wire/levels.ts';
 import { encodeWith } from '../../wire/schema.ts';
+import type { Deed } from '../../world/deed.ts';
 import type { Call, RegionalPart } from '../checks/answer-checker.ts';
 import type { Cluster } from '../cluster/cluster.ts';
+import { regionalReads, regionalWrites } from './regional-calls.ts';
 import type { Ended, Stage } from './stage.ts';
 
 const FAR_MS = 4_000_000_000_000;
@@ -25,7 +28,8 @@ interface Reads {
   readonly everyMs: number;
   /** Whoever is cut off answers late or never: no more wait at it. */
   readonly openMax: number;
-  readonly next: (count: number) => Asked;
+  /** Returns `undefined` if the world has nothing to read. */
+  readonly next: (count: number) => Asked | undefined;
   readonly ask: (call: Call, settle: (ended: Ended) => void) => void;
 }
 
@@ -42,9 +46,11 @@ export class DrillPlayer {
   }
 
   /** One command after the other, each as soon as the one before has ended. */
-  write(gateway: number, next: (number: number) => Asked, number: number = 1): void {
+  write(gateway: number, next: (number: number) => Asked | undefined, number: number = 1): void {
     const stage = this.#stage;
-    const { name, args, region } = next(number);
+    const asked = next(number);
+    if (asked === undefined) return;
+    const { name, args, region } = asked;
     const plan = stage.calls.get(name);
     if (this.isOver || plan === undefined) return;
     const session = this.#number;
@@ -58,7 +64,9 @@ export class DrillPlayer {
   /** One query after the other, whether the ones before have ended or not. */
   read(reads: Reads, count: number = 0): void {
     const stage = this.#stage;
-    const { name, args, region } = reads.next(count);
+    const asked = reads.next(count);
+    if (asked === undefined) return;
+    const { name, args, region } = asked;
     const plan = stage.calls.get(name);
     if (this.isOver || plan === undefined) return;
     stage.after(reads.everyMs, () => this.read(reads, count + 1));
@@ -74,7 +82,11 @@ export class DrillPlayer {
 }
 
 /** A command of a player whose number is that of their session. */
-export function commandOf(plan: GroupCall, args: unknown, id: { readonly session: number; readonly number: number }): Uint8Array {
+export function commandOf(
+  plan: GroupCall,
+  args: unknown,
+  id: { readonly session: number; readonly number: number },
+): Uint8Array {
   const { session, number } = id;
   return encodeCommand({
     session,
@@ -87,11 +99,6 @@ export function commandOf(plan: GroupCall, args: unknown, id: { readonly session
   });
 }
 
-/** The first goes on to all other regions. Both are entries also where they are refused as too fast. */
-const WRITES = [
-  { name: 'chat.say', args: { channel: 'world', text: 'Beware' } },
-  { name: 'crafting.gather', args: { material: 'wood' } },
-] as const;
 /** As new as the session has seen, or no older than this, in turn. */
 const AGES_MS: readonly (number | undefined)[] = [undefined, 0, 20];
 
@@ -105,11 +112,17 @@ export function playInRegion(
   const partOf = (msOld?: number): { readonly group: number } & RegionalPart => {
     return { group: region.number, regionName: region.name, client, ack, level: ack, msOld };
   };
-  player.write(gateway, (number) => ({ ...(WRITES[number % WRITES.length] ?? WRITES[0]), region: partOf() }));
+  const caller = { player: client, random: new Random(`drill player ${client} in ${region.name}`) };
+  const [writes, reads] = [regionalWrites(stage, caller), regionalReads(stage, caller)];
+  const inTurn = (deeds: readonly Deed[], count: number, msOld?: number): Asked | undefined => {
+    const deed = deeds[count % deeds.length];
+    return deed && { name: deed.call, args: deed.args, region: partOf(msOld) };
+  };
+  player.write(gateway, (number) => inTurn(writes, number));
   player.read({
     everyMs: 10,
     openMax: 20,
-    next: (count) => ({ name: 'crafting.mine', args: null, region: partOf(AGES_MS[count % AGES_MS.length]) }),
+    next: (count) => inTurn(reads, count, AGES_MS[count % AGES_MS.length]),
     ask: (call, settle) => stage.ask(gateway, call, settle),
   });
   return player;

@@ -33,14 +33,11 @@ export interface Stage {
   /** How calls about gold and items go where several shards share the economy. */
   readonly shards: ShardCalls | undefined;
   readonly links: Links;
+  /** Returns true if the world's code has this stock feature now. A studio's feature of that name doesn't count. */
+  hasStock(name: string): boolean;
   after(ms: number, then: () => void): void;
   anyGateway(random: Random): number;
-  newCall(
-    plan: GroupCall,
-    body: Uint8Array,
-    id: CommandId,
-    region?: { readonly group: number } & RegionalPart,
-  ): Call;
+  newCall(plan: GroupCall, body: Uint8Array, id: CommandId, region?: { readonly group: number } & RegionalPart): Call;
   /** Features without one order live. */
   readonly hasStore: boolean;
   /** The regions that live; none where they are not simulated. */

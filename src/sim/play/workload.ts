@@ -11,6 +11,7 @@ import type { CommandId } from '../../wire/events.ts';
 import { decodeWith } from '../../wire/schema.ts';
 import { movePlayers } from '../../wire/shard-calls.ts';
 import type { DrawDeed, Known } from '../../world/deed.ts';
+import { includesStock } from '../../world/stock-mark.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import type { Plan } from '../plan/plan.ts';
 import type { AnswerChecker, Call, RegionalPart } from '../checks/answer-checker.ts';
@@ -90,6 +91,10 @@ export class Workload implements Stage {
       client.begin();
       return client;
     });
+  }
+
+  hasStock(name: string): boolean {
+    return includesStock(this.#cluster.world.features, name);
   }
 
   anyGateway(random: Random): number {

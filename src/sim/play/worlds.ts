@@ -21,6 +21,8 @@ import { type ConvergentFeature, convergentFeature, isConvergent, update } from 
 import type { Deed, DrawDeed, Known } from '../../world/deed.ts';
 import type { FeatureVersion } from '../../world/feature-versions.ts';
 import { type Feature, query } from '../../world/feature.ts';
+import { studioFeatures } from '../../world/stock-mark.ts';
+import { setupOf } from '../../world/world-setup.ts';
 import type { CodeChanges } from '../plan/new-code.ts';
 import type { StoreShare } from '../plan/region-faults.ts';
 import { drawStockDeed, quickened } from './deeds.ts';
@@ -33,7 +35,7 @@ export interface WorldUnderTest {
   readonly asked: readonly string[];
   /** Whether a studio's features may mint and burn gold and items, by rules of their own. */
   readonly hasOwnMint: boolean;
-  /** Of a world whose code changes. */
+  /** Identifies the studio's code, in a world whose code changes or whose file lists its stock features. */
   readonly studio: StudioCode | undefined;
   /** What its code may become, in this order. */
   readonly later: readonly WorldUnderTest[];
@@ -127,15 +129,23 @@ export function worldMadeOf(
 ): WorldUnderTest {
   const { drawDeed, placed, made } = o;
   refuseUnsound(features);
-  const topology = placed ?? simulated(withAllFeatures(FIRST, features));
+  const topology = placed ?? simulatedWith(features);
   const all = worldFeatures(features).map(made);
   const faults = validateTopology(topology, all);
   if (faults.length > 0) throw new InvalidInputError(faults.join(' '));
   const asked = features.filter(isAsked).map(({ name }) => name);
   // The ledger is in the hands of those that need a feature which has it.
-  const hasOwnMint = features.some(({ needs }) => needs.length > 0);
+  const hasOwnMint = studioFeatures(features).some(({ needs }) => needs.length > 0);
   const stores = features.some(isConvergent) ? 'always' : 'never';
-  return { topology, features: all, drawDeed, asked, hasOwnMint, ...CHANGELESS, stores };
+  // A log tells a studio's `chat` from the unlisted stock one by its digest.
+  const studio = setupOf(features) && { digest: 'simulated', former: () => undefined };
+  return { topology, features: all, drawDeed, asked, hasOwnMint, ...CHANGELESS, studio, stores };
+}
+
+/** Leaves out the stock features that `simulated` leaves out, but keeps a studio's features of the same names. */
+function simulatedWith(own: readonly Feature[]): Topology {
+  const isStock = (name: string): boolean => !own.some((feature) => feature.name === name);
+  return simulated(withAllFeatures(FIRST, own), [SHARDS, ...IN_SPACE, ...OF_STAFF].filter(isStock), true);
 }
 
 /** A studio's world as one code of it has it; `digest` names the code. */

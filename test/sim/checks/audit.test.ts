@@ -70,7 +70,11 @@ function logWith(
 test('gold that land has cost and what a reward has brought are accounted for, and nothing else is', () => {
   const broken = (...entries: readonly Log[]): string | undefined => {
     const verdicts = new Verdicts();
-    const books = new Books(verdicts, { hasOwnMint: false, hasShards: false });
+    const books = new Books(verdicts, {
+      hasOwnMint: false,
+      hasShards: false,
+      newPlayers: [{ gold: FIRST_GOLD, items: FIRST_ITEMS }],
+    });
     for (const [place, log] of entries.entries()) books.applied(1, place + 1, log);
     return verdicts.first?.invariant;
   };

@@ -9,7 +9,7 @@ import type { Pending } from '../../../src/client/world-calls.ts';
 import { changeBy } from '../../../src/host/code/world-change.ts';
 import { remembered, todaysStock } from '../../../src/host/code/kept-code.ts';
 import { withAllFeatures } from '../../../src/presets/world-topology.ts';
-import { seedTopology } from '../../../src/services/topology/topology.ts';
+import { logFeaturesOf, seedTopology } from '../../../src/services/topology/topology.ts';
 import { SimulatedGame } from '../../../src/sim/simulate/game.ts';
 import { type PlayedCode, rehearse } from '../../../src/sim/simulate/rehearse.ts';
 import type { Victim } from '../../../src/sim/simulate/places.ts';
@@ -20,6 +20,7 @@ import first from '../../chaos/worlds/market/1.ts';
 import second from '../../chaos/worlds/market/2.ts';
 import third from '../../chaos/worlds/market/3.ts';
 import fourth from '../../chaos/worlds/market/4.ts';
+import ownChat, { ownFeatures } from '../worlds/own-chat.ts';
 
 const FILES: readonly (readonly Feature[])[] = [second, third, fourth, first];
 const TIMES = 8;
@@ -118,4 +119,18 @@ test('a call that throws again and again is one fault, also once it is paused', 
   };
   const { faults } = await rehearse({ seed: 1, copy, before, victims: ['leader of economy'], alive() {} });
   assert.deepEqual([...faults.keys()], ['hoard.add: hoard.piles has no row # to update: look with get() first']);
+});
+
+test('a world with its own chat is rehearsed while it gives up its last stock feature', async () => {
+  const next = world(ownFeatures, { stock: [], newPlayers: { gold: 0, items: [] } });
+  const before = { features: ownChat, digest: 'former', drawDeed: drawnCalls(ownChat) };
+  const begun = withAllFeatures(seedTopology({ world: 'rehearsed' }), ownChat);
+  const own = remembered({ file: 'former.ts', ...before });
+  const file = { file: 'next.ts', features: next, digest: 'next', retired: ['mail'] };
+  const { topology } = changeBy({ folder: 'none', topology: begun, stock: todaysStock(), own }, file);
+  const copy = { topology: begun, states: new Map(), wallMs: 0, digest: before.digest, earlier: new Map() };
+  const after = { ...file, drawDeed: drawnCalls(next), logs: logFeaturesOf(topology) };
+  const { decided, faults } = await rehearse({ seed: 2, copy, before, after, victims: ['primary of eu'], alive() {} });
+  assert.deepEqual([...faults.keys()], []);
+  assert.ok(decided > 0);
 });
