@@ -3,12 +3,17 @@
 // `run.ts` lets them in before the first fault, and stops them after the last one. `judge-world.ts` then checks them.
 import type { DrawnWorldFile } from '../host/code/world-file.ts';
 import type { World } from '../host/world-folder.ts';
+import type { Clock } from '../runtime/ports.ts';
+import { studioFeatures } from '../world/stock-mark.ts';
+import { startingGoodsOf } from '../system/holdings.ts';
 import { ChatHistory } from './chat-history.ts';
+import { giveGoods, missingGoods } from './drill-goods.ts';
+import { lastingStock, uncheckedIn } from './drilled-world.ts';
 import { Fighters } from './fighters.ts';
-import { MERCHANTS, Merchants } from './merchants.ts';
+import { MARKETS, MERCHANTS, Merchants } from './merchants.ts';
 import { OwnDrill } from './own-drill.ts';
 import { Party } from './party.ts';
-import type { Recorder } from './recorder.ts';
+import { CHAT_BOOK, type Recorder } from './recorder.ts';
 import { RegionBook } from './region-book.ts';
 import { Residents } from './residents.ts';
 import type { Timeline } from './timeline.ts';
@@ -29,6 +34,8 @@ export interface DrillPlayersOptions extends Pick<World, 'folder' | 'topology'> 
   readonly timeline: Timeline;
   /** The nodes write the entries that they apply into this folder. */
   readonly tapFolder: string;
+  readonly clock: Clock;
+  note(text: string): void;
 }
 
 interface PlayerKind {
@@ -43,29 +50,48 @@ export class DrillPlayers {
   readonly own: OwnDrill | undefined;
   readonly fighters: Fighters | undefined;
   readonly book: RegionBook;
-  readonly chat: ChatHistory = new ChatHistory();
+  /** `undefined` in a world without the stock chat. */
+  readonly chat: ChatHistory | undefined;
+  /** Lists what these players can't test, because the world lacks it. */
+  readonly unchecked: readonly string[];
+  readonly #options: DrillPlayersOptions;
   readonly #kinds: readonly PlayerKind[];
+  /** These players deal in gold and items. The players of a studio's features start as the studio's world says. */
+  readonly #dealers: readonly PlayerKind[];
 
   constructor(options: DrillPlayersOptions) {
-    const { topology, seed, world, recorder, timeline } = options;
+    const { topology, seed, world, later, recorder, timeline } = options;
     const regions = topology.regions.map(({ name }) => name);
+    const files = world === undefined ? [] : [world, ...later];
+    const hasStock = lastingStock(files);
+    const [hasChat, hasCrafting] = [hasStock('chat'), hasStock('crafting')];
+    this.#options = options;
+    this.unchecked = uncheckedIn(files);
     this.traders = new Traders(options);
-    this.book = new RegionBook(recorder, regions);
-    recorder.begin('chat', []);
-    this.residents = new Residents({ topology, seed, book: this.book, chat: this.chat, timeline });
-    const party = new Party({ ...MERCHANTS, topology, seed, notes: () => [timeline.note] });
-    this.merchants = new Merchants({ party, regions, seed });
-    this.own = world && new OwnDrill({ ...options, world });
+    this.book = new RegionBook(recorder, regions, { hasChat, hasCrafting });
+    if (hasChat) {
+      this.chat = new ChatHistory();
+      recorder.open(CHAT_BOOK);
+      recorder.begin(CHAT_BOOK, []);
+    }
+    this.residents = new Residents({ topology, seed, book: this.book, chat: this.chat, hasCrafting, timeline });
+    const count = MARKETS.some(hasStock) ? MERCHANTS.count : 0;
+    const party = new Party({ ...MERCHANTS, count, topology, seed, notes: () => [timeline.note] });
+    this.merchants = new Merchants({ party, regions, seed, hasStock });
+    const hasOwn = files.some(({ features }) => studioFeatures(features).length > 0);
+    this.own = world !== undefined && hasOwn ? new OwnDrill({ ...options, world }) : undefined;
     this.fighters = options.isFight ? new Fighters(options) : undefined;
     const kinds = [this.traders, this.residents, this.merchants, this.own, this.fighters];
     this.#kinds = kinds.filter((kind) => kind !== undefined);
+    this.#dealers = [this.traders, this.merchants, ...(hasCrafting ? [this.residents] : [])];
   }
 
   /** Says how many players of each kind take part. */
   describe(): string {
     const { traders, merchants, residents, own, fighters } = this;
+    const withMerchants = countOf(merchants) === 0 ? '' : `, ${countOf(merchants)} merchants`;
     return [
-      `${countOf(traders)} traders, ${countOf(merchants)} merchants and ${countOf(residents)} residents are coming`,
+      `${countOf(traders)} traders${withMerchants} and ${countOf(residents)} residents are coming`,
       ...(own === undefined ? [] : [`${countOf(own)} players of your features`]),
       ...(fighters === undefined ? [] : [`${countOf(fighters)} fighters`]),
     ].join(', and ');
@@ -73,7 +99,8 @@ export class DrillPlayers {
 
   /** Returns false if some players couldn't log in. All log in before any plays, or logins would wait for calls. */
   async begin(): Promise<boolean> {
-    await Promise.all(this.#kinds.map(({ party }) => party.letIn()));
+    const opened = await Promise.all(this.#kinds.map(({ party }) => party.letIn()));
+    if (!opened.includes(undefined) && !(await this.#giveGoods())) return false;
     for (const kind of this.#kinds) if (!(await kind.begin())) return false;
     return true;
   }
@@ -85,6 +112,20 @@ export class DrillPlayers {
 
   leave(): void {
     for (const { party } of this.#kinds) party.leave();
+  }
+
+  /** Returns false if the world didn't give the dealers what they lack. */
+  async #giveGoods(): Promise<boolean> {
+    const { world, folder, topology, clock, note } = this.#options;
+    const goods = missingGoods(startingGoodsOf(world?.features ?? []));
+    if (goods === undefined) return true;
+    const players = this.#dealers.flatMap(({ party }) => party.numbers);
+    note(
+      `the operator gives ${players.length} players ${[`${goods.gold} gold`, ...goods.items].join(', ')} to deal with`,
+    );
+    const failure = await giveGoods(players, goods, { folder, topology, clock });
+    if (failure !== undefined) note(failure);
+    return failure === undefined;
   }
 }
 

@@ -3,6 +3,8 @@
 // `run.ts` opens them with `--fight`. They go into a lair, strike its bear until it falls, and come out for the next one. In
 // the end the region's log says what each blow did, and who must have a part of the loot.
 import { readTaps } from '../adapters/node/drill-files.ts';
+import { StartError } from '../adapters/node/start-error.ts';
+import type { WorldFile } from '../host/code/world-file.ts';
 import { nearestOf, reachFor } from '../crowd/hunt.ts';
 import { insist, pause } from '../crowd/insist.ts';
 import type { Player } from '../crowd/player.ts';
@@ -13,6 +15,7 @@ import type { Place } from '../wire/calls.ts';
 import { worldFeatures } from '../presets/catalogue.ts';
 import { wilds } from '../demo/wilds.ts';
 import { regionAt } from '../world/space/region-map.ts';
+import { includesStock } from '../world/stock-mark.ts';
 import { check, type Check } from './check.ts';
 import { fightIn, type LoggedFight } from './fight-log.ts';
 import { openOwnBook, writeTruth } from './own-drill.ts';
@@ -38,6 +41,14 @@ const LOOT = 'claw';
 /** The region in which they fight. */
 export function fightRegion({ regions }: Pick<Topology, 'regions'>): string {
   return regionAt(regions, CAMP)?.name ?? '';
+}
+
+/** Explains why there is no fight in a studio's world. Fighters and the studio's players would share one history. */
+export function noFightIn({ file, features }: Pick<WorldFile, 'file' | 'features'>): StartError {
+  const why = includesStock(worldFeatures(features), wilds.name)
+    ? '--fight runs only in the demo world'
+    : `--fight needs the bears of the stock feature wilds, and ${file} doesn't have it`;
+  return new StartError(`${why}. Leave out --fight to test your world, or --world to fight in the demo.`);
 }
 
 interface Fighter {

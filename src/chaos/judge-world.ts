@@ -10,7 +10,7 @@ import type { DrillPlayers } from './drill-players.ts';
 import { endsIn } from './gone-disks.ts';
 import { PATIENCE_MS } from './patience.ts';
 import type { Promotions } from './promotions.ts';
-import type { Recorder } from './recorder.ts';
+import { CHAT_BOOK, type Recorder } from './recorder.ts';
 import type { ChannelsRead } from './residents.ts';
 import type { Loss } from './store-book.ts';
 import { judge, type Verdict } from './verdict.ts';
@@ -60,7 +60,7 @@ export async function judgeWorld(cluster: Cluster, o: Played): Promise<Verdict> 
   });
   for (const end of endsIn(cluster.goneFolders, cluster.world.topology)) promotions.noteGone(end);
   book.finish(promotions.lostPlaces, standingIn(cluster));
-  recorder.add('chat', chat.lines(recorder.beganMs));
+  if (chat !== undefined) recorder.add(CHAT_BOOK, chat.lines(recorder.beganMs));
   recorder.observe('world', 'primary', appointed([...leaders, ...promotions.appointments]));
   recorder.observe('world', 'digest', digests(cluster));
   const own = o.players.own?.judge(promotions, o.losses);
@@ -76,7 +76,8 @@ export async function judgeWorld(cluster: Cluster, o: Played): Promise<Verdict> 
     replicas: cluster.watch.standings(),
     leaders,
     primaries: promotions.appointments,
-    unread: channels.unread,
+    unread: chat && channels.unread,
+    unchecked: o.players.unchecked,
     markets: [...markets, ...(fight ?? [])],
     own,
     published: o.published ?? [],

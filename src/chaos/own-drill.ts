@@ -18,8 +18,9 @@ import { isConvergent } from '../world/convergent/feature.ts';
 import { learn } from '../presets/stock-deeds.ts';
 import type { Known } from '../world/deed.ts';
 import { namedCalls, playerCalls } from '../world/named-calls.ts';
+import { studioFeatures } from '../world/stock-mark.ts';
 import type { OwnFindings } from './own-checks.ts';
-import { ownBooks, ownCalls, type Played, playOwn, tryDeeds } from './own-player.ts';
+import { ownBooks, type Played, playedBy, playOwn, tryDeeds } from './own-player.ts';
 import { ownTruth, type OwnTruth } from './own-truth.ts';
 import { Party } from './party.ts';
 import type { LostPlaces, Promotions } from './promotions.ts';
@@ -68,9 +69,9 @@ export class OwnDrill {
     const { topology, world, later, players: count = PLAYERS, seed, recorder, timeline } = options;
     const calls = [world, ...later].map(({ features }) => playerCalls(features));
     this.#o = options;
-    this.#decided = new Map(world.features.map(({ name }) => [name, 0]));
+    this.#decided = new Map(studioFeatures(world.features).map(({ name }) => [name, 0]));
     this.#unlike = takenOtherwise([world, ...later]);
-    this.#played = this.#playedBy(world);
+    this.#played = playedBy(topology, world);
     const books = ownBooks({
       played: () => this.#played,
       recorder,
@@ -101,7 +102,7 @@ export class OwnDrill {
 
   /** The world has this file now, and its players know it. */
   become(world: DrawnWorldFile): void {
-    this.#played = this.#playedBy(world);
+    this.#played = playedBy(this.#o.topology, world);
   }
 
   /** Lets everybody in and begins; false when not all could be let in. */
@@ -115,7 +116,7 @@ export class OwnDrill {
       if (outcome.kind === 'done')
         learn(this.#known, { player: party.numbers[place] ?? 0 }, 'holdings.open', outcome.value);
     }
-    if (!world.features.every(isConvergent)) {
+    if (hasLoggedFeature(world)) {
       openOwnBook(recorder, topology);
     }
     const many = party.players.length > PLAYERS ? party.players.length : 1;
@@ -137,7 +138,7 @@ export class OwnDrill {
       taken: readTaps(tapFolder),
       startOf: (region, epoch) => promotions.startOf(region, epoch),
     });
-    if (!world.features.every(isConvergent)) {
+    if (hasLoggedFeature(world)) {
       writeTruth(recorder, truth, promotions.lostPlaces);
     }
     if (!world.features.some(isConvergent)) return { truth, store: undefined, decided, fault };
@@ -158,10 +159,10 @@ export class OwnDrill {
       this.#fault = cause.message;
     }
   }
+}
 
-  #playedBy({ drawDeed, features }: DrawnWorldFile): Played {
-    return { drawDeed, calls: ownCalls(this.#o.topology, features) };
-  }
+function hasLoggedFeature({ features }: DrawnWorldFile): boolean {
+  return !studioFeatures(features).every(isConvergent);
 }
 
 /** Before the first call that is written into it. */
@@ -221,7 +222,7 @@ export function mustShow(
 ): void {
   mustBeNew(o.folder, 'a drill of your own features needs their logs');
   try {
-    tryDeeds({ drawDeed, calls: ownCalls({ groups: [] }, features) }, new Random(o.seed).split('own'));
+    tryDeeds(playedBy({ groups: [] }, { drawDeed, features }), new Random(o.seed).split('own'));
   } catch (cause) {
     if (!(cause instanceof InvalidInputError)) throw cause;
     throw new StartError(`${file} can't be drilled: ${cause.message}`, { cause });

@@ -5,8 +5,8 @@
 // where there is no log; calls of the stock world are not.
 import type { Random } from '../base/random.ts';
 import type { CallOptions } from '../client/index.ts';
-import { knownCalls } from '../client/known-calls.ts';
 import type { Note, Player } from '../crowd/player.ts';
+import { worldFeatures } from '../presets/catalogue.ts';
 import type { Topology } from '../services/topology/topology.ts';
 import { groupRefusals, isSessionRefusal } from '../wire/command.ts';
 import type { OwnCall as AskedCall } from '../wire/feature-calls.ts';
@@ -23,9 +23,8 @@ import type { StoreBook } from './store-book.ts';
 const DEEDS_TRIED = 200;
 /** How old a reading of a region may be; half of them state nothing. */
 const AGES_MS: readonly (number | undefined)[] = [undefined, undefined, undefined, 0, 100, 2_000];
-/** Residents know every word that is said in their channels. */
+/** Residents must know every message in the stock chat's channels, so nobody else writes there. */
 const NOT_DONE = 'chat.say';
-const STOCK_CALLS: ReadonlyMap<string, unknown> = knownCalls({});
 
 /** A call of a studio's feature that players may ask. */
 export interface OwnCall extends Pick<AskedCall, 'kind' | 'promise' | 'isRegional'> {
@@ -40,6 +39,17 @@ export interface OwnCall extends Pick<AskedCall, 'kind' | 'promise' | 'isRegiona
 export interface Played {
   readonly drawDeed: DrawDeed;
   readonly calls: ReadonlyMap<string, OwnCall>;
+  /** The names of all calls that players may make in the world, with those of its stock features. */
+  readonly offered: ReadonlySet<string>;
+}
+
+/** Returns what players can do in the world of this file. */
+export function playedBy(
+  topology: Pick<Topology, 'groups'>,
+  { drawDeed, features }: { readonly drawDeed: DrawDeed; readonly features: readonly Feature[] },
+): Played {
+  const offered = new Set(Object.keys(playerCalls(worldFeatures(features))));
+  return { drawDeed, calls: ownCalls(topology, features), offered };
 }
 
 /** The calls of a studio's features that players may ask, by name. */
@@ -68,24 +78,21 @@ export async function playOwn(
     readonly unlike: ReadonlySet<string>;
   },
 ): Promise<void> {
-  const {
-    played: { drawDeed, calls },
-    known,
-    regions,
-    unlike,
-  } = o;
-  const deed = drawDeed(random, player.number, known);
-  const args = mustFit(deed, calls);
+  const { played, known, regions, unlike } = o;
+  const deed = played.drawDeed(random, player.number, known);
+  const args = mustFit(deed, played);
   const { call } = deed;
-  if (call === NOT_DONE || unlike.has(call)) return;
-  const outcome = await player.ask({ call, args }, optionsOf(calls.get(call), regions, random));
-  if (outcome.kind === 'done') learn(known, { player: player.number }, call, outcome.value);
+  const own = played.calls.get(call);
+  if ((own === undefined && call === NOT_DONE) || unlike.has(call)) return;
+  const outcome = await player.ask({ call, args }, optionsOf(own, regions, random));
+  // A studio's call can have the name of a stock call, and return something else.
+  if (own === undefined && outcome.kind === 'done') learn(known, { player: player.number }, call, outcome.value);
 }
 
 /** Throws `InvalidInputError` for deeds that nobody can do: every promise about them would be kept. */
-export function tryDeeds({ drawDeed, calls }: Played, random: Random): void {
+export function tryDeeds(played: Played, random: Random): void {
   const known: Known = { players: [1], items: new Map(), offers: [], jobs: new Map() };
-  for (let count = 0; count < DEEDS_TRIED; count++) mustFit(drawDeed(random, 1, known), calls);
+  for (let count = 0; count < DEEDS_TRIED; count++) mustFit(played.drawDeed(random, 1, known), played);
 }
 
 /** Writes down what players of own features ask and are answered. */
@@ -141,10 +148,8 @@ function optionsOf(call: OwnCall | undefined, regions: readonly string[], random
 }
 
 /** The arguments as the call has them. */
-function mustFit(deed: Deed, calls: ReadonlyMap<string, OwnCall>): unknown {
+function mustFit(deed: Deed, { calls, offered }: Played): unknown {
   const own = calls.get(deed.call);
   const args = deed.args ?? null;
-  return sound(deed, own !== undefined || STOCK_CALLS.has(deed.call), () =>
-    own === undefined ? args : own.args.parse(args, 'args'),
-  );
+  return sound(deed, offered.has(deed.call), () => (own === undefined ? args : own.args.parse(args, 'args')));
 }

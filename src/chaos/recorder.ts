@@ -13,12 +13,14 @@ import { LOG } from '../verify/log/log.ts';
 import { REGIONAL } from '../verify/regional/regional.ts';
 import { NO_MODEL } from '../verify/report.ts';
 
-export const BOOKS = ['gold', 'items', 'names', 'regions', 'chat', 'world'] as const;
+export const BOOKS = ['gold', 'items', 'names', 'regions', 'world'] as const;
+/** Only a world with the stock chat has this history. */
+export const CHAT_BOOK = 'chat';
 /** Of a drill of a studio's features there is one more. */
 export const OWN_BOOK = 'own';
 /** And one of those that have no one order. */
 export const STORE_BOOK = 'store';
-export type Book = (typeof BOOKS)[number] | typeof OWN_BOOK | typeof STORE_BOOK;
+export type Book = (typeof BOOKS)[number] | typeof CHAT_BOOK | typeof OWN_BOOK | typeof STORE_BOOK;
 
 const MODELS: Readonly<Record<Book, string>> = {
   gold: 'bank',
@@ -90,7 +92,11 @@ export class Recorder {
   }
 
   /** A call that is about to be sent; returns what takes its outcome. */
-  asks(process: string, entry: Entry, { read = ({ value }) => value, reasonOf = ({ reason }) => reason }: Terms = {}): (outcome: Outcome<unknown>) => void {
+  asks(
+    process: string,
+    entry: Entry,
+    { read = ({ value }) => value, reasonOf = ({ reason }) => reason }: Terms = {},
+  ): (outcome: Outcome<unknown>) => void {
     const { book, f, key, value } = entry;
     const line = { process, f, ...named(key) };
     this.#operations += 1;
@@ -126,10 +132,7 @@ export class Recorder {
   finish(): ReadonlyMap<Book, { readonly model: string; readonly history: History }> {
     for (const file of this.#files.values()) file.close();
     return new Map(
-      [...this.#readers].map(([book, reader]) => [
-        book,
-        { model: MODELS[book], history: reader.finish() },
-      ]),
+      [...this.#readers].map(([book, reader]) => [book, { model: MODELS[book], history: reader.finish() }]),
     );
   }
 

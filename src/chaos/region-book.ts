@@ -23,10 +23,9 @@ export interface LogPosition {
 
 /** What of an answer is written down, beside its place. */
 type Written = {
-  readonly [Name in `chat.${'say' | 'history'}` | `crafting.${'gather' | 'start' | 'collect' | 'mine'}` | 'holdings.mine']: (
-    value: ValueOf<Name>,
-    known: KnownMessages,
-  ) => object;
+  readonly [
+    Name in `chat.${'say' | 'history'}` | `crafting.${'gather' | 'start' | 'collect' | 'mine'}` | 'holdings.mine'
+  ]: (value: ValueOf<Name>, known: KnownMessages) => object;
 } & { readonly enter: (entered: Entered) => object };
 
 export class RegionBook {
@@ -34,9 +33,15 @@ export class RegionBook {
   readonly #known = new Map<string, KnownMessages>();
   readonly #latest = new Map<string, LogPosition>();
 
-  constructor(recorder: Recorder, regions: readonly string[]) {
+  constructor(
+    recorder: Recorder,
+    regions: readonly string[],
+    o: { readonly hasChat: boolean; readonly hasCrafting: boolean },
+  ) {
     this.#recorder = recorder;
-    recorder.begin(BOOK, { regions, channels: CHANNELS, shared: SHARED, remembered: CHAT_HISTORY_MAX });
+    const [channels, shared] = o.hasChat ? [CHANNELS, SHARED] : [[], []];
+    const workshops = o.hasCrafting ? {} : { workshops: false };
+    recorder.begin(BOOK, { regions, channels, shared, remembered: CHAT_HISTORY_MAX, ...workshops });
   }
 
   /** Of one player, before they link up: a gateway knows what was done and seen over its own link. */

@@ -2,7 +2,8 @@
 //
 // `run.ts` opens them on a cluster. Two live in each region, each at another of its edges, and some are connected to the
 // gateway of another region, so that every region is called from afar and walked out of. They ask at every level of
-// acknowledgement and read with every bound, and all of it goes through the book.
+// acknowledgement and read with every bound, and all of it goes through the book. They talk and craft only if
+// the world has these stock features.
 import { normalLon } from '../base/earth.ts';
 import { Random } from '../base/random.ts';
 import type { Client } from '../client/index.ts';
@@ -40,7 +41,9 @@ export interface ResidentsOptions {
   readonly topology: Topology;
   readonly seed: number;
   readonly book: RegionBook;
-  readonly chat: ChatHistory;
+  /** `undefined` in a world without the stock chat. */
+  readonly chat: ChatHistory | undefined;
+  readonly hasCrafting: boolean;
   readonly timeline: Timeline;
 }
 
@@ -71,13 +74,36 @@ export class Residents {
     const homes = topology.regions.flatMap(({ name, westLon, eastLon }) =>
       EDGES.filter(({ lon }) => lon === westLon || lon === normalLon(eastLon)).map((home) => ({ region: name, home })),
     );
-    const notes = (client: Client): readonly Note[] => [book.noteOf(client), chat.note, timeline.note];
-    this.party = new Party({ topology, seed, count: homes.length, firstNumber: FIRST_NUMBER, deadlineMs: DEADLINE_MS, notes });
+    const notes = (client: Client): readonly Note[] => [
+      book.noteOf(client),
+      ...(chat === undefined ? [] : [chat.note]),
+      timeline.note,
+    ];
+    this.party = new Party({
+      topology,
+      seed,
+      count: homes.length,
+      firstNumber: FIRST_NUMBER,
+      deadlineMs: DEADLINE_MS,
+      notes,
+    });
     for (const [place, { region, home }] of homes.entries()) {
       const player = this.party.players[place];
       if (player === undefined) continue;
-      const walker = new Walker({ random: new Random(`walk ${seed} ${place}`), start: home, roamMetres: ROAM_METRES, mayStand: () => true });
-      this.#residents.set(player, { region, home, walker, mine: { gold: 0, goldLocked: 0, items: [] }, sayFromMs: 0, said: 0 });
+      const walker = new Walker({
+        random: new Random(`walk ${seed} ${place}`),
+        start: home,
+        roamMetres: ROAM_METRES,
+        mayStand: () => true,
+      });
+      this.#residents.set(player, {
+        region,
+        home,
+        walker,
+        mine: { gold: 0, goldLocked: 0, items: [] },
+        sayFromMs: 0,
+        said: 0,
+      });
     }
   }
 
@@ -86,18 +112,26 @@ export class Residents {
     const { party } = this;
     if ((await party.letIn()) === undefined) return false;
     const { giveUp } = party;
-    const areIn = await Promise.all([...this.#residents].map(([player, resident]) => settleIn(player, resident, giveUp)));
+    const areIn = await Promise.all(
+      [...this.#residents].map(([player, resident]) =>
+        settleIn(player, resident, { giveUp, hasCrafting: this.#o.hasCrafting }),
+      ),
+    );
     if (areIn.includes(false)) return false;
     party.begin((player, random) => this.#act(player, random), PAUSE_MS);
-    party.begin(async (player) => {
-      const walker = this.#residents.get(player)?.walker;
-      if (walker !== undefined) player.client.moveTo(walker.step(STEP_MS));
-    }, [STEP_MS, STEP_MS]);
+    party.begin(
+      async (player) => {
+        const walker = this.#residents.get(player)?.walker;
+        if (walker !== undefined) player.client.moveTo(walker.step(STEP_MS));
+      },
+      [STEP_MS, STEP_MS],
+    );
     return true;
   }
 
   /** When all is quiet: nothing waits for the economy any more, and everybody looks at what they have. */
   async settle(giveUp: AbortSignal): Promise<void> {
+    if (!this.#o.hasCrafting) return;
     await Promise.all(
       [...this.#residents].map(async ([player, { region }]) => {
         await settleWorkshop(() => player.call('crafting.mine', null, { region }), giveUp);
@@ -108,6 +142,7 @@ export class Residents {
 
   /** Reads every channel at its primary, and names those that could not be read. */
   async readChannels(giveUp: AbortSignal): Promise<ChannelsRead> {
+    if (this.#o.chat === undefined) return { unread: [], areEqual: true };
     const [reader] = this.party.players;
     const unread: string[] = [];
     const worlds = new Set<string>();
@@ -129,14 +164,19 @@ export class Residents {
     const draw = random.integer(1, 100);
     const channel = random.pick(CHANNELS) ?? 'region';
     const ack = random.pick(ackLevels) ?? 'quorum';
-    if (draw <= 30 && performance.now() >= sayFromMs) {
+    const hasChat = this.#o.chat !== undefined;
+    if (hasChat && draw <= 30 && performance.now() >= sayFromMs) {
       resident.sayFromMs = performance.now() + SAY_EVERY_MS;
       await player.call('chat.say', { channel, text: `${player.number} says ${++resident.said}` }, { region, ack });
-    } else if (draw <= 65) {
+    } else if (hasChat && draw <= 65) {
       const wish = random.pick(['own', 'told', 0, 200, 1_000] as const);
       const reported = wish === 'told' ? this.#o.book.latest(region, channel) : undefined;
-      await player.call('chat.history', { channel }, { region, bound: typeof wish === 'number' ? { msOld: wish } : reported });
-    } else {
+      await player.call(
+        'chat.history',
+        { channel },
+        { region, bound: typeof wish === 'number' ? { msOld: wish } : reported },
+      );
+    } else if (this.#o.hasCrafting) {
       const shop = await player.call('crafting.mine', null, { region });
       if (shop.kind !== 'done') return;
       await player.ask(chooseCraft(shop.value, resident.mine, { nowMs: Date.now(), random }), { region, ack });
@@ -147,9 +187,17 @@ export class Residents {
 }
 
 /** Stands at their home and knows what they have; false when the world did not let them in time. */
-async function settleIn(player: Player, resident: Resident, giveUp: AbortSignal): Promise<boolean> {
+async function settleIn(
+  player: Player,
+  resident: Resident,
+  { giveUp, hasCrafting }: { readonly giveUp: AbortSignal; readonly hasCrafting: boolean },
+): Promise<boolean> {
   const { home, region } = resident;
-  const entered = await insist(() => player.noted({ call: 'enter', args: home }, () => player.client.enter(home)), giveUp);
+  const entered = await insist(
+    () => player.noted({ call: 'enter', args: home }, () => player.client.enter(home)),
+    giveUp,
+  );
+  if (!hasCrafting) return entered?.kind === 'done';
   // What their jobs made in an earlier drill is not made again: it is looked at before what they have.
   const shop = await insist(() => player.call('crafting.mine', null, { region }), giveUp);
   const mine = await insist(() => player.call('holdings.mine', null), giveUp);

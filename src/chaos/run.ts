@@ -29,7 +29,7 @@ import {
   writeStory,
 } from './leave-traces.ts';
 import type { Merchants } from './merchants.ts';
-import { fightRegion } from './fighters.ts';
+import { fightRegion, noFightIn } from './fighters.ts';
 import { drawFaults, strikeAll, type Struck } from './nemesis.ts';
 import { mustBeNew, mustShow, type OwnDrill } from './own-drill.ts';
 import { PATIENCE_MS } from './patience.ts';
@@ -104,6 +104,7 @@ export async function runDrill(
   judged: (drilled: Drilled) => void,
 ): Promise<number> {
   mustTakeFiles(options.out);
+  if (options.isFight && options.world !== undefined) throw noFightIn(options.world);
   for (const world of [options.world, ...(options.publish?.files ?? [])])
     if (world !== undefined) mustShow(world, options);
   if (options.isFight) mustBeNew(options.folder, 'a fight is judged by its logs');
@@ -218,7 +219,7 @@ class Drill {
     const recorder = new Recorder(out, `seed-${seed}`);
     recorder.begin('world', undefined);
     const promotions = new Promotions(topology, (node) => cluster.nameOf(node));
-    const where = { topology, folder, tapFolder: this.#tapFolder };
+    const where = { topology, folder, tapFolder: this.#tapFolder, clock: this.#doors.clock, note: this.note };
     const players = new DrillPlayers({ ...this.#options, ...where, later: publish?.files ?? [], recorder, timeline });
     this.note(players.describe());
     this.#beganMs = performance.now();

@@ -30,8 +30,10 @@ export interface Findings {
   readonly replicas: readonly ReplicaStanding[];
   readonly leaders: readonly Appointment[];
   readonly primaries: readonly Appointment[];
-  /** Channels of regions that could not be read in the end, a sentence each. */
-  readonly unread: readonly string[];
+  /** Has a sentence for each channel that couldn't be read at the end. It's `undefined` without the stock chat. */
+  readonly unread: readonly string[] | undefined;
+  /** Lists what the drill left out, because the world lacks it. */
+  readonly unchecked: readonly string[];
   /** What became of the merchants' gold, items and land, and of a fight. */
   readonly markets: readonly Check[];
   /** Of a drill of a studio's features. */
@@ -47,6 +49,8 @@ export interface Verdict {
   readonly verdict: 'ok' | 'violated' | 'unknown';
   readonly checks: readonly Check[];
   readonly histories: Readonly<Record<string, Report>>;
+  /** Lists what the drill left out, because the world lacks it. This doesn't change the verdict. */
+  readonly notChecked: readonly string[];
 }
 
 export interface Story extends Totals {
@@ -70,7 +74,7 @@ export function judge(findings: Findings): Verdict {
     copiesAgree(findings),
     check('one leader in a term', onePrimaryPerEpoch(findings.leaders)),
     check('one primary in an epoch', onePrimaryPerEpoch(findings.primaries)),
-    ...(findings.areAllIn ? [check('every channel can be read in the end', findings.unread)] : []),
+    ...channelsRead(findings),
     ...findings.markets,
     ...(findings.own === undefined ? [] : ownChecks(findings.own)),
     ...findings.published,
@@ -78,11 +82,11 @@ export function judge(findings: Findings): Verdict {
   const results = [...checks.map(({ result }) => result), ...Object.values(histories).map(({ verdict }) => verdict)];
   const isViolated = results.some((result) => result === 'broken' || result === 'violated');
   const verdict = isViolated ? 'violated' : results.includes('unknown') ? 'unknown' : 'ok';
-  return { verdict, checks, histories };
+  return { verdict, checks, histories, notChecked: findings.unchecked };
 }
 
 /** The verdict in lines for people. */
-export function describeVerdict({ verdict, checks, histories }: Verdict, story: Story): readonly string[] {
+export function describeVerdict({ verdict, checks, histories, notChecked }: Verdict, story: Story): readonly string[] {
   const { counts, p50Ms, p99Ms, maxMs, leaderChanges, promotions, lostEntries } = story;
   const { done, rejected, unavailable, uncertain } = counts;
   return [
@@ -98,6 +102,7 @@ export function describeVerdict({ verdict, checks, histories }: Verdict, story: 
       `  ${{ held: 'held   ', broken: 'BROKEN ', unknown: 'UNKNOWN' }[result]} ${name}`,
       ...sentences.map((sentence) => `            ${sentence}`),
     ]),
+    ...notChecked.map((what) => `not checked: ${what}`),
     CONCLUSIONS[verdict],
   ];
 }
@@ -131,6 +136,10 @@ function settled({ settledMs, nodes }: Findings): Check {
   const missing = nodes.filter(({ condition }) => condition !== 'up');
   const sentences = missing.map((node) => `${node.name} is ${node.condition}`);
   return { name, result: 'broken', sentences: [...sentences, 'it did not settle in time'] };
+}
+
+function channelsRead({ areAllIn, unread }: Findings): readonly Check[] {
+  return areAllIn && unread !== undefined ? [check('every channel can be read in the end', unread)] : [];
 }
 
 function goldConserved({ opening, closing }: Findings): Check {

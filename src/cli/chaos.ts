@@ -60,7 +60,7 @@ export function chaosCommand(program: Command, script: string): void {
         'ten more players fight bears in one region, whose primary is killed every 10 s; other faults only with --nemesis',
       )
         .default(false)
-        .conflicts(['world', 'each']),
+        .conflicts('each'),
     )
     .option('--clients <n>', 'players who trade', wholeNumber(2, CLIENTS_MAX), 12)
     .option('--world <file>', 'also test your features: a module whose default export lists them', folder)

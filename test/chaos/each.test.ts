@@ -8,9 +8,17 @@ function came(verdict: 'ok' | 'violated' | 'unknown'): Drilled {
   const times = { p50Ms: 1.2, p99Ms: 20.4, maxMs: 300.5 };
   return {
     seed: 7,
-    verdict: { verdict, checks: [], histories: {} },
+    verdict: { verdict, checks: [], histories: {}, notChecked: [] },
     story: { counts, ...times, leaderChanges: 4, promotions: 0, lostEntries: 0 },
-    traces: { schedule: [], struck: [], publishes: [], troubles: [], files: ['gold.jsonl'], picture: 'seed-7.svg', story: 'story.jsonl' },
+    traces: {
+      schedule: [],
+      struck: [],
+      publishes: [],
+      troubles: [],
+      files: ['gold.jsonl'],
+      picture: 'seed-7.svg',
+      story: 'story.jsonl',
+    },
     faults: 5,
     isStopped: false,
   };
@@ -42,10 +50,13 @@ test('scripts are told the worst verdict and what every drill came to', () => {
     readonly drills: readonly Readonly<Record<string, unknown>>[];
   };
   assert.equal(report.verdict, 'violated');
-  assert.deepEqual(report.drills.map(({ name, verdict }) => [name, verdict]), [
-    ['kill', 'ok'],
-    ['clock', undefined],
-    ['all', 'violated'],
-  ]);
+  assert.deepEqual(
+    report.drills.map(({ name, verdict }) => [name, verdict]),
+    [
+      ['kill', 'ok'],
+      ['clock', undefined],
+      ['all', 'violated'],
+    ],
+  );
   assert.equal(report.drills[1]?.['notRun'], 'there is no C compiler (cc)');
 });

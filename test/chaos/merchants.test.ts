@@ -29,9 +29,13 @@ function playerOf(entered: Entered, notes: readonly Note[]): Player {
 test('merchants deal in a simulated world while servers die, and have what they earned', () =>
   simulate([purse() as Feature], { seed: 5, regions: true }, async (game) => {
     const done = new Set<string>();
-    const note: Note = ({ call }) => ({ kind }) => void (kind === 'done' && done.add(call));
+    const note: Note =
+      ({ call }) =>
+      ({ kind }) =>
+        void (kind === 'done' && done.add(call));
     const players: Player[] = [];
-    for (const region of REGIONS) players.push(playerOf(await game.player<Entered>(`merchant-${region}`, region), [note]));
+    for (const region of REGIONS)
+      players.push(playerOf(await game.player<Entered>(`merchant-${region}`, region), [note]));
     let act: Parameters<Playing['begin']>[0] = () => assert.fail('nobody plays yet');
     const party: Playing = {
       players,
@@ -40,12 +44,14 @@ test('merchants deal in a simulated world while servers die, and have what they 
       begin: (acting) => void (act = acting),
     };
     const deal = (): Promise<unknown> =>
-      Promise.all(players.map(async (player) => {
-        const random = new Random(`merchant ${player.number} ${done.size}`);
-        for (let count = 0; count < ACTIONS; count++) await act(player, random);
-      }));
+      Promise.all(
+        players.map(async (player) => {
+          const random = new Random(`merchant ${player.number} ${done.size}`);
+          for (let count = 0; count < ACTIONS; count++) await act(player, random);
+        }),
+      );
 
-    const merchants = new Merchants({ party, regions: REGIONS, seed: 5 });
+    const merchants = new Merchants({ party, regions: REGIONS, seed: 5, hasStock: () => true });
     assert.ok(await merchants.begin());
     await deal();
     game.kill('leader of economy');
@@ -54,8 +60,14 @@ test('merchants deal in a simulated world while servers die, and have what they 
     await game.heal();
     await game.pass('2 min');
     const checks = await merchants.judge(new AbortController().signal);
-    assert.deepEqual(checks.flatMap(({ sentences }) => sentences), []);
+    assert.deepEqual(
+      checks.flatMap(({ sentences }) => sentences),
+      [],
+    );
     const dealt = ['auctions.bid', 'mail.take', 'freight.store', 'stash.send', 'land.claim'];
-    assert.deepEqual(dealt.filter((call) => !done.has(call)), []);
+    assert.deepEqual(
+      dealt.filter((call) => !done.has(call)),
+      [],
+    );
     game.check();
   }));

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { InvalidInputError, type Outcome } from '../../src/base/errors.ts';
 import { Random } from '../../src/base/random.ts';
-import { ownBooks, ownCalls, playOwn } from '../../src/chaos/own-player.ts';
+import { ownBooks, playedBy, playOwn } from '../../src/chaos/own-player.ts';
 import type { Entry } from '../../src/chaos/recorder.ts';
 import type { CallOptions, Client } from '../../src/client/index.ts';
 import { Player } from '../../src/crowd/player.ts';
@@ -25,15 +25,16 @@ interface Seen {
 async function seenOf(deeds: readonly Deed[], outcome: Outcome<unknown>): Promise<Seen> {
   const seen: Seen = { asked: [], entries: [], answers: [], decided: [] };
   const left = [...deeds];
-  const calls = ownCalls({ groups: [{ ...ECONOMY, features: ['purse'] }] }, features);
-  const played = { calls, drawDeed: (): Deed => left.shift() ?? ADD };
+  const drawDeed = (): Deed => left.shift() ?? ADD;
+  const played = playedBy({ groups: [{ ...ECONOMY, features: ['purse'] }] }, { features, drawDeed });
   const books = ownBooks({
     played: () => played,
     recorder: {
       asks: (process, entry, { reasonOf } = {}) => {
         assert.equal(process, '7');
         seen.entries.push(entry);
-        return (answer) => void seen.answers.push(answer.kind === 'rejected' ? { rejected: reasonOf?.(answer) } : answer);
+        return (answer) =>
+          void seen.answers.push(answer.kind === 'rejected' ? { rejected: reasonOf?.(answer) } : answer);
       },
     },
     store: { answered: () => {} },
@@ -89,7 +90,10 @@ test('a refusal of the log is an answer, a gatewayâ€™s is none, and the sessionâ
 test('of the stock world they do all but talk, and nothing is written down', async () => {
   const deeds = ['chat.say', 'holdings.mine'].map((call) => ({ call, args: null }));
   const { asked, entries } = await seenOf(deeds, { kind: 'uncertain' });
-  assert.deepEqual(asked.map(({ call }) => call), ['holdings.mine']);
+  assert.deepEqual(
+    asked.map(({ call }) => call),
+    ['holdings.mine'],
+  );
   assert.deepEqual(entries, []);
 });
 

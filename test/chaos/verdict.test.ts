@@ -32,9 +32,7 @@ const sound: Findings = {
   opening,
   closing: [standing('1', 90, [1]), standing('2', 110, [2, 3])],
   totals: { gold: { expected: 200, counted: 200 }, items: { expected: 3, counted: 3 } },
-  replicas: [
-    { group: 'economy', index: 9, stateHash: 1, compared: 5, members: 5, trailing: 0, isEqual: true },
-  ],
+  replicas: [{ group: 'economy', index: 9, stateHash: 1, compared: 5, members: 5, trailing: 0, isEqual: true }],
   leaders: [
     { group: 'economy', epoch: 1, node: 'global-1' },
     { group: 'economy', epoch: 2, node: 'global-2' },
@@ -44,6 +42,7 @@ const sound: Findings = {
     { group: 'eu', epoch: 2, node: 'asia' },
   ],
   unread: [],
+  unchecked: [],
   markets: [],
   nodes: [],
   own: undefined,
@@ -84,9 +83,7 @@ test('copies that differ, two leaders in a term and a world that stays broken ar
   assert.deepEqual(brokenOf({ replicas }), ['all copies of a group or region are equal']);
   const leaders = [...sound.leaders, { group: 'economy', epoch: 2, node: 'global-3' }];
   assert.deepEqual(brokenOf({ leaders }), ['one leader in a term']);
-  assert.deepEqual(brokenOf({ settledMs: undefined }), [
-    'the world is whole again by itself once faults end',
-  ]);
+  assert.deepEqual(brokenOf({ settledMs: undefined }), ['the world is whole again by itself once faults end']);
 });
 
 test('a copy that is missing or trails leaves open whether all are equal', () => {
@@ -136,7 +133,10 @@ test('a world that no fault hit has shown nothing, and a violation outweighs tha
   const verdict = judge({ ...sound, faults: 0 });
   assert.equal(verdict.verdict, 'unknown');
   const unknown = verdict.checks.filter(({ result }) => result === 'unknown');
-  assert.deepEqual(unknown.map(({ name }) => name), ['faults hit the world']);
+  assert.deepEqual(
+    unknown.map(({ name }) => name),
+    ['faults hit the world'],
+  );
   assert.equal(judge({ ...sound, faults: 0, settledMs: undefined }).verdict, 'violated');
 });
 

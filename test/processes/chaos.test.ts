@@ -29,6 +29,7 @@ const [first = '', ...changed] = [1, 2, 3, 4].map((file) =>
   fileURLToPath(new URL(`../chaos/worlds/market/${file}.ts`, import.meta.url)),
 );
 const FORGETFUL = fileURLToPath(new URL('../chaos/worlds/forgetful-purse.ts', import.meta.url));
+const BARE = fileURLToPath(new URL('../sim/worlds/bare.ts', import.meta.url));
 
 function leaderOf(view: WorldView): string | undefined {
   return view.groups.find(({ group }) => group === 'economy')?.leader;
@@ -192,6 +193,19 @@ test('a drill strikes, heals, judges a studio’s features too, and leaves only 
   const story = Story.read(readFileSync(verdict.story, 'utf8'));
   assert.ok(story.at(story.toMs).crowd.count > 0, 'its players are seen');
   assert.deepEqual(readdirSync(parent), ['out']);
+});
+
+test('a world without stock features or goods is drilled through its own features', { skip: untilNight }, async (t) => {
+  const parent = mkdtempSync(join(tmpdir(), 'bm-drill-'));
+  t.after(() => rmSync(parent, { recursive: true, force: true }));
+  const words = ['--for', '8s', '--seed', '3', '--clients', '3', '--out', join(parent, 'out'), '--json'];
+  const verdict = await drilled(t, parent, ...words, '--nemesis', 'kill,kill-primary', '--world', BARE);
+  const asked = verdict.checks.find(({ name }) => name === 'your features were asked');
+  assert.match(asked?.sentences.join() ?? '', /^clicks [1-9].*,steps [1-9].*,likes [1-9]\d* decided calls$/);
+  assert.deepEqual(Object.keys(verdict.histories), ['gold', 'items', 'names', 'regions', 'world', 'own', 'store']);
+  assert.equal(verdict.notChecked.length, 6);
+  const gold = readFileSync(verdict.files.find((path) => path.endsWith('-gold.jsonl')) ?? '', 'utf8');
+  assert.match(gold, /"f":"transfer".*"type":"ok","value":\{"left":[1-9]/, 'traders had gold to give');
 });
 
 test(

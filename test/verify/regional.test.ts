@@ -53,7 +53,10 @@ test('what was acknowledged and is shown in order has nothing to be found', () =
   ].map((call) => ({ ...call, process: '5' }));
   const enter = crafts(1, 'enter', {}, { answers: {}, process: '4', key: '' });
   const report = judged([...talk, ...craft, enter, seen(30_000, 'standing', { players: 1 })]);
-  assert.deepEqual(report.invariants.flatMap(({ broken, open = [] }) => [...broken, ...open]), []);
+  assert.deepEqual(
+    report.invariants.flatMap(({ broken, open = [] }) => [...broken, ...open]),
+    [],
+  );
   assert.equal(report.verdict, 'ok');
 });
 
@@ -115,8 +118,7 @@ test('who asks for a place that he was told of is shown it and all before it in 
 });
 
 test('a reading that may be so old shows what was acknowledged earlier', () => {
-  const unseen = (msOld: number): number =>
-    brokenIn([said(3), heard([], { msOld }, { askedMs: 535 })]).unseen.length;
+  const unseen = (msOld: number): number => brokenIn([said(3), heard([], { msOld }, { askedMs: 535 })]).unseen.length;
   assert.deepEqual([unseen(0), unseen(500), unseen(501)], [1, 1, 0]);
   const atOnce = [heard([], NEWEST, { askedMs: 35 }), said(3)];
   assert.deepEqual(brokenIn(atOnce).unseen, [], 'asked for in a line before the answer, at the same time');
@@ -131,7 +133,10 @@ test('an answer comes from no state behind what its reader did, saw or names', (
   assert.deepEqual(at(2, 3), [], 'the log of the next epoch');
   assert.equal(at(9, 1).length, 1);
   assert.match(at(3, 2, { epoch: 2, order: 4 }).join(), /names place 4 of epoch 2$/);
-  const readings = [[9, 1_000], [8, 2_000]].map(([order = 0, askedMs = 0]) =>
+  const readings = [
+    [9, 1_000],
+    [8, 2_000],
+  ].map(([order = 0, askedMs = 0]) =>
     heard([], undefined, { order, answers: { epoch: 2 }, askedMs, answeredMs: askedMs + 5 }),
   );
   assert.equal(brokenIn(readings).unseen.length, 1);
@@ -292,7 +297,10 @@ test('whoever entered the world stands in it once in the end', () => {
 test('what nodes told of themselves may stand in a regional history, and is judged beside it', () => {
   const primaries = ['n1', 'n2'].map((node, at) => seen(at, 'primary', { epoch: 1, node }, 'eu'));
   const { invariants } = judged(primaries);
-  assert.deepEqual(invariants.filter(({ held }) => !held).map(({ name }) => name), ['one primary per epoch']);
+  assert.deepEqual(
+    invariants.filter(({ held }) => !held).map(({ name }) => name),
+    ['one primary per epoch'],
+  );
 });
 
 test('a history that does not show all is unknown, and says what is missing', () => {
@@ -312,7 +320,16 @@ test('a message is told whole once, and by its number afterwards', () => {
     brokenIn([said(3), said(4), said(5), first, reading(answers, 200)]).unseen;
   assert.deepEqual(brokenIn([said(3), said(4), first]).unseen, []);
   assert.equal(unseen({ first: [message(5)], shown: [[1, 3]] }).length, 1, 'the first reading lacks 5');
-  assert.equal(unseen({ first: [message(5)], shown: [[1, 1], [3, 3]] }).length, 2);
+  assert.equal(
+    unseen({
+      first: [message(5)],
+      shown: [
+        [1, 1],
+        [3, 3],
+      ],
+    }).length,
+    2,
+  );
 });
 
 function shows(from: number, to: number): Call {
@@ -332,10 +349,32 @@ const unreadable: readonly (readonly [string, readonly Call[], RegExp])[] = [
 
 for (const [what, calls, sentence] of unreadable) {
   test(`a regional history with ${what} is refused`, () => {
-    assert.throws(() => judged(calls), (error) => {
-      assert.ok(error instanceof InvalidInputError, String(error));
-      assert.match(error.message, sentence);
-      return true;
-    });
+    assert.throws(
+      () => judged(calls),
+      (error) => {
+        assert.ok(error instanceof InvalidInputError, String(error));
+        assert.match(error.message, sentence);
+        return true;
+      },
+    );
   });
 }
+
+test('a world without chat or crafting is judged only by the guarantees that it has', () => {
+  const stands = [crafts(10, 'enter', {}, { key: '', answers: {} }), seen(20, 'standing', { players: 1 })];
+  const bare = judged(stands, { channels: [], workshops: false });
+  assert.equal(bare.verdict, 'ok');
+  assert.deepEqual(
+    bare.invariants.map(({ name }) => name),
+    ['every resident stands in the world once'],
+  );
+  assert.equal(judged(stands, { channels: [] }).verdict, 'unknown', 'workshops that nobody used have shown nothing');
+  const gathers = crafts(
+    22,
+    'crafting.gather',
+    { material: 'wood', level: 'quorum' },
+    { answers: { count: 1 }, order: 3 },
+  );
+  assert.equal(judged([...stands, gathers], { channels: [] }).verdict, 'ok');
+  assert.equal(judged([...stands, gathers, look(30, [])], { channels: [] }).verdict, 'violated');
+});

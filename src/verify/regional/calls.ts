@@ -17,6 +17,8 @@ export interface Facts {
   readonly shared: readonly string[];
   /** A reading of so many messages may have forgotten older ones. */
   readonly remembered: number;
+  /** This is false in a world without the stock crafting. A world without the stock chat has no `channels`. */
+  readonly hasWorkshops: boolean;
 }
 
 /** The place of a state in a region's log. */
@@ -42,11 +44,13 @@ export interface JobShown {
 }
 
 export function factsOf({ common }: Initial): Facts {
-  const fields = fieldsOf('init', common, ['regions', 'channels', 'shared', 'remembered']);
+  const fields = fieldsOf('init', common, ['regions', 'channels', 'shared', 'remembered', 'workshops']);
+  const { workshops: hasWorkshops = true } = fields;
+  if (typeof hasWorkshops !== 'boolean') refuse('init', 'needs true or false in workshops');
   const names = (field: string): readonly string[] =>
     listOf('init', fields[field], field).map((name) => nameOf('init', name, `a name in ${field}`));
   const remembered = amountOf('init', fields['remembered'], 'a number of messages in remembered');
-  return { regions: names('regions'), channels: names('channels'), shared: names('shared'), remembered };
+  return { regions: names('regions'), channels: names('channels'), shared: names('shared'), remembered, hasWorkshops };
 }
 
 /** A field of what was asked. */

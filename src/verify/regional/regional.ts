@@ -30,6 +30,7 @@ export function checkRegional(history: History): readonly InvariantVerdict[] {
 }
 
 class Judge {
+  readonly #facts: Facts;
   readonly #findings = new Findings();
   readonly #channels: Channels;
   readonly #workshops: Workshops;
@@ -39,8 +40,11 @@ class Judge {
   /** Everything is whole, and nobody changes anything any more. */
   #isWhole = false;
   #standing: number | undefined;
+  /** Counts the acknowledged commands of workshops. */
+  #workshopCommands = 0;
 
   constructor(facts: Facts) {
+    this.#facts = facts;
     this.#channels = new Channels(facts, this.#findings);
     this.#workshops = new Workshops(this.#findings);
     this.#sessions = new Sessions(this.#findings);
@@ -60,6 +64,7 @@ class Judge {
       if (f === 'crafting.collect') this.#workshops.refused(operation);
       return;
     }
+    if (f.startsWith('crafting.') && f !== 'crafting.mine') this.#workshopCommands += 1;
     switch (f) {
       case 'chat.say':
         this.#channels.said(operation);
@@ -94,19 +99,29 @@ class Judge {
     this.#channels.judgeOrderOfSaying();
     const { count } = this.#channels;
     const { paid, unaccounted } = this.#findings.account();
-    const cost = paid === 0 ? [] : [`${paid} of ${count} messages and their like are owned up to`];
+    const cost =
+      paid === 0 ? [] : [`${paid} of ${count || this.#workshopCommands} messages and their like are owned up to`];
     const { unread, differing } = this.#channels.compareLast();
     const { broken, open, made } = this.#items.finish();
-    const silent = count === 0 ? ['no message was acknowledged'] : [];
-    return [
-      verdict('what a quorum or all copies acknowledged is there', lost.list, [...silent, ...unread]),
-      verdict('what one disk acknowledged is there, or a promotion owns up to it', unaccounted, silent, cost),
-      verdict('everybody sees his own writes, and nothing older than he allows', unseen.list, silent),
-      verdict('channels keep their order', disordered.list, silent),
-      verdict('all regions show the same world channel', differing, unread),
-      verdict('workshops take and make each rare item once', broken, open, [`${made} made`]),
-      this.#standOnce(),
+    const [hasChannels, { hasWorkshops }] = [this.#facts.channels.length > 0, this.#facts];
+    const noMessage = count === 0 ? ['no message was acknowledged'] : [];
+    const noWork = this.#workshopCommands === 0 ? ['no command of a workshop was acknowledged'] : [];
+    const silent = hasChannels ? noMessage : noWork;
+    const hasEither = hasChannels || hasWorkshops;
+    // A world can't keep a guarantee of a feature that it lacks, so that one is left out unless the history breaks it.
+    const verdicts: readonly (readonly [applies: boolean, InvariantVerdict])[] = [
+      [hasChannels, verdict('what a quorum or all copies acknowledged is there', lost.list, [...silent, ...unread])],
+      [
+        hasEither,
+        verdict('what one disk acknowledged is there, or a promotion owns up to it', unaccounted, silent, cost),
+      ],
+      [hasEither, verdict('everybody sees his own writes, and nothing older than he allows', unseen.list, silent)],
+      [hasChannels, verdict('channels keep their order', disordered.list, silent)],
+      [hasChannels, verdict('all regions show the same world channel', differing, unread)],
+      [hasWorkshops, verdict('workshops take and make each rare item once', broken, open, [`${made} made`])],
+      [true, this.#standOnce()],
     ];
+    return verdicts.flatMap(([applies, found]) => (applies || !found.held ? [found] : []));
   }
 
   #standOnce(): InvariantVerdict {
@@ -179,7 +194,10 @@ class Sessions {
     const { msOld, place: named } = boundOf(operation);
     const mayBeOld = msOld !== undefined;
     const newest = mayBeOld ? this.#ofLinks.get(linkKeyOf(operation)) : this.#newest.get(keyOf(operation));
-    for (const [what, place] of [['names', named], ['knows', newest]] as const) {
+    for (const [what, place] of [
+      ['names', named],
+      ['knows', newest],
+    ] as const) {
       if (place === undefined || !isBehind(state, place)) continue;
       const { process, returnedLine } = operation;
       this.#findings.unseen.add(
