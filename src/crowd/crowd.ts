@@ -33,6 +33,8 @@ export interface CrowdOptions {
   readonly known: number;
   readonly cities: readonly City[];
   isLand(place: Place): boolean;
+  /** Returns true if the world has this stock feature now. Test players call no other ones. */
+  hasStock(name: string): boolean;
 }
 
 export class Crowd {
@@ -55,6 +57,7 @@ export class Crowd {
       items: new Map(),
       closing: this.#closing.signal,
       isLand: (place) => options.isLand(place),
+      hasStock: (name) => options.hasStock(name),
       partnerOf: (self, near, random) => this.#partnerOf(self, near, random),
     };
     const random = new Random(options.seed).split('crowd');

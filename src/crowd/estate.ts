@@ -27,6 +27,8 @@ interface EstateOptions {
   readonly number: number;
   readonly player: Pick<Player, 'number' | 'call'>;
   readonly ledger: Ledger;
+  /** Returns true if the world has this stock feature now. */
+  hasStock(name: string): boolean;
 }
 
 export class Estate {
@@ -40,7 +42,7 @@ export class Estate {
 
   /** Before their holdings are read: they give up the land that they had. */
   async begin(giveUp: AbortSignal): Promise<void> {
-    if (!this.#isOne(1)) return;
+    if (!this.#isOne(1) || !this.#o.hasStock('land')) return;
     for (const { lat, lon } of await this.#parcels(giveUp)) {
       await insist(() => this.#o.player.call('land.leave', { at: { lat, lon } }), giveUp);
     }
@@ -48,8 +50,8 @@ export class Estate {
 
   /** True when their holdings may have changed. */
   async live(mine: HoldingsView, place: Place, random: Random): Promise<boolean> {
-    if (this.#isOne(1)) return this.#claim(mine.gold, place);
-    return this.#isOne(2) && this.#sell(mine, random);
+    if (this.#isOne(1)) return this.#o.hasStock('land') && this.#claim(mine.gold, place);
+    return this.#isOne(2) && this.#o.hasStock('auctions') && this.#sell(mine, random);
   }
 
   /** The push `auctions.ended`: a visitor may have bought their lot. */
@@ -62,8 +64,13 @@ export class Estate {
   /** Enters what their land has cost, and takes their lot back, unless somebody has bid for it. */
   async settle(giveUp: AbortSignal): Promise<void> {
     const { player, ledger } = this.#o;
-    if (this.#claimedAtMs !== undefined) ledger.spent(player.number, (await this.#parcels(giveUp)).length * CLAIM_GOLD);
-    if (this.#lot !== undefined) await player.call('auctions.cancel', { lot: this.#lot.lot });
+    if (this.#claimedAtMs !== undefined) {
+      // A world that has removed land since can't list the one parcel that they paid for.
+      const parcels = this.#o.hasStock('land') ? (await this.#parcels(giveUp)).length : 1;
+      ledger.spent(player.number, parcels * CLAIM_GOLD);
+    }
+    if (this.#lot !== undefined && this.#o.hasStock('auctions'))
+      await player.call('auctions.cancel', { lot: this.#lot.lot });
   }
 
   /** The place where they stood when they first could pay for it. */

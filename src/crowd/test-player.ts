@@ -1,5 +1,5 @@
 // One test player: a real client that logs in, walks near its birth place, trades, crafts, talks and joins guilds. Some
-// gather herbs, and fight the beasts that they meet.
+// gather herbs, and fight the beasts that they meet. They use only the stock features that the world has.
 //
 // `crowd.ts` has as many as were asked for, lets them join, drives their steps, and asks them at the end what they hold.
 // Every outcome goes into the tally, every acknowledged move into the ledger.
@@ -52,6 +52,8 @@ export interface Company {
   /** Aborted once nobody shall begin anything new. */
   readonly closing: AbortSignal;
   isLand(place: Birth['place']): boolean;
+  /** Returns true if the world has this stock feature now. */
+  hasStock(name: string): boolean;
   /** A player of the crowd other than `self`, of those `near` if any of them can trade. */
   partnerOf(self: number, near: Iterable<number>, random: Random): TestPlayer | undefined;
 }
@@ -103,7 +105,7 @@ export class TestPlayer {
       market,
       mayStand: (place) => company.isLand(place),
     });
-    this.#estate = new Estate({ number, player: this.#me, ledger });
+    this.#estate = new Estate({ number, player: this.#me, ledger, hasStock: (name) => this.#has(name) });
     this.#listen();
   }
 
@@ -126,7 +128,7 @@ export class TestPlayer {
     await insist(() => me.call('names.claim', { name: worldName }), giveUp);
     await insist(() => me.call('holdings.open', null), giveUp);
     // Before their holdings are read: what was made until then is among them, or somebody else's.
-    const shop = await insist(() => this.#look(), giveUp);
+    const shop = this.#has('crafting') ? await insist(() => this.#look(), giveUp) : undefined;
     if (shop?.kind === 'done')
       for (const { job, state } of shop.value.jobs) if (state === 'made') this.#madeBefore.add(job);
     await this.#estate.begin(giveUp);
@@ -151,7 +153,7 @@ export class TestPlayer {
 
   /** Withdraws what they still offer and lets their workshop come to rest: all they have is their own again. */
   async settle(giveUp: AbortSignal): Promise<void> {
-    await settleWorkshop(() => this.#look(), giveUp);
+    if (this.#has('crafting')) await settleWorkshop(() => this.#look(), giveUp);
     await this.#estate.settle(giveUp);
     for (let round = 0; round < WITHDRAW_ROUNDS_MAX; round++) {
       const offers = await insist(() => this.#me.call('trade.offers', null), giveUp);
@@ -184,15 +186,20 @@ export class TestPlayer {
     const mine = this.#holdings;
     if (mine === undefined) return;
     const partner = this.#options.company.partnerOf(this.player, me.client.others.keys(), random);
-    if (partner !== undefined && !this.#isStale) await this.#tradeWith(partner.player, random);
-    if (random.chance(1, 2)) await this.#craft(mine, random);
-    if (random.chance(1, 8)) await this.#talk(random);
+    if (partner !== undefined && !this.#isStale) await this.#tradeWith(partner.player, mine.gold, random);
+    if (random.chance(1, 2) && this.#has('crafting')) await this.#craft(mine, random);
+    if (random.chance(1, 8) && this.#has('chat')) await this.#talk(random);
     if (await this.#estate.live(mine, this.#walker.place, random)) this.#isStale = true;
-    if (this.#options.number % GATHERERS_ONE_OF === 0 && mine.items.length < ITEMS_MAX) await this.#gather();
+    const isGatherer = this.#options.number % GATHERERS_ONE_OF === 0 && this.#has('wilds');
+    if (isGatherer && mine.items.length < ITEMS_MAX) await this.#gather();
     if (partner === undefined || !random.chance(1, 16)) return;
-    await me.call('roster.here', { isHere: true });
-    await me.call('friends.add', { player: partner.player });
-    await liveInGuilds(me, this.#options.worldName, partner.player, random);
+    if (this.#has('roster')) await me.call('roster.here', { isHere: true });
+    if (this.#has('friends')) await me.call('friends.add', { player: partner.player });
+    if (this.#has('guilds')) await liveInGuilds(me, this.#options.worldName, partner.player, random);
+  }
+
+  #has(stockFeature: string): boolean {
+    return this.#options.company.hasStock(stockFeature);
   }
 
   /** Takes what lies near them, and stands up to the beasts that come. */
@@ -218,9 +225,9 @@ export class TestPlayer {
     );
   }
 
-  async #tradeWith(to: number, random: Random): Promise<void> {
+  async #tradeWith(to: number, ownGold: number, random: Random): Promise<void> {
     const known = { items: this.#options.company.items, offers: [...this.#openOffers] };
-    const deed = drawTrade({ random, player: this.player, to, known });
+    const deed = drawTrade({ random, player: this.player, to, known }, ownGold);
     this.#isStale = true;
     if (deed === undefined) return;
     const outcome = await this.#me.ask(deed);
@@ -282,6 +289,7 @@ export class TestPlayer {
       if (!ledger.knows(from)) ledger.received(this.player, stake);
     });
     client.on('auctions.ended', (value) => {
+      if (!this.#has('auctions')) return;
       this.#isStale = true;
       this.#estate.ended(value as Parameters<Estate['ended']>[0]);
     });
@@ -317,6 +325,7 @@ export class TestPlayer {
     const choices = random.split(`offer ${offer?.offer}`);
     if (offer === undefined || company.closing.aborted || !company.ledger.knows(offer.from)) return;
     if (this.#accepting.size >= ACCEPTS_MAX || choices.chance(1, 4)) return;
+    if (offer.want.gold > (this.#holdings?.gold ?? 0)) return;
     const accepting = this.#accept(offer, choices.integer(THINK_MS_MIN, THINK_MS_MAX)).finally(() =>
       this.#accepting.delete(accepting),
     );
@@ -337,16 +346,18 @@ function isWorthIt({ of, row: { kind } }: SeenThing): boolean {
   return of === 'wilds.finds' || kind === 'wolf' || kind === 'bear';
 }
 
-/** Mostly what succeeds; `undefined` for an item where they have none. */
-export function drawTrade(trader: Trader): Deed | undefined {
+/** Draws a trade that the player can afford. Returns `undefined` if it would give an item, and they have none. */
+export function drawTrade(trader: Trader, ownGold: number): Deed | undefined {
   const {
     random,
     known: { offers },
   } = trader;
   const withdraws = offers.length >= OPEN_OFFERS_MAX || (offers.length > 0 && random.chance(1, 10));
   if (withdraws) return settleOffer(trader, 'withdraw');
-  if (random.chance(1, 3)) return makeOffer(trader, GOLD_MAX);
-  return random.chance(1, 4) ? giveItem(trader) : giveGold(trader, GOLD_MAX);
+  if (ownGold === 0) return giveItem(trader);
+  const goldMax = Math.min(ownGold, GOLD_MAX);
+  if (random.chance(1, 3)) return makeOffer(trader, goldMax);
+  return random.chance(1, 4) ? giveItem(trader) : giveGold(trader, goldMax);
 }
 
 function parseOffer(value: unknown): Offer | undefined {

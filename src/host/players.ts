@@ -13,8 +13,12 @@ import { largestCities } from '../crowd/birth.ts';
 import { Crowd } from '../crowd/crowd.ts';
 import { pause } from '../crowd/insist.ts';
 import type { CrowdResult, FromCrowd } from '../crowd/messages.ts';
+import { worldFeatures } from '../presets/catalogue.ts';
+import { isConvergent } from '../world/convergent/feature.ts';
 import { createLand } from '../world/space/land.ts';
+import { isOwnFeature } from '../world/stock-mark.ts';
 import { EXIT_NOT_DONE, noWorld } from './ask.ts';
+import { keptFeatures } from './code/kept-code.ts';
 import { paintLine, printResult } from './lines.ts';
 import { describeReport, reportOf } from './status/report.ts';
 import { renderCrowd } from './status/screen.ts';
@@ -22,6 +26,7 @@ import { findWorld, type World } from './world-folder.ts';
 
 const KNOWN_FILE = 'players.json';
 const STATS_EVERY_MS = 1_000;
+const STOCK_EVERY_MS = 1_000;
 const LOOK_MS = 500;
 /** So many players to a city, so that they meet; and no more cities than this. */
 const PLAYERS_PER_CITY = 10;
@@ -103,7 +108,41 @@ function gather(world: World, options: PlayersOptions): Crowd {
   const citiesMax = Math.max(CITIES_MIN, Math.min(CITIES_MAX, Math.floor(players / PLAYERS_PER_CITY)));
   const towns = loadTowns(isLand, TOWN_POPULATION_MIN);
   const cities = largestCities({ towns, regions: topology.regions, citiesMax, cellOf });
-  return new Crowd({ topology, players, seed, known: knownOf(world, seed), cities, isLand });
+  return new Crowd({
+    topology,
+    players,
+    seed,
+    known: knownOf(world, seed),
+    cities,
+    isLand,
+    hasStock: followStock(world),
+  });
+}
+
+/** Returns a test for the world's stock features. It reads the folder again now and then, so that it notices a publish. */
+function followStock(first: World): (name: string) => boolean {
+  let stock = stockOf(first);
+  let readAtMs = performance.now();
+  return (name) => {
+    if (performance.now() - readAtMs >= STOCK_EVERY_MS) {
+      readAtMs = performance.now();
+      try {
+        stock = stockOf(findWorld(first.folder) ?? first);
+      } catch (cause) {
+        // The players go on with the features that they know.
+        if (!(cause instanceof StartError)) throw cause;
+      }
+    }
+    return stock.has(name);
+  };
+}
+
+/** A world of an earlier release may run without some features, and then no log names them. */
+function stockOf({ folder, own, topology }: World): ReadonlySet<string> {
+  const logged = [...topology.groups, ...topology.regions].flatMap(({ features }) => features);
+  const features = worldFeatures(own === undefined ? [] : keptFeatures(folder, own.digest));
+  const running = features.filter((feature) => isConvergent(feature) || logged.includes(feature.name));
+  return new Set(running.filter((feature) => !isOwnFeature(feature)).map(({ name }) => name));
 }
 
 function reportEverySecond(

@@ -29,7 +29,7 @@ test('every kind of trade comes up, with arguments that the calls accept', () =>
   const kinds = new Set<string>();
   const rich = trader('trades');
   for (let i = 0; i < 500; i++) {
-    const deed = drawTrade(rich);
+    const deed = drawTrade(rich, 1_000);
     assert.ok(deed !== undefined);
     if (deed.call === 'trade.give') {
       const { gold, items } = give.args.parse(deed.args, 'gift');
@@ -54,7 +54,15 @@ test('every kind of trade comes up, with arguments that the calls accept', () =>
 });
 
 test('a player with too many open offers withdraws one of them', () => {
-  assert.equal(drawTrade(trader('many', [1, 2, 3, 4, 5, 6, 7, 8]))?.call, 'trade.withdraw');
+  assert.equal(drawTrade(trader('many', [1, 2, 3, 4, 5, 6, 7, 8]), 1_000)?.call, 'trade.withdraw');
+});
+
+test('a player without gold gives only items, and one with nothing doesn’t trade', () => {
+  const poor = trader('poor', []);
+  for (let i = 0; i < 50; i++) {
+    assert.deepEqual(drawTrade(poor, 0), { call: 'trade.give', args: { to: 5, gold: 0, items: [1] } });
+    assert.equal(drawTrade({ ...poor, player: 6 }, 0), undefined);
+  }
 });
 
 const HELD: HoldingsView = { gold: 100, goldLocked: 0, items: [] };

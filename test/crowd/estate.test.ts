@@ -10,7 +10,11 @@ import { CLAIM_GOLD } from '../../src/wire/land-calls.ts';
 
 const PLAYER = 5;
 const place = { lat: 1, lon: 2 };
-const holds = (gold: number, ...items: number[]): HoldingsView => ({ gold, goldLocked: 0, items: items.map((id) => ({ id, kind: 'rope', locked: false })) });
+const holds = (gold: number, ...items: number[]): HoldingsView => ({
+  gold,
+  goldLocked: 0,
+  items: items.map((id) => ({ id, kind: 'rope', locked: false })),
+});
 
 /** A world of one player that does what it is asked. */
 function world(): { player: Pick<Player, 'number' | 'call'>; asked: string[]; parcels: (typeof place)[] } {
@@ -38,13 +42,16 @@ function opened(...items: number[]): Ledger {
 test('one player in eight owns the land where he stands, once, and the books know its price', async () => {
   const { player, parcels } = world();
   const ledger = opened();
-  const [owner, other] = [1, 3].map((number) => new Estate({ number, player, ledger }));
+  const [owner, other] = [1, 3].map((number) => new Estate({ number, player, ledger, hasStock: () => true }));
   parcels.push({ lat: 9, lon: 9 });
   const { signal } = new AbortController();
   await owner?.begin(signal);
   assert.deepEqual(parcels, [], 'a tax of what an earlier run claimed would spoil the books');
   const now = [holds(1_000), place, new Random('land')] as const;
-  assert.deepEqual([await other?.live(...now), await owner?.live(...now), await owner?.live(...now)], [false, true, false]);
+  assert.deepEqual(
+    [await other?.live(...now), await owner?.live(...now), await owner?.live(...now)],
+    [false, true, false],
+  );
   assert.deepEqual(parcels, [place]);
   await owner?.settle(signal);
   assert.equal(ledger.compare(new Map([[PLAYER, holds(1_000 - CLAIM_GOLD)]])).differences, 0);
@@ -53,7 +60,7 @@ test('one player in eight owns the land where he stands, once, and the books kno
 test('what a visitor bought by auction or gave is no difference', async () => {
   const { player, asked } = world();
   const ledger = opened(31, 32);
-  const merchant = new Estate({ number: 2, player, ledger });
+  const merchant = new Estate({ number: 2, player, ledger, hasStock: () => true });
   const now = [holds(1_000, 31, 32), place, new Random('lots')] as const;
   assert.deepEqual([await merchant.live(...now), await merchant.live(...now)], [true, false]);
   merchant.ended({ lot: 7, winner: 99, gold: 12 });
@@ -63,4 +70,16 @@ test('what a visitor bought by auction or gave is no difference', async () => {
   assert.equal(await merchant.live(...now), true);
   await merchant.settle(new AbortController().signal);
   assert.equal(asked.at(-1), 'auctions.cancel');
+});
+
+test('in a world without land and auctions, nobody calls them', async () => {
+  const { player, asked } = world();
+  const { signal } = new AbortController();
+  for (const number of [1, 2]) {
+    const estate = new Estate({ number, player, ledger: opened(31, 32), hasStock: () => false });
+    await estate.begin(signal);
+    assert.equal(await estate.live(holds(1_000, 31, 32), place, new Random('bare')), false);
+    await estate.settle(signal);
+  }
+  assert.deepEqual(asked, []);
 });

@@ -171,6 +171,7 @@ test('players who are told to end do not wait for a world that has gone', async 
     known: 0,
     cities: [{ town, population: 1 }],
     isLand: () => true,
+    hasStock: () => true,
   });
   const played = crowd.run();
   await once(deaf, 'connection');
