@@ -154,7 +154,7 @@ function crowdInvariants(crowd: CrowdResult | undefined): readonly Invariant[] {
       held: absent === 0,
       detail: comingDetail(absent, stats),
     },
-    tradesInvariant(stats),
+    tradesInvariant(stats, stats.joined > 0 && gold.expected === 0 && items.expected === 0),
     totalsInvariant('gold is neither made nor lost', gold),
     totalsInvariant('items are neither made nor lost', items),
     {
@@ -170,14 +170,15 @@ function crowdInvariants(crowd: CrowdResult | undefined): readonly Invariant[] {
   ];
 }
 
-/** Fails if no trade succeeded and some got no answer. It's skipped if the run ended before the first trade. */
-function tradesInvariant({ trades, calls }: CrowdResult['stats']): Invariant {
+/** Fails if no trade succeeded and some got no answer. It's skipped if nobody tried to trade. */
+function tradesInvariant({ trades, calls }: CrowdResult['stats'], ownNothing: boolean): Invariant {
   const unanswered = calls
     .filter(({ call }) => call === 'trade.give' || call === 'trade.accept')
     .reduce((sum, { unavailable, uncertain }) => sum + unavailable + uncertain, 0);
   const name = 'players traded';
   if (trades === 0 && unanswered === 0) {
-    return { name, held: true, isUnshown: true, detail: 'the run ended before the first trade' };
+    const detail = ownNothing ? 'they have no gold or items' : 'the run ended before the first trade';
+    return { name, held: true, isUnshown: true, detail };
   }
   return { name, held: trades > 0, detail: `${grouped(trades)} trades were acknowledged` };
 }

@@ -113,6 +113,14 @@ test('players who had not come yet when it ended are not counted, and break noth
   assert.ok(all.some((line) => line.startsWith('2 players, ')));
 });
 
+test('test players who own nothing need no trades, and the report says why', () => {
+  const none = { expected: 0, counted: 0 };
+  const result = crowdResult({ gold: none, items: none }, 0);
+  const report = reportOf(findings({ crowd: { ...result, stats: { ...result.stats, calls: [] } } }));
+  assert.equal(report.ok, true);
+  assert.equal(report.invariants.find(({ name }) => name === 'players traded')?.detail, 'they have no gold or items');
+});
+
 test('a world without test players needs no trades', () => {
   assert.deepEqual(broken({ players: 0, crowd: undefined }), []);
 });
