@@ -6,10 +6,11 @@ import { nodeId } from '../../src/base/id.ts';
 import { decodePeerMessage } from '../../src/wire/peer.ts';
 import { sourcesOf } from '../released/archive.ts';
 
-const FILES = ['services/releases', 'services/topology/topology', 'services/topology/own-features', 'world/catalogue'];
+const SERVICES = ['services/releases', 'services/topology/topology', 'services/topology/own-features'];
 
-async function gateway(root: string, self: number) {
-  const code = Object.assign({}, ...(await Promise.all(FILES.map((file) => import(join(root, 'src', `${file}.ts`))))));
+async function gateway(root: string, self: number, lists: readonly string[]) {
+  const files = [...SERVICES, ...lists];
+  const code = Object.assign({}, ...(await Promise.all(files.map((file) => import(join(root, 'src', `${file}.ts`))))));
   const topology = code.withAllFeatures(code.seedTopology({ world: 'seed' }), []);
   const sent: Uint8Array[] = [];
   const peers = { send: (_to: number, frame: Uint8Array) => sent.push(frame), flush() {}, connected: () => true };
@@ -20,8 +21,8 @@ async function gateway(root: string, self: number) {
 }
 
 test('gateways of both releases go on logging players in, and only the new call waits', async () => {
-  const former = await gateway(sourcesOf('418a08b'), 6);
-  const today = await gateway(join(import.meta.dirname, '../..'), 7);
+  const former = await gateway(sourcesOf('418a08b'), 6, ['world/catalogue']);
+  const today = await gateway(join(import.meta.dirname, '../..'), 7, ['presets/catalogue', 'presets/world-topology']);
   former.releases.received(nodeId(7), today.said);
   today.releases.received(nodeId(6), former.said);
   for (const { releases, auth } of [former, today]) {

@@ -1,6 +1,6 @@
 // The closed lists of refusals: each reason that a call declares is answered here, and no other.
 import assert from 'node:assert/strict';
-import { readFileSync } from 'node:fs';
+import { globSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'node:test';
 import { playerId } from '../../src/base/id.ts';
@@ -58,7 +58,8 @@ test('every call answers each of its declared refusals, and no other', () => {
     const calls = Object.entries({ ...commands, ...queries }).filter(([each]) => !OF_ALL_TABLES.includes(each));
     if (calls.length === 0) continue;
     if (!played.has(name)) {
-      const own = readFileSync(join(import.meta.dirname, `features/${name}.test.ts`), 'utf8');
+      const [file = 'none'] = globSync(join(import.meta.dirname, `../{system,stock,demo}/${name}.test.ts`));
+      const own = readFileSync(file, 'utf8');
       assert.match(own, /answersOf\(/, `the test of "${name}" compares its answers with answersOf(${name})`);
       continue;
     }

@@ -42,7 +42,7 @@ test('a gateway that is cut off is named, takes only calls without a log, and en
   assert.equal((await banned)?.kind, 'done');
   assert.equal((await link.call('friends.add', { player: 2 }, `${session}.2`))['kind'], 'done');
   assert.notEqual((await link.call('trade.give', { to: 2, gold: 1, items: [] }, `${session}.3`))['kind'], 'done');
-  assert.match(warningsOf(world).join('\n'), /^Gateway eu is cut off, .*friends\.add[^\n]*$/);
+  assert.match(warningsOf(world).join('\n'), /^Gateway eu is cut off, .*calls that need no log[^\n]*$/);
   for (const id of others) world.network.mend(REGION, id);
   await world.clock.live(3_000);
   assert.equal(link.closing?.code, closings.banned.code);
