@@ -11,7 +11,7 @@ import { waitUntil } from '../support/wait-until.ts';
 
 const root: string = join(import.meta.dirname, '../..');
 /** Prints its words, with paths relative to the clone. */
-const ECHO = `console.log(JSON.stringify(process.argv.slice(2).map((word) => word.replace(process.cwd(), '.'))));\n`;
+const ECHO = `console.log(JSON.stringify(process.argv.slice(2).map((word) => word.replace(/.*(?=.examples)/, '.'))));\n`;
 const UP = '"up","--default-world","./examples/demo.ts"';
 const NEEDS_99 = '{ "type": "module", "engines": { "node": ">=99.0" } }';
 /** Where a package is a Node, this one is put into its place. */
