@@ -10,8 +10,6 @@ import { asOwn } from '../world/stock-mark.ts';
 import { isSetup, type ListedFeature, setupOf } from '../world/world-setup.ts';
 import * as stock from './stock.ts';
 
-export { formerFeatures, foundingVersions, sameCallsAs } from '../system/released-features.ts';
-
 /** Every stock feature that a world can list. */
 export const listableFeatures: readonly ListedFeature[] = Object.values(stock);
 

@@ -1,6 +1,6 @@
 // Records which features, and which versions of them, released worlds have.
 //
-// Nodes replay old entries by this record, and use it to talk to nodes of earlier releases. Never change what it says.
+// Nodes replay old entries by this record, and use it to talk to nodes of earlier releases. Only add to it.
 import type { Feature } from '../world/feature.ts';
 import { accounts1 } from './accounts.ts';
 import { moderation1 } from './moderation.ts';

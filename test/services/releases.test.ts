@@ -10,7 +10,8 @@ import { withAllFeatures } from '../../src/presets/world-topology.ts';
 import { seedTopology } from '../../src/services/topology/topology.ts';
 import { decodePeerMessage } from '../../src/wire/peer.ts';
 import { formOf } from '../../src/wire/schema.ts';
-import { formerFeatures, sameCallsAs, stockFeatures } from '../../src/presets/catalogue.ts';
+import { formerFeatures, sameCallsAs } from '../../src/system/released-features.ts';
+import { stockFeatures } from '../../src/presets/catalogue.ts';
 import { asOwn } from '../../src/world/stock-mark.ts';
 import { namedCalls } from '../../src/world/named-calls.ts';
 

@@ -5,7 +5,8 @@
 // `test/released/README.md`.
 import assert from 'node:assert/strict';
 import type { AuditLine, Fact } from '../../src/wire/audit-log.ts';
-import { formerFeatures, sameCallsAs, stockFeatures as todaysFeatures } from '../../src/presets/catalogue.ts';
+import { formerFeatures, sameCallsAs } from '../../src/system/released-features.ts';
+import { stockFeatures as todaysFeatures } from '../../src/presets/catalogue.ts';
 import { onlyThese } from '../../src/world/feature-versions.ts';
 import type { Surroundings } from '../../src/world/feature.ts';
 import { createVersionedMachine } from '../../src/world/group-machine.ts';

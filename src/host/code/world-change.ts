@@ -6,14 +6,8 @@
 import { StartError } from '../../adapters/node/start-error.ts';
 import { withOwnFeatures } from '../../services/topology/own-features.ts';
 import type { GroupPlan, RegionPlan, Topology } from '../../services/topology/topology.ts';
-import {
-  findFeature,
-  formerFeatures,
-  foundingVersions,
-  standsOn,
-  stockFeatures,
-  worldFeatures,
-} from '../../presets/catalogue.ts';
+import { findFeature, standsOn, stockFeatures, worldFeatures } from '../../presets/catalogue.ts';
+import { formerFeatures, foundingVersions } from '../../system/released-features.ts';
 import { isOwnFeature } from '../../world/stock-mark.ts';
 import { isHandedOver } from '../../world/handed-over.ts';
 import { areSameVersions, type FeatureVersions, isDescribed, versionOfFeature } from '../../world/feature-versions.ts';
