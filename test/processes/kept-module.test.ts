@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { test, type TestContext } from 'node:test';
 import { keepModule, keptModules, loadKept } from '../../src/adapters/node/kept-module.ts';
 import { loadModule } from '../../src/adapters/node/module-file.ts';
+import { sourcesOf } from '../released/archive.ts';
 
 const FEATURE = new URL('../../src/base/errors.ts', import.meta.url).href;
 
@@ -59,4 +60,16 @@ test('code that was kept by the built program is run by the sources, and the oth
 test('code that was never kept is refused by a sentence that says what to restore', (t) => {
   const kept = join(studioOf(t, 0), 'code');
   assert.throws(() => loadKept(kept, 'abc'), /code.abc.module\.json can't be read.*restore/);
+});
+
+test('the last release loads code that this one kept, also if it imports bluemarble/feature', async (t) => {
+  const home = studioOf(t, 0);
+  const [file, kept] = [join(home, 'by-hand.ts'), join(home, 'code')];
+  writeFileSync(file, `export { done as default } from '${new URL('../../src/feature.ts', import.meta.url).href}';`);
+  const { digest, ...code } = await loadModule(file, '');
+  keepModule(kept, digest, code);
+  const released = join(sourcesOf('418a08b'), 'src');
+  const reader = await import(join(released, 'adapters/node/kept-module.ts'));
+  const { done } = await import(join(released, 'base/errors.ts'));
+  assert.equal(reader.loadKept(kept, digest).default, done);
 });

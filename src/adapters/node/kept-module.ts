@@ -76,7 +76,7 @@ function filesOf(code: ModuleCode): readonly NamedContent[] {
     imports: Object.fromEntries(
       [...imports].map(([specifier, target]) => {
         const kept = nameOf.get(target);
-        return [specifier, kept === undefined ? { ours: target.slice(OURS.length) } : { kept }];
+        return [specifier, kept === undefined ? { ours: asKept(target.slice(OURS.length)) } : { kept }];
       }),
     ),
   }));
@@ -241,11 +241,16 @@ function hooksFor(home: string, files: readonly KeptSource[]): RegisterHooksOpti
 
 /**
  * Returns today's path of a module of this package. Sources and builds use the same paths, with different endings.
- * Kept code names an export by its path, so add a rule here whenever the file behind an export moves.
+ * Kept code names an export by its path, so add a rule here and in `asKept` whenever the file behind an export moves.
  */
 function asHere(place: string): string {
   // Earlier releases had `bluemarble/feature` in `world/index`.
   return place.replace(/^world\/index\./, 'feature.').replace(/\.[jt]s$/, extname(import.meta.url));
+}
+
+/** Returns the path that kept code names. It's the one of earlier releases, so that an upgrade can go back. */
+function asKept(place: string): string {
+  return place.replace(/^feature\./, 'world/index.');
 }
 
 function contentsOf(home: string): Contents {
