@@ -1,7 +1,9 @@
 // A connection between a test's player and the gateway of a simulated node. It takes the place of a WebSocket.
 //
-// `simulated-client.ts` opens one each time the client dials. Frames keep their order, and none is lost while it's open.
+// `simulated-client.ts` opens one each time the client dials. No frame is lost while it's open. Pushes take no time,
+// so a test that has a call's answer has also heard the pushes that left the gateway with it.
 import type { PlayerLink, PlayerListener } from '../../runtime/ports.ts';
+import { parseServerFrame } from '../../wire/player.ts';
 import type { VirtualProcess } from '../machine/process.ts';
 import type { EventQueue } from '../machine/queue.ts';
 
@@ -34,12 +36,13 @@ export class GatewayLink {
     this.#gateway = gateway;
     this.#link = {
       number: client.number,
-      sendText: (text) => this.#toClient(() => client.received(text)),
+      sendText: (text) =>
+        this.#toClient(parseServerFrame(text).kind === 'push' ? 0 : TRAVEL_US, () => client.received(text)),
       // Only players who walk get binary frames, and a test's players don't.
       sendBinary: () => false,
       queuedBytes: () => 0,
       close: (code) => {
-        this.#toClient(() => client.closed(code));
+        this.#toClient(TRAVEL_US, () => client.closed(code));
         this.close();
       },
     };
@@ -66,9 +69,9 @@ export class GatewayLink {
     this.#queue.after(TRAVEL_US, () => life.take('frames', () => arrive(players)));
   }
 
-  #toClient(arrive: () => void): boolean {
+  #toClient(travelUs: number, arrive: () => void): boolean {
     if (this.#isClosed || this.isDead) return false;
-    this.#queue.after(TRAVEL_US, arrive);
+    this.#queue.after(travelUs, arrive);
     return true;
   }
 }
