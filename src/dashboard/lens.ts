@@ -19,8 +19,17 @@ const LABEL_REACH_METRES = 100;
 const NAMED_PIXELS = 200;
 /** How long a creature is shown to take for most of a leap: news of its way comes a little late. */
 const EASES_MS = 150;
-const DIAMOND = [[0, -1.4], [1.4, 0], [0, 1.4], [-1.4, 0]] as const;
-const TRIANGLE = [[0, -1.8], [1.6, 1.2], [-1.6, 1.2]] as const;
+const DIAMOND = [
+  [0, -1.4],
+  [1.4, 0],
+  [0, 1.4],
+  [-1.4, 0],
+] as const;
+const TRIANGLE = [
+  [0, -1.8],
+  [1.6, 1.2],
+  [-1.6, 1.2],
+] as const;
 /** How near a finger must come. */
 const REACH_PIXELS = 14;
 /** How long the view takes to come most of the way after its player. */
@@ -81,7 +90,9 @@ export class Lens {
     this.#drawnAtMs = nowMs;
     this.#sample(people, nowMs);
     const size = Math.round(this.#canvas.clientWidth * devicePixelRatio);
-    if (this.#canvas.width !== size) [this.#canvas.width, this.#canvas.height] = [size, size];
+    // A new canvas is 300 by 150 pixels, so its width alone may already fit.
+    if (this.#canvas.width !== size || this.#canvas.height !== size)
+      [this.#canvas.width, this.#canvas.height] = [size, size];
     const style = getComputedStyle(this.#canvas);
     const scale = size / METRES;
     pen.setTransform(scale, 0, 0, scale, size / 2, size / 2);
@@ -116,7 +127,10 @@ export class Lens {
   }
 
   /** Names, once it is known where everybody stands. */
-  #write(pen: CanvasRenderingContext2D, o: Pick<Streets, 'land' | 'colour'> & { readonly middle: LatLon; readonly ink: string }): void {
+  #write(
+    pen: CanvasRenderingContext2D,
+    o: Pick<Streets, 'land' | 'colour'> & { readonly middle: LatLon; readonly ink: string },
+  ): void {
     const pixel = METRES / this.#canvas.clientWidth;
     const height = LABEL_PIXELS * pixel;
     this.#labels.begin([...this.#things, ...this.#shown.map(([, x, y]) => ({ x, y }))], DOT_PIXELS * 1.5 * pixel);
@@ -129,8 +143,17 @@ export class Lens {
     };
     pen.fillStyle = o.ink;
     const isSmall = this.#canvas.clientWidth < NAMED_PIXELS;
-    const named = this.#things.filter(({ thing }) => lives(thing) || !isSmall).toSorted((a, b) => Number(lives(b.thing)) - Number(lives(a.thing)));
-    for (const { thing: { thing, row: { kind } }, ...at } of named) if (typeof kind === 'string') write(`thing ${thing}`, kind, at);
+    const named = this.#things
+      .filter(({ thing }) => lives(thing) || !isSmall)
+      .toSorted((a, b) => Number(lives(b.thing)) - Number(lives(a.thing)));
+    for (const {
+      thing: {
+        thing,
+        row: { kind },
+      },
+      ...at
+    } of named)
+      if (typeof kind === 'string') write(`thing ${thing}`, kind, at);
     pen.fillStyle = o.colour;
     for (const { owner, middle } of o.land) {
       // Whose middle lies outside is named at the edge.
@@ -232,7 +255,11 @@ function drawThing(pen: CanvasRenderingContext2D, { thing, x, y }: ShownThing, r
   pen.globalAlpha = 1;
 }
 
-function circle(pen: CanvasRenderingContext2D, at: { readonly x: number; readonly y: number }, radius: number): CanvasRenderingContext2D {
+function circle(
+  pen: CanvasRenderingContext2D,
+  at: { readonly x: number; readonly y: number },
+  radius: number,
+): CanvasRenderingContext2D {
   pen.beginPath();
   pen.arc(at.x, at.y, radius, 0, 7);
   return pen;
