@@ -1,20 +1,12 @@
 // Tells whether a world has a stock feature, and what to write if it doesn't.
 //
 // The supervisor and the operator's commands use it before they call a stock feature by name.
-import { SETUP } from '../world/world-setup.ts';
 import type { World } from './world-folder.ts';
 
 /** Returns true if a log of the world runs this stock feature. A studio's feature of that name doesn't count. */
 export function hasStockFeature({ topology, own }: Pick<World, 'topology' | 'own'>, name: string): boolean {
   const isPlaced = [...topology.groups, ...topology.regions].some(({ features }) => features.includes(name));
   return isPlaced && !Object.hasOwn(own?.versions ?? {}, name);
-}
-
-/** Lists the built-in features in the logs of a world that chose its stock features. It's `undefined` for other worlds. */
-export function chosenStock(world: Pick<World, 'topology' | 'own'>): readonly string[] | undefined {
-  if (world.own?.versions[SETUP] === undefined) return undefined;
-  const { groups, regions } = world.topology;
-  return [...groups, ...regions].flatMap(({ features }) => features.filter((name) => hasStockFeature(world, name)));
 }
 
 /** Returns two sentences that name the missing feature, and say how to get it. */

@@ -17,7 +17,6 @@ import { COVERED, RESUMED } from '../../wire/audit-log.ts';
 import { EXIT_NOT_DONE } from '../ask.ts';
 import { byteCount, grouped, printResult } from '../lines.ts';
 import { toType } from '../refusals.ts';
-import { chosenStock } from '../stock-in-world.ts';
 import { booksIn, findWorld, type World } from '../world-folder.ts';
 import { LostHistory } from './lost-history.ts';
 import { type LogProgress, Projector } from './projector.ts';
@@ -52,7 +51,7 @@ export async function fillArchive(wish: ArchiveWish, terminal: Terminal): Promis
     );
     return EXIT_NOT_DONE;
   }
-  const archive = await openArchive(address, { folder, world: world.topology.world, stock: chosenStock(world) });
+  const archive = await openArchive(address, { folder, world: world.topology.world, stock: world.own?.stock });
   try {
     const cleared = isRebuilt ? await archive.clear() : undefined;
     const filled = cleared === undefined || cleared.kind === 'done' ? await fill(archive, world, terminal) : cleared;

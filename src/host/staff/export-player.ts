@@ -90,9 +90,9 @@ export async function exportPlayer(
 }
 
 /** Returns false if no audit log can hold messages of the stock `chat`. A world that gave it up still has them. */
-function mayHaveChat({ regions }: World['topology'], own: readonly string[] = []): boolean {
-  const beganWithChat = regions.some(({ began = [] }) => began.some(({ name, code }) => name === 'chat' && !code));
-  return beganWithChat || (!own.includes('chat') && regions.some(({ features }) => features.includes('chat')));
+function mayHaveChat({ regions, removed = [] }: World['topology'], own: readonly string[] = []): boolean {
+  if (removed.some(({ name }) => name === 'chat')) return true;
+  return !own.includes('chat') && regions.some(({ features }) => features.includes('chat'));
 }
 
 interface Asked {
