@@ -228,7 +228,7 @@ class Drill {
       const areAllIn = await Promise.race([players.begin(), stopped.then(() => false)]);
       this.#beganMs = performance.now();
       const attack = areAllIn ? await this.#attack(cluster, schedule, players.own) : { struck: [], publishes: [] };
-      if (areAllIn) await pause(forMs - this.#sinceBeginMs(), this.#ending.signal);
+      if (areAllIn) await pause(Math.max(0, forMs - this.#sinceBeginMs()), this.#ending.signal);
       const healedMs = this.#sinceBeginMs();
       this.note(`${seconds(healedMs)}  all faults end`);
       const settledMs = await this.#settle(cluster);
