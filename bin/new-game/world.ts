@@ -2,4 +2,6 @@
 import { world } from 'bluemarble';
 import { waves } from './waves.ts';
 
-export default world({ waves });
+// To add a ready-made feature, import it from 'bluemarble/stock' and list it: `stock: [chat, mail]`.
+// `newPlayers` is the gold and items that each player starts with.
+export default world({ waves }, { stock: [], newPlayers: { gold: 0, items: [] } });

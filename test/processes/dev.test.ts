@@ -98,7 +98,7 @@ test('players, sessions and rows are there after a restart, and gone after a res
     'the page shows rows',
   );
   assert.equal((await fetch(`${site}v1/operate`, question)).status, 401, 'to nobody without the key');
-  save('world.ts', WORLD.replace('world({ waves })', 'world({ waves, claps: waves })'));
+  save('world.ts', WORLD.replace('world({ waves }', 'world({ waves, claps: waves }'));
   assert.equal((await first.next('saved')).players, 1, 'players stay while a feature comes');
   assert.equal(
     (
@@ -111,7 +111,7 @@ test('players, sessions and rows are there after a restart, and gone after a res
     ).count,
     1,
   );
-  save('world.ts', WORLD.replace('world({ waves })', "world({ waves, cheers: waves.was('claps') })"));
+  save('world.ts', WORLD.replace('world({ waves }', "world({ waves, cheers: waves.was('claps') }"));
   assert.equal((await first.next('saved')).players, 1, 'while it gets another name');
   assert.equal((await me.cheers.wave().orThrow()).count, 2, 'and its rows stay, too');
   save('world.ts', WORLD);
@@ -123,7 +123,7 @@ test('players, sessions and rows are there after a restart, and gone after a res
   assert.match((await second.next('refused')).why, /waves\.ts:\d+/, 'a world that there is runs by its last file');
   assert.equal((await second.next('ready')).folder, folder);
   assert.equal(await countOf(me), 2, 'the session goes on');
-  save('world.ts', WORLD.replace('world({ waves })', 'world({ waves, claps: waves })'));
+  save('world.ts', WORLD.replace('world({ waves }', 'world({ waves, claps: waves }'));
   await second.next('refused');
   save('waves.ts', WAVES);
   await second.next('saved');
@@ -175,7 +175,7 @@ test(
     assert.equal(await count(), 31, 'the former rule goes on');
     save('waves.ts', `${withLevel('t.int')}\n`);
     assert.match((await next('refused')).why, /level is new/, 'it is said again');
-    save('world.ts', WORLD.replace('world({ waves })', 'world({ waves, claps: waves })'));
+    save('world.ts', WORLD.replace('world({ waves }', 'world({ waves, claps: waves }'));
     assert.match((await next('refused')).why, /level is new/, 'also with a further feature');
     save('world.ts', WORLD);
     save('waves.ts', withLevel('t.int.default(1).index'));
@@ -197,7 +197,7 @@ test(
 
     save('waves.ts', byTen);
     await next('saved');
-    save('world.ts', WORLD.replace('world({ waves })', 'world({ waves, claps: waves })'));
+    save('world.ts', WORLD.replace('world({ waves }', 'world({ waves, claps: waves }'));
     await next('saved');
     await waitUntil('the player is back, and hears of the new feature', () =>
       me.claps.best().then(
