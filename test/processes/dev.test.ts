@@ -11,6 +11,7 @@ import type { News } from '../../src/dev/development.ts';
 import { feature, t as type, table, world } from '../../src/index.ts';
 import { freeBasePort } from '../support/free-base-port.ts';
 import { studioFolder } from '../support/studio-folder.ts';
+import type ownChat from '../support/own-chat-world.ts';
 import { untilNight } from '../support/nightly.ts';
 import { PROGRAM } from '../support/program.ts';
 import { waitUntil } from '../support/wait-until.ts';
@@ -239,6 +240,42 @@ test("commands in the project's folder find a running dev, and say what it can't
     assert.match(result.said, said);
     assert.equal(result.code, code, words);
   }
+});
+
+test('a world with its own chat offers only what it lists, and its players start with what the last save says', async (t) => {
+  const { folder, save, run } = await developing(t);
+  const source = readFileSync(new URL('../support/own-chat-world.ts', import.meta.url), 'utf8');
+  save('world.ts', source);
+  const { next, end } = run();
+  const entrance = connect<typeof ownChat>((await next('ready')).address);
+  const enter = async (name: string) => {
+    const entering = () => entrance.enter({ name, password: 'long enough' }).catch(() => undefined);
+    const player = await waitUntil(`${name} is in the world`, entering);
+    t.after(() => player.session.close());
+    return player;
+  };
+  const ann = await enter('ann');
+  const heard: string[] = [];
+  ann.chat.said.on(({ words }) => heard.push(words));
+  assert.deepEqual(await ann.chat.say({ words: 'hello' }).orThrow(), { line: 1, words: 'hello' });
+  await waitUntil('the push arrives', () => heard.includes('hello'));
+  assert.deepEqual(await ann.chat.history().orThrow(), [{ line: 1, words: 'hello' }]);
+
+  save('world.ts', source.replace('gold: 25', 'gold: 3'));
+  await next('saved');
+  const held = await Promise.all([ann, await enter('bob')].map(({ holdings }) => holdings.mine().orThrow()));
+  assert.deepEqual(
+    held.map(({ gold, items }) => [gold, ...items.map(({ kind }) => kind)].join()),
+    ['25,sword', '3,sword'],
+  );
+
+  await bluemarble(folder, 'types', '--csharp');
+  const generated = readFileSync(join(folder, 'World.cs'), 'utf8').matchAll(/The feature (\w+)\./g);
+  assert.equal(
+    [...new Set(Array.from(generated, ([, name]) => name))].join(' '),
+    'cases chat erasures gifts holdings mail moderation names shards spawns trade undo',
+  );
+  await end();
 });
 
 test('a type check that nobody waits for ends, whatever signals its compiler blocks', async (t) => {
