@@ -6,6 +6,9 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import test from 'node:test';
+import { systemClock as clock } from '../../src/adapters/node/clock.ts';
+import type { Terminal } from '../../src/adapters/node/terminal.ts';
+import { publishFile } from '../../src/host/code/publish.ts';
 import type { HoldingsView } from '../../src/wire/calls.ts';
 import { unpack } from '../released/archive.ts';
 import { freeBasePort } from '../support/free-base-port.ts';
@@ -100,6 +103,43 @@ test('stock features leave a running world unless they hold goods, and return wi
   }
   assert.equal(await end(again, 'SIGINT'), 0);
 });
+
+test(
+  'a lot that opens after the trial stops the removal, and its seller can end it',
+  { skip: untilNight },
+  async (t) => {
+    const file = join(studioFolder(t), 'world.ts');
+    writeFileSync(file, source(LISTED));
+    const { world, basePort } = await upSmall(t, '--world', file);
+    await until(world, allUp);
+    const ann = await player(t, { name: 'ann', ports: [basePort + EAST] });
+    const items = (valueOf(await ann.ask('holdings.open')) as HoldingsView).items.map(({ id }) => id);
+    let [lot, said] = [0, ''];
+    const rehearse = async (): Promise<readonly string[]> => {
+      ({ lot } = valueOf(await ann.ask('auctions.open', { items, gold: 5, forMs: 3_600_000 })) as {
+        readonly lot: number;
+      });
+      return [];
+    };
+    const print = (part: string): void => void (said += part);
+    const terminal: Terminal = {
+      isLive: false,
+      columns: 80,
+      rows: 24,
+      print,
+      note: print,
+      paint: (_, part) => part,
+      onStop: () => () => {},
+    };
+    writeFileSync(file, source([], LISTED));
+    const options = { folder: world.folder, file, isDryRun: false, isJson: false, trialMs: undefined };
+    assert.equal(await publishFile({ ...options, rehearse }, { terminal, clock }), 1, said);
+    assert.match(said, /holds the goods of 1 lot.*The previous file applies again/s);
+    valueOf(await ann.ask('auctions.cancel', { lot }));
+    assert.equal(await publishFile(options, { terminal, clock }), 0, said);
+    assert.equal(await end(world, 'SIGINT'), 0);
+  },
+);
 
 test('a saved file removes a stock feature in dev, and brings it back', { skip: untilNight }, async (t) => {
   const [folder, port] = [studioFolder(t), await freeBasePort()];
