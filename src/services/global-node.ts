@@ -191,7 +191,7 @@ function openGroupLoop(
  * What the groups here have for other logs: events, the steps of sagas, and sanctions. `outside`: who answers in the place of a studio's
  * functions; they themselves unless said.
  */
-export function openGroupOutboxes(
+function openGroupOutboxes(
   setting: NodeSetting,
   groups: ReadonlyMap<number, OperatedGroup>,
   route: Route,

@@ -156,9 +156,9 @@ export interface NodeSetting extends GivenSetting {
   readonly releases?: Releases | undefined;
   /** Absent where copies do nothing before their logs change: all of it waits for the change. */
   readonly preparations?: Preparations | undefined;
-  /** Absent in simulated worlds, which compare their copies themselves. */
+  /** Compares outcomes with the other copies. It's absent only in tests of single parts. */
   readonly outcomeChecks?: OutcomeChecks | undefined;
-  /** Absent in simulated worlds, which never fill up. */
+  /** Says when the world has no room for new players. It's absent only in tests of single parts. */
   readonly playerRoom?: PlayerRoom | undefined;
   /** See `NodeProbe.threw`. */
   readonly threw?: ((fault: Fault) => void) | undefined;

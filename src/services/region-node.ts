@@ -155,7 +155,7 @@ function groundOf({ regions }: Topology, onEarth: IsLand): IsLand {
 }
 
 /** What copies of regions ask of space. `spaces` are there once the node has started. */
-export function spaceOf(spaces: () => Spaces, isLand: CopiedSpace['isLand']): CopiedSpace {
+function spaceOf(spaces: () => Spaces, isLand: CopiedSpace['isLand']): CopiedSpace {
   return {
     ofLog: (region, notices) => spaces().sights.ofLog(region, notices),
     seenAt: (region, player) => spaces().seenAt(region, player),
@@ -330,7 +330,7 @@ function watchIdentities({ doors: { clock }, troubles }: NodeSetting, identities
 }
 
 /** The node's side of placement: its copies, the way to the witnesses and to `placement`. */
-export function openAppointments(
+function openAppointments(
   setting: NodeSetting,
   o: { readonly calls: GroupCalls; readonly copies: RegionCopies } & Pick<AppointmentsOptions, 'sender' | 'placed'>,
 ): Appointments {

@@ -36,7 +36,10 @@ export interface PlayerSession {
 /** A player in a simulated world. It has the same calls and pushes as a player from `bluemarble/client`. */
 export type Player<World> = WorldCalls<World> & { readonly session: PlayerSession; readonly position: Position };
 
-/** A simulated world that `simulate` returns. A test uses it to add players, cause faults and let time pass. */
+/**
+ * A simulated world that `simulate` returns. A test uses it to add players, cause faults and let time pass. Its nodes
+ * are the real ones, so sanctions, rate limits and size limits apply.
+ */
 export interface Game<World> {
   /**
    * Registers a player with holdings, and connects them to the gateway of a region. The default is `eu`. For features
