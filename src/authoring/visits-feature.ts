@@ -94,13 +94,13 @@ export function visitsBy(silentMs: number): Feature<State> {
         const { node, run, number } = news;
         const last = latestOf(state, node);
         const isNew = number === 1 && (last === undefined || run > last.run);
-        const stay = isNew ? begun(state, news, context.nowMs, silentMs) : last;
+        const stay = isNew ? beginStay(state, news, context.nowMs, silentMs) : last;
         if (stay === undefined || stay.run !== run || stay.state === 'over')
           return done({ isKnown: false, run: last?.run ?? run });
         if (number <= stay.number) return done({ isKnown: true, run });
         state.stays.update(stay.stay, { number, state: 'alive', untilMs: context.nowMs + silentMs });
         for (const { player, isHere } of news.changes) change(state, stay.stay, player, isHere);
-        tellSome(state, context);
+        notifyFeatures(state, context);
         return done({ isKnown: true, run });
       }),
     },
@@ -110,9 +110,9 @@ export function visitsBy(silentMs: number): Feature<State> {
     advance(state, nowMs, _tell, _here, context) {
       for (;;) {
         const stay = state.stays.first('untilMs');
-        if (stay === undefined || stay.untilMs > nowMs || !isOver(state, stay, nowMs)) break;
+        if (stay === undefined || stay.untilMs > nowMs || !advanceStay(state, stay, nowMs)) break;
       }
-      if (context !== undefined) tellSome(state, context);
+      if (context !== undefined) notifyFeatures(state, context);
     },
     due(state) {
       return state.owed.size > 0 ? 0 : state.stays.dueMs;
@@ -128,7 +128,7 @@ function latestOf({ stays }: State, node: number): Stay | undefined {
 }
 
 /** Records a new run of a gateway. The previous run is dead, and its players get a moment to reconnect. */
-function begun({ stays }: State, { node, run }: VisitNews, nowMs: number, silentMs: number): Stay {
+function beginStay({ stays }: State, { node, run }: VisitNews, nowMs: number, silentMs: number): Stay {
   let stay = 1;
   for (const other of stays) {
     stay = Math.max(stay, other.stay + 1);
@@ -139,7 +139,7 @@ function begun({ stays }: State, { node, run }: VisitNews, nowMs: number, silent
 }
 
 /** Moves a stay that is due to its next state. Returns false if one entry can't do all the work. */
-function isOver(state: State, { stay, state: of }: Stay, nowMs: number): boolean {
+function advanceStay(state: State, { stay, state: of }: Stay, nowMs: number): boolean {
   if (of === 'alive') {
     state.stays.update(stay, { state: 'doubted', untilMs: nowMs + DOUBT_MS });
     return true;
@@ -170,7 +170,7 @@ function change({ players, owed }: State, stay: number, player: number, isHere: 
 }
 
 /** Calls `joined` or `left` for as many players as one entry allows. */
-function tellSome({ players, owed }: State, context: EntryContext): void {
+function notifyFeatures({ players, owed }: State, context: EntryContext): void {
   if (owed.size === 0) return;
   const within = nestedContextOf(context);
   const hearers = { joined: within.commandsNamed(JOINED), left: within.commandsNamed(LEFT) };
@@ -181,12 +181,12 @@ function tellSome({ players, owed }: State, context: EntryContext): void {
     owed.delete(player);
     if (isHere) players.update(player, { isTold: true });
     else players.delete(player);
-    for (const call of isHere ? hearers.joined : hearers.left) hear(within, call, player);
+    for (const call of isHere ? hearers.joined : hearers.left) callHandler(within, call, player);
   }
 }
 
 /** Calls one feature's handler. If it throws, only that call rolls back, and the log continues. */
-function hear(within: NestedCommandContext, call: string, player: number): void {
+function callHandler(within: NestedCommandContext, call: string, player: number): void {
   const takeBack = within.mark();
   try {
     within.decide({ session: 0, number: 0, player: 0, call, args: encodeWith(visitor, { player }) });

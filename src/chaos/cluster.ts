@@ -13,8 +13,8 @@ import { type Claim, claimWorld } from '../host/claim.ts';
 import { Network } from '../host/faults/network.ts';
 import type { ProcessEvent } from '../host/node-process.ts';
 import { type Answer, answerOperator } from '../host/operator.ts';
-import { type ChangeableWorld, InHand } from '../host/repair/changeable-world.ts';
-import { type FinishableWorld, Finishing } from '../host/repair/finishing.ts';
+import { type ChangeableWorld, OperationLock } from '../host/repair/changeable-world.ts';
+import { type FinishableWorld, ReplacementDriver } from '../host/repair/finishing.ts';
 import { beginReplacement } from '../host/repair/replacing.ts';
 import type { RunDoors } from '../host/run.ts';
 import { selectNodes } from '../host/selectors.ts';
@@ -63,8 +63,8 @@ export class Cluster {
   readonly #options: ClusterOptions;
   /** Groups in which fewer vote than hold them, or did: a change that was asked for may still be to come. */
   readonly #narrowed = new Set<string>();
-  readonly #inHand = new InHand();
-  readonly #finishing: Finishing;
+  readonly #inHand = new OperationLock();
+  readonly #finishing: ReplacementDriver;
   /** The names of nodes that were replaced, by the ids that are never used again. */
   readonly #retired = new Map<NodeId, string>();
   #world: World;
@@ -120,7 +120,7 @@ export class Cluster {
       inHand: () => this.#inHand.work,
       crowd: () => undefined,
     });
-    this.#finishing = new Finishing(this.#changeable());
+    this.#finishing = new ReplacementDriver(this.#changeable());
   }
 
   /** As it is now: a replaced node has another id. */

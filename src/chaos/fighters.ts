@@ -6,7 +6,7 @@ import { readTaps } from '../adapters/node/drill-files.ts';
 import { StartError } from '../adapters/node/start-error.ts';
 import type { WorldFile } from '../host/code/world-file.ts';
 import { nearestOf, reachFor } from '../crowd/hunt.ts';
-import { insist, pause } from '../crowd/insist.ts';
+import { retryUntilDecided, pause } from '../crowd/insist.ts';
 import type { Player } from '../crowd/player.ts';
 import { Walker } from '../crowd/walker.ts';
 import type { SeenThing } from '../client/index.ts';
@@ -108,7 +108,7 @@ export class Fighters {
         player.client.onMotion((motion) => {
           if (motion.kind === 'correction') walker.putBack(motion.correction);
         });
-        return insist(() => player.client.enter(CAMP), giveUp);
+        return retryUntilDecided(() => player.client.enter(CAMP), giveUp);
       }),
     );
     if (entered.some((outcome) => outcome?.kind !== 'done')) return false;
@@ -217,7 +217,7 @@ export class Fighters {
   /** How many each player has; `undefined` when some could not be asked. */
   async #claws(giveUp: AbortSignal): Promise<readonly number[] | undefined> {
     const all = await Promise.all(
-      this.party.players.map((player) => insist(() => player.call('holdings.mine', null), giveUp)),
+      this.party.players.map((player) => retryUntilDecided(() => player.call('holdings.mine', null), giveUp)),
     );
     const held = all.flatMap((mine) =>
       mine?.kind === 'done' ? [mine.value.items.filter(({ kind }) => kind === LOOT).length] : [],

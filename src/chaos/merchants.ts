@@ -4,7 +4,7 @@
 // no history: in the end their gold, their items and their land must be what they began with.
 import type { Outcome } from '../base/errors.ts';
 import type { Random } from '../base/random.ts';
-import { insist } from '../crowd/insist.ts';
+import { retryUntilDecided } from '../crowd/insist.ts';
 import type { Player } from '../crowd/player.ts';
 import type { HoldingsView, Place } from '../wire/calls.ts';
 import type { WorldView } from '../wire/world-view.ts';
@@ -77,7 +77,7 @@ export class Merchants<Players extends Playing = Party> {
     // The operator may have given them goods since they opened their holdings.
     const giveUp = AbortSignal.timeout(PATIENCE_MS);
     const read = await Promise.all(
-      this.party.players.map((player) => insist(() => player.call('holdings.mine', null), giveUp)),
+      this.party.players.map((player) => retryUntilDecided(() => player.call('holdings.mine', null), giveUp)),
     );
     const opening = read.flatMap((outcome) => (outcome?.kind === 'done' ? [outcome.value] : []));
     if (opening.length < read.length) return false;
@@ -218,10 +218,10 @@ function valueOf<Each>(outcome: Outcome<readonly Each[]>): readonly Each[] {
 }
 
 async function estateOf(player: Player, hasLand: boolean, giveUp: AbortSignal): Promise<Estate | undefined> {
-  const holdings = await insist(() => player.call('holdings.mine', null), giveUp);
+  const holdings = await retryUntilDecided(() => player.call('holdings.mine', null), giveUp);
   if (holdings?.kind !== 'done') return undefined;
   if (!hasLand) return { player: player.number, holdings: holdings.value, parcels: [] };
-  const parcels = await insist(() => player.call('land.mine', null), giveUp);
+  const parcels = await retryUntilDecided(() => player.call('land.mine', null), giveUp);
   if (parcels?.kind !== 'done') return undefined;
   return { player: player.number, holdings: holdings.value, parcels: parcels.value.map(({ cell }) => cell) };
 }

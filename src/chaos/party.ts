@@ -6,7 +6,7 @@ import type { Outcome } from '../base/errors.ts';
 import { Random } from '../base/random.ts';
 import { type Client, connect } from '../client/index.ts';
 import { gatewaysOf } from '../crowd/gateways.ts';
-import { insist, inTurns } from '../crowd/insist.ts';
+import { retryUntilDecided, inTurns } from '../crowd/insist.ts';
 import { accountOf } from '../crowd/names.ts';
 import { type Note, Player } from '../crowd/player.ts';
 import type { Topology } from '../services/topology/topology.ts';
@@ -48,7 +48,11 @@ export class Party {
     this.players = Array.from({ length: count }, (_, place) => {
       const urls = gatewaysOf(topology, undefined, firstNumber + place);
       const client = connect({ urls, calls, deadlineMs, unavailableMs: UNAVAILABLE_MS });
-      return new Player({ client, random: new Random(seed).split(`player ${firstNumber + place}`), notes: notes(client) });
+      return new Player({
+        client,
+        random: new Random(seed).split(`player ${firstNumber + place}`),
+        notes: notes(client),
+      });
     });
   }
 
@@ -73,7 +77,7 @@ export class Party {
     const opened: Outcome<HoldingsView>[] = [];
     await inTurns(this.players.entries(), JOINS_AT_ONCE_MAX, async ([place, player]) => {
       await player.logIn(accountOf({ world: topology.world, seed, number: firstNumber + place }), giveUp);
-      const outcome = await insist(() => player.call('holdings.open', null), giveUp);
+      const outcome = await retryUntilDecided(() => player.call('holdings.open', null), giveUp);
       if (outcome !== undefined) opened[place] = outcome;
     });
     return Object.keys(opened).length < this.players.length ? undefined : opened;

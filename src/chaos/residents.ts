@@ -7,7 +7,7 @@
 import { normalLon } from '../base/earth.ts';
 import { Random } from '../base/random.ts';
 import type { Client } from '../client/index.ts';
-import { insist } from '../crowd/insist.ts';
+import { retryUntilDecided } from '../crowd/insist.ts';
 import type { Note, Player } from '../crowd/player.ts';
 import { Walker } from '../crowd/walker.ts';
 import { chooseCraft, settleWorkshop } from '../crowd/workshop.ts';
@@ -135,7 +135,7 @@ export class Residents {
     await Promise.all(
       [...this.#residents].map(async ([player, { region }]) => {
         await settleWorkshop(() => player.call('crafting.mine', null, { region }), giveUp);
-        await insist(() => player.call('holdings.mine', null), giveUp);
+        await retryUntilDecided(() => player.call('holdings.mine', null), giveUp);
       }),
     );
   }
@@ -149,7 +149,8 @@ export class Residents {
     for (const { name: region } of this.#o.topology.regions) {
       for (const channel of CHANNELS) {
         const newest = { region, bound: { msOld: 0 } };
-        const read = reader && (await insist(() => reader.call('chat.history', { channel }, newest), giveUp));
+        const read =
+          reader && (await retryUntilDecided(() => reader.call('chat.history', { channel }, newest), giveUp));
         if (read?.kind !== 'done') unread.push(`the channel ${channel} of ${region} could not be read`);
         else if (channel === 'world') worlds.add(JSON.stringify(read.value));
       }
@@ -193,14 +194,14 @@ async function settleIn(
   { giveUp, hasCrafting }: { readonly giveUp: AbortSignal; readonly hasCrafting: boolean },
 ): Promise<boolean> {
   const { home, region } = resident;
-  const entered = await insist(
+  const entered = await retryUntilDecided(
     () => player.noted({ call: 'enter', args: home }, () => player.client.enter(home)),
     giveUp,
   );
   if (!hasCrafting) return entered?.kind === 'done';
   // What their jobs made in an earlier drill is not made again: it is looked at before what they have.
-  const shop = await insist(() => player.call('crafting.mine', null, { region }), giveUp);
-  const mine = await insist(() => player.call('holdings.mine', null), giveUp);
+  const shop = await retryUntilDecided(() => player.call('crafting.mine', null, { region }), giveUp);
+  const mine = await retryUntilDecided(() => player.call('holdings.mine', null), giveUp);
   if (entered?.kind !== 'done' || shop?.kind !== 'done' || mine?.kind !== 'done') return false;
   resident.mine = mine.value;
   return true;

@@ -5,7 +5,7 @@
 // of what they ask is refused: a refusal says as much as a success.
 import type { Outcome } from '../base/errors.ts';
 import type { Random } from '../base/random.ts';
-import { insist } from '../crowd/insist.ts';
+import { retryUntilDecided } from '../crowd/insist.ts';
 import type { Player } from '../crowd/player.ts';
 import { shardsOf } from '../services/topology/surroundings.ts';
 import type { Topology } from '../services/topology/topology.ts';
@@ -81,7 +81,9 @@ export class Traders {
     const { giveUp } = party;
     if ((await party.letIn()) === undefined) return false;
     // A name that an earlier drill in this world left would be in the way.
-    await Promise.all(party.players.map(({ client }) => insist(() => client.call('names.release', null), giveUp)));
+    await Promise.all(
+      party.players.map(({ client }) => retryUntilDecided(() => client.call('names.release', null), giveUp)),
+    );
     this.#opening = await standingsOf(party.players, giveUp, ({ client }) => client.call('holdings.mine', null));
     if (this.#opening.length < party.players.length) return false;
     for (const { player, holdings } of this.#opening)
@@ -145,7 +147,7 @@ async function standingsOf(
 ): Promise<readonly FinalHoldings[]> {
   const found = await Promise.all(
     players.map(async (player): Promise<readonly FinalHoldings[]> => {
-      const outcome = await insist(() => look(player), giveUp);
+      const outcome = await retryUntilDecided(() => look(player), giveUp);
       return outcome?.kind === 'done' ? [{ player: String(player.number), holdings: outcome.value }] : [];
     }),
   );

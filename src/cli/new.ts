@@ -3,7 +3,18 @@
 // The project depends on the very package that runs this command, whose archive lies in the project: so it needs no
 // registry that has BlueMarble, and installs in seconds on any machine. The files are those of `bin/new-game`.
 import { spawnSync } from 'node:child_process';
-import { cpSync, existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import {
+  cpSync,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs';
 import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
 import { basename, join, resolve } from 'node:path';
@@ -40,7 +51,7 @@ export function newCommand(program: Command): void {
       `
 Examples:
   bluemarble new my-game
-  bluemarble new my-game --from ../bluemarble-0.1.0.tgz
+  bluemarble new my-game --from ../bluemarble-0.2.0.tgz
   bluemarble new my-game --from ${GIT_EXAMPLE}
 ${EXIT_HELP}`,
     )
@@ -58,9 +69,13 @@ ${EXIT_HELP}`,
       note(`Installing the packages of ${name}.\n`);
       const hindrance = npm().runNpm(['install', `--ignore-scripts=${dependency === undefined}`], folder);
       if (hindrance !== undefined) {
-        throw new StartError(`The project is in ${folder}, but its packages are not installed. Run \`npm install\` there: ${hindrance}`);
+        throw new StartError(
+          `The project is in ${folder}, but its packages are not installed. Run \`npm install\` there: ${hindrance}`,
+        );
       }
-      print(`${name} is ready. Go to ${folder}, then\n\n  npm start    runs it, and prints the address of its page\n  npm test     tests it\n`);
+      print(
+        `${name} is ready. Go to ${folder}, then\n\n  npm start    runs it, and prints the address of its page\n  npm test     tests it\n`,
+      );
     });
 }
 
@@ -93,7 +108,7 @@ function archiveOf(from: string | undefined, note: (text: string) => void): Arch
   const path = resolve(from);
   if (/\.t(?:ar\.)?gz$/.test(path) && existsSync(path)) return { path, isOurs: false };
   throw new StartError(
-    `"${from}" is neither an archive of BlueMarble on this machine nor a git address. Write --from ../bluemarble-0.1.0.tgz or --from ${GIT_EXAMPLE}.`,
+    `"${from}" is neither an archive of BlueMarble on this machine nor a git address. Write --from ../bluemarble-0.2.0.tgz or --from ${GIT_EXAMPLE}.`,
   );
 }
 
@@ -105,7 +120,9 @@ function packed(note: (text: string) => void): Archive {
   const [name] = readdirSync(folder);
   if (hindrance === undefined && name !== undefined) return { path: join(folder, name), isOurs: true };
   rmSync(folder, { recursive: true, force: true });
-  throw new StartError(`BlueMarble could not be packed for the project: ${hindrance ?? 'npm made no archive'}. Name an archive with --from.`);
+  throw new StartError(
+    `BlueMarble could not be packed for the project: ${hindrance ?? 'npm made no archive'}. Name an archive with --from.`,
+  );
 }
 
 function buildInto(folder: string): string | undefined {
@@ -131,10 +148,15 @@ function writeProject(folder: string, { name, dependency, archive }: Project): v
     if (archive !== undefined) cpSync(archive.path, join(folder, basename(archive.path)));
     const bluemarble = dependency ?? `file:${basename(archive?.path ?? '')}`;
     const manifest = JSON.parse(readFileSync(join(FILES, 'package.json'), 'utf8')) as object;
-    writeFileSync(join(folder, 'package.json'), `${JSON.stringify({ name, ...manifest, dependencies: { bluemarble } }, null, 2)}\n`);
+    writeFileSync(
+      join(folder, 'package.json'),
+      `${JSON.stringify({ name, ...manifest, dependencies: { bluemarble } }, null, 2)}\n`,
+    );
   } catch (cause) {
     if (!(cause instanceof Error && 'code' in cause)) throw cause;
-    throw new StartError(`The project could not be written: ${cause.message}. Name a folder that you may write to.`, { cause });
+    throw new StartError(`The project could not be written: ${cause.message}. Name a folder that you may write to.`, {
+      cause,
+    });
   }
 }
 

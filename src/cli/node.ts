@@ -22,7 +22,13 @@ import { openTap } from '../adapters/node/drill-files.ts';
 import { CorruptionError, ForeignDataError } from '../base/errors.ts';
 import { startArchiving } from '../host/archive/archiving.ts';
 import { startForgetting } from '../host/forgetting.ts';
-import { landWhenAsked, onceBooted, openProofs, type Proofs, requireHosts } from '../host/machines/booting.ts';
+import {
+  landWhenAsked,
+  onceBooted,
+  loadNodeCredentials,
+  type NodeCredentials,
+  requireHosts,
+} from '../host/machines/booting.ts';
 import {
   isCodeKept,
   keptFeatures,
@@ -197,7 +203,7 @@ function fromOutside(
 }
 
 /** Of a machine that may just have booted: a supervisor starts the node again by itself, a service manager may not. */
-function machineOf({ data }: NodeOptions, proofs: Proofs): NodeDoors['machine'] {
+function machineOf({ data }: NodeOptions, proofs: NodeCredentials): NodeDoors['machine'] {
   return {
     pid: process.pid,
     residentBytes: () => process.memoryUsage.rss(),
@@ -211,11 +217,11 @@ function proofsOf(
   topology: Topology,
   plan: NodePlan,
   o: NodeOptions & { readonly isSupervised: boolean },
-): Promise<Proofs> {
+): Promise<NodeCredentials> {
   const folder = dirname(resolve(o.topologyFile));
-  const prove = async (): Promise<Proofs> => {
+  const prove = async (): Promise<NodeCredentials> => {
     await requireHosts([plan]);
-    return openProofs({ folder, topology, name: plan.name, letsPlain: o.letsOpenLinks });
+    return loadNodeCredentials({ folder, topology, name: plan.name, letsPlain: o.letsOpenLinks });
   };
   const note = (line: string): void => void process.stderr.write(line);
   return o.isSupervised ? prove() : onceBooted(prove, { clock: systemClock, note });
@@ -355,7 +361,7 @@ function planOf(topology: Topology, { name, topologyFile }: NodeOptions): NodePl
 function openLinks(o: {
   readonly topology: Topology;
   readonly plan: NodePlan;
-  readonly proofs: Proofs;
+  readonly proofs: NodeCredentials;
   readonly logger: OwnedLogger;
   readonly gate: FaultGate;
   readonly incarnations: Incarnations;

@@ -5,7 +5,7 @@
 import { StartError } from '../adapters/node/start-error.ts';
 import { remembered, todaysStock } from '../host/code/kept-code.ts';
 import { orRefuse } from '../host/refusals.ts';
-import { changeBy } from '../host/code/world-change.ts';
+import { planChange } from '../host/code/world-change.ts';
 import { type DrawnWorldFile, readDrawnWorldFile, readHoldings } from '../host/code/world-file.ts';
 import { worldFeatures } from '../presets/catalogue.ts';
 import type { Topology } from '../services/topology/topology.ts';
@@ -34,7 +34,7 @@ export async function loadWorld({ worldFile, beforeFile }: WorldFiles): Promise<
     own: remembered(before),
     stock: todaysStock(before.features),
   };
-  const { lines, topology } = changeBy(former, today);
+  const { lines, topology } = planChange(former, today);
   if (lines.length === 0) {
     throw new StartError(`${worldFile} has the code of ${beforeFile}: name the file as it was with --before`);
   }

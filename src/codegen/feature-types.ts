@@ -7,7 +7,7 @@ import { grouped } from '../base/grouped.ts';
 import {
   ANY,
   FLAG,
-  type HeldValue,
+  type CSharpType,
   INTEGER,
   JSON_VALUE,
   LIBRARY,
@@ -28,7 +28,7 @@ export type ObjectForm = Extract<ShownForm, { readonly kind: 'object' }>;
 export interface Field {
   /** The field's name in JSON. */
   readonly key: string;
-  readonly held: HeldValue;
+  readonly held: CSharpType;
   /** The default value as a C# constant, or `undefined` if the field is required. */
   readonly preset: string | undefined;
   /** A sentence that states the field's limits, or an empty string. */
@@ -44,7 +44,7 @@ export class FeatureTypes {
   readonly #path: string;
   readonly #scope: Scope;
   readonly #declarations: (readonly string[])[] = [];
-  readonly #rows = new Map<string, HeldValue>();
+  readonly #rows = new Map<string, CSharpType>();
 
   /** `path` is the full name of the feature's class. `scope` holds the names of its members. */
   constructor(path: string, scope: Scope) {
@@ -71,7 +71,7 @@ export class FeatureTypes {
   }
 
   /** Returns the C# type for a form. `name` names the enum or class, if the form needs one. */
-  held(given: ShownForm, name: string, depth: number = 0): HeldValue {
+  held(given: ShownForm, name: string, depth: number = 0): CSharpType {
     const form = joinedForm([given]);
     switch (form.kind) {
       case 'integer':
@@ -144,7 +144,7 @@ export class FeatureTypes {
     return { type, read: (reason) => `${reader}(${reason})` };
   }
 
-  #words(words: readonly string[], wanted: string): HeldValue {
+  #words(words: readonly string[], wanted: string): CSharpType {
     const type = this.#scope.claim(wanted);
     const scope = new Scope(['Other']);
     // A game that picks `Other` means the world's own word "other", if it has one.
@@ -189,7 +189,7 @@ export class FeatureTypes {
     form: ObjectForm,
     wanted: string,
     row?: { readonly about: string; readonly table: readonly string[] },
-  ): HeldValue {
+  ): CSharpType {
     const type = this.#scope.claim(wanted);
     const scope = new Scope([
       ...INHERITED,

@@ -9,7 +9,7 @@ export const LIBRARY = 'global::BlueMarble';
 export const JSON_VALUE = `${LIBRARY}.JsonValue`;
 const COLLECTIONS = 'global::System.Collections.Generic';
 
-export interface HeldValue {
+export interface CSharpType {
   readonly type: string;
   /** The type to use for a parameter, if that is wider than `type`. */
   readonly taken?: string;
@@ -27,7 +27,7 @@ export interface HeldValue {
 
 const cast = (value: string): string => `(${JSON_VALUE})${value}`;
 
-export const INTEGER: HeldValue = {
+export const INTEGER: CSharpType = {
   type: 'long',
   isValueType: true,
   jsonKind: 'Number',
@@ -36,7 +36,7 @@ export const INTEGER: HeldValue = {
   constant: (json) => (Number.isSafeInteger(json) ? String(json) : undefined),
 };
 
-export const NUMBER: HeldValue = {
+export const NUMBER: CSharpType = {
   type: 'double',
   isValueType: true,
   jsonKind: 'Number',
@@ -45,7 +45,7 @@ export const NUMBER: HeldValue = {
   constant: (json) => (Number.isFinite(json) ? `${String(json)}d` : undefined),
 };
 
-export const FLAG: HeldValue = {
+export const FLAG: CSharpType = {
   type: 'bool',
   isValueType: true,
   jsonKind: 'Bool',
@@ -54,7 +54,7 @@ export const FLAG: HeldValue = {
   constant: (json) => (typeof json === 'boolean' ? String(json) : undefined),
 };
 
-export const TEXT: HeldValue = {
+export const TEXT: CSharpType = {
   type: 'string',
   isValueType: false,
   jsonKind: 'String',
@@ -64,7 +64,7 @@ export const TEXT: HeldValue = {
   constant: (json) => (typeof json === 'string' ? literal(json) : undefined),
 };
 
-export const ANY: HeldValue = {
+export const ANY: CSharpType = {
   type: JSON_VALUE,
   isValueType: false,
   empty: `${JSON_VALUE}.Null`,
@@ -72,14 +72,14 @@ export const ANY: HeldValue = {
   write: (value) => value,
 };
 
-export const NOTHING: HeldValue = {
+export const NOTHING: CSharpType = {
   type: `${LIBRARY}.Nothing`,
   isValueType: true,
   read: () => `default(${LIBRARY}.Nothing)`,
   write: () => `${JSON_VALUE}.Null`,
 };
 
-export const PLACE: HeldValue = {
+export const PLACE: CSharpType = {
   type: `${LIBRARY}.Place`,
   isValueType: true,
   jsonKind: 'Object',
@@ -88,7 +88,7 @@ export const PLACE: HeldValue = {
 };
 
 /** `depth` gives nested lambdas different variable names. */
-export function listOf(item: HeldValue, depth: number): HeldValue {
+export function listOf(item: CSharpType, depth: number): CSharpType {
   const each = `_item${depth}`;
   return {
     type: `${COLLECTIONS}.IReadOnlyList<${item.type}>`,
@@ -100,7 +100,7 @@ export function listOf(item: HeldValue, depth: number): HeldValue {
   };
 }
 
-export function recordOf(item: HeldValue, depth: number): HeldValue {
+export function recordOf(item: CSharpType, depth: number): CSharpType {
   const each = `_item${depth}`;
   return {
     type: `${COLLECTIONS}.IReadOnlyDictionary<string, ${item.type}>`,
@@ -111,7 +111,7 @@ export function recordOf(item: HeldValue, depth: number): HeldValue {
   };
 }
 
-export function optionalOf(held: HeldValue): HeldValue {
+export function optionalOf(held: CSharpType): CSharpType {
   const { isValueType, jsonKind } = held;
   const type = isValueType ? `${held.type}?` : held.type;
   return {

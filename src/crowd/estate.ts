@@ -8,7 +8,7 @@
 import type { Random } from '../base/random.ts';
 import type { HoldingsView, Place } from '../wire/calls.ts';
 import { CLAIM_GOLD, DAY_MS } from '../wire/land-calls.ts';
-import { insist } from './insist.ts';
+import { retryUntilDecided } from './insist.ts';
 import type { Ledger } from './ledger.ts';
 import type { Player } from './player.ts';
 
@@ -44,7 +44,7 @@ export class Estate {
   async begin(giveUp: AbortSignal): Promise<void> {
     if (!this.#isOne(1) || !this.#o.hasStock('land')) return;
     for (const { lat, lon } of await this.#parcels(giveUp)) {
-      await insist(() => this.#o.player.call('land.leave', { at: { lat, lon } }), giveUp);
+      await retryUntilDecided(() => this.#o.player.call('land.leave', { at: { lat, lon } }), giveUp);
     }
   }
 
@@ -105,7 +105,7 @@ export class Estate {
   }
 
   async #parcels(giveUp: AbortSignal): Promise<readonly Place[]> {
-    const outcome = await insist(() => this.#o.player.call('land.mine', null), giveUp);
+    const outcome = await retryUntilDecided(() => this.#o.player.call('land.mine', null), giveUp);
     return outcome?.kind === 'done' ? outcome.value : [];
   }
 }

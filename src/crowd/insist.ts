@@ -4,7 +4,7 @@ import type { Outcome } from '../base/errors.ts';
 const RETRY_MS = 250;
 
 /** Asks until it is decided; `undefined` when that took too long. Only for what may be repeated. */
-export async function insist<Value>(
+export async function retryUntilDecided<Value>(
   ask: () => Promise<Outcome<Value>>,
   giveUp: AbortSignal,
 ): Promise<Outcome<Value> | undefined> {
@@ -17,7 +17,11 @@ export async function insist<Value>(
 }
 
 /** Handles all items, so many at once. */
-export async function inTurns<Item>(items: Iterable<Item>, atOnceMax: number, handle: (item: Item) => Promise<void>): Promise<void> {
+export async function inTurns<Item>(
+  items: Iterable<Item>,
+  atOnceMax: number,
+  handle: (item: Item) => Promise<void>,
+): Promise<void> {
   const left = Iterator.from(items);
   const handleRest = async (): Promise<void> => {
     for (const item of left) await handle(item);

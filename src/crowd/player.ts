@@ -5,7 +5,7 @@
 import type { Outcome } from '../base/errors.ts';
 import type { Random } from '../base/random.ts';
 import type { ArgsOf, CallOptions, Client, LogIn, PlayCall, ValueOf } from '../client/index.ts';
-import { insist, pause } from './insist.ts';
+import { retryUntilDecided, pause } from './insist.ts';
 import type { OutcomeKind } from './tally.ts';
 
 /** A request of a player to the world. */
@@ -60,8 +60,8 @@ export class Player {
     const { client } = this;
     const register = () => this.noted({ call: 'account.register', args: null }, () => client.register(account));
     const logIn = () => this.noted({ call: 'account.logIn', args: null }, () => client.logIn(account));
-    const first = await insist(isKnown ? logIn : register, giveUp);
-    const outcome = first?.kind === 'rejected' ? await insist(isKnown ? register : logIn, giveUp) : first;
+    const first = await retryUntilDecided(isKnown ? logIn : register, giveUp);
+    const outcome = first?.kind === 'rejected' ? await retryUntilDecided(isKnown ? register : logIn, giveUp) : first;
     return outcome?.kind === 'done';
   }
 

@@ -16,7 +16,7 @@ import { type Gift, myOffers, type Offer, type OfferNumber, type TradePushes } f
 import type { Birth } from './birth.ts';
 import { Estate } from './estate.ts';
 import { nearestOf, reachFor } from './hunt.ts';
-import { insist, pause } from './insist.ts';
+import { retryUntilDecided, pause } from './insist.ts';
 import { type Ledger, type Move, movesOf } from './ledger.ts';
 import { Player, timed } from './player.ts';
 import type { Tally } from './tally.ts';
@@ -125,10 +125,10 @@ export class TestPlayer {
     const me = this.#me;
     if (!(await me.logIn(account, giveUp, isKnown))) return false;
     this.player = me.number;
-    await insist(() => me.call('names.claim', { name: worldName }), giveUp);
-    await insist(() => me.call('holdings.open', null), giveUp);
+    await retryUntilDecided(() => me.call('names.claim', { name: worldName }), giveUp);
+    await retryUntilDecided(() => me.call('holdings.open', null), giveUp);
     // Before their holdings are read: what was made until then is among them, or somebody else's.
-    const shop = this.#has('crafting') ? await insist(() => this.#look(), giveUp) : undefined;
+    const shop = this.#has('crafting') ? await retryUntilDecided(() => this.#look(), giveUp) : undefined;
     if (shop?.kind === 'done')
       for (const { job, state } of shop.value.jobs) if (state === 'made') this.#madeBefore.add(job);
     await this.#estate.begin(giveUp);
@@ -136,7 +136,7 @@ export class TestPlayer {
     if (holdings === undefined) return false;
     this.#holds(holdings);
     company.ledger.open(this.player, holdings);
-    const entered = await insist(() => this.#enter(), giveUp);
+    const entered = await retryUntilDecided(() => this.#enter(), giveUp);
     return entered?.kind === 'done';
   }
 
@@ -156,7 +156,7 @@ export class TestPlayer {
     if (this.#has('crafting')) await settleWorkshop(() => this.#look(), giveUp);
     await this.#estate.settle(giveUp);
     for (let round = 0; round < WITHDRAW_ROUNDS_MAX; round++) {
-      const offers = await insist(() => this.#me.call('trade.offers', null), giveUp);
+      const offers = await retryUntilDecided(() => this.#me.call('trade.offers', null), giveUp);
       const mine = offers?.kind === 'done' ? offers.value.filter(({ from }) => from === this.player) : [];
       if (mine.length === 0) return;
       for (const { offer } of mine) await this.#me.call('trade.withdraw', { offer });
@@ -165,7 +165,7 @@ export class TestPlayer {
 
   /** What they hold by a linearizable read; `undefined` when it could not be read in time. */
   async count(giveUp: AbortSignal): Promise<HoldingsView | undefined> {
-    const outcome = await insist(() => this.#me.call('holdings.mine', null), giveUp);
+    const outcome = await retryUntilDecided(() => this.#me.call('holdings.mine', null), giveUp);
     if (outcome?.kind !== 'done') return undefined;
     this.#enterFinds(outcome.value);
     return outcome.value;

@@ -9,7 +9,7 @@ import type { Job, Workshop } from '../wire/regional-calls.ts';
 import type { Deed } from '../world/deed.ts';
 import { countOf } from '../demo/materials.ts';
 import { gathered, type Recipe, recipes } from '../demo/recipes.ts';
-import { insist, pause } from './insist.ts';
+import { retryUntilDecided, pause } from './insist.ts';
 
 /** What waits for the economy is looked at so often, at the end. */
 const LOOK_MS = 300;
@@ -56,7 +56,7 @@ function startOf(
 /** Waits until no job waits for the economy any more, so that holdings stay as they are. */
 export async function settleWorkshop(look: () => Promise<Outcome<Workshop>>, giveUp: AbortSignal): Promise<void> {
   do {
-    const outcome = await insist(look, giveUp);
+    const outcome = await retryUntilDecided(look, giveUp);
     if (outcome?.kind !== 'done') return;
     if (!outcome.value.jobs.some(({ state }) => state === 'claiming' || state === 'delivering')) return;
   } while (await pause(LOOK_MS, giveUp));

@@ -218,18 +218,18 @@ function callsBy({ recipes, gatherEveryMs, workshopsMax = 1_000_000 }: CraftingR
       })
       .onEvent(itemConsumed, (state, { player, ...answer }) => claimed(state, player, answer))
       .onEvent(itemMade, (state, { player, job: made, item, reason }) =>
-        settled(state, player, made, (each) => deliveredAs(each, item, reason)),
+        settleDelivery(state, player, made, (each) => deliveredAs(each, item, reason)),
       )
       // If the job still waits, the restore lost its answer. The job must not send its request again.
       .onEvent(lastWordSaid, (state, { player, job: waiting, state: waits }) => {
         if (waits === 'claiming') claimed(state, player, { job: waiting, reason: WENT_BACK });
-        else settled(state, player, waiting, (each) => ({ ...each, state: 'made', reason: WENT_BACK }));
+        else settleDelivery(state, player, waiting, (each) => ({ ...each, state: 'made', reason: WENT_BACK }));
       })
   );
 }
 
 /** Records the result of a delivery. The product is in the holdings, or the player can collect it again later. */
-function settled({ workshops, tell }: Region, player: number, delivery: number, next: (job: Job) => Job): void {
+function settleDelivery({ workshops, tell }: Region, player: number, delivery: number, next: (job: Job) => Job): void {
   const workshop = workshops.get(player);
   const waiting = waitingJob(workshop, delivery, 'delivering');
   if (workshop === undefined || waiting === undefined) return;

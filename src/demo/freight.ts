@@ -31,7 +31,7 @@ import {
   RECOUNTED_AT_ONCE,
   recountWanted,
 } from './freight-events.ts';
-import { type HeldItem, toldKind } from '../world/ledger/ledger.ts';
+import { type HeldItem, wireKind } from '../world/ledger/ledger.ts';
 import { goodsInRows } from '../stock/held-goods.ts';
 
 const name = column(text(1, 32));
@@ -69,7 +69,7 @@ const calls = port
         if (item?.owner !== player) return reject('not-yours');
         if (item.lockedIn !== 0) return reject('item-locked');
         if (log === undefined) return reject('unknown-region');
-        if (!bring(state, item, { player, region, log })) return reject('too-busy');
+        if (!shipToRegion(state, item, { player, region, log })) return reject('too-busy');
       },
     ),
   })
@@ -77,7 +77,7 @@ const calls = port
     mine: call({ returns: t.list(t.object(stored), HELD_ITEMS_MAX) }, ({ ledger, berths, player }) =>
       ledger.rows.itemsOf(player).flatMap(({ id: item, kind }) => {
         const berth = berths.get(item);
-        return berth === undefined ? [] : [{ item, kind: toldKind(kind), region: berth.region }];
+        return berth === undefined ? [] : [{ item, kind: wireKind(kind), region: berth.region }];
       }),
     ),
   })
@@ -87,7 +87,7 @@ const calls = port
       const { player, item, passage } = departure;
       const berth = state.berths.get(item);
       const isThere = berth?.log === state.origin && berth.passage === passage;
-      state.send('decided', { player, item, passage, reason: isThere ? letGo(state, departure) : '' });
+      state.send('decided', { player, item, passage, reason: isThere ? releaseItem(state, departure) : '' });
     },
     'stash.send',
   )
@@ -113,13 +113,13 @@ export const freight: StockFeature<typeof calls> = {
 function goodsIn({ ledger, berths }: Port, log: number, player: number): readonly Goods[] {
   const goods = ledger.rows.itemsOf(player).flatMap(({ id: item, kind }) => {
     const berth = berths.get(item);
-    return berth?.log === log ? [{ item, kind: toldKind(kind), passage: berth.passage }] : [];
+    return berth?.log === log ? [{ item, kind: wireKind(kind), passage: berth.passage }] : [];
   });
   return goods.sort((a, b) => a.item - b.item);
 }
 
 /** Moves the item on and returns an empty string, or returns the reason why it stays. */
-function letGo(state: Port, { item: id, to, log, region }: Departure): string {
+function releaseItem(state: Port, { item: id, to, log, region }: Departure): string {
   const { ledger, berths, tell } = state;
   const item = ledger.rows.item(id);
   const taker = ledger.holder(to);
@@ -129,21 +129,21 @@ function letGo(state: Port, { item: id, to, log, region }: Departure): string {
       ? undefined
       : (state.holdings.restriction(item.owner) ?? ledger.roomRefusal(taker, { gold: 0, items: 1 }));
   if (refusal !== undefined) return refusal;
-  if (log !== 0) return bring(state, item, { player: to, region, log }) ? '' : 'too-busy';
+  if (log !== 0) return shipToRegion(state, item, { player: to, region, log }) ? '' : 'too-busy';
   berths.delete(id);
   ledger.pass(id, taker);
-  tell(to, 'received', { item: id, kind: toldKind(item.kind) });
+  tell(to, 'received', { item: id, kind: wireKind(item.kind) });
   return '';
 }
 
 /** Moves the item to a region and an owner together. Returns false and changes nothing if the event can't be sent. */
-function bring(
+function shipToRegion(
   { ledger, berths, order: passage, trySend }: Port,
   { id: item, kind, owner }: HeldItem,
   { player, region, log }: { readonly player: number; readonly region: string; readonly log: number },
 ): boolean {
   const taker = ledger.holder(player);
-  if (taker === undefined || !trySend('arrives', { player, item, kind: toldKind(kind), passage }, log)) return false;
+  if (taker === undefined || !trySend('arrives', { player, item, kind: wireKind(kind), passage }, log)) return false;
   if (owner !== player) ledger.pass(item, taker);
   ledger.lock(item, passage);
   berths.put({ item, region, log, passage });

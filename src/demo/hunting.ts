@@ -31,7 +31,7 @@ export const felledQuarries: Readonly<Record<'deer' | 'wolf' | 'bear', string>> 
 /** Limits the hunters in one region. The region keeps every player who has ever hunted there. */
 const HUNTERS_MAX = 1_000_000;
 /** One kill also sends the unsent counts of at most this many hunters. */
-const TOLD_LATER_MAX = 8;
+const RESENT_PER_KILL_MAX = 8;
 /** No world has this many kinds of game, or this many achievements. */
 export const KINDS_MAX = 64;
 
@@ -84,7 +84,7 @@ function callsFor(huntersMax: number) {
             untold.put({ player });
             return newest;
           }
-          for (const { player: hunter } of untold.oldest(TOLD_LATER_MAX)) {
+          for (const { player: hunter } of untold.oldest(RESENT_PER_KILL_MAX)) {
             if (!isTold(hunter, hunters.get(hunter)?.kills ?? [])) break;
             untold.delete(hunter);
           }

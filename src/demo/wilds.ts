@@ -29,7 +29,7 @@ import { stepSeen, thingLeft, thingPicked } from './wilds-events.ts';
 
 export { findKinds };
 
-interface Nature {
+interface BeastStats {
   readonly health: number;
   readonly speed: number;
   /** One bite does this much damage. A beast with 0 flees. */
@@ -37,7 +37,7 @@ interface Nature {
   /** The beast drops this when it dies. */
   readonly leaves: (typeof findKinds)[number];
 }
-const natures: Readonly<Record<BeastKind, Nature>> = {
+const beastStats: Readonly<Record<BeastKind, BeastStats>> = {
   deer: { health: 3, speed: 7, bite: 0, leaves: 'hide' },
   wolf: { health: 8, speed: 6, bite: 5, leaves: 'fang' },
   bear: { health: 60, speed: 5, bite: 12, leaves: 'claw' },
@@ -186,7 +186,7 @@ const calls = region
       const guest = guests.get(player);
       const isDown = guest?.lair !== 0 || (standsAt !== undefined && isFarSouth(standsAt));
       if (guest === undefined || !isDown) return reject('not-inside');
-      comesBack(state, player);
+      returnGuest(state, player);
     }),
   })
   .queries({
@@ -220,16 +220,21 @@ const calls = region
           if (finds.count < FINDS_MAX) finds.insert({ ...find, until: now + FINDS_LIE_MS });
         for (const beast of grown.beasts) {
           if (beasts.count < BEASTS_MAX)
-            beasts.insert({ ...beast, health: natures[beast.kind].health, turnsAt: null, until: now + BEASTS_STAY_MS });
+            beasts.insert({
+              ...beast,
+              health: beastStats[beast.kind].health,
+              turnsAt: null,
+              until: now + BEASTS_STAY_MS,
+            });
         }
       },
     ),
   })
   .at('finds.until', ({ finds }, { id: find }) => void finds.delete(find))
-  .at('beasts.until', (state, { id: beast }) => goes(state, beast))
+  .at('beasts.until', (state, { id: beast }) => despawnBeast(state, beast))
   .at('lairs.until', (state, { id: lair, bear }) => {
-    for (const { player } of state.guests.by('lair', lair)) comesBack(state, player);
-    goes(state, bear);
+    for (const { player } of state.guests.by('lair', lair)) returnGuest(state, player);
+    despawnBeast(state, bear);
     state.lairs.delete(lair);
   })
   .met('beasts.place', WAKES_METRES, ({ beasts, now }, { id: beast, kind: met }) => {
@@ -239,7 +244,7 @@ const calls = region
     'beasts.turnsAt',
     (state, beast) => {
       const { beasts, near, now, walk } = state;
-      const { speed, bite } = natures[beast.kind];
+      const { speed, bite } = beastStats[beast.kind];
       const standing = (metres: number) => near(beast.place, metres).find(({ player }) => healthOf(state, player) > 0);
       const nearest = standing(SEES_METRES);
       if (nearest === undefined) {
@@ -297,7 +302,7 @@ function awayFrom(from: Spot, danger: Spot): Place {
 function fell(state: Wilds, beast: Beast): void {
   const { beasts, finds, wounds, now, here, trySend } = state;
   beasts.delete(beast.id);
-  const { leaves } = natures[beast.kind];
+  const { leaves } = beastStats[beast.kind];
   const place = placeAt(beast.place, now);
   for (const { player } of woundsOf({ wounds }, beast.id)) {
     wounds.delete({ beast: beast.id, player });
@@ -319,7 +324,7 @@ function countsFelled({ felled, trySend }: Wilds, player: number, kind: BeastKin
   if (kind === 'wolf') trySend('seen', { player, quest: 'wolf-at-the-gate', step: 'fell-a-wolf' });
 }
 
-function comesBack({ guests, move }: Pick<Wilds, 'guests' | 'move'>, player: number): void {
+function returnGuest({ guests, move }: Pick<Wilds, 'guests' | 'move'>, player: number): void {
   const guest = guests.get(player);
   if (guest === undefined) return;
   guests.put({ ...guest, lair: 0 });
@@ -337,7 +342,7 @@ function opened({ lairs, beasts, now }: Wilds, { lon }: Place): Lair {
   const { id: lair } = lairs.insert({ place: { lat: PLOTS_LAT, lon }, bear: 0, until });
   // The IDs of open lairs differ by less than `LAIRS_MAX`.
   const place = { lat: PLOTS_LAT + (lair % LAIRS_MAX) * PLOT_UNITS, lon };
-  const bear = beasts.insert({ kind: 'bear', place, health: natures.bear.health * 2, turnsAt: now, until });
+  const bear = beasts.insert({ kind: 'bear', place, health: beastStats.bear.health * 2, turnsAt: now, until });
   return lairs.update(lair, { place, bear: bear.id });
 }
 
@@ -346,7 +351,7 @@ function doorOf({ place: { lat, lon } }: Pick<Lair, 'place'>): Place {
 }
 
 /** Removes a beast that nobody killed. */
-function goes({ beasts, wounds }: Pick<Wilds, 'beasts' | 'wounds'>, beast: number): void {
+function despawnBeast({ beasts, wounds }: Pick<Wilds, 'beasts' | 'wounds'>, beast: number): void {
   beasts.delete(beast);
   for (const { player } of woundsOf({ wounds }, beast)) wounds.delete({ beast, player });
 }

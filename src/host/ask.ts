@@ -7,7 +7,7 @@ import type { Terminal } from '../adapters/node/terminal.ts';
 import type { Clock } from '../runtime/ports.ts';
 import { type SagaDeed, SAGAS_TOLD_MAX } from '../wire/saga-calls.ts';
 import type { LockedName } from '../stock/locks.ts';
-import { askFar } from './machines/far-world.ts';
+import { askRemoteSupervisor } from './machines/far-world.ts';
 import { paintLine, printResult } from './lines.ts';
 import type { Answer, Question } from './operator.ts';
 import { idOf, type NamedSaga, type ShardView } from './status/audits.ts';
@@ -24,7 +24,7 @@ export interface AskOptions {
 }
 
 /** What a command reaches outside by. */
-export interface Doors {
+export interface CommandPorts {
   readonly terminal: Terminal;
   readonly clock: Clock;
 }
@@ -88,7 +88,7 @@ export async function ask({ folder }: AskOptions, question: Question, terminal: 
   const near = await askControl(folder, question);
   // Only the owner of the folder can serve its socket, with this same program.
   if (near.kind === 'answered') return near.answer as Answer;
-  const far = near.kind === 'nobody' ? await askFar(folder, question) : undefined;
+  const far = near.kind === 'nobody' ? await askRemoteSupervisor(folder, question) : undefined;
   if (far?.kind === 'answered') return far.answer as Answer;
   if (far === undefined)
     terminal.note(`The world in ${folder} doesn't answer, because its supervisor hangs or is paused.\n`);

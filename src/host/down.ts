@@ -7,7 +7,7 @@ import { supervisorOf } from '../adapters/node/control.ts';
 import { StartError } from '../adapters/node/start-error.ts';
 import type { Terminal } from '../adapters/node/terminal.ts';
 import type { Clock } from '../runtime/ports.ts';
-import { type AskOptions, type Doors, EXIT_NOT_DONE } from './ask.ts';
+import { type AskOptions, type CommandPorts, EXIT_NOT_DONE } from './ask.ts';
 import { openOthers } from './machines/far-world.ts';
 import { printResult } from './lines.ts';
 import { GRACE_MS } from './node-process.ts';
@@ -25,7 +25,7 @@ export interface DownOptions extends AskOptions {
 /** Resolves when nothing of it runs any more; 0 also where nothing did: scripts need not ask first. */
 export async function endWorld(
   { folder, isJson, isEverywhere }: DownOptions,
-  { terminal, clock }: Doors,
+  { terminal, clock }: CommandPorts,
 ): Promise<number> {
   if (isEverywhere) return endEverywhere(folder, isJson, terminal);
   const world = findWorld(folder);
@@ -56,7 +56,7 @@ async function endEverywhere(folder: string, isJson: boolean, terminal: Terminal
   return isWhole ? 0 : EXIT_NOT_DONE;
 }
 
-async function endSupervisor(folder: string, pid: number, { terminal, clock }: Doors): Promise<void> {
+async function endSupervisor(folder: string, pid: number, { terminal, clock }: CommandPorts): Promise<void> {
   terminal.note(`stopping the world in ${folder}\n`);
   signalProcess(pid, 'SIGTERM');
   // A paused process can't hear the first signal.

@@ -11,14 +11,14 @@ import type { Entropy } from '../runtime/ports.ts';
 import { isOfRules } from '../services/open-rules.ts';
 import { lostIn, type Topology, withoutLost } from '../services/topology/topology.ts';
 import type { HappeningKind } from '../wire/watch.ts';
-import { Apart } from './machines/machines.ts';
-import type { Doors } from './ask.ts';
+import { MultiMachineSupervisor } from './machines/machines.ts';
+import type { CommandPorts } from './ask.ts';
 import { BackupPart } from './backup/part.ts';
-import { catchUp, keepUp, Learner, takeOver } from './machines/catching-up.ts';
-import { InHand, type WorldHome } from './repair/changeable-world.ts';
+import { catchUp, keepUp, TopologyAdopter, takeOver } from './machines/catching-up.ts';
+import { OperationLock, type WorldHome } from './repair/changeable-world.ts';
 import { CrowdProcess } from './crowd-process.ts';
 import { formatDuration } from './duration.ts';
-import { type FinishableWorld, Finishing } from './repair/finishing.ts';
+import { type FinishableWorld, ReplacementDriver } from './repair/finishing.ts';
 import type { NodeControl } from './node-process.ts';
 import { answerMachine, type AskedMachine } from './machines/machine-questions.ts';
 import { Network } from './faults/network.ts';
@@ -68,7 +68,7 @@ export interface RunOptions extends ShowOptions, NodeWishes {
   readonly isChanging?: boolean;
 }
 
-export interface RunDoors extends Doors {
+export interface RunDoors extends CommandPorts {
   readonly entropy: Entropy;
   /** The CLI's own script: every child is one of its commands. */
   readonly script: string;
@@ -84,18 +84,18 @@ export class Run {
   readonly #network: Network;
   readonly #startedAtMs: number;
   /** Where the world runs on several machines. */
-  readonly #apart: Apart | undefined;
+  readonly #apart: MultiMachineSupervisor | undefined;
   #watch: Watch | undefined;
   #looks: { stop(): Promise<void> } | undefined;
   #crowd: CrowdProcess | undefined;
   #page: OpenedPage | undefined;
-  readonly #inHand: InHand = new InHand();
+  readonly #inHand: OperationLock = new OperationLock();
   readonly #backup: BackupPart;
-  readonly #learner: Learner = new Learner({
+  readonly #learner: TopologyAdopter = new TopologyAdopter({
     topology: () => this.#world.topology,
     adopt: (topology, gone) => this.#adoptFromOthers(topology, gone),
   });
-  #finishing: Finishing | undefined;
+  #finishing: ReplacementDriver | undefined;
   #isEnding = false;
   #isChanging: boolean;
 
@@ -116,7 +116,7 @@ export class Run {
       notify: (node, faults) => this.#supervisor.nodeControl(node)?.notify(faults),
     });
     const { folder, here } = world;
-    this.#apart = here && new Apart({ folder, topology: now, here: () => this.#world.here ?? [] });
+    this.#apart = here && new MultiMachineSupervisor({ folder, topology: now, here: () => this.#world.here ?? [] });
     this.#supervisor = new Supervisor({
       get topology() {
         return withoutLost(now());
@@ -288,7 +288,7 @@ export class Run {
     return this.#world.topology.nodes.flatMap(({ name }) => all.find((each) => each.name === name) ?? []);
   }
 
-  #asked({ keyMark }: Apart): AskedMachine {
+  #asked({ keyMark }: MultiMachineSupervisor): AskedMachine {
     return {
       folder: this.#world.folder,
       report: () => {
@@ -372,7 +372,7 @@ export class Run {
       crowd: () => this.#crowd?.stats,
     });
     this.#watch = watch;
-    this.#finishing = new Finishing(this.#changeable(watch));
+    this.#finishing = new ReplacementDriver(this.#changeable(watch));
     this.#looks = repeat(this.#doors.clock, LOOK_EVERY_MS, async () => this.#show.view(await this.#look(watch)));
     return watch;
   }

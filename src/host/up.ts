@@ -14,7 +14,7 @@ import { onceBooted, requireHosts } from './machines/booting.ts';
 import { type ChangeToTry, type ChangeTrial, logLines, lossLines, refusalOf, tryChange } from './code/change-trial.ts';
 import { claimWorld } from './claim.ts';
 import {
-  asBefore,
+  withFormerCode,
   type AskOthers,
   askOthers,
   isKnown,
@@ -29,7 +29,7 @@ import { toType, unknownName } from './refusals.ts';
 import { rememberedFile } from './code/remembered-code.ts';
 import { Run, type RunDoors, type RunOptions } from './run.ts';
 import { type OwnTopology, readOwnTopology, readPlaces, spreadBy } from './topology-file.ts';
-import { changeBy } from './code/world-change.ts';
+import { planChange } from './code/world-change.ts';
 import { proveKept, unkeptNotes, type WorldFile } from './code/world-file.ts';
 import { findWorld, livingNodes, planWorld, withFolder, type World } from './world-folder.ts';
 
@@ -184,12 +184,12 @@ export async function planUp(wish: UpWish, entropy: Entropy, askOthers: AskOther
   const isTaken = reported === undefined || mayChange(reported, file);
   const former = isTaken
     ? reported
-    : asBefore(reported, { own: file && remembered(file), stock: todaysStock(file?.features) });
+    : withFormerCode(reported, { own: file && remembered(file), stock: todaysStock(file?.features) });
   // On several machines the same words start a world for years.
   const isOld = here !== undefined && former !== undefined && given !== undefined && isKnown(given.topology, former);
   const world = planWorld({ ...wish, here, former, own: isOld ? undefined : given, file, entropy });
   refuseFewerShards(world.topology, reported?.others);
-  const { lines, logs } = former === undefined ? { lines: [], logs: [] } : changeBy(former, file);
+  const { lines, logs } = former === undefined ? { lines: [], logs: [] } : planChange(former, file);
   const code = file === undefined ? undefined : { file: file.file, digest: file.digest };
   const toTry = { folder, topology: world.topology, logs, own: code };
   const known = new Set(former?.topology.groups.map(({ name }) => name));
@@ -216,7 +216,7 @@ function isSaidBefore({ folder, own, published }: World, named: WorldFile | unde
 /** What else would be refused may be the way back to what other machines still run by. */
 function mayChange(world: World, file: WorldFile | undefined): boolean {
   try {
-    changeBy(world, file);
+    planChange(world, file);
     return true;
   } catch (cause) {
     if (cause instanceof StartError) return false;

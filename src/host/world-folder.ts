@@ -26,7 +26,7 @@ import {
   todaysStock,
 } from './code/kept-code.ts';
 import { orRefuse } from './refusals.ts';
-import { changeBy, type OwnFeatures } from './code/world-change.ts';
+import { planChange, type OwnFeatures } from './code/world-change.ts';
 import type { WorldFile } from './code/world-file.ts';
 
 export const TOPOLOGY_FILE = 'topology.json';
@@ -268,7 +268,7 @@ function newWorld({ folder, own, file, entropy }: WorldWish): World {
 function changedWorld(world: World, file: WorldFile | undefined): World {
   const { folder } = world;
   const former = hasRunBy(file, world) ? { ...world, own: remembered(file) } : world;
-  const { lines, topology } = changeBy(former, file);
+  const { lines, topology } = planChange(former, file);
   const { own } = former;
   refuseForgotten(world, file);
   // The code of this very file is kept before any node starts.

@@ -25,7 +25,7 @@ export const stockFeatures: readonly Feature[] = defaultFeatureNames.map((name) 
 });
 
 /** These features run in logs. The others run in the CRDT store, on each of its replicas. */
-export const loggedFeatures: readonly Feature[] = stockFeatures.filter((feature) => !isConvergent(feature));
+export const logBackedFeatures: readonly Feature[] = stockFeatures.filter((feature) => !isConvergent(feature));
 
 /** Each feature comes after the features that it needs. */
 const allFeatures: readonly Feature[] = [...new Set([...stockFeatures, ...byName.values()])];
@@ -44,7 +44,7 @@ export function worldFeatures(own: readonly Feature[]): readonly Feature[] {
 }
 
 /** Returns the names that must be stock features for this one to work: its own, and those it depends on. */
-export function standsOn({
+export function requiredStockNames({
   name,
   needs,
   sendsTo = [],
@@ -58,7 +58,7 @@ function defaultsBeside(own: readonly Feature[]): readonly Feature[] {
   // In released worlds, this feature needed the stock `mail`.
   if (out.has('mail')) out.add('idle-holdings');
   return stockFeatures.filter((feature) => {
-    if (standsOn(feature).some((name) => out.has(name))) out.add(feature.name);
+    if (requiredStockNames(feature).some((name) => out.has(name))) out.add(feature.name);
     return !out.has(feature.name);
   });
 }

@@ -31,10 +31,10 @@ const LOT_MS_MAX = 7 * 86_400_000;
 const LOTS_OF_A_PLAYER_MAX = 50;
 export const LOTS_MAX = 100_000;
 const LOTS_PER_PAGE = 50;
-const LAST_MS = 60_000;
+const EXTENSION_MS = 60_000;
 const PROLONGED_MAX = 30;
 /** If the winner or the seller has no room, the lot retries after this time. After a day, all goods go back. */
-const AGAIN_MS = 60_000;
+const RETRY_END_MS = 60_000;
 const ROOM_MS_MAX = 86_400_000;
 /** Every lot is also indexed under this key, which is no kind of item. */
 const ANY = 0;
@@ -124,11 +124,11 @@ const calls = house
         if (refused) return reject(refused);
         if (holdings.room(player, { items: lot.items.length })) return reject('too-many-items');
         if (bidder > 0 && bidder !== player) tell(bidder, 'outbid', { lot: number, gold });
-        const isLate = endsAtMs - now < LAST_MS && prolonged < PROLONGED_MAX;
+        const isLate = endsAtMs - now < EXTENSION_MS && prolonged < PROLONGED_MAX;
         return lots.update(number, {
           bidder: player,
           gold,
-          ...(isLate && { prolonged: prolonged + 1, endsAtMs: now + LAST_MS }),
+          ...(isLate && { prolonged: prolonged + 1, endsAtMs: now + EXTENSION_MS }),
         });
       },
     ),
@@ -165,7 +165,7 @@ const calls = house
     const isFull =
       bidder > 0 && (holdings.room(bidder, { items: items.length }) ?? holdings.room(seller, { gold })) !== undefined;
     if (isFull && (roomUntilMs === 0 || now < roomUntilMs)) {
-      lots.update(lot, { roomUntilMs: roomUntilMs || now + ROOM_MS_MAX, endsAtMs: now + AGAIN_MS });
+      lots.update(lot, { roomUntilMs: roomUntilMs || now + ROOM_MS_MAX, endsAtMs: now + RETRY_END_MS });
       return;
     }
     const winner = isFull ? 0 : bidder;

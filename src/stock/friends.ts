@@ -43,9 +43,9 @@ export type Acquaintances = ObjectOf<typeof found>;
 const page = { takes: { after: t.int }, returns: found };
 
 /** `wants`, `wantedBy` and `blocks` hold start times, and `notes` holds text. */
-type Saying = 'wants' | 'wantedBy' | 'blocks' | 'notes';
+type ListName = 'wants' | 'wantedBy' | 'blocks' | 'notes';
 /** The keys are the player, the list, and the other player. */
-type Friends = ORMap<ORMap<ORMap<LWWRegister, number>, Saying>, number>;
+type Friends = ORMap<ORMap<ORMap<LWWRegister, number>, ListName>, number>;
 
 const circle = feature('convergent', {
   all: crdt<Friends>(mapOf(mapOf(mapOf(LWWRegister))), { rows: rowsOf, erase }),
@@ -66,7 +66,7 @@ const calls = circle
       add,
     ),
     /** Ends a friendship, or withdraws or declines a request. No request remains in either direction. */
-    remove: call({ takes: other }, part),
+    remove: call({ takes: other }, removeRequests),
     /** Ends any friendship or request between the two, and hides the other's future requests. */
     block: call({ takes: other, refuses: ['oneself', 'too-many-blocks'] }, (state: Circle, { player: blocked }) => {
       const { all, player, replica, now } = state;
@@ -74,7 +74,7 @@ const calls = circle
       const blocks = all.at(player).at('blocks');
       if (blocks.has(blocked)) return;
       if (blocks.size >= BLOCKS_MAX) return reject('too-many-blocks');
-      part(state, { player: blocked });
+      removeRequests(state, { player: blocked });
       blocks.at(blocked).set(replica, now, now);
     }),
     unblock: call({ takes: other }, ({ all, player, replica }: Circle, { player: blocked }) => {
@@ -92,19 +92,19 @@ const calls = circle
     ),
   })
   .queries({
-    list: call(page, listed(areFriends)),
+    list: call(page, pageQuery(areFriends)),
     received: call(
       page,
-      listed((all, player, by) => !all.at(player).at('wants').has(by) && areOpen(all, player, by), 'wantedBy'),
+      pageQuery((all, player, by) => !all.at(player).at('wants').has(by) && neitherBlocks(all, player, by), 'wantedBy'),
     ),
     /** A blocked player sees their request as pending, as if it were just unanswered. */
     sent: call(
       page,
-      listed((all, player, to) => !all.at(player).at('blocks').has(to) && !areFriends(all, player, to)),
+      pageQuery((all, player, to) => !all.at(player).at('blocks').has(to) && !areFriends(all, player, to)),
     ),
     blocked: call(
       page,
-      listed(() => true, 'blocks'),
+      pageQuery(() => true, 'blocks'),
     ),
   });
 
@@ -122,12 +122,15 @@ function add({ all, player, replica, now, tell }: Circle, { player: asked }: Oth
   mine.at('wants').at(asked).set(replica, now, now);
   theirs.at('wantedBy').at(player).set(replica, now, now);
   const isFriend = areFriends(all, player, asked);
-  if (areOpen(all, player, asked)) tell(asked, isFriend ? 'accepted' : 'requested', { player });
+  if (neitherBlocks(all, player, asked)) tell(asked, isFriend ? 'accepted' : 'requested', { player });
   return { isFriend };
 }
 
 /** Removes the requests in both directions. */
-function part({ all, player, replica }: Pick<Circle, 'all' | 'player' | 'replica'>, { player: from }: Other): void {
+function removeRequests(
+  { all, player, replica }: Pick<Circle, 'all' | 'player' | 'replica'>,
+  { player: from }: Other,
+): void {
   for (const [one, two] of [
     [player, from],
     [from, player],
@@ -152,23 +155,23 @@ function rowsOf(all: Friends, player: number): readonly Readonly<Record<string, 
 /** Erases a player's lists. Other players keep their own blocks and notes. */
 function erase(all: Friends, player: number, replica: number): void {
   for (const saying of ['wants', 'wantedBy'] as const) {
-    for (const other of all.at(player).at(saying).keys()) part({ all, player, replica }, { player: other });
+    for (const other of all.at(player).at(saying).keys()) removeRequests({ all, player, replica }, { player: other });
   }
   if (all.has(player)) all.remove(replica, player);
 }
 
 function areFriends(all: Friends, player: number, friend: number): boolean {
   const mine = all.at(player);
-  return mine.at('wants').has(friend) && mine.at('wantedBy').has(friend) && areOpen(all, player, friend);
+  return mine.at('wants').has(friend) && mine.at('wantedBy').has(friend) && neitherBlocks(all, player, friend);
 }
 
 /** Returns whether neither player blocks the other. */
-function areOpen(all: Friends, one: number, two: number): boolean {
+function neitherBlocks(all: Friends, one: number, two: number): boolean {
   return !all.at(one).at('blocks').has(two) && !all.at(two).at('blocks').has(one);
 }
 
 /** Builds a query for a page of one of the player's lists, filtered by `isWanted`. */
-function listed(isWanted: (all: Friends, player: number, other: number) => boolean, saying: Saying = 'wants') {
+function pageQuery(isWanted: (all: Friends, player: number, other: number) => boolean, saying: ListName = 'wants') {
   return ({ all, player }: Pick<Circle, 'all' | 'player'>, { after }: { readonly after: number }): Acquaintances => {
     const players: Acquaintance[] = [];
     for (const each of all.at(player).at(saying).keys()) {
@@ -182,7 +185,7 @@ function listed(isWanted: (all: Friends, player: number, other: number) => boole
 
 function seenBy(all: Friends, player: number, seen: number): Acquaintance {
   const mine = all.at(player);
-  const since = (saying: Saying): number => Number(mine.at(saying).at(seen).value ?? 0);
+  const since = (saying: ListName): number => Number(mine.at(saying).at(seen).value ?? 0);
   const note = mine.at('notes').at(seen).value;
   return {
     player: seen,

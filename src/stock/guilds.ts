@@ -49,7 +49,7 @@ const MINUTE_MS = 60_000;
 const EXPIRED_PER_ENTRY = 1_024;
 
 /** `guilds` and `registrar` share these parts. */
-export const hall = feature('linearizable', {
+export const guildsDefinition = feature('linearizable', {
   names: playerNames,
   guilds: table({
     guild: t.id,
@@ -70,7 +70,7 @@ export const hall = feature('linearizable', {
   memberChanged: eventTo(memberChanged, () => [STORE]),
 });
 
-export type Guilds = ContextOf<typeof hall>;
+export type Guilds = ContextOf<typeof guildsDefinition>;
 type Row<Name extends 'guilds' | 'members' | 'invitations'> = ReturnType<Guilds[Name]['insert']>;
 /** Queries can read this part of the context too. */
 type Seen = Pick<Guilds, 'names'> & {
@@ -111,7 +111,7 @@ export const rules = {
   ),
   rename: call(
     { takes: named, returns: guild, refuses: [...byRank, 'name-taken'] },
-    ranked('leader', (state, { guild }, { name }) => {
+    requiringRank('leader', (state, { guild }, { name }) => {
       if (namesAlike(state.guilds, name).some((each) => each.guild !== guild)) return reject('name-taken');
       return shown(state, state.guilds.update(guild, { name }));
     }),
@@ -119,7 +119,7 @@ export const rules = {
   /** The treasury must be empty, with no gold in transit. */
   disband: call(
     { refuses: [...byRank, 'has-gold'] },
-    ranked('leader', (state, { guild, of }) => {
+    requiringRank('leader', (state, { guild, of }) => {
       if (sumOf(of.treasury) > 0) return reject('has-gold');
       for (const each of state.members.by('guild', guild)) dismiss(state, each);
       for (const { number } of state.invitations.by('guild', guild)) state.invitations.delete(number);
@@ -139,11 +139,11 @@ export const rules = {
   ),
   promote: call(
     { takes: other, returns: member, refuses: [...onMember, 'already-officer'] },
-    ranking('officer', reject('already-officer')),
+    rankChangeRule('officer', reject('already-officer')),
   ),
   demote: call(
     { takes: other, returns: member, refuses: [...onMember, 'not-an-officer'] },
-    ranking('member', reject('not-an-officer')),
+    rankChangeRule('member', reject('not-an-officer')),
   ),
   /** Members hold no invitation, so a player who was kicked, was banned or left needs a new one. */
   kick: call(
@@ -166,7 +166,7 @@ export const rules = {
       returns: invitation,
       refuses: [...byRank, 'in-a-guild', 'banned', 'already-invited', 'too-many-invitations'],
     },
-    ranked('officer', (state, { guild, of }, { player }) => {
+    requiringRank('officer', (state, { guild, of }, { player }) => {
       const { invitations, now, player: by } = state;
       if (state.members.get(player)) return reject('in-a-guild');
       if (of.banned.includes(player)) return reject('banned');
@@ -183,7 +183,7 @@ export const rules = {
   ),
   uninvite: call(
     { takes: other, refuses: [...byRank, 'not-invited'] },
-    ranked('officer', (state, { guild }, { player }) => uninvite(state, guild, player)),
+    requiringRank('officer', (state, { guild }, { player }) => uninvite(state, guild, player)),
   ),
   accept: call(
     { takes: numbered, returns: guild, refuses: ['not-invited', 'in-a-guild', 'guild-full'] },
@@ -204,7 +204,7 @@ export const rules = {
   /** Also removes the player from the guild, and withdraws their invitation. */
   ban: call(
     { takes: other, returns: guild, refuses: [...byRank, 'already-banned', 'too-many-bans'] },
-    ranked('officer', (state, asker, { player }) => {
+    requiringRank('officer', (state, asker, { player }) => {
       const { guild, banned } = asker.of;
       const found = memberOf(state, player);
       const banished = found?.guild === guild ? found : undefined;
@@ -218,7 +218,7 @@ export const rules = {
   ),
   unban: call(
     { takes: other, refuses: [...byRank, 'not-banned'] },
-    ranked('officer', ({ guilds }, { guild, of: { banned } }, { player }) => {
+    requiringRank('officer', ({ guilds }, { guild, of: { banned } }, { player }) => {
       if (!banned.includes(player)) return reject('not-banned');
       guilds.update(guild, { banned: banned.filter((each) => each !== player) });
     }),
@@ -239,7 +239,7 @@ export const rules = {
   /** Sends gold to the player, who gets `paid` once that is decided. Gold that doesn't fit comes back. */
   withdraw: call(
     { takes: some, returns: treasury, refuses: [...byRank, 'not-enough-gold', 'too-busy'] },
-    ranked('officer', ({ guilds, player, send }, { guild, of }, { gold }) => {
+    requiringRank('officer', ({ guilds, player, send }, { guild, of }, { gold }) => {
       const { gold: free, arriving, leaving } = of.treasury;
       if (free < gold) return reject('not-enough-gold');
       send('pay', { guild, player, gold });
@@ -248,7 +248,7 @@ export const rules = {
   ),
 };
 
-const calls = hall
+const calls = guildsDefinition
   .savedAs(
     1,
     {
@@ -272,10 +272,10 @@ const calls = hall
   .commands(rules)
   .queries({
     get: call({ takes: numbered, returns: guild, refuses: ['no-such-guild'] }, (state, { guild }) =>
-      shownOr(state, state.guilds.get(guild)),
+      guildViewOrRejection(state, state.guilds.get(guild)),
     ),
     named: call({ takes: named, returns: guild, refuses: ['no-such-guild'] }, (state, { name }) =>
-      shownOr(state, namesAlike(state.guilds, name)[0]),
+      guildViewOrRejection(state, namesAlike(state.guilds, name)[0]),
     ),
     /** Returns the player's guild and membership, or `null` if they have none. */
     of: call(
@@ -334,7 +334,7 @@ export const guilds: StockFeature<typeof calls> = {
 };
 
 /** Wraps a rule that needs at least the rank `least`. */
-function ranked<Args, Result>(least: GuildRank, run: (state: Guilds, asker: Member, args: Args) => Result) {
+function requiringRank<Args, Result>(least: GuildRank, run: (state: Guilds, asker: Member, args: Args) => Result) {
   return (state: Guilds, args: Args): Result | Rejection<'no-guild'> | Rejection<'rank-too-low'> => {
     const asker = memberOf(state, state.player);
     if (asker === undefined) return reject('no-guild');
@@ -358,7 +358,7 @@ function outranking<Result>(least: GuildRank, run: (state: Guilds, member: Membe
 }
 
 /** Nobody can promote others to their own rank, so only the leader appoints officers. */
-function ranking<Already>(rank: 'officer' | 'member', already: Rejection<Already & string>) {
+function rankChangeRule<Already>(rank: 'officer' | 'member', already: Rejection<Already & string>) {
   return outranking('leader', (state, { player, guild, ...before }) => {
     if (before.rank === rank) return already;
     const { order } = state.members.update(player, { isOfficer: rank === 'officer', order: state.order });
@@ -456,7 +456,7 @@ function shown(state: Pick<Seen, 'names' | 'members'>, { guild, name, leader, fo
   return { guild, name, leader: personOf(state, leader), members: state.members.countBy('guild', guild), foundedAtMs };
 }
 
-function shownOr(state: Seen, found: Row<'guilds'> | undefined): Guild | Rejection<'no-such-guild'> {
+function guildViewOrRejection(state: Seen, found: Row<'guilds'> | undefined): Guild | Rejection<'no-such-guild'> {
   return found === undefined ? reject('no-such-guild') : shown(state, found);
 }
 

@@ -71,7 +71,7 @@ const keeper = feature('linearizable', {
 });
 
 type Keeper = Pick<ContextOf<typeof keeper>, 'last' | 'asked' | 'now' | 'tell'>;
-type Asked = ReturnType<Keeper['asked']['insert']>;
+type LockRow = ReturnType<Keeper['asked']['insert']>;
 /** Queries can read this part of the context too. */
 interface Seen {
   readonly asked: Pick<Keeper['asked'], 'by'>;
@@ -153,19 +153,19 @@ export const locks: StockFeature<typeof calls> = {
   stockTraits: { staffRights: [{ role: 'support', does: 'list locks', calls: 'locks.named' }] },
 };
 
-function firstFor({ asked }: Seen, name: string): Asked | undefined {
+function firstFor({ asked }: Seen, name: string): LockRow | undefined {
   return asked.by('name', name, { max: 1 })[0];
 }
 
 /** Grants a lock that is first for all its names. Returns `undefined` if it isn't, or was granted before. */
-function grantIfFirst(state: Keeper, { lock, token: granted, names, forMs }: Asked): Asked | undefined {
+function grantIfFirst(state: Keeper, { lock, token: granted, names, forMs }: LockRow): LockRow | undefined {
   if (granted > 0 || names.some((name) => firstFor(state, name)?.lock !== lock)) return undefined;
   const { token } = state.last.put({ token: (state.last.get(0)?.token ?? 0) + 1 });
   return state.asked.update(lock, { token, endsAtMs: state.now + forMs });
 }
 
 /** Ends a lock, and grants the waiting locks that are now first for all their names. */
-function passOn(state: Keeper, { lock, names }: Asked): void {
+function passOn(state: Keeper, { lock, names }: LockRow): void {
   state.asked.delete(lock);
   for (const next of new Set(names.flatMap((name) => firstFor(state, name) ?? []))) {
     const granted = grantIfFirst(state, next);
@@ -173,7 +173,7 @@ function passOn(state: Keeper, { lock, names }: Asked): void {
   }
 }
 
-function shown({ asked }: Seen, { lock, token, names, endsAtMs }: Asked): Lock {
+function shown({ asked }: Seen, { lock, token, names, endsAtMs }: LockRow): Lock {
   const before = (token > 0 ? [] : names).flatMap((name) => {
     const queue = asked.by('name', name);
     return queue.slice(

@@ -6,9 +6,9 @@
 import { actingFeature, call, feature, reject, type StockFeature, t } from '../authoring/index.ts';
 import { GOLD_MAX, TRADE_ITEMS_MAX } from '../wire/calls.ts';
 import { KIND_MAX } from '../world/ledger/ledger.ts';
-import { LETTER_MS, LETTERS_MAX, office, TEXT_MAX, withKinds } from './mail.ts';
+import { LETTER_MS, LETTERS_MAX, mailDefinition, TEXT_MAX, withKinds } from './mail.ts';
 
-const calls = feature('linearizable', office.parts).commandsBy('operator', {
+const calls = feature('linearizable', mailDefinition.parts).commandsBy('operator', {
   /** `items` lists the kinds of the items to create. */
   'mail.post': call(
     {

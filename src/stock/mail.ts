@@ -32,7 +32,7 @@ const letter = { ...head, items: t.list(t.object({ id: t.int, kind: t.text(32) }
 const number = { letter: t.int };
 
 /** `mail` and `mail-staff` share these parts. */
-export const office = feature('linearizable', {
+export const mailDefinition = feature('linearizable', {
   holdings,
   letters: table({ ...head, endsAtMs: t.time, items: t.items(TRADE_ITEMS_MAX) }),
   received: push(letter),
@@ -42,7 +42,7 @@ export const office = feature('linearizable', {
   letters: { name: 'mail', told: [], ordered: [], timer: { column: 'endsAtMs', of: 'letter', isInRow: true } },
 });
 
-type Office = Pick<ContextOf<typeof office>, 'holdings' | 'letters' | 'tell'>;
+type Office = Pick<ContextOf<typeof mailDefinition>, 'holdings' | 'letters' | 'tell'>;
 type Sent = ReturnType<Office['letters']['insert']>;
 type Letter = ObjectOf<typeof letter>;
 interface Looked {
@@ -50,7 +50,7 @@ interface Looked {
   readonly letters: Pick<Office['letters'], 'by'>;
 }
 
-const calls = office
+const calls = mailDefinition
   .commands({
     send: call(
       {
@@ -110,7 +110,7 @@ const calls = office
       ({ player, ...state }, { letter: asked }) => {
         const sent = state.letters.get(asked);
         if (sent === undefined || (sent.to !== player && sent.from !== player)) return reject('no-such-letter');
-        return goesBack(state, sent);
+        return returnLetter(state, sent);
       },
     ),
   })
@@ -130,7 +130,7 @@ const calls = office
       },
     ),
   })
-  .at('letters.endsAtMs', goesBack);
+  .at('letters.endsAtMs', returnLetter);
 
 export const mail: StockFeature<typeof calls> = {
   ...stockFeature('mail', calls),
@@ -145,7 +145,7 @@ export const mail: StockFeature<typeof calls> = {
   },
 };
 
-function goesBack({ holdings, letters, tell }: Office, sent: Sent): void {
+function returnLetter({ holdings, letters, tell }: Office, sent: Sent): void {
   holdings.free(sent.from, sent);
   letters.delete(sent.letter);
   tell(sent.from, 'returned', sent);

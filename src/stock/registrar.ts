@@ -12,7 +12,7 @@ import { serviceCommand } from '../wire/command.ts';
 import { STORE } from '../wire/levels.ts';
 import type { PersonalRow } from '../wire/personal.ts';
 import { nothing } from '../wire/schema.ts';
-import { type Guilds, hall, invitationOf, type Member, memberOf, membershipNow, rules } from './guilds.ts';
+import { type Guilds, guildsDefinition, invitationOf, type Member, memberOf, membershipNow, rules } from './guilds.ts';
 import {
   COUNTED_AT_ONCE,
   decided,
@@ -25,7 +25,7 @@ import {
 } from './roster-events.ts';
 
 const calls = feature('linearizable', {
-  ...hall.parts,
+  ...guildsDefinition.parts,
   decided: push(decided),
   wishDecided: eventTo(wishDecided, () => [STORE]),
   guildCounted: eventTo(guildCounted, () => [STORE]),
@@ -35,7 +35,7 @@ const calls = feature('linearizable', {
     const { by, wish } = asked;
     // The context has all that the guild rules need. Only its extra pushes and events make the types differ.
     const asPlayer = { ...state, player: by } as unknown as Guilds;
-    const outcome = { by, wish, reason: outcomeOf(asPlayer, asked), atMs, at };
+    const outcome = { by, wish, reason: applyRequest(asPlayer, asked), atMs, at };
     // If the queue is full, the request shows as pending until it expires.
     trySend('wishDecided', outcome);
     tell(by, 'decided', outcome);
@@ -85,7 +85,7 @@ function leaveGuild({ of, key, row }: PersonalRow, player: number): Uint8Array |
 }
 
 /** Applies the request. Returns the reason why it failed, or an empty string on success. */
-function outcomeOf(state: Guilds, { guild, joined, kind, order, player, expiresAtMs }: WishToDecide): string {
+function applyRequest(state: Guilds, { guild, joined, kind, order, player, expiresAtMs }: WishToDecide): string {
   const found = memberOf(state, player);
   const member = found?.guild === guild ? found : undefined;
   if (kind === 'accept') {

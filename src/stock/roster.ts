@@ -93,7 +93,7 @@ const rosterType: Kind<ORMap<ORMap<ORMap<MVRegister>>>> = mapOf(mapOf(mapOf(MVRe
 
 const book = feature('convergent', {
   all: crdt<Roster>(rosterType, {
-    rows: (all, player) => [{ ...memberOf(all, player), ...saidBy(all, player, 0) }],
+    rows: (all, player) => [{ ...memberOf(all, player), ...noteAndPresenceOf(all, player, 0) }],
     erase(all, player, replica) {
       if (all.has(`p${player}`)) all.remove(replica, `p${player}`);
     },
@@ -150,9 +150,9 @@ const calls = book
         return makeWish(state, { ...invitation, kind: 'accept', player, joined: 0, order: 0 });
       },
     ),
-    kick: call(ofOther, wishing('kick')),
-    promote: call(ofOther, wishing('promote')),
-    demote: call(ofOther, wishing('demote')),
+    kick: call(ofOther, memberRequestRule('kick')),
+    promote: call(ofOther, memberRequestRule('promote')),
+    demote: call(ofOther, memberRequestRule('demote')),
   })
   .queries({
     /** Lists members by player ID, starting after `after`. */
@@ -169,7 +169,13 @@ const calls = book
           if (known === undefined || known.rank === GONE) continue;
           if (members.length === ROSTER_PER_PAGE) return { members, more: true };
           const { name, rank } = known;
-          members.push({ player, name, rank, ...saidBy(all, player, now), pending: pending.get(player) ?? null });
+          members.push({
+            player,
+            name,
+            rank,
+            ...noteAndPresenceOf(all, player, now),
+            pending: pending.get(player) ?? null,
+          });
         }
         return { members, more: false };
       },
@@ -194,7 +200,7 @@ const calls = book
 export const roster: StockFeature<typeof calls> = { ...stockFeature('roster', calls), sendsTo: ['registrar'] };
 
 /** Builds a request that is checked against this replica. The log decides later, with its own state. */
-function wishing(kind: 'kick' | 'promote' | 'demote') {
+function memberRequestRule(kind: 'kick' | 'promote' | 'demote') {
   return (state: Book, { player }: ObjectOf<typeof ofPlayer>) => {
     const mine = memberOf(state.all, state.player);
     if (mine === undefined) return reject('no-guild');
@@ -266,7 +272,11 @@ function byAge(a: Wish, b: Wish): number {
   return a.wish < b.wish ? -1 : 1;
 }
 
-function saidBy(all: Roster, player: number, nowMs: number): Pick<RosterMember, 'note' | 'seenAtMs' | 'isOnline'> {
+function noteAndPresenceOf(
+  all: Roster,
+  player: number,
+  nowMs: number,
+): Pick<RosterMember, 'note' | 'seenAtMs' | 'isOnline'> {
   const says = pageOf(all, player).at('says');
   const here = read<number>(says, 'here');
   return {

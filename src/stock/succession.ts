@@ -10,7 +10,7 @@ import { bannedForLong } from '../system/events/succession-events.ts';
 import { SANCTIONS } from '../wire/sanction-calls.ts';
 import type { Feature, NeededStates } from '../world/feature.ts';
 import { inForce, type SanctionList } from '../world/sanctions.ts';
-import { type Guilds, hall, memberOf, rules } from './guilds.ts';
+import { type Guilds, guildsDefinition, memberOf, rules } from './guilds.ts';
 import { heirOf } from './registrar.ts';
 
 interface State {
@@ -26,7 +26,7 @@ interface Due {
 const [taker] =
   stockFeature(
     'guilds',
-    feature('linearizable', hall.parts).onEvent(bannedForLong, (state, due) => {
+    feature('linearizable', guildsDefinition.parts).onEvent(bannedForLong, (state, due) => {
       // The event names the player. The feature's own `take` adds `isBanned`, to skip banned successors.
       const { player, isBanned } = due as Due;
       const leader = memberOf(state, player);

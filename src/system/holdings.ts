@@ -41,7 +41,7 @@ import {
   lastWordSaid,
   makeItem,
 } from './events/crafting-events.ts';
-import { type Holder, Ledger, type RoomRefusal, toldKind } from '../world/ledger/ledger.ts';
+import { type Holder, Ledger, type RoomRefusal, wireKind } from '../world/ledger/ledger.ts';
 import { collectGold, goldCollected, goldPaid, payGold } from './events/treasury-events.ts';
 import { ledgerRowsOf } from '../world/ledger/personal-rows.ts';
 
@@ -204,6 +204,6 @@ function viewOf({ rows }: Ledger, player: number): HoldingsView {
   const { gold = 0, goldLocked = 0 } = rows.balance(player) ?? {};
   const items = rows
     .itemsOf(player)
-    .map(({ id, kind, lockedIn }) => ({ id, kind: toldKind(kind), locked: lockedIn !== 0 }));
+    .map(({ id, kind, lockedIn }) => ({ id, kind: wireKind(kind), locked: lockedIn !== 0 }));
   return { gold, goldLocked, items };
 }

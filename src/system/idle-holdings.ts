@@ -27,15 +27,21 @@ interface Letters {
 }
 
 /** Asks another feature of the log whether it still needs a player's holdings. */
-function tiesIn<State>(of: string, has: (state: State, player: number) => boolean): Capability<Ties, 'linearizable'> {
+function usageCheckIn<State>(
+  of: string,
+  has: (state: State, player: number) => boolean,
+): Capability<Ties, 'linearizable'> {
   const look = (state: unknown): Ties => ({ has: (player) => has(state as State, player) });
   return { kind: 'capability', of, guarantee: 'linearizable', open: look, look };
 }
 
 const desk = feature('linearizable', {
   ledger,
-  offers: tiesIn<Trade>('trade', ({ offers }, player) => offers.count('from', player) + offers.count('to', player) > 0),
-  elsewhere: tiesIn<Shards>(SHARDS, ({ tables: { homes, leaving, standings, remoteCommands } }, player) =>
+  offers: usageCheckIn<Trade>(
+    'trade',
+    ({ offers }, player) => offers.count('from', player) + offers.count('to', player) > 0,
+  ),
+  elsewhere: usageCheckIn<Shards>(SHARDS, ({ tables: { homes, leaving, standings, remoteCommands } }, player) =>
     [homes, leaving, standings, remoteCommands].some((table) => table.has(player)),
   ),
 });

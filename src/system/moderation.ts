@@ -72,7 +72,7 @@ const imposed = {
 };
 
 /** Other features in this log that act on players share these parts. */
-export const desk = feature('linearizable', {
+export const moderationDefinition = feature('linearizable', {
   accounts: accountBook,
   list: table({
     about: t.text(1, ABOUT_MAX).key,
@@ -85,7 +85,7 @@ export const desk = feature('linearizable', {
   bannedForLong: eventTo(bannedForLong),
   ...appealParts,
 });
-export type Desk = Pick<ContextOf<typeof desk>, 'list' | 'now' | 'order' | 'tell'>;
+export type Desk = Pick<ContextOf<typeof moderationDefinition>, 'list' | 'now' | 'order' | 'tell'>;
 type Row = ReturnType<Desk['list']['insert']>;
 
 interface Imposed
@@ -113,7 +113,7 @@ export function impose({ list, now, tell }: Desk, { forMs, ...said }: Imposed): 
     change: nextChange(list, now),
     forgottenAtMs,
   });
-  if (isShown(put.kind)) tell(put.player, 'changed', put);
+  if (isPushedToPlayer(put.kind)) tell(put.player, 'changed', put);
   return put;
 }
 
@@ -126,7 +126,7 @@ export function lift(
   const row = list.get(about);
   if (row === undefined || !isInForce(row, now)) return false;
   const lifted = list.update(about, { untilMs: 0, change: nextChange(list, now) });
-  if (isShown(row.kind)) tell(row.player, 'changed', lifted);
+  if (isPushedToPlayer(row.kind)) tell(row.player, 'changed', lifted);
   return true;
 }
 
@@ -207,10 +207,10 @@ const shown = {
   number: t.int,
 };
 
-type Wish = Omit<Imposed, 'kind'> & { readonly player: number };
+type SanctionRequest = Omit<Imposed, 'kind'> & { readonly player: number };
 
-type Impose = (state: Desk, said: Wish & Pick<Imposed, 'kind'>) => Row;
-type Imposer = Desk & Pick<ContextOf<typeof desk>, 'accounts'>;
+type Impose = (state: Desk, said: SanctionRequest & Pick<Imposed, 'kind'>) => Row;
+type Imposer = Desk & Pick<ContextOf<typeof moderationDefinition>, 'accounts'>;
 
 /** Imposes a sanction, but returns the current one unchanged if that ends later. */
 const imposeUnlessShorter: Impose = (state, said) => {
@@ -225,7 +225,7 @@ function imposeOnPlayer(state: Imposer, said: Parameters<Impose>[1], how: Impose
 
 /** Builds the calls that differ between the versions. */
 function imposingCalls(how: Impose) {
-  const imposing = (kind: SanctionKind) => (state: Imposer, said: Wish) =>
+  const imposing = (kind: SanctionKind) => (state: Imposer, said: SanctionRequest) =>
     imposeOnPlayer(state, { ...said, kind }, how);
   return {
     ban: call({ takes: wish, returns: ended, refuses: ['no-such-player', 'too-long'] }, (state: Imposer, said) => {
@@ -239,7 +239,7 @@ function imposingCalls(how: Impose) {
   };
 }
 
-const firstCalls = desk
+const firstCalls = moderationDefinition
   .commandsBy('operator', {
     ...imposingCalls(impose),
     unban: call({ takes: who, refuses: ['not-banned', 'too-long'] }, (state, { player }) => {
@@ -304,7 +304,7 @@ const firstCalls = desk
     mine: call({ returns: t.list(t.object(shown), LISTED_MAX), forBanned: true }, ({ list, now, player }) =>
       list
         .by('player', player)
-        .filter((each) => isShown(each.kind) && isInForce(each, now))
+        .filter((each) => isPushedToPlayer(each.kind) && isInForce(each, now))
         .slice(0, LISTED_MAX),
     ),
   })
@@ -341,7 +341,7 @@ function hasLongBan({ list, now }: Pick<Desk, 'list' | 'now'>, player: number): 
 }
 
 /** Returns whether players are notified of this kind. They notice an ended session by themselves. */
-function isShown(kind: SanctionKind): boolean {
+function isPushedToPlayer(kind: SanctionKind): boolean {
   return kind === 'ban' || kind === 'mute' || kind === 'hold';
 }
 

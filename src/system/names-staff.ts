@@ -4,9 +4,9 @@
 // So do the gateways, which cache names for lists.
 import { actingFeature, call, feature, push, reject, type StockFeature } from '../authoring/index.ts';
 import { namesAlike } from '../world/names/name-forms.ts';
-import { claimed, nameChange, named, player } from './names.ts';
+import { namesDefinition, nameChange, named, player } from './names.ts';
 
-const calls = feature('linearizable', { ...claimed.parts, changed: push(nameChange) }).commandsBy('operator', {
+const calls = feature('linearizable', { ...namesDefinition.parts, changed: push(nameChange) }).commandsBy('operator', {
   /** Replaces the player's current name. */
   'names.assign': call(
     { takes: { ...player, ...named }, returns: { name: nameChange.name }, refuses: ['name-taken'] },

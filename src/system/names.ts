@@ -52,12 +52,12 @@ export const ownerOfName = shape(schemaOf(named), schemaOf(owner), []);
 export const nameCounts = schemaOf(counts);
 
 /** `names` and `names-staff` share these parts. */
-export const claimed = feature('linearizable', {
+export const namesDefinition = feature('linearizable', {
   /** Names keep the spelling of their claim. Several may look alike if an earlier rule granted them. */
   claims: table({ player: t.player.key, ...named }).foundBy({ form: (claim) => formsOf(claim.name) }),
 });
 
-const calls = claimed
+const calls = namesDefinition
   .savedAs(2, { claims: { name: 'names', ordered: [] } })
   .commands({
     /** Players who claim their own name again keep its original spelling. */
@@ -129,10 +129,12 @@ export interface Names {
   nameOf(player: number): string | undefined;
 }
 
-const today = stockFeature('names', calls, ({ claims }): Names => ({ nameOf: (player) => claims.get(player)?.name }));
+const currentVersion = stockFeature('names', calls, ({ claims }): Names => ({
+  nameOf: (player) => claims.get(player)?.name,
+}));
 
 export const names: StockFeature<typeof calls> = {
-  ...withCountedAudit(today, (state: WithTables) =>
+  ...withCountedAudit(currentVersion, (state: WithTables) =>
     overFrozen(tableNamed<{ name: string }>(state, 'names'), countNames),
   ),
   stockTraits: {
@@ -144,7 +146,7 @@ export const names: StockFeature<typeof calls> = {
   migrate: {
     // Players keep their names, even if the new rule counts them as the same.
     1: (former: Names1) => {
-      const state = today.create(new Map());
+      const state = currentVersion.create(new Map());
       for (const claim of former.claims()) {
         state.tables[0]?.insert(claim);
         // Commit each row. Nothing rolls back here, and there may be more names than one call can change.

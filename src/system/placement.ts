@@ -63,7 +63,7 @@ export const placement: Feature<Placement> = {
       settle(state, context);
       return done({ latest });
     }),
-    promise: ofRegion('service', promiseEpoch, (region, promise, state, context) => {
+    promise: regionCommand('service', promiseEpoch, (region, promise, state, context) => {
       if (!region.copies.includes(promise.node)) return rejected('not-a-copy');
       if (region.search?.epoch !== promise.epoch) return rejected('not-being-fenced');
       change(state, promised(region, promise), context);
@@ -71,19 +71,19 @@ export const placement: Feature<Placement> = {
       return done(null);
     }),
     /** From now on, an empty log means data loss. Only an operator can start it again. */
-    begun: ofRegion('service', reportBegun, (region, report, state, context) => {
+    begun: regionCommand('service', reportBegun, (region, report, state, context) => {
       if (!isOfPrimary(report, region)) return rejected('not-primary');
       if (!region.isBegun) change(state, { ...region, isBegun: true }, context);
       return done(null);
     }),
     /** The primary has lost its disk. The other replicas have the writes that it acknowledged. */
-    wiped: ofRegion('service', reportWiped, (region, report, state, context) => {
+    wiped: regionCommand('service', reportWiped, (region, report, state, context) => {
       if (!isOfPrimary(report, region)) return rejected('not-primary');
       if (region.search === null) change(state, search(region, { cause: 'failed', to: null }, context.nowMs), context);
       return done(null);
     }),
     /** Records lost writes. Only the first report for a replica and an epoch counts. */
-    lost: ofRegion('service', reportTail, (region, { epoch, node, from, to }, state, context) => {
+    lost: regionCommand('service', reportTail, (region, { epoch, node, from, to }, state, context) => {
       const appointment = region.appointments.find((each) => each.epoch === epoch);
       if (appointment === undefined) return rejected('no-such-epoch');
       const { lost } = appointment;
@@ -94,7 +94,7 @@ export const placement: Feature<Placement> = {
       change(state, { ...region, appointments }, context);
       return done(null);
     }),
-    move: ofRegion('operator', movePrimary, (region, { to, acceptLoss }, state, context) => {
+    move: regionCommand('operator', movePrimary, (region, { to, acceptLoss }, state, context) => {
       const { copies, primary } = region;
       if (!copies.includes(to)) return rejected('not-a-copy');
       if (state.hasFailed(to)) return rejected('has-failed');
@@ -110,7 +110,7 @@ export const placement: Feature<Placement> = {
       return handOver(state, search(region, { cause: acceptLoss ? 'forced' : 'moved', to }, context.nowMs), context);
     }),
     /** Fails back one region at a time, and none while another has no primary. A failback can wait. */
-    return: ofRegion('service', returnHome, (region, report, state, context) => {
+    return: regionCommand('service', returnHome, (region, report, state, context) => {
       if (!isOfPrimary(report, region)) return rejected('not-primary');
       const [home] = region.copies;
       if (home === undefined || home === report.node) return rejected('is-primary');
@@ -119,14 +119,16 @@ export const placement: Feature<Placement> = {
       return handOver(state, search(region, { cause: 'returned', to: home }, context.nowMs), context);
     }),
     /** A node that shuts down gracefully can't wait for other elections. */
-    leave: ofRegion('service', leaveRegion, (region, report, state, context) =>
+    leave: regionCommand('service', leaveRegion, (region, report, state, context) =>
       isOfPrimary(report, region)
-        ? succeedBy(state, region, { cause: 'left', to: report.to }, context)
+        ? electSuccessor(state, region, { cause: 'left', to: report.to }, context)
         : rejected('not-primary'),
     ),
     /** The primary reaches only a minority. The most up-to-date other replica takes over, as the others can commit. */
-    deserted: ofRegion('service', reportDesertion, (region, { epoch, node: to }, state, context) =>
-      region.epoch === epoch ? succeedBy(state, region, { cause: 'deserted', to }, context) : rejected('not-primary'),
+    deserted: regionCommand('service', reportDesertion, (region, { epoch, node: to }, state, context) =>
+      region.epoch === epoch
+        ? electSuccessor(state, region, { cause: 'deserted', to }, context)
+        : rejected('not-primary'),
     ),
   },
   queries: {
@@ -141,7 +143,7 @@ export const placement: Feature<Placement> = {
 };
 
 /** Builds a command about one region, which placement must know. */
-function ofRegion<Args extends { readonly region: number }, Value, Refusal extends string>(
+function regionCommand<Args extends { readonly region: number }, Value, Refusal extends string>(
   by: Caller,
   shape: Shape<Args, Value, Refusal | 'no-such-region'>,
   rule: (
@@ -174,7 +176,7 @@ function addRegion(state: Placement, { number, copies }: FoundedRegion, { nowMs 
 }
 
 /** Starts an election for this replica, unless another election is running. */
-function succeedBy(
+function electSuccessor(
   state: Placement,
   region: SoughtRegion,
   o: { readonly cause: 'left' | 'deserted'; readonly to: NodeId },

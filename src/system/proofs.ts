@@ -51,7 +51,7 @@ export const FORGOTTEN_AFTER_MS: number = 2 * DAY_MS;
 export const LATE_KEY_MS = 60_000;
 export const CODE_MS = 3_600_000;
 /** Thieves also ask support for codes. So a player can't give goods away for this long after using one. */
-export const CAUTION_MS: number = DAY_MS;
+export const RESET_RESTRICTION_MS: number = DAY_MS;
 const ONLY = 1;
 /** This is the end time of a device that never expires. */
 const NEVER: number = Number.MAX_SAFE_INTEGER;
@@ -140,9 +140,13 @@ export const unlinkIdentity = shape(schemaOf({ ...inSession, issuer: identity.is
 ]);
 export const openWithDevice = shape(schemaOf({ ...player, ...withDevice }), schemaOf(session), ['no-such-account']);
 export const enterAsGuest = shape(schemaOf(newDevice), schemaOf(session), ['world-full', 'device-known']);
-const mayBeOut = { session: t.object(session).optional };
+const optionalSession = { session: t.object(session).optional };
 const keys = { device: digest, key: digest, keyNumber: t.int(1), next: digest };
-export const logInByDevice = shape(schemaOf(keys), schemaOf(mayBeOut), ['unknown-device', 'signed-out', 'other-key']);
+export const logInByDevice = shape(schemaOf(keys), schemaOf(optionalSession), [
+  'unknown-device',
+  'signed-out',
+  'other-key',
+]);
 export const endDevice = shape(schemaOf({ ...inSession, ...number }), nothing, ['session-ended', 'no-such-device']);
 const newPassword = { ...player, name: column(loginName).optional, credential, ...withDevice };
 export const setPassword = shape(schemaOf({ ...newPassword, ...inSession }), schemaOf(session), [
@@ -227,7 +231,7 @@ const calls = desk
     }),
     /** Returns no session if it signs the device out. A rejection would roll the sign-out back. */
     logInByDevice: call(
-      { takes: keys, returns: mayBeOut, refuses: logInByDevice.refusals },
+      { takes: keys, returns: optionalSession, refuses: logInByDevice.refusals },
       (state, { device, key, keyNumber, next }) => {
         const { devices, now: nowMs } = state;
         const [known] = devices.by('device', device);
@@ -270,7 +274,9 @@ const calls = desk
       { takes: { ...newPassword, ...inSession }, returns: session, refuses: setPassword.refusals },
       (state, { player, session, ...asked }) => {
         if (state.sessions.hasEnded(player, session)) return reject('session-ended');
-        return state.accounts.of(player) === undefined ? reject('no-such-account') : withPassword(state, player, asked);
+        return state.accounts.of(player) === undefined
+          ? reject('no-such-account')
+          : setPasswordAndSignOut(state, player, asked);
       },
     ),
     useCode: call(
@@ -280,9 +286,9 @@ const calls = desk
         const known = codes.get(player);
         if (known?.code !== code || known.endsAtMs <= nowMs) return reject('wrong-code');
         codes.delete(player);
-        if (known.isOfStaff) cautions.put({ player, endsAtMs: nowMs + CAUTION_MS });
+        if (known.isOfStaff) cautions.put({ player, endsAtMs: nowMs + RESET_RESTRICTION_MS });
         if (!isFirstVersion(state)) removeIdentities(state, player, state.identities.by('player', player));
-        return withPassword(state, player, asked);
+        return setPasswordAndSignOut(state, player, asked);
       },
     ),
   })
@@ -439,7 +445,7 @@ interface NewPassword {
   readonly device: NewDevice | null;
 }
 
-function withPassword(
+function setPasswordAndSignOut(
   state: Desk,
   player: number,
   { name, credential, device }: NewPassword,
@@ -469,7 +475,7 @@ const stored = storedAs(calls, {
  * Removes the queries that let operators browse tables, and the audit log's line for each log-in. Proofs would help
  * thieves more than staff.
  */
-function discreet(made: StockFeature<typeof calls>): StockFeature<typeof calls> {
+function withSecretsHidden(made: StockFeature<typeof calls>): StockFeature<typeof calls> {
   return vouched<StockFeature<typeof calls>>({
     ...made,
     shownTables: {},
@@ -481,6 +487,6 @@ function discreet(made: StockFeature<typeof calls>): StockFeature<typeof calls> 
   });
 }
 
-export const proofs: StockFeature<typeof calls> = discreet(stockFeature('proofs', stored));
+export const proofs: StockFeature<typeof calls> = withSecretsHidden(stockFeature('proofs', stored));
 /** In the first version, an identity is free once it leaves a player. It replays the entries of its time. */
-export const proofs1: StockFeature<typeof calls> = discreet(stockFeature('proofs', without(stored, ADDED)));
+export const proofs1: StockFeature<typeof calls> = withSecretsHidden(stockFeature('proofs', without(stored, ADDED)));

@@ -215,7 +215,7 @@ export function spend(
 }
 
 /** Refunds the daily limit for a call that was rejected, and so gave nothing. */
-export function giveBack(
+export function refundDailyLimit(
   { spent }: Pick<Desk, 'spent'>,
   { by, gold, items, atMs }: Pick<WantedCall, 'by' | 'gold' | 'items'> & { readonly atMs: number },
 ): void {

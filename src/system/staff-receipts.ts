@@ -54,13 +54,13 @@ export function keepReceipt(
   state: Receipts,
   ended: Order & Pick<StaffOutcome, 'staffCall' | 'state'> & { readonly forgottenAtMs: number },
 ): boolean {
-  const { bucket, low, high } = placeOf(ended.key);
+  const { bucket, low, high } = bucketAndHashOf(ended.key);
   const others = receiptsIn(state, bucket);
   if (others.length >= BUCKET_RECEIPTS_MAX) return false;
   const endDay = Math.ceil(ended.forgottenAtMs / DAY_MS);
   const all = [
     ...others,
-    { low, high, sum: sumOf(ended), staffCall: ended.staffCall, isDone: ended.state === 'done', endDay },
+    { low, high, sum: checksumOf(ended), staffCall: ended.staffCall, isDone: ended.state === 'done', endDay },
   ];
   state.receipts.put({
     bucket,
@@ -72,10 +72,10 @@ export function keepReceipt(
 
 /** Returns the first outcome of a repeat, without its value. Returns `undefined` for a key without a receipt. */
 export function outcomeInReceipt(state: Receipts, order: Order): StaffOutcome | 'key-reused' | undefined {
-  const { bucket, low, high } = placeOf(order.key);
+  const { bucket, low, high } = bucketAndHashOf(order.key);
   const found = receiptsIn(state, bucket).find((each) => each.low === low && each.high === high);
   if (found === undefined) return undefined;
-  if (found.sum !== sumOf(order)) return 'key-reused';
+  if (found.sum !== checksumOf(order)) return 'key-reused';
   const { staffCall, isDone } = found;
   const known = { staffCall, call: order.call, value: NOTHING };
   return isDone
@@ -84,12 +84,12 @@ export function outcomeInReceipt(state: Receipts, order: Order): StaffOutcome | 
 }
 
 /** Returns the number of the row that holds a key's receipt, and the hash that finds the receipt there. */
-export function placeOf(key: string): { readonly bucket: number; readonly low: number; readonly high: number } {
+export function bucketAndHashOf(key: string): { readonly bucket: number; readonly low: number; readonly high: number } {
   const bytes = new ByteWriter().text(key).finish();
   return { bucket: keyedHash(BUCKET_HASH, bytes).low % BUCKETS, ...keyedHash(RECEIPT_HASH, bytes) };
 }
 
-function sumOf({ call, log, argsSum }: Order): number {
+function checksumOf({ call, log, argsSum }: Order): number {
   return crc32c(new ByteWriter().text(call).varint(log).varint(argsSum).finish());
 }
 

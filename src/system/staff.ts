@@ -43,7 +43,7 @@ import {
   callerCommands,
   callerParts,
   callerQueries,
-  giveBack,
+  refundDailyLimit,
   keyStateOf,
   refusalOf,
   spend,
@@ -56,7 +56,7 @@ export const REMEMBERED_MS: number = 90 * DAY_MS;
 /** At this limit, the oldest finished calls make room. Only their receipts stay. */
 export const CALLS_MAX = 300_000;
 /** In a one-person studio, the holder of the world's key can confirm their own call after this time. */
-export const ALONE_MS = 3_600_000;
+export const SELF_CONFIRM_AFTER_MS = 3_600_000;
 /** This many calls can wait for a second person. */
 export const WAITING_MAX = 1_000;
 /** One author can have this many waiting calls. Urgent calls count separately. */
@@ -157,7 +157,7 @@ function recording(room: Room) {
     const refused = refusalOf(state, asked);
     if (refused !== undefined) return refused;
     if (actsOnOwn(state, asked)) return reject('own-player');
-    const argsSum = sumOf(args);
+    const argsSum = checksumOf(args);
     const [known] = all.by('key', asked.key);
     if (known !== undefined)
       return known.call === asked.call && known.log === asked.log && known.argsSum === argsSum
@@ -203,7 +203,7 @@ function confirming(isFirstVersion: boolean) {
       // The answer to their first try may have been lost.
       if (held === undefined) return !isFirstVersion && row.confirmedBy === caller.by ? row : reject('not-waiting');
       if (actsOnOwn(state, { ...row, ...caller })) return reject('own-player');
-      const isAlone = caller.keyNumber === 0 && state.now >= row.atMs + ALONE_MS;
+      const isAlone = caller.keyNumber === 0 && state.now >= row.atMs + SELF_CONFIRM_AFTER_MS;
       if (row.by === caller.by && !isAlone) return reject('same-person');
       const author = isFirstVersion || !isByOwnKey(row) ? 'works' : keyStateOf(state, row.by);
       if (author === 'paused') return reject('author-paused', row.by);
@@ -231,7 +231,7 @@ const common = office
           value,
           reason: reason.slice(0, REASON_MAX),
         });
-        if (said === 'refused') giveBack({ spent }, recorded);
+        if (said === 'refused') refundDailyLimit({ spent }, recorded);
       }
     }),
   })
@@ -348,7 +348,7 @@ function dropping<Run extends (state: Office, asked: never) => unknown>(
 /** Refuses a call that waits. It no longer counts against its author's limit of the day. */
 function drop(state: Office, row: Recorded, reason: string): Recorded {
   state.waiting.delete(row.staffCall);
-  giveBack(state, row);
+  refundDailyLimit(state, row);
   return state.calls.update(row.staffCall, { state: 'refused', reason });
 }
 
@@ -389,7 +389,7 @@ function forgetOldest(state: Office, keep: typeof keepReceipt): boolean {
   return found !== undefined && all.delete(found.staffCall);
 }
 
-function sumOf(args: Uint8Array): number {
+function checksumOf(args: Uint8Array): number {
   return crc32c(args) * 2 ** 17 + args.length;
 }
 

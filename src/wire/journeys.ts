@@ -79,7 +79,7 @@ export function shardOf(number: number): number {
   return Math.floor(number / (ORDERS * PLACES));
 }
 
-export function isLater(reply: Reply): boolean {
+export function isDeferred(reply: Reply): boolean {
   return reply.kind === 'rejected' && reply.reason === LATER;
 }
 

@@ -5,7 +5,7 @@
 import { done, rejected } from '../base/errors.ts';
 import { decodeCommand, decodeReply, encodeReply, type QueryEnvelope } from '../wire/command.ts';
 import { FRAME_BYTES_MAX } from '../wire/frame.ts';
-import { isLater } from '../wire/journeys.ts';
+import { isDeferred } from '../wire/journeys.ts';
 import { type Preview, previewCall } from '../wire/preview.ts';
 import { decodeWith, encodeWith } from '../wire/schema.ts';
 import type { EntryWork } from './entry-work.ts';
@@ -19,7 +19,13 @@ const SHOWN_BYTES_MAX: number = FRAME_BYTES_MAX / 2;
 /** `index`: of the entry that it would be. */
 export function previewOf(
   { player, args }: QueryEnvelope,
-  { work, parts, scopes, index, timeMs }: {
+  {
+    work,
+    parts,
+    scopes,
+    index,
+    timeMs,
+  }: {
     readonly work: EntryWork;
     readonly parts: Parts;
     readonly scopes: readonly RollbackScope[];
@@ -35,12 +41,32 @@ export function previewOf(
   if (asked === undefined || scope === undefined) return refusal('unknown-call', index);
   if (player > 0) return refusal('not-allowed', index);
   const tried = work.tryOut(scope, { index, timeMs, command, asked });
-  if (tried === undefined) return encodeReply({ ...rejected('no-preview', `${command.call} changes states that can't be taken back`), order: index });
+  if (tried === undefined)
+    return encodeReply({
+      ...rejected('no-preview', `${command.call} changes states that can't be taken back`),
+      order: index,
+    });
   const { reply, moves, rows } = tried;
   const decided = decodeReply(reply);
-  if (isLater(decided)) return encodeReply({ ...rejected('no-preview', 'what it needs is in another shard of the economy, and is only fetched for the call itself'), order: index });
-  const outcome: Preview['outcome'] = decided.kind === 'done' ? done(decodeWith(asked.call.value, decided.value)) : rejected(decided.reason, decided.detail);
+  if (isDeferred(decided))
+    return encodeReply({
+      ...rejected(
+        'no-preview',
+        'what it needs is in another shard of the economy, and is only fetched for the call itself',
+      ),
+      order: index,
+    });
+  const outcome: Preview['outcome'] =
+    decided.kind === 'done'
+      ? done(decodeWith(asked.call.value, decided.value))
+      : rejected(decided.reason, decided.detail);
   const preview = encodeWith(previewCall.value, { outcome, moves, rows });
   if (preview.length <= SHOWN_BYTES_MAX) return encodeReply({ ...done(preview), order: index });
-  return encodeReply({ ...rejected('no-preview', `it would change ${rows.length} rows and move gold or items ${moves.length} times, which is too much to show`), order: index });
+  return encodeReply({
+    ...rejected(
+      'no-preview',
+      `it would change ${rows.length} rows and move gold or items ${moves.length} times, which is too much to show`,
+    ),
+    order: index,
+  });
 }

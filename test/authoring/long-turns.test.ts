@@ -7,7 +7,7 @@ import { MOVED_RETRIES_MAX } from '../../src/authoring/hidden-names.ts';
 import { Random } from '../../src/base/random.ts';
 import { atOnce } from '../../src/base/slices.ts';
 import { integer } from '../../src/wire/schema.ts';
-import { findFeature, loggedFeatures } from '../../src/presets/catalogue.ts';
+import { findFeature, logBackedFeatures } from '../../src/presets/catalogue.ts';
 import type { Feature } from '../../src/world/feature.ts';
 import { handedOver } from '../../src/world/handed-over.ts';
 import { isScanned } from '../../src/world/personal/naming-columns.ts';
@@ -98,7 +98,7 @@ function stateOf({ create, needs }: Feature): unknown {
 }
 
 test('each stock table that is read page by page keeps its keys in order, so that no read sorts it', () => {
-  const tables = loggedFeatures.flatMap((each) => markedTablesOf({ feature: each, state: stateOf(each) }));
+  const tables = logBackedFeatures.flatMap((each) => markedTablesOf({ feature: each, state: stateOf(each) }));
   const paged = tables.filter(({ table, marks }) => isScanned(table.plan, marks)).map(({ table }) => table);
   assert.ok(paged.length > 1);
   const unordered = paged.filter(({ plan }) => !ordersOf(plan).includes(keyName(plan)));

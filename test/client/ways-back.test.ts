@@ -7,7 +7,7 @@ import { KEPT_MS } from '../../src/services/gateway/log-in-line.ts';
 import { formatCode } from '../../src/wire/access-code.ts';
 import { serviceCommand } from '../../src/wire/command.ts';
 import type { Feature } from '../../src/world/feature.ts';
-import { CAUTION_MS, CODE_MS, proofs } from '../../src/system/proofs.ts';
+import { RESET_RESTRICTION_MS, CODE_MS, proofs } from '../../src/system/proofs.ts';
 import { sessions } from '../../src/system/sessions.ts';
 import { callOf } from '../../src/world/named-calls.ts';
 import { socketTo } from '../support/tiny-socket.ts';
@@ -100,5 +100,5 @@ test('a repeat of a code enters after a sign-out, until a new code changes the p
 
 // The tests of the line and of codes count in these constants.
 test('a place in line lasts five minutes, a code an hour, and the caution after it a day', () => {
-  assert.deepEqual([KEPT_MS, CODE_MS, CAUTION_MS], [5 * 60_000, 3_600_000, 24 * 3_600_000]);
+  assert.deepEqual([KEPT_MS, CODE_MS, RESET_RESTRICTION_MS], [5 * 60_000, 3_600_000, 24 * 3_600_000]);
 });

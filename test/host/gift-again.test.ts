@@ -2,10 +2,10 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { declineCall } from '../../src/host/staff/confirm.ts';
-import { type GiftWish, sendGift, withdrawGift } from '../../src/host/staff/gift/send-gift.ts';
+import { type GiftRequest, sendGift, withdrawGift } from '../../src/host/staff/gift/send-gift.ts';
 import { type Ran, StaffedWorld } from '../support/staffed-world.ts';
 
-const wish: GiftWish = { to: 'all', gold: 100, items: [], text: 'sorry', days: 30, why: 'an outage' };
+const wish: GiftRequest = { to: 'all', gold: 100, items: [], text: 'sorry', days: 30, why: 'an outage' };
 
 function sentIn({ code, out, err }: Ran): { readonly gift: number; readonly staffCall: number } {
   assert.equal(code, 0, err);

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { feature, t, table, world } from 'bluemarble';
 import { done } from '../../src/base/errors.ts';
-import { changeBy } from '../../src/host/code/world-change.ts';
+import { planChange } from '../../src/host/code/world-change.ts';
 import { logRules } from '../../src/services/topology/log-rules.ts';
 import { surroundingsOf } from '../../src/services/topology/surroundings.ts';
 import { withOwnFeatures } from '../../src/services/topology/own-features.ts';
@@ -52,7 +52,7 @@ test('a stock feature comes into a world that began without it, and nobody loses
   );
   before.apply({ index: 1, timeMs: 1_000, command: ask(1, 'holdings.open') });
 
-  const { lines, topology } = changeBy(world, undefined, stock);
+  const { lines, topology } = planChange(world, undefined, stock);
   assert.deepEqual(lines, ['"dungeons" comes in']);
   const plan = topology.groups.find(({ name }) => name === 'economy');
   assert.ok(plan !== undefined);
@@ -79,9 +79,9 @@ test('things and creatures come into a world of 05569ab, unless its studio has a
   const spoils = feature('linearizable', { meals: table({ id: t.id, kind: t.text(9) }) });
   const own = world({ spoils });
   const topology = withOwnFeatures(seedTopology({ world: 'old' }), known);
-  const newcomers = (of: ReturnType<typeof changeBy>): readonly string[] =>
+  const newcomers = (of: ReturnType<typeof planChange>): readonly string[] =>
     of.lines.filter((line) => line.endsWith('comes in'));
-  const all = newcomers(changeBy({ folder: '/world', topology, stock }, undefined));
+  const all = newcomers(planChange({ folder: '/world', topology, stock }, undefined));
   for (const name of ['staff', 'spoils', 'wilds', 'forges', 'spawns', 'avatars'])
     assert.ok(all.includes(`"${name}" comes in`), name);
 
@@ -93,7 +93,7 @@ test('things and creatures come into a world of 05569ab, unless its studio has a
     stock,
     own: { file: file.file, versions, digest: 'one' },
   };
-  const change = changeBy(theirs, file);
+  const change = planChange(theirs, file);
   const others = newcomers(change);
   for (const [name, isIn] of [
     ['spawns', true],
@@ -110,7 +110,7 @@ test('a region of 05569ab has no creatures, and nothing about places in its log,
     readonly stock: Readonly<Record<string, number>>;
   };
   const known = stockFeatures.filter(({ name }) => Object.hasOwn(stock, name));
-  const { topology } = changeBy(
+  const { topology } = planChange(
     { folder: '/world', topology: withOwnFeatures(seedTopology({ world: 'old' }), known), stock },
     undefined,
   );

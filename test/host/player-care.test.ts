@@ -10,8 +10,8 @@ import { shownErasures } from '../../src/host/staff/erasures.ts';
 import { seedTopology } from '../../src/services/topology/topology.ts';
 import { blankedRecord, STAFF_CALLS } from '../../src/wire/staff-records.ts';
 import { findFeature } from '../../src/presets/catalogue.ts';
-import { CAUTION_MS } from '../../src/system/proofs.ts';
-import { ALONE_MS } from '../../src/system/staff.ts';
+import { RESET_RESTRICTION_MS } from '../../src/system/proofs.ts';
+import { SELF_CONFIRM_AFTER_MS } from '../../src/system/staff.ts';
 import { HOLDERS_MAX } from '../../src/world/ledger/ledger.ts';
 import { AskedGroup, reasonOf } from '../support/asked-group.ts';
 import { DAY_MS, IdleWorld, valueIn } from '../support/idle-world.ts';
@@ -66,7 +66,7 @@ test('an erasure keeps the reason of a call for several players', () => {
 
 test('a lone person waits an hour, a reset binds goods for a day, and a world has room for 4,000,000', () => {
   // The tests of these rules take their numbers from the same constants.
-  assert.deepEqual([ALONE_MS, CAUTION_MS, HOLDERS_MAX], [HOUR_MS, DAY_MS, 4_000_000]);
+  assert.deepEqual([SELF_CONFIRM_AFTER_MS, RESET_RESTRICTION_MS, HOLDERS_MAX], [HOUR_MS, DAY_MS, 4_000_000]);
 });
 
 test('by default a gift lasts 30 days, an erasure waits 3, and a removed guest was away for 30', () => {

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { nodeId } from '../../src/base/id.ts';
-import { type ChangeableWorld, type ChangeResult, InHand } from '../../src/host/repair/changeable-world.ts';
+import { type ChangeableWorld, type ChangeResult, OperationLock } from '../../src/host/repair/changeable-world.ts';
 import { type Rescue, rescueGroup } from '../../src/host/repair/promoting.ts';
 import { lostTroubles, takeOversIn } from '../../src/host/repair/awaited-members.ts';
 import type { NodeCondition, WorldView } from '../../src/host/status/view.ts';
@@ -64,7 +64,7 @@ async function rescue(wish: Partial<Rescue>, reported: Told): Promise<ChangeResu
   const { logs, conditions = {}, before = founded, older, elsewhere } = reported;
   let topology = before;
   let seen: string | undefined;
-  const inHand = new InHand();
+  const inHand = new OperationLock();
   const statusesNow = (): ReadonlyMap<string, NodeStatus> => {
     const statuses = [...statusesOf(topology, logs)];
     return new Map(

@@ -6,7 +6,7 @@ import type { AddressInfo } from 'node:net';
 import test, { type TestContext } from 'node:test';
 import { systemClock } from '../../src/adapters/node/clock.ts';
 import type { Terminal } from '../../src/adapters/node/terminal.ts';
-import type { Doors } from '../../src/host/ask.ts';
+import type { CommandPorts } from '../../src/host/ask.ts';
 import { worldIn } from '../../src/host/staff/calls.ts';
 import { confirmCall } from '../../src/host/staff/confirm.ts';
 import { playerMeant } from '../../src/host/staff/find-player.ts';
@@ -16,7 +16,7 @@ const OPTIONS = { folder: '', isJson: false };
 /** So that nobody tries for longer than once. */
 const HASTY = { ...systemClock, monotonicMs: () => systemClock.monotonicMs() * 1e6 };
 
-type Command = (doors: Doors) => Promise<unknown>;
+type Command = (doors: CommandPorts) => Promise<unknown>;
 
 /** Returns the command's complaints, while a server gives this answer to each call. */
 async function notesOf(t: TestContext, command: Command, status: number, body: object): Promise<string> {

@@ -9,7 +9,7 @@ import { toBase64Url } from '../../src/base/base64url.ts';
 import { done } from '../../src/base/errors.ts';
 import { showAudit } from '../../src/host/staff/audit.ts';
 import { makeCall } from '../../src/host/staff/calls.ts';
-import { type GiftWish, sendGift } from '../../src/host/staff/gift/send-gift.ts';
+import { type GiftRequest, sendGift } from '../../src/host/staff/gift/send-gift.ts';
 import { resetPlayer } from '../../src/host/staff/reset.ts';
 import { imposeOn, liftFrom, listSanctions } from '../../src/host/staff/sanctions.ts';
 import { PlayerSet } from '../../src/wire/player-sets.ts';
@@ -27,11 +27,11 @@ interface Sent {
   readonly staffCall: number;
 }
 
-function send(world: StaffedWorld, wish: Partial<GiftWish>) {
+function send(world: StaffedWorld, wish: Partial<GiftRequest>) {
   return world.run((...rest) => sendGift({ ...content, to: 'all', why: 'an outage', ...wish }, ...rest));
 }
 
-async function sent(world: StaffedWorld, wish: Partial<GiftWish>): Promise<Sent> {
+async function sent(world: StaffedWorld, wish: Partial<GiftRequest>): Promise<Sent> {
   const { code, out, err } = await send(world, wish);
   assert.equal(code, 0, err);
   return JSON.parse(out) as Sent;

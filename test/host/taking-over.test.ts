@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test, { type TestContext } from 'node:test';
-import { type ChangeableWorld, InHand, type WorldHome } from '../../src/host/repair/changeable-world.ts';
+import { type ChangeableWorld, OperationLock, type WorldHome } from '../../src/host/repair/changeable-world.ts';
 import { type DescribedFile, writeDescription } from '../../src/host/code/kept-code.ts';
 import { isCodeKept, keepCode, studioCode } from '../../src/host/code/kept-code.ts';
 import { type AskedMachine, answerMachine } from '../../src/host/machines/machine-questions.ts';
@@ -147,7 +147,7 @@ function machineAt(
       },
     },
   });
-  const inHand = new InHand();
+  const inHand = new OperationLock();
   const changeable: Machine['world'] = {
     clock: hurriedClock(),
     topology: () => world.topology,

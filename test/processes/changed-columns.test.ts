@@ -6,7 +6,7 @@ import test from 'node:test';
 import { fileURLToPath } from 'node:url';
 import type { Client } from '../../src/client/index.ts';
 import { keepCode } from '../../src/host/code/kept-code.ts';
-import { changeBy } from '../../src/host/code/world-change.ts';
+import { planChange } from '../../src/host/code/world-change.ts';
 import { remembered, todaysStock } from '../../src/host/code/kept-code.ts';
 import { readWorldFile } from '../../src/host/code/world-file.ts';
 import { withAllFeatures } from '../../src/presets/world-topology.ts';
@@ -57,7 +57,7 @@ test(
     assert.ok(first !== undefined && second !== undefined);
     // As `up` does it: the folder keeps both codes, and the logs remember which they began with.
     const topology = withAllFeatures(parseTopology(smallTopology({ basePort, gateways: 0 })), first.features);
-    const change = changeBy({ folder, topology, own: remembered(first), stock: todaysStock() }, second);
+    const change = planChange({ folder, topology, own: remembered(first), stock: todaysStock() }, second);
     mkdirSync(join(folder, 'nodes'), { recursive: true });
     const runs = ([world, plan]: readonly [typeof first, typeof topology]): ((name: string) => readonly string[]) => {
       keepCode(folder, world);

@@ -5,7 +5,7 @@ import { dirname, join } from 'node:path';
 import test, { type TestContext } from 'node:test';
 import type { Outcome } from '../../src/base/errors.ts';
 import { type Client, connect } from '../../src/client/index.ts';
-import { insist } from '../../src/crowd/insist.ts';
+import { retryUntilDecided } from '../../src/crowd/insist.ts';
 import type { WorldView } from '../../src/host/status/view.ts';
 import { freeBasePort } from '../support/free-base-port.ts';
 import { untilNight } from '../support/nightly.ts';
@@ -33,7 +33,7 @@ function clientAt(t: TestContext, port: number): Client {
 }
 
 async function done<Value>(attempt: () => Promise<Outcome<Value>>): Promise<Value> {
-  const outcome = await insist(attempt, AbortSignal.timeout(WAIT_MS_MAX));
+  const outcome = await retryUntilDecided(attempt, AbortSignal.timeout(WAIT_MS_MAX));
   assert.ok(outcome?.kind === 'done', JSON.stringify(outcome));
   return outcome.value;
 }

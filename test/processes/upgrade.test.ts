@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import test, { type TestContext } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Client } from '../../src/client/index.ts';
-import { changeBy, type FormerWorld } from '../../src/host/code/world-change.ts';
+import { planChange, type FormerWorld } from '../../src/host/code/world-change.ts';
 import { withAllFeatures } from '../../src/presets/world-topology.ts';
 import { withShards } from '../../src/services/topology/shards.ts';
 import { parseTopology, type Topology } from '../../src/services/topology/topology.ts';
@@ -38,7 +38,7 @@ function fleetOf(t: TestContext, commit: string, former: Omit<FormerWorld, 'fold
   const start = join(sourcesOf(commit), 'run-node.ts');
   mkdirSync(join(folder, 'nodes'), { recursive: true });
   // As `up` does it: today's features come into the logs, which remember what they began with.
-  const { topology: next } = changeBy({ folder, ...former }, undefined);
+  const { topology: next } = planChange({ folder, ...former }, undefined);
   for (const [name, each] of [
     ['former.json', former.topology],
     ['today.json', next],

@@ -13,7 +13,7 @@ import {
   carriedReply,
   carry,
   firstHomeOf,
-  isLater,
+  isDeferred,
   LATE_PUSH,
   shardOf,
 } from '../../src/wire/journeys.ts';
@@ -115,7 +115,7 @@ export class LinkedShards extends LogLinks {
         sessionExpiresAtMs: 2 * START_MS,
       }),
     );
-    if (!isLater(decodeReply(reply))) this.#late.set(`${this.#sessionOf(player)}.${number}`, carriedReply(reply));
+    if (!isDeferred(decodeReply(reply))) this.#late.set(`${this.#sessionOf(player)}.${number}`, carriedReply(reply));
     return number;
   }
 
@@ -124,7 +124,7 @@ export class LinkedShards extends LogLinks {
     const session = { session: SERVICE_SESSIONS, sessionExpiresAtMs: SERVICE_SESSION_END_MS, number, answeredBelow: 1 };
     const command = encodeCommand({ ...session, player: 0, call, args: this.hub.argsOf(call, args) });
     const reply = this.hub.apply(command);
-    return isLater(decodeReply(reply)) ? undefined : this.hub.answer(call, reply);
+    return isDeferred(decodeReply(reply)) ? undefined : this.hub.answer(call, reply);
   }
 
   isAnswered(player: number, number: number): boolean {

@@ -3,15 +3,18 @@
 // `machines.test.ts` runs one on each. He says what the page shows once everybody has come, and stays.
 import { WebSocket } from 'ws';
 import { connect } from '../../src/client/index.ts';
-import { insist } from '../../src/crowd/insist.ts';
+import { retryUntilDecided } from '../../src/crowd/insist.ts';
 import { WorldModel } from '../../src/dashboard/world-model.ts';
 import { decodeCrowd, CROWD, type FromWorld } from '../../src/wire/watch.ts';
 
 const [page = '', gateway = '', name = '', lat, lon, wanted] = process.argv.slice(2);
 const { signal } = new AbortController();
 const client = connect({ urls: [gateway] });
-for (const ask of [() => client.register({ name, password: 'long enough' }), () => client.enter({ lat: Number(lat), lon: Number(lon) })]) {
-  const outcome = await insist<unknown>(ask, signal);
+for (const ask of [
+  () => client.register({ name, password: 'long enough' }),
+  () => client.enter({ lat: Number(lat), lon: Number(lon) }),
+]) {
+  const outcome = await retryUntilDecided<unknown>(ask, signal);
   if (outcome?.kind !== 'done') throw new Error(`${name}: ${JSON.stringify(outcome)}`);
 }
 

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { playerId } from '../../src/base/id.ts';
 import { CHANGES, LOOK } from '../../src/wire/live-queries.ts';
-import { loggedFeatures } from '../../src/presets/catalogue.ts';
+import { logBackedFeatures } from '../../src/presets/catalogue.ts';
 import type { CommandContext, Feature } from '../../src/world/feature.ts';
 import { type Answer, AskedGroup, reasonOf } from './asked-group.ts';
 import { entryContext, NOWHERE } from './entry-context.ts';
@@ -14,7 +14,7 @@ export const OF_ALL_TABLES: readonly string[] = ['row-counts', 'rows-of', LOOK, 
 export class Seen {
   readonly reasons = new Map<string, Set<string>>();
   /** The economy is this very log, so that claims are made, and wait. */
-  readonly group = new AskedGroup(loggedFeatures, { ...NOWHERE, homeOf: () => 1 });
+  readonly group = new AskedGroup(logBackedFeatures, { ...NOWHERE, homeOf: () => 1 });
 
   ask(player: number, call: string, args: unknown = null): Answer {
     return this.#note(call, this.group.ask(player, call, args));

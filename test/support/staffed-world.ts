@@ -15,7 +15,7 @@ import { answerCall } from '../../src/adapters/node/http-calls.ts';
 import { openSecrets } from '../../src/adapters/node/secrets.ts';
 import type { Terminal } from '../../src/adapters/node/terminal.ts';
 import { loadOrCreateWorldKey } from '../../src/adapters/node/world-key.ts';
-import type { AskOptions, Doors } from '../../src/host/ask.ts';
+import type { AskOptions, CommandPorts } from '../../src/host/ask.ts';
 import { KEY_FILE } from '../../src/host/world-folder.ts';
 import type { Secrets } from '../../src/runtime/ports.ts';
 import { issueKey } from '../../src/services/outside/service-key.ts';
@@ -36,7 +36,7 @@ const well = feature('linearizable', { holdings }).commands({
   draw: ({ holdings: held, player }) => void held.earn(player, 100),
 });
 
-export type StaffCommand = (options: AskOptions, doors: Doors) => Promise<number>;
+export type StaffCommand = (options: AskOptions, doors: CommandPorts) => Promise<number>;
 
 export interface Ran {
   readonly code: number;
@@ -150,7 +150,7 @@ export class StaffedWorld {
   }
 
   /** The world's clock. It runs on while a command waits for it. */
-  get #waitingClock(): Doors['clock'] {
+  get #waitingClock(): CommandPorts['clock'] {
     const { clock } = this.seed;
     return {
       monotonicMs: () => clock.monotonicMs(),

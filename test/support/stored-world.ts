@@ -1,7 +1,7 @@
 // All logs of a world in one process. They take one world file after another, as `publish` plans and orders it.
 import assert from 'node:assert/strict';
 import { remembered, todaysStock } from '../../src/host/code/kept-code.ts';
-import { changeBy, type FormerWorld } from '../../src/host/code/world-change.ts';
+import { planChange, type FormerWorld } from '../../src/host/code/world-change.ts';
 import { stockFeatures, worldFeatures } from '../../src/presets/catalogue.ts';
 import { withAllFeatures } from '../../src/presets/world-topology.ts';
 import type { AppliedEntry, StateMachine } from '../../src/protocols/state-machine.ts';
@@ -50,7 +50,7 @@ export class StoredWorld {
 
   /** Returns the sentences of the logs that refuse the file. */
   publish(own: readonly Feature[], retired: readonly string[] = []): readonly string[] {
-    const { topology } = changeBy(this.stored, { file: 'world.ts', features: own, retired, digest: 'next' });
+    const { topology } = planChange(this.stored, { file: 'world.ts', features: own, retired, digest: 'next' });
     this.stored = this.#keep(own, topology);
     return this.#changeRules();
   }

@@ -8,7 +8,7 @@ import { onlyThese } from '../../src/world/feature-versions.ts';
 import { accounts, ACCOUNTS_MAX } from '../../src/system/accounts.ts';
 import { moderation } from '../../src/system/moderation.ts';
 import {
-  CAUTION_MS,
+  RESET_RESTRICTION_MS,
   CODE_MS,
   DEVICES_MAX,
   FORGOTTEN_AFTER_MS,
@@ -323,7 +323,7 @@ test('a code of staff is good once and for an hour, and nothing can be given awa
   valueOf(desk.serve('accounts.register', { name: 'bob', credential, nonce: 'n' }));
   assert.equal(desk.reason('useCode', { ...asked, name: 'bob' }), 'name-taken');
   assert.equal(desk.reason('useCode', { ...asked, name: null }), 'name-missing');
-  const untilMs = desk.timeMs + CAUTION_MS;
+  const untilMs = desk.timeMs + RESET_RESTRICTION_MS;
   const careful = desk.session('useCode', asked);
   assert.deepEqual([careful.isGuest, isBound(careful)], [false, true]);
   assert.equal(desk.reason('useCode', asked), 'wrong-code');

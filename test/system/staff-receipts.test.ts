@@ -8,7 +8,7 @@ import type { Feature } from '../../src/world/feature.ts';
 import { changeRules, RULES_CHANGE, versionOfFeature } from '../../src/world/feature-versions.ts';
 import { accounts } from '../../src/system/accounts.ts';
 import { CALLS_MAX, REMEMBERED_MS, staff, staff1 } from '../../src/system/staff.ts';
-import { BUCKET_RECEIPTS_MAX, keepReceipt, placeOf, type Receipts } from '../../src/system/staff-receipts.ts';
+import { BUCKET_RECEIPTS_MAX, keepReceipt, bucketAndHashOf, type Receipts } from '../../src/system/staff-receipts.ts';
 import { createVersionedMachine } from '../../src/world/group-machine.ts';
 import { AskedGroup, serviceCommand, START_MS } from '../support/asked-group.ts';
 import { entryContext, NOWHERE } from '../support/entry-context.ts';
@@ -90,7 +90,7 @@ test('without room for a receipt, a new order waits and the old key stays known'
   assert.deepEqual([keep(), order('new')['state'], order('old')['state']], [false, 'too-many-calls', 'done']);
   log.nowMs += 2 * DAY_MS;
   assert.deepEqual([order('new')['state'], order('old')['state']], ['asked', 'done']);
-  const { packed, forgottenAtMs = 0 } = receipts().receipts.get(placeOf('old').bucket) ?? {};
+  const { packed, forgottenAtMs = 0 } = receipts().receipts.get(bucketAndHashOf('old').bucket) ?? {};
   assert.equal(packed?.length, 17, 'the receipts that have ended are gone');
   assert.ok(forgottenAtMs >= START_MS + REMEMBERED_MS);
 });

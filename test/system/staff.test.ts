@@ -5,7 +5,7 @@ import { playerId } from '../../src/base/id.ts';
 import type { staffSteps } from '../../src/wire/staff-calls.ts';
 import type { Feature } from '../../src/world/feature.ts';
 import { accounts } from '../../src/system/accounts.ts';
-import { ALONE_MS, CALLS_MAX, REMEMBERED_MS, staff, WAITING_MAX } from '../../src/system/staff.ts';
+import { SELF_CONFIRM_AFTER_MS, CALLS_MAX, REMEMBERED_MS, staff, WAITING_MAX } from '../../src/system/staff.ts';
 import { CALLERS_MAX, RENEWING_MS } from '../../src/system/staff-callers.ts';
 import { answersOf } from '../support/asked-copies.ts';
 import { type Answer, AskedGroup, reasonOf, START_MS } from '../support/asked-group.ts';
@@ -90,7 +90,7 @@ test('what needs a second person is asked once that person confirms it', () => {
   assert.equal(reasonOf(group.serve('staff.confirm', { staffCall, by: 'lena', keyNumber: 0 })), 'not-waiting');
   // Nobody else works there.
   const alone = valueOf(group.serve('staff.record', { ...wanted, key: 'another', needsSecond: true }))['staffCall'];
-  group.timeMs += ALONE_MS;
+  group.timeMs += SELF_CONFIRM_AFTER_MS;
   assert.equal(reasonOf(group.serve('staff.confirm', { staffCall: alone, by: 'mara', keyNumber: 0 })), 'done');
 });
 
@@ -331,7 +331,7 @@ test('what somebody gives beyond their limit of the day waits for a lead', () =>
   assert.deepEqual([state, steps().length], ['waiting', 1]);
   group.serve('staff.addCaller', { ...mara, name: 'ole', keyNumber: 7 });
   assert.equal(confirm(staffCall, 'ole', 7), 'role-too-low');
-  group.timeMs += ALONE_MS;
+  group.timeMs += SELF_CONFIRM_AFTER_MS;
   assert.equal(confirm(staffCall, 'mara', 5), 'role-too-low');
   group.serve('staff.addCaller', shop);
   assert.equal(confirm(staffCall, 'shop', 77), 'not-in-key');

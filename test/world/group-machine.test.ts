@@ -4,7 +4,7 @@ import fc from 'fast-check';
 import { crc32c } from '../../src/base/crc32c.ts';
 import { CorruptionError, ForeignDataError, InvalidInputError, InvariantError } from '../../src/base/errors.ts';
 import { decodeReply, encodeCommand, encodeQuery } from '../../src/wire/command.ts';
-import { findFeature, loggedFeatures } from '../../src/presets/catalogue.ts';
+import { findFeature, logBackedFeatures } from '../../src/presets/catalogue.ts';
 import type { Feature } from '../../src/world/feature.ts';
 import { accounts } from '../../src/system/accounts.ts';
 import { holdings } from '../../src/system/holdings.ts';
@@ -19,7 +19,7 @@ const isRefusal = (error: unknown): boolean =>
   [CorruptionError, ForeignDataError, InvalidInputError].some((kind) => error instanceof kind);
 
 test('the stock world has its features in an order in which each finds what it needs', () => {
-  createGroupMachine(loggedFeatures);
+  createGroupMachine(logBackedFeatures);
   assert.equal(findFeature('trade'), trade);
   assert.equal(findFeature('__proto__'), undefined);
 });
@@ -128,7 +128,7 @@ test('a refusal of the sessions is an answer like others', () => {
 });
 
 test('a machine that replays the log and one that was restored have the same bytes', () => {
-  const group = new AskedGroup(loggedFeatures);
+  const group = new AskedGroup(logBackedFeatures);
   const log: { index: number; timeMs: number; command: Uint8Array }[] = [];
   const step = (command: Uint8Array): void => {
     group.apply(command);
@@ -146,9 +146,9 @@ test('a machine that replays the log and one that was restored have the same byt
   step(group.command(1, 'trade.offer', { to: 3, give: stake(7, 4), want: stake(0, 7) }));
   step(group.command(3, 'names.release', null));
   step(group.command(4, 'trade.offer', { to: 1, give: stake(0, 10, 11), want: stake(9) }));
-  const replay = createGroupMachine(loggedFeatures);
+  const replay = createGroupMachine(logBackedFeatures);
   for (const entry of log) replay.apply(entry);
-  const restored = createGroupMachine(loggedFeatures);
+  const restored = createGroupMachine(logBackedFeatures);
   restored.restore(group.machine.snapshot());
   const bytes = group.machine.snapshot();
   assert.deepEqual(replay.snapshot(), bytes);

@@ -8,7 +8,7 @@ import { systemEntropy } from '../../adapters/node/secrets.ts';
 import { StartError } from '../../adapters/node/start-error.ts';
 import type { Clock } from '../../runtime/ports.ts';
 import { noWorld } from '../ask.ts';
-import { askFar, openOthers, type Others } from '../machines/far-world.ts';
+import { askRemoteSupervisor, openOthers, type Others } from '../machines/far-world.ts';
 import type { Answer } from '../operator.ts';
 import { basePortOf } from '../topology-file.ts';
 import { toType } from '../refusals.ts';
@@ -106,7 +106,7 @@ function openApart(folder: string, others: Others, question: (step: PartQuestion
     isApart: true,
     isRunning: true,
     async view() {
-      const reply = await askFar(folder, { kind: 'status' });
+      const reply = await askRemoteSupervisor(folder, { kind: 'status' });
       if (reply.kind === 'answered') return viewIn(reply);
       throw new StartError('No supervisor of the world answers: start it, or copy the folder of each machine.');
     },

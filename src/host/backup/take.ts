@@ -19,7 +19,7 @@ import type { Terminal } from '../../adapters/node/terminal.ts';
 import type { Clock } from '../../runtime/ports.ts';
 import { replaceNode } from '../../services/topology/replacement.ts';
 import type { Topology } from '../../services/topology/topology.ts';
-import type { Doors } from '../ask.ts';
+import type { CommandPorts } from '../ask.ts';
 import { printResult } from '../lines.ts';
 import type { WorldView } from '../status/view.ts';
 import { pauseUntil, repeat, waitFor } from '../waits.ts';
@@ -50,7 +50,7 @@ export interface BackupWish {
 }
 
 /** The exit code. Throws `StartError` for what a person must change first; there is no backup then. */
-export async function takeBackup(wish: BackupWish, doors: Doors): Promise<number> {
+export async function takeBackup(wish: BackupWish, doors: CommandPorts): Promise<number> {
   const { terminal } = doors;
   const stopping = new AbortController();
   // A second Ctrl-C ends the process immediately. The supervisors then notice the silence.
@@ -70,7 +70,7 @@ export async function takeBackup(wish: BackupWish, doors: Doors): Promise<number
   }
 }
 
-interface StoppableDoors extends Doors {
+interface StoppableDoors extends CommandPorts {
   /** Aborted by Ctrl-C. */
   readonly stopped: AbortSignal;
 }

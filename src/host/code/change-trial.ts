@@ -23,9 +23,9 @@ import { spanOf } from '../duration.ts';
 import { isCodeKept, keptFeatures, settleCode, studioCode } from './kept-code.ts';
 import { byteCount, grouped } from '../lines.ts';
 import { slowChangeLines } from '../status/long-pauses.ts';
-import { ChangeRefused, type FeatureTrial, type Kept, type LogTrial, tryLog } from './log-trial.ts';
+import { ChangeRefused, type FeatureTrial, type FeatureStateSummary, type LogTrial, tryLog } from './log-trial.ts';
 import { heldLines } from '../status/removed-goods.ts';
-import { copiesOf, whileWritten } from '../repair/restoring.ts';
+import { copiesOf, retryIfFileVanishes } from '../repair/restoring.ts';
 
 /** A log is blocked while it changes, so the author should know if a change takes longer than this. */
 const TRIAL_MS_MAX = 60_000;
@@ -192,7 +192,7 @@ export function changedLogs({
   const members = new Set(groups.flatMap((group) => group.members));
   const disks = [...members].map((id) => lookInto(`${folder}/${nodePlan(topology, id).name}`));
   // A node's groups share one journal, so read it once for all of them.
-  const states = whileWritten(() => newestStates(disks, groups, world));
+  const states = retryIfFileVanishes(() => newestStates(disks, groups, world));
   return [
     ...groups.map((plan) => {
       const { name, number } = plan;
@@ -210,7 +210,7 @@ export function changedLogs({
           number,
           isRegion: true,
           plan,
-          stored: () => whileWritten(() => newestStates(copies, [plan], world)).get(number),
+          stored: () => retryIfFileVanishes(() => newestStates(copies, [plan], world)).get(number),
         };
       }),
   ];
@@ -278,8 +278,9 @@ function deletedLines(logs: readonly LogTrial[]): readonly string[] {
 }
 
 function featureLines({ name, before, after }: FeatureTrial): readonly string[] {
-  const size = (kept: Kept | undefined): string => (kept === undefined ? 'nothing' : byteCount(kept.bytes));
-  const counts = (when: string, kept: Kept | undefined): readonly string[] =>
+  const size = (kept: FeatureStateSummary | undefined): string =>
+    kept === undefined ? 'nothing' : byteCount(kept.bytes);
+  const counts = (when: string, kept: FeatureStateSummary | undefined): readonly string[] =>
     Object.entries(kept?.facts ?? {})
       .filter(([call]) => !isSagas(call))
       .map(([call, fact]) => `    ${when} ${call}: ${JSON.stringify(fact)}`);

@@ -7,9 +7,9 @@ import { packKept } from '../../adapters/node/kept-module.ts';
 import { QUESTION_BYTES_MAX } from '../../adapters/node/machine-server.ts';
 import { makeFolder, removeFolder } from '../../adapters/node/process-files.ts';
 import { StartError } from '../../adapters/node/start-error.ts';
-import { ask, type Doors, refuse } from '../ask.ts';
+import { ask, type CommandPorts, refuse } from '../ask.ts';
 import { takeBackup } from '../backup/take.ts';
-import { askFar } from '../machines/far-world.ts';
+import { askRemoteSupervisor } from '../machines/far-world.ts';
 import { codeFolder } from './kept-code.ts';
 import type { Answer, Question } from '../operator.ts';
 import { isOperatorsFolder, relay } from '../machines/operators-folder.ts';
@@ -18,7 +18,7 @@ const WORK_FOLDER = '.publish';
 const SEND_MS_MAX = 10_000;
 const ON_A_MACHINE = 'You can also run `bluemarble publish` on a machine of the world.';
 
-export interface StateDoors extends Doors {
+export interface StateDoors extends CommandPorts {
   /** Ends the process after Ctrl-C. */
   exit(): void;
 }
@@ -47,7 +47,7 @@ export async function withWorldState(
   }
 }
 
-async function fetchState(folder: string, into: string, { clock, terminal }: Doors): Promise<number> {
+async function fetchState(folder: string, into: string, { clock, terminal }: CommandPorts): Promise<number> {
   terminal.note("Fetching a copy of the world's state to try the change on …\n");
   try {
     return await takeBackup({ folder, into, isJson: false }, { clock, terminal: { ...terminal, print: () => {} } });
@@ -83,7 +83,7 @@ async function publishIn(
 async function forward(question: Question, state: string, folder: string): Promise<Answer> {
   try {
     if (question.kind === 'publish') await sendCode(state, question.digest, folder);
-    const reply = await askFar(folder, question);
+    const reply = await askRemoteSupervisor(folder, question);
     if (reply.kind === 'answered') return reply.answer as Answer;
     return {
       kind: 'refused',

@@ -156,7 +156,7 @@ export function knownCode(worldFolder: string): readonly string[] {
 }
 
 /** Returns one kept version that `known` lacks or describes differently, or `undefined` if none is left. */
-export function codeBesides(worldFolder: string, known: readonly string[]): PackedModule | undefined {
+export function nextMissingCode(worldFolder: string, known: readonly string[]): PackedModule | undefined {
   const folder = codeFolder(worldFolder);
   const digest = keptModules(folder).find(
     (each) => !known.includes(each) || !known.includes(descriptionMark(folder, each) ?? each),

@@ -19,7 +19,7 @@ import type { LostValues } from '../../world/tables/renaming.ts';
 const SIGN_ENTRIES = 1_000;
 
 /** A feature's stored state: its size, and the results of its operator queries that take no arguments. */
-export interface Kept {
+export interface FeatureStateSummary {
   readonly bytes: number;
   readonly facts: Readonly<Record<string, unknown>>;
 }
@@ -27,8 +27,8 @@ export interface Kept {
 export interface FeatureTrial {
   readonly name: string;
   /** `before` is absent if the change adds the feature, and `after` if the change removes it. */
-  readonly before?: Kept;
-  readonly after?: Kept;
+  readonly before?: FeatureStateSummary;
+  readonly after?: FeatureStateSummary;
 }
 
 export interface LogTrial {
@@ -151,7 +151,7 @@ export function replay(
   }
 }
 
-interface KeptFeature extends Kept {
+interface KeptFeature extends FeatureStateSummary {
   readonly feature: Feature;
   readonly ruled: FeatureVersions[number];
 }
@@ -189,7 +189,7 @@ function changed(before: readonly KeptFeature[], after: readonly KeptFeature[]):
   ];
 }
 
-function keptOf({ bytes, facts }: KeptFeature): Kept {
+function keptOf({ bytes, facts }: KeptFeature): FeatureStateSummary {
   return { bytes, facts };
 }
 

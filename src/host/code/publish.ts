@@ -4,7 +4,7 @@
 // supervisor (`publishing.ts`) repeatedly, until all logs have the new rules.
 import { StartError } from '../../adapters/node/start-error.ts';
 import { API_LEVEL, FIRST_API_LEVEL } from '../../base/api-level.ts';
-import { ask, type AskOptions, type Doors, EXIT_NOT_DONE, refuse } from '../ask.ts';
+import { ask, type AskOptions, type CommandPorts, EXIT_NOT_DONE, refuse } from '../ask.ts';
 import { type ChangeToTry, logLines, lossLines, refusalOf, tryChange } from './change-trial.ts';
 import { fileForPublish, isSameFiles, levelOf } from './code-levels.ts';
 import { hiddenValueLines } from './hidden-values.ts';
@@ -30,7 +30,7 @@ export interface PublishOptions extends AskOptions {
 }
 
 /** Returns the exit code. Throws `StartError` if the world can't use this file. */
-export async function publishFile(options: PublishOptions, { terminal, clock }: Doors): Promise<number> {
+export async function publishFile(options: PublishOptions, { terminal, clock }: CommandPorts): Promise<number> {
   const { folder, file, isDryRun, isJson, trialMs: limitMs } = options;
   const status = await ask(options, { kind: 'status' }, terminal);
   if (status?.kind !== 'status') return refuse(status, terminal);
@@ -79,7 +79,7 @@ export async function publishFile(options: PublishOptions, { terminal, clock }: 
   return kind === 'in-force' ? 0 : EXIT_NOT_DONE;
 }
 
-type PublishDoors = Pick<Doors, 'terminal' | 'clock'>;
+type PublishDoors = Pick<CommandPorts, 'terminal' | 'clock'>;
 
 /** Returns the supervisor's last answer. That is `later` if the time ran out. */
 async function askUntilDecided(

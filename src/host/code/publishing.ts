@@ -11,7 +11,7 @@ import { groupCalls, misreadCalls } from '../../services/calls/group-calls.ts';
 import { logFeaturesOf, type Topology } from '../../services/topology/topology.ts';
 import { worldFeatures } from '../../presets/catalogue.ts';
 import type { Feature } from '../../world/feature.ts';
-import { type ChangeableWorld, pauseIn, type WorldHome } from '../repair/changeable-world.ts';
+import { type ChangeableWorld, pollUntil, type WorldHome } from '../repair/changeable-world.ts';
 import {
   isCodeKept,
   isLater,
@@ -28,7 +28,13 @@ import {
 import type { Machines } from '../machines/machines.ts';
 import { StockChange } from './stock-change.ts';
 import { waitFor } from '../waits.ts';
-import { changeBy, type FormerWorld, type NamedFeatures, type OwnFeatures, type WorldChange } from './world-change.ts';
+import {
+  planChange,
+  type FormerWorld,
+  type NamedFeatures,
+  type OwnFeatures,
+  type WorldChange,
+} from './world-change.ts';
 
 /** These limits add up to less than the timeout of an operator's request. */
 const STEP_MS_MAX = 2_000;
@@ -47,7 +53,7 @@ export interface Published {
  * allowed.
  */
 export function changeInPlace(world: FormerWorld, file: NamedFeatures, wasInForce: boolean): WorldChange {
-  return changeBy(world, wasInForce ? takenBack(file, world) : file);
+  return planChange(world, wasInForce ? takenBack(file, world) : file);
 }
 
 function takenBack(file: NamedFeatures, world: FormerWorld): NamedFeatures {
@@ -94,7 +100,7 @@ export async function publishCode(
     }
     const next = keptFile(home.folder, { file, digest });
     const { topology } = changeInPlace(home.world(), next, true);
-    const awaited = world.machines && (await hindranceElsewhere(world, home, { topology, features: next.features }));
+    const awaited = world.machines && (await whyOtherMachinesBlock(world, home, { topology, features: next.features }));
     if (awaited !== undefined) return { kind: 'later', text: `Not published: ${awaited}.` };
     const unprepared = await prepareAll(world, home, digest);
     if (unprepared !== undefined) return unprepared;
@@ -122,7 +128,7 @@ async function prepareAll(world: ChangeableWorld, home: WorldHome, digest: strin
   void notifyOthers(world, home, { step: 'keep', digest }).then((hosts) => (late = hosts));
   const hindrance = await prepareNodes(world, home, digest);
   if (hindrance !== undefined) return hindrance;
-  await pauseIn(world, KEPT_MS_MAX, () => late !== undefined);
+  await pollUntil(world, KEPT_MS_MAX, () => late !== undefined);
   const awaited = [...(world.machines?.reports.keys() ?? [])].filter((host) => late?.includes(host) !== false);
   return awaited.length === 0 ? undefined : preparing(awaited.map((host) => `those at ${host}`));
 }
@@ -185,7 +191,7 @@ interface HeldCode {
 }
 
 /** Returns a clause that says why a world on several machines can't publish now, or `undefined` if it can. */
-async function hindranceElsewhere(
+async function whyOtherMachinesBlock(
   world: ChangeableWorld,
   home: WorldHome,
   next: HeldCode,
@@ -255,7 +261,7 @@ async function askNodes(world: ChangeableWorld, home: WorldHome, step: PublishSt
 
 async function inForce(world: ChangeableWorld, home: WorldHome): Promise<Published> {
   let found: Published = { kind: 'later', text: 'The world ends.' };
-  await pauseIn(world, IN_FORCE_MS_MAX, async () => {
+  await pollUntil(world, IN_FORCE_MS_MAX, async () => {
     const { groups, nodes, troubles } = await world.view();
     const refused = troubles.filter(isRefusedRules);
     const coming = nodes.filter(({ condition }) => condition === 'starting' || condition === 'restarting');

@@ -6,7 +6,7 @@ import type { WorldCode } from '../../services/topology/log-rules.ts';
 import { stockFeatures, worldFeatures } from '../../presets/catalogue.ts';
 import { readAsInWorld } from './code-levels.ts';
 import { isCodeKept, keptFeatures, settleCode, studioCode } from './kept-code.ts';
-import { changeBy, type FormerWorld } from './world-change.ts';
+import { planChange, type FormerWorld } from './world-change.ts';
 import type { WorldFile } from './world-file.ts';
 
 /** Reads the world file that the world remembers. Returns `undefined` for a stock world. */
@@ -22,14 +22,14 @@ export async function rememberedFile(world: FormerWorld | undefined): Promise<Wo
 export async function codeOf(world: FormerWorld): Promise<WorldCode> {
   const { folder, own } = world;
   if (own === undefined) {
-    changeBy(world, undefined);
+    planChange(world, undefined);
     return { features: stockFeatures };
   }
   await settleCode(folder);
   const studio = studioCode(folder, own.digest);
   if (isCodeKept(folder, own.digest)) return { features: worldFeatures(keptFeatures(folder, own.digest)), studio };
   const file = await rememberedFile(world);
-  const { lines } = changeBy(world, file);
+  const { lines } = planChange(world, file);
   if (file === undefined || lines.length > 0) {
     throw new StartError(`${own.file} has changed since the world in ${folder} last ran: start the world first.`);
   }

@@ -3,7 +3,7 @@
 // `world-change.ts` plans the change with it. It's pure, so it can't see goods: each log checks those itself
 // (`world/removed-stock.ts`).
 import { FIRST_API_LEVEL } from '../../base/api-level.ts';
-import { findFeature, listableFeatures, standsOn } from '../../presets/catalogue.ts';
+import { findFeature, listableFeatures, requiredStockNames } from '../../presets/catalogue.ts';
 import type { RemovedStock } from '../../services/topology/topology.ts';
 import { isConvergent } from '../../world/convergent/feature.ts';
 import { type ListedFeature, listedWith, setupOf } from '../../world/world-setup.ts';
@@ -121,7 +121,7 @@ export class StockChange {
     }
     // No topology names the features of the CRDT store.
     if (own?.stock !== undefined) return own.stock.includes(name);
-    return Object.hasOwn(stock, name) && !standsOn(feature).some((each) => this.#wasOwn(each));
+    return Object.hasOwn(stock, name) && !requiredStockNames(feature).some((each) => this.#wasOwn(each));
   }
 
   #wasOwn(name: string): boolean {

@@ -6,7 +6,7 @@
 import { StartError } from '../../adapters/node/start-error.ts';
 import { withOwnFeatures } from '../../services/topology/own-features.ts';
 import type { GroupPlan, RegionPlan, Topology } from '../../services/topology/topology.ts';
-import { findFeature, standsOn, stockFeatures, worldFeatures } from '../../presets/catalogue.ts';
+import { findFeature, requiredStockNames, stockFeatures, worldFeatures } from '../../presets/catalogue.ts';
 import { formerFeatures, foundingVersions } from '../../system/released-features.ts';
 import { isOwnFeature } from '../../world/stock-mark.ts';
 import { isHandedOver } from '../../world/handed-over.ts';
@@ -29,7 +29,7 @@ export interface WorldChange {
 }
 
 /** Throws `StartError` with all reasons if the world can't change this way. */
-export function changeBy(
+export function planChange(
   world: FormerWorld,
   file: NamedFeatures | undefined,
   stock: readonly Feature[] = stockFeatures,
@@ -93,13 +93,13 @@ class Change {
 
   featureLines(): readonly string[] {
     const { leaving, arriving } = this.#stockChange;
-    const gone = [...this.#gone.filter((name) => this.#wasOwn(name) && !isOfOurs(name)), ...namesOf(leaving)];
+    const gone = [...this.#gone.filter((name) => this.#wasOwn(name) && !isGeneratedFeature(name)), ...namesOf(leaving)];
     return [
       ...gone.map(
         (name) => `"${name}" is removed, and its calls stop working. Its data is kept in case you add it back`,
       ),
       ...namesOf(arriving).map((name) => `"${name}" comes in`),
-      ...this.#today.filter(({ name }) => !isOfOurs(name)).flatMap((feature) => this.#linesOf(feature)),
+      ...this.#today.filter(({ name }) => !isGeneratedFeature(name)).flatMap((feature) => this.#linesOf(feature)),
     ];
   }
 
@@ -170,7 +170,7 @@ class Change {
   get #gone(): readonly string[] {
     const { features = [], retired = [] } = this.#file ?? {};
     const isUnnamed = (name: string): boolean =>
-      this.#file !== undefined && isOfOurs(name) && !features.some((each) => each.name === name);
+      this.#file !== undefined && isGeneratedFeature(name) && !features.some((each) => each.name === name);
     const isLeaving = (name: string): boolean => this.#stockChange.isChosen && this.#isOwn(name);
     return [...this.#before.keys()].filter((name) =>
       this.#wasOwn(name) ? retired.includes(name) || isUnnamed(name) : isLeaving(name),
@@ -304,7 +304,7 @@ function stockAfter(world: FormerWorld, file: NamedFeatures | undefined, all: re
   const isStudios = (name: string): boolean =>
     Object.hasOwn(world.own?.versions ?? {}, name) || own.some((feature) => feature.name === name);
   const isReplaced = (feature: Feature): boolean =>
-    (stockFeatures.includes(feature) && !chosen.includes(feature)) || standsOn(feature).some(isStudios);
+    (stockFeatures.includes(feature) && !chosen.includes(feature)) || requiredStockNames(feature).some(isStudios);
   return all.filter((feature) => !isReplaced(feature));
 }
 
@@ -319,7 +319,7 @@ function takesRowsOver(feature: Feature, from: number): boolean {
 }
 
 /** Whether `world()` added this feature, for example to notify other features about players. No author names it. */
-function isOfOurs(name: string): boolean {
+function isGeneratedFeature(name: string): boolean {
   return name.startsWith('$');
 }
 

@@ -126,7 +126,7 @@ function featuresIn(file: string, given: unknown, mayBeNone: boolean): readonly 
   if (!Array.isArray(given)) {
     throw new StartError(`${file} must export a list of features by default (${GUIDE})`);
   }
-  const features: readonly Feature[] = given.map((each) => (isInOtherWords(each) ? asFeature(each) : each));
+  const features: readonly Feature[] = given.map((each) => (usesGuaranteeField(each) ? asFeature(each) : each));
   if (mayBeNone && features.length === 0) return features;
   orRefuse(
     () => refuseUnsound(features),
@@ -135,6 +135,6 @@ function featuresIn(file: string, given: unknown, mayBeNone: boolean): readonly 
   return features;
 }
 
-function isInOtherWords(value: unknown): value is GivenFeature {
+function usesGuaranteeField(value: unknown): value is GivenFeature {
   return typeof value === 'object' && value !== null && 'guarantee' in value && !('promise' in value);
 }

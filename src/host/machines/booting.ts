@@ -62,7 +62,7 @@ const OPEN_LINKS =
   'traffic to other machines is NOT encrypted. Create certificates with `bluemarble certs`. ' +
   'To switch without downtime, see "Encrypt a running world" in docs/operate/security.md';
 
-export interface Proofs {
+export interface NodeCredentials {
   readonly key: Uint8Array;
   readonly wire: Wire;
   /** The certificate for players who connect with `wss`, if there is one. */
@@ -76,12 +76,12 @@ export interface Proofs {
  * topology file. With `letsPlain`, a node with certificates also links with nodes that have none. Throws `StartError`
  * if a file is missing or unusable.
  */
-export function openProofs(o: {
+export function loadNodeCredentials(o: {
   readonly folder: string;
   readonly topology: Topology;
   readonly name: string;
   readonly letsPlain: boolean;
-}): Proofs {
+}): NodeCredentials {
   const { folder, topology, name, letsPlain } = o;
   const { world } = topology;
   const file = `${folder}/world.key`;

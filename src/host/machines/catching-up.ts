@@ -1,6 +1,6 @@
 // Keeps a running machine up to date with node replacements and published code from other machines.
 //
-// `run.ts` owns a `Learner`, which the machine that replaces a node notifies. `run.ts` calls `takeOver` when another
+// `run.ts` owns a `TopologyAdopter`, which the machine that replaces a node notifies. `run.ts` calls `takeOver` when another
 // supervisor has new code. With each view, it calls `catchUp` and `keepUp`, in case this machine was cut off or
 // interrupted. A machine that was down catches up when it starts (`joining.ts`). `finishing.ts` notifies its nodes.
 import { unpackKept } from '../../adapters/node/kept-module.ts';
@@ -20,7 +20,7 @@ interface LearningMachine {
 }
 
 /** Adopts reported topologies one at a time, so a replacement that is reported twice is applied once. */
-export class Learner {
+export class TopologyAdopter {
   readonly #machine: LearningMachine;
   #last: Promise<unknown> = Promise.resolve();
 
@@ -45,7 +45,7 @@ export class Learner {
 }
 
 /** Adopts a newer topology from another machine. Does nothing if this machine is up to date. */
-export async function catchUp(world: ChangeableWorld, learner: Learner): Promise<void> {
+export async function catchUp(world: ChangeableWorld, learner: TopologyAdopter): Promise<void> {
   const mine = world.topology();
   const later = [...(world.machines?.reports.values() ?? [])].find(
     ({ topology }) => lineageOf(mine, topology).kind === 'earlier',

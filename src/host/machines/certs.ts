@@ -31,7 +31,7 @@ const AUTHORITY_DAYS = 7_300;
 /** A certificate is renewed when less than this share of its lifetime is left. */
 const LEFT_MIN = 1 / 3;
 
-export interface CertsWish {
+export interface CertsOptions {
   readonly topologyFile: string;
   /** The absolute path of the output folder. */
   readonly out: string;
@@ -50,7 +50,7 @@ interface Certified {
 }
 
 /** Throws `StartError` if the topology file is invalid, or if a file can't be read or written. */
-export async function makeCertificates(wish: CertsWish, terminal: Terminal): Promise<void> {
+export async function makeCertificates(wish: CertsOptions, terminal: Terminal): Promise<void> {
   const out = makeFolder(wish.out);
   const given = topologyIn(wish.topologyFile);
   const [fault] = addressFaults(given);
@@ -90,7 +90,7 @@ function topologyIn(file: string): Topology {
 }
 
 /** Returns the latest topology. Nodes may have moved to other machines since the operator wrote the file. */
-async function latestOf(given: Topology, { out, topologyFile }: CertsWish, terminal: Terminal): Promise<Topology> {
+async function latestOf(given: Topology, { out, topologyFile }: CertsOptions, terminal: Terminal): Promise<Topology> {
   const folder = `${out}/${OPERATOR}`;
   if (readJson(folder, TOPOLOGY_FILE).kind !== 'json') return given;
   const known = (await askWorld(folder)) ?? topologyIn(`${folder}/${TOPOLOGY_FILE}`);
@@ -135,7 +135,7 @@ async function authorityIn(out: string, world: string): Promise<Issued> {
 async function certify(
   authority: Issued,
   name: string,
-  o: CertsWish & { readonly folder: string; readonly topology: Topology },
+  o: CertsOptions & { readonly folder: string; readonly topology: Topology },
 ): Promise<Certified> {
   const { days, renewsAll, topology } = o;
   const folder = makeFolder(`${o.folder}/${CERTS_FOLDER}`);

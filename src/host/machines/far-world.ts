@@ -29,7 +29,7 @@ export type FarAnswer =
   | { readonly kind: 'nobody'; readonly tried: readonly string[] };
 
 /** Asks one supervisor. Throws `StartError` if the folder is damaged or the certificate has expired. */
-export async function askFar(folder: string, question: object): Promise<FarAnswer> {
+export async function askRemoteSupervisor(folder: string, question: object): Promise<FarAnswer> {
   const others = await openOthers(folder, []);
   if (others === undefined) return { kind: 'no-part' };
   const { machines, topology, caller } = others;
@@ -52,7 +52,7 @@ export interface Others {
   readonly caller: MachineCaller;
 }
 
-/** Returns `undefined` for a world on one machine. `here` lists the local nodes. Throws like `askFar`. */
+/** Returns `undefined` for a world on one machine. `here` lists the local nodes. Throws like `askRemoteSupervisor`. */
 export async function openOthers(folder: string, here?: readonly string[]): Promise<Others | undefined> {
   const [name] = certifiedIn(folder);
   const world = findWorld(folder);
@@ -80,7 +80,7 @@ function relationOf(mine: Topology, reported: Topology): Lineage['kind'] {
 }
 
 /** The result to use instead of `askFolders` in a world on one machine. */
-export const NOTHING = { reported: [], silent: [] } as const;
+export const NO_REMOTE_ANSWERS = { reported: [], silent: [] } as const;
 
 /** Asks the other machines for data on their disks. `silent` lists the hosts that didn't answer. */
 export async function askFolders(
@@ -94,7 +94,7 @@ export async function askFolders(
 }
 
 /** Prints which machines didn't answer, and returns the exit code. */
-export function whatIsMissing(silent: readonly string[], terminal: Terminal): number {
+export function reportSilentMachines(silent: readonly string[], terminal: Terminal): number {
   if (silent.length === 0) return 0;
   terminal.note(`The data on ${silent.join(', ')} is missing, because no supervisor answers there.\n`);
   return 1;

@@ -11,7 +11,7 @@ import type { Topology } from '../../services/topology/topology.ts';
 import { fetchCode } from './catching-up.ts';
 import { isCodeKept, isLater } from '../code/kept-code.ts';
 import type { MachineReport, SharedWorld } from './machine-questions.ts';
-import { Apart } from './machines.ts';
+import { MultiMachineSupervisor } from './machines.ts';
 import { basePortOf } from '../topology-file.ts';
 import type { World } from '../world-folder.ts';
 
@@ -19,7 +19,7 @@ import type { World } from '../world-folder.ts';
 const JOIN_MS_MAX = 2_000;
 
 /** The other machines' reports, by host. */
-export type Heard = ReadonlyMap<string, MachineReport>;
+export type ReportsByHost = ReadonlyMap<string, MachineReport>;
 
 export interface Joining {
   readonly folder: string;
@@ -30,7 +30,7 @@ export interface Joining {
   readonly found: World | undefined;
   /** The topology from the file given at the start. */
   readonly given: Topology | undefined;
-  readonly heard: Heard;
+  readonly heard: ReportsByHost;
 }
 
 /** A world, plus the topology and code of the other machines that answered. */
@@ -71,7 +71,7 @@ export function knownWorld({ folder, keyMark, here, found, given, heard }: Joini
  * their rules only when all machines have the new ones. So nothing has changed while another machine still runs the
  * former features.
  */
-export function asBefore(known: KnownWorld, wanted: Pick<SharedWorld, 'own' | 'stock'>): World {
+export function withFormerCode(known: KnownWorld, wanted: Pick<SharedWorld, 'own' | 'stock'>): World {
   const other = known.others?.find((each) => isSameCode(each, wanted));
   if (other === undefined) return known;
   return { ...known, ...wanted, topology: withHistory(known.topology, other.topology) };
@@ -146,7 +146,7 @@ export function askOthers(folder: string): AskOthers {
   return async ({ found, given, here }) => {
     const topology = found?.topology ?? given;
     if (topology === undefined) return undefined;
-    const apart = new Apart({ folder, topology: () => topology, here: () => here });
+    const apart = new MultiMachineSupervisor({ folder, topology: () => topology, here: () => here });
     try {
       const { keyMark, machines } = apart;
       await machines.look(JOIN_MS_MAX);

@@ -7,8 +7,8 @@ import type { PackedModule } from '../../adapters/node/kept-module.ts';
 import { StartError } from '../../adapters/node/start-error.ts';
 import type { LogEnd, Restorable, RestoreTarget } from '../../runtime/copy-restore.ts';
 import type { Topology } from '../../services/topology/topology.ts';
-import { type GroupAuditLine, type Places, storyIn, type Subject } from '../staff/audit-lines.ts';
-import { codeBesides, type PublishedCode } from '../code/kept-code.ts';
+import { type GroupAuditLine, type LogPositions, storyIn, type Subject } from '../staff/audit-lines.ts';
+import { nextMissingCode, type PublishedCode } from '../code/kept-code.ts';
 import type { DirectedFault, Network } from '../faults/network.ts';
 import { NODE_ACTIONS, type NodeAction, type NodeControl } from '../node-process.ts';
 import {
@@ -29,7 +29,7 @@ import { findWorld } from '../world-folder.ts';
 export type MachineQuestion =
   /** The answer is a `MachineReport`. */
   | { readonly kind: 'machine' }
-  /** The answer to this kind and the following ones is `Did`. */
+  /** The answer to this kind and the following ones is `MachineAck`. */
   | { readonly kind: 'act'; readonly node: string; readonly action: NodeAction }
   /** Passes a message to the node's process. The message is lost if the node isn't running. */
   | { readonly kind: 'tell'; readonly node: string; readonly message: object }
@@ -47,7 +47,7 @@ export type MachineQuestion =
 
 /** A request about data that only one machine has on its disks. The answer is a `MachineAnswer`. */
 export type FolderQuestion =
-  | { readonly kind: 'books'; readonly subject: Subject; readonly after: Places }
+  | { readonly kind: 'books'; readonly subject: Subject; readonly after: LogPositions }
   /** Lists the checkpoints of the named region, or of all regions. */
   | { readonly kind: 'checkpoints'; readonly region?: string | undefined }
   /** Reports what `restore` would restore on that machine, and changes nothing. */
@@ -72,7 +72,7 @@ export type MachineAnswer =
   /** `code` is `undefined` if the asker already has every version. */
   | { readonly kind: 'code'; readonly code: PackedModule | undefined };
 
-export interface Did {
+export interface MachineAck {
   readonly kind: 'did';
   readonly done: boolean;
 }
@@ -118,7 +118,7 @@ export interface AskedMachine {
 export async function answerMachine(
   here: AskedMachine,
   asked: unknown,
-): Promise<MachineReport | Did | MachineAnswer | undefined> {
+): Promise<MachineReport | MachineAck | MachineAnswer | undefined> {
   if (typeof asked !== 'object' || asked === null || !('kind' in asked)) return undefined;
   const question = asked as MachineQuestion | FolderQuestion;
   switch (question.kind) {
@@ -171,7 +171,7 @@ async function found(folder: string, question: FolderQuestion): Promise<MachineA
         setCopiesAside(folder, question.region);
         return { kind: 'set-aside' };
       case 'code':
-        return { kind: 'code', code: codeBesides(folder, question.known) };
+        return { kind: 'code', code: nextMissingCode(folder, question.known) };
     }
   } catch (cause) {
     if (!(cause instanceof StartError)) throw cause;
@@ -193,6 +193,6 @@ async function act(nodeControl: NodeControl | undefined, action: string): Promis
   return (await nodeControl[known]()) !== false;
 }
 
-function did(done: boolean): Did {
+function did(done: boolean): MachineAck {
   return { kind: 'did', done };
 }

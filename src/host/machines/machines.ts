@@ -17,7 +17,7 @@ import { lineageOf } from '../../services/topology/lineage.ts';
 import { ageOf, OPERATOR_PORT, type Topology } from '../../services/topology/topology.ts';
 import { commonLevel } from '../code/code-levels.ts';
 import { isLater, type PublishedCode } from '../code/kept-code.ts';
-import type { Did, MachineQuestion, MachineReport } from './machine-questions.ts';
+import type { MachineAck, MachineQuestion, MachineReport } from './machine-questions.ts';
 import type { NodeAction, NodeControl } from '../node-process.ts';
 import type { NodeFacts } from '../status/view.ts';
 import { KEY_FILE } from '../world-folder.ts';
@@ -213,7 +213,7 @@ function silenceOf(reply: Awaited<ReturnType<MachineCaller['ask']>>): Silence {
 }
 
 function isDone(answer: unknown): boolean {
-  return (answer as Did | null | undefined)?.done === true;
+  return (answer as MachineAck | null | undefined)?.done === true;
 }
 
 export interface ApartOptions {
@@ -224,7 +224,7 @@ export interface ApartOptions {
 }
 
 /** Holds a supervisor's extra parts in a world on several machines: certificates, the other machines and a server. */
-export class Apart {
+export class MultiMachineSupervisor {
   readonly machines: Machines;
   readonly keyMark: string;
   readonly #options: ApartOptions;

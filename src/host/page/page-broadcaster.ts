@@ -22,7 +22,7 @@ import { NEWEST_PARCELS_MAX, newestParcels } from '../../demo/land.ts';
 import { nameOf, ownerOfName } from '../../system/names.ts';
 import { worldName } from '../../world/names/world-name.ts';
 import type { NodeView, Sample } from '../status/view.ts';
-import { farthestCopies, isSagas } from '../status/audits.ts';
+import { mostAdvancedCopies, isSagas } from '../status/audits.ts';
 import type { Watch } from '../status/watch.ts';
 import { repeat } from '../waits.ts';
 import { CopyReader, SHARE_EVERY_MS, Shares } from './ask-node.ts';
@@ -202,7 +202,7 @@ export class PageBroadcaster implements PlayerListener {
 }
 
 function auditFacts(audits: Sample['audits']): readonly AuditFact[] {
-  const copies = farthestCopies([...audits.values()].flatMap(({ groups }) => groups));
+  const copies = mostAdvancedCopies([...audits.values()].flatMap(({ groups }) => groups));
   return copies.flatMap(({ group: log, facts }) =>
     Object.entries(facts).map(([call, value]) => ({ log, call, value })),
   );

@@ -56,7 +56,7 @@ function exchangeIn(
 export type Statuses = ReadonlyMap<string, NodeStatus>;
 
 /** Returns the nodes that have an older topology, and need the current one. */
-export function toTeach(topology: Topology, statuses: Statuses): readonly string[] {
+export function nodesWithOldTopology(topology: Topology, statuses: Statuses): readonly string[] {
   const age = ageOf(topology);
   return [...statuses].flatMap(([name, { replaced = age }]) => (replaced < age ? [name] : []));
 }
@@ -64,7 +64,7 @@ export function toTeach(topology: Topology, statuses: Statuses): readonly string
 /**
  * Returns the nodes of an earlier release that lack a link to a running node. Only a restart updates their topology.
  */
-export function unawareIn(topology: Topology, statuses: Statuses): readonly string[] {
+export function nodesNeedingRestart(topology: Topology, statuses: Statuses): readonly string[] {
   if (ageOf(topology) === 0) return [];
   // A retired node may still run on a machine that was cut off.
   const running = topology.nodes.flatMap(({ id, name }) => (statuses.get(name)?.node === id ? [id] : []));
@@ -82,7 +82,7 @@ export function awaitedTroubles(
 ): readonly TroubleView[] {
   const exchanges = exchangesIn(topology, known);
   if (exchanges.length === 0) return [];
-  const unaware = unawareIn(topology, known.statuses).map((node) => troubleOf(node, UNAWARE));
+  const unaware = nodesNeedingRestart(topology, known.statuses).map((node) => troubleOf(node, UNAWARE));
   const awaited = topology.nodes.flatMap((plan): readonly TroubleView[] => {
     const groups = exchanges.filter(({ come }) => come.includes(plan)).map(({ group }) => group);
     if (groups.length === 0) return [];
@@ -126,7 +126,7 @@ export interface StrandedGroup {
 }
 
 /** Returns the groups that have no leader and no answering majority. A group with its log in etcd needs no majority. */
-export function strandedIn({ groups, nodes }: Topology, statuses: Statuses): readonly StrandedGroup[] {
+export function groupsWithoutMajority({ groups, nodes }: Topology, statuses: Statuses): readonly StrandedGroup[] {
   return groups.flatMap((plan) => {
     const answering = answeringOf(plan, statuses);
     const survivors = answering.filter(({ isBlank }) => !isBlank);
@@ -157,10 +157,15 @@ export interface TakeOver {
 export function takeOversIn(topology: Topology, all: Statuses): readonly TakeOver[] {
   const { lost = [] } = topology;
   const statuses = withoutLostIn(topology, all);
-  if (lost.length === 0 || toTeach(topology, statuses).length > 0 || unteachableIn(statuses).length > 0) return [];
+  if (
+    lost.length === 0 ||
+    nodesWithOldTopology(topology, statuses).length > 0 ||
+    nodesOfEarlierRelease(statuses).length > 0
+  )
+    return [];
   // A stale login would get the number of a lost player.
   if ([...statuses.values()].some(({ staleLogIns = 0 }) => staleLogIns > 0)) return [];
-  return strandedIn(topology, statuses).flatMap(({ group, silent, survivors: [first] }) => {
+  return groupsWithoutMajority(topology, statuses).flatMap(({ group, silent, survivors: [first] }) => {
     if (first === undefined || silent.some(({ id }) => !lost.includes(id))) return [];
     return [{ group, node: first.node, lost: silent.map(({ id }) => id) }];
   });
@@ -172,7 +177,7 @@ export function withoutLostIn({ lost = [], retired = [] }: Topology, statuses: S
 }
 
 /** Returns the nodes of an earlier release. They would still accept lost nodes, and don't report how much they have. */
-export function unteachableIn(statuses: Statuses): readonly string[] {
+export function nodesOfEarlierRelease(statuses: Statuses): readonly string[] {
   return [...statuses].flatMap(([name, { replaced }]) => (replaced === undefined ? [name] : []));
 }
 

@@ -51,13 +51,13 @@ export interface ChangeableWorld {
   readonly home?: WorldHome;
   event(text: string): void;
   /** The same lock serves for as long as the world runs. */
-  readonly inHand: InHand;
+  readonly inHand: OperationLock;
   /** Whether the world is shutting down. No change is started or awaited then. */
   isEnding(): boolean;
 }
 
 /** A lock that allows one operation at a time, such as a change of a group's members. */
-export class InHand {
+export class OperationLock {
   #work: string | undefined;
 
   /** A clause that describes the operation in progress. */
@@ -88,7 +88,7 @@ export class InHand {
 }
 
 /** Polls until `holds` is true, the time is up or the world stops. Returns whether `holds` became true. */
-export async function pauseIn(
+export async function pollUntil(
   world: ChangeableWorld,
   durationMs: number,
   holds: () => boolean | Promise<boolean>,

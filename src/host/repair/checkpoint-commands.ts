@@ -7,8 +7,8 @@ import { systemClock } from '../../adapters/node/clock.ts';
 import type { Terminal } from '../../adapters/node/terminal.ts';
 import type { LogEnd, RestoreTarget } from '../../runtime/copy-restore.ts';
 import { nodePlan } from '../../services/topology/topology.ts';
-import { ask, type AskOptions, type Doors, EXIT_NOT_DONE, EXIT_USAGE, refuse } from '../ask.ts';
-import { askFolders, NOTHING, openOthers, type Others, whatIsMissing } from '../machines/far-world.ts';
+import { ask, type AskOptions, type CommandPorts, EXIT_NOT_DONE, EXIT_USAGE, refuse } from '../ask.ts';
+import { askFolders, NO_REMOTE_ANSWERS, openOthers, type Others, reportSilentMachines } from '../machines/far-world.ts';
 import { printResult } from '../lines.ts';
 import type { FolderQuestion, MachineAnswer } from '../machines/machine-questions.ts';
 import { addressesOf } from '../machines/machines.ts';
@@ -37,21 +37,21 @@ export async function listAll({ folder, region, isJson }: RegionOptions, termina
   const unknown = others && unknownName(others.topology, region === undefined ? {} : { region });
   if (unknown !== undefined) throw new StartError(unknown);
   const { reported, silent } =
-    others === undefined ? NOTHING : await askFolders(others, { kind: 'checkpoints', region });
+    others === undefined ? NO_REMOTE_ANSWERS : await askFolders(others, { kind: 'checkpoints', region });
   const here = others === undefined || findWorld(folder) !== undefined ? checkpointsOf(folder, region) : [];
   const all = [...here, ...reported.flatMap((found) => (found.kind === 'checkpoints' ? found.copies : []))];
   printResult(terminal, isJson, all.map(shown), all.flatMap(lines));
   const isWhole = all.every(({ files }) => files.every(({ condition }) => condition === 'whole'));
-  return whatIsMissing(silent, terminal) === 0 && isWhole ? 0 : 1;
+  return reportSilentMachines(silent, terminal) === 0 && isWhole ? 0 : 1;
 }
 
-export interface RestoreWish extends AskOptions {
+export interface RestoreRequest extends AskOptions {
   readonly region: string;
   readonly target: RestoreTarget;
   readonly isForced: boolean;
 }
 
-export async function restore(wish: RestoreWish, terminal: Terminal): Promise<number> {
+export async function restore(wish: RestoreRequest, terminal: Terminal): Promise<number> {
   const { folder, region, target, isForced } = wish;
   const others = await openOthers(folder, []);
   if (others !== undefined) {
@@ -95,7 +95,7 @@ export async function restore(wish: RestoreWish, terminal: Terminal): Promise<nu
 }
 
 function reportRestored(
-  { region, isJson }: RestoreWish,
+  { region, isJson }: RestoreRequest,
   { sequence, timeMs, goesOnAt, aside, jobs }: Extract<Restored, { kind: 'restored' }>,
   terminal: Terminal,
 ): void {
@@ -171,7 +171,11 @@ interface RestoredApart {
  * Invariants: nothing changes before all machines with copies have answered. The log continues after the end of every
  * copy, so no log position is used twice.
  */
-async function restoreApart(wish: RestoreWish, others: Others, { terminal, clock }: Doors): Promise<RestoredApart> {
+async function restoreApart(
+  wish: RestoreRequest,
+  others: Others,
+  { terminal, clock }: CommandPorts,
+): Promise<RestoredApart> {
   const untouched = (sentence: string, code: number = EXIT_NOT_DONE): RestoredApart => {
     terminal.note(`${sentence}\n`);
     return { restored: undefined, code };
@@ -257,7 +261,10 @@ function nearest(
  * Waits until the restored copy leads. A former primary leads by itself. Any other copy needs a forced promotion,
  * because most copies are empty.
  */
-async function settle(wish: RestoreWish, { clock, terminal, node }: Doors & { readonly node: string }): Promise<void> {
+async function settle(
+  wish: RestoreRequest,
+  { clock, terminal, node }: CommandPorts & { readonly node: string },
+): Promise<void> {
   const { region } = wish;
   await pauseUntil(clock, PRIMARY_MS_MAX, async () => {
     const answer = await ask(wish, { kind: 'status' }, terminal);

@@ -7,8 +7,14 @@
 import type { NodeId } from '../../base/id.ts';
 import { majority } from '../../base/quorum.ts';
 import { ageOf } from '../../services/topology/topology.ts';
-import { exchangesIn, type Statuses, takeOversIn, toTeach, unawareIn } from './awaited-members.ts';
-import { type ChangeableWorld, notify, pauseIn } from './changeable-world.ts';
+import {
+  exchangesIn,
+  type Statuses,
+  takeOversIn,
+  nodesWithOldTopology,
+  nodesNeedingRestart,
+} from './awaited-members.ts';
+import { type ChangeableWorld, notify, pollUntil } from './changeable-world.ts';
 import type { WorldView } from '../status/view.ts';
 
 /** A node is ready within seconds, but a copy may be slow to catch up. */
@@ -21,7 +27,7 @@ export interface FinishableWorld extends ChangeableWorld {
   isFirst(): boolean;
 }
 
-export class Finishing {
+export class ReplacementDriver {
   readonly #world: FinishableWorld;
   /** The restarted nodes of earlier releases, each with the age of the topology that it restarted for. */
   readonly #restarted = new Set<string>();
@@ -36,7 +42,8 @@ export class Finishing {
     if (world.isEnding()) return;
     const topology = world.topology();
     const { statuses } = world.latest();
-    for (const name of toTeach(topology, statuses)) world.nodeControl(name)?.notify({ kind: 'topology', topology });
+    for (const name of nodesWithOldTopology(topology, statuses))
+      world.nodeControl(name)?.notify({ kind: 'topology', topology });
     for (const { group, node, lost } of takeOversIn(topology, statuses))
       notify(world, node, { kind: 'take-over', group, nodes: lost });
     const running = [...statuses.values()].map(({ node }) => node);
@@ -52,7 +59,7 @@ export class Finishing {
   #exchange(group: string, next: readonly NodeId[]): void {
     const world = this.#world;
     const { statuses } = world.latest();
-    const unaware = unawareIn(world.topology(), statuses);
+    const unaware = nodesNeedingRestart(world.topology(), statuses);
     const members = [...statuses].flatMap(([name, { groups, node }]) => {
       const role = groups.find((each) => each.group === group)?.role;
       return role === undefined ? [] : [{ name, node, role, isAware: !unaware.includes(name) }];
@@ -70,12 +77,12 @@ export class Finishing {
     const topology = world.topology();
     const keyOf = (name: string): string => `${name} ${ageOf(topology)}`;
     const isNext = (name: string): boolean => !this.#restarted.has(keyOf(name)) && canSpare(view, name);
-    const name = unawareIn(topology, statuses).find(isNext);
+    const name = nodesNeedingRestart(topology, statuses).find(isNext);
     if (name === undefined || !world.isFirst() || world.inHandElsewhere?.() !== undefined) return;
     await world.inHand.during(`${name} starts again to learn of a replaced node`, async () => {
       this.#restarted.add(keyOf(name));
       await world.nodeControl(name)?.restart();
-      await pauseIn(world, STEADY_MS_MAX, async () => isSteadyAfter(await world.view(), name));
+      await pollUntil(world, STEADY_MS_MAX, async () => isSteadyAfter(await world.view(), name));
     });
   }
 }

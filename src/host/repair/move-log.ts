@@ -36,7 +36,7 @@ export function beginLogMove(world: ChangeableWorld, name: string, to: LogHome):
   return { done: true, text: `${work}: \`bluemarble status\` shows it until it is done` };
 }
 
-interface Way {
+interface LogMove {
   readonly group: GroupPlan;
   readonly to: LogHome;
   readonly topology: Topology;
@@ -44,7 +44,7 @@ interface Way {
 }
 
 /** Moves the log, and returns a sentence about the result. */
-async function carry(world: ChangeableWorld, way: Way): Promise<string> {
+async function carry(world: ChangeableWorld, way: LogMove): Promise<string> {
   const { clock } = world;
   const { group, to, topology, home } = way;
   const stays = `the log of ${group.name} stays where it is`;

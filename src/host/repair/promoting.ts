@@ -7,8 +7,8 @@ import { invariant } from '../../base/errors.ts';
 import { majority } from '../../base/quorum.ts';
 import { rewindByLoss } from '../../services/topology/rewind.ts';
 import type { NodePlan, Topology } from '../../services/topology/topology.ts';
-import { type StrandedGroup, keepingSessionsIn, strandedIn, withoutLostIn } from './awaited-members.ts';
-import { type ChangeableWorld, type ChangeResult, pauseIn } from './changeable-world.ts';
+import { type StrandedGroup, keepingSessionsIn, groupsWithoutMajority, withoutLostIn } from './awaited-members.ts';
+import { type ChangeableWorld, type ChangeResult, pollUntil } from './changeable-world.ts';
 import { failedCopies } from '../status/lone-primaries.ts';
 import type { NodeView, RegionView, WorldView } from '../status/view.ts';
 import { pauseUntil } from '../waits.ts';
@@ -118,7 +118,7 @@ async function rescue(world: ChangeableWorld, { group, node, acceptLoss }: Rescu
   const { groups, nodes } = await world.view();
   const topology = world.topology();
   const statuses = withoutLostIn(topology, world.latest?.().statuses ?? new Map());
-  const stranded = strandedIn(topology, statuses);
+  const stranded = groupsWithoutMajority(topology, statuses);
   const wanted = stranded.find((each) => each.group === group);
   const leader = groups.find((each) => each.group === group)?.leader;
   if (leader !== undefined)
@@ -155,7 +155,7 @@ async function goOnWithout(
   );
   const rescued = concerned.filter(({ survivors }) => survivors.length > 0).map(({ group }) => group);
   const leaders = new Map<string, string>();
-  const isDone = await pauseIn(world, RESCUE_MS_MAX, async () => {
+  const isDone = await pollUntil(world, RESCUE_MS_MAX, async () => {
     for (const { group, leader } of (await world.view()).groups) if (leader !== undefined) leaders.set(group, leader);
     return rescued.every((group) => leaders.has(group));
   });

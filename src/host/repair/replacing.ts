@@ -10,7 +10,7 @@ import { replaceNode } from '../../services/topology/replacement.ts';
 import type { NodePlan, Topology } from '../../services/topology/topology.ts';
 import { placement } from '../../system/placement.ts';
 import { exchangesIn } from './awaited-members.ts';
-import { type ChangeableWorld, leaderOf, pauseIn } from './changeable-world.ts';
+import { type ChangeableWorld, leaderOf, pollUntil } from './changeable-world.ts';
 import type { NodeCondition, RegionView, WorldView } from '../status/view.ts';
 
 /** Most states transfer faster. After this, the replacement continues in the background, and another may start. */
@@ -45,10 +45,10 @@ export async function beginReplacement(
   }
   let isTold = false;
   const reported = begun.reported.then(() => (isTold = true));
-  void seeThrough(world, { ...begun, reported })
+  void followReplacement(world, { ...begun, reported })
     .catch((cause: unknown) => world.event(`${name} is replaced, and what is left was not seen: ${String(cause)}`))
     .finally(() => inHand.release());
-  await pauseIn(world, TOLD_MS_MAX, () => isTold);
+  await pollUntil(world, TOLD_MS_MAX, () => isTold);
   return undefined;
 }
 
@@ -75,7 +75,7 @@ function adoptSuccessor(world: ChangeableWorld, name: string, host: string | und
 }
 
 /** Follows the replacement to its end. Reports its progress and any unfinished steps as events. */
-async function seeThrough(world: ChangeableWorld, { id, old, reported, topology }: Replacement): Promise<void> {
+async function followReplacement(world: ChangeableWorld, { id, old, reported, topology }: Replacement): Promise<void> {
   const { name } = old;
   await reported;
   // The supervisor of another machine may have started it already.
@@ -88,7 +88,7 @@ async function seeThrough(world: ChangeableWorld, { id, old, reported, topology 
     world.event(`${name} has the new identity ${id}, and no supervisor at ${at} runs it: ${how}`);
     return;
   }
-  await pauseIn(world, CHANGE_MS_MAX, async () => {
+  await pollUntil(world, CHANGE_MS_MAX, async () => {
     await world.view();
     return isAway(world, id) || groupsWithout(world, id).length === 0;
   });
@@ -115,7 +115,7 @@ function groupsWithout(world: ChangeableWorld, id: NodeId): readonly string[] {
 
 /** Waits until the new copy has caught up with the region's primary. */
 async function filled(world: ChangeableWorld, region: string, name: string): Promise<void> {
-  const isDone = await pauseIn(world, CHANGE_MS_MAX, async () => {
+  const isDone = await pollUntil(world, CHANGE_MS_MAX, async () => {
     const placed = (await world.view()).regions.find((each) => each.region === region);
     return placed?.copies.some((copy) => copy.name === name && copy.isHealthy) === true;
   });
@@ -147,7 +147,7 @@ export async function replacementHindrance(world: ChangeableWorld, name: string)
   for (const group of concerned(world.topology(), plan)) {
     // If the dead node was the leader, an election is running now.
     const isLed = async (): Promise<boolean> => (await leaderOf(world, group)) !== undefined;
-    if (await pauseIn(world, ELECTION_MS_MAX, isLed)) continue;
+    if (await pollUntil(world, ELECTION_MS_MAX, isLed)) continue;
     return (
       `Can't replace this node yet, because ${group} has no leader. Start most of its members. If they are gone for good, ` +
       `\`bluemarble promote ${group} NODE\` first says what you would lose without them.`

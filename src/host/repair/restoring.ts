@@ -56,7 +56,7 @@ export interface WaitingJobs {
   readonly unasked: number;
 }
 
-export interface Wanted {
+export interface RestoreOptions {
   readonly target: RestoreTarget;
   /** The world's code, from `codeIn`. */
   readonly code: WorldCode;
@@ -106,15 +106,15 @@ export function holdersOf(folder: string, region: string): readonly string[] {
  * Returns what `restoreRegion` would restore. It only reads, and nodes may be running. If a listed file is gone before
  * it's read, that file was obsolete.
  */
-export function findRestorable(folder: string, region: string, wanted: Wanted): Restorable {
-  return whileWritten(() => {
+export function findRestorable(folder: string, region: string, wanted: RestoreOptions): Restorable {
+  return retryIfFileVanishes(() => {
     const world = worldIn(folder);
     return findIn(world, regionIn(world, region), wanted);
   });
 }
 
 /** Retries `look` if a running node deleted an obsolete file meanwhile. */
-export function whileWritten<Found>(look: () => Found): Found {
+export function retryIfFileVanishes<Found>(look: () => Found): Found {
   for (let looks = 1; ; looks++) {
     try {
       return look();
@@ -129,7 +129,7 @@ export function whileWritten<Found>(look: () => Found): Found {
  * Writes the newest state at or before the target into all copies. Throws `StartError` if one of their nodes runs, or
  * if a folder belongs to another node.
  */
-export function restoreRegion(folder: string, region: string, wanted: Wanted): Restored {
+export function restoreRegion(folder: string, region: string, wanted: RestoreOptions): Restored {
   const world = worldIn(folder);
   const plan = regionIn(world, region);
   const copies = copiesOf(world, plan);
@@ -161,7 +161,7 @@ export function restoreRegion(folder: string, region: string, wanted: Wanted): R
   }
 }
 
-function findIn(world: World, plan: RegionPlan, { target, code, beyond }: Wanted): Restorable {
+function findIn(world: World, plan: RegionPlan, { target, code, beyond }: RestoreOptions): Restorable {
   const { topology } = world;
   const name = { number: plan.number, name: plan.name, world: topology.world };
   return findState(name, {

@@ -1,14 +1,14 @@
 // `bluemarble appeals`: lists and decides the appeals of banned and muted players, who ask for a second review.
 import type { ShownAppeal } from '../../system/appeals.ts';
-import { type AskOptions, type Doors, EXIT_NOT_DONE } from '../ask.ts';
-import { doneAsOperator, worldIn } from './calls.ts';
-import { called, namesOf } from './cases.ts';
+import { type AskOptions, type CommandPorts, EXIT_NOT_DONE } from '../ask.ts';
+import { callOrReport, worldIn } from './calls.ts';
+import { playerLabel, namesOf } from './cases.ts';
 import { formatDuration } from '../duration.ts';
 import { plainText, printResult, untilWhen } from '../lines.ts';
 
-export async function listAppeals({ folder, isJson }: AskOptions, doors: Doors): Promise<number> {
+export async function listAppeals({ folder, isJson }: AskOptions, doors: CommandPorts): Promise<number> {
   const world = worldIn(folder, doors.terminal);
-  const answer = world && (await doneAsOperator(world, { call: 'moderation.appeals', args: { player: null } }, doors));
+  const answer = world && (await callOrReport(world, { call: 'moderation.appeals', args: { player: null } }, doors));
   if (world === undefined || answer === undefined) return EXIT_NOT_DONE;
   const { open, appeals } = answer.value as { readonly open: number; readonly appeals: readonly ShownAppeal[] };
   const names = await namesOf(
@@ -18,7 +18,7 @@ export async function listAppeals({ folder, isJson }: AskOptions, doors: Doors):
   );
   const nowMs = doors.clock.wallMs();
   const lines = appeals.flatMap(({ appeal, kind, player, reason, by, untilMs, report, text, atMs }) => [
-    `${appeal}  ${called(player, names)}  ${kind} by ${plainText(by)} ${untilWhen(untilMs)}: ${plainText(reason)}${report === null ? '' : ` (report ${report})`}`,
+    `${appeal}  ${playerLabel(player, names)}  ${kind} by ${plainText(by)} ${untilWhen(untilMs)}: ${plainText(reason)}${report === null ? '' : ` (report ${report})`}`,
     `    ${formatDuration(nowMs - atMs)} ago: "${plainText(text)}"`,
   ]);
   const more = open > appeals.length ? [`and ${open - appeals.length} newer ones`] : [];
@@ -39,10 +39,14 @@ export interface Decision {
   readonly answer: string;
 }
 
-export async function decideAppeal(decision: Decision, { folder, isJson }: AskOptions, doors: Doors): Promise<number> {
+export async function decideAppeal(
+  decision: Decision,
+  { folder, isJson }: AskOptions,
+  doors: CommandPorts,
+): Promise<number> {
   const { appeal, isAccepted, answer } = decision;
   const world = worldIn(folder, doors.terminal);
-  const listed = world && (await doneAsOperator(world, { call: 'moderation.appeals', args: { player: null } }, doors));
+  const listed = world && (await callOrReport(world, { call: 'moderation.appeals', args: { player: null } }, doors));
   if (world === undefined || listed === undefined) return EXIT_NOT_DONE;
   const found = (listed.value as { readonly appeals: readonly ShownAppeal[] }).appeals.find(
     (each) => each.appeal === appeal,
@@ -51,7 +55,7 @@ export async function decideAppeal(decision: Decision, { folder, isJson }: AskOp
     doors.terminal.note(`There is no open appeal ${appeal}. \`bluemarble appeals\` lists the oldest that are.\n`);
     return EXIT_NOT_DONE;
   }
-  const isDecided = await doneAsOperator(
+  const isDecided = await callOrReport(
     world,
     { call: 'moderation.decideAppeal', args: { ...decision, player: found.player }, why: answer },
     doors,

@@ -20,7 +20,7 @@ export interface GroupAuditLine extends AuditLine {
 }
 
 /** For each log, the last position to skip. */
-export type Places = Readonly<Record<string, number>>;
+export type LogPositions = Readonly<Record<string, number>>;
 
 /** Returns one line for each command about the subject, without duplicates, sorted by time and log position. */
 export function storyOf({ kind, id }: Subject, lines: Iterable<GroupAuditLine>): readonly GroupAuditLine[] {
@@ -49,7 +49,7 @@ interface Leg {
  * Removes transfers between the economy's shards, because the goods keep their owner and players don't see them. A
  * transfer that hasn't arrived yet stays.
  */
-export function withoutJourneys(story: readonly GroupAuditLine[]): readonly GroupAuditLine[] {
+export function withoutShardTransfers(story: readonly GroupAuditLine[]): readonly GroupAuditLine[] {
   const legs = new Map<string, Leg[]>();
   for (const { group, atMs, moves } of story) {
     for (const move of moves) {
@@ -97,7 +97,7 @@ export interface Story {
 }
 
 /** Reads the audit logs of all global nodes on this machine. The result is empty if the folder has no world. */
-export function storyIn(folder: string, subject: Subject, after: Places = {}): Story {
+export function storyIn(folder: string, subject: Subject, after: LogPositions = {}): Story {
   const world = findWorld(folder);
   const nodes = world?.topology.nodes.filter(({ name, kind }) => kind === 'global' && isHere(world, name)) ?? [];
   // A node that is being replaced briefly has no folder.
@@ -108,7 +108,7 @@ export function storyIn(folder: string, subject: Subject, after: Places = {}): S
 }
 
 /** Yields all audit lines in these node folders, or only those after the given positions. */
-export function* linesOfNodes(folders: readonly string[], after: Places = {}): Generator<GroupAuditLine> {
+export function* linesOfNodes(folders: readonly string[], after: LogPositions = {}): Generator<GroupAuditLine> {
   for (const folder of folders) {
     for (const { group, line } of readAuditLog(folder, (log) => after[log])) yield { group, ...line };
   }

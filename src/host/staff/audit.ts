@@ -9,17 +9,17 @@ import type { Topology } from '../../services/topology/topology.ts';
 import { done } from '../../base/errors.ts';
 import type { Archive, LoggedLine } from '../../runtime/ports.ts';
 import { SERVICE_SESSIONS } from '../../wire/command.ts';
-import { type AskOptions, type Doors, EXIT_NOT_DONE, EXIT_USAGE } from '../ask.ts';
+import { type AskOptions, type CommandPorts, EXIT_NOT_DONE, EXIT_USAGE } from '../ask.ts';
 import {
   describeMove,
   type GroupAuditLine,
-  type Places,
+  type LogPositions,
   storyIn,
   storyOf,
   type Subject,
-  withoutJourneys,
+  withoutShardTransfers,
 } from './audit-lines.ts';
-import { askFolders, NOTHING, openOthers, type Others, whatIsMissing } from '../machines/far-world.ts';
+import { askFolders, NO_REMOTE_ANSWERS, openOthers, type Others, reportSilentMachines } from '../machines/far-world.ts';
 import { playerMeant } from './find-player.ts';
 import { printResult } from '../lines.ts';
 import { LOOKS, STAFF_CALLS } from '../../wire/staff-records.ts';
@@ -33,7 +33,7 @@ const IDS_SHOWN_MAX = 4;
 const BY_ITSELF: Readonly<Record<string, string>> = { time: 'by time', '': 'by an event' };
 
 /** An audit line, with the staff call that caused it. */
-export interface ToldLine extends GroupAuditLine {
+export interface AuditLineWithStaff extends GroupAuditLine {
   readonly staff?: StaffCall;
 }
 
@@ -46,7 +46,7 @@ export interface AuditWish {
 export async function showAudit(
   { kind, of }: AuditWish,
   { folder, isJson }: AskOptions,
-  doors: Doors,
+  doors: CommandPorts,
 ): Promise<number> {
   const { terminal } = doors;
   const world = findWorld(folder);
@@ -64,7 +64,7 @@ export async function showAudit(
   );
   const none = `The audit log has nothing about ${kind}${subject.kind === 'staff' ? '' : ` ${subject.id}`}.`;
   printResult(terminal, isJson, told, told.length === 0 ? [none] : told.map(textOf));
-  return whatIsMissing(silent, terminal);
+  return reportSilentMachines(silent, terminal);
 }
 
 /** Merges the audit logs of all machines with the archive. `silent` lists the machines that didn't answer. */
@@ -76,13 +76,13 @@ export async function storyAbout(
     topology,
   }: { readonly folder: string; readonly others: Others | undefined; readonly topology: Topology | undefined },
   terminal: Terminal,
-): Promise<{ readonly told: readonly ToldLine[]; readonly silent: readonly string[] }> {
+): Promise<{ readonly told: readonly AuditLineWithStaff[]; readonly silent: readonly string[] }> {
   const { lines, after, staff: archived } = await archivedStory(subject, { folder, topology }, terminal);
   const { reported, silent } =
-    others === undefined ? NOTHING : await askFolders(others, { kind: 'books', subject, after });
+    others === undefined ? NO_REMOTE_ANSWERS : await askFolders(others, { kind: 'books', subject, after });
   const elsewhere = reported.flatMap((found) => (found.kind === 'books' ? [found] : []));
   const here = storyIn(folder, subject, after);
-  const story = withoutJourneys(
+  const story = withoutShardTransfers(
     storyOf(
       subject,
       [here, ...elsewhere].reduce((all, found) => [...all, ...found.lines], lines),
@@ -97,7 +97,7 @@ export async function storyAbout(
 async function subjectOf(
   { kind, of = '' }: AuditWish,
   world: World | undefined,
-  doors: Doors,
+  doors: CommandPorts,
 ): Promise<Subject | number> {
   if (kind === 'staff') return { kind, id: 0 };
   const number = Number(/^#?(\d{1,15})$/.exec(of)?.[1] ?? 0);
@@ -111,10 +111,13 @@ async function subjectOf(
 }
 
 /** Attaches each staff call to the lines that it caused. A call that moved nothing gets its own line. */
-export function withStaff(story: readonly GroupAuditLine[], staff: readonly StaffCall[]): readonly ToldLine[] {
+export function withStaff(
+  story: readonly GroupAuditLine[],
+  staff: readonly StaffCall[],
+): readonly AuditLineWithStaff[] {
   const byCommand = new Map(staff.flatMap((call) => (call.command === '' ? [] : [[call.command, call] as const])));
   const shown = new Set<StaffCall>();
-  const told = story.map((line): ToldLine => {
+  const told = story.map((line): AuditLineWithStaff => {
     const call = byCommand.get(line.commandId);
     if (call === undefined) return line;
     shown.add(call);
@@ -122,7 +125,7 @@ export function withStaff(story: readonly GroupAuditLine[], staff: readonly Staf
   });
   const others = staff
     .filter((call) => !shown.has(call))
-    .map((call): ToldLine => {
+    .map((call): AuditLineWithStaff => {
       return {
         group: '',
         order: 0,
@@ -141,7 +144,7 @@ interface ArchivedStory {
   readonly lines: readonly GroupAuditLine[];
   readonly staff: readonly StaffCall[];
   /** The audit logs can be skipped up to these positions. */
-  readonly after: Places;
+  readonly after: LogPositions;
 }
 
 /** Returns an empty story if the world has no archive, or it doesn't answer. The audit logs then supply everything. */
@@ -203,7 +206,7 @@ async function archivedStaff(
 }
 
 /** Formats a line for the terminal. */
-export function textOf({ group, order, atMs, call, player, commandId, moves, staff }: ToldLine): string {
+export function textOf({ group, order, atMs, call, player, commandId, moves, staff }: AuditLineWithStaff): string {
   if (staff !== undefined && moves.length === 0) return staffLine(staff);
   const by = BY_ITSELF[call] ?? `${call}${player === 0 ? '' : ` by player ${player}`}`;
   const ids = commandId === '' ? [] : commandId.split(' ');

@@ -15,7 +15,7 @@ import { issueKey, KEY_CALLS_MAX, KEY_NAME_MAX } from '../../services/outside/se
 import type { NodePlan } from '../../services/topology/topology.ts';
 import { CALL_PATH, CALLS_PATH, ID_HEADER, type StaffAnswer, statusOfRefusal } from '../../wire/outside-call.ts';
 import type { Preview } from '../../wire/preview.ts';
-import { type AskOptions, type Doors, EXIT_NOT_DONE, EXIT_USAGE, noWorld } from '../ask.ts';
+import { type AskOptions, type CommandPorts, EXIT_NOT_DONE, EXIT_USAGE, noWorld } from '../ask.ts';
 import { describeMove } from './audit-lines.ts';
 import { readStock } from './described-features.ts';
 import { missingStock } from '../stock-in-world.ts';
@@ -54,7 +54,7 @@ const BLIND_REFUSALS: readonly string[] = [
 /** This many random bytes make a call's ID unique. */
 const ID_BYTES = 12;
 
-export interface CallWish {
+export interface CallRequest {
   /** `feature.call`. */
   readonly call: string;
   /** The arguments as JSON, or `undefined` for a call that takes none. */
@@ -73,9 +73,9 @@ export interface CallWish {
 
 /** Makes a call as an operator. */
 export async function makeCall(
-  wish: CallWish,
+  wish: CallRequest,
   { folder, isJson }: AskOptions,
-  { terminal, clock }: Doors,
+  { terminal, clock }: CommandPorts,
 ): Promise<number> {
   const world = worldIn(folder, terminal);
   if (world === undefined) return EXIT_NOT_DONE;
@@ -108,12 +108,12 @@ async function noteMissingStock(world: World, feature: string, terminal: Termina
 /** Calls a running world. The caller must be authenticated as its operator, or have a staff key. */
 export function callAsOperator(
   world: Pick<World, 'folder' | 'topology'>,
-  { id = newId(), ...wish }: Omit<CallWish, 'id'> & { readonly id?: string },
+  { id = newId(), ...wish }: Omit<CallRequest, 'id'> & { readonly id?: string },
   clock: Clock,
 ): Promise<StaffAnswer> {
   const own = staffKey();
-  if (own !== undefined) return decided([() => askGateway(own, { ...wish, id })], clock);
-  return decided(
+  if (own !== undefined) return retryUntilDecided([() => askGateway(own, { ...wish, id })], clock);
+  return retryUntilDecided(
     world.topology.nodes
       .filter(({ kind }) => kind === 'region')
       .map((node) => () => askNode(world.folder, node, requestOf({ ...wish, id }, ANSWER_MS_MAX), clock)),
@@ -124,7 +124,7 @@ export function callAsOperator(
 /** Calls all region nodes in parallel, for data that only one of them has. Nodes that don't answer are left out. */
 export async function callEachRegionNode(
   world: Pick<World, 'folder' | 'topology'>,
-  wish: Omit<CallWish, 'id'>,
+  wish: Omit<CallRequest, 'id'>,
   clock: Clock,
 ): Promise<readonly StaffAnswer[]> {
   if (staffKey() !== undefined) return [await callAsOperator(world, wish, clock)];
@@ -153,10 +153,10 @@ const RUN_AGAIN =
  * Makes one call of a command that makes several. If the call isn't done, it prints why and returns `undefined`.
  * `explain` can supply a better message for a refusal.
  */
-export async function doneAsOperator(
+export async function callOrReport(
   world: Pick<World, 'folder' | 'topology'>,
   { call, args, region, id = newId(), ...said }: OperatorsCall,
-  { terminal, clock }: Doors,
+  { terminal, clock }: CommandPorts,
   explain: (reason: string, detail?: string) => string | undefined = () => undefined,
 ): Promise<{ readonly value: unknown; readonly staffCall?: number } | undefined> {
   const outcome = await callAsOperator(world, { ...said, call, args: JSON.stringify(args), region, id }, clock);
@@ -187,7 +187,7 @@ interface KeyWish {
 export async function makeKey(
   { name, calls, days, isOperator }: KeyWish,
   { folder, isJson }: AskOptions,
-  { terminal, clock }: Doors,
+  { terminal, clock }: CommandPorts,
 ): Promise<number> {
   const fault = faultOf({ name, calls, isOperator });
   if (fault !== undefined) {
@@ -247,7 +247,7 @@ function isJsonText(text: string | undefined): boolean {
 /** A placeholder for a world whose folder is on another computer. */
 const ELSEWHERE: Omit<World, 'folder'> = { topology: { world: '', nodes: [], groups: [], regions: [] }, basePort: 0 };
 
-interface Sent extends Omit<CallWish, 'id'> {
+interface Sent extends Omit<CallRequest, 'id'> {
   readonly id: string;
 }
 
@@ -255,7 +255,10 @@ interface Sent extends Omit<CallWish, 'id'> {
 type UnsignedCall = Omit<RelayedCall, 'kind' | 'node'>;
 
 /** Tries each target in turn, until the call is decided or the time is up. */
-async function decided(asks: readonly (() => Promise<StaffAnswer | undefined>)[], clock: Clock): Promise<StaffAnswer> {
+async function retryUntilDecided(
+  asks: readonly (() => Promise<StaffAnswer | undefined>)[],
+  clock: Clock,
+): Promise<StaffAnswer> {
   const endsAtMs = clock.monotonicMs() + DECIDED_MS_MAX;
   let last: StaffAnswer = { kind: 'unavailable', retryAfterMs: 0 };
   for (let turn = 0; ; turn++) {

@@ -1,8 +1,8 @@
 // `bluemarble reports`: shows players' reports to moderators.
 //
 // The accounts log holds the cases, and each region's log holds its chat.
-import { type AskOptions, type Doors, EXIT_NOT_DONE } from '../ask.ts';
-import { callAsOperator, doneAsOperator, worldIn } from './calls.ts';
+import { type AskOptions, type CommandPorts, EXIT_NOT_DONE } from '../ask.ts';
+import { callAsOperator, callOrReport, worldIn } from './calls.ts';
 import { readStock } from './described-features.ts';
 import { missingStock } from '../stock-in-world.ts';
 import { formatDuration } from '../duration.ts';
@@ -18,9 +18,9 @@ const NO_REPORTS = `Players can't send reports. ${missingStock('reports')}`;
 /** Maps player numbers to names. Players without a name are missing. */
 type Names = ReadonlyMap<number, string>;
 
-export async function listCases({ folder, isJson }: AskOptions, doors: Doors): Promise<number> {
+export async function listCases({ folder, isJson }: AskOptions, doors: CommandPorts): Promise<number> {
   const world = worldIn(folder, doors.terminal);
-  const answer = world && (await doneAsOperator(world, { call: 'cases.list', args: {} }, doors, withoutCases));
+  const answer = world && (await callOrReport(world, { call: 'cases.list', args: {} }, doors, withoutCases));
   if (world === undefined || answer === undefined) return EXIT_NOT_DONE;
   const { open, cases } = answer.value as { readonly open: number; readonly cases: readonly ShownCase[] };
   // A world that gave up `reports` may still have open cases.
@@ -42,7 +42,7 @@ export async function listCases({ folder, isJson }: AskOptions, doors: Doors): P
 }
 
 /** Shows a case with the surrounding chat, its reporters, and the other reports about the player. */
-export async function showCase(number: number, { folder, isJson }: AskOptions, doors: Doors): Promise<number> {
+export async function showCase(number: number, { folder, isJson }: AskOptions, doors: CommandPorts): Promise<number> {
   const world = worldIn(folder, doors.terminal);
   const found = world && (await caseNumbered(number, world, doors));
   if (world === undefined || found === undefined) return EXIT_NOT_DONE;
@@ -62,8 +62,8 @@ export async function showCase(number: number, { folder, isJson }: AskOptions, d
 }
 
 /** If the case doesn't exist or the world doesn't answer, it prints why and returns `undefined`. */
-export async function caseNumbered(number: number, world: World, doors: Doors): Promise<FoundCase | undefined> {
-  const answer = await doneAsOperator(world, { call: 'cases.get', args: { case: number } }, doors, explained(number));
+export async function caseNumbered(number: number, world: World, doors: CommandPorts): Promise<FoundCase | undefined> {
+  const answer = await callOrReport(world, { call: 'cases.get', args: { case: number } }, doors, explained(number));
   return answer && (answer.value as FoundCase);
 }
 
@@ -90,13 +90,13 @@ export function isMeantBy({ player, region, number }: ShownCase, said: ChatMessa
 export async function closeCase(
   wish: { readonly case: number; readonly note: string; readonly isActedOn: boolean },
   { folder, isJson }: AskOptions,
-  doors: Doors,
+  doors: CommandPorts,
 ): Promise<number> {
   const world = worldIn(folder, doors.terminal);
   const found = world && (await caseNumbered(wish.case, world, doors));
   if (world === undefined || found === undefined) return EXIT_NOT_DONE;
   const { player } = found.case;
-  const isClosed = await doneAsOperator(
+  const isClosed = await callOrReport(
     world,
     { call: 'cases.close', args: { ...wish, player }, why: wish.note },
     doors,
@@ -127,7 +127,7 @@ function explained(number: number): (reason: string) => string | undefined {
 export async function namesOf(
   world: World,
   players: readonly number[],
-  { clock }: Pick<Doors, 'clock'>,
+  { clock }: Pick<CommandPorts, 'clock'>,
 ): Promise<Names> {
   const args = JSON.stringify({ name: null, players: [...new Set(players)].slice(0, NAMED_MAX) });
   const outcome = await callAsOperator(world, { call: 'names.find', args, region: undefined }, clock);
@@ -137,7 +137,7 @@ export async function namesOf(
 }
 
 /** `Ben (player 12)` */
-export function called(player: number, names: Names): string {
+export function playerLabel(player: number, names: Names): string {
   const name = names.get(player);
   return name === undefined ? `player ${player}` : `${name} (player ${player})`;
 }
@@ -152,7 +152,7 @@ function lineOf(
   const state = rest.isOpen
     ? `${formatDuration(nowMs - openedAtMs)} ago`
     : `closed by ${plainText(rest.closedBy)}: ${plainText(rest.note)}`;
-  return `${number}  ${why}  ${reports === 1 ? '1 report' : `${reports} reports`}  ${called(player, names)}${said}  ${state}`;
+  return `${number}  ${why}  ${reports === 1 ? '1 report' : `${reports} reports`}  ${playerLabel(player, names)}${said}  ${state}`;
 }
 
 function linesOf(
@@ -164,7 +164,7 @@ function linesOf(
   const { player, seenIn, case: own } = about;
   const said = (chat ?? []).map(
     (each) =>
-      `${isMeantBy(about, each) ? '>' : ' '} ${new Date(each.timeMs).toISOString().slice(0, 19)}  ${called(each.player, names)}: ${plainText(each.text)}`,
+      `${isMeantBy(about, each) ? '>' : ' '} ${new Date(each.timeMs).toISOString().slice(0, 19)}  ${playerLabel(each.player, names)}: ${plainText(each.text)}`,
   );
   const none =
     chat === undefined
@@ -183,7 +183,8 @@ function linesOf(
     ...(said.length === 0 ? [none] : said),
     '',
     ...reports.map(
-      ({ by, why, text }) => `Reported by ${called(by, names)} for ${why}${text === '' ? '' : `: ${plainText(text)}`}`,
+      ({ by, why, text }) =>
+        `Reported by ${playerLabel(by, names)} for ${why}${text === '' ? '' : `: ${plainText(text)}`}`,
     ),
     ...(earlier.length === 0
       ? ['Nothing else was reported about this player.']

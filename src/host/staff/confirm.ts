@@ -4,9 +4,9 @@
 import { rejected } from '../../base/errors.ts';
 import type { StaffAnswer } from '../../wire/outside-call.ts';
 import { AUTHOR_REMOVED } from '../../wire/staff-calls.ts';
-import { type AskOptions, type Doors, EXIT_NOT_DONE } from '../ask.ts';
+import { type AskOptions, type CommandPorts, EXIT_NOT_DONE } from '../ask.ts';
 import { type CallTotals, totalsOf, totalsText } from './call-totals.ts';
-import { callAsOperator, doneAsOperator, sentenceOf, worldIn } from './calls.ts';
+import { callAsOperator, callOrReport, sentenceOf, worldIn } from './calls.ts';
 import { whyNotToErase } from './earlier-erasure.ts';
 import {
   PREVIEWED_MAX,
@@ -40,13 +40,13 @@ type Reviewed = Waiting & {
   readonly receivers?: ShownReceivers | null;
 };
 
-export async function listWaiting({ folder, isJson }: AskOptions, doors: Doors): Promise<number> {
+export async function listWaiting({ folder, isJson }: AskOptions, doors: CommandPorts): Promise<number> {
   const world = worldIn(folder, doors.terminal);
   if (world === undefined) return EXIT_NOT_DONE;
   const list: Reviewed[] = [];
   for (;;) {
     const args = { after: list.at(-1)?.staffCall ?? 0 };
-    const page = (await doneAsOperator(world, { call: 'staff.waiting', args }, doors))?.value as Waiting[] | undefined;
+    const page = (await callOrReport(world, { call: 'staff.waiting', args }, doors))?.value as Waiting[] | undefined;
     if (page === undefined) return EXIT_NOT_DONE;
     if (page.length === 0) break;
     for (const each of page) list.push(await reviewed(each, world, doors));
@@ -58,9 +58,13 @@ export async function listWaiting({ folder, isJson }: AskOptions, doors: Doors):
 }
 
 /** `bluemarble confirm 4711 --preview`: shows one call with all its receivers, and confirms nothing. */
-export async function previewWaiting(staffCall: number, { folder, isJson }: AskOptions, doors: Doors): Promise<number> {
+export async function previewWaiting(
+  staffCall: number,
+  { folder, isJson }: AskOptions,
+  doors: CommandPorts,
+): Promise<number> {
   const world = worldIn(folder, doors.terminal);
-  const page = world && (await doneAsOperator(world, { call: 'staff.waiting', args: { after: staffCall - 1 } }, doors));
+  const page = world && (await callOrReport(world, { call: 'staff.waiting', args: { after: staffCall - 1 } }, doors));
   if (world === undefined || page === undefined) return EXIT_NOT_DONE;
   const waiting = numbered(staffCall, page.value);
   if (waiting === undefined) {
@@ -76,7 +80,12 @@ function numbered(staffCall: number, page: unknown): Waiting | undefined {
   return (page as readonly Waiting[]).find((each) => each.staffCall === staffCall);
 }
 
-async function reviewed(waiting: Waiting, world: World, doors: Doors, namesMax: number = SHOWN_MAX): Promise<Reviewed> {
+async function reviewed(
+  waiting: Waiting,
+  world: World,
+  doors: CommandPorts,
+  namesMax: number = SHOWN_MAX,
+): Promise<Reviewed> {
   const { call, args } = waiting;
   if (args === undefined) return { ...waiting, totals: null };
   const { gift } = (args ?? {}) as { readonly gift?: unknown };
@@ -112,7 +121,11 @@ function linesOf(waiting: Reviewed): readonly string[] {
   ];
 }
 
-export async function confirmCall(staffCall: number, { folder, isJson }: AskOptions, doors: Doors): Promise<number> {
+export async function confirmCall(
+  staffCall: number,
+  { folder, isJson }: AskOptions,
+  doors: CommandPorts,
+): Promise<number> {
   const { terminal, clock } = doors;
   const world = worldIn(folder, terminal);
   if (world === undefined) return EXIT_NOT_DONE;
@@ -130,7 +143,7 @@ export async function confirmCall(staffCall: number, { folder, isJson }: AskOpti
 }
 
 /** Shows the call and its totals. If it can't be read, the answer to the confirmation says why. */
-async function showBefore(staffCall: number, world: World, doors: Doors): Promise<void> {
+async function showBefore(staffCall: number, world: World, doors: CommandPorts): Promise<void> {
   const wish = { call: 'staff.waiting', args: JSON.stringify({ after: staffCall - 1 }), region: undefined };
   const page = await callAsOperator(world, wish, doors.clock);
   const waiting = page.kind === 'done' ? numbered(staffCall, page.value) : undefined;
@@ -140,11 +153,11 @@ async function showBefore(staffCall: number, world: World, doors: Doors): Promis
 export async function declineCall(
   { staffCall, why }: { readonly staffCall: number; readonly why: string },
   { folder, isJson }: AskOptions,
-  doors: Doors,
+  doors: CommandPorts,
 ): Promise<number> {
   const world = worldIn(folder, doors.terminal);
   const order = { call: 'staff.decline', args: { staffCall }, why };
-  const declined = world && (await doneAsOperator(world, order, doors, (reason) => whyNotDeclined(staffCall, reason)));
+  const declined = world && (await callOrReport(world, order, doors, (reason) => whyNotDeclined(staffCall, reason)));
   if (declined === undefined) return EXIT_NOT_DONE;
   const line = `Staff call ${staffCall} is declined. Nobody can confirm it any more.`;
   printResult(doors.terminal, isJson, { staffCall, isDeclined: true }, [line]);

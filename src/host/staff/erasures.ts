@@ -6,8 +6,8 @@ import type { NodeStatus } from '../../wire/status.ts';
 import type { StaffAnswer } from '../../wire/outside-call.ts';
 import { ERASURES_OF } from '../../wire/personal.ts';
 import { REPEATED_MAX } from '../../system/erasures.ts';
-import { type AskOptions, type Doors, EXIT_NOT_DONE, EXIT_USAGE, noWorld } from '../ask.ts';
-import { callAsOperator, doneAsOperator, worldIn } from './calls.ts';
+import { type AskOptions, type CommandPorts, EXIT_NOT_DONE, EXIT_USAGE, noWorld } from '../ask.ts';
+import { callAsOperator, callOrReport, worldIn } from './calls.ts';
 import { dateOf, dueOf, ERASE, scheduledErasure, unconfirmedErasure } from './earlier-erasure.ts';
 import { erasedIn } from './erasure-list.ts';
 import { playerInWorld, REMOVED_GUEST } from './find-player.ts';
@@ -22,7 +22,7 @@ const DAY_MS = 86_400_000;
 const ANSWER_MS_MAX = 2_000;
 
 /** Returns the world with its logs and nodes. A staff key alone doesn't give access to those. */
-export function wholeWorldIn(folder: string, terminal: Doors['terminal']): World | undefined {
+export function wholeWorldIn(folder: string, terminal: CommandPorts['terminal']): World | undefined {
   const world = operatedWorld(folder);
   if (world === undefined) terminal.note(`${noWorld(folder)}\n`);
   return world;
@@ -40,7 +40,7 @@ interface EraseWish {
 export async function erasePlayer(
   { player: text, why, days, isCancelled }: EraseWish,
   { folder, isJson }: AskOptions,
-  doors: Doors,
+  doors: CommandPorts,
 ): Promise<number> {
   const { terminal, clock } = doors;
   const meant = await playerInWorld(folder, text, doors);
@@ -49,12 +49,7 @@ export async function erasePlayer(
   const { player, name, logIn, isRemoved } = found;
   const who = `${player} (${name ?? (isRemoved === true ? REMOVED_GUEST : logIn)})`;
   if (isCancelled) {
-    const kept = await doneAsOperator(
-      world,
-      { call: 'erasures.keep', args: { player }, why },
-      doors,
-      reasonFor(player),
-    );
+    const kept = await callOrReport(world, { call: 'erasures.keep', args: { player }, why }, doors, reasonFor(player));
     if (kept !== undefined) printResult(terminal, isJson, { player, isCancelled }, [`Player ${who} stays.`]);
     return kept === undefined ? EXIT_NOT_DONE : 0;
   }
@@ -112,7 +107,7 @@ function reasonFor(player: number): (reason: string) => string | undefined {
 export async function repeatErasures(
   { file, why }: { readonly file: string; readonly why: string },
   { folder }: Pick<AskOptions, 'folder'>,
-  { terminal, clock }: Doors,
+  { terminal, clock }: CommandPorts,
 ): Promise<number> {
   const world = worldIn(folder, terminal);
   if (world === undefined) return EXIT_NOT_DONE;
@@ -154,7 +149,7 @@ export interface ShownErasure extends ListedErasure {
   readonly left: readonly string[];
 }
 
-export async function listErasures({ folder, isJson }: AskOptions, doors: Doors): Promise<number> {
+export async function listErasures({ folder, isJson }: AskOptions, doors: CommandPorts): Promise<number> {
   const { terminal } = doors;
   const world = wholeWorldIn(folder, terminal);
   if (world === undefined) return EXIT_NOT_DONE;
@@ -162,7 +157,7 @@ export async function listErasures({ folder, isJson }: AskOptions, doors: Doors)
   let logs: Erasures['logs'] = [];
   // People get the latest page, and `--json` gets all pages. Waiting erasures may fill the first page.
   for (let before: number | null = null; before !== 0;) {
-    const found = await doneAsOperator(world, { call: 'erasures.list', args: { before } }, doors);
+    const found = await callOrReport(world, { call: 'erasures.list', args: { before } }, doors);
     if (found === undefined) return EXIT_NOT_DONE;
     const page = found.value as Erasures;
     erasures.push(...(isJson && before === null ? page.erasures.filter(({ number }) => number === 0) : page.erasures));

@@ -13,13 +13,13 @@ import {
   type PersonalRow,
   STORE_AS_LOG,
 } from '../../wire/personal.ts';
-import { type AskOptions, type Doors, EXIT_NOT_DONE } from '../ask.ts';
+import { type AskOptions, type CommandPorts, EXIT_NOT_DONE } from '../ask.ts';
 import { linesOfNodes } from './audit-lines.ts';
 import { storyAbout } from './audit.ts';
 import { callAsOperator } from './calls.ts';
 import { readDescription } from './described-features.ts';
 import { wholeWorldIn } from './erasures.ts';
-import { openOthers, whatIsMissing } from '../machines/far-world.ts';
+import { openOthers, reportSilentMachines } from '../machines/far-world.ts';
 import { playerMeant } from './find-player.ts';
 import { purposeOf } from './purposes.ts';
 import { shownTo } from './staff-history.ts';
@@ -38,7 +38,7 @@ interface ExportWish {
 export async function exportPlayer(
   { player: text, why }: ExportWish,
   { folder }: Pick<AskOptions, 'folder'>,
-  doors: Doors,
+  doors: CommandPorts,
 ): Promise<number> {
   const { terminal, clock } = doors;
   const world = wholeWorldIn(folder, terminal);
@@ -82,7 +82,7 @@ export async function exportPlayer(
   terminal.print(
     `\n],\n"history":[${history.map((line) => `\n${JSON.stringify(line)}`).join()}\n],\n"purposes":${JSON.stringify(purposes, null, 1)}}\n`,
   );
-  const missing = whatIsMissing(story.silent, terminal);
+  const missing = reportSilentMachines(story.silent, terminal);
   if (!world.topology.nodes.some(({ kind, name }) => kind === 'region' && !isHere(world, name))) return missing;
   if (messages.size === 0 && !mayHaveChat(world.topology, own)) return missing;
   terminal.note('Older chat messages that only other machines have are missing: run this there, too.\n');

@@ -6,7 +6,7 @@ import type { Clock } from '../../runtime/ports.ts';
 import type { FoundPlayer } from '../../wire/support-questions.ts';
 import type { PlayerRange } from '../../system/account-numbers.ts';
 import { callAsOperator, gatewayHint, sentenceOf, worldIn } from './calls.ts';
-import { type Doors, EXIT_NOT_DONE, EXIT_USAGE } from '../ask.ts';
+import { type CommandPorts, EXIT_NOT_DONE, EXIT_USAGE } from '../ask.ts';
 import { plainText } from '../lines.ts';
 import type { World } from '../world-folder.ts';
 
@@ -68,7 +68,7 @@ export async function findPlayers(
 export async function playerInWorld(
   folder: string,
   text: string,
-  doors: Doors,
+  doors: CommandPorts,
 ): Promise<{ readonly world: World; readonly found: FoundPlayer } | number> {
   const world = worldIn(folder, doors.terminal);
   if (world === undefined) return EXIT_NOT_DONE;
@@ -80,7 +80,7 @@ export async function playerInWorld(
 export async function playerMeant(
   world: World,
   text: string,
-  { terminal, clock }: Doors,
+  { terminal, clock }: CommandPorts,
 ): Promise<FoundPlayer | number> {
   let refusal: string | undefined;
   const found = await findPlayers(world, text, clock, (sentence) => void (refusal ??= sentence));

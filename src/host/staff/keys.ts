@@ -7,8 +7,8 @@ import { makeCallerKey } from '../../services/outside/caller-key.ts';
 import { CALLS_PATH } from '../../wire/outside-call.ts';
 import { ADD_CALLER } from '../../wire/staff-calls.ts';
 import type { NewCaller, ShownCaller } from '../../system/staff-callers.ts';
-import { type AskOptions, type Doors, EXIT_NOT_DONE, noWorld } from '../ask.ts';
-import { doneAsOperator, worldIn } from './calls.ts';
+import { type AskOptions, type CommandPorts, EXIT_NOT_DONE, noWorld } from '../ask.ts';
+import { callOrReport, worldIn } from './calls.ts';
 import { grouped, printResult } from '../lines.ts';
 import { isOperatorsFolder, operatedWorld, relayedValue } from '../machines/operators-folder.ts';
 import { callersIn, type ListedCaller } from './paused-keys.ts';
@@ -17,7 +17,7 @@ import { KEY_FILE, type World } from '../world-folder.ts';
 const DAY_MS = 86_400_000;
 const SIGN_MS_MAX = 5_000;
 
-export interface KeyWish {
+export interface KeyRequest {
   readonly name: string;
   readonly may: readonly string[];
   readonly goldADay: number;
@@ -28,15 +28,15 @@ export interface KeyWish {
 
 /** Prints the key, once: nobody can read it again. */
 export async function addKey(
-  { days, ...wish }: KeyWish,
+  { days, ...wish }: KeyRequest,
   { folder, isJson }: AskOptions,
-  doors: Doors,
+  doors: CommandPorts,
 ): Promise<number> {
   const { terminal, clock } = doors;
   const { name, may } = wish;
   const endsAtMs = clock.wallMs() + days * DAY_MS;
   const caller = { ...wish, role: 'program', endsAtMs, players: [] } as const;
-  const key = await makeKnown(
+  const key = await registerKey(
     caller,
     folder,
     doors,
@@ -52,10 +52,10 @@ export async function addKey(
 }
 
 /** Creates a key for a program or a person, and registers it. On failure, it prints why and returns `undefined`. */
-export async function makeKnown(
+export async function registerKey(
   caller: Omit<NewCaller, 'keyNumber'>,
   folder: string,
-  doors: Doors,
+  doors: CommandPorts,
   nameIsTaken: string,
 ): Promise<string | undefined> {
   const world = signingWorld(folder, doors);
@@ -63,7 +63,7 @@ export async function makeKnown(
   const { name } = caller;
   const { number: keyNumber, text: key } = await newKey(world, name);
   const order = { call: ADD_CALLER, args: { ...caller, keyNumber }, why: `a key for ${name}` };
-  const isAdded = await doneAsOperator(world, order, doors, (reason, detail) =>
+  const isAdded = await callOrReport(world, order, doors, (reason, detail) =>
     reason === 'name-taken' ? nameIsTaken : reason === 'bad-arguments' ? `No key was made: ${detail}.` : undefined,
   );
   return isAdded && key;
@@ -71,9 +71,9 @@ export async function makeKnown(
 
 /** Replaces a working key, and prints the new one. */
 export async function renewKey(
-  { name, days }: Pick<KeyWish, 'name' | 'days'>,
+  { name, days }: Pick<KeyRequest, 'name' | 'days'>,
   { folder, isJson }: AskOptions,
-  doors: Doors,
+  doors: CommandPorts,
 ): Promise<number> {
   const { terminal, clock } = doors;
   const world = signingWorld(folder, doors);
@@ -81,7 +81,7 @@ export async function renewKey(
   const { number: keyNumber, text: key } = await newKey(world, name);
   const endsAtMs = clock.wallMs() + days * DAY_MS;
   const order = { call: 'staff.renewCaller', args: { name, keyNumber, endsAtMs }, why: `another key for ${name}` };
-  const isRenewed = await doneAsOperator(world, order, doors, (reason) =>
+  const isRenewed = await callOrReport(world, order, doors, (reason) =>
     reason === 'no-such-caller' ? `"${name}" has no key that works. \`bluemarble keys\` lists them.` : undefined,
   );
   if (isRenewed === undefined) return EXIT_NOT_DONE;
@@ -94,7 +94,7 @@ export async function renewKey(
 }
 
 /** Keys are signed with the key of the world, so a person's own key isn't enough to make one. */
-function signingWorld(folder: string, { terminal }: Doors): World | undefined {
+function signingWorld(folder: string, { terminal }: CommandPorts): World | undefined {
   const world = operatedWorld(folder);
   if (world === undefined) terminal.note(`${noWorld(folder)}\n`);
   return world;
@@ -109,12 +109,12 @@ export async function newKey({ folder }: Pick<World, 'folder'>, name: string): P
   return makeCallerKey(openSecrets(loadWorldKey(`${folder}/${KEY_FILE}`)), systemEntropy, name);
 }
 
-export async function revokeKey(name: string, { folder, isJson }: AskOptions, doors: Doors): Promise<number> {
+export async function revokeKey(name: string, { folder, isJson }: AskOptions, doors: CommandPorts): Promise<number> {
   const world = worldIn(folder, doors.terminal);
   const order = { call: 'staff.revokeCaller', args: { name }, why: `the key of ${name} is revoked` };
   const isRevoked =
     world &&
-    (await doneAsOperator(world, order, doors, (reason) =>
+    (await callOrReport(world, order, doors, (reason) =>
       reason === 'no-such-caller' ? `There is no key for "${name}". \`bluemarble keys\` lists them.` : undefined,
     ));
   if (isRevoked === undefined) return EXIT_NOT_DONE;
@@ -122,7 +122,7 @@ export async function revokeKey(name: string, { folder, isJson }: AskOptions, do
   return 0;
 }
 
-export async function listKeys({ folder, isJson }: AskOptions, doors: Doors): Promise<number> {
+export async function listKeys({ folder, isJson }: AskOptions, doors: CommandPorts): Promise<number> {
   const world = worldIn(folder, doors.terminal);
   const keys = world && (await callersIn(world, true, doors));
   if (keys === undefined) return EXIT_NOT_DONE;

@@ -2,8 +2,8 @@
 //
 // The world may have lost a key's revocation, so only a person can decide which keys stay valid.
 import type { ShownCaller } from '../../system/staff-callers.ts';
-import { type AskOptions, type Doors, EXIT_NOT_DONE } from '../ask.ts';
-import { callAsOperator, doneAsOperator, worldIn } from './calls.ts';
+import { type AskOptions, type CommandPorts, EXIT_NOT_DONE } from '../ask.ts';
+import { callAsOperator, callOrReport, worldIn } from './calls.ts';
 import { printResult } from '../lines.ts';
 
 type Operated = Parameters<typeof callAsOperator>[0];
@@ -13,9 +13,9 @@ export type ListedCaller = ShownCaller & { readonly isPaused: boolean };
 export async function callersIn(
   world: Operated,
   programs: boolean,
-  doors: Doors,
+  doors: CommandPorts,
 ): Promise<readonly ListedCaller[] | undefined> {
-  const listed = await doneAsOperator(world, { call: 'staff.callers', args: { programs } }, doors);
+  const listed = await callOrReport(world, { call: 'staff.callers', args: { programs } }, doors);
   if (listed === undefined) return undefined;
   const names = await pausedIn(world, doors);
   if (names === undefined) {
@@ -30,7 +30,7 @@ export async function callersIn(
   }));
 }
 
-async function pausedIn(world: Operated, { clock }: Doors): Promise<readonly string[] | undefined> {
+async function pausedIn(world: Operated, { clock }: CommandPorts): Promise<readonly string[] | undefined> {
   const answer = await callAsOperator(world, { call: 'staff.paused', args: '{}', region: undefined }, clock);
   if (answer.kind === 'done') return answer.value as readonly string[];
   // Earlier releases pause no keys.
@@ -47,7 +47,7 @@ export interface KeepWish {
 export async function keepKeys(
   { names, programs }: KeepWish,
   { folder, isJson }: AskOptions,
-  doors: Doors,
+  doors: CommandPorts,
 ): Promise<number> {
   const { terminal, clock } = doors;
   const world = worldIn(folder, terminal);
@@ -70,7 +70,7 @@ export async function keepKeys(
   }
   for (const { name, keyNumber, endsAtMs } of kept.filter(({ isPaused }) => isPaused)) {
     const order = { call: 'staff.renewCaller', args: { name, keyNumber, endsAtMs }, why: `the key of ${name} is kept` };
-    if ((await doneAsOperator(world, order, doors)) === undefined) return EXIT_NOT_DONE;
+    if ((await callOrReport(world, order, doors)) === undefined) return EXIT_NOT_DONE;
   }
   printResult(
     terminal,

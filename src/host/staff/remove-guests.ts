@@ -5,8 +5,8 @@
 import { STORE_AS_LOG } from '../../wire/personal.ts';
 import { FIND_PLAYED, GUESTS_AT_ONCE, type PlayedPage } from '../../wire/played.ts';
 import type { PlayerRange } from '../../system/account-numbers.ts';
-import { type AskOptions, type Doors, EXIT_NOT_DONE } from '../ask.ts';
-import { doneAsOperator } from './calls.ts';
+import { type AskOptions, type CommandPorts, EXIT_NOT_DONE } from '../ask.ts';
+import { callOrReport } from './calls.ts';
 import { wholeWorldIn } from './erasures.ts';
 import { printResult } from '../lines.ts';
 
@@ -39,13 +39,13 @@ export interface SweptWorld {
 export async function removeGuests(
   removal: GuestRemoval,
   { folder, isJson }: AskOptions,
-  doors: Doors,
+  doors: CommandPorts,
 ): Promise<number> {
   const world = wholeWorldIn(folder, doors.terminal);
   if (world === undefined) return EXIT_NOT_DONE;
   const { groups, regions } = world.topology;
   const count = await sweepGuests(removal, {
-    ask: (call, args, more) => doneAsOperator(world, { call, args, ...more }, doors),
+    ask: (call, args, more) => callOrReport(world, { call, args, ...more }, doors),
     logs: [...[...groups, ...regions].map(({ name }) => name), STORE_AS_LOG],
   });
   if (count === undefined) return EXIT_NOT_DONE;
@@ -92,7 +92,7 @@ async function sweepSome(
   const holdings = await ask('idle-holdings.among', { guests: [...idle, ...gone] });
   if (holdings === undefined) return undefined;
   const { untouched, inUse } = holdings.value as Record<'untouched' | 'inUse', readonly number[]>;
-  const unused = await withoutPlayers(
+  const unused = await guestsWhoNeverPlayed(
     idle.filter((guest) => !inUse.includes(guest)),
     world,
   );
@@ -110,7 +110,7 @@ async function sweepSome(
 }
 
 /** Returns the guests who have played in no log, or `undefined` if a log didn't answer. */
-async function withoutPlayers(
+async function guestsWhoNeverPlayed(
   all: readonly number[],
   { ask, logs }: SweptWorld,
 ): Promise<readonly number[] | undefined> {

@@ -6,8 +6,8 @@ import { namesIn } from '../../adapters/node/process-files.ts';
 import { StartError } from '../../adapters/node/start-error.ts';
 import type { Terminal } from '../../adapters/node/terminal.ts';
 import { replaceWorldKeys, worldKeysBelow } from '../../adapters/node/world-key.ts';
-import { type AskOptions, type Doors, EXIT_NOT_DONE, noWorld } from '../ask.ts';
-import { doneAsOperator, worldIn } from './calls.ts';
+import { type AskOptions, type CommandPorts, EXIT_NOT_DONE, noWorld } from '../ask.ts';
+import { callOrReport, worldIn } from './calls.ts';
 import { printResult } from '../lines.ts';
 import { toType } from '../refusals.ts';
 import { findWorld, KEY_FILE, livingNodes } from '../world-folder.ts';
@@ -18,9 +18,9 @@ const AFTERWARDS = [
 ];
 
 /** Returns the exit code. */
-export async function endSessions(why: string, { folder, isJson }: AskOptions, doors: Doors): Promise<number> {
+export async function endSessions(why: string, { folder, isJson }: AskOptions, doors: CommandPorts): Promise<number> {
   const world = worldIn(folder, doors.terminal);
-  const done = world && (await doneAsOperator(world, { call: 'sessions.endAll', args: {}, why }, doors));
+  const done = world && (await callOrReport(world, { call: 'sessions.endAll', args: {}, why }, doors));
   if (done === undefined) return EXIT_NOT_DONE;
   printResult(doors.terminal, isJson, { staffCall: done.staffCall }, [
     'All sessions have ended. Players log in again, and remembered devices do that by themselves.',

@@ -3,15 +3,15 @@
 // The code is created here and only printed. The world gets its SHA-256, so no log, audit line or backup has the code.
 import { digest, systemEntropy } from '../../adapters/node/secrets.ts';
 import { CODE_BYTES, formatCode } from '../../wire/access-code.ts';
-import { type AskOptions, type Doors, EXIT_NOT_DONE } from '../ask.ts';
-import { doneAsOperator } from './calls.ts';
+import { type AskOptions, type CommandPorts, EXIT_NOT_DONE } from '../ask.ts';
+import { callOrReport } from './calls.ts';
 import { playerInWorld } from './find-player.ts';
 import { printResult } from '../lines.ts';
 
 export async function resetPlayer(
   { name, why }: { readonly name: string; readonly why: string },
   { folder, isJson }: AskOptions,
-  doors: Doors,
+  doors: CommandPorts,
 ): Promise<number> {
   const { terminal } = doors;
   const meant = await playerInWorld(folder, name, doors);
@@ -19,11 +19,7 @@ export async function resetPlayer(
   const { world, found } = meant;
   const { player } = found;
   const code = formatCode(player, systemEntropy.bytes(CODE_BYTES));
-  const added = await doneAsOperator(
-    world,
-    { call: 'proofs.addCode', args: { player, code: digest(code) }, why },
-    doors,
-  );
+  const added = await callOrReport(world, { call: 'proofs.addCode', args: { player, code: digest(code) }, why }, doors);
   if (added === undefined) return EXIT_NOT_DONE;
   const { endsAtMs } = added.value as { readonly endsAtMs: number };
   printResult(terminal, isJson, { player, code, endsAtMs, staffCall: added.staffCall }, [code]);

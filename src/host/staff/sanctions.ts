@@ -4,9 +4,9 @@
 // haven't received it yet.
 import { SANCTION_REASON_MAX, type SanctionKind } from '../../wire/sanction-calls.ts';
 import type { FoundPlayer } from '../../wire/support-questions.ts';
-import { type AskOptions, ask, type Doors, EXIT_NOT_DONE, EXIT_USAGE } from '../ask.ts';
-import { doneAsOperator, worldIn } from './calls.ts';
-import { called, caseNumbered, closeCase, namesOf } from './cases.ts';
+import { type AskOptions, ask, type CommandPorts, EXIT_NOT_DONE, EXIT_USAGE } from '../ask.ts';
+import { callOrReport, worldIn } from './calls.ts';
+import { playerLabel, caseNumbered, closeCase, namesOf } from './cases.ts';
 import { cutOffGateways } from './cut-off-gateways.ts';
 import { readDescription } from './described-features.ts';
 import { playerInWorld } from './find-player.ts';
@@ -47,10 +47,10 @@ export interface Imposing {
 export async function imposeOn(
   { kind, player: text, report, mayShorten, ...said }: Imposing,
   options: AskOptions,
-  doors: Doors,
+  doors: CommandPorts,
 ): Promise<number> {
   const { forMs, reason, note } = said;
-  return about(text, options, doors, async (world, found) => {
+  return runForPlayer(text, options, doors, async (world, found) => {
     const reported = report === undefined ? undefined : (await caseNumbered(report, world, doors))?.case;
     if (report !== undefined && reported === undefined) return undefined;
     if (reported !== undefined && reported.player !== found.player) {
@@ -62,7 +62,7 @@ export async function imposeOn(
     const former = await sanctionOf({ kind, player: found.player }, world, doors);
     const isLonger = kind === 'ban' && (isLong(forMs) || isLongBan(former, doors));
     const why = (note === '' ? reason : `${reason}. ${note}`).slice(0, WHY_MAX).toWellFormed();
-    const done = await doneAsOperator(
+    const done = await callOrReport(
       world,
       {
         call: `moderation.${mayShorten ? 'replace' : kind}${isLonger ? 'Longer' : ''}`,
@@ -96,14 +96,14 @@ export async function imposeOn(
 export async function liftFrom(
   { kind, player: text, why }: { readonly kind: Imposed; readonly player: string; readonly why: string },
   options: AskOptions,
-  doors: Doors,
+  doors: CommandPorts,
 ): Promise<number> {
   const { lift, lifted, none } = WORDS[kind];
-  return about(text, options, doors, async (world, found) => {
+  return runForPlayer(text, options, doors, async (world, found) => {
     const { player } = found;
     const former = kind === 'ban' ? await sanctionOf({ kind, player }, world, doors) : undefined;
     const isLonger = isLongBan(former, doors);
-    const done = await doneAsOperator(
+    const done = await callOrReport(
       world,
       { call: `moderation.${lift}${isLonger ? 'Longer' : ''}`, args: { player }, why },
       doors,
@@ -119,11 +119,11 @@ export async function liftFrom(
 export async function signOut(
   { player: text, why }: { readonly player: string; readonly why: string },
   options: AskOptions,
-  doors: Doors,
+  doors: CommandPorts,
 ): Promise<number> {
-  return about(text, options, doors, async (world, found) => {
+  return runForPlayer(text, options, doors, async (world, found) => {
     const { player } = found;
-    const done = await doneAsOperator(world, { call: 'proofs.signOut', args: { player }, why }, doors);
+    const done = await callOrReport(world, { call: 'proofs.signOut', args: { player }, why }, doors);
     return (
       done && {
         result: { player, staffCall: done.staffCall },
@@ -147,7 +147,7 @@ export interface Closing {
 export async function closeCalls(
   { calls, why, isClosed }: Closing,
   { folder, isJson }: AskOptions,
-  doors: Doors,
+  doors: CommandPorts,
 ): Promise<number> {
   const { terminal } = doors;
   const world = worldIn(folder, terminal);
@@ -173,7 +173,7 @@ export async function closeCalls(
     };
   for (const call of calls) {
     const args = isClosed ? { call, reason: why.slice(0, SANCTION_REASON_MAX).toWellFormed() } : { call };
-    const done = await doneAsOperator(
+    const done = await callOrReport(
       world,
       { call: `moderation.${isClosed ? 'close' : 'open'}`, args, why },
       doors,
@@ -199,10 +199,10 @@ interface Listed {
   readonly untilMs: number | null;
 }
 
-export async function listSanctions(options: AskOptions, doors: Doors): Promise<number> {
+export async function listSanctions(options: AskOptions, doors: CommandPorts): Promise<number> {
   const { terminal } = doors;
   const world = worldIn(options.folder, terminal);
-  const done = world && (await doneAsOperator(world, { call: 'moderation.list', args: { player: null } }, doors));
+  const done = world && (await callOrReport(world, { call: 'moderation.list', args: { player: null } }, doors));
   if (world === undefined || done === undefined) return EXIT_NOT_DONE;
   const list = done.value as readonly Listed[];
   const names = await namesOf(
@@ -211,7 +211,7 @@ export async function listSanctions(options: AskOptions, doors: Doors): Promise<
     doors,
   );
   const lines = list.map(({ kind, player, call, reason, note, by, untilMs }) => {
-    const what = kind === 'closed' ? call : `${called(player, names)}, ${untilWhen(untilMs)}`;
+    const what = kind === 'closed' ? call : `${playerLabel(player, names)}, ${untilWhen(untilMs)}`;
     return `${kind}  ${what}  by ${plainText(by)}: ${plainText(note === '' ? reason : `${reason} (${note})`)}`;
   });
   // People with a staff key can only reach gateways, not the supervisor.
@@ -239,7 +239,7 @@ function isLong(forMs: number | null): boolean {
 }
 
 /** Whether the ban is active and longer than 30 days. Only leads may change it, with separate calls. */
-function isLongBan(ban: Listed | undefined, { clock }: Doors): boolean {
+function isLongBan(ban: Listed | undefined, { clock }: CommandPorts): boolean {
   return (
     ban !== undefined && (ban.untilMs ?? Infinity) > clock.wallMs() && isLong(ban.untilMs && ban.untilMs - ban.atMs)
   );
@@ -262,9 +262,9 @@ function onlyLeads(found: FoundPlayer, former: Listed | undefined): string {
 async function sanctionOf(
   { kind, player }: Pick<Listed, 'kind' | 'player'>,
   world: World,
-  doors: Doors,
+  doors: CommandPorts,
 ): Promise<Listed | undefined> {
-  const done = await doneAsOperator(world, { call: 'moderation.list', args: { player } }, doors);
+  const done = await callOrReport(world, { call: 'moderation.list', args: { player } }, doors);
   return ((done?.value ?? []) as readonly Listed[]).find((each) => each.kind === kind);
 }
 
@@ -276,10 +276,10 @@ interface Told {
 }
 
 /** Finds the player, and prints what `work` has done. */
-async function about(
+async function runForPlayer(
   text: string,
   { folder, isJson }: AskOptions,
-  doors: Doors,
+  doors: CommandPorts,
   work: (world: World, found: FoundPlayer) => Promise<Told | undefined>,
 ): Promise<number> {
   const meant = await playerInWorld(folder, text, doors);

@@ -2,10 +2,10 @@
 //
 // Anyone who can read the world's folder is an operator. All others need their own key, which works from any computer.
 import type { StaffRole } from '../../wire/staff-calls.ts';
-import { type AskOptions, type Doors, EXIT_NOT_DONE } from '../ask.ts';
-import { doneAsOperator, worldIn } from './calls.ts';
+import { type AskOptions, type CommandPorts, EXIT_NOT_DONE } from '../ask.ts';
+import { callOrReport, worldIn } from './calls.ts';
 import { playerMeant } from './find-player.ts';
-import { dayOf, endOf, makeKnown, usedToday } from './keys.ts';
+import { dayOf, endOf, registerKey, usedToday } from './keys.ts';
 import { printResult } from '../lines.ts';
 import { callersIn, type ListedCaller } from './paused-keys.ts';
 
@@ -33,7 +33,7 @@ export interface PersonWish {
 export async function addPerson(
   { days, players: named, ...wish }: PersonWish,
   { folder, isJson }: AskOptions,
-  doors: Doors,
+  doors: CommandPorts,
 ): Promise<number> {
   const { terminal, clock } = doors;
   const { name, role } = wish;
@@ -57,7 +57,7 @@ export async function addPerson(
     callsAMinute: CALLS_A_MINUTE,
     endsAtMs: clock.wallMs() + days * DAY_MS,
   };
-  const key = await makeKnown(
+  const key = await registerKey(
     { ...person, may: [] },
     folder,
     doors,
@@ -74,12 +74,12 @@ export async function addPerson(
   return 0;
 }
 
-export async function removePerson(name: string, { folder, isJson }: AskOptions, doors: Doors): Promise<number> {
+export async function removePerson(name: string, { folder, isJson }: AskOptions, doors: CommandPorts): Promise<number> {
   const world = worldIn(folder, doors.terminal);
   const order = { call: 'staff.revokeCaller', args: { name }, why: `${name} leaves the staff` };
   const isRemoved =
     world &&
-    (await doneAsOperator(world, order, doors, (reason) =>
+    (await callOrReport(world, order, doors, (reason) =>
       reason === 'no-such-caller'
         ? `Nobody of the staff is called "${name}". \`bluemarble staff\` lists them.`
         : undefined,
@@ -89,7 +89,7 @@ export async function removePerson(name: string, { folder, isJson }: AskOptions,
   return 0;
 }
 
-export async function listPeople({ folder, isJson }: AskOptions, doors: Doors): Promise<number> {
+export async function listPeople({ folder, isJson }: AskOptions, doors: CommandPorts): Promise<number> {
   const world = worldIn(folder, doors.terminal);
   const people = world && (await callersIn(world, false, doors));
   if (people === undefined) return EXIT_NOT_DONE;

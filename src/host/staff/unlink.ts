@@ -1,6 +1,6 @@
 // `bluemarble unlink`: lists the accounts at other services that a player has linked, or removes one of them.
-import { type AskOptions, type Doors, EXIT_NOT_DONE, EXIT_USAGE } from '../ask.ts';
-import { doneAsOperator } from './calls.ts';
+import { type AskOptions, type CommandPorts, EXIT_NOT_DONE, EXIT_USAGE } from '../ask.ts';
+import { callOrReport } from './calls.ts';
 import { playerInWorld } from './find-player.ts';
 import { plainText, printResult } from '../lines.ts';
 
@@ -23,7 +23,7 @@ export interface Unlinking {
 export async function unlinkIdentity(
   { name, identity, why }: Unlinking,
   { folder, isJson }: AskOptions,
-  doors: Doors,
+  doors: CommandPorts,
 ): Promise<number> {
   const { terminal } = doors;
   if (identity !== undefined && why === undefined) {
@@ -34,7 +34,7 @@ export async function unlinkIdentity(
   if (typeof named === 'number') return named;
   const { world, found } = named;
   const { player } = found;
-  const known = await doneAsOperator(world, { call: 'proofs.of', args: { player } }, doors);
+  const known = await callOrReport(world, { call: 'proofs.of', args: { player } }, doors);
   if (known === undefined) return EXIT_NOT_DONE;
   const { identities, hasPassword } = known.value as Proofs;
   const lines = identities.length === 0 ? [`Player ${player} has no linked account.`] : identities.map(lineOf);
@@ -50,7 +50,7 @@ export async function unlinkIdentity(
     );
     return meant === undefined ? EXIT_NOT_DONE : EXIT_USAGE;
   }
-  const done = await doneAsOperator(world, { call: 'proofs.removeIdentity', args: { player, ...meant }, why }, doors);
+  const done = await callOrReport(world, { call: 'proofs.removeIdentity', args: { player, ...meant }, why }, doors);
   if (done === undefined) return EXIT_NOT_DONE;
   const reset = `\`bluemarble reset "#${player}"\``;
   printResult(terminal, isJson, { player, ...meant, staffCall: done.staffCall }, [

@@ -5,7 +5,7 @@
 import type { Clock } from '../../runtime/ports.ts';
 import { whereabouts } from '../../wire/position-calls.ts';
 import type { FoundPlayer, ShownPlayer, ShownSection } from '../../wire/support-questions.ts';
-import { type AskOptions, type Doors, EXIT_NOT_DONE } from '../ask.ts';
+import { type AskOptions, type CommandPorts, EXIT_NOT_DONE } from '../ask.ts';
 import { callAsOperator, callEachRegionNode } from './calls.ts';
 import { readStock } from './described-features.ts';
 import { lineOf, playerInWorld } from './find-player.ts';
@@ -22,7 +22,7 @@ interface WhoWish {
 export async function showPlayer(
   { player: text, why }: WhoWish,
   { folder, isJson }: AskOptions,
-  doors: Doors,
+  doors: CommandPorts,
 ): Promise<number> {
   const { terminal, clock } = doors;
   const meant = await playerInWorld(folder, text, doors);

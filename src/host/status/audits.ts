@@ -34,7 +34,7 @@ const FRESH_MS_MAX = 3_000;
 const NAMED_MAX = 5;
 
 /** Returns the most advanced copy of each log, among the copies that have a matching fact. */
-export function farthestCopies(
+export function mostAdvancedCopies(
   audits: Iterable<GroupAudit>,
   isFact: (call: string) => boolean = () => true,
 ): readonly GroupAudit[] {
@@ -65,7 +65,7 @@ export function agedTroubles(
 ): readonly TroubleView[] {
   const troubles = find(audits);
   if (troubles.length === 0) return troubles;
-  const note = ageNote(ageOf(farthestCopies(audits).filter((copy) => find([copy]).length > 0)));
+  const note = ageNote(ageOf(mostAdvancedCopies(audits).filter((copy) => find([copy]).length > 0)));
   return troubles.map((trouble) => ({ ...trouble, text: trouble.text + note }));
 }
 
@@ -85,7 +85,7 @@ export function holdingsTotals({
 }: {
   readonly audits: ReadonlyMap<string, NodeAudit>;
 }): HoldingsTotals | undefined {
-  const copies = farthestCopies(
+  const copies = mostAdvancedCopies(
     [...audits.values()].flatMap(({ groups }) => groups),
     (call) => call === HOLDINGS_AUDIT,
   );
@@ -133,7 +133,7 @@ export interface ShardView {
 
 /** Returns an empty list if the economy is one log. */
 export function shardsIn(audits: readonly GroupAudit[]): readonly ShardView[] {
-  const shards = farthestCopies(audits).flatMap(({ group: shard, facts }): readonly ShardView[] => {
+  const shards = mostAdvancedCopies(audits).flatMap(({ group: shard, facts }): readonly ShardView[] => {
     const [traffic, held] = [
       readFact(auditShards.value, facts[SHARDS_AUDIT]),
       readFact(audit.value, facts[HOLDINGS_AUDIT]),
@@ -177,7 +177,7 @@ export function isSagas(call: string): boolean {
 
 /** Returns the first sagas of each feature. Those that need attention come first. */
 export function sagasIn(audits: readonly GroupAudit[]): readonly NamedSaga[] {
-  const facts = farthestCopies(audits, isSagas)
+  const facts = mostAdvancedCopies(audits, isSagas)
     .flatMap((copy) => Object.entries(copy.facts))
     .filter(([call]) => isSagas(call));
   const all = facts.flatMap(([call, fact]) => {

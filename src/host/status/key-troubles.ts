@@ -5,7 +5,7 @@ import type { GroupAudit } from '../../wire/status.ts';
 import type { TroubleView } from '../../wire/world-view.ts';
 import { staff } from '../../system/staff.ts';
 import type { PausedCount } from '../../system/staff-callers.ts';
-import { farthestCopies, readFact } from './audits.ts';
+import { mostAdvancedCopies, readFact } from './audits.ts';
 import { count } from '../lines.ts';
 
 const PAUSED = 'staff.pausedCount';
@@ -16,7 +16,7 @@ const KINDS = [
 
 export function pausedKeys(audits: readonly GroupAudit[]): readonly TroubleView[] {
   const schema = staff.queries['pausedCount']?.value;
-  const [copy] = farthestCopies(audits, (call) => call === PAUSED);
+  const [copy] = mostAdvancedCopies(audits, (call) => call === PAUSED);
   const paused = schema && copy && (readFact(schema, copy.facts[PAUSED]) as PausedCount | undefined);
   if (paused === undefined) return [];
   return KINDS.filter(({ of }) => paused[of] > 0).map(({ of, list, end }) => {

@@ -54,7 +54,7 @@ export class Primaries {
     if (lost > known.lost) {
       this.#lostEntries += lost - known.lost;
       const newest = losses.at(-1);
-      const which = newest === undefined ? '' : ` (${lostPlaces(newest)})`;
+      const which = newest === undefined ? '' : ` (${describeLostEntries(newest)})`;
       events.push(`${region}: ${entries(lost - known.lost)} lost${which}`);
     }
     this.#known.set(region, { primary, epoch: Math.max(epoch, known.epoch), isSought, lost });
@@ -63,7 +63,7 @@ export class Primaries {
 }
 
 /** Describes which entries of a region's log were lost in a promotion. */
-export function lostPlaces({ epoch, from, to, isTold }: Loss): string {
+export function describeLostEntries({ epoch, from, to, isTold }: Loss): string {
   const places = from === to ? `entry ${from}` : `entries ${from} to ${to}`;
   const surely = isTold ? '' : ', as far as was heard';
   return `${places} before epoch ${epoch}${surely}`;

@@ -14,7 +14,7 @@ import {
   rowWidth,
   shortened,
 } from '../lines.ts';
-import { lostPlaces } from './primaries.ts';
+import { describeLostEntries } from './primaries.ts';
 import type { GatewayView, RegionView, StoreCopyView } from './view.ts';
 
 /** The room for a copy's lag after its name. It fits five digits of entries, and minutes. */
@@ -94,7 +94,7 @@ export function lossLines(regions: readonly RegionView[]): readonly Line[] {
     if (newest === undefined) return [];
     const earlier = losses.length - 1;
     const more = earlier === 0 ? '' : `, and ${earlier} earlier loss${earlier === 1 ? '' : 'es'}`;
-    return [[piece('LOST   ', 'faint'), piece(`${region}: ${lostPlaces(newest)}${more}`, 'bad')]];
+    return [[piece('LOST   ', 'faint'), piece(`${region}: ${describeLostEntries(newest)}${more}`, 'bad')]];
   });
 }
 

@@ -4,13 +4,13 @@
 import { type GoodsCount, HELD_GOODS, heldGoods, RELEASE_GOODS } from '../../wire/held-goods.ts';
 import type { GroupAudit } from '../../wire/status.ts';
 import type { TroubleView } from '../../wire/world-view.ts';
-import { farthestCopies, readFact } from './audits.ts';
+import { mostAdvancedCopies, readFact } from './audits.ts';
 import { count, grouped } from '../lines.ts';
 import type { LogTrial } from '../code/log-trial.ts';
 
 export function strandedGoods(audits: readonly GroupAudit[]): readonly TroubleView[] {
   // Don't filter copies by this fact: the most advanced copy drops it once the goods are released.
-  return farthestCopies(audits).flatMap(({ group, facts }) =>
+  return mostAdvancedCopies(audits).flatMap(({ group, facts }) =>
     (readFact(heldGoods.value, facts[HELD_GOODS]) ?? []).map(({ feature, ...goods }) => {
       const text =
         `the removed feature "${feature}" holds ${goodsText(goods)} that players can't use. Add it again, or give them back ` +

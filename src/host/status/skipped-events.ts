@@ -4,11 +4,11 @@
 import { DROP_EVENTS, RETRY_EVENTS, SKIPPED_EVENTS, skippedEvents } from '../../wire/skipped-events.ts';
 import type { GroupAudit } from '../../wire/status.ts';
 import type { TroubleView } from '../../wire/world-view.ts';
-import { farthestCopies, readFact } from './audits.ts';
+import { mostAdvancedCopies, readFact } from './audits.ts';
 import { count } from '../lines.ts';
 
 export function keptEvents(audits: readonly GroupAudit[]): readonly TroubleView[] {
-  return farthestCopies(audits).flatMap(({ group, facts }) =>
+  return mostAdvancedCopies(audits).flatMap(({ group, facts }) =>
     (readFact(skippedEvents.value, facts[SKIPPED_EVENTS]) ?? []).map(({ event, count: kept }) => {
       const command = (call: string, args: object): string =>
         `\`bluemarble call ${call} '${JSON.stringify(args)}' --region ${group} --why skipped\``;

@@ -42,7 +42,7 @@ export interface Sample {
 }
 
 /** The parts of a view that don't come from the nodes' answers. */
-export interface Surroundings {
+export interface SupervisorFacts {
   readonly upMs: number;
   readonly nodes: readonly NodeFacts[];
   readonly leaderChanges: number;
@@ -53,7 +53,12 @@ export interface Surroundings {
   readonly crowd: CrowdStats | undefined;
 }
 
-export function viewOf(topology: Topology, now: Sample, before: Sample | undefined, around: Surroundings): WorldView {
+export function viewOf(
+  topology: Topology,
+  now: Sample,
+  before: Sample | undefined,
+  around: SupervisorFacts,
+): WorldView {
   const audited = [...now.audits.values()].flatMap(({ groups }) => groups);
   const nodes = around.nodes.map((facts) => nodeView(topology, facts, now));
   const regions = topology.regions.map((plan) => {

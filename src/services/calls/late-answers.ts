@@ -7,7 +7,7 @@ import type { LateAnswer, Notice } from '../../protocols/state-machine.ts';
 import type { Clock } from '../../runtime/ports.ts';
 import { decodeCommand, decodeCommandHead, decodeReply } from '../../wire/command.ts';
 import { type CommandId, deliverAfter, openEvent } from '../../wire/events.ts';
-import { carryReply, isLater, LATE_PUSH } from '../../wire/journeys.ts';
+import { carryReply, isDeferred, LATE_PUSH } from '../../wire/journeys.ts';
 import type { GroupAnswer } from '../../wire/peer.ts';
 import { decodeWith } from '../../wire/schema.ts';
 import { answered } from '../../world/shards/events.ts';
@@ -41,10 +41,14 @@ export class LateAnswers {
   }
 
   /** `answer`, unless the group says that it comes later: it has `sent` the command on then. */
-  awaiting({ group, body }: { readonly group: number; readonly body: Uint8Array }, answer: Answer, sent: () => void): Answer {
+  awaiting(
+    { group, body }: { readonly group: number; readonly body: Uint8Array },
+    answer: Answer,
+    sent: () => void,
+  ): Answer {
     if (!this.#shards.has(group)) return answer;
     return (first) => {
-      if (first.kind !== 'answered' || !isLater(decodeReply(first.reply))) return answer(first);
+      if (first.kind !== 'answered' || !isDeferred(decodeReply(first.reply))) return answer(first);
       const head = decodeCommandHead(body);
       // Without a session nobody is told more.
       if (head.session === 0) answer(first);

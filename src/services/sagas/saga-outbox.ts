@@ -13,7 +13,7 @@ import {
   serviceQuery,
   serviceValue,
 } from '../../wire/command.ts';
-import { isLater } from '../../wire/journeys.ts';
+import { isDeferred } from '../../wire/journeys.ts';
 import {
   answersUpTo,
   REASON_MAX,
@@ -214,6 +214,6 @@ function answerIn(bytes: Uint8Array, bytesMax: number): Answer | undefined {
   // Done for former code, which alone could read what it said; or its answer has been entered, and this one changes
   // nothing any more.
   if (reason === 'already-answered') return failed(reason);
-  if (isSessionRefusal(reply) || isLater(reply)) return undefined;
+  if (isSessionRefusal(reply) || isDeferred(reply)) return undefined;
   return refused(detail === '' ? reason : `${reason}: ${detail}`);
 }

@@ -11,7 +11,7 @@ import { readChanges, recordAt } from '../../runtime/journal-record.ts';
 import { emptyRecovered } from '../../runtime/journal.ts';
 import { decodeCommand, decodeCommandHead, decodeReply, isSessionRefusal } from '../../wire/command.ts';
 import type { LostRange } from '../../wire/status.ts';
-import { isLater } from '../../wire/journeys.ts';
+import { isDeferred } from '../../wire/journeys.ts';
 import { readable } from '../../world/replies.ts';
 import { EpochChain, type LogPosition, NOWHERE, textOf } from './epoch-chain.ts';
 import type { Replayed } from './replay.ts';
@@ -139,7 +139,11 @@ export class LogHistory {
   recovered(
     node: number,
     found: Recovered | undefined,
-    { machineDied, mayLack, mayForget = false }: { readonly machineDied: boolean; readonly mayLack: boolean; readonly mayForget?: boolean },
+    {
+      machineDied,
+      mayLack,
+      mayForget = false,
+    }: { readonly machineDied: boolean; readonly mayLack: boolean; readonly mayForget?: boolean },
   ): void {
     const disk = this.diskOf(node);
     const { hardState, snapshot, entries, healUntil = 0 } = found ?? emptyRecovered();
@@ -177,7 +181,11 @@ export class LogHistory {
   }
 
   /** A copy leads; by default its disk says what it has. Returns whether that is news. */
-  leads(node: number, epoch: number, has = (place: LogPosition): boolean => this.chain.holds(this.diskOf(node).last, place)): boolean {
+  leads(
+    node: number,
+    epoch: number,
+    has = (place: LogPosition): boolean => this.chain.holds(this.diskOf(node).last, place),
+  ): boolean {
     const known = this.#leaders.get(epoch);
     if (known !== undefined) {
       if (known !== node) this.broken('ES', `${known} and ${node} both lead in epoch ${epoch}`);
@@ -185,12 +193,17 @@ export class LogHistory {
     }
     this.#leaders.set(epoch, node);
     const before = this.#committedBefore(epoch);
-    if (!has(before)) this.broken('LC', `${node} leads in epoch ${epoch}, and lacks ${textOf(before)}, which was committed`);
+    if (!has(before))
+      this.broken('LC', `${node} leads in epoch ${epoch}, and lacks ${textOf(before)}, which was committed`);
     return true;
   }
 
   /** A copy calls the log committed up to there. `leading`: the epoch in which it leads, if it does. */
-  commits(node: number, place: LogPosition, { leading, quorum }: { readonly leading: number | undefined; readonly quorum: Quorum }): void {
+  commits(
+    node: number,
+    place: LogPosition,
+    { leading, quorum }: { readonly leading: number | undefined; readonly quorum: Quorum },
+  ): void {
     const { committed } = this;
     const isNews = place.sequence > committed.sequence;
     if (!(isNews ? this.chain.holds(place, committed) : this.chain.holds(committed, place))) {
@@ -202,7 +215,10 @@ export class LogHistory {
     }
     if (!quorum((copy) => this.hadOnDisk(copy, place))) {
       const holders = [...this.disks.keys()].filter((copy) => this.hadOnDisk(copy, place));
-      this.broken('CQ', `${node} calls ${textOf(place)} committed, and it is on the disks of ${holders.join(', ') || 'nobody'}`);
+      this.broken(
+        'CQ',
+        `${node} calls ${textOf(place)} committed, and it is on the disks of ${holders.join(', ') || 'nobody'}`,
+      );
     }
     this.committed = place;
     this.#committedIn.set(place.epoch, place);
@@ -220,7 +236,8 @@ export class LogHistory {
       this.broken('SMS', `${node} applies another command at ${textOf(place)}`);
     }
     if (entry.reply !== undefined) {
-      if (!isEqual(entry.reply, reply)) this.broken('SMS', `${node} gives another reply at ${textOf(place)}, to ${callIn(command)}`);
+      if (!isEqual(entry.reply, reply))
+        this.broken('SMS', `${node} gives another reply at ${textOf(place)}, to ${callIn(command)}`);
       return false;
     }
     entry.reply = reply;
@@ -297,10 +314,11 @@ export class LogHistory {
     if (session === 0) return;
     const reply = decodeReply(bytes);
     // What another shard is to decide may have found no way there, and then it was not asked.
-    if (reply.order !== place.sequence || isSessionRefusal(reply) || isLater(reply)) return;
+    if (reply.order !== place.sequence || isSessionRefusal(reply) || isDeferred(reply)) return;
     const known = this.appliedAt(session, number);
     const twice = known.find((former) => this.chain.holds(place, former));
-    if (twice !== undefined) this.broken('EO', `command ${session}.${number} was applied at ${textOf(twice)} and at ${textOf(place)}`);
+    if (twice !== undefined)
+      this.broken('EO', `command ${session}.${number} was applied at ${textOf(twice)} and at ${textOf(place)}`);
     const ofSession = this.#applied.get(session) ?? new Map<number, readonly LogPosition[]>();
     this.#applied.set(session, ofSession.set(number, [...known, place]));
   }

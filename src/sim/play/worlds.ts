@@ -16,7 +16,7 @@ import { type GroupPlan, type RegionPlan, seedTopology, type Topology } from '..
 import { validateTopology } from '../../services/topology/topology-rules.ts';
 import { SHARDS } from '../../wire/journeys.ts';
 import { integer, list, nothing, object, text } from '../../wire/schema.ts';
-import { loggedFeatures, stockFeatures, worldFeatures } from '../../presets/catalogue.ts';
+import { logBackedFeatures, stockFeatures, worldFeatures } from '../../presets/catalogue.ts';
 import { type ConvergentFeature, convergentFeature, isConvergent, update } from '../../world/convergent/feature.ts';
 import type { Deed, DrawDeed, Known } from '../../world/deed.ts';
 import type { FeatureVersion } from '../../world/feature-versions.ts';
@@ -208,7 +208,7 @@ export const fiveReplicas: WorldUnderTest = {
         number: 1,
         name: 'all',
         members: [1, 2, 3, 4, 5].map(nodeId),
-        features: loggedFeatures.flatMap(({ name }) => ([...IN_SPACE, ...OF_STAFF].includes(name) ? [] : [name])),
+        features: logBackedFeatures.flatMap(({ name }) => ([...IN_SPACE, ...OF_STAFF].includes(name) ? [] : [name])),
       },
     ],
   },

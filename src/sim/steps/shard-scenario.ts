@@ -10,7 +10,7 @@ import { seedTopology, type Topology } from '../../services/topology/topology.ts
 import type { Shape } from '../../wire/call-shape.ts';
 import { type HoldingsView, myHoldings, openHoldings } from '../../wire/calls.ts';
 import { encodeCommand, OF_A_SERVICE, type Reply } from '../../wire/command.ts';
-import { CARRY, carriedReply, carry, isLater, type Journey } from '../../wire/journeys.ts';
+import { CARRY, carriedReply, carry, isDeferred, type Journey } from '../../wire/journeys.ts';
 import { decodeWith, encodeWith } from '../../wire/schema.ts';
 import { auditShards, settlePlayer } from '../../wire/shard-calls.ts';
 import type { Feature } from '../../world/feature.ts';
@@ -143,7 +143,7 @@ class Market {
     const command = encodeCommand({ ...session, player, call: CARRY, args });
     this.#groups.get(homeOf(player))?.askUntil(life, command, (bytes) => {
       const reply = carriedReply(bytes);
-      if (isLater(reply)) return false;
+      if (isDeferred(reply)) return false;
       if (this.#answers.length === place) this.#answers.push(reply);
       this.#play(life);
       return true;

@@ -203,7 +203,7 @@ export class Ledger {
   /** Throws `InvalidInputError` for a kind that can't be sent to players. */
   mintItem(kind: string, owner: Holder): HeldItem {
     // Only logs that support shards check this, because they're all newer than this rule.
-    if (this.others !== undefined && kind !== toldKind(kind)) {
+    if (this.others !== undefined && kind !== wireKind(kind)) {
       throw new InvalidInputError(`the kind of an item has 1 to ${KIND_MAX} characters, and not ${kind.length}`);
     }
     const id = itemId(this.#totals.get().itemsMinted + 1);
@@ -219,7 +219,7 @@ export class Ledger {
 
   /** Returns the items with these IDs, and their kinds. */
   told(ids: readonly number[]): Purse['items'] {
-    return ids.map((id) => ({ id, kind: toldKind(this.#items.get(id)?.kind ?? '') }));
+    return ids.map((id) => ({ id, kind: wireKind(this.#items.get(id)?.kind ?? '') }));
   }
 
   isInWork(id: number): boolean {
@@ -457,7 +457,7 @@ export function ledgerOf(needed: NeededStates): Ledger {
 }
 
 /** Returns the kind as players and other logs get it. Older worlds may have kinds that are too long, or empty. */
-export function toldKind(kind: string): string {
+export function wireKind(kind: string): string {
   return kind.slice(0, KIND_MAX).toWellFormed() || '?';
 }
 

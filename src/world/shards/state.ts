@@ -11,7 +11,7 @@ import { encodeReply } from '../../wire/command.ts';
 import { encodeEvent, type EventShape } from '../../wire/events.ts';
 import { integer, list, nullable, object, octets, text } from '../../wire/schema.ts';
 import type { Surroundings } from '../feature.ts';
-import { type Holder, type Ledger, type Needed, type OtherShards, type Purse, toldKind } from '../ledger/ledger.ts';
+import { type Holder, type Ledger, type Needed, type OtherShards, type Purse, wireKind } from '../ledger/ledger.ts';
 import { createTable } from '../tables/of-tables.ts';
 import type { Fields, Plan, RowOf } from '../tables/plan.ts';
 import { SingleRow } from '../tables/single-row.ts';
@@ -294,7 +294,7 @@ export class Shards implements OtherShards {
 /** A player's free gold and items, and what is locked. */
 export function goodsOf({ gold, goldLocked, items }: Holder): { readonly free: Purse; readonly locked: Purse } {
   const [free, locked]: [Purse['items'][number][], Purse['items'][number][]] = [[], []];
-  for (const { id, kind, lockedIn } of items) (lockedIn === 0 ? free : locked).push({ id, kind: toldKind(kind) });
+  for (const { id, kind, lockedIn } of items) (lockedIn === 0 ? free : locked).push({ id, kind: wireKind(kind) });
   return { free: { gold: gold.balance, items: free }, locked: { gold: goldLocked.balance, items: locked } };
 }
 

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test, { type TestContext } from 'node:test';
 import { systemClock } from '../../../src/adapters/node/clock.ts';
-import { type ChangeableWorld, InHand } from '../../../src/host/repair/changeable-world.ts';
+import { type ChangeableWorld, OperationLock } from '../../../src/host/repair/changeable-world.ts';
 import { keepCode, keptFeatures, keptFile } from '../../../src/host/code/kept-code.ts';
 import { changeInPlace, publishCode } from '../../../src/host/code/publishing.ts';
 import { PUBLISH_STEPS, type PublishStep, takePublished } from '../../../src/host/code/kept-code.ts';
@@ -75,7 +75,7 @@ function running(
       publish: (topology: World['topology'], code: Pick<World, 'own' | 'stock'>) =>
         void published.push({ ...world, ...code, topology }),
     },
-    inHand: new InHand(),
+    inHand: new OperationLock(),
     isEnding: () => false,
   } as unknown as ChangeableWorld;
   return { changeable, asked, published };

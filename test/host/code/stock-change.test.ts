@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import test, { type TestContext } from 'node:test';
 import { keepCode, keptFeatures, remembered, studioCode, todaysStock } from '../../../src/host/code/kept-code.ts';
 import { changeInPlace } from '../../../src/host/code/publishing.ts';
-import { changeBy, type FormerWorld, type NamedFeatures } from '../../../src/host/code/world-change.ts';
+import { planChange, type FormerWorld, type NamedFeatures } from '../../../src/host/code/world-change.ts';
 import { proveKept, readWorldFile, type WorldFile } from '../../../src/host/code/world-file.ts';
 import { findWorld, publishWorld } from '../../../src/host/world-folder.ts';
 import { feature, t as type, table, world } from '../../../src/index.ts';
@@ -32,7 +32,7 @@ function founded(file?: NamedFeatures): FormerWorld {
 }
 
 function changed(former: FormerWorld, file: NamedFeatures): FormerWorld {
-  const { topology } = changeBy(former, file);
+  const { topology } = planChange(former, file);
   assert.deepEqual(validateTopology(topology, worldFeatures(file.features)), []);
   return { ...former, topology, own: remembered(file), stock: todaysStock(file.features) };
 }
@@ -53,7 +53,7 @@ const retiring = (...names: readonly string[]): string =>
 test('a refusal names every missing feature, with the lines that keep or remove them', () => {
   const former = founded(fileOf(['chat', 'friends', 'land', 'mail'], [], { shop: feature('linearizable', rows) }));
   assert.throws(
-    () => changeBy(former, fileOf(['chat'], ['mail'])),
+    () => planChange(former, fileOf(['chat'], ['mail'])),
     ({ message }: Error) => {
       assert.match(message, /has the feature "shop"/);
       assert.match(message, /has the stock features "friends", "land", and world\.ts does not/);
@@ -68,7 +68,7 @@ test('a retired stock feature leaves with its helpers, and the same file then ch
   const file = fileOf(['chat'], ['friends', 'land', 'mail']);
   const former = founded(fileOf(['chat', 'friends', 'land', 'mail']));
   assert.deepEqual(
-    changeBy(former, file).lines.map((line) => line.split(',')[0]),
+    planChange(former, file).lines.map((line) => line.split(',')[0]),
     ['"friends" is removed', '"land" is removed', '"mail" is removed', 'your features run their changed code'],
   );
   const next = changed(former, file);
@@ -76,7 +76,7 @@ test('a retired stock feature leaves with its helpers, and the same file then ch
     featuresOf(next).filter((name) => /land|mail/.test(name)),
     [],
   );
-  assert.deepEqual(changeBy(next, file), { topology: next.topology, lines: [], logs: [] });
+  assert.deepEqual(planChange(next, file), { topology: next.topology, lines: [], logs: [] });
 });
 
 test('each stock feature can leave a world and return to its log', () => {
@@ -92,7 +92,7 @@ test('each stock feature can leave a world and return to its log', () => {
 });
 
 test('a world without options that lists all its stock features loses and gains none', () => {
-  assert.deepEqual(changeBy(founded(), fileOf(ALL)).lines, ["the file's options apply"]);
+  assert.deepEqual(planChange(founded(), fileOf(ALL)).lines, ["the file's options apply"]);
 });
 
 test('publishing the previous file removes the stock features that came since', () => {
@@ -110,24 +110,30 @@ test("a studio's feature can't take the name of a stock feature that the world h
     const own = { [name]: feature(guarantee, { rows: table({ player: type.player.key, text: type.text(20) }) }) };
     const has = founded(fileOf([name]));
     for (const former of [has, changed(has, fileOf([], [name]))]) {
-      assert.throws(() => changeBy(former, fileOf([], [], own)), /keeps the data of the stock feature .* another name/);
+      assert.throws(
+        () => planChange(former, fileOf([], [], own)),
+        /keeps the data of the stock feature .* another name/,
+      );
     }
     const mine = fileOf([], [], own);
-    assert.deepEqual(changeBy(changed(founded(fileOf([])), mine), mine).lines, []);
+    assert.deepEqual(planChange(changed(founded(fileOf([])), mine), mine).lines, []);
   }
   const talk = feature('regional', rows).was('chat');
-  assert.throws(() => changeBy(founded(fileOf(['chat'])), fileOf([], ['chat'], { talk })), /without \.was\('chat'\)/);
+  assert.throws(() => planChange(founded(fileOf(['chat'])), fileOf([], ['chat'], { talk })), /without \.was\('chat'\)/);
 });
 
 test("a file that drops its options doesn't bring in stock features that the world never had", () => {
   const plain = { file: 'world.ts', features: world({ shop: feature('linearizable', rows) }), digest: 'plain' };
-  assert.throws(() => changeBy(founded(fileOf(['chat'])), plain), /has no options, so it would add .*stock: \[chat\]/);
+  assert.throws(
+    () => planChange(founded(fileOf(['chat'])), plain),
+    /has no options, so it would add .*stock: \[chat\]/,
+  );
   assert.ok(featuresOf(changed(changed(founded(), fileOf([], ALL)), plain)).includes('land-staff'));
 });
 
 test('old entries find the log of a removed feature that came by an upgrade', () => {
   const first = { folder: '/world', topology: seedTopology({ world: 'first' }) };
-  const upgraded = { ...first, topology: changeBy(first, undefined).topology, stock: todaysStock() };
+  const upgraded = { ...first, topology: planChange(first, undefined).topology, stock: todaysStock() };
   const { topology } = changed(upgraded, fileOf([], ALL));
   assert.equal(surroundingsOf(topology, 1).homeOf('succession'), 3);
 });
@@ -162,9 +168,9 @@ test('a file without options retires stock features, and so does its kept copy',
 test('stock features change only after all machines are upgraded, and released code keeps its meaning', async (t) => {
   const released = await read(t, retiring('avatars'), 1);
   assert.equal(setupOf(released.features), undefined);
-  assert.deepEqual(changeBy(founded(released), released).lines, []);
+  assert.deepEqual(planChange(founded(released), released).lines, []);
   for (const file of [released, await read(t, 'export default world({}, { stock: [chat] });', 1)]) {
-    assert.throws(() => changeBy(founded(), file), /machines of earlier releases can't.*bluemarble publish/);
+    assert.throws(() => planChange(founded(), file), /machines of earlier releases can't.*bluemarble publish/);
   }
 });
 

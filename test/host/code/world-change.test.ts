@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { StartError } from '../../../src/adapters/node/start-error.ts';
-import { changeBy, type FormerWorld, type NamedFeatures } from '../../../src/host/code/world-change.ts';
+import { planChange, type FormerWorld, type NamedFeatures } from '../../../src/host/code/world-change.ts';
 import { withOwnFeatures } from '../../../src/services/topology/own-features.ts';
 import { seedTopology } from '../../../src/services/topology/topology.ts';
 import { stockFeatures } from '../../../src/presets/catalogue.ts';
@@ -23,7 +23,7 @@ const mine: FormerWorld = {
   topology: withOwnFeatures(stock.topology, [auction, garden]),
   own: { file: '/my-world.ts', versions: { auction: 1, garden: 1 }, digest: 'a1' },
 };
-const logOf = ({ topology }: ReturnType<typeof changeBy>, name: string) =>
+const logOf = ({ topology }: ReturnType<typeof planChange>, name: string) =>
   [...topology.groups, ...topology.regions].find((log) => log.name === name);
 
 test('a world whose features are the same does not change, in whatever order and file they stand', () => {
@@ -32,7 +32,7 @@ test('a world whose features are the same does not change, in whatever order and
     [mine, fileOf(auction, garden)],
     [mine, { ...fileOf(garden, auction), file: '/moved.ts' }],
   ] as const) {
-    assert.deepEqual(changeBy(world, file), {
+    assert.deepEqual(planChange(world, file), {
       topology: world.topology,
       lines: [],
       logs: [],
@@ -41,7 +41,7 @@ test('a world whose features are the same does not change, in whatever order and
 });
 
 test('features come into a world that was there before them, and each log remembers what it began with', () => {
-  const change = changeBy(stock, fileOf(auction, garden));
+  const change = planChange(stock, fileOf(auction, garden));
   assert.deepEqual(change.lines, ['"auction" comes in', '"garden" comes in']);
   assert.deepEqual(logOf(change, 'economy')?.features, ['holdings', 'trade', 'auction']);
   assert.deepEqual(
@@ -49,12 +49,12 @@ test('features come into a world that was there before them, and each log rememb
     ['holdings', 'trade'],
   );
   assert.deepEqual(logOf(change, 'eu')?.features, ['chat', 'crafting', 'garden']);
-  const later = changeBy({ ...mine, topology: change.topology }, { ...fileOf(auction, garden), digest: 'b2' });
+  const later = planChange({ ...mine, topology: change.topology }, { ...fileOf(auction, garden), digest: 'b2' });
   assert.deepEqual(logOf(later, 'economy')?.began, logOf(change, 'economy')?.began);
 });
 
 test('changed code is told, and decides from there on', () => {
-  const change = changeBy(mine, { ...fileOf(auction, garden), digest: 'b2' });
+  const change = planChange(mine, { ...fileOf(auction, garden), digest: 'b2' });
   assert.deepEqual(change.lines, ['your features run their changed code']);
   assert.deepEqual(change.logs, ['economy', 'na-west', 'na-east', 'eu', 'asia']);
   assert.deepEqual(
@@ -70,11 +70,11 @@ test('changed code is told, and decides from there on', () => {
 test('a feature is raised, renamed or taken out, and each is told in a line', () => {
   const raised: Feature = { ...auction, version: 2, migrate: { 1: () => ({}) } };
   const yard: Feature = { ...garden, name: 'yard', formerly: 'garden' };
-  assert.deepEqual(changeBy(mine, fileOf(raised, yard)).lines, [
+  assert.deepEqual(planChange(mine, fileOf(raised, yard)).lines, [
     '"auction" goes from version 1 to 2',
     '"garden" is renamed to "yard"',
   ]);
-  const without = changeBy(mine, { ...fileOf(auction), retired: ['garden', 'never-there'] });
+  const without = planChange(mine, { ...fileOf(auction), retired: ['garden', 'never-there'] });
   assert.deepEqual(without.lines, [
     '"garden" is removed, and its calls stop working. Its data is kept in case you add it back',
   ]);
@@ -83,15 +83,15 @@ test('a feature is raised, renamed or taken out, and each is told in a line', ()
 
 test('a new feature of the stock world comes into worlds of before it, and one that a topology left out stays out', () => {
   const dungeons: Feature = { ...auction, name: 'dungeons' };
-  const change = changeBy(stock, undefined, [...stockFeatures, dungeons]);
+  const change = planChange(stock, undefined, [...stockFeatures, dungeons]);
   assert.deepEqual(change.lines, ['"dungeons" comes in']);
   const { topology } = stock;
   const quiet = topology.regions.map((region) => ({ ...region, features: ['crafting'] }));
-  assert.deepEqual(changeBy({ ...stock, topology: { ...topology, regions: quiet } }, undefined).lines, []);
+  assert.deepEqual(planChange({ ...stock, topology: { ...topology, regions: quiet } }, undefined).lines, []);
 });
 
 test('guilds come into worlds of the first release, to the names that they show, which get their new rules', () => {
-  const change = changeBy({ folder: '/world', topology: stock.topology }, undefined);
+  const change = planChange({ folder: '/world', topology: stock.topology }, undefined);
   assert.ok(change.lines.includes('"names" goes from version 1 to 2'));
   assert.ok(change.lines.includes('"guilds" comes in'));
   assert.deepEqual(logOf(change, 'guild')?.features, [
@@ -109,7 +109,7 @@ test('guilds come into worlds of the first release, to the names that they show,
 });
 
 test('a log whose rules changed at the first start of its world remembers those that it began with', () => {
-  const change = changeBy(stock, fileOf(auction));
+  const change = planChange(stock, fileOf(auction));
   assert.ok(!change.logs.includes('guild'));
   assert.deepEqual(
     logOf(change, 'guild')?.began?.map(({ name, version }) => [name, version]),
@@ -121,7 +121,7 @@ test('a world that a newer BlueMarble has given a feature asks for that one', ()
   const groups = stock.topology.groups.map((group) => ({ ...group, features: ['dungeons'] }));
   const newer = { ...stock, topology: { ...stock.topology, groups }, stock: { dungeons: 1 } };
   assert.throws(
-    () => changeBy(newer, undefined),
+    () => planChange(newer, undefined),
     /has the feature "dungeons" of a newer BlueMarble: start it with that/,
   );
 });
@@ -164,7 +164,7 @@ const refused: readonly Case[] = [
 for (const [what, file, sentence] of refused) {
   test(`a world is not changed by ${what}, and is told what to do`, () => {
     assert.throws(
-      () => changeBy(mine, file),
+      () => planChange(mine, file),
       (error) => {
         assert.ok(error instanceof StartError);
         assert.match(error.message, sentence);
@@ -176,19 +176,19 @@ for (const [what, file, sentence] of refused) {
 
 test('a feature without one order comes in once, and keeps its version and its kind of promise', () => {
   const bonds = bondsFeature();
-  const [came] = changeBy(stock, fileOf(bonds)).lines;
+  const [came] = planChange(stock, fileOf(bonds)).lines;
   assert.equal(came, '"bonds" comes in');
   const has: FormerWorld = { ...stock, own: { file: '/my-world.ts', versions: { bonds: 1 }, digest: 'a1' } };
-  assert.deepEqual(changeBy(has, fileOf(bonds)).lines, []);
-  assert.deepEqual(changeBy(has, fileOf(bondsFeature('tunable'))).lines, []);
-  assert.throws(() => changeBy(has, fileOf({ ...bonds, version: 2 })), /put the version back/);
-  assert.throws(() => changeBy(has, fileOf({ ...auction, name: 'bonds' })), /keeps the promises/);
+  assert.deepEqual(planChange(has, fileOf(bonds)).lines, []);
+  assert.deepEqual(planChange(has, fileOf(bondsFeature('tunable'))).lines, []);
+  assert.throws(() => planChange(has, fileOf({ ...bonds, version: 2 })), /put the version back/);
+  assert.throws(() => planChange(has, fileOf({ ...auction, name: 'bonds' })), /keeps the promises/);
 });
 
 test('a stock feature makes way for a studio’s of the same name, which may have been there before', () => {
   const later: readonly Feature[] = [...stockFeatures, { ...auction, version: 7 }];
-  assert.deepEqual(changeBy(mine, fileOf(auction, garden), later).lines, []);
-  assert.throws(() => changeBy(mine, undefined, later), /name the file that has it/);
+  assert.deepEqual(planChange(mine, fileOf(auction, garden), later).lines, []);
+  assert.throws(() => planChange(mine, undefined, later), /name the file that has it/);
 });
 
 test('a feature of tables gets other columns without a version or a migration, and goes back to them', () => {
@@ -201,16 +201,16 @@ test('a feature of tables gets other columns without a version or a migration, a
     [before, now],
     [now, before],
   ] as const) {
-    const change = changeBy(ran(from), { ...fileOf(to, garden), digest: 'b2' });
+    const change = planChange(ran(from), { ...fileOf(to, garden), digest: 'b2' });
     assert.deepEqual(change.lines, ['the columns of "auction" change', 'your features run their changed code']);
     assert.ok(change.logs.includes('economy'));
   }
   assert.throws(
-    () => changeBy(ran(now), fileOf(auction, garden)),
+    () => planChange(ran(now), fileOf(auction, garden)),
     /"auction" keeps its state in tables in .*, and saves its state itself in/,
   );
   assert.throws(
-    () => changeBy(mine, fileOf(now, garden)),
+    () => planChange(mine, fileOf(now, garden)),
     /"auction" saves its state itself in .*, and keeps its state in tables in .*another name/,
   );
 });

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import type { ControlAnswer } from '../../../src/adapters/node/control.ts';
 import { nodeId } from '../../../src/base/id.ts';
-import { Learner } from '../../../src/host/machines/catching-up.ts';
+import { TopologyAdopter } from '../../../src/host/machines/catching-up.ts';
 import { Machines } from '../../../src/host/machines/machines.ts';
 import { replaceNode } from '../../../src/services/topology/replacement.ts';
 import { parseTopology, type Topology } from '../../../src/services/topology/topology.ts';
@@ -13,10 +13,14 @@ const founded = parseTopology(smallTopology({ basePort: 7_400, gateways: 0 }));
 const once = replaceNode(founded, nodeId(1)).topology;
 const twice = replaceNode(once, nodeId(2)).topology;
 
-function machineWith(first: Topology): { readonly learner: Learner; readonly adopted: string[]; now(): Topology } {
+function machineWith(first: Topology): {
+  readonly learner: TopologyAdopter;
+  readonly adopted: string[];
+  now(): Topology;
+} {
   let topology = first;
   const adopted: string[] = [];
-  const learner = new Learner({
+  const learner = new TopologyAdopter({
     topology: () => topology,
     async adopt(later, gone) {
       // Processes end meanwhile.

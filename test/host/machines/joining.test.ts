@@ -4,7 +4,7 @@ import test from 'node:test';
 
 import { StartError } from '../../../src/adapters/node/start-error.ts';
 import { nodeId } from '../../../src/base/id.ts';
-import { asBefore, isKnown, type Joining, knownWorld } from '../../../src/host/machines/joining.ts';
+import { withFormerCode, isKnown, type Joining, knownWorld } from '../../../src/host/machines/joining.ts';
 import type { MachineReport } from '../../../src/host/machines/machine-questions.ts';
 import type { World } from '../../../src/host/world-folder.ts';
 import { replaceNode } from '../../../src/services/topology/replacement.ts';
@@ -77,16 +77,16 @@ test('a machine goes back to its former features as long as another one runs the
   };
   const found = { ...world(withHomes(['homes', 'nests'])), own: after, stock };
   const others = [{ topology: withHomes(['homes']), own: before, stock }];
-  const back = asBefore({ ...found, others }, { own: before, stock });
+  const back = withFormerCode({ ...found, others }, { own: before, stock });
   assert.deepEqual([back.own, back.topology], [before, withHomes(['homes'])]);
   // All logs have the new rules then, or may have them at any moment.
-  assert.equal(asBefore(found, { own: before, stock }).own, after);
+  assert.equal(withFormerCode(found, { own: before, stock }).own, after);
   const upgraded = { ...found, others: [{ ...found }] };
-  assert.equal(asBefore(upgraded, { own: before, stock }), upgraded);
+  assert.equal(withFormerCode(upgraded, { own: before, stock }), upgraded);
   // The same for another release without features of a studio's.
   const newer = { ...world(withHomes(['dungeons'])), stock: { holdings: 3, dungeons: 1 } };
   assert.deepEqual(
-    asBefore({ ...newer, others: [{ topology: founded, stock }] }, { own: undefined, stock }).topology,
+    withFormerCode({ ...newer, others: [{ topology: founded, stock }] }, { own: undefined, stock }).topology,
     founded,
   );
 });

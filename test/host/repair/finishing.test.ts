@@ -4,8 +4,13 @@ import test from 'node:test';
 
 import { type NodeId, nodeId } from '../../../src/base/id.ts';
 import { awaitedTroubles } from '../../../src/host/repair/awaited-members.ts';
-import { InHand } from '../../../src/host/repair/changeable-world.ts';
-import { canSpare, type FinishableWorld, Finishing, isSteadyAfter } from '../../../src/host/repair/finishing.ts';
+import { OperationLock } from '../../../src/host/repair/changeable-world.ts';
+import {
+  canSpare,
+  type FinishableWorld,
+  ReplacementDriver,
+  isSteadyAfter,
+} from '../../../src/host/repair/finishing.ts';
 import type { WorldView } from '../../../src/host/status/view.ts';
 import { replaceNode } from '../../../src/services/topology/replacement.ts';
 import { parseTopology, type Topology } from '../../../src/services/topology/topology.ts';
@@ -32,7 +37,7 @@ class World implements FinishableWorld {
   readonly reported: string[] = [];
   readonly restarted: string[] = [];
   nowMs = 0;
-  readonly inHand: InHand = new InHand();
+  readonly inHand: OperationLock = new OperationLock();
   readonly clock: FinishableWorld['clock'] = {
     monotonicMs: () => this.nowMs,
     wallMs: () => this.nowMs,
@@ -97,42 +102,42 @@ const all = (known: number | undefined, ...ids: number[]): readonly Running[] =>
 test('a member is exchanged however late its group has a leader, by whichever supervisor looks then', () => {
   const world = new World(replaced, all(1, 1, 7));
   world.leader = undefined;
-  const first = new Finishing(world);
+  const first = new ReplacementDriver(world);
   for (let looks = 0; looks < 1_000; looks++) first.goOn();
   assert.deepEqual(world.reported, []);
   world.leader = 'global-1';
-  new Finishing(world).goOn();
+  new ReplacementDriver(world).goOn();
   assert.deepEqual(world.reported, ['global-1 reconfigure 1 2 7']);
-  new Finishing(world).goOn();
+  new ReplacementDriver(world).goOn();
   assert.equal(world.reported.length, 1);
 });
 
 test('a group waits for a new node that does not run, and takes in the one that does', () => {
   const world = new World(replaceNode(replaced, nodeId(2)).topology, all(2, 1, 8));
-  new Finishing(world).goOn();
+  new ReplacementDriver(world).goOn();
   assert.deepEqual(world.reported, ['global-1 reconfigure 1 8 2']);
   world.running = all(2, 1, 7, 8);
-  new Finishing(world).goOn();
+  new ReplacementDriver(world).goOn();
   assert.equal(world.reported.at(-1), 'global-1 reconfigure 1 8 7');
 });
 
 test('a supervisor that missed a replacement undoes nothing of it', () => {
   const world = new World(founded, all(1, 1, 2));
   world.members = [1, 2, 7];
-  new Finishing(world).goOn();
+  new ReplacementDriver(world).goOn();
   assert.deepEqual([world.reported, world.restarted], [[], []]);
 });
 
 test('members that an operator took out by hand are left out', () => {
   const world = new World(founded, all(0, 1, 2, 3));
   world.members = [1, 2];
-  new Finishing(world).goOn();
+  new ReplacementDriver(world).goOn();
   assert.deepEqual(world.reported, []);
 });
 
 test('nodes learn of a replaced one while they run, and nobody starts again', () => {
   const world = new World(replaced, [...all(0, 1, 2, 4), ...all(1, 7)]);
-  new Finishing(world).goOn();
+  new ReplacementDriver(world).goOn();
   assert.deepEqual(world.reported.slice(0, 3), ['global-1 topology', 'global-2 topology', 'west topology']);
   assert.deepEqual(world.restarted, []);
 });
@@ -140,7 +145,7 @@ test('nodes learn of a replaced one while they run, and nobody starts again', ()
 test('a leader of an earlier release hands over to a member that knows the new node', () => {
   const old = { id: 1, linked: [2] };
   const world = new World(replaced, [old, ...all(1, 2, 7)]);
-  new Finishing(world).goOn();
+  new ReplacementDriver(world).goOn();
   assert.deepEqual(world.reported, ['global-1 transfer 2']);
   assert.deepEqual(world.restarted, [], 'two of three would be left, and only one of them holds the log');
 });
@@ -148,7 +153,7 @@ test('a leader of an earlier release hands over to a member that knows the new n
 test('nodes of an earlier release start again one at a time, once, and only when their group can spare them', async () => {
   const unaware = [1, 2].map((id) => ({ id, linked: [1, 2] }));
   const world = new World(replaced, [...unaware, ...all(1, 7)]);
-  const finishing = new Finishing(world);
+  const finishing = new ReplacementDriver(world);
   finishing.goOn();
   assert.deepEqual(world.restarted, []);
   world.members = [1, 2, 7];

@@ -6,7 +6,7 @@ import type { PlacedView } from '../../../src/wire/world-view.ts';
 import { lonePrimaries } from '../../../src/host/status/lone-primaries.ts';
 import { promoteCopy, type Promotion } from '../../../src/host/repair/promoting.ts';
 import { viewOf, type WorldView } from '../../../src/host/status/view.ts';
-import { type ChangeResult, InHand } from '../../../src/host/repair/changeable-world.ts';
+import { type ChangeResult, OperationLock } from '../../../src/host/repair/changeable-world.ts';
 import { VirtualClock } from '../../support/virtual-clock.ts';
 import { factsOf, sampleOf, topology } from '../../support/world-views.ts';
 
@@ -51,7 +51,7 @@ function promote(view: WorldView, promotion: Promotion): Promise<ChangeResult> {
       membersOf: () => undefined,
       adopt: () => assert.fail('no topology changes'),
       event: () => {},
-      inHand: new InHand(),
+      inHand: new OperationLock(),
       isEnding: () => false,
     },
     promotion,

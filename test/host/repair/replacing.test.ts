@@ -2,9 +2,9 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { nodeId, type NodeId } from '../../../src/base/id.ts';
-import { InHand } from '../../../src/host/repair/changeable-world.ts';
+import { OperationLock } from '../../../src/host/repair/changeable-world.ts';
 import { replacementHindrance } from '../../../src/host/repair/replacing.ts';
-import { Finishing, type FinishableWorld } from '../../../src/host/repair/finishing.ts';
+import { ReplacementDriver, type FinishableWorld } from '../../../src/host/repair/finishing.ts';
 import { beginReplacement } from '../../../src/host/repair/replacing.ts';
 import type { WorldView } from '../../../src/host/status/view.ts';
 import type { Operation } from '../../../src/services/calls/operation.ts';
@@ -29,8 +29,8 @@ class World implements FinishableWorld {
   /** Nodes that were started again. */
   readonly restarts: string[] = [];
   readonly reported: string[] = [];
-  readonly #finishing = new Finishing(this);
-  readonly inHand: InHand = new InHand();
+  readonly #finishing = new ReplacementDriver(this);
+  readonly inHand: OperationLock = new OperationLock();
   /** What goes wrong when a topology is to be written. */
   fault: Error | undefined;
   readonly clock: FinishableWorld['clock'] = {

@@ -11,7 +11,7 @@ import {
   isDeparture,
   storyOf,
   type Subject,
-  withoutJourneys,
+  withoutShardTransfers,
 } from '../../../src/host/staff/audit-lines.ts';
 import { StaffHistory } from '../../../src/host/staff/staff-history.ts';
 import { LOT_MS_MIN, type Lot } from '../../../src/stock/auctions.ts';
@@ -195,7 +195,7 @@ test('what goes from shard to shard is told as if there were one, and on its way
   shards.play(2, 'trade.give', { to: 9, gold: 70, items: [3] });
   shards.settle();
   const reported = (kind: 'player' | 'item', id: number): readonly unknown[] =>
-    withoutJourneys(storyOf({ kind, id }, booked)).flatMap(({ call, moves }) =>
+    withoutShardTransfers(storyOf({ kind, id }, booked)).flatMap(({ call, moves }) =>
       moves.map((move) => [call, move.from, move.to, 'gold' in move ? move.gold : move.item]),
     );
   assert.deepEqual(reported('item', 3), [
@@ -207,7 +207,7 @@ test('what goes from shard to shard is told as if there were one, and on its way
     ['trade.give', 1, 2, 3],
   ]);
   shards.ask(1, 'trade.give', { to: 2, gold: 8, items: [] });
-  const last = withoutJourneys(storyOf({ kind: 'player', id: 1 }, booked)).at(-1)?.moves[0] ?? assert.fail();
+  const last = withoutShardTransfers(storyOf({ kind: 'player', id: 1 }, booked)).at(-1)?.moves[0] ?? assert.fail();
   assert.ok(isDeparture(last), JSON.stringify(last));
 });
 
@@ -230,7 +230,7 @@ test('what one entry does for several is told of each, with their own command', 
   shards.ask(2, 'trade.give', { to: 3, gold: 6, items: [] });
   shards.log(HUB).timeMs += 2 * LOT_MS_MIN;
   shards.settle();
-  const story = withoutJourneys(storyOf({ kind: 'player', id: 3 }, booked)).slice(-3);
+  const story = withoutShardTransfers(storyOf({ kind: 'player', id: 3 }, booked)).slice(-3);
   assert.equal(new Set(story.map(({ order }) => order)).size, 1);
   assert.deepEqual(
     story.map(({ call, player, commandId, moves }) => [

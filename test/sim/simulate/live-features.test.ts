@@ -7,7 +7,7 @@ import { feature, holdings, t, table, takes, world } from 'bluemarble';
 import { done as answered } from '../../../src/base/errors.ts';
 import { Random } from '../../../src/base/random.ts';
 import type { Pending } from '../../../src/client/world-calls.ts';
-import { changeBy } from '../../../src/host/code/world-change.ts';
+import { planChange } from '../../../src/host/code/world-change.ts';
 import { remembered, todaysStock } from '../../../src/host/code/kept-code.ts';
 import { withAllFeatures } from '../../../src/presets/world-topology.ts';
 import { logFeaturesOf, seedTopology, type Topology } from '../../../src/services/topology/topology.ts';
@@ -140,7 +140,7 @@ async function play(seed: number): Promise<void> {
       begun.push({ order, steps: sold.sagas[0]?.steps.map(({ name }) => name) ?? [] });
     }
     const file = { file: 'world.ts', features: takenBack, retired, digest };
-    const { topology }: { readonly topology: Topology } = changeBy({ ...world, own }, file);
+    const { topology }: { readonly topology: Topology } = planChange({ ...world, own }, file);
     const change = game.become(features, digest, logFeaturesOf(topology));
     const victims: readonly (Victim | undefined)[] = [
       undefined,

@@ -6,7 +6,7 @@ import test from 'node:test';
 import { feature, t, table, world } from '../../../src/index.ts';
 import { Random } from '../../../src/base/random.ts';
 import type { Pending } from '../../../src/client/world-calls.ts';
-import { changeBy } from '../../../src/host/code/world-change.ts';
+import { planChange } from '../../../src/host/code/world-change.ts';
 import { remembered, todaysStock } from '../../../src/host/code/kept-code.ts';
 import { withAllFeatures } from '../../../src/presets/world-topology.ts';
 import { logFeaturesOf, seedTopology } from '../../../src/services/topology/topology.ts';
@@ -51,7 +51,7 @@ test('players trade on while files are published one after the other and whoever
   };
   const own = remembered({ file: 'first.ts', features: first, digest: 'file 0' });
   // As it is published: nodes that start later know what the logs began with.
-  const { topology } = changeBy({ ...world, own }, { file: 'second.ts', features: second, digest: 'file 1' });
+  const { topology } = planChange({ ...world, own }, { file: 'second.ts', features: second, digest: 'file 1' });
   const copy = { topology, states: new Map(), wallMs: 0, digest: 'file 0', earlier: new Map() };
   const game = new SimulatedGame(first, { seed: 11, regions: true, copy });
   await game.start();
@@ -89,7 +89,7 @@ test('a call that is gone with a file is no fault of it, also where players make
   const [before, after] = [played(fourth, 'former'), played(third, 'next')];
   const topology = withAllFeatures(seedTopology({ world: 'rehearsed' }), fourth);
   const own = remembered({ file: 'fourth.ts', ...before });
-  const changed = changeBy({ folder: 'none', topology, stock: todaysStock(), own }, { file: 'third.ts', ...after });
+  const changed = planChange({ folder: 'none', topology, stock: todaysStock(), own }, { file: 'third.ts', ...after });
   const copy = { topology: changed.topology, states: new Map(), wallMs: 0, digest: before.digest, earlier: new Map() };
   const { decided, faults } = await rehearse({
     seed: 2,
@@ -127,7 +127,7 @@ test('a world with its own chat is rehearsed while it gives up its last stock fe
   const begun = withAllFeatures(seedTopology({ world: 'rehearsed' }), ownChat);
   const own = remembered({ file: 'former.ts', ...before });
   const file = { file: 'next.ts', features: next, digest: 'next', retired: ['mail'] };
-  const { topology } = changeBy({ folder: 'none', topology: begun, stock: todaysStock(), own }, file);
+  const { topology } = planChange({ folder: 'none', topology: begun, stock: todaysStock(), own }, file);
   const copy = { topology: begun, states: new Map(), wallMs: 0, digest: before.digest, earlier: new Map() };
   const after = { ...file, drawDeed: drawnCalls(next), logs: logFeaturesOf(topology) };
   const { decided, faults } = await rehearse({ seed: 2, copy, before, after, victims: ['primary of eu'], alive() {} });

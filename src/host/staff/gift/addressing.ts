@@ -8,8 +8,8 @@ import { toBase64Url } from '../../../base/base64url.ts';
 import { PARTS_MAX, PlayerSet } from '../../../wire/player-sets.ts';
 import type { Preview } from '../../../wire/preview.ts';
 import type { SentGift } from '../../../system/gifts.ts';
-import type { Doors } from '../../ask.ts';
-import { doneAsOperator } from '../calls.ts';
+import type { CommandPorts } from '../../ask.ts';
+import { callOrReport } from '../calls.ts';
 import type { World } from '../../world-folder.ts';
 import type { Receivers } from './receivers.ts';
 
@@ -34,7 +34,7 @@ export async function addressGift(
   { players, rule }: Receivers,
   { content, why }: { readonly content: object; readonly why: string },
   world: World,
-  doors: Doors,
+  doors: CommandPorts,
 ): Promise<Addressed | undefined> {
   const parts = partsOf(players);
   const former = await formerGift({ players, rule }, { content, why }, world, doors);
@@ -42,7 +42,7 @@ export async function addressGift(
   const list = digest(JSON.stringify([content, rule ?? { file: parts }]));
   const add = async (some: typeof parts): Promise<Addressed | undefined> => {
     const order = { call: 'gifts.address', args: { list, parts: some }, why };
-    const answer = await doneAsOperator(world, order, doors, (reason) =>
+    const answer = await callOrReport(world, order, doors, (reason) =>
       reason === 'too-many-gifts' ? TOO_MANY : undefined,
     );
     return answer && { ...(answer.value as Omit<Addressed, 'isWaiting'>), isWaiting: false };
@@ -72,16 +72,16 @@ async function formerGift(
   { players, rule }: { readonly players: readonly number[]; readonly rule: string | undefined },
   { content, why }: { readonly content: object; readonly why: string },
   world: World,
-  doors: Doors,
+  doors: CommandPorts,
 ): Promise<Addressed | null | undefined> {
-  const sent = await doneAsOperator(world, { call: 'gifts.sent', args: null }, doors);
+  const sent = await callOrReport(world, { call: 'gifts.sent', args: null }, doors);
   if (sent === undefined) return undefined;
   for (const count of new Set((sent.value as readonly SentGift[]).map((each) => each.players))) {
     if (count === 0 || (rule !== 'all' && count !== players.length)) continue;
     const then = rule === 'all' ? Array.from({ length: count }, (_, place) => place + 1) : players;
     const args = { list: digest(JSON.stringify([content, partsOf(then)])), parts: [] };
     // A preview finds the gift with this name without creating one.
-    const preview = await doneAsOperator(world, { call: 'gifts.address', args, why, isPreview: true }, doors);
+    const preview = await callOrReport(world, { call: 'gifts.address', args, why, isPreview: true }, doors);
     if (preview === undefined) return undefined;
     const { outcome } = preview.value as Preview;
     const found = outcome.kind === 'done' ? (outcome.value as Omit<Addressed, 'isWaiting'>) : undefined;
@@ -94,11 +94,11 @@ async function formerGift(
   return null;
 }
 
-async function waitsForSecond(gift: number, world: World, doors: Doors): Promise<boolean | undefined> {
+async function waitsForSecond(gift: number, world: World, doors: CommandPorts): Promise<boolean | undefined> {
   // Long arguments are shown in another order, and cut off.
   const field = new RegExp(`[{,]"gift":${gift}[,}]`);
   for (let after = 0; ;) {
-    const page = await doneAsOperator(world, { call: 'staff.waiting', args: { after } }, doors);
+    const page = await callOrReport(world, { call: 'staff.waiting', args: { after } }, doors);
     if (page === undefined) return undefined;
     const calls = page.value as readonly WaitingCall[];
     if (calls.some(({ call, shownArgs }) => call === 'gifts.open' && field.test(shownArgs))) return true;

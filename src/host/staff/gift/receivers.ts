@@ -10,8 +10,8 @@ import { DAY_MS, dayOf } from '../../../wire/attendance-calls.ts';
 import { NAMED_MAX, playersIn } from '../../../wire/player-sets.ts';
 import type { PlayerRange } from '../../../system/account-numbers.ts';
 import { NAME_BYTES_MAX } from '../../../world/names/world-name.ts';
-import type { Doors } from '../../ask.ts';
-import { callAsOperator, doneAsOperator } from '../calls.ts';
+import type { CommandPorts } from '../../ask.ts';
+import { callAsOperator, callOrReport } from '../calls.ts';
 import { plainText } from '../../lines.ts';
 import type { World } from '../../world-folder.ts';
 import { matchPlayers, namesToAsk } from './listed-players.ts';
@@ -32,7 +32,7 @@ export interface Receivers {
 export async function receiversOf(
   { to, column }: { readonly to: string; readonly column?: string | undefined },
   world: World,
-  doors: Doors,
+  doors: CommandPorts,
 ): Promise<Receivers | string | undefined> {
   const day = dayMeant(to, doors.clock.wallMs());
   const isQuery = /^\s*(?:select|with)\s/i.test(to);
@@ -62,7 +62,7 @@ export async function receiversOf(
 
 type AllPlayers = readonly PlayerRange[];
 
-async function allPlayers(world: World, doors: Doors): Promise<AllPlayers | undefined> {
+async function allPlayers(world: World, doors: CommandPorts): Promise<AllPlayers | undefined> {
   const asked = { call: 'accounts.ranges', args: { from: 1 } };
   const first = await callAsOperator(
     world,
@@ -70,10 +70,10 @@ async function allPlayers(world: World, doors: Doors): Promise<AllPlayers | unde
     doors.clock,
   );
   if (first.kind !== 'rejected' || first.reason !== 'unknown-call') {
-    return (first.kind === 'done' ? first : await doneAsOperator(world, asked, doors))?.value as AllPlayers | undefined;
+    return (first.kind === 'done' ? first : await callOrReport(world, asked, doors))?.value as AllPlayers | undefined;
   }
   // Earlier releases know no ranges. They number players from 1, and remove none.
-  const counted = await doneAsOperator(world, { call: 'accounts.count', args: null }, doors);
+  const counted = await callOrReport(world, { call: 'accounts.count', args: null }, doors);
   if (counted === undefined) return undefined;
   const { players: count } = counted.value as { readonly players: number };
   return count === 0 ? [] : [{ first: 1, count }];
@@ -93,10 +93,10 @@ function dayMeant(to: string, nowMs: number): number | undefined {
   return Number.isNaN(atMs) ? undefined : dayOf(atMs);
 }
 
-async function playersOn(day: number, world: World, doors: Doors): Promise<Receivers | undefined> {
+async function playersOn(day: number, world: World, doors: CommandPorts): Promise<Receivers | undefined> {
   const players: number[] = [];
   for (let [from, more] = [0, true]; more;) {
-    const page = await doneAsOperator(world, { call: 'attendance.on', args: { day, from } }, doors);
+    const page = await callOrReport(world, { call: 'attendance.on', args: { day, from } }, doors);
     if (page === undefined) return undefined;
     const { parts, ...rest } = page.value as {
       readonly parts: readonly { readonly part: number; readonly players: string }[];
@@ -131,7 +131,7 @@ async function listed(
   list: PlayerList,
   { all, file }: { readonly all: AllPlayers; readonly file: string },
   world: World,
-  doors: Doors,
+  doors: CommandPorts,
 ): Promise<Receivers | string | undefined> {
   const names = namesToAsk(list).filter(({ length }) => length <= NAME_BYTES_MAX);
   const byName = new Map<string, readonly number[]>();
@@ -167,15 +167,15 @@ interface Account {
 async function playersNamed(
   names: readonly string[],
   world: World,
-  doors: Doors,
+  doors: CommandPorts,
 ): Promise<readonly NamedPlayer[] | undefined> {
   const [logIns, inGame] = await Promise.all([
-    doneAsOperator(
+    callOrReport(
       world,
       { call: 'accounts.named', args: { names: names.filter(({ length }) => length <= LOG_IN_ASKED_MAX) } },
       doors,
     ),
-    doneAsOperator(world, { call: 'names.named', args: { names } }, doors),
+    callOrReport(world, { call: 'names.named', args: { names } }, doors),
   ]);
   if (logIns === undefined || inGame === undefined) return undefined;
   const accounts = (logIns.value as readonly Account[]).map(({ player, logIn: name }) => ({ player, name }));

@@ -4,8 +4,8 @@
 // repeated command continues the same gift (`addressing.ts`).
 import { AUTHOR_REMOVED, DECLINED } from '../../../wire/staff-calls.ts';
 import type { SentGift } from '../../../system/gifts.ts';
-import { type AskOptions, type Doors, EXIT_NOT_DONE, EXIT_USAGE } from '../../ask.ts';
-import { callAsOperator, doneAsOperator, sentenceOf, worldIn } from '../calls.ts';
+import { type AskOptions, type CommandPorts, EXIT_NOT_DONE, EXIT_USAGE } from '../../ask.ts';
+import { callAsOperator, callOrReport, sentenceOf, worldIn } from '../calls.ts';
 import { count, grouped, plainText, printResult } from '../../lines.ts';
 import type { World } from '../../world-folder.ts';
 import { type Addressed, addressGift } from './addressing.ts';
@@ -15,7 +15,7 @@ import { PREVIEWED_MAX, receiverLines, SHOWN_MAX, withNames } from './shown-rece
 /** The world repeats these answers for as long as the gift has its number. */
 const ENDED: readonly string[] = [DECLINED, AUTHOR_REMOVED, 'key-reused', 'not-complete'];
 
-export interface GiftWish {
+export interface GiftRequest {
   readonly to: string;
   /** The heading of the players' column in a file. */
   readonly column?: string | undefined;
@@ -29,12 +29,12 @@ export interface GiftWish {
   readonly why: string;
 }
 
-type Content = Pick<GiftWish, 'gold' | 'items' | 'text' | 'days'>;
+type Content = Pick<GiftRequest, 'gold' | 'items' | 'text' | 'days'>;
 
 export async function sendGift(
-  { to, column, isPreview = false, why, ...content }: GiftWish,
+  { to, column, isPreview = false, why, ...content }: GiftRequest,
   { folder, isJson }: AskOptions,
-  doors: Doors,
+  doors: CommandPorts,
 ): Promise<number> {
   const { terminal } = doors;
   const world = worldIn(folder, terminal);
@@ -74,7 +74,7 @@ async function openGift(
   { gift, players, isOpen, isWaiting }: Addressed,
   { content, why, receivers, isJson }: Opening,
   world: World,
-  { terminal, clock }: Doors,
+  { terminal, clock }: CommandPorts,
 ): Promise<number> {
   const words = `Gift ${gift}: ${contentOf(content)} for ${count(players, 'player')} (${receivers.words}).`;
   if (isOpen) {
@@ -124,12 +124,12 @@ export async function withdrawGift(
   gift: number,
   why: string,
   { folder, isJson }: AskOptions,
-  doors: Doors,
+  doors: CommandPorts,
 ): Promise<number> {
   const world = worldIn(folder, doors.terminal);
   const isDone =
     world &&
-    (await doneAsOperator(world, { call: 'gifts.withdraw', args: { gift }, why }, doors, (reason) =>
+    (await callOrReport(world, { call: 'gifts.withdraw', args: { gift }, why }, doors, (reason) =>
       reason === 'no-such-gift' ? `There is no gift ${gift}. \`bluemarble gift\` lists them.` : undefined,
     ));
   if (isDone === undefined) return EXIT_NOT_DONE;
@@ -139,9 +139,9 @@ export async function withdrawGift(
   return 0;
 }
 
-export async function listGifts({ folder, isJson }: AskOptions, doors: Doors): Promise<number> {
+export async function listGifts({ folder, isJson }: AskOptions, doors: CommandPorts): Promise<number> {
   const world = worldIn(folder, doors.terminal);
-  const answer = world && (await doneAsOperator(world, { call: 'gifts.sent', args: null }, doors));
+  const answer = world && (await callOrReport(world, { call: 'gifts.sent', args: null }, doors));
   if (answer === undefined) return EXIT_NOT_DONE;
   const gifts = answer.value as readonly SentGift[];
   printResult(
@@ -164,7 +164,7 @@ function lineOf({ gift, isOpen, players, left, endsAtMs, ...content }: SentGift)
   return [gift, ...standing, `until ${end}`].join('  ');
 }
 
-function contentOf({ gold, items, text }: Pick<GiftWish, 'gold' | 'items' | 'text'>): string {
+function contentOf({ gold, items, text }: Pick<GiftRequest, 'gold' | 'items' | 'text'>): string {
   const goods = [...(gold === 0 ? [] : [`${grouped(gold)} gold`]), ...items.map(plainText)].join(', ');
   return [goods, text === '' ? '' : 'a letter'].filter((each) => each !== '').join(' and ');
 }

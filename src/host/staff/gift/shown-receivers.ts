@@ -4,8 +4,8 @@
 import type { FoundPlayer } from '../../../wire/support-questions.ts';
 import { FOUND_MAX } from '../../../system/accounts.ts';
 import { RECEIVERS_LISTED_MAX } from '../../../system/gifts.ts';
-import type { Doors } from '../../ask.ts';
-import { doneAsOperator } from '../calls.ts';
+import type { CommandPorts } from '../../ask.ts';
+import { callOrReport } from '../calls.ts';
 import { lineOf } from '../find-player.ts';
 import { count, grouped, plainText } from '../../lines.ts';
 import type { World } from '../../world-folder.ts';
@@ -24,9 +24,9 @@ export interface ShownReceivers {
 export async function receiversOfGift(
   args: { readonly gift: number; readonly max: number },
   world: World,
-  doors: Doors,
+  doors: CommandPorts,
 ): Promise<ShownReceivers | null> {
-  const saved = await doneAsOperator(world, { call: 'gifts.receivers', args }, doors);
+  const saved = await callOrReport(world, { call: 'gifts.receivers', args }, doors);
   if (saved === undefined) return null;
   const { players, first } = saved.value as { readonly players: number; readonly first: readonly number[] };
   const named = await withNames(first, world, doors);
@@ -37,14 +37,14 @@ export async function receiversOfGift(
 export async function withNames(
   players: readonly number[],
   world: World,
-  doors: Doors,
+  doors: CommandPorts,
 ): Promise<readonly FoundPlayer[] | undefined> {
   const found: FoundPlayer[] = [];
   for (let first = 0; first < players.length; first += FOUND_MAX) {
     const some = players.slice(first, first + FOUND_MAX);
-    const logIns = await doneAsOperator(world, { call: 'accounts.find', args: { text: '', players: some } }, doors);
+    const logIns = await callOrReport(world, { call: 'accounts.find', args: { text: '', players: some } }, doors);
     const names =
-      logIns && (await doneAsOperator(world, { call: 'names.find', args: { name: null, players: some } }, doors));
+      logIns && (await callOrReport(world, { call: 'names.find', args: { name: null, players: some } }, doors));
     if (logIns === undefined || names === undefined) return undefined;
     const rowOf = (rows: unknown, player: number): FoundPlayer | undefined =>
       (rows as readonly FoundPlayer[]).find((each) => each.player === player);

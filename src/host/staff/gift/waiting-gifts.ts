@@ -4,7 +4,7 @@
 import type { GroupAudit } from '../../../wire/status.ts';
 import type { TroubleView } from '../../../wire/world-view.ts';
 import { gifts, type SentGift } from '../../../system/gifts.ts';
-import { farthestCopies, readFact } from '../../status/audits.ts';
+import { mostAdvancedCopies, readFact } from '../../status/audits.ts';
 import { count } from '../../lines.ts';
 
 const SENT = 'gifts.sent';
@@ -14,7 +14,7 @@ const SOON_MS = 600_000;
 export function waitingGifts(audits: readonly GroupAudit[]): readonly TroubleView[] {
   const schema = gifts.queries['sent']?.value;
   if (schema === undefined) return [];
-  const sent = farthestCopies(audits, (call) => call === SENT).flatMap(
+  const sent = mostAdvancedCopies(audits, (call) => call === SENT).flatMap(
     ({ facts }) => (readFact(schema, facts[SENT]) ?? []) as readonly SentGift[],
   );
   return sent

@@ -31,7 +31,7 @@ export interface AuditLogs {
   readonly incomplete: ReadonlySet<string>;
 }
 
-export interface Elsewhere {
+export interface RemoteLogSources {
   /** Asks the other machines of the world. */
   readonly askOthers?: ((question: LinesQuestion) => Promise<readonly LinesPage[]>) | undefined;
   /** Supplies the first part of each log, if the world has an archive. */
@@ -39,7 +39,10 @@ export interface Elsewhere {
 }
 
 /** Opens the audit logs of the groups that hold gold and items, or guild members. */
-export function openAuditLogs(world: World, { askOthers = async () => [], archived }: Elsewhere = {}): AuditLogs {
+export function openAuditLogs(
+  world: World,
+  { askOthers = async () => [], archived }: RemoteLogSources = {},
+): AuditLogs {
   const here = new LogsInFolder(world);
   const incomplete = new Set<string>();
   const own = world.topology.groups

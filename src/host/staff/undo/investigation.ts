@@ -4,7 +4,7 @@
 import { openArchive } from '../../../adapters/archive/open.ts';
 import type { PlannedLoss } from '../../../system/undo.ts';
 import type { Cause } from '../../../system/taint/taint.ts';
-import { type AskOptions, type Doors, EXIT_NOT_DONE, EXIT_USAGE } from '../../ask.ts';
+import { type AskOptions, type CommandPorts, EXIT_NOT_DONE, EXIT_USAGE } from '../../ask.ts';
 import { openOthers, type Others } from '../../machines/far-world.ts';
 import { grouped, printResult } from '../../lines.ts';
 import type { MachineAnswer } from '../../machines/machine-questions.ts';
@@ -21,7 +21,7 @@ import { count, lossLines, lossOf } from './shown-plan.ts';
 export async function investigate(
   wish: CauseWish,
   { folder, isJson }: AskOptions,
-  { terminal, clock }: Doors,
+  { terminal, clock }: CommandPorts,
 ): Promise<number> {
   const world = findWorld(folder);
   if (world === undefined) {

@@ -33,7 +33,7 @@ export async function* linesInOrder(logs: ReadonlyMap<string, ReadMore>): AsyncG
     return;
   }
   const shards = [...logs].map(([log, more]): Shard => ({ log, more, lines: [], at: 0, isOver: false }));
-  const journeys = new Journeys();
+  const journeys = new ShardTransfers();
   for (;;) {
     const open = shards.filter(({ isOver }) => !isOver);
     const [behind] = open.toSorted((a, b) => endOf(a) - endOf(b));
@@ -55,7 +55,7 @@ function movesIn(log: string, entry: AuditLine): readonly LoggedMoves[] {
   return lines.map((line) => ({ log, order, atMs, call: line.call, moves: line.moves }));
 }
 
-async function readMore(shard: Shard, journeys: Journeys): Promise<void> {
+async function readMore(shard: Shard, journeys: ShardTransfers): Promise<void> {
   const page = await shard.more();
   shard.isOver = page === undefined;
   const lines = (page ?? []).flatMap((entry) => movesIn(shard.log, entry));
@@ -69,7 +69,7 @@ function endOf({ lines }: Shard): number {
   return lines.at(-1)?.atMs ?? -Infinity;
 }
 
-function linesUntil(shards: readonly Shard[], untilMs: number, journeys: Journeys): readonly LoggedMoves[] {
+function linesUntil(shards: readonly Shard[], untilMs: number, journeys: ShardTransfers): readonly LoggedMoves[] {
   const lines: LoggedMoves[] = [];
   for (;;) {
     let next: Shard | undefined;
@@ -84,7 +84,7 @@ function linesUntil(shards: readonly Shard[], untilMs: number, journeys: Journey
 }
 
 /** Appends a shard's next line, after all the lines that brought its goods there. */
-function step(shard: Shard, journeys: Journeys, lines: LoggedMoves[]): void {
+function step(shard: Shard, journeys: ShardTransfers, lines: LoggedMoves[]): void {
   const line = shard.lines[shard.at];
   if (line === undefined) return;
   shard.at += 1;
@@ -110,7 +110,7 @@ interface Departure {
 }
 
 /** Tracks the goods in transit between shards of the economy. */
-class Journeys {
+class ShardTransfers {
   /** The key is the player plus the amount of gold or the item. */
   readonly #departures = new Map<string, Departure[]>();
 

@@ -4,7 +4,7 @@
 import { crc32c } from '../../../base/crc32c.ts';
 import type { StaffAnswer } from '../../../wire/outside-call.ts';
 import type { Loss, Plan } from '../../../system/undo.ts';
-import { type AskOptions, type Doors, EXIT_NOT_DONE, EXIT_USAGE } from '../../ask.ts';
+import { type AskOptions, type CommandPorts, EXIT_NOT_DONE, EXIT_USAGE } from '../../ask.ts';
 import { callAsOperator, worldIn } from '../calls.ts';
 import { formatDuration } from '../../duration.ts';
 import { playerMeant } from '../find-player.ts';
@@ -31,14 +31,14 @@ export type PlanWish =
   /** `name` is any name of the player. */
   | { readonly kind: 'give-back'; readonly name: string; readonly why: string | undefined };
 
-interface Desk {
+interface PlanContext {
   readonly world: World;
   readonly plans: SavedPlans;
   readonly options: AskOptions;
-  readonly doors: Doors;
+  readonly doors: CommandPorts;
 }
 
-export function listPlans(options: AskOptions, doors: Doors): Promise<number> {
+export function listPlans(options: AskOptions, doors: CommandPorts): Promise<number> {
   return atDesk(options, doors, async ({ plans }) => {
     const all = await plans.all();
     const none = 'No exploit is being undone. To begin: bluemarble undo FEATURE.CALL --from 10:00 --rightful 50';
@@ -47,7 +47,7 @@ export function listPlans(options: AskOptions, doors: Doors): Promise<number> {
   });
 }
 
-export function workOnPlan(number: number, wish: PlanWish, options: AskOptions, doors: Doors): Promise<number> {
+export function workOnPlan(number: number, wish: PlanWish, options: AskOptions, doors: CommandPorts): Promise<number> {
   return atDesk(options, doors, async (desk) => {
     const plan = await desk.plans.find(number);
     if (plan === undefined)
@@ -69,7 +69,11 @@ export function workOnPlan(number: number, wish: PlanWish, options: AskOptions, 
   });
 }
 
-async function atDesk(options: AskOptions, doors: Doors, work: (desk: Desk) => Promise<number>): Promise<number> {
+async function atDesk(
+  options: AskOptions,
+  doors: CommandPorts,
+  work: (desk: PlanContext) => Promise<number>,
+): Promise<number> {
   const world = worldIn(options.folder, doors.terminal);
   if (world === undefined) return EXIT_NOT_DONE;
   try {
@@ -81,19 +85,19 @@ async function atDesk(options: AskOptions, doors: Doors, work: (desk: Desk) => P
   }
 }
 
-function complain({ doors }: Desk, sentence: string, code: number = EXIT_USAGE): number {
+function complain({ doors }: PlanContext, sentence: string, code: number = EXIT_USAGE): number {
   doors.terminal.note(`${sentence}\n`);
   return code;
 }
 
-async function show({ plans, options, doors }: Desk, plan: Plan): Promise<number> {
+async function show({ plans, options, doors }: PlanContext, plan: Plan): Promise<number> {
   const losses = await plans.allLosses(plan.plan);
   const names = await plans.names(losses.map(({ player }) => player));
   printResult(doors.terminal, options.isJson, { ...plan, losses }, [planLine(plan), '', ...lossLines(losses, names)]);
   return 0;
 }
 
-async function judge(desk: Desk, plan: Plan, verdicts: string): Promise<number> {
+async function judge(desk: PlanContext, plan: Plan, verdicts: string): Promise<number> {
   const said = verdictsIn(verdicts);
   if (typeof said === 'string') return complain(desk, said);
   const losses = await desk.plans.allLosses(plan.plan);
@@ -123,7 +127,7 @@ function verdictsIn(text: string): ReadonlyMap<number, boolean> | string {
   return said;
 }
 
-async function preview({ plans, options, doors }: Desk, plan: Plan): Promise<number> {
+async function preview({ plans, options, doors }: PlanContext, plan: Plan): Promise<number> {
   const losses = (await plans.allLosses(plan.plan)).filter(({ verdict }) => verdict !== 'cleared');
   const names = await plans.names(losses.map(({ player }) => player));
   const rows: {
@@ -164,7 +168,7 @@ async function preview({ plans, options, doors }: Desk, plan: Plan): Promise<num
 
 /** Stops all players who may lose something from giving goods away. An existing longer hold stays. */
 async function hold(
-  desk: Desk,
+  desk: PlanContext,
   { plan }: Plan,
   { forMs, text: reason = HELD_TEXT }: Extract<PlanWish, { kind: 'hold' }>,
 ): Promise<number> {
@@ -200,7 +204,7 @@ async function hold(
 }
 
 async function perform(
-  desk: Desk,
+  desk: PlanContext,
   plan: Plan,
   { why = plan.why, text = TEXT }: Extract<PlanWish, { kind: 'do' }>,
 ): Promise<number> {
@@ -226,7 +230,7 @@ async function perform(
 }
 
 /** The example names a player of this plan, so that staff can run it as it stands. */
-async function judgeFirst({ plans }: Desk, { plan, unjudged }: Plan): Promise<string> {
+async function judgeFirst({ plans }: PlanContext, { plan, unjudged }: Plan): Promise<string> {
   const helper = (await plans.allLosses(plan)).find(({ verdict }) => verdict === 'perhaps');
   const verdicts = [
     ...(helper ? [`${helper.player}=innocent`] : []),
@@ -254,7 +258,7 @@ function linesOf(plan: number, { gold, items, players, waiting, failed }: Taken)
 }
 
 async function giveBack(
-  desk: Desk,
+  desk: PlanContext,
   { plan }: Plan,
   { name, why }: Extract<PlanWish, { kind: 'give-back' }>,
 ): Promise<number> {

@@ -4,7 +4,7 @@
 import type { GroupAudit } from '../../../wire/status.ts';
 import type { TroubleView } from '../../../wire/world-view.ts';
 import { undo } from '../../../system/undo.ts';
-import { farthestCopies, readFact } from '../../status/audits.ts';
+import { mostAdvancedCopies, readFact } from '../../status/audits.ts';
 import { count } from './shown-plan.ts';
 
 const UNFINISHED = 'undo.unfinished';
@@ -12,7 +12,7 @@ const UNFINISHED = 'undo.unfinished';
 export function unfinishedPlans(audits: readonly GroupAudit[]): readonly TroubleView[] {
   const schema = undo.queries['unfinished']?.value;
   if (schema === undefined) return [];
-  return farthestCopies(audits, (call) => call === UNFINISHED).flatMap(({ facts }) => {
+  return mostAdvancedCopies(audits, (call) => call === UNFINISHED).flatMap(({ facts }) => {
     const plans = (readFact(schema, facts[UNFINISHED]) ?? []) as readonly {
       readonly plan: number;
       readonly left: number;

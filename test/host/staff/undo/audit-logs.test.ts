@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import test, { type TestContext } from 'node:test';
 import { openSqliteArchive } from '../../../../src/adapters/archive/sqlite.ts';
 import { ArchivedLines } from '../../../../src/host/staff/undo/archived-lines.ts';
-import { type Elsewhere, LogsInFolder, openAuditLogs } from '../../../../src/host/staff/undo/audit-logs.ts';
+import { type RemoteLogSources, LogsInFolder, openAuditLogs } from '../../../../src/host/staff/undo/audit-logs.ts';
 import { follow, type Followed } from '../../../../src/host/staff/undo/follow.ts';
 import type { World } from '../../../../src/host/world-folder.ts';
 import { seedTopology } from '../../../../src/services/topology/topology.ts';
@@ -34,7 +34,7 @@ function write({ folder }: World, node: string, from: number, upTo: number = lin
   );
 }
 
-async function found(world: World, elsewhere?: Elsewhere): Promise<Followed & { readonly isWhole: boolean }> {
+async function found(world: World, elsewhere?: RemoteLogSources): Promise<Followed & { readonly isWhole: boolean }> {
   const { logs, incomplete } = openAuditLogs(world, elsewhere);
   return { ...(await follow(logs, played.cause)), isWhole: incomplete.size === 0 };
 }
