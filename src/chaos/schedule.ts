@@ -11,7 +11,7 @@ import type { LinkFault } from '../wire/link-faults.ts';
 /** What is done, and undone when its time is over. */
 export type Deed =
   | { readonly kind: 'process'; readonly action: ProcessAction; readonly nodes: readonly string[] }
-  /** Partitions as `host/partition` reads them. */
+  /** Partitions as `host/faults/partition` reads them. */
   | { readonly kind: 'links'; readonly cuts: readonly string[]; readonly fault: LinkFault }
   | {
       readonly kind: 'disk';

@@ -1,6 +1,6 @@
 // Collects the reports of a log's features: the answers of their operator queries without arguments.
 //
-// `auditor.ts` counts the public ones for `/v1/audit`, which needs no key. `host/log-trial` tries all of them before new rules are published.
+// `auditor.ts` counts the public ones for `/v1/audit`, which needs no key. `host/code/log-trial` tries all of them before new rules are published.
 import type { Group } from '../runtime/group.ts';
 import { decodeReply, encodeQuery } from '../wire/command.ts';
 import { decodeWith, encodeWith, nothing } from '../wire/schema.ts';

@@ -1,6 +1,6 @@
 // Asks a copy of a log for goods that players can't use: those of removed features, and those in skipped events.
 //
-// `auditor.ts` adds the answers to the copy's facts for `status`, and `host/log-trial` asks after a change that it tries.
+// `auditor.ts` adds the answers to the copy's facts for `status`, and `host/code/log-trial` asks after a change that it tries.
 import type { Group } from '../runtime/group.ts';
 import type { Shape } from '../wire/call-shape.ts';
 import { serviceQuery, serviceValue } from '../wire/command.ts';

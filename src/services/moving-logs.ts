@@ -1,6 +1,6 @@
 // Moves the log of a group to another home while its nodes run: the group closes, and opens again where its log is then.
 //
-// `global-node` has one for its groups. `host/move-log` leads all members through the steps of `calls/operation`.
+// `global-node` has one for its groups. `host/repair/move-log` leads all members through the steps of `calls/operation`.
 // While all are closed nothing can be committed, so what the longest log has is all there is. A member that ends meanwhile
 // comes back as the topology says.
 import { CorruptionError, invariant } from '../base/errors.ts';

@@ -1,6 +1,6 @@
 // Faults that an operator lays on the links between nodes: described once, for both who asks and who obeys.
 //
-// `host/network` composes them and sends them to each node by the link to its supervisor; the fault gate of the
+// `host/faults/network` composes them and sends them to each node by the link to its supervisor; the fault gate of the
 // peer adapter obeys. No other node and no player can send them.
 import type { NodeId } from '../base/id.ts';
 import { integer, list, object, oneOf, type Schema } from './schema.ts';

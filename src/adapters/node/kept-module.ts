@@ -244,7 +244,7 @@ function hooksFor(home: string, files: readonly KeptSource[]): RegisterHooksOpti
  * Kept code names an export by its path, so add a rule here and in `asKept` whenever the file behind an export moves.
  */
 function asHere(place: string): string {
-  // Earlier releases had `bluemarble/feature` in `world/index`.
+  // Earlier releases had the file of `bluemarble/feature` in the folder `world`.
   return place.replace(/^world\/index\./, 'feature.').replace(/\.[jt]s$/, extname(import.meta.url));
 }
 

@@ -1,6 +1,6 @@
 // A module of somebody else's, loaded by its path: JavaScript, or TypeScript whose types Node leaves out.
 //
-// `host/world-file` reads a studio's features out of one. Its code runs when it is loaded.
+// `host/code/world-file` reads a studio's features out of one. Its code runs when it is loaded.
 import { realpathSync, statSync } from 'node:fs';
 import { createRequire, registerHooks } from 'node:module';
 import { setImmediate as nextTurn } from 'node:timers/promises';

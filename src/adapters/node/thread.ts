@@ -1,6 +1,6 @@
 // Work that may never end, in a thread of its own: it can be ended there, and dies with its process.
 //
-// `host/change-trial` runs a studio's code so. One module is both ends: it starts itself again as the thread.
+// `host/code/change-trial` runs a studio's code so. One module is both ends: it starts itself again as the thread.
 import { isMainThread, parentPort, Worker, workerData } from 'node:worker_threads';
 
 export interface ThreadListener {
@@ -38,7 +38,11 @@ export function startThread(module: string, task: unknown, listener: ThreadListe
 /** The other end: does the work where this module was started as a thread, and nothing elsewhere. */
 export function workInThread(
   module: string,
-  work: (task: unknown, say: (message: unknown) => void, hear: (listener: (message: unknown) => void) => void) => Promise<void>,
+  work: (
+    task: unknown,
+    say: (message: unknown) => void,
+    hear: (listener: (message: unknown) => void) => void,
+  ) => Promise<void>,
 ): void {
   const given = workerData as Work | null | undefined;
   const port = parentPort;

@@ -190,7 +190,7 @@ export function dayOf(ms: number): string {
   return new Date(ms).toISOString().slice(0, 10);
 }
 
-// The certificates of a world, which `host/certs` makes: written whole, and keys for their owner alone.
+// The certificates of a world, which `host/machines/certs` makes: written whole, and keys for their owner alone.
 
 const OWNER_ONLY = 0o600;
 

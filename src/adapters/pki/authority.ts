@@ -1,6 +1,6 @@
 // The authority of one world: issues the certificates by which its machines know each other.
 //
-// `host/certs` asks it for `bluemarble certs`; no other process loads the library behind it. Elliptic keys on P-256, since
+// `host/machines/certs` asks it for `bluemarble certs`; no other process loads the library behind it. Elliptic keys on P-256, since
 // every TLS has them. Times go back an hour: machines whose clocks differ a little believe a new certificate at once.
 import { createPrivateKey, webcrypto } from 'node:crypto';
 
@@ -103,7 +103,10 @@ function extension(extnID: string, value: BasicConstraints | GeneralNames, criti
 }
 
 function pem(kind: string, bytes: ArrayBuffer): string {
-  const lines = Buffer.from(bytes).toString('base64').match(new RegExp(`.{1,${LINE}}`, 'g')) ?? [];
+  const lines =
+    Buffer.from(bytes)
+      .toString('base64')
+      .match(new RegExp(`.{1,${LINE}}`, 'g')) ?? [];
   return [`-----BEGIN ${kind}-----`, ...lines, `-----END ${kind}-----`, ''].join('\n');
 }
 

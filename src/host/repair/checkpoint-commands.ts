@@ -211,11 +211,8 @@ async function restoreApart(
   const killed = await ask(wish, { kind: 'kill', nodes: holders }, terminal);
   if (killed?.kind !== 'acted') return { restored: undefined, code: refuse(killed, terminal) };
   try {
-    const restored = await others.machines.askOne(
-      best.host,
-      { kind: 'restore', region, target, beyond: best.beyond },
-      FOLDER_MS_MAX,
-    );
+    const question: FolderQuestion = { kind: 'restore', region, target, beyond: best.beyond };
+    const restored = await others.machines.askOne(best.host, question, FOLDER_MS_MAX);
     const done = restored as MachineAnswer | undefined;
     if (done?.kind !== 'restored') {
       return untouched(
@@ -228,11 +225,8 @@ async function restoreApart(
     return { restored: done, code: 0 };
   } finally {
     await ask(wish, { kind: 'restart', nodes: holders }, terminal);
-    await settle(wish, { clock, terminal, node: holderAt(best.host) });
-  }
-
-  function holderAt(host: string): string {
-    return hosts.find((machine) => machine.host === host)?.names.find((name) => holders.includes(name)) ?? '';
+    const node = hosts.find(({ host }) => host === best.host)?.names.find((name) => holders.includes(name)) ?? '';
+    await settle(wish, { clock, terminal, node });
   }
 }
 

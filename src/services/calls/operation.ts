@@ -102,14 +102,16 @@ function movePlayersTo({ from: first, upTo: last, shard }: MoveWish, { groups, t
   const next = (from: number): void => {
     if (from > last) return;
     const upTo = Math.min(last, from + MOVED_AT_ONCE - 1);
-    groups.get(hub)?.propose(serviceCommand({ name: 'shards.move', shape: movePlayers }, { from, upTo, to }), ({ kind }) => {
-      if (kind === 'answered') next(upTo + 1);
-    });
+    groups
+      .get(hub)
+      ?.propose(serviceCommand({ name: 'shards.move', shape: movePlayers }, { from, upTo, to }), ({ kind }) => {
+        if (kind === 'answered') next(upTo + 1);
+      });
   };
   next(first);
 }
 
-// The steps by which the log of a group moves to another home while its nodes run. `host/move-log` leads all members through
+// The steps by which the log of a group moves to another home while its nodes run. `host/repair/move-log` leads all members through
 // them, `moving-logs` does them in each node:
 //   save    the state is on disk as it is now
 //   close   the group hears, says and answers nothing any more, and all that it wrote is durable

@@ -1,6 +1,6 @@
 // A world's topology after a node was replaced for good: a new identity at the same place.
 //
-// `host/replacing` writes it down. Ids only grow: whoever comes back with the retired id and its old or
+// `host/repair/replacing` writes it down. Ids only grow: whoever comes back with the retired id and its old or
 // empty disk is turned away at the handshake, since a member that forgot what it promised could make a
 // group forget it too. Founders stay on record: a node that starts with an empty log must not take
 // today's members for the first ones.
