@@ -51,6 +51,20 @@ export class StockChange {
     return [...removed.filter(({ name }) => listedWith(name, this.arriving) === undefined), ...further];
   }
 
+  /**
+   * Returns the features that return to this group, which has their data. It lists only those without needs, because
+   * the others follow the features that they need.
+   */
+  returningTo(group: number): readonly string[] {
+    const { removed = [] } = this.#world.topology;
+    return this.arriving
+      .flatMap(({ features }) => features)
+      .filter(
+        ({ name, needs }) => needs.length === 0 && removed.some((each) => each.name === name && each.group === group),
+      )
+      .map(({ name }) => name);
+  }
+
   /** `allMissing` has the names of all features that the file lacks, the studio's too. */
   losses(allMissing: readonly string[]): readonly string[] {
     const [{ missing }, file] = [this, this.#file];
@@ -67,7 +81,12 @@ export class StockChange {
   faults(): readonly string[] {
     const file = this.#file;
     if (file === undefined || file.digest === this.#world.own?.digest) return [];
-    return [...this.#levelFaults(file), ...this.#nameFaults(file), ...this.#optionFaults(file)];
+    return [
+      ...this.#levelFaults(file),
+      ...this.#nameFaults(file),
+      ...this.#ownNameFaults(file),
+      ...this.#optionFaults(file),
+    ];
   }
 
   /** Nodes of earlier releases can't run options. A world's API level rises once it has no such node. */
@@ -97,6 +116,18 @@ export class StockChange {
         (name) =>
           `The world in ${folder} keeps the data of the stock feature "${name}", so no feature in ${file} can take ` +
           `that name. Give yours another name, without .was('${name}'). Only a new world can have its own "${name}".`,
+      );
+  }
+
+  /** The stock feature would hide the studio's data from exports and erasures. The CRDT store doesn't check this. */
+  #ownNameFaults({ file }: NamedFeatures): readonly string[] {
+    const { folder, topology } = this.#world;
+    return this.arriving
+      .filter(({ name }) => this.#wasOwn(name) && topology.removed?.some((each) => each.name === name) !== true)
+      .map(
+        ({ name }) =>
+          `The world in ${folder} keeps the data of your feature "${name}", so the stock feature can't take that ` +
+          `name. Leave the stock feature out of ${file}.`,
       );
   }
 

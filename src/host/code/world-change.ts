@@ -121,7 +121,11 @@ class Change {
     });
     const { removed: _, ...rest } = topology;
     const { removed } = this.#stockChange;
-    const logs = { groups: topology.groups.map(kept), regions: topology.regions.map(kept) };
+    const refilled = (group: GroupPlan): GroupPlan => ({
+      ...group,
+      features: [...this.#stockChange.returningTo(group.number), ...group.features],
+    });
+    const logs = { groups: topology.groups.map(kept).map(refilled), regions: topology.regions.map(kept) };
     const moved = { ...rest, ...logs, ...(removed.length === 0 ? {} : { removed }) };
     return withOwnFeatures(
       moved,

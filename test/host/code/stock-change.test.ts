@@ -122,6 +122,27 @@ test("a studio's feature can't take the name of a stock feature that the world h
   assert.throws(() => planChange(founded(fileOf(['chat'])), fileOf([], ['chat'], { talk })), /without \.was\('chat'\)/);
 });
 
+test("a stock feature can't take the name of a studio's feature", () => {
+  for (const [name, guarantee] of [
+    ['chat', 'regional'],
+    ['friends', 'convergent'],
+  ] as const) {
+    const own = { [name]: feature(guarantee, { rows: table({ player: type.player.key, text: type.text(20) }) }) };
+    assert.throws(() => planChange(founded(fileOf([], [], own)), fileOf([name])), /keeps the data of your feature/);
+  }
+});
+
+test('a stock feature returns to the group that an operator gave it, where its data is', () => {
+  const former = founded(fileOf(['locks']));
+  const groups = former.topology.groups.map((group) => ({
+    ...group,
+    features: [...group.features.filter((name) => name !== 'locks'), ...(group.name === 'guild' ? ['locks'] : [])],
+  }));
+  const removed = changed({ ...former, topology: { ...former.topology, groups } }, fileOf([], ['locks']));
+  const { topology } = changed(removed, fileOf(['locks']));
+  assert.equal(topology.groups.find(({ features }) => features.includes('locks'))?.name, 'guild');
+});
+
 test("a file that drops its options doesn't bring in stock features that the world never had", () => {
   const plain = { file: 'world.ts', features: world({ shop: feature('linearizable', rows) }), digest: 'plain' };
   assert.throws(
