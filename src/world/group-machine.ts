@@ -56,7 +56,7 @@ import { type Chore, type Part, Parts, RulesRefused, savedWhole } from './parts.
 import { editsIn } from './personal/edit-rows.ts';
 import { finishEdits } from './personal/retired-rows.ts';
 import { releaseIn } from './removed-goods.ts';
-import { checkStockChange, withStockRule } from './removed-stock.ts';
+import { checkStockChange, takenOverBy, withStockRule } from './removed-stock.ts';
 import { SagaStates } from './sagas/saga-states.ts';
 import type { SanctionList } from './sanctions.ts';
 import { argsOf, mayCommand, readable, refusal, valueReply } from './replies.ts';
@@ -477,11 +477,7 @@ class FeatureMachine implements StateMachine {
   /** What becomes of this log in a world that wants these rules; `undefined` where that is how it is. */
   #unlessInForce(wanted: FeatureVersions | undefined): FeatureVersions | undefined {
     if (wanted === undefined) return undefined;
-    const formerly = new Set(
-      wanted.flatMap((featureVersion) =>
-        [this.#rules.find(featureVersion)?.formerly ?? [], this.#parts.heirOf(featureVersion.name) ?? []].flat(),
-      ),
-    );
+    const formerly = takenOverBy(wanted, this.#parts, this.#rules);
     const target = wantedOf(wanted, formerly, this.featureVersions);
     if (areSameVersions(target, this.featureVersions)) return undefined;
     return withLogRules(withStockRule(target, this.featureVersions, this.#rules), this.#parts.all, this.#rules);

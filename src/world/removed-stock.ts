@@ -39,6 +39,17 @@ export function checkStockChange(to: FeatureVersions, parts: Parts, rules: Rules
   if (reasons.length > 0) throw new RulesRefused(reasons.join('. '));
 }
 
+/**
+ * Returns the names whose states the wanted features take over, by a rename or by getting their former name back.
+ * A stock feature takes over none, because the renamed feature was the studio's.
+ */
+export function takenOverBy(wanted: FeatureVersions, parts: Parts, rules: Rules): ReadonlySet<string> {
+  const names = wanted
+    .filter((each) => !isStock(each, rules))
+    .flatMap((each) => [rules.find(each)?.formerly, parts.heirOf(each.name)]);
+  return new Set(names.filter((name) => name !== undefined));
+}
+
 function sharedNameText(name: string): string {
   return (
     `the stock feature "${name}" and a feature of yours can't share a name, because this world keeps the data of one ` +

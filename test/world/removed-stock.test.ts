@@ -258,3 +258,12 @@ test("a log never hands a stock feature's rows to a studio's feature, or the oth
     assert.match(refusals.join(), /the stock feature "chat" and a feature of yours can't share a name/);
   }
 });
+
+test("a stock feature doesn't inherit the rows of a retired feature that once had its name", () => {
+  const letters = () => feature('linearizable', { letters: table({ id: t.id, text: t.text(20) }) });
+  const game = new StoredWorld(world({ mail: letters() }, { stock: [] }));
+  assert.deepEqual(game.publish(world({ post: letters().was('mail') }, { stock: [] })), []);
+  assert.deepEqual(game.publish(without(...ALL.filter((name) => name !== 'mail')), ['post']), []);
+  game.restart();
+  assert.ok(Buffer.from(game.log(ECONOMY).machine.snapshot()).includes('post'), 'the log still stores "post"');
+});
