@@ -25,6 +25,10 @@ async function notesOf(t: TestContext, command: Command, status: number, body: o
   t.after(() => server.close());
   process.env['BLUEMARBLE_STAFF_URL'] = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
   process.env['BLUEMARBLE_STAFF_KEY'] = 'bm_test';
+  t.after(() => {
+    delete process.env['BLUEMARBLE_STAFF_URL'];
+    delete process.env['BLUEMARBLE_STAFF_KEY'];
+  });
   let notes = '';
   const terminal = { note: (text: string) => void (notes += text) } as Terminal;
   assert.equal(await command({ terminal, clock: HASTY }), 1);
