@@ -134,6 +134,8 @@ export interface StoreStatus {
   readonly waiting: number;
   /** How many reliable calls to logs are still unanswered. It includes those of other copies that this one knows of. */
   readonly errands?: number;
+  /** How many of those calls wait for each stock feature that the world doesn't list. It's absent if none does. */
+  readonly unlisted?: Readonly<Record<string, number>>;
 }
 
 /** The players and ticks of a region whose primary this node is. */

@@ -28,6 +28,7 @@ import { lonePrimaries } from './lone-primaries.ts';
 import { slowQueries } from './long-pauses.ts';
 import { strandedGoods } from './removed-goods.ts';
 import { keptEvents } from './skipped-events.ts';
+import { waitingErrands } from './waiting-errands.ts';
 import { unfinishedPlans } from '../staff/undo/unfinished.ts';
 
 export type * from '../../wire/world-view.ts';
@@ -84,6 +85,7 @@ export function viewOf(
       ...(around.troubles ?? []),
       ...slowQueries(audited),
       ...lonePrimaries(regions, nodes),
+      ...waitingErrands([...now.statuses.values()].flatMap(({ store }) => store ?? [])),
       ...[stuckSagas, unfinishedPlans, waitingGifts, pausedKeys, strandedGoods, keptEvents].flatMap((find) =>
         agedTroubles(audited, find),
       ),

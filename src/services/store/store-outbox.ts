@@ -2,9 +2,17 @@
 //
 // `store.ts` opens one where the node has a copy. Every copy has all of these tasks. The copy where a task began sends it at
 // once. Another copy sends it when it has waited for so long that the first must be gone. Any answer ends it.
+// A task for a stock feature stays while the world lacks that feature, because its player may have got `done`.
 import type { Clock } from '../../runtime/ports.ts';
 import type { StoreCopy } from '../../runtime/store-copy.ts';
-import { encodeCommand, OF_A_SERVICE, serviceCommand, serviceQuery, serviceValue } from '../../wire/command.ts';
+import {
+  decodeReply,
+  encodeCommand,
+  OF_A_SERVICE,
+  serviceCommand,
+  serviceQuery,
+  serviceValue,
+} from '../../wire/command.ts';
 import { STORE } from '../../wire/levels.ts';
 import {
   ERRANDS,
@@ -13,8 +21,10 @@ import {
   pendingTasks,
   settleTasks,
 } from '../../world/convergent/outbox-tasks.ts';
+import { readable } from '../../world/replies.ts';
 import { ASK_DEADLINE_MS, type Route } from '../calls/route.ts';
 import type { LedLog, LogOutbox, Pace, Recording, Task } from '../dispatcher.ts';
+import type { TaskTargets } from './task-targets.ts';
 
 const PENDING = { name: `${ERRANDS}.pending`, shape: pendingTasks };
 const SETTLE = { name: `${ERRANDS}.settle`, shape: settleTasks };
@@ -30,8 +40,7 @@ export interface StoreOutboxOptions {
   readonly clock: Clock;
   readonly copy: StoreCopy;
   readonly route: Pick<Route, 'ask'>;
-  /** The group that holds a feature at the moment. */
-  readonly homeOf: (feature: string) => number | undefined;
+  readonly targets: Pick<TaskTargets, 'groupOf' | 'unlisted' | 'isStock'>;
   /** No group has such a call, so the task is dropped. */
   readonly unknown: (call: string) => void;
 }
@@ -43,6 +52,8 @@ interface Known {
   readonly sinceMs: number;
   isUnderWay: boolean;
   isSeen: boolean;
+  /** The stock feature that the world must list before the task is sent. */
+  unlisted?: string | undefined;
 }
 
 export class StoreOutbox implements LogOutbox<StoreTask, string> {
@@ -52,6 +63,8 @@ export class StoreOutbox implements LogOutbox<StoreTask, string> {
   /** The next reading begins behind this task, so that tasks for a log that does not answer hold up no others. */
   #lastRead = '';
   #pending = 0;
+  /** Whether all tasks waited for unlisted features at the end of the last full reading. */
+  #isStalled = false;
 
   constructor(options: StoreOutboxOptions) {
     const { copy } = options;
@@ -65,12 +78,21 @@ export class StoreOutbox implements LogOutbox<StoreTask, string> {
   }
 
   get pace(): Pace {
-    return this.#pending === 0 ? EMPTY_PACE : BUSY_PACE;
+    return this.#pending === 0 || this.#isStalled ? EMPTY_PACE : BUSY_PACE;
   }
 
   /** How many tasks there were when they were last read, of all copies. */
   get pending(): number {
     return this.#pending;
+  }
+
+  /** How many tasks wait for each stock feature that the world doesn't list. */
+  get unlisted(): Readonly<Record<string, number>> {
+    const counts: Record<string, number> = {};
+    for (const { unlisted } of this.#known.values()) {
+      if (unlisted !== undefined) counts[unlisted] = (counts[unlisted] ?? 0) + 1;
+    }
+    return counts;
   }
 
   begin(): void {
@@ -79,24 +101,25 @@ export class StoreOutbox implements LogOutbox<StoreTask, string> {
   }
 
   next(): readonly StoreTask[] {
-    const { clock, copy, homeOf } = this.#o;
+    const { clock, copy, targets } = this.#o;
     const { replica } = copy.status();
     const read = serviceValue(PENDING, copy.read(serviceQuery(PENDING, { after: this.#lastRead })));
     const { errands, count } = read ?? { errands: [], count: 0 };
+    if (count !== this.#pending) this.#isStalled = false;
     this.#pending = count;
     const nowMs = clock.monotonicMs();
     const mine = errands.filter((errand) => {
-      const known = this.#known.get(errand.id) ?? { sinceMs: nowMs, isUnderWay: false, isSeen: true };
+      const known: Known = this.#known.get(errand.id) ?? { sinceMs: nowMs, isUnderWay: false, isSeen: true };
       this.#known.set(errand.id, known);
       known.isSeen = true;
+      known.unlisted = targets.unlisted(errand.call);
+      if (known.unlisted !== undefined) return false;
+      this.#isStalled = false;
       return !known.isUnderWay && (errand.replica === replica || nowMs - known.sinceMs >= OTHERS_MS);
     });
     this.#lastRead = errands.length < ERRANDS_TOLD_MAX ? '' : (errands.at(-1)?.id ?? '');
     if (this.#lastRead === '') this.#forgetDone();
-    return mine.map((errand) => ({
-      ...errand,
-      to: homeOf(errand.call.slice(0, errand.call.lastIndexOf('.'))) ?? NO_GROUP,
-    }));
+    return mine.map((errand) => ({ ...errand, to: targets.groupOf(errand.call) ?? NO_GROUP }));
   }
 
   #forgetDone(): void {
@@ -104,10 +127,11 @@ export class StoreOutbox implements LogOutbox<StoreTask, string> {
       if (!known.isSeen) this.#known.delete(id);
       known.isSeen = false;
     }
+    this.#isStalled = this.#known.size > 0 && this.#known.values().every(({ unlisted }) => unlisted !== undefined);
   }
 
   send({ id, to, call, args }: StoreTask, answered: (id: string | undefined) => void): void {
-    const { route, unknown } = this.#o;
+    const { route, targets, unknown } = this.#o;
     const known = this.#known.get(id);
     if (known !== undefined) known.isUnderWay = true;
     if (to === NO_GROUP) {
@@ -119,7 +143,10 @@ export class StoreOutbox implements LogOutbox<StoreTask, string> {
       mode: 'command',
       body: encodeCommand({ ...OF_A_SERVICE, call, args }),
       deadlineMs: ASK_DEADLINE_MS,
-      answer: ({ kind }) => answered(kind === 'answered' ? id : undefined),
+      answer: (said) => {
+        const isOver = said.kind === 'answered' && !(isUnknownCall(said.reply) && targets.isStock(call));
+        answered(isOver ? id : undefined);
+      },
     });
   }
 
@@ -131,4 +158,9 @@ export class StoreOutbox implements LogOutbox<StoreTask, string> {
   record(ids: readonly string[]): readonly Recording<string>[] {
     return ids.map((id) => ({ command: serviceCommand(SETTLE, [id]), answers: [id] }));
   }
+}
+
+function isUnknownCall(bytes: Uint8Array): boolean {
+  const reply = readable(bytes, decodeReply);
+  return reply?.kind === 'rejected' && reply.reason === 'unknown-call';
 }

@@ -25,6 +25,7 @@ import { regionNodesOf, type Topology } from '../topology/topology.ts';
 import { Dispatcher } from '../dispatcher.ts';
 import { StoreOutbox } from './store-outbox.ts';
 import { hasStore, STORE_NAME, storeCopies, storeFeatures } from './store-plan.ts';
+import { TaskTargets } from './task-targets.ts';
 
 /** So many numbers there are for the copies of one node, one of which is drawn at a time. */
 const REPLICAS_PER_NODE: number = 2 ** 20;
@@ -40,6 +41,7 @@ export interface StoreTuning {
 interface CopyOptions extends Pick<ConvergentStatesOptions, 'sanctions'> {
   readonly sender: BatchedSender;
   readonly tuning: StoreTuning;
+  readonly targets: TaskTargets;
   readonly onChanged: () => void;
 }
 
@@ -76,14 +78,16 @@ export class Store {
     const firstNumber = randomNumber(doors.entropy.bytes(6));
     this.#forwarding = new Forwarding({ clock: doors.clock, sender, firstNumber });
     const onChanged = (): void => this.#dispatcher.changed(STORE);
-    this.copy = this.#copies.includes(self) ? openCopy(setting, { sender, tuning, sanctions, onChanged }) : undefined;
+    const targets = new TaskTargets({ topology: () => setting.topology, features: () => featuresNow(setting) });
+    const options = { sender, tuning, sanctions, targets, onChanged };
+    this.copy = this.#copies.includes(self) ? openCopy(setting, options) : undefined;
     this.#tasks =
       this.copy &&
       new StoreOutbox({
         clock: doors.clock,
         copy: this.copy,
         route,
-        homeOf: (feature) => homeIn(setting.topology, feature),
+        targets,
         unknown: (call) => doors.logger.log('error', 'errand-dropped', { call }),
       });
     this.#dispatcher = new Dispatcher(doors.clock, this.#tasks === undefined ? [] : [this.#tasks]);
@@ -135,9 +139,10 @@ export class Store {
 
   status(): StoreStatus | undefined {
     const status = this.copy?.status();
-    return (
-      status && { ...status, waiting: status.waiting + this.#playerCalls.length, errands: this.#tasks?.pending ?? 0 }
-    );
+    if (status === undefined) return undefined;
+    const { pending: errands = 0, unlisted = {} } = this.#tasks ?? {};
+    const waiting = status.waiting + this.#playerCalls.length;
+    return { ...status, waiting, errands, ...(Object.keys(unlisted).length === 0 ? {} : { unlisted }) };
   }
 
   stop(): void {
@@ -184,7 +189,7 @@ function openCopy(setting: NodeSetting, o: CopyOptions): StoreCopy | undefined {
 
 function openFolder(
   setting: NodeSetting,
-  { sender, tuning, sanctions, onChanged }: CopyOptions,
+  { sender, tuning, sanctions, targets, onChanged }: CopyOptions,
 ): StoreCopy | undefined {
   const { topology, node: self, doors, studio } = setting;
   const { clock, entropy, logger, peers } = doors;
@@ -206,6 +211,7 @@ function openFolder(
     areNodesAlike,
     secret,
     sanctions,
+    unlisted: (call) => targets.unlisted(call),
   });
   studio?.live?.watch(() => states.become(storeFeatures(featuresNow(setting))));
   tuning.watched?.(states);

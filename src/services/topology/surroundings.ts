@@ -39,7 +39,7 @@ export function shardsOf({ groups }: Pick<Topology, 'groups'>): readonly number[
 }
 
 /** Each event asks for a home, and the search visits all features. So this remembers the homes that it has found. */
-function homesIn(topology: Topology): Surroundings['homeOf'] {
+export function homesIn(topology: Topology): Surroundings['homeOf'] {
   const byCode = new WeakMap<readonly Feature[], Map<string, number>>();
   return (feature, own = NO_FEATURES) => {
     const homes = byCode.get(own) ?? new Map<string, number>();

@@ -12,13 +12,7 @@ import type { Key } from '../../protocols/crdt/scalars.ts';
 import { shape } from '../../wire/call-shape.ts';
 import { encodeExactly, type Infer, integer, list, nothing, object, octets, text } from '../../wire/schema.ts';
 import { query } from '../feature.ts';
-import {
-  type ConvergentFeature,
-  convergentFeature,
-  type ErrandCall,
-  update,
-  type UpdateContext,
-} from './feature.ts';
+import { type ConvergentFeature, convergentFeature, type ErrandCall, update, type UpdateContext } from './feature.ts';
 
 export const ERRANDS = 'errands';
 /** So many are told at once. */
@@ -75,6 +69,13 @@ export const errands: ConvergentFeature<OutboxTasks> = convergentFeature({
 
 /** There is no room for one more: the command that wants it is not done, and may be repeated. */
 export class TooManyTasks extends Error {}
+
+/** A command has an errand for a stock feature that the world doesn't list, so the command is refused. */
+export class UnlistedTarget extends Error {
+  constructor(feature: string) {
+    super(`this call needs the stock feature "${feature}": add \`${feature}\` to \`stock\` in the world file`);
+  }
+}
 
 /** Adds outbox tasks at one copy. Of equal ones only the last one waits: the log does the second time nothing anyhow. */
 export class TaskOutbox {

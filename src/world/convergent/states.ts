@@ -35,7 +35,7 @@ import { Faults } from '../faults.ts';
 import type { Command, Surroundings } from '../feature.ts';
 import { argsOf, mayAsk, mayCommand, readable, refusal, replyOf, valueReply } from '../replies.ts';
 import { type Attempt, barredBy, mutedBy, type SanctionList } from '../sanctions.ts';
-import { TaskOutbox, ERRANDS, TooManyTasks } from './outbox-tasks.ts';
+import { TaskOutbox, ERRANDS, TooManyTasks, UnlistedTarget } from './outbox-tasks.ts';
 import type { ConvergentFeature, UpdateContext, UpdateEventContext } from './feature.ts';
 import { type Holding, Holdings } from './holdings.ts';
 import { featureAsked, isAboutPlayers, mergedReply } from './personal-rows.ts';
@@ -58,6 +58,8 @@ export interface ConvergentStatesOptions {
   /** Hears of what a feature throws. */
   readonly failed: (fault: Fault) => void;
   readonly tasksMax?: number;
+  /** Returns the stock feature that the world must list for an errand with this call, if it lacks one. */
+  readonly unlisted?: (call: string) => string | undefined;
   /** Returns the code that features of this name have had, the newest first. Exports and erasures need it for removed ones. */
   readonly formerCode?: (name: string) => Iterable<ConvergentFeature>;
   /** Out of which commands draw chance. Each copy has its own: only one decides a command, and tells the others what changed. */
@@ -313,7 +315,7 @@ export class ConvergentStates implements StateMachine {
       if (cause instanceof TooManyTasks) return { ...refused('too-many-outstanding', index), isUndone: true };
       this.#faults.callFailed(command, timeMs);
       this.#o.failed({ log: this.#o.here.name, at: command.call, cause });
-      return refused('faulty-call', index);
+      return refused('faulty-call', index, cause instanceof UnlistedTarget ? cause.message : undefined);
     }
   }
 
@@ -423,6 +425,9 @@ export class ConvergentStates implements StateMachine {
       tellRegion: () => {},
       emit: () => false,
       errand: (call, args) => {
+        // An event can't be refused, so its errand waits for the feature.
+        const unlisted = mustFit ? undefined : this.#o.unlisted?.(call.name);
+        if (unlisted !== undefined) throw new UnlistedTarget(unlisted);
         const all = this.#errands.view as Parameters<TaskOutbox['add']>[0];
         this.#taskOutbox.add(all, call, { args, number: number++, context: by, mustFit });
       },

@@ -22,7 +22,8 @@ function runner(stores: Stores, node: typeof EU) {
   const asks: Ask[] = [];
   const copy = stores.copy(node);
   const route = { ask: (ask: Ask): void => void asks.push(ask) };
-  const errands = new StoreOutbox({ clock: stores.clock, copy, route, homeOf: () => 2, unknown: assert.fail });
+  const targets = { groupOf: () => 2, unlisted: () => undefined, isStock: () => false };
+  const errands = new StoreOutbox({ clock: stores.clock, copy, route, targets, unknown: assert.fail });
   const dispatcher = new Dispatcher(stores.clock, [errands]);
   stores.onChanged.set(node, () => dispatcher.changed(errands.log.number));
   dispatcher.start();
