@@ -24,6 +24,7 @@ import {
   type PublishedCode,
   remembered,
   todaysStock,
+  withKeptNames,
 } from './code/kept-code.ts';
 import { orRefuse } from './refusals.ts';
 import { planChange, type OwnFeatures } from './code/world-change.ts';
@@ -268,7 +269,7 @@ function newWorld({ folder, own, file, entropy }: WorldWish): World {
 function changedWorld(world: World, file: WorldFile | undefined): World {
   const { folder } = world;
   const former = hasRunBy(file, world) ? { ...world, own: remembered(file) } : world;
-  const { lines, topology } = planChange(former, file);
+  const { lines, topology } = planChange(withKeptNames(former), file);
   const { own } = former;
   refuseForgotten(world, file);
   // The code of this very file is kept before any node starts.

@@ -38,7 +38,7 @@ export function findFeature(name: string): Feature | undefined {
 /** Returns all features of a world whose file exports `own`. The studio's features come last. */
 export function worldFeatures(own: readonly Feature[]): readonly Feature[] {
   const setup = setupOf(own);
-  if (setup === undefined) return [...defaultsBeside(own), ...own.map(asOwn)];
+  if (setup === undefined) return [...defaultsBeside(own.map(({ name }) => name)), ...own.map(asOwn)];
   const unlisted = listableFeatures.filter(({ name }) => !setup.stock.includes(name));
   return [...allBut(unlisted), ...own.map((each) => (isSetup(each) ? { ...each, unlisted } : asOwn(each)))];
 }
@@ -53,8 +53,8 @@ export function requiredStockNames({
 }
 
 /** A studio's feature replaces the stock feature of the same name, and all stock features that depend on that one. */
-function defaultsBeside(own: readonly Feature[]): readonly Feature[] {
-  const out = new Set(own.map(({ name }) => name));
+export function defaultsBeside(ownNames: readonly string[]): readonly Feature[] {
+  const out = new Set(ownNames);
   // In released worlds, this feature needed the stock `mail`.
   if (out.has('mail')) out.add('idle-holdings');
   return stockFeatures.filter((feature) => {

@@ -23,6 +23,8 @@ export interface FormerWorld {
   readonly own?: OwnFeatures | undefined;
   /** The versions of all stock features that existed when the world last ran. */
   readonly stock?: Readonly<Record<string, number>> | undefined;
+  /** Whether the studio ever had a convergent feature of this name. `withKeptNames` adds it. */
+  readonly hadInStore?: (name: string) => boolean;
 }
 
 /** The parts of a world file that a change depends on. */

@@ -25,10 +25,11 @@ import { type LogIns, readLogIns } from '../../wire/log-ins.ts';
 import type { CallAnswers, WorldDescription } from '../../wire/world-description.ts';
 import { findFeature, stockFeatures, worldFeatures } from '../../presets/catalogue.ts';
 import { asOwn, isOwnFeature } from '../../world/stock-mark.ts';
+import { isConvergent } from '../../world/convergent/feature.ts';
 import type { FeatureVersion } from '../../world/feature-versions.ts';
 import { asFeature, type Feature, type GivenFeature } from '../../world/feature.ts';
 import { withoutRetiredStock } from './retired-stock.ts';
-import type { OwnFeatures } from './former-world.ts';
+import type { FormerWorld, OwnFeatures } from './former-world.ts';
 import type { WorldFile } from './world-file.ts';
 
 /** How many earlier versions of the code a world remembers. Nobody rolls back further. */
@@ -137,6 +138,13 @@ function* keptNamed(worldFolder: string, name: string): Generator<Feature> {
   }
   const stock = findFeature(name);
   if (stock !== undefined) yield stock;
+}
+
+/** Adds the names of the studio's former convergent features. No topology or log records them. */
+export function withKeptNames(world: FormerWorld): FormerWorld {
+  const hadInStore = (name: string): boolean =>
+    keptNamed(world.folder, name).some((each) => each !== findFeature(name) && isConvergent(each));
+  return { ...world, hadInStore };
 }
 
 /** Returns the versions of this program's stock features, in a world whose file exports `own`. */

@@ -24,6 +24,7 @@ import {
   type PublishStep,
   remembered,
   todaysStock,
+  withKeptNames,
 } from './kept-code.ts';
 import type { Machines } from '../machines/machines.ts';
 import { StockChange } from './stock-change.ts';
@@ -53,7 +54,7 @@ export interface Published {
  * allowed.
  */
 export function changeInPlace(world: FormerWorld, file: NamedFeatures, wasInForce: boolean): WorldChange {
-  return planChange(world, wasInForce ? takenBack(file, world) : file);
+  return planChange(withKeptNames(world), wasInForce ? takenBack(file, world) : file);
 }
 
 function takenBack(file: NamedFeatures, world: FormerWorld): NamedFeatures {

@@ -7,6 +7,7 @@ import { FIRST_API_LEVEL } from '../../base/api-level.ts';
 import { listableFeatures, worldFeatures } from '../../presets/catalogue.ts';
 import { FIRST_GOLD, FIRST_ITEMS } from '../../system/holdings.ts';
 import { isSystemName } from '../../system/system-features.ts';
+import { firstFeatures } from '../../wire/stock-facts.ts';
 import type { Feature } from '../../world/feature.ts';
 import { isOwnFeature } from '../../world/stock-mark.ts';
 import { type ListedFeature, listedWith, setupFeature, setupOf } from '../../world/world-setup.ts';
@@ -22,26 +23,46 @@ export interface RetiringFile {
 export function withoutRetiredStock({ features, retired, apiLevel }: RetiringFile): readonly Feature[] {
   if (apiLevel === FIRST_API_LEVEL || retired.length === 0 || setupOf(features) !== undefined) return features;
   const all = listedIn(features);
-  const kept = all.filter(({ name }) => !retired.includes(name));
+  const kept = without(all, retired);
   if (kept.length === all.length) return features;
   return [setupFeature(kept, { gold: FIRST_GOLD, items: FIRST_ITEMS }) as Feature, ...features];
 }
 
-/** Returns a sentence for each name in `retired` that the world can't do without. */
+/** Also leaves out the features that need a missing one. If the stored world has those, its plan asks to retire them. */
+function without(all: readonly ListedFeature[], names: readonly string[]): readonly ListedFeature[] {
+  const kept = all.filter(({ name }) => !names.includes(name));
+  const gone = all.filter((each) => !kept.includes(each)).map(({ name }) => name);
+  const users = kept.filter(({ needs }) => needs.some((name) => gone.includes(name))).map(({ name }) => name);
+  return users.length === 0 ? kept : without(kept, users);
+}
+
+/**
+ * Returns a sentence for each name in `retired` that the world can't do without. In a file without options, most names
+ * may have been the studio's. `stock-change.ts` checks those against the stored world.
+ */
 export function retiredFaults({ features, retired, apiLevel }: RetiringFile): readonly string[] {
   if (apiLevel === FIRST_API_LEVEL) return [];
+  const setup = setupOf(features);
   const kept = listedIn(features).filter(({ name }) => !retired.includes(name));
   return retired.flatMap((name) => {
-    if (isSystemName(name)) return [`every world needs the system feature "${name}": take it out of retired`];
-    if (setupOf(features)?.stock.includes(name) === true) {
+    if (setup === undefined && !firstFeatures.includes(name)) return [];
+    if (setup?.stock.includes(name) === true) {
       return [`"${name}" is in stock and in retired: take it out of one of them`];
     }
-    const owner = listedWith(name, kept)?.name;
-    if (owner !== undefined) return [`"${name}" is a part of the stock feature "${owner}": retire '${owner}' instead`];
+    const fault = partFault(name, kept);
+    if (fault !== undefined) return [fault];
     return kept
       .filter(({ needs }) => needs.includes(name))
       .map((user) => `the stock feature "${user.name}" needs "${name}": retire '${user.name}' too, or keep "${name}"`);
   });
+}
+
+/** Returns a sentence if this is the name of a system feature, or of a helper of a stock feature that stays. */
+export function partFault(name: string, kept: readonly ListedFeature[]): string | undefined {
+  if (isSystemName(name)) return `every world needs the system feature "${name}": take it out of retired`;
+  const owner = listedWith(name, kept)?.name;
+  if (owner === undefined || owner === name) return undefined;
+  return `"${name}" is a part of the stock feature "${owner}": retire '${owner}' instead`;
 }
 
 /** Returns the stock features of a world whose file exports `own`. */

@@ -3,11 +3,12 @@
 // `world-change.ts` plans the change with it. It's pure, so it can't see goods: each log checks those itself
 // (`world/removed-stock.ts`).
 import { FIRST_API_LEVEL } from '../../base/api-level.ts';
-import { findFeature, listableFeatures, requiredStockNames } from '../../presets/catalogue.ts';
+import { defaultsBeside, findFeature, listableFeatures } from '../../presets/catalogue.ts';
 import type { RemovedStock } from '../../services/topology/topology.ts';
+import { isSystemName } from '../../system/system-features.ts';
 import { isConvergent } from '../../world/convergent/feature.ts';
 import { type ListedFeature, listedWith, setupOf } from '../../world/world-setup.ts';
-import { listedIn, retiredLine } from './retired-stock.ts';
+import { listedIn, partFault, retiredLine } from './retired-stock.ts';
 import type { FormerWorld, NamedFeatures } from './former-world.ts';
 
 /** Stands for the regions and the CRDT store in `RemovedStock`. */
@@ -85,6 +86,8 @@ export class StockChange {
       ...this.#levelFaults(file),
       ...this.#nameFaults(file),
       ...this.#ownNameFaults(file),
+      ...this.#systemNameFaults(file),
+      ...this.#retiredFaults(file),
       ...this.#optionFaults(file),
     ];
   }
@@ -121,14 +124,34 @@ export class StockChange {
 
   /** The stock feature would hide the studio's data from exports and erasures. The CRDT store doesn't check this. */
   #ownNameFaults({ file }: NamedFeatures): readonly string[] {
-    const { folder, topology } = this.#world;
+    const { folder, topology, hadInStore } = this.#world;
     return this.arriving
-      .filter(({ name }) => this.#wasOwn(name) && topology.removed?.some((each) => each.name === name) !== true)
+      .filter(({ name }) => topology.removed?.some((each) => each.name === name) !== true)
+      .filter(({ name }) => this.#wasOwn(name) || hadInStore?.(name) === true)
       .map(
         ({ name }) =>
           `The world in ${folder} keeps the data of your feature "${name}", so the stock feature can't take that ` +
           `name. Leave the stock feature out of ${file}.`,
       );
+  }
+
+  /** Options bring all system features, and these can't take over the data of a studio's feature. */
+  #systemNameFaults({ file }: NamedFeatures): readonly string[] {
+    const { folder, own } = this.#world;
+    return (this.#hasOptions ? Object.keys(own?.versions ?? {}).filter(isSystemName) : []).map(
+      (name) =>
+        `The world in ${folder} keeps the data of your feature "${name}", so it can't get the system feature of that ` +
+        `name. Write ${file} without options, and retire no stock feature.`,
+    );
+  }
+
+  /** A file without options may retire its own feature of such a name. Only the stored world knows whose it is. */
+  #retiredFaults({ file, code, retired = [] }: NamedFeatures): readonly string[] {
+    if (code?.apiLevel === FIRST_API_LEVEL) return [];
+    return retired
+      .filter((name) => this.#has(name))
+      .flatMap((name) => partFault(name, this.#after) ?? [])
+      .map((fault) => `${file} can't be run: ${fault}`);
   }
 
   /** Entries without options must find each stock feature in the same log, whenever their node started. */
@@ -152,7 +175,7 @@ export class StockChange {
     }
     // No topology names the features of the CRDT store.
     if (own?.stock !== undefined) return own.stock.includes(name);
-    return Object.hasOwn(stock, name) && !requiredStockNames(feature).some((each) => this.#wasOwn(each));
+    return Object.hasOwn(stock, name) && defaultsBeside(Object.keys(own?.versions ?? {})).includes(feature);
   }
 
   #wasOwn(name: string): boolean {

@@ -199,8 +199,46 @@ test('a feature that the world needs stays, and the file is told what to write',
   const refusals = [
     [retiring('holdings'), /every world needs the system feature "holdings": take it out of retired/],
     [retiring('chat'), /"reports" needs "chat": retire 'reports' too, or keep "chat"/],
-    [retiring('land-staff'), /"land-staff" is a part of the stock feature "land": retire 'land' instead/],
     ["export default world({}, { stock: [chat] });\nexport const retired = ['chat'];", /in stock and in retired/],
   ] as const;
   for (const [lines, sentence] of refusals) await assert.rejects(read(t, lines), sentence);
+});
+
+test('a file without options is refused if it retires a part that the stored world needs', async (t) => {
+  const refusals = [
+    ['gifts', /every world needs the system feature "gifts": take it out of retired/],
+    ['land-staff', /"land-staff" is a part of the stock feature "land": retire 'land' instead/],
+    ['guilds', /To remove it, write `export const retired = \['guilds', 'roster'\]`/],
+  ] as const;
+  for (const [name, sentence] of refusals) {
+    const file = await read(t, retiring(name));
+    assert.throws(() => planChange(founded(), file), sentence);
+  }
+});
+
+test('a file without options retires its own feature that replaced a system or stock feature', async (t) => {
+  for (const name of ['gifts', 'guilds']) {
+    const own = `const ${name} = feature('linearizable', { rows: table({ id: t.id }) });`;
+    const former = founded(await read(t, `${own}\nexport default world({ shop, ${name} });`));
+    const file = await read(t, retiring(name));
+    const next = changed(former, file);
+    const later = changed(next, await read(t, `${retiring(name)}\nexport const edited = true;`));
+    const [before, after] = [former, later].map((each) => featuresOf(each).filter((one) => one !== '$setup'));
+    assert.deepEqual(after?.toSorted(), before?.filter((each) => each !== name).toSorted());
+  }
+});
+
+test("a world with its own feature under a system name can't choose its stock features", async (t) => {
+  const former = founded(await read(t, 'export default world({ gifts: shop });'));
+  assert.throws(() => planChange(former, fileOf(ALL)), /keeps the data of your feature "gifts".*without options/);
+});
+
+test("a stock feature can't take the name of a convergent feature that the studio dropped earlier", async (t) => {
+  const own = "const friends = feature('convergent', { rows: table({ player: t.player.key, text: t.text(20) }) });";
+  const first = await read(t, `${own}\nexport default world({ friends }, { stock: [] });`);
+  const folder = studioFolder(t);
+  keepCode(folder, first);
+  const dropped = changed({ ...founded(first), folder }, fileOf([]));
+  assert.throws(() => changeInPlace(dropped, fileOf(['friends']), false), /keeps the data of your feature "friends"/);
+  assert.ok(changeInPlace(dropped, fileOf(['avatars']), false).lines.includes('"avatars" comes in'));
 });
