@@ -44,6 +44,10 @@ export class StoredWorld {
     assert.deepEqual(this.#changeRules(), []);
   }
 
+  get code(): WorldCode {
+    return this.#code;
+  }
+
   log(number: number): AskedGroup {
     return this.links.log(number);
   }

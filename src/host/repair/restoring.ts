@@ -26,9 +26,10 @@ import { serviceCommand, serviceValue } from '../../wire/command.ts';
 import { logRules, type WorldCode } from '../../services/topology/log-rules.ts';
 import { featuresNamed, surroundingsOf } from '../../services/topology/surroundings.ts';
 import { nodePlan, type NodePlan, type RegionPlan } from '../../services/topology/topology.ts';
-import { isOwnFeature } from '../../world/stock-mark.ts';
+import { isOwnFeature, traitsOf } from '../../world/stock-mark.ts';
 import { createVersionedMachine } from '../../world/group-machine.ts';
 import { callOf } from '../../world/named-calls.ts';
+import type { Part } from '../../world/parts.ts';
 import { codeOf } from '../code/remembered-code.ts';
 import type { NodeControl } from '../node-process.ts';
 import { notThere } from '../refusals.ts';
@@ -164,12 +165,27 @@ export function restoreRegion(folder: string, region: string, wanted: RestoreOpt
 function findIn(world: World, plan: RegionPlan, { target, code, beyond }: RestoreOptions): Restorable {
   const { topology } = world;
   const name = { number: plan.number, name: plan.name, world: topology.world };
-  return findState(name, {
+  const { machine, parts } = createVersionedMachine(logRules(plan, code), surroundingsOf(topology, plan.number));
+  const found = findState(name, {
     copies: copiesOf(world, plan).map(({ copy }) => lookInto(copy)),
     target,
     beyond,
-    machine: createVersionedMachine(logRules(plan, code), surroundingsOf(topology, plan.number)).machine,
+    machine,
     afterwards: settlingCalls(plan, code).map((call) => serviceCommand(call, null)),
+  });
+  const faults = found.kind === 'found' ? retiredGoodsFaults(plan, parts()) : [];
+  return faults.length === 0 ? found : { kind: 'refused', sentence: faults.join(' ') };
+}
+
+/** The restored log would refuse to remove a stock feature that holds goods, and nobody would settle its jobs. */
+function retiredGoodsFaults({ name, features }: RegionPlan, parts: readonly Part[]): readonly string[] {
+  return parts.flatMap(({ feature, state }) => {
+    const held = features.includes(feature.name) ? undefined : traitsOf(feature).heldGoods?.(state);
+    if (held === undefined) return [];
+    return [
+      `At that point, the retired stock feature "${feature.name}" held ${held.goods} in ${name}. ` +
+        `Add \`${feature.name}\` to \`stock\`, take it out of \`retired\`, and publish the file before you restore.`,
+    ];
   });
 }
 
