@@ -4,10 +4,12 @@ import test from 'node:test';
 import { nodeId } from '../../../src/base/id.ts';
 import { rewardOnce } from '../../../src/feature.ts';
 import { waitingErrands } from '../../../src/host/status/waiting-errands.ts';
-import { eventTo, feature, t, table, world } from '../../../src/index.ts';
+import { crdt, eventTo, feature, t, table, world } from '../../../src/index.ts';
 import { worldFeatures } from '../../../src/presets/catalogue.ts';
 import { rewards } from '../../../src/presets/stock.ts';
 import { withAllFeatures } from '../../../src/presets/world-topology.ts';
+import { mapOf, type ORMap } from '../../../src/protocols/crdt/or-map.ts';
+import { ORSet } from '../../../src/protocols/crdt/or-set.ts';
 import type { Ask } from '../../../src/services/calls/route.ts';
 import { Dispatcher } from '../../../src/services/dispatcher.ts';
 import { StoreOutbox } from '../../../src/services/store/store-outbox.ts';
@@ -24,7 +26,7 @@ import { Stores } from '../../support/stores.ts';
 import { tasksFeature } from '../../support/tasks-feature.ts';
 
 const NODE = nodeId(8);
-const raids = feature('convergent', { wins: table({ player: t.player.key, text: t.text(20) }) }).commands({
+const raids = feature('convergent', { wins: crdt<ORMap<ORSet<string>, number>>(mapOf(ORSet)) }).commands({
   win: ({ errand, player }) => errand(rewardOnce, { player, reward: 'raids/first', gold: 10, item: null }),
 });
 const [LISTING, LACKING] = [world({ raids }, { stock: [rewards] }), world({ raids }, { stock: [] })];
