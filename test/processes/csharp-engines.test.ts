@@ -271,7 +271,9 @@ test(
     const types = scratch(t, 'World.cs');
     const command =
       /^npx bluemarble (types .*) --out \S+$/m.exec(page)?.[1] ?? assert.fail('the page generates no types');
-    await bluemarble(...command.split(' '), '--out', types);
+    // The page's last step adds `wilds` to the example.
+    const withWilds = command.replace('examples/auction.ts', 'test/support/auction-world.ts');
+    await bluemarble(...withWilds.split(' '), '--out', types);
     // A block without its own `using` continues `Start` of a script that has entered.
     const files = blocks
       .filter((code) => code !== sample)

@@ -14,7 +14,7 @@ import { urlOf } from '../support/players.ts';
 import { allUp, end, reportOf, until, upSmall } from '../support/real-world.ts';
 import { waitUntil } from '../support/wait-until.ts';
 
-const AUCTION = fileURLToPath(new URL('../../examples/auction.ts', import.meta.url));
+const AUCTION = fileURLToPath(new URL('../support/auction-world.ts', import.meta.url));
 const FOREIGN_TOKEN = issueToken(openSecrets(new Uint8Array(32)), {
   player: 1,
   session: 1,
