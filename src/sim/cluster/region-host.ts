@@ -20,6 +20,7 @@ import type { RegionPlan } from '../../services/topology/topology.ts';
 import { encodePeerMessage, type PeerMessage } from '../../wire/peer.ts';
 import type { PlacedRegion } from '../../wire/placement.ts';
 import type { StoreStatus } from '../../wire/status.ts';
+import type { SanctionList } from '../../world/sanctions.ts';
 import type { SpaceRules } from '../../world/space-rules.ts';
 import { Drive } from '../machine/drive.ts';
 import type { VirtualProcess } from '../machine/process.ts';
@@ -77,6 +78,11 @@ export class RegionHost {
 
   get storeStatus(): StoreStatus | undefined {
     return this.#parts?.store.status();
+  }
+
+  /** The sanctions that its gateway knows, or `undefined` if it knows none. */
+  get sanctions(): SanctionList | undefined {
+    return this.#parts?.gateway.parts.sanctions.list;
   }
 
   /** The copies that its process holds. */

@@ -40,6 +40,7 @@ import { passTime } from './pass-time.ts';
 import { msOf, type Span, VirtualTime } from './virtual-time.ts';
 import { placeOf, type Region, regionOf, type Victim } from './places.ts';
 import { TestPlayer } from './player.ts';
+import { SanctionWatch } from './sanction-watch.ts';
 import { describeOutcome, describeViolation, Story } from './story.ts';
 import { WatchedRules } from './watched-rules.ts';
 
@@ -76,6 +77,7 @@ export class SimulatedGame {
   readonly #judged: JudgedWorld;
   readonly #space: VirtualSpace;
   readonly #time: VirtualTime;
+  readonly #sanctions: SanctionWatch;
   readonly #story: Story;
   readonly #rules: WatchedRules;
   /** Of a copied world. */
@@ -123,6 +125,7 @@ export class SimulatedGame {
     this.#beganMs = this.#wallMs;
     this.#story = new Story(seed, () => this.#wallMs - this.#beganMs);
     this.#time = new VirtualTime(this.#judged, () => this.#whyOver());
+    this.#sanctions = new SanctionWatch(this.#judged.cluster, this.#time);
   }
 
   /** The end of what happened so far, as failures show it. */
@@ -298,6 +301,8 @@ export class SimulatedGame {
     const cause = this.#rules.thrownBy(asked.name, outcome);
     notify(describeOutcome(outcome, cause));
     if (cause !== undefined) throw cause;
+    const plan = this.#judged.workload.calls.get(asked.name);
+    if (outcome.kind === 'done' && plan?.mode === 'command') await this.#sanctions.spreadFrom(plan.group);
     return outcome;
   }
 

@@ -33,6 +33,29 @@ test('a banned player can neither act nor read until the ban ends, and others pl
     game.check();
   }));
 
+test('a ban and its end apply to the very next call, whatever the seed', async () => {
+  for (const seed of [1, 2, 3, 4]) {
+    await simulate(inns, { seed }, async (game) => {
+      const ann = await game.player('ann', seed % 2 === 0 ? 'asia' : 'eu');
+      const { player } = ann.session;
+      const ends = async (): Promise<readonly string[]> =>
+        (await Promise.all([ann.inn.write({ text: 'hello' }), ann.inn.count()])).map(endOf);
+      await game.call('moderation.ban', { player, ...HOUR }).orThrow();
+      assert.deepEqual(await ends(), ['player-banned', 'player-banned']);
+      await game.call('moderation.unban', { player }).orThrow();
+      assert.deepEqual(await ends(), ['done', 'done']);
+    });
+  }
+});
+
+test('a ban applies in the other regions while one region is cut off', () =>
+  simulate(inns, { regions: true }, async (game) => {
+    const ann = await game.player('ann', 'eu');
+    game.cut('asia');
+    await game.call('moderation.ban', { player: ann.session.player, ...HOUR }).orThrow();
+    assert.equal(endOf(await ann.inn.write({ text: 'hello' })), 'player-banned');
+  }));
+
 test('a muted player sends no text, and makes other calls', () =>
   simulate(inns, {}, async (game) => {
     const ann = await game.player('ann');
