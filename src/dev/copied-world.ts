@@ -14,11 +14,13 @@ import { logRules, type WorldCode } from '../services/topology/log-rules.ts';
 import { surroundingsOf } from '../services/topology/surroundings.ts';
 import type { GroupPlan, RegionPlan, Topology } from '../services/topology/topology.ts';
 import type { CopiedWorld } from '../sim/simulate/game.ts';
+import { placement } from '../system/placement.ts';
 import { isOwnFeature } from '../world/stock-mark.ts';
 import type { KnownValues } from '../world/drawn-calls.ts';
 import type { FeatureRegistry, FeatureVersions } from '../world/feature-versions.ts';
 import type { Feature } from '../world/feature.ts';
 import { createVersionedMachine, type VersionedMachine } from '../world/group-machine.ts';
+import { Placement } from '../world/placement/state.ts';
 import type { Table } from '../world/tables/table.ts';
 
 /** Of one log: a larger one is thinned out. A simulated world with so much takes about two seconds of a processor. */
@@ -130,8 +132,8 @@ class OpenMachine {
     const opened = new Map<Feature, Feature>();
     const find = (ruled: Parameters<FeatureRegistry['find']>[0]): Feature | undefined => {
       const feature = rules.find(ruled);
-      if (feature === undefined || !isOwnFeature(feature)) return feature;
-      const known = opened.get(feature) ?? shown(feature);
+      if (feature === undefined || !(isOwnFeature(feature) || feature.name === placement.name)) return feature;
+      const known = opened.get(feature) ?? (isOwnFeature(feature) ? shown(feature) : savedEmpty(feature));
       opened.set(feature, known);
       return known;
     };
@@ -146,6 +148,15 @@ class OpenMachine {
   commit(): void {
     for (const { feature, state } of this.#states.values()) feature.undoLog?.(state).commit();
   }
+}
+
+/**
+ * Leaves placement's state out of the copy. Simulated regions start with empty disks. The real placement would take
+ * that for data loss, and never elect a primary.
+ */
+function savedEmpty(feature: Feature): Feature {
+  const save: Feature['save'] = (_state, writer) => new Placement().save(writer);
+  return Object.create(feature, { save: { value: save } }) as Feature;
 }
 
 /** The same places in one process, whose logs begin with what was copied. More members than needed would show nothing more. */

@@ -16,7 +16,7 @@ import { grouped } from '../host/lines.ts';
 import { readAsDigest } from '../host/code/code-levels.ts';
 import { findWorld } from '../host/world-folder.ts';
 import type { Victim } from '../sim/simulate/places.ts';
-import { type PlayedCode, rehearse } from '../sim/simulate/rehearse.ts';
+import { type PlayedCode, rehearse, type Rehearsed } from '../sim/simulate/rehearse.ts';
 import { logFeaturesOf } from '../services/topology/topology.ts';
 import { drawnCalls, type KnownValues } from '../world/drawn-calls.ts';
 import type { Feature } from '../world/feature.ts';
@@ -46,6 +46,7 @@ export interface RehearsalOptions {
 type RehearsalMessage =
   | { readonly kind: 'alive' }
   | { readonly kind: 'failed'; readonly why: string }
+  | { readonly kind: 'untried'; readonly why: string }
   | { readonly kind: 'passed'; readonly lines: readonly string[] };
 
 /** Returns lines on what was tried. Throws `StartError` for a change that fails. */
@@ -62,6 +63,7 @@ export async function rehearseChange(change: ChangeToTry, options: RehearsalOpti
     note('Simulating the change …');
     const said = await simulated(change, limitMs ?? SILENCE_MS_MAX);
     if (said.kind === 'failed') throw notPublished(said.why, file, '--no-simulation');
+    if (said.kind === 'untried') throw notSimulated(said.why, file);
     lines.push(...said.lines);
   }
   note(TRIED);
@@ -72,6 +74,13 @@ function notPublished(why: string, file: string, option: string): StartError {
   return new StartError(
     `Nothing was published, and the world goes on as it was: ${why}\n` +
       `Correct the file and publish it again. To publish it all the same: \`bluemarble publish ${file} ${option}\`.`,
+  );
+}
+
+function notSimulated(why: string, file: string): StartError {
+  return new StartError(
+    `Nothing was published, and the world goes on as it was: the simulator couldn't try the change, because ${why}.\n` +
+      `Your file may be correct. To publish it without this trial: \`bluemarble publish ${file} --no-simulation\`.`,
   );
 }
 
@@ -128,6 +137,7 @@ async function simulateAll(change: ChangeToTry, say: (said: RehearsalMessage) =>
     const [fault] = [...changed.faults].filter(([name]) => !former.faults.has(name));
     if (fault !== undefined)
       return say({ kind: 'failed', why: whyOf(fault[1], await placesOfCalls(change.own, after.features)) });
+    if (changed.tried === 0) return say({ kind: 'untried', why: whyUntried(changed) });
     for (const [name, error] of former.faults) known.set(name, error);
     decided += changed.decided;
   }
@@ -139,6 +149,12 @@ async function simulateAll(change: ChangeToTry, say: (said: RehearsalMessage) =>
     .slice(0, OLD_FAULTS_MAX)
     .map((error) => `The rules in force have this fault, too: ${whyOf(error).split('\n', 1)[0]}`);
   say({ kind: 'passed', lines: [line, ...old] });
+}
+
+function whyUntried({ faults }: Rehearsed): string {
+  const [fault] = faults.values();
+  const cause = fault === undefined ? '' : ` (${fault.message.split('\n', 1)[0]})`;
+  return `the simulated world decided no call${cause}`;
 }
 
 function playedCode(features: readonly Feature[], digest: string, values: KnownValues): PlayedCode | undefined {

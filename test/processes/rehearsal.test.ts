@@ -8,6 +8,7 @@ import { rehearseChange } from '../../src/dev/rehearsal.ts';
 import { changeInPlace } from '../../src/host/code/publishing.ts';
 import { readWorldFile } from '../../src/host/code/world-file.ts';
 import { findWorld, openWorld, publishWorld } from '../../src/host/world-folder.ts';
+import { allUp, end, until, upSmall } from '../support/real-world.ts';
 import { studioFolder } from '../support/studio-folder.ts';
 
 const OPTIONS = { hasTests: true, hasSimulation: true, limitMs: undefined, note() {} };
@@ -39,6 +40,10 @@ async function rehearsed(t: TestContext, change: (source: string) => string): Pr
   writeFileSync(former, SHOP);
   publishWorld(openWorld({ folder, file: await readWorldFile(former), basePort: undefined, entropy: systemEntropy }));
   writeFileSync(file, change(SHOP));
+  return rehearsedIn(folder, file);
+}
+
+async function rehearsedIn(folder: string, file: string): Promise<readonly string[]> {
   const read = await readWorldFile(file);
   const world = findWorld(folder);
   assert.ok(world);
@@ -80,4 +85,19 @@ test('a rule that comes to another result on each copy is not published', async 
     rehearsed(t, change),
     /copies of the world came to different results.* \(.*shop\.ts:\d+:1\)[^]*shop\.bid/,
   );
+});
+
+test('a world with options that has run is simulated too, and a faulty change is not published', async (t) => {
+  const file = join(studioFolder(t), 'shop.ts');
+  const shop = SHOP.replace('world({ shop })', 'world({ shop }, { stock: [] })');
+  writeFileSync(file, shop);
+  const { world } = await upSmall(t, '--world', file);
+  // Options are in every log. So the copy includes the log that has elected the regions' primaries.
+  await until(
+    world,
+    (view) => allUp(view) && view.regions.every(({ primary, isSought }) => primary !== undefined && !isSought),
+  );
+  await end(world, 'SIGTERM');
+  writeFileSync(file, shop.replace('gold: 0', 'gold: Math.floor(Math.random() * 99)'));
+  await assert.rejects(rehearsedIn(world.folder, file), /Nothing was published.*Math\.random/);
 });

@@ -53,6 +53,8 @@ export interface Rehearsal {
 export interface Rehearsed {
   /** How many calls the world decided. */
   readonly decided: number;
+  /** How many calls the world decided, or failed on. It's 0 if the world never started. */
+  readonly tried: number;
   /** What went wrong, by a name that is the same in another run, with its place, the seed and what happened before. */
   readonly faults: ReadonlyMap<string, Error>;
 }
@@ -82,6 +84,7 @@ interface Step {
 
 class Run implements Rehearsed {
   decided = 0;
+  #failedCalls = 0;
   readonly faults = new Map<string, Error>();
   readonly #o: Rehearsal;
   readonly #game: SimulatedGame;
@@ -97,6 +100,10 @@ class Run implements Rehearsed {
     this.#game = game;
     this.#random = new Random(`rehearsal ${rehearsal.seed}`);
     this.#drawDeed = rehearsal.before.drawDeed;
+  }
+
+  get tried(): number {
+    return this.decided + this.#failedCalls;
   }
 
   async play(): Promise<void> {
@@ -193,6 +200,7 @@ class Run implements Rehearsed {
       if (cause instanceof PausedCallError) return;
       const isOfBoth = stage === this.#stage && stage !== 'changing';
       if (!isOfBoth && cause instanceof CallError && OF_OTHER_FILE.has(cause.reason)) return;
+      this.#failedCalls += 1;
       this.failed(call, cause);
     }
   }
