@@ -153,7 +153,6 @@ export class Development {
   #refused(cause: unknown, isThere: boolean): undefined {
     if (!(cause instanceof StartError) || !isThere) throw cause;
     this.#isRefused = true;
-    this.#files.addFolders();
     this.#o.notify({ kind: 'refused', file: this.#o.file, why: cause.message });
   }
 
@@ -161,7 +160,12 @@ export class Development {
   async #read(): Promise<WorldFile> {
     const found = (path: string): void => this.#files.add(path);
     found(this.#o.file);
-    const read = await readWorldFile(this.#o.file, undefined, { found });
+    const read = await readWorldFile(this.#o.file, undefined, { found }).catch((cause: unknown) => {
+      // A file that it imports may not exist yet.
+      this.#files.addFolders();
+      throw cause;
+    });
+    this.#files.dropFolders();
     if (read.digest === this.#digest) return read;
     await proveKept(read);
     for (const text of unkeptNotes(read)) this.#o.notify({ kind: 'not-kept', text });
@@ -195,8 +199,6 @@ export class Development {
     } catch (cause) {
       if (!(cause instanceof StartError)) throw cause;
       this.#isRefused = true;
-      // What it imports may not be there yet.
-      this.#files.addFolders();
       notify({ kind: 'refused', file, why: cause.message });
     }
   }

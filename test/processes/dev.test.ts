@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, renameSync, utimesSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test, { type TestContext } from 'node:test';
 import { checkTypes, SavedFiles } from '../../src/adapters/node/studio-project.ts';
@@ -308,6 +308,23 @@ test('files count as saved when they are written, replaced, made or removed', (t
   renameSync(two, one);
   assert.ok([one, two].includes(files.look() ?? ''));
   assert.equal(files.look(), undefined, 'one look sees all that was saved');
+});
+
+test("a file's folder counts until it's dropped, and the folders above it never count", (t) => {
+  const parent = studioFolder(t);
+  const folder = join(parent, 'game');
+  mkdirSync(folder);
+  const files = new SavedFiles();
+  files.add(join(folder, 'world.ts'));
+  files.addFolders();
+  files.addFolders();
+  utimesSync(parent, 1, 1);
+  assert.equal(files.look(), undefined);
+  utimesSync(folder, 1, 1);
+  assert.equal(files.look(), folder);
+  files.dropFolders();
+  utimesSync(folder, 2, 2);
+  assert.equal(files.look(), undefined);
 });
 
 test(

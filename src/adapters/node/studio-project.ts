@@ -214,6 +214,7 @@ function run({ compiler }: Project, folder: string, signal: AbortSignal | undefi
 
 export class SavedFiles {
   readonly #seen = new Map<string, string>();
+  readonly #folders = new Map<string, string>();
 
   /** From now on this file counts, too. It may not exist. */
   add(path: string): void {
@@ -222,20 +223,33 @@ export class SavedFiles {
 
   /** So do the folders of all files: one that is missing may be made there. */
   addFolders(): void {
-    for (const path of [...this.#seen.keys()]) this.add(dirname(path));
+    for (const folder of Array.from(this.#seen.keys(), (path) => dirname(path))) {
+      if (!this.#folders.has(folder)) this.#folders.set(folder, lookOf(folder));
+    }
+  }
+
+  /** From now on, only the files count. */
+  dropFolders(): void {
+    this.#folders.clear();
   }
 
   /** One that is other than at the last look; `undefined` where all are the same. */
   look(): string | undefined {
-    let saved: string | undefined;
-    for (const [path, before] of this.#seen) {
-      const now = lookOf(path);
-      if (now === before) continue;
-      this.#seen.set(path, now);
-      saved ??= path;
-    }
-    return saved;
+    const [file, folder] = [firstChanged(this.#seen), firstChanged(this.#folders)];
+    return file ?? folder;
   }
+}
+
+/** Updates all entries, and returns the first path that has changed. */
+function firstChanged(seen: Map<string, string>): string | undefined {
+  let changed: string | undefined;
+  for (const [path, before] of seen) {
+    const now = lookOf(path);
+    if (now === before) continue;
+    seen.set(path, now);
+    changed ??= path;
+  }
+  return changed;
 }
 
 function lookOf(path: string): string {
