@@ -19,7 +19,6 @@ const FIRST_GOLD_MAX = 1_000_000_000;
 /** One entry creates all of a player's first items. */
 const FIRST_ITEMS_MAX = 16;
 
-const IMPORT = "import { chat } from 'bluemarble/stock'";
 const GOODS = "write newPlayers: { gold: 0, items: ['sword'] }";
 
 type Fields = Readonly<Record<string, unknown>>;
@@ -35,10 +34,15 @@ export function setupBy(options: unknown, own: readonly string[]): Feature {
   if (!isFields(options)) {
     throw new InvalidInputError('the options of world() must be an object: write world({ … }, { stock: [chat] })');
   }
+  if ('retired' in options) {
+    throw new InvalidInputError(
+      "retired isn't an option of world(): write export const retired = ['…'] on its own line in the world file",
+    );
+  }
   refuseUnknownKeys(options, ['stock', 'newPlayers'], 'world()');
   const listed = readStock(options['stock']);
   refuseDoubleNames(listed, own);
-  refuseMissingNeeds(listed);
+  refuseMissingNeeds(listed, own);
   const { newPlayers } = options;
   return setupFeature(listed, newPlayers === undefined ? undefined : readNewPlayers(newPlayers)) as Feature;
 }
@@ -67,9 +71,10 @@ function readStock(stock: unknown): readonly ListedFeature[] {
   }
   return Array.from(stock, (each: unknown, place) => {
     if (isListed(each)) return each;
-    const what = typeof each === 'string' ? `the text "${each}"` : `number ${place + 1}`;
+    const what = typeof each === 'string' ? `the text "${each}"` : `the entry at position ${place + 1}`;
+    const name = typeof each === 'string' && /^[a-z]+$/.test(each) ? each : 'chat';
     throw new InvalidInputError(
-      `${what} in stock is no stock feature: write ${IMPORT} and stock: [chat]. ` +
+      `${what} in stock is no stock feature: write import { ${name} } from 'bluemarble/stock' and stock: [${name}]. ` +
         'Your own features belong in the first argument of world()',
     );
   });
@@ -88,11 +93,15 @@ function refuseDoubleNames(listed: readonly ListedFeature[], own: readonly strin
   }
 }
 
-function refuseMissingNeeds(listed: readonly ListedFeature[]): void {
+function refuseMissingNeeds(listed: readonly ListedFeature[], own: readonly string[]): void {
+  const advice = (name: string, need: string): string =>
+    own.includes(need)
+      ? `your own "${need}" can't replace it, so remove ${name} from stock, or give yours another name and list ${need}`
+      : `add ${need} to stock`;
   const faults = listed.flatMap(({ name, needs }) =>
     needs
       .filter((need) => !listed.some((other) => other.name === need))
-      .map((need) => `the stock feature "${name}" needs the stock feature "${need}": add ${need} to stock`),
+      .map((need) => `the stock feature "${name}" needs the stock feature "${need}": ${advice(name, need)}`),
   );
   if (faults.length > 0) throw new InvalidInputError(faults.join('; '));
 }

@@ -39,6 +39,7 @@ test('the options travel with the features, and the type knows the listed names'
 
 test('a listed feature whose needs are missing names each one to add', () => {
   assertRefused(by({ stock: [reports] }), /"reports" needs the stock feature "chat": add chat to stock$/);
+  assertRefused(() => world({ chat: empty() }, { stock: [reports] }), /your own "chat" .* remove reports from stock/);
   assertRefused(by({ stock: [roster, quests] }), /add guilds to stock; .* add rewards to stock$/);
   assertRefused(by({ stock: [wilds, freight] }), /add spoils to stock; .* add stash to stock$/);
 });
@@ -56,9 +57,9 @@ test("the system's names are refused, and a file without options is told how to 
 });
 
 test('anything but stock features in stock is refused, and so are stock features elsewhere', () => {
-  assertRefused(by({ stock: ['chat'] }), /the text "chat" in stock is no stock feature: write import/);
-  assertRefused(by({ stock: [chat, empty()] }), /number 2 in stock is no stock feature/);
-  assertRefused(by({ stock: [undefined] }), /number 1 in stock is no stock feature/);
+  assertRefused(by({ stock: ['mail'] }), /the text "mail" in stock is no stock feature: write import { mail }/);
+  assertRefused(by({ stock: [chat, empty()] }), /the entry at position 2 in stock is no stock feature/);
+  assertRefused(by({ stock: [undefined] }), /the entry at position 1 in stock is no stock feature/);
   assertRefused(by({ stock: chat }), /write stock: \[\] for none/);
   assertRefused(by({}), /write stock: \[\] for none/);
   assertRefused(by([chat]), /must be an object/);
@@ -69,6 +70,7 @@ test('anything but stock features in stock is refused, and so are stock features
 
 test('unknown options and invalid starting goods are refused', () => {
   assertRefused(by({ stok: [] }), /has no option "stok": write stock or newPlayers/);
+  assertRefused(by({ stock: [], retired: ['mail'] }), /write export const retired = /);
   const giving = (newPlayers: unknown) => by({ stock: [], newPlayers });
   assertRefused(giving(5), /newPlayers must be an object/);
   assertRefused(giving({ coins: 5 }), /newPlayers has no option "coins": write gold or items/);
