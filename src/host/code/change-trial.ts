@@ -247,11 +247,11 @@ export function refusalOf(refusal: string): string {
   return `This change isn't possible: ${refusal}. The world is unchanged, and starts with its former features.`;
 }
 
-/** Formats the result of one log's trial. */
+/** Formats the result of one log's trial. It leaves out the features that `world()` adds, such as `$setup`. */
 export function logLines({ log, entry, waitMs, features }: LogTrial): readonly string[] {
   return [
     `${log}, after entry ${grouped(entry)}: its calls wait for about ${grouped(waitMs)} ms`,
-    ...features.flatMap(featureLines),
+    ...features.filter(({ name }) => !name.startsWith('$')).flatMap(featureLines),
     ...slowChangeLines(waitMs),
   ];
 }

@@ -13,6 +13,7 @@ import { type FeatureRegistry, type FeatureVersions, isSameRule } from '../../wo
 import type { Feature, Surroundings } from '../../world/feature.ts';
 import { holdings } from '../../system/holdings.ts';
 import { createVersionedMachine, type VersionedMachine } from '../../world/group-machine.ts';
+import { studioFeatures } from '../../world/stock-mark.ts';
 import type { LostValues } from '../../world/tables/renaming.ts';
 
 /** The trial reports progress each time it has replayed this many entries. */
@@ -131,7 +132,8 @@ function goodsOfRemoved(
   const held = heldByRemoved({ read: (request) => machine.query(request, 0, timeMs) });
   return {
     held: held.filter(({ feature }) => removed.some(({ name }) => name === feature)),
-    unrecorded: removed.flatMap(({ name, needs, goods }) =>
+    // The log itself refuses to remove a stock feature that holds goods.
+    unrecorded: studioFeatures(removed).flatMap(({ name, needs, goods }) =>
       goods === undefined && needs.includes(holdings.name) ? [name] : [],
     ),
   };
