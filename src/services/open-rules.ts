@@ -4,6 +4,7 @@
 // under way or refused is a trouble of the node; one that is made is a line in the node's log.
 import { CROWDED_SESSIONS, FIRST_LIMITS } from '../protocols/sessions.ts';
 import type { FeatureRegistry } from '../world/feature-versions.ts';
+import { holdersIn } from '../world/removed-stock.ts';
 import type { NodeSetting } from './node-role.ts';
 import { logRules } from './topology/log-rules.ts';
 import type { GroupPlan, RegionPlan } from './topology/topology.ts';
@@ -34,8 +35,10 @@ export function openRules(setting: NodeSetting, plan: GroupPlan | RegionPlan): F
   const notify = (): void => {
     const awaited = releases?.awaited ?? '';
     if (!isWaiting) return;
-    if (awaited !== '') troubles.report(about, `${name}: upgrade in progress, old rules still apply. Waiting for ${awaited}`);
-    else if (isPreparing) troubles.report(about, `${name}: upgrade in progress, old rules still apply. Most nodes still build indexes`);
+    if (awaited !== '')
+      troubles.report(about, `${name}: upgrade in progress, old rules still apply. Waiting for ${awaited}`);
+    else if (isPreparing)
+      troubles.report(about, `${name}: upgrade in progress, old rules still apply. Most nodes still build indexes`);
     else troubles.report(about, `${name}: new rules apply in a moment, and calls that they change wait`);
   };
   const mayChange = (): boolean => {
@@ -64,12 +67,17 @@ export function openRules(setting: NodeSetting, plan: GroupPlan | RegionPlan): F
       // Each next leader offers them again.
       if (why !== reported) doors.logger.log('error', 'rules-refused', { log: name, why });
       reported = why;
-      troubles.report(
-        about,
-        `${name}${REFUSED}${why}`,
-      );
+      troubles.report(about, `${name}${REFUSED}${why}${wayBackAfter(why)}`);
     },
   });
+}
+
+/** Gateways have dropped the calls of a removed stock feature, so players can't take their goods out of it. */
+function wayBackAfter(refusal: string): string {
+  const holders = holdersIn(refusal).join(', ');
+  return holders === ''
+    ? ''
+    : `. That only works with a file that keeps ${holders}, so publish the previous file first`;
 }
 
 /** Told whether a log would get room for more sessions if all nodes ran this release. */

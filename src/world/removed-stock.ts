@@ -16,6 +16,8 @@ import { isOwnFeature, traitsOf } from './stock-mark.ts';
 
 type Rules = Pick<FeatureRegistry, 'find'>;
 
+const HOLDS_GOODS = "can't be removed while it holds";
+
 /** Returns the next rules of a log, with `STOCK_IS_CHECKED` if the change needs the check. */
 export function withStockRule(to: FeatureVersions, inForce: FeatureVersions, rules: Rules): FeatureVersions {
   if (to.some(({ name }) => name === STOCK_IS_CHECKED)) return to;
@@ -31,12 +33,16 @@ export function checkStockChange(to: FeatureVersions, parts: Parts, rules: Rules
     ...sharedNames(to, parts.featureVersions, rules).map(sharedNameText),
     ...parts.all.flatMap(({ feature, state }) => {
       const held = removed.includes(feature.name) ? traitsOf(feature).heldGoods?.(state) : undefined;
-      return held === undefined
-        ? []
-        : [`"${feature.name}" can't be removed while it holds ${held.goods}. ${held.advice}`];
+      return held === undefined ? [] : [`"${feature.name}" ${HOLDS_GOODS} ${held.goods}. ${held.advice}`];
     }),
   ];
   if (reasons.length > 0) throw new RulesRefused(reasons.join('. '));
+}
+
+/** Returns the stock features whose goods caused this refusal. */
+export function holdersIn(refusal: string): readonly string[] {
+  const names = Array.from(refusal.matchAll(new RegExp(`"([^"]+)" ${HOLDS_GOODS}`, 'g')), ([, name = '']) => name);
+  return [...new Set(names)];
 }
 
 /**

@@ -8,6 +8,8 @@ import { text } from 'node:stream/consumers';
 import test from 'node:test';
 import { systemClock as clock } from '../../src/adapters/node/clock.ts';
 import type { Terminal } from '../../src/adapters/node/terminal.ts';
+import { ask } from '../../src/host/ask.ts';
+import type { ChangeToTry } from '../../src/host/code/change-trial.ts';
 import { publishFile } from '../../src/host/code/publish.ts';
 import type { HoldingsView } from '../../src/wire/calls.ts';
 import { unpack } from '../released/archive.ts';
@@ -136,7 +138,25 @@ test(
     assert.equal(await publishFile({ ...options, rehearse }, { terminal, clock }), 1, said);
     assert.match(said, /holds the goods of 1 lot.*The previous file applies again/s);
     valueOf(await ann.ask('auctions.cancel', { lot }));
+
+    // This command ends after its first request, as if it were killed before it put the previous file back.
+    const interrupted = async ({ own }: ChangeToTry): Promise<never> => {
+      await rehearse();
+      const request = { kind: 'publish', file, digest: own?.digest ?? '' } as const;
+      await waitUntil('the log refuses the rules', async () =>
+        JSON.stringify(await ask(options, request, terminal)).includes('so publish the previous file first'),
+      );
+      throw new Error('interrupted');
+    };
+    await assert.rejects(publishFile({ ...options, rehearse: interrupted }, { terminal, clock }), /interrupted/);
+    said = '';
+    assert.equal(await publishFile(options, { terminal, clock }), 1, said);
+    assert.match(said, /The previous file applies again/);
+    valueOf(await ann.ask('auctions.cancel', { lot }));
+
+    said = '';
     assert.equal(await publishFile(options, { terminal, clock }), 0, said);
+    assert.doesNotMatch(said, /may still hold|\$setup/);
     assert.equal(await end(world, 'SIGINT'), 0);
   },
 );

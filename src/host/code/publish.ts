@@ -4,11 +4,14 @@
 // supervisor (`publishing.ts`) repeatedly, until all logs have the new rules.
 import { StartError } from '../../adapters/node/start-error.ts';
 import { API_LEVEL, FIRST_API_LEVEL } from '../../base/api-level.ts';
+import { worldFeatures } from '../../presets/catalogue.ts';
+import { holdersIn } from '../../world/removed-stock.ts';
+import { includesStock } from '../../world/stock-mark.ts';
 import { ask, type AskOptions, type CommandPorts, EXIT_NOT_DONE, refuse } from '../ask.ts';
 import { type ChangeToTry, logLines, lossLines, refusalOf, tryChange } from './change-trial.ts';
 import { fileForPublish, isSameFiles, levelOf } from './code-levels.ts';
 import { hiddenValueLines } from './hidden-values.ts';
-import { keepCode } from './kept-code.ts';
+import { isCodeKept, keepCode, keptFile, remembered } from './kept-code.ts';
 import { printResult } from '../lines.ts';
 import { changeInPlace, formerFeaturesOf, type Published } from './publishing.ts';
 import { StockChange } from './stock-change.ts';
@@ -74,7 +77,7 @@ export async function publishFile(options: PublishOptions, { terminal, clock }: 
   const answer = await askUntilDecided({ file, digest: read.digest, over: world.own?.digest ?? '' }, options, doors);
   if (answer?.kind !== 'published') return refuse(answer, terminal);
   const { kind, text } = answer.published;
-  const remedy = kind === 'refused' ? await restoreStock({ world, read }, options, doors) : [];
+  const remedy = kind === 'refused' ? await restoreStock({ world, read, refusal: text }, options, doors) : [];
   notify({ kind, text: [text, ...remedy].join('\n') });
   return kind === 'in-force' ? 0 : EXIT_NOT_DONE;
 }
@@ -102,20 +105,31 @@ async function askUntilDecided(
  * print. `world` is the world before the publish.
  */
 async function restoreStock(
-  { world, read }: { readonly world: World; readonly read: WorldFile },
+  { world, read, refusal }: { readonly world: World; readonly read: WorldFile; readonly refusal: string },
   options: AskOptions,
   doors: PublishDoors,
 ): Promise<readonly string[]> {
-  const leaving = new StockChange(world, read).leaving.map(({ name }) => name);
+  // An interrupted command has recorded the file already. Then only the refusal shows that the removal is unfinished.
+  const isRepeated = world.own?.digest === read.digest;
+  const leaving = isRepeated ? holdersIn(refusal) : new StockChange(world, read).leaving.map(({ name }) => name);
   if (leaving.length === 0 || findWorld(world.folder)?.own?.digest !== read.digest) return [];
-  const { own } = world;
+  const own = isRepeated ? previousCode(world, leaving) : world.own;
   // A world's API level never falls, so the previous code must have the same level.
-  if (own !== undefined && levelOf(world) === read.code?.apiLevel) {
+  if (own !== undefined && levelOf({ ...world, own }) === read.code?.apiLevel) {
     const answer = await askUntilDecided({ file: own.file, digest: own.digest, over: read.digest }, options, doors);
     if (answer?.kind === 'published' && answer.published.kind === 'in-force')
       return ['The previous file applies again.'];
   }
   return [`The change isn't finished. To undo the removal, publish a file that keeps ${leaving.join(', ')}.`];
+}
+
+/** Returns the code that the world had before its current code, if that has all these stock features. */
+function previousCode({ folder, own, inForce }: World, stock: readonly string[]): World['own'] {
+  const digest = inForce?.findLast((each) => each !== own?.digest);
+  if (own === undefined || digest === undefined || !isCodeKept(folder, digest)) return undefined;
+  const previous = keptFile(folder, { file: own.file, digest });
+  const features = worldFeatures(previous.features);
+  return stock.every((name) => includesStock(features, name)) ? remembered(previous) : undefined;
 }
 
 function levelNotes(world: World, { code }: WorldFile): readonly string[] {
