@@ -114,8 +114,10 @@ export class AnswerChecker {
     this.decided += 1;
     // A refusal by the session says nothing of former attempts: a copy of it that was asked elsewhere may be applied.
     if (isSessionRefusal(reply)) call.mayHappen = true;
-    if (call.stored !== undefined && stored !== undefined) this.#isOfStore(call, call.stored, { ...stored, bytes, reply });
-    else if (call.regional !== undefined && regional !== undefined) this.#isOfRegion(call, { bytes, reply }, { ...call.regional, ...regional, nowUs });
+    if (call.stored !== undefined && stored !== undefined)
+      this.#isOfStore(call, call.stored, { ...stored, bytes, reply });
+    else if (call.regional !== undefined && regional !== undefined)
+      this.#isOfRegion(call, { bytes, reply }, { ...call.regional, ...regional, nowUs });
     else this.#isOfGroup(call, { bytes, reply });
     return call.isCarried === true ? carriedReply(bytes) : reply;
   }
@@ -137,7 +139,8 @@ export class AnswerChecker {
       // A copy of it may have been under way when it was given up.
       if (mayHappen || answer !== undefined) continue;
       const log = this.#groups.get(group) ?? this.#regions.get(group);
-      const places = stored === undefined ? log?.appliedAt(session, number).map(textOf) : this.store?.doneAt(session, number);
+      const places =
+        stored === undefined ? log?.appliedAt(session, number).map(textOf) : this.store?.doneAt(session, number);
       const [place] = places ?? [];
       if (place === undefined) continue;
       this.#verdicts.broken('TRUTH', `${name} (${session}.${number}) was unavailable, and is applied at ${place}`);
@@ -149,9 +152,16 @@ export class AnswerChecker {
     if (log === undefined) return;
     const place: LogPosition = { epoch: 0, sequence: reply.order };
     // Of a carried command that another shard decided, the own one has no place.
-    if (call.isCarried === true && reply.order === 0) return this.#hasOneAnswer(log, call, { bytes, at: place });
+    if (call.isCarried === true && reply.order === 0) {
+      // A session's refusal decides nothing, so the repeat may get another answer.
+      if (!isSessionRefusal(reply)) this.#hasOneAnswer(log, call, { bytes, at: place });
+      return;
+    }
     if (reply.order < call.notBefore) {
-      this.#verdicts.broken('LIN', `${call.name} has order ${reply.order}, and ${call.notBefore} was known before it began`);
+      this.#verdicts.broken(
+        'LIN',
+        `${call.name} has order ${reply.order}, and ${call.notBefore} was known before it began`,
+      );
     }
     if (call.mode === 'command') {
       const at = this.#isDecided(log, call, { bytes, at: place });
@@ -184,7 +194,8 @@ export class AnswerChecker {
   #isDecided(log: LogHistory, call: Call, { bytes, at: place }: Answered): LogPosition {
     const { at, entry } = log.decidedAt(place);
     const story = `${log.name}: ${call.name} (${call.session}.${call.number}) answered at ${textOf(at)}`;
-    if (entry?.reply === undefined || !isEqual(entry.reply, bytes)) this.#verdicts.broken('TRUTH', `${story}, which the log does not say`);
+    if (entry?.reply === undefined || !isEqual(entry.reply, bytes))
+      this.#verdicts.broken('TRUTH', `${story}, which the log does not say`);
     else if (!isOf(call, entry.data)) this.#verdicts.broken('TRUTH', `${story}, which is another command`);
     return at;
   }
