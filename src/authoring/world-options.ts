@@ -72,7 +72,7 @@ function readStock(stock: unknown): readonly ListedFeature[] {
   return Array.from(stock, (each: unknown, place) => {
     if (isListed(each)) return each;
     const what = typeof each === 'string' ? `the text "${each}"` : `the entry at position ${place + 1}`;
-    const name = typeof each === 'string' && /^[a-z]+$/.test(each) ? each : 'chat';
+    const name = typeof each === 'string' && /^[a-z]+$/.test(each) ? each : 'NAME';
     throw new InvalidInputError(
       `${what} in stock is no stock feature: write import { ${name} } from 'bluemarble/stock' and stock: [${name}]. ` +
         'Your own features belong in the first argument of world()',
