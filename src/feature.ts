@@ -1,4 +1,4 @@
-// What one writes a feature of one's own with: the face `bluemarble/feature` of the package.
+// Exports `bluemarble/feature`, the API for hand-written features.
 //
 // Nobody inside imports it. docs/reference/feature-interface.md shows a whole feature that needs nothing else, and
 // `bluemarble sim --world` runs it.

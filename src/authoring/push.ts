@@ -40,7 +40,7 @@ export interface Route {
    * `origin` is the log that sent the event being handled.
    */
   readonly to: (here: Surroundings, origin: number | undefined) => readonly (number | undefined)[];
-  /** What happens if too many events are waiting for a destination. */
+  /** Decides how the log treats this event if too many wait for its destination. */
   readonly keep: Keep;
 }
 

@@ -38,7 +38,7 @@ export interface Sight {
   move(player: number, to: Spot): void;
 }
 
-/** What a player's command in a regional feature knows about the player's position, in addition to `Sight`. */
+/** Adds the caller's own position to `Sight`. Players' commands in regional features get it. */
 export interface OwnSight extends Sight {
   /** Where the player stands, or `undefined` if the player isn't in this region. */
   readonly standsAt: Place | undefined;

@@ -70,7 +70,7 @@ export interface Drilled {
   readonly isStopped: boolean;
 }
 
-/** What happened in a drill, before anything is checked. */
+/** Records the events of a drill, before any check runs. */
 interface DrillRecord extends Pick<Traces, 'schedule' | 'struck' | 'publishes'> {
   readonly players: DrillPlayers;
   readonly timeline: Timeline;

@@ -7,7 +7,7 @@ import type { SeenThing, ThingsFrame } from '../wire/things.ts';
 
 /** Reports that a thing came into sight, changed, or went out of sight. */
 export interface ThingChange {
-  /** What happened to the thing. */
+  /** Says whether the thing came into sight, changed or went. */
   readonly kind: 'came' | 'changed' | 'went';
   /** The thing as it is now. If it went out of sight, this is its last known state. */
   readonly thing: SeenThing;

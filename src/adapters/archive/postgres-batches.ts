@@ -22,7 +22,7 @@ import {
 export const DIALECT: Dialect = { number: 'bigint', text: 'text', flag: 'boolean', time: 'timestamptz', json: 'jsonb' };
 /** An entry of an index has 2,704 bytes at most, some of them its own. */
 const KEY_BYTES_MAX = 2_600;
-/** What is left of a text in a key that is too long, before the hash of all of it. */
+/** A key that is too long keeps this many characters of a text, followed by the text's hash. */
 const START_LENGTH = 200;
 /** Classes of errors: "data exception", and "program limit exceeded". */
 const OF_ROW = /^(?:22|54)/;

@@ -5,7 +5,7 @@ import type { Topology } from '../../services/topology/topology.ts';
 import { setupOf } from '../../world/world-setup.ts';
 import type { WorldFile } from './world-file.ts';
 
-/** What a world remembers of its studio's features. */
+/** A world keeps this record of its studio's features. */
 export interface OwnFeatures {
   /** The absolute path of the world file. */
   readonly file: string;

@@ -16,7 +16,7 @@ import type { World } from '../world-folder.ts';
 /** The result of a change that an operator requested. */
 export interface ChangeResult {
   readonly done: boolean;
-  /** What was done, or a sentence that says why it was not. */
+  /** Describes the result, or says why the operation failed. */
   readonly text: string;
 }
 
