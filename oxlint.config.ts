@@ -35,6 +35,26 @@ export const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
 };
 const ROOMS = Object.keys(MAY_IMPORT);
 
+/** Lists the folders of `src/host`. Each may import only those before it, and its own subfolders. */
+export const HOST_FOLDERS: readonly string[] = [
+  'status',
+  'faults',
+  'archive',
+  'audit',
+  'code',
+  'checkpoints',
+  'machines',
+  'backup',
+  'repair',
+  'joining',
+  'staff',
+  'staff/gift',
+  'staff/undo',
+  'page',
+];
+/** These files of `code` publish to a running world, so they may import all folders before `joining`. */
+const PUBLISHING = ['change-trial', 'far-publish', 'publishing'].map((name) => `src/host/code/${name}.ts`);
+
 /** All copies compute the same here. */
 const DETERMINISTIC = [...ENGINE, 'authoring', ...FEATURES];
 /** Time and chance reach these through ports, so that tests bring their own. */
@@ -51,13 +71,22 @@ function filesOf(rooms: readonly string[]): string[] {
   return rooms.map((room) => `src/${room}/**`);
 }
 
-/** `files`: those that may import the rooms in `more` as well. */
+/** Lets `files` import the folders of `src/host` up to `last`. */
+function restrictHostImports(last: string, files = [`src/host/${last}/**`]): OxlintOverride {
+  const later = HOST_FOLDERS.slice(HOST_FOLDERS.indexOf(last) + 1).map((folder) => folder.replace(/.*\//, ''));
+  const message = 'A folder of host imports only those before it in HOST_FOLDERS: move what is shared down.';
+  const more = later.map((folder) => ({ regex: `^(?:\\.\\./)+${folder}/`, message }));
+  return restrictImports('host', { files, more });
+}
+
+/** `more` has further patterns that `files` may not import. */
 function restrictImports(
   room: string,
-  { files = filesOf([room]), more = [] as readonly string[] } = {},
+  { files = filesOf([room]), more = [] as readonly object[] } = {},
 ): OxlintOverride {
-  const others = ROOMS.filter((other) => ![room, ...(MAY_IMPORT[room] ?? []), ...more].includes(other));
+  const others = ROOMS.filter((other) => ![room, ...(MAY_IMPORT[room] ?? [])].includes(other));
   const patterns: object[] = [
+    ...more,
     {
       regex: `^[./]+/(?:(?:${others.join('|')})/|index\\.ts$)`,
       message: `${room} may not know it: move what is shared down, or hand it in.`,
@@ -129,6 +158,8 @@ const config: OxlintConfig = {
       rules: { 'eslint/no-console': 'error' },
     },
     ...ROOMS.map((room) => restrictImports(room)),
+    ...HOST_FOLDERS.map((folder) => restrictHostImports(folder)),
+    restrictHostImports('repair', PUBLISHING),
     {
       files: filesOf(THROUGH_PORTS),
       rules: {

@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { encodeLine } from '../src/wire/audit-log.ts';
 import { seedTopology } from '../src/services/topology/topology.ts';
-import { openAuditLogs } from '../src/host/staff/undo/audit-logs.ts';
+import { openAuditLogs } from '../src/host/audit/audit-logs.ts';
 import { follow } from '../src/host/staff/undo/follow.ts';
 import type { Cause, LoggedMoves } from '../src/system/taint/taint.ts';
 import { exploit, type Outcome, outcomeOf, slyExploit } from '../test/support/exploit.ts';

@@ -5,9 +5,9 @@ import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { copyFileSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { dirname, join } from 'node:path';
+import { dirname, join, relative } from 'node:path';
 import test from 'node:test';
-import { MAY_IMPORT } from '../oxlint.config.ts';
+import { HOST_FOLDERS, MAY_IMPORT } from '../oxlint.config.ts';
 import { stockFeatures } from '../src/presets/catalogue.ts';
 import { checkDocs } from '../tools/check-docs.ts';
 import { changedCodeFiles, NO_HISTORY, runFormatter } from '../tools/format.ts';
@@ -68,6 +68,13 @@ test('every folder of src is a room of the linter, and imports only rooms that c
   assert.deepEqual(upwards, []);
 });
 
+test("every folder of src/host has a place in the linter's order", () => {
+  const host = join(root, 'src/host');
+  const folders = readdirSync(host, { recursive: true, withFileTypes: true }).filter((each) => each.isDirectory());
+  const paths = folders.map(({ parentPath, name }) => relative(host, join(parentPath, name)));
+  assert.deepEqual(paths.sort(), HOST_FOLDERS.toSorted());
+});
+
 /** Returns the code lines of a room, each with its file in front. */
 function codeIn(room: string): readonly string[] {
   const files = readdirSync(join(root, 'src', room), { recursive: true, encoding: 'utf8' });
@@ -119,6 +126,11 @@ const faults: readonly (readonly [path: string, code: string, rule: string])[] =
   ['src/protocols/raft/c.ts', "import '../primary/log.ts';", 'no-restricted-imports'],
   ['src/adapters/node/d.ts', "import '../../runtime/turn.ts';", 'no-restricted-imports'],
   ['src/host/e.ts', "import 'node:fs';", 'no-restricted-imports'],
+  ['src/host/status/a.ts', "export type * from '../page/open-page.ts';", 'no-restricted-imports'],
+  ['src/host/code/b.ts', "import '../machines/machines.ts';", 'no-restricted-imports'],
+  ['src/host/code/publishing.ts', "import '../staff/calls.ts';", 'no-restricted-imports'],
+  ['src/host/staff/gift/c.ts', "import '../undo/cause.ts';", 'no-restricted-imports'],
+  ['src/host/page/d.ts', "import 'node:fs';", 'no-restricted-imports'],
   ['src/dashboard/m.ts', "import 'node:fs';\nimport 'preact';", 'no-restricted-imports'],
   ['src/crowd/f.ts', "import '../index.ts';", 'no-restricted-imports'],
   ['src/world/g.ts', 'export const now = Date.now();', 'no-restricted-globals'],
@@ -133,6 +145,7 @@ const allowed: Readonly<Record<string, string>> = {
   'src/protocols/raft/log.ts': "import '../state-machine.ts';\nimport '../../base/a.ts';",
   'src/demo/wilds.ts': "import '../authoring/index.ts';\nimport '../stock/rewards.ts';",
   'src/client/stock-world.ts': "import type { A } from '../presets/stock-offer.ts';\nexport type B = A;",
+  'src/host/staff/undo/cause.ts': "import '../../status/view.ts';\nimport '../../lines.ts';\nimport '../calls.ts';",
   'src/services/node.ts': "import '../system/accounts.ts';\n(async () => 1)();",
 };
 

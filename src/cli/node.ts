@@ -38,7 +38,7 @@ import {
   studioCode,
   takePublished,
 } from '../host/code/kept-code.ts';
-import { forSupervisors, routesOf } from '../host/page/ask-node.ts';
+import { forSupervisors, routesOf } from '../host/ask-node.ts';
 import { readTopology } from '../host/topology-file.ts';
 import { readAsDigest, readAsKept } from '../host/code/code-levels.ts';
 import { Checkpoints } from '../runtime/checkpoints.ts';

@@ -12,7 +12,7 @@ import { StartError } from '../adapters/node/start-error.ts';
 import { landWhenAsked } from '../host/machines/booting.ts';
 import { settleCode } from '../host/code/kept-code.ts';
 import { type Answer, READINGS } from '../host/operator.ts';
-import { forSupervisors, routesOf } from '../host/page/ask-node.ts';
+import { forSupervisors, routesOf } from '../host/ask-node.ts';
 import { openCopies, type OpenedPage, openPage } from '../host/page/open-page.ts';
 import type { NodeFacts } from '../host/status/view.ts';
 import { hasStockFeature } from '../host/stock-in-world.ts';

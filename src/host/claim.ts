@@ -12,7 +12,7 @@ import { StartError } from '../adapters/node/start-error.ts';
 import { loadOrCreateWorldKey, loadWorldKey } from '../adapters/node/world-key.ts';
 import { atHost } from '../base/host.ts';
 import type { Clock } from '../runtime/ports.ts';
-import { settleRestores } from './repair/restoring.ts';
+import { settleRestores } from './checkpoints/restoring.ts';
 import { toType } from './refusals.ts';
 import { pauseUntil } from './waits.ts';
 import { isHere, KEY_FILE, leftInPlace, livingNodes, publishWorld, setNodeAside, type World } from './world-folder.ts';

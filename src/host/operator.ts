@@ -20,7 +20,7 @@ import { promoteCopy, type Promotion, rescueGroup } from './repair/promoting.ts'
 import { type Published, publishCode } from './code/publishing.ts';
 import { type Named, notThere, unknownName } from './refusals.ts';
 import { beginReplacement } from './repair/replacing.ts';
-import { saveCopies } from './repair/restoring.ts';
+import { saveCopies } from './checkpoints/restoring.ts';
 import { selectNodes, SELECTORS_MAX } from './selectors.ts';
 import type { WorldView } from './status/view.ts';
 import { missingStock } from './stock-in-world.ts';

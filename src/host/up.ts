@@ -20,7 +20,7 @@ import {
   isKnown,
   type KnownWorld,
   refuseFewerShards,
-} from './machines/joining.ts';
+} from './joining/joining.ts';
 import { fileForStart, isSameFiles, readAsInWorld } from './code/code-levels.ts';
 import { defaultFileFor, type DefaultWorldWish } from './code/default-world.ts';
 import { isCodeKept, keptFile, remembered, todaysStock } from './code/kept-code.ts';

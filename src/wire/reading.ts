@@ -1,6 +1,6 @@
 // What a supervisor reads in a node's own copy of a log: queries as gateways ask them, answered by this copy alone.
 //
-// `host/page/ask-node.ts` asks, `cli/node.ts` lets a node answer. They travel as the query of an address, the
+// `host/ask-node.ts` asks, `cli/node.ts` lets a node answer. They travel as the query of an address, the
 // replies as the body of the answer, to nobody but a supervisor of the same world.
 import { ByteReader, ByteWriter } from '../base/bytes.ts';
 import { InvalidInputError } from '../base/errors.ts';

@@ -4,7 +4,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test, { type TestContext } from 'node:test';
 import { systemEntropy } from '../../src/adapters/node/secrets.ts';
-import { type AskOthers, knownWorld } from '../../src/host/machines/joining.ts';
+import { type AskOthers, knownWorld } from '../../src/host/joining/joining.ts';
 import type { MachineReport } from '../../src/host/machines/machine-questions.ts';
 import { planUp } from '../../src/host/up.ts';
 import { publishWorld, withFolder, type World } from '../../src/host/world-folder.ts';

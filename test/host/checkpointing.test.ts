@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { saveCopies } from '../../src/host/repair/restoring.ts';
+import { saveCopies } from '../../src/host/checkpoints/restoring.ts';
 import type { NodeProcess } from '../../src/host/node-process.ts';
 import { viewOf, type WorldView } from '../../src/host/status/view.ts';
 import { VirtualClock } from '../support/virtual-clock.ts';

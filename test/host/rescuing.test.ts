@@ -4,7 +4,7 @@ import test from 'node:test';
 import { nodeId } from '../../src/base/id.ts';
 import { type ChangeableWorld, type ChangeResult, OperationLock } from '../../src/host/repair/changeable-world.ts';
 import { type Rescue, rescueGroup } from '../../src/host/repair/promoting.ts';
-import { lostTroubles, takeOversIn } from '../../src/host/repair/awaited-members.ts';
+import { lostTroubles, takeOversIn } from '../../src/host/status/awaited-members.ts';
 import type { NodeCondition, WorldView } from '../../src/host/status/view.ts';
 import { replaceNode } from '../../src/services/topology/replacement.ts';
 import { ageOf, parseTopology, seedTopology, type Topology } from '../../src/services/topology/topology.ts';

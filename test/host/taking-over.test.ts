@@ -12,7 +12,7 @@ import type { MachineReport } from '../../src/host/machines/machine-questions.ts
 import { Machines } from '../../src/host/machines/machines.ts';
 import { publishCode, type Published } from '../../src/host/code/publishing.ts';
 import { takePublished, type PublishStep } from '../../src/host/code/kept-code.ts';
-import { keepUp, takeOver } from '../../src/host/machines/catching-up.ts';
+import { keepUp, takeOver } from '../../src/host/joining/catching-up.ts';
 import type { NodeFacts, WorldView } from '../../src/host/status/view.ts';
 import { remembered, todaysStock } from '../../src/host/code/kept-code.ts';
 import { readWorldFile, type WorldFile } from '../../src/host/code/world-file.ts';

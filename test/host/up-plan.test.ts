@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test, { type TestContext } from 'node:test';
 import { systemEntropy } from '../../src/adapters/node/secrets.ts';
-import { type AskOthers, knownWorld } from '../../src/host/machines/joining.ts';
+import { type AskOthers, knownWorld } from '../../src/host/joining/joining.ts';
 import { keepCode } from '../../src/host/code/kept-code.ts';
 import { readOwnTopology } from '../../src/host/topology-file.ts';
 import { publishedAfter } from '../../src/host/code/kept-code.ts';

@@ -4,7 +4,7 @@ import { spawnSync } from 'node:child_process';
 import pg from 'pg';
 import test from 'node:test';
 import { postgres } from '../../src/adapters/servers/postgres.ts';
-import { type GroupAuditLine, linesOfNodes, storyOf } from '../../src/host/staff/audit-lines.ts';
+import { type GroupAuditLine, linesOfNodes, storyOf } from '../../src/host/audit/audit-lines.ts';
 import { withEngine } from '../support/engines.ts';
 import { untilNight } from '../support/nightly.ts';
 import { PROGRAM } from '../support/program.ts';

@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import test, { type TestContext } from 'node:test';
 import { pathToFileURL } from 'node:url';
 import type { Client, OwnCalls } from '../../src/client/index.ts';
-import { storyIn } from '../../src/host/staff/audit-lines.ts';
+import { storyIn } from '../../src/host/audit/audit-lines.ts';
 import type { SagaView } from '../../src/wire/saga-calls.ts';
 import type { Feature } from '../../src/world/feature.ts';
 import { playerCalls } from '../../src/world/named-calls.ts';

@@ -4,7 +4,7 @@
 import assert from 'node:assert/strict';
 import test, { type TestContext } from 'node:test';
 import type { Archive, ArchiveBatch, EngineAnswer } from '../../src/runtime/ports.ts';
-import { storyOf } from '../../src/host/staff/audit-lines.ts';
+import { storyOf } from '../../src/host/audit/audit-lines.ts';
 import type { AuditLine } from '../../src/wire/audit-log.ts';
 import { reportedHistory } from './reported-history.ts';
 

@@ -25,7 +25,7 @@ import { byteCount, grouped } from '../lines.ts';
 import { slowChangeLines } from '../status/long-pauses.ts';
 import { ChangeRefused, type FeatureTrial, type FeatureStateSummary, type LogTrial, tryLog } from './log-trial.ts';
 import { heldLines } from '../status/removed-goods.ts';
-import { copiesOf, retryIfFileVanishes } from '../repair/restoring.ts';
+import { copiesOf, retryIfFileVanishes } from '../checkpoints/restoring.ts';
 
 /** A log is blocked while it changes, so the author should know if a change takes longer than this. */
 const TRIAL_MS_MAX = 60_000;

@@ -7,7 +7,7 @@ import type { PackedModule } from '../../adapters/node/kept-module.ts';
 import { StartError } from '../../adapters/node/start-error.ts';
 import type { LogEnd, Restorable, RestoreTarget } from '../../runtime/copy-restore.ts';
 import type { Topology } from '../../services/topology/topology.ts';
-import { type GroupAuditLine, type LogPositions, storyIn, type Subject } from '../staff/audit-lines.ts';
+import { type GroupAuditLine, type LogPositions, storyIn, type Subject } from '../audit/audit-lines.ts';
 import { nextMissingCode, type PublishedCode } from '../code/kept-code.ts';
 import type { DirectedFault, Network } from '../faults/network.ts';
 import { NODE_ACTIONS, type NodeAction, type NodeControl } from '../node-process.ts';
@@ -19,9 +19,9 @@ import {
   type Restored,
   restoreRegion,
   setCopiesAside,
-} from '../repair/restoring.ts';
-import type { StaffCall } from '../staff/staff-history.ts';
-import { type LinesPage, type LinesQuestion, LogsInFolder } from '../staff/undo/audit-logs.ts';
+} from '../checkpoints/restoring.ts';
+import type { StaffCall } from '../audit/staff-history.ts';
+import { type LinesPage, type LinesQuestion, LogsInFolder } from '../audit/audit-logs.ts';
 import type { NodeFacts } from '../status/view.ts';
 import type { OwnFeatures } from '../code/world-change.ts';
 import { findWorld } from '../world-folder.ts';

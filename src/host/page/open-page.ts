@@ -12,7 +12,7 @@ import type { Feature } from '../../world/feature.ts';
 import { isCodeKept, keptFeatures } from '../code/kept-code.ts';
 import { orRefuse } from '../refusals.ts';
 import { KEY_FILE, type World } from '../world-folder.ts';
-import { CopyReader } from './ask-node.ts';
+import { CopyReader } from '../ask-node.ts';
 import { PageBroadcaster } from './page-broadcaster.ts';
 import { factsOf } from './page-facts.ts';
 import { answerSupport } from './support-desk.ts';

@@ -25,7 +25,7 @@ import type { NodeView, Sample } from '../status/view.ts';
 import { mostAdvancedCopies, isSagas } from '../status/audits.ts';
 import type { Watch } from '../status/watch.ts';
 import { repeat } from '../waits.ts';
-import { CopyReader, SHARE_EVERY_MS, Shares } from './ask-node.ts';
+import { CopyReader, SHARE_EVERY_MS, Shares } from '../ask-node.ts';
 import { happenedElsewhere, Happenings, RecentActions } from './happenings.ts';
 import { LiveInvariants } from './live-invariants.ts';
 import { CrowdView, PageStream } from './page-stream.ts';

@@ -6,7 +6,7 @@ import type { NodeId } from '../../base/id.ts';
 import type { Clock } from '../../runtime/ports.ts';
 import type { Operation } from '../../services/calls/operation.ts';
 import type { NodePlan, Topology } from '../../services/topology/topology.ts';
-import type { Statuses } from './awaited-members.ts';
+import type { Statuses } from '../status/awaited-members.ts';
 import type { Machines } from '../machines/machines.ts';
 import type { NodeControl, NodeProcess } from '../node-process.ts';
 import type { WorldView } from '../status/view.ts';

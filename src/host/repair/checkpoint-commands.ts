@@ -21,7 +21,7 @@ import {
   type Restored,
   restoreRegion,
   type WaitingJobs,
-} from './restoring.ts';
+} from '../checkpoints/restoring.ts';
 import { toType, unknownName } from '../refusals.ts';
 import { pauseUntil } from '../waits.ts';
 import { findWorld } from '../world-folder.ts';

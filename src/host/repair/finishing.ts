@@ -13,7 +13,7 @@ import {
   takeOversIn,
   nodesWithOldTopology,
   nodesNeedingRestart,
-} from './awaited-members.ts';
+} from '../status/awaited-members.ts';
 import { type ChangeableWorld, notify, pollUntil } from './changeable-world.ts';
 import type { WorldView } from '../status/view.ts';
 

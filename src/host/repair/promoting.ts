@@ -7,7 +7,12 @@ import { invariant } from '../../base/errors.ts';
 import { majority } from '../../base/quorum.ts';
 import { rewindByLoss } from '../../services/topology/rewind.ts';
 import type { NodePlan, Topology } from '../../services/topology/topology.ts';
-import { type StrandedGroup, keepingSessionsIn, groupsWithoutMajority, withoutLostIn } from './awaited-members.ts';
+import {
+  type StrandedGroup,
+  keepingSessionsIn,
+  groupsWithoutMajority,
+  withoutLostIn,
+} from '../status/awaited-members.ts';
 import { type ChangeableWorld, type ChangeResult, pollUntil } from './changeable-world.ts';
 import { failedCopies } from '../status/lone-primaries.ts';
 import type { NodeView, RegionView, WorldView } from '../status/view.ts';

@@ -9,7 +9,7 @@ import type { NodeId } from '../../base/id.ts';
 import { replaceNode } from '../../services/topology/replacement.ts';
 import type { NodePlan, Topology } from '../../services/topology/topology.ts';
 import { placement } from '../../system/placement.ts';
-import { exchangesIn } from './awaited-members.ts';
+import { exchangesIn } from '../status/awaited-members.ts';
 import { type ChangeableWorld, leaderOf, pollUntil } from './changeable-world.ts';
 import type { NodeCondition, RegionView, WorldView } from '../status/view.ts';
 

@@ -18,12 +18,12 @@ import {
   storyOf,
   type Subject,
   withoutShardTransfers,
-} from './audit-lines.ts';
+} from '../audit/audit-lines.ts';
 import { askFolders, NO_REMOTE_ANSWERS, openOthers, type Others, reportSilentMachines } from '../machines/far-world.ts';
 import { playerMeant } from './find-player.ts';
 import { printResult } from '../lines.ts';
 import { LOOKS, STAFF_CALLS } from '../../wire/staff-records.ts';
-import { madeBy, type StaffCall, StaffHistory, staffLine } from './staff-history.ts';
+import { madeBy, type StaffCall, StaffHistory, staffLine } from '../audit/staff-history.ts';
 import { operatedWorld } from '../machines/operators-folder.ts';
 import { findWorld, type World } from '../world-folder.ts';
 

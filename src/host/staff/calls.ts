@@ -16,7 +16,7 @@ import type { NodePlan } from '../../services/topology/topology.ts';
 import { CALL_PATH, CALLS_PATH, ID_HEADER, type StaffAnswer, statusOfRefusal } from '../../wire/outside-call.ts';
 import type { Preview } from '../../wire/preview.ts';
 import { type AskOptions, type CommandPorts, EXIT_NOT_DONE, EXIT_USAGE, noWorld } from '../ask.ts';
-import { describeMove } from './audit-lines.ts';
+import { describeMove } from '../audit/audit-lines.ts';
 import { readStock } from './described-features.ts';
 import { missingStock } from '../stock-in-world.ts';
 import { plainText, printResult } from '../lines.ts';

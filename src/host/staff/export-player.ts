@@ -14,7 +14,7 @@ import {
   STORE_AS_LOG,
 } from '../../wire/personal.ts';
 import { type AskOptions, type CommandPorts, EXIT_NOT_DONE } from '../ask.ts';
-import { linesOfNodes } from './audit-lines.ts';
+import { linesOfNodes } from '../audit/audit-lines.ts';
 import { storyAbout } from './audit.ts';
 import { callAsOperator } from './calls.ts';
 import { readDescription } from './described-features.ts';
@@ -22,7 +22,7 @@ import { wholeWorldIn } from './erasures.ts';
 import { openOthers, reportSilentMachines } from '../machines/far-world.ts';
 import { playerMeant } from './find-player.ts';
 import { purposeOf } from './purposes.ts';
-import { shownTo } from './staff-history.ts';
+import { shownTo } from '../audit/staff-history.ts';
 import { isHere, type World } from '../world-folder.ts';
 
 interface ExportWish {

@@ -11,7 +11,7 @@ import type { GroupAudit, NodeAudit } from '../../wire/status.ts';
 import type { HoldingsTotals, TroubleView } from '../../wire/world-view.ts';
 import { compareByNeed } from '../../world/sagas/running-saga.ts';
 import { inAllShards } from '../../world/shards/feature.ts';
-import type { CopyReader } from '../page/ask-node.ts';
+import type { CopyReader } from '../ask-node.ts';
 
 /** These operator queries return the counts. */
 const HOLDINGS_AUDIT = 'holdings.audit';

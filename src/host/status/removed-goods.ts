@@ -1,12 +1,19 @@
 // Reports gold and items that a removed feature still holds.
 //
 // `view.ts` calls it for `status`, and `change-trial.ts` for `publish`. It's pure.
-import { type GoodsCount, HELD_GOODS, heldGoods, RELEASE_GOODS } from '../../wire/held-goods.ts';
+import { type GoodsCount, HELD_GOODS, type HeldByFeature, heldGoods, RELEASE_GOODS } from '../../wire/held-goods.ts';
 import type { GroupAudit } from '../../wire/status.ts';
 import type { TroubleView } from '../../wire/world-view.ts';
 import { mostAdvancedCopies, readFact } from './audits.ts';
 import { count, grouped } from '../lines.ts';
-import type { LogTrial } from '../code/log-trial.ts';
+
+/** The part of a log's trial that says what the removed features leave behind. */
+interface LeftInLog {
+  readonly log: string;
+  readonly held: readonly HeldByFeature[];
+  /** The removed features that use gold or items and keep no record of them. */
+  readonly unrecorded: readonly string[];
+}
 
 export function strandedGoods(audits: readonly GroupAudit[]): readonly TroubleView[] {
   // Don't filter copies by this fact: the most advanced copy drops it once the goods are released.
@@ -21,7 +28,7 @@ export function strandedGoods(audits: readonly GroupAudit[]): readonly TroubleVi
 }
 
 /** Describes the goods held by the features that a change removes. */
-export function heldLines(logs: readonly LogTrial[]): readonly string[] {
+export function heldLines(logs: readonly LeftInLog[]): readonly string[] {
   const lines = logs.flatMap(({ log, held, unrecorded }) => [
     ...held.map(
       ({ feature, ...goods }) =>

@@ -5,7 +5,6 @@
 // standard output has only the report.
 import type { Terminal } from '../../adapters/node/terminal.ts';
 import { fit, paintLine, piece, printResult } from '../lines.ts';
-import type { OpenedPage } from '../page/open-page.ts';
 import { describeReport, type Report } from './report.ts';
 import { renderPlain, renderScreen } from './screen.ts';
 import type { WorldView } from './view.ts';
@@ -72,7 +71,7 @@ export class Show {
    * Shows the dashboard's address. Only a terminal gets the address that unlocks the controls, because others may read
    * redirected output.
    */
-  page({ address, operatorAddress }: Pick<OpenedPage, 'address' | 'operatorAddress'>): void {
+  page({ address, operatorAddress }: { readonly address: string; readonly operatorAddress: string }): void {
     this.#address = this.#isLive ? operatorAddress : address;
     this.progress(`dashboard: ${this.#address}`);
   }

@@ -22,14 +22,14 @@ import type {
   WorldView,
 } from '../../wire/world-view.ts';
 import { agedTroubles, holdingsTotals, stuckSagas } from './audits.ts';
-import { waitingGifts } from '../staff/gift/waiting-gifts.ts';
+import { waitingGifts } from './waiting-gifts.ts';
 import { pausedKeys } from './key-troubles.ts';
 import { lonePrimaries } from './lone-primaries.ts';
 import { slowQueries } from './long-pauses.ts';
 import { strandedGoods } from './removed-goods.ts';
 import { keptEvents } from './skipped-events.ts';
 import { waitingErrands } from './waiting-errands.ts';
-import { unfinishedPlans } from '../staff/undo/unfinished.ts';
+import { unfinishedPlans } from './unfinished-plans.ts';
 
 export type * from '../../wire/world-view.ts';
 

@@ -5,7 +5,7 @@
 // 1. No player is made before the log has the jump for the latest rewind. Every gateway asks for it, and the log
 //    makes it once.
 // 2. A log-in that began before a loss may still be on its way. `staleLogIns` counts those, and no survivor takes
-//    a group over before they have ended (`host/repair/awaited-members.ts`).
+//    a group over before they have ended (`host/status/awaited-members.ts`).
 import type { Outcome } from '../../base/errors.ts';
 import type { Clock } from '../../runtime/ports.ts';
 import type { Shape } from '../../wire/call-shape.ts';

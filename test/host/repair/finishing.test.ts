@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 
 import { type NodeId, nodeId } from '../../../src/base/id.ts';
-import { awaitedTroubles } from '../../../src/host/repair/awaited-members.ts';
+import { awaitedTroubles } from '../../../src/host/status/awaited-members.ts';
 import { OperationLock } from '../../../src/host/repair/changeable-world.ts';
 import {
   canSpare,

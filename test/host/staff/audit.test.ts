@@ -12,8 +12,8 @@ import {
   storyOf,
   type Subject,
   withoutShardTransfers,
-} from '../../../src/host/staff/audit-lines.ts';
-import { StaffHistory } from '../../../src/host/staff/staff-history.ts';
+} from '../../../src/host/audit/audit-lines.ts';
+import { StaffHistory } from '../../../src/host/audit/staff-history.ts';
 import { LOT_MS_MIN, type Lot } from '../../../src/stock/auctions.ts';
 import { decodeLines, encodeLine } from '../../../src/wire/audit-log.ts';
 import type { HoldingsView } from '../../../src/wire/calls.ts';

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import test from 'node:test';
 import { forgetErased } from '../../../src/adapters/node/audit-log-erasures.ts';
 import { openAuditLog, readAuditLog } from '../../../src/adapters/node/audit-log-file.ts';
-import { shownTo, StaffHistory } from '../../../src/host/staff/staff-history.ts';
+import { shownTo, StaffHistory } from '../../../src/host/audit/staff-history.ts';
 import type { AuditLine } from '../../../src/wire/audit-log.ts';
 import { blankedRecord, STAFF_CALLS } from '../../../src/wire/staff-records.ts';
 import { findFeature } from '../../../src/presets/catalogue.ts';

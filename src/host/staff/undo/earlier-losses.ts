@@ -6,8 +6,7 @@
 // 2. Only gold from lines that both causes share is deducted. A plan for another exploit reduces no loss.
 import type { Loss, PlannedLoss } from '../../../system/undo.ts';
 import { type Cause, type LoggedMoves, Taint } from '../../../system/taint/taint.ts';
-import { grouped } from '../../lines.ts';
-import { count } from './shown-plan.ts';
+import { count, grouped } from '../../lines.ts';
 
 const CALLS_OF_PLANS: readonly string[] = ['undo.take', 'undo.giveBack'];
 

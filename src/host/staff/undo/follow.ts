@@ -4,7 +4,7 @@
 import { type Cause, type LoggedMoves, Taint } from '../../../system/taint/taint.ts';
 import { type Findings, findingsOf } from '../../../system/taint/verdicts.ts';
 import type { EarlierLosses } from './earlier-losses.ts';
-import { linesInOrder, type ReadMore } from './lines-in-order.ts';
+import { linesInOrder, type ReadMore } from '../../audit/lines-in-order.ts';
 
 /** A call that created gold or items. It's shown as a hint to people who named the wrong call. */
 export interface Source {

@@ -6,17 +6,17 @@ import type { PlannedLoss } from '../../../system/undo.ts';
 import type { Cause } from '../../../system/taint/taint.ts';
 import { type AskOptions, type CommandPorts, EXIT_NOT_DONE, EXIT_USAGE } from '../../ask.ts';
 import { openOthers, type Others } from '../../machines/far-world.ts';
-import { grouped, printResult } from '../../lines.ts';
+import { count, grouped, printResult } from '../../lines.ts';
 import type { MachineAnswer } from '../../machines/machine-questions.ts';
 import { findWorld, type World } from '../../world-folder.ts';
-import { ArchivedLines } from './archived-lines.ts';
-import { type LinesPage, type LinesQuestion, openAuditLogs } from './audit-logs.ts';
+import { ArchivedLines } from '../../audit/archived-lines.ts';
+import { type LinesPage, type LinesQuestion, openAuditLogs } from '../../audit/audit-logs.ts';
 import { type CauseWish, causeOf, describeCause } from './cause.ts';
 import { EarlierLosses, type EarlierPlan } from './earlier-losses.ts';
 import { follow, type Followed } from './follow.ts';
 import { describeAfter, overlappingPlans } from './overlapping-plans.ts';
 import { NotDone, SavedPlans } from './saved-plans.ts';
-import { count, lossLines, lossOf } from './shown-plan.ts';
+import { lossLines, lossOf } from './shown-plan.ts';
 
 export async function investigate(
   wish: CauseWish,

@@ -10,7 +10,7 @@ import type { Cause } from '../../../system/taint/taint.ts';
 import { describeCause } from './cause.ts';
 import type { EarlierPlan } from './earlier-losses.ts';
 import { NotDone, type SavedPlans } from './saved-plans.ts';
-import { count } from './shown-plan.ts';
+import { count } from '../../lines.ts';
 
 type Plans = Pick<SavedPlans, 'all' | 'allLosses' | 'ask' | 'try'>;
 

@@ -8,12 +8,12 @@ import { type AskOptions, type CommandPorts, EXIT_NOT_DONE, EXIT_USAGE } from '.
 import { callAsOperator, worldIn } from '../calls.ts';
 import { formatDuration } from '../../duration.ts';
 import { playerMeant } from '../find-player.ts';
-import { grouped, printResult } from '../../lines.ts';
+import { count, grouped, printResult } from '../../lines.ts';
 import type { World } from '../../world-folder.ts';
 import { carryOut, type Taken } from './carrying-out.ts';
 import { claimApproval } from './overlapping-plans.ts';
 import { NotDone, SavedPlans } from './saved-plans.ts';
-import { count, inColumns, lossLines, nameOf, planLine } from './shown-plan.ts';
+import { inColumns, lossLines, nameOf, planLine } from './shown-plan.ts';
 
 /** The default message to players. */
 const TEXT = 'This came from a fault in the game, which is now undone.';

@@ -1,7 +1,7 @@
 // Formats a plan for people: who loses what, and the evidence. It's pure.
 import type { Loss, Plan, PlannedLoss } from '../../../system/undo.ts';
 import type { Suspect, Verdict } from '../../../system/taint/verdicts.ts';
-import { grouped, plainText } from '../../lines.ts';
+import { count, grouped, plainText } from '../../lines.ts';
 
 /** The table shows this many players. The JSON output has them all. */
 const SHOWN_MAX = 50;
@@ -61,10 +61,6 @@ export function inColumns(rows: readonly (readonly string[])[]): readonly string
   return rows.map((row) =>
     row.map((cell, column) => (column === row.length - 1 ? cell : cell.padEnd(widths[column] ?? 0))).join('  '),
   );
-}
-
-export function count(number: number, thing: string): string {
-  return `${grouped(number)} ${thing}${number === 1 ? '' : 's'}`;
 }
 
 function costOf({

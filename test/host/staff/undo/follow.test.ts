@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { feature, holdings as purses, world } from '../../../../src/index.ts';
 import { follow } from '../../../../src/host/staff/undo/follow.ts';
-import { linesInOrder, type ReadMore } from '../../../../src/host/staff/undo/lines-in-order.ts';
+import { linesInOrder, type ReadMore } from '../../../../src/host/audit/lines-in-order.ts';
 import type { AuditLine } from '../../../../src/wire/audit-log.ts';
 import type { HoldingsView } from '../../../../src/wire/calls.ts';
 import { onlyThese } from '../../../../src/world/feature-versions.ts';

@@ -7,10 +7,10 @@ import { StartError } from '../../adapters/node/start-error.ts';
 import { InvalidInputError } from '../../base/errors.ts';
 import type { Clock } from '../../runtime/ports.ts';
 import type { NodePlan } from '../../services/topology/topology.ts';
-import { postSigned, serviceKeyOf } from '../staff/calls.ts';
+import { postSigned, serviceKeyOf } from './calls.ts';
 import { codeFolder } from '../code/kept-code.ts';
-import { newKey } from '../staff/keys.ts';
-import { readJsonOf } from '../page/ask-node.ts';
+import { newKey } from './keys.ts';
+import { readJsonOf } from '../ask-node.ts';
 import {
   type RelayedAnswer,
   relayedCall,
@@ -18,7 +18,7 @@ import {
   relayedCode,
   relayedPage,
   relayedServiceKey,
-} from './relayed-questions.ts';
+} from '../machines/relayed-questions.ts';
 import type { World } from '../world-folder.ts';
 
 type Answering = (world: World, question: unknown, clock: Clock) => Promise<unknown>;

@@ -6,11 +6,11 @@
 import { unpackKept } from '../../adapters/node/kept-module.ts';
 import { goneSince, lineageOf, withHistory } from '../../services/topology/lineage.ts';
 import { lostIn, type NodePlan, type Topology } from '../../services/topology/topology.ts';
-import type { Statuses } from '../repair/awaited-members.ts';
+import type { Statuses } from '../status/awaited-members.ts';
 import type { ChangeableWorld, WorldHome } from '../repair/changeable-world.ts';
 import { codeFolder, isCodeKept, isLater, keptFeatures, knownCode, todaysStock } from '../code/kept-code.ts';
-import type { MachineAnswer, MachineReport } from './machine-questions.ts';
-import type { Machines } from './machines.ts';
+import type { MachineAnswer, MachineReport } from '../machines/machine-questions.ts';
+import type { Machines } from '../machines/machines.ts';
 import { giveToNodes, prepareNodes, startingAt } from '../code/publishing.ts';
 
 interface LearningMachine {

@@ -4,15 +4,15 @@ import { appendFileSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'n
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test, { type TestContext } from 'node:test';
-import { openSqliteArchive } from '../../../../src/adapters/archive/sqlite.ts';
-import { ArchivedLines } from '../../../../src/host/staff/undo/archived-lines.ts';
-import { type RemoteLogSources, LogsInFolder, openAuditLogs } from '../../../../src/host/staff/undo/audit-logs.ts';
-import { follow, type Followed } from '../../../../src/host/staff/undo/follow.ts';
-import type { World } from '../../../../src/host/world-folder.ts';
-import { seedTopology } from '../../../../src/services/topology/topology.ts';
-import { type AuditLine, encodeLine, markOf, RESUMED } from '../../../../src/wire/audit-log.ts';
-import { EDIT_ROWS, ERASED } from '../../../../src/wire/personal.ts';
-import { exploit } from '../../../support/exploit.ts';
+import { openSqliteArchive } from '../../../src/adapters/archive/sqlite.ts';
+import { ArchivedLines } from '../../../src/host/audit/archived-lines.ts';
+import { type RemoteLogSources, LogsInFolder, openAuditLogs } from '../../../src/host/audit/audit-logs.ts';
+import { follow, type Followed } from '../../../src/host/staff/undo/follow.ts';
+import type { World } from '../../../src/host/world-folder.ts';
+import { seedTopology } from '../../../src/services/topology/topology.ts';
+import { type AuditLine, encodeLine, markOf, RESUMED } from '../../../src/wire/audit-log.ts';
+import { EDIT_ROWS, ERASED } from '../../../src/wire/personal.ts';
+import { exploit } from '../../support/exploit.ts';
 
 const played = exploit(1, { players: 60, lines: 4_000 });
 const lines: readonly AuditLine[] = played.lines.map(({ log: _, ...line }) => ({ ...line, player: 0, commandId: '' }));

@@ -6,7 +6,7 @@ import { systemClock } from '../../../src/adapters/node/clock.ts';
 import { makeFolder } from '../../../src/adapters/node/process-files.ts';
 import { openSecrets } from '../../../src/adapters/node/secrets.ts';
 import { loadOrCreateWorldKey, loadWorldKey } from '../../../src/adapters/node/world-key.ts';
-import { answerRelayed } from '../../../src/host/machines/relay.ts';
+import { answerRelayed } from '../../../src/host/staff/relay.ts';
 import type { World } from '../../../src/host/world-folder.ts';
 import { readCallerKey } from '../../../src/services/outside/caller-key.ts';
 import { folderOf } from '../../support/real-world.ts';

@@ -8,7 +8,7 @@ import { majority } from '../../base/quorum.ts';
 import { ageOf, type GroupPlan, lostIn, type NodePlan, type Topology } from '../../services/topology/topology.ts';
 import type { GroupStatus, NodeStatus } from '../../wire/status.ts';
 import type { TroubleView } from '../../wire/world-view.ts';
-import type { NodeFacts } from '../status/view.ts';
+import type { NodeFacts } from './view.ts';
 
 export interface Exchange {
   readonly group: string;

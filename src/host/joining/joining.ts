@@ -10,8 +10,8 @@ import { shardsOf, withShardsOf } from '../../services/topology/shards.ts';
 import type { Topology } from '../../services/topology/topology.ts';
 import { fetchCode } from './catching-up.ts';
 import { isCodeKept, isLater } from '../code/kept-code.ts';
-import type { MachineReport, SharedWorld } from './machine-questions.ts';
-import { MultiMachineSupervisor } from './machines.ts';
+import type { MachineReport, SharedWorld } from '../machines/machine-questions.ts';
+import { MultiMachineSupervisor } from '../machines/machines.ts';
 import { basePortOf } from '../topology-file.ts';
 import type { World } from '../world-folder.ts';
 

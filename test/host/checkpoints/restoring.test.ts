@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import test from 'node:test';
 import { openFolder } from '../../../src/adapters/node/disk.ts';
-import { copiesOf, findRestorable } from '../../../src/host/repair/restoring.ts';
+import { copiesOf, findRestorable } from '../../../src/host/checkpoints/restoring.ts';
 import { publishWorld } from '../../../src/host/world-folder.ts';
 import { world } from '../../../src/index.ts';
 import { freight, stash } from '../../../src/presets/stock.ts';

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import type { ControlAnswer } from '../../../src/adapters/node/control.ts';
 import { nodeId } from '../../../src/base/id.ts';
-import { TopologyAdopter } from '../../../src/host/machines/catching-up.ts';
+import { TopologyAdopter } from '../../../src/host/joining/catching-up.ts';
 import { Machines } from '../../../src/host/machines/machines.ts';
 import { replaceNode } from '../../../src/services/topology/replacement.ts';
 import { parseTopology, type Topology } from '../../../src/services/topology/topology.ts';

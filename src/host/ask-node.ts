@@ -1,20 +1,20 @@
 // Asks nodes for what only the supervisors of their world may read: players' places and deeds, and what is in copies of logs.
 //
 // `page-broadcaster.ts` and `operator.ts` read it. A node answers with `forSupervisors`.
-import { getJson } from '../../adapters/node/http-json.ts';
-import { supervisorWord } from '../../adapters/node/world-key.ts';
-import type { ForSupervisors, HttpRoutes, ToldAnswer } from '../../adapters/node/http.ts';
-import { atHost } from '../../base/host.ts';
-import type { Clock } from '../../runtime/ports.ts';
-import type { WorldNode } from '../../services/node.ts';
-import type { NodePlan, Topology } from '../../services/topology/topology.ts';
-import type { Shape } from '../../wire/call-shape.ts';
-import { decodeReply, encodeQuery } from '../../wire/command.ts';
-import { decodeReadings, encodeReadings, parseReadingQuery, readingQuery } from '../../wire/reading.ts';
-import { decodeWith, encodeWith } from '../../wire/schema.ts';
-import { decodeShare, encodeShare, parseShareQuery, type Share, shareQuery } from '../../wire/share.ts';
-import { readable } from '../../world/replies.ts';
-import { repeat } from '../waits.ts';
+import { getJson } from '../adapters/node/http-json.ts';
+import { supervisorWord } from '../adapters/node/world-key.ts';
+import type { ForSupervisors, HttpRoutes, ToldAnswer } from '../adapters/node/http.ts';
+import { atHost } from '../base/host.ts';
+import type { Clock } from '../runtime/ports.ts';
+import type { WorldNode } from '../services/node.ts';
+import type { NodePlan, Topology } from '../services/topology/topology.ts';
+import type { Shape } from '../wire/call-shape.ts';
+import { decodeReply, encodeQuery } from '../wire/command.ts';
+import { decodeReadings, encodeReadings, parseReadingQuery, readingQuery } from '../wire/reading.ts';
+import { decodeWith, encodeWith } from '../wire/schema.ts';
+import { decodeShare, encodeShare, parseShareQuery, type Share, shareQuery } from '../wire/share.ts';
+import { readable } from '../world/replies.ts';
+import { repeat } from './waits.ts';
 
 const ANSWER_MS_MAX = 1_000;
 

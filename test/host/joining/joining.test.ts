@@ -4,7 +4,7 @@ import test from 'node:test';
 
 import { StartError } from '../../../src/adapters/node/start-error.ts';
 import { nodeId } from '../../../src/base/id.ts';
-import { withFormerCode, isKnown, type Joining, knownWorld } from '../../../src/host/machines/joining.ts';
+import { withFormerCode, isKnown, type Joining, knownWorld } from '../../../src/host/joining/joining.ts';
 import type { MachineReport } from '../../../src/host/machines/machine-questions.ts';
 import type { World } from '../../../src/host/world-folder.ts';
 import { replaceNode } from '../../../src/services/topology/replacement.ts';

@@ -1,8 +1,8 @@
 // Gifts that nobody has opened, as `status` names them.
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { waitingGifts } from '../../src/host/staff/gift/waiting-gifts.ts';
-import type { GroupAudit } from '../../src/wire/status.ts';
+import { waitingGifts } from '../../../src/host/status/waiting-gifts.ts';
+import type { GroupAudit } from '../../../src/wire/status.ts';
 
 const gift = {
   gift: 7,

@@ -1,11 +1,11 @@
 // Reports in `status` the gifts that were prepared but never opened.
 //
 // `view.ts` calls it. It's pure.
-import type { GroupAudit } from '../../../wire/status.ts';
-import type { TroubleView } from '../../../wire/world-view.ts';
-import { gifts, type SentGift } from '../../../system/gifts.ts';
-import { mostAdvancedCopies, readFact } from '../../status/audits.ts';
-import { count } from '../../lines.ts';
+import type { GroupAudit } from '../../wire/status.ts';
+import type { TroubleView } from '../../wire/world-view.ts';
+import { gifts, type SentGift } from '../../system/gifts.ts';
+import { mostAdvancedCopies, readFact } from './audits.ts';
+import { count } from '../lines.ts';
 
 const SENT = 'gifts.sent';
 /** A newer gift isn't reported, because somebody may be about to confirm it. */
