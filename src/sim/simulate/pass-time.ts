@@ -6,6 +6,8 @@ import { InvalidInputError } from '../../base/errors.ts';
 import type { StateMachine } from '../../protocols/state-machine.ts';
 import { serviceQuery, serviceValue } from '../../wire/command.ts';
 import { pendingEvents } from '../../wire/events.ts';
+import { stepsToDo } from '../../wire/saga-calls.ts';
+import { isSagaFeature } from '../../world/sagas/feature.ts';
 import type { ShownRow } from '../../world/shown-rows.ts';
 import type { SpaceRules } from '../../world/space-rules.ts';
 import type { Cluster } from '../cluster/cluster.ts';
@@ -35,7 +37,7 @@ export async function passTime(cluster: Cluster, time: VirtualTime, ms: number):
   const runUntil = (atMs: number): Promise<boolean> => time.untilTrue(() => false, atMs - nowMs(), atMs - nowMs());
   for (let stops = 0; endMs - nowMs() > WHOLE_MS; stops++) {
     if (stops === STOPS_MAX) throw tooMuchWork(endMs - nowMs());
-    await time.untilTrue(() => !isBusy(cluster, nowMs()), DO_MS_MAX, LOOK_MS);
+    await untilQuiet(cluster, time, nowMs, endMs - WHOLE_MS);
     const beganMs = nowMs();
     const untilMs = Math.min(endMs - WHOLE_MS, ...duesOf(cluster).filter((dueMs) => dueMs > beganMs));
     if (untilMs <= beganMs) break;
@@ -62,9 +64,28 @@ function tooMuchWork(leftMs: number): InvalidInputError {
   );
 }
 
-/** Whether work is due now, or an event is on its way. */
+/** Waits for work that is due now. Sagas get more time while they advance, because a jump would make them expire. */
+async function untilQuiet(cluster: Cluster, time: VirtualTime, nowMs: () => number, endMs: number): Promise<void> {
+  const steps = (): string => openSteps(cluster, nowMs()).join();
+  for (let before = steps(); ; before = steps()) {
+    const isQuiet = await time.untilTrue(() => !isBusy(cluster, nowMs()), DO_MS_MAX, LOOK_MS);
+    if (isQuiet || steps() === before || nowMs() >= endMs) return;
+  }
+}
+
+/** Names the steps of sagas that wait for an answer. */
+function openSteps(cluster: Cluster, nowMs: number): readonly string[] {
+  return cluster.world.features.filter(isSagaFeature).flatMap(({ name }) => {
+    const call = { name: `${name}.steps`, shape: stepsToDo };
+    const asked = serviceQuery(call, { after: 0 });
+    const steps = leadersOf(cluster).flatMap((machine) => serviceValue(call, machine.query(asked, 0, nowMs)) ?? []);
+    return steps.map(({ ticket }) => `${name}/${ticket}`);
+  });
+}
+
+/** Whether work is due now, or an event or a saga's step is on its way. */
 function isBusy(cluster: Cluster, nowMs: number): boolean {
-  if (duesOf(cluster).some((dueMs) => dueMs <= nowMs)) return true;
+  if (duesOf(cluster).some((dueMs) => dueMs <= nowMs) || openSteps(cluster, nowMs).length > 0) return true;
   const asked = serviceQuery(PENDING, ALL_EVENTS);
   return leadersOf(cluster).some((machine) => serviceValue(PENDING, machine.query(asked, 0, nowMs))?.[0] !== undefined);
 }

@@ -2,7 +2,8 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { event, feature, flat, t, table, world } from 'bluemarble';
-import { simulate } from 'bluemarble/test';
+import { done, nothing, saga, type SagaEnded, sagaFeature } from 'bluemarble/feature';
+import { type AnyCalls, simulate } from 'bluemarble/test';
 
 const SPLITS = [
   [10, '1 s'],
@@ -77,4 +78,30 @@ test('a scout that walks past a player meets them, however a test splits the tim
 
 test('a timer rings and its event arrives at the same times, however a test splits the time', async () => {
   assertSameTimes(await timesAfter('bell'), 3);
+});
+
+test('one long pass ends a saga with external steps, and no step waits for the jump', async () => {
+  const outside = (name: string) => ({ name, args: nothing, value: nothing, external: true });
+  const buy = saga('buy', 1, nothing)
+    .step('payment', outside('charge'), () => null, { undo: { name: 'refund', external: true } })
+    .step('receipt', outside('mail'), () => null);
+  const answer = async () => done(null);
+  const functions = { charge: answer, refund: answer, mail: answer };
+  const shop = sagaFeature({ name: 'shop', version: 1, sagas: [buy], outside: functions });
+  const game = await simulate(world({}, { stock: [] }, shop));
+  const ann = await game.player<AnyCalls>('ann');
+  const ended: SagaEnded[] = [];
+  ann['shop']?.['ended']?.on((value) => ended.push(value as SagaEnded));
+  for (let bought = 1; bought <= 6; bought++) {
+    await ann['shop']?.['buy']?.().orThrow();
+    await game.pass('1 h');
+    assert.equal(ended.length, bought);
+  }
+  // The stand-in refuses one step in five, and nothing else may undo a saga.
+  const reasons = ended.filter(({ state }) => state !== 'done').map(({ reason }) => reason);
+  assert.deepEqual(
+    reasons.filter((reason) => reason !== 'not-today'),
+    [],
+  );
+  assert.ok(reasons.length < ended.length);
 });
