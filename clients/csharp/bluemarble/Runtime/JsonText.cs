@@ -25,13 +25,14 @@ namespace BlueMarble
 
         private char Next => _at < _text.Length ? _text[_at] : '\0';
 
-        public static JsonValue Parse(string text)
+        public static JsonValue Parse(string text) => new JsonText(text ?? "").ReadAll(0);
+
+        /// <summary>Reads one frame, or a list of frames. A frame may be as deep in a list as it may be alone.</summary>
+        public static JsonValue ParseFrames(string text)
         {
             var reader = new JsonText(text ?? "");
-            JsonValue value = reader.ReadValue(0);
             reader.SkipSpace();
-            if (reader._at < reader._text.Length) throw reader.Expected("the end");
-            return value;
+            return reader.ReadAll(reader.Next == '[' ? -1 : 0);
         }
 
         /// <summary>JSON's null for a text that is no JSON.</summary>
@@ -48,6 +49,14 @@ namespace BlueMarble
         }
 
         public static string Write(JsonValue value) => Write(new StringBuilder(), value, 0).ToString();
+
+        private JsonValue ReadAll(int depth)
+        {
+            JsonValue value = ReadValue(depth);
+            SkipSpace();
+            if (_at < _text.Length) throw Expected("the end");
+            return value;
+        }
 
         private JsonValue ReadValue(int depth)
         {

@@ -195,7 +195,7 @@ namespace BlueMarble
         {
             try
             {
-                JsonValue message = JsonValue.Parse(text);
+                JsonValue message = JsonText.ParseFrames(text);
                 if (message.Kind == JsonKind.List) link.TakesLists = true;
                 IReadOnlyList<JsonValue> frames = ServerFrame.FramesIn(message);
                 // `Pump` counts the first frame.
