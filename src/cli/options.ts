@@ -7,9 +7,8 @@ import { openTerminal } from '../adapters/node/terminal.ts';
 import { hostFault } from '../base/host.ts';
 import { parseDuration } from '../host/duration.ts';
 import type { Question } from '../host/operator.ts';
-import { findRunningDev } from './running-dev.ts';
+import { DATA_FOLDER, findRunningDev } from './running-dev.ts';
 
-const DATA_FOLDER = '.bluemarble';
 /** Of the page, and the first that a world uses. */
 export const PORT = 7_400;
 /** As in `wire/journeys`, which is not loaded for it. */

@@ -1,12 +1,15 @@
-// Points a command at the running `bluemarble dev` of the current folder, unless the user names a world with `--data`.
+// Points a command at the running `bluemarble dev` of the current project, unless the user names a world with `--data`.
 //
 // `options.ts` calls it before each command that has `--data`. A world of `up` comes first while it runs, and so does a
 // world on several machines.
-import { resolve } from 'node:path';
+import { existsSync, statSync } from 'node:fs';
+import { dirname, join, relative } from 'node:path';
 import type { Command } from 'commander';
 import { StartError } from '../adapters/node/start-error.ts';
 import { openTerminal } from '../adapters/node/terminal.ts';
 
+/** The default folder of `up`. */
+export const DATA_FOLDER = '.bluemarble';
 /** The default folder of `dev`. It differs from that of `up`, because the two worlds have different nodes. */
 export const DEV_FOLDER = '.bluemarble-dev';
 
@@ -29,28 +32,54 @@ const NOT_FOR_DEV: ReadonlyMap<string, string> = new Map([
  */
 export async function findRunningDev(command: Command, name: string): Promise<void> {
   const { data, check } = command.opts<{ readonly data: string; readonly check?: boolean }>();
-  const devFolder = resolve(DEV_FOLDER);
+  if (name === 'up' || (name === 'backup' && check === true)) return;
+  const project = projectAround(process.cwd());
+  if (project === undefined) return;
+  const devFolder = join(project, DEV_FOLDER);
   const isNamed = command.getOptionValueSource('data') !== 'default';
-  const needsNoDev = name === 'up' || (name === 'backup' && check === true);
-  if (needsNoDev || (isNamed && data !== devFolder)) return;
+  if (isNamed && data !== devFolder) return;
   const { supervisorOf } = await import('../adapters/node/control.ts');
   if ((await supervisorOf(devFolder)) === undefined) return;
-  if (!isNamed && (await supervisorOf(data)) !== undefined) return;
 
-  const other = isNamed ? 'none' : await worldKindIn(data);
+  const upFolder = join(project, DATA_FOLDER);
+  const other = isNamed ? 'none' : await worldKindIn(upFolder);
   const cure = NOT_FOR_DEV.get(name);
-  if (other === 'several-machines' || (other === 'stopped' && cure !== undefined)) return;
+  if (other === 'running' || other === 'several-machines' || (other === 'stopped' && cure !== undefined)) {
+    command.setOptionValue('data', upFolder);
+    return;
+  }
   if (cure !== undefined) {
     throw new StartError(`\`${name}\` doesn't work with \`bluemarble dev\`, so nothing was done. ${cure}`);
   }
   if (other === 'stopped') {
-    openTerminal().note('Using the running `bluemarble dev`. For your stopped world, add --data .bluemarble.\n');
+    const stopped = relative(process.cwd(), upFolder);
+    openTerminal().note(`Using the running \`bluemarble dev\`. For your stopped world, add --data ${stopped}.\n`);
   }
   command.setOptionValue('data', devFolder);
 }
 
-/** Says what a folder holds in which no supervisor runs. */
-async function worldKindIn(folder: string): Promise<'none' | 'stopped' | 'several-machines'> {
+/**
+ * Returns the nearest folder, from `start` upwards, in which `dev` or `up` keeps a world. Above `start`, only the
+ * user's own worlds count, because anybody can write to a folder like `/tmp`.
+ */
+function projectAround(start: string): string | undefined {
+  for (let folder = start; ; folder = dirname(folder)) {
+    const owners = [DEV_FOLDER, DATA_FOLDER].flatMap((name) => ownerOf(join(folder, name)) ?? []);
+    const isOwn = folder === start || owners.every((owner) => owner === (process.getuid?.() ?? owner));
+    if (owners.length > 0) return isOwn ? folder : undefined;
+    if (folder === dirname(folder)) return undefined;
+  }
+}
+
+/** Returns the user ID of a file's owner, or `undefined` if the file is missing or out of reach. */
+function ownerOf(path: string): number | undefined {
+  return existsSync(path) ? statSync(path, { throwIfNoEntry: false })?.uid : undefined;
+}
+
+/** Says what kind of world a folder holds. */
+async function worldKindIn(folder: string): Promise<'none' | 'running' | 'stopped' | 'several-machines'> {
+  const { supervisorOf } = await import('../adapters/node/control.ts');
+  if ((await supervisorOf(folder)) !== undefined) return 'running';
   const { findWorld } = await import('../host/world-folder.ts');
   const { isOperatorsFolder } = await import('../host/machines/operators-folder.ts');
   const world = findWorld(folder);

@@ -222,10 +222,15 @@ function bluemarble(cwd: string, ...words: readonly string[]): Promise<{ code: u
   });
 }
 
-test("commands in the project's folder find a running dev, and say what it can't do", async (t) => {
+test("commands in the project's folder or a subfolder find a running dev, and say what it can't do", async (t) => {
   const { folder, run } = await developing(t);
   const { next } = run();
   await countOf(await entered(t, (await next('ready')).address));
+  const subfolder = join(folder, 'page', 'parts');
+  mkdirSync(subfolder, { recursive: true });
+  assert.match((await bluemarble(subfolder, 'who', 'ann')).said, /player 1/i);
+  mkdirSync(join(folder, 'page', '.bluemarble'));
+  assert.match((await bluemarble(subfolder, 'down')).said, /^No world runs in /, 'a nearer project hides this one');
   const expectations: readonly (readonly [words: string, code: number, said: RegExp])[] = [
     ['who ann', 0, /player 1/i],
     ['shards', 0, /economy/],
