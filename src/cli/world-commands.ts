@@ -1,6 +1,8 @@
 // `bluemarble up`, `status`, `dashboard`, `replay` and `down`: a world is started, shown and stopped.
 import { type Command, Option } from 'commander';
+import type { GamePage } from '../adapters/node/game-page.ts';
 import { openTerminal } from '../adapters/node/terminal.ts';
+import type { ServePage } from '../host/up.ts';
 import { enginesOf } from './engines.ts';
 import { gatewaysOf } from './feature-commands.ts';
 import {
@@ -171,21 +173,22 @@ async function start(options: UpOptions, script: string): Promise<void> {
     trustProxy,
     acceptsLossOf: acceptLoss,
   };
-  process.exitCode = await besidePage(options, (gameAddress) => runUp({ ...run, gameAddress }, doors));
+  process.exitCode = await besidePage(options, (servePage) => runUp({ ...run, servePage }, doors));
 }
 
-/** Hands the address of the game's page to the world, and serves the page as long as it runs. Throws `StartError` where there is none. */
-async function besidePage(
-  { page, port = PORT, data }: UpOptions,
-  run: (gameAddress?: string) => Promise<number>,
-): Promise<number> {
+/** Gives `run` a function that serves the game's page, and closes the page when the run ends. */
+async function besidePage({ page, data }: UpOptions, run: (servePage?: ServePage) => Promise<number>): Promise<number> {
   if (page === undefined) return run();
   const { openGamePage } = await import('../adapters/node/game-page.ts');
-  const served = await openGamePage({ folder: page, port: port - PAGE_BELOW_WORLD, gateways: () => gatewaysOf(data) });
+  let served: GamePage | undefined;
   try {
-    return await run(served.address);
+    return await run(async (basePort = PORT) => {
+      const port = basePort - PAGE_BELOW_WORLD;
+      served = await openGamePage({ folder: page, port, gateways: () => gatewaysOf(data) });
+      return served.address;
+    });
   } finally {
-    await served.close();
+    await served?.close();
   }
 }
 

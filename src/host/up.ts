@@ -33,7 +33,14 @@ import { planChange } from './code/world-change.ts';
 import { proveKept, unkeptNotes, type WorldFile } from './code/world-file.ts';
 import { findWorld, livingNodes, planWorld, withFolder, type World } from './world-folder.ts';
 
-export interface UpOptions extends RunOptions, UpWish {
+/**
+ * Serves the game's page, and returns its address. `basePort` is the world's first port, or `undefined` for a world on
+ * several machines. Throws `StartError` if there is no page.
+ */
+export type ServePage = (basePort: number | undefined) => Promise<string>;
+
+export interface UpOptions extends Omit<RunOptions, 'gameAddress'>, UpWish {
+  readonly servePage?: ServePage | undefined;
   /** How long a change of the world may make no headway while it is tried. */
   readonly trialMs: number | undefined;
 }
@@ -57,6 +64,7 @@ export async function runUp(options: UpOptions, doors: RunDoors): Promise<number
     return plan;
   }, booting);
   refuseLoss(planned, options.acceptsLossOf);
+  const gameAddress = await options.servePage?.(planned.here === undefined ? planned.basePort : undefined);
   const world = withFolder(planned);
   for (const line of changes) terminal.note(`This world changes: ${line}.\n`);
   for (const line of world.file === undefined ? [] : unkeptNotes(world.file)) terminal.note(`${line}\n`);
@@ -65,7 +73,7 @@ export async function runUp(options: UpOptions, doors: RunDoors): Promise<number
       `${passedOver} is older than the published features, so this machine uses those. To go back, publish the file.\n`,
     );
   }
-  const run = new Run(world, { ...options, isChanging: toTry !== undefined }, doors);
+  const run = new Run(world, { ...options, gameAddress, isChanging: toTry !== undefined }, doors);
   const tryIt = async (): Promise<void> => {
     if (toTry === undefined) return;
     const { refusal } = await tryChange(toTry, { clock, limitMs: options.trialMs, stopped: run.stopped });

@@ -1,18 +1,20 @@
-// By which features a machine starts in a world on several: by what was published, whatever its own file says.
+// What a start plans. A machine among several uses the published features, whatever its own file says.
 import assert from 'node:assert/strict';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test, { type TestContext } from 'node:test';
+import { systemClock } from '../../src/adapters/node/clock.ts';
 import { systemEntropy } from '../../src/adapters/node/secrets.ts';
+import { openTerminal } from '../../src/adapters/node/terminal.ts';
 import { type AskOthers, knownWorld } from '../../src/host/joining/joining.ts';
 import { keepCode } from '../../src/host/code/kept-code.ts';
 import { readOwnTopology } from '../../src/host/topology-file.ts';
 import { publishedAfter } from '../../src/host/code/kept-code.ts';
-import { type PlannedWorld, planUp } from '../../src/host/up.ts';
+import { type PlannedWorld, planUp, runUp } from '../../src/host/up.ts';
 import { remembered, todaysStock } from '../../src/host/code/kept-code.ts';
 import { readWorldFile, type WorldFile } from '../../src/host/code/world-file.ts';
-import { publishWorld } from '../../src/host/world-folder.ts';
+import { publishWorld, withFolder } from '../../src/host/world-folder.ts';
 import type { Topology } from '../../src/services/topology/topology.ts';
 import { smallTopology } from '../support/small-topology.ts';
 import { studioFolder } from '../support/studio-folder.ts';
@@ -96,4 +98,34 @@ test('a file that the world never had is a change by restart', async (t) => {
   const { changes, passedOver, world } = await start(third.file);
   assert.deepEqual([world.own?.digest, passedOver], [third.digest, undefined]);
   assert.deepEqual(changes, ['your features run their changed code']);
+});
+
+test("a start without --port serves the game's page beside the port that the world remembers", async (t) => {
+  const folder = mkdtempSync(join(tmpdir(), 'bm-start-'));
+  t.after(() => rmSync(folder, { recursive: true, force: true }));
+  const wish = {
+    folder,
+    topologyFile: undefined,
+    worldFile: undefined,
+    only: undefined,
+    basePort: undefined,
+    shards: undefined,
+    engines: undefined,
+  };
+  const { world } = await planUp({ ...wish, basePort: 8_400 }, systemEntropy, () => assert.fail('no other machine'));
+  publishWorld(withFolder(world));
+  // A page that fails ends the start before any node runs.
+  const servePage = (basePort: number | undefined) => Promise.reject(new Error(`beside ${basePort}`));
+  const options = {
+    ...wish,
+    servePage,
+    players: 0,
+    seed: 1,
+    isWan: false,
+    isJson: false,
+    forMs: undefined,
+    trialMs: undefined,
+  };
+  const doors = { terminal: openTerminal(), clock: systemClock, entropy: systemEntropy, script: '' };
+  await assert.rejects(runUp(options, doors), /beside 8400/);
 });
