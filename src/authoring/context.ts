@@ -20,7 +20,7 @@ export type Guarantee = 'linearizable' | 'regional' | 'tunable' | 'convergent' |
 /** The guarantees whose copies change independently and merge afterwards. */
 export type Merging = 'tunable' | 'convergent';
 
-/** Another feature in the same log, used as a part. Your rules can read its tables. */
+/** Describes another feature that you list among your feature's parts. Both share a log, and you can read its tables. */
 export interface Other<K = string, P = unknown> {
   readonly kind: 'feature';
   readonly guarantee: K;

@@ -65,7 +65,7 @@ export type Standing<P> = {
   ]: RowIn<P[Name]>;
 };
 
-/** The options of `.at()` and `.met()`. They say how far a rule can see. */
+/** The options of `.at()` and `.met()`. They set the radius within which the rule's `near` finds players. */
 export interface LooksAround {
   /**
    * The radius around the row within which `near` finds players, up to 5,000 metres. A timer rule that sets it must

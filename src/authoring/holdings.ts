@@ -5,7 +5,7 @@ import type { HeldTable } from '../world/held-rows.ts';
 import type { CallUnderWay, Capability } from './capability.ts';
 import { noteFreed, noteHeld } from './held-record.ts';
 
-/** An amount of gold and a list of items that `holdings` handles in one step. */
+/** Names the gold and items that you pass to a method of `holdings`. The method handles all of them or none. */
 export interface Stake {
   /** A whole amount, 0 or more. The default is 0. */
   readonly gold?: number;

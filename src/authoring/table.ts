@@ -214,8 +214,8 @@ export interface ToRead<Row, Key, Found> extends Reading<Row, Key, Found> {
 
 declare const WHY: unique symbol;
 /**
- * The type of something that you can't use here. The compiler's error shows the reason, `Because`. Nothing is
- * assignable to it, and you can't call it.
+ * Marks a method or value that your rule can't use, such as `insert` in a query. If you use it anyway, the compiler's
+ * error shows the reason, `Because`.
  */
 export interface Impossible<Because extends string> {
   readonly [WHY]: Because;

@@ -16,7 +16,7 @@ export interface StandardSchema<Output = unknown> {
     readonly types?: { readonly input: unknown; readonly output: Output } | undefined;
   };
 }
-/** The description of a call's arguments: either columns, or a schema from your own library. */
+/** Describes a call's arguments for `takes()`. It's an object of columns, or a schema from a library such as zod. */
 export type Taken = Columns | StandardSchema;
 
 /** The type of the arguments that the call's function receives. */

@@ -14,7 +14,7 @@ import type { LoggedIn, LogIn, OwnProofs, Ticket } from '../wire/calls.ts';
  */
 export type ShownTicket = string | { readonly ticket: string; readonly nonce?: string };
 type ServiceIn<World> = World extends { readonly logIns: infer Services } ? keyof Services & string : string;
-/** One ticket under the name of its service in the world file's `logIns`, such as `{ steam: ticket }`. */
+/** Logs a player in through a service, as in `{ steam: ticket }`. The key is the service's name in the world's `logIns`. */
 export type ByService<World> = { readonly [Name in ServiceIn<World>]?: ShownTicket };
 
 /** The reasons for which `account.link` is rejected. `taken` means that another player has this identity. */

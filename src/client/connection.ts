@@ -33,7 +33,7 @@ const MOTION_BUFFERED_BYTES_MAX = 16_384;
 export type { Socket, SocketConstructor };
 
 /**
- * An event about the player's movement.
+ * Reports what the region says about movement, such as new positions or a refused move. `kind` tells the events apart.
  *
  * - `tick`: the region sent the positions of players in sight.
  * - `correction`: the region refused a move, and put the player back.

@@ -3,7 +3,7 @@
 // `device-keys.ts` writes one text into it. Whoever reads that text can play as the player.
 import { InvalidInputError } from '../base/errors.ts';
 
-/** Where a game remembers its player on this device, such as `localStorage`. */
+/** Stores the key by which a game remembers its player on this device. A browser's `localStorage` fits. */
 export interface DeviceStore {
   /** Returns the text that is stored under this name, or `null`. */
   getItem(name: string): string | null;

@@ -137,7 +137,7 @@ const calls = keeper
     passOn(state, ended);
   });
 
-/** Features in the same log can use this part of the state of `locks`. */
+/** Lets another feature in the same log check who holds a lock. The feature lists `locks` in `needs` to get it. */
 export interface Locks {
   /** Returns whether the player holds the name now with this token. The caller needn't remember tokens. */
   holds(name: string, held: { readonly player: number; readonly token: number }): boolean;

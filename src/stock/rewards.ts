@@ -31,10 +31,10 @@ const given = { player: t.player, reward: t.text(1, 64) };
 const reward = { ...given, gold: t.int(0, GOLD_MAX), item: t.text(1, 32).optional };
 export type Reward = ObjectOf<typeof reward>;
 
-/** Features in the CRDT store request a reward with this call. It pays once, however often it's called. */
+/** The reliable call by which a convergent feature pays a reward. It pays each player once, however often it's made. */
 export const rewardOnce: ErrandCall<Reward> = { name: 'rewards.pay', args: schemaOf(reward) as Schema<Reward> };
 
-/** The requesting features handle this event. The player has the reward, from this request or an earlier one. */
+/** The event that answers `rewardOnce`. It says that the player has the reward, from this call or an earlier one. */
 export const rewardPaid: EventShape<Pick<Reward, 'player' | 'reward'>> = {
   name: 'rewards.paid',
   args: schemaOf(given) as Schema<ObjectOf<typeof given>>,
