@@ -161,7 +161,12 @@ export const BENCHMARKS: ReadonlyMap<string, Benchmark> = new Map(
     shards: { measures: 'gifts inside a shard and between two', rounds: 5, run: benchShards },
     sim: { measures: 'the speed of the simulator', rounds: 5, run: benchSim },
     simulate: { measures: "the speed of a studio's tests", rounds: 5, run: benchSimulate },
-    start: { measures: 'the start and memory of nine nodes', rounds: 5, run: benchStart },
+    start: {
+      measures: 'the start and memory of nine nodes, and the size of their C# types',
+      rounds: 5,
+      words: 'counter, stock, or the folder of another checkout',
+      run: benchStart,
+    },
     store: { measures: 'calls of the CRDT store', rounds: 5, words: 'calls, latency, cut', run: benchStore },
     'store-return': {
       measures: 'a copy of the CRDT store that catches up',
