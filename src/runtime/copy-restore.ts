@@ -1,6 +1,6 @@
 // Going back to an earlier state of a region, out of what its copies have on their disks.
 //
-// `host/repair/restoring` does it while no node runs. The state of a checkpoint of the region's log, and of the
+// `host/checkpoints/restoring` does it while no node runs. The state of a checkpoint of the region's log, and of the
 // entries that journals still hold behind it, is put back as the newest one: the log goes on, so that no
 // place in it is ever given twice, and whoever remembers a place remembers something that was.
 import { ForeignDataError, understood } from '../base/errors.ts';

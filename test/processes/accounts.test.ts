@@ -1,26 +1,15 @@
 // Accounts in a world of real processes: a guest whom a file remembers, and a player whom support lets in again.
 import assert from 'node:assert/strict';
-import { spawn } from 'node:child_process';
-import { once } from 'node:events';
 import { readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { text } from 'node:stream/consumers';
 import test from 'node:test';
 import { connect, type Entrance } from '../../src/client/index.ts';
-import { PROGRAM } from '../support/program.ts';
+import { type Ran, runCommand } from '../support/program.ts';
 import { allUp, ask, until, upSmall } from '../support/real-world.ts';
 import { PATIENCE_MS } from '../support/wait-until.ts';
 
-interface Ran {
-  readonly code: number | null;
-  readonly out: string;
-  readonly err: string;
-}
-
-async function bluemarble(...words: string[]): Promise<Ran> {
-  const child = spawn(process.execPath, [...PROGRAM, ...words], { stdio: ['ignore', 'pipe', 'pipe'] });
-  const [out, err] = await Promise.all([text(child.stdout), text(child.stderr), once(child, 'exit')]);
-  return { code: child.exitCode, out: out.trim(), err: err.trim() };
+function bluemarble(...words: string[]): Promise<Ran> {
+  return runCommand(words);
 }
 
 test('a device remembers its guest while a server dies, and support lets in who has lost the device', async (t) => {

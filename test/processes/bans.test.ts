@@ -1,8 +1,5 @@
 // Staff stop players in a world of real processes: at once and everywhere, also while parts of it are cut off or die.
 import assert from 'node:assert/strict';
-import { spawn } from 'node:child_process';
-import { once } from 'node:events';
-import { text } from 'node:stream/consumers';
 import test from 'node:test';
 import type { Outcome } from '../../src/client/index.ts';
 import { HEALTHY } from '../../src/host/faults/network.ts';
@@ -11,16 +8,14 @@ import type { Feature } from '../../src/world/feature.ts';
 import { moderation } from '../../src/system/moderation.ts';
 import { playerCalls } from '../../src/world/named-calls.ts';
 import { player, valueOf } from '../support/players.ts';
-import { PROGRAM } from '../support/program.ts';
+import { type Ran, runCommand } from '../support/program.ts';
 import { allUp, order, until, upSmall } from '../support/real-world.ts';
 import { waitUntil } from '../support/wait-until.ts';
 
-async function bluemarble(
+function bluemarble(
   ...words: string[]
-): Promise<{ readonly code: number | null; readonly out: string; readonly err: string }> {
-  const child = spawn(process.execPath, [...PROGRAM, ...words], { stdio: ['ignore', 'pipe', 'pipe'] });
-  const [out, err] = await Promise.all([text(child.stdout), text(child.stderr), once(child, 'exit')]);
-  return { code: child.exitCode, out: out.trim(), err: err.trim() };
+): Promise<Ran> {
+  return runCommand(words);
 }
 
 const reasonOf = (outcome: Outcome<unknown>): string => (outcome.kind === 'rejected' ? outcome.reason : outcome.kind);

@@ -1,24 +1,15 @@
 // Export and erasure of one player in a world of real processes, while the leaders die that have it done.
 import assert from 'node:assert/strict';
-import { spawn } from 'node:child_process';
-import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'node:test';
-import { text } from 'node:stream/consumers';
 import type { PersonalRow } from '../../src/wire/personal.ts';
 import { mail } from '../../src/stock/mail.ts';
 import { playerCalls } from '../../src/world/named-calls.ts';
 import { player, valueOf } from '../support/players.ts';
-import { PROGRAM } from '../support/program.ts';
+import { type Ran, runCommand } from '../support/program.ts';
 import { allUp, order, until, upSmall } from '../support/real-world.ts';
 import { waitUntil } from '../support/wait-until.ts';
-
-interface Ran {
-  readonly code: number | null;
-  readonly out: string;
-  readonly err: string;
-}
 
 interface Export {
   readonly player: number;
@@ -32,13 +23,7 @@ const SAID = ['Zanzibar', 'the parrot is mine', 'dig under the palm', 'login-of-
 test('a player gets all data, and is forgotten in every log, whoever dies meanwhile', async (t) => {
   const { world, basePort } = await upSmall(t);
   await until(world, allUp);
-  const bluemarble = async (...words: string[]): Promise<Ran> => {
-    const child = spawn(process.execPath, [...PROGRAM, ...words, '--data', world.folder], {
-      stdio: ['ignore', 'pipe', 'pipe'],
-    });
-    const [out, err] = await Promise.all([text(child.stdout), text(child.stderr), once(child, 'exit')]);
-    return { code: child.exitCode, out: out.trim(), err: err.trim() };
-  };
+  const bluemarble = (...words: string[]): Promise<Ran> => runCommand([...words, '--data', world.folder]);
   const ports = [basePort + 5, basePort + 4];
   const calls = playerCalls([mail]);
   const ann = await player(t, { name: 'login-of-ann', ports, calls });

@@ -1,17 +1,14 @@
 // Operators' tools in a real world that has no stock feature, and whose own features have stock names.
 import assert from 'node:assert/strict';
-import { spawn } from 'node:child_process';
-import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
-import { text } from 'node:stream/consumers';
 import test from 'node:test';
 import { openBrowser, openWindow, withoutBrowser } from '../support/browser.ts';
 import { untilNight } from '../support/nightly.ts';
 import { addressOf, enter } from '../support/page-player.ts';
 import { player, valueOf } from '../support/players.ts';
-import { PROGRAM } from '../support/program.ts';
+import { type Ran, runCommand } from '../support/program.ts';
 import { allUp, end, until, type Up, upSmall } from '../support/real-world.ts';
 import { studioFolder } from '../support/studio-folder.ts';
 import { waitUntil } from '../support/wait-until.ts';
@@ -33,19 +30,8 @@ const SAY = { 'chat.say': { kind: 'command', promise: 'regional', isRegional: tr
 /** No tool may use these words here. The studio's features have none of them in their names. */
 const STOCK_WORDS = /letter|parcel|craft|auction|friend|quest\b|talk|messages|wolf|wolves|beast/i;
 
-interface Ran {
-  readonly code: number | null;
-  readonly out: string;
-  readonly err: string;
-}
-
-async function bluemarble({ folder }: Up, words: readonly string[], env: object = {}): Promise<Ran> {
-  const child = spawn(process.execPath, [...PROGRAM, ...words, '--data', folder], {
-    stdio: ['ignore', 'pipe', 'pipe'],
-    env: { ...process.env, ...env },
-  });
-  const [out, err] = await Promise.all([text(child.stdout), text(child.stderr), once(child, 'exit')]);
-  return { code: child.exitCode, out: out.trim(), err: err.trim() };
+function bluemarble({ folder }: Up, words: readonly string[], env: object = {}): Promise<Ran> {
+  return runCommand([...words, '--data', folder], env);
 }
 
 /** Runs a command that must succeed, and returns all that it printed. */

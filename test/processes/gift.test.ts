@@ -1,11 +1,8 @@
 // A gift to everybody who was online, in a world of real processes: repeated, confirmed, taken and withdrawn.
 import assert from 'node:assert/strict';
-import { spawn } from 'node:child_process';
-import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'node:test';
-import { text } from 'node:stream/consumers';
 import type { Client } from '../../src/client/index.ts';
 import type { HoldingsView } from '../../src/wire/calls.ts';
 import { gifts, type SentGift } from '../../src/system/gifts.ts';
@@ -14,17 +11,11 @@ import { fromBase64Url } from '../../src/base/base64url.ts';
 import { dayOf } from '../../src/wire/attendance-calls.ts';
 import { countPlayers } from '../../src/wire/player-sets.ts';
 import { player, valueOf } from '../support/players.ts';
-import { PROGRAM } from '../support/program.ts';
+import { type Ran, runCommand } from '../support/program.ts';
 import { allUp, order, until, upSmall } from '../support/real-world.ts';
 import { waitUntil } from '../support/wait-until.ts';
 
 const GATEWAYS = [4, 5, 6];
-
-interface Ran {
-  readonly code: number | null;
-  readonly out: string;
-  readonly err: string;
-}
 
 type Run = (...words: string[]) => Promise<Ran>;
 
@@ -41,13 +32,7 @@ async function refusesUnclearLists(bluemarble: Run, file: string): Promise<void>
 test('players who were online get a gift once, whoever dies, after a second person has confirmed it', async (t) => {
   const { world, basePort } = await upSmall(t);
   await until(world, allUp);
-  const bluemarble = async (...words: string[]): Promise<Ran> => {
-    const child = spawn(process.execPath, [...PROGRAM, ...words, '--data', world.folder], {
-      stdio: ['ignore', 'pipe', 'pipe'],
-    });
-    const [out, err] = await Promise.all([text(child.stdout), text(child.stderr), once(child, 'exit')]);
-    return { code: child.exitCode, out: out.trim(), err: err.trim() };
-  };
+  const bluemarble = (...words: string[]): Promise<Ran> => runCommand([...words, '--data', world.folder]);
   const ports = GATEWAYS.map((node) => basePort + node);
   const [ann, bob] = await Promise.all(
     ['ann', 'bob'].map((name) => player(t, { name, ports, calls: playerCalls([gifts]) })),

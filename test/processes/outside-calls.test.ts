@@ -1,13 +1,10 @@
 // Calls by operators and a studio's services, in a world of real processes.
 import assert from 'node:assert/strict';
-import { spawn } from 'node:child_process';
-import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'node:test';
-import { text } from 'node:stream/consumers';
 import { freeBasePort } from '../support/free-base-port.ts';
-import { PROGRAM } from '../support/program.ts';
+import { type Ran, runCommand } from '../support/program.ts';
 import { allUp, ask, until, upSmall } from '../support/real-world.ts';
 import { studioFolder } from '../support/studio-folder.ts';
 
@@ -30,16 +27,8 @@ export default [{
 }];
 `;
 
-interface Ran {
-  readonly code: number | null;
-  readonly out: string;
-  readonly err: string;
-}
-
-async function bluemarble(...words: string[]): Promise<Ran> {
-  const child = spawn(process.execPath, [...PROGRAM, ...words], { stdio: ['ignore', 'pipe', 'pipe'] });
-  const [out, err] = await Promise.all([text(child.stdout), text(child.stderr), once(child, 'exit')]);
-  return { code: child.exitCode, out: out.trim(), err: err.trim() };
+function bluemarble(...words: string[]): Promise<Ran> {
+  return runCommand(words);
 }
 
 test('operators and services make their calls, once each, also while the leader dies', async (t) => {

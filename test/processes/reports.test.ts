@@ -1,9 +1,6 @@
 // A report from a player's game to the desk of the staff and back, in a world of real processes.
 import assert from 'node:assert/strict';
-import { spawn } from 'node:child_process';
-import { once } from 'node:events';
 import { join } from 'node:path';
-import { text } from 'node:stream/consumers';
 import test from 'node:test';
 import type { Feature } from '../../src/world/feature.ts';
 import { cases, type FoundCase, type ShownCase } from '../../src/system/cases.ts';
@@ -11,23 +8,12 @@ import { moderation } from '../../src/system/moderation.ts';
 import { reports } from '../../src/stock/reports.ts';
 import { playerCalls } from '../../src/world/named-calls.ts';
 import { player, valueOf } from '../support/players.ts';
-import { PROGRAM } from '../support/program.ts';
+import { type Ran, runCommand } from '../support/program.ts';
 import { allUp, order, until, upSmall } from '../support/real-world.ts';
 import { waitUntil } from '../support/wait-until.ts';
 
-interface Ran {
-  readonly code: number | null;
-  readonly out: string;
-  readonly err: string;
-}
-
-async function bluemarble(words: readonly string[], environment: Readonly<Record<string, string>> = {}): Promise<Ran> {
-  const child = spawn(process.execPath, [...PROGRAM, ...words], {
-    stdio: ['ignore', 'pipe', 'pipe'],
-    env: { ...process.env, ...environment },
-  });
-  const [out, err] = await Promise.all([text(child.stdout), text(child.stderr), once(child, 'exit')]);
-  return { code: child.exitCode, out: out.trim(), err: err.trim() };
+function bluemarble(words: readonly string[], environment: Readonly<Record<string, string>> = {}): Promise<Ran> {
+  return runCommand(words, environment);
 }
 
 test('staff see a reported message in its chat, and close the report by the role that they have', async (t) => {

@@ -1,13 +1,10 @@
 // A support case in a world of real processes: a player lost an item, and gets it back once, whatever dies meanwhile.
 import assert from 'node:assert/strict';
-import { spawn } from 'node:child_process';
-import { once } from 'node:events';
 import { globSync, rmSync } from 'node:fs';
-import { text } from 'node:stream/consumers';
 import test from 'node:test';
 import { untilNight } from '../support/nightly.ts';
 import { player, valueOf } from '../support/players.ts';
-import { PROGRAM } from '../support/program.ts';
+import { type Ran, runCommand } from '../support/program.ts';
 import { allUp, end, order, until, upSmall } from '../support/real-world.ts';
 
 test(
@@ -16,15 +13,9 @@ test(
   async (t) => {
     const { world, basePort } = await upSmall(t, '--engine', 'archive=sqlite:');
     await until(world, allUp);
-    const bluemarble = async (
+    const bluemarble = (
       ...words: string[]
-    ): Promise<{ readonly code: number | null; readonly out: string; readonly err: string }> => {
-      const child = spawn(process.execPath, [...PROGRAM, ...words, '--data', world.folder], {
-        stdio: ['ignore', 'pipe', 'pipe'],
-      });
-      const [out, err] = await Promise.all([text(child.stdout), text(child.stderr), once(child, 'exit')]);
-      return { code: child.exitCode, out: out.trim(), err: err.trim() };
-    };
+    ): Promise<Ran> => runCommand([...words, '--data', world.folder]);
     const ada = await player(t, { name: 'ann', ports: [basePort + 5, basePort + 4] });
     valueOf(await ada.call('names.claim', { name: 'Ada' }));
     valueOf(await ada.call('holdings.open', null));

@@ -1,6 +1,6 @@
 // The audit log of a group at one member: files of lines that never change, written, read, and trimmed by an operator.
 //
-// `cli/node` opens it, `host/staff/audit-lines` reads it. Lines are written soon after their entries, not with them: what
+// `cli/node` opens it, `host/audit/audit-lines` reads it. Lines are written soon after their entries, not with them: what
 // the end of a process loses comes again when it replays, or is in the audit log of another member where a checkpoint
 // came between.
 import {

@@ -16,6 +16,7 @@ import { replaceNode } from '../../../src/services/topology/replacement.ts';
 import { parseTopology, type Topology } from '../../../src/services/topology/topology.ts';
 import type { NodeStatus } from '../../../src/wire/status.ts';
 import { smallTopology } from '../../support/small-topology.ts';
+import { skippingClock } from '../../support/skipping-clock.ts';
 
 const founded = parseTopology(smallTopology({ basePort: 7_400, gateways: 0 }));
 const GROUP = 'auth';
@@ -38,16 +39,7 @@ class World implements FinishableWorld {
   readonly restarted: string[] = [];
   nowMs = 0;
   readonly inHand: OperationLock = new OperationLock();
-  readonly clock: FinishableWorld['clock'] = {
-    monotonicMs: () => this.nowMs,
-    wallMs: () => this.nowMs,
-    wakeAt: (atMs, wake) => {
-      this.nowMs = atMs;
-      queueMicrotask(wake);
-      return () => {};
-    },
-    defer: (run) => queueMicrotask(run),
-  };
+  readonly clock: FinishableWorld['clock'] = skippingClock(this);
   readonly #topology: Topology;
 
   constructor(topology: Topology, running: readonly Running[]) {

@@ -9,6 +9,7 @@ import { beginReplacement } from '../../../src/host/repair/replacing.ts';
 import type { WorldView } from '../../../src/host/status/view.ts';
 import type { Operation } from '../../../src/services/calls/operation.ts';
 import { seedTopology, type Topology } from '../../../src/services/topology/topology.ts';
+import { skippingClock } from '../../support/skipping-clock.ts';
 
 const ECONOMY: readonly number[] = [1, 2, 3, 4, 5];
 
@@ -33,16 +34,7 @@ class World implements FinishableWorld {
   readonly inHand: OperationLock = new OperationLock();
   /** What goes wrong when a topology is to be written. */
   fault: Error | undefined;
-  readonly clock: FinishableWorld['clock'] = {
-    monotonicMs: () => this.nowMs,
-    wallMs: () => this.nowMs,
-    wakeAt: (atMs, wake) => {
-      this.nowMs = atMs;
-      queueMicrotask(wake);
-      return () => {};
-    },
-    defer: (run) => queueMicrotask(run),
-  };
+  readonly clock: FinishableWorld['clock'] = skippingClock(this);
   #topology: Topology = seedTopology({ world: 'tests' });
 
   topology(): Topology {
