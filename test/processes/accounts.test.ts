@@ -17,7 +17,8 @@ test('a device remembers its guest while a server dies, and support lets in who 
   const { nodes } = await until(world, allUp);
   const urls = nodes.flatMap(({ playersAt }) => playersAt ?? []);
   const file = join(world.folder, '..', 'player.json');
-  const entrance = (device?: string): Entrance<unknown> => connect(urls, { device, deadlineMs: PATIENCE_MS, unavailableMs: PATIENCE_MS });
+  const entrance = (device?: string): Entrance<unknown> =>
+    connect(urls, { device, deadlineMs: PATIENCE_MS, unavailableMs: PATIENCE_MS });
 
   const me = await entrance(file).enter();
   const { player } = me.session;

@@ -12,9 +12,7 @@ import { type Ran, runCommand } from '../support/program.ts';
 import { allUp, order, until, upSmall } from '../support/real-world.ts';
 import { waitUntil } from '../support/wait-until.ts';
 
-function bluemarble(
-  ...words: string[]
-): Promise<Ran> {
+function bluemarble(...words: string[]): Promise<Ran> {
   return runCommand(words);
 }
 

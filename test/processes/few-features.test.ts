@@ -30,7 +30,7 @@ const SAY = { 'chat.say': { kind: 'command', promise: 'regional', isRegional: tr
 /** No tool may use these words here. The studio's features have none of them in their names. */
 const STOCK_WORDS = /letter|parcel|craft|auction|friend|quest\b|talk|messages|wolf|wolves|beast/i;
 
-function bluemarble({ folder }: Up, words: readonly string[], env: object = {}): Promise<Ran> {
+function bluemarble({ folder }: Up, words: readonly string[], env: NodeJS.ProcessEnv = {}): Promise<Ran> {
   return runCommand([...words, '--data', folder], env);
 }
 

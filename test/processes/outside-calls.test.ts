@@ -72,7 +72,10 @@ test('operators and services make their calls, once each, also while the leader 
   // What was refused, and what makes no sense, differ by their exit codes.
   const refused = await call('shop.grant', '{"player":7,"gold":0}');
   assert.deepEqual(refused, { code: 1, out: '', err: 'shop.grant was refused: nothing-given.' });
-  assert.match((await call('shop.audit')).err, /^shop.audit failed and changed nothing.*`bluemarble status` shows the error/);
+  assert.match(
+    (await call('shop.audit')).err,
+    /^shop.audit failed and changed nothing.*`bluemarble status` shows the error/,
+  );
   for (const words of [['shop.gift'], ['shop.grant', '{'], ['shop.grant', '{"player":7}'], ['trade.give', '{}']]) {
     const { code, err } = await call(...words);
     assert.equal(code, 2, words.join(' '));

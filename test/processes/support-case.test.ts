@@ -13,9 +13,7 @@ test(
   async (t) => {
     const { world, basePort } = await upSmall(t, '--engine', 'archive=sqlite:');
     await until(world, allUp);
-    const bluemarble = (
-      ...words: string[]
-    ): Promise<Ran> => runCommand([...words, '--data', world.folder]);
+    const bluemarble = (...words: string[]): Promise<Ran> => runCommand([...words, '--data', world.folder]);
     const ada = await player(t, { name: 'ann', ports: [basePort + 5, basePort + 4] });
     valueOf(await ada.call('names.claim', { name: 'Ada' }));
     valueOf(await ada.call('holdings.open', null));
