@@ -1,7 +1,7 @@
 // Creates all players of a drill, and the histories that record their calls.
 //
 // `run.ts` lets them in before the first fault, and stops them after the last one. `judge-world.ts` then checks them.
-import type { DrawnWorldFile } from '../host/code/world-file.ts';
+import { type DrawnWorldFile, readHoldings } from '../host/code/world-file.ts';
 import type { World } from '../host/world-folder.ts';
 import type { Clock } from '../runtime/ports.ts';
 import { studioFeatures } from '../world/stock-mark.ts';
@@ -78,8 +78,7 @@ export class DrillPlayers {
     const count = MARKETS.some(hasStock) ? MERCHANTS.count : 0;
     const party = new Party({ ...MERCHANTS, count, topology, seed, notes: () => [timeline.note] });
     this.merchants = new Merchants({ party, regions, seed, hasStock });
-    const hasOwn = files.some(({ features }) => studioFeatures(features).length > 0);
-    this.own = world !== undefined && hasOwn ? new OwnDrill({ ...options, world }) : undefined;
+    this.own = world !== undefined && files.some(hasOwnCalls) ? new OwnDrill({ ...options, world }) : undefined;
     this.fighters = options.isFight ? new Fighters(options) : undefined;
     const kinds = [this.traders, this.residents, this.merchants, this.own, this.fighters];
     this.#kinds = kinds.filter((kind) => kind !== undefined);
@@ -127,6 +126,11 @@ export class DrillPlayers {
     if (failure !== undefined) note(failure);
     return failure === undefined;
   }
+}
+
+/** Returns true if the file has a studio's features, or says with `nextAction` what players do with the stock ones. */
+function hasOwnCalls({ features, drawDeed }: DrawnWorldFile): boolean {
+  return studioFeatures(features).length > 0 || drawDeed !== readHoldings;
 }
 
 function countOf({ party }: PlayerKind): number {

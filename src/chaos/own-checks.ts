@@ -7,15 +7,17 @@ import type { StoreReplay } from './store-truth.ts';
 
 export interface OwnFindings {
   readonly truth: OwnTruth;
-  /** Of features without one order; `undefined` where there are none. */
+  /** Covers the convergent and tunable features. It's `undefined` if there are none. */
   readonly store: Pick<StoreReplay, 'wrong' | 'differing'> | undefined;
   /** How many calls of each feature were decided. */
   readonly decided: ReadonlyMap<string, number>;
+  /** Counts the decided calls that `nextAction` drew, including those of stock features. */
+  readonly actions: number;
   /** What `drawDeed` drew that nobody can do. */
   readonly fault: string | undefined;
 }
 
-export function ownChecks({ truth, store, decided, fault }: OwnFindings): readonly Check[] {
+export function ownChecks({ truth, store, decided, actions, fault }: OwnFindings): readonly Check[] {
   const { unknown, differing, wrong, forgotten } = truth;
   // What is not known of a log may be broken, for all that one can tell.
   const known = (name: string, broken: readonly string[]): Check => {
@@ -23,17 +25,24 @@ export function ownChecks({ truth, store, decided, fault }: OwnFindings): readon
     return { name, result: 'unknown', sentences: unknown };
   };
   return [
-    wereAsked(decided, fault),
+    decided.size === 0 ? wereCalled(actions, fault) : wereAsked(decided, fault),
     check('all nodes make the same of what your features are asked', differing),
     known('your features answer the same when their logs are replayed', wrong),
     known('your features forget nothing when they are saved and loaded', forgotten),
     ...(store === undefined
       ? []
       : [
-          check('what has no one order is the same in all regions in the end', store.differing),
-          check('your features without one order answer by their states alone', store.wrong),
+          check('your convergent and tunable features are the same in all regions in the end', store.differing),
+          check('your convergent and tunable features answer by their states alone', store.wrong),
         ]),
   ];
+}
+
+/** Takes the place of `wereAsked` in a world that has only stock features. */
+function wereCalled(actions: number, fault: string | undefined): Check {
+  const name = 'players made the calls of your nextAction';
+  if (fault === undefined && actions > 0) return { name, result: 'held', sentences: [`${actions} decided calls`] };
+  return { name, result: 'unknown', sentences: [fault ?? 'none of these calls was answered'] };
 }
 
 /** A feature that nobody asked anything has kept every promise. */

@@ -11,12 +11,14 @@ import type { Player } from '../crowd/player.ts';
 import { studioCode } from '../host/code/kept-code.ts';
 import type { DrawnWorldFile } from '../host/code/world-file.ts';
 import { findWorld } from '../host/world-folder.ts';
+import { withOwnFeatures } from '../services/topology/own-features.ts';
 import type { Topology } from '../services/topology/topology.ts';
 import { isWrittenAlike } from '../wire/schema.ts';
 import { worldFeatures } from '../presets/catalogue.ts';
 import { isConvergent } from '../world/convergent/feature.ts';
 import { learn } from '../presets/stock-deeds.ts';
 import type { Known } from '../world/deed.ts';
+import type { Feature } from '../world/feature.ts';
 import { namedCalls, playerCalls } from '../world/named-calls.ts';
 import { studioFeatures } from '../world/stock-mark.ts';
 import type { OwnFindings } from './own-checks.ts';
@@ -58,10 +60,15 @@ export class OwnDrill {
   readonly #store = new StoreBook();
   /** How many calls of each feature were decided. */
   readonly #decided: Map<string, number>;
+  /** Has the features of all files. If several files have a name, the first one's feature stands for it. */
+  readonly #features: readonly Feature[];
+  readonly #hasOwnBook: boolean;
   readonly #known: Known = { players: [], items: new Map(), offers: [], jobs: new Map() };
   readonly #unlike: ReadonlySet<string>;
   readonly #misread = new Set<string>();
   #played: Played;
+  /** Counts the decided calls that `drawDeed` drew. */
+  #actions = 0;
   /** What `drawDeed` drew that nobody can do. */
   #fault: string | undefined;
 
@@ -70,6 +77,9 @@ export class OwnDrill {
     const calls = [world, ...later].map(({ features }) => playerCalls(features));
     this.#o = options;
     this.#decided = new Map(studioFeatures(world.features).map(({ name }) => [name, 0]));
+    this.#features = firstOfEachName([world, ...later].flatMap(({ features }) => features));
+    this.#hasOwnBook = [world, ...later].some(hasLoggedFeature);
+    if (this.#hasOwnBook) openOwnBook(recorder, topology);
     this.#unlike = takenOtherwise([world, ...later]);
     this.#played = playedBy(topology, world);
     const books = ownBooks({
@@ -102,22 +112,19 @@ export class OwnDrill {
 
   /** The world has this file now, and its players know it. */
   become(world: DrawnWorldFile): void {
-    this.#played = playedBy(this.#o.topology, world);
+    this.#played = playedBy(withOwnFeatures(this.#o.topology, world.features), world);
+    for (const { name } of studioFeatures(world.features)) this.#decided.set(name, this.#decided.get(name) ?? 0);
   }
 
   /** Lets everybody in and begins; false when not all could be let in. */
   async begin(): Promise<boolean> {
     const { party } = this;
-    const { topology, world, recorder } = this.#o;
     const opened = await party.letIn();
     if (opened?.every(({ kind }) => kind === 'done') !== true) return false;
     this.#known.players.push(...party.numbers);
     for (const [place, outcome] of opened.entries()) {
       if (outcome.kind === 'done')
         learn(this.#known, { player: party.numbers[place] ?? 0 }, 'holdings.open', outcome.value);
-    }
-    if (hasLoggedFeature(world)) {
-      openOwnBook(recorder, topology);
     }
     const many = party.players.length > PLAYERS ? party.players.length : 1;
     party.begin((player, random) => this.#act(player, random), [0, PAUSE_MS_MAX * many]);
@@ -129,31 +136,36 @@ export class OwnDrill {
    * with copies of regions lost their disks, or got older ones.
    */
   judge(promotions: Promotions, losses: readonly Loss[]): OwnFindings {
-    const { world, topology, folder, tapFolder, recorder } = this.#o;
-    const [decided, fault] = [this.#decided, this.#fault];
-    const reported = { topology, features: worldFeatures(world.features), own: world.features };
+    const { world, later, topology, folder, tapFolder, recorder } = this.#o;
+    const played = { decided: this.#decided, actions: this.#actions, fault: this.#fault };
+    const own = this.#features;
     const truth = ownTruth({
-      ...reported,
+      topology,
+      features: worldFeatures(world.features),
+      own,
+      later: later.map(({ features }) => withOwnFeatures(topology, features)),
       studio: studioCode(folder, world.digest),
       taken: readTaps(tapFolder),
       startOf: (region, epoch) => promotions.startOf(region, epoch),
     });
-    if (hasLoggedFeature(world)) {
-      writeTruth(recorder, truth, promotions.lostPlaces);
-    }
-    if (!world.features.some(isConvergent)) return { truth, store: undefined, decided, fault };
-    const store = storeTruth({ ...reported, taken: readTaps(tapFolder) });
+    if (this.#hasOwnBook) writeTruth(recorder, truth, promotions.lostPlaces);
+    if (!own.some(isConvergent)) return { truth, store: undefined, ...played };
+    const all = [world, ...later].flatMap((file) => worldFeatures(file.features));
+    // A studio's feature comes first, because it may have replaced a stock feature of its name.
+    const features = firstOfEachName([...studioFeatures(all), ...all]);
+    const store = storeTruth({ topology, features, own, taken: readTaps(tapFolder) });
     recorder.open(STORE_BOOK);
     recorder.begin(STORE_BOOK, { copies: store.copies });
     recorder.add(STORE_BOOK, this.#store.lines(store, { losses, beganMs: recorder.beganMs }));
-    return { truth, store, decided, fault };
+    return { truth, store, ...played };
   }
 
   async #act(player: Player, random: Random): Promise<void> {
     const regions = this.#o.topology.regions.map(({ name }) => name);
     if (this.#fault !== undefined) return;
     try {
-      await playOwn(player, random, { played: this.#played, known: this.#known, regions, unlike: this.#unlike });
+      const stage = { played: this.#played, known: this.#known, regions, unlike: this.#unlike };
+      if (await playOwn(player, random, stage)) this.#actions += 1;
     } catch (cause) {
       if (!(cause instanceof InvalidInputError)) throw cause;
       this.#fault = cause.message;
@@ -162,7 +174,12 @@ export class OwnDrill {
 }
 
 function hasLoggedFeature({ features }: DrawnWorldFile): boolean {
-  return !studioFeatures(features).every(isConvergent);
+  const logged = features.filter((feature) => !isConvergent(feature));
+  return studioFeatures(logged).length > 0 || Object.keys(playerCalls(logged)).length > 0;
+}
+
+function firstOfEachName(features: readonly Feature[]): readonly Feature[] {
+  return features.filter(({ name }, place) => features.findIndex((each) => each.name === name) === place);
 }
 
 /** Before the first call that is written into it. */

@@ -67,7 +67,7 @@ export function ownCalls(
   );
 }
 
-/** Draws a deed and does it. Rejects with `InvalidInputError` for one that nobody can do. */
+/** Draws a deed and does it. Resolves to true if it was decided. Rejects with `InvalidInputError` if nobody can do it. */
 export async function playOwn(
   player: Player,
   random: Random,
@@ -77,16 +77,17 @@ export async function playOwn(
     readonly regions: readonly string[];
     readonly unlike: ReadonlySet<string>;
   },
-): Promise<void> {
+): Promise<boolean> {
   const { played, known, regions, unlike } = o;
   const deed = played.drawDeed(random, player.number, known);
   const args = mustFit(deed, played);
   const { call } = deed;
   const own = played.calls.get(call);
-  if ((own === undefined && call === NOT_DONE) || unlike.has(call)) return;
+  if ((own === undefined && call === NOT_DONE) || unlike.has(call)) return false;
   const outcome = await player.ask({ call, args }, optionsOf(own, regions, random));
   // A studio's call can have the name of a stock call, and return something else.
   if (own === undefined && outcome.kind === 'done') learn(known, { player: player.number }, call, outcome.value);
+  return outcome.kind === 'done' || outcome.kind === 'rejected';
 }
 
 /** Throws `InvalidInputError` for deeds that nobody can do: every promise about them would be kept. */

@@ -7,7 +7,7 @@
 // changed its rules, each entry is read and decided by those that were in force.
 import { logRules, type StudioCode } from '../services/topology/log-rules.ts';
 import { surroundingsOf } from '../services/topology/surroundings.ts';
-import type { Topology } from '../services/topology/topology.ts';
+import type { GroupPlan, RegionPlan, Topology } from '../services/topology/topology.ts';
 import { decodeCommand, decodeQuery, decodeReply, isSessionRefusal } from '../wire/command.ts';
 import { decodeWith } from '../wire/schema.ts';
 import type { Tapped, TappedQuery } from '../wire/tap.ts';
@@ -66,8 +66,10 @@ export interface OwnTruthOptions {
   readonly topology: Topology;
   /** All of the world's. */
   readonly features: readonly Feature[];
-  /** The studio's. */
+  /** The studio's, including those that were published later. */
   readonly own: readonly Feature[];
+  /** Has the logs with the features of each file that was published later. */
+  readonly later?: readonly Topology[];
   /** Where the code of these may have changed meanwhile. */
   readonly studio?: StudioCode | undefined;
   readonly taken: Iterable<Taken>;
@@ -76,10 +78,11 @@ export interface OwnTruthOptions {
 }
 
 /** `topology` and `features` are those that the logs began with. */
-export function ownTruth({ topology, features, own, studio, taken, startOf }: OwnTruthOptions): OwnTruth {
-  const { groups, regions } = topology;
+export function ownTruth({ topology, features, own, later = [], studio, taken, startOf }: OwnTruthOptions): OwnTruth {
+  const { regions } = topology;
   const isOwn = (name: string): boolean => own.some((feature) => feature.name === name);
-  const plans = [...groups, ...regions].filter((plan) => plan.features.some(isOwn));
+  const withOwn = [topology, ...later].flatMap(logsOf).filter((plan) => plan.features.some(isOwn));
+  const plans = logsOf(topology).filter(({ name }) => withOwn.some((plan) => plan.name === name));
   const isRegion = (log: string): boolean => regions.some(({ name }) => name === log);
   const logs = new Map(plans.map(({ name }) => [name, new TappedLog(isRegion(name))]));
   for (const { log, node, entries } of taken) logs.get(log)?.add(node, entries);
@@ -91,6 +94,10 @@ export function ownTruth({ topology, features, own, studio, taken, startOf }: Ow
     new LogTruth(plan.name, rules, isOwn).judge(log, machine, truth);
   }
   return truth;
+}
+
+function logsOf({ groups, regions }: Topology): readonly (GroupPlan | RegionPlan)[] {
+  return [...groups, ...regions];
 }
 
 /** What each log adds to. */
@@ -120,7 +127,10 @@ class LogTruth {
   judge(log: FinalLog, machine: Parameters<typeof replay>[0]['machine'], truth: Findings): void {
     const from = log.entries[0]?.index;
     if (log.isWhole) this.#replay(log, machine, truth);
-    else truth.unknown.push(`${this.#name}: the nodes wrote down ${from === undefined ? 'nothing of it' : `only what stands from ${from} on`}`);
+    else
+      truth.unknown.push(
+        `${this.#name}: the nodes wrote down ${from === undefined ? 'nothing of it' : `only what stands from ${from} on`}`,
+      );
     // Only a replay shows by which rules they are read.
     truth.differing.push(...log.differences.map((difference) => this.#differs(difference)));
   }
@@ -153,7 +163,9 @@ class LogTruth {
   #versionOfFeature(rules: FeatureVersions, since: number): void {
     const last = this.#eras.at(-1);
     if (last !== undefined && areSameVersions(last.rules, rules)) return;
-    const features = rules.flatMap((featureVersion) => (featureVersion.isAsleep ? [] : (this.#rules.find(featureVersion) ?? [])));
+    const features = rules.flatMap((featureVersion) =>
+      featureVersion.isAsleep ? [] : (this.#rules.find(featureVersion) ?? []),
+    );
     this.#eras.push({ since, rules, calls: new Map(namedCalls(features).map((call) => [call.name, call])) });
   }
 

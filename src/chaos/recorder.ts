@@ -6,7 +6,7 @@
 // docs/reference/histories.md describes the format. An invocation is recorded before it is sent and an answer after
 // it was received, so that nothing is claimed to have been quicker than it was.
 import { type LinesFile, openLines } from '../adapters/node/drill-files.ts';
-import type { Outcome } from '../base/errors.ts';
+import { invariant, type Outcome } from '../base/errors.ts';
 import { CHANGES } from '../verify/changes/changes.ts';
 import { type History, HistoryReader } from '../verify/history.ts';
 import { LOG } from '../verify/log/log.ts';
@@ -18,7 +18,7 @@ export const BOOKS = ['gold', 'items', 'names', 'regions', 'world'] as const;
 export const CHAT_BOOK = 'chat';
 /** Of a drill of a studio's features there is one more. */
 export const OWN_BOOK = 'own';
-/** And one of those that have no one order. */
+/** Only a drill of a studio's convergent or tunable features has this history. */
 export const STORE_BOOK = 'store';
 export type Book = (typeof BOOKS)[number] | typeof CHAT_BOOK | typeof OWN_BOOK | typeof STORE_BOOK;
 
@@ -137,9 +137,12 @@ export class Recorder {
   }
 
   #add(book: Book, event: object): void {
+    const [file, reader] = [this.#files.get(book), this.#readers.get(book)];
+    // A dropped line would never be checked, and the drill would pass.
+    invariant(file !== undefined && reader !== undefined, `the history ${book} is open before it gets a line`);
     const text = JSON.stringify(event);
-    this.#files.get(book)?.add(text);
-    this.#readers.get(book)?.event(JSON.parse(text));
+    file.add(text);
+    reader.event(JSON.parse(text));
   }
 
   /** To the microsecond, as far as clocks of processes go. */

@@ -1,4 +1,4 @@
-// What players of a drill asked of a studio's features without one order, as a history of the model `changes`.
+// What players of a drill asked of a studio's convergent and tunable features, as a history of the model `changes`.
 //
 // `own-player.ts` enters calls while they come; `own-drill.ts` has the lines written down when all is over, since
 // only then it is known which changes an answer told of. A call of unknown fate stands in no line: what it did may
@@ -52,14 +52,20 @@ export class StoreBook {
   }
 
   /** All times are by one clock, which began at `beganMs`. */
-  lines(truth: StoreReplay, { losses, beganMs }: { readonly losses: readonly Loss[]; readonly beganMs: number }): readonly object[] {
+  lines(
+    truth: StoreReplay,
+    { losses, beganMs }: { readonly losses: readonly Loss[]; readonly beganMs: number },
+  ): readonly object[] {
     const events = [...this.#calls.flatMap((call) => eventsOf(call, truth)), ...losses.flatMap(eventsOfLoss)];
     const inOrder = events.toSorted((a, b) => a.atMs - b.atMs || Number(a.isAnswer) - Number(b.isAnswer));
     const lines = inOrder.map(({ atMs, line }) => ({ ...line, time: Math.max(0, sinceMs(atMs, beganMs)) }));
     const time = Math.max(0, ...lines.map((line) => line.time));
     const ends = truth.ends.flatMap(({ feature: key, copy, changes }) => {
       const line = { process: 'observer', f: 'holds', key, time };
-      return [{ ...line, type: 'invoke', value: { copy, changes } }, { ...line, type: 'ok' }];
+      return [
+        { ...line, type: 'invoke', value: { copy, changes } },
+        { ...line, type: 'ok' },
+      ];
     });
     return [...lines, ...ends];
   }

@@ -1,4 +1,4 @@
-// What the copies of a studio's features without one order did in a drill, by what their nodes wrote down.
+// What the copies of a studio's convergent and tunable features did in a drill, by what their nodes wrote down.
 //
 // `own-drill.ts` asks when all is quiet. Each life of a node begins with what it found on its disk. All that it did is
 // done again on fresh states: so each answer is known with the changes that it told of, and so is what every copy
@@ -99,7 +99,7 @@ function redo(states: ConvergentStates, entry: Tapped | TappedQuery, found: Node
   if ('asked' in entry) {
     const { request, reply } = entry.asked;
     const { call: f, player, args } = decodeQuery(request);
-    if (player === 0) return;
+    if (player === 0 || isUnknownCall(reply)) return;
     if (!isEqual(states.query(request, index, timeMs), reply)) {
       wrong.push(`${f} of player ${player} at ${node}, behind record ${index}`);
     }
@@ -120,6 +120,12 @@ function redo(states: ConvergentStates, entry: Tapped | TappedQuery, found: Node
   const changes = numbers.of(feature, made, states.replica);
   const { order } = decodeReply(record.reply);
   reported.add({ process: String(player), f, args: argsOf(features, f, args), order }, changes);
+}
+
+/** A copy answers so before a feature is published, and after it's removed. The replay has the feature all the time. */
+function isUnknownCall(bytes: Uint8Array): boolean {
+  const reply = decodeReply(bytes);
+  return reply.kind === 'rejected' && reply.reason === 'unknown-call';
 }
 
 function argsOf(features: readonly Feature[], call: string, bytes: Uint8Array): unknown {

@@ -6,6 +6,7 @@ const sound: OwnFindings = {
   truth: { unknown: [], differing: [], wrong: [], forgotten: [], applied: [], shown: [], logs: [] },
   store: undefined,
   decided: new Map([['auction', 12]]),
+  actions: 12,
   fault: undefined,
 };
 
@@ -23,6 +24,13 @@ test('a feature that nobody was answered by, or deeds that nobody can do, show n
   assert.deepEqual(results(silent), ['unknown', 'held', 'held', 'held']);
   assert.deepEqual(ownChecks(silent)[0]?.sentences, ['nobody was answered anything by guilds']);
   assert.equal(results({ ...sound, fault: `drawDeed drew "x.y", which players can't ask` })[0], 'unknown');
+});
+
+test('a world of stock features shows something only if the calls of its nextAction were answered', () => {
+  const stockOnly = { ...sound, decided: new Map<string, number>() };
+  const [name, sentences] = ['players made the calls of your nextAction', ['12 decided calls']];
+  assert.deepEqual(ownChecks(stockOnly)[0], { name, result: 'held', sentences });
+  assert.equal(results({ ...stockOnly, actions: 0 })[0], 'unknown');
 });
 
 test('what is broken is told, and what is not known of a log is not called sound', () => {

@@ -208,6 +208,21 @@ test('a world without stock features or goods is drilled through its own feature
   assert.match(gold, /"f":"transfer".*"type":"ok","value":\{"left":[1-9]/, 'traders had gold to give');
 });
 
+test('features that only a published file has are recorded and checked', { skip: untilNight }, async (t) => {
+  const parent = mkdtempSync(join(tmpdir(), 'bm-drill-'));
+  t.after(() => rmSync(parent, { recursive: true, force: true }));
+  const words = ['--for', '20s', '--seed', '3', '--clients', '2', '--out', join(parent, 'out'), '--json'];
+  const empty = join(import.meta.dirname, '../chaos/worlds/empty.ts');
+  const verdict = await drilled(t, parent, ...words, '--nemesis', 'kill', '--world', empty, '--publish', BARE);
+  const asked = verdict.checks.find(({ name }) => name === 'your features were asked');
+  assert.match(asked?.sentences.join() ?? '', /^clicks [1-9].*,steps [1-9].*,likes [1-9]\d* decided calls$/);
+  const history = (book: string): string =>
+    readFileSync(verdict.files.find((path) => path.endsWith(`-${book}.jsonl`)) ?? '', 'utf8');
+  assert.match(history('own'), /"f":"clicks.click","key":"economy"/);
+  assert.match(history('own'), /"f":"applied","key":"economy"/);
+  assert.match(history('store'), /"f":"likes.like"/);
+});
+
 test(
   'players notice nothing while changed files are published and whoever leads is killed',
   { skip: untilNight },
