@@ -9,7 +9,7 @@ import type { Terminal } from '../adapters/node/terminal.ts';
 import { shellWord } from '../base/shell-word.ts';
 import { spanOf } from '../host/duration.ts';
 import { SampledStory } from '../host/page/story-writer.ts';
-import { uncheckedIn } from '../sim/checks/unchecked.ts';
+import { type Subject, uncheckedIn } from '../sim/checks/unchecked.ts';
 import { minimise } from '../sim/minimise.ts';
 import { describePlan, type Plan } from '../sim/plan/plan.ts';
 import { digestOf, type Note, runPlan, type Verdict } from '../sim/run.ts';
@@ -18,12 +18,12 @@ import type { WorldUnderTest } from '../sim/play/worlds.ts';
 import { isConvergent } from '../world/convergent/feature.ts';
 import { troubleOf } from './all-cores.ts';
 import { isClone } from './version.ts';
+import { SimProgress } from './sim-progress.ts';
 import { type Result, seedsOnAllCores } from './sim-worker.ts';
 import { loadWorld, planOf, type WorldFiles } from './world-file.ts';
 
 /** So many failing seeds are reported in full; the others are named. */
 const TOLD_MAX = 3;
-const PROGRESS_MS = 250;
 const EXIT_SAFETY = 1;
 const EXIT_NOT_ASKED = 2;
 const EXIT_LIVENESS = 3;
@@ -56,8 +56,9 @@ interface Tally {
   decided: number;
   /** Of those, by feature of a studio that players can ask something of. */
   readonly decidedOf: Map<string, number>;
-  /** Lists the checks that were left out, because the world lacks their features. */
-  readonly notChecked: readonly string[];
+  readonly exercised: Set<Subject>;
+  /** Lists the checks that no run has exercised. It's set after the last run. */
+  notChecked: readonly string[];
   readonly failures: Failure[];
   /** Of each run, by seed. */
   readonly digests: Map<number, string>;
@@ -70,7 +71,7 @@ export async function runSeeds(wish: SeedsWish, terminal: Terminal): Promise<num
   mustTakeFiles(wish.out);
   const none = { seeds: 0, isStopped: false, virtualMs: 0, steps: 0, decided: 0 };
   const decidedOf = new Map(world.asked.map((feature) => [feature, 0]));
-  const tally: Tally = { ...none, decidedOf, notChecked: uncheckedIn(world), failures: [], digests: new Map() };
+  const tally: Tally = { ...none, decidedOf, exercised: new Set(), notChecked: [], failures: [], digests: new Map() };
   const beganMs = performance.now();
   if (wish.isTold) {
     count(tally, reportSeed(wish, world, terminal));
@@ -78,6 +79,7 @@ export async function runSeeds(wish: SeedsWish, terminal: Terminal): Promise<num
     await runAll(wish, terminal, tally);
   }
   const seconds = (performance.now() - beganMs) / 1_000;
+  tally.notChecked = uncheckedIn(world, tally.exercised);
   tally.failures.sort((a, b) => a.seed - b.seed);
   for (const failure of tally.failures.slice(0, TOLD_MAX)) notify(failure, wish, { world, terminal });
   const print = (text: string): void => (wish.isJson ? terminal.note(text) : terminal.print(text));
@@ -101,16 +103,13 @@ function unasked({ decidedOf }: Tally): readonly string[] {
 async function runAll(wish: SeedsWish, terminal: Terminal, tally: Tally): Promise<void> {
   const beganMs = performance.now();
   let seed = wish.from;
-  let shownMs = 0;
+  const progress = new SimProgress(terminal, wish.count);
   let isStopping = false;
   const unlisten = terminal.onStop(() => (isStopping = true));
   const take = (result: Result): void => {
     if (result.kind === 'trouble') throw new StartError(result.sentence);
     count(tally, result);
-    const nowMs = performance.now();
-    if (!terminal.isLive || nowMs - shownMs < PROGRESS_MS) return;
-    shownMs = nowMs;
-    terminal.note(`\r${progress(tally, wish.count, nowMs - beganMs)}`);
+    progress.ended(result.seed, result.verdict, performance.now() - beganMs);
   };
   await seedsOnAllCores(() => {
     if (seed >= wish.from + wish.count) return undefined;
@@ -120,7 +119,7 @@ async function runAll(wish: SeedsWish, terminal: Terminal, tally: Tally): Promis
     return { seed: seed++, worldFile, beforeFile, chaosMs };
   }, take);
   unlisten();
-  if (terminal.isLive) terminal.note('\n');
+  progress.finish();
 }
 
 function count(tally: Tally, { seed, verdict }: Failure): void {
@@ -131,14 +130,9 @@ function count(tally: Tally, { seed, verdict }: Failure): void {
   for (const [feature, decided] of tally.decidedOf) {
     tally.decidedOf.set(feature, decided + (verdict.decidedOf[feature] ?? 0));
   }
+  for (const subject of verdict.exercised) tally.exercised.add(subject);
   tally.digests.set(seed, verdict.digest);
   if (verdict.result !== 'ok') tally.failures.push({ seed, verdict });
-}
-
-function progress(tally: Tally, seeds: number, passedMs: number): string {
-  const perSecond = (tally.seeds / Math.max(1, passedMs)) * 1_000;
-  const bad = tally.failures.length === 0 ? '' : `, ${tally.failures.length} FAILED`;
-  return `${tally.seeds} of ${seeds} seeds, ${perSecond.toFixed(1)} a second${bad}   `;
 }
 
 function summary(tally: Tally, wish: SeedsWish, seconds: number): string {
@@ -162,7 +156,7 @@ function summary(tally: Tally, wish: SeedsWish, seconds: number): string {
 
 /** `digest` sums up all runs: equal for equal seeds on every machine. */
 function reportOf(tally: Tally, seconds: number): object {
-  const { digests, decidedOf, isStopped, ...rest } = tally;
+  const { digests, decidedOf, isStopped, exercised: _, ...rest } = tally;
   const inOrder = [...digests].sort(([a], [b]) => a - b).map(([, digest]) => digest);
   return {
     ok: exitCodeOf(tally) === 0,

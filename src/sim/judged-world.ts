@@ -26,10 +26,12 @@ import { decodeWith, encodeWith } from '../wire/schema.ts';
 import { type Guild, GUILD_MEMBERS_MAX, type GuildMember, guilds } from '../stock/guilds.ts';
 import { storeCopies } from '../services/store/store-plan.ts';
 import type { Feature } from '../world/feature.ts';
+import { isConvergent } from '../world/convergent/feature.ts';
 import { includesStock } from '../world/stock-mark.ts';
 import { startingGoodsOf } from '../system/holdings.ts';
 import { StoreInvariants } from './checks/store-invariants.ts';
 import { StoreLevels } from './checks/store-levels.ts';
+import type { Subject } from './checks/unchecked.ts';
 import { ThingInvariants } from './wilds/thing-invariants.ts';
 
 /** More than any run has. */
@@ -63,7 +65,10 @@ export class JudgedWorld {
   readonly nemesis: Nemesis;
   readonly answerChecker: AnswerChecker;
   readonly workload: Workload;
+  /** Counts the rare items that workshops claimed. `run.ts` sets it when it has checked them. */
+  rareClaims = 0;
   readonly #versions: readonly WorldUnderTest[];
+  #hadGuilds = false;
 
   constructor({ plan, world, topology, smallStateBytes = 0, ...overheard }: JudgedOptions) {
     const { queue, verdicts } = this;
@@ -109,6 +114,21 @@ export class JudgedWorld {
     return [this.cluster.world, ...this.#versions].every(({ features }) => includesStock(features, name));
   }
 
+  /** Returns the subjects whose checks have had something to check. */
+  exercised(): readonly Subject[] {
+    const { decidedOf } = this.workload;
+    const called = this.#versions.flatMap(({ features }) => features).filter(({ name }) => decidedOf.has(name));
+    const subjects: readonly (readonly [Subject, boolean])[] = [
+      ['chat', this.keepsStock('chat') && decidedOf.has('chat')],
+      ['rare-items', this.rareClaims > 0],
+      ['guilds', this.#hadGuilds],
+      ['regions', called.some(({ promise }) => promise === 'regional')],
+      ['store', called.some(isConvergent)],
+      ['goods', this.books.haveMoved],
+    ];
+    return subjects.filter(([, isExercised]) => isExercised).map(([subject]) => subject);
+  }
+
   /** The states of all copies that live, each held against the others at the same entry. */
   compareCopies(): void {
     for (const [number, history] of this.regionInvariants.histories) {
@@ -128,8 +148,9 @@ export class JudgedWorld {
   #watchGroups(topology: Topology): Invariants {
     return new Invariants(topology, this.verdicts, (group, index, machine) => {
       const home = topology.groups.find(({ number }) => number === group);
-      if (home?.features.includes('guilds') === true && this.keepsStock('guilds'))
-        checkGuilds(machine, index, this.verdicts);
+      if (home?.features.includes('guilds') === true && this.keepsStock('guilds')) {
+        if (checkGuilds(machine, index, this.verdicts) > 0) this.#hadGuilds = true;
+      }
       if (home?.features.includes('holdings') === true) this.books.applied(group, index, machine);
     });
   }
@@ -148,8 +169,8 @@ export class JudgedWorld {
 // Who is in which guild, looked at after every entry of their log. It asks for every player as anybody may, and counts
 // anew.
 
-/** Checks the state right after entry `index`. */
-function checkGuilds(machine: StateMachine, index: number, verdicts: Verdicts): void {
+/** Checks the state right after entry `index`, and returns the number of guilds. */
+function checkGuilds(machine: StateMachine, index: number, verdicts: Verdicts): number {
   const read = <Value>(player: number, call: string, args: unknown): Value | undefined => {
     const shape = guilds.queries[call];
     if (shape === undefined) return undefined;
@@ -158,7 +179,7 @@ function checkGuilds(machine: StateMachine, index: number, verdicts: Verdicts): 
     return reply.kind === 'done' ? (decodeWith(shape.value, reply.value) as Value) : undefined;
   };
   const books = read<{ readonly guilds: number; readonly members: number }>(0, 'audit', null);
-  if (books === undefined) return;
+  if (books === undefined) return 0;
   const seen = new Map<number, { members: number; leaders: number; readonly said: number }>();
   let members = 0;
   for (let player = 1; members < books.members && player <= PLAYERS_MAX; player++) {
@@ -174,8 +195,9 @@ function checkGuilds(machine: StateMachine, index: number, verdicts: Verdicts): 
   const isWhole = [...seen.values()].every((guild) => {
     return guild.leaders === 1 && guild.members === guild.said && guild.members <= GUILD_MEMBERS_MAX;
   });
-  if (isWhole && seen.size === books.guilds && members === books.members) return;
+  if (isWhole && seen.size === books.guilds && members === books.members) return books.guilds;
   verdicts.broken('GUILD', `guilds are not whole after ${index}: ${JSON.stringify([books, ...seen])}`);
+  return books.guilds;
 }
 
 // All that is checked of features without one order, in a run in which such features live.

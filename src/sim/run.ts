@@ -24,6 +24,7 @@ import { countPurchases, openSaga } from './drills/sagas.ts';
 import { rotMemory } from './drills/rot-drill.ts';
 import { JudgedWorld } from './judged-world.ts';
 import { hasNewCode, type Plan } from './plan/plan.ts';
+import type { Subject } from './checks/unchecked.ts';
 import { type Invariant, isLiveness } from './checks/violation.ts';
 import { Walkers } from './drills/walkers.ts';
 import { heldEverywhere, shardedWorld, sharingWorld, wildWorld, type WorldUnderTest } from './play/worlds.ts';
@@ -61,6 +62,8 @@ export interface Verdict {
   readonly decided: number;
   /** Of those, what features decided themselves, and not the log before them, by feature. */
   readonly decidedOf: Readonly<Record<string, number>>;
+  /** Lists the subjects whose checks had something to check in this run. */
+  readonly exercised: readonly Subject[];
   readonly unavailable: number;
   readonly uncertain: number;
 }
@@ -199,6 +202,7 @@ class Run {
       digest: this.#cluster.digest.toString(16).padStart(8, '0'),
       decided: this.#answerChecker.decided,
       decidedOf: Object.fromEntries(this.#workload.decidedOf),
+      exercised: this.#judged.exercised(),
       unavailable: this.#answerChecker.unavailable,
       uncertain: this.#answerChecker.uncertain,
     };
@@ -287,7 +291,7 @@ class Run {
     }
     const { all: books, startingItems } = this.#books;
     if (books !== undefined && this.#judged.keepsStock('crafting')) {
-      countRareItems(this.#regionInvariants.histories.values(), this.#verdicts, {
+      this.#judged.rareClaims = countRareItems(this.#regionInvariants.histories.values(), this.#verdicts, {
         books,
         startingItems,
         hasOwnMint: this.#hasOwnMint,

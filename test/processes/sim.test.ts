@@ -311,7 +311,7 @@ test('Ctrl-C ends with exit code 130 once the seeds that were begun are judged',
     const { code, out } = await stopped(waitMs, '--seeds', '100000', '--chaos', '3s');
     if (out === '') continue;
     assert.equal(code, 130);
-    assert.match(out, /^STOPPED before all 100000 seeds were run\n\d+ seeds in/);
+    assert.match(out, /^STOPPED before all 100000 seeds were run\n\d+ seeds in/m);
     return;
   }
   assert.fail('it says how far it came');

@@ -7,7 +7,7 @@
 import type { StateMachine } from '../../protocols/state-machine.ts';
 import { serviceQuery, serviceValue } from '../../wire/command.ts';
 import type { Shape } from '../../wire/call-shape.ts';
-import { audit, type Audit } from '../../wire/calls.ts';
+import { audit, type Audit, holdingsOf } from '../../wire/calls.ts';
 import { auditShards, type ShardsAudit } from '../../wire/shard-calls.ts';
 import type { Feature } from '../../world/feature.ts';
 import { land } from '../../demo/land.ts';
@@ -18,6 +18,9 @@ import type { StartingGoods } from '../../system/holdings.ts';
 import type { Verdicts } from './violation.ts';
 
 const BOOKS = { name: 'holdings.audit', shape: audit };
+const HOLDINGS = { name: 'holdings.of', shape: holdingsOf };
+/** Players' holdings are read once in so many entries, until a move is seen. Each entry would slow down long runs. */
+const HOLDINGS_EVERY = 8;
 const TRAFFIC = { name: 'shards.audit', shape: auditShards };
 /** How many rows there are in each table of a stock feature by whose rules gold leaves the world, or more comes into it. */
 const LAND = callOf<null, RowCounts>(land as Feature, 'row-counts');
@@ -55,6 +58,7 @@ export class Books {
   readonly #logs = new Map<number, ShardBooks>();
   #isLandSold = false;
   #areRewardsPaid = false;
+  #haveMoved = false;
 
   constructor(verdicts: Verdicts, o: BooksOptions) {
     this.#verdicts = verdicts;
@@ -66,6 +70,11 @@ export class Books {
   /** Counts the items that players got when they opened their holdings. */
   get startingItems(): number {
     return this.#started.items;
+  }
+
+  /** Is true once gold or items were seen to move. What new players get doesn't count. */
+  get haveMoved(): boolean {
+    return this.#haveMoved;
   }
 
   /** Of the whole world; `undefined` where nobody keeps any. */
@@ -90,6 +99,7 @@ export class Books {
     this.#logs.set(log, own);
     const all = this.all ?? books;
     this.#countNewPlayers(before, all);
+    this.#haveMoved ||= this.#haveTotalsMoved(all) || this.#hasAnyPlayerMoved(books.players, index, machine);
     const isRight = isBalanced(own) && own.miscounts === 0 && (this.#hasOwnMint || this.#isByStockRules(all, ask));
     if (isRight) return;
     const story = this.#hasShards
@@ -107,6 +117,24 @@ export class Books {
     const { gold, items } = this.#newPlayers.find(isGiven) ?? this.#newPlayers[0];
     this.#started.gold += count * gold;
     this.#started.items += count * items.length;
+  }
+
+  #haveTotalsMoved({ goldHeld, goldLocked, itemsHeld, itemsMinted }: Audit): boolean {
+    const { gold, items } = this.#started;
+    return goldHeld !== gold || goldLocked > 0 || itemsHeld !== items || itemsMinted !== items;
+  }
+
+  /** A move from one player to another leaves all totals as they are. */
+  #hasAnyPlayerMoved(players: number, index: number, machine: Pick<StateMachine, 'query'>): boolean {
+    if (index % HOLDINGS_EVERY !== 0 || this.#started.gold + this.#started.items === 0) return false;
+    for (let player = 1; player <= players; player++) {
+      const held = serviceValue(HOLDINGS, machine.query(serviceQuery(HOLDINGS, { player }), index, 0));
+      if (held === undefined) continue;
+      const isAsGiven = ({ gold, items }: StartingGoods): boolean =>
+        held.gold === gold && held.items.length === items.length;
+      if (!this.#newPlayers.some(isAsGiven)) return true;
+    }
+    return false;
   }
 
   /** Each item that was made took the place of one that was consumed, but for rewards. */

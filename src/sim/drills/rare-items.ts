@@ -25,7 +25,7 @@ export function areWorkshopsAnswered(cluster: Cluster, players: readonly number[
   return primariesOf(cluster).every((primary) => players.every((player) => !jobsOf(primary, player).some(waits)));
 }
 
-/** `books`: of the economy, after its last entry. */
+/** Returns how many items were claimed. `books`: of the economy, after its last entry. */
 export function countRareItems(
   histories: Iterable<RegionHistory>,
   verdicts: Verdicts,
@@ -34,7 +34,7 @@ export function countRareItems(
     startingItems,
     hasOwnMint,
   }: { readonly books: Audit; readonly startingItems: number; readonly hasOwnMint: boolean },
-): void {
+): number {
   const claims = new Map<number, string>();
   const made = new Map<number, string>();
   const claimedBy = new Set<string>();
@@ -53,9 +53,10 @@ export function countRareItems(
   const { itemsConsumed, itemsMinted } = books;
   const minted = itemsMinted - startingItems;
   const further = [itemsConsumed - claims.size, minted - made.size];
-  if (further.every((count) => (hasOwnMint ? count >= 0 : count === 0))) return;
+  if (further.every((count) => (hasOwnMint ? count >= 0 : count === 0))) return claims.size;
   const reported = `workshops were told of ${claims.size} claims and ${made.size} products`;
   verdicts.broken('RARE', `${reported}; the economy has consumed ${itemsConsumed} and made ${minted}`);
+  return claims.size;
 }
 
 function isFirst(

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { type ListedFeature, type NewPlayers, world } from 'bluemarble';
-import { chat, crafting } from 'bluemarble/stock';
+import { chat, crafting, guilds } from 'bluemarble/stock';
 import { planOf } from '../../../src/cli/world-file.ts';
 import { uncheckedIn } from '../../../src/sim/checks/unchecked.ts';
 import { changingWorld, stockWorld, worldOf, type WorldUnderTest } from '../../../src/sim/play/worlds.ts';
@@ -33,12 +33,9 @@ function runInRegions(tested: WorldUnderTest): Verdict {
   return verdict;
 }
 
-function subjectsOf(tested: WorldUnderTest): readonly string[] {
-  return uncheckedIn(tested).map((line) => line.slice(0, line.indexOf(', because')));
-}
-
 test('a world without stock features is tested in its groups, regions and CRDT store through its own features', () => {
-  const { decidedOf } = runInRegions(played(bare));
+  const { decidedOf, exercised } = runInRegions(played(bare));
+  assert.deepEqual(exercised, ['regions', 'store']);
   assert.deepEqual(Object.keys(decidedOf).toSorted(), ['accounts', 'clicks', 'holdings', 'likes', 'names', 'steps']);
 });
 
@@ -59,13 +56,36 @@ test('the books balance while new code changes what new players get', () => {
   assert.ok((runInRegions(changing).decidedOf['crafting'] ?? 0) > 0);
 });
 
-test('the verdict names each check that a world lacks the features for', () => {
-  const [channels, workshops, guilds] = ['chat channels', 'workshops and rare items', 'guild membership'];
-  const [regions, store, goods] = ['writes and reads in regions', 'the CRDT store', 'moves of gold and items'];
-  assert.deepEqual(subjectsOf(stockWorld), []);
-  assert.deepEqual(subjectsOf(played(bare)), [channels, workshops, guilds, goods]);
-  assert.deepEqual(subjectsOf(played(ownChat)), [channels, workshops, guilds, store]);
-  assert.deepEqual(subjectsOf(clicking([chat], { gold: 1, items: [] })), [workshops, guilds, store]);
-  const nothing = clicking([], { gold: 0, items: [] });
-  assert.deepEqual(subjectsOf(nothing), [channels, workshops, guilds, regions, store, goods]);
+test('the verdict says which checks a world lacks the features for', () => {
+  const nothing = uncheckedIn(clicking([], { gold: 0, items: [] }), new Set());
+  assert.deepEqual(nothing, [
+    'chat channels, because this world lacks the stock feature chat',
+    'that regions send only what a majority has stored (EFFECT), because this world lacks the stock feature chat',
+    'that events between regions arrive once and in order (EVENT), because this world lacks the stock feature chat',
+    'workshops and rare items, because this world lacks the stock feature crafting',
+    'guild membership, because this world lacks the stock feature guilds',
+    'writes and reads in regions, because players call no regional feature of yours',
+    'the CRDT store, because none of your features is convergent or tunable',
+    'moves of gold and items, because new players have none and none of your features makes any',
+  ]);
+  assert.deepEqual(uncheckedIn(stockWorld, new Set(['chat', 'rare-items', 'guilds', 'regions', 'store', 'goods'])), []);
+});
+
+test('a check that no player exercised is not checked, although the world has its feature', () => {
+  const idle = clicking([chat, crafting, guilds], { gold: 5, items: [] });
+  assert.deepEqual(uncheckedIn(idle, new Set(runInRegions(idle).exercised)), [
+    'workshops and rare items, because no player crafted with a rare item',
+    'guild membership, because no player founded a guild',
+    'the CRDT store, because none of your features is convergent or tunable',
+    'moves of gold and items, because no run was seen to move any',
+  ]);
+});
+
+test('gold that only goes from player to player counts as moved', () => {
+  const features = world({ clicks }, { stock: [], newPlayers: { gold: 500, items: [] } });
+  const giving = worldOf(features, (random, _player, { players }) => ({
+    call: 'trade.give',
+    args: { to: random.pick(players) ?? 1, gold: random.integer(1, 9), items: [] },
+  }));
+  assert.deepEqual(runInRegions(giving).exercised, ['goods']);
 });
