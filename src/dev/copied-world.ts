@@ -14,6 +14,7 @@ import { logRules, type WorldCode } from '../services/topology/log-rules.ts';
 import { surroundingsOf } from '../services/topology/surroundings.ts';
 import type { GroupPlan, RegionPlan, Topology } from '../services/topology/topology.ts';
 import type { CopiedWorld } from '../sim/simulate/game.ts';
+import { accounts } from '../system/accounts.ts';
 import { placement } from '../system/placement.ts';
 import { isOwnFeature } from '../world/stock-mark.ts';
 import type { KnownValues } from '../world/drawn-calls.ts';
@@ -96,7 +97,9 @@ async function copyOf(
   const { timeMs } = stored === undefined ? { timeMs: 0 } : endOfState(stored);
   const tables = whole.ownTables();
   const bytes = [...whole.ruled.states().values()].reduce((sum, { length }) => sum + length, 0);
-  if (bytes <= STATE_BYTES_MAX)
+  // Simulated players register. Without the real accounts they get the numbers of the first players, and own their rows.
+  const hasAccounts = plan.features.includes(accounts.name);
+  if (bytes <= STATE_BYTES_MAX && !hasAccounts)
     return { state: whole.ruled.machine.snapshot(), featureVersions, timeMs, isWhole: true, tables };
   const few = new OpenMachine({ ...logRules(plan, code), founding: featureVersions }, (rules) =>
     createVersionedMachine(rules, here),

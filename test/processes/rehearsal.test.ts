@@ -8,9 +8,11 @@ import { rehearseChange } from '../../src/dev/rehearsal.ts';
 import { changeInPlace } from '../../src/host/code/publishing.ts';
 import { readWorldFile } from '../../src/host/code/world-file.ts';
 import { findWorld, openWorld, publishWorld } from '../../src/host/world-folder.ts';
+import { player, valueOf } from '../support/players.ts';
 import { allUp, end, until, upSmall } from '../support/real-world.ts';
 import { studioFolder } from '../support/studio-folder.ts';
 
+const EAST = 5;
 const OPTIONS = { hasTests: true, hasSimulation: true, limitMs: undefined, note() {} };
 const SHOP = `
 import { feature, reject, t, table, takes, world } from 'bluemarble';
@@ -30,16 +32,20 @@ export default world({ shop });
 `;
 
 /** Tries a changed shop for a world that has the former one. */
-async function rehearsed(t: TestContext, change: (source: string) => string): Promise<readonly string[]> {
+async function rehearsed(
+  t: TestContext,
+  change: (source: string) => string,
+  source = SHOP,
+): Promise<readonly string[]> {
   const home = studioFolder(t);
   const [folder, former, file] = ['world', 'former.ts', 'shop.ts'].map((name) => join(home, name)) as [
     string,
     string,
     string,
   ];
-  writeFileSync(former, SHOP);
+  writeFileSync(former, source);
   publishWorld(openWorld({ folder, file: await readWorldFile(former), basePort: undefined, entropy: systemEntropy }));
-  writeFileSync(file, change(SHOP));
+  writeFileSync(file, change(source));
   return rehearsedIn(folder, file);
 }
 
@@ -87,17 +93,36 @@ test('a rule that comes to another result on each copy is not published', async 
   );
 });
 
-test('a world with options that has run is simulated too, and a faulty change is not published', async (t) => {
+test('nothing is published if the simulated world decides no call', async (t) => {
+  // The only call accepts no arguments that the simulator can draw, with or without the change.
+  const picky = SHOP.replace(
+    'export default world({ shop });',
+    `const [{ commands: { open }, ...rest }] = world({ shop });
+    const args = Object.create(open.args, { parse: { value() { throw new Error('no valid title'); } } });
+    export default [{ ...rest, commands: { open: { ...open, args } } }];`,
+  );
+  await assert.rejects(
+    rehearsed(t, (source) => source.replace('gold: 0', 'gold: 1'), picky),
+    /Nothing was published.*the simulated world decided no call \(.*no valid title[^]*--no-simulation/,
+  );
+});
+
+test('a world with options is simulated with its existing players, and a faulty change is not published', async (t) => {
   const file = join(studioFolder(t), 'shop.ts');
   const shop = SHOP.replace('world({ shop })', 'world({ shop }, { stock: [] })');
   writeFileSync(file, shop);
-  const { world } = await upSmall(t, '--world', file);
+  const { world, basePort } = await upSmall(t, '--world', file);
   // Options are in every log. So the copy includes the log that has elected the regions' primaries.
   await until(
     world,
     (view) => allUp(view) && view.regions.every(({ primary, isSought }) => primary !== undefined && !isSought),
   );
+  const calls = { 'shop.open': { kind: 'command', isRegional: false } } as const;
+  const ann = await player(t, { name: 'ann', ports: [basePort + EAST], calls });
+  valueOf(await ann.ask('shop.open', { title: 'A real lot' }));
   await end(world, 'SIGTERM');
-  writeFileSync(file, shop.replace('gold: 0', 'gold: Math.floor(Math.random() * 99)'));
-  await assert.rejects(rehearsedIn(world.folder, file), /Nothing was published.*Math\.random/);
+  const fault = "if (lot === 1 && found.seller === player) throw new Error('only for its seller');";
+  const faulty = shop.replace('({ lots }, {', '({ lots, player }, {').replace('return lots.update', `${fault}\n$&`);
+  writeFileSync(file, faulty);
+  await assert.rejects(rehearsedIn(world.folder, file), /Nothing was published.*only for its seller/);
 });
