@@ -62,6 +62,7 @@ export function craftingBy(rules: CraftingRules): Crafting {
       jobs.some(({ item, state }) => item !== 0 && state !== 'made' && state !== 'refused'),
     goods: ['rare items in 1 workshop', 'rare items in # workshops'],
     advice: 'Run `bluemarble close crafting.start --why closing`, and have the players collect their jobs',
+    needsOwners: true,
   });
   return { ...stockFeature('crafting', callsBy(rules)), stockTraits: { heldGoods } };
 }

@@ -98,6 +98,7 @@ export const stash: StockFeature<typeof calls> = {
       table: 'stashes',
       goods: ['items of 1 player', 'items of # players'],
       advice: 'Run `bluemarble close freight.store --why closing`, and have the players empty their stashes',
+      needsOwners: true,
     }),
     personal: { tables: { stashes: { marks: { player: PLAYER_MARK } } } },
   },

@@ -26,6 +26,7 @@ export const guildTraits: StockTraits = {
     holds: ({ treasury }: { readonly treasury: Treasury }) => sumOf(treasury) > 0,
     goods: ['gold in 1 treasury', 'gold in # treasuries'],
     advice: 'Run `bluemarble close guilds.deposit --why closing`, and have the guilds withdraw their gold',
+    needsOwners: true,
   }),
   personal,
   giving: ['guilds.deposit'],
