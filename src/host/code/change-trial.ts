@@ -17,6 +17,7 @@ import { surroundingsOf } from '../../services/topology/surroundings.ts';
 import { type GroupPlan, nodePlan, type Topology } from '../../services/topology/topology.ts';
 import { stockFeatures, worldFeatures } from '../../presets/catalogue.ts';
 import type { Feature } from '../../world/feature.ts';
+import { holdersIn } from '../../world/removed-stock.ts';
 import { isSagas } from '../status/audits.ts';
 import { readAsDigest } from './code-levels.ts';
 import { spanOf } from '../duration.ts';
@@ -132,28 +133,35 @@ export function tryInThread<Message, Result>(
 /** Runs in the worker thread. */
 async function tryAll(change: ChangeToTry, say: (said: TrialMessage) => void): Promise<void> {
   let current = 'the world';
+  const refusals: string[] = [];
   try {
     const code = await codeOf(change);
     for (const { name, number, isRegion, plan, stored } of changedLogs(change)) {
       current = name;
-      const trial = tryLog({
-        isRegion,
-        stored: await stored(),
-        here: surroundingsOf(change.topology, number),
-        clock: systemClock,
-        rules: (refused) => logRules(plan, code, { refused }),
-        at: (feature) => say({ kind: 'at', log: name, feature }),
-      });
-      if (trial !== undefined) say({ kind: 'tried', trial });
+      try {
+        const trial = tryLog({
+          isRegion,
+          stored: await stored(),
+          here: surroundingsOf(change.topology, number),
+          clock: systemClock,
+          rules: (refused) => logRules(plan, code, { refused }),
+          at: (feature) => say({ kind: 'at', log: name, feature }),
+        });
+        if (trial !== undefined) say({ kind: 'tried', trial });
+      } catch (cause) {
+        // Goods take days to leave a feature, so the operator must hear of all logs that hold some.
+        if (!(cause instanceof ChangeRefused) || holdersIn(cause.message).length === 0) throw cause;
+        refusals.push(`${name}: ${cause.message}`);
+      }
     }
-    say({ kind: 'done' });
   } catch (cause) {
     const isSentence = [ChangeRefused, ForeignDataError, CorruptionError, StartError].some(
       (kind) => cause instanceof kind,
     );
     const why = isSentence && cause instanceof Error ? cause.message : String(cause);
-    say({ kind: 'refused', sentence: `${current}: ${why}` });
+    refusals.push(`${current}: ${why}`);
   }
+  say(refusals.length === 0 ? { kind: 'done' } : { kind: 'refused', sentence: refusals.join('.\n') });
 }
 
 async function codeOf({ folder, own }: ChangeToTry): Promise<WorldCode> {
