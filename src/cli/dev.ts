@@ -107,6 +107,7 @@ function sentenceOf(news: News): string {
     case 'threw':
       return `${news.call} threw ${news.error}${news.place === undefined ? '' : ` (${here(news.place)})`}`;
     case 'not-kept':
+    case 'warning':
     case 'type-error':
       return news.text;
   }

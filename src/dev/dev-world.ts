@@ -99,13 +99,16 @@ export class DevWorld {
   async take(read: WorldFile): Promise<void> {
     const before = this.#inForce;
     const save = this.#changeTo(this.#o.folder.named(read), this.#former.has(contentOf(read)));
-    await this.#put(save);
+    await this.#decideBy(save);
     const why = this.#code.refusal;
     if (why === undefined || before === undefined) {
+      this.#switchGateways(save);
       this.#former.add(contentOf(read));
       return this.#o.folder.keep(save);
     }
-    await this.#put(before);
+    // Gateways have kept the previous calls, so players don't notice the refused file.
+    await this.#decideBy(before);
+    this.#switchGateways(before);
     throw new StartError(why);
   }
 
@@ -133,13 +136,17 @@ export class DevWorld {
     return { file, topology: { ...changeInPlace(world, file, wasInForce).topology } };
   }
 
-  async #put(save: Save): Promise<void> {
+  /** Resolves once all logs have the rules of this save, or one has refused them. */
+  async #decideBy(save: Save): Promise<void> {
     const { digest } = save.file;
     const next = { features: this.#code.featuresOf(digest), digest, logs: logFeaturesOf(save.topology) };
     // What was asked before would reach logs that read it by the next code.
     await Promise.all(Array.from(this.#nodes.values(), (node) => node.hold?.(next)));
     this.#code.want(digest, next.logs);
     await this.#settled();
+  }
+
+  #switchGateways(save: Save): void {
     this.#inForce = save;
     for (const node of this.#nodes.values()) node.become?.();
   }

@@ -11,6 +11,7 @@ import { checkTypes, SavedFiles, type TypeCheck } from '../adapters/node/studio-
 import { StartError } from '../adapters/node/start-error.ts';
 import { landWhenAsked } from '../host/machines/booting.ts';
 import { settleCode } from '../host/code/kept-code.ts';
+import { retiredNotes } from '../host/code/retired-notes.ts';
 import { type Answer, READINGS } from '../host/operator.ts';
 import { forSupervisors, routesOf } from '../host/ask-node.ts';
 import { openCopies, type OpenedPage, openPage } from '../host/page/open-page.ts';
@@ -45,6 +46,8 @@ export type News =
   | { readonly kind: 'threw'; readonly call: string; readonly error: string; readonly place: string | undefined }
   /** The code reads a file that the world doesn't keep, such as a secret. */
   | { readonly kind: 'not-kept'; readonly text: string }
+  /** The file is valid, but probably has a mistake. */
+  | { readonly kind: 'warning'; readonly text: string }
   | { readonly kind: 'type-error'; readonly text: string };
 
 export interface DevelopmentOptions {
@@ -68,6 +71,7 @@ export class Development {
   readonly #shown = new Set<string>();
   /** What `stop` closes, the last one first. */
   readonly #open: (() => Promise<void>)[] = [];
+  #folder: DevFolder | undefined;
   #page: DevPage | undefined;
   /** The author was told that a save failed, and waits to hear of the next one. */
   #isRefused = false;
@@ -95,6 +99,7 @@ export class Development {
     const answer = async (question: unknown): Promise<unknown> =>
       this.#page?.answer(question) ?? { kind: 'refused', sentence: 'The world is starting.' };
     const folder = await DevFolder.open({ ...this.#o, answer });
+    this.#folder = folder;
     this.#open.push(() => folder.release());
     await settleCode(folder.path);
     const world = this.#worldIn(folder);
@@ -169,6 +174,7 @@ export class Development {
     if (read.digest === this.#digest) return read;
     await proveKept(read);
     for (const text of unkeptNotes(read)) this.#o.notify({ kind: 'not-kept', text });
+    for (const text of retiredNotes(this.#folder?.world, read)) this.#o.notify({ kind: 'warning', text });
     return read;
   }
 

@@ -30,6 +30,7 @@ import { rememberedFile } from './code/remembered-code.ts';
 import { Run, type RunDoors, type RunOptions } from './run.ts';
 import { type OwnTopology, readOwnTopology, readPlaces, spreadBy } from './topology-file.ts';
 import { planChange } from './code/world-change.ts';
+import { retiredNotes } from './code/retired-notes.ts';
 import { proveKept, unkeptNotes, type WorldFile } from './code/world-file.ts';
 import { findWorld, livingNodes, planWorld, withFolder, type World } from './world-folder.ts';
 
@@ -54,6 +55,7 @@ export async function runUp(options: UpOptions, doors: RunDoors): Promise<number
   const booting = { clock, note: terminal.note };
   const {
     changes,
+    former,
     passedOver,
     toTry,
     world: planned,
@@ -67,7 +69,8 @@ export async function runUp(options: UpOptions, doors: RunDoors): Promise<number
   const gameAddress = await options.servePage?.(planned.here === undefined ? planned.basePort : undefined);
   const world = withFolder(planned);
   for (const line of changes) terminal.note(`This world changes: ${line}.\n`);
-  for (const line of world.file === undefined ? [] : unkeptNotes(world.file)) terminal.note(`${line}\n`);
+  const notes = world.file === undefined ? [] : [...unkeptNotes(world.file), ...retiredNotes(former, world.file)];
+  for (const line of notes) terminal.note(`${line}\n`);
   if (passedOver !== undefined) {
     terminal.note(
       `${passedOver} is older than the published features, so this machine uses those. To go back, publish the file.\n`,
@@ -120,6 +123,9 @@ export async function dryRun(options: DryRunOptions, doors: Omit<RunDoors, 'scri
     throw new StartError(
       `The world in ${folder} is running. Stop it with ${toType('down', folder)} first, or test the change with \`bluemarble publish --dry-run\`.`,
     );
+  }
+  for (const line of plan.world.file === undefined ? [] : retiredNotes(plan.former, plan.world.file)) {
+    terminal.note(`${line}\n`);
   }
   const trial = plan.toTry === undefined ? { logs: [] } : await tryChange(plan.toTry, { clock, limitMs });
   printResult(terminal, isJson, reportOf(plan, trial), linesOf(plan, trial));

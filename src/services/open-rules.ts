@@ -72,7 +72,7 @@ export function openRules(setting: NodeSetting, plan: GroupPlan | RegionPlan): F
   });
 }
 
-/** Gateways have dropped the calls of a removed stock feature, so players can't take their goods out of it. */
+/** A gateway that starts now lacks the removed feature's calls, so players may be unable to take their goods out. */
 function wayBackAfter(refusal: string): string {
   const holders = holdersIn(refusal).join(', ');
   return holders === ''

@@ -61,11 +61,17 @@ test('stock features leave a running world unless they hold goods, and return wi
   valueOf(await ann.ask('chat.say', { channel: 'world', text: 'a kept word' }));
   valueOf(await ann.ask('friends.add', { player: ben.player }));
   const lot = valueOf(await ann.ask('auctions.open', { items: items.map(({ id }) => id), gold: 5, forMs: 3_600_000 }));
+  valueOf(await ann.ask('guilds.deposit', { gold: 5 }));
+  const treasury = async (): Promise<string> => JSON.stringify(await ann.ask('guilds.treasury'));
+  await waitUntil('the gold has arrived', async () => (await treasury()).includes('"gold":5'));
 
   const refused = await publish(source([], LISTED));
   assert.equal(refused.code, 2, refused.said);
+  assert.match(refused.said, /^guild: "guilds" can't be removed .* keep the feature and close its other calls/m);
   assert.match(refused.said, /"auctions" can't be removed while it holds the goods of 1 lot/);
   valueOf(await ann.ask('auctions.cancel', { lot: (lot as { readonly lot: number }).lot }));
+  valueOf(await ann.ask('guilds.withdraw', { gold: 5 }));
+  await waitUntil('the gold has left', async () => (await treasury()).includes('"leaving":0'));
 
   let [isOver, gifts] = [false, 0];
   const giving = (async () => {
@@ -74,9 +80,12 @@ test('stock features leave a running world unless they hold goods, and return wi
       valueOf(await from.ask('trade.give', { to: to.player, gold: 1, items: [] }));
     }
   })();
-  const removed = await publish(source([], LISTED)).finally(() => (isOver = true));
+  const poorer = source([], [...LISTED, 'gilds']).replace('gold: 100', 'gold: 7');
+  const removed = await publish(poorer).finally(() => (isOver = true));
   await giving;
   assert.equal(removed.code, 0, removed.said);
+  assert.match(removed.said, /"gilds" in retired removes nothing/);
+  assert.match(removed.said, /new players get 7 gold/);
   assert.ok(gifts > 0);
   assert.equal(((await ann.ask('mail.mine')) as { readonly reason?: string }).reason, 'unknown-call');
 
@@ -149,6 +158,8 @@ test(
       throw new Error('interrupted');
     };
     await assert.rejects(publishFile({ ...options, rehearse: interrupted }, { terminal, clock }), /interrupted/);
+    // Gateways still have the feature's calls.
+    assert.match(JSON.stringify(await ann.ask('auctions.cancel', { lot: lot + 1 })), /no-such-lot/);
     said = '';
     assert.equal(await publishFile(options, { terminal, clock }), 1, said);
     assert.match(said, /The previous file applies again/);
@@ -181,11 +192,14 @@ test('a saved file removes a stock feature in dev, and brings it back', { skip: 
   valueOf(await ann.ask('guilds.found', { name: 'Kept Rangers' }));
   const treasury = async (): Promise<string> => JSON.stringify(await ann.ask('guilds.treasury'));
   valueOf(await ann.ask('guilds.deposit', { gold: 5 }));
-  await save(source([], LISTED), /"refused".*gold in 1 treasury/);
+  const refusal = { isPrinted: false };
+  const refused = save(source([], LISTED), /"refused".*gold in 1 treasury/).finally(() => (refusal.isPrinted = true));
+  while (!refusal.isPrinted) assert.doesNotMatch(await treasury(), /unknown-call/);
+  await refused;
   await waitUntil('the gold has arrived', async () => (await treasury()).includes('"gold":5'));
   valueOf(await ann.ask('guilds.withdraw', { gold: 5 }));
   await waitUntil('the gold has left', async () => (await treasury()).includes('"leaving":0'));
-  await save(`${source([], LISTED)}\n`, /"saved"/);
+  await save(source([], [...LISTED, 'gilds']), /"warning".*gilds[^]*"saved"/);
   assert.match(await treasury(), /unknown-call/);
   await save(source(LISTED), /"saved"/);
   assert.match(JSON.stringify(await ann.ask('guilds.of', { player: ann.player })), /Kept Rangers/);

@@ -128,7 +128,7 @@ export function studioCode(worldFolder: string, digest: string): StudioCode {
  * Skips code that can't be loaded any more: older code of the feature may still read its rows. The stock feature of
  * this name comes last, because the world may have retired it.
  */
-function* keptNamed(worldFolder: string, name: string): Generator<Feature> {
+export function* keptNamed(worldFolder: string, name: string): Generator<Feature> {
   for (const digest of newestModules(codeFolder(worldFolder))) {
     try {
       yield* keptFeatures(worldFolder, digest).filter((each) => each.name === name);

@@ -11,8 +11,11 @@ import { ask, type AskOptions, type CommandPorts, EXIT_NOT_DONE, refuse } from '
 import { type ChangeToTry, logLines, lossLines, refusalOf, tryChange } from './change-trial.ts';
 import { fileForPublish, isSameFiles, levelOf } from './code-levels.ts';
 import { hiddenValueLines } from './hidden-values.ts';
-import { isCodeKept, keepCode, keptFile, remembered } from './kept-code.ts';
+import { keepCode, keptFile, remembered } from './kept-code.ts';
 import { printResult } from '../lines.ts';
+import { newPlayersLines } from './new-players.ts';
+import { previousDigest } from './pending-removal.ts';
+import { retiredNotes } from './retired-notes.ts';
 import { changeInPlace, formerFeaturesOf, type Published } from './publishing.ts';
 import { StockChange } from './stock-change.ts';
 import { waitFor } from '../waits.ts';
@@ -45,9 +48,11 @@ export async function publishFile(options: PublishOptions, { terminal, clock }: 
   }
   const read = await fileForPublish(world, file, status.apiLevel ?? FIRST_API_LEVEL);
   await proveKept(read);
-  for (const line of [...unkeptNotes(read), ...levelNotes(world, read)]) terminal.note(`${line}\n`);
+  const notes = [...unkeptNotes(read), ...retiredNotes(world, read), ...levelNotes(world, read)];
+  for (const line of notes) terminal.note(`${line}\n`);
   const isWayBack = world.inForce?.some((digest) => isSameFiles(folder, read, digest)) === true;
-  const { topology, lines: changes, logs: changing } = changeInPlace(world, read, isWayBack);
+  const { topology, lines: planned, logs: changing } = changeInPlace(world, read, isWayBack);
+  const changes = [...planned, ...newPlayersLines(formerFeaturesOf(world), read.features)];
   if (isWayBack && changes.length > 0 && !isSameFiles(folder, read, world.own?.digest ?? '')) {
     terminal.note(
       `This world had ${file} before. Publishing it again takes later changes back:\n${changes.map((line) => `  ${line}\n`).join('')}`,
@@ -100,9 +105,9 @@ async function askUntilDecided(
 }
 
 /**
- * A player may give goods to a stock feature after the trial, and its log then refuses the removal. Gateways have
- * dropped its calls by then, so nobody could get those goods. This puts the previous file back, and returns lines to
- * print. `world` is the world before the publish.
+ * A player may give goods to a stock feature after the trial, and its log then refuses the removal. Other logs have
+ * the new rules by then. This puts the previous file back, and returns lines to print.
+ * `world` is the world before the publish.
  */
 async function restoreStock(
   { world, read, refusal }: { readonly world: World; readonly read: WorldFile; readonly refusal: string },
@@ -124,9 +129,9 @@ async function restoreStock(
 }
 
 /** Returns the code that the world had before its current code, if that has all these stock features. */
-function previousCode({ folder, own, inForce }: World, stock: readonly string[]): World['own'] {
-  const digest = inForce?.findLast((each) => each !== own?.digest);
-  if (own === undefined || digest === undefined || !isCodeKept(folder, digest)) return undefined;
+function previousCode(world: World, stock: readonly string[]): World['own'] {
+  const [{ folder, own }, digest] = [world, previousDigest(world)];
+  if (own === undefined || digest === undefined) return undefined;
   const previous = keptFile(folder, { file: own.file, digest });
   const features = worldFeatures(previous.features);
   return stock.every((name) => includesStock(features, name)) ? remembered(previous) : undefined;

@@ -27,6 +27,7 @@ import {
   withKeptNames,
 } from './kept-code.ts';
 import type { Machines } from '../machines/machines.ts';
+import { refusedRemoval } from './pending-removal.ts';
 import { StockChange } from './stock-change.ts';
 import { waitFor } from '../waits.ts';
 import {
@@ -179,6 +180,8 @@ export async function giveToNodes(
   digest: string,
 ): Promise<Published | undefined> {
   for (const step of PUBLISH_STEPS) {
+    const refusal = step === 'call' ? await refusedRemoval(world, home.world()) : undefined;
+    if (refusal !== undefined) return { kind: 'refused', text: refusal };
     const hindrance = await askNodes(world, home, stepWith(home.world().topology, { step, digest }));
     if (hindrance !== undefined) return hindrance;
   }

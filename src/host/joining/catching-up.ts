@@ -11,6 +11,7 @@ import type { ChangeableWorld, WorldHome } from '../repair/changeable-world.ts';
 import { codeFolder, isCodeKept, isLater, keptFeatures, knownCode, todaysStock } from '../code/kept-code.ts';
 import type { MachineAnswer, MachineReport } from '../machines/machine-questions.ts';
 import type { Machines } from '../machines/machines.ts';
+import { removalRefusals } from '../code/pending-removal.ts';
 import { giveToNodes, prepareNodes, startingAt } from '../code/publishing.ts';
 
 interface LearningMachine {
@@ -113,7 +114,10 @@ export async function keepUp(world: ChangeableWorld): Promise<void> {
   const { own, published } = home.world();
   const later = [...(machines?.reports ?? [])].find(([, report]) => isLater(report.published, published));
   if (later !== undefined) return void (await takeOver(world, later[0]));
-  const statuses = world.latest?.().statuses ?? new Map();
+  const latest = world.latest?.();
+  // Gateways keep the previous calls on purpose while a log refuses to remove a stock feature.
+  if (latest !== undefined && removalRefusals(latest.view, home.world()).length > 0) return;
+  const statuses = latest?.statuses ?? new Map();
   if (own === undefined || !areBehind(statuses, home, own.digest) || startingAt(world, home).length > 0) return;
   await inHand.during('nodes take a published file', () => giveToNodes(world, home, own.digest));
 }

@@ -166,7 +166,8 @@ export class GroupCalls {
    * those that were asked before have their answers, since a log with other rules would answer in other bytes.
    */
   hold(topology: Topology, features: readonly Feature[]): Promise<void> {
-    this.#held = new Set(misreadCalls(this.#calls, groupCalls(topology, features)));
+    // Calls stay held if a refused change is taken back, because some logs may have its rules.
+    this.#held = new Set([...this.#held, ...misreadCalls(this.#calls, groupCalls(topology, features))]);
     const { promise, resolve } = Promise.withResolvers<void>();
     this.#holding.push(resolve);
     this.#answered();

@@ -160,6 +160,23 @@ test('a log or node that refuses the code is named, with its reason', async (t) 
   assert.match(node.text, /^global-1 can't take the file: its disk is gone$/m);
 });
 
+test('gateways keep their calls while a log refuses to remove a stock feature', async (t) => {
+  const { read, world } = await stage(t);
+  const second = await read('second.ts', `${RULES('a')}\nexport const retired = ['auctions'];`);
+  keepCode(world.folder, second);
+  const { topology } = changeInPlace(world, second, false);
+  const recorded = { ...world, topology, own: remembered(second), inForce: [world.own?.digest ?? '', second.digest] };
+  const trouble =
+    'economy: the new rules were refused, and the old ones still apply. Calls that need the new ones fail: ' +
+    `"auctions" can't be removed while it holds the goods of 1 lot`;
+  const refusing = running(recorded, { trouble });
+  assert.deepEqual(await publishCode(refusing.changeable, second), { kind: 'refused', text: trouble });
+  assert.equal(refusing.asked.at(-1), 'decide');
+  const accepting = running(recorded);
+  assert.equal((await publishCode(accepting.changeable, second)).kind, 'in-force');
+  assert.equal(accepting.asked.at(-1), 'call');
+});
+
 test('a running world takes features that come, go or get another name, and the former file again', async (t) => {
   const { read, world } = await stage(t);
   const others =

@@ -4,6 +4,8 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test, { type TestContext } from 'node:test';
 import { keepCode, keptFeatures, remembered, studioCode, todaysStock } from '../../../src/host/code/kept-code.ts';
+import { newPlayersLines } from '../../../src/host/code/new-players.ts';
+import { retiredNotes } from '../../../src/host/code/retired-notes.ts';
 import { changeInPlace } from '../../../src/host/code/publishing.ts';
 import { planChange, type FormerWorld, type NamedFeatures } from '../../../src/host/code/world-change.ts';
 import { proveKept, readWorldFile, type WorldFile } from '../../../src/host/code/world-file.ts';
@@ -241,4 +243,40 @@ test("a stock feature can't take the name of a convergent feature that the studi
   const dropped = changed({ ...founded(first), folder }, fileOf([]));
   assert.throws(() => changeInPlace(dropped, fileOf(['friends']), false), /keeps the data of your feature "friends"/);
   assert.ok(changeInPlace(dropped, fileOf(['avatars']), false).lines.includes('"avatars" comes in'));
+});
+
+test('a misspelled name in retired gets a warning that says what to write', async (t) => {
+  const typo = await read(t, retiring('lnad'));
+  for (const former of [founded(), undefined]) {
+    assert.match(retiredNotes(former, typo).join(), /^"lnad" in retired removes nothing.*write 'land' there\.$/);
+  }
+  const former = founded(fileOf([], [], { shop: feature('linearizable', rows) }));
+  assert.match(retiredNotes(former, fileOf([], ['Shops'])).join(), /write 'shop' there/);
+  assert.match(retiredNotes(former, fileOf([], ['bazaar'])).join(), /Check its spelling/);
+  assert.deepEqual(retiredNotes(former, fileOf([], ['shop', 'mail'])), []);
+});
+
+test('a name that was retired long ago gets no warning, also in a new world of the same file', async (t) => {
+  const [first, plain, later] = [
+    await read(t, 'export default world({ shop, bazaar: feature("linearizable", { rows: table({ id: t.id }) }) });'),
+    await read(t, retiring()),
+    await read(t, retiring('bazaar')),
+  ];
+  assert.deepEqual(retiredNotes(undefined, later), []);
+  for (const kept of [[later], [first, plain]]) {
+    const folder = studioFolder(t);
+    for (const file of kept) keepCode(folder, file);
+    assert.deepEqual(retiredNotes({ ...founded(kept.at(-1)), folder }, later), []);
+  }
+});
+
+test('a change of the goods for new players is described, also if the file only gains options', () => {
+  const giving = (gold: number) => world({}, { stock: [], newPlayers: { gold, items: ['sword'] } });
+  assert.deepEqual(newPlayersLines(giving(5), giving(5)), []);
+  assert.deepEqual(newPlayersLines(giving(5), giving(7)), [
+    'new players get 7 gold and "sword", instead of 5 gold and "sword"',
+  ]);
+  assert.deepEqual(newPlayersLines([], world({}, { stock: [] })), [
+    'new players get 0 gold and no items, instead of 1,000 gold and "lantern", "compass", "rope"',
+  ]);
 });
