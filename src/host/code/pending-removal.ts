@@ -1,30 +1,14 @@
-// Decides whether gateways may drop the calls of the stock features that published code removes.
+// Finds the stock features that the last publish removes, and the logs that refuse their removal.
 //
 // `publishing.ts` asks before its last step, and `catching-up.ts` before it repeats the steps. A log refuses to remove a
 // feature that got goods after the trial. Players then need that feature's calls to take their goods out.
 import { worldFeatures } from '../../presets/catalogue.ts';
-import { isOfRules, isRefusedRules } from '../../services/open-rules.ts';
+import { isRefusedRules } from '../../services/open-rules.ts';
 import { holdersIn } from '../../world/removed-stock.ts';
 import { includesStock } from '../../world/stock-mark.ts';
-import { type ChangeableWorld, pollUntil } from '../repair/changeable-world.ts';
 import type { WorldView } from '../status/view.ts';
 import type { World } from '../world-folder.ts';
 import { isCodeKept, keptFeatures } from './kept-code.ts';
-
-/** Calls that the change alters wait meanwhile. So gateways switch after this time, even if a log hasn't decided. */
-const DECIDED_MS_MAX = 2_000;
-
-/** Waits until all logs have decided on the removal. Returns their refusals, or `undefined` if gateways may switch. */
-export async function refusedRemoval(world: ChangeableWorld, stored: World): Promise<string | undefined> {
-  if (lastRemoved(stored).length === 0) return undefined;
-  let refusals: readonly string[] = [];
-  await pollUntil(world, DECIDED_MS_MAX, async () => {
-    const view = await world.view();
-    refusals = removalRefusals(view, stored);
-    return view.troubles.filter(isOfRules).every(isRefusedRules);
-  });
-  return refusals.length === 0 ? undefined : refusals.join('\n');
-}
 
 /** Returns the sentences of the logs that refuse the world's last removal, because the feature holds goods. */
 export function removalRefusals({ troubles }: WorldView, stored: World): readonly string[] {
@@ -39,7 +23,7 @@ export function previousDigest({ folder, own, inForce }: World): string | undefi
 }
 
 /** Returns the stock features that the previous code had and the current code lacks. */
-function lastRemoved(world: World): readonly string[] {
+export function lastRemoved(world: World): readonly string[] {
   const removed = (world.topology.removed ?? []).map(({ name }) => name);
   if (removed.length === 0) return [];
   const digest = previousDigest(world);

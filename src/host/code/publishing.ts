@@ -27,7 +27,7 @@ import {
   withKeptNames,
 } from './kept-code.ts';
 import type { Machines } from '../machines/machines.ts';
-import { refusedRemoval } from './pending-removal.ts';
+import { lastRemoved, removalRefusals } from './pending-removal.ts';
 import { StockChange } from './stock-change.ts';
 import { waitFor } from '../waits.ts';
 import {
@@ -42,6 +42,8 @@ import {
 const STEP_MS_MAX = 2_000;
 const IN_FORCE_MS_MAX = 5_000;
 const KEPT_MS_MAX = 2_000;
+/** Calls that the change alters wait meanwhile. So gateways switch after this time, even if a log hasn't decided. */
+const DECIDED_MS_MAX = 2_000;
 
 export interface Published {
   /** `later` means that some log or node hasn't switched to the code yet. */
@@ -180,12 +182,25 @@ export async function giveToNodes(
   digest: string,
 ): Promise<Published | undefined> {
   for (const step of PUBLISH_STEPS) {
-    const refusal = step === 'call' ? await refusedRemoval(world, home.world()) : undefined;
+    const refusal = step === 'call' ? await refusedRemoval(world, home) : undefined;
     if (refusal !== undefined) return { kind: 'refused', text: refusal };
     const hindrance = await askNodes(world, home, stepWith(home.world().topology, { step, digest }));
     if (hindrance !== undefined) return hindrance;
   }
   return undefined;
+}
+
+/** Waits until all logs have decided on the removal. Returns their refusals, or `undefined` if gateways may switch. */
+async function refusedRemoval(world: ChangeableWorld, home: WorldHome): Promise<string | undefined> {
+  const stored = home.world();
+  if (lastRemoved(stored).length === 0) return undefined;
+  let refusals: readonly string[] = [];
+  await pollUntil(world, DECIDED_MS_MAX, async () => {
+    const view = await world.view();
+    refusals = removalRefusals(view, stored);
+    return view.troubles.filter(isOfRules).every(isRefusedRules);
+  });
+  return refusals.length === 0 ? undefined : refusals.join('\n');
 }
 
 /** A studio's features, and the logs that have them. */
