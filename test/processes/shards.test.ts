@@ -13,7 +13,8 @@ import type { Feature } from '../../src/world/feature.ts';
 import { playerCalls } from '../../src/world/named-calls.ts';
 import { untilNight } from '../support/nightly.ts';
 import { player, valueOf } from '../support/players.ts';
-import { allUp, ask, end, until, upSharded } from '../support/real-world.ts';
+import { SOURCE_PROGRAM } from '../support/program.ts';
+import { allUp, ask, end, until, upShardedBy } from '../support/real-world.ts';
 import { studioFolder } from '../support/studio-folder.ts';
 import { waitUntil } from '../support/wait-until.ts';
 
@@ -60,7 +61,7 @@ test('players of all shards buy by sagas, also those who are moved meanwhile', {
   const calls: OwnCalls = playerCalls(
     ((await import(pathToFileURL(module).href)) as { default: readonly Feature[] }).default,
   );
-  const { world, basePort } = await upSharded(t, 3, '--world', module);
+  const { world, basePort } = await upShardedBy(SOURCE_PROGRAM, t, ['--shards', '3', '--world', module]);
   await until(world, allUp);
   const names = Array.from({ length: PLAYERS }, (_, place) => `buyer-${place}`);
   const buyers = await Promise.all(

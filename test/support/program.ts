@@ -11,6 +11,12 @@ const BUILT = fileURLToPath(new URL('../../dist/cli/main.js', import.meta.url));
 /** What Node runs, before the words of a command. */
 export const PROGRAM: readonly string[] = [BUILT];
 
+/** Runs the sources instead. A world file that imports features from `src` loads only there. */
+export const SOURCE_PROGRAM: readonly string[] = [
+  '--conditions=bm-source',
+  fileURLToPath(new URL('../../src/cli/main.ts', import.meta.url)),
+];
+
 /** A command's exit code, and its trimmed output. */
 export interface Ran {
   readonly code: number | null;

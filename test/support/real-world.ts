@@ -57,30 +57,40 @@ export function upSmall(t: Ending, ...words: string[]): Promise<{ world: Up; bas
 
 /** As `upSmall`, with an economy of so many shards. */
 export function upSharded(t: Ending, shards: number, ...words: string[]): Promise<{ world: Up; basePort: number }> {
+  return upShardedBy(PROGRAM, t, ['--shards', String(shards), ...words]);
+}
+
+/** As `upSharded`, with another program. The words must include `--shards`. */
+export function upShardedBy(
+  program: readonly string[],
+  t: Ending,
+  words: readonly string[],
+): Promise<{ world: Up; basePort: number }> {
   const withShards = (topology: Topology): Topology => {
     const groups = topology.groups.map((group) =>
       group.name === 'economy' ? { ...group, features: [...group.features, 'shards'] } : group,
     );
     return { ...topology, groups };
   };
-  return upWith(t, withShards, '--shards', String(shards), ...words);
+  return upWith(t, withShards, words, program);
 }
 
 /** As `upSmall`, with all nodes at this address of the machine. */
 export function upSmallAt(t: Ending, host: string, ...words: string[]): Promise<{ world: Up; basePort: number }> {
-  return upWith(t, (topology) => ({ ...topology, nodes: topology.nodes.map((node) => ({ ...node, host })) }), ...words);
+  return upWith(t, (topology) => ({ ...topology, nodes: topology.nodes.map((node) => ({ ...node, host })) }), words);
 }
 
 async function upWith(
   t: Ending,
   changed: (small: Topology) => Topology,
-  ...words: string[]
+  words: readonly string[],
+  program: readonly string[] = PROGRAM,
 ): Promise<{ world: Up; basePort: number }> {
   const folder = folderOf(t);
   const basePort = await freeBasePort();
   const file = join(folder, '..', 'small.json');
   writeFileSync(file, JSON.stringify(changed(smallTopology({ basePort, gateways: 0 }))));
-  return { world: up(t, folder, '--topology', file, ...words), basePort };
+  return { world: upBy(program, t, folder, ['--topology', file, ...words]), basePort };
 }
 
 export async function ask({ folder }: Up, question: Question): Promise<Answer | undefined> {
