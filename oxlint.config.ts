@@ -46,14 +46,13 @@ export const HOST_FOLDERS: readonly string[] = [
   'machines',
   'backup',
   'repair',
+  'publish',
   'joining',
   'staff',
   'staff/gift',
   'staff/undo',
   'page',
 ];
-/** These files of `code` publish to a running world, so they may import all folders before `joining`. */
-const PUBLISHING = ['change-trial', 'far-publish', 'publishing'].map((name) => `src/host/code/${name}.ts`);
 
 /** All copies compute the same here. */
 const DETERMINISTIC = [...ENGINE, 'authoring', ...FEATURES];
@@ -72,11 +71,11 @@ function filesOf(rooms: readonly string[]): string[] {
 }
 
 /** Lets `files` import the folders of `src/host` up to `last`. */
-function restrictHostImports(last: string, files = [`src/host/${last}/**`]): OxlintOverride {
+function restrictHostImports(last: string): OxlintOverride {
   const later = HOST_FOLDERS.slice(HOST_FOLDERS.indexOf(last) + 1).map((folder) => folder.replace(/.*\//, ''));
   const message = 'A folder of host imports only those before it in HOST_FOLDERS: move what is shared down.';
   const more = later.map((folder) => ({ regex: `^(?:\\.\\./)+${folder}/`, message }));
-  return restrictImports('host', { files, more });
+  return restrictImports('host', { files: [`src/host/${last}/**`], more });
 }
 
 /** `more` has further patterns that `files` may not import. */
@@ -159,7 +158,6 @@ const config: OxlintConfig = {
     },
     ...ROOMS.map((room) => restrictImports(room)),
     ...HOST_FOLDERS.map((folder) => restrictHostImports(folder)),
-    restrictHostImports('repair', PUBLISHING),
     {
       files: filesOf(THROUGH_PORTS),
       rules: {

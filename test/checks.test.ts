@@ -128,7 +128,7 @@ const faults: readonly (readonly [path: string, code: string, rule: string])[] =
   ['src/host/e.ts', "import 'node:fs';", 'no-restricted-imports'],
   ['src/host/status/a.ts', "export type * from '../page/open-page.ts';", 'no-restricted-imports'],
   ['src/host/code/b.ts', "import '../machines/machines.ts';", 'no-restricted-imports'],
-  ['src/host/code/publishing.ts', "import '../staff/calls.ts';", 'no-restricted-imports'],
+  ['src/host/publish/publishing.ts', "import '../staff/calls.ts';", 'no-restricted-imports'],
   ['src/host/staff/gift/c.ts', "import '../undo/cause.ts';", 'no-restricted-imports'],
   ['src/host/page/d.ts', "import 'node:fs';", 'no-restricted-imports'],
   ['src/dashboard/m.ts', "import 'node:fs';\nimport 'preact';", 'no-restricted-imports'],

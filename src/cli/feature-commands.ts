@@ -10,7 +10,7 @@ import { StartError } from '../adapters/node/start-error.ts';
 import { openTerminal } from '../adapters/node/terminal.ts';
 import { InvalidInputError } from '../base/errors.ts';
 import { playersAddress } from '../crowd/gateways.ts';
-import type { ChangeToTry } from '../host/code/change-trial.ts';
+import type { ChangeToTry } from '../host/publish/change-trial.ts';
 import { parseTopology } from '../services/topology/topology.ts';
 import { type AskOptions, duration, EXIT_HELP, folder, withData, withJson } from './options.ts';
 
@@ -162,14 +162,14 @@ ${EXIT_HELP}`,
     )
     .action(
       async (file: string, { data, dryRun: isDryRun, json: isJson, trialLimit: trialMs, ...words }: PublishOptions) => {
-        const { publishFile } = await import('../host/code/publish.ts');
+        const { publishFile } = await import('../host/publish/publish.ts');
         const { rehearseChange } = await import('../dev/rehearsal.ts');
         const { systemClock: clock } = await import('../adapters/node/clock.ts');
         const terminal = openTerminal();
         const note = (text: string): void => terminal.note(`${text}\n`);
         const trials = { hasTests: words.tests, hasSimulation: words.simulation, limitMs: trialMs, note };
         const rehearse = (change: ChangeToTry): Promise<readonly string[]> => rehearseChange(change, trials);
-        const { withWorldState } = await import('../host/code/far-publish.ts');
+        const { withWorldState } = await import('../host/publish/far-publish.ts');
         const doors = { terminal, clock, exit: () => process.exit(EXIT_STOPPED) };
         process.exitCode = await withWorldState(data, doors, (state) =>
           publishFile({ folder: state, file, isDryRun, isJson, trialMs, rehearse }, doors),

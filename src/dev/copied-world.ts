@@ -1,10 +1,10 @@
 // A copy of a real world for the simulator: what the logs that change hold by now, or a share of it.
 //
 // `rehearsal.ts` makes one before a change is published. A simulated world keeps three copies of each log in one process, so a
-// large state is thinned out. Nothing is lost by it: the change itself has been tried on all rows already (`host/code/change-trial`).
+// large state is thinned out. Nothing is lost by it: the change itself has been tried on all rows already (`host/publish/change-trial`).
 import { systemClock } from '../adapters/node/clock.ts';
 import { keptFeatures } from '../host/code/kept-code.ts';
-import { type ChangeToTry, type ChangedLog, changedLogs } from '../host/code/change-trial.ts';
+import { type ChangeToTry, type ChangedLog, changedLogs } from '../host/publish/change-trial.ts';
 import { replay } from '../host/code/log-trial.ts';
 import { codeOf } from '../host/code/remembered-code.ts';
 import type { OwnFeatures } from '../host/code/world-change.ts';

@@ -9,7 +9,7 @@ import { StartError } from '../adapters/node/start-error.ts';
 import { invariant } from '../base/errors.ts';
 import type { NodeId } from '../base/id.ts';
 import { openIssuers } from '../adapters/issuers/open-issuers.ts';
-import { changeInPlace } from '../host/code/publishing.ts';
+import { changeInPlace } from '../host/publish/publishing.ts';
 import type { WorldFile } from '../host/code/world-file.ts';
 import { pauseFor } from '../runtime/in-pieces.ts';
 import type { Clock, Entropy, Issuers, Logger, PeerListener, Peers } from '../runtime/ports.ts';

@@ -1,7 +1,7 @@
 // What a changed file must stand before `bluemarble publish` makes it the rules of a world: the project's own tests, then
 // simulated worlds that go on from a copy of the real state, with players who call and servers that fail.
 //
-// `cli/feature-commands.ts` hands it to `host/code/publish.ts`, which calls it once the change fits all rows. The simulator runs in a thread of
+// `cli/feature-commands.ts` hands it to `host/publish/publish.ts`, which calls it once the change fits all rows. The simulator runs in a thread of
 // its own: a rule that never ends, or needs too much memory, ends there. Nothing is written.
 import { systemClock } from '../adapters/node/clock.ts';
 import { authorsPlace } from '../adapters/node/module-file.ts';
@@ -9,7 +9,7 @@ import { testProject } from '../adapters/node/studio-project.ts';
 import { StartError } from '../adapters/node/start-error.ts';
 import { workInThread } from '../adapters/node/thread.ts';
 import { InvalidInputError } from '../base/errors.ts';
-import { type ChangeToTry, featuresToTry, tryInThread } from '../host/code/change-trial.ts';
+import { type ChangeToTry, featuresToTry, tryInThread } from '../host/publish/change-trial.ts';
 import { spanOf } from '../host/duration.ts';
 import { keptFeatures } from '../host/code/kept-code.ts';
 import { grouped } from '../host/lines.ts';

@@ -17,7 +17,7 @@ import { FAULTS_MAX, type Network } from './faults/network.ts';
 import { NODE_ACTIONS, type NodeAction, type NodeControl } from './node-process.ts';
 import { parsePartition } from './faults/partition.ts';
 import { promoteCopy, type Promotion, rescueGroup } from './repair/promoting.ts';
-import { type Published, publishCode } from './code/publishing.ts';
+import { type Published, publishCode } from './publish/publishing.ts';
 import { type Named, notThere, unknownName } from './refusals.ts';
 import { beginReplacement } from './repair/replacing.ts';
 import { saveCopies } from './checkpoints/restoring.ts';

@@ -11,7 +11,14 @@ import type { Topology } from '../services/topology/topology.ts';
 import type { Feature } from '../world/feature.ts';
 import { EXIT_USAGE } from './ask.ts';
 import { onceBooted, requireHosts } from './machines/booting.ts';
-import { type ChangeToTry, type ChangeTrial, logLines, lossLines, refusalOf, tryChange } from './code/change-trial.ts';
+import {
+  type ChangeToTry,
+  type ChangeTrial,
+  logLines,
+  lossLines,
+  refusalOf,
+  tryChange,
+} from './publish/change-trial.ts';
 import { claimWorld } from './claim.ts';
 import {
   withFormerCode,

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { feature, t, table, world } from 'bluemarble';
-import { lossLines } from '../../src/host/code/change-trial.ts';
+import { lossLines } from '../../src/host/publish/change-trial.ts';
 import { hiddenValueLines } from '../../src/host/code/hidden-values.ts';
 import type { LogTrial } from '../../src/host/code/log-trial.ts';
 import { strandedGoods } from '../../src/host/status/removed-goods.ts';

@@ -8,7 +8,7 @@ import { serveControl } from '../../src/adapters/node/control.ts';
 import { systemEntropy } from '../../src/adapters/node/secrets.ts';
 import type { Terminal } from '../../src/adapters/node/terminal.ts';
 import { keepCode } from '../../src/host/code/kept-code.ts';
-import { publishFile } from '../../src/host/code/publish.ts';
+import { publishFile } from '../../src/host/publish/publish.ts';
 import { dryRun } from '../../src/host/up.ts';
 import { readWorldFile } from '../../src/host/code/world-file.ts';
 import { openWorld, publishWorld } from '../../src/host/world-folder.ts';

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import test, { type TestContext } from 'node:test';
 import { systemEntropy } from '../../src/adapters/node/secrets.ts';
 import { rehearseChange } from '../../src/dev/rehearsal.ts';
-import { changeInPlace } from '../../src/host/code/publishing.ts';
+import { changeInPlace } from '../../src/host/publish/publishing.ts';
 import { readWorldFile } from '../../src/host/code/world-file.ts';
 import { findWorld, openWorld, publishWorld } from '../../src/host/world-folder.ts';
 import { player, valueOf } from '../support/players.ts';

@@ -1,6 +1,6 @@
 // Work that may never end, in a thread of its own: it can be ended there, and dies with its process.
 //
-// `host/code/change-trial` runs a studio's code so. One module is both ends: it starts itself again as the thread.
+// `host/publish/change-trial` runs a studio's code so. One module is both ends: it starts itself again as the thread.
 import { isMainThread, parentPort, Worker, workerData } from 'node:worker_threads';
 
 export interface ThreadListener {

@@ -12,7 +12,7 @@ import { codeFolder, isCodeKept, isLater, keptFeatures, knownCode, todaysStock }
 import type { MachineAnswer, MachineReport } from '../machines/machine-questions.ts';
 import type { Machines } from '../machines/machines.ts';
 import { removalRefusals } from '../code/pending-removal.ts';
-import { giveToNodes, prepareNodes, startingAt } from '../code/publishing.ts';
+import { giveToNodes, prepareNodes, startingAt } from '../publish/publishing.ts';
 
 interface LearningMachine {
   topology(): Topology;

@@ -6,7 +6,7 @@ import test, { type TestContext } from 'node:test';
 import { keepCode, keptFeatures, remembered, studioCode, todaysStock } from '../../../src/host/code/kept-code.ts';
 import { newPlayersLines } from '../../../src/host/code/new-players.ts';
 import { retiredNotes } from '../../../src/host/code/retired-notes.ts';
-import { changeInPlace } from '../../../src/host/code/publishing.ts';
+import { changeInPlace } from '../../../src/host/publish/publishing.ts';
 import { planChange, type FormerWorld, type NamedFeatures } from '../../../src/host/code/world-change.ts';
 import { proveKept, readWorldFile, type WorldFile } from '../../../src/host/code/world-file.ts';
 import { findWorld, publishWorld } from '../../../src/host/world-folder.ts';

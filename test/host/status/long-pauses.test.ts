@@ -1,7 +1,7 @@
 // `status` and `publish` warn of a studio's work that stops a log.
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { logLines } from '../../../src/host/code/change-trial.ts';
+import { logLines } from '../../../src/host/publish/change-trial.ts';
 import { slowQueries } from '../../../src/host/status/long-pauses.ts';
 
 test('status names each slow query once, with its slowest copy', () => {

@@ -25,10 +25,10 @@ import {
   remembered,
   todaysStock,
   withKeptNames,
-} from './kept-code.ts';
+} from '../code/kept-code.ts';
 import type { Machines } from '../machines/machines.ts';
-import { lastRemoved, removalRefusals } from './pending-removal.ts';
-import { StockChange } from './stock-change.ts';
+import { lastRemoved, removalRefusals } from '../code/pending-removal.ts';
+import { StockChange } from '../code/stock-change.ts';
 import { waitFor } from '../waits.ts';
 import {
   planChange,
@@ -36,7 +36,7 @@ import {
   type NamedFeatures,
   type OwnFeatures,
   type WorldChange,
-} from './world-change.ts';
+} from '../code/world-change.ts';
 
 /** These limits add up to less than the timeout of an operator's request. */
 const STEP_MS_MAX = 2_000;

@@ -19,12 +19,18 @@ import { stockFeatures, worldFeatures } from '../../presets/catalogue.ts';
 import type { Feature } from '../../world/feature.ts';
 import { holdersIn } from '../../world/removed-stock.ts';
 import { isSagas } from '../status/audits.ts';
-import { readAsDigest } from './code-levels.ts';
+import { readAsDigest } from '../code/code-levels.ts';
 import { spanOf } from '../duration.ts';
-import { isCodeKept, keptFeatures, settleCode, studioCode } from './kept-code.ts';
+import { isCodeKept, keptFeatures, settleCode, studioCode } from '../code/kept-code.ts';
 import { byteCount, grouped } from '../lines.ts';
 import { slowChangeLines } from '../status/long-pauses.ts';
-import { ChangeRefused, type FeatureTrial, type FeatureStateSummary, type LogTrial, tryLog } from './log-trial.ts';
+import {
+  ChangeRefused,
+  type FeatureTrial,
+  type FeatureStateSummary,
+  type LogTrial,
+  tryLog,
+} from '../code/log-trial.ts';
 import { heldLines } from '../status/removed-goods.ts';
 import { copiesOf, retryIfFileVanishes } from '../checkpoints/restoring.ts';
 

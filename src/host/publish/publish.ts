@@ -9,17 +9,17 @@ import { holdersIn } from '../../world/removed-stock.ts';
 import { includesStock } from '../../world/stock-mark.ts';
 import { ask, type AskOptions, type CommandPorts, EXIT_NOT_DONE, refuse } from '../ask.ts';
 import { type ChangeToTry, logLines, lossLines, refusalOf, tryChange } from './change-trial.ts';
-import { fileForPublish, isSameFiles, levelOf } from './code-levels.ts';
-import { hiddenValueLines } from './hidden-values.ts';
-import { keepCode, keptFile, remembered } from './kept-code.ts';
+import { fileForPublish, isSameFiles, levelOf } from '../code/code-levels.ts';
+import { hiddenValueLines } from '../code/hidden-values.ts';
+import { keepCode, keptFile, remembered } from '../code/kept-code.ts';
 import { printResult } from '../lines.ts';
-import { newPlayersLines } from './new-players.ts';
-import { previousDigest } from './pending-removal.ts';
-import { retiredNotes } from './retired-notes.ts';
+import { newPlayersLines } from '../code/new-players.ts';
+import { previousDigest } from '../code/pending-removal.ts';
+import { retiredNotes } from '../code/retired-notes.ts';
 import { changeInPlace, formerFeaturesOf, type Published } from './publishing.ts';
-import { StockChange } from './stock-change.ts';
+import { StockChange } from '../code/stock-change.ts';
 import { waitFor } from '../waits.ts';
-import { proveKept, unkeptNotes, type WorldFile } from './world-file.ts';
+import { proveKept, unkeptNotes, type WorldFile } from '../code/world-file.ts';
 import { findWorld, type World } from '../world-folder.ts';
 
 /** A log without a majority may need an operator first. */

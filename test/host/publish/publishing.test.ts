@@ -6,7 +6,7 @@ import test, { type TestContext } from 'node:test';
 import { systemClock } from '../../../src/adapters/node/clock.ts';
 import { type ChangeableWorld, OperationLock } from '../../../src/host/repair/changeable-world.ts';
 import { keepCode, keptFeatures, keptFile } from '../../../src/host/code/kept-code.ts';
-import { changeInPlace, publishCode } from '../../../src/host/code/publishing.ts';
+import { changeInPlace, publishCode } from '../../../src/host/publish/publishing.ts';
 import { PUBLISH_STEPS, type PublishStep, takePublished } from '../../../src/host/code/kept-code.ts';
 import type { NodeCondition, WorldView } from '../../../src/host/status/view.ts';
 import { remembered, todaysStock } from '../../../src/host/code/kept-code.ts';

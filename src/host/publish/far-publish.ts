@@ -10,7 +10,7 @@ import { StartError } from '../../adapters/node/start-error.ts';
 import { ask, type CommandPorts, refuse } from '../ask.ts';
 import { takeBackup } from '../backup/take.ts';
 import { askRemoteSupervisor } from '../machines/far-world.ts';
-import { codeFolder } from './kept-code.ts';
+import { codeFolder } from '../code/kept-code.ts';
 import type { Answer, Question } from '../operator.ts';
 import { isOperatorsFolder, relay } from '../machines/operators-folder.ts';
 
