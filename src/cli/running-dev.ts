@@ -45,7 +45,7 @@ export async function findRunningDev(command: Command, name: string): Promise<vo
   const other = isNamed ? 'none' : await worldKindIn(upFolder);
   const cure = NOT_FOR_DEV.get(name);
   if (other === 'running' || other === 'several-machines' || (other === 'stopped' && cure !== undefined)) {
-    command.setOptionValue('data', upFolder);
+    // The default folder stays. So a command in a subfolder never changes the project's real world.
     return;
   }
   if (cure !== undefined) {
@@ -60,14 +60,14 @@ export async function findRunningDev(command: Command, name: string): Promise<vo
 
 /**
  * Returns the nearest folder, from `start` upwards, in which `dev` or `up` keeps a world. Above `start`, only the
- * user's own worlds count, because anybody can write to a folder like `/tmp`.
+ * user's own worlds count, because anybody can write to a folder like `/tmp`. The search ends at a `package.json`.
  */
 function projectAround(start: string): string | undefined {
   for (let folder = start; ; folder = dirname(folder)) {
     const owners = [DEV_FOLDER, DATA_FOLDER].flatMap((name) => ownerOf(join(folder, name)) ?? []);
     const isOwn = folder === start || owners.every((owner) => owner === (process.getuid?.() ?? owner));
     if (owners.length > 0) return isOwn ? folder : undefined;
-    if (folder === dirname(folder)) return undefined;
+    if (folder === dirname(folder) || existsSync(join(folder, 'package.json'))) return undefined;
   }
 }
 

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync, mkdirSync, readFileSync, renameSync, utimesSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, utimesSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test, { type TestContext } from 'node:test';
 import { checkTypes, SavedFiles } from '../../src/adapters/node/studio-project.ts';
@@ -229,6 +229,9 @@ test("commands in the project's folder or a subfolder find a running dev, and sa
   const subfolder = join(folder, 'page', 'parts');
   mkdirSync(subfolder, { recursive: true });
   assert.match((await bluemarble(subfolder, 'who', 'ann')).said, /player 1/i);
+  writeFileSync(join(subfolder, 'package.json'), '{}');
+  assert.match((await bluemarble(subfolder, 'down')).said, /^No world runs in /, 'another package is another project');
+  rmSync(join(subfolder, 'package.json'));
   mkdirSync(join(folder, 'page', '.bluemarble'));
   assert.match((await bluemarble(subfolder, 'down')).said, /^No world runs in /, 'a nearer project hides this one');
   const expectations: readonly (readonly [words: string, code: number, said: RegExp])[] = [
