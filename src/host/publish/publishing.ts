@@ -40,7 +40,7 @@ import {
 
 /** These limits add up to less than the timeout of an operator's request. */
 const STEP_MS_MAX = 2_000;
-const IN_FORCE_MS_MAX = 5_000;
+const IN_FORCE_MS_MAX = 2_500;
 const KEPT_MS_MAX = 2_000;
 /** Calls that the change alters wait meanwhile. So gateways switch after this time, even if a log hasn't decided. */
 const DECIDED_MS_MAX = 2_000;
@@ -198,7 +198,9 @@ async function refusedRemoval(world: ChangeableWorld, home: WorldHome): Promise<
   await pollUntil(world, DECIDED_MS_MAX, async () => {
     const view = await world.view();
     refusals = removalRefusals(view, stored);
-    return view.troubles.filter(isOfRules).every(isRefusedRules);
+    // A silent leader reports no trouble, though its log may not have decided.
+    const areHeard = view.groups.every(({ leader }) => leader !== undefined);
+    return areHeard && view.troubles.filter(isOfRules).every(isRefusedRules);
   });
   return refusals.length === 0 ? undefined : refusals.join('\n');
 }
