@@ -12,7 +12,8 @@ import { playerCalls } from '../../src/world/named-calls.ts';
 import { fragile } from '../support/fragile-feature.ts';
 import { freeBasePort } from '../support/free-base-port.ts';
 import { untilNight } from '../support/nightly.ts';
-import { allUp, end, folderOf, pidsOf, until, up } from '../support/real-world.ts';
+import { SOURCE_PROGRAM } from '../support/program.ts';
+import { allUp, end, folderOf, pidsOf, until, upBy } from '../support/real-world.ts';
 
 const WORLD = `import { fragile } from '${import.meta.resolve('../support/fragile-feature.ts')}';
 export default [fragile({ needs: true }), { ...fragile({ promise: 'regional' }), name: 'brittle' }];
@@ -39,7 +40,7 @@ test('what throws costs its own call, and everybody else plays on', { skip: unti
   const basePort = await freeBasePort();
   const { nodes } = seedTopology({ world: 'any', basePort });
   const portOf = (name: string): number => nodes.find((node) => node.name === name)?.httpPort ?? 0;
-  const world = up(t, folderOf(t), '--world', worldFile(t), '--port', String(basePort));
+  const world = upBy(SOURCE_PROGRAM, t, folderOf(t), ['--world', worldFile(t), '--port', String(basePort)]);
   const before = pidsOf(await until(world, allUp));
   const ann = await player(t, portOf('eu'), 'ann');
   for (const call of ['fragile.add', 'brittle.add']) {
@@ -57,9 +58,15 @@ test('what throws costs its own call, and everybody else plays on', { skip: unti
     assert.deepEqual(outcome.kind === 'done' && outcome.value, { counts: [1] }, JSON.stringify(outcome));
   }
   assert.deepEqual(pidsOf(await until(world, allUp)), before);
-  for (const [name, about] of [['global-1', 'fragile.add in economy'], ['eu', 'brittle.add in eu']] as const) {
+  for (const [name, about] of [
+    ['global-1', 'fragile.add in economy'],
+    ['eu', 'brittle.add in eu'],
+  ] as const) {
     const status = (await (await fetch(`http://127.0.0.1:${portOf(name)}/v1/status`)).json()) as NodeStatus;
-    assert.ok(status.troubles.some((trouble) => trouble.about === about), JSON.stringify(status.troubles));
+    assert.ok(
+      status.troubles.some((trouble) => trouble.about === about),
+      JSON.stringify(status.troubles),
+    );
   }
   assert.equal(await end(world, 'SIGTERM'), 0);
 });
