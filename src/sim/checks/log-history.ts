@@ -154,7 +154,9 @@ export class LogHistory {
       this.#stands(place, last.epoch, entry);
       last = place;
     }
-    const [forgets, lacks] = [isOlder(hardState, disk.hardState), !this.chain.holds(last, disk.last)];
+    // A later leader may have replaced the end of the log, in a write that reached the disk without a sync.
+    const isReplaced = last.epoch > disk.last.epoch;
+    const [forgets, lacks] = [isOlder(hardState, disk.hardState), !isReplaced && !this.chain.holds(last, disk.last)];
     if ((forgets && !mayForget) || (lacks && !mayLack)) {
       this.broken('FORGET', `${node} had ${describe(disk)} on its disk, and finds ${describe({ hardState, last })}`);
     } else if (lacks) disk.destroyed.push(disk.last);
