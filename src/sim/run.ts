@@ -9,7 +9,7 @@ import { logRules } from '../services/topology/log-rules.ts';
 import { surroundingsOf } from '../services/topology/surroundings.ts';
 import type { Topology } from '../services/topology/topology.ts';
 import { createVersionedMachine } from '../world/group-machine.ts';
-import { type ClusterLook, isGroupLevel, lookAt } from './cluster/levels.ts';
+import { areRegionsCommitted, type ClusterLook, isGroupLevel, lookAt } from './cluster/levels.ts';
 import { topologyOfNodes } from './cluster/shipped-node.ts';
 import { comeBack, deposePrimary } from './drills/leader-drills.ts';
 import { RunProgress } from './drills/run-progress.ts';
@@ -279,6 +279,8 @@ class Run {
     if (!this.#books.areAtRest) return 'gold or items are on their way between shards';
     const group = this.#cluster.world.topology.groups.find(({ number }) => !isGroupLevel(this.#cluster, number));
     if (group !== undefined) return `not all copies of ${group.name} have caught up: ${this.#progress.picture()}`;
+    // Copies of a region apply an entry before it is committed, but the checks read only committed entries.
+    if (!areRegionsCommitted(this.#cluster)) return 'the last entry of a region is not committed';
     return openSaga(this.#cluster);
   }
 

@@ -36,11 +36,26 @@ export function areRegionsLevel({ regions, world }: Cluster): boolean {
   });
 }
 
+/** Each region's primary knows that a majority has its last entry. */
+export function areRegionsCommitted(cluster: Cluster): boolean {
+  return cluster.world.topology.regions.every(({ number }) => {
+    const status = cluster.regions
+      .get(cluster.primaryOf(number) ?? 0)
+      ?.sets.get(number)
+      ?.status();
+    return status === undefined || status.committed === status.last;
+  });
+}
+
 /** Whoever leads a log has nothing left that must come before other calls, such as a change of its rules. */
 export function areLogsOpen(cluster: Cluster): boolean {
   const { topology, plan } = cluster.world;
-  const groups = topology.groups.map(({ number }) => cluster.globals.get(cluster.leaderOf(number) ?? 0)?.machines.get(number));
-  const primaries = topology.regions.map(({ number }) => cluster.regions.get(cluster.primaryOf(number) ?? 0)?.machines.get(number));
+  const groups = topology.groups.map(({ number }) =>
+    cluster.globals.get(cluster.leaderOf(number) ?? 0)?.machines.get(number),
+  );
+  const primaries = topology.regions.map(({ number }) =>
+    cluster.regions.get(cluster.primaryOf(number) ?? 0)?.machines.get(number),
+  );
   const machines = [...groups, ...(plan.regions === undefined ? [] : primaries)];
   return machines.every((machine) => machine !== undefined && machine.opening?.() === undefined);
 }
@@ -68,7 +83,9 @@ export function lookAt(cluster: Cluster): ClusterLook {
     statuses.set(name, {
       ...{ node: id, name, kind, world: topology.world, version: '', pid: 0, uptimeMs: 0, ready: true },
       ...{ residentBytes: 0, loopLateMsMax: 0, gateway: undefined, troubles: [], seesMajority: true },
-      peersConnected: topology.nodes.map((other) => other.id).filter((other) => other !== id && network.isLinked(id, other)),
+      peersConnected: topology.nodes
+        .map((other) => other.id)
+        .filter((other) => other !== id && network.isLinked(id, other)),
       groups: [...(cluster.globals.get(id)?.groups.values() ?? [])].map((group) => group.status()),
       copies: [...(region?.sets.values() ?? [])].map((set) => set.status()),
       spaces: region?.spaces?.status() ?? [],

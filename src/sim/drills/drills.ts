@@ -4,6 +4,7 @@
 // something did not happen; here nothing does.
 import type { Random } from '../../base/random.ts';
 import { type NodeId, nodeId } from '../../base/id.ts';
+import type { RaftNode } from '../../protocols/raft/node.ts';
 import type { RegionPlan } from '../../services/topology/topology.ts';
 import type { RunProgress } from './run-progress.ts';
 import type { Nemesis } from '../nemesis/nemesis.ts';
@@ -74,6 +75,7 @@ export function transfer(progress: RunProgress, { group, to }: TransferDrill): v
   if (leader === undefined || !progress.isWhole) return;
   const voters = cluster.votersOf(group).incoming;
   const target = to === 'stranger' ? strangerTo(progress, voters) : successorOf(progress, leader, voters);
+  if (to === 'voter') awaitSnapshot(progress, { group, leader, target });
   mark(`group ${group}: leadership is to go from ${leader} to ${target}, a ${to}`);
   if (to === 'dead') cluster.kill(target, false);
   operator.transfer(group, target);
@@ -92,6 +94,17 @@ export function transfer(progress: RunProgress, { group, to }: TransferDrill): v
   }
   cluster.start(target);
   progress.for(CALM_MS);
+}
+
+/** A member that was just cut off may wait for a snapshot. It can't take over until it has one. */
+function awaitSnapshot(
+  progress: RunProgress,
+  { group, leader, target }: { readonly group: number; readonly leader: number; readonly target: number },
+): void {
+  const { cluster, electionMs } = progress.parts;
+  const raftOf = (node: number): RaftNode | undefined => cluster.globals.get(node)?.groups.get(group)?.node;
+  const needsNone = (): boolean => (raftOf(target)?.last ?? 0) >= (raftOf(leader)?.base ?? 0);
+  progress.until(needsNone, CHANGE_ELECTIONS_MAX * electionMs);
 }
 
 function goesTo(
@@ -172,9 +185,7 @@ function strikeLeader(
 
 function idleNode({ parts: { cluster } }: RunProgress): number | undefined {
   const leaders = cluster.world.topology.groups.map(({ number }) => cluster.leaderOf(number));
-  const idle = [...cluster.globals].find(
-    ([node, { life }]) => life !== undefined && !leaders.includes(node),
-  );
+  const idle = [...cluster.globals].find(([node, { life }]) => life !== undefined && !leaders.includes(node));
   return idle?.[0];
 }
 
