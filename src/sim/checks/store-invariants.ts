@@ -118,7 +118,8 @@ export class StoreInvariants {
     }
     if (o.isDamaged) disk.seen = found;
     // What a killed process had written may be read back, and is not durable before it is synced.
-    else if (o.machineDied) disk.seen.join(found);
+    // A checkpoint is durable once it is there, and may hold entries that the journal never gets.
+    else if (o.machineDied || isAllInCheckpoint(copy)) disk.seen.join(found);
     this.#forget(node, found);
     this.#living.set(node, { copy, states });
   }
@@ -224,7 +225,9 @@ export class StoreInvariants {
   /** What a copy did and its disk had not, when nobody else had heard of it: its numbers may be given again. */
   #forget(node: number, found: Seen): void {
     const isKnown = ({ made }: Change): boolean =>
-      found.covers(made) || this.holding(made) > 0 || [...this.#living.values()].some(({ states }) => Seen.read(states.seen()).covers(made));
+      found.covers(made) ||
+      this.holding(made) > 0 ||
+      [...this.#living.values()].some(({ states }) => Seen.read(states.seen()).covers(made));
     this.#changes = this.#changes.filter((change) => change.node !== node || isKnown(change));
   }
 
@@ -248,6 +251,12 @@ export class StoreInvariants {
   #diskOf(node: number): Disk {
     return this.#disks.get(node) as Disk;
   }
+}
+
+/** Whether a copy that starts has read nothing from its journal beyond its checkpoint. */
+function isAllInCheckpoint(copy: StoreCopy): boolean {
+  const { applied, checkpoint } = copy.status();
+  return checkpoint > 0 && applied === checkpoint;
 }
 
 /** What a copy has seen that has seen nothing of the feature. */
