@@ -23,6 +23,8 @@ import type { Verdicts } from './violation.ts';
 /** A command that has changed something, as the copy that was asked decided it. */
 export interface Decided {
   readonly node: number;
+  /** Counts how often that node had lost its disk by then. */
+  readonly losses: number;
   readonly reply: Uint8Array;
   readonly made: Seen;
 }
@@ -216,10 +218,14 @@ export class StoreInvariants {
     if (session === 0) return;
     const key = `${session}.${number}`;
     const before = this.#decided.get(key) ?? [];
-    if (before.some((decided) => decided.node === node && this.#diskOf(node).seen.covers(decided.made))) {
+    const losses = this.losses.get(node) ?? 0;
+    // After the loss of a disk, other copies bring back the changes, but not the answers.
+    const isKept = (decided: Decided): boolean =>
+      decided.node === node && decided.losses === losses && this.#diskOf(node).seen.covers(decided.made);
+    if (before.some(isKept)) {
       this.#verdicts.broken('EO', `store at ${node}: command ${key} is done again`);
     }
-    this.#decided.set(key, [...before, { node, reply, made: this.#madeBy(updates) }]);
+    this.#decided.set(key, [...before, { node, losses, reply, made: this.#madeBy(updates) }]);
   }
 
   /** What a copy did and its disk had not, when nobody else had heard of it: its numbers may be given again. */
