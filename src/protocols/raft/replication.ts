@@ -207,7 +207,8 @@ function sendEntries(s: RaftState, node: NodeId, progress: Progress): void {
   const entries = s.log.read(progress.next, s.options.appendEntriesMax, APPEND_BYTES_MAX);
   progress.sent(prevIndex + entries.length, bytesOf(entries));
   progress.sentMs = s.nowMs;
-  const { term, commit, nowMs: sentMs, roundTripMs } = s;
+  const { term, nowMs: sentMs, roundTripMs } = s;
+  const commit = commitToSend(s);
   const { round } = s.reads;
   const kind = 'append';
   s.sendNow(node, { kind, term, round, prevIndex, prevTerm, commit, sentMs, roundTripMs, entries });
@@ -226,9 +227,17 @@ function sendEmpty(s: RaftState, node: NodeId, progress: Progress): void {
     // Every log agrees on what lies before its first entry, so 0 asks nothing.
     prevIndex: endTerm === undefined ? 0 : end,
     prevTerm: endTerm ?? 0,
-    commit: s.commit,
+    commit: commitToSend(s),
     sentMs: s.nowMs,
     roundTripMs: s.roundTripMs,
     entries: [],
   });
+}
+
+/**
+ * Followers can commit an entry before the leader's disk has it. But they record the commit index that they get as durable
+ * on that disk (`following.ts`). If the leader sent more and lost power, it would look rolled back and stop voting.
+ */
+function commitToSend(s: RaftState): number {
+  return Math.min(s.commit, s.durability.index);
 }

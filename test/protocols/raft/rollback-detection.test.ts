@@ -150,3 +150,22 @@ test('whose disk is as it was has nothing to heal, and votes when the others hav
   cluster.until(() => cluster.leader !== undefined, 1_000, 'all at once: nobody remembers anything');
   for (const { node } of cluster.live) assert.equal(node.wentBack, undefined);
 });
+
+test('a leader that dies before its own disk has a committed entry is not taken for rolled back, and votes', () => {
+  const { cluster, leader, one, two } = aged(7);
+  leader.diskHangs = true;
+  const index = cluster.propose(leader, 'only on the disks of the followers') ?? 0;
+  cluster.until(() => leader.node.commit >= index, 100, 'the followers have it');
+  const sentBefore = cluster.sent.length;
+  const hasSentAppend = (): boolean =>
+    cluster.sent.slice(sentBefore).some(({ to, message }) => to === one.id && message.kind === 'append');
+  cluster.until(hasSentAppend, 100, 'the leader sends its next heartbeat');
+  cluster.run(10);
+  cluster.crash(leader);
+  assert.ok(!holdsAll(leader, index));
+  leader.diskHangs = false;
+  cluster.crash(two);
+  cluster.restart(leader);
+  cluster.until(() => cluster.leader === one, 3_000, 'the two that are left elect');
+  assert.equal(leader.node.wentBack, undefined);
+});
