@@ -24,9 +24,6 @@ import { MemoryNetwork } from './memory-peers.ts';
 import { memoryLogger } from './tiny-world.ts';
 import { VirtualClock } from './virtual-clock.ts';
 
-/** How long the log takes to decide. */
-const COMMIT_MS = 5;
-
 export class DummyCopy implements PlacedCopy {
   readonly number: number;
   last = 0;
@@ -102,6 +99,8 @@ export class PlacedWorld {
   readonly nodes: Map<NodeId, RegionNode> = new Map();
   /** While set, the log decides nothing and answers nobody. */
   isStuck = false;
+  /** How long the log takes to decide. */
+  commitMs = 5;
   readonly #disks = new Map<NodeId, ReadonlyMap<number, DummyCopy>>();
 
   constructor() {
@@ -217,7 +216,7 @@ export class PlacedWorld {
     const { topology, clock } = this;
     const route: AskingRoute = {
       ask: ({ mode, body, answer }) => {
-        clock.wakeAt(clock.monotonicMs() + COMMIT_MS, () => {
+        clock.wakeAt(clock.monotonicMs() + this.commitMs, () => {
           if (this.isStuck) return answer({ kind: 'unavailable', retryAfterMs: 10 });
           const { machine, index, timeMs } = this.group;
           const reply =

@@ -85,8 +85,11 @@ export class Witness {
   #number: number;
   #statedMs = Number.NEGATIVE_INFINITY;
   #isFounded = false;
-  /** What was stated last, and what is known to be recorded. */
+  /** What was stated last. */
   #stated: readonly NodeOpinion[] = [];
+  /** All statements from this number on say the same, so the answer to any of them counts. */
+  #sameSince = 0;
+  /** What is known to be recorded. It is unknown while a statement that says something else may still arrive. */
   #recorded: readonly NodeOpinion[] | undefined;
   /** Nodes that this witness, or the process before it, may be on record to call failed. */
   #condemned: Set<NodeId>;
@@ -169,6 +172,8 @@ export class Witness {
     if (this.#recorded !== undefined && isSame(opinions, this.#recorded)) return;
     const isUnderWay = isSame(opinions, this.#stated) && nowMs - this.#statedMs < RESTATE_MS;
     if (isUnderWay) return;
+    if (!isSame(opinions, this.#stated)) this.#sameSince = this.#number + 1;
+    this.#recorded = undefined;
     this.#stated = opinions;
     this.#statedMs = nowMs;
     if (this.#isFounded) this.#state(opinions);
@@ -201,9 +206,10 @@ export class Witness {
         if (latest === this.#number) this.#stated = [];
         return;
       }
-      this.#recorded = opinions;
       // What was stated later may condemn others, and counts from when it was said.
-      if (number === this.#number) this.#condemned = new Set(failed);
+      if (number < this.#sameSince) return;
+      this.#recorded = opinions;
+      this.#condemned = new Set(failed);
     });
   }
 }

@@ -30,6 +30,18 @@ describe('a new world', () => {
     }
   });
 
+  test('gets its leases although placement answers the witnesses late, and loses what they repeat', () => {
+    const world = new PlacedWorld();
+    world.commitMs = 700;
+    world.clock.advance(1_600);
+    world.isStuck = true;
+    world.clock.advance(1_000);
+    world.isStuck = false;
+    world.commitMs = 5;
+    world.clock.advance(5_000);
+    assert.ok(holdsLease(world, 8));
+  });
+
   test("has none while placement can't decide", () => {
     const world = new PlacedWorld();
     world.isStuck = true;
@@ -421,9 +433,7 @@ test('what a returning copy has set aside is recorded with the appointment that 
   world.startNode(nodeId(8));
   world.clock.advance(5_000);
   const { lost } = world.seen(7, EU).appointments.at(-1) ?? assert.fail();
-  assert.deepEqual(lost, [
-    { node: 8, from: { epoch: 2, sequence: 71 }, to: { epoch: 2, sequence: 74 } },
-  ]);
+  assert.deepEqual(lost, [{ node: 8, from: { epoch: 2, sequence: 71 }, to: { epoch: 2, sequence: 74 } }]);
 });
 
 test('a push that is no placement, or an older one, changes nothing', () => {
