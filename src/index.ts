@@ -1,6 +1,8 @@
 // The package's public face: what a studio needs to describe a world and to run a node of it.
 //
 // Nobody inside imports it. Players' clients have their own face, `bluemarble/client`.
+// oxlint-disable-next-line typescript/triple-slash-reference -- A module can't declare the type of `*.csv`.
+/// <reference path="./csv-files.d.ts" />
 export { steamLogIn, type SteamOptions } from './adapters/issuers/steam.ts';
 export type { Capability } from './authoring/capability.ts';
 export type {
@@ -18,6 +20,8 @@ export type {
 } from './authoring/context.ts';
 export { call, type CallShape, type DescribedCall } from './authoring/call.ts';
 export { type Crdt, crdt } from './authoring/crdt.ts';
+export { type DataOptions, type DataTable, dataTable } from './authoring/data/data-table.ts';
+export { decimal } from './authoring/data/decimal.ts';
 export {
   type Calls,
   type ContextOf,
@@ -44,6 +48,7 @@ export {
 export { type Answer, type StandardSchema, type Taken, takes, type Taking } from './authoring/takes.ts';
 export { type World, world } from './authoring/world.ts';
 export type { WorldOptions } from './authoring/world-options.ts';
+export type { CsvFile } from './base/data-file.ts';
 export type { Outcome } from './base/errors.ts';
 export { flat, metresOf } from './base/flat-map.ts';
 export { InvalidInputError } from './base/errors.ts';

@@ -2,7 +2,7 @@
 //
 // npm calls it when it installs from git, and `pack.ts` for the archive.
 import { spawnSync } from 'node:child_process';
-import { writeFileSync } from 'node:fs';
+import { copyFileSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { buildPage } from './build-page.ts';
 import { buildProgram } from './build-program.ts';
@@ -18,10 +18,19 @@ export async function buildAll(folder: string): Promise<void> {
   const words = [compiler, '-p', join(ROOT, 'tsconfig.build.json'), '--outDir', folder, '--noCheck'];
   const { status, stdout } = spawnSync(process.execPath, words, { encoding: 'utf8' });
   if (status !== 0) throw new Error(`the types could not be built:\n${stdout}`);
+  addCsvTypes(folder);
+}
+
+/** The compiler neither copies a declaration file nor keeps the reference to it. */
+function addCsvTypes(folder: string): void {
+  const [name, index] = ['csv-files.d.ts', join(folder, 'index.d.ts')];
+  copyFileSync(join(ROOT, 'src', name), join(folder, name));
+  writeFileSync(index, `/// <reference path="./${name}" />\n${readFileSync(index, 'utf8')}`);
 }
 
 if (import.meta.main) {
   await buildAll(join(ROOT, 'dist'));
   // Or npm, which packs this tree and removes it, would build a second time.
-  if (process.argv.includes('--as-published')) writeFileSync(join(ROOT, 'package.json'), JSON.stringify(publishedManifest(), null, 2));
+  if (process.argv.includes('--as-published'))
+    writeFileSync(join(ROOT, 'package.json'), JSON.stringify(publishedManifest(), null, 2));
 }

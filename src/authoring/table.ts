@@ -86,7 +86,7 @@ export const removed: Removed = { kind: 'removed' };
 
 type IsOne<Name, All = Name> = Name extends unknown ? ([All] extends [Name] ? true : false) : never;
 /** The value of the key column, or an object with the values of all key columns. */
-type KeyOf<Row, Key> =
+export type KeyOf<Row, Key> =
   IsOne<Key> extends true ? Row[Key & keyof Row] : { readonly [Name in Key & keyof Row]: Row[Name] };
 /** The columns that you give for a new row. The world fills in numbers that count up, and defaults. */
 type New<Row, Free, Marks> = Shown<

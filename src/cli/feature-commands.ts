@@ -42,11 +42,11 @@ Examples:
 Exit codes: 0 all passed; 1 some failed.`,
     )
     .action(async (words: readonly string[]) => {
-      const { asTestPattern } = await import('../adapters/node/studio-project.ts');
+      const { asTestPattern, WITH_DATA_IMPORTS } = await import('../adapters/node/studio-project.ts');
       const patterns = words.map((word, place) =>
         TAKES_FILE.test(words[place - 1] ?? '') ? word : asTestPattern(word),
       );
-      const runner = spawn(process.execPath, ['--test', ...patterns], { stdio: 'inherit' });
+      const runner = spawn(process.execPath, [WITH_DATA_IMPORTS, '--test', ...patterns], { stdio: 'inherit' });
       const [code] = (await once(runner, 'exit')) as [number | null];
       process.exitCode = code ?? 1;
     });
@@ -73,11 +73,13 @@ Example:
 
 Exit codes: 0 or what the program ends with; 2 there is no such file.`,
     )
-    .action((file: string, _words: readonly string[], { data }: { readonly data: string }) => {
+    .action(async (file: string, _words: readonly string[], { data }: { readonly data: string }) => {
       const path = resolve(file);
       if (!existsSync(path)) throw new StartError(`There is no file ${path}.`);
       process.env[VARIABLE] ??= gatewaysOf(data);
       process.argv.splice(1, process.argv.indexOf(file, 2), path);
+      const { registerDataImports } = await import('../adapters/node/data-imports.ts');
+      registerDataImports();
       Module.runMain();
     });
 }

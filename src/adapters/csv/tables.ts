@@ -1,8 +1,9 @@
 // Splits a text into rows and cells, once for each delimiter that spreadsheets use.
 //
-// `host/staff/gift/players-file.ts` chooses the reading whose heading it knows. `csv-parse` handles quotes and cells of several lines
-// (RFC 4180). Pure.
+// `base/sheet.ts` chooses the reading that has the expected heading. `csv-parse` handles quotes and cells of several
+// lines (RFC 4180). Pure.
 import { CsvError, parse } from 'csv-parse/sync';
+import { filledIn, type Row, type Sheet } from '../../base/sheet.ts';
 
 const DELIMITERS = [',', ';', '\t', '|'];
 /** Excel takes the delimiter from such a first line. */
@@ -12,20 +13,7 @@ const TEXT_FORMULA = /^="(.*)"$/;
 /** Pasted cells bring invisible characters along. */
 const BLANK_ENDS = /^[\s\u200b\u200e\u200f]+|[\s\u200b\u200e\u200f]+$/g;
 
-export interface Row {
-  /** The line on which the row begins. */
-  readonly line: number;
-  readonly cells: readonly string[];
-}
-
-export interface Table {
-  /** Empty rows are left out. */
-  readonly rows: readonly Row[];
-  /** Says why the reading ended early. */
-  readonly fault: string | undefined;
-}
-
-export function tablesIn(text: string): readonly Table[] {
+export function tablesIn(text: string): readonly Sheet[] {
   const plain = text.replaceAll(/\r\n?/g, '\n');
   const [, named] = SEPARATOR_LINE.exec(plain) ?? [];
   if (named !== undefined) return [tableOf(plain.replace(SEPARATOR_LINE, ''), named)];
@@ -33,11 +21,7 @@ export function tablesIn(text: string): readonly Table[] {
   return (used.length === 0 ? [','] : used).map((delimiter) => tableOf(plain, delimiter));
 }
 
-export function filledIn(row: Row | undefined): readonly string[] {
-  return row?.cells.filter((cell) => cell !== '') ?? [];
-}
-
-function tableOf(text: string, delimiter: string): Table {
+function tableOf(text: string, delimiter: string): Sheet {
   const rows: Row[] = [];
   let line = 1;
   const keep = (record: string[], { lines }: { readonly lines: number }): null => {

@@ -6,6 +6,7 @@ import { readFileSync } from 'node:fs';
 import { createRequire, type LoadHookSync, Module, type ResolveHookSync } from 'node:module';
 import { isAbsolute, join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
+import type { DataImports } from './data-imports.ts';
 import { decodeUnicode, encodingOf } from './text-files.ts';
 import { withReader } from './routed-reads.ts';
 
@@ -72,10 +73,12 @@ export class ImportTrace {
   readonly #theirs = new Map<string, Traced>();
   readonly #addresses = new Map<string, string>();
   readonly #found: (path: string) => void;
+  readonly #data: DataImports;
 
   /** `found` gets the path of each module, and the paths at which a missing one could appear. */
-  constructor(url: string, found: (path: string) => void) {
+  constructor(url: string, found: (path: string) => void, data: DataImports) {
     this.#found = found;
+    this.#data = data;
     this.isFirst = !lastTraced.has(url);
     this.entry = this.#add(url);
   }
@@ -98,7 +101,8 @@ export class ImportTrace {
       );
     }
     parent.imports.set(specifier, url);
-    return url.startsWith(OURS) ? imported : { ...imported, url: this.#addresses.get(url) ?? this.#add(url) };
+    if (url.startsWith(OURS)) return imported;
+    return { ...this.#data.marked(imported, specifier, context), url: this.#addresses.get(url) ?? this.#add(url) };
   };
 
   readonly load: LoadHookSync = (address, context, next) =>
@@ -106,6 +110,11 @@ export class ImportTrace {
       const url = withoutSave(address);
       const source = this.#theirs.get(url);
       if (source === undefined) return next(address, context);
+      const data = this.#data.load(url, context);
+      if (data !== undefined) {
+        lastTraced.set(url, Object.assign(source, data.kept));
+        return data.loaded;
+      }
       const bytes = readFileSync(fileURLToPath(url));
       // Node takes UTF-8 alone, and some editors and shells of Windows save UTF-16.
       const isForeign = /\.[cm]?[jt]s$/.test(url) && encodingOf(bytes) !== 'utf-8';

@@ -3,6 +3,7 @@
 // `host/code/world-file` reads a studio's features out of one. Its code runs when it is loaded.
 import { realpathSync, statSync } from 'node:fs';
 import { createRequire, registerHooks } from 'node:module';
+import { dirname } from 'node:path';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { API_LEVEL, enterApiLevel } from '../../base/api-level.ts';
@@ -63,7 +64,9 @@ export async function loadModule(file: string, absent: string, options: LoadOpti
 
 async function loadTraced(path: string, options: LoadOptions): Promise<LoadedModule> {
   const { apiLevel = API_LEVEL, found = () => {} } = options;
-  const trace = new ImportTrace(pathToFileURL(path).href, found);
+  // Nodes run kept code, so they never need the CSV parser.
+  const { DataImports } = await import('./data-imports.ts');
+  const trace = new ImportTrace(pathToFileURL(path).href, found, new DataImports(dirname(path)));
   const recorder = new ReadRecorder(found);
   const hooks = registerHooks({ resolve: trace.resolve, load: trace.load });
   const leaveLevel = enterApiLevel(apiLevel);

@@ -3,7 +3,7 @@
 // `bluemarble dev` uses all of it. The project needs neither a compiler nor tests.
 import { spawn } from 'node:child_process';
 import { existsSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
-import { dirname, join, parse, relative } from 'node:path';
+import { dirname, extname, join, parse, relative } from 'node:path';
 import { tmpdir } from 'node:os';
 
 const NAME = 'question.mts';
@@ -21,6 +21,8 @@ const COMPILER = 'node_modules/typescript/bin/tsc';
 const SETTINGS = 'tsconfig.json';
 /** Of a project that is full of errors, the first tell enough. */
 const LINES_MAX = 20;
+/** With this option of Node, tests can import data files. Sources and builds have different endings. */
+export const WITH_DATA_IMPORTS: string = `--import=${new URL(`register${extname(import.meta.url)}`, import.meta.url).href}`;
 
 export interface TypeCheck {
   /** A line for each error, with its file and place. Empty where there are none, or no compiler. */
@@ -103,7 +105,7 @@ function isTestedByUs(manifest: string): boolean {
 
 function runTests(folder: string): Promise<TestsOfProject> {
   // The pattern must not contain the folder: in a name such as `game [v2]`, the brackets would match nothing.
-  const words = [...process.execArgv, '--test', '--test-reporter=spec', '**/*.test.?(c|m)[jt]s'];
+  const words = [...process.execArgv, WITH_DATA_IMPORTS, '--test', '--test-reporter=spec', '**/*.test.?(c|m)[jt]s'];
   // A runner of tests that runs us would be told of these instead.
   const { NODE_TEST_CONTEXT: _, ...env } = process.env;
   const child = spawn(process.execPath, words, {

@@ -2,8 +2,9 @@
 //
 // `listed-players.ts` looks the entries up. A list has one player per line, or is a table whose heading names the
 // players' column. The reader never guesses: a wrong guess pays the wrong player. It's pure.
-import { filledIn, type Row, tablesIn } from '../../../adapters/csv/tables.ts';
+import { tablesIn } from '../../../adapters/csv/tables.ts';
 import { InvalidInputError } from '../../../base/errors.ts';
+import { chooseSheet, filledIn, headingKey, isSumLabel, type Row, rowsUnder, shapeFault } from '../../../base/sheet.ts';
 import { plainText } from '../../lines.ts';
 
 /** Says how to read a cell of digits: as a player's number, as a name, or as whichever fits. */
@@ -27,7 +28,6 @@ const VAGUE: ReadonlyMap<string, Digits> = new Map([
   ['id', 'number'],
   ['number', 'number'],
 ]);
-const SUM = /^(?:(?:grand |sub)?totals?|sum|summe|gesamt):?$/i;
 const HEADINGS_SHOWN_MAX = 10;
 
 export interface Entry {
@@ -48,31 +48,18 @@ export interface PlayerList {
 /** `column` is a heading that the operator has named. Throws `InvalidInputError` with the line and the fix. */
 export function playersInFile(text: string, column?: string): PlayerList {
   const isHeading = (cell: string): boolean =>
-    column === undefined ? CLEAR.has(keyOf(cell)) || VAGUE.has(keyOf(cell)) : keyOf(cell) === keyOf(column);
-  const tables = tablesIn(text).map((table) => {
-    const head = table.rows.find(({ cells }) => cells.some(isHeading));
-    const width = table.rows.reduce((most, { cells }) => Math.max(most, cells.length), 0);
-    return { ...table, head, width, line: head?.line ?? Number.MAX_SAFE_INTEGER };
-  });
-  // The right delimiter finds a heading earliest, and splits it into the most cells. On a tie, the widest reading wins,
-  // because it exposes stray cells.
-  const [table] = tables.toSorted(
-    (a, b) => a.line - b.line || filledIn(b.head).length - filledIn(a.head).length || b.width - a.width,
-  );
-  if (table?.fault !== undefined) throw new InvalidInputError(table.fault);
-  const { rows = [], head } = table ?? {};
+    column === undefined
+      ? CLEAR.has(headingKey(cell)) || VAGUE.has(headingKey(cell))
+      : headingKey(cell) === headingKey(column);
+  const { rows, head, fault } = chooseSheet(tablesIn(text), ({ cells }) => cells.some(isHeading));
+  if (fault !== undefined) throw new InvalidInputError(fault);
   if (head !== undefined) return listUnder(head, column === undefined ? columnIn(head) : only(head, column), rows);
   if (column === undefined) return plainList(rows);
   throw new InvalidInputError(`no column has the heading "${plainText(column)}". Correct --column`);
 }
 
-/** `Player ID`, `player_id` and `playerId` are the same heading. */
-function keyOf(heading: string): string {
-  return heading.toLowerCase().replaceAll(/[\s_:-]/g, '');
-}
-
 function columnIn(head: Row): number {
-  const keys = head.cells.map(keyOf);
+  const keys = head.cells.map(headingKey);
   const clear = [...CLEAR.keys()].find((key) => keys.includes(key));
   if (clear !== undefined) return only(head, clear);
   const [vague = '', ...others] = keys.filter((key) => VAGUE.has(key));
@@ -85,35 +72,28 @@ function columnIn(head: Row): number {
 }
 
 function only({ line, cells }: Row, heading: string): number {
-  const keys = cells.map(keyOf);
-  const place = keys.indexOf(keyOf(heading));
-  if (place === keys.lastIndexOf(keyOf(heading))) return place;
+  const keys = cells.map(headingKey);
+  const place = keys.indexOf(headingKey(heading));
+  if (place === keys.lastIndexOf(headingKey(heading))) return place;
   throw new InvalidInputError(`line ${line} has two columns "${plainText(cells[place] ?? '')}". Rename one of them`);
 }
 
 function listUnder(head: Row, column: number, rows: readonly Row[]): PlayerList {
   const entryOf = ({ line, cells }: Row): Entry => ({ line, text: cells[column] ?? '' });
-  const [heading, isTable] = [entryOf(head), filledIn(head).length > 1];
-  // Joined exports and printed pages repeat the heading.
-  const body = rows.filter((row) => row.line > head.line && !(isTable && row.cells.join() === head.cells.join()));
+  const [heading, body] = [entryOf(head), rowsUnder(head, rows)];
   for (const row of body) {
-    const fault = faultOf(row, head, column);
+    const fault = shapeFault(row, head) ?? faultOf(row, head, column);
     if (fault !== undefined) throw new InvalidInputError(`line ${row.line} (${shown(row)}) ${fault}`);
   }
   const titles = rows.filter(({ line }) => line < head.line).map(entryOf);
-  const digits = CLEAR.get(keyOf(heading.text)) ?? VAGUE.get(keyOf(heading.text)) ?? 'either';
+  const digits = CLEAR.get(headingKey(heading.text)) ?? VAGUE.get(headingKey(heading.text)) ?? 'either';
   return { entries: body.map(entryOf), digits, heading, titles: titles.filter(({ text }) => text !== '') };
 }
 
 function faultOf({ cells }: Row, head: Row, column: number): string | undefined {
   const [text = '', heading = ''] = [cells[column], head.cells[column]];
-  const columns = head.cells.findLastIndex((cell) => cell !== '') + 1;
-  if (cells.slice(columns).some((cell) => cell !== '')) {
-    return 'has more cells than the heading. Give each column a heading, and put cells with separators in quotes';
-  }
-  if (cells.length === 1 && columns > 1) return 'is no row of the table. Delete it, or add its other cells';
   if (text === '') return 'names no player. Fill it in, or delete the line';
-  if (text === heading || SUM.test(text)) {
+  if (text === heading || isSumLabel(text)) {
     return "looks like a heading or a sum. Delete the line, or write the player's number, such as #12";
   }
   return undefined;

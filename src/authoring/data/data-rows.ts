@@ -1,0 +1,60 @@
+// Designers' data as rules have it: frozen rows, found by key and by index.
+//
+// `data-table.ts` describes it to the compiler. The rows are part of the code, so no log or snapshot has them.
+import { InvalidInputError } from '../../base/errors.ts';
+import type { Columns } from '../../wire/columns.ts';
+import { RowKey } from '../../world/tables/compound-key.ts';
+import { type DataRow, namesWith } from './checked-rows.ts';
+
+const NONE: readonly DataRow[] = Object.freeze([]);
+
+export class DataRows {
+  readonly columns: Columns;
+  readonly count: number;
+  readonly #rows: readonly DataRow[];
+  readonly #keys: readonly string[];
+  readonly #key: RowKey;
+  readonly #byKey: ReadonlyMap<unknown, DataRow>;
+  readonly #indexes = new Map<string, ReadonlyMap<unknown, readonly DataRow[]>>();
+
+  constructor(rows: readonly DataRow[], columns: Columns) {
+    this.columns = columns;
+    this.count = rows.length;
+    this.#rows = rows;
+    this.#keys = namesWith(columns, 'key');
+    this.#key = new RowKey(this.#keys);
+    const indexed = namesWith(columns, 'index');
+    const nested = [...this.#keys, ...indexed].find((name) => rows.some((row) => row[name] instanceof Object));
+    if (nested !== undefined) {
+      throw new InvalidInputError(`"${nested}" has lists or objects, so it can't be a key or an index of a dataTable`);
+    }
+    this.#byKey = new Map(rows.map((row) => [this.#key.of(row), row]));
+    for (const name of indexed) {
+      const groups = Map.groupBy(rows, (row) => row[name]);
+      for (const group of groups.values()) Object.freeze(group);
+      this.#indexes.set(name, groups);
+    }
+    Object.freeze(this);
+  }
+
+  get(key: unknown): DataRow | undefined {
+    if (this.#keys.length === 1) return this.#byKey.get(key);
+    if (this.#keys.length === 0) throw new InvalidInputError('this dataTable has no key: write .key behind a column');
+    if (typeof key === 'object' && key !== null) return this.#byKey.get(this.#key.of(key as DataRow));
+    throw new InvalidInputError(`this dataTable has several key columns: write get({ ${this.#keys.join(', ')} })`);
+  }
+
+  all(): readonly DataRow[] {
+    return this.#rows;
+  }
+
+  by(column: string, value: unknown): readonly DataRow[] {
+    const index = this.#indexes.get(column);
+    if (index === undefined) throw new InvalidInputError(`"${column}" has no index: write .index behind the column`);
+    return index.get(value) ?? NONE;
+  }
+
+  [Symbol.iterator](): Iterator<DataRow> {
+    return this.#rows[Symbol.iterator]();
+  }
+}

@@ -1,0 +1,64 @@
+// `dataTable`: designers' data from a CSV or JSON file, as a typed table that rules can only read.
+//
+// A world file calls it while it loads, so a bad cell fails the load and the world keeps its code. A replay calls it
+// again. So a change in this folder that refuses accepted data, or reads it differently, needs an API level.
+import type { CsvCells, CsvFile } from '../../base/data-file.ts';
+import { InvalidInputError } from '../../base/errors.ts';
+import type { Columns, Named, ValueOf } from '../../wire/columns.ts';
+import { type Impossible, type KeyOf, mustBeColumns } from '../table.ts';
+import type { DecimalMark } from './cell-numbers.ts';
+import { checkedRows } from './checked-rows.ts';
+import { csvRows } from './csv-rows.ts';
+import { DataRows } from './data-rows.ts';
+import type { GivenRows } from './given-rows.ts';
+import { jsonRows } from './json-rows.ts';
+
+/** A read-only table of designers' data. `dataTable()` makes one. Its rows keep the order of the file. */
+export interface DataTable<Row = unknown, Key = never, Found = never> extends Iterable<Readonly<Row>> {
+  /** The table's columns, by name. */
+  readonly columns: Columns;
+  /** The number of rows. */
+  readonly count: number;
+  /** Returns the row with this key, or `undefined`. With several key columns, pass an object with all of them. */
+  readonly get: [Key] extends [never]
+    ? Impossible<'this table has no key: write .key behind a column'>
+    : (key: KeyOf<Row, Key>) => Readonly<Row> | undefined;
+  /** Returns all rows. */
+  all(): readonly Readonly<Row>[];
+  /** Returns the rows that have `value` in a column with `.index` or `.unique`. */
+  by<Name extends Found & keyof Row>(column: Name, value: Row[Name]): readonly Readonly<Row>[];
+}
+
+/** The options of `dataTable`. */
+export interface DataOptions {
+  /** Decides whether `1,200` is 1200 or 1.2. Without it, the file's other numbers must show the mark. */
+  readonly decimalMark?: DecimalMark;
+}
+
+/**
+ * Makes a read-only table from an imported CSV file, or from a list of objects such as an imported JSON file. Throws
+ * `InvalidInputError` with the file, line and column of each bad cell.
+ */
+export function dataTable<C extends Columns>(
+  rows: CsvFile | readonly object[],
+  columns: C,
+  options?: DataOptions,
+): DataTable<{ [Name in keyof C]: ValueOf<C[Name]> }, Named<C, 'key'>, Named<C, 'index'>> {
+  if (Object.keys(mustBeColumns(columns)).length === 0) {
+    throw new InvalidInputError('dataTable needs columns, such as { kind: t.text(32).key, price: t.int }');
+  }
+  const { decimalMark, ...unknown } = options ?? {};
+  if (Object.keys(unknown).length > 0 || ![undefined, '.', ','].includes(decimalMark)) {
+    throw new InvalidInputError("dataTable has one option: { decimalMark: '.' } or { decimalMark: ',' }");
+  }
+  return new DataRows(checkedRows(givenIn(rows, columns), columns, decimalMark), columns) as never;
+}
+
+function givenIn(rows: unknown, columns: Columns): GivenRows {
+  if (Array.isArray(rows)) return jsonRows(rows, columns);
+  const fields: Readonly<Record<string, unknown>> = typeof rows === 'object' ? { ...rows } : {};
+  if (fields['kind'] === 'csv' && Array.isArray(fields['readings'])) return csvRows(rows as CsvCells, columns);
+  const list = Object.keys(fields).find((name) => Array.isArray(fields[name]));
+  const advice = list === undefined ? "Write import rows from './items.csv'" : `Pass the list in its field "${list}"`;
+  throw new InvalidInputError(`dataTable takes an imported CSV file, or a list of objects. ${advice}.`);
+}

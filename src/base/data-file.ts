@@ -1,0 +1,26 @@
+// What an import of a data file hands to `dataTable`.
+//
+// `adapters/node/data-imports.ts` makes these values. Worlds keep them with their code, so their shape can only grow.
+import type { Sheet } from './sheet.ts';
+
+/** The default export of a `.csv` or `.tsv` file. Pass it to `dataTable`. */
+export interface CsvFile {
+  readonly kind: 'csv';
+  /** The file's path, for messages. */
+  readonly file: string;
+}
+
+export interface CsvCells extends CsvFile {
+  /** One for each delimiter that the file may have. Only the table's columns show which is right. */
+  readonly readings: readonly Sheet[];
+}
+
+/** Lists from a JSON file have a `JsonOrigin` under this hidden key. Kept code has none, so use it for messages only. */
+export const JSON_ORIGIN: unique symbol = Symbol.for('bluemarble.json-origin');
+
+export interface JsonOrigin {
+  /** Returns the file, line and column of a row, or of one of its fields. */
+  placeOf(row: number, field?: string): string;
+  /** Returns a field that the row has twice. `JSON.parse` silently takes the last. */
+  repeatedIn(row: number): string | undefined;
+}

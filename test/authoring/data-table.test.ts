@@ -1,0 +1,126 @@
+// `dataTable` gives the same rows however a spreadsheet saved them, and names the place of each mistake.
+import assert from 'node:assert/strict';
+import test from 'node:test';
+import { tablesIn } from '../../src/adapters/csv/tables.ts';
+import { parseWithOrigins } from '../../src/adapters/json/json-origins.ts';
+import type { CsvCells } from '../../src/base/data-file.ts';
+import { type Column, type DataOptions, dataTable, decimal, t } from '../../src/index.ts';
+
+const COLUMNS = { kind: t.text(32).key, maxHp: t.int, speed: decimal(), isBoss: t.flag.default(false) };
+const ROWS = [
+  { kind: 'rat', maxHp: 20, speed: 1.5, isBoss: false },
+  { kind: 'king, old', maxHp: 1200, speed: 2, isBoss: true },
+];
+const HEAD = 'kind,maxHp,speed,isBoss\n';
+
+const csv = (text: string): CsvCells => ({ kind: 'csv', file: 'a.csv', readings: tablesIn(text) });
+const json = (text: string) => parseWithOrigins(text, 'a.json') as readonly object[];
+
+function valueOf<Value>(cell: string, value: Column<Value, never>, options?: DataOptions): unknown {
+  return dataTable(csv(`id\tvalue\n1\t"${cell.replaceAll('"', '""')}"`), { value }, options).all()[0]?.value;
+}
+
+for (const [how, text] of Object.entries({
+  'with commas': `${HEAD}rat,20,1.5,\n"king, old",1200,2,TRUE\n`,
+  'by a German Excel': 'Kind;Max HP;Speed;Is boss\r\nrat;20;1,5;FALSCH\r\nking, old;1.200;2,00;WAHR\r\n',
+  'by Google Sheets with decimal commas': `${HEAD}rat,20,"1,5",no\n"king, old",1 200,2,yes`,
+  'with a title, empty rows and notes':
+    'Speed,,,,\n,,,,\n IS_BOSS , kind,note,speed,max-hp\n,rat,small,1.5,20\n\nx,"king, old",,2,"1,200"\n,,,,\n',
+  'with tabs and a repeated heading': `${HEAD}rat,20,1.5\n${HEAD}`.replaceAll(',', '\t') + 'king, old\t1200\t2\t1',
+})) {
+  test(`a sheet that was saved ${how} gives the same rows`, () => {
+    assert.deepEqual(dataTable(csv(text), COLUMNS).all(), ROWS);
+  });
+}
+
+for (const [what, text, message] of [
+  ['a bad cell', `${HEAD}"two\nlines",1,1,\nrat,2O,1,`, /^a\.csv, line 4, column B: maxHp is "2O", but it must be a n/],
+  ['a fraction in a whole number', `${HEAD}rat,1.5,1,`, /line 2, column B: .* must be an integer/],
+  ['an empty cell without a default', `${HEAD}rat,,1,`, /column B: maxHp is empty, but it needs a value/],
+  ['an empty key', `${HEAD},1,1,`, /column A: kind is empty/],
+  ['a number with two readings', `${HEAD}rat,"1,200",1,`, /can mean 1200 or 1\.2\. .*decimalMark/],
+  [
+    'a key that is there twice',
+    `${HEAD}rat,1,1,\nrat,2,2,`,
+    /line 3, column A: kind "rat" is already in a\.csv, line 2/,
+  ],
+  ['a misspelled optional heading', 'kind,maxHp,speed,isBos\nrat,1,1,x', /line 1: the heading lacks isBoss.*isBos/],
+  ['a heading that is there twice', 'kind,maxHp,speed,isBoss,Speed\n', /columns C and E are both called speed/],
+  ['an unquoted decimal comma', `${HEAD}rat,1,1,0,0`, /line 2: the row has more cells/],
+  ['a row of totals', `${HEAD}rat,1,1,\nTotal,1,1,`, /line 3: the row looks like a sum/],
+  ['a row that was sorted above the heading', `bat,1,1,\n${HEAD}rat,1,1,`, /line 1 looks like a row of the table/],
+  ["a formula's error", `${HEAD}#REF!,1,1,`, /column A: .* a formula's error/],
+  ['an open quote', `${HEAD}rat,1,1,\n"bat,1,1,\n`, /^a\.csv, line 3 has a quote/],
+  ['an empty file', '', /^a\.csv has no heading/],
+  ['many mistakes', HEAD + 'rat,x,1,\n'.repeat(50), /^(?:a\.csv, line \d+.*\n){10}The file has more mistakes\.$/],
+] as const) {
+  test(`a sheet with ${what} is refused`, () => {
+    assert.throws(() => dataTable(csv(text), COLUMNS), { name: 'InvalidInputError', message });
+  });
+}
+
+test('cells are read as their columns say', () => {
+  assert.equal(valueOf('1,200', t.int, { decimalMark: '.' }), 1200);
+  assert.equal(valueOf('1,200', decimal(), { decimalMark: ',' }), 1.2);
+  assert.equal(valueOf('0,125', decimal()), 0.125);
+  assert.equal(valueOf('\u22121.234.567', t.int(-9_999_999)), -1_234_567);
+  assert.equal(valueOf('007', t.text(8)), '007');
+  assert.equal(valueOf('Weapon', t.word('weapon', 'armor')), 'weapon');
+  assert.deepEqual(valueOf('axe, rope', t.list(t.slug(8), 4)), ['axe', 'rope']);
+  assert.deepEqual(valueOf('1,5 | 2', t.list(decimal(), 4)), [1.5, 2]);
+  assert.throws(() => valueOf('1,5', t.list(decimal(), 4)), /Write \| between/);
+  assert.deepEqual(valueOf('{"gold": 5}', t.object({ gold: t.int })), { gold: 5 });
+  assert.throws(() => valueOf('25%', decimal()), /percent sign/);
+  assert.throws(() => valueOf('maybe', t.flag), /true or false/);
+});
+
+test('a time is read in ISO form only, because other forms have several readings', () => {
+  const timeOf = (cell: string) => dataTable([{ at: cell }], { at: t.time }).all()[0]?.at;
+  for (const time of ['2028-02-29', '2027-12-31T23:59:59.250Z', '2100-03-01T06:30-05:30']) {
+    assert.equal(timeOf(time), Date.parse(time));
+  }
+  assert.equal(timeOf('2027-03-31 18:00'), Date.parse('2027-03-31T18:00Z'));
+  for (const cell of ['01/02/2027', '2027-02-29', '2027-13-01', '46400']) assert.throws(() => timeOf(cell), /a date/);
+});
+
+test('rows are found by key and by index, in the order of the file, and no rule can change them', () => {
+  const loot = dataTable(csv('monster,kind,Odds,tags\nrat,tail,9,a|b\nbat,wing,5,\nrat,axe,1,'), {
+    monster: t.text(8).key.index,
+    kind: t.text(8).key,
+    chance: t.int.was('odds'),
+    tags: t.list(t.text(8), 2),
+  });
+  const chance: number | undefined = loot.get({ monster: 'rat', kind: 'axe' })?.chance;
+  assert.deepEqual([chance, loot.get({ monster: 'bat', kind: 'axe' }), loot.count], [1, undefined, 3]);
+  const ofRat = loot.by('monster', 'rat');
+  assert.deepEqual([ofRat.map(({ kind }) => kind), loot.by('monster', 'cat')], [['tail', 'axe'], []]);
+  assert.ok([loot.all(), ofRat, ...loot, ofRat[0]?.tags].every(Object.isFrozen));
+  // @ts-expect-error The column has no index.
+  assert.throws(() => loot.by('chance', 1), /write \.index/);
+  // @ts-expect-error The key has two columns.
+  assert.throws(() => loot.get('rat'), /write get\(\{ monster, kind \}\)/);
+});
+
+test('JSON gives the same rows, and its mistakes have a line and a column', () => {
+  const rows = (last: string) => json(`[\n{ "kind": "rat", "max_hp": "20", "speed": 1.5, "icon": 3 },\n${last}\n]`);
+  const king = '"kind": "king, old", "maxHp": 1200, "speed": 2';
+  assert.deepEqual(dataTable(rows(`{ ${king}, "isBoss": true }`), COLUMNS).all(), ROWS);
+  for (const [last, message] of [
+    ['{ "kind": "bat", "maxHp": -1, "speed": 1 }', /^a\.json, line 3, column 27: maxHp is -1, but/],
+    ['  { "kind": "bat", "speed": 1 }', /^a\.json, line 3, column 3: maxHp is missing/],
+    [`{ ${king}, "isBos": true }`, /line 3, column 1: the row has "isBos", but no "isBoss"/],
+    [`{ ${king}, "speed": 3 }`, /line 3, column 1: the row has "speed" twice/],
+    [`{ ${king} },`, /^a\.json, line 4, column 1: JSON needs a value here.*trailing commas/],
+    ["{ 'kind': 1 }", /^a\.json, line 3, column 3: JSON needs a name in double quotes/],
+    ['null', /line 3, column 1: the row must be an object/],
+  ] as const) {
+    assert.throws(() => dataTable(rows(last), COLUMNS), { message });
+  }
+});
+
+test('wrong use gets a sentence, because Node checks no types', () => {
+  assert.throws(() => dataTable('items.csv' as never, COLUMNS), /Write import rows from/);
+  assert.throws(() => dataTable({ items: [] } as never, COLUMNS), /the list in its field "items"/);
+  assert.throws(() => dataTable([], { price: 5 } as never), /"price" is no column/);
+  assert.throws(() => dataTable([], COLUMNS, { decimal: ',' } as never), /has one option/);
+});
