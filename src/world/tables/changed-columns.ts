@@ -4,9 +4,10 @@
 // (`coming-indexes.ts`).
 import { type Form, formOf, type Schema } from '../../wire/schema.ts';
 import { type Column, columnsOf, deepFrozen, valueIn } from './row-form.ts';
-import { compoundKey } from './compound-key.ts';
+import { compoundKey, indexedValue } from './compound-key.ts';
 import { type Convert, required } from './inner-values.ts';
-import { type Fields, keyName, keysOf, type Plan } from './plan.ts';
+import { compoundName, compoundsOf, type Fields, keyName, keysOf, type Plan } from './plan.ts';
+import type { Value } from './slots.ts';
 
 export interface ChangedColumn extends Column {
   /** The column that has its values so far; `undefined` for a new one, which has `initial` in every row. */
@@ -17,6 +18,8 @@ export interface ChangedColumn extends Column {
   readonly fits: 'all' | 'some' | 'other';
   /** Of a key that is made of several columns: those that have its values so far. */
   readonly parts?: readonly string[];
+  /** The columns of a compound index, if this stands for one. */
+  readonly combined?: readonly ChangedColumn[];
   /** Turns a former value into one of this column, where the fields of its objects change. */
   readonly convert?: Convert;
   /** Equal for equal conversions of the same column. */
@@ -55,14 +58,33 @@ export function columnsFrom(
 }
 
 /** The value that a former row has in a column of the new plan. */
-export function valueOf({ source, initial, parts, convert }: ChangedColumn, row: AnyRow): unknown {
+export function valueOf({ source, initial, parts, combined, convert }: ChangedColumn, row: AnyRow): unknown {
+  if (combined !== undefined) return indexedValue(combined.map((column) => valueOf(column, row) as Value));
   if (parts !== undefined) return compoundKey(row, parts);
   if (source === undefined) return initial;
   return convert === undefined ? row[source] : convert(row[source]);
 }
 
+/** Returns all that an index can be on: the columns, a key of several columns, and the compound indexes. */
+export function indexable(columns: readonly ChangedColumn[], plan: Plan<Fields>): readonly ChangedColumn[] {
+  const compounds = [...compoundsOf(plan)].map(([name, names]): ChangedColumn => {
+    const combined = names.flatMap((each) => columns.filter((column) => column.name === each));
+    const sources = combined.flatMap(({ source }) => source ?? []);
+    return {
+      ...(combined[0] as ChangedColumn),
+      name,
+      source: sources.length === names.length ? compoundName(sources) : undefined,
+      // With a new column, this tells two prepared indexes apart.
+      initial: combined.map(({ source, initial }) => [source, initial]),
+      fits: 'all',
+      combined,
+    };
+  });
+  return [...withKey(columns, plan), ...compounds];
+}
+
 /** The columns, and behind them the key if several of them make it. */
-export function withKey(columns: readonly ChangedColumn[], plan: Plan<Fields>): readonly ChangedColumn[] {
+function withKey(columns: readonly ChangedColumn[], plan: Plan<Fields>): readonly ChangedColumn[] {
   const keys = keysOf(plan).flatMap((name) => columns.filter((column) => column.name === name));
   const [first] = keys;
   if (first === undefined || keys.length === 1) return columns;

@@ -4,7 +4,7 @@
 // a copy that had no time for it does the rest in the entry that changes them. Both come to the same: what stands here depends on
 // the rows alone. Rows in slots below `#built` are in it, and each change of them is heard of; the others follow.
 import { encodeExactly } from '../../wire/schema.ts';
-import { type ChangedColumn, valueOf, withKey } from './changed-columns.ts';
+import { type ChangedColumn, indexable, valueOf } from './changed-columns.ts';
 import { ComingMany, type ComingManyPlan } from './coming-many.ts';
 import { OrderedIndex } from './ordered-index.ts';
 import { type Fields, keyName, ordersOf, type Plan } from './plan.ts';
@@ -58,7 +58,7 @@ export class ComingIndexes {
   constructor({ plan, columns, has, isOrdered, many }: ComingPlan, rows: RowSlots) {
     this.#rows = rows;
     const { unique = [], by = [], timer } = plan;
-    const all = withKey(columns, plan);
+    const all = indexable(columns, plan);
     for (const column of all) {
       const { name } = column;
       const from = column.source ?? JSON.stringify(column.initial);

@@ -13,6 +13,8 @@ const MINUS: readonly string[] = startsOf('!');
 const END = '\u0000';
 /** Within a text, and after it in the order. */
 const INNER_END = '\u0000\uffff';
+/** Sorts after the first character of every part, and before the second one of `INNER_END`. */
+const BEHIND_MARKS = '~';
 
 /** The key of rows, whatever it is made of. */
 export class RowKey {
@@ -38,6 +40,22 @@ export function compoundKey(row: Readonly<Record<string, unknown>>, columns: rea
   let key = '';
   for (let at = 0; at < columns.length; at++) key += partOf(row[columns[at] as string] as Value);
   return key;
+}
+
+/** Joins values as a compound index sorts them. The text of the first few values is a prefix of the text of all. */
+export function compoundValue(values: readonly Value[]): string {
+  // A joined text is flat. One from `+=` is a tree of its parts, which the index would keep.
+  return values.map(partOf).join('');
+}
+
+/** Returns a row's value in a compound index. A row with `null` in one of the columns isn't in the index. */
+export function indexedValue(values: readonly Value[]): string | null {
+  return values.includes(null) ? null : compoundValue(values);
+}
+
+/** Returns a text that sorts after all values with these leading values, and before all later ones. */
+export function behindPrefix(prefix: string): string {
+  return prefix + BEHIND_MARKS;
 }
 
 function partOf(value: Value): string {

@@ -1,6 +1,7 @@
 // An index in the order of a value, equal values by key: sorted runs, each of a bounded length.
 //
 // Texts are compared by UTF-16 units, never by a locale. Rows without a value, `null`, are not in it.
+import { RunCounts } from './run-counts.ts';
 import type { Value } from './slots.ts';
 
 const RUN_MAX = 512;
@@ -21,6 +22,8 @@ export interface Bounds {
   readonly afterKey?: Value | undefined;
   /** Less than this value. */
   readonly below?: Value | undefined;
+  /** Skips so many rows at the start. */
+  readonly offset?: number | undefined;
   readonly max?: number | undefined;
   /** From the highest value down. */
   readonly isDescending?: boolean | undefined;
@@ -35,6 +38,8 @@ interface IndexPosition {
 export class OrderedIndex {
   #runs: Run[] = [];
   #snapshots = 0;
+  /** Absent until somebody counts rows, and again whenever the list of runs changes. */
+  #counts: RunCounts | undefined;
 
   get size(): number {
     return this.#runs.reduce((sum, { slots }) => sum + slots.length, 0);
@@ -42,7 +47,10 @@ export class OrderedIndex {
 
   add(value: Value, key: Value, slot: number): void {
     if (value === null) return;
-    if (this.#runs.length === 0) this.#runs.push({ since: this.#snapshots, values: [], keys: [], slots: [] });
+    if (this.#runs.length === 0) {
+      this.#runs.push({ since: this.#snapshots, values: [], keys: [], slots: [] });
+      this.#counts = undefined;
+    }
     if (this.#append(value, key, slot)) return;
     const place = Math.min(this.#runOf(value, key), this.#runs.length - 1);
     const run = this.#writable(place);
@@ -50,7 +58,9 @@ export class OrderedIndex {
     run.values.splice(at, 0, value);
     run.keys.splice(at, 0, key);
     run.slots.splice(at, 0, slot);
+    this.#counts?.add(place, 1);
     if (run.slots.length <= RUN_MAX) return;
+    this.#counts = undefined;
     // New values mostly come last: then the run before stays full.
     const from = at === RUN_MAX && place === this.#runs.length - 1 ? RUN_MAX : RUN_MAX >> 1;
     const [values, keys, slots] = [run.values.splice(from), run.keys.splice(from), run.slots.splice(from)];
@@ -66,6 +76,7 @@ export class OrderedIndex {
     values.push(value);
     keys.push(key);
     slots.push(slot);
+    this.#counts?.add(this.#runs.length - 1, 1);
     return true;
   }
 
@@ -77,11 +88,21 @@ export class OrderedIndex {
     run.values.splice(at, 1);
     run.keys.splice(at, 1);
     run.slots.splice(at, 1);
-    if (run.slots.length === 0) this.#runs.splice(place, 1);
+    this.#counts?.add(place, -1);
+    if (run.slots.length > 0) return;
+    this.#runs.splice(place, 1);
+    this.#counts = undefined;
   }
 
   clear(): void {
     this.#runs = [];
+    this.#counts = undefined;
+  }
+
+  /** Counts the rows with a lower value, and those with this value and a lower key. Without a value it counts all. */
+  countBefore(value: Value | undefined, key?: Value): number {
+    const run = value === undefined ? this.#runs.length : this.#runOf(value, key);
+    return this.#counted().before(run) + (value === undefined ? 0 : placeIn(this.#runs[run], value, key));
   }
 
   first(): { readonly value: Value; readonly slot: number } | undefined {
@@ -105,9 +126,11 @@ export class OrderedIndex {
   }
 
   /** The slots within the bounds, in their order. */
-  read({ from, afterKey, below, max = Infinity, isDescending = false }: Bounds): number[] {
-    const first = from === undefined ? { run: 0, at: 0 } : this.#placeOf(from, afterKey);
-    const last = below === undefined ? { run: this.#runs.length, at: 0 } : this.#placeOf(below);
+  read({ from, afterKey, below, offset = 0, max = Infinity, isDescending = false }: Bounds): number[] {
+    let first = from === undefined ? { run: 0, at: 0 } : this.#placeOf(from, afterKey);
+    let last = below === undefined ? { run: this.#runs.length, at: 0 } : this.#placeOf(below);
+    if (offset > 0 && isDescending) last = this.#moved(last, -offset);
+    else if (offset > 0) first = this.#moved(first, offset);
     const slots: number[] = [];
     if (isDescending) {
       for (let { run, at } = last; slots.length < max && (run > first.run || (run === first.run && at > first.at));) {
@@ -144,6 +167,16 @@ export class OrderedIndex {
     const at = placeIn(found, value, afterKey);
     const isThere = afterKey !== undefined && found?.values[at] === value && found.keys[at] === afterKey;
     return { run, at: isThere ? at + 1 : at };
+  }
+
+  /** Returns the position that lies so many rows further on. It stops at the ends of the index. */
+  #moved({ run, at }: IndexPosition, rows: number): IndexPosition {
+    const counts = this.#counted();
+    return counts.find(Math.max(0, Math.min(counts.before(run) + at + rows, counts.before(this.#runs.length))));
+  }
+
+  #counted(): RunCounts {
+    return (this.#counts ??= new RunCounts(this.#runs));
   }
 
   /** Values and keys. Nothing may change meanwhile. */

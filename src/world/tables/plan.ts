@@ -37,6 +37,8 @@ export interface Plan<Columns, Key extends keyof Columns = keyof Columns> {
   readonly manyOf?: readonly NameIn<Columns>[];
   /** Rows are read from one value to another; those with `null` are left out. */
   readonly ordered?: readonly NameIn<Columns>[];
+  /** Indexes that sort rows by several columns, by name. Rows with `null` in one of them are left out. */
+  readonly compound?: ReadonlyMap<string, readonly string[]>;
   /**
    * Rows are often read in the order of their keys. Without it a change costs less, and the first to read them so waits until they
    * are sorted: half a second for a million.
@@ -87,8 +89,19 @@ export function keyName(plan: Pick<Plan<Fields>, 'key'>): string {
   return keysOf(plan).join('/');
 }
 
+/** A table keeps a compound index under the names of its columns. So the index survives a change of its own name. */
+export function compoundName(columns: readonly string[]): string {
+  return JSON.stringify(columns);
+}
+
+/** The columns of each compound index, by `compoundName`. */
+export function compoundsOf({ compound }: Plan<Fields>): ReadonlyMap<string, readonly string[]> {
+  return new Map([...(compound?.values() ?? [])].map((columns) => [compoundName(columns), columns]));
+}
+
 /** What rows are ordered by. */
 export function ordersOf(plan: Plan<Fields>): readonly string[] {
   const { ordered = [], isOrdered = false } = plan;
-  return isOrdered ? [...new Set([keyName(plan), ...ordered])] : ordered;
+  const single = isOrdered ? [...new Set([keyName(plan), ...ordered])] : ordered;
+  return plan.compound === undefined ? single : [...single, ...compoundsOf(plan).keys()];
 }

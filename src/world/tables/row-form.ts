@@ -132,6 +132,7 @@ export function columnsOf(plan: Plan<Fields>): readonly Column[] {
     ...unique,
     ...by,
     ...ordered,
+    ...[...(plan.compound?.values() ?? [])].flat(),
     ...(timer === undefined ? [] : [timer.column, timer.of]),
   ]);
   for (const name of indexed) {

@@ -1,12 +1,12 @@
 // All secondary indexes of one table. The table says which row comes, goes or changes; each index takes what concerns it.
 import { InvalidInputError } from '../../base/errors.ts';
-import { type ChangedColumn, withKey } from './changed-columns.ts';
+import { type ChangedColumn, indexable } from './changed-columns.ts';
 import type { ComingIndexes, ComingPlan } from './coming-indexes.ts';
 import { distinct } from './coming-many.ts';
-import { RowKey } from './compound-key.ts';
+import { indexedValue, RowKey } from './compound-key.ts';
 import { HashedIndex } from './hashed-index.ts';
 import { OrderedIndex } from './ordered-index.ts';
-import { type Fields, keyName, keysOf, ordersOf, type Plan } from './plan.ts';
+import { compoundsOf, type Fields, keyName, keysOf, ordersOf, type Plan } from './plan.ts';
 import { RingIndex } from './ring-index.ts';
 import type { Value } from './slots.ts';
 import { ManyIndex, type TurnOf, UniqueIndex, type ValueIndex } from './value-index.ts';
@@ -37,6 +37,8 @@ interface OrderedColumn {
   readonly name: string;
   /** Rows with equal values are in the order of this column, which has each value once; mostly of the key. */
   readonly of: string;
+  /** The columns of a compound index. */
+  readonly parts: readonly string[] | undefined;
   readonly index: OrderedIndex;
 }
 
@@ -69,9 +71,11 @@ export class TableIndexes {
         .filter((name) => !unique.includes(name))
         .map((name) => ({ name, index: given?.value('by', name) ?? new RingIndex(turnOf) })),
     ];
+    const compounds = compoundsOf(plan);
     const inOrderOf = (name: string, of: string): OrderedColumn => ({
       name,
       of,
+      parts: compounds.get(name),
       index: given?.ordered(name, of) ?? new OrderedIndex(),
     });
     const timed = timer === undefined ? [] : [inOrderOf(timer.column, timer.of)];
@@ -98,8 +102,8 @@ export class TableIndexes {
       index.add(row[name] as Value, slot);
     }
     for (let at = 0; at < this.#ordered.length; at++) {
-      const { name, of, index } = this.#ordered[at] as OrderedColumn;
-      index.add(this.#valueOf(row, name), this.#valueOf(row, of), slot);
+      const { name, of, parts, index } = this.#ordered[at] as OrderedColumn;
+      index.add(this.#valueOf(row, name, parts), this.#valueOf(row, of), slot);
     }
     if (many !== NONE) this.#changeMany(slot, NONE, many);
     this.coming?.add(slot, row);
@@ -111,8 +115,8 @@ export class TableIndexes {
       index.remove(row[name] as Value, slot);
     }
     for (let at = 0; at < this.#ordered.length; at++) {
-      const { name, of, index } = this.#ordered[at] as OrderedColumn;
-      index.remove(this.#valueOf(row, name), this.#valueOf(row, of));
+      const { name, of, parts, index } = this.#ordered[at] as OrderedColumn;
+      index.remove(this.#valueOf(row, name, parts), this.#valueOf(row, of));
     }
     if (many !== NONE) this.#changeMany(slot, many, NONE);
     this.coming?.remove(slot, row);
@@ -127,10 +131,11 @@ export class TableIndexes {
       index.add(to[name] as Value, slot);
     }
     for (let at = 0; at < this.#ordered.length; at++) {
-      const { name, of, index } = this.#ordered[at] as OrderedColumn;
-      if (from[name] === to[name] && from[of] === to[of]) continue;
-      index.remove(this.#valueOf(from, name), this.#valueOf(from, of));
-      index.add(this.#valueOf(to, name), this.#valueOf(to, of), slot);
+      const { name, of, parts, index } = this.#ordered[at] as OrderedColumn;
+      const isSame = parts === undefined ? from[name] === to[name] : areSameIn(parts, from, to);
+      if (isSame && from[of] === to[of]) continue;
+      index.remove(this.#valueOf(from, name, parts), this.#valueOf(from, of));
+      index.add(this.#valueOf(to, name, parts), this.#valueOf(to, of), slot);
     }
     this.coming?.remove(slot, from);
     this.coming?.add(slot, to);
@@ -184,7 +189,7 @@ export class TableIndexes {
       const key = this.#key.of(rowIn(slot) as Row);
       index.add(key, key, slot);
     }
-    this.#ordered.push({ name, of: name, index });
+    this.#ordered.push({ name, of: name, parts: undefined, index });
   }
 
   ring(name: string): RingIndex {
@@ -215,7 +220,7 @@ export class TableIndexes {
     { columns, coming }: { readonly columns: readonly ChangedColumn[]; readonly coming: ComingIndexes },
   ): TableIndexes {
     const sourceOf = (name: string): string | undefined =>
-      withKey(columns, plan).find((column) => column.name === name)?.source;
+      indexable(columns, plan).find((column) => column.name === name)?.source;
     const isManySame = this.hasManyOf(plan);
     const built = coming.many?.indexes;
     const next = new TableIndexes(plan, turnOf, {
@@ -252,7 +257,8 @@ export class TableIndexes {
     return this.#ordered.find((column) => column.name === name && column.of === of)?.index;
   }
 
-  #valueOf(row: Row, name: string): Value {
+  #valueOf(row: Row, name: string, parts?: readonly string[]): Value {
+    if (parts !== undefined) return compoundIn(parts, row);
     return name === this.#keyName ? this.#key.of(row) : (row[name] as Value);
   }
 
@@ -275,6 +281,14 @@ export class TableIndexes {
       for (const value of values) index.add(value, slot);
     }
   }
+}
+
+function compoundIn(columns: readonly string[], row: Row): Value {
+  return indexedValue(columns.map((name) => row[name] as Value));
+}
+
+function areSameIn(columns: readonly string[], from: Row, to: Row): boolean {
+  return columns.every((name) => from[name] === to[name]);
 }
 
 function uniqueIndexOf({ isPacked }: Plan<Fields>): ValueIndex {

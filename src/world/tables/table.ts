@@ -213,6 +213,11 @@ export class Table<Row extends object = object, Key extends Value = Value> {
     return this.#indexes.ordered(column).read(bounds).map(this.#rowIn);
   }
 
+  /** Counts the rows that `inOrder` returns before this value and key. Without a value it counts all. */
+  countBefore(column: string, value: Value | undefined, key?: Value): number {
+    return this.#indexes.ordered(column).countBefore(value, key);
+  }
+
   /** The first row by an ordered column. */
   first(column: string): Row | undefined {
     const first = this.#indexes.ordered(column).first();
