@@ -20,6 +20,7 @@ import { createTable, type TablesState } from '../world/tables/of-tables.ts';
 import type { Fields, InnerFields, Plan } from '../world/tables/plan.ts';
 import type { Table as Stored } from '../world/tables/table.ts';
 import { UndoLog } from '../world/tables/undo-log.ts';
+import { mustAllowIndexes } from './compound-indexes.ts';
 import {
   type AgainRow,
   type DueColumn,
@@ -106,6 +107,7 @@ export class TablePlans {
           ]
         : [],
     );
+    for (const { part, table } of this.#of) mustAllowIndexes(`${name}.${part}`, table, plan);
     for (const { at, metres } of plan.due) if (metres === undefined) this.#timeColumn(at);
     const own = (part: string) => ({ name: `${name}.${part}`, ...former(part), told: [], isFrozen: false }) as const;
     const key = text(0, KEY_MAX);
@@ -151,6 +153,7 @@ export class TablePlans {
   }
 
   create(needed: NeededStates): FeatureState {
+    const { apiLevel } = this.#plan;
     const undoLog = new UndoLog();
     const call = new Call();
     const held = this.#recordsGoods ? createHeldTable(this.#name, undoLog) : undefined;
@@ -168,11 +171,13 @@ export class TablePlans {
     const { due, tables: own, hidden, followingOf } = this.#remembered(tables, { undoLog, call, last });
     for (const { part, table, stored } of tables) {
       Object.assign(parts as object, {
-        [part]: new WrittenRows(stored, table.columns, followingOf({ part, table, stored }), this.#plan.apiLevel),
+        [part]: new WrittenRows(stored, table.columns, followingOf({ part, table, stored }), apiLevel),
       });
-      Object.assign(reading as object, { [part]: new ReadRows(stored, 'a query only reads, so make it a command') });
+      Object.assign(reading as object, {
+        [part]: new ReadRows(stored, 'a query only reads, so make it a command', apiLevel),
+      });
       Object.assign(beside as object, {
-        [part]: new ReadRows(stored, `only calls of "${this.#name}" change its tables`),
+        [part]: new ReadRows(stored, `only calls of "${this.#name}" change its tables`, apiLevel),
       });
     }
     for (const [part, each] of Object.entries(this.#plan.parts)) {
@@ -329,7 +334,7 @@ function followingOf(
   };
 }
 
-function tablePlan(name: string, { columns, found }: Table): Plan<Fields> {
+function tablePlan(name: string, { columns, found, compound }: Table): Plan<Fields> {
   const having = (...traits: readonly Trait[]): readonly string[] =>
     Object.keys(columns).filter((each) => traits.some((trait) => columns[each]?.['~column'].traits.includes(trait)));
   const facts = Object.entries(columns).map(([column, { '~column': fact }]) => [column, fact] as const);
@@ -350,6 +355,7 @@ function tablePlan(name: string, { columns, found }: Table): Plan<Fields> {
       ? found
       : { ...found, [NEAR]: (row: Row) => cellsOf(row[place] as Spot | null) }) as Required<Plan<Fields>>['many'],
     ordered: having('index', 'time'),
+    ...(Object.keys(compound).length === 0 ? {} : { compound: new Map(Object.entries(compound)) }),
     isOrdered: true,
     defaults: Object.fromEntries(defaults) as Row,
     was: Object.fromEntries(was) as Readonly<Record<string, string>>,

@@ -5,6 +5,7 @@
 import { CORRECTED_TABLES } from '../base/api-level.ts';
 import { InvalidInputError } from '../base/errors.ts';
 import { mustFitStore, storedKey, valueOfKey } from './merged-columns.ts';
+import { needsRanking, type RangeOptions } from './ranking.ts';
 import { type Finding, nullKeyError, type PartOfRows, type Table } from './table.ts';
 import type { GMap } from '../protocols/crdt/or-map.ts';
 import {
@@ -116,10 +117,13 @@ export class MergedTable {
     return this.newest();
   }
 
-  range(
-    column: string,
-    o: { readonly from?: unknown; readonly below?: unknown; readonly max?: number; readonly descending?: boolean } = {},
-  ): readonly Row[] {
+  /** Code of the first API level has no `rank`. */
+  get rank(): (() => never) | undefined {
+    return this.#isCorrected ? () => this.#refuseRanking() : undefined;
+  }
+
+  range(column: string, o: RangeOptions = {}): readonly Row[] {
+    if (this.#isCorrected && needsRanking(o)) this.#refuseRanking();
     const { from, below, max = Infinity, descending = false } = o;
     const found = this.#inOrder().filter((row) => {
       const value = row[column];
@@ -226,6 +230,12 @@ export class MergedTable {
   get #marks(): PersonalMarks {
     const mark = markOfFields(personalMarks(this.#columns));
     return mark?.kind === 'fields' ? mark.of : {};
+  }
+
+  #refuseRanking(): never {
+    throw new InvalidInputError(
+      `copies of ${this.#name} keep no rows in order, so they have no rank, where, offset or around: make the feature linearizable or regional`,
+    );
   }
 
   #changing(): Changer {

@@ -18,6 +18,7 @@ import type { PartChange } from '../wire/live-queries.ts';
 import { ERASE_PLAYER, erasePlayer, FIND_PERSONAL, findMerged } from '../wire/personal.ts';
 import { type Command, type EventTaker, type Query, query, type QueryContext } from '../world/feature.ts';
 import { answerOf, asDescribed, shapeOf } from './arguments.ts';
+import { mustAllowIndexes } from './compound-indexes.ts';
 import type { Crdt, PersonalCopy } from './crdt.ts';
 import { mustBeMergeable } from './merged-columns.ts';
 import { type Changer, MergedTable, mergedType } from './merged-table.ts';
@@ -80,10 +81,11 @@ interface Kept {
 }
 
 /** A convergent type of the author's, or else a struct of merged tables. */
-function keptBy(feature: string, { parts, apiLevel }: FeaturePlan): Kept {
+function keptBy(feature: string, { parts, apiLevel, guarantee }: FeaturePlan): Kept {
   const named = Object.entries(parts);
   const own = named.find((each): each is [string, Crdt<View>] => each[1].kind === 'crdt');
   const tables = named.filter((each): each is [string, Table] => each[1].kind === 'table');
+  for (const [part, table] of tables) mustAllowIndexes(`${feature}.${part}`, table, { guarantee, apiLevel });
   if (own === undefined) {
     if (apiLevel >= CORRECTED_TABLES)
       for (const [part, { columns }] of tables) mustBeMergeable(`${feature}.${part}`, columns);

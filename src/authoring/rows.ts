@@ -2,7 +2,7 @@
 //
 // `table.ts` describes both to the compiler; here is what they do. Rows come in the order of a column, equal ones in that
 // of their keys, and rows with one value in the order in which they were inserted: the same on every copy.
-import { CORRECTED_TABLES } from '../base/api-level.ts';
+import { API_LEVEL, CORRECTED_TABLES } from '../base/api-level.ts';
 import { InvalidInputError } from '../base/errors.ts';
 import type { Columns, Trait } from '../wire/columns.ts';
 import type { Spot } from '../wire/spot.ts';
@@ -12,18 +12,12 @@ import { keysOf } from '../world/tables/plan.ts';
 import type { Value } from '../world/tables/slots.ts';
 import type { PartOfRows, Table } from '../world/tables/table.ts';
 import { rowsNear } from './near-rows.ts';
+import { needsRanking, type RangeOptions, Ranking, type RankOptions } from './ranking.ts';
 import { nullKeyError } from './table.ts';
 
 export type Row = Readonly<Record<string, unknown>>;
 /** Of one column, or of several. */
 export type Key = Value | Row;
-
-interface Bounds {
-  readonly from?: Value;
-  readonly below?: Value;
-  readonly max?: number;
-  readonly descending?: boolean;
-}
 
 /** An answer with more of them is too long, unless each is shorter than 6 characters. */
 const ANSWER_ROWS_MAX = 10_000;
@@ -33,8 +27,12 @@ export class ReadRows {
   protected readonly keys: readonly string[];
   /** What an author reads who writes all the same. */
   readonly #refusal: string;
+  /** Code of the first API level has no `rank`, and its `range` ignores the newer options. Its entries replay that way. */
+  readonly #canRank: boolean;
 
-  constructor(table: Table<Row>, refusal: string) {
+  constructor(table: Table<Row>, refusal: string, apiLevel: number = API_LEVEL) {
+    this.#canRank = apiLevel >= CORRECTED_TABLES;
+    if (!this.#canRank) Object.defineProperty(this, 'rank', { value: undefined });
     this.table = table;
     this.keys = keysOf(table.plan);
     this.#refusal = refusal;
@@ -55,15 +53,26 @@ export class ReadRows {
   }
 
   by(column: string, value: Value, part?: PartOfRows<Row>): readonly Row[] {
-    return this.table.by(column, value, part);
+    if (this.table.plan.compound?.has(column) !== true) return this.table.by(column, value, part);
+    throw new InvalidInputError(`${this.table.name}.${column} is a compound index: use range('${column}', { where })`);
   }
 
-  countBy(column: string, value: Value): number {
-    return this.table.count(column, value);
+  countBy(column: string, value: Value | Row): number {
+    if (this.table.plan.compound?.has(column) === true) return new Ranking(this.table, column).count(value as Row);
+    return this.table.count(column, value as Value);
   }
 
-  range(column: string, { from, below, max, descending }: Bounds = {}): readonly Row[] {
+  range(column: string, options: RangeOptions = {}): readonly Row[] {
+    const { from, below, max, descending } = options;
+    if (this.#canRank && (this.table.plan.compound?.has(column) === true || needsRanking(options))) {
+      const ranking = new Ranking(this.table, column);
+      return this.read(ranking.index, ranking.bounds(options));
+    }
     return this.read(column, { from, below, max, isDescending: descending });
+  }
+
+  rank(index: string, row: Row, options: RankOptions = {}): number {
+    return new Ranking(this.table, index).rank(row, options);
   }
 
   newest(max: number): readonly Row[] {
@@ -157,7 +166,7 @@ export class WrittenRows extends ReadRows {
   readonly #moreIds: readonly string[];
 
   constructor(table: Table<Row>, columns: Columns, following: Following, apiLevel: number) {
-    super(table, '');
+    super(table, '', apiLevel);
     this.#isCorrected = apiLevel >= CORRECTED_TABLES;
     const facts = Object.entries(columns).map(([name, { '~column': column }]) => ({ name, ...column }));
     const having = (trait: Trait): ReadonlySet<string> =>

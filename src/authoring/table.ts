@@ -5,6 +5,14 @@
 import { InvalidInputError } from '../base/errors.ts';
 import { type Columns, type Named, type Shown, t, type Trait, type ValueOf } from '../wire/columns.ts';
 import type { Spot } from '../wire/spot.ts';
+import {
+  type CompoundIndexes,
+  type CompoundName,
+  type Leading,
+  mustBeIndexes,
+  type Sortable,
+  type SortedBy,
+} from './compound-indexes.ts';
 
 type MarkOf<C extends Columns, Kind extends Trait> = Kind extends Trait ? `${Kind}:${Named<C, Kind>}` : never;
 /** The names with a mark of this kind. */
@@ -19,11 +27,20 @@ export interface Table<Row = unknown, Key = unknown, Free = unknown, Found = unk
   readonly formerly: string | undefined;
   /** The computed indexes, which `foundBy` sets. */
   readonly found: Finding;
+  /** The compound indexes, which `index` sets. */
+  readonly compound: CompoundIndexes;
   /** The check for corrections by staff, which `checkedBy` sets. */
   readonly check: Check | undefined;
   readonly [SHAPE]?: [Row, Key, Free, Found, Marks];
   /** Names the table's former name in its feature. The table keeps its rows. */
   was(name: string): Table<Row, Key, Free, Found, Marks>;
+  /**
+   * Adds compound indexes for `range`, `rank` and `countBy`. Each sorts the rows by up to four columns:
+   * `{ board: ['season', 'points'] }`. It leaves out rows with `null` in one of them.
+   */
+  index<const Indexes extends Readonly<Record<string, readonly Sortable<Row>[]>>>(
+    indexes: Indexes,
+  ): Table<Row, Key, Free, Found | { [Name in keyof Indexes]: [Name, Indexes[Name]] }[keyof Indexes], Marks>;
   /**
    * Adds computed indexes that `by` can search. Each function returns the values under which a row is found:
    * `{ word: ({ text }) => text.split(' ') }`.
@@ -62,16 +79,17 @@ export function table<C extends Columns>(
   if (!Object.values(given).some((column) => column['~column'].traits.includes('key'))) {
     throw new InvalidInputError(`${NO_KEY}. This one has the columns ${Object.keys(given).join(', ')}`);
   }
-  return described({ columns: given, formerly: undefined, found: {}, check: undefined });
+  return described({ columns: given, formerly: undefined, found: {}, compound: {}, check: undefined });
 }
 
 function described(
-  facts: Pick<Table, 'columns' | 'formerly' | 'found' | 'check'>,
+  facts: Pick<Table, 'columns' | 'formerly' | 'found' | 'compound' | 'check'>,
 ): Table<never, never, never, never, never> {
   return {
     kind: 'table',
     ...facts,
     was: (formerly) => described({ ...facts, formerly }),
+    index: (more) => described({ ...facts, compound: { ...facts.compound, ...mustBeIndexes(more, facts.columns) } }),
     foundBy: (found) => described({ ...facts, found }),
     checkedBy: (check) => described({ ...facts, check }),
   };
@@ -128,21 +146,45 @@ export interface Reading<Row, Key, Found> extends Iterable<Readonly<Row>> {
     value: FoundValue<Row, Name>,
     part?: PartOfRows<Readonly<Row>>,
   ): readonly Readonly<Row>[];
-  /** Returns how many rows `by` would return. */
-  countBy<Name extends Found>(column: Name, value: FoundValue<Row, Name>): number;
-  /**
-   * Returns rows in the order of an indexed column. `from` is the lowest value to include, and `below` is the first
-   * value to exclude. `max` limits the number of rows. With `descending`, the highest value comes first.
-   */
-  range<Name extends Found & keyof Row>(
+  /** Returns how many rows `by` would return. For a compound index, pass values for its first columns. */
+  countBy<Name extends Found | CompoundName<Found>>(
     column: Name,
+    value: Name extends CompoundName<Found> ? Leading<Row, Found, Name> : FoundValue<Row, Name>,
+  ): number;
+  /** Returns rows in the order of an indexed column or a compound index. Rows that tie are sorted by key. */
+  range<Name extends (Found & keyof Row) | CompoundName<Found>>(
+    index: Name,
     bounds?: {
-      readonly from?: Row[Name];
-      readonly below?: Row[Name];
+      /** Selects the rows with these values in the first columns of a compound index. */
+      readonly where?: Leading<Row, Found, Name>;
+      /** The lowest value to include. It applies to the first column that `where` leaves open. */
+      readonly from?: Row[SortedBy<Row, Found, Name>];
+      /** The first value to exclude, in the same column as `from`. */
+      readonly below?: Row[SortedBy<Row, Found, Name>];
+      /** Skips this many rows. */
+      readonly offset?: number;
+      /** Returns this row and its neighbours. `where` defaults to its values in all columns but the last. */
+      readonly around?: Readonly<Row>;
+      /** The largest number of rows to return. */
       readonly max?: number;
+      /** Reverses the order, so the highest value comes first. */
       readonly descending?: boolean;
     },
   ): readonly Readonly<Row>[];
+  /**
+   * Returns a row's rank in an index, from 1. Rows that tie share a rank: 1, 2, 2, 4. The row needn't exist, so you can
+   * ask which rank a score would have.
+   */
+  rank<Name extends (Found & keyof Row) | CompoundName<Found>>(
+    index: Name,
+    row: Readonly<Pick<Row, SortedBy<Row, Found, Name>>>,
+    options?: {
+      /** Selects the rows that compete. It defaults to the row's values in all columns of the index but the last. */
+      readonly where?: Leading<Row, Found, Name>;
+      /** Gives rank 1 to the highest value. */
+      readonly descending?: boolean;
+    },
+  ): number;
 }
 
 /**
@@ -178,11 +220,11 @@ export interface Rows<Row, Key, Free, Found, Marks> extends Reading<Row, Key, Fo
 
 /**
  * A table as a command of a convergent or tunable feature sees it. Copies change independently and merge, so it has no
- * `insert`, `newest`, `oldest` or `near`.
+ * `insert`, `newest`, `oldest`, `near` or `rank`.
  */
 export interface Merged<Row, Key, Free, Found, Marks> extends Omit<
   Rows<Row, Key, Free, Found, Marks>,
-  'insert' | 'delete' | 'newest' | 'oldest' | 'near' | 'put'
+  'insert' | 'delete' | 'newest' | 'oldest' | 'near' | 'put' | 'rank'
 > {
   /**
    * Adds a row, or replaces the row with the same key. Its counters keep their values, because only `add` changes them.
@@ -190,6 +232,7 @@ export interface Merged<Row, Key, Free, Found, Marks> extends Omit<
   put(row: New<Omit<Row, Marked<Marks, 'counter'>>, Free, Marks>): Readonly<Row>;
   newest: Impossible<'copies that change apart insert rows in no common order: use range with a column of time'>;
   oldest: Impossible<'copies that change apart insert rows in no common order: use range with a column of time'>;
+  rank: Impossible<'copies that change apart keep no rows in order: make the feature linearizable or regional'>;
   /** Deletes the row with this key, and returns whether it existed. Rows with counters can't be deleted. */
   delete: [Marked<Marks, 'counter'>] extends [never]
     ? Rows<Row, Key, Free, Found, Marks>['delete']
