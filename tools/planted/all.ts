@@ -12,6 +12,7 @@ import { inLogs } from './logs.ts';
 import { inMemberships } from './members.ts';
 import { inOutcomes } from './outcomes.ts';
 import { inOverload } from './overload.ts';
+import { inRanks } from './ranks.ts';
 import { inRareItems } from './rare.ts';
 import { inLeases, inReads } from './reads.ts';
 import { inFencing, inService } from './regions.ts';
@@ -51,6 +52,7 @@ export const plantedFaults: readonly SoughtFault[] = [
     inShards,
     inRenames,
     inRewinds,
+    inRanks,
   ),
 ];
 

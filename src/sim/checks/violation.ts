@@ -20,6 +20,7 @@
  * - `GUILD` a guild has not one leader, or a player is in two.
  * - `SAGA` a saga is done or undone by half, does a step twice, or does not end; `LOCK` two players have a lock at
  *   once, or who waits for it does not get it.
+ * - `RANK` an index gives another order or rank than sorting all rows.
  * - `STAFF` a call by staff is made twice, not at all, or before a second person has confirmed it.
  * - `ABUSE` staff take more than there is, or act without a reason, as a player, on their own player, above their role, or alone beyond a limit.
  * - `SANCTION` a log accepts what it knows to be forbidden, or never learns of it.
@@ -74,6 +75,7 @@ export type Invariant =
   | 'GUILD'
   | 'SAGA'
   | 'LOCK'
+  | 'RANK'
   | 'STAFF'
   | 'ABUSE'
   | 'SANCTION'

@@ -8,6 +8,7 @@ import { banScenario } from './ban-scenario.ts';
 import { lockScenario } from './lock-scenario.ts';
 import { outcomeScenario } from './outcome-scenario.ts';
 import { giftScenario, offerScenario, refusedScenario } from './shard-scenario.ts';
+import { rankScenario } from './rank-scenario.ts';
 import { renameScenarios } from './rename-scenario.ts';
 import { rewindScenario } from './rewind-scenario.ts';
 import { sagaScenario } from './saga-scenario.ts';
@@ -36,6 +37,7 @@ export const scenarios: readonly Scenario[] = [
   offerScenario,
   ...shardSagaScenarios,
   ...renameScenarios,
+  rankScenario,
 ];
 
 /**
