@@ -23,6 +23,7 @@ import { benchOverload } from './overload.ts';
 import { benchPageFrames } from './page-frames.ts';
 import { benchPageWatchers } from './page-watchers.ts';
 import { benchPromotion } from './promotion.ts';
+import { benchRanks } from './ranks.ts';
 import { benchRulesChange } from './rules-change.ts';
 import { benchSagas } from './sagas.ts';
 import { benchSaves } from './saves.ts';
@@ -143,6 +144,12 @@ export const BENCHMARKS: ReadonlyMap<string, Benchmark> = new Map(
       unit: 'events',
       words: 'causes, and a .txt file that keeps the figures',
       run: benchPromotion,
+    },
+    ranks: {
+      measures: 'a rank among a million rows',
+      rounds: 5,
+      words: 'a number of rows',
+      run: asNode(benchRanks),
     },
     'rules-change': {
       measures: 'the pause while a log changes its rules',
