@@ -33,6 +33,7 @@ export { type HeldItem, type Holdings, holdings, type Stake } from './authoring/
 export { type PlayerNames, playerNames } from './authoring/player-names.ts';
 export { type Event, event, eventTo, type Push, push } from './authoring/push.ts';
 export { reject } from './authoring/reject.ts';
+export type { Answering, Ask, Asked, Replied, RequestCall } from './authoring/request-types.ts';
 export type { Near, OwnSight, Sight } from './authoring/sight.ts';
 export {
   type Impossible,

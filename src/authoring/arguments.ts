@@ -48,7 +48,7 @@ function isSurveyed(args: Taken | undefined): boolean {
   return args !== undefined && !isStandard(args) && parcelsIn(formOf(saidSchema(args))).length > 0;
 }
 
-function isStandard(args: Taken): args is StandardSchema {
+export function isStandard(args: Taken): args is StandardSchema {
   const { '~standard': standard } = args as Partial<StandardSchema>;
   return typeof standard?.validate === 'function';
 }

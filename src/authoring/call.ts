@@ -8,6 +8,7 @@ import type { AckLevel } from '../wire/levels.ts';
 import type { Rejection } from '../wire/offer.ts';
 import { nothing, type Schema } from '../wire/schema.ts';
 import type { StaffRole } from '../wire/staff-calls.ts';
+import type { Asked } from './request-types.ts';
 import type { ArgsOf, Spending, Taken } from './takes.ts';
 
 /** One value, or an object with these fields. */
@@ -15,6 +16,9 @@ type Returned = AnyColumn | Columns;
 type ReturnedValue<R> = R extends AnyColumn ? ValueOf<R> : R extends Columns ? ObjectOf<R> : void;
 /** Reason by reason, so that the compiler names the one that is not listed. */
 type Refused<Reason> = Reason extends string ? Rejection<Reason> : never;
+
+/** A command may leave its answer to a request. */
+type NowOrLater<Result> = Result | Asked<Result>;
 
 /** The options of a call: how safe it is, how often it may be made, and who may make it. */
 export interface Carried {
@@ -80,7 +84,7 @@ export function call<
   R extends Returned | undefined = undefined,
 >(
   shape: CallShape<Args, R, Reason>,
-  run: (context: Context, args: ArgsOf<Args>) => ReturnedValue<R> | Refused<NoInfer<Reason>>,
+  run: (context: Context, args: ArgsOf<Args>) => NowOrLater<ReturnedValue<R> | Refused<NoInfer<Reason>>>,
 ): DescribedCall<Context, Args, ReturnedValue<R> | Refused<Reason>> {
   const {
     takes: args,

@@ -4,6 +4,7 @@ import type { Surroundings } from '../world/feature.ts';
 import type { Capability } from './capability.ts';
 import type { ChangingCopy, Crdt } from './crdt.ts';
 import type { Event, Push, ToldValue } from './push.ts';
+import type { Ask } from './request-types.ts';
 import type { OwnSight, Sight } from './sight.ts';
 import type { Impossible, Merged, Removed, Rows, Table, ToRead } from './table.ts';
 
@@ -125,7 +126,11 @@ interface InRegion<P> {
     [Name in keyof P as P[Name] extends { readonly kind: 'push' } ? Name : never]: ToldValue<P[Name]>;
   }>;
 }
-type Standing<K, P> = K extends 'regional' ? Omit<Pick<OwnSight, 'isNear' | 'standsAt'>, keyof P> : unknown;
+interface Asking {
+  /** Makes a request to a linearizable feature. Return its result, and the player gets that feature's answer. */
+  readonly ask: Ask;
+}
+type Standing<K, P> = K extends 'regional' ? Omit<Pick<OwnSight, 'isNear' | 'standsAt'> & Asking, keyof P> : unknown;
 type OfCopy<P> = [PartsThatAre<P, 'crdt'>] extends [never] ? unknown : ChangingCopy;
 /** In a rule that doesn't set `sees`, the compiler shows an explanation in place of `near`. */
 type Looking<Sees> = Sees extends true

@@ -24,6 +24,7 @@ import type {
   DueRun,
   FeaturePlan,
   OutsideCaller,
+  RepliedRun,
   Run,
   Runs,
   SavedState,
@@ -31,6 +32,7 @@ import type {
   SomeFeature,
   TakenRun,
 } from './plan.ts';
+import type { Answering, CheckedOf, OutcomeOf, RequestOf, RequestsOf, Settled } from './request-types.ts';
 import type { Marked, Table } from './table.ts';
 import type { Answer, SaidArgs } from './takes.ts';
 
@@ -43,7 +45,7 @@ export type Calls<Context> = Readonly<Record<string, (context: Context) => Answe
 
 /** A call as its callers see it: its arguments and its result, without its context or code. */
 export type CallOf<Written> = Written extends (...context: never) => infer Result
-  ? Call<Written extends { readonly args: infer Args } ? SaidArgs<Args> : null, Result>
+  ? Call<Written extends { readonly args: infer Args } ? SaidArgs<Args> : null, Settled<Result>>
   : never;
 
 /** Columns of time, as `table.column`, with their rows. */
@@ -108,6 +110,26 @@ export interface Feature<
   queries<More extends Calls<QueryContext<P>>>(
     calls: More,
   ): Feature<K, P, C, Q & { [Name in keyof More]: CallOf<More[Name]> }>;
+  /**
+   * Adds requests: commands that only a regional feature can make for a player, with `ask`. Players can't call them.
+   * A request runs as that player's command, so bans, holds, `spends` and the audit log apply.
+   */
+  requests<More extends Calls<CommandContext<K, P>>>(
+    calls: K extends 'linearizable' ? More : 'only a linearizable feature answers requests',
+  ): Feature<K, P & Answering<{ [Name in keyof More]: RequestOf<More[Name]> }>, C, Q>;
+  /**
+   * Adds a rule that runs once for each reply to a request of this feature, before the player gets the answer. Use it
+   * to finish the command's own changes, or to undo them after a refusal.
+   */
+  replied<Theirs extends Other, Name extends keyof RequestsOf<Theirs>>(
+    from: K extends 'regional' ? Theirs : 'only a regional feature asks, and gets replies',
+    request: Name,
+    run: (
+      context: DueContext<K, P> & { readonly player: number },
+      outcome: OutcomeOf<RequestsOf<Theirs>[Name]>,
+      args: CheckedOf<RequestsOf<Theirs>[Name]>,
+    ) => Answer,
+  ): Feature<K, P, C, Q>;
   /**
    * Adds commands for operators (`bluemarble call`), or also for your own services with a key (`bluemarble key`). A
    * player who calls one gets `not-allowed`. Their context has no `player`.
@@ -220,6 +242,8 @@ function refuseSeen(guarantee: string, parts: Parts): void {
 interface Steps extends SomeFeature {
   commands(more: Runs): Steps;
   queries(more: Runs): Steps;
+  requests(more: Runs): Steps;
+  replied(from: SomeFeature, request: string, run: RepliedRun['run']): Steps;
   commandsBy(caller: OutsideCaller, more: Runs): Steps;
   queriesBy(caller: OutsideCaller, more: Runs): Steps;
   joined(run: Run): Steps;
@@ -244,6 +268,8 @@ function built(plan: FeaturePlan): Steps {
     '~plan': plan,
     commands: (more) => built({ ...plan, ...by('player', more), commands: { ...commands, ...more } }),
     queries: (more) => built({ ...plan, ...by('player', more), queries: { ...queries, ...more } }),
+    requests: (more) => built({ ...plan, requests: { ...plan.requests, ...more } }),
+    replied: (from, request, run) => built({ ...plan, replied: [...(plan.replied ?? []), { from, request, run }] }),
     commandsBy: (caller, more) => built({ ...plan, ...by(caller, more), commands: { ...commands, ...more } }),
     queriesBy: (caller, more) => built({ ...plan, ...by(caller, more), queries: { ...queries, ...more } }),
     joined: (run) => built({ ...plan, joined: [...plan.joined, run] }),

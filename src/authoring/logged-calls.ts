@@ -19,12 +19,14 @@ import { bookedAs } from '../world/ledger/booked.ts';
 import { callName } from '../world/named-calls.ts';
 import { nestedContextOf } from '../world/nested-context.ts';
 import { answerOf, asDescribed, shapeOf } from './arguments.ts';
+import { applyAsking } from './ask.ts';
 import type { Due, DueWork } from './due-rows.ts';
 import { type Entry, type RuleOptions, runRule } from './entry.ts';
 import type { FeatureState } from './feature-state.ts';
 import type { Names } from './names.ts';
 import type { DueRun, FeaturePlan, Run, SomeFeature, TakenRun } from './plan.ts';
 import { sentEvents, sentPushes } from './push.ts';
+import type { Requests } from './requests.ts';
 import { decide } from './rule.ts';
 
 // Logs are replayed to what they came to, so these figures stay as they are.
@@ -39,6 +41,8 @@ export interface Described {
   readonly names: Names;
   /** The features that take an event of this one. */
   readonly takersOf: (event: string) => readonly string[];
+  /** Absent in a world without requests. */
+  readonly requests?: Requests | undefined;
   /** What its state has for features that are written by hand. */
   readonly methods?: ((parts: never) => object) | undefined;
 }
@@ -70,7 +74,11 @@ export function commandOf(o: Described, call: string, run: Run): Command<Feature
   const options = { ...usual, heedsOwners, answered: run.answered };
   const apply = (state: FeatureState, args: unknown, context: CommandContext): Decision<unknown> =>
     runRule(state, context, options, (given) => run(given, args));
-  const plainCommand = command(o.plan.callers[call] ?? 'player', shapeOf(run), apply);
+  const { requests, name: feature, plan } = o;
+  const by = plan.callers[call] ?? 'player';
+  const mayAsk = requests !== undefined && plan.guarantee === 'regional' && by === 'player';
+  const asking = mayAsk ? applyAsking({ requests, feature, command: call, run, options }) : undefined;
+  const plainCommand = command(by, shapeOf(run), asking ?? apply);
   const { spends } = run;
   const brought = spends === undefined ? plainCommand : travelling((args) => spends(args), plainCommand);
   return asDescribed(run, brought);

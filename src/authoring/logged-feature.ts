@@ -12,6 +12,7 @@ import { type FeatureState, TablePlans } from './feature-state.ts';
 import { renamingOf } from './hidden-names.ts';
 import { commandOf, type Described, dueWork, optionsOf, queryOf, takerOf } from './logged-calls.ts';
 import { pushesOf } from './push.ts';
+import { asRequest } from './requests-feature.ts';
 import { editFaultIn, playersIn } from './row-edits.ts';
 import { hasPlaces, ShownParts } from './shown-parts.ts';
 import { shownTables, tablesShown } from './shown-tables.ts';
@@ -46,6 +47,7 @@ export function loggedFeature(o: Described): Feature<FeatureState> & Correctable
     needs: needsOf(o),
     commands: {
       ...Object.fromEntries(Object.entries(commands).map(([call, run]) => [call, commandOf(o, call, run)])),
+      ...requestsOf(o),
       ...(looking === undefined ? {} : { [TURN]: turnCommand(o) }),
       ...hearing(plan, (at) => optionsOf(o, `${name} ${at}`)),
     },
@@ -80,6 +82,11 @@ export function loggedFeature(o: Described): Feature<FeatureState> & Correctable
       return ofDeleted.length === 0 ? facts : [...facts, ...ofDeleted];
     },
   });
+}
+
+function requestsOf(o: Described): Feature<FeatureState>['commands'] {
+  const runs = Object.entries(o.plan.requests ?? {});
+  return Object.fromEntries(runs.map(([call, run]) => [call, asRequest(`${o.name}.${call}`, commandOf(o, call, run))]));
 }
 
 /** A log uses these parts to change or remove a studio's feature. */

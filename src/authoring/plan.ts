@@ -41,6 +41,13 @@ export interface TakenRun {
   run(context: object, value: unknown): unknown;
 }
 
+/** A rule for the replies to one request. */
+export interface RepliedRun {
+  readonly from: SomeFeature;
+  readonly request: string;
+  run(context: object, outcome: unknown, args: unknown): unknown;
+}
+
 /** Describes to `savedAs` how a table was saved before it had columns. */
 export interface SavedTable<Row = never, Tables = never> {
   /** The table's name in the archive. */
@@ -89,6 +96,9 @@ export interface FeaturePlan {
   readonly parts: Parts;
   readonly commands: Runs;
   readonly queries: Runs;
+  /** The calls that regional commands make with `ask`. Absent in a feature without any. */
+  readonly requests?: Runs;
+  readonly replied?: readonly RepliedRun[];
   /** Who makes each call. */
   readonly callers: Readonly<Record<string, 'player' | OutsideCaller>>;
   /** What players who come and go bring about. */

@@ -5,10 +5,14 @@ import type { Feature } from '../world/feature.ts';
 import type { ListedFeature } from '../world/world-setup.ts';
 import { visits } from './visits-feature.ts';
 import type { OfferedBy } from './feature.ts';
+import { type Described, optionsOf } from './logged-calls.ts';
 import { loggedFeature } from './logged-feature.ts';
 import { mergingFeature } from './merging-feature.ts';
 import { Names } from './names.ts';
 import type { SomeFeature } from './plan.ts';
+import { repliesFeature } from './replies-feature.ts';
+import { requestsFeature } from './requests-feature.ts';
+import { Requests } from './requests.ts';
 import { hearsOfPlayers } from './visits.ts';
 import { isOptions, refuseMisplaced, setupBy, type WorldOptions } from './world-options.ts';
 
@@ -39,16 +43,33 @@ export function world<F extends Features, Listed extends ListedFeature = ListedF
   const own = [...Object.keys(features), ...further.map((feature) => feature?.name)];
   const setup = hasOptions ? [setupBy(options, own)] : [];
   const names = new Names(features);
-  const all = Object.entries(features).map(([name, feature]) => featureOf(name, feature, { features, names }));
+  const requests = Requests.of(features, names);
+  const whole = { features, names, requests };
+  const all = Object.entries(features).map(([name, feature]) => featureOf(name, feature, whole));
+  if (requests !== undefined) all.push(...carriersOf(requests, whole));
   const hears = Object.values(features).some(({ '~plan': plan }) => hearsOfPlayers(plan));
   return [...setup, ...(hears ? [visits as Feature] : []), ...all, ...further] as unknown as World<F, Listed['name']>;
 }
 
-function featureOf(
-  name: string,
-  feature: SomeFeature,
-  o: { readonly features: Features; readonly names: Names },
-): Feature {
+interface WholeWorld extends Pick<Described, 'names' | 'requests'> {
+  readonly features: Features;
+}
+
+/** Returns the two features that carry a world's requests and their replies. */
+function carriersOf(requests: Requests, o: WholeWorld): readonly Feature[] {
+  const askers = Object.entries(o.features).filter(([, { guarantee }]) => guarantee === 'regional');
+  const rules = askers.flatMap(([name, feature]) =>
+    (feature['~plan'].replied ?? []).map(({ from, request: asked, run }) => {
+      const request = requests.named(from, asked, name);
+      const options = optionsOf(describedIn(name, feature, o), `${name} replied ${request.call}`);
+      return { feature: name, request, run, options };
+    }),
+  );
+  const names = askers.map(([name]) => name);
+  return [requestsFeature(requests), repliesFeature(requests, names, rules)] as readonly Feature[];
+}
+
+function featureOf(name: string, feature: SomeFeature, o: WholeWorld): Feature {
   const { '~plan': plan, guarantee } = feature;
   refuseNames(name, feature);
   if (guarantee === 'ephemeral') {
@@ -63,6 +84,10 @@ function featureOf(
     );
   }
   if (isMerging) return mergingFeature(name, guarantee, plan);
+  return loggedFeature(describedIn(name, feature, o)) as Feature;
+}
+
+function describedIn(name: string, { '~plan': plan }: SomeFeature, o: WholeWorld): Described {
   const takersOf = (event: string): readonly string[] =>
     Object.entries(o.features).flatMap(
       ([
@@ -72,7 +97,7 @@ function featureOf(
         },
       ]) => (taken.some((each) => each.event === event && each.from?.parts === plan.parts) ? [taker] : []),
     );
-  return loggedFeature({ name, plan, names: o.names, takersOf }) as Feature;
+  return { name, plan, names: o.names, requests: o.requests, takersOf };
 }
 
 /** A client has its own `session` and `position`, and `await` would call a `then`. */

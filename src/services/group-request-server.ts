@@ -34,6 +34,8 @@ export interface GroupRequestServerOptions {
   readonly changed?: (group: number) => void;
   /** Where several shards share the economy. */
   readonly late?: LateAnswers | undefined;
+  /** Where the groups are copies of regions, whose commands may ask another log. */
+  readonly replies?: LateAnswers;
 }
 
 export class GroupRequestServer {
@@ -53,7 +55,7 @@ export class GroupRequestServer {
 
   /** Every ask gets one answer while the link stands, also one for a group that is not here. */
   asked(from: NodeId, message: AskMessage): void {
-    const { changed, groups, late, readHere } = this.#o;
+    const { changed, groups, late, readHere, replies } = this.#o;
     const { number, group: asked, mode, body } = message;
     const group = groups.get(asked);
     const inWork = this.#inWork.get(from) ?? 0;
@@ -67,6 +69,7 @@ export class GroupRequestServer {
       if (mode === 'command') changed?.(asked);
     };
     const answer = (answer: GroupAnswer): void => {
+      if (mode === 'command' && replies?.awaitReply(message, answer, end) === true) return;
       if (answer.kind !== 'moved' || !this.#handOn(answer.leader, message, end)) end(answer);
     };
     if (mode === 'query') return group.query(body, answer, readHere?.has(asked) === true ? 'here' : message.bound);
@@ -77,7 +80,7 @@ export class GroupRequestServer {
   }
 
   notify(notices: readonly Notice[]): void {
-    const { late, sender } = this.#o;
+    const { replies, late = replies, sender } = this.#o;
     const others = late === undefined ? notices : notices.filter((notice) => !late.heard(notice));
     notifyPlayers(others, sender, this.#regionNodes);
   }

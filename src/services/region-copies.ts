@@ -30,6 +30,7 @@ import { Dispatcher, type LedLog } from './dispatcher.ts';
 import { EventOutbox, toLogs } from './events/event-outbox.ts';
 import { failedFeatures } from './failed-features.ts';
 import { Forwarding } from './calls/forwarding.ts';
+import { LateAnswers } from './calls/late-answers.ts';
 import { GroupRequestServer } from './group-request-server.ts';
 import type { NodeSetting } from './node-role.ts';
 import { readCheckpointWish } from './calls/operation.ts';
@@ -104,6 +105,7 @@ export class RegionCopies {
       sender,
       regionNodes: regionNodesOf(topology),
       forwarding: this.#forwarding,
+      replies: LateAnswers.ofRegions(clock),
     });
   }
 

@@ -26,6 +26,8 @@ export interface EventShape<Args> {
   readonly args: Schema<Args>;
   /** Marks the fields that name players or hold their texts. Exports and erasures need this for skipped events. */
   readonly personal?: PersonalEvent;
+  /** Returns `false` if the handler can only refuse this value. The event then waits for published rules that can use it. */
+  isUnderstood?(args: Args): boolean;
 }
 
 export interface PersonalEvent {

@@ -7,7 +7,7 @@ import type { Random } from '../base/random.ts';
 import { type Form, formOf, type Schema } from '../wire/schema.ts';
 import type { DrawDeed } from './deed.ts';
 import type { Feature } from './feature.ts';
-import { isEngineCall, namedCalls } from './named-calls.ts';
+import { isForClients, namedCalls } from './named-calls.ts';
 
 const LETTERS = 'abcdefghijklmnopqrstuvwxyz';
 const LETTERS_MAX = 12;
@@ -26,7 +26,7 @@ const NOTHING: KnownValues = new Map();
  */
 export function drawnCalls(features: readonly Feature[], known: KnownValues = NOTHING): DrawDeed {
   const calls = namedCalls(features).filter(
-    ({ name, by, args }) => by === 'player' && !isEngineCall(name) && isDrawable(formOf(args)),
+    (call) => isForClients(call) && isDrawable(formOf(call.args)),
   );
   const [first] = calls;
   if (first === undefined) throw new InvalidInputError('no call of its features says what its arguments look like');

@@ -34,5 +34,8 @@ export function deliversEarly(
 function readerBy(rules: FeatureVersions, registry: Registry): (body: Uint8Array) => boolean {
   const takers = rules.flatMap((rule) => (rule.isAsleep ? [] : (registry.find(rule)?.events ?? [])));
   const shapes = new Map(takers.map(({ event }) => [event.name, event]));
-  return (body) => readEvent(body, (name) => shapes.get(name)).kind === 'read';
+  return (body) => {
+    const read = readEvent(body, (name) => shapes.get(name));
+    return read.kind === 'read' && shapes.get(read.name)?.isUnderstood?.(read.args) !== false;
+  };
 }

@@ -13,6 +13,7 @@ import { encodeEvent, encodeExactEvent, type EventShape } from '../wire/events.t
 import { LATER, numberOf, SHARDS } from '../wire/journeys.ts';
 import { mustBeNotice } from '../wire/peer.ts';
 import type { RowEdit } from '../wire/personal.ts';
+import { AWAITS_REPLY } from '../wire/requests.ts';
 import { Blame } from './blame.ts';
 import { isOwnFeature } from './stock-mark.ts';
 import { EntryChance } from './chance.ts';
@@ -349,7 +350,7 @@ export class EntryWork {
 
   #answer(step: Step, asked: LocatedCall<Command>, command: CommandEnvelope): Uint8Array {
     if (step.isFaulty) return refusal('faulty-call', step.index);
-    if (!mayCommand(asked.call.by, command)) return refusal('not-allowed', step.index);
+    if (!mayCommand(asked.call.by, command) || asked.call.isRequest) return refusal('not-allowed', step.index);
     // Every command passes here, so it does without the closure that `#orNothing` needs.
     const mark = this.#guard();
     try {
@@ -411,7 +412,8 @@ export class EntryWork {
     this.#emittedTo = emitted;
     const decision = apply();
     this.#emittedTo = undefined;
-    if (decision.kind === 'rejected') return decision;
+    if (decision === AWAITS_REPLY) emitted.pop(); // The other log judges the request by the goods that it moves.
+    else if (decision.kind === 'rejected') return decision;
     const moves = (this.#scope?.moving ?? [])
       .flatMap(({ feature: each, state }) => each.movesSoFar?.(state) ?? [])
       .slice(moved);

@@ -189,6 +189,8 @@ export interface Command<State = unknown, Args = unknown, Value = unknown> {
   readonly forBanned?: boolean;
   /** Whether muted players may make the call although it takes text. */
   readonly forMuted?: boolean;
+  /** Whether only another log may make this call for a player. `.requests()` sets it. */
+  readonly isRequest?: boolean;
   /** Returns the gold and items that the command needs. `spends()` sets it. */
   travels?(args: Args, state?: State): Travel;
   /** Runs the command on the state. It must be deterministic, because every copy runs it. */

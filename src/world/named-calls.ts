@@ -26,6 +26,7 @@ export interface NamedCall {
   readonly needsSecond?: Command['needsSecond'];
   /** Of a call for players: see `Command`. */
   readonly forBanned?: Command['forBanned'];
+  readonly isRequest?: Command['isRequest'];
   /** Of an economy with several shards: see `travelling`, and `Query`. */
   readonly travels?: Command['travels'];
   readonly isAtHome?: boolean;
@@ -45,13 +46,18 @@ export function isEngineCall(name: string): boolean {
   return name.includes('.$');
 }
 
+/** Returns whether a player's client may make the call. */
+export function isForClients({ name, by, isRequest }: NamedCall): boolean {
+  return by === 'player' && isRequest !== true && !isEngineCall(name);
+}
+
 /** Feature by feature, in their order, commands before queries. */
 export function namedCalls(features: readonly Feature[]): readonly NamedCall[] {
   return features.flatMap((feature) => {
     const commands = Object.entries(feature.commands).map(
       ([
         call,
-        { by, args, value, ack = 'quorum', pace, isSurveyed = false, travels, role, needsSecond, forBanned },
+        { by, args, value, ack = 'quorum', pace, isSurveyed = false, travels, role, needsSecond, forBanned, isRequest },
       ]): NamedCall => ({
         name: callName(feature, call),
         feature,
@@ -66,6 +72,7 @@ export function namedCalls(features: readonly Feature[]): readonly NamedCall[] {
         role,
         needsSecond,
         forBanned,
+        isRequest,
       }),
     );
     const queries = Object.entries(feature.queries).map(
@@ -109,7 +116,7 @@ export function callOf<Args, Value>(
  * `bluemarble/client`. It's plain JSON, so you can also save it to a file.
  */
 export function playerCalls(features: readonly Feature[]): OwnCalls {
-  const asked = namedCalls(features).filter(({ by }) => by === 'player');
+  const asked = namedCalls(features).filter(({ by, isRequest }) => by === 'player' && isRequest !== true);
   return Object.fromEntries(
     asked.map(({ name, mode, feature }) => {
       return [name, { kind: mode, promise: feature.promise, isRegional: feature.promise === 'regional' }];

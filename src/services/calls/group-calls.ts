@@ -15,7 +15,7 @@ import { type CommonRefusal, parseCommandId, type PlayerFrame } from '../../wire
 import { decodeWith, isWrittenAlike, type Schema } from '../../wire/schema.ts';
 import { isOwnFeature } from '../../world/stock-mark.ts';
 import type { Feature } from '../../world/feature.ts';
-import { isEngineCall, type NamedCall, namedCalls } from '../../world/named-calls.ts';
+import { isForClients, type NamedCall, namedCalls } from '../../world/named-calls.ts';
 import type { Releases } from '../releases.ts';
 import { ASK_DEADLINE_MS, type Route, type RouteAnswer } from './route.ts';
 import type { Topology } from '../topology/topology.ts';
@@ -79,7 +79,7 @@ export function describedCalls(calls: ReadonlyMap<string, GroupCall>): Described
 
 /** Why players may not make a call; `undefined` where they may. What our own services ask of each other they don't hear of. */
 export function refusedToPlayers(call: GroupCall | undefined): 'unknown-call' | 'not-allowed' | undefined {
-  if (call?.by === 'player' && !isEngineCall(call.name)) return undefined;
+  if (call !== undefined && isForClients(call)) return undefined;
   return call !== undefined && isOwnFeature(call.feature) ? 'not-allowed' : 'unknown-call';
 }
 

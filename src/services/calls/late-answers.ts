@@ -1,4 +1,4 @@
-// Answers to commands that another shard decides: given once that shard has decided, or this log has taken the answer.
+// Answers to commands that another log decides: given once that log has decided, or this log has taken the answer.
 //
 // `group-request-server.ts` hands in what its groups answered, and what arrives for them. An answer with which nothing comes home is
 // told when it arrives: the shard that decided it will never say anything else.
@@ -9,6 +9,7 @@ import { decodeCommand, decodeCommandHead, decodeReply } from '../../wire/comman
 import { type CommandId, deliverAfter, openEvent } from '../../wire/events.ts';
 import { carryReply, isDeferred, LATE_PUSH } from '../../wire/journeys.ts';
 import type { GroupAnswer } from '../../wire/peer.ts';
+import { awaitsReply } from '../../wire/requests.ts';
 import { decodeWith } from '../../wire/schema.ts';
 import { answered } from '../../world/shards/events.ts';
 import { shardsOf } from '../topology/surroundings.ts';
@@ -38,6 +39,21 @@ export class LateAnswers {
   static open(clock: Clock, topology: Pick<Topology, 'groups'>): LateAnswers | undefined {
     const shards = shardsOf(topology);
     return shards.length === 0 ? undefined : new LateAnswers(clock, shards);
+  }
+
+  /** For the copies of regions, whose commands wait for the replies to their requests. */
+  static ofRegions(clock: Clock): LateAnswers {
+    return new LateAnswers(clock, []);
+  }
+
+  /** Returns `false` unless a region's command has asked another log. `answer` then gets the reply, or `uncertain`. */
+  awaitReply(asked: { readonly group: number; readonly body: Uint8Array }, first: GroupAnswer, answer: Answer): boolean {
+    if (first.kind !== 'answered' || !awaitsReply(first.reply)) return false;
+    // The reply gets the primary's epoch, because gateways need it to let the player read their own writes.
+    this.#wait(keyOf(asked.group, decodeCommandHead(asked.body)), (late) =>
+      answer(late.kind === 'answered' ? { ...first, reply: late.reply } : late),
+    );
+    return true;
   }
 
   /** `answer`, unless the group says that it comes later: it has `sent` the command on then. */

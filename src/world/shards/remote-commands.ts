@@ -4,9 +4,10 @@
 import { type Decision, done, invariant, rejected } from '../../base/errors.ts';
 import { playerId } from '../../base/id.ts';
 import { encodeEvent, EVENT_BYTES_MAX, type EventShape } from '../../wire/events.ts';
-import { type Carried, CARRIED_ITEMS_MAX, carryReply, type Journey, LATER } from '../../wire/journeys.ts';
+import { type Carried, CARRIED_ITEMS_MAX, carryReply, type Journey, LATER, SHARDS } from '../../wire/journeys.ts';
 import type { CommandContext, EntryContext, EventContext, Surroundings } from '../feature.ts';
-import { nestedContextOf } from '../nested-context.ts';
+import { partsOf } from '../log-parts.ts';
+import { type NestedCommand, nestedContextOf } from '../nested-context.ts';
 import { type Answer, answered, type CommandOf, type RemoteCommand, remoteCommand } from './events.ts';
 import { homeElsewhere, hubOf, leftOf, NO_GOODS, purseOf, refused, type Shards } from './state.ts';
 import { returnAll } from './transfers.ts';
@@ -42,6 +43,29 @@ export function applyCarry(
   if (fate.kind === 'decided') return done(fate.reply);
   if (fate.kind === 'no-room') within.undo();
   return rejected(LATER);
+}
+
+/** Carries a region's request like a player's own command. The region is the event's origin, and gets the answer. */
+export function carryRequest(request: NestedCommand, context: EventContext): void {
+  const state = partsOf(context).find(({ feature }) => feature.name === SHARDS)?.state as Shards | undefined;
+  invariant(state !== undefined, 'a shard knows where players live');
+  const { session, number, player, call, args } = request;
+  const { gold = 0, isAtMost = false, items = [] } = nestedContextOf(context).travelOf(request);
+  const journey = { log: context.here.number, partner: 0, likely: 0, isFirst: false, gold, isAtMost, items };
+  const command: Carried = { ...journey, call, args };
+  const of: CommandOf = { entry: context.origin, session, number, player };
+  const fate = carryOn(state, of, command, context);
+  if (fate.kind !== 'sent') answerTo(state, { ...of, home: 0, command }, fate, context);
+}
+
+/** Answers the request of the region that sent the current event. */
+export function answerRequest(
+  { session, number, player }: Omit<CommandOf, 'entry'>,
+  reply: Uint8Array,
+  context: EventContext,
+): void {
+  const answer = { entry: context.origin, session, number, player, reply, isUndone: false, isAll: true, partner: 0 };
+  nestedContextOf(context).emitSurely(answered, answer, context.origin);
 }
 
 function carryOn(state: Shards, of: CommandOf, carried: Carried, context: EntryContext): Fate {
@@ -146,7 +170,7 @@ export function takeAnswer(state: Shards, answer: Answer, context: EntryContext)
 
 function answerTo(
   state: Shards,
-  remote: RemoteCommand,
+  remote: CommandOf & Pick<RemoteCommand, 'home' | 'command'>,
   fate: Exclude<Fate, { readonly kind: 'sent' }>,
   context: EventContext,
 ): void {

@@ -1,0 +1,161 @@
+// Keeps the open requests of a region. For each reply, it runs the rules of `.replied()` and answers the player.
+//
+// `world()` adds this feature to a world with requests, and `ask.ts` opens requests in it.
+// 1. A reply closes its request, runs the rules and fills the player's session in one entry. So it takes effect once.
+// 2. Open requests are replicated state, so a new primary takes their replies.
+// 3. A request never times out, because the other log may have done it.
+import { type Decision, done, InvalidInputError, invariant, rejected } from '../base/errors.ts';
+import { playerId } from '../base/id.ts';
+import { decodeReply, encodeReply } from '../wire/command.ts';
+import type { CommandId } from '../wire/events.ts';
+import { REPLIES, REQUEST_BYTES_MAX, requested } from '../wire/requests.ts';
+import { decodeWith, encodeExactly, integer, text } from '../wire/schema.ts';
+import { type CommandContext, type EventContext, type Feature, taker } from '../world/feature.ts';
+import { isIdle, vouched } from '../world/idle-promise.ts';
+import { partsOf } from '../world/log-parts.ts';
+import { nestedContextOf } from '../world/nested-context.ts';
+import { ANSWERED_EVENTS_MAX } from '../world/outboxes.ts';
+import type { Part } from '../world/parts.ts';
+import { type Answer, answered } from '../world/shards/events.ts';
+import { createTable, ofTables } from '../world/tables/of-tables.ts';
+import type { RowOf } from '../world/tables/plan.ts';
+import type { Table } from '../world/tables/table.ts';
+import { UndoLog } from '../world/tables/undo-log.ts';
+import { anything } from './answer.ts';
+import { type RuleOptions, runRule } from './entry.ts';
+import type { FeatureState } from './feature-state.ts';
+import type { RepliedRun } from './plan.ts';
+import { TOO_BUSY } from './reject.ts';
+import { type KnownRequest, readArgs, type Requests } from './requests.ts';
+
+/** This covers a full outbox, and as many requests that wait for a shard. Further commands that ask are `unavailable`. */
+const OPEN_REQUESTS_MAX: number = ANSWERED_EVENTS_MAX;
+
+const name = text(1, 64);
+/** `feature` and `command` name the command that asked. `call` and `args` are those of its request. */
+const columns = {
+  id: name,
+  player: integer(0, Number.MAX_SAFE_INTEGER),
+  feature: name,
+  command: name,
+  call: name,
+  args: text(0, REQUEST_BYTES_MAX),
+};
+type OpenRequest = RowOf<typeof columns>;
+
+function create() {
+  const undoLog = new UndoLog();
+  const open = createTable({ name: `${REPLIES}.open`, columns, key: 'id', told: [], isFrozen: false }, undoLog);
+  return { undoLog, tables: [open] as readonly unknown[] as readonly Table[], open };
+}
+type State = ReturnType<typeof create>;
+
+/** A rule of `.replied()`, with the feature that has it and the request that it's for. */
+export interface ReplyRule {
+  readonly feature: string;
+  readonly request: KnownRequest;
+  readonly run: RepliedRun['run'];
+  readonly options: RuleOptions;
+}
+
+/** `askers` names the world's regional features. */
+export function repliesFeature(
+  requests: Requests,
+  askers: readonly string[],
+  rules: readonly ReplyRule[],
+): Feature<State> {
+  const take = (state: State, answer: Answer, context: EventContext): void => {
+    const open = state.open.get(idOf(answer));
+    // A region that went back to an older checkpoint doesn't know the request.
+    if (open === undefined) return;
+    state.open.delete(open.id);
+    const outcome = outcomeOf(answer);
+    const asker = partNamed(open.feature, context);
+    const request = requests.find(open.call);
+    for (const rule of rules) {
+      if (rule.request === request && rule.feature === asker?.feature.name)
+        runReplied(rule, asker.state as FeatureState, { open, outcome, context });
+    }
+    const reply = replyTo(open, outcome, context);
+    nestedContextOf(context).answerLate({ session: answer.session, number: answer.number, reply, isUndone: false });
+  };
+  return vouched<Feature<State>>({
+    ...ofTables<State>(create),
+    name: REPLIES,
+    promise: 'regional',
+    version: 1,
+    needs: askers,
+    commands: {},
+    queries: {},
+    events: [taker(answered, take)],
+    advance() {},
+    [isIdle]: () => true,
+  });
+}
+
+export interface NewRequest extends Pick<OpenRequest, 'feature' | 'command' | 'args'> {
+  readonly request: KnownRequest;
+}
+
+/** Sends a request of the entry's command, and notes it. Returns `false` if too many requests or events wait. */
+export function openRequest({ feature, command, request, args }: NewRequest, context: CommandContext): boolean {
+  const state = partNamed(REPLIES, context)?.state as State | undefined;
+  invariant(state !== undefined, 'a region with requests keeps the open ones');
+  const { session, number } = nestedContextOf(context);
+  const { player, here, emit } = context;
+  const { call } = request;
+  const to = here.homeOf(request.feature);
+  if (to === undefined || state.open.size >= OPEN_REQUESTS_MAX) return false;
+  state.open.put({ id: idOf({ session, number }), player, feature, command, call, args });
+  return emit(requested, { session, number, player, call, args }, { to, keep: 'always' });
+}
+
+function outcomeOf({ reply: bytes, isUndone }: Answer): Decision<unknown> {
+  // A shard had no room for the request. The command can't be repeated under its number, because its changes stay.
+  if (isUndone) return rejected(TOO_BUSY);
+  const reply = decodeReply(bytes);
+  return reply.kind === 'done' ? done(decodeWith(anything, reply.value)) : rejected(reply.reason, reply.detail);
+}
+
+/** If the rule throws, the log keeps the reply as a skipped event, and the request stays open until a retry. */
+function runReplied(
+  { request, run, options }: ReplyRule,
+  state: FeatureState,
+  o: { readonly open: OpenRequest; readonly outcome: Decision<unknown>; readonly context: EventContext },
+): void {
+  const { open, outcome, context } = o;
+  const checked = readArgs(request, open.args);
+  // After a publish, the request may no longer take these arguments. The rule must still undo the first step.
+  const args: unknown = checked instanceof InvalidInputError ? JSON.parse(open.args) : checked;
+  const entry = { ...context, player: playerId(open.player) };
+  // Each rule gets its own copy, so that none changes the player's answer.
+  const copy: unknown = JSON.parse(JSON.stringify(outcome));
+  runRule(state, entry, options, (given) => run(given, copy, args));
+  if (state.call.isCrowded)
+    throw new InvalidInputError('the event that it sends found no room, because too many wait for another log');
+}
+
+/** Writes the outcome as the asking command's answer. It has this entry's place, so the player reads what the rules did. */
+function replyTo(open: OpenRequest, outcome: Decision<unknown>, context: EventContext): Uint8Array {
+  const { order } = context;
+  if (outcome.kind === 'rejected') return encodeReply({ ...outcome, order });
+  const schema = partNamed(open.feature, context)?.feature.commands[open.command]?.value ?? anything;
+  try {
+    return encodeReply({ kind: 'done', order, value: encodeExactly(schema, outcome.value) });
+  } catch (cause) {
+    if (!(cause instanceof InvalidInputError)) throw cause;
+    // A repeat gets the same refusal if a publish has changed the result of a command that is done.
+    nestedContextOf(context).failed(`${open.feature}.${open.command}`, cause);
+    return encodeReply({ ...rejected('already-answered', "it's done, but its result no longer fits the call"), order });
+  }
+}
+
+/** A publish may have renamed or removed the feature since it asked. */
+function partNamed(feature: string, context: Pick<EventContext, 'here'>): Part | undefined {
+  const parts = partsOf(context);
+  return parts.find((part) => part.feature.name === feature) ?? parts.find((part) => part.feature.formerly === feature);
+}
+
+function idOf({ session, number }: CommandId): string {
+  return `${session}.${number}`;
+}

@@ -1,0 +1,33 @@
+// A request on its way from a region to the log that decides it, and the reply that stands in for its answer.
+//
+// `authoring/ask.ts` sends the event, and `authoring/requests-feature.ts` takes it. The answer returns as a shard's does.
+import { type Decision, rejected } from '../base/errors.ts';
+import { decodeReply } from './command.ts';
+import type { EventShape } from './events.ts';
+import { LATER } from './journeys.ts';
+import { type Infer, integer, object, text } from './schema.ts';
+
+/** This feature decides requests. Only worlds with requests have it. */
+export const REQUESTS = '$requests';
+/** This feature keeps a region's open requests, and takes their replies. */
+export const REPLIES = '$replies';
+/** Limits a request's arguments and its result, as JSON. Each must fit in an event, also between shards. */
+export const REQUEST_BYTES_MAX = 1_800;
+
+const count = integer(0, Number.MAX_SAFE_INTEGER);
+/** `call` is `feature.request`. `args` is JSON, so that newer or older rules read the arguments by name. */
+const request = object({ session: count, number: count, player: count, call: text(1, 64), args: text(0, REQUEST_BYTES_MAX) });
+export type Request = Infer<typeof request>;
+export const requested: EventShape<Request> = { name: `${REQUESTS}.asked`, args: request };
+
+/** The decision of a command that has asked another log. Its changes stay, and the reply replaces it in the session. */
+export const AWAITS_REPLY: Decision<never> = rejected(LATER, REPLIES);
+
+const LAST_BYTE = REPLIES.charCodeAt(REPLIES.length - 1);
+
+/** Returns whether these bytes are `AWAITS_REPLY`. Each command of a region passes here, so one byte rules most out. */
+export function awaitsReply(bytes: Uint8Array): boolean {
+  if (bytes[bytes.length - 1] !== LAST_BYTE) return false;
+  const reply = decodeReply(bytes);
+  return reply.kind === 'rejected' && reply.reason === LATER && reply.detail === REPLIES;
+}
