@@ -17,6 +17,7 @@ import { inRareItems } from './rare.ts';
 import { inLeases, inReads } from './reads.ts';
 import { inFencing, inService } from './regions.ts';
 import { inRenames } from './renames.ts';
+import { inRequests } from './requests.ts';
 import { inRules } from './rules.ts';
 import { inLocks, inSagas } from './sagas.ts';
 import { inRewinds } from './rewinds.ts';
@@ -53,6 +54,7 @@ export const plantedFaults: readonly SoughtFault[] = [
     inRenames,
     inRewinds,
     inRanks,
+    inRequests,
   ),
 ];
 

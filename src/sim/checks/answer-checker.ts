@@ -6,8 +6,9 @@
 // answers of regions and of features without one order must be besides, `region-history.ts` and `store-levels.ts` know.
 import { isEqual } from '../../base/bytes.ts';
 import type { GroupCall } from '../../services/calls/group-calls.ts';
+import type { LateAnswer, Notice } from '../../protocols/state-machine.ts';
 import { askedCommand, decodeReply, isSessionRefusal, type Reply } from '../../wire/command.ts';
-import { carriedReply } from '../../wire/journeys.ts';
+import { carriedReply, LATE_PUSH } from '../../wire/journeys.ts';
 import type { AckLevel } from '../../wire/levels.ts';
 import { type LogPosition, NOWHERE, textOf } from './epoch-chain.ts';
 import type { LogHistory } from './log-history.ts';
@@ -193,6 +194,7 @@ export class AnswerChecker {
   /** Returns where the command stands. */
   #isDecided(log: LogHistory, call: Call, { bytes, at: place }: Answered): LogPosition {
     const { at, entry } = log.decidedAt(place);
+    if (entry?.notices.some((notice) => isReplyTo(call, bytes, notice)) === true) return at;
     const story = `${log.name}: ${call.name} (${call.session}.${call.number}) answered at ${textOf(at)}`;
     if (entry?.reply === undefined || !isEqual(entry.reply, bytes))
       this.#verdicts.broken('TRUTH', `${story}, which the log does not say`);
@@ -209,6 +211,13 @@ export class AnswerChecker {
     const story = `${log.name}: ${call.name} (${call.session}.${call.number}) is answered at ${textOf(at)}`;
     this.#verdicts.broken('EO', `${story}, and was answered otherwise before`);
   }
+}
+
+/** The answer to a command that asked another log stands at the entry that took the reply. */
+function isReplyTo({ session, number }: Call, bytes: Uint8Array, { push, value }: Notice): boolean {
+  if (push !== LATE_PUSH) return false;
+  const late = value as LateAnswer;
+  return late.session === session && late.number === number && isEqual(late.reply, bytes);
 }
 
 /** Whether these bytes are the command, as any code had them. */

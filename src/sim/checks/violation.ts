@@ -24,6 +24,7 @@
  * - `STAFF` a call by staff is made twice, not at all, or before a second person has confirmed it.
  * - `ABUSE` staff take more than there is, or act without a reason, as a player, on their own player, above their role, or alone beyond a limit.
  * - `SANCTION` a log accepts what it knows to be forbidden, or never learns of it.
+ * - `REQUEST` a request is decided twice, has no reply or two, or a player makes it directly.
  * - `IDENTITY` after a restore or a loss, a number of a player or session is given out again, or an old token works.
  * - `STAY` a player is had by a region under what his gateway did not give it, under less than before, or
  *   after the end of it; or is let go before another one has him. `SPEED` he is had where he can't have
@@ -79,6 +80,7 @@ export type Invariant =
   | 'STAFF'
   | 'ABUSE'
   | 'SANCTION'
+  | 'REQUEST'
   | 'IDENTITY'
   | 'LOOK'
   | 'TAKEN'

@@ -10,6 +10,7 @@ import { outcomeScenario } from './outcome-scenario.ts';
 import { giftScenario, offerScenario, refusedScenario } from './shard-scenario.ts';
 import { rankScenario } from './rank-scenario.ts';
 import { renameScenarios } from './rename-scenario.ts';
+import { requestScenarios } from './request-scenario.ts';
 import { rewindScenario } from './rewind-scenario.ts';
 import { sagaScenario } from './saga-scenario.ts';
 import { shardSagaScenarios } from './shard-saga-scenario.ts';
@@ -38,6 +39,7 @@ export const scenarios: readonly Scenario[] = [
   ...shardSagaScenarios,
   ...renameScenarios,
   rankScenario,
+  ...requestScenarios,
 ];
 
 /**

@@ -1,0 +1,32 @@
+// Faults of requests between a region and the economy.
+import type { PlantedFault } from './fault.ts';
+
+export const inRequests: readonly PlantedFault[] = [
+  {
+    name: 'request-sent-again',
+    what: 'a region forgets that a command has asked, so a repeat of the command asks again',
+    changes: [
+      {
+        file: 'authoring/replies-feature.ts',
+        from: `  const { player, here, emit } = context;`,
+        to: `  const { player, here, emit } = context;\n  nestedContextOf(context).undo();`,
+      },
+    ],
+  },
+  {
+    name: 'reply-forgotten',
+    what: 'a new primary has lost the open requests, and ignores their replies',
+    changes: [
+      {
+        file: 'authoring/replies-feature.ts',
+        from: `tables: [open] as readonly unknown[]`,
+        to: `tables: [] as readonly unknown[]`,
+      },
+    ],
+  },
+  {
+    name: 'request-called-directly',
+    what: 'a log lets a player call a request, past the rule of the region',
+    changes: [{ file: 'world/entry-work.ts', from: ` || asked.call.isRequest)`, to: `)` }],
+  },
+];
