@@ -24,6 +24,7 @@ import { benchPageFrames } from './page-frames.ts';
 import { benchPageWatchers } from './page-watchers.ts';
 import { benchPromotion } from './promotion.ts';
 import { benchRanks } from './ranks.ts';
+import { benchRequests } from './requests.ts';
 import { benchRulesChange } from './rules-change.ts';
 import { benchSagas } from './sagas.ts';
 import { benchSaves } from './saves.ts';
@@ -150,6 +151,12 @@ export const BENCHMARKS: ReadonlyMap<string, Benchmark> = new Map(
       rounds: 5,
       words: 'a number of rows',
       run: asNode(benchRanks),
+    },
+    requests: {
+      measures: 'the latency of a request beside plain commands',
+      rounds: 2_000,
+      unit: 'calls of each kind',
+      run: benchRequests,
     },
     'rules-change': {
       measures: 'the pause while a log changes its rules',

@@ -18,7 +18,7 @@ type ReturnedValue<R> = R extends AnyColumn ? ValueOf<R> : R extends Columns ? O
 type Refused<Reason> = Reason extends string ? Rejection<Reason> : never;
 
 /** A command may leave its answer to a request. */
-type NowOrLater<Result> = Result | Asked<Result>;
+type NowOrLater<Result> = [Result] extends [void] ? Result : Result | Asked<Result>;
 
 /** The options of a call: how safe it is, how often it may be made, and who may make it. */
 export interface Carried {

@@ -24,7 +24,7 @@ const NONE: readonly Fact[] = [];
 
 export function loggedFeature(o: Described): Feature<FeatureState> & Correctable {
   const { name, plan, names } = o;
-  const { guarantee, parts, commands, queries, taken } = plan;
+  const { guarantee, parts, queries, taken } = plan;
   const tables = new TablePlans(name, plan, names);
   const workOff = dueWork(o);
   const hasEvents = taken.length > 0 || Object.values(parts).some(({ kind }) => kind === 'event');
@@ -46,8 +46,7 @@ export function loggedFeature(o: Described): Feature<FeatureState> & Correctable
     ...(looking === undefined ? {} : { looking }),
     needs: needsOf(o),
     commands: {
-      ...Object.fromEntries(Object.entries(commands).map(([call, run]) => [call, commandOf(o, call, run)])),
-      ...requestsOf(o),
+      ...writtenCommands(o),
       ...(looking === undefined ? {} : { [TURN]: turnCommand(o) }),
       ...hearing(plan, (at) => optionsOf(o, `${name} ${at}`)),
     },
@@ -84,9 +83,13 @@ export function loggedFeature(o: Described): Feature<FeatureState> & Correctable
   });
 }
 
-function requestsOf(o: Described): Feature<FeatureState>['commands'] {
-  const runs = Object.entries(o.plan.requests ?? {});
-  return Object.fromEntries(runs.map(([call, run]) => [call, asRequest(`${o.name}.${call}`, commandOf(o, call, run))]));
+/** Returns the commands and requests that the author wrote. */
+function writtenCommands(o: Described): Feature<FeatureState>['commands'] {
+  const { commands, requests = {} } = o.plan;
+  return Object.fromEntries([
+    ...Object.entries(commands).map(([call, run]) => [call, commandOf(o, call, run)]),
+    ...Object.entries(requests).map(([call, run]) => [call, asRequest(`${o.name}.${call}`, commandOf(o, call, run))]),
+  ]);
 }
 
 /** A log uses these parts to change or remove a studio's feature. */

@@ -9,7 +9,7 @@ import { playerId } from '../base/id.ts';
 import { decodeReply, encodeReply } from '../wire/command.ts';
 import type { CommandId } from '../wire/events.ts';
 import { REPLIES, REQUEST_BYTES_MAX, requested } from '../wire/requests.ts';
-import { decodeWith, encodeExactly, integer, text } from '../wire/schema.ts';
+import { decodeWith, encodeExactly, integer, nothing, text } from '../wire/schema.ts';
 import { type CommandContext, type EventContext, type Feature, taker } from '../world/feature.ts';
 import { isIdle, vouched } from '../world/idle-promise.ts';
 import { partsOf } from '../world/log-parts.ts';
@@ -140,8 +140,9 @@ function replyTo(open: OpenRequest, outcome: Decision<unknown>, context: EventCo
   const { order } = context;
   if (outcome.kind === 'rejected') return encodeReply({ ...outcome, order });
   const schema = partNamed(open.feature, context)?.feature.commands[open.command]?.value ?? anything;
+  const value = schema === nothing ? null : outcome.value;
   try {
-    return encodeReply({ kind: 'done', order, value: encodeExactly(schema, outcome.value) });
+    return encodeReply({ kind: 'done', order, value: encodeExactly(schema, value) });
   } catch (cause) {
     if (!(cause instanceof InvalidInputError)) throw cause;
     // A repeat gets the same refusal if a publish has changed the result of a command that is done.

@@ -6,10 +6,10 @@ import type { Call, Rejection } from '../wire/offer.ts';
 import type { SanctionRefusal } from '../wire/sanction-calls.ts';
 import type { ArgsOf, SaidArgs } from './takes.ts';
 
+declare const REQUESTS: unique symbol;
 /** Notes the requests of a feature for the compiler. It adds nothing at run time. */
-export interface Answering<Requests> {
-  readonly '~requests': Requests;
-}
+// An interface would lack the index signature that parts need.
+export type Answering<Requests> = { readonly [REQUESTS]: Requests };
 
 /** The type of one request. `Args` is what `ask` takes, and `Checked` is what `.replied()` gets. */
 export interface RequestCall<Args, Checked, Result> extends Call<Args, Result> {

@@ -6,7 +6,7 @@
 // 3. With shards, a request with `spends` travels like a player's command, and the player's shard replies.
 import { type Decision, done, InvalidInputError } from '../base/errors.ts';
 import { type Request, requested, REQUESTS } from '../wire/requests.ts';
-import { decodeWith, encodeExactly, encodeWith } from '../wire/schema.ts';
+import { decodeWith, encodeExactly, encodeWith, nothing } from '../wire/schema.ts';
 import { type Command, type EventContext, type Feature, taker } from '../world/feature.ts';
 import { isIdle, vouched } from '../world/idle-promise.ts';
 import { nestedContextOf } from '../world/nested-context.ts';
@@ -68,5 +68,5 @@ export function asRequest(call: string, command: Command<FeatureState>): Command
 
 /** Fields that the author of a `call()` didn't list stay on the server. */
 function described({ value: schema }: Command<FeatureState>, value: unknown): unknown {
-  return plain(decodeWith(schema, encodeExactly(schema, value)));
+  return schema === nothing ? null : plain(decodeWith(schema, encodeExactly(schema, value)));
 }

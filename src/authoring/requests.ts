@@ -30,7 +30,9 @@ export class Requests {
 
   /** Returns `undefined` for a world without requests. Throws `InvalidInputError` for a wrong use of them. */
   static of(features: Features, names: Names): Requests | undefined {
-    const using = Object.entries(features).filter(([, { '~plan': plan }]) => (plan.requests ?? plan.replied) !== undefined);
+    const using = Object.entries(features).filter(
+      ([, { '~plan': plan }]) => (plan.requests ?? plan.replied) !== undefined,
+    );
     if (using.length === 0) return undefined;
     const requests = new Requests(features, names);
     for (const [name, feature] of using) {

@@ -9,6 +9,7 @@ import { logRules, type StudioCode } from '../services/topology/log-rules.ts';
 import { surroundingsOf } from '../services/topology/surroundings.ts';
 import type { GroupPlan, RegionPlan, Topology } from '../services/topology/topology.ts';
 import { decodeCommand, decodeQuery, decodeReply, isSessionRefusal } from '../wire/command.ts';
+import { awaitsReply } from '../wire/requests.ts';
 import { decodeWith } from '../wire/schema.ts';
 import type { Tapped, TappedQuery } from '../wire/tap.ts';
 import { areSameVersions, type FeatureRegistry, type FeatureVersions } from '../world/feature-versions.ts';
@@ -53,6 +54,12 @@ export interface OwnTruth {
   readonly shown: readonly LoggedAnswer[];
   /** Those that are known as a whole, and how long they are. */
   readonly logs: readonly { readonly log: string; readonly entries: number }[];
+}
+
+/** The reply to a request, and the entry that took it. */
+interface Reply {
+  readonly reply: Uint8Array;
+  readonly index: number;
 }
 
 /** The calls that a log understood from one of its places on. */
@@ -137,18 +144,20 @@ class LogTruth {
 
   #replay({ entries, queries }: FinalLog, machine: Parameters<typeof replay>[0]['machine'], truth: Findings): void {
     const shown: LoggedAnswer[] = [];
+    const replies = new Map<string, Reply>();
     const byIndex = Map.groupBy(queries, ({ index }) => index);
     try {
       const { wrong, forgotten, unloadable } = replay({
         machine,
         entries,
+        answeredLate: ({ session, number, reply }, index) => replies.set(`${session}.${number}`, { reply, index }),
         applied: (query, index, rules) => {
           this.#versionOfFeature(rules, index);
           for (const asked of byIndex.get(index) ?? []) shown.push(...this.#shown(asked, query));
         },
       });
       // There may be more of them than a call takes arguments.
-      for (const entry of entries) truth.applied.push(...this.#saidOf(entry));
+      for (const entry of entries) truth.applied.push(...this.#saidOf(entry, replies));
       for (const each of shown) truth.shown.push(each);
       if (wrong !== undefined) truth.wrong.push(this.#replayedOtherwise(wrong));
       if (forgotten !== undefined) truth.forgotten.push(this.#replayedOtherwise(forgotten));
@@ -179,16 +188,19 @@ class LogTruth {
   }
 
   /** What is said of a player's command that a studio's feature decided; of a repeat, at its first place. */
-  #saidOf({ index, applied }: Tapped): readonly LoggedAnswer[] {
+  #saidOf({ index, applied }: Tapped, replies: ReadonlyMap<string, Reply>): readonly LoggedAnswer[] {
     if (applied === undefined) return [];
-    const { player, call, args } = decodeCommand(applied.command);
+    const { session, number, player, call, args } = decodeCommand(applied.command);
     const described = this.#ownCallAt(index, call);
     const reply = decodeReply(applied.reply);
     if (described === undefined || player === 0 || reply.order !== index) return [];
     if (isSessionRefusal(reply)) return [];
-    const answer = answerOf(described, applied.reply);
+    // A command that asked another log is answered at the place of its reply.
+    const final = awaitsReply(applied.reply) ? replies.get(`${session}.${number}`) : { reply: applied.reply, index };
+    if (final === undefined) return [];
+    const answer = answerOf(described, final.reply);
     const value = { process: String(player), f: call, args: argsOf(described, args), answer };
-    return [{ log: this.#name, order: index, value }];
+    return [{ log: this.#name, order: final.index, value }];
   }
 
   /** What a player's query of a studio's feature had to be answered, by the time that it was given. */

@@ -4,7 +4,7 @@
 // second one is saved and loaded again and again on its way, as copies are that crash and come back: what a
 // feature forgets in between shows although no node of the drill happened to need a checkpoint.
 import { isEqual } from '../base/bytes.ts';
-import type { StateMachine } from '../protocols/state-machine.ts';
+import type { LateAnswer, StateMachine } from '../protocols/state-machine.ts';
 import type { Tapped } from '../wire/tap.ts';
 import type { FeatureVersions } from '../world/feature-versions.ts';
 import type { VersionedMachine } from '../world/group-machine.ts';
@@ -22,6 +22,8 @@ export interface ReplayOptions {
   readonly entries: readonly Tapped[];
   /** Called with the state as it is once the entry is applied, and the rules that are in force then. */
   readonly applied: (query: QueryAt, index: number, rules: FeatureVersions) => void;
+  /** Called for each answer that the entry at `index` gives to an earlier command. */
+  readonly answeredLate?: (late: LateAnswer, index: number) => void;
 }
 
 export interface Replayed {
@@ -41,11 +43,11 @@ export interface Wrong {
 }
 
 /** Whatever a feature throws here it would throw on each node: it is handed on. */
-export function replay({ machine: make, entries, applied }: ReplayOptions): Replayed {
+export function replay({ machine: make, entries, applied, answeredLate }: ReplayOptions): Replayed {
   const { machine, featureVersions } = make();
   let wrong: Wrong | undefined;
   for (const entry of entries) {
-    wrong ??= misapplied(machine, entry, 0);
+    wrong ??= misapplied(machine, entry, 0, answeredLate);
     applied((request, timeMs) => machine.query(request, entry.index, timeMs), entry.index, featureVersions());
   }
   if (wrong !== undefined) return { wrong, forgotten: undefined, unloadable: undefined };
@@ -73,10 +75,16 @@ function replayWithLoads(
   return { forgotten: undefined, unloadable: undefined };
 }
 
-function misapplied(machine: StateMachine, entry: Tapped, loadedAt: number): Wrong | undefined {
+function misapplied(
+  machine: StateMachine,
+  entry: Tapped,
+  loadedAt: number,
+  answeredLate?: ReplayOptions['answeredLate'],
+): Wrong | undefined {
   const { index, timeMs, applied } = entry;
   if (applied === undefined) return undefined;
-  const { reply } = machine.apply({ index, timeMs, command: applied.command });
+  const { reply, late = [] } = machine.apply({ index, timeMs, command: applied.command });
+  for (const each of late) answeredLate?.(each, index);
   return isEqual(reply, applied.reply) ? undefined : { entry, reply, loadedAt };
 }
 

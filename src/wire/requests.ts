@@ -16,7 +16,13 @@ export const REQUEST_BYTES_MAX = 1_800;
 
 const count = integer(0, Number.MAX_SAFE_INTEGER);
 /** `call` is `feature.request`. `args` is JSON, so that newer or older rules read the arguments by name. */
-const request = object({ session: count, number: count, player: count, call: text(1, 64), args: text(0, REQUEST_BYTES_MAX) });
+const request = object({
+  session: count,
+  number: count,
+  player: count,
+  call: text(1, 64),
+  args: text(0, REQUEST_BYTES_MAX),
+});
 export type Request = Infer<typeof request>;
 export const requested: EventShape<Request> = { name: `${REQUESTS}.asked`, args: request };
 

@@ -25,9 +25,7 @@ const NOTHING: KnownValues = new Map();
  * that is there, so that players meet what is in the world.
  */
 export function drawnCalls(features: readonly Feature[], known: KnownValues = NOTHING): DrawDeed {
-  const calls = namedCalls(features).filter(
-    (call) => isForClients(call) && isDrawable(formOf(call.args)),
-  );
+  const calls = namedCalls(features).filter((call) => isForClients(call) && isDrawable(formOf(call.args)));
   const [first] = calls;
   if (first === undefined) throw new InvalidInputError('no call of its features says what its arguments look like');
   return (random) => {

@@ -13,7 +13,6 @@ const shop = feature('linearizable', { holdings })
       return refused ? reject(refused) : { paid: price };
     }),
     tip: ({ holdings: purses, player }) => void purses.earn(player, 1),
-    boast: ({ holdings: purses, player }) => purses.earn(player, 1) ?? 'x'.repeat(2_000),
     pay: call({ takes: { gold: t.int }, returns: { left: t.int } }, (_, { gold }) => ({ left: gold, secret: 1 })),
   })
   .queries({ open: () => true });
@@ -33,10 +32,7 @@ const field = feature('regional', {
       send('seen', { player });
       return ask(shop, 'tip');
     },
-    boast: ({ ask }) => ask(shop, 'boast'),
     pay: call({ returns: { left: t.int } }, ({ ask }) => ask(shop, 'pay', { gold: 3 })),
-    twice: ({ ask }) => ask(shop, 'tip') && ask(shop, 'tip'),
-    dropped: ({ ask }) => void ask(shop, 'tip'),
   })
   .queries({ mine: ({ wares, player }) => [wares.get(player)?.reserved, wares.get(player)?.sold] })
   .replied(shop, 'buy', ({ wares, player }, outcome, { price }) => {
@@ -66,7 +62,8 @@ test('a player gets the result or refusal of either rule, and nothing else moves
   assert.equal(said(await ann.field.buy({ price: 5_000 })), 'not-enough-gold');
   assert.deepEqual(await ann.field.mine().orThrow(), [0, 1]);
   assert.deepEqual(said(await ann.field.pay()), { left: 3 });
-  await assert.rejects((ann as unknown as AnyCalls)['shop']!['buy']!({ price: 1 }), /players may not make this call/);
+  const direct = (ann as unknown as AnyCalls)['shop']?.['buy'] ?? assert.fail();
+  await assert.rejects(direct({ price: 1 }), /players may not make this call/);
   assert.equal(await gold(), 900);
 
   const sanction = { player: ann.session.player, reason: 'a test', by: 'mia', forMs: 3_600_000 };
@@ -83,6 +80,7 @@ test('a request is done once while primaries, gateways and leaders die, and wait
   const ann = await game.player('ann');
   game.kill('leader of economy');
   const bought = [1, 2, 3].map((price) => ann.field.buy({ price }));
+  await game.pass('1 ms');
   assert.deepEqual(await ann.field.mine().orThrow(), [3, 0]);
   // This node is the player's gateway, too.
   game.kill('primary of eu');

@@ -68,7 +68,9 @@ function callsOf(topology: Topology, { all, own }: WorldFeatures): readonly Call
 }
 
 function playerCallsOf(topology: Topology, features: readonly Feature[]): readonly GroupCall[] {
-  return [...groupCalls(topology, features).values()].filter(({ by, isRequest }) => by === 'player' && isRequest !== true);
+  return [...groupCalls(topology, features).values()].filter(
+    ({ by, isRequest }) => by === 'player' && isRequest !== true,
+  );
 }
 
 /**

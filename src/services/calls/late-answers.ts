@@ -47,7 +47,11 @@ export class LateAnswers {
   }
 
   /** Returns `false` unless a region's command has asked another log. `answer` then gets the reply, or `uncertain`. */
-  awaitReply(asked: { readonly group: number; readonly body: Uint8Array }, first: GroupAnswer, answer: Answer): boolean {
+  awaitReply(
+    asked: { readonly group: number; readonly body: Uint8Array },
+    first: GroupAnswer,
+    answer: Answer,
+  ): boolean {
     if (first.kind !== 'answered' || !awaitsReply(first.reply)) return false;
     // The reply gets the primary's epoch, because gateways need it to let the player read their own writes.
     this.#wait(keyOf(asked.group, decodeCommandHead(asked.body)), (late) =>

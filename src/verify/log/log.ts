@@ -105,9 +105,9 @@ class Judge {
   }
 
   #judgeCommand(log: LogPlaces, asked: RequestedCall, order: number): void {
-    const said = log.at(order);
+    const said = log.at(order, (each) => isSame(each, asked));
     // It has this place, whatever it was answered there.
-    const other = said !== undefined && isSameCall(said, asked) ? log.claim(order, asked) : undefined;
+    const other = said !== undefined && isSameCall(said, asked) ? log.claim(said, asked) : undefined;
     if (said !== undefined && isSame(said, asked)) {
       const mayBeLost = log.hasLost(order) && (asked.isAtOne || other?.isAtOne === true);
       if (other !== undefined && !mayBeLost) {

@@ -43,9 +43,10 @@ export class LogPlaces {
   readonly name: string;
   /** One copy may answer with an older state than another; what one disk acknowledged may be lost. */
   readonly isRegional: boolean;
-  readonly #stands = new Map<number, LoggedCall>();
+  /** A place has several calls if its entry took the replies to their requests. */
+  readonly #stands = new Map<number, LoggedCall[]>();
   readonly #shown = new Map<number, LoggedCall[]>();
-  readonly #claims = new Map<number, RequestedCall>();
+  readonly #claims = new Map<LoggedCall, RequestedCall>();
   readonly #uncertain = new Map<string, RequestedCall[]>();
   readonly #lost: LostRange[] = [];
   readonly #known = new Map<string, number>();
@@ -73,7 +74,7 @@ export class LogPlaces {
   }
 
   stands(said: LoggedCall): void {
-    this.#stands.set(said.order, said);
+    this.#stands.set(said.order, [...(this.#stands.get(said.order) ?? []), said]);
   }
 
   shows(said: LoggedCall): void {
@@ -86,8 +87,10 @@ export class LogPlaces {
     this.#lost.push(range);
   }
 
-  at(order: number): LoggedCall | undefined {
-    return this.#stands.get(order);
+  /** Returns the call at this place. Of several, it prefers one that `fits` and that nobody has claimed yet. */
+  at(order: number, fits: (said: LoggedCall) => boolean): LoggedCall | undefined {
+    const all = this.#stands.get(order) ?? [];
+    return all.find((said) => fits(said) && !this.#claims.has(said)) ?? all.find(fits) ?? all.at(-1);
   }
 
   shownAt(order: number): readonly LoggedCall[] {
@@ -99,9 +102,9 @@ export class LogPlaces {
   }
 
   /** The call was answered with this place; who was before it, if anybody. */
-  claim(order: number, asked: RequestedCall): RequestedCall | undefined {
-    const other = this.#claims.get(order);
-    this.#claims.set(order, asked);
+  claim(said: LoggedCall, asked: RequestedCall): RequestedCall | undefined {
+    const other = this.#claims.get(said);
+    this.#claims.set(said, asked);
     return other;
   }
 
@@ -138,9 +141,9 @@ export class LogPlaces {
    */
   *unclaimed(): Generator<string> {
     const taken = new Map<string, number>();
-    for (const order of [...this.#stands.keys()].sort((a, b) => a - b)) {
-      const said = this.#stands.get(order);
-      if (said === undefined || this.#claims.has(order)) continue;
+    for (const said of [...this.#stands.values()].flat().sort((a, b) => a.order - b.order)) {
+      if (this.#claims.has(said)) continue;
+      const { order } = said;
       const key = keyOf(said);
       const next = taken.get(key) ?? 0;
       const call = this.#uncertain.get(key)?.[next];

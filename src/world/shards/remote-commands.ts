@@ -85,9 +85,17 @@ function carryOn(state: Shards, of: CommandOf, carried: Carried, context: EntryC
   const reason = state.ledger.stakeRefusal(holder, stake);
   if (reason !== undefined) return { kind: 'decided', reply: refused(reason), isAll: true };
   const purse = purseOf(state, stake);
-  const remote = { ...of, command: carried, home: context.here.number, ...leftOf(holder, purse), ...state.loaded(to, purse) };
+  const remote = {
+    ...of,
+    command: carried,
+    home: context.here.number,
+    ...leftOf(holder, purse),
+    ...state.loaded(to, purse),
+  };
   // It may be sent on, with other totals.
-  if (!isEvent(remoteCommand, { ...remote, goldBefore: Number.MAX_SAFE_INTEGER, itemsBefore: Number.MAX_SAFE_INTEGER })) {
+  if (
+    !isEvent(remoteCommand, { ...remote, goldBefore: Number.MAX_SAFE_INTEGER, itemsBefore: Number.MAX_SAFE_INTEGER })
+  ) {
     const reply = refused('invalid-input', 'the command is too long for another shard');
     return { kind: 'decided', reply, isAll: true };
   }
@@ -125,7 +133,14 @@ export function takeRemoteCommand(state: Shards, remote: RemoteCommand, context:
   }
   const missing = missingOf(remote, context);
   if (missing !== undefined) {
-    const again = { ...remote, command: missing, home: 0, goldAtHome: 0, itemsAtHome: 0, ...state.loaded(home, NO_GOODS) };
+    const again = {
+      ...remote,
+      command: missing,
+      home: 0,
+      goldAtHome: 0,
+      itemsAtHome: 0,
+      ...state.loaded(home, NO_GOODS),
+    };
     return nestedContextOf(context).emitSurely(remoteCommand, again, home);
   }
   welcome(state, remote, context.here);
@@ -138,7 +153,10 @@ export function takeRemoteCommand(state: Shards, remote: RemoteCommand, context:
  * The command with what it has to bring, where it came with nothing: an offer that is accepted stands where its taker
  * lived when it was made, and they have moved.
  */
-function missingOf({ session, number, player, command: carried }: RemoteCommand, context: EventContext): Carried | undefined {
+function missingOf(
+  { session, number, player, command: carried }: RemoteCommand,
+  context: EventContext,
+): Carried | undefined {
   if (carried.gold > 0 || carried.items.length > 0) return undefined;
   const { gold = 0, items = [] } = nestedContextOf(context).travelOf({ session, number, player, ...carried });
   if (gold === 0 && items.length === 0) return undefined;

@@ -1,0 +1,218 @@
+// Requests between the logs of a test, whose events arrive when the test says so: faults, guests, shards and publishes.
+import assert from 'node:assert/strict';
+import test from 'node:test';
+import { type Feature, feature, holdings, reject, t, table, takes, world } from 'bluemarble';
+import { featureVersionsOf } from '../../src/services/topology/log-rules.ts';
+import { surroundingsOf } from '../../src/services/topology/surroundings.ts';
+import { holdings as ledger } from '../../src/system/holdings.ts';
+import { trade } from '../../src/system/trade.ts';
+import type { AuditLine } from '../../src/wire/audit-log.ts';
+import { BOUND_SESSIONS, decodeReply } from '../../src/wire/command.ts';
+import { deliverEvents } from '../../src/wire/events.ts';
+import { awaitsReply } from '../../src/wire/requests.ts';
+import { encodeWith } from '../../src/wire/schema.ts';
+import { retryEvents } from '../../src/wire/skipped-events.ts';
+import type { FeatureVersion } from '../../src/world/feature-versions.ts';
+import { createVersionedMachine } from '../../src/world/group-machine.ts';
+import { ALWAYS_EVENTS_MAX } from '../../src/world/outboxes.ts';
+import { shards } from '../../src/world/shards/feature.ts';
+import { AskedGroup, serviceCommand } from '../support/asked-group.ts';
+import { EU, HUB, SECOND, threeShards } from '../support/linked-shards.ts';
+import { LogLinks } from '../support/log-links.ts';
+import { untilNight } from '../support/nightly.ts';
+
+const shop = feature('linearizable', { holdings }).requests({
+  buy: takes(
+    { gold: t.int },
+    ({ holdings: purses, player }, { gold }) => {
+      const refused = purses.spend(player, gold);
+      if (gold === 13) throw new Error('unlucky');
+      return refused ? reject(refused) : gold === 14 ? 'x'.repeat(2_000) : gold;
+    },
+    { spends: ({ gold }) => ({ gold }) },
+  ),
+  give: ({ holdings: purses, player }) => {
+    const refused = purses.hold(player, { gold: 5 });
+    return refused ? reject(refused) : null;
+  },
+});
+
+function fieldOf(to: typeof shop, isBroken = false) {
+  return feature('regional', { notes: table({ id: t.id, text: t.text(40) }) })
+    .commands({
+      buy: takes({ gold: t.int }, ({ ask }, args) => ask(to, 'buy', args)),
+      give: ({ ask }) => ask(to, 'give'),
+      twice: ({ ask }) => ask(to, 'give') && ask(to, 'give'),
+      dropped: ({ ask }) => void ask(to, 'give'),
+    })
+    .queries({ notes: ({ notes }) => [...notes].map(({ text }) => text) })
+    .replied(to, 'buy', ({ notes }, outcome, { gold }) => {
+      if (isBroken) throw new Error('broken');
+      notes.insert({ text: `${gold}: ${outcome.kind === 'done' ? 'done' : outcome.reason}` });
+    });
+}
+const FIRST = world({ shop, field: fieldOf(shop) });
+
+function partFor(log: number, own: readonly Feature[]): readonly Feature[] {
+  if (log === EU) return own.filter(({ promise }) => promise === 'regional');
+  const linearizable = log === HUB ? own.filter(({ promise }) => promise === 'linearizable') : [];
+  return [ledger, trade, shards, ...linearizable] as readonly Feature[];
+}
+
+/** The hub, a second shard and a region. Player 1 lives in the hub, and player 2 in the second shard. */
+class Town extends LogLinks {
+  readonly faults: string[] = [];
+  readonly lines: AuditLine[] = [];
+  readonly #first: readonly Feature[];
+
+  constructor(own: readonly Feature[] = FIRST) {
+    super(new Map([HUB, SECOND, EU].map((log) => [log, new AskedGroup(partFor(log, own))])));
+    this.#first = own;
+    for (const log of [HUB, SECOND, EU]) this.log(log).machine = this.#machineOf(log, own);
+    this.log(HUB).serve('shards.settle', { player: 2, among: [SECOND] });
+    for (const player of [1, 2]) this.log(HUB).ask(player, 'holdings.open');
+    this.settle();
+  }
+
+  /** Returns a function that repeats the command, and gives its answer so far. */
+  ask(player: number, call: string, args: unknown = null, session = 1_000 + player): () => unknown {
+    const region = this.log(EU);
+    const command = region.command(player, `field.${call}`, args, { session, answeredBelow: 1 });
+    const repeat = (): unknown => {
+      const reply = region.apply(command);
+      if (awaitsReply(reply)) return 'waits';
+      const answer = region.answer(`field.${call}`, reply);
+      return answer.kind === 'done' ? answer.value : answer.reason;
+    };
+    repeat();
+    return repeat;
+  }
+
+  play(...words: Parameters<Town['ask']>): unknown {
+    const repeat = this.ask(...words);
+    this.settle();
+    return repeat();
+  }
+
+  gold(player: number): unknown {
+    const mine = this.log(player === 1 ? HUB : SECOND).query(player, 'holdings.mine');
+    return mine.kind === 'done' && (mine.value as { readonly gold: number }).gold;
+  }
+
+  get notes(): unknown {
+    const notes = this.log(EU).query(1, 'field.notes');
+    return notes.kind === 'done' && notes.value;
+  }
+
+  /** The log learns of other code. It changes its rules when the test calls the result. */
+  want(log: number, own: readonly Feature[]): () => void {
+    const group = this.log(log);
+    const snapshot = group.machine.snapshot();
+    group.machine = this.#machineOf(log, own);
+    group.machine.restore(snapshot);
+    return () => assert.equal(decodeReply(group.apply(group.machine.opening?.() ?? assert.fail())).kind, 'done');
+  }
+
+  #machineOf(log: number, next: readonly Feature[]): AskedGroup['machine'] {
+    const [first, later] = [partFor(log, this.#first), partFor(log, next)];
+    const find = ({ name, code }: FeatureVersion) => (code === '' ? first : later).find((each) => each.name === name);
+    const wanted = featureVersionsOf(later, next === this.#first ? '' : 'next');
+    return createVersionedMachine(
+      { founding: featureVersionsOf(first), wanted, find },
+      { ...surroundingsOf(threeShards(), log), homeOf: () => HUB },
+      ({ cause }) => this.faults.push(String(cause)),
+      (line) => this.lines.push(line),
+    ).machine;
+  }
+}
+
+for (const [player, home] of [
+  [1, 'the hub'],
+  [2, 'another shard'],
+] as const) {
+  test(`a request spends the gold of a player in ${home}, and the audit log names their command`, () => {
+    const town = new Town();
+    town.lines.length = 0;
+    assert.deepEqual([town.play(player, 'buy', { gold: 600 }), town.gold(player)], [600, 400]);
+    const { call, commandId, player: by } = town.lines.find(({ moves }) => moves.length > 0) ?? assert.fail();
+    assert.deepEqual([call, by, commandId], ['shop.buy', player, `100${player}.1`]);
+    assert.deepEqual([town.play(player, 'buy', { gold: 600 }), town.gold(player)], ['not-enough-gold', 400]);
+  });
+
+  test(`a request that throws or returns too much is refused, and a player in ${home} keeps their gold`, () => {
+    const town = new Town();
+    assert.deepEqual(
+      [13, 14].map((gold) => town.play(player, 'buy', { gold })),
+      ['faulty-call', 'faulty-call'],
+    );
+    assert.deepEqual([town.gold(player), town.notes], [1_000, ['13: faulty-call', '14: faulty-call']]);
+    assert.match(town.faults.join(), /unlucky.*the result of shop.buy has 2002 bytes/);
+  });
+}
+
+test("a guest may spend by a request, but can't give by one", () => {
+  const town = new Town();
+  assert.equal(town.play(1, 'give', null, BOUND_SESSIONS + 7), 'may-not-give');
+  assert.equal(town.play(1, 'buy', { gold: 5 }, BOUND_SESSIONS + 7), 5);
+  assert.equal(town.play(1, 'give'), null);
+});
+
+test("a command that asks twice or doesn't return its request sends nothing", () => {
+  const town = new Town();
+  assert.deepEqual(
+    [town.play(1, 'twice'), town.play(1, 'dropped'), town.gold(1)],
+    ['faulty-call', 'faulty-call', 1_000],
+  );
+  assert.match(town.faults.join(), /field.twice asks twice.*field.dropped must return its ask/);
+});
+
+test(
+  'while the economy is away, requests wait up to a limit, and each of them is decided later',
+  { skip: untilNight },
+  () => {
+    const town = new Town();
+    const asked = Array.from({ length: ALWAYS_EVENTS_MAX }, (_, n) => town.ask(3 + (n % 64), 'buy', { gold: 1 }));
+    assert.equal(town.ask(1, 'buy', { gold: 1 })(), 'too-many-events-wait');
+    town.settle();
+    assert.deepEqual([...new Set(asked.map((repeat) => repeat()))], ['not-open']);
+  },
+);
+
+test('a reply whose rule throws is kept, and answers the player after a corrected publish', () => {
+  const town = new Town(world({ shop, field: fieldOf(shop, true) }));
+  const repeat = town.ask(1, 'buy', { gold: 5 });
+  town.settle();
+  assert.deepEqual([repeat(), town.gold(1)], ['waits', 995]);
+  town.want(EU, FIRST)();
+  town.log(EU).apply(serviceCommand('events.retry', encodeWith(retryEvents.args, { after: 0 })));
+  assert.deepEqual([repeat(), town.notes], [5, ['5: done']]);
+});
+
+test('a request and its reply find features that a publish has renamed meanwhile', () => {
+  const town = new Town();
+  const repeat = town.ask(1, 'buy', { gold: 5 });
+  const store = shop.was('shop');
+  const next = world({ store, meadow: fieldOf(store).was('field') });
+  for (const log of [HUB, EU]) town.want(log, next)();
+  town.settle();
+  assert.deepEqual([repeat(), town.gold(1), town.notes], [5, 995, ['5: done']]);
+});
+
+test('a request that a publish has removed is refused, and a new one waits for the rules that know it', () => {
+  const empty = feature('linearizable', { holdings }).requests({ give: () => null });
+  const without = world({ shop: empty, field: feature('regional', {}) });
+  const town = new Town();
+  const removed = town.ask(1, 'buy', { gold: 5 });
+  town.want(HUB, without)();
+  town.settle();
+  assert.deepEqual([removed(), town.gold(1), town.notes], ['unknown-call', 1_000, ['5: unknown-call']]);
+
+  town.ask(1, 'buy', { gold: 5 });
+  const { origin, events } = town.pending(EU, HUB) ?? assert.fail();
+  const delivery = serviceCommand('events.deliver', encodeWith(deliverEvents.args, { origin, events }));
+  const behind = new Town(without);
+  const change = behind.want(HUB, FIRST);
+  assert.equal(behind.log(HUB).machine.isForeign?.(delivery, 'command'), true);
+  change();
+  assert.equal(behind.log(HUB).machine.isForeign?.(delivery, 'command'), false);
+});
