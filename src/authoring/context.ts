@@ -21,7 +21,7 @@ export type Guarantee = 'linearizable' | 'regional' | 'tunable' | 'convergent' |
 /** The guarantees whose copies change independently and merge afterwards. */
 export type Merging = 'tunable' | 'convergent';
 
-/** Describes another feature that you list among your feature's parts. Both share a log, and you can read its tables. */
+/** Describes another feature that you list among your feature's parts. Both share a log, and you can use its tables. */
 export interface Other<K = string, P = unknown> {
   readonly kind: 'feature';
   readonly guarantee: K;
@@ -79,7 +79,7 @@ type Written<K, P> =
       : P extends Crdt<infer View>
         ? View
         : P extends Other<string, infer Parts>
-          ? TablesOf<Parts>
+          ? { readonly [Name in PartsThatAre<Parts, 'table'>]: Written<K, Parts[Name]> }
           : never;
 type Read<P> =
   P extends Table<infer Row, infer Key, unknown, infer Found, unknown>

@@ -82,6 +82,8 @@ export class Call implements CallUnderWay {
   #context: Record<string, unknown> = {};
   /** The parts, if one of them has a younger name. */
   #renamed: Context | undefined;
+  /** The calls of the features whose tables this feature writes. */
+  #lenders: readonly Call[] | undefined;
 
   /** `parts`: the tables and capabilities that rules change, by name. `hasPlaces`: rules can ask who stands where. */
   sees(parts: Context, hasPlaces: boolean): void {
@@ -112,6 +114,7 @@ export class Call implements CallUnderWay {
     this.refused = undefined;
     this.restricted = undefined;
     this.isCrowded = false;
+    if (this.#lenders !== undefined) for (const lender of this.#lenders) this.lendTo(lender);
     const context = this.#context;
     context['order'] = entry.order;
     context['origin'] = entry.origin;
@@ -127,6 +130,11 @@ export class Call implements CallUnderWay {
   /** Tables of another feature are changed in this call, too: `call` is that feature's. */
   lendTo(call: Call): void {
     call.#entry = this.#entry;
+  }
+
+  /** Each rule of this feature may change the tables of the feature that `call` belongs to. */
+  borrowsFrom(call: Call): void {
+    this.#lenders = [...(this.#lenders ?? []), call];
   }
 
   get order(): number {

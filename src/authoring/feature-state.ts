@@ -1,6 +1,7 @@
 // The state of a feature in its log: a table for each of its parts, and two that no author sees.
 //
-// `logged-feature.ts` has it created. Commands get `parts`, queries `reading`, other features of the log `beside`.
+// `logged-feature.ts` has it created. Commands get `parts`, and queries get `reading`. Other features of the log read
+// `beside`, and their commands write `lent`.
 import { CORRECTED_TABLES } from '../base/api-level.ts';
 import { InvalidInputError } from '../base/errors.ts';
 import { savedTogether } from '../base/slices.ts';
@@ -54,6 +55,8 @@ export interface FeatureState extends TablesState {
   readonly parts: Context;
   readonly reading: Context;
   readonly beside: Context;
+  /** The tables that commands of other features change. Stock features and code of the first API level lend none. */
+  readonly lent: Context | undefined;
   /** Of what is in `reading`. */
   readonly changes: PartChanges;
   /** What the archive keeps of deleted rows. */
@@ -187,7 +190,9 @@ export class TablePlans {
         undoLogs.set(part, (needed.get(each.of) as Partial<TablesState>).undoLog);
       } else if (each.kind === 'feature') {
         const other = needed.get(this.#names.of(each as never, this.#name)) as FeatureState;
-        for (const context of [parts, reading]) Object.assign(context as object, { [part]: other.beside });
+        Object.assign(parts as object, { [part]: other.lent ?? other.beside });
+        Object.assign(reading as object, { [part]: other.beside });
+        if (other.lent !== undefined) call.borrowsFrom(other.call);
         undoLogs.set(part, other.undoLog);
       }
     }
@@ -204,11 +209,17 @@ export class TablePlans {
       parts: parts as Context,
       reading: reading as Context,
       beside: beside as Context,
+      lent: this.#lent(parts as Context),
       changes,
       last,
       hidden,
       held,
     };
+  }
+
+  #lent(parts: Context): Context | undefined {
+    if (this.#plan.apiLevel < CORRECTED_TABLES) return undefined;
+    return Object.freeze(Object.fromEntries(this.#of.map(({ part }) => [part, parts[part]])));
   }
 
   /**

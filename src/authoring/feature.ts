@@ -205,7 +205,7 @@ export interface Feature<
 
 /**
  * Starts a feature with its guarantee and its parts. Parts are tables, pushes, events, `holdings`, and other features
- * whose tables it reads. Add calls with `.commands()` and `.queries()`.
+ * whose tables it reads and writes. Add calls with `.commands()` and `.queries()`.
  */
 export function feature<const K extends Guarantee, P extends Parts>(
   guarantee: Supported<K>,
