@@ -47,13 +47,18 @@ export interface Tell<Pushes> {
  * the call is `unavailable` and changes nothing.
  */
 export interface Send<Events> {
-  /** `to` is the number of the receiving log. Pass it if the event's destination differs from call to call. */
-  <Name extends keyof Events>(event: Name, value: Events[Name], to?: number): void;
+  /** Without `to`, the event goes to every log that handles it, and so to all regions of a regional handler. */
+  <Name extends keyof Events>(event: Name, value: Events[Name], to?: Destination): void;
 }
+/**
+ * Where an event goes. `{ region }` and `{ player }` choose one region for its regional handlers. Only linearizable
+ * features can pass `{ player }`. A number names the only log that gets the event.
+ */
+export type Destination = number | { readonly region: string } | { readonly player: number };
 
 /** The type of `context.trySend`. It sends an event, or returns `false` if the queue to the other log is full. */
 export interface TrySend<Events> {
-  <Name extends keyof Events>(event: Name, value: Events[Name], to?: number): boolean;
+  <Name extends keyof Events>(event: Name, value: Events[Name], to?: Destination): boolean;
 }
 /** The type of `context.tellRegion`. It sends a push to all players in the region. */
 export interface TellRegion<Pushes> {

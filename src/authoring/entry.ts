@@ -189,18 +189,22 @@ export class Call implements CallUnderWay {
     this.#now.tellRegion(name, valueOf(value));
   };
 
-  readonly send = (event: string, value: unknown, log?: number): void => {
-    if (!this.trySend(event, value, log)) this.isCrowded = true;
+  readonly send = (event: string, value: unknown, aim?: unknown): void => {
+    if (!this.trySend(event, value, aim)) this.isCrowded = true;
   };
 
-  readonly trySend = (event: string, value: unknown, log?: number): boolean => {
+  readonly trySend = (event: string, value: unknown, aim?: unknown): boolean => {
     const { emit, here, origin } = this.#now;
-    const { name, shape, to, keep, columns } = this.#rule.events(event);
+    const { name, shape, to, aimed, keep, columns } = this.#rule.events(event);
     const args =
       columns === undefined ? askedBy(this.#now, value as object) : shape.args.parse(picked(columns, value), name);
+    const isAimed = aimed !== undefined && typeof aim !== 'number';
+    const logs = aim === undefined ? to(here, origin) : isAimed ? aimed(here, aim) : [aim as number];
+    // All logs get the event, or none does. Other routes than those of `event-routes.ts` must replay as they were decided.
+    const takeBack = isAimed && logs.length > 1 ? nestedContextOf(this.#now).mark() : undefined;
     let isSent = true;
-    for (const each of log === undefined ? to(here, origin) : [log])
-      isSent = each !== undefined && emit(shape, args, { to: each, keep }) && isSent;
+    for (const each of logs) isSent = each !== undefined && emit(shape, args, { to: each, keep }) && isSent;
+    if (!isSent) takeBack?.();
     return isSent;
   };
 }

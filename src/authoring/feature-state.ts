@@ -7,6 +7,7 @@ import { InvalidInputError } from '../base/errors.ts';
 import { savedTogether } from '../base/slices.ts';
 import { type AnyColumn, type Columns, personalMarks, type Trait } from '../wire/columns.ts';
 import { markOfFields } from '../wire/personal-marks.ts';
+import { REGION_VISITS } from '../wire/region-visits.ts';
 import { formOf, integer, layoutOf, text } from '../wire/schema.ts';
 import type { Spot } from '../wire/spot.ts';
 import type { Fact } from '../wire/audit-log.ts';
@@ -38,6 +39,7 @@ import { holdings } from './holdings.ts';
 import type { Names } from './names.ts';
 import type { FeaturePlan, SavedTable } from './plan.ts';
 import { cellsOf, NEAR } from './near-rows.ts';
+import type { Visitors } from '../world/region-visits.ts';
 import { type Following, ReadRows, type Row, WrittenRows } from './rows.ts';
 import type { Table } from './table.ts';
 import { hasPlaces } from './shown-parts.ts';
@@ -65,6 +67,8 @@ export interface FeatureState extends TablesState {
   readonly hidden: HiddenTables | undefined;
   /** This table records the goods that the feature has set aside, if it keeps one. */
   readonly held: HeldTable | undefined;
+  /** The players in the region, if the feature is regional and hears of them. */
+  readonly visitors: Visitors | undefined;
 }
 
 /** Of the tables that no author sees, and of how values are written: another number for another way. */
@@ -183,19 +187,7 @@ export class TablePlans {
         [part]: new ReadRows(stored, `only calls of "${this.#name}" change its tables`, apiLevel),
       });
     }
-    for (const [part, each] of Object.entries(this.#plan.parts)) {
-      if (each.kind === 'capability') {
-        Object.assign(parts as object, { [part]: each.open(needed.get(each.of), call, held) });
-        Object.assign(reading as object, { [part]: each.look(needed.get(each.of)) });
-        undoLogs.set(part, (needed.get(each.of) as Partial<TablesState>).undoLog);
-      } else if (each.kind === 'feature') {
-        const other = needed.get(this.#names.of(each as never, this.#name)) as FeatureState;
-        Object.assign(parts as object, { [part]: other.lent ?? other.beside });
-        Object.assign(reading as object, { [part]: other.beside });
-        if (other.lent !== undefined) call.borrowsFrom(other.call);
-        undoLogs.set(part, other.undoLog);
-      }
-    }
+    this.#addNeeded({ parts: parts as Context, reading: reading as Context, call, held }, needed, undoLogs);
     const all = [held ?? [], tables.map(({ stored }) => stored), own].flat() as unknown as readonly Stored[];
     const changes = new PartChanges(undoLogs);
     call.sees(parts as Context, hasPlaces(this.#plan.parts));
@@ -214,7 +206,29 @@ export class TablePlans {
       last,
       hidden,
       held,
+      visitors: needed.get(REGION_VISITS) as Visitors | undefined,
     };
+  }
+
+  /** Adds the parts whose states belong to other features, and notes their undo logs. */
+  #addNeeded(
+    { parts, reading, call, held }: Pick<FeatureState, 'parts' | 'reading' | 'call' | 'held'>,
+    needed: NeededStates,
+    undoLogs: Map<string, UndoLog | undefined>,
+  ): void {
+    for (const [part, each] of Object.entries(this.#plan.parts)) {
+      if (each.kind === 'capability') {
+        Object.assign(parts, { [part]: each.open(needed.get(each.of), call, held) });
+        Object.assign(reading, { [part]: each.look(needed.get(each.of)) });
+        undoLogs.set(part, (needed.get(each.of) as Partial<TablesState>).undoLog);
+      } else if (each.kind === 'feature') {
+        const other = needed.get(this.#names.of(each as never, this.#name)) as FeatureState;
+        Object.assign(parts, { [part]: other.lent ?? other.beside });
+        Object.assign(reading, { [part]: other.beside });
+        if (other.lent !== undefined) call.borrowsFrom(other.call);
+        undoLogs.set(part, other.undoLog);
+      }
+    }
   }
 
   #lent(parts: Context): Context | undefined {

@@ -5,7 +5,7 @@
 import { loadingApiLevel } from '../base/api-level.ts';
 import { InvalidInputError } from '../base/errors.ts';
 import type { EventShape } from '../wire/events.ts';
-import type { Call, FeatureOffer } from '../wire/offer.ts';
+import type { Call, FeatureOffer, Rejection } from '../wire/offer.ts';
 import type { Faults, Fitting, Supported } from './fitting.ts';
 import type {
   CommandContext,
@@ -82,10 +82,18 @@ export type OfferedBy<F> = F extends { readonly [OFFERED]?: infer O } ? Exclude<
 
 type None = Record<never, never>;
 
-/** Only linearizable features get `joined` and `left`, because these need one order. */
-type Hearing<K, P> = K extends 'linearizable'
-  ? (context: CommandContext<K, P>) => Answer
-  : 'only a linearizable feature hears of players: send an event from one';
+/** `joined` and `left` need one order, which only features in a log have. */
+type Hearing<K, P> = K extends Merging
+  ? 'only linearizable and regional features hear of players'
+  : (context: CommandContext<K, P>) => Answer;
+/** `joined` marks the commands of a regional feature with `~joined`. Each of them can then answer `not-here`. */
+type OfferedCommands<C> = C extends { readonly '~joined': true }
+  ? {
+      [Name in Exclude<keyof C, '~joined'>]: C[Name] extends Call<infer Args, infer Result>
+        ? Call<Args, Result | Rejection<'not-here'>>
+        : never;
+    }
+  : C;
 type ByOthers<K> = K extends Merging
   ? 'operators and services call linearizable and regional features only'
   : OutsideCaller;
@@ -101,7 +109,7 @@ export interface Feature<
   readonly guarantee: K;
   /** The parts that you passed to `feature()`. */
   readonly parts: P;
-  readonly [OFFERED]?: FeatureOffer<K, C, Q, ToldIn<P, 'push'>>;
+  readonly [OFFERED]?: FeatureOffer<K, OfferedCommands<C>, Q, ToldIn<P, 'push'>>;
   /** Adds commands: calls by which players change something. */
   commands<More extends Calls<CommandContext<K, P>>>(
     calls: More,
@@ -140,11 +148,14 @@ export interface Feature<
   /**
    * Adds a rule that runs when `player` enters the world. It runs once until `left`, however many devices the player
    * uses. A connection that breaks for a few seconds doesn't count as leaving.
+   *
+   * In a regional feature, it runs when the player comes to stand in the region. The player's commands wait for it, and
+   * players outside the region get `not-here`.
    */
-  joined(run: Hearing<K, P>): Feature<K, P, C, Q>;
+  joined(run: Hearing<K, P>): Feature<K, P, K extends 'regional' ? C & { readonly '~joined': true } : C, Q>;
   /**
    * Adds a rule that runs after the last device of `player` has left. It runs a few seconds later, or half a minute
-   * later if a server failed.
+   * later if a server failed. In a regional feature, it runs 5 seconds after the player has left the region.
    */
   left(run: Hearing<K, P>): Feature<K, P, C, Q>;
   /** Names the feature's former name. The feature keeps its tables, and calls under the former name still work. */
@@ -186,9 +197,9 @@ export interface Feature<
     run: (context: DueContext<K, P, true>, row: Standing<P>[Column]) => Answer,
     options?: LooksAround,
   ): Feature<K, P, C, Q>;
-  /** Adds a handler for an event that a feature in another log sends. */
+  /** Adds a handler for another feature's event. Several features can handle one event, and each fails alone. */
   on<Theirs extends Other, Name extends keyof ToldIn<Theirs['parts'], 'event'>>(
-    from: K extends 'linearizable' ? Theirs : 'only a linearizable feature has one log that takes events',
+    from: K extends Merging ? 'only linearizable and regional features have a log that takes events' : Theirs,
     event: Name,
     run: (context: DueContext<K, P>, value: ToldIn<Theirs['parts'], 'event'>[Name]) => Answer,
   ): Feature<K, P, C, Q>;

@@ -22,6 +22,7 @@ import { answerOf, asDescribed, shapeOf } from './arguments.ts';
 import { applyAsking } from './ask.ts';
 import type { Due, DueWork } from './due-rows.ts';
 import { type Entry, type RuleOptions, runRule } from './entry.ts';
+import { routeTo, type Taker } from './event-routes.ts';
 import type { FeatureState } from './feature-state.ts';
 import type { Names } from './names.ts';
 import type { DueRun, FeaturePlan, Run, SomeFeature, TakenRun } from './plan.ts';
@@ -40,7 +41,7 @@ export interface Described {
   readonly plan: FeaturePlan;
   readonly names: Names;
   /** The features that take an event of this one. */
-  readonly takersOf: (event: string) => readonly string[];
+  readonly takersOf: (event: string) => readonly Taker[];
   /** Absent in a world without requests. */
   readonly requests?: Requests | undefined;
   /** What its state has for features that are written by hand. */
@@ -50,14 +51,11 @@ export interface Described {
 /** `at`: the rule's name, for messages. */
 export function optionsOf({ name, plan, names, takersOf }: Described, at: string): RuleOptions {
   const isStock = plan.isStock === true;
-  const events = sentEvents(name, plan.parts, (event) => {
-    const takers = takersOf(event);
-    return {
-      shape: names.event(plan, event, name),
-      to: (here) => takers.map((taker) => here.homeOf(taker)),
-      keep: 'always',
-    };
-  });
+  const events = sentEvents(name, plan.parts, (event) => ({
+    shape: names.event(plan, event, name),
+    ...routeTo(takersOf(event), plan),
+    keep: 'always',
+  }));
   return {
     at,
     pushes: sentPushes(name, plan.parts, isStock),

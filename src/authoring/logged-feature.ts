@@ -2,7 +2,6 @@
 import { CORRECTED_TABLES } from '../base/api-level.ts';
 import type { Fact } from '../wire/audit-log.ts';
 import { TURN } from '../wire/turns.ts';
-import { VISITS } from '../wire/visit-calls.ts';
 import type { Correctable } from '../world/corrections.ts';
 import type { Feature } from '../world/feature.ts';
 import { isIdle, vouched } from '../world/idle-promise.ts';
@@ -17,7 +16,7 @@ import { editFaultIn, playersIn } from './row-edits.ts';
 import { hasPlaces, ShownParts } from './shown-parts.ts';
 import { shownTables, tablesShown } from './shown-tables.ts';
 import { lookingRules, turnCommand } from './turns.ts';
-import { hearing, hearsOfPlayers } from './visits.ts';
+import { forVisitors, hearing, visitNeeds } from './visits.ts';
 import { watchedQueries } from './watched.ts';
 
 const NONE: readonly Fact[] = [];
@@ -87,7 +86,7 @@ export function loggedFeature(o: Described): Feature<FeatureState> & Correctable
 function writtenCommands(o: Described): Feature<FeatureState>['commands'] {
   const { commands, requests = {} } = o.plan;
   return Object.fromEntries([
-    ...Object.entries(commands).map(([call, run]) => [call, commandOf(o, call, run)]),
+    ...Object.entries(commands).map(([call, run]) => [call, forVisitors(o.name, o.plan, commandOf(o, call, run))]),
     ...Object.entries(requests).map(([call, run]) => [call, asRequest(`${o.name}.${call}`, commandOf(o, call, run))]),
   ]);
 }
@@ -112,10 +111,9 @@ function showing(shown: ShownParts): Pick<Feature<FeatureState>, 'shown' | 'afte
 }
 
 function needsOf({ name, plan, names }: Described): readonly string[] {
-  const heard = hearsOfPlayers(plan) ? [VISITS] : [];
   const needed = Object.values(plan.parts).flatMap((part) => {
     if (part.kind === 'capability') return [part.of];
     return part.kind === 'feature' ? [names.of(part as never, name)] : [];
   });
-  return [...new Set(needed), ...heard];
+  return [...new Set(needed), ...visitNeeds(plan)];
 }

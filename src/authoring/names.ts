@@ -1,4 +1,5 @@
 // Features by what `world({ … })` calls them: a feature does not know its own name.
+import { CORRECTED_TABLES } from '../base/api-level.ts';
 import { InvalidInputError } from '../base/errors.ts';
 import type { EventShape } from '../wire/events.ts';
 import { eventSchema, personalEvent } from './event-schema.ts';
@@ -35,7 +36,9 @@ export class Names {
     if (known !== undefined) return known;
     const { apiLevel } = (this.#features[sender] as SomeFeature)['~plan'];
     const columns = partNamed(from.parts, event, 'event');
-    const shape = { name, args: eventSchema(columns, apiLevel), personal: personalEvent(columns) };
+    // Earlier releases end at a log in which two features take one event.
+    const isShared = apiLevel >= CORRECTED_TABLES;
+    const shape = { name, args: eventSchema(columns, apiLevel), personal: personalEvent(columns), isShared };
     this.#events.set(name, shape);
     return shape;
   }

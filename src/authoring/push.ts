@@ -40,6 +40,8 @@ export interface Route {
    * `origin` is the log that sent the event being handled.
    */
   readonly to: (here: Surroundings, origin: number | undefined) => readonly (number | undefined)[];
+  /** Returns the receiving logs if the sender passes `{ player }` or `{ region }`. Only `event()` makes such events. */
+  readonly aimed?: (here: Surroundings, aim: unknown) => readonly (number | undefined)[];
   /** Decides how the log treats this event if too many wait for its destination. */
   readonly keep: Keep;
 }

@@ -9,15 +9,16 @@
 // This feature is written by hand. A studio's feature can't call others' rules, or continue its work in later entries.
 import { done } from '../base/errors.ts';
 import { firstOf } from '../base/slices.ts';
-import { boolean, encodeWith, integer, list, oneOf } from '../wire/schema.ts';
-import { JOINED, LEFT, tellVisits, VISITS, type VisitNews, visitor } from '../wire/visit-calls.ts';
+import { boolean, integer, list, oneOf } from '../wire/schema.ts';
+import { JOINED, LEFT, tellVisits, VISITS, type VisitNews } from '../wire/visit-calls.ts';
 import { command, type EntryContext, type Feature } from '../world/feature.ts';
 import { isIdle, vouched } from '../world/idle-promise.ts';
 import { createTable, ofTables } from '../world/tables/of-tables.ts';
 import type { RowOf } from '../world/tables/plan.ts';
 import type { Table } from '../world/tables/table.ts';
 import { UndoLog } from '../world/tables/undo-log.ts';
-import { type NestedCommandContext, nestedContextOf } from '../world/nested-context.ts';
+import { nestedContextOf } from '../world/nested-context.ts';
+import { callHandler } from '../world/visit-handler.ts';
 
 /** A gateway has missed three heartbeats after this time. */
 export const SILENT_MS = 15_000;
@@ -182,16 +183,5 @@ function notifyFeatures({ players, owed }: State, context: EntryContext): void {
     if (isHere) players.update(player, { isTold: true });
     else players.delete(player);
     for (const call of isHere ? hearers.joined : hearers.left) callHandler(within, call, player);
-  }
-}
-
-/** Calls one feature's handler. If it throws, only that call rolls back, and the log continues. */
-function callHandler(within: NestedCommandContext, call: string, player: number): void {
-  const takeBack = within.mark();
-  try {
-    within.decide({ session: 0, number: 0, player: 0, call, args: encodeWith(visitor, { player }) });
-  } catch (cause) {
-    takeBack();
-    within.failed(call, cause);
   }
 }

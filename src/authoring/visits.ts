@@ -1,16 +1,69 @@
 // What a feature does when players come and go: the commands by which its log has it hear of them.
 //
-// `logged-feature.ts` adds them, `world.ts` the feature of the log that decides them (`authoring/visits-feature.ts`).
-import { done } from '../base/errors.ts';
+// `logged-feature.ts` adds them, and `world.ts` adds the features that decide them: `visits-feature.ts` for the whole
+// world, and `region-visits.ts` for each region.
+import { CORRECTED_TABLES } from '../base/api-level.ts';
+import { done, InvalidInputError, rejected } from '../base/errors.ts';
+import { NOT_HERE, REGION_VISITS } from '../wire/region-visits.ts';
 import { nothing } from '../wire/schema.ts';
-import { JOINED, LEFT, visitor } from '../wire/visit-calls.ts';
-import { type Command, command, type CommandContext } from '../world/feature.ts';
+import { JOINED, LEFT, visitor, VISITS } from '../wire/visit-calls.ts';
+import { type Command, command, type CommandContext, type Feature } from '../world/feature.ts';
 import { runRule, type RuleOptions } from './entry.ts';
 import type { FeatureState } from './feature-state.ts';
 import type { FeaturePlan, Run } from './plan.ts';
+import { hasJoined, regionVisits, type Visitors } from '../world/region-visits.ts';
+import { visits } from './visits-feature.ts';
+import { whereabouts } from './whereabouts.ts';
 
-export function hearsOfPlayers({ joined, left }: Pick<FeaturePlan, 'joined' | 'left'>): boolean {
+function hearsOfPlayers({ joined, left }: Pick<FeaturePlan, 'joined' | 'left'>): boolean {
   return joined.length + left.length > 0;
+}
+
+/** Returns the name of the feature that calls this one's `joined` and `left`, if it has any. */
+export function visitNeeds(plan: FeaturePlan): readonly string[] {
+  return hearsOfPlayers(plan) ? [plan.guarantee === 'regional' ? REGION_VISITS : VISITS] : [];
+}
+
+/** Returns the features that track players for a world with these features. Most worlds need none. */
+export function visitFeatures(plans: readonly FeaturePlan[]): readonly Feature[] {
+  const needs = plans.flatMap(visitNeeds);
+  const tracksRegions = needs.includes(REGION_VISITS) || plans.some(takesFromGroups);
+  return [
+    ...(needs.includes(VISITS) ? [visits as Feature] : []),
+    ...(tracksRegions ? [whereabouts as Feature, regionVisits as Feature] : []),
+  ];
+}
+
+/** The sender of such an event may pass `{ player }`. */
+function takesFromGroups({ guarantee, apiLevel, taken }: FeaturePlan): boolean {
+  const isAllowed = guarantee === 'regional' && apiLevel >= CORRECTED_TABLES;
+  return isAllowed && taken.some(({ from }) => from?.guarantee === 'linearizable');
+}
+
+/** Throws if the feature can't have its `joined` or `left`. */
+export function refuseHearing(name: string, plan: FeaturePlan): void {
+  const { guarantee, apiLevel } = plan;
+  if (!hearsOfPlayers(plan) || guarantee === 'linearizable') return;
+  if (guarantee !== 'regional')
+    throw new InvalidInputError(`"${name}" is ${guarantee}: only linearizable and regional features hear of players`);
+  if (apiLevel >= CORRECTED_TABLES) return;
+  throw new InvalidInputError(
+    `"${name}" is regional and hears of players, which needs API level 2: upgrade all machines, then publish this file`,
+  );
+}
+
+/** Makes a command refuse players outside the region, if its feature is regional and has `joined`. */
+export function forVisitors(name: string, plan: FeaturePlan, call: Command<FeatureState>): Command<FeatureState> {
+  if (plan.guarantee !== 'regional' || plan.joined.length === 0 || call.by !== 'player') return call;
+  const feature = plan.formerly === undefined ? { name } : { name, formerly: plan.formerly };
+  return {
+    ...call,
+    refusals: [...new Set([...call.refusals, NOT_HERE])],
+    apply: (state, args, context) =>
+      hasJoined(state.visitors as Visitors, context.player, feature)
+        ? call.apply(state, args, context)
+        : rejected(NOT_HERE),
+  };
 }
 
 /** `optionsOf` has the options of a rule by its name. */

@@ -3,7 +3,7 @@ import { InvalidInputError } from '../base/errors.ts';
 import type { Listing, Offering } from '../wire/offer.ts';
 import type { Feature } from '../world/feature.ts';
 import type { ListedFeature } from '../world/world-setup.ts';
-import { visits } from './visits-feature.ts';
+import type { Taker } from './event-routes.ts';
 import type { OfferedBy } from './feature.ts';
 import { type Described, optionsOf } from './logged-calls.ts';
 import { loggedFeature } from './logged-feature.ts';
@@ -13,7 +13,7 @@ import type { SomeFeature } from './plan.ts';
 import { repliesFeature } from './replies-feature.ts';
 import { requestsFeature } from './requests-feature.ts';
 import { Requests } from './requests.ts';
-import { hearsOfPlayers } from './visits.ts';
+import { refuseHearing, visitFeatures } from './visits.ts';
 import { isOptions, refuseMisplaced, setupBy, type WorldOptions } from './world-options.ts';
 
 type Features = Readonly<Record<string, SomeFeature>>;
@@ -47,8 +47,8 @@ export function world<F extends Features, Listed extends ListedFeature = ListedF
   const whole = { features, names, requests };
   const all = Object.entries(features).map(([name, feature]) => featureOf(name, feature, whole));
   if (requests !== undefined) all.push(...carriersOf(requests, whole));
-  const hears = Object.values(features).some(({ '~plan': plan }) => hearsOfPlayers(plan));
-  return [...setup, ...(hears ? [visits as Feature] : []), ...all, ...further] as unknown as World<F, Listed['name']>;
+  const added = visitFeatures(Object.values(features).map(({ '~plan': plan }) => plan));
+  return [...setup, ...added, ...all, ...further] as unknown as World<F, Listed['name']>;
 }
 
 interface WholeWorld extends Pick<Described, 'names' | 'requests'> {
@@ -75,8 +75,7 @@ function featureOf(name: string, feature: SomeFeature, o: WholeWorld): Feature {
   if (guarantee === 'ephemeral') {
     throw new InvalidInputError(`"${name}" is ephemeral, but only positions are so far: make it regional`);
   }
-  if (hearsOfPlayers(plan) && guarantee !== 'linearizable')
-    throw new InvalidInputError(`"${name}" is ${guarantee}: only a linearizable feature hears of players`);
+  refuseHearing(name, plan);
   const isMerging = guarantee === 'convergent' || guarantee === 'tunable';
   if (isMerging && Object.values(plan.callers).some((caller) => caller !== 'player')) {
     throw new InvalidInputError(
@@ -88,15 +87,12 @@ function featureOf(name: string, feature: SomeFeature, o: WholeWorld): Feature {
 }
 
 function describedIn(name: string, { '~plan': plan }: SomeFeature, o: WholeWorld): Described {
-  const takersOf = (event: string): readonly string[] =>
-    Object.entries(o.features).flatMap(
-      ([
-        taker,
-        {
-          '~plan': { taken },
-        },
-      ]) => (taken.some((each) => each.event === event && each.from?.parts === plan.parts) ? [taker] : []),
-    );
+  const takersOf = (event: string): readonly Taker[] =>
+    Object.entries(o.features)
+      .filter(([, taker]) =>
+        taker['~plan'].taken.some((each) => each.event === event && each.from?.parts === plan.parts),
+      )
+      .map(([taker, of]) => ({ name: taker, guarantee: of.guarantee }));
   return { name, plan, names: o.names, requests: o.requests, takersOf };
 }
 

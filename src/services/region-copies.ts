@@ -4,13 +4,14 @@
 // `region-node.ts` owns one. A copy whose folder is damaged is set aside and begun anew: blank, it counts
 // for nothing until a primary has brought it level, and the other copies of this node go on. One that is
 // whole and of another program ends the node: it is all that the program that wrote it has.
+import type { Standing } from '../world/region-visits.ts';
 import { ByteReader } from '../base/bytes.ts';
 import { CorruptionError } from '../base/errors.ts';
 import { type NodeId, type PlayerId, playerId } from '../base/id.ts';
 import type { CopySummary } from '../protocols/primary/copy.ts';
 import type { Notice, StateMachine } from '../protocols/state-machine.ts';
 import type { StateLimits } from '../runtime/applied-state.ts';
-import type { Events, Logger } from '../runtime/ports.ts';
+import type { Clock, Events, Logger } from '../runtime/ports.ts';
 import { ReplicaSet, type ReplicaSetOptions } from '../runtime/replica-set.ts';
 import { type AuditLine, markOf, RESUMED } from '../wire/audit-log.ts';
 import type { Place } from '../wire/calls.ts';
@@ -19,7 +20,7 @@ import type { PeerMessage } from '../wire/peer.ts';
 import type { CopyStatus } from '../wire/status.ts';
 import type { Fault } from '../world/entry-work.ts';
 import type { Feature } from '../world/feature.ts';
-import { createVersionedMachine } from '../world/group-machine.ts';
+import { createVersionedMachine, type VersionedMachine } from '../world/group-machine.ts';
 import { spawns } from '../system/spawns.ts';
 import { callOf } from '../world/named-calls.ts';
 import { shownNotice } from '../world/shown-rows.ts';
@@ -36,6 +37,7 @@ import type { NodeSetting } from './node-role.ts';
 import { readCheckpointWish } from './calls/operation.ts';
 import { BatchedSender } from './calls/batched-sender.ts';
 import { openRules } from './open-rules.ts';
+import { Arrivals } from './space/arrivals.ts';
 import { RegionTasks, type TaskSpace } from './space/region-tasks.ts';
 import { type SeenSpace, Turns } from './space/turns.ts';
 import { surroundingsOf } from './topology/surroundings.ts';
@@ -56,6 +58,8 @@ export interface CopiedSpace extends SeenSpace, Pick<TaskSpace, 'isLand'> {
   ofLog(region: number, notices: readonly Notice[]): readonly Notice[];
   /** Where rules see a player: see `Space.seenAt`. */
   seenAt(region: number, player: PlayerId): Place | { readonly inMs: number } | undefined;
+  /** Returns the players in a region, or `undefined` where another node has it. */
+  standing(region: number): Standing | undefined;
 }
 
 export class RegionCopies {
@@ -65,6 +69,7 @@ export class RegionCopies {
   readonly #space: CopiedSpace | undefined;
   readonly #turns: Turns | undefined;
   readonly #tasks: RegionTasks | undefined;
+  readonly #arrivals = new Map<number, Arrivals>();
   /** Maps a region's number to a function that returns its log's current features. */
   readonly #features = new Map<number, () => readonly Feature[]>();
   readonly #dispatcher: Dispatcher;
@@ -114,6 +119,7 @@ export class RegionCopies {
     this.#dispatcher.start();
     this.#turns?.start();
     this.#tasks?.start();
+    for (const arrivals of this.#arrivals.values()) arrivals.start();
   }
 
   /** Where a player appears who wants to appear there: at the nearest spawn point, if the region has any. */
@@ -178,7 +184,16 @@ export class RegionCopies {
     this.#dispatcher.stop();
     this.#turns?.stop();
     this.#tasks?.stop();
+    for (const arrivals of this.#arrivals.values()) arrivals.stop();
     for (const set of this.sets.values()) set.stop();
+  }
+
+  /** Returns the command as the log gets it. A newcomer asks again until the feature has had `joined`. */
+  #look(region: number, space: SpaceRules, command: Uint8Array): ReturnType<NonNullable<ReplicaSetOptions['look']>> {
+    const retryAfterMs = this.#arrivals.get(region)?.delayMs(command);
+    if (retryAfterMs !== undefined) return { kind: 'unavailable', retryAfterMs };
+    const asked = space.seeing(command);
+    return asked === undefined ? command : this.#withPlace(region, asked);
   }
 
   /** The command with what its rules see; a player who can't be seen yet asks again. */
@@ -222,13 +237,11 @@ export class RegionCopies {
         const rows = this.#space === undefined ? undefined : versionedMachine.space.shown();
         return rows === undefined ? [] : [shownNotice(rows, true)];
       },
-      look: (command) => {
-        const asked = versionedMachine.space.seeing(command);
-        return asked === undefined ? command : this.#withPlace(number, asked);
-      },
+      look: (command) => this.#look(number, versionedMachine.space, command),
       onProgress: () => {
         held?.release(() => set.standing);
         this.#dispatcher.changed(number);
+        this.#arrivals.get(number)?.progressed();
       },
       fail: (cause) => doors.fail(cause),
       tap: doors.tap,
@@ -239,11 +252,24 @@ export class RegionCopies {
       () => set,
       () => versionedMachine.parts(),
     );
-    this.#turns?.add(set, versionedMachine);
-    const features = (): readonly Feature[] => versionedMachine.features();
+    this.#showSpace(set, versionedMachine, clock);
+    return set;
+  }
+
+  /** Starts the work by which a copy's log learns of the players in its region. */
+  #showSpace(set: ReplicaSet, machine: VersionedMachine, clock: Clock): void {
+    const { number } = set;
+    this.#turns?.add(set, machine);
+    const features = (): readonly Feature[] => machine.features();
     this.#features.set(number, features);
     this.#tasks?.add(set, features);
-    return set;
+    const arrivals = new Arrivals({
+      clock,
+      propose: (...words) => set.propose(...words),
+      parts: () => machine.parts(),
+      standing: () => (set.standing.role === 'primary' ? this.#space?.standing(number) : undefined),
+    });
+    this.#arrivals.set(number, arrivals);
   }
 }
 

@@ -161,6 +161,7 @@ function spaceOf(spaces: () => Spaces, isLand: CopiedSpace['isLand']): CopiedSpa
     seenAt: (region, player) => spaces().seenAt(region, player),
     near: (region, place, metres) => spaces().near(region, place, metres),
     people: (region) => spaces().people(region),
+    standing: (region) => spaces().standing(region),
     isLand,
     thingsNear: (region, place) => spaces().sights.around(region, place),
   };

@@ -28,6 +28,8 @@ export interface EventShape<Args> {
   readonly personal?: PersonalEvent;
   /** Returns `false` if the handler can only refuse this value. The event then waits for published rules that can use it. */
   isUnderstood?(args: Args): boolean;
+  /** Whether several features of one log may handle the event. `event()` sets it. */
+  readonly isShared?: boolean;
 }
 
 export interface PersonalEvent {

@@ -9,6 +9,7 @@
 // 4. What players filled is no such hindrance: `deliverToFull` gives answers their own room. It is a call
 //    beside `deliver` because entries of older logs must come to what they came to.
 // 5. An event that can't be taken is skipped, and kept for an operator: `skipped-events.ts`.
+// 6. Several features may take one event, in the log's order. Each fails alone, and only those that failed get it again.
 import { type Decision, done, InvalidInputError, invariant, rejected } from '../base/errors.ts';
 import {
   deliverAfter,
@@ -59,6 +60,7 @@ const cursorsPlan = {
 /** A taker together with how to get at its feature's state of the moment. */
 export interface BoundTaker {
   readonly taker: EventTaker;
+  readonly feature: Pick<Feature, 'name' | 'formerly'>;
   state(): unknown;
 }
 
@@ -68,20 +70,23 @@ interface Taking extends CommandContext, EventContext {
 
 /** Begins a state with skipped events. Any other state begins with its number of outboxes, which is far lower. */
 const WITH_SKIPPED: number = 2 ** 30;
+/** Begins it instead, if some skipped events wait for one of their several takers. */
+const WITH_TAKERS: number = WITH_SKIPPED + 1;
 
 /** `entry-work` wraps each taker, and returns these if it threw. `stock-threw`: no studio's code could have run. */
 export type TakerFailure = 'threw' | 'stock-threw';
 
 interface Takers {
-  readonly byName: ReadonlyMap<string, BoundTaker>;
+  readonly byName: ReadonlyMap<string, readonly BoundTaker[]>;
   /** If false, earlier releases may share or have written the log. They forget each event that they skip. */
   readonly keepsSkipped: boolean;
 }
 
 /** Of the log with this number, whose features take these events. */
 export function eventsFeature(number: number, bound: readonly BoundTaker[], keepsSkipped = false): Feature<EventState> {
-  const byName = new Map(bound.map((each) => [each.taker.event.name, each]));
-  invariant(byName.size === bound.length, 'an event has one taker in a log');
+  const byName = Map.groupBy(bound, ({ taker }) => taker.event.name);
+  for (const { event } of bound.map(({ taker }) => taker))
+    invariant(event.isShared === true || byName.get(event.name)?.length === 1, 'an event has one taker in a log');
   const takers = { byName, keepsSkipped };
   return {
     name: EVENTS,
@@ -99,15 +104,16 @@ export function eventsFeature(number: number, bound: readonly BoundTaker[], keep
     advance() {},
     undoLog: ({ undoLog }) => undoLog,
     save({ outboxes, cursors, skipped }, writer) {
-      if (skipped.size > 0) skipped.save(writer.varint(WITH_SKIPPED));
+      if (skipped.size > 0) skipped.save(writer.varint(skipped.namesTakers ? WITH_TAKERS : WITH_SKIPPED));
       outboxes.save(writer);
       cursors.save(writer);
     },
     *load(reader) {
       const state = emptyState();
       const first = reader.varint();
-      if (first === WITH_SKIPPED) state.skipped.load(reader);
-      state.outboxes.load(reader, first === WITH_SKIPPED ? reader.varint() : first);
+      const hasSkipped = first === WITH_SKIPPED || first === WITH_TAKERS;
+      if (hasSkipped) state.skipped.load(reader, first === WITH_TAKERS);
+      state.outboxes.load(reader, hasSkipped ? reader.varint() : first);
       yield* state.cursors.load(reader);
       state.undoLog.commit();
       return state;
@@ -144,15 +150,26 @@ function skippedCommands(takers: Takers): Feature<EventState>['commands'] {
   return {
     retry: command('operator', retryEvents, (state: EventState, { after }, context) => {
       if (isUnknown(state)) return rejected('unknown-call');
-      const takeAgain = ({ origin, body }: SkippedEvent): boolean =>
-        state.outboxes.hasRoom(origin, ANSWERED_EVENTS_MAX) &&
-        take(takers, body, takingOf({ takers, state, context }, origin)) === undefined;
+      const takeAgain = ({ event, origin, body, taker }: SkippedEvent): readonly string[] | undefined => {
+        const waiting = waitingAmong(takers.byName.get(event) ?? [], taker);
+        if (waiting.length === 0 || !state.outboxes.hasRoom(origin, ANSWERED_EVENTS_MAX)) return undefined;
+        const taking = takingOf({ takers, state, context }, origin);
+        const failed = waiting.filter((bound) => take(bound, body, taking) !== undefined);
+        return failed.length === waiting.length ? undefined : failed.map(({ feature }) => feature.name);
+      };
       return done(state.skipped.retry(after, takeAgain));
     }),
     drop: command('operator', dropEvents, (state: EventState, { event }) =>
       isUnknown(state) ? rejected('unknown-call') : done({ dropped: state.skipped.drop(event) }),
     ),
   };
+}
+
+/** Returns the takers that still need a skipped event. `taker` names the only one, if the others have had it. */
+function waitingAmong(all: readonly BoundTaker[], taker: string | undefined): readonly BoundTaker[] {
+  if (taker === undefined) return all;
+  const named = all.filter(({ feature }) => feature.name === taker);
+  return named.length > 0 ? named : all.filter(({ feature }) => feature.formerly === taker);
 }
 
 function takingOf(
@@ -196,24 +213,33 @@ function answering(origin: number, context: CommandContext): Emit {
 }
 
 /** Earlier releases end at an exception of stock features alone, so every log can keep that event. */
-function takeOrKeep(takers: Takers, { skipped }: EventState, body: Uint8Array, context: Taking): void {
-  const failure = take(takers, body, context);
-  if (failure === undefined || (failure !== 'stock-threw' && !takers.keepsSkipped)) return;
-  let event: string | undefined;
-  readEvent(body, (name) => void (event = name));
+function takeOrKeep(
+  { byName, keepsSkipped }: Takers,
+  { skipped }: EventState,
+  body: Uint8Array,
+  context: Taking,
+): void {
+  const event = nameOf(body);
   // No rules can ever read an event without a name.
-  if (event !== undefined) skipped.keep({ event, origin: context.origin, body });
+  if (event === undefined) return;
+  const { origin } = context;
+  const all = byName.get(event) ?? [];
+  if (all.length === 0 && keepsSkipped) skipped.keep({ event, origin, body });
+  for (const bound of all) {
+    const failure = take(bound, body, context);
+    if (failure === undefined || (failure !== 'stock-threw' && !keepsSkipped)) continue;
+    skipped.keep({ event, origin, body, taker: all.length > 1 ? bound.feature.name : undefined });
+  }
 }
 
 /**
  * Returns `undefined` if the event was taken. Reports one that its taker can't read. An event that the log's next rules can
- * read doesn't get here before they apply: see `early-events.ts`.
+ * read doesn't get here before they apply: see `early-events.ts`. Each taker reads values of its own, which it may change.
  */
-function take({ byName }: Takers, body: Uint8Array, context: Taking): TakerFailure | 'unread' | undefined {
-  const read = readEvent(body, (name) => byName.get(name)?.taker.event);
+function take(bound: BoundTaker, body: Uint8Array, context: Taking): TakerFailure | 'unread' | undefined {
+  const read = readEvent(body, () => bound.taker.event);
   if (read.kind === 'read') {
-    const bound = byName.get(read.name);
-    const outcome: unknown = bound?.taker.take(bound.state(), read.args, context);
+    const outcome: unknown = bound.taker.take(bound.state(), read.args, context);
     return outcome === 'threw' || outcome === 'stock-threw' ? outcome : undefined;
   }
   if (read.kind === 'unreadable') {
@@ -244,6 +270,12 @@ export function readEvent(body: Uint8Array, shapeOf: (name: string) => EventShap
     if (!(cause instanceof InvalidInputError)) throw cause;
     return name === undefined ? { kind: 'unknown' } : { kind: 'unreadable', name, why: cause.message };
   }
+}
+
+function nameOf(body: Uint8Array): string | undefined {
+  let event: string | undefined;
+  readEvent(body, (name) => void (event = name));
+  return event;
 }
 
 function cursorOf({ cursors }: EventState, origin: number): number {

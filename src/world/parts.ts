@@ -436,7 +436,7 @@ function withEvents(parts: readonly Part[], number: number, former: Part | undef
 
 function eventsOf(parts: readonly Part[], number: number): Feature {
   const takers = parts.flatMap((part) =>
-    (part.feature.events ?? []).map((taker) => ({ taker, state: () => part.state })),
+    (part.feature.events ?? []).map((taker) => ({ taker, feature: part.feature, state: () => part.state })),
   );
   const keepsSkipped = parts.some(({ feature }) => keepsSkippedEvents(feature));
   return eventsFeature(number, takers, keepsSkipped) as Feature;

@@ -19,6 +19,8 @@ export interface SkippedEvent {
   /** The log that sent it. */
   readonly origin: number;
   readonly body: Uint8Array;
+  /** The feature that still needs it, if the event has several takers. The list has it once for each that failed. */
+  readonly taker?: string | undefined;
 }
 
 const count = integer(0, Number.MAX_SAFE_INTEGER);
@@ -29,12 +31,22 @@ const plan = {
   isFrozen: false,
 } as const;
 
+const takersPlan = { name: 'takers', columns: { id: count, taker: text(1, 64) }, key: 'id', isFrozen: false } as const;
+
 export class SkippedEvents {
   /** In the order of their arrival, with rising IDs. */
   readonly #rows: Table<SkippedEvent & { readonly id: number }, number>;
+  /** A table of its own keeps the bytes of a list whose events all have one taker. */
+  readonly #takers: Table<{ readonly id: number; readonly taker: string }, number>;
 
   constructor(undoLog: UndoLog) {
     this.#rows = createTable(plan, undoLog);
+    this.#takers = createTable(takersPlan, undoLog);
+  }
+
+  /** Whether any event waits for one of several takers. */
+  get namesTakers(): boolean {
+    return this.#takers.size > 0;
   }
 
   get size(): number {
@@ -51,7 +63,7 @@ export class SkippedEvents {
   }
 
   /** Throws if the list is full. */
-  keep({ event, origin, body }: SkippedEvent): void {
+  keep({ event, origin, body, taker }: SkippedEvent): void {
     if (this.size >= SKIPPED_EVENTS_MAX) {
       throw new InvalidInputError(
         `the log keeps ${SKIPPED_EVENTS_MAX} skipped events and has no room for "${event}". Later events of its sender ` +
@@ -61,17 +73,20 @@ export class SkippedEvents {
     const id = (this.#rows.newest(1)[0]?.id ?? 0) + 1;
     // The body may be a view of a whole batch.
     this.#rows.insert({ id, event, origin, body: Uint8Array.from(body) });
+    if (taker !== undefined) this.#takers.insert({ id, taker });
   }
 
-  /** Tries one batch of events. `take` returns false for an event that must stay. */
-  retry(after: number, take: (skipped: SkippedEvent) => boolean): RetriedEvents {
+  /** Tries one batch of events. `take` returns the takers that still need the event, or `undefined` if none took it. */
+  retry(after: number, take: (skipped: SkippedEvent) => readonly string[] | undefined): RetriedEvents {
     const later = [...this.#rows].filter(({ id }) => id > after);
     const batch = later.slice(0, EVENTS_PER_BATCH_MAX);
     let taken = 0;
     for (const row of batch) {
-      if (!take(row)) continue;
-      this.#rows.delete(row.id);
-      taken += 1;
+      const failed = take({ ...row, taker: this.#takers.get(row.id)?.taker });
+      if (failed === undefined) continue;
+      this.#delete(row.id);
+      for (const taker of failed) this.keep({ ...row, taker });
+      if (failed.length === 0) taken += 1;
     }
     return { taken, left: this.size, next: later.length > batch.length ? (batch.at(-1)?.id ?? 0) : 0 };
   }
@@ -79,7 +94,7 @@ export class SkippedEvents {
   /** Returns how many events had this name. */
   drop(name: string): number {
     const named = [...this.#rows].filter(({ event }) => event === name);
-    for (const { id } of named) this.#rows.delete(id);
+    for (const { id } of named) this.#delete(id);
     return named.length;
   }
 
@@ -90,10 +105,17 @@ export class SkippedEvents {
 
   save(writer: ByteWriter): void {
     this.#rows.save(writer);
+    if (this.namesTakers) this.#takers.save(writer);
   }
 
   /** The list must be empty. */
-  load(reader: ByteReader): void {
+  load(reader: ByteReader, namesTakers: boolean): void {
     atOnce(this.#rows.load(reader));
+    if (namesTakers) atOnce(this.#takers.load(reader));
+  }
+
+  #delete(id: number): void {
+    this.#rows.delete(id);
+    this.#takers.delete(id);
   }
 }

@@ -28,7 +28,10 @@ const lobby = feature('linearizable', {
     here.delete(player);
     visits.insert({ player, what: 'out', at: now });
   })
-  .queries({ visits: ({ visits }) => [...visits].map(({ player, what }) => `${player} ${what}`), here: ({ here }) => here.count });
+  .queries({
+    visits: ({ visits }) => [...visits].map(({ player, what }) => `${player} ${what}`),
+    here: ({ here }) => here.count,
+  });
 /** Hears of the same players. */
 const greeter = feature('linearizable', { greeted: table({ player: t.player.key, times: t.counter }) })
   .joined(({ greeted, player }) => greeted.add(player, { times: 1 }))
@@ -144,7 +147,10 @@ test('a thousand players who come at once are heard of in order, over several en
   const players = Array.from({ length: 1_000 }, (_, place) => 100 + place);
   log.tell(EU, players);
   log.pass(1_000, []);
-  assert.deepEqual(log.visits, players.map((player) => `${player} in`));
+  assert.deepEqual(
+    log.visits,
+    players.map((player) => `${player} in`),
+  );
   const copy = new Lobby();
   copy.restore(log.machine.snapshot());
   assert.deepEqual(copy.machine.snapshot(), log.machine.snapshot());
@@ -157,15 +163,26 @@ test('players are still there when the rules of a feature change', () => {
     wanted,
     find: ({ name, code }) => (code === 'former' ? former : later).find((each) => each.name === name),
   });
-  const { machine, states, featureVersions } = createVersionedMachine(rules(later.map((each) => versionOfFeature(each, 'later'))), NOWHERE);
+  const { machine, states, featureVersions } = createVersionedMachine(
+    rules(later.map((each) => versionOfFeature(each, 'later'))),
+    NOWHERE,
+  );
   let index = 0;
   const apply = (command: Uint8Array): void => void machine.apply({ index: ++index, timeMs: 1_000, command });
   const tell = (number: number, player: number, isHere: boolean): void =>
-    apply(serviceCommand('$visits.tell', encodeWith(tellVisits.args, { node: EU, run: RUN, number, changes: [{ player, isHere }] })));
+    apply(
+      serviceCommand(
+        '$visits.tell',
+        encodeWith(tellVisits.args, { node: EU, run: RUN, number, changes: [{ player, isHere }] }),
+      ),
+    );
   tell(1, 7, true);
   const before = states().get('$visits');
   apply(machine.opening?.() ?? assert.fail('other rules are wanted'));
-  assert.deepEqual(featureVersions().map(({ code }) => code), ['later', 'later']);
+  assert.deepEqual(
+    featureVersions().map(({ code }) => code),
+    ['later', 'later'],
+  );
   assert.deepEqual(states().get('$visits'), before);
   tell(2, 7, false);
   const request = encodeQuery({ player: 1, call: 'lobby.visits', args: new Uint8Array(0) });
@@ -176,11 +193,17 @@ test('players are still there when the rules of a feature change', () => {
 
 test('a world whose features do not ask keeps nothing of players', () => {
   const waves = feature('linearizable', { counts: table({ player: t.player.key, count: t.counter }) });
-  assert.deepEqual(world({ waves }).map(({ name }) => name), ['waves']);
+  assert.deepEqual(
+    world({ waves }).map(({ name }) => name),
+    ['waves'],
+  );
 });
 
-test('only a linearizable feature hears of players', () => {
-  const hunt = feature('regional', { here: table({ player: t.player.key }) });
-  // @ts-expect-error: the compiler says so, too.
-  assert.throws(() => world({ hunt: hunt.joined(() => null) }), /"hunt" is regional: only a linearizable feature hears of players/);
+test('a feature without a log hears nothing of players', () => {
+  const hunt = feature('convergent', { here: table({ player: t.player.key }) });
+  assert.throws(
+    // @ts-expect-error: the compiler says so, too.
+    () => world({ hunt: hunt.joined(() => null) }),
+    /"hunt" is convergent: only linearizable and regional features hear of players/,
+  );
 });

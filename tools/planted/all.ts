@@ -15,6 +15,7 @@ import { inOverload } from './overload.ts';
 import { inRanks } from './ranks.ts';
 import { inRareItems } from './rare.ts';
 import { inLeases, inReads } from './reads.ts';
+import { inRealm } from './realm.ts';
 import { inFencing, inService } from './regions.ts';
 import { inRenames } from './renames.ts';
 import { inRequests } from './requests.ts';
@@ -55,6 +56,7 @@ export const plantedFaults: readonly SoughtFault[] = [
     inRewinds,
     inRanks,
     inRequests,
+    inRealm,
   ),
 ];
 

@@ -6,6 +6,7 @@
 // well. Nothing here is durable: a new primary begins with nobody, and the gateways bring theirs
 // (promise `ephemeral`). A tick is turned in phases, so that no burst of sending holds up the calls and
 // the peers of the node; what one phase shows goes to each gateway in one message.
+import type { Standing } from '../../world/region-visits.ts';
 import { normalLon } from '../../base/earth.ts';
 import { InvalidInputError } from '../../base/errors.ts';
 import { type NodeId, type PlayerId, playerId } from '../../base/id.ts';
@@ -78,6 +79,14 @@ export class Space {
     const openMs = this.#nowMs - this.#openedAtMs;
     if (!this.isOpen) return { inMs: RETURN_MS };
     return this.#region.seenAt(player, this.#nowMs) ?? (openMs < UNNAMED_MS_MAX ? { inMs: RETURN_MS } : undefined);
+  }
+
+  /** Returns the players who stand in the region, or `undefined` while it's closed. */
+  standing(): Standing | undefined {
+    if (!this.isOpen) return undefined;
+    const residents = this.#residents;
+    const isComplete = this.#nowMs - this.#openedAtMs >= UNNAMED_MS_MAX;
+    return { players: this.#region.standing(), has: (player) => residents.has(playerId(player)), isComplete };
   }
 
   /** Where rules see everybody who is here, or in sight beyond an edge. */

@@ -20,13 +20,7 @@ import { Space } from './space.ts';
 import type { RegionPlan } from '../topology/topology.ts';
 
 /** What a space hears; everything else is for the gateway that keeps the player's presence. */
-const TO_SPACE: ReadonlySet<SpaceMessage['kind']> = new Set([
-  'enter',
-  'move',
-  'leave',
-  'present',
-  'ghosts',
-]);
+const TO_SPACE: ReadonlySet<SpaceMessage['kind']> = new Set(['enter', 'move', 'leave', 'present', 'ghosts']);
 
 export interface SpacesOptions {
   readonly self: NodeId;
@@ -66,7 +60,8 @@ export class Spaces {
         if (primary !== undefined) this.#toAlike(primary, region, message);
       },
       toGateway: (gateway, region, message) => {
-        for (const part of message.kind === 'things' ? thingsMessages(message.cells) : [message]) this.#toAlike(gateway, region, part);
+        for (const part of message.kind === 'things' ? thingsMessages(message.cells) : [message])
+          this.#toAlike(gateway, region, part);
       },
       standsIn: (region, player) => this.#spaces.get(region)?.region?.placeOf(player),
       playersIn: (region) => this.#spaces.get(region)?.region?.standing() ?? [],
@@ -132,6 +127,11 @@ export class Spaces {
   /** See `Space.near`. */
   near(region: number, place: Place, metres: number): ReturnType<Space['near']> {
     return this.#spaces.get(region)?.near(place, metres);
+  }
+
+  /** See `Space.standing`. */
+  standing(region: number): ReturnType<Space['standing']> {
+    return this.#spaces.get(region)?.standing();
   }
 
   /** See `Space.people`. */

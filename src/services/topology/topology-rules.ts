@@ -223,14 +223,14 @@ function shardFaults({ groups }: Topology, features: readonly Feature[]): string
   ];
 }
 
-/** Of features in one log: each works on states that are there before it, and an event has one taker. */
+/** Of features in one log: each works on states that are there before it, and only shared events have several takers. */
 function togetherFaults(
   log: string,
   held: readonly string[],
   { topology, features }: { readonly topology: Topology; readonly features: readonly Feature[] },
 ): string[] {
   const faults: string[] = [];
-  const takers = new Map<string, string>();
+  const takers = new Map<string, { readonly name: string; readonly isShared: boolean }>();
   held.forEach((name, place) => {
     const feature = features.find((each) => each.name === name);
     for (const need of feature?.needs ?? []) {
@@ -243,10 +243,12 @@ function togetherFaults(
       faults.push(`Feature "${name}" needs "${need}"${cure}.`);
     }
     for (const { event } of feature?.events ?? []) {
-      const other = takers.get(event.name);
-      takers.set(event.name, name);
-      if (other === undefined) continue;
-      faults.push(`Features "${other}" and "${name}" both take the event "${event.name}" in ${log}: leave it to one.`);
+      const [other, isShared] = [takers.get(event.name), event.isShared === true];
+      takers.set(event.name, { name, isShared });
+      if (other === undefined || (isShared && other.isShared && other.name !== name)) continue;
+      faults.push(
+        `Features "${other.name}" and "${name}" both take the event "${event.name}" in ${log}: leave it to one.`,
+      );
     }
   });
   return faults;

@@ -16,6 +16,7 @@
  * - `STALE` a primary serves in an epoch after a later one has; `BOUND` a read is older than it may be;
  *   `TAIL` what a promotion lost was not set aside; `EFFECT` what is not committed has left a region;
  *   `EVENT` events are lost, doubled or out of order; `HOP` an ask is handed on twice.
+ * - `VISIT` a regional feature doesn't get `joined` and `left` in turn.
  * - `RARE` a rare item is claimed twice, or made twice or of no claim.
  * - `GUILD` a guild has not one leader, or a player is in two.
  * - `SAGA` a saga is done or undone by half, does a step twice, or does not end; `LOCK` two players have a lock at
@@ -69,6 +70,7 @@ export type Invariant =
   | 'TAIL'
   | 'EFFECT'
   | 'EVENT'
+  | 'VISIT'
   | 'HOP'
   | 'STAY'
   | 'SPEED'

@@ -2,6 +2,7 @@
 //
 // `region-host.ts` hands it to the copies of regions in place of shipped spaces, so that rules ask who is near and players see
 // things. `sim/simulate` has one. Walks, links and frames are simulated elsewhere (`loose-spaces.ts`).
+import type { Standing } from '../../world/region-visits.ts';
 import { distanceMm } from '../../base/earth.ts';
 import type { PlayerId } from '../../base/id.ts';
 import type { Notice } from '../../protocols/state-machine.ts';
@@ -20,6 +21,8 @@ const SIGHT_METRES = 200;
 export class VirtualSpace implements CopiedSpace {
   readonly #regions: readonly RegionPlan[];
   readonly #places = new Map<PlayerId, Place>();
+  /** These players have left their regions. Rules that look around still find them, as released tests expect. */
+  readonly #loggedOut = new Set<PlayerId>();
   /** By region, and by table and key. */
   readonly #rows = new Map<number, Map<string, ShownRow>>();
   readonly #nowMs: () => number;
@@ -34,6 +37,18 @@ export class VirtualSpace implements CopiedSpace {
   stands(player: PlayerId, place: Place | undefined): void {
     if (place === undefined) this.#places.delete(player);
     else this.#places.set(player, place);
+  }
+
+  setLoggedIn(player: PlayerId, isLoggedIn: boolean): void {
+    if (isLoggedIn) this.#loggedOut.delete(player);
+    else this.#loggedOut.add(player);
+  }
+
+  standing(region: number): Standing {
+    const isHere = (player: PlayerId): boolean =>
+      !this.#loggedOut.has(player) && this.seenAt(region, player) !== undefined;
+    const players = new Set<number>([...this.#places.keys()].filter(isHere));
+    return { players, has: (player) => players.has(player), isComplete: true };
   }
 
   placeOf(player: PlayerId): Place | undefined {

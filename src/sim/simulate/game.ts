@@ -176,6 +176,7 @@ export class SimulatedGame {
     this.#players.set(name, player);
     await player.logIn();
     this.#regionNames.set(player.player, region.name);
+    this.#space.setLoggedIn(playerId(player.player), true);
     this.#story.happens(name, `enters in ${at}`);
     await player.openHoldings();
     const carrier = {
@@ -185,7 +186,7 @@ export class SimulatedGame {
       failed: (error: Error) => this.#story.addTo(error),
     };
     return facing(carrier, {
-      session: { player: player.player, close: () => player.close() },
+      session: { player: player.player, close: () => this.#logOut(player) },
       position: positionIn(this.#space, playerId(player.player)),
     });
   }
@@ -310,6 +311,11 @@ export class SimulatedGame {
     this.#mustLive();
     this.#mustBeServed(words[0]);
     return player.ask(...words);
+  }
+
+  #logOut(player: TestPlayer): void {
+    if (!player.isLoggedOut) this.#space.setLoggedIn(playerId(player.player), false);
+    player.close();
   }
 
   /** Players whose gateway has died move to another one. */

@@ -4,8 +4,10 @@
 // So one long span gives the same game as many short ones.
 import { InvalidInputError } from '../../base/errors.ts';
 import type { StateMachine } from '../../protocols/state-machine.ts';
+import { COMPARE_MS } from '../../services/space/arrivals.ts';
 import { serviceQuery, serviceValue } from '../../wire/command.ts';
 import { pendingEvents } from '../../wire/events.ts';
+import { REGION_VISITS } from '../../wire/region-visits.ts';
 import { stepsToDo } from '../../wire/saga-calls.ts';
 import { isSagaFeature } from '../../world/sagas/feature.ts';
 import type { ShownRow } from '../../world/shown-rows.ts';
@@ -35,6 +37,9 @@ export async function passTime(cluster: Cluster, time: VirtualTime, ms: number):
   const nowMs = (): number => clocks[0]?.wallMs ?? 0;
   const endMs = nowMs() + ms;
   const runUntil = (atMs: number): Promise<boolean> => time.untilTrue(() => false, atMs - nowMs(), atMs - nowMs());
+  // Primaries must notice arrivals and departures before the clocks jump.
+  if (cluster.world.features.some(({ name }) => name === REGION_VISITS))
+    await runUntil(Math.min(endMs, nowMs() + 2 * COMPARE_MS));
   for (let stops = 0; endMs - nowMs() > WHOLE_MS; stops++) {
     if (stops === STOPS_MAX) throw tooMuchWork(endMs - nowMs());
     await untilQuiet(cluster, time, nowMs, endMs - WHOLE_MS);

@@ -9,6 +9,7 @@ import { lockScenario } from './lock-scenario.ts';
 import { outcomeScenario } from './outcome-scenario.ts';
 import { giftScenario, offerScenario, refusedScenario } from './shard-scenario.ts';
 import { rankScenario } from './rank-scenario.ts';
+import { realmScenarios } from './realm-scenario.ts';
 import { renameScenarios } from './rename-scenario.ts';
 import { requestScenarios } from './request-scenario.ts';
 import { rewindScenario } from './rewind-scenario.ts';
@@ -40,6 +41,7 @@ export const scenarios: readonly Scenario[] = [
   ...renameScenarios,
   rankScenario,
   ...requestScenarios,
+  ...realmScenarios,
 ];
 
 /**

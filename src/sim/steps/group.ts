@@ -11,7 +11,8 @@ import { decodeReply, encodeCommand, encodeQuery, SERVICE_SESSION_END_MS } from 
 import { decodeWith, encodeWith } from '../../wire/schema.ts';
 import type { FeatureVersion } from '../../world/feature-versions.ts';
 import type { Feature, Surroundings } from '../../world/feature.ts';
-import { createVersionedMachine } from '../../world/group-machine.ts';
+import { createVersionedMachine, type VersionedMachine } from '../../world/group-machine.ts';
+import type { Part } from '../../world/parts.ts';
 import type { VirtualProcess } from '../machine/process.ts';
 import type { Harness } from './harness.ts';
 import { Dispatcher, type LedLog, type LogOutbox } from '../../services/dispatcher.ts';
@@ -46,6 +47,7 @@ export class SteppedGroup {
   readonly #harness: Harness;
   readonly #o: GroupOptions;
   #machine: StateMachine;
+  #versioned: VersionedMachine | undefined;
   #leader: VirtualProcess | undefined;
   #answered: () => void = () => {};
   #code = '';
@@ -131,6 +133,11 @@ export class SteppedGroup {
     return this.#index;
   }
 
+  /** Its features with their states, as its leader has them. */
+  get parts(): readonly Part[] {
+    return this.#versioned?.parts() ?? [];
+  }
+
   read(request: Uint8Array): Uint8Array {
     return this.#machine.query(request, this.#index, Math.max(this.#timeMs, this.#harness.wallMs));
   }
@@ -186,9 +193,10 @@ export class SteppedGroup {
       featureVersionsOf(features),
       featureVersionsOf(this.#featuresOf(this.#code), this.#code),
     ];
-    return createVersionedMachine({ founding, wanted, find }, here, ({ cause }) => {
+    this.#versioned = createVersionedMachine({ founding, wanted, find }, here, ({ cause }) => {
       throw cause;
-    }).machine;
+    });
+    return this.#versioned.machine;
   }
 }
 

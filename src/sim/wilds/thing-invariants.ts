@@ -74,7 +74,14 @@ export class ThingInvariants {
         const history = histories.get(plan.number);
         if (history === undefined) return [];
         const checks = new EntryChecks(history, () => this.steady(plan.number));
-        const committed = new CommittedRegion({ plan, topology, features, history, judge: (entry) => checks.judge(entry), nowUs: () => queue.nowUs });
+        const committed = new CommittedRegion({
+          plan,
+          topology,
+          features,
+          history,
+          judge: (entry) => checks.judge(entry),
+          nowUs: () => queue.nowUs,
+        });
         return [[plan.number, { committed, checks }]];
       }),
     );
@@ -85,6 +92,7 @@ export class ThingInvariants {
     return {
       ofLog: (region, notices) => space.ofLog(region, notices),
       people: (region) => space.people(region),
+      standing: (region) => space.standing(region),
       thingsNear: (region, place) => space.thingsNear(region, place),
       isLand: (place) => space.isLand(place),
       seenAt: (region, player) => {
@@ -94,7 +102,8 @@ export class ThingInvariants {
       },
       near: (region, place, metres) => {
         const near = space.near(region, place, metres);
-        for (const { player, lat, lon } of near ?? []) if (isHere(region, playerId(player))) this.#stands(node, region, player, { lat, lon });
+        for (const { player, lat, lon } of near ?? [])
+          if (isHere(region, playerId(player))) this.#stands(node, region, player, { lat, lon });
         return near;
       },
     };
@@ -120,7 +129,8 @@ export class ThingInvariants {
     const known = this.#shown.get(link) ?? new Map<string, number>();
     this.#shown.set(link, known);
     const before = known.get(`${region.number} ${id}`) ?? 0;
-    if (version.index < before) this.#o.verdicts.broken('LEG', `${story} as entry ${version.index} left it, after entry ${before}`);
+    if (version.index < before)
+      this.#o.verdicts.broken('LEG', `${story} as entry ${version.index} left it, after entry ${before}`);
     known.set(`${region.number} ${id}`, version.index);
   }
 
@@ -154,14 +164,18 @@ export class ThingInvariants {
     for (const { checks } of this.regions.values()) for (const taken of checks.taken) count(taken, 1);
     for (const history of economy) {
       for (const { notices } of history.applied()) {
-        for (const { push, player, value } of notices) if (push === GOT) count(`${player} ${(value as { readonly kind: string }).kind}`, -1);
+        for (const { push, player, value } of notices)
+          if (push === GOT) count(`${player} ${(value as { readonly kind: string }).kind}`, -1);
       }
     }
     // Of a bear players have a part without picking it up.
     const wrong = [...items].find(([key, left]) => left !== 0 && !key.endsWith(' claw'));
     if (wrong === undefined) return;
     const [key, left] = wrong;
-    this.#o.verdicts.broken('TAKEN', `player ${key}: ${Math.abs(left)} ${left > 0 ? 'picked up and never made' : 'made and never picked up'}`);
+    this.#o.verdicts.broken(
+      'TAKEN',
+      `player ${key}: ${Math.abs(left)} ${left > 0 ? 'picked up and never made' : 'made and never picked up'}`,
+    );
   }
 
   #regionOf({ region }: SeenThing): CommittedRegion | undefined {
@@ -171,7 +185,11 @@ export class ThingInvariants {
 
   /** Rules see the player there: who can have walked to it. */
   #stands(node: number, region: number, player: number, place: Place): void {
-    const { histories, queue: { nowUs: atUs }, verdicts } = this.#o;
+    const {
+      histories,
+      queue: { nowUs: atUs },
+      verdicts,
+    } = this.#o;
     const count = histories.get(region)?.elections ?? 0;
     if (this.#primaries.get(region)?.count !== count) this.#primaries.set(region, { count, sinceUs: atUs });
     const by = `${node} after ${count}`;
@@ -208,5 +226,7 @@ function isWithin(from: Place, { place }: ShownRow, nowMs: number): boolean {
 export function isSame({ place, row }: ShownRow, thing: SeenThing): boolean {
   if (place === null || JSON.stringify(row) !== JSON.stringify(thing.row)) return false;
   // Where it comes to a stand says which way it goes.
-  return typeof place === 'number' || distanceMm(placeAt(place, Infinity), placeAt(thing.place, Infinity)) <= ROUNDED_MM;
+  return (
+    typeof place === 'number' || distanceMm(placeAt(place, Infinity), placeAt(thing.place, Infinity)) <= ROUNDED_MM
+  );
 }

@@ -1,0 +1,60 @@
+// Finds the logs that get a studio's event: those of the features that handle it, and the regions that the sender names.
+//
+// `logged-calls.ts` makes one route for each event. An event travels once to each log, however many handlers it has there.
+import { CORRECTED_TABLES } from '../base/api-level.ts';
+import { InvalidInputError } from '../base/errors.ts';
+import type { Surroundings } from '../world/feature.ts';
+import type { FeaturePlan } from './plan.ts';
+import type { Route } from './push.ts';
+import { regionOf, whereaboutsIn } from './whereabouts.ts';
+
+/** A feature that handles the event. */
+export interface Taker {
+  readonly name: string;
+  readonly guarantee: string;
+}
+
+export function routeTo(
+  takers: readonly Taker[],
+  { apiLevel, guarantee }: Pick<FeaturePlan, 'apiLevel' | 'guarantee'>,
+): Pick<Route, 'to' | 'aimed'> {
+  if (apiLevel < CORRECTED_TABLES) return { to: (here) => takers.map(({ name }) => here.homeOf(name)) };
+  const inGroups = takers.filter((taker) => taker.guarantee !== 'regional');
+  const reachesRegions = inGroups.length < takers.length;
+  const logs = (here: Surroundings, regions: readonly number[]): readonly (number | undefined)[] => {
+    const homes = inGroups.map(({ name }) => here.homeOf(name));
+    const all = reachesRegions ? [...homes, ...regions] : homes;
+    return all.length > 1 ? [...new Set(all)] : all;
+  };
+  return {
+    to: (here) =>
+      logs(here, reachesRegions && guarantee === 'regional' ? [here.number, ...here.otherRegions] : here.otherRegions),
+    aimed(here, aim) {
+      if (reachesRegions) return logs(here, regionsBy(aim, here));
+      throw new InvalidInputError('no regional feature handles this event: leave out { player } or { region }');
+    },
+  };
+}
+
+/** Node runs world files without checking their types, so `aim` may be anything. */
+function regionsBy(aim: unknown, here: Surroundings): readonly number[] {
+  const { region, player } = Object(aim) as { readonly region?: unknown; readonly player?: unknown };
+  if (typeof region === 'string' && player === undefined) {
+    const number = here.regionNamed?.(region);
+    if (number === undefined) throw new InvalidInputError(`the world has no region "${region}": name one that it has`);
+    return [number];
+  }
+  if (typeof player !== 'number' || !Number.isSafeInteger(player) || player < 1 || region !== undefined) {
+    throw new InvalidInputError(
+      `${JSON.stringify(aim)} is no destination of an event: pass { player } with a player's number, or { region } with a name`,
+    );
+  }
+  const known = whereaboutsIn(here);
+  if (known === undefined) {
+    throw new InvalidInputError(
+      `only the economy knows a player's region, and this rule runs in ${here.name}: pass { region }, or leave it out`,
+    );
+  }
+  const last = regionOf(known, player);
+  return last === undefined ? here.otherRegions.slice(0, 1) : [last];
+}

@@ -1,0 +1,109 @@
+// Reports to a region's log which players have come to the region, and which are missing.
+//
+// `region-copies.ts` has one for each copy. A primary compares its space with the log's table, and keeps no list of its
+// own. So a new primary continues where the last one stopped. Without `world/region-visits.ts`, it sets no timer.
+import { changesToReport, hasJoined, type Standing, visitorsIn, waitsForJoin } from '../../world/region-visits.ts';
+import { nextTickMs } from '../../base/ticks.ts';
+import type { Clock } from '../../runtime/ports.ts';
+import type { ReplicaSet } from '../../runtime/replica-set.ts';
+import { decodeCommand, decodeReply, serviceCommand } from '../../wire/command.ts';
+import { reportVisits } from '../../wire/region-visits.ts';
+import type { Part } from '../../world/parts.ts';
+import { readable } from '../../world/replies.ts';
+
+/** A primary compares this often. A newcomer's command doesn't wait for that. */
+export const COMPARE_MS = 200;
+/** A newcomer repeats a command after this time. */
+const JOIN_MS = 20;
+
+export interface ArrivalsOptions {
+  readonly clock: Clock;
+  readonly propose: ReplicaSet['propose'];
+  /** The features of the region's log. It's another list after each restore or change of rules. */
+  readonly parts: () => readonly Part[];
+  /** Returns `undefined` unless this node is the primary. */
+  readonly standing: () => Standing | undefined;
+}
+
+export class Arrivals {
+  readonly #o: ArrivalsOptions;
+  #parts: readonly Part[] | undefined;
+  #isAsked = false;
+  #isStarted = false;
+  #isReporting = false;
+  #isDeferred = false;
+  #cancel: (() => void) | undefined;
+
+  constructor(options: ArrivalsOptions) {
+    this.#o = options;
+  }
+
+  start(): void {
+    this.#isStarted = true;
+    this.progressed();
+  }
+
+  stop(): void {
+    this.#isStarted = false;
+    this.#cancel?.();
+  }
+
+  /** The log has applied entries, so it may have other features now. */
+  progressed(): void {
+    if (this.#isStarted && this.#cancel === undefined && this.#hasVisits) this.#compareLater();
+  }
+
+  /** Returns how long a command must wait, if its player may stand here but its feature hasn't had `joined` yet. */
+  delayMs(bytes: Uint8Array): number | undefined {
+    if (!this.#hasVisits) return undefined;
+    const { player = 0, call = '' } = readable(bytes, decodeCommand) ?? {};
+    const parts = this.#o.parts();
+    const [name] = call.split('.');
+    const { feature } = parts.find((each) => each.feature.name === name || each.feature.formerly === name) ?? {};
+    const visitors = visitorsIn(parts);
+    if (player === 0 || visitors === undefined || feature === undefined || !waitsForJoin(feature)) return undefined;
+    if (hasJoined(visitors, player, feature)) return undefined;
+    const standing = this.#o.standing();
+    if (standing === undefined || (standing.isComplete && !standing.has(player))) return undefined;
+    this.#reportSoon();
+    return JOIN_MS;
+  }
+
+  get #hasVisits(): boolean {
+    const parts = this.#o.parts();
+    if (parts !== this.#parts) [this.#parts, this.#isAsked] = [parts, visitorsIn(parts) !== undefined];
+    return this.#isAsked;
+  }
+
+  #compareLater(): void {
+    const { clock } = this.#o;
+    this.#cancel = clock.wakeAt(nextTickMs(clock.monotonicMs(), COMPARE_MS), () => {
+      this.#cancel = undefined;
+      this.progressed();
+      this.#report();
+    });
+  }
+
+  /** Commands that arrive together share one comparison. */
+  #reportSoon(): void {
+    if (this.#isDeferred) return;
+    this.#isDeferred = true;
+    this.#o.clock.defer(() => {
+      this.#isDeferred = false;
+      this.#report();
+    });
+  }
+
+  #report(): void {
+    const standing = this.#isStarted && !this.#isReporting ? this.#o.standing() : undefined;
+    const changes = standing === undefined ? [] : changesToReport(this.#o.parts(), standing);
+    if (changes.length === 0) return;
+    this.#isReporting = true;
+    const answered: Parameters<ArrivalsOptions['propose']>[1] = (answer) => {
+      this.#isReporting = false;
+      if (answer.kind === 'answered' && decodeReply(answer.reply).kind === 'done') this.#reportSoon();
+    };
+    // A failover loses the report together with all that `joined` did, so one copy is enough.
+    this.#o.propose(serviceCommand(reportVisits, changes), answered, 'one');
+  }
+}

@@ -1,0 +1,200 @@
+// Tracks which players stand in a region, so that regional features learn when a player joins or leaves.
+//
+// `world()` adds it to every region. The primary compares its space with this table, and reports the difference
+// (`services/space/arrivals.ts`). A feature that hears of players lists this one in its `needs`.
+// 1. For each player, a feature gets `joined` and `left` in turn, each once.
+// 2. A player who is back within `RETURN_MS` never left.
+// 3. The economy learns each player's latest state, however long it was unreachable.
+import { done } from '../base/errors.ts';
+import { firstOf } from '../base/slices.ts';
+import {
+  REGION_VISITS,
+  REPORTED_MAX,
+  reportVisits,
+  type VisitChanges,
+  visitsChanged,
+  WHEREABOUTS,
+} from '../wire/region-visits.ts';
+import { integer, list, nullable, text } from '../wire/schema.ts';
+import { JOINED, LEFT } from '../wire/visit-calls.ts';
+import { command, type EntryContext, type Feature } from './feature.ts';
+import { isIdle, vouched } from './idle-promise.ts';
+import { partsOf } from './log-parts.ts';
+import { nestedContextOf } from './nested-context.ts';
+import type { Part } from './parts.ts';
+import { hasSpareRoom, NO_ROOM_MS } from './spare-room.ts';
+import { createTable, ofTables } from './tables/of-tables.ts';
+import type { Table } from './tables/table.ts';
+import { UndoLog } from './tables/undo-log.ts';
+import { callHandler } from './visit-handler.ts';
+
+/** A player may be missing for this long before they count as gone. */
+export const RETURN_MS = 5_000;
+/** An entry makes at most this many calls of `joined`, and as many of `left`. It has 256 call numbers for both. */
+const CALLS_PER_ENTRY_MAX = 120;
+/** No log has more features. */
+const HEARERS_MAX = 256;
+
+const count = integer(0, Number.MAX_SAFE_INTEGER);
+
+function create() {
+  const undoLog = new UndoLog();
+  const players = createTable(
+    {
+      name: 'visitors',
+      // `told` names the features that have had `joined`. `leavesAtMs` is set while the player is missing.
+      columns: { player: count, told: list(text(1, 64), HEARERS_MAX), leavesAtMs: nullable(count) },
+      key: 'player',
+      timer: { column: 'leavesAtMs', of: 'player', isInRow: true },
+      told: [],
+      isFrozen: false,
+    },
+    undoLog,
+  );
+  /** The economy has yet to hear of these players. */
+  const unsent = createTable(
+    {
+      name: 'unsent',
+      columns: { player: count, atMs: count },
+      key: 'player',
+      timer: { column: 'atMs', of: 'player', isInRow: true },
+      told: [],
+      isFrozen: false,
+    },
+    undoLog,
+  );
+  return { undoLog, tables: [players, unsent] as readonly unknown[] as readonly Table[], players, unsent };
+}
+export type Visitors = ReturnType<typeof create>;
+
+type Named = Pick<Feature, 'name' | 'formerly'>;
+
+export const regionVisits: Feature<Visitors> = vouched<Feature<Visitors>>({
+  ...ofTables<Visitors>(create),
+  name: REGION_VISITS,
+  promise: 'regional',
+  version: 1,
+  needs: [],
+  commands: {
+    report: command('service', reportVisits.shape, (state: Visitors, changes, context) => {
+      const hearers = hearersIn(partsOf(context));
+      // The primary reports the rest again.
+      for (const { player, isHere } of changes.slice(0, playersPerEntry(hearers))) {
+        if (isHere) arrive(state, player, hearers, context);
+        else miss(state, player, context.nowMs);
+      }
+      sendNews(state, context);
+      return done(null);
+    }),
+  },
+  queries: {},
+  events: [],
+  tables: ({ tables }) => tables,
+  // oxlint-disable-next-line eslint/max-params -- logs hand the context to those that name it
+  advance(state, nowMs, _tell, _here, context) {
+    if (context === undefined) return;
+    if ((state.players.dueMs ?? Infinity) <= nowMs) letGo(state, context);
+    if ((state.unsent.dueMs ?? Infinity) <= nowMs) sendNews(state, context);
+  },
+  [isIdle]: () => true,
+});
+
+/** Whether the feature has had `joined` for this player, and no `left` since. */
+export function hasJoined({ players }: Visitors, player: number, feature: Named): boolean {
+  return isAmong(players.get(player)?.told ?? [], feature);
+}
+
+/** Whether players' commands of this feature wait until they have joined its region. */
+export function waitsForJoin({ needs, commands }: Feature): boolean {
+  return needs.includes(REGION_VISITS) && Object.hasOwn(commands, JOINED);
+}
+
+/** Returns the state of this feature, or `undefined` in a log that lacks it. */
+export function visitorsIn(parts: readonly Part[]): Visitors | undefined {
+  return parts.find(({ feature }) => feature.name === REGION_VISITS)?.state as Visitors | undefined;
+}
+
+/** The players who stand in a region, as its primary sees them. */
+export interface Standing {
+  readonly players: Iterable<number>;
+  has(player: number): boolean;
+  /** It's `false` while gateways still bring their players to a new primary. Nobody counts as missing until then. */
+  readonly isComplete: boolean;
+}
+
+/** Returns the next report for the log with these parts. It's empty if the log knows all there is. */
+export function changesToReport(parts: readonly Part[], standing: Standing): VisitChanges {
+  const known = visitorsIn(parts)?.players;
+  if (known === undefined) return [];
+  const hearers = hearersIn(parts);
+  const changes: { player: number; isHere: boolean }[] = [];
+  for (const player of standing.players) {
+    const row = known.get(player);
+    if (row?.leavesAtMs === null && hearers.every(({ feature }) => row.told.includes(feature.name))) continue;
+    if (changes.push({ player, isHere: true }) === REPORTED_MAX) return changes;
+  }
+  for (const { player, leavesAtMs } of standing.isComplete ? known : []) {
+    if (leavesAtMs !== null || standing.has(player)) continue;
+    if (changes.push({ player, isHere: false }) === REPORTED_MAX) break;
+  }
+  return changes;
+}
+
+function hearersIn(parts: readonly Part[]): readonly Part[] {
+  return parts.filter(({ feature }) => feature.needs.includes(REGION_VISITS));
+}
+
+function playersPerEntry(hearers: readonly Part[]): number {
+  return Math.max(1, Math.floor(CALLS_PER_ENTRY_MAX / Math.max(1, hearers.length)));
+}
+
+function isAmong(told: readonly string[], { name, formerly }: Named): boolean {
+  return told.includes(name) || (formerly !== undefined && told.includes(formerly));
+}
+
+/** A feature that was published while the player stood here gets its `joined` now, too. */
+function arrive({ players, unsent }: Visitors, player: number, hearers: readonly Part[], context: EntryContext): void {
+  const known = players.get(player);
+  if (known?.leavesAtMs !== null) unsent.put({ player, atMs: context.nowMs });
+  const untold = hearers.filter(({ feature }) => !isAmong(known?.told ?? [], feature));
+  players.put({ player, told: hearers.map(({ feature }) => feature.name), leavesAtMs: null });
+  for (const { feature } of untold) notify(feature, JOINED, player, context);
+}
+
+function miss({ players, unsent }: Visitors, player: number, nowMs: number): void {
+  if (players.get(player)?.leavesAtMs !== null) return;
+  players.update(player, { leavesAtMs: nowMs + RETURN_MS });
+  unsent.put({ player, atMs: nowMs });
+}
+
+/** Calls `left` for as many overdue players as one entry allows. */
+function letGo({ players }: Visitors, context: EntryContext): void {
+  const hearers = hearersIn(partsOf(context));
+  for (let room = playersPerEntry(hearers); room > 0; room--) {
+    const row = players.first('leavesAtMs');
+    if (row === undefined || (row.leavesAtMs ?? Infinity) > context.nowMs) return;
+    players.delete(row.player);
+    for (const { feature } of hearers) if (isAmong(row.told, feature)) notify(feature, LEFT, row.player, context);
+  }
+}
+
+function notify({ name, commands }: Feature, call: string, player: number, context: EntryContext): void {
+  if (Object.hasOwn(commands, call)) callHandler(nestedContextOf(context), `${name}.${call}`, player);
+}
+
+/** Sends one event to the economy. If the outbox has no room, the players wait in `unsent`. */
+function sendNews({ players, unsent }: Visitors, context: EntryContext): void {
+  const { here, nowMs, emit } = context;
+  const to = here.homeOf(WHEREABOUTS);
+  if (unsent.size === 0) return;
+  if (to === undefined || !hasSpareRoom(context, to)) {
+    for (const { player, atMs } of [...unsent]) if (atMs <= nowMs) unsent.update(player, { atMs: nowMs + NO_ROOM_MS });
+    return;
+  }
+  const changes = Array.from(firstOf(unsent, REPORTED_MAX), ({ player }) => ({
+    player,
+    isHere: players.get(player)?.leavesAtMs === null,
+  }));
+  emit(visitsChanged, { atMs: nowMs, changes }, { to, keep: 'always' });
+  for (const { player } of changes) unsent.delete(player);
+}

@@ -1,0 +1,15 @@
+// Runs a feature's `joined` or `left` within the current entry, for the features that track players.
+import { encodeWith } from '../wire/schema.ts';
+import { visitor } from '../wire/visit-calls.ts';
+import type { NestedCommandContext } from './nested-context.ts';
+
+/** Calls one feature's handler. If it throws, only that call rolls back, and the log continues. */
+export function callHandler(within: NestedCommandContext, call: string, player: number): void {
+  const takeBack = within.mark();
+  try {
+    within.decide({ session: 0, number: 0, player: 0, call, args: encodeWith(visitor, { player }) });
+  } catch (cause) {
+    takeBack();
+    within.failed(call, cause);
+  }
+}
