@@ -16,14 +16,14 @@ export const shop = feature('linearizable', { holdings }).requests({
 });
 
 export const town = feature('regional', {
-  stalls: table({ kind: ware.key, place: t.place, left: t.counter }),
+  stalls: table({ kind: ware.key, place: t.place, left: t.int }),
 })
   .commands({
     buy: takes({ kind: ware }, ({ stalls, isNear, ask }, { kind }) => {
       const stall = stalls.get(kind);
       if (!stall || stall.left === 0) return reject('sold-out');
       if (!isNear(stall.place, 4)) return reject('too-far');
-      stalls.add(kind, { left: -1 });
+      stalls.update(kind, { left: stall.left - 1 });
       return ask(shop, 'buy', { kind });
     }),
   })
@@ -31,7 +31,8 @@ export const town = feature('regional', {
     open: takes({ kind: ware, place: t.place, left: t.int }, ({ stalls }, stall) => stalls.put(stall)),
   })
   .replied(shop, 'buy', ({ stalls }, outcome, { kind }) => {
-    if (outcome.kind === 'rejected') stalls.add(kind, { left: 1 });
+    const stall = stalls.get(kind);
+    if (stall && outcome.kind === 'rejected') stalls.update(kind, { left: stall.left + 1 });
   });
 
 export default world({ shop, town }, { stock: [], newPlayers: { gold: 50, items: [] } });

@@ -16,9 +16,12 @@ export interface RequestCall<Args, Checked, Result> extends Call<Args, Result> {
   readonly checked: Checked;
 }
 
+/** Makes the compiler spell a type out, because a studio's declarations can't name the package's inner types. */
+type Expanded<Value> = Value extends object ? { [Name in keyof Value]: Value[Name] } : Value;
+
 export type RequestOf<Written> = Written extends (...context: never) => infer Result
   ? Written extends { readonly args: infer Args }
-    ? RequestCall<SaidArgs<Args>, ArgsOf<Args>, Result>
+    ? RequestCall<SaidArgs<Args>, Expanded<ArgsOf<Args>>, Result>
     : RequestCall<null, null, Result>
   : never;
 
