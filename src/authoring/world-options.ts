@@ -2,9 +2,10 @@
 //
 // `world.ts` calls it while a world file loads. Each error says what to write.
 import { InvalidInputError } from '../base/errors.ts';
+import { CHARACTERS_MAX } from '../wire/character-calls.ts';
 import type { Feature } from '../world/feature.ts';
 import { KIND_MAX } from '../world/ledger/ledger.ts';
-import { type ListedFeature, listedWith, type NewPlayers, setupFeature } from '../world/world-setup.ts';
+import { type ListedFeature, listedWith, type NewPlayers, setupFeature, withCharacters } from '../world/world-setup.ts';
 
 /** The options of `world()`. A world with options has only the system's features, the listed ones and your own. */
 export interface WorldOptions<Listed extends ListedFeature = ListedFeature> {
@@ -12,6 +13,8 @@ export interface WorldOptions<Listed extends ListedFeature = ListedFeature> {
   readonly stock: readonly Listed[];
   /** The gold and items that each new player gets. */
   readonly newPlayers?: Partial<NewPlayers>;
+  /** How many characters an account may have, from 1 to 16. A world that has this option must keep it. */
+  readonly characters?: number;
 }
 
 /** The gold of a full shard of such players still adds up to an exact integer. */
@@ -39,12 +42,13 @@ export function setupBy(options: unknown, own: readonly string[]): Feature {
       "retired isn't an option of world(): write export const retired = ['…'] on its own line in the world file",
     );
   }
-  refuseUnknownKeys(options, ['stock', 'newPlayers'], 'world()');
+  refuseUnknownKeys(options, ['stock', 'newPlayers', 'characters'], 'world()');
   const listed = readStock(options['stock']);
   refuseDoubleNames(listed, own);
   refuseMissingNeeds(listed, own);
-  const { newPlayers } = options;
-  return setupFeature(listed, newPlayers === undefined ? undefined : readNewPlayers(newPlayers)) as Feature;
+  const { newPlayers, characters } = options;
+  const setup = setupFeature(listed, newPlayers === undefined ? undefined : readNewPlayers(newPlayers));
+  return (characters === undefined ? setup : withCharacters(setup, readCharacters(characters))) as Feature;
 }
 
 /** Throws `InvalidInputError` for a stock feature, or for options, that stand among the studio's own features. */
@@ -121,6 +125,11 @@ function readNewPlayers(given: unknown): NewPlayers {
   }
   // `Math.abs` turns -0 into 0, which the ledger can store.
   return { gold: Math.abs(gold), items: kinds };
+}
+
+function readCharacters(given: unknown): number {
+  if (typeof given === 'number' && Number.isInteger(given) && given >= 1 && given <= CHARACTERS_MAX) return given;
+  throw new InvalidInputError(`characters must be a whole number from 1 to ${CHARACTERS_MAX}: write characters: 3`);
 }
 
 function isKind(kind: unknown): kind is string {

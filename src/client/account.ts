@@ -1,8 +1,9 @@
 // The player's own account, as a game holds it: `me.account.link(…)`, `me.account.changePassword(…)`, `me.account.isGuest`.
 //
 // `player.ts` puts it beside the world's calls. What changes the account begins a new session, in which the player goes on.
+import { type Characters, charactersOf, CREATE_CHARACTER, DELETE_CHARACTER, LIST_CHARACTERS } from './characters.ts';
 import type { Client } from './client.ts';
-import type { DeviceKeys } from './device-keys.ts';
+import { type DeviceKeys, random } from './device-keys.ts';
 import { type Carrier, partOf } from './facing.ts';
 import type { Pending } from './world-calls.ts';
 import type { Outcome } from '../base/errors.ts';
@@ -27,9 +28,11 @@ export type LinkRefusal =
   | 'wrong-credentials';
 
 /** The type of `me.account`. It manages the ways in which the player logs in. */
-export interface Account<World> {
+export interface Account<World, Played = unknown> {
   /** Whether the player is a guest, who can log in only with a device's key. Guests can't give gold or items away. */
   readonly isGuest: boolean;
+  /** The account's characters, in a world with the option `characters`. */
+  readonly characters: Characters<Played>;
   /**
    * Adds a name and password, or a ticket from another service, so that the player can log in from any device. `taken`
    * means that another player has this identity. Enter with it to play as them. Accounts are never merged.
@@ -45,13 +48,14 @@ export interface Account<World> {
   endDevice(device: { readonly number: number }): Pending<null, 'no-such-device'>;
 }
 
-export function accountOf<World>(client: Client, carrier: Carrier): Account<World> {
-  type Calls = Omit<Account<World>, 'isGuest'>;
+export function accountOf<World, Played>(client: Client, carrier: Carrier): Account<World, Played> {
+  type Calls = Omit<Account<World>, 'isGuest' | 'characters'>;
   const part = <Name extends keyof Calls>(name: Name): Calls[Name] => partOf(carrier, `account.${name}`) as Calls[Name];
   return {
     get isGuest() {
       return client.isGuest;
     },
+    characters: charactersOf(carrier),
     link: part('link'),
     unlink: part('unlink'),
     changePassword: part('changePassword'),
@@ -79,6 +83,12 @@ export function askAccount(own: Own, call: string, given: unknown): Promise<Outc
       return changePassword(own, { name: null, ...(given as { readonly old: string; readonly password: string }) });
     case 'account.proofs':
       return client.askAccount(call, { device: keys.idFor(client.player) ?? null });
+    case LIST_CHARACTERS:
+      return client.askAccount(call, null);
+    case CREATE_CHARACTER:
+      return client.askAccount(call, { nonce: random(16) });
+    case DELETE_CHARACTER:
+      return client.askAccount(call, { player: (given as { readonly player: number }).player });
     case 'account.unlink':
     case 'account.endDevice':
       return client.askAccount(call, given);

@@ -4,6 +4,7 @@
 // line.
 import { type ByService, isLogIn, ticketIn } from './account.ts';
 import { CallError } from './call-error.ts';
+import { type AccountClient, byAccount, LIST_CHARACTERS } from './characters.ts';
 import type { Client } from './client.ts';
 import type { InLine } from './connection.ts';
 import { DeviceKeys } from './device-keys.ts';
@@ -148,7 +149,8 @@ export class Entrance<World> {
       const outcome = await proven(client);
       if (outcome.kind === 'done') {
         await openHoldings(client);
-        return { kind: 'done', value: playerOf<World>(client, calls, keys) };
+        const me: Player<World> = playerOf<World>(client, calls, { keys, play: (player) => this.#play(me, player) });
+        return { kind: 'done', value: me };
       }
       if (!client.isReached) error.because('unavailable', outOfReach(this.#urls));
       else if (outcome.kind === 'rejected') error.because(outcome.reason, refusal(outcome));
@@ -158,6 +160,27 @@ export class Entrance<World> {
     };
     return entering(enter(), error);
   }
+
+  /** A player has one connection, so the first character stays on the account's. */
+  async #play(owner: Player<World>, player: number): Promise<Outcome<Player<World>>> {
+    if (player === owner.session.player) return { kind: 'done', value: owner };
+    const { client, calls } = this.#make();
+    const outcome = await client.prove(byAccount(accountClientOf(owner.session.client), player));
+    if (outcome.kind !== 'done') {
+      client.close();
+      return outcome;
+    }
+    await openHoldings(client);
+    return { kind: 'done', value: playerOf<World>(client, calls, { account: owner.account }) };
+  }
+}
+
+function accountClientOf(client: Client): AccountClient {
+  return {
+    token: () => client.session?.token,
+    isLoggedIn: () => client.state === 'ready' || client.state === 'connecting',
+    list: (settle) => void client.askAccount(LIST_CHARACTERS, null).then(settle),
+  };
 }
 
 function entering<World>(entered: Promise<Outcome<Player<World>, EnterRefusal>>, error: CallError): Entering<World> {

@@ -22,6 +22,8 @@ export type { ArgsOf, Client, LogInOptions, PlayCall, Stop, ValueOf } from './cl
 export type { Motion } from './connection.ts';
 export type { Socket, SocketConstructor } from './gateway-socket.ts';
 export type { Account, ByService, LinkRefusal, ShownTicket } from './account.ts';
+export type { CharacterRefusal, Characters } from './characters.ts';
+export type { Character, CharacterList } from '../wire/character-calls.ts';
 export type { DeviceStore } from './device-store.ts';
 export type { ByCode, EnterOptions, EnterRefusal, Entering, Entrance } from './entrance.ts';
 export type { Seen } from './motion.ts';

@@ -12,6 +12,8 @@ import { formatPlayerFrame, REGION_LOST_PUSH, regionLost, type ServerFrame, SIGN
 import { AckedAtOne, type PlaceAtOne } from '../base/acked-at-one.ts';
 
 const RETRY_MS_MIN = 50;
+/** Stands for the refusal of a proof that may work in a moment. */
+const PREMATURE: Outcome<never> = { kind: 'unavailable', retryAfterMs: 250 };
 /** So long a place in the line of log-ins outlives a broken link: one that has a place gives up no sooner. */
 const PLACE_MS = 300_000;
 /** A gateway may keep the first call for some seconds before it tells a place. */
@@ -103,11 +105,12 @@ export class Login {
   /** What is decided by the answer to `frame`; `undefined` when it must be asked again. */
   answered(
     frame: number,
-    outcome: Outcome<unknown>,
+    answer: Outcome<unknown>,
     now: { readonly nowMs: number; readonly random: () => number },
   ): Outcome<unknown> | undefined {
     if (frame !== this.#frame) return undefined;
     this.#frame = 0;
+    const outcome = answer.kind === 'rejected' && this.account.isPremature?.(answer) === true ? PREMATURE : answer;
     if (outcome.kind === 'done' || outcome.kind === 'rejected') return outcome;
     const { nowMs, random } = now;
     if (outcome.kind === 'uncertain') {

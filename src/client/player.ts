@@ -3,6 +3,7 @@
 // `entrance.ts` makes one for each player who entered. `session.client` is the untyped client beneath, for whatever has no
 // place here.
 import { type Account, accountOf, askAccount } from './account.ts';
+import { PLAY_CHARACTER } from './characters.ts';
 import type { Client } from './client.ts';
 import type { DeviceKeys } from './device-keys.ts';
 import type { Motion } from './connection.ts';
@@ -75,8 +76,8 @@ interface Own<World> {
   readonly session: Session;
   /** The player's position, and the players and things in sight. */
   readonly position: Position;
-  /** The ways in which the player logs in. */
-  readonly account: Account<World>;
+  /** The ways in which the player logs in, and the account's characters. All characters share it. */
+  readonly account: Account<World, Player<World>>;
 }
 /**
  * A player who has entered a world. It has the world's calls and pushes, such as `me.auction.bid(…)`, and `session`,
@@ -84,8 +85,15 @@ interface Own<World> {
  */
 export type Player<World> = WorldCalls<World> & Own<World>;
 
-/** Of a client that is logged in. `keys`: of the device. */
-export function playerOf<World>(client: Client, calls: HeardCalls, keys: DeviceKeys): Player<World> {
+/** How a player reaches their account. */
+export type Owner<World> =
+  /** The player has logged in as the account. `keys` are the device's, and `play` logs a character in. */
+  | { readonly keys: DeviceKeys; readonly play: (character: number) => Promise<Outcome<Player<World>>> }
+  /** The player is a later character of this account. */
+  | { readonly account: Own<World>['account'] };
+
+/** Of a client that is logged in. */
+export function playerOf<World>(client: Client, calls: HeardCalls, owner: Owner<World>): Player<World> {
   const watches = new Watches({
     ask: (call, args) => client.ask(call, args),
     on: (push, listener) => void client.on(push, listener),
@@ -93,7 +101,7 @@ export function playerOf<World>(client: Client, calls: HeardCalls, keys: DeviceK
     after: (ms, then) => void setTimeout(() => client.state === 'closed' || then(), ms),
   });
   const askUndescribed = async (call: string, args: unknown): Promise<Outcome<unknown>> =>
-    askPosition(client, call, args) ?? askAccount({ client, keys }, call, args) ?? unknown(call, calls);
+    askPosition(client, call, args) ?? askOwner(client, owner, call, args) ?? unknown(call, calls);
   const carrier: Carrier = {
     ask: (call, args, options) =>
       calls.get(call) === undefined ? askUndescribed(call, args) : client.ask(call, args, options).then(unlessUnknown),
@@ -127,8 +135,20 @@ export function playerOf<World>(client: Client, calls: HeardCalls, keys: DeviceK
   return facing<World, Own<World>>(carrier, {
     session: sessionOf(client),
     position: positionOf(client, carrier),
-    account: accountOf<World>(client, carrier),
+    account: 'account' in owner ? owner.account : accountOf<World, Player<World>>(client, carrier),
   });
+}
+
+/** Returns `undefined` for a call that isn't about the account. */
+function askOwner<World>(
+  client: Client,
+  owner: Owner<World>,
+  call: string,
+  args: unknown,
+): Promise<Outcome<unknown>> | undefined {
+  if ('account' in owner) return undefined;
+  if (call === PLAY_CHARACTER) return owner.play((args as { readonly player: number }).player);
+  return askAccount({ client, keys: owner.keys }, call, args);
 }
 
 const UNKNOWN: CommonRefusal = 'unknown-call';

@@ -24,6 +24,8 @@ export interface Proof {
   args(): unknown;
   /** What to try next; `undefined` where the refusal stands. */
   refused?(refusal: Refusal): Proof | undefined;
+  /** Returns true if the same proof may work in a moment. The log-in then repeats it, as after `unavailable`. */
+  isPremature?(refusal: Refusal): boolean;
   /** Hears that the player is in. Returns what logs in when the session is over; `undefined` for nothing. */
   accepted?(session: LoggedIn): Proof | undefined;
   /** The same after the player has changed their password. */

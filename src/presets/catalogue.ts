@@ -2,6 +2,7 @@
 //
 // Everything that starts, changes or simulates a world asks `worldFeatures`.
 import { invariant } from '../base/errors.ts';
+import { characters } from '../system/characters.ts';
 import { defaultFeatureNames } from '../system/released-features.ts';
 import { systemFeatures } from '../system/system-features.ts';
 import { isConvergent } from '../world/convergent/feature.ts';
@@ -32,7 +33,7 @@ const allFeatures: readonly Feature[] = [...new Set([...stockFeatures, ...byName
 
 /** Returns the system or stock feature of this name, whether a world has it or not. */
 export function findFeature(name: string): Feature | undefined {
-  return byName.get(name);
+  return name === characters.name ? (characters as Feature) : byName.get(name);
 }
 
 /** Returns all features of a world whose file exports `own`. The studio's features come last. */
@@ -40,7 +41,8 @@ export function worldFeatures(own: readonly Feature[]): readonly Feature[] {
   const setup = setupOf(own);
   if (setup === undefined) return [...defaultsBeside(own.map(({ name }) => name)), ...own.map(asOwn)];
   const unlisted = listableFeatures.filter(({ name }) => !setup.stock.includes(name));
-  return [...allBut(unlisted), ...own.map((each) => (isSetup(each) ? { ...each, unlisted } : asOwn(each)))];
+  const chosen = setup.characters === undefined ? [] : [characters as Feature];
+  return [...allBut(unlisted), ...chosen, ...own.map((each) => (isSetup(each) ? { ...each, unlisted } : asOwn(each)))];
 }
 
 /** Returns the names that must be stock features for this one to work: its own, and those it depends on. */

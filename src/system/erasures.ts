@@ -4,6 +4,7 @@
 // 2. An erasure gets a number when it's due. In that order, this log's leader makes every other log blank what the
 //    player wrote (`services/erasures`).
 // 3. Players keep their number forever, so moves of gold and items stay unchanged, and sums balance.
+// 4. An erasure covers all characters of the account. Each has its own row, and all are due at the same time.
 // Guarantee: linearizable, in the log of `accounts`.
 import type { Capability } from '../authoring/capability.ts';
 import type { FeatureState } from '../authoring/feature-state.ts';
@@ -21,6 +22,7 @@ import {
 import { shape } from '../wire/call-shape.ts';
 import { schemaOf } from '../wire/columns.ts';
 import { staffName } from '../wire/staff-calls.ts';
+import { charactersOf } from './account-characters.ts';
 
 const DAY_MS = 86_400_000;
 /** An erasure waits this many days, unless the studio chooses another number. */
@@ -142,23 +144,30 @@ const calls = office
   });
 
 function begin(
-  { erasures, now, tell }: Office,
+  { erasures, now, tell, here }: Office,
   { player, by, days }: { readonly player: number; readonly by: string; readonly days: number },
 ) {
-  const known = erasures.get(player);
-  if (known !== undefined && known.number > 0) return reject('already-erased');
+  if (hasBegun({ erasures, here }, player)) return reject('already-erased');
   const dueAtMs = now + days * DAY_MS;
-  erasures.put({ player, by, askedAtMs: now, dueAtMs, number: 0, beginsAtMs: dueAtMs });
-  tell(player, 'changed', { dueAtMs });
+  for (const each of charactersOf({ here }, player)) {
+    erasures.put({ player: each, by, askedAtMs: now, dueAtMs, number: 0, beginsAtMs: dueAtMs });
+    tell(each, 'changed', { dueAtMs });
+  }
   return { dueAtMs };
 }
 
-function cancel({ erasures, tell }: Office, player: number) {
-  const known = erasures.get(player);
-  if (known === undefined) return reject('no-erasure');
-  if (known.number > 0) return reject('already-erased');
-  erasures.delete(player);
-  tell(player, 'changed', { dueAtMs: null });
+function cancel({ erasures, tell, here }: Office, player: number) {
+  if (erasures.get(player) === undefined) return reject('no-erasure');
+  if (hasBegun({ erasures, here }, player)) return reject('already-erased');
+  for (const each of charactersOf({ here }, player)) {
+    erasures.delete(each);
+    tell(each, 'changed', { dueAtMs: null });
+  }
+}
+
+/** The erasures of one account may begin in two entries. Nothing may stop the rest in between. */
+function hasBegun({ erasures, here }: Pick<Office, 'erasures' | 'here'>, player: number): boolean {
+  return charactersOf({ here }, player).some((each) => (erasures.get(each)?.number ?? 0) > 0);
 }
 
 function lastOf(erasures: Pick<Office['erasures'], 'range'>): number {
@@ -168,6 +177,8 @@ function lastOf(erasures: Pick<Office['erasures'], 'range'>): number {
 export interface ErasureList {
   /** Returns whether this player's erasure has begun, so that nobody can cancel it. */
   has(player: number): boolean;
+  /** Returns whether this player's erasure is waiting or has begun. */
+  isAsked(player: number): boolean;
 }
 
 export const erasureList: Capability<ErasureList, 'linearizable'> = {
@@ -180,7 +191,7 @@ export const erasureList: Capability<ErasureList, 'linearizable'> = {
 
 function listIn(tables: FeatureState['parts']): ErasureList {
   const rows = tables['erasures'] as Office['erasures'];
-  return { has: (player) => (rows.get(player)?.number ?? 0) > 0 };
+  return { has: (player) => (rows.get(player)?.number ?? 0) > 0, isAsked: (player) => rows.get(player) !== undefined };
 }
 
 export const erasures: StockFeature<typeof calls> = { ...stockFeature('erasures', calls), needs: ['accounts'] };

@@ -7,6 +7,7 @@ import type { Capability } from '../authoring/capability.ts';
 import type { FeatureState } from '../authoring/feature-state.ts';
 import { call, feature, type StockFeature, stockFeature, t } from '../authoring/index.ts';
 import { guestNumbers } from '../wire/played.ts';
+import { type InLog, otherCharacters } from './account-characters.ts';
 import { type AccountBook, accountBook, isKept } from './accounts.ts';
 import { erasureList, type ErasureList } from './erasures.ts';
 import type { ProofTables } from './proofs.ts';
@@ -48,10 +49,10 @@ function devicesIn(tables: FeatureState['parts']): GuestProofs {
 
 const desk = feature('linearizable', { accounts: accountBook, devices: guestDevices, erasures: erasureList });
 
-interface Seen {
+interface Seen extends InLog {
   readonly accounts: Pick<AccountBook, 'of'>;
   readonly devices: Pick<GuestProofs, 'of'>;
-  readonly erasures: ErasureList;
+  readonly erasures: Pick<ErasureList, 'has'>;
   readonly now: number;
 }
 
@@ -75,7 +76,10 @@ const calls = desk
   });
 
 /** A guest without any device can't come back: the world forgets a device that its game doesn't keep. */
-function isIdle({ accounts, devices, erasures, now }: Seen, player: number, days: number): boolean {
+function isIdle(state: Seen, player: number, days: number): boolean {
+  const { accounts, devices, erasures, now } = state;
+  // A later character has no proof, and can't be reached without its account.
+  if (otherCharacters(state, player).length > 0) return false;
   // An erased player has no proof either, but keeps their account and their number.
   if (erasures.has(player)) return false;
   const account = accounts.of(player);

@@ -4,7 +4,7 @@
 // (`sanctions.ts`). Guarantee: linearizable. Change numbers also rise with the log's time. So they exceed those in
 // other logs, even after this log is restored from an older checkpoint.
 // A player has at most one ban, one mute and one hold. If there are two, the one that ends later stays, unless staff
-// `replace` it.
+// `replace` it. These sanctions and sign-outs are written for all characters of an account, whichever one is named.
 import {
   type ContextOf,
   call,
@@ -35,6 +35,7 @@ import {
 import { staffName } from '../wire/staff-calls.ts';
 import { describedVersion } from '../world/feature-versions.ts';
 import { hasEnded, inForce } from '../world/sanctions.ts';
+import { otherCharacters } from './account-characters.ts';
 import { type AccountBook, accountBook, SESSION_OPEN_MS } from './accounts.ts';
 import { appealCommands, appealParts, appealQueries, decideAppeal, decision, ownAppeals } from './appeals.ts';
 import { changesAfter, lastChange } from './sanctions.ts';
@@ -49,7 +50,7 @@ export const SANCTIONS_MAX = 1_000_000;
 /** After a ban of this length, the player's guild gets a new leader. */
 export const GUILD_KEPT_MS: number = 14 * DAY_MS;
 const NOTE_MAX = 400;
-const THE_PLAYER = 'the player';
+export const THE_PLAYER = 'the player';
 const LISTED_MAX = 100;
 /** Ended sessions aren't listed, because they're too common. */
 const LISTED: readonly SanctionKind[] = ['closed', 'ban', 'mute', 'hold'];
@@ -85,7 +86,7 @@ export const moderationDefinition = feature('linearizable', {
   bannedForLong: eventTo(bannedForLong),
   ...appealParts,
 });
-export type Desk = Pick<ContextOf<typeof moderationDefinition>, 'list' | 'now' | 'order' | 'tell'>;
+export type Desk = Pick<ContextOf<typeof moderationDefinition>, 'list' | 'now' | 'order' | 'here' | 'tell'>;
 type Row = ReturnType<Desk['list']['insert']>;
 
 interface Imposed
@@ -94,8 +95,15 @@ interface Imposed
   readonly forMs: number | null;
 }
 
-/** Imposes a sanction, which replaces an earlier one of the same kind. */
-export function impose({ list, now, tell }: Desk, { forMs, ...said }: Imposed): Row {
+/** Imposes a sanction on all characters of the player's account. It replaces an earlier one of the same kind. */
+export function impose(state: Desk, said: Imposed): Row {
+  const row = imposeAlone(state, said);
+  for (const player of otherCharacters(state, row.player)) imposeAlone(state, { ...said, player });
+  return row;
+}
+
+/** Imposes a sanction on one player, and not on the account's other characters. */
+export function imposeAlone({ list, now, tell }: Desk, { forMs, ...said }: Imposed): Row {
   const row = { player: 0, session: 0, call: '', note: '', report: null, ...said };
   const about = aboutOf(row);
   const untilMs = forMs === null ? null : now + forMs;
@@ -117,11 +125,16 @@ export function impose({ list, now, tell }: Desk, { forMs, ...said }: Imposed): 
   return put;
 }
 
-/** Lifts a sanction. Returns false if none is in force. */
-export function lift(
-  { list, now, tell }: Desk,
-  of: Pick<Sanction, 'kind'> & Partial<Pick<Sanction, 'player' | 'session' | 'call'>>,
-): boolean {
+type Lifted = Pick<Sanction, 'kind'> & Partial<Pick<Sanction, 'player' | 'session' | 'call'>>;
+
+/** Lifts a sanction for all characters of the player's account. Returns false if none is in force. */
+export function lift(state: Desk, of: Lifted): boolean {
+  if (!liftAlone(state, of)) return false;
+  for (const player of otherCharacters(state, of.player ?? 0)) liftAlone(state, { ...of, player });
+  return true;
+}
+
+function liftAlone({ list, now, tell }: Desk, of: Lifted): boolean {
   const about = aboutOf({ player: 0, session: 0, call: '', ...of });
   const row = list.get(about);
   if (row === undefined || !isInForce(row, now)) return false;
@@ -130,18 +143,31 @@ export function lift(
   return true;
 }
 
-/** Ends all of the player's current sessions. */
-export function signOut(state: Desk & { readonly accounts: AccountBook }, player: number, by: string): Row {
-  const session = state.accounts.sessionAt(state.order);
-  return impose(state, { kind: 'signed-out', player, session, reason: '', by, forMs: SESSION_OPEN_MS });
+type SigningOut = Desk & { readonly accounts: AccountBook };
+
+/** Ends the current sessions of the player, and of the account's other characters. */
+export function signOut(state: SigningOut, player: number, by: string): void {
+  signOutAlone(state, player, by);
+  signOutOthers(state, player, by);
 }
 
-/** Ends one session. */
+function signOutOthers(state: SigningOut, player: number, by: string): void {
+  for (const other of otherCharacters(state, player)) signOutAlone(state, other, by);
+}
+
+/** Ends the current sessions of one player. */
+export function signOutAlone(state: SigningOut, player: number, by: string): void {
+  const session = state.accounts.sessionAt(state.order);
+  imposeAlone(state, { kind: 'signed-out', player, session, reason: '', by, forMs: SESSION_OPEN_MS });
+}
+
+/** Ends one session. It may have opened those of other characters, so these end too, and renew through the account. */
 export function endSession(
-  state: Desk,
+  state: SigningOut,
   { player, session, by }: { readonly player: number; readonly session: number; readonly by: string },
-): Row {
-  return impose(state, { kind: 'ended', player, session, reason: '', by, forMs: SESSION_OPEN_MS });
+): void {
+  imposeAlone(state, { kind: 'ended', player, session, reason: '', by, forMs: SESSION_OPEN_MS });
+  signOutOthers(state, player, by);
 }
 
 /** Ends sessions for the features in this log that let players change how they log in. */
@@ -149,6 +175,8 @@ export interface SessionEnder {
   /** Ends the player's sessions, except one that this entry opens. `by` names staff, whose calls always have room. */
   signOut(player: number, by?: string): void;
   endSession(player: number, session: number): void;
+  /** Ends the sessions of the account's later characters, so that they get new ones. */
+  renewCharacters(account: number): void;
   hasEnded(player: number, session: number): boolean;
 }
 
@@ -164,12 +192,13 @@ export const sessionEnder: Capability<SessionEnder, 'linearizable'> = {
     const change = (by: string, end: (state: Parameters<typeof signOut>[0]) => unknown): void => {
       (call as Call).lendTo(own);
       if (by !== THE_PLAYER || list.count < SANCTIONS_MAX)
-        end({ list, accounts, now: own.nowMs, order: call.order, tell: () => undefined });
+        end({ list, accounts, now: own.nowMs, order: call.order, here: own.here, tell: () => undefined });
     };
     return {
       signOut: (player, by = THE_PLAYER) => change(by, (state) => signOut(state, player, by)),
       endSession: (player, session) =>
         change(THE_PLAYER, (state) => endSession(state, { player, session, by: THE_PLAYER })),
+      renewCharacters: (account) => change(THE_PLAYER, (state) => signOutOthers(state, account, THE_PLAYER)),
       hasEnded: (player, session) => hasEnded(sanctions, { player, session, nowMs: (call as Call).nowMs }),
     };
   },

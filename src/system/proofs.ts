@@ -33,6 +33,7 @@ import { loginName } from '../wire/calls.ts';
 import { shape } from '../wire/call-shape.ts';
 import { BOUND_SESSIONS } from '../wire/command.ts';
 import { nothing, octets } from '../wire/schema.ts';
+import { accountOf, refusalUnlessAccount } from './account-characters.ts';
 import { type Account, accountBook, SESSION_OPEN_MS } from './accounts.ts';
 import { staffName } from '../wire/staff-calls.ts';
 import { bannedOwnerOf, barIfBanned, barParts, type Bars, checkBar, type Identity, unbar } from './identity-bans.ts';
@@ -186,16 +187,17 @@ const calls = desk
     link: call(
       { takes: { ...inSession, ...identity }, refuses: linkIdentity.refusals },
       (state, { player, session, issuer, subject }) => {
-        const { identities, accounts, sessions, now: linkedAtMs } = state;
+        const { identities, sessions, now: linkedAtMs } = state;
         if (sessions.hasEnded(player, session)) return reject('session-ended');
         const owner = identities.get({ issuer, subject })?.player ?? player;
-        if (accounts.of(player) === undefined) return reject('no-such-account');
+        if (refusalUnlessAccount(state, player) !== undefined) return reject('no-such-account');
         if (owner !== player) return reject('taken', `player ${owner} has it`);
         if (identities.get({ issuer, subject }) === undefined && identities.countBy('player', player) >= IDENTITIES_MAX)
           return reject('too-many-identities');
         if ((bannedOwnerOf(state, { issuer, subject }) ?? player) !== player) return reject('identity-banned');
         unbar(state, { issuer, subject });
         identities.put({ issuer, subject, player, linkedAtMs });
+        sessions.renewCharacters(player);
       },
     ),
     unlink: call(
@@ -218,8 +220,7 @@ const calls = desk
     /** Opens a session for a player whose password the gateway has checked. */
     open: call(
       { takes: { ...player, ...withDevice }, returns: session, refuses: openWithDevice.refusals },
-      (state, { player, device }) =>
-        state.accounts.of(player) === undefined ? reject('no-such-account') : opened(state, player, device),
+      (state, { player, device }) => refusalUnlessAccount(state, player) ?? opened(state, player, device),
     ),
     /** Creates a player whose only proof is this device. A retry with the same key finds the same player. */
     enterAsGuest: call({ takes: newDevice, returns: session, refuses: enterAsGuest.refusals }, (state, device) => {
@@ -274,9 +275,7 @@ const calls = desk
       { takes: { ...newPassword, ...inSession }, returns: session, refuses: setPassword.refusals },
       (state, { player, session, ...asked }) => {
         if (state.sessions.hasEnded(player, session)) return reject('session-ended');
-        return state.accounts.of(player) === undefined
-          ? reject('no-such-account')
-          : setPasswordAndSignOut(state, player, asked);
+        return refusalUnlessAccount(state, player) ?? setPasswordAndSignOut(state, player, asked);
       },
     ),
     useCode: call(
@@ -294,7 +293,8 @@ const calls = desk
   })
   .commandsBy('operator', {
     /** Signs the player out on all devices. Each then needs a proof other than its key. */
-    signOut: call({ takes: { ...player, by: staffName }, refuses: ['no-such-account'] }, (state, { player, by }) => {
+    signOut: call({ takes: { ...player, by: staffName }, refuses: ['no-such-account'] }, (state, asked) => {
+      const [player, by] = [accountOf(state, asked.player), asked.by];
       if (state.accounts.of(player) === undefined) return reject('no-such-account');
       if (!hasPassword(state.accounts.of(player))) state.accounts.keep(player);
       endDevices(state, player);
@@ -318,10 +318,9 @@ const calls = desk
         returns: { endsAtMs: t.int },
         refuses: ['no-such-account'],
       },
-      ({ accounts, codes, now: nowMs }, { player, code }) => {
-        if (accounts.of(player) === undefined) return reject('no-such-account');
-        return codes.put({ player, code, isOfStaff: true, endsAtMs: nowMs + CODE_MS });
-      },
+      (state, { player, code }) =>
+        refusalUnlessAccount(state, player) ??
+        state.codes.put({ player, code, isOfStaff: true, endsAtMs: state.now + CODE_MS }),
     ),
     /** Lets guests give goods, for games without starting goods. It applies from each guest's next log-in. */
     letGuestsGive: call(
@@ -387,7 +386,8 @@ function opened(state: Desk, player: number, device: NewDevice | null): Session 
   return session;
 }
 
-function sessionOf(state: Desk, player: number): Session {
+/** Returns the session that this entry opens for an account. It changes nothing. */
+export function sessionOf(state: Desk, player: number): Session {
   const { accounts, identities, cautions, rules, order, now } = state;
   const isGuest = !hasPassword(accounts.of(player)) && identities.countBy('player', player) === 0;
   const isBound = (isGuest && rules.get(ONLY)?.mayGuestsGive !== true) || cautions.get(player) !== undefined;

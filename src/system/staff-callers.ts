@@ -3,7 +3,7 @@
 // A program's key allows the calls that it lists. A person's key allows the calls of their role. `staff.ts` calls
 // `refusalOf` and `spend` in the entry that records a call. So a revoked key stops working everywhere at once, and
 // daily totals are exact.
-// 1. Nobody acts on their own players, whatever their key.
+// 1. Nobody acts on their own players or on other characters of those accounts, whatever their key.
 // 2. Only operators add people, so nobody raises their own role.
 // 3. A restore or a loss pauses every key, because the log may have lost its revocation. `renewCaller` ends the pause.
 import { call, column, type ContextOf, feature, type ObjectOf, reject, t, table } from '../authoring/index.ts';
@@ -18,6 +18,7 @@ import {
   staffRoles,
   type WantedCall,
 } from '../wire/staff-calls.ts';
+import { charactersOf, type InLog } from './account-characters.ts';
 import { rewinds, type Rewinds } from './rewinds.ts';
 
 const DAY_MS = 86_400_000;
@@ -174,10 +175,10 @@ export function keyStateOf(state: Asking, by: string): 'works' | 'paused' | 'end
 
 /** Returns whether the call affects the caller's own players. Holders of the world's key are matched by name. */
 export function actsOnOwn(
-  { callers }: Pick<Asking, 'callers'>,
+  state: Pick<Asking, 'callers'> & InLog,
   { by, players }: Pick<WantedCall, 'by' | 'players'>,
 ): boolean {
-  const own = callers.get(by)?.players ?? [];
+  const own = (state.callers.get(by)?.players ?? []).flatMap((player) => charactersOf(state, player));
   return players.some((player) => own.includes(player));
 }
 

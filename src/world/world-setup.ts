@@ -1,4 +1,4 @@
-// Holds the options of `world()`: the stock features that a studio chose, and the goods of new players.
+// Holds the options of `world()`: the chosen stock features, the goods of new players, and the slots for characters.
 //
 // `world()` puts them into the studio's list as the feature `$setup`. So they're part of the kept code and its digest.
 // Every log has this feature. A publish changes the options at one entry, and earlier entries replay with their own.
@@ -20,6 +20,8 @@ export interface WorldSetup {
   /** The names of the stock features that the studio listed. */
   readonly stock: readonly string[];
   readonly newPlayers?: NewPlayers;
+  /** How many characters an account may have. */
+  readonly characters?: number;
 }
 
 /** A stock feature that a world can list. Import these from `bluemarble/stock`. */
@@ -66,6 +68,11 @@ const WITHOUT_RULES = vouched<Feature<SetupState>>({
 export function setupFeature(listed: readonly ListedFeature[], newPlayers?: NewPlayers): SetupFeature {
   const setup = { stock: listed.map(({ name }) => name), ...(newPlayers === undefined ? {} : { newPlayers }) };
   return { ...WITHOUT_RULES, setup, listed, unlisted: [] };
+}
+
+/** Returns the same options with slots for characters. */
+export function withCharacters(feature: SetupFeature, characters: number): SetupFeature {
+  return { ...feature, setup: { ...feature.setup, characters } };
 }
 
 /** Returns the options of a world, or `undefined` if its file has none. Pass the studio's features, or all of them. */

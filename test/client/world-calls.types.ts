@@ -133,8 +133,8 @@ export async function worldsWithOptions(
 ): Promise<void> {
   holds<Same<keyof Player<typeof bare>, System | 'waves' | 'session' | 'position' | 'account'>>();
   holds<Same<keyof Player<{ readonly default: typeof chosen }>, keyof typeof me>>();
-  holds<Same<keyof typeof tester, System | 'chat' | 'mail' | 'session' | 'position'>>();
-  holds<Same<keyof typeof me, keyof typeof tester | 'account'>>();
+  holds<Same<keyof typeof tester, System | 'chat' | 'mail' | 'session' | 'position' | 'account'>>();
+  holds<Same<keyof typeof me, keyof typeof tester>>();
   for (const each of [me, tester]) {
     const { line } = await each.chat.say({ words: 'hello' }).orThrow();
     holds<Same<typeof line, number>>();

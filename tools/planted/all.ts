@@ -6,6 +6,7 @@
 // deposed primary that calls its proposals not done; a second snapshot during the first; a player who leaves their shard
 // while another one decides a command of theirs (`transfers.ts`).
 import { inAnswers } from './answers.ts';
+import { inCharacters } from './characters.ts';
 import { inCopies, inStream } from './copies.ts';
 import type { PlantedFault, SoughtFault, Worlds } from './fault.ts';
 import { inLogs } from './logs.ts';
@@ -57,6 +58,7 @@ export const plantedFaults: readonly SoughtFault[] = [
     inRanks,
     inRequests,
     inRealm,
+    inCharacters,
   ),
 ];
 

@@ -6,6 +6,7 @@ import { FIRST_API_LEVEL } from '../../base/api-level.ts';
 import { defaultsBeside, findFeature, listableFeatures } from '../../presets/catalogue.ts';
 import type { RemovedStock } from '../../services/topology/topology.ts';
 import { isSystemName } from '../../system/system-features.ts';
+import { CHARACTERS } from '../../wire/character-calls.ts';
 import { isConvergent } from '../../world/convergent/feature.ts';
 import { type ListedFeature, listedWith, setupOf } from '../../world/world-setup.ts';
 import { listedIn, partFault, retiredLine } from './retired-stock.ts';
@@ -89,6 +90,16 @@ export class StockChange {
       ...this.#systemNameFaults(file),
       ...this.#retiredFaults(file),
       ...this.#optionFaults(file),
+      ...this.#characterFaults(file),
+    ];
+  }
+
+  /** Without the option, nobody could play the characters, and no sanction would reach them. */
+  #characterFaults({ file, features }: NamedFeatures): readonly string[] {
+    if (!this.#has(CHARACTERS) || setupOf(features)?.characters !== undefined) return [];
+    return [
+      `The world in ${this.#world.folder} has characters, and ${file} lacks that option. Put it back. ` +
+        'To allow no new characters, write `characters: 1`.',
     ];
   }
 

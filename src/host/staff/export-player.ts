@@ -2,7 +2,7 @@
 //
 // It reads every log and the CRDT store page by page. So no log is blocked, and a million rows don't fill the memory.
 // The export includes what others wrote about the player, but not who reported them. The audit log adds transfers of
-// goods, and staff actions with their reasons.
+// goods, and staff actions with their reasons. An export covers all characters of the player's account.
 import type { Clock } from '../../runtime/ports.ts';
 import { STORE_NAME } from '../../services/store/store-plan.ts';
 import type { StaffAnswer } from '../../wire/outside-call.ts';
@@ -20,7 +20,7 @@ import { callAsOperator } from './calls.ts';
 import { readDescription } from './described-features.ts';
 import { wholeWorldIn } from './erasures.ts';
 import { openOthers, reportSilentMachines } from '../machines/far-world.ts';
-import { playerMeant } from './find-player.ts';
+import { charactersInWorld, playerMeant } from './find-player.ts';
 import { purposeOf } from './purposes.ts';
 import { shownTo } from '../audit/staff-history.ts';
 import { isHere, type World } from '../world-folder.ts';
@@ -46,47 +46,73 @@ export async function exportPlayer(
   const found = await playerMeant(world, text, doors);
   if (typeof found === 'number') return found;
   const { player, logIn, name = null } = found;
+  const characters = await charactersInWorld(world, player, doors);
+  if (typeof characters === 'number') return characters;
+  const hasSeveral = characters.length > 1;
   terminal.print(
-    `{"world":${JSON.stringify(world.topology.world)},"player":${player},"logIn":${JSON.stringify(logIn)},"name":${JSON.stringify(name)},\n"rows":[`,
+    `{"world":${JSON.stringify(world.topology.world)},"player":${player},"logIn":${JSON.stringify(logIn)},"name":${JSON.stringify(name)},${hasSeveral ? `"characters":${JSON.stringify(characters)},` : ''}\n"rows":[`,
   );
   const tables = new Set<string>();
   /** A chat message may be in both a region's state and its audit log. */
   const messages = new Set<unknown>();
   let isFirst = true;
-  const print = (log: string, rows: readonly PersonalRow[]): void => {
+  const printer = (character: number) => (log: string, rows: readonly PersonalRow[]) => {
     for (const { of, key, row } of rows) {
       if (of === 'chat' && messages.has(key)) continue;
       if (of === 'chat') messages.add(key);
       tables.add(of);
-      terminal.print(`${isFirst ? '' : ','}\n${JSON.stringify({ log, of, key, row })}`);
+      terminal.print(
+        `${isFirst ? '' : ','}\n${JSON.stringify({ log, of, key, row, ...(hasSeveral ? { character } : {}) })}`,
+      );
       isFirst = false;
     }
   };
-  const hindrance = await printRows(world, { player, why, clock }, print);
-  if (hindrance !== undefined) {
-    terminal.note(`\n${hindrance}\n`);
-    return EXIT_NOT_DONE;
+  for (const character of characters) {
+    const hindrance = await printRows(world, { player: character, why, clock }, printer(character));
+    if (hindrance !== undefined) {
+      terminal.note(`\n${hindrance}\n`);
+      return EXIT_NOT_DONE;
+    }
+    for (const [log, rows] of saidBefore(world, character)) printer(character)(log, rows);
   }
-  for (const [log, rows] of saidBefore(world, player)) print(log, rows);
-  const others = await openOthers(folder);
-  const story = await storyAbout(
-    { kind: 'player', id: player },
-    { folder, others, topology: world.topology },
-    terminal,
-  );
-  const history = story.told.map((line) =>
-    line.staff === undefined ? line : { ...line, staff: shownTo(player, line.staff) },
-  );
+  const { history, silent } = await historyOf(characters, { folder, topology: world.topology }, terminal);
   const own = world.own === undefined ? (await readDescription(world))?.own : Object.keys(world.own.versions);
   const purposes = Object.fromEntries([...tables, 'moves', 'staff'].map((of) => [of, purposeOf(of, own)]));
   terminal.print(
     `\n],\n"history":[${history.map((line) => `\n${JSON.stringify(line)}`).join()}\n],\n"purposes":${JSON.stringify(purposes, null, 1)}}\n`,
   );
-  const missing = reportSilentMachines(story.silent, terminal);
+  const missing = reportSilentMachines(silent, terminal);
   if (!world.topology.nodes.some(({ kind, name }) => kind === 'region' && !isHere(world, name))) return missing;
   if (messages.size === 0 && !mayHaveChat(world.topology, own)) return missing;
   terminal.note('Older chat messages that only other machines have are missing: run this there, too.\n');
   return EXIT_NOT_DONE;
+}
+
+/** Reads the audit logs for each character. `silent` has the machines that didn't answer. */
+async function historyOf(
+  characters: readonly number[],
+  { folder, topology }: Pick<World, 'folder' | 'topology'>,
+  terminal: CommandPorts['terminal'],
+) {
+  const others = await openOthers(folder);
+  const stories = [];
+  for (const character of characters) {
+    const { told, silent } = await storyAbout(
+      { kind: 'player', id: character },
+      { folder, others, topology },
+      terminal,
+    );
+    const lines = told.map((line) => ({
+      ...line,
+      ...(line.staff === undefined ? {} : { staff: shownTo(character, line.staff) }),
+      ...(characters.length > 1 ? { character } : {}),
+    }));
+    stories.push({ lines, silent });
+  }
+  return {
+    history: stories.flatMap(({ lines }) => lines),
+    silent: [...new Set(stories.flatMap(({ silent }) => silent))],
+  };
 }
 
 /** Returns false if no audit log can hold messages of the stock `chat`. A world that gave it up still has them. */

@@ -3,6 +3,7 @@
 // Every command that acts on a player uses it. If a text matches two players, the command lists both and does nothing.
 // `#12` always means player 12, because no name contains `#`.
 import type { Clock } from '../../runtime/ports.ts';
+import { type AccountCharacters, CHARACTERS_OF } from '../../wire/character-calls.ts';
 import type { FoundPlayer } from '../../wire/support-questions.ts';
 import type { PlayerRange } from '../../system/account-numbers.ts';
 import { callAsOperator, gatewayHint, sentenceOf, worldIn } from './calls.ts';
@@ -100,6 +101,21 @@ export async function playerMeant(
       `"${plainText(text)}" fits ${found.length} players, so nothing was done. Name one by number, such as "#${player.player}":\n${found.map((each) => `  ${lineOf(each)}\n`).join('')}`,
     );
   return EXIT_USAGE;
+}
+
+/** Returns all characters of the player's account, its own player first. Otherwise it prints why, and returns the exit code. */
+export async function charactersInWorld(
+  world: World,
+  player: number,
+  { terminal, clock }: CommandPorts,
+): Promise<readonly number[] | number> {
+  const asked = { call: CHARACTERS_OF, args: JSON.stringify({ player }), region: undefined };
+  const outcome = await callAsOperator(world, asked, clock);
+  if (outcome.kind === 'done') return (outcome.value as AccountCharacters).characters.map((each) => each.player);
+  // The world has one character for each account.
+  if (outcome.kind === 'rejected' && outcome.reason === 'unknown-call') return [player];
+  terminal.note(`${sentenceOf('The look-up', '', outcome)}\n`);
+  return EXIT_NOT_DONE;
 }
 
 /** `12  Ada (log-in ann)` */

@@ -5,7 +5,7 @@ import { digest, systemEntropy } from '../../adapters/node/secrets.ts';
 import { CODE_BYTES, formatCode } from '../../wire/access-code.ts';
 import { type AskOptions, type CommandPorts, EXIT_NOT_DONE } from '../ask.ts';
 import { callOrReport } from './calls.ts';
-import { playerInWorld } from './find-player.ts';
+import { charactersInWorld, playerInWorld } from './find-player.ts';
 import { printResult } from '../lines.ts';
 
 export async function resetPlayer(
@@ -17,7 +17,10 @@ export async function resetPlayer(
   const meant = await playerInWorld(folder, name, doors);
   if (typeof meant === 'number') return meant;
   const { world, found } = meant;
-  const { player } = found;
+  const characters = await charactersInWorld(world, found.player, doors);
+  if (typeof characters === 'number') return characters;
+  // Only the account logs in.
+  const [player = found.player] = characters;
   const code = formatCode(player, systemEntropy.bytes(CODE_BYTES));
   const added = await callOrReport(world, { call: 'proofs.addCode', args: { player, code: digest(code) }, why }, doors);
   if (added === undefined) return EXIT_NOT_DONE;

@@ -5,6 +5,7 @@
 // left out of a world without that feature.
 import type { CallName, StockCalls } from '../../client/stock-world.ts';
 import type { Shape } from '../../wire/call-shape.ts';
+import { type AccountCharacters, CHARACTERS_OF } from '../../wire/character-calls.ts';
 import { count, grouped, untilWhen } from '../lines.ts';
 
 const KINDS_SHOWN_MAX = 4;
@@ -84,6 +85,10 @@ export const sections: readonly Section[] = [
       ]);
     }),
   ),
+  ofStaff<AccountCharacters>('characters', CHARACTERS_OF, ({ account, characters }) => {
+    const all = characters.map(({ player, deletedAtMs }) => `#${player}${deletedAtMs === null ? '' : ' (deleted)'}`);
+    return all.length === 1 ? '' : `${all.join(', ')}; #${account} has the account's log-ins`;
+  }),
   ofStaff<Proofs>('log-ins', 'proofs.of', ({ hasPassword, identities, devices }) =>
     [
       ...(hasPassword ? ['password'] : []),

@@ -18,6 +18,7 @@ import {
   type Ticket,
 } from '../../wire/calls.ts';
 import type { Shape } from '../../wire/call-shape.ts';
+import { playArgs } from '../../wire/character-calls.ts';
 import type { CommonRefusal } from '../../wire/player.ts';
 import { type Infer, nullable } from '../../wire/schema.ts';
 import { readCredential, registerAccount } from '../../system/accounts.ts';
@@ -34,6 +35,7 @@ import type { PlayerRoom } from '../player-room.ts';
 import type { Feature } from '../../world/feature.ts';
 import { callOf } from '../../world/named-calls.ts';
 import { AccountLog, type AccountLogOptions, type ProvesIdentities } from './account-log.ts';
+import { Characters } from './characters.ts';
 import { type Caller, LogInLine, type Turn } from './log-in-line.ts';
 import { Newcomers } from './newcomers.ts';
 import { OwnAccount } from './own-account.ts';
@@ -103,7 +105,11 @@ export class Accounts {
     this.#line = new LogInLine(clock, secrets);
     this.#quick = new LogInLine(clock, secrets, QUICK_TURNS);
     this.#newcomers = new Newcomers(options);
-    this.own = new OwnAccount({ ...options, log: this.#log, line: this.#line, tickets: this.#tickets });
+    const characters = new Characters({ ...options, log: this.#log, newcomers: this.#newcomers });
+    this.own = new OwnAccount({ ...options, log: this.#log, line: this.#line, tickets: this.#tickets, characters });
+    const play = way({ args: playArgs }, (asked, { caller }) =>
+      this.#quickly(`${asked.player} ${asked.token}`, caller, () => characters.play(asked)),
+    );
     this.ways = new Map([
       ['account.register', way(logInCalls.register, (who, entrant) => this.#register(who, entrant))],
       ['account.logIn', way(logInCalls.logIn, (who, entrant) => this.#logIn(who, entrant))],
@@ -111,6 +117,7 @@ export class Accounts {
       ['account.logInByDevice', way(logInCalls.logInByDevice, (proof, entrant) => this.#logInByDevice(proof, entrant))],
       ['account.logInBy', way(logInCalls.logInBy, (ticket, entrant) => this.#logInBy(ticket, entrant))],
       ['account.logInByCode', way(logInCalls.logInByCode, (given, entrant) => this.#logInByCode(given, entrant))],
+      ['account.play', play],
     ]);
   }
 

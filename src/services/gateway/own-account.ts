@@ -6,10 +6,12 @@ import type { Pace } from '../../base/pace.ts';
 import type { Cache, Secrets } from '../../runtime/ports.ts';
 import { type OpenedSession, ownAccountCalls, type Ticket } from '../../wire/calls.ts';
 import type { Shape } from '../../wire/call-shape.ts';
+import { characterCalls } from '../../wire/character-calls.ts';
 import type { GroupRefusal } from '../../wire/command.ts';
 import type { Infer } from '../../wire/schema.ts';
 import { endDevice, linkIdentity, proofsOf, readAccount, setPassword, unlinkIdentity } from '../../system/proofs.ts';
 import type { AccountLog } from './account-log.ts';
+import type { Characters } from './characters.ts';
 import type { Caller, LogInLine } from './log-in-line.ts';
 import type { ProvenTickets } from './proven-tickets.ts';
 
@@ -23,11 +25,13 @@ export interface OwnAccountOptions {
   readonly cache: Cache;
   readonly secrets: Secrets;
   readonly tickets: ProvenTickets;
+  readonly characters: Characters;
 }
 
 /** Who asks, and in which session. */
-export interface Owner extends Pick<OpenedSession, 'player' | 'session'> {
+export interface Owner extends OpenedSession {
   readonly caller: Caller;
+  readonly address?: string | undefined;
 }
 
 /** Throws `InvalidInputError` for what the call doesn't take. */
@@ -40,7 +44,7 @@ export class OwnAccount {
 
   constructor(options: OwnAccountOptions) {
     this.#o = options;
-    const { log } = options;
+    const { log, characters } = options;
     this.calls = new Map([
       ['account.link', owned(log, ownAccountCalls.link, (ticket, owner) => this.#link(ticket, owner))],
       [
@@ -59,6 +63,15 @@ export class OwnAccount {
         owned(log, ownAccountCalls.endDevice, ({ number }, { player, session }) =>
           log.ask('proofs.endDevice', endDevice, { player, session, number }),
         ),
+      ],
+      ['account.characters', owned(log, characterCalls.characters, (_none, owner) => characters.list(owner))],
+      [
+        'account.createCharacter',
+        owned(log, characterCalls.createCharacter, ({ nonce }, owner) => characters.create(nonce, owner)),
+      ],
+      [
+        'account.deleteCharacter',
+        owned(log, characterCalls.deleteCharacter, ({ player }, owner) => characters.delete(player, owner)),
       ],
     ]);
   }

@@ -9,6 +9,7 @@
 import type { Outcome } from '../../base/errors.ts';
 import type { Clock } from '../../runtime/ports.ts';
 import type { Shape } from '../../wire/call-shape.ts';
+import { CHARACTERS } from '../../wire/character-calls.ts';
 import { JUMP_NUMBERS, jumpNumbers } from '../../system/accounts.ts';
 import type { GroupCalls } from '../calls/group-calls.ts';
 import { Timers } from '../timers.ts';
@@ -16,7 +17,12 @@ import type { Rewind } from '../topology/rewind.ts';
 
 const RETRY_MS = 500;
 /** The calls that may make a player. */
-const MAKING_PLAYERS: readonly string[] = ['accounts.register', 'proofs.enterAsGuest', 'proofs.identify'];
+const MAKING_PLAYERS: readonly string[] = [
+  'accounts.register',
+  'proofs.enterAsGuest',
+  'proofs.identify',
+  `${CHARACTERS}.create`,
+];
 
 export interface RewindGuardOptions {
   readonly calls: Pick<GroupCalls, 'find' | 'isInForce' | 'serve'>;

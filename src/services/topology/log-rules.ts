@@ -4,6 +4,7 @@
 import { InvalidInputError } from '../../base/errors.ts';
 import type { LogIns } from '../../wire/log-ins.ts';
 import type { CallAnswers } from '../../wire/world-description.ts';
+import { characters } from '../../system/characters.ts';
 import { formerFeatures, foundingVersions } from '../../system/released-features.ts';
 import { systemFeatures } from '../../system/system-features.ts';
 import { isOwnFeature } from '../../world/stock-mark.ts';
@@ -144,6 +145,7 @@ function findStock(featureVersion: FeatureVersion, code: WorldCode): Feature | u
     findIn(code.features) ??
     findIn(featuresNow(code)) ??
     findIn(systemFeatures) ??
+    findIn([characters as Feature]) ??
     findIn(unlistedIn(code.features).flatMap(({ features }) => features))
   );
 }

@@ -5,6 +5,7 @@
 import { InvalidInputError, type Outcome } from '../../base/errors.ts';
 import { playerId } from '../../base/id.ts';
 import { Random } from '../../base/random.ts';
+import { charactersOf, PLAY_CHARACTER } from '../../client/characters.ts';
 import { type Carrier, facing, partOf } from '../../client/facing.ts';
 import type { Pending } from '../../client/world-calls.ts';
 import type { CodedFeatures } from '../../services/topology/live-features.ts';
@@ -13,6 +14,7 @@ import { SavedCode } from '../../services/topology/saved-code.ts';
 import {
   type LogFeatures,
   logFeaturesOf,
+  type RegionPlan,
   seedTopology,
   type Topology,
   withLogFeatures,
@@ -165,6 +167,38 @@ export class SimulatedGame {
         `there is a player "${name}" already: keep what game.player('${name}') gave you, or choose another name`,
       );
     }
+    const player = this.#newPlayer(name, region);
+    this.#players.set(name, player);
+    await player.logIn();
+    const account: object = {
+      characters: charactersOf({
+        ask: async (call, args): Promise<Outcome<unknown>> => {
+          this.#mustLive();
+          if (call !== PLAY_CHARACTER) return player.askAccount(call, args);
+          const { player: chosen } = args as { readonly player: number };
+          return chosen === player.player ? { kind: 'done', value: face } : this.#play(player, chosen, account);
+        },
+        on: () => () => {},
+        watch: () => () => {},
+        failed: (error) => this.#story.addTo(error),
+      }),
+    };
+    const face: object = await this.#entered(player, account);
+    return face;
+  }
+
+  /** Logs a character in, at the gateway of its account's region. */
+  async #play(owner: TestPlayer, number: number, account: object): Promise<Outcome<object>> {
+    const name = `${owner.name}#${number}`;
+    const character = this.#newPlayer(name, owner.region);
+    const outcome = await character.play(owner, number);
+    if (outcome.kind !== 'done') return outcome;
+    this.#players.get(name)?.close();
+    this.#players.set(name, character);
+    return { kind: 'done', value: await this.#entered(character, account) };
+  }
+
+  #newPlayer(name: string, region: RegionPlan): TestPlayer {
     const surrounding = {
       judged: this.#judged,
       time: this.#time,
@@ -172,12 +206,15 @@ export class SimulatedGame {
       rules: this.#rules,
       random: this.#random,
     };
-    const player = new TestPlayer(surrounding, name, region);
-    this.#players.set(name, player);
-    await player.logIn();
+    return new TestPlayer(surrounding, name, region);
+  }
+
+  /** Opens the holdings of a player who has logged in, and returns the player as a test holds them. */
+  async #entered(player: TestPlayer, account: object): Promise<object> {
+    const { name, region } = player;
     this.#regionNames.set(player.player, region.name);
     this.#space.setLoggedIn(playerId(player.player), true);
-    this.#story.happens(name, `enters in ${at}`);
+    this.#story.happens(name, `enters in ${region.name}`);
     await player.openHoldings();
     const carrier = {
       ask: (...words: Parameters<TestPlayer['ask']>) => this.#ask(player, words),
@@ -188,6 +225,7 @@ export class SimulatedGame {
     return facing(carrier, {
       session: { player: player.player, close: () => this.#logOut(player) },
       position: positionIn(this.#space, playerId(player.player)),
+      account,
     });
   }
 

@@ -3,6 +3,7 @@
 // Nobody inside imports it. `game.ts` is what they play in, and decision 37 says why it is so.
 import { InvalidInputError } from '../../base/errors.ts';
 import type { CallOptions } from '../../client/calls.ts';
+import type { Characters } from '../../client/characters.ts';
 import type { Pending, Stop, WorldCalls } from '../../client/world-calls.ts';
 import type { Feature } from '../../world/feature.ts';
 import { SimulatedGame } from './game.ts';
@@ -34,7 +35,11 @@ export interface PlayerSession {
 }
 
 /** A player in a simulated world. It has the same calls and pushes as a player from `bluemarble/client`. */
-export type Player<World> = WorldCalls<World> & { readonly session: PlayerSession; readonly position: Position };
+export type Player<World> = WorldCalls<World> & {
+  readonly session: PlayerSession;
+  readonly position: Position;
+  readonly account: { readonly characters: Characters<Player<World>> };
+};
 
 /**
  * A simulated world that `simulate` returns. A test uses it to add players, cause faults and let time pass. Its nodes

@@ -4,6 +4,13 @@
 import { InvalidInputError, type Outcome, rejected } from '../../base/errors.ts';
 import type { Random } from '../../base/random.ts';
 import type { CallOptions } from '../../client/calls.ts';
+import {
+  type AccountClient,
+  byAccount,
+  CREATE_CHARACTER,
+  LIST_CHARACTERS,
+  PLAY_CHARACTER,
+} from '../../client/characters.ts';
 import type { Carrier } from '../../client/facing.ts';
 import { byPassword } from '../../client/proofs.ts';
 import type { ClientState } from '../../client/session.ts';
@@ -46,6 +53,7 @@ export class TestPlayer implements Carrier {
   readonly #client: SimulatedClient;
   readonly #listeners = new Map<string, Set<Listener>>();
   readonly #watches: Watches;
+  readonly #nonces: Random;
   /** `Watches` listens to these pushes, and to the client's state. A test doesn't see them. */
   readonly #watchPushes = new Map<string, Listener>();
   #watchState: (state: ClientState) => void = () => {};
@@ -55,6 +63,7 @@ export class TestPlayer implements Carrier {
     this.name = name;
     this.region = region;
     this.#o = surrounding;
+    this.#nonces = random.split(`nonces of ${name} at ${judged.cluster.world.queue.nowMs}`);
     this.#client = new SimulatedClient({
       cluster: judged.cluster,
       random: random.split(name),
@@ -89,6 +98,44 @@ export class TestPlayer implements Carrier {
         ? `"${name}" can't register: ${outcome.reason}`
         : `"${name}" can't register in ${region.name} while so much of the world is down: await game.heal() first`,
     );
+  }
+
+  /** Logs in as a character of this account. */
+  async play(owner: TestPlayer, player: number): Promise<Outcome<unknown>> {
+    const account: AccountClient = {
+      token: () => owner.#client.token,
+      isLoggedIn: () => !owner.isLoggedOut,
+      list: (settle) => owner.#callAccount(LIST_CHARACTERS, null, settle),
+    };
+    const note = this.#o.story.calls(owner.name, PLAY_CHARACTER, { player });
+    const outcome = await this.#o.time.until<Outcome<unknown>>((settle) =>
+      this.#client.logIn(byAccount(account, player), settle),
+    );
+    // The value has the token.
+    note(describeOutcome(outcome.kind === 'done' ? { ...outcome, value: null } : outcome, undefined));
+    if (outcome.kind === 'done') this.player = player;
+    else this.#client.close();
+    return outcome;
+  }
+
+  /** Lists, creates or deletes characters. */
+  async askAccount(call: string, args: unknown): Promise<Outcome<unknown>> {
+    const { story, time } = this.#o;
+    const { player } = args as { readonly player?: number };
+    const nonce = (): string => `${this.#nonces.integer(0, 2 ** 30)} ${this.#nonces.integer(0, 2 ** 30)}`;
+    const sent = call === LIST_CHARACTERS ? null : call === CREATE_CHARACTER ? { nonce: nonce() } : { player };
+    const note = story.calls(this.name, call, args);
+    const waiting = {};
+    // A gateway answers these calls with promises.
+    time.needsPromises(waiting, true);
+    const outcome = await time.until<Outcome<unknown>>((settle) => this.#callAccount(call, sent, settle));
+    time.needsPromises(waiting, false);
+    note(describeOutcome(outcome, undefined));
+    return outcome;
+  }
+
+  #callAccount(call: string, args: unknown, settle: (outcome: Outcome<unknown>) => void): void {
+    this.#client.call({ call, kind: 'account', promise: 'linearizable', args }, settle);
   }
 
   /** Every player needs holdings to trade. The timeline leaves this call out. */

@@ -62,6 +62,11 @@ export class SimulatedClient {
     return this.#session.state;
   }
 
+  /** The token of the current session, or `undefined` while there is none. */
+  get token(): string | undefined {
+    return this.#session.stored?.token;
+  }
+
   logIn(proof: Proof, settle: Settle): void {
     this.#run(this.#session.logIn(proof, { ticket: this.#ticketFor(settle), nowMs: this.#nowMs, waits: false }));
   }

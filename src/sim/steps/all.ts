@@ -5,6 +5,7 @@ import { type Scenario, type ScenarioRun, type Steps, walk } from './scenario.ts
 import { DECLINED_CENTS, NAMELESS, UNKNOWN_CENTS } from '../play/shop.ts';
 import { abuseScenario } from './abuse-scenario.ts';
 import { banScenario } from './ban-scenario.ts';
+import { characterScenario } from './character-scenario.ts';
 import { lockScenario } from './lock-scenario.ts';
 import { outcomeScenario } from './outcome-scenario.ts';
 import { giftScenario, offerScenario, refusedScenario } from './shard-scenario.ts';
@@ -42,6 +43,7 @@ export const scenarios: readonly Scenario[] = [
   rankScenario,
   ...requestScenarios,
   ...realmScenarios,
+  characterScenario,
 ];
 
 /**

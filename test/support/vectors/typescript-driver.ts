@@ -267,7 +267,10 @@ class Game {
   }
 
   #player(): ReturnType<typeof playerOf> {
-    return (this.#me ??= playerOf(this.#client, this.#calls, this.#keys));
+    return (this.#me ??= playerOf(this.#client, this.#calls, {
+      keys: this.#keys,
+      play: () => Promise.reject(new Error('no vector plays a character')),
+    }));
   }
 
   #watch({ as, call, args }: Command): () => void {

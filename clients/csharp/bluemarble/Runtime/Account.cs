@@ -108,7 +108,11 @@ namespace BlueMarble
             _session = session;
             _main = main;
             _keys = keys;
+            Characters = new AccountCharacters(session, main);
         }
+
+        /// <summary>The account's characters. Play one with <see cref="Client.PlayAsync"/>.</summary>
+        public AccountCharacters Characters { get; }
 
         /// <summary>Whether only this device knows the player. Guests can't give gold or items away.</summary>
         public bool IsGuest => _session.LoggedIn?.IsGuest ?? false;

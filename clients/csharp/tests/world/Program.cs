@@ -102,6 +102,7 @@ namespace BlueMarble.Tests
                 case "world": return new WorldTests(words).Run();
                 case "sockets": return SocketTests.Run(words[0], words[1], words[2]);
                 case "lists": return ListTests.Run();
+                case "characters": return CharacterTests.Run(words);
                 case "garbage": return Garbage.Run(words[0], words[1]);
                 default: return new Crowd(int.Parse(words[0]), words[1].Split(','), words.Skip(2).ToArray()).Run();
             }

@@ -17,6 +17,7 @@ namespace BlueMarble
     internal sealed class Login
     {
         private const int RetryMsMin = 50;
+        private const int PrematureMs = 250;
         // A place in the line outlives a broken connection for this long.
         private const int PlaceMs = 300000;
         // A gateway may keep the first call for some seconds before it reports a place.
@@ -83,6 +84,11 @@ namespace BlueMarble
         {
             if (frame != _frame) return false;
             _frame = 0;
+            if (outcome.Kind == OutcomeKind.Rejected && Proof.IsPremature(outcome))
+            {
+                RetryAtMs = nowMs + PrematureMs;
+                return false;
+            }
             if (outcome.IsDone || outcome.Kind == OutcomeKind.Rejected) return true;
             if (outcome.Kind == OutcomeKind.Uncertain)
             {

@@ -3,6 +3,7 @@
 // `Login` sends it as often as it takes. A proof says what to try after a refusal, and what logs in when the session is over.
 using System;
 using System.Collections.Generic;
+using System.Threading.Tasks;
 
 namespace BlueMarble
 {
@@ -31,6 +32,9 @@ namespace BlueMarble
 
         /// <summary>Returns what to try next, or null if the refusal stands.</summary>
         public Func<Outcome, Proof> Refused { get; private set; } = outcome => null;
+
+        /// <summary>Returns true if the same proof may work in a moment. The log-in then repeats it.</summary>
+        public Func<Outcome, bool> IsPremature { get; private set; } = outcome => false;
 
         /// <summary>Returns what logs in when the session is over, or null.</summary>
         public Func<LoggedIn, Proof> Accepted { get; private set; } = session => null;
@@ -75,6 +79,30 @@ namespace BlueMarble
         {
             Proof proof = Once("account.logInBy", ticket, keys);
             proof.Nonce = DeviceKeys.RandomHex(16);
+            return proof;
+        }
+
+        /// <summary>Logs a character in, now and whenever its session is over.</summary>
+        public static Proof ByAccount(AccountCharacters account, long player)
+        {
+            // The world refuses this token with a typed answer.
+            string token = "none";
+            string askedAbout = null;
+            Task<Outcome<AccountCharacterList, CharacterRefusal>> asked = null;
+            var proof = new Proof("account.play", () => JsonValue.Object().With("token", token = account.Token ?? token).With("player", player));
+            proof.Accepted = session => proof;
+            proof.IsPremature = outcome =>
+            {
+                if ((outcome.Reason != "token-expired" && outcome.Reason != "token-invalid") || !account.IsLoggedIn) return false;
+                if (asked != null && !asked.IsCompleted) return true;
+                bool isDecided = asked != null && (asked.Result.IsDone || asked.Result.Kind == OutcomeKind.Rejected);
+                // The account had its chance to replace this token.
+                if (isDecided && askedAbout == token) return account.Token != token;
+                // If the account's session is over, any call makes its client log in again.
+                askedAbout = token;
+                asked = account.ListAsync();
+                return true;
+            };
             return proof;
         }
 
