@@ -8,14 +8,25 @@
 export const FIRST_API_LEVEL = 1;
 /** Corrects how tables treat keys, `null`, counters and renames. */
 export const CORRECTED_TABLES = 2;
+/** Has `dataTable`, and imports of JSON without an attribute. */
+export const DESIGNERS_DATA = 2;
 /** New code gets this level. */
 export const API_LEVEL: number = CORRECTED_TABLES;
 
 let levelOfLoad = API_LEVEL;
+let tooNewOfLoad: Set<string> | undefined;
 
 /** The level of the code that is loading now. Don't call it from a rule: use the level that the feature noted. */
 export function loadingApiLevel(): number {
   return levelOfLoad;
+}
+
+/**
+ * Notes that the loading code uses something that releases before this level lack, so that `publish` waits for them.
+ * It doesn't throw, because a node reads a file at level 1 to find its digest.
+ */
+export function needApiLevel(level: number, what: string): void {
+  if (levelOfLoad < level) tooNewOfLoad?.add(what);
 }
 
 /** Runs `load`, so that each feature that it makes has this level. */
@@ -28,9 +39,12 @@ export function atApiLevel<Loaded>(level: number, load: () => Loaded): Loaded {
   }
 }
 
-/** As `atApiLevel`, for a load that takes several turns. Call the result when the load has ended. */
-export function enterApiLevel(level: number): () => void {
-  const before = levelOfLoad;
-  levelOfLoad = level;
-  return () => void (levelOfLoad = before);
+/**
+ * As `atApiLevel`, for a load that takes several turns. Call the result when the load has ended. `tooNew` collects the
+ * notes of `needApiLevel`.
+ */
+export function enterApiLevel(level: number, tooNew?: Set<string>): () => void {
+  const before = [levelOfLoad, tooNewOfLoad] as const;
+  [levelOfLoad, tooNewOfLoad] = [level, tooNew];
+  return () => void ([levelOfLoad, tooNewOfLoad] = before);
 }

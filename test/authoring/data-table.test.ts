@@ -46,8 +46,8 @@ for (const [what, text, message] of [
   ],
   ['a misspelled optional heading', 'kind,maxHp,speed,isBos\nrat,1,1,x', /line 1: the heading lacks isBoss.*isBos/],
   ['a heading that is there twice', 'kind,maxHp,speed,isBoss,Speed\n', /columns C and E are both called speed/],
-  ['an unquoted decimal comma', `${HEAD}rat,1,1,0,0`, /line 2: the row has more cells/],
-  ['a row of totals', `${HEAD}rat,1,1,\nTotal,1,1,`, /line 3: the row looks like a sum/],
+  ['an unquoted decimal comma', `${HEAD}rat,1,1,0,0`, /line 2: this has more cells/],
+  ['a row of totals', `${HEAD}rat,1,1,\nTotal,1,1,`, /line 3: this looks like a sum/],
   ['a row that was sorted above the heading', `bat,1,1,\n${HEAD}rat,1,1,`, /line 1 looks like a row of the table/],
   ["a formula's error", `${HEAD}#REF!,1,1,`, /column A: .* a formula's error/],
   ['an open quote', `${HEAD}rat,1,1,\n"bat,1,1,\n`, /^a\.csv, line 3 has a quote/],
@@ -64,6 +64,9 @@ test('cells are read as their columns say', () => {
   assert.equal(valueOf('1,200', decimal(), { decimalMark: ',' }), 1.2);
   assert.equal(valueOf('0,125', decimal()), 0.125);
   assert.equal(valueOf('\u22121.234.567', t.int(-9_999_999)), -1_234_567);
+  assert.deepEqual([valueOf('1E-05', decimal()), valueOf('2,5E+01', decimal())], [0.00001, 25]);
+  assert.throws(() => valueOf('1.23457E+11', t.int), /an exponent/);
+  assert.throws(() => valueOf('\u001b[32maxe', t.text(32)), /invisible character/);
   assert.equal(valueOf('007', t.text(8)), '007');
   assert.equal(valueOf('Weapon', t.word('weapon', 'armor')), 'weapon');
   assert.deepEqual(valueOf('axe, rope', t.list(t.slug(8), 4)), ['axe', 'rope']);
@@ -74,12 +77,14 @@ test('cells are read as their columns say', () => {
   assert.throws(() => valueOf('maybe', t.flag), /true or false/);
 });
 
-test('a time is read in ISO form only, because other forms have several readings', () => {
+test('a time is read only in forms that have one reading', () => {
   const timeOf = (cell: string) => dataTable([{ at: cell }], { at: t.time }).all()[0]?.at;
   for (const time of ['2028-02-29', '2027-12-31T23:59:59.250Z', '2100-03-01T06:30-05:30']) {
     assert.equal(timeOf(time), Date.parse(time));
   }
-  assert.equal(timeOf('2027-03-31 18:00'), Date.parse('2027-03-31T18:00Z'));
+  for (const cell of ['2027-03-01 18:00', '2027/3/1 18:00', '01.03.2027 18:00:00']) {
+    assert.equal(timeOf(cell), Date.parse('2027-03-01T18:00Z'));
+  }
   for (const cell of ['01/02/2027', '2027-02-29', '2027-13-01', '46400']) assert.throws(() => timeOf(cell), /a date/);
 });
 
@@ -108,11 +113,11 @@ test('JSON gives the same rows, and its mistakes have a line and a column', () =
   for (const [last, message] of [
     ['{ "kind": "bat", "maxHp": -1, "speed": 1 }', /^a\.json, line 3, column 27: maxHp is -1, but/],
     ['  { "kind": "bat", "speed": 1 }', /^a\.json, line 3, column 3: maxHp is missing/],
-    [`{ ${king}, "isBos": true }`, /line 3, column 1: the row has "isBos", but no "isBoss"/],
-    [`{ ${king}, "speed": 3 }`, /line 3, column 1: the row has "speed" twice/],
+    [`{ ${king}, "isBos": true }`, /line 3, column 1: this has "isBos", but no "isBoss"/],
+    [`{ ${king}, "speed": 3 }`, /line 3, column 1: this has "speed" twice/],
     [`{ ${king} },`, /^a\.json, line 4, column 1: JSON needs a value here.*trailing commas/],
     ["{ 'kind': 1 }", /^a\.json, line 3, column 3: JSON needs a name in double quotes/],
-    ['null', /line 3, column 1: the row must be an object/],
+    ['null', /line 3, column 1: this must be an object/],
   ] as const) {
     assert.throws(() => dataTable(rows(last), COLUMNS), { message });
   }

@@ -84,6 +84,26 @@ function countOf({ waves: { wave } }: Awaited<ReturnType<typeof entered>>): Prom
   });
 }
 
+test('a saved data file is in force, and a bad cell leaves the previous data', { skip: untilNight }, async (t) => {
+  const { save, run } = await developing(t);
+  const rules = `import { dataTable, feature, t, world } from 'bluemarble';
+import rows from './counts.csv';
+const COUNTS = dataTable(rows, { count: t.int });
+export default world({ waves: feature('linearizable', {}).commands({ wave: () => COUNTS.all()[0] }) }, { stock: [] });`;
+  save('counts.csv', 'count\n5');
+  save('world.ts', rules);
+  const dev = run();
+  const me = await entered(t, (await dev.next('ready')).address);
+  assert.equal(await countOf(me), 5);
+  save('counts.csv', 'count\nsix');
+  assert.match((await dev.next('refused')).why, /counts\.csv, line 2, column A: count is "six"/);
+  assert.equal(await countOf(me), 5);
+  save('counts.csv', 'count\n7');
+  await dev.next('saved');
+  assert.equal(await countOf(me), 7);
+  await dev.end();
+});
+
 test('players, sessions and rows are there after a restart, and gone after a reset', async (t) => {
   const { save, run } = await developing(t);
   const first = run();

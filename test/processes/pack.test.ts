@@ -242,6 +242,23 @@ for (const [pages, names] of [
   });
 }
 
+test('a world file imports its data with types, in the package’s commands and in plain Node', () => {
+  for (const name of ['vendor.ts', 'data']) cpSync(join(root, 'examples', name), join(user, name), { recursive: true });
+  const source = `import assert from 'node:assert/strict';
+import { ITEMS } from './vendor.ts';
+const price: number | undefined = ITEMS.get('axe')?.price;
+assert.equal(price, 120);
+// @ts-expect-error The table has no such column.
+assert.equal(ITEMS.get('axe')?.cost, undefined);`;
+  writeFileSync(join(user, 'vendor.test.ts'), source);
+  const node = ['--typeRoots', join(root, 'node_modules/@types'), '--types', 'node'];
+  checkTypes(['vendor.test.ts'], ...node, '--allowImportingTsExtensions');
+  const command = join(installed, 'bin/bluemarble.js');
+  assert.match(run(process.execPath, command, 'test', 'vendor.test.ts'), /pass 1\n/);
+  run(process.execPath, command, 'run', 'vendor.test.ts');
+  run(process.execPath, '--import', 'bluemarble/register', 'vendor.test.ts');
+});
+
 test('the feature of docs/reference/feature-interface.md is checked strictly', async (t) => {
   const page = readFileSync(join(installed, 'docs/reference/feature-interface.md'), 'utf8');
   const listed = [...page.matchAll(LISTING)];

@@ -12,6 +12,7 @@ import {
 } from 'node:module';
 import { relative, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { DESIGNERS_DATA, needApiLevel } from '../../base/api-level.ts';
 import type { CsvCells } from '../../base/data-file.ts';
 import { InvalidInputError } from '../../base/errors.ts';
 import { tablesIn } from '../csv/tables.ts';
@@ -50,9 +51,9 @@ export class DataImports {
     if (/\.[ct]sv$/i.test(url) && type === undefined) return { ...resolved, format: CSV };
     // Node.js 24 passes on a `require` in an imported CommonJS module as the import of a URL.
     const isStudios = !url.includes('/node_modules/') && !specifier.startsWith('file:');
-    return url.endsWith('.json') && isStudios && (type ?? 'json') === 'json'
-      ? { ...resolved, format: JSON_FILE }
-      : resolved;
+    if (!url.endsWith('.json') || !isStudios || (type ?? 'json') !== 'json') return resolved;
+    if (type === undefined) needApiLevel(DESIGNERS_DATA, "a JSON import that lacks with { type: 'json' }");
+    return { ...resolved, format: JSON_FILE };
   }
 
   /** Returns `undefined` for a module that isn't marked. Throws `InvalidInputError` for a file that can't be read. */

@@ -24,6 +24,8 @@ export interface ModuleCode {
   readonly reads: RecordedReads;
   readonly apiLevel: number;
   readonly digests: CodeDigests;
+  /** Names what the code uses of a higher level than its own. An earlier release couldn't load it. */
+  readonly tooNew: readonly string[];
 }
 
 export interface LoadedModule extends ModuleCode {
@@ -69,7 +71,8 @@ async function loadTraced(path: string, options: LoadOptions): Promise<LoadedMod
   const trace = new ImportTrace(pathToFileURL(path).href, found, new DataImports(dirname(path)));
   const recorder = new ReadRecorder(found);
   const hooks = registerHooks({ resolve: trace.resolve, load: trace.load });
-  const leaveLevel = enterApiLevel(apiLevel);
+  const tooNew = new Set<string>();
+  const leaveLevel = enterApiLevel(apiLevel, tooNew);
   const showCommonJs = hideCommonJs();
   const endWatch = trace.watchRequires();
   guardRules();
@@ -80,7 +83,16 @@ async function loadTraced(path: string, options: LoadOptions): Promise<LoadedMod
     const [sources, reads] = [trace.sources(), recorder.finish()];
     const digests = codeDigests(sources, markOfReads(reads));
     const digest = digests.byLevel[apiLevel - 1] ?? '';
-    return { exports, sources, reads, apiLevel, digests, digest, isAwaiting: trace.isFirst && isAwaiting(trace.entry) };
+    return {
+      exports,
+      sources,
+      reads,
+      apiLevel,
+      digests,
+      digest,
+      tooNew: [...tooNew],
+      isAwaiting: trace.isFirst && isAwaiting(trace.entry),
+    };
   } finally {
     endWatch();
     showCommonJs();

@@ -11,8 +11,12 @@ const NUMBER: Readonly<Record<DecimalMark, RegExp>> = {
   '.': /^([-+\u2212]?)(\d*|[1-9]\d{0,2}(?:[,\s'\u2019]\d{3})+|[1-9]\d?(?:,\d\d)+,\d{3})(?:\.(\d+))?$/,
   ',': /^([-+\u2212]?)(\d*|[1-9]\d{0,2}(?:[.\s'\u2019]\d{3})+)(?:,(\d+))?$/,
 };
+const EXPONENT = /^([-+]?\d)(?:[.,](\d+))?(e[-+]?\d+)$/i;
+/** Spreadsheets rewrite ISO dates in their country's form. These two forms have only one reading. */
+const YEAR_FIRST = /^(?<year>\d{4})[/.](?<month>\d\d?)[/.](?<day>\d\d?)(?!\d)/;
+const DOTTED = /^(?<day>\d\d?)\.(?<month>\d\d?)\.(?<year>\d{4})(?!\d)/;
 const ISO_TIME =
-  /^(\d{4})-(\d\d)-(\d\d)(?:[T ]([01]?\d|2[0-3]):([0-5]\d)(?::([0-5]\d)(?:\.(\d{3})0*)?)? ?(?:Z|UTC|([-+])(\d\d):?(\d\d))?)?$/;
+  /^(\d{4})-(\d\d?)-(\d\d?)(?:[T ]([01]?\d|2[0-3]):([0-5]\d)(?::([0-5]\d)(?:\.(\d{3})0*)?)? ?(?:Z|UTC|([-+])(\d\d):?(\d\d))?)?$/;
 /** Shorter numbers are Unix seconds, or a spreadsheet's count of days. */
 const UNIX_MS = /^(?:0|\d{12,})$/;
 const DAY_MS = 86_400_000;
@@ -41,6 +45,11 @@ export function numberIn(cell: string, mark: DecimalMark | undefined): number {
   );
 }
 
+/** Spreadsheets write a small chance as `1E-05`. In a whole number, an exponent means that they cut off digits. */
+export function decimalIn(cell: string, mark: DecimalMark | undefined): number {
+  return EXPONENT.test(cell) ? Number(cell.replace(EXPONENT, '$1.$2$3')) : numberIn(cell, mark);
+}
+
 function numberWith(cell: string, mark: DecimalMark): number | undefined {
   const [, sign = '', whole = '', fraction = ''] = NUMBER[mark].exec(cell) ?? [];
   if (whole + fraction === '') return undefined;
@@ -51,12 +60,15 @@ function numberWith(cell: string, mark: DecimalMark): number | undefined {
 /** Returns Unix milliseconds. A time without a zone is in UTC. Throws `InvalidInputError`. */
 export function timeIn(cell: string): number {
   if (UNIX_MS.test(cell)) return Number(cell);
-  const parts = ISO_TIME.exec(cell)?.slice(1) ?? [];
+  const iso = cell.replace(YEAR_FIRST, '$<year>-$<month>-$<day>').replace(DOTTED, '$<year>-$<month>-$<day>');
+  const parts = ISO_TIME.exec(iso)?.slice(1) ?? [];
   const [year = 0, month = 0, day = 0, hour = 0, minute = 0, second = 0, ms = 0, , zoneHours = 0, zoneMinutes = 0] =
     parts.map((part) => Number(part ?? 0));
   const days = daysBefore(year, month) + day - 1;
   if (month < 1 || month > 12 || day < 1 || days >= daysBefore(year, month + 1)) {
-    throw new InvalidInputError('it must be a date such as 2027-03-31, or a time such as 2027-03-31 18:00+02:00');
+    throw new InvalidInputError(
+      'it must be a date such as 2027-03-31 or 2027-03-31 18:00+02:00. Give the cells that format',
+    );
   }
   const aheadMinutes = (parts[7] === '-' ? -1 : 1) * (zoneHours * 60 + zoneMinutes);
   return days * DAY_MS + ((hour * 60 + minute - aheadMinutes) * 60 + second) * 1_000 + ms;

@@ -4,13 +4,15 @@
 import { InvalidInputError } from '../../base/errors.ts';
 import type { ColumnFacts } from '../../wire/columns.ts';
 import { type Form, formOf } from '../../wire/schema.ts';
-import { type DecimalMark, numberIn, timeIn } from './cell-numbers.ts';
+import { decimalIn, type DecimalMark, numberIn, timeIn } from './cell-numbers.ts';
 import { DECIMAL_FORM } from './decimal.ts';
 
 /** Spreadsheets write flags in the user's language. */
 const YES = /^(?:true|yes|y|t|x|1|on|ja|wahr|waar|oui|vrai|s[iíì]|verdadero|verdadeiro|vero|prawda|истина)$/i;
 const NO = /^(?:false|no|n|f|0|off|nein|nee|falsch|onwaar|non|faux|falso|fałsz|ложь)$/i;
 const FORMULA_ERROR = /^(?:#(?:N\/A|NV|DIV\/0!|NAME\?|(?:REF|VALUE|NUM|NULL|SPILL|CALC|ERROR|WERT|BEZUG)!)|Err:\d{3})$/;
+/** A control character other than a tab or a line break, or the mark of a letter that couldn't be decoded. */
+const DAMAGED = /(?![\t\n\r])[\p{Cc}\ufffd]/u;
 /** The first of them that a cell has separates its list. */
 const LIST_SEPARATORS = ['|', '\n', ';', ','];
 
@@ -26,8 +28,8 @@ export function valueOfCell(cell: unknown, facts: ColumnFacts, mark: DecimalMark
   if (typeof cell !== 'string') return checked.parse(cell, 'it');
   if (FORMULA_ERROR.test(cell))
     throw new InvalidInputError("it is a formula's error. Fix the formula, and export again");
-  if (cell.includes('\ufffd'))
-    throw new InvalidInputError('it has a damaged letter. Retype it, and save the file as UTF-8');
+  if (DAMAGED.test(cell))
+    throw new InvalidInputError('it has a damaged or invisible character. Retype it, and save the file as UTF-8');
   return checked.parse(traits.includes('time') ? timeIn(cell) : valueIn(cell, form, mark), 'it');
 }
 
@@ -55,8 +57,10 @@ function blank({ schema, traits }: ColumnFacts, cell: unknown): unknown {
 }
 
 function valueIn(cell: string, form: Form, mark: DecimalMark | undefined): unknown {
-  if (isNumber(form)) return numberIn(cell, mark);
+  if (form === DECIMAL_FORM) return decimalIn(cell, mark);
   switch (form.kind) {
+    case 'integer':
+      return numberIn(cell, mark);
     case 'optional':
       return valueIn(cell, form.of, mark);
     case 'text':

@@ -44,7 +44,7 @@ function numberCells(rows: readonly GivenRow[], columns: Columns): readonly stri
 }
 
 function readRow(given: GivenRow, columns: Columns, mark?: DecimalMark): { row: DataRow; faults: readonly string[] } {
-  if (given.fault !== undefined) return { row: {}, faults: [`${given.placeOf()}: the row ${given.fault}.`] };
+  if (given.fault !== undefined) return { row: {}, faults: [`${given.placeOf()}: this ${given.fault}.`] };
   const row: Record<string, unknown> = {};
   const faults: string[] = [];
   for (const [name, column] of Object.entries(columns)) {

@@ -4,6 +4,7 @@
 // level. So a restart or an upgrade changes no rule, and a machine can go back to the earlier release.
 import { markOfReads } from '../../adapters/node/file-reads.ts';
 import { keptLevel, keptReads } from '../../adapters/node/kept-module.ts';
+import { StartError } from '../../adapters/node/start-error.ts';
 import { API_LEVEL, FIRST_API_LEVEL } from '../../base/api-level.ts';
 import { codeFolder, isCodeKept } from './kept-code.ts';
 import type { FormerWorld } from './world-change.ts';
@@ -69,6 +70,13 @@ export async function fileForStart(
 export async function fileForPublish(world: LevelledWorld, file: string, common: number): Promise<WorldFile> {
   const apiLevel = Math.max(levelOf(world) ?? FIRST_API_LEVEL, Math.min(common, API_LEVEL));
   const read = await readWorldFile(file, undefined, { apiLevel });
+  const { tooNew = [] } = read.code ?? {};
+  if (tooNew.length > 0) {
+    throw new StartError(
+      `Nothing was published: ${file} uses ${tooNew.join(' and ')}, and a machine is unreachable or runs an earlier ` +
+        'release. Publish again when all machines run this one.',
+    );
+  }
   return apiLevel === levelOf(world) ? asKnown(world, read) : read;
 }
 

@@ -92,6 +92,17 @@ test('publish raises the level of the same file only when every machine answers 
   assert.equal(loadKept(codeFolder(world.folder), digest)['level'], 1, 'old entries keep their level');
 });
 
+test("designers' data isn't published while a machine may run an earlier release", async (t) => {
+  const { world, file } = await releasedWorld(t);
+  writeFileSync(
+    file,
+    `${RULES.replace('feature,', 'dataTable, feature,')}dataTable([{ price: 5 }], { price: t.int });`,
+  );
+  await assert.rejects(fileForPublish(world, file, commonLevel([undefined])), /uses dataTable, and a machine is/);
+  assert.equal(levelIn(await fileForPublish(world, file, API_LEVEL)), API_LEVEL);
+  assert.equal(levelIn(await readAsKept(world.folder, file)), 1, 'a node without a digest still reads the file');
+});
+
 test('the first features of a world on several machines get a level that all machines share', async (t) => {
   const { world, file, digest } = await releasedWorld(t);
   const read = await readWorldFile(file);
