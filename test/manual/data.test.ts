@@ -89,3 +89,12 @@ export default [shop, dataTable(shop.items, { price: t.int }).all()];`;
     }
   });
 }
+
+test('CommonJS still requires a JSON file that a module imports too', async (t) => {
+  const folder = studioFolder(t);
+  const source = "import old from './old.cjs'; import shop from './shop.json' with { type: 'json' };";
+  writeFileSync(join(folder, 'world.ts'), `${source} export default [old, shop.price];`);
+  writeFileSync(join(folder, 'old.cjs'), "module.exports = require('./shop.json').price;");
+  writeFileSync(join(folder, 'shop.json'), '{ "price": 5 }');
+  assert.deepEqual((await loadModule(join(folder, 'world.ts'), '')).exports['default'], [5, 5]);
+});

@@ -3,13 +3,7 @@
 // `import-trace.ts` uses it while a world file loads, and `register.ts` for a whole process. A world keeps the cells of a
 // CSV file and not its bytes. So a newer parser can't change a replay, and encodings and line ends don't change a digest.
 import { readFileSync, statSync } from 'node:fs';
-import {
-  type LoadFnOutput,
-  type LoadHookContext,
-  registerHooks,
-  type ResolveFnOutput,
-  type ResolveHookContext,
-} from 'node:module';
+import { registerHooks, type ResolveFnOutput, type ResolveHookContext } from 'node:module';
 import { relative, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { DESIGNERS_DATA, needApiLevel } from '../../base/api-level.ts';
@@ -28,7 +22,8 @@ const [CSV, JSON_FILE] = ['bluemarble-csv', 'bluemarble-json'];
 const PARSER = 'bluemarble.parse-json';
 
 export interface DataModule {
-  readonly loaded: LoadFnOutput;
+  /** The text of an ES module. */
+  readonly source: string;
   /** The world stores this, and counts it in the digest. */
   readonly kept: { readonly text: Uint8Array; readonly format: string };
 }
@@ -53,11 +48,12 @@ export class DataImports {
     const isStudios = !url.includes('/node_modules/') && !specifier.startsWith('file:');
     if (!url.endsWith('.json') || !isStudios || (type ?? 'json') !== 'json') return resolved;
     if (type === undefined) needApiLevel(DESIGNERS_DATA, "a JSON import that lacks with { type: 'json' }");
-    return { ...resolved, format: JSON_FILE };
+    // Without the attribute, Node caches this module apart from a `require` of the same file.
+    return { ...resolved, format: JSON_FILE, importAttributes: {} };
   }
 
   /** Returns `undefined` for a module that isn't marked. Throws `InvalidInputError` for a file that can't be read. */
-  load(url: string, { format }: LoadHookContext): DataModule | undefined {
+  load(url: string, { format }: Pick<ResolveFnOutput, 'format'>): DataModule | undefined {
     if (format !== CSV && format !== JSON_FILE) return undefined;
     const path = fileURLToPath(url);
     const file = relative(this.#folder, path).replaceAll(sep, '/');
@@ -71,18 +67,31 @@ export class DataImports {
     const text = Buffer.from(source);
     this.#cellBytes += text.length;
     if (this.#cellBytes > CELL_BYTES_MAX) throw tooLarge(file);
-    return { loaded: { format: 'module', source, shortCircuit: true }, kept: { text, format: 'module' } };
+    return { source, kept: { text, format: 'module' } };
   }
 }
 
-/** From now on, every module of this process can import data files. */
+/**
+ * From now on, every module of this process can import data files. Each becomes a `data:` URL, because in Node.js 24 a
+ * load hook would take `require.cache` from all CommonJS packages.
+ */
 export function registerDataImports(): void {
   const folder = process.cwd();
-  const data = new DataImports(folder);
   registerHooks({
-    resolve: (specifier, context, next) => data.marked(next(specifier, context), specifier, context),
-    // A process may load many worlds, so each file has the whole limit here.
-    load: (url, context, next) => new DataImports(folder).load(url, context)?.loaded ?? next(url, context),
+    resolve(specifier, context, next) {
+      // A process may load many worlds, so each file has the whole limit here.
+      const data = new DataImports(folder);
+      const resolved = data.marked(next(specifier, context), specifier, context);
+      const source = data.load(resolved.url, resolved)?.source;
+      if (source === undefined) return resolved;
+      // `node --watch` learns of imported files by this message, and would only get the `data:` URL.
+      if (process.env['WATCH_REPORT_DEPENDENCIES']) process.send?.({ 'watch:import': [resolved.url] });
+      return {
+        ...resolved,
+        format: 'module',
+        url: `data:text/javascript;base64,${Buffer.from(source).toString('base64')}`,
+      };
+    },
   });
 }
 
@@ -91,7 +100,7 @@ function jsonModule(path: string, file: string): DataModule {
   const bytes = readFileSync(path);
   const words = JSON.stringify([Buffer.from(plainText(bytes)).toString(), file]);
   const source = `export default globalThis[Symbol.for('${PARSER}')](...${words});\n`;
-  return { loaded: { format: 'module', source, shortCircuit: true }, kept: { text: bytes, format: 'json' } };
+  return { source, kept: { text: bytes, format: 'json' } };
 }
 
 function textOf(path: string, file: string): string {

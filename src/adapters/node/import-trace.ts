@@ -113,7 +113,7 @@ export class ImportTrace {
       const data = this.#data.load(url, context);
       if (data !== undefined) {
         lastTraced.set(url, Object.assign(source, data.kept));
-        return data.loaded;
+        return { format: 'module', source: data.source, shortCircuit: true };
       }
       const bytes = readFileSync(fileURLToPath(url));
       // Node takes UTF-8 alone, and some editors and shells of Windows save UTF-16.
