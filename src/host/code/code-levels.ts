@@ -95,7 +95,10 @@ export async function readAsDigest(file: string, digest: string | undefined): Pr
 
 /** Reads the file for a node that was given no digest. Uses the highest level at which the folder keeps this code. */
 export async function readAsKept(folder: string, file: string): Promise<WorldFile> {
-  const released = await readAsReleased(file, undefined);
+  const [first] = await Promise.allSettled([readAsReleased(file, undefined)]);
+  // A file with requests or compound indexes doesn't load at the first level, so no world ran it there.
+  if (first.status === 'rejected') return readWorldFile(file);
+  const released = first.value;
   const digest = released.code?.digests.byLevel.findLast((each) => isCodeKept(folder, each));
   return digest === undefined || digest === released.digest ? released : readAsDigest(file, digest);
 }

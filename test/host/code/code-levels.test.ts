@@ -139,3 +139,9 @@ test('the first start keeps the prices that released code reads, so a later edit
   assert.deepEqual((await plan()).changes, ['your features run their changed code']);
   assert.equal(loadKept(codeFolder(world.folder), digest)['price'], '5');
 });
+
+test('a node without a digest reads a file that needs the newest level', async (t) => {
+  const { world, file } = await releasedWorld(t);
+  writeFileSync(file, RULES.replace('{ id: t.id })', "{ id: t.id, page: t.int }).index({ paged: ['page', 'id'] })"));
+  assert.equal(levelIn(await readAsKept(world.folder, file)), API_LEVEL);
+});
