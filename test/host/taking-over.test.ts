@@ -161,7 +161,7 @@ function machineAt(
     },
     latest: () => {
       const statuses = [...nodes].map(([name, { taken: code }]) => [name, { code } as NodeStatus] as const);
-      return { view: { nodes: [] } as unknown as WorldView, statuses: new Map(statuses) };
+      return { view: { nodes: [], troubles: [] } as unknown as WorldView, statuses: new Map(statuses) };
     },
     membersOf: () => undefined,
     nodeControl: () => undefined,
