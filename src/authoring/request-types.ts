@@ -7,8 +7,8 @@ import type { SanctionRefusal } from '../wire/sanction-calls.ts';
 import type { ArgsOf, SaidArgs } from './takes.ts';
 
 declare const REQUESTS: unique symbol;
-/** Notes the requests of a feature for the compiler. It adds nothing at run time. */
 // An interface would lack the index signature that parts need.
+/** Notes the requests of a feature for the compiler. It adds nothing at run time. */
 export type Answering<Requests> = { readonly [REQUESTS]: Requests };
 
 /** The type of one request. `Args` is what `ask` takes, and `Checked` is what `.replied()` gets. */

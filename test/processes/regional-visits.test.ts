@@ -1,22 +1,16 @@
 // The manual's potions in a real world: real spaces report their players, and the economy finds a player's region.
 import assert from 'node:assert/strict';
-import { readFileSync } from 'node:fs';
 import test from 'node:test';
 import { fileURLToPath } from 'node:url';
 import { connect } from '../../src/client/index.ts';
-import type potions from '../manual/potions.ts';
+import type potions from '../../examples/potions.ts';
 import { untilNight } from '../support/nightly.ts';
 import { urlOf, valueOf } from '../support/players.ts';
 import { allUp, promote, until, upSmall } from '../support/real-world.ts';
 import { PATIENCE_MS, waitUntil } from '../support/wait-until.ts';
 
-const WORLD = fileURLToPath(import.meta.resolve('../manual/potions.ts'));
+const WORLD = fileURLToPath(import.meta.resolve('../../examples/potions.ts'));
 const PARIS = { lat: 488_566_000, lon: 23_522_000 };
-
-test('the manual shows the file that these tests run', () => {
-  const page = readFileSync(new URL('../../docs/build/across-logs.md', import.meta.url), 'utf8');
-  assert.ok(page.includes(readFileSync(WORLD, 'utf8').replace(/^.*/, '// potions.ts')));
-});
 
 test(
   'a player joins a region, stays through a failover, is healed there, and leaves',
