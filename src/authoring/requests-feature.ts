@@ -21,7 +21,12 @@ import { fittingJson, readArgs, type Requests } from './requests.ts';
 export function requestsFeature(requests: Requests): Feature<TablesState> {
   const isUnderstood = (request: Request): boolean => {
     const known = requests.find(request.call);
-    return known !== undefined && !(readArgs(known, request.args) instanceof InvalidInputError);
+    try {
+      return known !== undefined && !(readArgs(known, request.args) instanceof InvalidInputError);
+    } catch {
+      // A studio's schema threw. The leader asks this outside any entry, where an exception would end the node.
+      return false;
+    }
   };
   const take = (_state: TablesState, request: Request, context: EventContext): void =>
     decide(requests, request, context);

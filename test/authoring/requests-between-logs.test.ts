@@ -216,3 +216,18 @@ test('a request that a publish has removed is refused, and a new one waits for t
   change();
   assert.equal(behind.log(HUB).machine.isForeign?.(delivery, 'command'), false);
 });
+
+test("a studio's schema that throws doesn't end a leader whose rules are about to change", () => {
+  const validate = () => {
+    throw new TypeError('a bug in the schema');
+  };
+  const throwing = { '~standard': { version: 1 as const, vendor: 'a studio', validate } };
+  const faulty = feature('linearizable', { holdings }).requests({ buy: takes(throwing, () => null) });
+  const town = new Town();
+  town.ask(1, 'buy', { gold: 5 });
+  const { origin, events } = town.pending(EU, HUB) ?? assert.fail();
+  const delivery = serviceCommand('events.deliver', encodeWith(deliverEvents.args, { origin, events }));
+  const behind = new Town(world({ shop: faulty, field: feature('regional', {}) }));
+  behind.want(HUB, FIRST);
+  assert.equal(behind.log(HUB).machine.isForeign?.(delivery, 'command'), true);
+});
