@@ -66,6 +66,8 @@ export interface BoundTaker {
 
 interface Taking extends CommandContext, EventContext {
   readonly retake: Redeliver;
+  /** Emits without the room that answers have. */
+  readonly emitPlainly: Emit;
 }
 
 /** Begins a state with skipped events. Any other state begins with its number of outboxes, which is far lower. */
@@ -178,7 +180,7 @@ function takingOf(
   emit: Emit = answering(origin, entry.context),
 ): Taking {
   const retake: Redeliver = (event, from) => takeOrKeep(entry.takers, entry.state, event, takingOf(entry, from));
-  return { ...entry.context, origin, emit, retake };
+  return { ...entry.context, origin, emit, emitPlainly: entry.context.emit, retake };
 }
 
 function emptyState(): EventState {
@@ -212,6 +214,21 @@ function answering(origin: number, context: CommandContext): Emit {
   };
 }
 
+/**
+ * Lets only the first event back to the origin use the room of answers. If each event could get two such answers, two logs
+ * could fill that room both ways, and neither would take from the other again.
+ */
+function withOneAnswer(context: Taking): Taking {
+  let isAnswered = false;
+  const emit: Emit = (event, args, how) => {
+    if (event.isShared !== true || how.to !== context.origin) return context.emit(event, args, how);
+    const emitting = isAnswered ? context.emitPlainly : context.emit;
+    isAnswered = true;
+    return emitting(event, args, how);
+  };
+  return { ...context, emit };
+}
+
 /** Earlier releases end at an exception of stock features alone, so every log can keep that event. */
 function takeOrKeep(
   { byName, keepsSkipped }: Takers,
@@ -225,8 +242,9 @@ function takeOrKeep(
   const { origin } = context;
   const all = byName.get(event) ?? [];
   if (all.length === 0 && keepsSkipped) skipped.keep({ event, origin, body });
+  const taking = all[0]?.taker.event.isShared === true ? withOneAnswer(context) : context;
   for (const bound of all) {
-    const failure = take(bound, body, context);
+    const failure = take(bound, body, taking);
     if (failure === undefined || (failure !== 'stock-threw' && !keepsSkipped)) continue;
     skipped.keep({ event, origin, body, taker: all.length > 1 ? bound.feature.name : undefined });
   }

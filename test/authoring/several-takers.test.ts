@@ -4,6 +4,7 @@ import test from 'node:test';
 import { event, feature, reject, t, table, world } from 'bluemarble';
 import { simulate } from 'bluemarble/test';
 import { atApiLevel, FIRST_API_LEVEL } from '../../src/base/api-level.ts';
+import { deliverEvents } from '../../src/wire/events.ts';
 import { encodeWith } from '../../src/wire/schema.ts';
 import { retryEvents } from '../../src/wire/skipped-events.ts';
 import { ALWAYS_EVENTS_MAX } from '../../src/world/outboxes.ts';
@@ -85,6 +86,25 @@ test('an event for all regions goes to none while the queue to one of them is fu
   ann('bells.fill');
   assert.equal(ann('bells.ring'), false);
   assert.equal(new LogLinks(new Map([[ECONOMY, economy]])).pending(ECONOMY, EU), undefined);
+});
+
+test('an event gets one answer while the way back is full, and a retry runs the other handlers', () => {
+  const hunt = feature('regional', { shot: event({}) }).commands({ shoot: ({ send }) => send('shot', {}) });
+  const answering = () =>
+    feature('linearizable', { shots: table({ id: t.id }), seen: event({}) })
+      .on(hunt, 'shot', ({ shots, send }) => void (shots.insert({}) && send('seen', {}, EU)))
+      .commands({ fill: ({ send }) => Array.from({ length: ALWAYS_EVENTS_MAX }).forEach(() => send('seen', {}, EU)) })
+      .queries({ count: ({ shots }) => shots.count });
+  const [first, second, third] = [answering(), answering(), answering()];
+  const hear = () => {};
+  const ears = feature('regional', {}).on(first, 'seen', hear).on(second, 'seen', hear).on(third, 'seen', hear);
+  const { economy, links, counts, retry } = linked(world({ hunt, first, second, third, ears }) as never);
+  economy.player(1)('first.fill');
+  const batch = { origin: EU, events: links.pending(EU, ECONOMY)?.events ?? [] };
+  economy.apply(serviceCommand('events.deliverToFull', encodeWith(deliverEvents.args, batch)));
+  assert.deepEqual(counts(), [1, 0, 0]);
+  retry();
+  assert.deepEqual(counts(), [1, 1, 1]);
 });
 
 test('code of the first API level still leaves an event to one feature, as earlier releases need', async () => {
