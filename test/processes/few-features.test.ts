@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
 import test from 'node:test';
 import { openBrowser, openWindow, withoutBrowser } from '../support/browser.ts';
-import { untilNight } from '../support/nightly.ts';
+import { everyThirdDay, untilNight } from '../support/nightly.ts';
 import { addressOf, enter } from '../support/page-player.ts';
 import { player, valueOf } from '../support/players.ts';
 import { type Ran, runCommand } from '../support/program.ts';
@@ -42,26 +42,30 @@ async function run(world: Up, ...words: string[]): Promise<string> {
   return out + err;
 }
 
-test("operators' tools work in a world without stock features, whose own features have stock names", async (t) => {
-  const file = join(studioFolder(t), 'own.ts');
-  writeFileSync(file, OWN_WORLD);
-  const { world, basePort } = await upSmall(t, '--world', file, '--engine', 'archive=sqlite:');
-  await until(world, allUp);
-  const ann = await player(t, { name: 'ann', ports: [basePort + 4], calls: SAY });
-  valueOf(await ann.call('holdings.open', null));
-  valueOf(await ann.ask('chat.say', { words: 'good morning' }));
+test(
+  "operators' tools work in a world without stock features, whose own features have stock names",
+  { skip: everyThirdDay(1) },
+  async (t) => {
+    const file = join(studioFolder(t), 'own.ts');
+    writeFileSync(file, OWN_WORLD);
+    const { world, basePort } = await upSmall(t, '--world', file, '--engine', 'archive=sqlite:');
+    await until(world, allUp);
+    const ann = await player(t, { name: 'ann', ports: [basePort + 4], calls: SAY });
+    valueOf(await ann.call('holdings.open', null));
+    valueOf(await ann.ask('chat.say', { words: 'good morning' }));
 
-  await t.test('who and export show only what the world has', () => testLookingUp(world, basePort));
-  await t.test('a command that needs a stock feature names it', () => testMissing(world));
-  await t.test('staff give, ban and read the audit log', () => testStaff(world));
-  await t.test('status, metrics and the public audit name no stock feature', () => testStatus(world, basePort));
-  await t.test("the archive has the studio's rows, and no stock table", () => testArchive(world));
-  await t.test('the dashboard offers only what the world has', { skip: withoutBrowser || untilNight }, (each) =>
-    testDashboard(each, world),
-  );
-  await t.test("an erasure blanks the studio's chat", () => testErasure(world, basePort));
-  await t.test('a backup is whole, and a region is restored', { skip: untilNight }, () => testRestore(world));
-});
+    await t.test('who and export show only what the world has', () => testLookingUp(world, basePort));
+    await t.test('a command that needs a stock feature names it', () => testMissing(world));
+    await t.test('staff give, ban and read the audit log', () => testStaff(world));
+    await t.test('status, metrics and the public audit name no stock feature', () => testStatus(world, basePort));
+    await t.test("the archive has the studio's rows, and no stock table", () => testArchive(world));
+    await t.test('the dashboard offers only what the world has', { skip: withoutBrowser || untilNight }, (each) =>
+      testDashboard(each, world),
+    );
+    await t.test("an erasure blanks the studio's chat", () => testErasure(world, basePort));
+    await t.test('a backup is whole, and a region is restored', { skip: untilNight }, () => testRestore(world));
+  },
+);
 
 async function testLookingUp(world: Up, basePort: number): Promise<void> {
   const shown = await run(world, 'who', 'ann');

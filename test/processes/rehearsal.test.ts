@@ -8,6 +8,7 @@ import { rehearseChange } from '../../src/dev/rehearsal.ts';
 import { changeInPlace } from '../../src/host/publish/publishing.ts';
 import { readWorldFile } from '../../src/host/code/world-file.ts';
 import { findWorld, openWorld, publishWorld } from '../../src/host/world-folder.ts';
+import { everyThirdDay } from '../support/nightly.ts';
 import { player, valueOf } from '../support/players.ts';
 import { allUp, end, until, upSmall } from '../support/real-world.ts';
 import { studioFolder } from '../support/studio-folder.ts';
@@ -57,7 +58,7 @@ async function rehearsedIn(folder: string, file: string): Promise<readonly strin
   return rehearseChange({ folder, topology, logs, own: { file, digest: read.digest } }, OPTIONS);
 }
 
-test('a change that holds while servers fail says how much was simulated', async (t) => {
+test('a change that holds while servers fail says how much was simulated', { skip: everyThirdDay(1) }, async (t) => {
   const [line = ''] = await rehearsed(t, (source) =>
     source
       .replace('seller: t.player', 'seller: t.player, level: t.int.default(3)')
@@ -82,7 +83,7 @@ test('a rule that throws is not published: its file, line and seed are told', as
   );
 });
 
-test('a rule that comes to another result on each copy is not published', async (t) => {
+test('a rule that comes to another result on each copy is not published', { skip: everyThirdDay(1) }, async (t) => {
   const change = (source: string): string =>
     source
       .replace('const shop', 'let bids = 0;\nconst shop')

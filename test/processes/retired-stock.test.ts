@@ -14,7 +14,7 @@ import { publishFile } from '../../src/host/publish/publish.ts';
 import type { HoldingsView } from '../../src/wire/calls.ts';
 import { unpack } from '../released/archive.ts';
 import { freeBasePort } from '../support/free-base-port.ts';
-import { untilNight } from '../support/nightly.ts';
+import { everyThirdDay, untilNight } from '../support/nightly.ts';
 import { GATEWAYS, player, valueOf } from '../support/players.ts';
 import { PROGRAM } from '../support/program.ts';
 import { allUp, end, folderOf, until, up, upSmall } from '../support/real-world.ts';
@@ -43,77 +43,88 @@ async function run(folder: string, ...words: string[]): Promise<{ code: number |
   return { code: child.exitCode, said: (await Promise.all(printed)).join('') };
 }
 
-test('stock features leave a running world unless they hold goods, and return with their data', async (t) => {
-  const file = join(studioFolder(t), 'world.ts');
-  writeFileSync(file, source(LISTED));
-  const { world, basePort } = await upSmall(t, '--world', file);
-  const publish = (next: string): ReturnType<typeof run> => {
-    writeFileSync(file, next);
-    return run(world.folder, 'publish', file);
-  };
-  await until(world, allUp);
-  const who = { ports: [EAST, WEST].map((id) => basePort + id) };
-  const [ann, ben] = [await player(t, { ...who, name: 'ann' }), await player(t, { ...who, name: 'ben' })];
-  const { items } = valueOf(await ann.ask('holdings.open')) as HoldingsView;
-  valueOf(await ben.ask('holdings.open'));
-  valueOf(await ann.ask('mail.send', { to: ben.player, text: 'a kept letter', gold: 0, items: [] }));
-  valueOf(await ann.ask('guilds.found', { name: 'Kept Rangers' }));
-  valueOf(await ann.ask('chat.say', { channel: 'world', text: 'a kept word' }));
-  valueOf(await ann.ask('friends.add', { player: ben.player }));
-  const lot = valueOf(await ann.ask('auctions.open', { items: items.map(({ id }) => id), gold: 5, forMs: 3_600_000 }));
-  valueOf(await ann.ask('guilds.deposit', { gold: 5 }));
-  const treasury = async (): Promise<string> => JSON.stringify(await ann.ask('guilds.treasury'));
-  await waitUntil('the gold has arrived', async () => (await treasury()).includes('"gold":5'));
+test(
+  'stock features leave a running world unless they hold goods, and return with their data',
+  { skip: everyThirdDay(0) },
+  async (t) => {
+    const file = join(studioFolder(t), 'world.ts');
+    writeFileSync(file, source(LISTED));
+    const { world, basePort } = await upSmall(t, '--world', file);
+    const publish = (next: string): ReturnType<typeof run> => {
+      writeFileSync(file, next);
+      return run(world.folder, 'publish', file);
+    };
+    await until(world, allUp);
+    const who = { ports: [EAST, WEST].map((id) => basePort + id) };
+    const [ann, ben] = [await player(t, { ...who, name: 'ann' }), await player(t, { ...who, name: 'ben' })];
+    const { items } = valueOf(await ann.ask('holdings.open')) as HoldingsView;
+    valueOf(await ben.ask('holdings.open'));
+    valueOf(await ann.ask('mail.send', { to: ben.player, text: 'a kept letter', gold: 0, items: [] }));
+    valueOf(await ann.ask('guilds.found', { name: 'Kept Rangers' }));
+    valueOf(await ann.ask('chat.say', { channel: 'world', text: 'a kept word' }));
+    valueOf(await ann.ask('friends.add', { player: ben.player }));
+    const lot = valueOf(
+      await ann.ask('auctions.open', { items: items.map(({ id }) => id), gold: 5, forMs: 3_600_000 }),
+    );
+    valueOf(await ann.ask('guilds.deposit', { gold: 5 }));
+    const treasury = async (): Promise<string> => JSON.stringify(await ann.ask('guilds.treasury'));
+    await waitUntil('the gold has arrived', async () => (await treasury()).includes('"gold":5'));
 
-  const refused = await publish(source([], LISTED));
-  assert.equal(refused.code, 2, refused.said);
-  assert.match(refused.said, /^guild: "guilds" can't be removed .* keep the feature and close its other calls/m);
-  assert.match(refused.said, /"auctions" can't be removed while it holds the goods of 1 lot/);
-  valueOf(await ann.ask('auctions.cancel', { lot: (lot as { readonly lot: number }).lot }));
-  valueOf(await ann.ask('guilds.withdraw', { gold: 5 }));
-  await waitUntil('the gold has left', async () => (await treasury()).includes('"leaving":0'));
+    const refused = await publish(source([], LISTED));
+    assert.equal(refused.code, 2, refused.said);
+    assert.match(refused.said, /^guild: "guilds" can't be removed .* keep the feature and close its other calls/m);
+    assert.match(refused.said, /"auctions" can't be removed while it holds the goods of 1 lot/);
+    valueOf(await ann.ask('auctions.cancel', { lot: (lot as { readonly lot: number }).lot }));
+    valueOf(await ann.ask('guilds.withdraw', { gold: 5 }));
+    await waitUntil('the gold has left', async () => (await treasury()).includes('"leaving":0'));
 
-  let [isOver, gifts] = [false, 0];
-  const giving = (async () => {
-    for (; !isOver; gifts += 1) {
-      const [from, to] = gifts % 2 === 0 ? [ann, ben] : [ben, ann];
-      valueOf(await from.ask('trade.give', { to: to.player, gold: 1, items: [] }));
+    let [isOver, gifts] = [false, 0];
+    const giving = (async () => {
+      for (; !isOver; gifts += 1) {
+        const [from, to] = gifts % 2 === 0 ? [ann, ben] : [ben, ann];
+        valueOf(await from.ask('trade.give', { to: to.player, gold: 1, items: [] }));
+      }
+    })();
+    const poorer = source([], [...LISTED, 'gilds']).replace('gold: 100', 'gold: 7');
+    const removed = await publish(poorer).finally(() => (isOver = true));
+    await giving;
+    assert.equal(removed.code, 0, removed.said);
+    assert.match(removed.said, /"gilds" in retired removes nothing/);
+    assert.match(removed.said, /new players get 7 gold/);
+    assert.ok(gifts > 0);
+    assert.equal(((await ann.ask('mail.mine')) as { readonly reason?: string }).reason, 'unknown-call');
+
+    assert.equal(await end(world, 'SIGINT'), 0);
+    const again = up(t, world.folder);
+    await until(again, allUp);
+    const exported = await waitUntil('the export is complete', async () => {
+      const { code, said } = await run(world.folder, 'export', 'ann', '--why', 'asked for it');
+      return code === 0 && said;
+    });
+    for (const kept of [/a kept letter/, /Kept Rangers/, /a kept word/, /friends/]) assert.match(exported, kept);
+
+    const back = await publish(source(LISTED));
+    assert.equal(back.code, 0, back.said);
+    const calls = [
+      ['mail.mine'],
+      ['guilds.of', { player: ann.player }],
+      ['chat.history', { channel: 'world' }],
+      ['friends.sent', { after: 0 }],
+    ] as const;
+    const answers = await Promise.all(
+      calls.map(async ([call, args]) => JSON.stringify(valueOf(await ann.ask(call, args)))),
+    );
+    for (const [place, kept] of [
+      /a kept letter/,
+      /Kept Rangers/,
+      /a kept word/,
+      new RegExp(`${ben.player}`),
+    ].entries()) {
+      assert.match(answers[place] ?? '', kept);
     }
-  })();
-  const poorer = source([], [...LISTED, 'gilds']).replace('gold: 100', 'gold: 7');
-  const removed = await publish(poorer).finally(() => (isOver = true));
-  await giving;
-  assert.equal(removed.code, 0, removed.said);
-  assert.match(removed.said, /"gilds" in retired removes nothing/);
-  assert.match(removed.said, /new players get 7 gold/);
-  assert.ok(gifts > 0);
-  assert.equal(((await ann.ask('mail.mine')) as { readonly reason?: string }).reason, 'unknown-call');
-
-  assert.equal(await end(world, 'SIGINT'), 0);
-  const again = up(t, world.folder);
-  await until(again, allUp);
-  const exported = await waitUntil('the export is complete', async () => {
-    const { code, said } = await run(world.folder, 'export', 'ann', '--why', 'asked for it');
-    return code === 0 && said;
-  });
-  for (const kept of [/a kept letter/, /Kept Rangers/, /a kept word/, /friends/]) assert.match(exported, kept);
-
-  const back = await publish(source(LISTED));
-  assert.equal(back.code, 0, back.said);
-  const calls = [
-    ['mail.mine'],
-    ['guilds.of', { player: ann.player }],
-    ['chat.history', { channel: 'world' }],
-    ['friends.sent', { after: 0 }],
-  ] as const;
-  const answers = await Promise.all(
-    calls.map(async ([call, args]) => JSON.stringify(valueOf(await ann.ask(call, args)))),
-  );
-  for (const [place, kept] of [/a kept letter/, /Kept Rangers/, /a kept word/, new RegExp(`${ben.player}`)].entries()) {
-    assert.match(answers[place] ?? '', kept);
-  }
-  assert.equal(await end(again, 'SIGINT'), 0);
-});
+    assert.equal(await end(again, 'SIGINT'), 0);
+  },
+);
 
 test(
   'a lot that opens after the trial stops the removal, and its seller can end it',

@@ -12,3 +12,8 @@ export const DAY: number = Math.floor(Date.now() / 86_400_000);
 export function todaysOf<Case>(cases: readonly Case[], parts: number = cases.length): readonly Case[] {
   return untilNight === false ? cases : cases.filter((_, place) => place % parts === DAY % parts);
 }
+
+/** For `skip` of a test that takes long: `npm test` runs it on one of three days, and the night always does. */
+export function everyThirdDay(turn: 0 | 1 | 2): string | false {
+  return untilNight !== false && DAY % 3 !== turn && 'it runs every third day, and in `npm run nightly`';
+}
