@@ -1,4 +1,4 @@
-// What an import of a data file hands to `dataTable`.
+// Describes an imported data file, as `dataTable` receives it.
 //
 // `adapters/node/data-imports.ts` makes these values. Worlds keep them with their code, so their shape can only grow.
 import type { Sheet } from './sheet.ts';

@@ -1,4 +1,4 @@
-// What players of a drill asked of a studio's convergent and tunable features, as a history of the model `changes`.
+// Records a drill's calls to a studio's convergent and tunable features, as a history for the model `changes`.
 //
 // `own-player.ts` enters calls while they come; `own-drill.ts` has the lines written down when all is over, since
 // only then it is known which changes an answer told of. A call of unknown fate stands in no line: what it did may

@@ -1,4 +1,4 @@
-// What the copies of a studio's convergent and tunable features did in a drill, by what their nodes wrote down.
+// Reads the nodes' records to find out what a studio's convergent and tunable features did in a drill.
 //
 // `own-drill.ts` asks when all is quiet. Each life of a node begins with what it found on its disk. All that it did is
 // done again on fresh states: so each answer is known with the changes that it told of, and so is what every copy

@@ -92,7 +92,7 @@ export type Owner<World> =
   /** The player is a later character of this account. */
   | { readonly account: Own<World>['account'] };
 
-/** Of a client that is logged in. */
+/** Builds the typed player for a client that is logged in. */
 export function playerOf<World>(client: Client, calls: HeardCalls, owner: Owner<World>): Player<World> {
   const watches = new Watches({
     ask: (call, args) => client.ask(call, args),

@@ -85,11 +85,11 @@ export class Witness {
   #number: number;
   #statedMs = Number.NEGATIVE_INFINITY;
   #isFounded = false;
-  /** What was stated last. */
+  /** Holds the opinions of the latest statement. */
   #stated: readonly NodeOpinion[] = [];
   /** All statements from this number on say the same, so the answer to any of them counts. */
   #sameSince = 0;
-  /** What is known to be recorded. It is unknown while a statement that says something else may still arrive. */
+  /** Holds the opinions that placement has recorded. It's `undefined` while a different statement may still arrive. */
   #recorded: readonly NodeOpinion[] | undefined;
   /** Nodes that this witness, or the process before it, may be on record to call failed. */
   #condemned: Set<NodeId>;

@@ -223,7 +223,7 @@ function shardFaults({ groups }: Topology, features: readonly Feature[]): string
   ];
 }
 
-/** Of features in one log: each works on states that are there before it, and only shared events have several takers. */
+/** Checks the features of one log. Each must follow those that it needs, and only shared events have several takers. */
 function togetherFaults(
   log: string,
   held: readonly string[],
