@@ -111,6 +111,7 @@ function shifted({ call, moves }: LoggedMoves, players: number, items: number): 
     moves: moves.map((move) => {
       const { from, to, isLocked } = move;
       const between = { from: other(from), to: other(to), isLocked };
+      if ('count' in move) return { ...move, ...between };
       return 'gold' in move
         ? { ...between, gold: move.gold }
         : { ...between, item: move.item + items, kind: move.kind };

@@ -12,6 +12,8 @@ export interface Capability<Api, Needs extends string> {
   readonly of: string;
   /** The guarantee that a feature needs to use this capability. */
   readonly guarantee: Needs;
+  /** Whether its methods can set goods aside. The feature then keeps a record of those. */
+  readonly setsAside?: true;
   readonly [API]?: Api;
   /**
    * Returns the methods for a command. `state` belongs to the stock feature. `held` records the gold and items that the

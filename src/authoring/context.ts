@@ -86,11 +86,13 @@ type Written<K, P> =
         : P extends Other<string, infer Parts>
           ? { readonly [Name in PartsThatAre<Parts, 'table'>]: Written<K, Parts[Name]> }
           : never;
+/** The members of a capability that only read. */
+type Looking = 'of' | 'has' | 'kindsOf' | 'rows' | 'kind' | 'item' | 'equipped' | 'described' | 'catalogue' | 'stacks';
 type Read<P> =
   P extends Table<infer Row, infer Key, unknown, infer Found, unknown>
     ? ToRead<Row, Key, Found>
     : P extends Capability<infer Api, string>
-      ? Pick<Api, Extract<keyof Api, 'of' | 'has' | 'kindsOf' | 'rows'>>
+      ? Pick<Api, Extract<keyof Api, Looking>>
       : P extends Crdt<infer View>
         ? View
         : P extends Other<string, infer Parts>

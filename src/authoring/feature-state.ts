@@ -33,7 +33,7 @@ import {
   TimedRows,
 } from './due-rows.ts';
 import { Call } from './entry.ts';
-import { giveBack } from './held-record.ts';
+import { giveBack, lockedAmount } from './held-record.ts';
 import { type HiddenTables, NAME_MAX } from './hidden-names.ts';
 import { holdings } from './holdings.ts';
 import type { Names } from './names.ts';
@@ -141,7 +141,7 @@ export class TablePlans {
       keeper: holdings.of,
       rowsOf: ({ held }) => held as HeldTable,
       giveBack: (ledger, row) => giveBack(ledger as Ledger, row),
-      lockedGold: (ledger, player) => (ledger as Ledger).holder(player)?.goldLocked.balance ?? 0,
+      lockedAmount: (ledger, row) => lockedAmount(ledger as Ledger, row),
       saveAlone: (rows) => {
         const empty = this.#otherPlans.map((plan) => createTable(plan, new UndoLog()));
         return savedTogether([rows, ...empty].map((table) => table.slices()));
@@ -151,7 +151,8 @@ export class TablePlans {
 
   get #recordsGoods(): boolean {
     const { apiLevel, saved, parts } = this.#plan;
-    return apiLevel >= CORRECTED_TABLES && saved === undefined && Object.values(parts).includes(holdings);
+    const setsAside = Object.values(parts).some((part) => part.kind === 'capability' && part.setsAside === true);
+    return apiLevel >= CORRECTED_TABLES && saved === undefined && setsAside;
   }
 
   /** All but the record of goods, in the order in which they are saved. */

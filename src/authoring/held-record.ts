@@ -1,8 +1,10 @@
 // Records which gold and items a studio's feature has set aside, so that an operator can release them once it is removed.
 //
 // `holdings.ts` reports each `hold`, `free` and `pass`. The ledger itself knows only that something is locked, not by whom.
+import type { Stacks } from '../wire/goods.ts';
+import { ItemLedger } from '../world/ledger/item-ledger.ts';
 import type { Ledger } from '../world/ledger/ledger.ts';
-import { GOLD, heldKey, type HeldRow, type HeldTable } from '../world/held-rows.ts';
+import { GOLD, heldKey, type HeldRow, type HeldTable, STACKS } from '../world/held-rows.ts';
 
 interface WholeStake {
   readonly gold: number;
@@ -11,27 +13,44 @@ interface WholeStake {
 
 /** `order` is the entry that has locked the items. */
 export function noteHeld(rows: HeldTable, player: number, { gold, items }: WholeStake, order: number): void {
-  addGold(rows, player, gold);
+  addAmount(rows, { player, item: GOLD }, gold);
   for (const item of items) rows.put({ player, item, held: order, beyond: 0 });
 }
 
 export function noteFreed(rows: HeldTable, player: number, { gold, items }: WholeStake): void {
-  addGold(rows, player, -gold);
+  addAmount(rows, { player, item: GOLD }, -gold);
   for (const item of items) rows.delete(heldKey(player, item));
 }
 
-function addGold(rows: HeldTable, player: number, gold: number): void {
-  if (gold === 0) return;
-  const key = heldKey(player, GOLD);
+/** `sign` is 1 for stacks that were set aside, and -1 for those that were freed or passed on. */
+export function noteStacks(
+  { ledger, held }: { readonly ledger: ItemLedger; readonly held: HeldTable | undefined },
+  player: number,
+  stacks: Stacks,
+  sign: 1 | -1,
+): void {
+  if (held === undefined) return;
+  for (const { kind, count } of stacks) addAmount(held, { player, item: STACKS + ledger.stacks.numberOf(kind) }, sign * count);
+}
+
+function addAmount(rows: HeldTable, { player, item }: Pick<HeldRow, 'player' | 'item'>, amount: number): void {
+  if (amount === 0) return;
+  const key = heldKey(player, item);
   const before = rows.get(key);
-  const sum = (before?.held ?? 0) + gold;
+  const sum = (before?.held ?? 0) + amount;
   const held = Math.min(Math.max(0, sum), Number.MAX_SAFE_INTEGER);
   const beyond = Math.min((before?.beyond ?? 0) + Math.max(0, -sum), Number.MAX_SAFE_INTEGER);
   if (held === 0 && beyond === 0) rows.delete(key);
-  else rows.put({ player, item: GOLD, held, beyond });
+  else rows.put({ player, item, held, beyond });
 }
 
-/** Frees what is still locked as the row says. Returns the gold, or 1 for an item. */
+/** Returns how much of the row's gold or stack its player has locked, whoever has locked it. */
+export function lockedAmount(ledger: Ledger, { player, item }: HeldRow): number {
+  if (item === GOLD) return ledger.holder(player)?.goldLocked.balance ?? 0;
+  return ledger instanceof ItemLedger ? ledger.stacks.locked(player, ledger.stacks.kindNumbered(item - STACKS) ?? '') : 0;
+}
+
+/** Frees what is still locked as the row says. Returns the amount, or 1 for an item. */
 export function giveBack(ledger: Ledger, { player, item, held }: HeldRow): number {
   const holder = ledger.holder(player);
   if (holder === undefined) return 0;
@@ -39,6 +58,12 @@ export function giveBack(ledger: Ledger, { player, item, held }: HeldRow): numbe
     const gold = Math.min(held, holder.goldLocked.balance);
     ledger.move(holder.goldLocked, holder.gold, gold);
     return gold;
+  }
+  if (item > STACKS && ledger instanceof ItemLedger) {
+    const kind = ledger.stacks.kindNumbered(item - STACKS) ?? '';
+    const count = Math.min(held, ledger.stacks.locked(player, kind));
+    if (count > 0) ledger.stacks.unlock(player, [{ kind, count }]);
+    return count;
   }
   const found = ledger.rows.item(item);
   if (found?.owner !== player || found.lockedIn !== held) return 0;

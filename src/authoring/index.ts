@@ -3,7 +3,7 @@ export { actingFeature } from './acting-feature.ts';
 export { call } from './call.ts';
 export { crdt } from './crdt.ts';
 export { type ContextOf, feature } from './feature.ts';
-export { holdings, ledger } from './holdings.ts';
+export { holdings, itemHoldings, itemLedger, ledger } from './holdings.ts';
 export { playerNames } from './player-names.ts';
 export { event, eventTo, push } from './push.ts';
 export { reject } from './reject.ts';

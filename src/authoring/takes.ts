@@ -1,5 +1,6 @@
 // Calls with arguments: `takes({ gold: t.int }, (context, { gold }) => …)`.
 import type { Columns, ObjectOf, SaidOf } from '../wire/columns.ts';
+import type { StackCounts, Stacks } from '../wire/goods.ts';
 
 /** The values that a call may return. They must be plain data, and never a promise. */
 export type Answer = void | null | boolean | number | string | (object & NoPromise);
@@ -38,6 +39,8 @@ export interface Spending {
   readonly gold?: number;
   /** The IDs of the items. */
   readonly items?: readonly number[];
+  /** The amounts of stacks and currencies, such as `{ flask: 1 }`. */
+  readonly stacks?: StackCounts | Stacks;
   /** Whether the call can run with less gold. It then gets all the gold that the player has. */
   readonly isAtMost?: boolean;
   /** The owner of the gold and items, if an operator or a service makes the call. */

@@ -3,8 +3,10 @@
 // `world.ts` calls it while a world file loads. Each error says what to write.
 import { InvalidInputError } from '../base/errors.ts';
 import { CHARACTERS_MAX } from '../wire/character-calls.ts';
+import { type Catalogue, CatalogueIndex } from '../wire/item-catalogue.ts';
 import type { Feature } from '../world/feature.ts';
 import { KIND_MAX } from '../world/ledger/ledger.ts';
+import { traitsOf } from '../world/stock-mark.ts';
 import { type ListedFeature, listedWith, type NewPlayers, setupFeature, withCharacters } from '../world/world-setup.ts';
 
 /** The options of `world()`. A world with options has only the system's features, the listed ones and your own. */
@@ -33,7 +35,7 @@ export function isOptions(value: unknown): boolean {
 }
 
 /** `own` holds the names of the studio's features. Throws `InvalidInputError`. */
-export function setupBy(options: unknown, own: readonly string[]): Feature {
+export function setupBy(options: unknown, own: readonly string[], catalogue?: Catalogue): Feature {
   if (!isFields(options)) {
     throw new InvalidInputError('the options of world() must be an object: write world({ … }, { stock: [chat] })');
   }
@@ -46,9 +48,31 @@ export function setupBy(options: unknown, own: readonly string[]): Feature {
   const listed = readStock(options['stock']);
   refuseDoubleNames(listed, own);
   refuseMissingNeeds(listed, own);
-  const { newPlayers, characters } = options;
-  const setup = setupFeature(listed, newPlayers === undefined ? undefined : readNewPlayers(newPlayers));
+  const newPlayers = options['newPlayers'] === undefined ? undefined : readNewPlayers(options['newPlayers']);
+  if (catalogue !== undefined) refuseUnlistedKinds(new CatalogueIndex(catalogue), listed, newPlayers?.items ?? []);
+  const { characters } = options;
+  const setup = setupFeature(listed, newPlayers, catalogue);
   return (characters === undefined ? setup : withCharacters(setup, readCharacters(characters))) as Feature;
+}
+
+/** Returns the catalogue among the parts of the studio's features. Throws `InvalidInputError` if they have several. */
+export function catalogueIn(parts: readonly object[], hasOptions: boolean): Catalogue | undefined {
+  const [catalogue, other] = new Set(parts.flatMap((part) => ('catalogue' in part ? [part.catalogue as Catalogue] : [])));
+  if (other !== undefined) {
+    throw new InvalidInputError('a world has one catalogue: call holdings.with() once, and use its result everywhere');
+  }
+  if (catalogue === undefined || hasOptions) return catalogue;
+  throw new InvalidInputError('a world with holdings.with() needs options: write world({ … }, { stock: [] })');
+}
+
+function refuseUnlistedKinds(catalogue: CatalogueIndex, listed: readonly ListedFeature[], first: readonly string[]): void {
+  const unknown = first.find((kind) => !catalogue.has(kind));
+  if (unknown !== undefined) {
+    throw new InvalidInputError(`newPlayers.items has "${unknown}", which holdings.with() lacks: add it to kinds`);
+  }
+  const demo = listed.find(({ features }) => features.some((each) => traitsOf(each).refusesCatalogue === true));
+  if (demo === undefined) return;
+  throw new InvalidInputError(`the stock feature "${demo.name}" can't work with holdings.with(): remove it from stock`);
 }
 
 /** Throws `InvalidInputError` for a stock feature, or for options, that stand among the studio's own features. */

@@ -1,5 +1,6 @@
 // Builds the list of `Feature`s that `bluemarble up --world` runs. The list's type keeps the types of its calls.
 import { InvalidInputError } from '../base/errors.ts';
+import type { Catalogued, PropsOf } from '../wire/goods.ts';
 import type { Listing, Offering } from '../wire/offer.ts';
 import type { Feature } from '../world/feature.ts';
 import type { ListedFeature } from '../world/world-setup.ts';
@@ -14,16 +15,18 @@ import { repliesFeature } from './replies-feature.ts';
 import { requestsFeature } from './requests-feature.ts';
 import { Requests } from './requests.ts';
 import { refuseHearing, visitFeatures } from './visits.ts';
-import { isOptions, refuseMisplaced, setupBy, type WorldOptions } from './world-options.ts';
+import { catalogueIn, isOptions, refuseMisplaced, setupBy, type WorldOptions } from './world-options.ts';
 
 type Features = Readonly<Record<string, SomeFeature>>;
+/** The properties of items, if one of the features has a part from `holdings.with()`. */
+type PropsIn<F extends Features> = { [Name in keyof F]: PropsOf<F[Name]['parts'][keyof F[Name]['parts']]> }[keyof F];
 
 /**
  * The list of features that `world()` returns. Clients and tests take the types of their calls from it. `Stock` holds
  * the names of the listed stock features.
  */
 export interface World<F extends Features, Stock extends string = string>
-  extends ReadonlyArray<Feature>, Offering<{ readonly [Name in keyof F]: OfferedBy<F[Name]> }>, Listing<Stock> {}
+  extends ReadonlyArray<Feature>, Offering<{ readonly [Name in keyof F]: OfferedBy<F[Name]> }>, Listing<Stock>, Catalogued<PropsIn<F>> {}
 
 /**
  * Builds a world from features, and gives each feature its name. Make the result the default export of your world file.
@@ -41,7 +44,9 @@ export function world<F extends Features, Listed extends ListedFeature = ListedF
   refuseMisplaced([...Object.values(features), ...further]);
   // An invalid entry of `further` has no name. The check of the whole world file reports it.
   const own = [...Object.keys(features), ...further.map((feature) => feature?.name)];
-  const setup = hasOptions ? [setupBy(options, own)] : [];
+  const parts = Object.values(features).flatMap((feature) => Object.values(feature?.parts ?? {}));
+  const catalogue = catalogueIn(parts as readonly object[], hasOptions);
+  const setup = hasOptions ? [setupBy(options, own, catalogue)] : [];
   const names = new Names(features);
   const requests = Requests.of(features, names);
   const whole = { features, names, requests };

@@ -64,7 +64,7 @@ export function craftingBy(rules: CraftingRules): Crafting {
     advice: 'Run `bluemarble close crafting.start --why closing`, and have the players collect their jobs',
     needsOwners: true,
   });
-  return { ...stockFeature('crafting', callsBy(rules)), stockTraits: { heldGoods } };
+  return { ...stockFeature('crafting', callsBy(rules)), stockTraits: { heldGoods, refusesCatalogue: true } };
 }
 
 // oxlint-disable-next-line eslint/max-lines-per-function -- a feature is one expression, which these rules go through

@@ -52,4 +52,7 @@ const calls = feature('linearizable', {
     'forges.make',
   );
 
-export const spoils: StockFeature<typeof calls> = stockFeature('spoils', calls);
+export const spoils: StockFeature<typeof calls> = {
+  ...stockFeature('spoils', calls),
+  stockTraits: { refusesCatalogue: true },
+};

@@ -9,6 +9,7 @@ import { isConvergent } from '../world/convergent/feature.ts';
 import type { Feature } from '../world/feature.ts';
 import { asOwn } from '../world/stock-mark.ts';
 import { isSetup, type ListedFeature, setupOf } from '../world/world-setup.ts';
+import { catalogueVersions, withCatalogue } from './catalogue-versions.ts';
 import * as stock from './stock.ts';
 
 /** Every stock feature that a world can list. */
@@ -36,13 +37,22 @@ export function findFeature(name: string): Feature | undefined {
   return name === characters.name ? (characters as Feature) : byName.get(name);
 }
 
+/** A log may name either version of these features, whichever the world has today. */
+const otherVersions: readonly Feature[] = catalogueVersions.flatMap((each) => [each, byName.get(each.name) ?? each]);
+
+/** Returns a version of a stock feature that a catalogue brings or replaces. */
+export function findOtherVersion(name: string, version: number): Feature | undefined {
+  return otherVersions.find((each) => each.name === name && each.version === version);
+}
+
 /** Returns all features of a world whose file exports `own`. The studio's features come last. */
 export function worldFeatures(own: readonly Feature[]): readonly Feature[] {
   const setup = setupOf(own);
   if (setup === undefined) return [...defaultsBeside(own.map(({ name }) => name)), ...own.map(asOwn)];
   const unlisted = listableFeatures.filter(({ name }) => !setup.stock.includes(name));
   const chosen = setup.characters === undefined ? [] : [characters as Feature];
-  return [...allBut(unlisted), ...chosen, ...own.map((each) => (isSetup(each) ? { ...each, unlisted } : asOwn(each)))];
+  const studios = own.map((each) => (isSetup(each) ? { ...each, unlisted, otherVersions } : asOwn(each)));
+  return [...withCatalogue(allBut(unlisted), setup.catalogue), ...chosen, ...studios];
 }
 
 /** Returns the names that must be stock features for this one to work: its own, and those it depends on. */

@@ -28,6 +28,7 @@ import {
 } from '../world/feature.ts';
 import { isIdle, vouched } from '../world/idle-promise.ts';
 import { bookedAs } from '../world/ledger/booked.ts';
+import { ItemLedger } from '../world/ledger/item-ledger.ts';
 import { partsOf } from '../world/log-parts.ts';
 import { Shards } from '../world/shards/state.ts';
 import { openAtHome } from '../world/shards/transfers.ts';
@@ -148,7 +149,7 @@ function answer<Args>({ emit, origin }: EventContext, event: EventShape<Args>, a
   invariant(isSent, 'an event is taken only where there is room for its answer');
 }
 
-function applyOpen(
+export function applyOpen(
   ledger: Ledger,
   _none: null,
   context: CommandContext,
@@ -160,7 +161,10 @@ function applyOpen(
   // The first shard decides this call for players of all shards, so its setup holds for all of them.
   const { gold, items } = startingGoodsOf(partsOf(context).map(({ feature }) => feature));
   ledger.move(ledger.mint, holder.gold, gold);
-  for (const kind of items) ledger.mintItem(kind, holder);
+  for (const kind of items) {
+    if (ledger instanceof ItemLedger && ledger.catalogue.isStack(kind)) ledger.stacks.mint(player, [{ kind, count: 1 }]);
+    else ledger.mintItem(kind, holder);
+  }
   if (gold === 0 && items.length === 0 && ledger.others instanceof Shards) openAtHome(ledger.others, player, context);
   return done(viewOf(ledger, player));
 }

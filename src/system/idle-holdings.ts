@@ -16,6 +16,7 @@ import type { Surroundings } from '../world/feature.ts';
 import { partsOf } from '../world/log-parts.ts';
 import { isOwnFeature } from '../world/stock-mark.ts';
 import { type StartingGoods, startingGoodsOf } from './holdings.ts';
+import { ItemLedger } from '../world/ledger/item-ledger.ts';
 import type { Ledger } from '../world/ledger/ledger.ts';
 import type { Trade } from './trade.ts';
 
@@ -79,13 +80,26 @@ function useOf(seen: Seen, player: number): 'none' | 'untouched' | 'in-use' {
   const balance = rows.balance(player);
   if (balance === undefined) return 'none';
   const held = rows.itemsOf(player);
-  const holdsOnly = ({ gold, items }: StartingGoods): boolean =>
-    balance.gold === gold &&
-    balance.goldLocked === 0 &&
-    held.length === items.length &&
-    held.every(({ kind, lockedIn }, at) => kind === items[at] && lockedIn === 0);
+  const holdsOnly = ({ gold, items: kinds }: StartingGoods): boolean => {
+    const items = seen.ledger instanceof ItemLedger ? numberedAmong(kinds, seen.ledger, player) : kinds;
+    return (
+      balance.gold === gold &&
+      balance.goldLocked === 0 &&
+      held.length === items?.length &&
+      held.every(({ kind, lockedIn }, at) => kind === items[at] && lockedIn === 0)
+    );
+  };
   const features = partsOf(seen).map(({ feature: each }) => each);
   return holdsOnly(startingGoodsOf(features)) || holdsOnly(startingGoodsOf([])) ? 'untouched' : 'in-use';
+}
+
+/** Returns the kinds that don't stack, or `undefined` if the player's stacks or properties differ from a new player's. */
+function numberedAmong(kinds: readonly string[], ledger: ItemLedger, player: number): readonly string[] | undefined {
+  const stacks = ledger.stacks.of(player);
+  const isAsGiven =
+    stacks.every(({ kind, count, locked }) => locked === 0 && count === kinds.filter((each) => each === kind).length) &&
+    ledger.packed(ledger.rows.itemsOf(player).map(({ id }) => id)).every(({ packed }) => packed === '');
+  return isAsGiven ? kinds.filter((each) => !stacks.some(({ kind }) => kind === each)) : undefined;
 }
 
 /** A world may lack the stock `mail`. */

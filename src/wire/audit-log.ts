@@ -15,7 +15,7 @@ export type Move = {
   readonly from: number;
   readonly to: number;
   readonly isLocked: boolean;
-} & ({ readonly gold: number } | { readonly item: number; readonly kind: string });
+} & ({ readonly gold: number } | { readonly item: number; readonly kind: string } | { readonly count: number; readonly kind: string });
 
 /** One changed row, as a feature reports it to the archive. Its values are texts and numbers. */
 export interface Fact {
@@ -69,6 +69,8 @@ export function markOf(call: typeof COVERED | typeof RESUMED, order: number, atM
 const LENGTH_BYTES = 4;
 const LOCKED = 1;
 const GOLD = 2;
+/** Only worlds with a catalogue move stacks, and no earlier release runs those. */
+const STACK = 4;
 /** No item has this number: what bears it are the facts of the line, or locked its shares, where others have their kind. */
 const NO_ITEM = 0;
 
@@ -91,11 +93,11 @@ export function writeLine(writer: ByteWriter, line: AuditLine): void {
   for (const move of moves) {
     const isGold = 'gold' in move;
     writer
-      .u8((move.isLocked ? LOCKED : 0) + (isGold ? GOLD : 0))
+      .u8((move.isLocked ? LOCKED : 0) + (isGold ? GOLD : 'count' in move ? STACK : 0))
       .varint(move.from)
       .varint(move.to);
     if (isGold) writer.varint(move.gold);
-    else writer.varint(move.item).text(move.kind);
+    else writer.varint('count' in move ? move.count : move.item).text(move.kind);
   }
   if (hasShares) writeJson(writer.u8(LOCKED).varint(0).varint(0).varint(NO_ITEM), shares);
   if (hasFacts) writeJson(writer.u8(0).varint(0).varint(0).varint(NO_ITEM), facts);
@@ -155,7 +157,8 @@ function readLine(reader: ByteReader, order: number): AuditLine {
       continue;
     }
     const kind = reader.text();
-    if (thing !== NO_ITEM) moves.push({ from, to, isLocked, item: thing, kind });
+    if ((flags & STACK) !== 0) moves.push({ from, to, isLocked, kind, count: thing });
+    else if (thing !== NO_ITEM) moves.push({ from, to, isLocked, item: thing, kind });
     else if (isLocked) shares = listIn<AttributedMoves>(kind);
     else facts = listIn<Fact>(kind);
   }

@@ -14,6 +14,7 @@ import type { Shape } from '../wire/call-shape.ts';
 import type { Place } from '../wire/calls.ts';
 import type { EventShape } from '../wire/events.ts';
 import type { PromiseKind } from '../wire/feature-calls.ts';
+import type { StackCounts, Stacks } from '../wire/goods.ts';
 import type { AckLevel } from '../wire/levels.ts';
 import type { Schema } from '../wire/schema.ts';
 import type { StaffRole } from '../wire/staff-calls.ts';
@@ -146,6 +147,8 @@ export interface Travel {
   readonly isAtMost?: boolean;
   /** The IDs of the items. */
   readonly items?: readonly number[];
+  /** The amounts of stacks and currencies, in a world with a catalogue. */
+  readonly stacks?: StackCounts | Stacks | undefined;
   /** The player whose shard decides the command. Without `to` and `made`, the feature's own log decides it. */
   readonly to?: number;
   /** The `order` of an earlier command. The log that ran that command decides this one. */

@@ -14,14 +14,16 @@ import { UndoLog } from './tables/undo-log.ts';
 
 /** Stands for gold in the column `item`. */
 export const GOLD = 0;
+/** This plus the number of a kind stands for a stack in the column `item`. No item gets such a high ID. */
+export const STACKS: number = 2 ** 52;
 const KEY = ['player', 'item'];
 
 export interface HeldRow {
   readonly player: number;
   readonly item: number;
-  /** The amount of gold, or the number of the entry that locked the item. */
+  /** The amount of gold or of a stack, or the number of the entry that locked the item. */
   readonly held: number;
-  /** Gold that the feature has freed or passed on beyond its record. Another feature may have set it aside. */
+  /** The amount that the feature has freed or passed on beyond its record. Another feature may have set it aside. */
   readonly beyond: number;
 }
 
@@ -42,9 +44,9 @@ export interface GoodsRecord<State = unknown> {
   rowsOf(state: State): HeldTable;
   /** Saves a state that has this record and no other row. */
   saveAlone(rows: HeldTable): Slices;
-  /** Returns all of a player's locked gold, whoever has locked it. */
-  lockedGold(keeperState: unknown, player: number): number;
-  /** Frees what is still locked as the row says. Returns the gold, or 1 for an item. */
+  /** Returns how much of the row's gold or stack its player has locked, whoever has locked it. */
+  lockedAmount(keeperState: unknown, row: HeldRow): number;
+  /** Frees what is still locked as the row says. Returns the amount, or 1 for an item. */
   giveBack(keeperState: unknown, row: HeldRow): number;
 }
 
@@ -70,11 +72,17 @@ export function loadHeldTable(feature: string, state: Uint8Array): HeldRows {
   return { rows, undoLog };
 }
 
+/** Returns whether the row records gold or a stack, which have no identity. */
+export function isAmount({ item }: HeldRow): boolean {
+  return item === GOLD || item > STACKS;
+}
+
+/** Each piece of a stack counts as an item. */
 export function countHeld(rows: Iterable<HeldRow>): GoodsCount {
   let [gold, items] = [0, 0];
   for (const { item, held } of rows) {
     if (item === GOLD) gold += held;
-    else items += 1;
+    else items += item > STACKS ? held : 1;
   }
-  return { gold: Math.min(gold, Number.MAX_SAFE_INTEGER), items };
+  return { gold: Math.min(gold, Number.MAX_SAFE_INTEGER), items: Math.min(items, Number.MAX_SAFE_INTEGER) };
 }

@@ -21,6 +21,7 @@ import {
 import { EVENTS, type EventState, eventsFeature } from './events.ts';
 import type { Command, Feature, NeededStates, Query } from './feature.ts';
 import { handedOver, isHandedOver, preparations, renewals } from './handed-over.ts';
+import { catalogueRefusal, recordCatalogue } from './ledger/catalogue-change.ts';
 import { SagaStates } from './sagas/saga-states.ts';
 import { DisabledFeature } from './disabled-feature.ts';
 import { callName } from './named-calls.ts';
@@ -79,6 +80,7 @@ export class Parts {
       states.set(featureVersion.name, state);
       return { feature, featureVersion, since: 0, state };
     });
+    recordCatalogue(parts);
     return new Parts(withEvents(parts, number, undefined), [], true);
   }
 
@@ -124,7 +126,10 @@ export class Parts {
     const states = new Map<string, unknown>();
     const keepsSagas = to.some(({ name }) => name === SAGAS_KEEP_CODE);
     const followsRenames = to.some(({ name }) => name === RENAMES_FOLLOW);
-    const parts = this.#successors(to, o.rules).map(({ feature, featureVersion, former, isRenewed }): Part => {
+    const successors = this.#successors(to, o.rules);
+    const refusal = catalogueRefusal(this.all, successors);
+    if (refusal !== undefined) throw new RulesRefused(refusal);
+    const parts = successors.map(({ feature, featureVersion, former, isRenewed }): Part => {
       const part =
         former === undefined || isRenewed
           ? {
@@ -138,6 +143,7 @@ export class Parts {
       return part;
     });
     const disabled = to.filter(({ isAsleep }) => isAsleep).map((featureVersion) => this.#putToSleep(featureVersion));
+    recordCatalogue(parts);
     return new Parts(withEvents(parts, o.number, this.#events), disabled, false);
   }
 

@@ -10,7 +10,7 @@ import { type GoodsCount, type HeldByFeature, releaseGoods } from '../wire/held-
 import type { DisabledFeature } from './disabled-feature.ts';
 import type { FeatureRegistry } from './feature-versions.ts';
 import { type Command, command, type Feature } from './feature.ts';
-import { END_OF_PASS, GOLD, type GoodsRecord, heldKey, type HeldRow, type HeldTable } from './held-rows.ts';
+import { END_OF_PASS, GOLD, type GoodsRecord, heldKey, type HeldRow, type HeldTable, isAmount } from './held-rows.ts';
 import type { Part, Parts } from './parts.ts';
 import { argsOf } from './replies.ts';
 
@@ -106,7 +106,7 @@ function moveOn(held: HeldTable, left: readonly HeldRow[], isDone: boolean): Goo
   const gone = { gold: 0, items: 0 };
   for (const row of left) {
     const key = held.keyOf(row);
-    if (row.item === GOLD) gone.gold += (held.get(key)?.held ?? 0) - row.held;
+    if (isAmount(row)) gone[row.item === GOLD ? 'gold' : 'items'] += (held.get(key)?.held ?? 0) - row.held;
     else gone.items += 1;
     held.delete(key);
     if (row.held > 0 || row.beyond > 0) held.insert(row);
@@ -114,7 +114,7 @@ function moveOn(held: HeldTable, left: readonly HeldRow[], isDone: boolean): Goo
   return gone;
 }
 
-/** Of one player's gold. */
+/** These describe one player's gold, or one of their stacks. */
 interface Claims {
   /** Other features have this much on record. */
   readonly claimed: number;
@@ -122,8 +122,8 @@ interface Claims {
   readonly doubtful: number;
 }
 
-function claimsOfOthers({ player }: HeldRow, others: readonly HeldTable[]): Claims {
-  const rows = others.flatMap((each) => each.get(heldKey(player, GOLD)) ?? []);
+function claimsOfOthers({ player, item }: HeldRow, others: readonly HeldTable[]): Claims {
+  const rows = others.flatMap((each) => each.get(heldKey(player, item)) ?? []);
   return {
     claimed: rows.reduce((sum, { held }) => sum + held, 0),
     doubtful: rows.reduce((sum, { beyond }) => sum + beyond, 0),
@@ -136,10 +136,10 @@ function giveBack(
   { row, claimed, doubtful }: Claims & { readonly row: HeldRow },
   { goods, isForced }: Releasing,
 ): { readonly given: number; readonly kept: number } {
-  if (row.item !== GOLD) return { given: goods.giveBack(keeperState, row), kept: 0 };
+  if (!isAmount(row)) return { given: goods.giveBack(keeperState, row), kept: 0 };
   const certain = Math.max(0, row.held - doubtful);
   // This feature may have freed gold that the others still have on record.
-  const unexplained = goods.lockedGold(keeperState, row.player) - certain - Math.max(0, claimed - row.beyond);
+  const unexplained = goods.lockedAmount(keeperState, row) - certain - Math.max(0, claimed - row.beyond);
   const rest = Math.max(0, Math.min(row.held - certain, unexplained));
   const given = goods.giveBack(keeperState, { ...row, held: isForced ? certain + rest : certain });
   return { given, kept: isForced ? 0 : rest };

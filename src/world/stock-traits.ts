@@ -13,6 +13,8 @@ export interface StockTraits<State = unknown> {
    * players with held goods can't make them.
    */
   readonly giving?: readonly string[];
+  /** The feature creates items of fixed kinds, and knows no stacks or slots. A world with a catalogue refuses it. */
+  readonly refusesCatalogue?: true;
   /** Returns the players' gold and items that the feature holds, if any. Its log then refuses to remove it. */
   heldGoods?(state: State): HeldGoods | undefined;
   /** The primary of each region runs this task regularly. */

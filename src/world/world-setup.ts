@@ -1,7 +1,8 @@
-// Holds the options of `world()`: the chosen stock features, the goods of new players, and the slots for characters.
+// Holds the options of `world()`: stock features, the goods of new players, the slots for characters, and the catalogue.
 //
 // `world()` puts them into the studio's list as the feature `$setup`. So they're part of the kept code and its digest.
 // Every log has this feature. A publish changes the options at one entry, and earlier entries replay with their own.
+import type { Catalogue } from '../wire/item-catalogue.ts';
 import type { Feature } from './feature.ts';
 import { isIdle, vouched } from './idle-promise.ts';
 import { UndoLog } from './tables/undo-log.ts';
@@ -22,6 +23,7 @@ export interface WorldSetup {
   readonly newPlayers?: NewPlayers;
   /** How many characters an account may have. */
   readonly characters?: number;
+  readonly catalogue?: Catalogue;
 }
 
 /** A stock feature that a world can list. Import these from `bluemarble/stock`. */
@@ -44,6 +46,8 @@ export interface SetupFeature extends Feature<SetupState> {
   readonly listed: readonly ListedFeature[];
   /** The stock features that the world lacks. `worldFeatures` fills this in, because old entries may need them. */
   readonly unlisted: readonly ListedFeature[];
+  /** Every version of a stock feature that a catalogue brings or replaces. `worldFeatures` fills this in too. */
+  readonly otherVersions?: readonly Feature[];
 }
 
 const WITHOUT_RULES = vouched<Feature<SetupState>>({
@@ -65,8 +69,12 @@ const WITHOUT_RULES = vouched<Feature<SetupState>>({
   },
 });
 
-export function setupFeature(listed: readonly ListedFeature[], newPlayers?: NewPlayers): SetupFeature {
-  const setup = { stock: listed.map(({ name }) => name), ...(newPlayers === undefined ? {} : { newPlayers }) };
+export function setupFeature(listed: readonly ListedFeature[], newPlayers?: NewPlayers, catalogue?: Catalogue): SetupFeature {
+  const setup = {
+    stock: listed.map(({ name }) => name),
+    ...(newPlayers === undefined ? {} : { newPlayers }),
+    ...(catalogue === undefined ? {} : { catalogue }),
+  };
   return { ...WITHOUT_RULES, setup, listed, unlisted: [] };
 }
 
@@ -78,6 +86,11 @@ export function withCharacters(feature: SetupFeature, characters: number): Setup
 /** Returns the options of a world, or `undefined` if its file has none. Pass the studio's features, or all of them. */
 export function setupOf(features: readonly Feature[]): WorldSetup | undefined {
   return features.find(isSetup)?.setup;
+}
+
+/** Returns a world's catalogue of items, if it has one. Pass the studio's features, or all of them. */
+export function catalogueOf(features: readonly Feature[]): Catalogue | undefined {
+  return setupOf(features)?.catalogue;
 }
 
 export function isSetup(feature: Feature): feature is Feature & SetupFeature {

@@ -19,6 +19,8 @@ import {
 import type { Feature } from '../../src/world/feature.ts';
 import { holdings } from '../../src/system/holdings.ts';
 import { createVersionedMachine, type VersionedMachine } from '../../src/world/group-machine.ts';
+import { catalogueOf } from '../../src/world/world-setup.ts';
+import { catalogueVersions, withCatalogue } from '../../src/presets/catalogue-versions.ts';
 import type { LostValues } from '../../src/world/tables/renaming.ts';
 
 const HERE = { number: 2, name: 'economy', otherRegions: [], homeOf: () => undefined };
@@ -61,7 +63,7 @@ export class ChangingLog {
   /** Returns the value, or the reason of a refusal. Player 0 is an operator. */
   ask(player: number, call: string, said: unknown = null): unknown {
     const [of, name = ''] = call.split('.');
-    const feature = [...this.#stock, ...(this.#files[this.#inForce] ?? [])].find((each) => each.name === of);
+    const feature = [...this.#stockOf(this.#inForce), ...(this.#files[this.#inForce] ?? [])].find((each) => each.name === of);
     const { args: schema, value } = feature?.commands[name] ?? feature?.queries[name] ?? assert.fail(call);
     const args = encodeWith(schema, said);
     const reply = decodeReply(
@@ -149,16 +151,21 @@ export class ChangingLog {
     return this.#live.machine.apply(entry).reply;
   }
 
+  #stockOf(file: number): readonly Feature[] {
+    return withCatalogue(this.#stock, catalogueOf(this.#files[file] ?? []));
+  }
+
   #versionsOf(file: number): FeatureVersions {
     const own = (this.#files[file] ?? []).map((each) => versionOfFeature(each, String(file)));
-    return [...this.#stock.map((each) => versionOfFeature(each)), ...own];
+    return [...this.#stockOf(file).map((each) => versionOfFeature(each)), ...own];
   }
 
   #machine(wanted: number): VersionedMachine {
     const rules: FeatureRegistry = {
       founding: this.#versionsOf(0),
       wanted: this.#versionsOf(wanted),
-      find: ({ name, code }) =>
+      find: ({ name, version, code }) =>
+        catalogueVersions.find((each) => code === '' && each.name === name && each.version === version) ??
         (code === '' ? this.#stock : this.#files[Number(code)])?.find((each) => each.name === name),
       loses: (lost) => this.lost.push(...lost),
     };

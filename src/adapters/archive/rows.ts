@@ -60,6 +60,7 @@ export function changesBy({ after, upTo, atMs, lines, hasGap = false }: ArchiveB
   for (const line of lines) {
     const { order: place, atMs: at, shares } = line;
     for (const [part, move] of line.moves.entries()) {
+      if ('count' in move) continue;
       const { call, player: by_player, commandId: command } = shares?.find(({ upTo }) => part < upTo) ?? line;
       const { from: from_player, to: to_player, isLocked: is_locked } = move;
       const what =

@@ -54,7 +54,7 @@ export function withoutShardTransfers(story: readonly GroupAuditLine[]): readonl
   for (const { group, atMs, moves } of story) {
     for (const move of moves) {
       if (move.from !== 0 && !isDeparture(move)) continue;
-      const thing = `${move.from + move.to} ${'gold' in move ? `${move.gold} gold` : move.item}`;
+      const thing = `${move.from + move.to} ${'gold' in move ? `${move.gold} gold` : 'count' in move ? `${move.count} ${move.kind}` : move.item}`;
       const known = legs.get(thing);
       if (known === undefined) legs.set(thing, [{ group, atMs, move }]);
       else known.push({ group, atMs, move });
@@ -121,7 +121,7 @@ function isAbout({ kind, id }: Subject, move: Move): boolean {
 
 /** Describes a move in words. */
 export function describeMove(move: Move): string {
-  const thing = 'gold' in move ? `${move.gold} gold` : `${move.kind} ${move.item}`;
+  const thing = 'gold' in move ? `${move.gold} gold` : 'count' in move ? `${move.count} ${move.kind}` : `${move.kind} ${move.item}`;
   const { from, to, isLocked } = move;
   if (isDeparture(move)) return `${thing} of player ${from} is on its way to another shard`;
   if (from === to) return `${thing} of player ${to} ${isLocked ? 'is locked' : 'is free again'}`;

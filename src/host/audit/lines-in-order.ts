@@ -141,5 +141,5 @@ class ShardTransfers {
 }
 
 function thingIn(move: Move): string {
-  return `${move.from + move.to} ${'gold' in move ? `${move.gold} gold` : move.item}`;
+  return `${move.from + move.to} ${'gold' in move ? `${move.gold} gold` : 'count' in move ? `${move.count} ${move.kind}` : move.item}`;
 }

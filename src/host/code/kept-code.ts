@@ -23,7 +23,7 @@ import type { LiveFeatures } from '../../services/topology/live-features.ts';
 import type { StudioCode } from '../../services/topology/log-rules.ts';
 import { type LogIns, readLogIns } from '../../wire/log-ins.ts';
 import type { CallAnswers, WorldDescription } from '../../wire/world-description.ts';
-import { findFeature, stockFeatures, worldFeatures } from '../../presets/catalogue.ts';
+import { findFeature, findOtherVersion, stockFeatures, worldFeatures } from '../../presets/catalogue.ts';
 import { asOwn, isOwnFeature } from '../../world/stock-mark.ts';
 import { isConvergent } from '../../world/convergent/feature.ts';
 import type { FeatureVersion } from '../../world/feature-versions.ts';
@@ -113,7 +113,8 @@ export function studioCode(worldFolder: string, digest: string): StudioCode {
   return {
     digest,
     former: ({ name, version, code }: FeatureVersion) => {
-      if (code === '' || !isCodeKept(worldFolder, code)) return undefined;
+      if (code === '') return findOtherVersion(name, version);
+      if (!isCodeKept(worldFolder, code)) return undefined;
       const kept = keptFeatures(worldFolder, code).find((each) => each.name === name && each.version === version);
       return kept && asOwn(kept);
     },

@@ -3,7 +3,7 @@
 // `view.ts` shows the result each second, `operator.ts` returns it to an operator, and `report.ts` checks it. For each
 // log it uses the most advanced copy. Each log is counted at a different moment. It's pure.
 import { InvalidInputError } from '../../base/errors.ts';
-import { audit } from '../../wire/calls.ts';
+import { itemsAudit } from '../../wire/goods.ts';
 import { describeSaga, listSagas, type SagaDeed, type SagaView } from '../../wire/saga-calls.ts';
 import type { Schema } from '../../wire/schema.ts';
 import { auditShards } from '../../wire/shard-calls.ts';
@@ -90,7 +90,7 @@ export function holdingsTotals({
     (call) => call === HOLDINGS_AUDIT,
   );
   const counted = copies.flatMap(({ facts }) => {
-    const totals = readFact(audit.value, facts[HOLDINGS_AUDIT]);
+    const totals = readFact(itemsAudit.value, facts[HOLDINGS_AUDIT]);
     return totals === undefined
       ? []
       : [{ ...totals, ...(readFact(auditShards.value, facts[SHARDS_AUDIT]) ?? NO_TRAFFIC) }];
@@ -136,7 +136,7 @@ export function shardsIn(audits: readonly GroupAudit[]): readonly ShardView[] {
   const shards = mostAdvancedCopies(audits).flatMap(({ group: shard, facts }): readonly ShardView[] => {
     const [traffic, held] = [
       readFact(auditShards.value, facts[SHARDS_AUDIT]),
-      readFact(audit.value, facts[HOLDINGS_AUDIT]),
+      readFact(itemsAudit.value, facts[HOLDINGS_AUDIT]),
     ];
     if (traffic === undefined || held === undefined) return [];
     const { residents: players, leaving, openVisits, moves } = traffic;

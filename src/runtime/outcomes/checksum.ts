@@ -33,6 +33,7 @@ export function changesChecksum({ moves, facts }: AuditLine): number {
 
 function moveChecksum(move: Move): number {
   const between = withNumber(withNumber(move.isLocked ? 1 : 2, move.from), move.to);
+  if ('count' in move) return withNumber(withValue(between, move.kind), move.count);
   return 'gold' in move ? withNumber(between, move.gold) : withValue(withNumber(between, move.item), move.kind);
 }
 

@@ -15,7 +15,7 @@ import {
   versionOfFeature,
 } from '../../world/feature-versions.ts';
 import type { Feature } from '../../world/feature.ts';
-import { unlistedIn } from '../../world/world-setup.ts';
+import { isSetup, unlistedIn } from '../../world/world-setup.ts';
 import { featuresNamed } from './surroundings.ts';
 import type { GroupPlan, LogFeatures } from './topology.ts';
 
@@ -146,6 +146,7 @@ function findStock(featureVersion: FeatureVersion, code: WorldCode): Feature | u
     findIn(featuresNow(code)) ??
     findIn(systemFeatures) ??
     findIn([characters as Feature]) ??
+    findIn(featuresNow(code).find(isSetup)?.otherVersions ?? []) ??
     findIn(unlistedIn(code.features).flatMap(({ features }) => features))
   );
 }

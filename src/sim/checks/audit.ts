@@ -7,7 +7,8 @@
 import type { StateMachine } from '../../protocols/state-machine.ts';
 import { serviceQuery, serviceValue } from '../../wire/command.ts';
 import type { Shape } from '../../wire/call-shape.ts';
-import { audit, type Audit, holdingsOf } from '../../wire/calls.ts';
+import type { Audit } from '../../wire/calls.ts';
+import { itemsAudit, itemShapes, type StackAudit } from '../../wire/goods.ts';
 import { auditShards, type ShardsAudit } from '../../wire/shard-calls.ts';
 import type { Feature } from '../../world/feature.ts';
 import { land } from '../../demo/land.ts';
@@ -17,8 +18,8 @@ import { inAllShards } from '../../world/shards/feature.ts';
 import type { StartingGoods } from '../../system/holdings.ts';
 import type { Verdicts } from './violation.ts';
 
-const BOOKS = { name: 'holdings.audit', shape: audit };
-const HOLDINGS = { name: 'holdings.of', shape: holdingsOf };
+const BOOKS = { name: 'holdings.audit', shape: itemsAudit };
+const HOLDINGS = { name: 'holdings.of', shape: itemShapes().of };
 /** Players' holdings are read once in so many entries, until a move is seen. Each entry would slow down long runs. */
 const HOLDINGS_EVERY = 8;
 const TRAFFIC = { name: 'shards.audit', shape: auditShards };
@@ -154,8 +155,9 @@ function hasRows(counts: RowCounts = {}): boolean {
   return Object.values(counts).some((count) => count > 0);
 }
 
-export function isBalanced(books: Audit): boolean {
+export function isBalanced(books: Audit & { readonly stacks?: readonly StackAudit[] }): boolean {
   return (
+    (books.stacks ?? []).every(({ minted, held, locked }) => minted === held + locked) &&
     books.goldMinted === books.goldHeld + books.goldLocked &&
     books.itemsMinted === books.itemsHeld + books.itemsLocked + books.itemsConsumed
   );

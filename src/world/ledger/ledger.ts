@@ -1,6 +1,6 @@
 // The ledger holds all gold and items in the world, and their owners.
 //
-// `holdings` and `trade` use it. Only this file changes a balance or an owner.
+// `holdings` and `trade` use it. Only this file changes gold or an owner. `item-ledger.ts` extends it.
 // 1. Bookkeeping is double-entry. New gold comes out of the mint's account, and each move debits what it credits. So
 //    all balances sum to zero, and the mint's deficit equals all existing gold.
 // 2. Only the mint's balance is below zero.
@@ -13,7 +13,6 @@ import { itemId, type PlayerId, playerId } from '../../base/id.ts';
 import { atOnce, loadedInSlices, type Loading, savedInSlices, type Slices } from '../../base/slices.ts';
 import type { Move } from '../../wire/audit-log.ts';
 import { type Audit, GOLD_MAX, HELD_ITEMS_MAX } from '../../wire/calls.ts';
-import type { EventShape } from '../../wire/events.ts';
 import { integer, type Schema } from '../../wire/schema.ts';
 import { type Counting, eachInSlices } from '../counting.ts';
 import type { NeededStates } from '../feature.ts';
@@ -31,8 +30,11 @@ import {
   HolderView,
   itemView,
 } from './holder-view.ts';
+import type { OtherShards, Purse, RoomRefusal, Stake, StakeRefusal } from './stake.ts';
 
 export type { Account, HeldItem, Holder } from './holder-view.ts';
+export type { Needed, OtherShards, Purse, RoomRefusal, Stake, StakeRefusal } from './stake.ts';
+export { roomRefusals, stakeRefusals } from './stake.ts';
 
 /** No player has this number. Its locked gold belongs to the guilds. */
 const VAULT: PlayerId = playerId(0);
@@ -41,46 +43,6 @@ export const HOLDERS_MAX = 4_000_000;
 const NOTHING = { gold: 0, items: 0 } as const;
 /** Every answer and event has room for an item kind of this many characters. */
 export const KIND_MAX = 32;
-/** A holder can't give up a stake for one of these reasons. */
-export const stakeRefusals = ['not-enough-gold', 'not-yours', 'item-locked'] as const;
-/** These rejections mean that a holder would exceed the limit on gold or items. */
-export const roomRefusals = ['too-much-gold', 'too-many-items'] as const;
-export type StakeRefusal = (typeof stakeRefusals)[number];
-export type RoomRefusal = (typeof roomRefusals)[number];
-
-/** A stake is the gold and items that a player gives or wants. */
-export interface Stake {
-  readonly gold: number;
-  /** Lists item IDs. */
-  readonly items: readonly number[];
-}
-
-/** A purse holds gold and items in transit. */
-export interface Purse {
-  readonly gold: number;
-  readonly items: readonly { readonly id: number; readonly kind: string }[];
-}
-
-export interface Needed {
-  readonly player: number;
-  readonly gold?: number;
-  readonly items?: readonly number[];
-}
-
-/** Gives this shard's view of the other shards (`world/shards`). An economy with one log has none. */
-export interface OtherShards {
-  /** Returns a local player's goods in other shards, except those that a command has taken along. */
-  standing(player: number): Purse;
-  /** Returns whether a local player's item is in another shard, or a command has taken it along. */
-  hasElsewhere(player: number, item: number): boolean;
-  /**
-   * Fetches the goods that an event needs if its player lives in another shard. The event is then handled again. `from`
-   * is the log that sent it, or `undefined` if this log sent it to itself.
-   */
-  fetch<Args>(needed: Needed, event: EventShape<Args>, args: Args, from: number | undefined): boolean;
-  /** Returns how much a visiting player has in their home shard, while this shard decides their command. */
-  atHome(player: number): { readonly gold: number; readonly items: number };
-}
 
 const number = integer(0, Number.MAX_SAFE_INTEGER);
 /** Accepts any name that a studio has given its items. */
@@ -165,6 +127,10 @@ export class Ledger {
   item(id: number): HeldItem | undefined {
     const row = this.#items.get(id);
     return row === undefined ? undefined : itemView(row, this.rows);
+  }
+
+  allItems(): Iterable<HeldItem> {
+    return this.#items;
   }
 
   /** Returns the moves that aren't in the audit log yet. */
@@ -358,8 +324,12 @@ export class Ledger {
     return parts;
   }
 
-  static *load(reader: ByteReader): Loading<Ledger> {
-    const ledger = new Ledger();
+  static load(reader: ByteReader): Loading<Ledger> {
+    return Ledger.loadInto(new Ledger(), reader);
+  }
+
+  /** `ledger` must be empty. */
+  protected static *loadInto<Loaded extends Ledger>(ledger: Loaded, reader: ByteReader): Loading<Loaded> {
     const kinds: string[] = [];
     ledger.#totals.load(reader);
     yield* ledger.#inWork.load(reader);
@@ -403,7 +373,7 @@ export class Ledger {
     if (amount === 0) return;
     this.#add(from, -amount);
     this.#add(to, amount);
-    this.#book({ from: from.player, to: to.player, isLocked, gold: amount });
+    this.book({ from: from.player, to: to.player, isLocked, gold: amount });
   }
 
   #add(account: Account, amount: number): void {
@@ -421,7 +391,7 @@ export class Ledger {
     const { owner, kind, lockedIn } = this.#known(id);
     invariant(lockedIn === 0, 'what stands in an offer is not consumed');
     this.#items.delete(id);
-    this.#book({ from: owner, to: 0, isLocked, item: id, kind });
+    this.book({ from: owner, to: 0, isLocked, item: id, kind });
     this.#totals.update({ itemsConsumed: this.#totals.get().itemsConsumed + 1 });
   }
 
@@ -433,10 +403,10 @@ export class Ledger {
   }
 
   #note({ id, kind, owner, lockedIn }: HeldItem, from: number): void {
-    this.#book({ from, to: owner, isLocked: lockedIn !== 0, item: id, kind });
+    this.book({ from, to: owner, isLocked: lockedIn !== 0, item: id, kind });
   }
 
-  #book(move: Move): void {
+  protected book(move: Move): void {
     this.undoLog.begin(this.#movesUndo, this.#moves.length, undefined);
     this.#moves.push(move);
     this.undoLog.end();

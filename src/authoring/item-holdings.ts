@@ -1,0 +1,263 @@
+// The methods of `holdings.with()`: those of `holdings`, with stacks, item properties and equipment.
+//
+// `holdings.ts` hands them to rules. Each method checks everything before it changes anything.
+import { InvalidInputError } from '../base/errors.ts';
+import { type StackCounts, stackCounts, stackList, type Stacks } from '../wire/goods.ts';
+import type { Props } from '../wire/item-catalogue.ts';
+import type { HeldTable } from '../world/held-rows.ts';
+import type { BagRefusal, GiveRefusal, ItemLedger } from '../world/ledger/item-ledger.ts';
+import type { CallUnderWay } from './capability.ts';
+import { noteStacks } from './held-record.ts';
+import { type HeldItem, type Holdings, LedgerHoldings, type Stake, wholeStake } from './ledger-holdings.ts';
+
+/** Names gold, items and stacks. A method handles all of them or none. */
+export interface ItemStake extends Stake {
+  /** Amounts by kind, such as `{ flask: 2, gems: 30 }`. A list of `{ kind, count }` works too. Name up to 16 kinds. */
+  readonly stacks?: StackCounts | Stacks | undefined;
+}
+
+/** A numbered item with its properties. */
+export interface ItemWithProps<P = Props> extends HeldItem {
+  /** The item's properties. */
+  readonly props: P;
+}
+
+/** A numbered item as its owner holds it. */
+export interface OwnedItem<P = Props, Slot extends string = string> extends ItemWithProps<P> {
+  /** The slot in which the item is equipped, or `null`. */
+  readonly slot: Slot | null;
+  /** Whether the item is set aside. */
+  readonly locked: boolean;
+}
+
+type If<S, Field extends string, Reason> = Field extends keyof S ? Reason : never;
+type Short<S> =
+  | 'not-open'
+  | If<S, 'gold', 'not-enough-gold'>
+  | If<S, 'items', 'not-yours' | 'item-locked'>
+  | If<S, 'stacks', 'unknown-kind' | 'not-enough-items'>;
+type Full<S> = If<S, 'gold', 'too-much-gold'> | If<S, 'items' | 'stacks', 'too-many-items' | 'bag-full'>;
+type Unchanged = Pick<Holdings, 'has' | 'restriction' | 'pay' | 'useUp' | 'spend' | 'earn'>;
+
+/**
+ * The methods by which a rule reads and changes players' goods in a world with a catalogue. They refuse as those of
+ * `Holdings` do. Queries can use only `of`, `has`, `kindsOf`, `kind`, `item` and `equipped`.
+ */
+export interface ItemHoldings<P = Props, Slot extends string = string> extends Unchanged {
+  /** Returns the goods that a player can spend, with equipped items, or `undefined` if the player has no holdings. */
+  of(
+    player: number,
+  ): { readonly gold: number; readonly items: readonly OwnedItem<P, Slot>[]; readonly stacks: StackCounts } | undefined;
+  /** Returns each of these item IDs with its kind and properties. */
+  kindsOf(items: readonly number[]): readonly ItemWithProps<P>[];
+  /** Returns whether a kind has numbered items or stacks, or `undefined` if the catalogue lacks it. */
+  kind(name: string): 'item' | 'stack' | undefined;
+  /** Returns one of a player's items, or `undefined` if it isn't theirs. */
+  item(player: number, item: number): OwnedItem<P, Slot> | undefined;
+  /** Returns the items that a player wears, by slot. */
+  equipped(player: number): { readonly [Name in Slot]?: ItemWithProps<P> };
+  /** Creates items, a stack or a currency for a player. `count` is 1 by default. Only numbered items have `props`. */
+  give(
+    player: number,
+    kind: string,
+    options?: { readonly count?: number; readonly props?: Partial<P> | null | undefined },
+  ): 'not-open' | 'unknown-kind' | 'bag-full' | 'too-many-items' | undefined;
+  /** Creates one numbered item and returns its ID. Throws if `give` would refuse, so call `room` first. */
+  make(player: number, kind: string, props?: Partial<P>): number;
+  /** Takes goods from a player and removes them from the world. It takes equipped items too. */
+  take<const S extends ItemStake>(player: number, stake: S): Short<S> | undefined;
+  /** Puts an item into the slot of its kind. The item that was there goes back to the bag. */
+  equip(player: number, item: number): 'not-open' | 'not-yours' | 'item-locked' | 'not-equippable' | undefined;
+  /** Puts an equipped item back into the bag. */
+  unequip(player: number, item: number): 'not-open' | 'not-yours' | 'not-equipped' | 'bag-full' | undefined;
+  /** Changes some properties of an item. Throws for a value that the property doesn't allow. */
+  setProps(item: number, changes: Partial<P>): 'no-such-item' | 'item-locked' | undefined;
+  /** Sets goods aside. The player still owns them, but can't spend them. */
+  hold<const S extends ItemStake>(player: number, stake: S): Short<S> | If<S, 'items', 'item-equipped'> | undefined;
+  /** Makes goods that were set aside spendable again. Throws if they weren't set aside. */
+  free(player: number, stake: ItemStake): void;
+  /** Gives goods that were set aside to another player. Throws if they weren't set aside. */
+  pass<const S extends ItemStake>(from: number, to: number, stake: S): 'no-such-player' | Full<S> | undefined;
+  /** Returns why a player can't take this much more, or `undefined` if they can. `items` is a count. */
+  room(player: number, more: MoreGoods): 'not-open' | BagRefusal | undefined;
+  /** Fetches a player's goods from another shard, as `bring` of `Holdings` does. */
+  bring(player: number, stake: ItemStake, event: string, value: object): boolean;
+}
+
+type MoreGoods = Pick<ItemStake, 'gold' | 'stacks'> & { readonly items?: number };
+type Reading = Pick<ItemHoldings, 'of' | 'has' | 'kindsOf' | 'kind' | 'item' | 'equipped'>;
+
+/** Returns the methods that only read. */
+export function readItems(ledger: ItemLedger): Reading {
+  const { rows } = ledger;
+  const item: Reading['item'] = (player, id) => {
+    const row = rows.item(id);
+    if (row?.owner !== player) return undefined;
+    const slot = ledger.equipment.slotOf(id) ?? null;
+    return { id, kind: row.kind, props: ledger.propsOf(id), slot, locked: row.lockedIn !== 0 };
+  };
+  return {
+    item,
+    of(player) {
+      const balance = rows.balance(player);
+      if (balance === undefined) return undefined;
+      const items = rows.itemsOf(player).flatMap(({ id, lockedIn }) => (lockedIn === 0 ? (item(player, id) ?? []) : []));
+      return { gold: balance.gold, items, stacks: stackCounts(ledger.stacks.of(player).filter(({ count }) => count > 0)) };
+    },
+    has: (player) => rows.balance(player) !== undefined,
+    kindsOf: (items) => ledger.described(items),
+    kind: (name) => (ledger.catalogue.isStack(name) ? 'stack' : ledger.catalogue.has(name) ? 'item' : undefined),
+    equipped: (player) => ledger.equipped(player),
+  };
+}
+
+/** Returns all methods. Rules may take them out of the object, so none uses `this`. */
+export function changeItems(ledger: ItemLedger, call: CallUnderWay, held: HeldTable | undefined): ItemHoldings {
+  const plain = new LedgerHoldings(ledger, call, held);
+  const tools = { ledger, call, held, plain };
+  return {
+    ...readItems(ledger),
+    ...creating(tools),
+    ...wearing(tools),
+    ...settingAside(tools),
+    restriction: (player) => plain.restriction(player),
+    pay: (from, to, gold) => plain.pay(from, to, gold),
+    useUp: (player, items) => plain.useUp(player, items),
+    spend: (player, gold) => plain.spend(player, gold),
+    earn: (player, gold) => plain.earn(player, gold),
+    bring(player, { stacks, ...stake }, event, value) {
+      const needed = { player, ...stake, stacks: stackList(stacks) };
+      return ledger.others?.fetch(needed, call.event(event), value, undefined) === true;
+    },
+  } as ItemHoldings;
+}
+
+interface Tools {
+  readonly ledger: ItemLedger;
+  readonly call: CallUnderWay;
+  readonly held: HeldTable | undefined;
+  /** It handles the gold and the numbered items of a stake. */
+  readonly plain: LedgerHoldings;
+}
+
+function creating({ ledger, call }: Tools) {
+  const room: ItemHoldings['room'] = (player, more) => {
+    const holder = ledger.holder(player);
+    return holder === undefined ? 'not-open' : ledger.bagRefusal(holder, { ...more, stacks: stackList(more.stacks) });
+  };
+  const make: ItemHoldings['make'] = (player, kind, props) => {
+    const [holder, refusal] = [ledger.holder(player), room(player, { items: 1 })];
+    if (holder !== undefined && refusal === undefined) return ledger.mintItem(kind, holder, props).id;
+    throw new InvalidInputError(`player ${player} can't take an item (${refusal}): ask holdings.room() first`);
+  };
+  return {
+    room,
+    make,
+    give(player: number, kind: string, { count = 1, props }: Parameters<ItemHoldings['give']>[2] = {}) {
+      const stacks = stackList([{ kind, count }]);
+      if (!ledger.catalogue.has(kind)) return call.refuse('holdings.give', 'unknown-kind');
+      const isStack = ledger.catalogue.isStack(kind);
+      if (isStack && Object.keys(props ?? {}).length > 0) {
+        throw new InvalidInputError(`"${kind}" stacks, so it has no properties: leave props out`);
+      }
+      const refusal = room(player, isStack ? { stacks } : { items: count });
+      if (refusal !== undefined) return call.refuse('holdings.give', refusal);
+      if (isStack) ledger.stacks.mint(player, stacks);
+      else for (let made = 0; made < count; made++) make(player, kind, props ?? {});
+      return undefined;
+    },
+    take(player: number, given: ItemStake) {
+      const [holder, stake] = [ledger.holder(player), fullStake(given)];
+      if (holder === undefined) return call.refuse('holdings.take', 'not-open');
+      const refusal = ledger.takeRefusal(holder, stake);
+      if (refusal !== undefined) return call.refuse('holdings.take', refusal);
+      if (stake.gold + stake.items.length + stake.stacks.length > 0) call.takesFrom(player, 'otherwise');
+      ledger.move(holder.gold, ledger.mint, stake.gold);
+      for (const id of stake.items) ledger.burn(id);
+      ledger.stacks.burn(player, stake.stacks);
+      return undefined;
+    },
+  };
+}
+
+function wearing({ ledger, call }: Tools): Pick<ItemHoldings, 'equip' | 'unequip' | 'setProps'> {
+  return {
+    equip(player, item) {
+      const holder = ledger.holder(player);
+      if (holder === undefined) return call.refuse('holdings.equip', 'not-open');
+      const refusal = ledger.takeRefusal(holder, { gold: 0, items: [item] });
+      if (refusal !== undefined) return call.refuse('holdings.equip', refusal === 'item-locked' ? refusal : 'not-yours');
+      const slot = ledger.catalogue.slotOf(ledger.rows.item(item)?.kind ?? '');
+      if (slot === undefined) return call.refuse('holdings.equip', 'not-equippable');
+      ledger.equipment.putOn({ item, player, slot });
+      return undefined;
+    },
+    unequip(player, item) {
+      const holder = ledger.holder(player);
+      if (holder === undefined) return call.refuse('holdings.unequip', 'not-open');
+      if (ledger.rows.item(item)?.owner !== player) return call.refuse('holdings.unequip', 'not-yours');
+      if (ledger.equipment.slotOf(item) === undefined) return call.refuse('holdings.unequip', 'not-equipped');
+      if (ledger.bagRefusal(holder, { items: 1 }) === 'bag-full') return call.refuse('holdings.unequip', 'bag-full');
+      ledger.equipment.takeOff(item);
+      return undefined;
+    },
+    setProps(item, changes) {
+      const row = ledger.rows.item(item);
+      if (row === undefined) return call.refuse('holdings.setProps', 'no-such-item');
+      if (row.lockedIn !== 0) return call.refuse('holdings.setProps', 'item-locked');
+      ledger.setProps(item, changes);
+      return undefined;
+    },
+  };
+}
+
+function settingAside({ ledger, call, held, plain }: Tools) {
+  const free = (player: number, given: ItemStake): void => {
+    const stake = lockedStake(ledger, player, given);
+    plain.free(player, stake);
+    ledger.stacks.unlock(player, stake.stacks);
+    noteStacks({ ledger, held }, player, stake.stacks, -1);
+  };
+  return {
+    free,
+    hold(player: number, given: ItemStake): GiveRefusal | 'not-open' | undefined {
+      const [holder, stake] = [ledger.holder(player), fullStake(given)];
+      const refusal = holder === undefined ? 'not-open' : ledger.giveRefusal(holder, stake);
+      if (refusal !== undefined) return call.refuse('holdings.hold', refusal);
+      plain.hold(player, stake);
+      if (stake.stacks.length > 0) call.takesFrom(player, 'given');
+      ledger.stacks.lock(player, stake.stacks);
+      noteStacks({ ledger, held }, player, stake.stacks, 1);
+      return undefined;
+    },
+    pass(from: number, to: number, given: ItemStake) {
+      if (from === to) return void free(from, given);
+      const [taker, stake] = [ledger.holder(to), lockedStake(ledger, from, given)];
+      const refusal = taker && ledger.bagRefusal(taker, { ...stake, items: stake.items.length });
+      const refused = refusal === undefined ? plain.pass(from, to, stake) : call.refuse('holdings.pass', refusal);
+      if (refused !== undefined) return refused;
+      if (stake.stacks.length > 0) call.takesFrom(from, 'otherwise');
+      ledger.stacks.pass(from, to, stake.stacks);
+      noteStacks({ ledger, held }, from, stake.stacks, -1);
+      return undefined;
+    },
+  };
+}
+
+type FullStake = Required<Stake> & { readonly stacks: Stacks };
+
+function fullStake(stake: ItemStake): FullStake {
+  const { gold, items } = stake;
+  return { ...wholeStake({ gold: gold ?? 0, items: items ?? [] }), stacks: stackList(stake.stacks) };
+}
+
+/** Throws for stacks that were never set aside. */
+function lockedStake(ledger: ItemLedger, player: number, given: ItemStake): FullStake {
+  const stake = fullStake(given);
+  for (const { kind, count } of stake.stacks) {
+    const locked = ledger.stacks.locked(player, kind);
+    if (locked >= count) continue;
+    throw new InvalidInputError(`player ${player} has ${locked} of "${kind}" set aside, and not ${count}: hold() it first`);
+  }
+  return stake;
+}

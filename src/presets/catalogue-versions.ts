@@ -1,0 +1,25 @@
+// Lists the versions of stock features that only a world with a catalogue of items has.
+//
+// `worldFeatures` puts each in place of the stock feature of its name. Other worlds keep their versions and bytes.
+import { itemHoldingsFeature } from '../system/item-holdings.ts';
+import type { Catalogue } from '../wire/item-catalogue.ts';
+import type { Feature } from '../world/feature.ts';
+
+/** A log finds a stock feature by name and version alone. So the catalogue may change its descriptions, and nothing else. */
+const VERSIONS: readonly ((catalogue?: Catalogue) => Feature)[] = [
+  // The ledger comes first.
+  itemHoldingsFeature,
+];
+
+const made = new WeakMap<Catalogue, readonly Feature[]>();
+
+/** These serve replays, in which no description matters. */
+export const catalogueVersions: readonly Feature[] = VERSIONS.map((version) => version());
+
+/** Returns the stock features as a world with this catalogue has them. */
+export function withCatalogue(stock: readonly Feature[], catalogue: Catalogue | undefined): readonly Feature[] {
+  if (catalogue === undefined) return stock;
+  const versions = made.get(catalogue) ?? VERSIONS.map((version) => version(catalogue));
+  made.set(catalogue, versions);
+  return stock.map((feature) => versions.find(({ name }) => name === feature.name) ?? feature);
+}

@@ -1,0 +1,71 @@
+// Version 4 of `holdings`, for worlds with a catalogue. Its answers also show stacks, properties and slots.
+//
+// `presets/catalogue-versions.ts` puts it in place of version 3, whose rules it shares. It loads that version's state.
+import { type Decision, done, rejected } from '../base/errors.ts';
+import { GOLD_MAX, HELD_ITEMS_MAX } from '../wire/calls.ts';
+import { itemShapes, type ItemsView, NO_STACKS, STACK_KINDS_MAX } from '../wire/goods.ts';
+import type { Catalogue } from '../wire/item-catalogue.ts';
+import type { CountedQuery } from '../world/counting.ts';
+import { command, type Feature, query, travelling } from '../world/feature.ts';
+import { vouched } from '../world/idle-promise.ts';
+import { ItemLedger } from '../world/ledger/item-ledger.ts';
+import { type Ledger, wireKind } from '../world/ledger/ledger.ts';
+import { applyOpen, holdings } from './holdings.ts';
+
+/** The catalogue only describes the answers. The rules read the one that the ledger has recorded. */
+export function itemHoldingsFeature(catalogue?: Catalogue): Feature {
+  const shapes = itemShapes(catalogue);
+  const open = command('player', shapes.open, (ledger: ItemLedger, _none, context) => {
+    const opened = applyOpen(ledger, null, context);
+    return opened.kind === 'done' ? done(viewOf(ledger, context.player)) : opened;
+  });
+  const audit: CountedQuery<ItemLedger> = {
+    ...query('operator', shapes.audit, (ledger: ItemLedger) => done(ledger.audit())),
+    count: (ledger) => ledger.count(),
+  };
+  const mine = query('player', shapes.mine, (ledger: ItemLedger, _none, { player }) => readOf(ledger, player));
+  return vouched<Feature<ItemLedger>>({
+    ...(holdings as Feature<ItemLedger>),
+    version: 4,
+    migrate: { [holdings.version]: (plain: Ledger) => ItemLedger.from(plain) },
+    commands: { open: travelling(() => ({ isFirst: true }), open) },
+    queries: {
+      mine: { ...mine, isAtHome: true },
+      of: query('operator', shapes.of, (ledger: ItemLedger, { player }) => readOf(ledger, player)),
+      audit,
+    },
+    create: () => new ItemLedger(),
+    load: (reader) => ItemLedger.load(reader),
+    facts: (ledger) => ledger.takeFacts(),
+  }) as Feature;
+}
+
+function readOf(ledger: ItemLedger, player: number): Decision<ItemsView, 'not-open'> {
+  return ledger.rows.balance(player) === undefined ? rejected('not-open') : done(viewOf(ledger, player));
+}
+
+/** Goods that are locked in other shards count as locked. Those are accepted even above the limits. */
+function viewOf(ledger: ItemLedger, player: number): ItemsView {
+  const { rows, catalogue, equipment } = ledger;
+  const { gold = 0, goldLocked = 0 } = rows.balance(player) ?? {};
+  const there = ledger.others?.standing(player);
+  const here = rows.itemsOf(player).map(({ id, kind, lockedIn }) => {
+    const slot = equipment.slotOf(id) ?? null;
+    return { id, kind: wireKind(kind), locked: lockedIn !== 0, props: ledger.propsOf(id), slot };
+  });
+  const standing = (there?.items ?? []).map(({ id, kind, packed = '' }) => {
+    return { id, kind, locked: true, props: catalogue.unpack(packed), slot: null };
+  });
+  const stacks = new Map(ledger.stacks.of(player).map(({ kind, count, locked }) => [kind, { kind, count, locked }]));
+  for (const { kind, count } of there?.stacks ?? NO_STACKS) {
+    const known = stacks.get(kind) ?? { kind, count: 0, locked: 0 };
+    stacks.set(kind, { ...known, locked: known.locked + count });
+  }
+  return {
+    gold: Math.min(gold, GOLD_MAX),
+    goldLocked: Math.min(goldLocked + (there?.gold ?? 0), GOLD_MAX),
+    items: [...here, ...standing].slice(0, HELD_ITEMS_MAX),
+    stacks: [...stacks.values()].slice(0, STACK_KINDS_MAX),
+    bag: { used: ledger.placesOf(player), size: catalogue.data.bag },
+  };
+}
