@@ -87,12 +87,12 @@ type Written<K, P> =
           ? { readonly [Name in PartsThatAre<Parts, 'table'>]: Written<K, Parts[Name]> }
           : never;
 /** The members of a capability that only read. */
-type Looking = 'of' | 'has' | 'kindsOf' | 'rows' | 'kind' | 'item' | 'equipped' | 'described' | 'catalogue' | 'stacks';
+type Reader = 'of' | 'has' | 'kindsOf' | 'rows' | 'kind' | 'item' | 'equipped' | 'described' | 'catalogue' | 'stacks';
 type Read<P> =
   P extends Table<infer Row, infer Key, unknown, infer Found, unknown>
     ? ToRead<Row, Key, Found>
     : P extends Capability<infer Api, string>
-      ? Pick<Api, Extract<keyof Api, Looking>>
+      ? Pick<Api, Extract<keyof Api, Reader>>
       : P extends Crdt<infer View>
         ? View
         : P extends Other<string, infer Parts>
