@@ -29,7 +29,14 @@ export {
   type Feature as AuthoredFeature,
   type LooksAround,
 } from './authoring/feature.ts';
-export { type HeldItem, type Holdings, holdings, type HoldingsWith, type Stake } from './authoring/holdings.ts';
+export {
+  type HeldItem,
+  type Holdings,
+  holdings,
+  type HoldingsPart,
+  type HoldingsWith,
+  type Stake,
+} from './authoring/holdings.ts';
 export type { ItemHoldings, ItemStake, ItemWithProps, OwnedItem } from './authoring/item-holdings.ts';
 export type { CatalogueOptions, KindRow } from './authoring/read-catalogue.ts';
 export { type PlayerNames, playerNames } from './authoring/player-names.ts';

@@ -30,7 +30,8 @@ export function noteStacks(
   sign: 1 | -1,
 ): void {
   if (held === undefined) return;
-  for (const { kind, count } of stacks) addAmount(held, { player, item: STACKS + ledger.stacks.numberOf(kind) }, sign * count);
+  for (const { kind, count } of stacks)
+    addAmount(held, { player, item: STACKS + ledger.stacks.numberOf(kind) }, sign * count);
 }
 
 function addAmount(rows: HeldTable, { player, item }: Pick<HeldRow, 'player' | 'item'>, amount: number): void {
@@ -47,7 +48,9 @@ function addAmount(rows: HeldTable, { player, item }: Pick<HeldRow, 'player' | '
 /** Returns how much of the row's gold or stack its player has locked, whoever has locked it. */
 export function lockedAmount(ledger: Ledger, { player, item }: HeldRow): number {
   if (item === GOLD) return ledger.holder(player)?.goldLocked.balance ?? 0;
-  return ledger instanceof ItemLedger ? ledger.stacks.locked(player, ledger.stacks.kindNumbered(item - STACKS) ?? '') : 0;
+  return ledger instanceof ItemLedger
+    ? ledger.stacks.locked(player, ledger.stacks.kindNumbered(item - STACKS) ?? '')
+    : 0;
 }
 
 /** Frees what is still locked as the row says. Returns the amount, or 1 for an item. */

@@ -21,7 +21,8 @@ export interface HoldingsWith<P, Slot extends string>
 
 type SlotIn<Row> = Row extends { readonly slot?: infer Slot } ? Extract<Slot, string> : never;
 
-interface HoldingsPart extends Capability<Holdings, 'linearizable'> {
+/** The type of `holdings`. */
+export interface HoldingsPart extends Capability<Holdings, 'linearizable'> {
   /**
    * Returns a part like `holdings` that also has stacks, item properties, equipment and currencies. A world has one
    * catalogue, so call this once and use the result in every feature.

@@ -101,8 +101,14 @@ export function readItems(ledger: ItemLedger): Reading {
     of(player) {
       const balance = rows.balance(player);
       if (balance === undefined) return undefined;
-      const items = rows.itemsOf(player).flatMap(({ id, lockedIn }) => (lockedIn === 0 ? (item(player, id) ?? []) : []));
-      return { gold: balance.gold, items, stacks: stackCounts(ledger.stacks.of(player).filter(({ count }) => count > 0)) };
+      const items = rows
+        .itemsOf(player)
+        .flatMap(({ id, lockedIn }) => (lockedIn === 0 ? (item(player, id) ?? []) : []));
+      return {
+        gold: balance.gold,
+        items,
+        stacks: stackCounts(ledger.stacks.of(player).filter(({ count }) => count > 0)),
+      };
     },
     has: (player) => rows.balance(player) !== undefined,
     kindsOf: (items) => ledger.described(items),
@@ -186,7 +192,8 @@ function wearing({ ledger, call }: Tools): Pick<ItemHoldings, 'equip' | 'unequip
       const holder = ledger.holder(player);
       if (holder === undefined) return call.refuse('holdings.equip', 'not-open');
       const refusal = ledger.takeRefusal(holder, { gold: 0, items: [item] });
-      if (refusal !== undefined) return call.refuse('holdings.equip', refusal === 'item-locked' ? refusal : 'not-yours');
+      if (refusal !== undefined)
+        return call.refuse('holdings.equip', refusal === 'item-locked' ? refusal : 'not-yours');
       const slot = ledger.catalogue.slotOf(ledger.rows.item(item)?.kind ?? '');
       if (slot === undefined) return call.refuse('holdings.equip', 'not-equippable');
       ledger.equipment.putOn({ item, player, slot });
@@ -257,7 +264,9 @@ function lockedStake(ledger: ItemLedger, player: number, given: ItemStake): Full
   for (const { kind, count } of stake.stacks) {
     const locked = ledger.stacks.locked(player, kind);
     if (locked >= count) continue;
-    throw new InvalidInputError(`player ${player} has ${locked} of "${kind}" set aside, and not ${count}: hold() it first`);
+    throw new InvalidInputError(
+      `player ${player} has ${locked} of "${kind}" set aside, and not ${count}: hold() it first`,
+    );
   }
   return stake;
 }

@@ -178,7 +178,8 @@ export class LedgerHoldings {
     if (holder === undefined) return this.#call.refuse('holdings.useUp', 'not-open');
     const [ledger, stake] = [this.#ledger, wholeStake({ items })];
     // Equipped items can be used up too.
-    const refusal = ledger instanceof ItemLedger ? ledger.takeRefusal(holder, stake) : ledger.stakeRefusal(holder, stake);
+    const refusal =
+      ledger instanceof ItemLedger ? ledger.takeRefusal(holder, stake) : ledger.stakeRefusal(holder, stake);
     if (refusal !== undefined) return this.#call.refuse('holdings.useUp', refusal as Reason);
     if (items.length > 0) this.#call.takesFrom(player, 'otherwise');
     for (const id of items) this.#ledger.burn(id);

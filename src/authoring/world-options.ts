@@ -57,7 +57,9 @@ export function setupBy(options: unknown, own: readonly string[], catalogue?: Ca
 
 /** Returns the catalogue among the parts of the studio's features. Throws `InvalidInputError` if they have several. */
 export function catalogueIn(parts: readonly object[], hasOptions: boolean): Catalogue | undefined {
-  const [catalogue, other] = new Set(parts.flatMap((part) => ('catalogue' in part ? [part.catalogue as Catalogue] : [])));
+  const [catalogue, other] = new Set(
+    parts.flatMap((part) => ('catalogue' in part ? [part.catalogue as Catalogue] : [])),
+  );
   if (other !== undefined) {
     throw new InvalidInputError('a world has one catalogue: call holdings.with() once, and use its result everywhere');
   }
@@ -65,7 +67,11 @@ export function catalogueIn(parts: readonly object[], hasOptions: boolean): Cata
   throw new InvalidInputError('a world with holdings.with() needs options: write world({ … }, { stock: [] })');
 }
 
-function refuseUnlistedKinds(catalogue: CatalogueIndex, listed: readonly ListedFeature[], first: readonly string[]): void {
+function refuseUnlistedKinds(
+  catalogue: CatalogueIndex,
+  listed: readonly ListedFeature[],
+  first: readonly string[],
+): void {
   const unknown = first.find((kind) => !catalogue.has(kind));
   if (unknown !== undefined) {
     throw new InvalidInputError(`newPlayers.items has "${unknown}", which holdings.with() lacks: add it to kinds`);

@@ -26,7 +26,11 @@ type PropsIn<F extends Features> = { [Name in keyof F]: PropsOf<F[Name]['parts']
  * the names of the listed stock features.
  */
 export interface World<F extends Features, Stock extends string = string>
-  extends ReadonlyArray<Feature>, Offering<{ readonly [Name in keyof F]: OfferedBy<F[Name]> }>, Listing<Stock>, Catalogued<PropsIn<F>> {}
+  extends
+    ReadonlyArray<Feature>,
+    Offering<{ readonly [Name in keyof F]: OfferedBy<F[Name]> }>,
+    Listing<Stock>,
+    Catalogued<PropsIn<F>> {}
 
 /**
  * Builds a world from features, and gives each feature its name. Make the result the default export of your world file.

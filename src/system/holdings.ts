@@ -162,7 +162,8 @@ export function applyOpen(
   const { gold, items } = startingGoodsOf(partsOf(context).map(({ feature }) => feature));
   ledger.move(ledger.mint, holder.gold, gold);
   for (const kind of items) {
-    if (ledger instanceof ItemLedger && ledger.catalogue.isStack(kind)) ledger.stacks.mint(player, [{ kind, count: 1 }]);
+    if (ledger instanceof ItemLedger && ledger.catalogue.isStack(kind))
+      ledger.stacks.mint(player, [{ kind, count: 1 }]);
     else ledger.mintItem(kind, holder);
   }
   if (gold === 0 && items.length === 0 && ledger.others instanceof Shards) openAtHome(ledger.others, player, context);

@@ -15,7 +15,11 @@ export type Move = {
   readonly from: number;
   readonly to: number;
   readonly isLocked: boolean;
-} & ({ readonly gold: number } | { readonly item: number; readonly kind: string } | { readonly count: number; readonly kind: string });
+} & (
+  | { readonly gold: number }
+  | { readonly item: number; readonly kind: string }
+  | { readonly count: number; readonly kind: string }
+);
 
 /** One changed row, as a feature reports it to the archive. Its values are texts and numbers. */
 export interface Fact {

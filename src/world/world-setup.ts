@@ -69,7 +69,11 @@ const WITHOUT_RULES = vouched<Feature<SetupState>>({
   },
 });
 
-export function setupFeature(listed: readonly ListedFeature[], newPlayers?: NewPlayers, catalogue?: Catalogue): SetupFeature {
+export function setupFeature(
+  listed: readonly ListedFeature[],
+  newPlayers?: NewPlayers,
+  catalogue?: Catalogue,
+): SetupFeature {
   const setup = {
     stock: listed.map(({ name }) => name),
     ...(newPlayers === undefined ? {} : { newPlayers }),

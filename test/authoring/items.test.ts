@@ -54,8 +54,14 @@ test('a slot holds one item, an equipped item is not set aside, and a locked one
   const log = opened();
   log.ask(ANN, 'loot.give', { kind: 'axe', count: 2 });
   for (const id of [1, 2]) log.ask(ANN, 'loot.equip', { item: id });
-  assert.deepEqual([2, 1].map((id) => log.ask(ANN, 'pawn.lock', { item: id })), ['item-equipped', null]);
-  assert.deepEqual([1, 2].map((id) => log.ask(ANN, 'loot.upgrade', { item: id })), ['item-locked', null]);
+  assert.deepEqual(
+    [2, 1].map((id) => log.ask(ANN, 'pawn.lock', { item: id })),
+    ['item-equipped', null],
+  );
+  assert.deepEqual(
+    [1, 2].map((id) => log.ask(ANN, 'loot.upgrade', { item: id })),
+    ['item-locked', null],
+  );
   log.restart();
   assert.deepEqual(mine(log).items, [
     { id: 1, kind: 'axe', locked: true, props: { bonus: 0, wear: 0 }, slot: null },

@@ -63,7 +63,9 @@ export class ChangingLog {
   /** Returns the value, or the reason of a refusal. Player 0 is an operator. */
   ask(player: number, call: string, said: unknown = null): unknown {
     const [of, name = ''] = call.split('.');
-    const feature = [...this.#stockOf(this.#inForce), ...(this.#files[this.#inForce] ?? [])].find((each) => each.name === of);
+    const feature = [...this.#stockOf(this.#inForce), ...(this.#files[this.#inForce] ?? [])].find(
+      (each) => each.name === of,
+    );
     const { args: schema, value } = feature?.commands[name] ?? feature?.queries[name] ?? assert.fail(call);
     const args = encodeWith(schema, said);
     const reply = decodeReply(

@@ -121,7 +121,8 @@ function isAbout({ kind, id }: Subject, move: Move): boolean {
 
 /** Describes a move in words. */
 export function describeMove(move: Move): string {
-  const thing = 'gold' in move ? `${move.gold} gold` : 'count' in move ? `${move.count} ${move.kind}` : `${move.kind} ${move.item}`;
+  const thing =
+    'gold' in move ? `${move.gold} gold` : 'count' in move ? `${move.count} ${move.kind}` : `${move.kind} ${move.item}`;
   const { from, to, isLocked } = move;
   if (isDeparture(move)) return `${thing} of player ${from} is on its way to another shard`;
   if (from === to) return `${thing} of player ${to} ${isLocked ? 'is locked' : 'is free again'}`;

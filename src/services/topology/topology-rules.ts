@@ -204,7 +204,8 @@ function shardFaults({ groups }: Topology, features: readonly Feature[]): string
   const everywhere = features.filter(({ isEverywhere }) => isEverywhere === true).map(({ name }) => name);
   const shards = groups.filter((group) => group.features.some((name) => sharded.includes(name)));
   if (shards.length < 2) return [];
-  if (catalogueOf(features) !== undefined) return ["A world with holdings.with() can't have several shards yet: use one."];
+  if (catalogueOf(features) !== undefined)
+    return ["A world with holdings.with() can't have several shards yet: use one."];
   const [first, ...further] = shards;
   const listed = sharded.join(', ');
   return [

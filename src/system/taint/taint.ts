@@ -142,7 +142,10 @@ export class Taint {
   #concerns(moves: readonly Move[]): boolean {
     if (this.trails.size === 0) return false;
     for (const move of moves) {
-      if ('gold' in move ? (this.#accounts.get(move.from)?.tainted ?? 0) > 0 : isItem(move) && this.items.has(move.item)) return true;
+      if (
+        'gold' in move ? (this.#accounts.get(move.from)?.tainted ?? 0) > 0 : isItem(move) && this.items.has(move.item)
+      )
+        return true;
     }
     return false;
   }

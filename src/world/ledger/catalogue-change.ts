@@ -24,7 +24,10 @@ export function recordCatalogue(parts: readonly HasState[]): void {
 }
 
 /** Returns why a log with these parts can't change to the features `next`, or `undefined` if it can. */
-export function catalogueRefusal(parts: readonly HasState[], next: readonly Pick<HasState, 'feature'>[]): string | undefined {
+export function catalogueRefusal(
+  parts: readonly HasState[],
+  next: readonly Pick<HasState, 'feature'>[],
+): string | undefined {
   const ledger = parts.map(({ state }) => state).find((state) => state instanceof Ledger);
   if (ledger === undefined) return undefined;
   const catalogue = catalogueOf(next.map(({ feature }) => feature));
@@ -76,7 +79,8 @@ function slotFaults({ catalogue: before, equipment, rows }: ItemLedger, after: C
 }
 
 function propFault({ name, form, initial }: ItemProp, next: ItemProp | undefined): string | undefined {
-  if (next?.name !== name) return `the property "${name}" must keep its name and place: add new ones at the end of props`;
+  if (next?.name !== name)
+    return `the property "${name}" must keep its name and place: add new ones at the end of props`;
   if (!isWithin(form, next.form)) return `the property "${name}" must still allow all its values, with the same type`;
   if (next.initial === initial) return undefined;
   return `the property "${name}" must keep its default: write .default(${JSON.stringify(initial)})`;

@@ -28,7 +28,10 @@ export class Equipment {
 
   constructor(undoLog: UndoLog, facts: RowChanges) {
     const columns = { item: id, player: id, slot: text(1, 32) };
-    this.table = createTable({ name: 'worn', columns, key: 'item', by: ['player'], told: [], isFrozen: false }, undoLog);
+    this.table = createTable(
+      { name: 'worn', columns, key: 'item', by: ['player'], told: [], isFrozen: false },
+      undoLog,
+    );
     this.#undoLog = undoLog;
     this.#facts = facts;
   }

@@ -196,7 +196,12 @@ test('what goes from shard to shard is told as if there were one, and on its way
   shards.settle();
   const reported = (kind: 'player' | 'item', id: number): readonly unknown[] =>
     withoutShardTransfers(storyOf({ kind, id }, booked)).flatMap(({ call, moves }) =>
-      moves.map((move) => [call, move.from, move.to, 'gold' in move ? move.gold : 'item' in move ? move.item : move.count]),
+      moves.map((move) => [
+        call,
+        move.from,
+        move.to,
+        'gold' in move ? move.gold : 'item' in move ? move.item : move.count,
+      ]),
     );
   assert.deepEqual(reported('item', 3), [
     ['holdings.open', 0, 1, 3],
