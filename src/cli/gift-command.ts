@@ -3,11 +3,13 @@ import { type Command, InvalidArgumentError } from 'commander';
 import { systemClock as clock } from '../adapters/node/clock.ts';
 import { StartError } from '../adapters/node/start-error.ts';
 import { openTerminal } from '../adapters/node/terminal.ts';
+import type { Stacks } from '../wire/goods.ts';
 import { type AskOptions, EXIT_HELP, wholeNumber, withData, withJson } from './options.ts';
 
 const GOLD_MAX = 1_000_000_000;
 const DAYS_MAX = 365;
 const ITEMS_MAX = 10;
+const STACKS_MAX = 16;
 
 interface GiftOptions extends AskOptions {
   readonly to?: string;
@@ -15,6 +17,7 @@ interface GiftOptions extends AskOptions {
   readonly preview: boolean;
   readonly gold: number;
   readonly items?: readonly string[];
+  readonly stacks?: Stacks;
   readonly text: string;
   readonly days: number;
   readonly why?: string;
@@ -35,6 +38,7 @@ export function giftCommand(program: Command): void {
     .option('--preview', 'list the players by name, and send nothing', false)
     .option('--gold <n>', 'gold for each of them', wholeNumber(0, GOLD_MAX), 0)
     .option('--items <kinds>', 'new items for each of them, separated by commas', kinds)
+    .option('--stacks <counts>', 'stacks and currencies of your catalogue for each of them: gems=50,flask=3', counts)
     .option('--text <letter>', 'what they read', '')
     .option('--days <n>', 'how many days they have to take it', wholeNumber(1, DAYS_MAX), 30)
     .option('--why <reason>', 'the reason, for the audit log')
@@ -54,6 +58,7 @@ Examples:
   bluemarble gift --to "online yesterday" --gold 100 --text "Sorry for the restart." --why outage
   bluemarble gift --to answers.csv --column Nickname --preview
   bluemarble gift --to winners.csv --items crown --why "summer contest"
+  bluemarble gift --to all --stacks gems=50,flask=3 --why anniversary
   bluemarble gift
   bluemarble gift --withdraw 7 --why "wrong players"
 ${EXIT_HELP}`,
@@ -84,9 +89,20 @@ async function runGift({
   if (to === undefined && withdraw === undefined) return listGifts(options, doors);
   if (why === undefined) throw new StartError('Say why, for the audit log: --why "outage on Monday".');
   if (withdraw !== undefined) return withdrawGift(withdraw, why, options, doors);
-  if (rest.gold === 0 && items.length === 0 && rest.text === '')
-    throw new StartError('The gift is empty. Add --gold, --items or --text.');
+  if (rest.gold === 0 && items.length === 0 && rest.stacks === undefined && rest.text === '')
+    throw new StartError('The gift is empty. Add --gold, --items, --stacks or --text.');
   return sendGift({ ...rest, items, to: to ?? '', why }, options, doors);
+}
+
+function counts(text: string): Stacks {
+  const stacks = text.split(',').map((each) => {
+    const [, kind = '', count = '0'] = /^(.+)=\s*(\d+)\s*$/.exec(each) ?? [];
+    return { kind: kind.trim(), count: Number(count) };
+  });
+  const isValid = stacks.every(({ kind, count }) => kind !== '' && count >= 1 && count <= GOLD_MAX);
+  const isDistinct = new Set(stacks.map(({ kind }) => kind)).size === stacks.length;
+  if (isValid && isDistinct && stacks.length <= STACKS_MAX) return stacks;
+  throw new InvalidArgumentError(`Write 1 to ${STACKS_MAX} different kinds, each with its count: gems=50,flask=3.`);
 }
 
 /** The same kind may come twice. */

@@ -7,8 +7,8 @@
 // 3. A bid in the last minute gives everyone another minute, so that speed doesn't decide the winner.
 import {
   call,
+  type ContextOf,
   feature,
-  holdings,
   type ObjectOf,
   push,
   reject,
@@ -17,7 +17,17 @@ import {
   t,
   table,
 } from '../authoring/index.ts';
+import {
+  type CarriedGoods,
+  catalogueGoods,
+  hasStacks,
+  PLAIN_GOODS,
+  type PlainFeature,
+  type WithoutCatalogue,
+} from '../system/carried-goods.ts';
 import { GOLD_MAX, TRADE_ITEMS_MAX } from '../wire/calls.ts';
+import { NO_STACKS, stackCounts, type Stacks } from '../wire/goods.ts';
+import type { Catalogue } from '../wire/item-catalogue.ts';
 import { turnOf } from '../wire/journeys.ts';
 import type { Schema } from '../wire/schema.ts';
 import type { NeededStates } from '../world/feature.ts';
@@ -43,163 +53,212 @@ const number = { lot: t.int };
 const gold = t.int(1, GOLD_MAX);
 const kind = t.text(1, 32);
 const items = t.list(t.object({ id: t.int, kind }), TRADE_ITEMS_MAX);
+
 /** `gold` is the highest bid. Before the first bid, `bidder` is 0 and `gold` is the minimum bid. */
-export type Lot = ObjectOf<typeof lot>;
-const lot = { lot: t.int, seller: t.int, items, gold, bidder: t.int, endsAtMs: t.int };
+export type Lot = WithoutCatalogue<ShownLot>;
+type ShownLot = ObjectOf<ReturnType<typeof lotOf>>;
+/** A row has no properties, because the ledger keeps them. */
+type KeptLot = Lot & { readonly stacks?: Stacks };
+type Calls = ReturnType<typeof callsOf>;
+type Described = Pick<ContextOf<ReturnType<typeof houseOf>>['holdings'], 'kindsOf'>;
 
-const house = feature('linearizable', {
-  holdings,
-  lots: table({
-    lot: t.id,
-    seller: t.player.index,
-    gold: t.int,
-    bidder: t.int.index.default(0),
-    /** Late bids have extended the lot this many times. */
-    prolonged: t.int.default(0),
-    /** An ended lot waits until this time for its players to make room. It's 0 while bidding is open. */
-    roomUntilMs: t.int.default(0),
-    items,
-    endsAtMs: t.time,
-  }).foundBy({ kind: (lot) => [ANY, ...lot.items.map((item) => item.kind)] }),
-  outbid: push({ lot: t.int, gold: t.int }),
-  /** `winner` is 0 if nobody bid, or if the winner or the seller had no room. */
-  ended: push({ lot: t.int, winner: t.int, gold: t.int }),
-}).savedAs(1, {
-  lots: {
-    name: 'auctions',
-    archived: (lot) => archived(lot, 'open'),
-    archivedLast: (lot) => archived(lot, lot.bidder > 0 ? 'sold' : 'unsold'),
-    ordered: [],
-    manyOf: ['items'],
-    timer: { column: 'endsAtMs', of: 'lot' },
-    columns: savedItems,
-  },
-});
+function lotOf(goods: CarriedGoods) {
+  const shown = t.list(t.object({ id: t.int, kind, ...goods.props }), TRADE_ITEMS_MAX);
+  return { lot: t.int, seller: t.int, items: shown, gold, bidder: t.int, endsAtMs: t.int, ...goods.stacks };
+}
 
-const calls = house
-  .commands({
-    open: call(
-      {
-        takes: { items: t.distinct(t.int, TRADE_ITEMS_MAX), gold, forMs: t.int(LOT_MS_MIN, LOT_MS_MAX) },
-        returns: lot,
-        refuses: ['not-open', 'nothing-given', 'too-many-lots', 'house-full', 'not-yours', 'item-locked'],
-        spends: ({ items }) => ({ items }),
-      },
-      ({ holdings, lots, player, now }, { items, gold, forMs }) => {
-        if (!holdings.has(player)) return reject('not-open');
-        if (items.length === 0) return reject('nothing-given');
-        if (lots.countBy('seller', player) >= LOTS_OF_A_PLAYER_MAX) return reject('too-many-lots');
-        if (lots.count >= LOTS_MAX) return reject('house-full');
-        const refused = holdings.hold(player, { items });
-        if (refused) return reject(refused);
-        return lots.insert({ seller: player, items: holdings.kindsOf(items), gold, endsAtMs: now + forMs });
-      },
-    ),
-    /** Places a bid, and frees the gold of the previous one. */
-    bid: call(
-      {
-        takes: { lot: t.int, gold },
-        returns: lot,
-        refuses: [
-          'not-open',
-          'no-such-lot',
-          'your-own',
-          'too-low',
-          'too-many-lots',
-          'not-enough-gold',
-          'too-many-items',
-        ],
-        spends: ({ gold }) => ({ gold, isAtMost: true }),
-      },
-      ({ holdings, lots, player, now, tell }, { lot: number, gold }) => {
-        const lot = lots.get(number);
-        if (!holdings.has(player)) return reject('not-open');
-        if (!lot || lot.endsAtMs <= now || lot.roomUntilMs > 0) return reject('no-such-lot');
-        const { bidder, endsAtMs, prolonged } = lot;
-        if (lot.seller === player) return reject('your-own');
-        if (gold < lot.gold || (gold === lot.gold && bidder > 0)) return reject('too-low', `${lot.gold}`);
-        if (bidder !== player && lots.countBy('bidder', player) >= LOTS_OF_A_PLAYER_MAX) return reject('too-many-lots');
-        if (bidder > 0) holdings.free(bidder, { gold: lot.gold });
-        const refused = holdings.hold(player, { gold });
-        if (refused) return reject(refused);
-        if (holdings.room(player, { items: lot.items.length })) return reject('too-many-items');
-        if (bidder > 0 && bidder !== player) tell(bidder, 'outbid', { lot: number, gold });
-        const isLate = endsAtMs - now < EXTENSION_MS && prolonged < PROLONGED_MAX;
-        return lots.update(number, {
-          bidder: player,
-          gold,
-          ...(isLate && { prolonged: prolonged + 1, endsAtMs: now + EXTENSION_MS }),
-        });
-      },
-    ),
-    cancel: call(
-      { takes: number, refuses: ['no-such-lot', 'not-yours', 'has-bids'], spends: () => ({}) },
-      ({ holdings, lots, player }, { lot: number }) => {
-        const lot = lots.get(number);
-        if (!lot) return reject('no-such-lot');
-        if (lot.seller !== player) return reject('not-yours');
-        if (lot.bidder > 0) return reject('has-bids');
-        holdings.free(player, { items: idsOf(lot.items) });
-        lots.delete(number);
-      },
-    ),
-  })
-  .queries({
-    /** Lists lots with an item of this kind, or all lots, oldest first. `after` is the previous page's last lot. */
-    search: call(
-      { takes: { kind: kind.optional, after: t.int }, returns: t.list(t.object(lot), LOTS_PER_PAGE) },
-      ({ lots }, { kind, after }) =>
-        lots.by('kind', kind ?? ANY, { from: ({ lot }) => turnOf(lot) > turnOf(after), max: LOTS_PER_PAGE }),
-    ),
-    lot: call(
-      { takes: number, returns: lot, refuses: ['no-such-lot'] },
-      ({ lots }, { lot: number }) => lots.get(number) ?? reject('no-such-lot'),
-    ),
-    /** Returns the lots that the player sells, then those where they have the highest bid. */
-    mine: call({ returns: t.list(t.object(lot), 2 * LOTS_OF_A_PLAYER_MAX) }, ({ lots, player }) => [
-      ...lots.by('seller', player),
-      ...lots.by('bidder', player),
-    ]),
-  })
-  .at('lots.endsAtMs', ({ holdings, lots, now, tell }, { lot, seller, bidder, gold, items, roomUntilMs }) => {
-    const isFull =
-      bidder > 0 && (holdings.room(bidder, { items: items.length }) ?? holdings.room(seller, { gold })) !== undefined;
-    if (isFull && (roomUntilMs === 0 || now < roomUntilMs)) {
-      lots.update(lot, { roomUntilMs: roomUntilMs || now + ROOM_MS_MAX, endsAtMs: now + RETRY_END_MS });
-      return;
-    }
-    const winner = isFull ? 0 : bidder;
-    if (winner > 0) {
-      holdings.pass(winner, seller, { gold });
-      holdings.pass(seller, winner, { items: idsOf(items) });
-    } else {
-      if (bidder > 0) holdings.free(bidder, { gold });
-      holdings.free(seller, { items: idsOf(items) });
-      lots.update(lot, { bidder: 0 });
-    }
-    lots.delete(lot);
-    for (const each of bidder > 0 ? [seller, bidder] : [seller])
-      tell(each, 'ended', { lot, winner, gold: winner > 0 ? gold : 0 });
+function houseOf(goods: CarriedGoods) {
+  return feature('linearizable', {
+    holdings: goods.holdings,
+    lots: table({
+      lot: t.id,
+      seller: t.player.index,
+      gold: t.int,
+      bidder: t.int.index.default(0),
+      /** Late bids have extended the lot this many times. */
+      prolonged: t.int.default(0),
+      /** An ended lot waits until this time for its players to make room. It's 0 while bidding is open. */
+      roomUntilMs: t.int.default(0),
+      items,
+      endsAtMs: t.time,
+      ...goods.stacks,
+    }).foundBy({ kind: ({ items, stacks = NO_STACKS }) => [ANY, ...[...items, ...stacks].map((each) => each.kind)] }),
+    outbid: push({ lot: t.int, gold: t.int }),
+    /** `winner` is 0 if nobody bid, or if the winner or the seller had no room. */
+    ended: push({ lot: t.int, winner: t.int, gold: t.int }),
+  }).savedAs(goods.version, {
+    lots: {
+      name: 'auctions',
+      archived: (lot) => archived(lot, 'open'),
+      archivedLast: (lot) => archived(lot, lot.bidder > 0 ? 'sold' : 'unsold'),
+      ordered: [],
+      manyOf: ['items', ...(goods.hasCatalogue ? ['stacks'] : [])],
+      timer: { column: 'endsAtMs', of: 'lot' },
+      columns: savedItems,
+    },
   });
+}
 
-export const auctions: StockFeature<typeof calls> = {
-  ...stockFeature('auctions', calls),
-  stockTraits: {
-    heldGoods: goodsInRows({
-      table: 'auctions',
-      goods: ['the goods of 1 lot', 'the goods of # lots'],
-      advice: 'Run `bluemarble close auctions.open --why closing`, and wait until the lots have ended',
-    }),
-    personal: { tables: { auctions: { marks: { seller: PLAYER_MARK, bidder: PLAYER_MARK } } } },
-  },
-};
+// oxlint-disable-next-line eslint/max-lines-per-function -- a feature is one expression
+function callsOf(goods: CarriedGoods) {
+  const lot = lotOf(goods);
+  const show = (holdings: Described, kept: KeptLot): ShownLot =>
+    (goods.hasCatalogue ? { ...kept, items: holdings.kindsOf(idsOf(kept.items)) } : kept) as ShownLot;
+  return houseOf(goods)
+    .commands({
+      open: call(
+        {
+          takes: {
+            items: t.distinct(t.int, TRADE_ITEMS_MAX),
+            gold,
+            forMs: t.int(LOT_MS_MIN, LOT_MS_MAX),
+            ...goods.stacks,
+          },
+          returns: lot,
+          refuses: [
+            'not-open',
+            'nothing-given',
+            'too-many-lots',
+            'house-full',
+            'not-yours',
+            'item-locked',
+            ...goods.giveRefusals,
+          ],
+          spends: ({ items, stacks }) => ({ items, stacks }),
+        },
+        ({ holdings, lots, player, now }, { items, stacks, gold, forMs }) => {
+          if (!holdings.has(player)) return reject('not-open');
+          if (items.length === 0 && !hasStacks({ stacks })) return reject('nothing-given');
+          if (lots.countBy('seller', player) >= LOTS_OF_A_PLAYER_MAX) return reject('too-many-lots');
+          if (lots.count >= LOTS_MAX) return reject('house-full');
+          const refused = holdings.hold(player, { items, stacks });
+          if (refused) return reject(refused);
+          const kinds = holdings.kindsOf(items).map(({ id, kind }) => ({ id, kind }));
+          return show(holdings, lots.insert({ seller: player, items: kinds, stacks, gold, endsAtMs: now + forMs }));
+        },
+      ),
+      /** Places a bid, and frees the gold of the previous one. */
+      bid: call(
+        {
+          takes: { lot: t.int, gold },
+          returns: lot,
+          refuses: [
+            'not-open',
+            'no-such-lot',
+            'your-own',
+            'too-low',
+            'too-many-lots',
+            'not-enough-gold',
+            'too-many-items',
+            ...goods.bagRefusals,
+          ],
+          spends: ({ gold }) => ({ gold, isAtMost: true }),
+        },
+        ({ holdings, lots, player, now, tell }, { lot: number, gold }) => {
+          const lot = lots.get(number);
+          if (!holdings.has(player)) return reject('not-open');
+          if (!lot || lot.endsAtMs <= now || lot.roomUntilMs > 0) return reject('no-such-lot');
+          const { bidder, endsAtMs, prolonged } = lot;
+          if (lot.seller === player) return reject('your-own');
+          if (gold < lot.gold || (gold === lot.gold && bidder > 0)) return reject('too-low', `${lot.gold}`);
+          if (bidder !== player && lots.countBy('bidder', player) >= LOTS_OF_A_PLAYER_MAX)
+            return reject('too-many-lots');
+          if (bidder > 0) holdings.free(bidder, { gold: lot.gold });
+          const refused = holdings.hold(player, { gold });
+          if (refused) return reject(refused);
+          const full = holdings.room(player, { items: lot.items.length, stacks: lot.stacks });
+          if (full) return reject(full === 'bag-full' ? full : 'too-many-items');
+          if (bidder > 0 && bidder !== player) tell(bidder, 'outbid', { lot: number, gold });
+          const isLate = endsAtMs - now < EXTENSION_MS && prolonged < PROLONGED_MAX;
+          const raised = lots.update(number, {
+            bidder: player,
+            gold,
+            ...(isLate && { prolonged: prolonged + 1, endsAtMs: now + EXTENSION_MS }),
+          });
+          return show(holdings, raised);
+        },
+      ),
+      cancel: call(
+        { takes: number, refuses: ['no-such-lot', 'not-yours', 'has-bids'], spends: () => ({}) },
+        ({ holdings, lots, player }, { lot: number }) => {
+          const lot = lots.get(number);
+          if (!lot) return reject('no-such-lot');
+          if (lot.seller !== player) return reject('not-yours');
+          if (lot.bidder > 0) return reject('has-bids');
+          holdings.free(player, { items: idsOf(lot.items), stacks: lot.stacks });
+          lots.delete(number);
+        },
+      ),
+    })
+    .queries({
+      /** Lists lots with an item or a stack of this kind, or all lots, oldest first. `after` is the previous page's last lot. */
+      search: call(
+        { takes: { kind: kind.optional, after: t.int }, returns: t.list(t.object(lot), LOTS_PER_PAGE) },
+        ({ holdings, lots }, { kind, after }) =>
+          lots
+            .by('kind', kind ?? ANY, { from: ({ lot }) => turnOf(lot) > turnOf(after), max: LOTS_PER_PAGE })
+            .map((each) => show(holdings, each)),
+      ),
+      lot: call({ takes: number, returns: lot, refuses: ['no-such-lot'] }, ({ holdings, lots }, { lot: number }) => {
+        const found = lots.get(number);
+        return found ? show(holdings, found) : reject('no-such-lot');
+      }),
+      /** Returns the lots that the player sells, then those where they have the highest bid. */
+      mine: call({ returns: t.list(t.object(lot), 2 * LOTS_OF_A_PLAYER_MAX) }, ({ holdings, lots, player }) =>
+        [...lots.by('seller', player), ...lots.by('bidder', player)].map((each) => show(holdings, each)),
+      ),
+    })
+    .at('lots.endsAtMs', ({ holdings, lots, now, tell }, { lot, seller, bidder, gold, items, stacks, roomUntilMs }) => {
+      const isFull =
+        bidder > 0 &&
+        (holdings.room(bidder, { items: items.length, stacks }) ?? holdings.room(seller, { gold })) !== undefined;
+      if (isFull && (roomUntilMs === 0 || now < roomUntilMs)) {
+        lots.update(lot, { roomUntilMs: roomUntilMs || now + ROOM_MS_MAX, endsAtMs: now + RETRY_END_MS });
+        return;
+      }
+      const winner = isFull ? 0 : bidder;
+      if (winner > 0) {
+        holdings.pass(winner, seller, { gold });
+        holdings.pass(seller, winner, { items: idsOf(items), stacks });
+      } else {
+        if (bidder > 0) holdings.free(bidder, { gold });
+        holdings.free(seller, { items: idsOf(items), stacks });
+        lots.update(lot, { bidder: 0 });
+      }
+      lots.delete(lot);
+      for (const each of bidder > 0 ? [seller, bidder] : [seller])
+        tell(each, 'ended', { lot, winner, gold: winner > 0 ? gold : 0 });
+    });
+}
+
+export const auctions = auctionsOf(PLAIN_GOODS) as unknown as PlainFeature<Calls>;
+
+/** Returns the version for worlds with a catalogue. Its lots also carry stacks, and show properties. */
+export function catalogueAuctions(catalogue?: Catalogue): StockFeature<Calls> {
+  return auctionsOf(catalogueGoods(catalogue));
+}
+
+function auctionsOf(goods: CarriedGoods): StockFeature<Calls> {
+  return {
+    ...stockFeature('auctions', callsOf(goods)),
+    stockTraits: {
+      heldGoods: goodsInRows({
+        table: 'auctions',
+        goods: ['the goods of 1 lot', 'the goods of # lots'],
+        advice: 'Run `bluemarble close auctions.open --why closing`, and wait until the lots have ended',
+      }),
+      personal: { tables: { auctions: { marks: { seller: PLAYER_MARK, bidder: PLAYER_MARK } } } },
+    },
+  };
+}
 
 /** Returns the lot's row for the archive. If the lot is sold, the highest bid is its price. */
 function archived(
-  { seller, items, gold, bidder }: Omit<Lot, 'endsAtMs'>,
+  { seller, items, stacks = NO_STACKS, gold, bidder }: Omit<KeptLot, 'endsAtMs'>,
   state: string,
 ): Readonly<Record<string, number | string>> {
-  return { seller, items: idsOf(items).join(' '), gold, bidder, state };
+  const row = { seller, items: idsOf(items).join(' '), gold, bidder, state };
+  return stacks.length === 0 ? row : { ...row, stacks: JSON.stringify(stackCounts(stacks)) };
 }
 
 function idsOf(items: Lot['items']): readonly number[] {

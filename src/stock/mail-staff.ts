@@ -4,41 +4,61 @@
 // them. Players can't write to themselves, so a letter with the same sender and recipient is from the studio. Its goods
 // belong to the player from the start. Unclaimed goods unlock after 30 days, so nothing is lost.
 import { actingFeature, call, feature, reject, type StockFeature, t } from '../authoring/index.ts';
+import { type CarriedGoods, catalogueGoods, PLAIN_GOODS, type PlainFeature } from '../system/carried-goods.ts';
+import { mintGoods } from '../system/new-goods.ts';
 import { GOLD_MAX, TRADE_ITEMS_MAX } from '../wire/calls.ts';
+import { describedVersion } from '../world/feature-versions.ts';
+import type { Catalogue } from '../wire/item-catalogue.ts';
 import { KIND_MAX } from '../world/ledger/ledger.ts';
-import { LETTER_MS, LETTERS_MAX, mailDefinition, TEXT_MAX, withKinds } from './mail.ts';
+import { LETTER_MS, LETTERS_MAX, mailParts, TEXT_MAX, withKinds } from './mail.ts';
 
-const calls = feature('linearizable', mailDefinition.parts).commandsBy('operator', {
-  /** `items` lists the kinds of the items to create. */
-  'mail.post': call(
-    {
-      takes: {
-        player: t.player,
-        text: t.visibleText(TEXT_MAX),
-        gold: t.int(0, GOLD_MAX).default(0),
-        items: t.list(t.text(1, KIND_MAX), TRADE_ITEMS_MAX).default([]),
+type Calls = ReturnType<typeof callsOf>;
+
+function callsOf(goods: CarriedGoods) {
+  return feature('linearizable', mailParts(goods)).commandsBy('operator', {
+    /** `items` lists the kinds of the items to create. */
+    'mail.post': call(
+      {
+        takes: {
+          player: t.player,
+          text: t.visibleText(TEXT_MAX),
+          gold: t.int(0, GOLD_MAX).default(0),
+          items: t.list(t.text(1, KIND_MAX), TRADE_ITEMS_MAX).default([]),
+          ...goods.stacks,
+        },
+        returns: { letter: t.int },
+        refuses: ['not-open', 'letterbox-full', 'too-much-gold', 'too-many-items', ...goods.mintRefusals],
+        spends: ({ player }) => ({ player }),
       },
-      returns: { letter: t.int },
-      refuses: ['not-open', 'letterbox-full', 'too-much-gold', 'too-many-items'],
-      spends: ({ player }) => ({ player }),
-    },
-    ({ holdings, letters, now, tell }, { player, text, gold, items: kinds }) => {
-      if (letters.countBy('to', player) >= LETTERS_MAX) return reject('letterbox-full');
-      const refused = holdings.room(player, { gold, items: kinds.length });
-      if (refused) return reject(refused);
-      holdings.earn(player, gold);
-      const items = kinds.map((kind) => holdings.make(player, kind));
-      holdings.hold(player, { gold, items });
-      const sent = letters.insert({ from: player, to: player, text, gold, items, endsAtMs: now + LETTER_MS });
-      tell(player, 'received', withKinds(holdings, sent));
-      return sent;
-    },
-  ),
-});
+      ({ holdings, letters, now, tell }, { player, text, ...wanted }) => {
+        if (letters.countBy('to', player) >= LETTERS_MAX) return reject('letterbox-full');
+        const made = mintGoods(goods, holdings, player, wanted);
+        if ('reason' in made) return made;
+        holdings.hold(player, made);
+        const sent = letters.insert({ from: player, to: player, text, ...made, endsAtMs: now + LETTER_MS });
+        tell(player, 'received', withKinds(holdings, sent));
+        return sent;
+      },
+    ),
+  });
+}
 
-export const mailStaff: StockFeature<typeof calls> = {
-  ...actingFeature('mail-staff', 'mail', calls),
-  stockTraits: {
-    staffRights: [{ role: 'support', does: 'give or take gold and items, up to a daily limit', calls: 'mail.post' }],
-  },
-};
+export const mailStaff = mailStaffOf(PLAIN_GOODS) as unknown as PlainFeature<Calls>;
+
+/** Returns the version for worlds with a catalogue. Its letters also carry stacks. */
+export function catalogueMailStaff(catalogue?: Catalogue): StockFeature<Calls> {
+  return {
+    ...mailStaffOf(catalogueGoods(catalogue)),
+    version: describedVersion('with a catalogue'),
+    migrate: { [mailStaff.version]: (state) => state },
+  };
+}
+
+function mailStaffOf(goods: CarriedGoods): StockFeature<Calls> {
+  return {
+    ...actingFeature('mail-staff', 'mail', callsOf(goods)),
+    stockTraits: {
+      staffRights: [{ role: 'support', does: 'give or take gold and items, up to a daily limit', calls: 'mail.post' }],
+    },
+  };
+}

@@ -6,7 +6,6 @@ import {
   call,
   type ContextOf,
   feature,
-  holdings,
   type ObjectOf,
   push,
   reject,
@@ -15,7 +14,15 @@ import {
   t,
   table,
 } from '../authoring/index.ts';
+import {
+  type CarriedGoods,
+  catalogueGoods,
+  hasStacks,
+  PLAIN_GOODS,
+  type PlainFeature,
+} from '../system/carried-goods.ts';
 import { GOLD_MAX, TRADE_ITEMS_MAX } from '../wire/calls.ts';
+import type { Catalogue } from '../wire/item-catalogue.ts';
 import { PLAYER_MARK, TEXT_MARK } from '../world/personal/personal-rules.ts';
 import { goodsInRows } from './held-goods.ts';
 
@@ -28,122 +35,150 @@ const LETTERS_PER_PAGE = 20;
 export const LETTER_MS: number = 30 * 86_400_000;
 
 const head = { letter: t.id, from: t.player.index, to: t.player.index, text: t.text(TEXT_MAX), gold: t.int };
-const letter = { ...head, items: t.list(t.object({ id: t.int, kind: t.text(32) }), TRADE_ITEMS_MAX), endsAtMs: t.time };
 const number = { letter: t.int };
 
-/** `mail` and `mail-staff` share these parts. */
-export const mailDefinition = feature('linearizable', {
-  holdings,
-  letters: table({ ...head, endsAtMs: t.time, items: t.items(TRADE_ITEMS_MAX) }),
-  received: push(letter),
-  taken: push(number),
-  returned: push(number),
-}).savedAs(1, {
-  letters: { name: 'mail', told: [], ordered: [], timer: { column: 'endsAtMs', of: 'letter', isInRow: true } },
-});
+/** Returns the columns of a letter as players see it. */
+function letterOf(goods: CarriedGoods) {
+  const items = t.list(t.object({ id: t.int, kind: t.text(32), ...goods.props }), TRADE_ITEMS_MAX);
+  return { ...head, items, endsAtMs: t.time, ...goods.stacks };
+}
 
-type Office = Pick<ContextOf<typeof mailDefinition>, 'holdings' | 'letters' | 'tell'>;
+function definitionOf(goods: CarriedGoods) {
+  return feature('linearizable', {
+    holdings: goods.holdings,
+    letters: table({ ...head, endsAtMs: t.time, items: t.items(TRADE_ITEMS_MAX), ...goods.stacks }),
+    received: push(letterOf(goods)),
+    taken: push(number),
+    returned: push(number),
+  }).savedAs(goods.version, {
+    letters: { name: 'mail', told: [], ordered: [], timer: { column: 'endsAtMs', of: 'letter', isInRow: true } },
+  });
+}
+
+/** `mail` and `mail-staff` share these parts. */
+export function mailParts(goods: CarriedGoods): Definition['parts'] {
+  return definitionOf(goods).parts;
+}
+
+type Definition = ReturnType<typeof definitionOf>;
+type Calls = ReturnType<typeof callsOf>;
+type Office = Pick<ContextOf<Definition>, 'holdings' | 'letters' | 'tell'>;
 type Sent = ReturnType<Office['letters']['insert']>;
-type Letter = ObjectOf<typeof letter>;
+type Letter = ObjectOf<ReturnType<typeof letterOf>>;
 interface Looked {
   readonly holdings: Pick<Office['holdings'], 'kindsOf'>;
   readonly letters: Pick<Office['letters'], 'by'>;
 }
 
-const calls = mailDefinition
-  .commands({
-    send: call(
-      {
-        takes: {
-          to: t.int,
-          text: t.visibleText(TEXT_MAX),
-          gold: t.int(0, GOLD_MAX),
-          items: t.distinct(t.int, TRADE_ITEMS_MAX),
+// oxlint-disable-next-line eslint/max-lines-per-function -- a feature is one expression
+function callsOf(goods: CarriedGoods) {
+  const letter = letterOf(goods);
+  return definitionOf(goods)
+    .commands({
+      send: call(
+        {
+          takes: {
+            to: t.int,
+            text: t.visibleText(TEXT_MAX),
+            gold: t.int(0, GOLD_MAX),
+            items: t.distinct(t.int, TRADE_ITEMS_MAX),
+            ...goods.stacks,
+          },
+          returns: number,
+          refuses: [
+            'not-open',
+            'same-player',
+            'no-such-player',
+            'not-enough-gold',
+            'not-yours',
+            'item-locked',
+            'letterbox-full',
+            ...goods.giveRefusals,
+          ],
+          spends: ({ gold, items, stacks }) => ({ gold, items, stacks }),
         },
-        returns: number,
-        refuses: [
-          'not-open',
-          'same-player',
-          'no-such-player',
-          'not-enough-gold',
-          'not-yours',
-          'item-locked',
-          'letterbox-full',
-        ],
-        spends: ({ gold, items }) => ({ gold, items }),
-      },
-      ({ holdings, letters, player, now, tell }, { to, text, gold, items }) => {
-        if (!holdings.has(player)) return reject('not-open');
-        if (to === player) return reject('same-player');
-        if (!holdings.has(to)) return reject('no-such-player');
-        if (letters.by('from', player).length >= LETTERS_MAX || letters.by('to', to).length >= LETTERS_MAX)
-          return reject('letterbox-full');
-        const refused = holdings.hold(player, { gold, items });
-        if (refused) return reject(refused);
-        const sent = letters.insert({ from: player, to, text, gold, items, endsAtMs: now + LETTER_MS });
-        tell(to, 'received', withKinds(holdings, sent));
-        return sent;
-      },
-    ),
-    /** Takes the attachments, once, and removes the letter from the letterbox. */
-    take: call(
-      {
-        takes: number,
-        returns: letter,
-        refuses: ['no-such-letter', 'too-much-gold', 'too-many-items'],
-        spends: () => ({}),
-      },
-      ({ holdings, letters, player, tell }, { letter: asked }) => {
-        const sent = letters.get(asked);
-        if (sent?.to !== player) return reject('no-such-letter');
-        const refused = holdings.pass(sent.from, player, sent);
-        // Nobody without holdings gets a letter.
-        if (refused) return reject(refused === 'no-such-player' ? 'no-such-letter' : refused);
-        letters.delete(asked);
-        tell(sent.from, 'taken', sent);
-        return withKinds(holdings, sent);
-      },
-    ),
-    /** Returns the attachments to the sender. The recipient or the sender can call it until the letter is taken. */
-    return: call(
-      { takes: number, refuses: ['no-such-letter'], spends: () => ({}) },
-      ({ player, ...state }, { letter: asked }) => {
-        const sent = state.letters.get(asked);
-        if (sent === undefined || (sent.to !== player && sent.from !== player)) return reject('no-such-letter');
-        return returnLetter(state, sent);
-      },
-    ),
-  })
-  .queries({
-    /** Lists the player's received letters, then their sent letters that still wait, each oldest first. */
-    mine: call({ returns: t.list(t.object(letter), 2 * LETTERS_MAX) }, ({ player, ...state }) =>
-      lettersOf(state, player),
-    ),
-    /** Lists the same letters by number, in pages. `more` says whether others follow. */
-    list: call(
-      { takes: { after: t.int }, returns: { letters: t.list(t.object(letter), LETTERS_PER_PAGE), more: t.flag } },
-      ({ player, ...state }, { after }) => {
-        const left = lettersOf(state, player)
-          .filter((sent) => sent.letter > after)
-          .sort((a, b) => a.letter - b.letter);
-        return { letters: left.slice(0, LETTERS_PER_PAGE), more: left.length > LETTERS_PER_PAGE };
-      },
-    ),
-  })
-  .at('letters.endsAtMs', returnLetter);
+        ({ holdings, letters, player, now, tell }, { to, text, gold, items, stacks }) => {
+          if (!holdings.has(player)) return reject('not-open');
+          if (to === player) return reject('same-player');
+          if (!holdings.has(to)) return reject('no-such-player');
+          if (letters.by('from', player).length >= LETTERS_MAX || letters.by('to', to).length >= LETTERS_MAX)
+            return reject('letterbox-full');
+          const refused = holdings.hold(player, { gold, items, stacks });
+          if (refused) return reject(refused);
+          const sent = letters.insert({ from: player, to, text, gold, items, stacks, endsAtMs: now + LETTER_MS });
+          tell(to, 'received', withKinds(holdings, sent));
+          return sent;
+        },
+      ),
+      /** Takes the attachments, once, and removes the letter from the letterbox. */
+      take: call(
+        {
+          takes: number,
+          returns: letter,
+          refuses: ['no-such-letter', 'too-much-gold', 'too-many-items', ...goods.bagRefusals],
+          spends: () => ({}),
+        },
+        ({ holdings, letters, player, tell }, { letter: asked }) => {
+          const sent = letters.get(asked);
+          if (sent?.to !== player) return reject('no-such-letter');
+          const refused = holdings.pass(sent.from, player, sent);
+          // Nobody without holdings gets a letter.
+          if (refused) return reject(refused === 'no-such-player' ? 'no-such-letter' : refused);
+          letters.delete(asked);
+          tell(sent.from, 'taken', sent);
+          return withKinds(holdings, sent);
+        },
+      ),
+      /** Returns the attachments to the sender. The recipient or the sender can call it until the letter is taken. */
+      return: call(
+        { takes: number, refuses: ['no-such-letter'], spends: () => ({}) },
+        ({ player, ...state }, { letter: asked }) => {
+          const sent = state.letters.get(asked);
+          if (sent === undefined || (sent.to !== player && sent.from !== player)) return reject('no-such-letter');
+          return returnLetter(state, sent);
+        },
+      ),
+    })
+    .queries({
+      /** Lists the player's received letters, then their sent letters that still wait, each oldest first. */
+      mine: call({ returns: t.list(t.object(letter), 2 * LETTERS_MAX) }, ({ player, ...state }) =>
+        lettersOf(state, player),
+      ),
+      /** Lists the same letters by number, in pages. `more` says whether others follow. */
+      list: call(
+        { takes: { after: t.int }, returns: { letters: t.list(t.object(letter), LETTERS_PER_PAGE), more: t.flag } },
+        ({ player, ...state }, { after }) => {
+          const left = lettersOf(state, player)
+            .filter((sent) => sent.letter > after)
+            .sort((a, b) => a.letter - b.letter);
+          return { letters: left.slice(0, LETTERS_PER_PAGE), more: left.length > LETTERS_PER_PAGE };
+        },
+      ),
+    })
+    .at('letters.endsAtMs', returnLetter);
+}
 
-export const mail: StockFeature<typeof calls> = {
-  ...stockFeature('mail', calls),
-  stockTraits: {
-    heldGoods: goodsInRows({
-      table: 'mail',
-      holds: ({ gold, items }: Sent) => gold > 0 || items.length > 0,
-      goods: ['gold or items in 1 letter', 'gold or items in # letters'],
-      advice: 'Run `bluemarble close mail.send --why closing`, and wait until the letters are taken or have expired',
-    }),
-    personal: { tables: { mail: { marks: { from: PLAYER_MARK, to: PLAYER_MARK, text: TEXT_MARK } } } },
-  },
-};
+export const mail = mailOf(PLAIN_GOODS) as unknown as PlainFeature<Calls>;
+
+/** Returns the version for worlds with a catalogue. Its letters also carry stacks, and show properties. */
+export function catalogueMail(catalogue?: Catalogue): StockFeature<Calls> {
+  return mailOf(catalogueGoods(catalogue));
+}
+
+function mailOf(goods: CarriedGoods): StockFeature<Calls> {
+  return {
+    ...stockFeature('mail', callsOf(goods)),
+    stockTraits: {
+      heldGoods: goodsInRows({
+        table: 'mail',
+        holds: (sent: Sent) => sent.gold > 0 || sent.items.length > 0 || hasStacks(sent),
+        goods: ['gold or items in 1 letter', 'gold or items in # letters'],
+        advice: 'Run `bluemarble close mail.send --why closing`, and wait until the letters are taken or have expired',
+      }),
+      personal: { tables: { mail: { marks: { from: PLAYER_MARK, to: PLAYER_MARK, text: TEXT_MARK } } } },
+    },
+  };
+}
 
 function returnLetter({ holdings, letters, tell }: Office, sent: Sent): void {
   holdings.free(sent.from, sent);
@@ -158,7 +193,7 @@ function lettersOf({ holdings, letters }: Looked, player: number): Letter[] {
   return [...letters.by('to', player), ...sent].map((each) => withKinds(holdings, each));
 }
 
-/** Adds the items' kinds from the ledger. A letter stores only their IDs. */
+/** Adds the items' kinds and properties from the ledger. A letter stores only their IDs. */
 export function withKinds(holdings: Looked['holdings'], sent: Sent): Letter {
   return { ...sent, items: holdings.kindsOf(sent.items) };
 }

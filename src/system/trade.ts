@@ -6,12 +6,15 @@
 // 2. Offered goods are locked (gold moved aside, items marked) until the offer is settled. It's settled when it's
 //    accepted, withdrawn by either side, or expired by the log's time.
 // This feature is written by hand, because most of an economy's commands are trades. With several shards, each command
-// also names the player or offer that it's routed to.
+// also names the player or offer that it's routed to. `catalogue-trade.ts` runs the same rules with other `Terms`.
+import type { ByteReader } from '../base/bytes.ts';
 import { CorruptionError, type Decision, done, invariant, rejected } from '../base/errors.ts';
 import { playerId } from '../base/id.ts';
+import type { Loading } from '../base/slices.ts';
 import { type Shape, shape } from '../wire/call-shape.ts';
 import { GOLD_MAX, OPEN_OFFERS_MAX, TRADE_ITEMS_MAX } from '../wire/calls.ts';
-import { column, schemaOf, t } from '../wire/columns.ts';
+import { column, type Columns, schemaOf, t } from '../wire/columns.ts';
+import type { Stacks } from '../wire/goods.ts';
 import type { PersonalRow } from '../wire/personal.ts';
 import { type Infer, integer, list, nothing, type Schema } from '../wire/schema.ts';
 import {
@@ -20,13 +23,24 @@ import {
   type Feature,
   type NeededStates,
   query,
+  type QueryContext,
   type Tell,
   travelling,
 } from '../world/feature.ts';
 import { isIdle, vouched } from '../world/idle-promise.ts';
 import { createTable } from '../world/tables/of-tables.ts';
 import type { Table } from '../world/tables/table.ts';
-import { type Holder, type Ledger, ledgerOf, roomRefusals, type Stake, stakeRefusals } from '../world/ledger/ledger.ts';
+import type { UndoLog } from '../world/tables/undo-log.ts';
+import {
+  type Holder,
+  type Ledger,
+  ledgerOf,
+  type RoomRefusal,
+  roomRefusals,
+  type Stake,
+  type StakeRefusal,
+  stakeRefusals,
+} from '../world/ledger/ledger.ts';
 
 /** An offer stays open this long, by the log's time. */
 export const OFFER_OPEN_MS = 60_000;
@@ -36,17 +50,40 @@ const EXPIRED_PER_COMMAND_MAX = 256;
 export interface Trade {
   readonly ledger: Ledger;
   /** All offers stay open equally long, so the oldest expires next. Their goods are locked in the ledger. */
-  readonly offers: Table<Offer, number>;
+  readonly offers: Table<KeptOffer, number>;
+  readonly terms: Terms;
 }
+
+/** The parts of the rules that depend on whether the world has a catalogue. */
+export interface Terms {
+  stakeRefusal(holder: Holder, stake: Stake): StakeRefusal | undefined;
+  /** Returns why a holder has no room for `comes` once `goes` has left, if they have none. */
+  roomRefusal(holder: Holder, comes: Stake, goes: Stake): RoomRefusal | undefined;
+  readonly stacks?: StackMoves;
+  /** Adds to a gift what its recipient sees besides gold and item IDs. */
+  showGift?(received: TradePushes['received'], stake: Stake): TradePushes['received'];
+  /** Returns an offer as players see it. */
+  showOffer?(offer: KeptOffer): Offer;
+}
+
+interface StackMoves {
+  give(from: number, to: number, stacks: Stacks | undefined): void;
+  pass(from: number, to: number, stacks: Stacks | undefined): void;
+  lock(player: number, stacks: Stacks | undefined): void;
+  unlock(player: number, stacks: Stacks | undefined): void;
+}
+
+export type KeptOffer = Offer & { readonly give: Stake; readonly want: Stake };
 
 /** These pushes go to the player who didn't make the call. */
 export interface TradePushes {
-  readonly received: Stake & { readonly from: number };
+  readonly received: { readonly from: number; readonly gold: number; readonly items: readonly number[] };
   readonly offered: Offer;
   /** Both players get this push when an offer expires. */
   readonly settled: OfferNumber & { readonly result: 'accepted' | 'withdrawn' | 'expired' };
 }
 
+const NOTHING: Stake = { gold: 0, items: [] };
 const partnerRefusals = ['not-open', 'no-such-player', 'same-player', 'nothing-given'] as const;
 const gold = t.int(0, GOLD_MAX);
 const stake = { gold, items: t.items(TRADE_ITEMS_MAX) };
@@ -89,71 +126,85 @@ type Rule<Call> =
     ? (state: Trade, args: Args, context: CommandContext) => Decision<Value, Refusal>
     : never;
 
-const applyGive: Rule<typeof give> = ({ ledger }, { to, gold, items }, { player, tell }) => {
-  const partners = partnersOf(ledger, player, to, { gold, items });
+export const applyGive: Rule<typeof give> = ({ ledger, terms }, stake: Gift & Stake, { player, tell }) => {
+  const { to, gold, items } = stake;
+  const partners = partnersOf(ledger, player, to, stake);
   if (typeof partners === 'string') return rejected(partners);
   const { giver, taker } = partners;
-  const refusal =
-    ledger.stakeRefusal(giver, { gold, items }) ?? ledger.roomRefusal(taker, { gold, items: items.length });
+  const refusal = terms.stakeRefusal(giver, stake) ?? terms.roomRefusal(taker, stake, NOTHING);
   if (refusal !== undefined) return rejected(refusal);
+  terms.stacks?.give(player, to, stake.stacks);
   ledger.move(giver.gold, taker.gold, gold);
   for (const id of items) ledger.pass(id, taker);
   const received: TradePushes['received'] = { from: player, gold, items };
-  tell(taker.player, 'trade.received', received);
+  tell(taker.player, 'trade.received', terms.showGift?.(received, stake) ?? received);
   return done({ gold: ledger.goldOf(giver) });
 };
 
-const applyOffer: Rule<typeof makeOffer> = (
-  { ledger, offers },
+export const applyOffer: Rule<typeof makeOffer> = (
+  { ledger, offers, terms },
   { to, give: stake, want },
   { player, order, nowMs, tell },
 ) => {
   const partners = partnersOf(ledger, player, to, stake);
   if (typeof partners === 'string') return rejected(partners);
   const { giver, taker } = partners;
-  const refusal = ledger.stakeRefusal(giver, stake);
+  const refusal = terms.stakeRefusal(giver, stake);
   if (refusal !== undefined) return rejected(refusal);
   const isFull = offers.count('from', player) >= OPEN_OFFERS_MAX || offers.count('to', to) >= OPEN_OFFERS_MAX;
   if (isFull) return rejected('too-many-offers');
-  const offer: Offer = { offer: order, from: player, to, give: stake, want, expiresAtMs: nowMs + OFFER_OPEN_MS };
+  const offer: KeptOffer = { offer: order, from: player, to, give: stake, want, expiresAtMs: nowMs + OFFER_OPEN_MS };
   ledger.move(giver.gold, giver.goldLocked, stake.gold);
   for (const id of stake.items) ledger.lock(id, order);
+  terms.stacks?.lock(player, offer.give.stacks);
   offers.insert(offer);
-  tell(taker.player, 'trade.offered', offer);
+  tell(taker.player, 'trade.offered', terms.showOffer?.(offer) ?? offer);
   return done({ offer: order });
 };
 
-const applyAccept: Rule<typeof acceptOffer> = ({ ledger, offers }, { offer: number }, { player, nowMs, tell }) => {
+export const applyAccept: Rule<typeof acceptOffer> = (
+  { ledger, offers, terms },
+  { offer: number },
+  { player, nowMs, tell },
+) => {
   const offer = openOffer(offers, number, nowMs);
   if (offer === undefined) return rejected('no-such-offer');
   if (offer.to !== player) return rejected('not-for-you');
   const giver = holderOf(ledger, offer.from);
   const taker = holderOf(ledger, offer.to);
-  const gold = offer.give.gold - offer.want.gold;
-  const items = offer.give.items.length - offer.want.items.length;
   const refusal =
-    ledger.stakeRefusal(taker, offer.want) ??
-    ledger.roomRefusal(taker, { gold, items }) ??
-    ledger.roomRefusal(giver, { gold: -gold, items: -items });
+    terms.stakeRefusal(taker, offer.want) ??
+    terms.roomRefusal(taker, offer.give, offer.want) ??
+    terms.roomRefusal(giver, offer.want, offer.give);
   if (refusal !== undefined) return rejected(refusal);
   offers.delete(number);
   ledger.move(giver.goldLocked, taker.gold, offer.give.gold);
   ledger.move(taker.gold, giver.gold, offer.want.gold);
   for (const id of offer.give.items) ledger.pass(id, taker);
   for (const id of offer.want.items) ledger.pass(id, giver);
+  terms.stacks?.pass(offer.from, offer.to, offer.give.stacks);
+  terms.stacks?.give(offer.to, offer.from, offer.want.stacks);
   tellSettled(tell, offer.from, { offer: number, result: 'accepted' });
   return done({ gold: taker.gold.balance });
 };
 
-const applyWithdraw: Rule<typeof withdrawOffer> = ({ ledger, offers }, { offer: number }, { player, nowMs, tell }) => {
-  const offer = openOffer(offers, number, nowMs);
+const applyWithdraw: Rule<typeof withdrawOffer> = (state, { offer: number }, { player, nowMs, tell }) => {
+  const offer = openOffer(state.offers, number, nowMs);
   if (offer === undefined) return rejected('no-such-offer');
   if (offer.from !== player && offer.to !== player) return rejected('not-for-you');
-  returnStake(ledger, offers, offer);
+  returnStake(state, offer);
   const other = offer.from === player ? offer.to : offer.from;
   tellSettled(tell, other, { offer: number, result: 'withdrawn' });
   return done(null);
 };
+
+export function listOffers(
+  state: Trade,
+  _none: null,
+  { player, nowMs }: QueryContext,
+): Decision<readonly Offer[], never> {
+  return done(offersOf(state, player).filter((offer) => offer.expiresAtMs > nowMs));
+}
 
 export const trade: Feature<Trade> = vouched<Feature<Trade>>({
   name: 'trade',
@@ -178,12 +229,7 @@ export const trade: Feature<Trade> = vouched<Feature<Trade>>({
     settled: schemaOf({ ...number, result: t.word('accepted', 'withdrawn', 'expired') }),
   } satisfies { readonly [Name in keyof TradePushes]: Schema<TradePushes[Name]> },
   queries: {
-    offers: {
-      ...query('player', myOffers, ({ offers }: Trade, _none, { player, nowMs }) =>
-        done([...offers.by('from', player), ...offers.by('to', player)].filter((offer) => offer.expiresAtMs > nowMs)),
-      ),
-      isGathered: true,
-    },
+    offers: { ...query('player', myOffers, listOffers), isGathered: true },
   },
   create,
   advance: expireOffers,
@@ -191,38 +237,54 @@ export const trade: Feature<Trade> = vouched<Feature<Trade>>({
   [isIdle]: () => true,
   undoLog: ({ ledger }) => ledger.undoLog,
   save: ({ offers }, writer) => offers.save(writer),
-  *load(reader, needed) {
-    const state = create(needed);
-    yield* state.offers.load(reader);
-    for (const offer of state.offers) mustHaveHolders(state.ledger, offer);
-    return state;
-  },
+  load: (reader, needed) => loadOffers(create(needed), reader),
   slices: ({ offers }) => offers.slices(),
 });
 
 function create(needed: NeededStates): Trade {
   const ledger = ledgerOf(needed);
-  const id = integer(0, Number.MAX_SAFE_INTEGER);
-  const stake = schemaOf({ gold: column(id), items: column(list(id, TRADE_ITEMS_MAX)) });
-  const columns = { offer: id, from: id, to: id, expiresAtMs: id, give: stake, want: stake };
-  const plan = { name: 'offers', columns, key: 'offer', by: ['from', 'to'], told: [], isFrozen: false } as const;
-  return { ledger, offers: createTable(plan, ledger.undoLog) };
+  const terms: Terms = {
+    stakeRefusal: (holder, stake) => ledger.stakeRefusal(holder, stake),
+    roomRefusal: (holder, comes, goes) =>
+      ledger.roomRefusal(holder, { gold: comes.gold - goes.gold, items: comes.items.length - goes.items.length }),
+  };
+  return { ledger, offers: createOffers(ledger.undoLog), terms };
 }
 
-function expireOffers({ ledger, offers }: Trade, nowMs: number, tell: Tell): void {
+/** `more` has the further fields of each side. */
+export function createOffers(
+  undoLog: UndoLog,
+  more: { readonly give?: Columns; readonly want?: Columns } = {},
+): Trade['offers'] {
+  const id = integer(0, Number.MAX_SAFE_INTEGER);
+  const stake = { gold: column(id), items: column(list(id, TRADE_ITEMS_MAX)) };
+  const side = (fields: Columns | undefined): Schema<Stake> => schemaOf<typeof stake>({ ...stake, ...fields });
+  const columns = { offer: id, from: id, to: id, expiresAtMs: id, give: side(more.give), want: side(more.want) };
+  const plan = { name: 'offers', columns, key: 'offer', by: ['from', 'to'], told: [], isFrozen: false } as const;
+  return createTable(plan, undoLog);
+}
+
+export function* loadOffers(state: Trade, reader: ByteReader): Loading<Trade> {
+  yield* state.offers.load(reader);
+  for (const offer of state.offers) mustHaveHolders(state.ledger, offer);
+  return state;
+}
+
+function expireOffers(state: Trade, nowMs: number, tell: Tell): void {
   for (let count = 0; count < EXPIRED_PER_COMMAND_MAX; count++) {
-    const offer = offers.oldest;
+    const offer = state.offers.oldest;
     if (offer === undefined || offer.expiresAtMs > nowMs) return;
-    returnStake(ledger, offers, offer);
+    returnStake(state, offer);
     for (const player of [offer.from, offer.to]) tellSettled(tell, player, { offer: offer.offer, result: 'expired' });
   }
 }
 
-function returnStake(ledger: Ledger, offers: Trade['offers'], offer: Offer): void {
+function returnStake({ ledger, offers, terms }: Trade, offer: KeptOffer): void {
   const giver = holderOf(ledger, offer.from);
   offers.delete(offer.offer);
   ledger.move(giver.goldLocked, giver.gold, offer.give.gold);
   for (const id of offer.give.items) ledger.lock(id, 0);
+  terms.stacks?.unlock(offer.from, offer.give.stacks);
 }
 
 function tellSettled(tell: Tell, player: number, settled: TradePushes['settled']): void {
@@ -233,18 +295,19 @@ function partnersOf(
   ledger: Ledger,
   from: number,
   to: number,
-  { gold, items }: Stake,
+  { gold, items, stacks }: Stake,
 ): { readonly giver: Holder; readonly taker: Holder } | (typeof partnerRefusals)[number] {
   const giver = ledger.holder(from);
   if (giver === undefined) return 'not-open';
   if (to === from) return 'same-player';
   const taker = ledger.holder(to);
   if (taker === undefined) return 'no-such-player';
-  return gold === 0 && items.length === 0 ? 'nothing-given' : { giver, taker };
+  const isEmpty = gold === 0 && items.length === 0 && (stacks?.length ?? 0) === 0;
+  return isEmpty ? 'nothing-given' : { giver, taker };
 }
 
 /** An offer that is due is no longer open, even if it is not settled yet. */
-function openOffer(offers: Trade['offers'], number: number, nowMs: number): Offer | undefined {
+export function openOffer(offers: Trade['offers'], number: number, nowMs: number): KeptOffer | undefined {
   const offer = offers.get(number);
   return offer !== undefined && offer.expiresAtMs > nowMs ? offer : undefined;
 }
@@ -262,7 +325,11 @@ function mustHaveHolders(ledger: Ledger, { offer, from, to }: Offer): void {
   }
 }
 
-function offerRowsOf(player: number, { offers }: Trade): readonly PersonalRow[] {
-  const open = [...offers.by('from', player), ...offers.by('to', player)];
-  return open.map((each) => ({ of: 'offers', key: each.offer, row: { ...each } }));
+function offersOf({ offers, terms }: Trade, player: number): readonly Offer[] {
+  const kept = [...offers.by('from', player), ...offers.by('to', player)];
+  return terms.showOffer === undefined ? kept : kept.map(terms.showOffer);
+}
+
+function offerRowsOf(player: number, state: Trade): readonly PersonalRow[] {
+  return offersOf(state, player).map((each) => ({ of: 'offers', key: each.offer, row: { ...each } }));
 }

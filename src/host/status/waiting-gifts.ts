@@ -3,19 +3,20 @@
 // `view.ts` calls it. It's pure.
 import type { GroupAudit } from '../../wire/status.ts';
 import type { TroubleView } from '../../wire/world-view.ts';
-import { gifts, type SentGift } from '../../system/gifts.ts';
+import { catalogueGifts, gifts, type SentGift } from '../../system/gifts.ts';
 import { mostAdvancedCopies, readFact } from './audits.ts';
 import { count } from '../lines.ts';
 
 const SENT = 'gifts.sent';
 /** A newer gift isn't reported, because somebody may be about to confirm it. */
 const SOON_MS = 600_000;
+/** A world with a catalogue also reports each gift's stacks. */
+const SCHEMAS = [gifts, catalogueGifts()].flatMap(({ queries }) => queries['sent']?.value ?? []);
 
 export function waitingGifts(audits: readonly GroupAudit[]): readonly TroubleView[] {
-  const schema = gifts.queries['sent']?.value;
-  if (schema === undefined) return [];
   const sent = mostAdvancedCopies(audits, (call) => call === SENT).flatMap(
-    ({ facts }) => (readFact(schema, facts[SENT]) ?? []) as readonly SentGift[],
+    ({ facts }) =>
+      (SCHEMAS.map((schema) => readFact(schema, facts[SENT])).find(Array.isArray) ?? []) as readonly SentGift[],
   );
   return sent
     .filter(({ isOpen, waitsMs }) => !isOpen && waitsMs >= SOON_MS)

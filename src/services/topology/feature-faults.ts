@@ -12,7 +12,8 @@ import { EVENTS } from '../../world/events.ts';
 import type { Feature, NeededStates } from '../../world/feature.ts';
 import { isSagaFeature, type SagaFeature } from '../../world/sagas/feature.ts';
 import type { Saga } from '../../world/sagas/saga.ts';
-import { listedWith, setupOf, unlistedIn } from '../../world/world-setup.ts';
+import { traitsOf } from '../../world/stock-mark.ts';
+import { catalogueOf, listedWith, setupOf, unlistedIn } from '../../world/world-setup.ts';
 import { asyncIn, isFeature, lacksOf, nameOf } from './feature-shape.ts';
 
 /** Topologies limit a name's characters, and saved states limit its bytes. */
@@ -53,6 +54,7 @@ export function featureFaults(
     ...features.flatMap((feature) => needFaults(feature, all, given)),
     ...features.flatMap((feature) => sagaFaults(feature, all)),
     ...circularFaults(circular),
+    ...catalogueFaults(all),
     ...(twice.size > 0 ? [] : stateFaults(worldFeatures(ordered), features)),
   ];
 }
@@ -139,6 +141,17 @@ function needFaults(
 function unlistedFault(name: string, all: readonly Feature[]): string | undefined {
   const stock = listedWith(name, unlistedIn(all))?.name;
   return stock && `but the world doesn't list the stock feature "${stock}": add ${stock} to stock`;
+}
+
+function catalogueFaults(all: readonly Feature[]): readonly string[] {
+  if (catalogueOf(all) === undefined) return [];
+  return all
+    .filter((feature) => traitsOf(feature).refusesCatalogue === true)
+    .map(
+      ({ name }) =>
+        `the stock feature "${name}" makes the demo's items, so it can't run with holdings.with(): ` +
+        `remove ${name}, and the features that need it, from stock`,
+    );
 }
 
 function circularFaults(circular: readonly Feature[]): readonly string[] {

@@ -2,6 +2,7 @@
 //
 // A few calls send the receivers to the world. The last call opens the gift, once a second person has confirmed it. A
 // repeated command continues the same gift (`addressing.ts`).
+import type { Stacks } from '../../../wire/goods.ts';
 import { AUTHOR_REMOVED, DECLINED } from '../../../wire/staff-calls.ts';
 import type { SentGift } from '../../../system/gifts.ts';
 import { type AskOptions, type CommandPorts, EXIT_NOT_DONE, EXIT_USAGE } from '../../ask.ts';
@@ -9,11 +10,12 @@ import { callAsOperator, callOrReport, sentenceOf, worldIn } from '../calls.ts';
 import { count, grouped, plainText, printResult } from '../../lines.ts';
 import type { World } from '../../world-folder.ts';
 import { type Addressed, addressGift } from './addressing.ts';
+import { kindFault } from './gift-kinds.ts';
 import { type Receivers, receiversOf } from './receivers.ts';
 import { PREVIEWED_MAX, receiverLines, SHOWN_MAX, withNames } from './shown-receivers.ts';
 
 /** The world repeats these answers for as long as the gift has its number. */
-const ENDED: readonly string[] = [DECLINED, AUTHOR_REMOVED, 'key-reused', 'not-complete'];
+const ENDED: readonly string[] = [DECLINED, AUTHOR_REMOVED, 'key-reused', 'not-complete', 'unknown-kind'];
 
 export interface GiftRequest {
   readonly to: string;
@@ -24,12 +26,14 @@ export interface GiftRequest {
   readonly gold: number;
   /** The kinds of the items to give. */
   readonly items: readonly string[];
+  /** Only a world with a catalogue has stacks and currencies. */
+  readonly stacks?: Stacks;
   readonly text: string;
   readonly days: number;
   readonly why: string;
 }
 
-type Content = Pick<GiftRequest, 'gold' | 'items' | 'text' | 'days'>;
+type Content = Pick<GiftRequest, 'gold' | 'items' | 'stacks' | 'text' | 'days'>;
 
 export async function sendGift(
   { to, column, isPreview = false, why, ...content }: GiftRequest,
@@ -38,6 +42,11 @@ export async function sendGift(
 ): Promise<number> {
   const { terminal } = doors;
   const world = worldIn(folder, terminal);
+  const fault = world && kindFault(content, world);
+  if (fault !== undefined) {
+    terminal.note(`${fault}\n`);
+    return EXIT_USAGE;
+  }
   const receivers = world && (await receiversOf({ to, column }, world, doors));
   if (world === undefined || receivers === undefined) return EXIT_NOT_DONE;
   if (typeof receivers === 'string' || receivers.players.length === 0) {
@@ -83,10 +92,10 @@ async function openGift(
     );
     return EXIT_NOT_DONE;
   }
-  const { days, text, gold, items } = content;
+  const { days, text, gold, items, stacks } = content;
   const order = {
     call: 'gifts.open',
-    args: JSON.stringify({ gift, players, text, gold, items, days }),
+    args: JSON.stringify({ gift, players, text, gold, items, stacks, days }),
     region: undefined,
     why,
     id: `gift-${gift}`,
@@ -164,7 +173,8 @@ function lineOf({ gift, isOpen, players, left, endsAtMs, ...content }: SentGift)
   return [gift, ...standing, `until ${end}`].join('  ');
 }
 
-function contentOf({ gold, items, text }: Pick<GiftRequest, 'gold' | 'items' | 'text'>): string {
-  const goods = [...(gold === 0 ? [] : [`${grouped(gold)} gold`]), ...items.map(plainText)].join(', ');
+function contentOf({ gold, items, stacks = [], text }: Omit<Content, 'days'>): string {
+  const counted = stacks.map((stack) => `${grouped(stack.count)} ${plainText(stack.kind)}`);
+  const goods = [...(gold === 0 ? [] : [`${grouped(gold)} gold`]), ...counted, ...items.map(plainText)].join(', ');
   return [goods, text === '' ? '' : 'a letter'].filter((each) => each !== '').join(' and ');
 }
