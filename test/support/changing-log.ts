@@ -60,12 +60,11 @@ export class ChangingLog {
     return this.#change(next, this.#envelope(0, RULES_CHANGE, args));
   }
 
-  /** Returns the value, or the reason of a refusal. Player 0 is an operator. */
-  ask(player: number, call: string, said: unknown = null): unknown {
-    const [of, name = ''] = call.split('.');
-    const feature = [...this.#stockOf(this.#inForce), ...(this.#files[this.#inForce] ?? [])].find(
-      (each) => each.name === of,
-    );
+  /** Returns the value, or the reason of a refusal. Player 0 is an operator. `owner` names the call's feature. */
+  ask(player: number, call: string, said: unknown = null, owner?: string): unknown {
+    const [prefix, own = ''] = call.split('.');
+    const [of, name] = owner === undefined || owner === prefix ? [prefix, own] : [owner, call];
+    const feature = [...this.#stockOf(this.#inForce), ...(this.#files[this.#inForce] ?? [])].find((each) => each.name === of);
     const { args: schema, value } = feature?.commands[name] ?? feature?.queries[name] ?? assert.fail(call);
     const args = encodeWith(schema, said);
     const reply = decodeReply(

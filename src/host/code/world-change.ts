@@ -318,7 +318,9 @@ function namesOf(listed: readonly ListedFeature[]): readonly string[] {
 
 /** Whether a stock feature gets the rows of its former version in memory, and so needs no migration. */
 function takesRowsOver(feature: Feature, from: number): boolean {
-  const former = formerFeatures.find(({ name, version }) => name === feature.name && version === from);
+  // A world that gains a catalogue comes from the version that worlds without one still have.
+  const known = [...formerFeatures, findFeature(feature.name)];
+  const former = known.find((each) => each?.name === feature.name && each.version === from);
   return former !== undefined && !isOwnFeature(feature) && isHandedOver(former, feature);
 }
 
