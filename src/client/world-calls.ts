@@ -5,6 +5,8 @@ import type { CallError } from './call-error.ts';
 import type { CallOptions } from './calls.ts';
 import type { ReasonOf, Shown, StockWorld, SystemName, ValueOf } from './stock-world.ts';
 import type { Outcome } from '../base/errors.ts';
+import type { CatalogueWorld } from '../presets/catalogue-offer.ts';
+import type { PropsOf } from '../wire/goods.ts';
 import type { Call, FeatureOffer, OfferOf, StockOf } from '../wire/offer.ts';
 
 /** A function that removes a listener. */
@@ -95,10 +97,22 @@ type KnownOffer<World> = [OfferOf<Features<World>>] extends [never] ? unknown : 
 /** A world without options has all stock features, and so does one whose type isn't known. */
 type StockName<World> = SystemName | Extract<keyof StockWorld, StockOf<Features<World>>>;
 
+/** A catalogue gives some stock features further fields and refusals. */
+type StockOffer<Name extends keyof StockWorld, P> = [P] extends [never]
+  ? StockWorld[Name]
+  : Name extends keyof CatalogueWorld<P>
+    ? CatalogueWorld<P>[Name]
+    : StockWorld[Name];
+
 /**
  * All calls and pushes of a world, as `feature.call`: your own, the system's, and those of the listed stock features.
  * `World` is the type of the world file's export.
  */
 export type WorldCalls<World> = {
   readonly [Name in keyof KnownOffer<World>]: CallsTo<KnownOffer<World>[Name]>;
-} & { readonly [Name in Exclude<StockName<World>, keyof KnownOffer<World>>]: CallsTo<StockWorld[Name], false> };
+} & {
+  readonly [Name in Exclude<StockName<World>, keyof KnownOffer<World>>]: CallsTo<
+    StockOffer<Name, PropsOf<Features<World>>>,
+    false
+  >;
+};

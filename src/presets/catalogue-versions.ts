@@ -1,6 +1,12 @@
 // Lists the versions of stock features that only a world with a catalogue of items has.
 //
 // `worldFeatures` puts each in place of the stock feature of its name. Other worlds keep their versions and bytes.
+import { catalogueAuctions } from '../stock/auctions.ts';
+import { catalogueMail } from '../stock/mail.ts';
+import { catalogueMailStaff } from '../stock/mail-staff.ts';
+import { catalogueRewards } from '../stock/rewards.ts';
+import { catalogueTrade } from '../system/catalogue-trade.ts';
+import { catalogueGifts } from '../system/gifts.ts';
 import { itemHoldingsFeature } from '../system/item-holdings.ts';
 import type { Catalogue } from '../wire/item-catalogue.ts';
 import type { Feature } from '../world/feature.ts';
@@ -9,6 +15,12 @@ import type { Feature } from '../world/feature.ts';
 const VERSIONS: readonly ((catalogue?: Catalogue) => Feature)[] = [
   // The ledger comes first.
   itemHoldingsFeature,
+  catalogueTrade,
+  catalogueMail,
+  catalogueMailStaff,
+  catalogueAuctions,
+  catalogueGifts,
+  catalogueRewards,
 ];
 
 const made = new WeakMap<Catalogue, readonly Feature[]>();

@@ -15,9 +15,12 @@ import type { Feature } from '../../src/world/feature.ts';
 import { traitsOf } from '../../src/world/stock-mark.ts';
 import { ChangingLog } from '../support/changing-log.ts';
 
-const kinds = [{ kind: 'sword', slot: 'weapon' }, { kind: 'flask', stack: 10 }];
+const kinds = [
+  { kind: 'sword', slot: 'weapon' },
+  { kind: 'flask', stack: 10 },
+];
 const goods = holdings.with({ kinds, props: { bonus: t.int(0, 9) }, currencies: ['gems'], bag: 4 });
-const unless = <Reason extends string>(refused: Reason | undefined) => refused && reject(refused);
+const unless = <Reason extends string>(refused: Reason | undefined) => refused && reject<Reason>(refused as never);
 const smith = feature('linearizable', { goods }).commands({
   find: takes({ kind: t.text(32), count: t.int }, ({ goods, player }, { kind, count }) =>
     unless(goods.give(player, kind, { count })),
@@ -173,7 +176,13 @@ test('a lot of stacks is found by their kind, and goes to the highest bidder', (
   assert.deepEqual(found?.items, [sword(1)]);
   market.ask(BOB, 'auctions.bid', { lot, gold: 9 });
   market.log.pass(2 * LOT_MS_MIN);
-  assert.deepEqual([market.stacks(BOB)['flask'], market.items(BOB)], [[12, 0], [2, 1]]);
+  assert.deepEqual(
+    [market.stacks(BOB)['flask'], market.items(BOB)],
+    [
+      [12, 0],
+      [2, 1],
+    ],
+  );
 });
 
 test('mail stays in a world while a letter holds nothing but stacks', () => {
