@@ -38,3 +38,11 @@ test('the sender of a declined gift learns how to send it again', async (t) => {
   await world.run((options, doors) => withdrawGift(gift, 'declined', options, doors));
   assert.equal((await world.confirm(sentIn(await send()).staffCall)).kind, 'done');
 });
+
+test('a gift with stacks is refused at once in a world without a catalogue', async (t) => {
+  const world = await StaffedWorld.open(t);
+  const stacks = [{ kind: 'gems', count: 5 }];
+  const { code, err } = await world.run((options, doors) => sendGift({ ...wish, stacks }, options, doors));
+  assert.deepEqual([code, await world.valueOf('gifts.sent', null)], [2, []]);
+  assert.match(err, /only a world with a catalogue has stacks/);
+});
