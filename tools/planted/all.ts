@@ -26,6 +26,7 @@ import { inRewinds } from './rewinds.ts';
 import { inSanctions } from './sanctions.ts';
 import { betweenShards, inShards } from './shards.ts';
 import { inGhosts, inHandOver } from './space.ts';
+import { inStackOffers } from './stack-offers.ts';
 import { inStaffCalls, inStaffLimits } from './staff.ts';
 import { inStates } from './states.ts';
 import { inSpread, inStores } from './stores.ts';
@@ -59,6 +60,7 @@ export const plantedFaults: readonly SoughtFault[] = [
     inRequests,
     inRealm,
     inCharacters,
+    inStackOffers,
   ),
 ];
 

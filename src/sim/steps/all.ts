@@ -16,6 +16,7 @@ import { requestScenarios } from './request-scenario.ts';
 import { rewindScenario } from './rewind-scenario.ts';
 import { sagaScenario } from './saga-scenario.ts';
 import { shardSagaScenarios } from './shard-saga-scenario.ts';
+import { stackOfferScenario } from './stack-offer-scenario.ts';
 import { staffScenario } from './staff-scenario.ts';
 
 const FIRST = 60;
@@ -44,6 +45,7 @@ export const scenarios: readonly Scenario[] = [
   ...requestScenarios,
   ...realmScenarios,
   characterScenario,
+  stackOfferScenario,
 ];
 
 /**
