@@ -30,12 +30,12 @@ export function undoCommand(program: Command): void {
     .option('--to <time>', 'when it ended (default: now)')
     .option(
       '--rightful <gold>',
-      'how much gold a player should have got each time',
+      'how much gold a player should have got each time; with --item, how much of that stack',
       wholeNumber(0, Number.MAX_SAFE_INTEGER),
       0,
     )
     .option('--once', 'each player could rightfully use it once', false)
-    .option('--item <kind>', 'new items of this kind are wrong')
+    .option('--item <kind>', 'new items, stacks or currency of this kind are wrong')
     .option('--entries <list>', 'only these entries of the audit log are wrong: economy/5120,economy/5130-5140')
     .option('--judge <verdicts>', 'decide about players of a plan: 17=guilty,others=innocent')
     .option('--hold <time>', 'keep the players of a plan from giving anything away: 12h', duration)

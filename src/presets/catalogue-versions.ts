@@ -8,6 +8,8 @@ import { catalogueRewards } from '../stock/rewards.ts';
 import { catalogueTrade } from '../system/catalogue-trade.ts';
 import { catalogueGifts } from '../system/gifts.ts';
 import { itemHoldingsFeature } from '../system/item-holdings.ts';
+import { itemHoldingsStaff } from '../system/item-holdings-staff.ts';
+import { itemUndo } from '../system/item-undo.ts';
 import type { Catalogue } from '../wire/item-catalogue.ts';
 import type { Feature } from '../world/feature.ts';
 
@@ -21,6 +23,8 @@ const VERSIONS: readonly ((catalogue?: Catalogue) => Feature)[] = [
   catalogueAuctions,
   catalogueGifts,
   catalogueRewards,
+  itemHoldingsStaff,
+  itemUndo,
 ];
 
 const made = new WeakMap<Catalogue, readonly Feature[]>();

@@ -138,6 +138,8 @@ export interface LoggedLine {
 export interface ArchivedBalances {
   readonly place: number;
   readonly players: readonly { readonly player: number; readonly gold: number }[];
+  /** Absent if the archive has no stacks. */
+  readonly stacks?: readonly { readonly player: number; readonly kind: string; readonly count: number }[];
 }
 
 /** The port for the archive: SQL tables outside the world, built from the audit logs, that a studio can query. */

@@ -7,7 +7,7 @@ import { GOLD_MAX, TRADE_ITEMS_MAX } from '../wire/calls.ts';
 import { KIND_MAX } from '../world/ledger/ledger.ts';
 
 /** One call creates at most this many items. */
-const GIVEN_MAX = 100;
+export const GIVEN_MAX = 100;
 
 const player = { player: t.player };
 const gold = { gold: t.int(0, GOLD_MAX).default(0) };

@@ -6,6 +6,7 @@
 // 2. Goods locked in letters, lots and offers wait until they're free. Goods that the player no longer has aren't
 //    taken.
 // 3. Taken goods can be given back once, as exactly the same gold and items.
+// Worlds with a catalogue run `item-undo.ts`, which shares these rules. Only its losses have stacks and properties.
 import {
   call,
   type ContextOf,
@@ -20,6 +21,7 @@ import {
   table,
 } from '../authoring/index.ts';
 import { GOLD_MAX, HELD_ITEMS_MAX } from '../wire/calls.ts';
+import type { Stacks } from '../wire/goods.ts';
 import { CARRIED_ITEMS_MAX } from '../wire/journeys.ts';
 import { verdicts } from './taint/verdicts.ts';
 import type { Holder, Stake } from '../world/ledger/ledger.ts';
@@ -40,7 +42,7 @@ const DAY_MS = 86_400_000;
 const DRAFT_MS: number = 30 * DAY_MS;
 /** Staff have this long to correct a mistake. */
 const DONE_MS: number = 365 * DAY_MS;
-const TEXT_MAX = 400;
+export const TEXT_MAX = 400;
 
 const gold = t.int(0, GOLD_MAX);
 const items = t.items(HELD_ITEMS_MAX);
@@ -57,11 +59,11 @@ const planned = {
   /** Describes what the player did, for the reviewers. */
   evidence: t.text(TEXT_MAX),
 };
-export type PlannedLoss = ObjectOf<typeof planned>;
+export type PlannedLoss = ObjectOf<typeof planned> & { readonly stacks?: Stacks };
 /** `planned` means that nothing was tried yet. `waiting` means that some goods are locked. */
 const state = t.word('planned', 'waiting', 'done', 'given-back');
 const loss = { ...planned, state, tries: t.int, goldLeft: gold, itemsLeft: items, goldTaken: gold, itemsTaken: things };
-export type Loss = ObjectOf<typeof loss>;
+export type Loss = ObjectOf<typeof loss> & Partial<Readonly<Record<'stacks' | 'stacksLeft' | 'stacksTaken', Stacks>>>;
 const plan = {
   plan: t.id,
   /** Describes what went wrong, in words. */
@@ -92,8 +94,24 @@ const desk = feature('linearizable', {
   taken: push({ plan: t.int, gold, items, text: plan.text }),
   givenBack: push({ plan: t.int, gold, items }),
 });
-type Desk = Omit<ContextOf<typeof desk>, 'player'>;
-type Row = ReturnType<Desk['losses']['update']>;
+export type Desk = Omit<ContextOf<typeof desk>, 'player'>;
+export type LossRow = Loss & {
+  readonly plan: number;
+  readonly propsTaken?: readonly { readonly id: number; readonly props: string }[];
+};
+type LossKey = Pick<LossRow, 'plan' | 'player'>;
+type Reading = { readonly losses: Pick<Desk['losses'], 'all' | 'by'>; readonly plans: Pick<Desk['plans'], 'get'> };
+interface HeldLoss {
+  readonly row: LossRow;
+  readonly holder: Holder;
+}
+interface ShownLoss {
+  readonly plan: number;
+  readonly gold: number;
+  readonly items: Loss['itemsTaken'];
+  readonly text: string;
+  readonly isGivenBack: boolean;
+}
 
 const calls = desk
   .commandsBy('operator', {
@@ -126,20 +144,8 @@ const calls = desk
         refuses: ['no-such-plan', 'already-approved', 'too-many-players'],
       },
       (desk, { plan, losses }) => {
-        const found = desk.plans.get(plan);
-        if (found === undefined) return reject('no-such-plan');
-        if (found.isApproved) return reject('already-approved');
-        if (desk.losses.count + losses.length > LOSSES_MAX) return reject('too-many-players');
-        for (const each of losses) {
-          const nothing = { state: 'planned', tries: 0, goldTaken: 0, itemsTaken: [] } as const;
-          change(desk, desk.losses.get({ plan, player: each.player }), {
-            ...each,
-            ...nothing,
-            plan,
-            goldLeft: each.gold,
-            itemsLeft: each.items,
-          });
-        }
+        const refused = addLosses(desk, plan, losses);
+        if (refused) return reject(refused);
       },
     ),
     /** Once a plan is approved, staff can only clear players. Nothing more is taken from a cleared player. */
@@ -152,10 +158,8 @@ const calls = desk
           return change(desk, row, { ...row, verdict: isGuilty ? 'guilty' : 'cleared' });
         if (isGuilty) return reject('already-approved');
         change(desk, row, {
-          ...row,
+          ...withNothingLeft(row),
           verdict: 'cleared',
-          goldLeft: 0,
-          itemsLeft: [],
           state: row.state === 'given-back' ? 'given-back' : 'done',
         });
       },
@@ -188,23 +192,13 @@ const calls = desk
         spends: ({ player, goldLeft, itemsLeft }) => ({ player, gold: goldLeft, items: itemsLeft, isAtMost: true }),
       },
       (desk, { plan, player, goldLeft, itemsLeft }) => {
-        const [found, row, holder] = [
-          desk.plans.get(plan),
-          desk.losses.get({ plan, player }),
-          desk.ledger.holder(player),
-        ];
-        if (found === undefined || row === undefined || row.verdict === 'cleared') return reject('not-in-plan');
-        if (!found.isApproved) return reject('not-approved');
-        if (holder === undefined) return reject('not-open');
-        const after = takeFrom(desk.ledger, holder, row, { gold: goldLeft, items: itemsLeft });
-        change(desk, row, after);
-        const taken = {
-          plan,
-          gold: after.goldTaken - row.goldTaken,
-          items: after.itemsTaken.slice(row.itemsTaken.length).map(({ id }) => id),
-        };
-        if (taken.gold > 0 || taken.items.length > 0) desk.tell(player, 'taken', { ...taken, text: found.text });
-        return { ...taken, left: after.goldLeft + after.itemsLeft.length };
+        const due = dueLoss(desk, { plan, player });
+        if (typeof due === 'string') return reject(due);
+        const after = takeFrom(desk.ledger, due.holder, due.row, { gold: goldLeft, items: itemsLeft });
+        const { left, ...goods } = settle(desk, due, after);
+        const taken = { plan, ...goods };
+        if (taken.gold > 0 || taken.items.length > 0) desk.tell(player, 'taken', { ...taken, text: due.text });
+        return { ...taken, left };
       },
     ),
     giveBack: call(
@@ -215,18 +209,12 @@ const calls = desk
         spends: ({ player }) => ({ player }),
       },
       (desk, { plan, player }) => {
-        const [row, holder] = [desk.losses.get({ plan, player }), desk.ledger.holder(player)];
-        if (row === undefined) return reject('not-in-plan');
-        if (row.state === 'given-back' || (row.goldTaken === 0 && row.itemsTaken.length === 0))
-          return reject('nothing-taken');
-        if (holder === undefined) return reject('not-open');
+        const found = takenLoss(desk, { plan, player });
+        if (typeof found === 'string') return reject(found);
+        const { row, holder } = found;
         const refused = desk.ledger.roomRefusal(holder, { gold: row.goldTaken, items: row.itemsTaken.length });
         if (refused !== undefined) return reject(refused);
-        desk.ledger.admit(holder, { gold: row.goldTaken, items: row.itemsTaken });
-        // The player gets the items back, so take the refund back.
-        desk.ledger.move(holder.gold, desk.ledger.mint, Math.min(refundedFor(row), holder.gold.balance));
-        change(desk, row, { ...row, state: 'given-back', goldLeft: 0, itemsLeft: [] });
-        const back = { plan, gold: row.goldTaken, items: row.itemsTaken.map(({ id }) => id) };
+        const back = giveBack(desk, found);
         desk.tell(player, 'givenBack', back);
         return back;
       },
@@ -239,8 +227,7 @@ const calls = desk
     /** Lists a plan's losses, ordered by player. */
     losses: call(
       { takes: { ...numbered, after: t.int }, returns: t.list(t.object(loss), LOSSES_AT_ONCE) },
-      ({ losses }, { plan, after: player }) =>
-        losses.all({ plan, player }, LOSSES_AT_ONCE).filter((row) => row.plan === plan),
+      (desk, { plan, after }) => lossesOf(desk, plan, after),
     ),
     /** Lists approved plans with players who may still lose something. `status` shows them. */
     unfinished: call({ returns: t.list(t.object({ plan: t.int, left: t.int }), UNFINISHED_MAX) }, ({ plans }) =>
@@ -259,14 +246,7 @@ const calls = desk
           PLANS_MAX,
         ),
       },
-      ({ losses, plans, player }) =>
-        losses
-          .by('player', player)
-          .filter(({ goldTaken, itemsTaken }) => goldTaken > 0 || itemsTaken.length > 0)
-          .map((row) => ({
-            ...{ plan: row.plan, gold: row.goldTaken, items: row.itemsTaken, isGivenBack: row.state === 'given-back' },
-            text: plans.get(row.plan)?.text ?? '',
-          })),
+      (desk) => takenFrom(desk, desk.player).map(({ shown }) => shown),
     ),
   })
   .at('plans.forgottenAtMs', ({ plans, losses, now }, { plan }) => {
@@ -278,8 +258,103 @@ const calls = desk
 
 export const undo: StockFeature<typeof calls> = stockFeature('undo', calls);
 
+export const undoCalls: typeof calls = calls;
+export const undoColumns = { gold, items, numbered, one, planned, loss, text: plan.text } as const;
+
+export function addLosses(
+  state: Desk,
+  number: number,
+  losses: readonly PlannedLoss[],
+): 'no-such-plan' | 'already-approved' | 'too-many-players' | undefined {
+  const found = state.plans.get(number);
+  if (found === undefined) return 'no-such-plan';
+  if (found.isApproved) return 'already-approved';
+  if (state.losses.count + losses.length > LOSSES_MAX) return 'too-many-players';
+  for (const each of losses) {
+    const nothing = { state: 'planned', tries: 0, goldTaken: 0, itemsTaken: [] } as const;
+    change(state, state.losses.get({ plan: number, player: each.player }), {
+      ...each,
+      ...nothing,
+      plan: number,
+      goldLeft: each.gold,
+      itemsLeft: each.items,
+    });
+  }
+  return undefined;
+}
+
+/** Returns a loss that may be taken now, with the plan's text for players. */
+export function dueLoss(
+  { plans, losses, ledger: held }: Desk,
+  key: LossKey,
+): (HeldLoss & { readonly text: string }) | 'not-in-plan' | 'not-approved' | 'not-open' {
+  const [found, row, holder] = [plans.get(key.plan), losses.get(key), held.holder(key.player)];
+  if (found === undefined || row === undefined || row.verdict === 'cleared') return 'not-in-plan';
+  if (!found.isApproved) return 'not-approved';
+  return holder === undefined ? 'not-open' : { row, holder, text: found.text };
+}
+
+/** Pays the refund for what was just taken, and stores the loss. Returns what was taken, and how much is left. */
+export function settle(state: Desk, { row, holder }: HeldLoss, after: LossRow): Stake & { readonly left: number } {
+  state.ledger.move(state.ledger.mint, holder.gold, refundedFor(after) - refundedFor(row));
+  change(state, row, after);
+  return {
+    gold: after.goldTaken - row.goldTaken,
+    items: after.itemsTaken.slice(row.itemsTaken.length).map(({ id }) => id),
+    left: after.goldLeft + after.itemsLeft.length + (after.stacksLeft?.length ?? 0),
+  };
+}
+
+/** Returns a loss that can be given back. */
+export function takenLoss(
+  { losses, ledger: held }: Desk,
+  key: LossKey,
+): HeldLoss | 'not-in-plan' | 'nothing-taken' | 'not-open' {
+  const [row, holder] = [losses.get(key), held.holder(key.player)];
+  if (row === undefined) return 'not-in-plan';
+  if (row.state === 'given-back' || !hasLost(row)) return 'nothing-taken';
+  return holder === undefined ? 'not-open' : { row, holder };
+}
+
+/** Returns the taken gold and items to a player who has room for them. */
+export function giveBack(state: Desk, { row, holder }: HeldLoss): Stake & { readonly plan: number } {
+  state.ledger.admit(holder, { gold: row.goldTaken, items: row.itemsTaken });
+  // The player gets the items back, so take the refund back.
+  state.ledger.move(holder.gold, state.ledger.mint, Math.min(refundedFor(row), holder.gold.balance));
+  change(state, row, { ...withNothingLeft(row), state: 'given-back' });
+  return { plan: row.plan, gold: row.goldTaken, items: row.itemsTaken.map(({ id }) => id) };
+}
+
+/** Returns the page of a plan's losses that follows a player. */
+export function lossesOf({ losses }: Reading, number: number, player: number): readonly LossRow[] {
+  return losses.all({ plan: number, player }, LOSSES_AT_ONCE).filter((row) => row.plan === number);
+}
+
+/** Returns the losses by which a player has lost something, each also as the player sees it. */
+export function takenFrom(
+  { losses, plans }: Reading,
+  player: number,
+): readonly { readonly row: LossRow; readonly shown: ShownLoss }[] {
+  return losses
+    .by('player', player)
+    .filter(hasLost)
+    .map((row) => {
+      const lost = { plan: row.plan, gold: row.goldTaken, items: row.itemsTaken };
+      const isGivenBack = row.state === 'given-back';
+      return { row, shown: { ...lost, isGivenBack, text: plans.get(row.plan)?.text ?? '' } };
+    });
+}
+
+function hasLost({ goldTaken, itemsTaken, stacksTaken = [] }: LossRow): boolean {
+  return goldTaken + itemsTaken.length + stacksTaken.length > 0;
+}
+
+function withNothingLeft(row: LossRow): LossRow {
+  return { ...row, goldLeft: 0, itemsLeft: [], ...(row.stacksLeft === undefined ? {} : { stacksLeft: [] }) };
+}
+
 /** Takes the free goods, and leaves locked ones for a later try. The player no longer has the rest. */
-function takeFrom(ledger: Desk['ledger'], holder: Holder, row: Row, asked: Stake): Row {
+export function takeFrom(ledger: Desk['ledger'], holder: Holder, row: LossRow, asked: Stake): LossRow {
   const gold = Math.min(asked.gold, row.goldLeft);
   const goldTaken = Math.min(gold, holder.gold.balance);
   const own = asked.items
@@ -291,8 +366,8 @@ function takeFrom(ledger: Desk['ledger'], holder: Holder, row: Row, asked: Stake
   const goldLeft = row.goldLeft - gold + Math.min(gold - goldTaken, holder.goldLocked.balance);
   const locked = own.flatMap(({ id, lockedIn }) => (lockedIn === 0 ? [] : [id]));
   const itemsLeft = [...row.itemsLeft.filter((id) => !asked.items.includes(id)), ...locked];
-  const state = goldLeft === 0 && itemsLeft.length === 0 ? 'done' : 'waiting';
-  const after: Row = {
+  const state = goldLeft + itemsLeft.length + (row.stacksLeft?.length ?? 0) === 0 ? 'done' : 'waiting';
+  return {
     ...row,
     goldLeft,
     itemsLeft,
@@ -301,20 +376,25 @@ function takeFrom(ledger: Desk['ledger'], holder: Holder, row: Row, asked: Stake
     goldTaken: row.goldTaken + goldTaken,
     itemsTaken: [...row.itemsTaken, ...free],
   };
-  ledger.move(ledger.mint, holder.gold, refundedFor(after) - refundedFor(row));
-  return after;
 }
 
-/** Returns the refund for the items that were taken. The player was already paid for any that they sold. */
-function refundedFor({ refund, items, itemsTaken }: Row): number {
-  return items.length === 0 ? 0 : Math.floor((refund * itemsTaken.length) / items.length);
+/**
+ * Returns the refund for the goods that were taken. The player was already paid for any that they sold. Each kind of
+ * stack weighs as much as an item.
+ */
+function refundedFor({ refund, items, itemsTaken, stacks = [], stacksTaken = [] }: LossRow): number {
+  const taken = stacks.reduce(
+    (sum, { kind, count }) => sum + (stacksTaken.find((each) => each.kind === kind)?.count ?? 0) / count,
+    itemsTaken.length,
+  );
+  return taken === 0 ? 0 : Math.floor((refund * taken) / (items.length + stacks.length));
 }
 
 /** Stores a loss, and updates its plan's counts. */
-function change({ plans, losses }: Desk, before: Row | undefined, after: Row): void {
+function change({ plans, losses }: Desk, before: LossRow | undefined, after: LossRow): void {
   const found = plans.get(after.plan);
   if (found === undefined) return;
-  const more = (counts: (row: Row) => boolean): number =>
+  const more = (counts: (row: LossRow) => boolean): number =>
     Number(counts(after)) - Number(before !== undefined && counts(before));
   losses.put(after);
   plans.update(after.plan, {
@@ -325,10 +405,10 @@ function change({ plans, losses }: Desk, before: Row | undefined, after: Row): v
   });
 }
 
-function mayLose({ verdict, state, gold, items, refund }: Row): boolean {
+function mayLose({ verdict, state, gold, items, refund, stacks = [] }: LossRow): boolean {
   return (
     verdict !== 'cleared' &&
     (state === 'planned' || state === 'waiting') &&
-    (gold > 0 || items.length > 0 || refund > 0)
+    (gold > 0 || items.length > 0 || stacks.length > 0 || refund > 0)
   );
 }

@@ -105,13 +105,22 @@ export function troublesOf(watched: TroubleSources): readonly string[] {
 }
 
 /** Whether all gold and items are somewhere, and nothing that was not made. */
-export function isBalanced({ gold, items, between }: HoldingsTotals): boolean {
-  return gold.expected === gold.counted && items.expected === items.counted && (between?.miscounts ?? 0) === 0;
+export function isBalanced({ gold, items, stacks = [], between }: HoldingsTotals): boolean {
+  return (
+    [gold, items, ...stacks].every(({ expected, counted }) => expected === counted) && (between?.miscounts ?? 0) === 0
+  );
 }
 
-function unbalanced({ gold, items, between }: HoldingsTotals): string {
+/** Returns `; expected 5 × flask, found 4` for each kind of stack that doesn't add up. */
+export function unbalancedStacks({ stacks = [] }: HoldingsTotals): string {
+  const wrong = stacks.filter(({ expected, counted }) => expected !== counted);
+  return wrong.map(({ kind, expected, counted }) => `; expected ${expected} × ${kind}, found ${counted}`).join('');
+}
+
+function unbalanced(totals: HoldingsTotals): string {
+  const { gold, items, between } = totals;
   const sums = `expected ${gold.expected} gold and ${items.expected} items, found ${gold.counted} gold and ${items.counted} items`;
   const lost =
     between !== undefined && between.miscounts > 0 ? `, and ${between.miscounts} deliveries between shards differ` : '';
-  return `DATA ERROR in economy: ${sums}${lost}. Stop the world now with \`bluemarble down --all\`, keep its folder, and report this`;
+  return `DATA ERROR in economy: ${sums}${unbalancedStacks(totals)}${lost}. Stop the world now with \`bluemarble down --all\`, keep its folder, and report this`;
 }

@@ -128,6 +128,8 @@ export interface Totals {
 export interface HoldingsTotals {
   readonly gold: Totals;
   readonly items: Totals;
+  /** Each kind of stack or currency. Absent while the world has none. */
+  readonly stacks?: readonly (Totals & { readonly kind: string })[];
   /** Of an economy with several shards. */
   readonly between?: Between;
   /** How old the oldest of the counts is. Absent if no node says. */

@@ -6,6 +6,7 @@ import test, { type TestContext } from 'node:test';
 import type { Archive, ArchiveBatch, EngineAnswer } from '../../src/runtime/ports.ts';
 import { storyOf } from '../../src/host/audit/audit-lines.ts';
 import type { AuditLine } from '../../src/wire/audit-log.ts';
+import { PROPS_FACT, SLOTS_FACT } from '../../src/wire/goods.ts';
 import { reportedHistory } from './reported-history.ts';
 
 export interface ArchiveBench {
@@ -78,6 +79,46 @@ export function testArchiveContract(database: string, bench: () => ArchiveBench)
   testEntering(database, bench, opened);
   testFaults(database, bench, opened);
   testChosenStock(database, bench);
+  testStacks(database, bench, opened);
+}
+
+function testStacks(database: string, bench: () => ArchiveBench, opened: Open): void {
+  test(`${database}: stacks, properties and equipment get their tables with their first row`, async (t) => {
+    const { ask, reset } = bench();
+    await reset();
+    const archive = await opened(t);
+    valueOf(await archive.take(batchOf(LINES, 0)));
+    assert.equal(valueOf(await archive.lines('economy', 0)).length, 2);
+    await assert.rejects(ask('select log from stacks'), /stacks/);
+    const lineOf = (order: number, from: number, to: number, count: number): AuditLine => {
+      const moves = [{ from, to, isLocked: from === to, kind: 'gems', count }];
+      return { order, atMs: AT + order, call: 'forge.claim', player: 1, commandId: '', moves };
+    };
+    const stacked = [lineOf(10, 0, 1, 7), lineOf(11, 1, 1, 3), lineOf(12, 1, 2, 3), lineOf(13, 1, 0, 1)];
+    const props = { of: PROPS_FACT, key: 7, row: { owner: 2, kind: 'rope', props: '{"bonus": 2}' } };
+    const facts = [props, { of: SLOTS_FACT, key: 7, row: { player: 2, slot: 'belt' } }];
+    const upgrade = { ...lineOf(14, 0, 0, 0), moves: [], facts };
+    valueOf(await archive.take(batchOf(stacked.slice(0, 1), 9)));
+    valueOf(await archive.take(batchOf([...stacked.slice(1), upgrade], 10)));
+
+    assert.deepEqual(await ask('select player, "count" from stacks where player > 0 order by player'), [
+      { player: 1, count: 3 },
+      { player: 2, count: 3 },
+    ]);
+    assert.deepEqual(await ask('select gold from balances where player = 1'), [{ gold: 960 }]);
+    assert.deepEqual(await ask('select item, slot from items join equipment using (item)'), [
+      { item: 7, slot: 'belt' },
+    ]);
+    assert.deepEqual(valueOf(await archive.lines('economy', 9)), stacked);
+    const { stacks } = valueOf(await archive.balancesBefore('economy', { atMs: AT + 12, moves: 0 }));
+    assert.deepEqual(stacks, [{ player: 1, kind: 'gems', count: 7 }]);
+    assert.deepEqual(valueOf(await archive.story({ kind: 'item', id: 7 })).at(-1)?.line, {
+      ...upgrade,
+      facts: [props],
+    });
+    valueOf(await archive.clear());
+    assert.deepEqual(await ask('select log from stacks union select log from properties'), []);
+  });
 }
 
 function testChosenStock(database: string, bench: () => ArchiveBench): void {

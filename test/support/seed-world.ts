@@ -13,7 +13,8 @@ import type { StudioCode } from '../../src/services/topology/log-rules.ts';
 import { withOwnFeatures } from '../../src/services/topology/own-features.ts';
 import { seedTopology, type Topology } from '../../src/services/topology/topology.ts';
 import { VirtualDisk } from '../../src/sim/machine/disk.ts';
-import { stockFeatures } from '../../src/presets/catalogue.ts';
+import { catalogueOf } from '../../src/world/world-setup.ts';
+import { stockFeatures, worldFeatures } from '../../src/presets/catalogue.ts';
 import type { Feature } from '../../src/world/feature.ts';
 import { openCopyStorage } from './copy-storage.ts';
 import { bornIn, memoryStore } from './incarnations.ts';
@@ -56,7 +57,7 @@ export class SeedWorld {
   ) {
     this.#doorsOf = doorsOf;
     this.topology = withOwnFeatures({ ...seedTopology({ world: 'seed' }), ...tuned }, own);
-    this.features = [...stockFeatures, ...own];
+    this.features = catalogueOf(own) === undefined ? [...stockFeatures, ...own] : worldFeatures(own);
     this.studio = studio;
     this.#hasStore = own.some((feature) => isOfStore({ feature }));
     this.isApart = studio !== undefined;

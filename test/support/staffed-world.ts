@@ -47,8 +47,8 @@ export interface Ran {
 export interface Entered {
   readonly name: string;
   readonly player: number;
-  /** Makes a command without arguments, which must succeed. */
-  play(call: string): Promise<void>;
+  /** Makes a command, which must succeed. */
+  play(call: string, args?: object): Promise<void>;
 }
 
 export class StaffedWorld {
@@ -59,14 +59,13 @@ export class StaffedWorld {
   readonly #secrets: Secrets;
   #made = 0;
 
-  private constructor() {
+  private constructor(own: readonly Feature[]) {
     const real = openSecrets(loadOrCreateWorldKey(join(this.folder, KEY_FILE)));
     // Commands sign with the real key. Real hashes of passwords would only cost time.
     const secrets = { ...plainSecrets(), sign: real.sign, verify: real.verify, digest: real.digest };
     this.#secrets = secrets;
     for (const { name } of seedTopology({ world: 'seed' }).nodes) mkdirSync(join(this.folder, name));
     const fileOf = (log: string): string => join(this.folder, 'global-1', `books-${log}-${'0'.repeat(16)}.bin`);
-    const own = studioWorld({ chest, well }) as readonly Feature[];
     this.seed = new SeedWorld(withAllFeatures(seedTopology({ world: 'seed' }), own), own, undefined, (id) => ({
       secrets,
       openStore: () => openCopyStorage(new VirtualDisk()),
@@ -74,8 +73,8 @@ export class StaffedWorld {
     }));
   }
 
-  static async open(t: TestContext): Promise<StaffedWorld> {
-    const world = new StaffedWorld();
+  static async open(t: TestContext, own = studioWorld({ chest, well }) as readonly Feature[]): Promise<StaffedWorld> {
+    const world = new StaffedWorld(own);
     const logger = memoryLogger();
     const server = createServer(
       (request, response) => void answerCall({ request, response, logger }, (call) => world.#call(call)),
@@ -110,8 +109,8 @@ export class StaffedWorld {
     const { link, session } = await this.seed.player(name);
     const { player } = link.outcome(1)?.['value'] as { readonly player: number };
     let number = 0;
-    const play = async (call: string): Promise<void> => {
-      const outcome = await link.call(call, null, `${session}.${(number += 1)}`);
+    const play = async (call: string, args?: object): Promise<void> => {
+      const outcome = await link.call(call, args ?? null, `${session}.${(number += 1)}`);
       assert.equal(outcome['kind'], 'done', JSON.stringify(outcome));
     };
     await play('holdings.open');

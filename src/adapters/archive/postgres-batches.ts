@@ -7,6 +7,7 @@ import type { Client } from 'pg';
 import type { ArchiveBatch } from '../../runtime/ports.ts';
 import { changesBy, type Row, type TableChange } from './rows.ts';
 import {
+  additionOf,
   columnsOf,
   type ColumnType,
   creationOf,
@@ -49,7 +50,8 @@ export async function enterBatch(
   );
   if (moved.rowCount !== 1) return false;
   for (const change of changesBy(batch)) {
-    if (change.table.feature !== undefined) await addIfMissing(client, change.table);
+    if (change.table.feature !== undefined || change.table.isLate) await addIfMissing(client, change.table);
+    if (change.table.lateColumn !== undefined) await addColumnIfMissing(client, change.table);
     await enter(client, log, change);
   }
   return true;
@@ -135,6 +137,16 @@ function recordset(columns: Readonly<Record<string, ColumnType>>): string {
 export async function existing(client: Client, tables: readonly string[]): Promise<readonly string[]> {
   const text = 'select name from unnest($1::text[]) as name where to_regclass(name) is not null';
   return (await client.query<{ name: string }>(text, [tables])).rows.map(({ name }) => name);
+}
+
+async function addColumnIfMissing(client: Client, table: Table): Promise<void> {
+  const text = 'select 1 from pg_attribute where attrelid = to_regclass($1::text) and attname = $2';
+  const isMissing = async (): Promise<boolean> =>
+    (await client.query(text, [table.name, table.lateColumn])).rowCount === 0;
+  if (!(await isMissing())) return;
+  await client.query(`select pg_advisory_xact_lock(${MIGRATION_LOCK})`);
+  // Another writer may have added it while this one waited.
+  if (await isMissing()) await client.query(additionOf(table, DIALECT));
 }
 
 async function addIfMissing(client: Client, table: Table): Promise<void> {

@@ -21,13 +21,19 @@ import { type FileNames, missingDriver, readTlsFiles, startingWith, tlsFault } f
 import {
   type ArchivedWorld,
   ERASED_AT_ONCE,
+  LATE_TABLES,
   linesOf,
   listOf,
   MIGRATIONS,
   migrationsAfter,
   type MoveRow,
+  PROPERTIES,
+  PROPS_OF_ITEM,
+  propsLineOf,
+  type PropsRow,
   quoted,
   readingStatements,
+  STACKS,
   TABLES,
   unfit,
   WRITTEN,
@@ -157,7 +163,12 @@ class PostgresArchive implements Archive {
           log,
           start.place,
         ]);
-        return { place: start.place, players };
+        if ((await existing(client, [STACKS.name])).length === 0) return { place: start.place, players };
+        const { rows: stacks } = await client.query<{ player: number; kind: string; count: number }>(READING.stacks, [
+          log,
+          start.place,
+        ]);
+        return { place: start.place, players, stacks };
       }),
     );
   }
@@ -170,7 +181,13 @@ class PostgresArchive implements Archive {
           id,
         ]),
       );
-      return linesOf(rows);
+      if (kind !== 'item') return linesOf(rows);
+      const changes = await this.#transact(client, async () => {
+        if ((await existing(client, [PROPERTIES.name])).length === 0) return [];
+        const text = `select *, props::text as props, ${unixMs('at')} as at ${PROPS_OF_ITEM} $1`;
+        return (await client.query<PropsRow>(text, [id])).rows;
+      });
+      return [...linesOf(rows), ...changes.map(propsLineOf)];
     });
   }
 
@@ -223,7 +240,7 @@ class PostgresArchive implements Archive {
 
   clear(): Promise<EngineAnswer<null>> {
     return this.#answer(async (client) => {
-      const names = [...TABLES.map(({ name }) => name), 'places'];
+      const names = [...[...TABLES, ...LATE_TABLES].map(({ name }) => name), 'places'];
       await this.#transact(client, async () => client.query(`truncate ${listOf(await existing(client, names))}`));
       return null;
     });

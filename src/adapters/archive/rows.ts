@@ -3,10 +3,23 @@
 // A batch says of each row once what becomes of it, the last word counting, so that rows can go in together and in
 // any order.
 import type { ArchiveBatch } from '../../runtime/ports.ts';
-import type { AuditLine, Fact } from '../../wire/audit-log.ts';
+import type { AuditLine, Fact, Move } from '../../wire/audit-log.ts';
+import { PROPS_FACT, SLOTS_FACT, STACKS_FACT } from '../../wire/goods.ts';
 import { ERASED } from '../../wire/personal.ts';
 import { STAFF_KINDS } from './staff-things.ts';
-import { BALANCES, FACT_TABLES, GAPS, ITEMS, MOVES, type Table, THINGS } from './tables.ts';
+import {
+  BALANCES,
+  COUNTED_MOVES,
+  EQUIPMENT,
+  FACT_TABLES,
+  GAPS,
+  ITEMS,
+  MOVES,
+  PROPERTIES,
+  STACKS,
+  type Table,
+  THINGS,
+} from './tables.ts';
 
 export type Value = number | string | boolean | null;
 export type Row = Readonly<Record<string, Value>>;
@@ -21,9 +34,12 @@ export interface TableChange {
 
 /** Of what was there before the books, moves tell nothing: facts say how it was. */
 const STANDING: readonly Table[] = [ITEMS, { ...BALANCES, entered: 'put' }];
-const FACTS_BY_NAME: ReadonlyMap<string, Table> = new Map(
-  [...FACT_TABLES, ...STANDING].map((table) => [table.name, table]),
-);
+const FACTS_BY_NAME: ReadonlyMap<string, Table> = new Map([
+  ...[...FACT_TABLES, ...STANDING].map((table) => [table.name, table] as const),
+  [PROPS_FACT, PROPERTIES],
+  [SLOTS_FACT, EQUIPMENT],
+  [STACKS_FACT, { ...STACKS, entered: 'put' }],
+]);
 
 /** Who of the studio did what, and why: the world forgets it after 90 days. */
 const REMEMBERED: readonly string[] = STAFF_KINDS;
@@ -56,41 +72,55 @@ export function changesBy({ after, upTo, atMs, lines, hasGap = false }: ArchiveB
   const moves: Row[] = [];
   const items = new Draft(ITEMS);
   const gold = new Map<number, number>();
+  const stacks = new Map<string, Map<number, number>>();
   const facts = new Map<Table, Draft>();
   for (const line of lines) {
     const { order: place, atMs: at, shares } = line;
     for (const [part, move] of line.moves.entries()) {
-      if ('count' in move) continue;
       const { call, player: by_player, commandId: command } = shares?.find(({ upTo }) => part < upTo) ?? line;
       const { from: from_player, to: to_player, isLocked: is_locked } = move;
-      const what =
-        'gold' in move
-          ? { gold: move.gold, item: null, kind: null }
-          : { gold: null, item: move.item, kind: text(move.kind) };
-      moves.push({ place, part, at, call, by_player, command, from_player, to_player, is_locked, ...what });
-      if (what.gold === null)
-        items.put(`${what.item}`, { item: what.item, kind: what.kind, owner: to_player, is_locked, at });
-      else if (from_player !== to_player) {
-        gold.set(from_player, (gold.get(from_player) ?? 0) - what.gold);
-        gold.set(to_player, (gold.get(to_player) ?? 0) + what.gold);
-      }
+      moves.push({ place, part, at, call, by_player, command, from_player, to_player, is_locked, ...thingIn(move) });
+      if ('item' in move)
+        items.put(`${move.item}`, { item: move.item, kind: text(move.kind), owner: to_player, is_locked, at });
+      else if (from_player === to_player) continue;
+      else if ('gold' in move) transfer(gold, move, move.gold);
+      else stacks.set(move.kind, transfer(stacks.get(move.kind) ?? new Map(), move, move.count));
     }
     for (const fact of line.facts ?? []) if (fact.of !== ERASED) enterFact(facts, fact, line);
   }
   const balances = Array.from(gold, ([player, sum]) => ({ player, gold: sum }));
+  const counts = [...stacks].flatMap(([kind, sums]) =>
+    Array.from(sums, ([player, count]) => ({ player, kind: text(kind), count })),
+  );
   return [
-    { table: MOVES, rows: moves, gone: [] },
+    { table: moves.some((row) => 'count' in row) ? COUNTED_MOVES : MOVES, rows: moves, gone: [] },
     { table: GAPS, rows: hasGap ? [{ after_place: after, place: upTo, at: atMs }] : [], gone: [] },
     items.change,
     { table: BALANCES, rows: balances, gone: [] },
+    { table: STACKS, rows: counts, gone: [] },
     ...Array.from(facts.values(), (draft) => draft.change),
   ].filter(({ rows, gone }) => rows.length > 0 || gone.length > 0);
 }
 
-function enterFact(facts: Map<Table, Draft>, { of, key, row }: Fact, { atMs: at }: AuditLine): void {
+function thingIn(move: Move): Row {
+  if ('gold' in move) return { gold: move.gold, item: null, kind: null };
+  if ('item' in move) return { gold: null, item: move.item, kind: text(move.kind) };
+  return { gold: null, item: null, kind: text(move.kind), count: move.count };
+}
+
+function transfer(sums: Map<number, number>, { from, to }: Move, amount: number): Map<number, number> {
+  return sums.set(from, (sums.get(from) ?? 0) - amount).set(to, (sums.get(to) ?? 0) + amount);
+}
+
+function enterFact(facts: Map<Table, Draft>, { of, key, row }: Fact, line: AuditLine): void {
+  const { atMs: at, order, call, player: by_player, commandId: command } = line;
   const table = FACTS_BY_NAME.get(of) ?? THINGS;
   const draft = facts.get(table) ?? new Draft(table);
   facts.set(table, draft);
+  if (table === PROPERTIES) {
+    const cause = { place: order, at, call, by_player, command };
+    return row === null ? undefined : draft.put(`${key} ${order}`, { item: key, ...cause, ...cleaned(row) });
+  }
   const [name = ''] = Object.keys(table.key);
   const place: Row = table === THINGS ? { kind: text(of), id: text(String(key)) } : { [name]: valueOf(key) };
   const id = table === THINGS ? `${of} ${key}` : `${key}`;

@@ -19,20 +19,27 @@ import type { Fact } from '../../wire/audit-log.ts';
 import { changesBy, type TableChange, type Value } from './rows.ts';
 import { blankedThings, SQLITE_STAFF, STAFF_KINDS, type StaffThing } from './staff-things.ts';
 import {
+  additionOf,
   type ArchivedWorld,
   columnsOf,
   creationOf,
   type Dialect,
   ERASED_AT_ONCE,
   keyOf,
+  LATE_TABLES,
   linesOf,
   listOf,
   MIGRATIONS,
   migrationsAfter,
   type MoveRow,
   onConflict,
+  PROPERTIES,
+  PROPS_OF_ITEM,
+  propsLineOf,
+  type PropsRow,
   quoted,
   readingStatements,
+  STACKS,
   TABLES,
   unfit,
   WRITTEN,
@@ -135,7 +142,12 @@ class SqliteArchive implements Archive {
     return this.#answer(() => {
       const place = Number(this.#prepared(READING.start).get(log, atMs, moves)?.['place'] ?? 0);
       const rows = place === 0 ? [] : this.#prepared(READING.balances).all(log, place);
-      return { place, players: rows.map(({ player, gold }) => ({ player: Number(player), gold: Number(gold) })) };
+      const players = rows.map(({ player, gold }) => ({ player: Number(player), gold: Number(gold) }));
+      if (place === 0 || !this.#has(STACKS.name)) return { place, players };
+      const stacks = this.#prepared(READING.stacks)
+        .all(log, place)
+        .map(({ player, kind, count }) => ({ player: Number(player), kind: String(kind), count: Number(count) }));
+      return { place, players, stacks };
     });
   }
 
@@ -143,7 +155,12 @@ class SqliteArchive implements Archive {
     const isMeant = kind === 'item' ? 'item = ?' : '? in (from_player, to_player)';
     return this.#answer(() => {
       const rows = this.#prepared(`select * from moves where ${isMeant} order by log, place, part`).all(id);
-      return linesOf(rows as unknown as readonly MoveRow[]);
+      const changes =
+        kind === 'item' && this.#has(PROPERTIES.name) ? this.#prepared(`select * ${PROPS_OF_ITEM} ?`).all(id) : [];
+      return [
+        ...linesOf(rows as unknown as readonly MoveRow[]),
+        ...(changes as unknown as readonly PropsRow[]).map(propsLineOf),
+      ];
     });
   }
 
@@ -204,7 +221,7 @@ class SqliteArchive implements Archive {
   clear(): Promise<EngineAnswer<null>> {
     return this.#answer(() => {
       inTransaction(this.#database, () => {
-        for (const { name } of [...TABLES, { name: 'places' }])
+        for (const { name } of [...TABLES, ...LATE_TABLES, { name: 'places' }])
           if (this.#has(name)) this.#database.exec(`delete from ${quoted(name)}`);
         return true;
       });
@@ -228,7 +245,14 @@ class SqliteArchive implements Archive {
   }
 
   #change(log: string, { table, rows, gone }: TableChange): void {
-    if (table.feature !== undefined) this.#prepared(creationOf(table, DIALECT)).run();
+    if (table.feature !== undefined || table.isLate) this.#prepared(creationOf(table, DIALECT)).run();
+    if (table.lateColumn !== undefined) {
+      const found = this.#prepared('select 1 from pragma_table_info(?) where name = ?').get(
+        table.name,
+        table.lateColumn,
+      );
+      if (found === undefined) this.#database.exec(additionOf(table, DIALECT));
+    }
     const names = Object.keys(columnsOf(table));
     const marks = names.map(() => '?').join(', ');
     const put = `insert into ${quoted(table.name)} (${listOf(names)}) values (${marks})${onConflict(table)}`;

@@ -5,6 +5,7 @@
 // Changes go into `MIGRATIONS` as a new step; what a released step says is never changed.
 import type { LoggedLine } from '../../runtime/ports.ts';
 import type { Move } from '../../wire/audit-log.ts';
+import { PROPS_FACT } from '../../wire/goods.ts';
 
 /** `time`: Unix ms here. `json`: text that is JSON. */
 export type ColumnType = 'number' | 'text' | 'flag' | 'time' | 'json';
@@ -15,12 +16,16 @@ export interface Table {
   readonly key: Readonly<Record<string, ColumnType>>;
   readonly columns: Readonly<Record<string, ColumnType>>;
   /**
-   * What a row does to one with the same key: `put` takes its place, `add` adds its gold to it. Of those that are
+   * What a row does to one with the same key: `put` takes its place, `add` adds its amount to it. Of those that are
    * only appended there never is one.
    */
   readonly entered: 'appended' | 'put' | 'added';
   /** The stock feature that fills it. The archive of a world without that feature doesn't have the table. */
   readonly feature?: string;
+  /** The table appears with its first row, so the archive of a world without a catalogue stays as it is. */
+  readonly isLate?: true;
+  /** This column is added with the first row that needs it, for the same reason. */
+  readonly lateColumn?: string;
 }
 
 export const MOVES: Table = {
@@ -40,6 +45,42 @@ export const MOVES: Table = {
   },
   entered: 'appended',
 };
+
+/** `moves`, for a batch that moves a stack. */
+export const COUNTED_MOVES: Table = { ...MOVES, columns: { ...MOVES.columns, count: 'number' }, lateColumn: 'count' };
+
+export const STACKS: Table = {
+  name: 'stacks',
+  key: { player: 'number', kind: 'text' },
+  columns: { count: 'number' },
+  entered: 'added',
+  isLate: true,
+};
+
+/** Has a row for each entry that changed an item's properties. */
+export const PROPERTIES: Table = {
+  name: 'properties',
+  key: { item: 'number', place: 'number' },
+  columns: {
+    at: 'time',
+    call: 'text',
+    by_player: 'number',
+    command: 'text',
+    owner: 'number',
+    kind: 'text',
+    props: 'json',
+  },
+  entered: 'put',
+  isLate: true,
+};
+
+export const EQUIPMENT: Table = {
+  ...facts('equipment', { item: 'number' }, { player: 'number', slot: 'text' }),
+  isLate: true,
+};
+
+/** Only the archive of a world with a catalogue has these. */
+export const LATE_TABLES: readonly Table[] = [STACKS, PROPERTIES, EQUIPMENT];
 
 export const GAPS: Table = {
   name: 'gaps',
@@ -179,6 +220,11 @@ export function creationOf(table: Table, dialect: Dialect): string {
   return `create table if not exists ${definitionOf(table, dialect)}`;
 }
 
+/** Returns the statement that adds a table's `lateColumn`. */
+export function additionOf({ name, columns, lateColumn = '' }: Table, dialect: Dialect): string {
+  return `alter table ${quoted(name)} add column ${quoted(lateColumn)} ${dialect[columns[lateColumn] ?? 'text']}`;
+}
+
 function definitionOf(table: Table, dialect: Dialect): string {
   const columns = Object.entries(columnsOf(table)).map(([name, type]) => `${quoted(name)} ${dialect[type]}`);
   return `${quoted(table.name)} (${columns.join(', ')}, primary key (${listOf(keyOf(table))}))`;
@@ -215,6 +261,25 @@ export interface MoveRow {
   readonly gold: number | null;
   readonly item: number | null;
   readonly kind: string | null;
+  /** The column is absent until a stack has moved. */
+  readonly count?: number | null;
+}
+
+/** A row of `properties`, with `props` as text. */
+export interface PropsRow extends Pick<MoveRow, 'log' | 'place' | 'at' | 'call' | 'by_player' | 'command'> {
+  readonly item: number;
+  readonly owner: number;
+  readonly kind: string;
+  readonly props: string;
+}
+
+/** Ends a statement that reads an item's properties. Naming the logs lets it use the table's key. */
+export const PROPS_OF_ITEM = 'from properties where log in (select log from places) and item = ';
+
+export function propsLineOf(row: PropsRow): LoggedLine {
+  const { log, place: order, at: atMs, call, by_player: player, command: commandId, item, owner, kind, props } = row;
+  const facts = [{ of: PROPS_FACT, key: item, row: { owner, kind, props } }];
+  return { log, line: { order, atMs, call, player, commandId, moves: [], facts } };
 }
 
 /** Of a page of lines, unless a single entry has more. */
@@ -234,11 +299,15 @@ export function readingStatements({
   readonly lines: string;
   readonly start: string;
   readonly balances: string;
+  readonly stacks: string;
 } {
   const [log, second, third] = [1, 2, 3].map((place) => `${mark}${place}`);
   const since = `from moves where log = ${log} and place > ${second} and gold is not null and from_player <> to_player`;
   const changes = `select player, gold from balances where log = ${log} union all select to_player, -gold ${since} union all select from_player, gold ${since}`;
+  const stacksSince = `from moves where log = ${log} and place > ${second} and item is null and gold is null and from_player <> to_player`;
+  const stackChanges = `select player, kind, "count" from stacks where log = ${log} union all select to_player, kind, -"count" ${stacksSince} union all select from_player, kind, "count" ${stacksSince}`;
   return {
+    stacks: `select player, kind, cast(sum("count") as bigint) as "count" from (${stackChanges}) as changes where player > 0 group by player, kind having sum("count") > 0`,
     end: `select max(place) as place from (select place from moves where log = ${log} and place > ${second} order by place limit ${MOVES_AT_ONCE}) as next`,
     lines: `select ${all} from moves where log = ${log} and place > ${second} and place <= ${third} order by place, part`,
     start: `select place from moves where log = ${log} and at < ${time(`${second}`)} order by place desc limit 1 offset ${third}`,
@@ -259,7 +328,8 @@ export function linesOf(rows: Iterable<MoveRow>): readonly LoggedLine[] {
   return [...lines.values()];
 }
 
-function moveOf({ from_player: from, to_player: to, is_locked, gold, item, kind }: MoveRow): Move {
+function moveOf({ from_player: from, to_player: to, is_locked, gold, item, kind, count }: MoveRow): Move {
   const move = { from, to, isLocked: Boolean(is_locked) };
+  if (typeof count === 'number') return { ...move, kind: kind ?? '', count };
   return gold === null ? { ...move, item: item ?? 0, kind: kind ?? '' } : { ...move, gold };
 }

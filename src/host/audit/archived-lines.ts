@@ -31,10 +31,17 @@ export class ArchivedLines {
   ): Promise<{ readonly upTo: number; readonly lines: readonly AuditLine[] } | undefined> {
     if (!this.#begun.has(log)) {
       this.#begun.add(log);
-      const { place, players } = valueOf(
-        await this.#archive.balancesBefore(log, { atMs: this.#fromMs, moves: this.#movesBefore }),
-      );
-      const moves = players.map(({ player, gold }) => ({ from: 0, to: player, isLocked: false, gold }));
+      const {
+        place,
+        players,
+        stacks = [],
+      } = valueOf(await this.#archive.balancesBefore(log, { atMs: this.#fromMs, moves: this.#movesBefore }));
+      const moves = [...players, ...stacks].map(({ player, ...had }) => ({
+        from: 0,
+        to: player,
+        isLocked: false,
+        ...had,
+      }));
       if (place > 0)
         return { upTo: place, lines: [{ order: place, atMs: 0, call: OPENING, player: 0, commandId: '', moves }] };
     }

@@ -4,7 +4,8 @@
 // running or stopped.
 import { readAuditLog } from '../../adapters/node/audit-log-file.ts';
 import { namesIn } from '../../adapters/node/process-files.ts';
-import { type AuditLine, linesByCause, type Move } from '../../wire/audit-log.ts';
+import { type AuditLine, type Fact, linesByCause, type Move } from '../../wire/audit-log.ts';
+import { PROPS_FACT } from '../../wire/goods.ts';
 import { type StaffCall, StaffHistory } from './staff-history.ts';
 import { findWorld, isHere } from '../world-folder.ts';
 
@@ -25,12 +26,18 @@ export type LogPositions = Readonly<Record<string, number>>;
 /** Returns one line for each command about the subject, without duplicates, sorted by time and log position. */
 export function storyOf({ kind, id }: Subject, lines: Iterable<GroupAuditLine>): readonly GroupAuditLine[] {
   const found = new Map<string, GroupAuditLine>();
-  for (const { group, facts: _, ...entry } of lines) {
+  for (const { group, facts: all = [], ...entry } of lines) {
     for (const line of linesByCause(entry)) {
       const moves = line.moves.filter((move) => isAbout({ kind, id }, move));
       const { order, call, commandId } = line;
-      if (moves.length > 0) found.set(`${group} ${order} ${call} ${commandId}`, { group, ...line, moves });
+      if (moves.length === 0) continue;
+      found.set(`${group} ${order} ${call} ${commandId}`, { group, ...line, moves });
     }
+    const facts = all.filter((fact) => isPropsOf({ kind, id }, fact));
+    if (facts.length === 0) continue;
+    // Facts belong to the whole entry, so they get a line of their own.
+    const { shares: _, ...whole } = entry;
+    found.set(`${group} ${entry.order} facts`, { group, ...whole, moves: [], facts });
   }
   // Release 0.1.0 wrote no event names. During an upgrade, its audit log and newer ones hold the same entry.
   const movesOf = ({ group, order, moves }: GroupAuditLine): string => `${group} ${order} ${JSON.stringify(moves)}`;
@@ -54,7 +61,7 @@ export function withoutShardTransfers(story: readonly GroupAuditLine[]): readonl
   for (const { group, atMs, moves } of story) {
     for (const move of moves) {
       if (move.from !== 0 && !isDeparture(move)) continue;
-      const thing = `${move.from + move.to} ${'gold' in move ? `${move.gold} gold` : 'count' in move ? `${move.count} ${move.kind}` : move.item}`;
+      const thing = travellingIn(move);
       const known = legs.get(thing);
       if (known === undefined) legs.set(thing, [{ group, atMs, move }]);
       else known.push({ group, atMs, move });
@@ -63,11 +70,11 @@ export function withoutShardTransfers(story: readonly GroupAuditLine[]): readonl
   const over = new Set([...legs.values()].flatMap(journeysIn));
   return story.flatMap((line) => {
     const moves = line.moves.filter((move) => !over.has(move));
-    return moves.length === 0 ? [] : [{ ...line, moves }];
+    return moves.length === 0 && line.facts === undefined ? [] : [{ ...line, moves }];
   });
 }
 
-/** Pairs departures with arrivals, for one amount of gold or one item. The world created any unpaired arrival. */
+/** Pairs the departures of one item or one amount with its arrivals. The world created any unpaired arrival. */
 function journeysIn(legs: readonly Leg[]): readonly Move[] {
   const [away, come, over]: [Leg[], Leg[], Move[]] = [[], [], []];
   const meet = (arrival: Leg, mayBe: (departure: Leg) => boolean): boolean => {
@@ -83,6 +90,12 @@ function journeysIn(legs: readonly Leg[]): readonly Move[] {
   // Each log has its own clock, so an arrival may seem to come first.
   for (const leg of come) meet(leg, ({ atMs }) => atMs >= leg.atMs && atMs <= leg.atMs + CLOCKS_MS_MAX);
   return over;
+}
+
+/** Returns a key that a departure from one shard shares with its arrival in another. */
+export function travellingIn(move: Move): string {
+  const thing = 'gold' in move ? `${move.gold} gold` : 'count' in move ? `${move.count} of ${move.kind}` : move.item;
+  return `${move.from + move.to} ${thing}`;
 }
 
 /** Whether the move sends goods to another shard of the economy. */
@@ -119,10 +132,24 @@ function isAbout({ kind, id }: Subject, move: Move): boolean {
   return kind === 'player' && (move.from === id || move.to === id);
 }
 
+/** A player's story leaves properties out, because wear alone would fill it. */
+function isPropsOf({ kind, id }: Subject, { of, key }: Fact): boolean {
+  return of === PROPS_FACT && kind === 'item' && key === id;
+}
+
+/** Describes the properties that an item has from a line on. */
+export function describeProps({ key, row }: Fact): string {
+  return `${row?.['kind']} ${key} now has ${row?.['props']}`;
+}
+
 /** Describes a move in words. */
 export function describeMove(move: Move): string {
   const thing =
-    'gold' in move ? `${move.gold} gold` : 'count' in move ? `${move.count} ${move.kind}` : `${move.kind} ${move.item}`;
+    'gold' in move
+      ? `${move.gold} gold`
+      : 'count' in move
+        ? `${move.count} × ${move.kind}`
+        : `${move.kind} ${move.item}`;
   const { from, to, isLocked } = move;
   if (isDeparture(move)) return `${thing} of player ${from} is on its way to another shard`;
   if (from === to) return `${thing} of player ${to} ${isLocked ? 'is locked' : 'is free again'}`;

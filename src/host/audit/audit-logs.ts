@@ -7,6 +7,7 @@ import { AuditLogReader } from '../../adapters/node/audit-log-file.ts';
 import { invariant } from '../../base/errors.ts';
 import type { ArchiveBatch } from '../../runtime/ports.ts';
 import type { AuditLine, Move } from '../../wire/audit-log.ts';
+import { STACKS_FACT } from '../../wire/goods.ts';
 import { Projector, type ProjectorOptions } from '../archive/projector.ts';
 import { booksIn, type World } from '../world-folder.ts';
 import type { ArchivedLines } from './archived-lines.ts';
@@ -123,6 +124,10 @@ function withoutOtherFacts({ facts = [], ...line }: AuditLine, isBeginning: bool
   const had = !isBeginning
     ? []
     : facts.flatMap(({ of, key, row }): readonly Move[] => {
+        if (of === STACKS_FACT && row !== null) {
+          const { player, kind, count } = row;
+          return [{ from: 0, to: Number(player), isLocked: false, kind: String(kind), count: Number(count) }];
+        }
         const isBalance = of === 'balances' && typeof key === 'number' && key > 0;
         return isBalance ? [{ from: 0, to: key, isLocked: false, gold: Number(row?.['gold'] ?? 0) }] : [];
       });

@@ -5,7 +5,7 @@
 // departure. The lines that led to the departure still come first. It's pure.
 import { type AuditLine, linesByCause, type Move } from '../../wire/audit-log.ts';
 import type { LoggedMoves } from '../../system/taint/taint.ts';
-import { isDeparture } from './audit-lines.ts';
+import { isDeparture, travellingIn } from './audit-lines.ts';
 
 /** The largest expected skew between the clocks of two logs. */
 const CLOCKS_MS_MAX = 100;
@@ -111,7 +111,7 @@ interface Departure {
 
 /** Tracks the goods in transit between shards of the economy. */
 class ShardTransfers {
-  /** The key is the player plus the amount of gold or the item. */
+  /** The key is the player plus the item or the amount. */
   readonly #departures = new Map<string, Departure[]>();
 
   /** True until the first departure from any shard is read. */
@@ -121,7 +121,7 @@ class ShardTransfers {
     for (const move of moves) {
       if (!isDeparture(move)) continue;
       this.areNone = false;
-      const thing = thingIn(move);
+      const thing = travellingIn(move);
       const known = this.#departures.get(thing);
       if (known === undefined) this.#departures.set(thing, [{ shard, order, atMs }]);
       else known.push({ shard, order, atMs });
@@ -130,7 +130,7 @@ class ShardTransfers {
 
   /** Removes and returns the departure that matches this arrival. Returns `undefined` for newly created goods. */
   endIn(move: Move, { log, atMs }: LoggedMoves): Departure | undefined {
-    const thing = thingIn(move);
+    const thing = travellingIn(move);
     const known = this.#departures.get(thing) ?? [];
     const place = known.findIndex(({ shard, atMs: leftMs }) => shard.log !== log && leftMs <= atMs + CLOCKS_MS_MAX);
     if (place < 0) return undefined;
@@ -138,8 +138,4 @@ class ShardTransfers {
     if (known.length === 0) this.#departures.delete(thing);
     return departure;
   }
-}
-
-function thingIn(move: Move): string {
-  return `${move.from + move.to} ${'gold' in move ? `${move.gold} gold` : 'count' in move ? `${move.count} ${move.kind}` : move.item}`;
 }

@@ -4,7 +4,7 @@
 // does not undo that it was wrong.
 import type { NodeStatus } from '../../wire/status.ts';
 import type { AuditFact, LiveInvariant } from '../../wire/watch.ts';
-import type { Totals, WorldView } from '../../wire/world-view.ts';
+import type { HoldingsTotals, Totals, WorldView } from '../../wire/world-view.ts';
 import { nameCounts } from '../../system/names.ts';
 import { type ReplicaStanding, setBounded } from '../status/agreement.ts';
 import { readFact } from '../status/audits.ts';
@@ -31,6 +31,7 @@ export class LiveInvariants {
   ): readonly LiveInvariant[] {
     const found: [string, CheckResult][] = [];
     if (holdings !== undefined) found.push(['gold', countOf(holdings.gold)], ['items', countOf(holdings.items)]);
+    if (holdings?.stacks !== undefined) found.push(['stacks', stacksOf(holdings.stacks)]);
     const names = namesOf(audits);
     if (names !== undefined) found.push(['names', names]);
     found.push(['one primary an epoch', this.#reignsOf(statuses)], ['copies agree', agreementOf(replicas)]);
@@ -60,6 +61,12 @@ export class LiveInvariants {
 
 function countOf({ expected, counted }: Totals): CheckResult {
   return { text: `${grouped(counted)} of ${grouped(expected)}`, isHeld: counted === expected };
+}
+
+function stacksOf(stacks: NonNullable<HoldingsTotals['stacks']>): CheckResult {
+  const wrong = stacks.find(({ expected, counted }) => expected !== counted);
+  if (wrong === undefined) return { text: `${grouped(stacks.length)} kinds add up`, isHeld: true };
+  return { text: `${wrong.kind}: ${countOf(wrong).text}`, isHeld: false };
 }
 
 /** `undefined` where nobody counts them: a studio may have names of its own. */

@@ -12,6 +12,7 @@ import { SERVICE_SESSIONS } from '../../wire/command.ts';
 import { type AskOptions, type CommandPorts, EXIT_NOT_DONE, EXIT_USAGE } from '../ask.ts';
 import {
   describeMove,
+  describeProps,
   type GroupAuditLine,
   type LogPositions,
   storyIn,
@@ -21,7 +22,7 @@ import {
 } from '../audit/audit-lines.ts';
 import { askFolders, NO_REMOTE_ANSWERS, openOthers, type Others, reportSilentMachines } from '../machines/far-world.ts';
 import { playerMeant } from './find-player.ts';
-import { printResult } from '../lines.ts';
+import { plainText, printResult } from '../lines.ts';
 import { LOOKS, STAFF_CALLS } from '../../wire/staff-records.ts';
 import { madeBy, type StaffCall, StaffHistory, staffLine } from '../audit/staff-history.ts';
 import { operatedWorld } from '../machines/operators-folder.ts';
@@ -206,12 +207,13 @@ async function archivedStaff(
 }
 
 /** Formats a line for the terminal. */
-export function textOf({ group, order, atMs, call, player, commandId, moves, staff }: AuditLineWithStaff): string {
-  if (staff !== undefined && moves.length === 0) return staffLine(staff);
+export function textOf(line: AuditLineWithStaff): string {
+  const { group, order, atMs, call, player, commandId, moves, facts = [], staff } = line;
+  if (staff !== undefined && moves.length + facts.length === 0) return staffLine(staff);
   const by = BY_ITSELF[call] ?? `${call}${player === 0 ? '' : ` by player ${player}`}`;
   const ids = commandId === '' ? [] : commandId.split(' ');
   const more = ids.length > IDS_SHOWN_MAX ? ` and ${ids.length - IDS_SHOWN_MAX} more` : '';
   const id = ids.length === 0 ? '' : ` (command ${ids.slice(0, IDS_SHOWN_MAX).join(' ')}${more})`;
-  const what = moves.map(describeMove).join('; ');
+  const what = [...moves.map(describeMove), ...facts.map((fact) => plainText(describeProps(fact)))].join('; ');
   return `${new Date(atMs).toISOString()}  ${group} ${order}  ${staff === undefined ? `${by}${id}` : madeBy(staff)}: ${what}`;
 }

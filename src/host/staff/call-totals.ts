@@ -1,38 +1,46 @@
 // Adds up what a waiting call would move, so that the second person knows what they confirm.
-import { givenAway, playersIn } from '../../services/outside/amounts.ts';
+import { givenAway, playersIn, stacksIn } from '../../services/outside/amounts.ts';
 import type { Loss } from '../../system/undo.ts';
 import { count, grouped } from '../lines.ts';
+import { andStacks, stacksField } from '../stacks-text.ts';
+import type { Stacks } from '../../wire/goods.ts';
 
 export interface CallTotals {
   readonly gold: number;
   readonly items: number;
+  readonly stacks?: Stacks;
   readonly players: number;
 }
 
 /** Reads the losses of a plan of `undo`. */
-export type LossesOf = (plan: number) => AsyncIterable<Pick<Loss, 'verdict' | 'gold' | 'items'>>;
+export type LossesOf = (plan: number) => AsyncIterable<Pick<Loss, 'verdict' | 'gold' | 'items' | 'stacks'>>;
 
 export async function totalsOf(call: string, args: unknown, lossesOf: LossesOf): Promise<CallTotals> {
   const { gold, items } = givenAway(args);
   const { plan, players } = (args ?? {}) as { readonly plan?: unknown; readonly players?: unknown };
   if (call === 'undo.approve') return totalsOfPlan(lossesOf(Number(plan)));
-  if (call === 'gifts.open' && typeof players === 'number')
-    return { gold: gold * players, items: items * players, players };
-  return { gold, items, players: playersIn(args).length };
+  const stacks = stacksIn(args);
+  if (call === 'gifts.open' && typeof players === 'number') {
+    const all = stacks.map((stack) => ({ ...stack, count: stack.count * players }));
+    return { gold: gold * players, items: items * players, players, ...stacksField(all) };
+  }
+  return { gold, items, players: playersIn(args).length, ...stacksField(stacks) };
 }
 
 /** `900,000 gold, 40 items, 1 player` */
-export function totalsText({ gold, items, players }: CallTotals): string {
-  return `${grouped(gold)} gold, ${count(items, 'item')}, ${count(players, 'player')}`;
+export function totalsText({ gold, items, stacks, players }: CallTotals): string {
+  return `${grouped(gold)} gold, ${count(items, 'item')}${andStacks(stacks)}, ${count(players, 'player')}`;
 }
 
 async function totalsOfPlan(losses: ReturnType<LossesOf>): Promise<CallTotals> {
   const totals = { gold: 0, items: 0, players: 0 };
-  for await (const { verdict, gold, items } of losses) {
+  const all: Stacks[] = [];
+  for await (const { verdict, gold, items, stacks = [] } of losses) {
     if (verdict === 'cleared') continue;
     totals.gold += gold;
     totals.items += items.length;
     totals.players += 1;
+    all.push(stacks);
   }
-  return totals;
+  return { ...totals, ...stacksField(all.flat()) };
 }

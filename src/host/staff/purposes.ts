@@ -22,6 +22,7 @@ const PURPOSES: Readonly<Record<string, Purpose>> = {
   invitations: { why: 'so that the player can join a guild', keptFor: 'for 7 days' },
   balances: { why: 'what the player owns', keptFor: 'with the number of the player, as long as the world' },
   items: { why: 'what the player owns', keptFor: 'with the number of the player, as long as the world' },
+  stacks: { why: 'what the player owns', keptFor: 'with the number of the player, as long as the world' },
   offers: { why: 'what the player offers, or is offered', keptFor: 'for a minute' },
   auctions: { why: 'what the player sells, and bids for', keptFor: 'until the auction ends' },
   mail: { why: 'letters that the player has sent or received', keptFor: 'until they are taken, at most 30 days' },

@@ -6,6 +6,8 @@
 import type { CallName, StockCalls } from '../../client/stock-world.ts';
 import type { Shape } from '../../wire/call-shape.ts';
 import { type AccountCharacters, CHARACTERS_OF } from '../../wire/character-calls.ts';
+import type { HoldingsView } from '../../wire/calls.ts';
+import type { ItemsView } from '../../wire/goods.ts';
 import { count, grouped, untilWhen } from '../lines.ts';
 
 const KINDS_SHOWN_MAX = 4;
@@ -35,16 +37,13 @@ export interface Section {
 type ValueOf<Name extends CallName> = StockCalls[Name] extends Shape<infer _Args, infer Value> ? Value : never;
 
 export const sections: readonly Section[] = [
-  ofPlayer('holdings', 'holdings.mine', ({ gold, goldLocked, items }) => {
-    const aside = goldLocked === 0 ? '' : ` and ${grouped(goldLocked)} set aside`;
-    return `${grouped(gold)} gold${aside}, ${count(items.length, 'item')}${items.length === 0 ? '' : `: ${kindsOf(items)}`}`;
-  }),
+  ofPlayer('holdings', 'holdings.mine', holdingsWords),
   needing(
     'mail',
     ofPlayer('letters', 'mail.mine', (letters, { player }) => {
       const received = letters.filter(({ to }) => to === player);
       const sent = letters.length - received.length;
-      const full = received.filter(({ gold, items }) => gold > 0 || items.length > 0).length;
+      const full = received.filter(hasGoods).length;
       return listed([
         received.length > 0 && `${received.length} in the letterbox${full === 0 ? '' : `, ${full} with goods`}`,
         sent > 0 && `${sent} sent that nobody has taken`,
@@ -125,6 +124,27 @@ function ofPlayer<Name extends CallName>(
 /** Builds a section from an operator's call about the player. */
 function ofStaff<Value>(title: string, call: string, words: (value: Value, about: About) => string): Section {
   return { title, call, isAsPlayer: false, args: (player) => ({ player }), words: words as Section['words'] };
+}
+
+function holdingsWords(view: HoldingsView | ItemsView): string {
+  const { gold, goldLocked, items } = view;
+  const aside = goldLocked === 0 ? '' : ` and ${grouped(goldLocked)} set aside`;
+  const plain = `${grouped(gold)} gold${aside}, ${count(items.length, 'item')}${items.length === 0 ? '' : `: ${kindsOf(items)}`}`;
+  if (!('stacks' in view)) return plain;
+  const stacks = view.stacks.map(({ kind, count: free, locked }) => {
+    return `${grouped(free)} × ${kind}${locked === 0 ? '' : ` and ${grouped(locked)} set aside`}`;
+  });
+  const worn = view.items.flatMap(({ kind, slot }) => (slot === null ? [] : [`${kind} (${slot})`]));
+  return listed([
+    plain,
+    stacks.length > 0 && stacks.join(', '),
+    worn.length > 0 && `equipped: ${worn.join(', ')}`,
+    `bag ${view.bag.used} of ${view.bag.size}`,
+  ]);
+}
+
+function hasGoods(letter: { gold: number; items: readonly unknown[]; stacks?: readonly unknown[] }): boolean {
+  return letter.gold + letter.items.length + (letter.stacks?.length ?? 0) > 0;
 }
 
 /** `12 rope, 9 lantern and 10 others` */

@@ -3,7 +3,7 @@
 // `view.ts` shows the result each second, `operator.ts` returns it to an operator, and `report.ts` checks it. For each
 // log it uses the most advanced copy. Each log is counted at a different moment. It's pure.
 import { InvalidInputError } from '../../base/errors.ts';
-import { itemsAudit } from '../../wire/goods.ts';
+import { type ItemsAudit, itemsAudit } from '../../wire/goods.ts';
 import { describeSaga, listSagas, type SagaDeed, type SagaView } from '../../wire/saga-calls.ts';
 import type { Schema } from '../../wire/schema.ts';
 import { auditShards } from '../../wire/shard-calls.ts';
@@ -106,6 +106,7 @@ export function holdingsTotals({
       counted: all.itemsHeld + all.itemsLocked,
       setAside: all.itemsLocked,
     },
+    ...stackTotals(counted),
   };
   if (counted.length === 1) return totals;
   const between = {
@@ -116,6 +117,20 @@ export function holdingsTotals({
     miscounts: counted.reduce((sum, { miscounts }) => sum + miscounts, 0),
   };
   return { ...totals, between };
+}
+
+/** Each shard balances by itself, because a stack that travels leaves one mint and comes from another. */
+function stackTotals(shards: readonly ItemsAudit[]): Pick<HoldingsTotals, 'stacks'> {
+  if (shards.every(({ stacks }) => stacks.length === 0)) return {};
+  const byKind = Map.groupBy(
+    shards.flatMap(({ stacks }) => stacks),
+    ({ kind }) => kind,
+  );
+  const stacks = Array.from(byKind, ([kind, parts]) => {
+    const sum = (field: 'minted' | 'held' | 'locked'): number => parts.reduce((all, part) => all + part[field], 0);
+    return { kind, expected: sum('minted'), counted: sum('held') + sum('locked'), setAside: sum('locked') };
+  });
+  return { stacks };
 }
 
 export interface ShardView {

@@ -5,7 +5,7 @@
 import type { CrowdResult } from '../../crowd/messages.ts';
 import { ALL_CALLS } from '../../crowd/tally.ts';
 import type { OutcomeCounts } from '../../wire/status.ts';
-import { isBalanced } from '../../wire/troubles.ts';
+import { isBalanced, unbalancedStacks } from '../../wire/troubles.ts';
 import type { CallSummary } from '../../wire/world-view.ts';
 import type { ReplicaStanding } from './agreement.ts';
 import { formatDuration } from '../duration.ts';
@@ -204,6 +204,7 @@ function booksInvariant(totals: HoldingsTotals): Invariant {
     detail:
       `gold ${grouped(gold.expected)} minted, ${grouped(gold.counted)} held; ` +
       `items ${grouped(items.expected)} minted, ${grouped(items.counted)} held` +
+      unbalancedStacks(totals) +
       (between === undefined ? '' : `; ${grouped(commands)} trades between shards under way`) +
       (miscounts === 0 ? '' : `; ${grouped(miscounts)} deliveries between shards differ from what was sent`),
   };

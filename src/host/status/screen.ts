@@ -252,7 +252,8 @@ function outcomeLines(view: WorldView): readonly Line[] {
     ],
   ];
   const { crowd, holdings } = view;
-  if (holdings !== undefined) lines.push(holdingsLine(holdings), ...ageLines(holdings), ...asideLines(holdings));
+  if (holdings !== undefined)
+    lines.push(holdingsLine(holdings), ...stackLines(holdings), ...ageLines(holdings), ...asideLines(holdings));
   if (crowd === undefined) return lines;
   const busiest = crowd.calls
     .filter(({ call }) => call !== ALL_CALLS)
@@ -289,6 +290,14 @@ function holdingsLine({ gold, items, between }: HoldingsTotals): Line {
     const text = `${grouped(expected)} expected, ${grouped(counted)} counted   `;
     return [piece(`${name}  `, 'faint'), piece(text, isWhole ? 'plain' : 'bad')];
   });
+}
+
+function stackLines({ stacks = [] }: HoldingsTotals): readonly Line[] {
+  if (stacks.length === 0) return [];
+  const wrong = stacks.filter(({ expected, counted }) => expected !== counted).map(({ kind }) => kind);
+  const text = wrong.length === 0 ? 'each counted as expected' : `wrong sums of ${wrong.join(', ')}`;
+  const kinds = `${grouped(stacks.length)} ${stacks.length === 1 ? 'kind' : 'kinds'}`;
+  return [[piece('STACKS  ', 'faint'), piece(`${kinds}, ${text}`, wrong.length === 0 ? 'plain' : 'bad')]];
 }
 
 /** Shows how much of that gold and those items is set aside, or in transit between shards. */

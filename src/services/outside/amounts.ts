@@ -1,9 +1,28 @@
 // Reads from a call's arguments how much it gives, and whom it acts on.
 //
 // Gateways count that against daily limits, and `bluemarble confirm` shows it to the second person.
+import type { Stack, Stacks } from '../../wire/goods.ts';
 import { SHOWN_ARGS_MAX } from '../../wire/staff-calls.ts';
 /** Above every limit a day, and far below what a number holds. */
 const AMOUNT_MAX = 1e12;
+
+/** Returns what a call counts against the daily limits. Each unit of a stack counts as much as an item. */
+export function countedAgainstLimits(args: unknown): { readonly gold: number; readonly items: number } {
+  const { gold, items } = givenAway(args);
+  return { gold, items: stacksIn(args).reduce((sum, { count }) => Math.min(AMOUNT_MAX, sum + count), items) };
+}
+
+/** Reads the argument `stacks`, as a list of `kind` and `count`, or as counts by kind. */
+export function stacksIn(args: unknown): Stacks {
+  const { stacks } = (args ?? {}) as Readonly<Record<string, unknown>>;
+  if (typeof stacks !== 'object' || stacks === null) return [];
+  const pairs = Array.isArray(stacks)
+    ? (stacks as readonly (Partial<Stack> | null)[]).map((each) => [each?.kind, each?.count] as const)
+    : Object.entries(stacks);
+  return pairs.flatMap(([kind, count]) =>
+    typeof kind === 'string' && typeof count === 'number' && count > 0 ? [{ kind, count: Math.ceil(count) }] : [],
+  );
+}
 
 /** By the names that calls use: `gold` is an amount, `items` a list or a count, and `item` is one. */
 export function givenAway(args: unknown): { readonly gold: number; readonly items: number } {

@@ -22,7 +22,7 @@ import { isOwnFeature } from '../../world/stock-mark.ts';
 import type { GatewayParts } from '../gateway/player-session.ts';
 import type { RewindGuard } from '../gateway/rewind-guard.ts';
 import type { RegionPlan } from '../topology/topology.ts';
-import { givenAway, playersIn, shownArgsOf } from './amounts.ts';
+import { countedAgainstLimits, playersIn, shownArgsOf } from './amounts.ts';
 import { type CallerKey, readCallerKey } from './caller-key.ts';
 import { Looks } from './looks.ts';
 import { isForPrograms, leastRole, mayMake, OPERATOR, rightOf, roleToLook, withRight } from './permissions.ts';
@@ -280,7 +280,7 @@ export class OutsideCalls {
       return {
         log,
         args: encodeWith(call.args, parsed),
-        ...givenAway(parsed),
+        ...countedAgainstLimits(parsed),
         players: this.#o.rows?.playersIn(call.name, parsed) ?? playersIn(parsed),
       };
     } catch (cause) {

@@ -17,7 +17,7 @@ const DESCRIBED = new RegExp(
     /(?:new items "(?<item>.*)",? )?/,
     /(?:\d+ entries (?:\((?<entries>\S+)\) )?)?/,
     /(?:until|from (?<from>\S+ \S+) to) (?<to>\S+ [\d:]+)/,
-    /(?:, (?<rightful>\d+) gold is rightful)?(?<once>, the first time is rightful)?/,
+    /(?:, (?<rightful>\d+) (?:gold|of it) is rightful)?(?<once>, the first time is rightful)?/,
   ]
     .map(({ source }) => source)
     .join(''),

@@ -1,15 +1,18 @@
 // Follows gold and items that an exploit has made through every later trade, line by line of the audit log.
 //
-// `host/staff/undo` hands it all lines in the order of their time; `verdicts.ts` says what its findings mean. Pure.
+// `goods-taint.ts` hands it all lines in the order of their time; `verdicts.ts` says what its findings mean. Pure.
 // 1. Players spend their own gold first. So a player's tainted gold never exceeds their balance.
 // 2. A gift carries the taint on.
 // 3. A player who sells something at a usual price keeps clean gold, and the thing that they sold is tainted. The surplus
 //    above a much higher price counts as a gift. Any smaller surplus is doubtful: it is taken from helpers alone.
 // 4. A tainted thing that is sold is clean again, and its price is tainted.
 // 5. The treasury of a guild is a player like any other, whose number is that of the guild below 0.
+// 6. Stacks reach it only as gold, or as parcels (`parcels.ts`). A swap with a parcel is a sale, and no gift.
 import type { AuditLine, Move } from '../../wire/audit-log.ts';
-import { UsualPrices } from './usual-prices.ts';
+import { type SeenMove, unitsOf, UsualPrices } from './usual-prices.ts';
 
+/** Stands for gold where a kind is expected. No kind has an empty name. */
+export const GOLD = '';
 /** Up to so many times the usual price is a price, however good. */
 const FAIR_TIMES = 3;
 /** Of those who gave a player tainted gold or things. */
@@ -27,6 +30,8 @@ export interface Cause {
   readonly item?: string | undefined;
   /** Single entries of logs, as `economy/5120`. */
   readonly entries?: ReadonlySet<string> | undefined;
+  /** `item` is a kind of stack, and `rightful` counts that kind. Only the description of a cause needs this. */
+  readonly isOfStack?: boolean | undefined;
   /** The gold that a player should have got each time. */
   readonly rightful: number;
   /** A player could use it once, and no more. */
@@ -38,7 +43,9 @@ export interface LoggedMoves extends Pick<AuditLine, 'order' | 'atMs' | 'call' |
   /** Players who are in another guild from then on; guild 0 for none. */
   readonly members?: readonly { readonly player: number; readonly guild: number }[] | undefined;
 }
-type ItemMove = Extract<Move, { readonly item: number }>;
+/** Returns how much of a stack is too much, if a player got `count` of it and `gold` from the cause. Paid gold is below 0. */
+export type StackExcess = (cause: Cause, count: number, gold: number) => number;
+type ItemMove = Extract<SeenMove, { readonly item: number }>;
 type GoldMove = Extract<Move, { readonly gold: number }>;
 
 /** An item that came from the exploit, or was bought with its gold. */
@@ -49,6 +56,8 @@ export interface TaintedItem {
   readonly gold: number;
   /** Of an item that the exploit itself has made: what its owner paid for it. */
   readonly paid?: number | undefined;
+  /** Of a parcel: how much of it is tainted. All of it, if left out. */
+  readonly count?: number;
 }
 
 /** What is known of a player who used the exploit, or got something from it. */
@@ -65,7 +74,7 @@ export interface Trail {
   /** From whom it came, the first ones. */
   readonly givers: Set<number>;
   /** Sales of things that had no usual price yet. `surplus` has all that was paid. */
-  readonly unpriced: { readonly kind: string; readonly gold: number }[];
+  readonly unpriced: { readonly kind: string; readonly gold: number; readonly units?: number }[];
 }
 
 interface Account {
@@ -78,6 +87,7 @@ interface Account {
 export class Taint {
   readonly #cause: Cause;
   readonly #parts: readonly Cause[];
+  readonly #stackExcess: StackExcess | undefined;
   /** Before it began, and since: an exploit drives prices up. */
   readonly #prices: readonly [UsualPrices, UsualPrices] = [new UsualPrices(), new UsualPrices()];
   readonly #accounts = new Map<number, Account>();
@@ -89,8 +99,12 @@ export class Taint {
   /** Gold that was spent and that the audit log had never shown: its beginning is missing. */
   unknownGold = 0;
 
-  /** Follows only these parts of the cause. A line counts once, for the first part that has it. */
-  constructor(cause: Cause, parts: readonly Cause[] = [cause]) {
+  /**
+   * Follows only these parts of the cause. A line counts once, for the first part that has it. With `stackExcess`, its
+   * gold stands for a kind of stack.
+   */
+  constructor(cause: Cause, parts: readonly Cause[] = [cause], stackExcess?: StackExcess) {
+    this.#stackExcess = stackExcess;
     this.#cause = cause;
     this.#parts = parts;
   }
@@ -114,7 +128,8 @@ export class Taint {
   take(line: LoggedMoves): void {
     const { atMs, call, members = [] } = line;
     for (const { player, guild } of members) this.#guilds.set(player, guild);
-    const moves = call === DEPOSIT || call === WITHDRAW ? line.moves.map((move) => this.#byTreasury(move)) : line.moves;
+    const isOfGuild = (call === DEPOSIT || call === WITHDRAW) && this.#stackExcess === undefined;
+    const moves = isOfGuild ? line.moves.map((move) => this.#byTreasury(move)) : line.moves;
     if (moves.length > 1) this.#prices[atMs < this.#cause.fromMs ? 0 : 1].note(moves);
     const cause = this.#causeOf(line);
     if (cause === undefined && !this.#concerns(moves)) return this.#count(moves);
@@ -143,7 +158,7 @@ export class Taint {
     if (this.trails.size === 0) return false;
     for (const move of moves) {
       if (
-        'gold' in move ? (this.#accounts.get(move.from)?.tainted ?? 0) > 0 : isItem(move) && this.items.has(move.item)
+        'gold' in move ? (this.#accounts.get(move.from)?.tainted ?? 0) > 0 : 'item' in move && this.items.has(move.item)
       )
         return true;
     }
@@ -191,8 +206,11 @@ export class Taint {
     const gift = to === 0 ? 0 : this.#surplusOf({ from, to, gold, moved }, bought);
     if (gift > 0) gifts.set(to, (gifts.get(to) ?? 0) + gift);
     if (bought.length === 0) this.lost += moved - gift;
-    for (const [place, { item, kind }] of bought.entries()) {
-      this.items.set(item, { owner: from, kind, gold: partOf(moved - gift, place, bought.length) });
+    for (const [place, thing] of bought.entries()) {
+      // A parcel can be divided, so only the share that tainted gold paid for is tainted.
+      const share = 'units' in thing ? { count: Math.ceil((thing.units * (moved - gift)) / (gold - gift || 1)) } : {};
+      const worth = partOf(moved - gift, place, bought.length);
+      this.items.set(thing.item, { owner: from, kind: thing.kind, gold: worth, ...share });
     }
   }
 
@@ -207,7 +225,7 @@ export class Taint {
     bought: readonly ItemMove[],
   ): number {
     const account = this.#account(to);
-    const usual = bought.map(({ kind }) => this.priceOf(kind));
+    const usual = bought.map((thing) => this.#worthOf(thing));
     // Nobody knows what a rare thing is worth: a person has to judge.
     const worth = usual.reduce<number>((sum, price) => sum + (price ?? 0), 0);
     const surplus = Math.min(moved, Math.max(0, gold - worth));
@@ -217,13 +235,21 @@ export class Taint {
       if (bought.length === 0) [trail.given, trail.gifts] = [trail.given + surplus, trail.gifts + 1];
       else {
         [trail.surplus, trail.sales] = [trail.surplus + surplus, trail.sales + 1];
-        for (const [place, { kind }] of bought.entries())
-          if (usual[place] === undefined) trail.unpriced.push({ kind, gold: partOf(surplus, place, bought.length) });
+        for (const [place, thing] of bought.entries()) {
+          if (usual[place] !== undefined) continue;
+          const size = 'units' in thing ? { units: thing.units } : {};
+          trail.unpriced.push({ kind: thing.kind, gold: partOf(surplus, place, bought.length), ...size });
+        }
       }
     }
     if (isFair) account.doubtful += surplus;
     else account.tainted += surplus;
     return isFair ? 0 : surplus;
+  }
+
+  #worthOf(thing: ItemMove): number | undefined {
+    const price = this.priceOf(thing.kind);
+    return price === undefined ? undefined : Math.ceil(price * unitsOf(thing));
   }
 
   /** A tainted thing has a new owner, or is gone. */
@@ -248,17 +274,29 @@ export class Taint {
       else this.items.set(made.item, { owner: from, kind: made.kind, gold: thing.gold });
       return;
     }
-    const price = pays.reduce((sum, pay) => (pay.from === to && pay.to === from ? sum + pay.gold : sum), 0);
-    if (price === 0) {
+    const whole = sumOf(pays, to, from);
+    if (whole === 0) {
+      const back = things.filter((each) => each.from === to && each.to === from);
+      if (back.some((each) => item < 0 || each.item < 0)) return this.#swap(thing, back);
       const trail = this.#trail(to, from);
       [trail.given, trail.gifts] = [trail.given + thing.gold, trail.gifts + 1];
       this.items.set(item, { ...thing, owner: to, ...(thing.paid === undefined ? {} : { paid: 0 }) });
       return;
     }
+    const sold = things.reduce((sum, each) => (each.from === from && each.to === to ? sum + unitsOf(each) : sum), 0);
+    const price = thing.count === undefined ? whole : Math.floor((whole * thing.count) / sold);
     // What the exploit has made itself should not have been there to be sold.
     const tainted = thing.paid === undefined ? Math.min(thing.gold, price) : Math.max(0, price - thing.paid);
     const account = this.#account(from);
     account.tainted = Math.min(account.gold, account.tainted + Math.max(0, tainted - (gifts.get(from) ?? 0)));
+  }
+
+  /** A tainted thing was swapped. It's clean again, and the goods that its owner got for it are tainted. */
+  #swap({ owner, gold, paid }: TaintedItem, back: readonly ItemMove[]): void {
+    for (const [place, { item, kind }] of back.entries()) {
+      const worth = partOf(gold, place, back.length) + (this.items.get(item)?.gold ?? 0);
+      this.items.set(item, { owner, kind, gold: worth, ...(paid === undefined ? {} : { paid: 0 }) });
+    }
   }
 
   /** What each player got by the cause, beyond what they should have. */
@@ -270,11 +308,14 @@ export class Taint {
       const got = sumOf(pays, 0, player);
       const paid = sumOf(pays, player, 0);
       const made = things.filter(
-        (thing) => thing.from === 0 && thing.to === player && (kind === undefined || thing.kind === kind),
+        (thing) =>
+          thing.from === 0 && thing.to === player && thing.item > 0 && (kind === undefined || thing.kind === kind),
       );
       // Where it gives gold and things, only the gold is in question, unless somebody names the things.
-      const isOfItems = kind !== undefined || got <= paid;
-      const excess = isOfItems ? this.#excessOf(cause, made, paid - got) : got - paid - rightful;
+      const isOfItems = this.#stackExcess === undefined && (kind !== undefined || got <= paid);
+      const excess =
+        this.#stackExcess?.(cause, got - paid, goldParcels(things, 0, player) - goldParcels(things, player, 0)) ??
+        (isOfItems ? this.#excessOf(cause, made, paid - got) : got - paid - rightful);
       if (excess <= 0) continue;
       const trail = this.#trail(player);
       trail.uses += 1;
@@ -331,12 +372,18 @@ function isGold(move: Move): move is GoldMove {
   return 'gold' in move && move.from !== move.to;
 }
 
-function isItem(move: Move): move is ItemMove {
+function isItem(move: SeenMove): move is ItemMove {
   return 'item' in move;
 }
 
 function sumOf(pays: readonly GoldMove[], from: number, to: number): number {
   return pays.reduce((sum, pay) => (pay.from === from && pay.to === to ? sum + pay.gold : sum), 0);
+}
+
+/** Returns the real gold that moved, as the `Taint` of a stack sees it. */
+function goldParcels(things: readonly ItemMove[], from: number, to: number): number {
+  const meant = things.filter((each) => each.item < 0 && each.kind === GOLD && each.from === from && each.to === to);
+  return meant.reduce((sum, each) => sum + unitsOf(each), 0);
 }
 
 /** Whole gold for each of `count`; the first ones have one more where it doesn't come out even. */

@@ -10,6 +10,14 @@ const SALES_MIN = 5;
 /** A studio may give each item a name of its own: kinds that are sold once have no usual price anyway. */
 const KINDS_MAX = 100_000;
 
+/** A move as a `Taint` sees it. A parcel of `parcels.ts` is like an item, and has `units`. */
+export type SeenMove = Move | (Extract<Move, { readonly item: number }> & { readonly units: number });
+
+/** Returns how many goods an item's or a parcel's move has. */
+export function unitsOf(move: SeenMove): number {
+  return 'units' in move ? move.units : 1;
+}
+
 interface Sales {
   readonly prices: number[];
   next: number;
@@ -21,7 +29,7 @@ export class UsualPrices {
   readonly #sales = new Map<string, Sales>();
 
   /** A line that is a plain sale: things of one kind for gold. All others say nothing about prices. */
-  note(moves: readonly Move[]): void {
+  note(moves: readonly SeenMove[]): void {
     let [gold, count, buyer, seller, kind] = [0, 0, -1, -1, ''];
     for (const move of moves) {
       if (move.from === move.to) continue;
@@ -30,10 +38,12 @@ export class UsualPrices {
       if (buyer === -1) [buyer, seller] = [pays, sells];
       else if (buyer !== pays || seller !== sells) return;
       if (isGold) gold += move.gold;
-      else if (count === 0 || kind === move.kind) [kind, count] = [move.kind, count + 1];
+      else if (count === 0 || kind === move.kind) [kind, count] = [move.kind, count + unitsOf(move)];
       else return;
     }
-    if (gold > 0 && count > 0) this.#enter(kind, Math.floor(gold / count));
+    if (gold === 0 || count === 0) return;
+    // One unit of a stack may cost less than 1.
+    this.#enter(kind, moves.some((move) => 'units' in move) ? gold / count : Math.floor(gold / count));
   }
 
   /** `undefined` for what was seldom sold. */

@@ -68,7 +68,10 @@ export function findingsOf(taint: Taint): Findings {
 
 /** By now there may be a usual price for things that had none when they were sold. */
 function priced(taint: Taint, trail: Trail): Trail {
-  const fair = trail.unpriced.reduce((sum, { kind, gold }) => sum + Math.min(gold, taint.priceOf(kind) ?? 0), 0);
+  const fair = trail.unpriced.reduce(
+    (sum, { kind, gold, units = 1 }) => sum + Math.min(gold, Math.ceil(units * (taint.priceOf(kind) ?? 0))),
+    0,
+  );
   return { ...trail, surplus: trail.surplus - fair };
 }
 

@@ -4,6 +4,8 @@
 // tracks what is left of each loss, and never takes more.
 import type { Loss } from '../../../system/undo.ts';
 import { TAKEN_AT_ONCE } from '../../../system/undo.ts';
+import { STAKE_KINDS_MAX, type Stacks } from '../../../wire/goods.ts';
+import { stacksField } from '../../stacks-text.ts';
 import { NotDone, type SavedPlans } from './saved-plans.ts';
 
 /** Players are handled in parallel, because each call waits for two logs. */
@@ -12,6 +14,7 @@ const AT_ONCE = 8;
 export interface Taken {
   readonly gold: number;
   readonly items: number;
+  readonly stacks?: Stacks;
   /** How many players lost something. */
   readonly players: number;
   /** The players who still owe goods that are locked now. */
@@ -23,6 +26,7 @@ export interface Taken {
 /** Throws `NotDone` when the world no longer answers. */
 export async function carryOut(plans: SavedPlans, plan: number, why: string): Promise<Taken> {
   const all = { gold: 0, items: 0, players: 0, waiting: [] as number[], failed: [] as number[] };
+  const stacks: Stacks[] = [];
   const losses = plans.losses(plan);
   const work = async (): Promise<void> => {
     for (let next = await losses.next(); next.done !== true; next = await losses.next()) {
@@ -33,24 +37,28 @@ export async function carryOut(plans: SavedPlans, plan: number, why: string): Pr
       else {
         all.gold += taken.gold;
         all.items += taken.items;
-        all.players += Number(taken.gold + taken.items > 0);
+        stacks.push(taken.stacks);
+        all.players += Number(taken.gold + taken.items + taken.stacks.length > 0);
         if (taken.left > 0) all.waiting.push(player);
       }
     }
   };
   await Promise.all(Array.from({ length: AT_ONCE }, work));
-  return all;
+  return { ...all, ...stacksField(stacks.flat()) };
 }
 
-function mayLose({ verdict, state, goldLeft, itemsLeft, refund }: Loss): boolean {
+function mayLose({ verdict, state, goldLeft, itemsLeft, refund, stacksLeft = [] }: Loss): boolean {
   return (
-    verdict !== 'cleared' && (state === 'planned' || state === 'waiting') && goldLeft + itemsLeft.length + refund > 0
+    verdict !== 'cleared' &&
+    (state === 'planned' || state === 'waiting') &&
+    goldLeft + itemsLeft.length + stacksLeft.length + refund > 0
   );
 }
 
 interface Answer {
   readonly gold: number;
   readonly items: readonly number[];
+  readonly stacks?: Stacks;
   readonly left: number;
 }
 
@@ -58,22 +66,29 @@ interface Answer {
 async function takeFrom(
   plans: SavedPlans,
   plan: number,
-  { player, goldLeft, itemsLeft }: Loss,
+  { player, goldLeft, itemsLeft, stacksLeft = [] }: Loss,
   why: string,
-): Promise<{ readonly gold: number; readonly items: number; readonly left: number } | undefined> {
+): Promise<
+  { readonly gold: number; readonly items: number; readonly stacks: Stacks; readonly left: number } | undefined
+> {
   let [gold, items, left] = [0, 0, 0];
-  for (let at = 0; at === 0 || at < itemsLeft.length; at += TAKEN_AT_ONCE) {
+  let stacks: Stacks = [];
+  const calls = Math.max(1, itemsLeft.length / TAKEN_AT_ONCE, stacksLeft.length / STAKE_KINDS_MAX);
+  for (let at = 0; at < calls; at++) {
+    const some = stacksLeft.slice(at * STAKE_KINDS_MAX, (at + 1) * STAKE_KINDS_MAX);
     const args = {
       plan,
       player,
       goldLeft: at === 0 ? goldLeft : 0,
-      itemsLeft: itemsLeft.slice(at, at + TAKEN_AT_ONCE),
+      itemsLeft: itemsLeft.slice(at * TAKEN_AT_ONCE, (at + 1) * TAKEN_AT_ONCE),
+      ...(some.length === 0 ? {} : { stacksLeft: some }),
     };
     const answer = await plans.try('take', args, { why });
     if (answer.kind === 'rejected') return undefined;
     if (answer.kind !== 'done') throw new NotDone('undo.take', answer);
     const taken = answer.value as Answer;
     [gold, items, left] = [gold + taken.gold, items + taken.items.length, taken.left];
+    stacks = [...stacks, ...(taken.stacks ?? [])];
   }
-  return { gold, items, left };
+  return { gold, items, stacks, left };
 }

@@ -66,7 +66,8 @@ export function causeOf({ call, from, to, item, entries, rightful, once }: Cause
 }
 
 /** Returns the text that describes the cause in a plan. */
-export function describeCause({ call, item, entries, fromMs, toMs, rightful, isOnceRight }: Cause): string {
+export function describeCause(cause: Cause): string {
+  const { call, item, entries, fromMs, toMs, rightful, isOnceRight, isOfStack = false } = cause;
   const what = [
     call,
     item === undefined ? undefined : `new items "${item}"`,
@@ -74,7 +75,7 @@ export function describeCause({ call, item, entries, fromMs, toMs, rightful, isO
   ];
   const when = `${fromMs === 0 ? 'until' : `from ${timeOf(fromMs)} to`} ${timeOf(toMs)}`;
   const right = [
-    ...(rightful === 0 ? [] : [`${rightful} gold is rightful`]),
+    ...(rightful === 0 ? [] : [`${rightful} ${isOfStack ? 'of it' : 'gold'} is rightful`]),
     ...(isOnceRight === true ? ['the first time is rightful'] : []),
   ];
   return `${what.filter((each) => each !== undefined).join(', ')} ${when}${right.map((each) => `, ${each}`).join('')}`;

@@ -3,10 +3,12 @@
 // `investigation.ts` creates one, and `follow.ts` passes it the lines of the audit logs. It's pure.
 // 1. The exploit is traced as if the earlier plans had taken nothing. Their losses come from the plans, so a lagging
 // audit log can't hide them.
-// 2. Only gold from lines that both causes share is deducted. A plan for another exploit reduces no loss.
+// 2. Only gold and stacks from lines that both causes share are deducted. A plan for another exploit reduces no loss.
 import type { Loss, PlannedLoss } from '../../../system/undo.ts';
-import { type Cause, type LoggedMoves, Taint } from '../../../system/taint/taint.ts';
+import { GoodsTaint } from '../../../system/taint/goods-taint.ts';
+import { type Cause, GOLD, type LoggedMoves } from '../../../system/taint/taint.ts';
 import { count, grouped } from '../../lines.ts';
+import { andStacks, countOf, stacksField } from '../../stacks-text.ts';
 
 const CALLS_OF_PLANS: readonly string[] = ['undo.take', 'undo.giveBack'];
 
@@ -19,12 +21,12 @@ export interface EarlierPlan {
 }
 
 export class EarlierLosses {
-  readonly #shared: Taint | undefined;
+  readonly #shared: GoodsTaint | undefined;
   readonly #byPlayer: ReadonlyMap<number, readonly Loss[]>;
 
   constructor(cause: Cause, plans: readonly EarlierPlan[]) {
     const parts = plans.map(({ shared }) => shared).sort((a, b) => a.rightful - b.rightful);
-    this.#shared = parts.length === 0 ? undefined : new Taint(cause, parts);
+    this.#shared = parts.length === 0 ? undefined : new GoodsTaint(cause, parts);
     this.#byPlayer = Map.groupBy(
       plans.flatMap(({ losses }) => losses),
       ({ player }) => player,
@@ -45,22 +47,36 @@ export class EarlierLosses {
     const all = this.#byPlayer.get(loss.player);
     if (all === undefined || this.#shared === undefined) return loss;
     const earlier = all.filter(({ state }) => state !== 'given-back');
-    const { tainted, doubtful } = this.#shared.of(loss.player);
+    const shared = this.#shared;
     const claimed = earlier.reduce((sum, { goldTaken, goldLeft }) => sum + goldTaken + goldLeft, 0);
-    const deducted = Math.min(claimed, tainted + doubtful);
+    const deducted = Math.min(claimed, shared.suspected(loss.player, GOLD));
+    const { stacks: wanted = [], ...plain } = loss;
+    const claimedStacks = stacksField(...earlier.flatMap(({ stacksTaken, stacksLeft }) => [stacksTaken, stacksLeft]));
+    const deductedStacks = wanted.map(({ kind, count: most }) => ({
+      kind,
+      count: Math.min(most, countOf(claimedStacks.stacks, kind), shared.suspected(loss.player, kind)),
+    }));
+    const stacks = stacksField(
+      wanted.map((each) => ({ ...each, count: each.count - countOf(deductedStacks, each.kind) })),
+    );
     const items = new Set(loss.items);
     let refunded = 0;
-    for (const { itemsTaken, itemsLeft, refund, items: planned } of earlier) {
+    for (const { itemsTaken, itemsLeft, refund, items: planned, stacks: kinds = [] } of earlier) {
       const same = [...itemsTaken.map(({ id }) => id), ...itemsLeft].filter((id) => items.delete(id));
-      refunded += Math.floor((refund * same.length) / Math.max(1, planned.length));
+      const share = kinds.reduce(
+        (sum, each) => sum + Math.min(1, countOf(deductedStacks, each.kind) / each.count),
+        same.length,
+      );
+      refunded += Math.floor((refund * share) / Math.max(1, planned.length + kinds.length));
     }
     // A loss has either gold or a refund, because one is set off against the other.
     const owed = loss.gold - deducted - (loss.refund - refunded);
-    if (owed <= 0 && items.size === 0) return undefined;
-    const covered = `${grouped(deducted)} gold and ${count(loss.items.length - items.size, 'item')}`;
+    if (owed <= 0 && items.size === 0 && stacks.stacks === undefined) return undefined;
+    const covered = `${grouped(deducted)} gold and ${count(loss.items.length - items.size, 'item')}${andStacks(stacksField(deductedStacks).stacks)}`;
     const wasSpared = all.some(({ verdict, state }) => verdict === 'cleared' || state === 'given-back');
     return {
-      ...loss,
+      ...plain,
+      ...stacks,
       // Staff have decided for this player before, so a person must judge again.
       verdict: wasSpared ? 'perhaps' : loss.verdict,
       gold: Math.max(0, owed),

@@ -7,6 +7,7 @@ import type { Cause } from '../../../system/taint/taint.ts';
 import { type AskOptions, type CommandPorts, EXIT_NOT_DONE, EXIT_USAGE } from '../../ask.ts';
 import { openOthers, type Others } from '../../machines/far-world.ts';
 import { count, grouped, printResult } from '../../lines.ts';
+import { andStacks } from '../../stacks-text.ts';
 import type { MachineAnswer } from '../../machines/machine-questions.ts';
 import { findWorld, type World } from '../../world-folder.ts';
 import { ArchivedLines } from '../../audit/archived-lines.ts';
@@ -41,7 +42,7 @@ export async function investigate(
   const earlier = new EarlierLosses(cause, approved);
   const { found, incomplete } = await followIn(world, cause, earlier);
   const losses = found.suspects.flatMap((suspect) => earlier.remainderOf(lossOf(suspect)) ?? []);
-  const what = describeAfter(cause, approved);
+  const what = describeAfter(withStackNoted(cause, found), approved);
   if (losses.length === 0) {
     const isCovered = found.suspects.length > 0;
     terminal.note(
@@ -59,7 +60,7 @@ export async function investigate(
   const names = plan === undefined ? new Map<number, string>() : await plans.names(losses.map(({ player }) => player));
   const rest = [...(approved.length === 0 ? [] : [coveredBy(approved)]), ...leftOut(found)];
   const text = [
-    summaryOf(found.made, losses),
+    summaryOf(found, losses),
     '',
     ...lossLines(losses, names),
     ...(rest.length === 0 ? [] : ['', ...rest]),
@@ -67,15 +68,20 @@ export async function investigate(
   ];
   const { made, kept, lost, guilds, lines: entries } = found;
   const overlaps = approved.map((each) => each.plan);
+  const stacks = found.madeStacks.length === 0 ? {} : { madeStacks: found.madeStacks };
   printResult(
     terminal,
     isJson,
-    { plan: plan ?? null, cause: what, made, kept, lost, guilds, entries, overlaps, players: losses },
+    { plan: plan ?? null, cause: what, made, ...stacks, kept, lost, guilds, entries, overlaps, players: losses },
     text,
   );
   if (!(saved instanceof NotDone)) return 0;
   terminal.note(`This is not saved as a plan. ${saved.message}\n`);
   return EXIT_NOT_DONE;
+}
+
+function withStackNoted(cause: Cause, { madeStacks }: Followed): Cause {
+  return { ...cause, isOfStack: madeStacks.some(({ kind }) => kind === cause.item) };
 }
 
 async function orNotDone<Value>(work: Promise<Value>): Promise<Value | NotDone> {
@@ -136,17 +142,17 @@ function askerOf({ machines }: Others): (question: LinesQuestion) => Promise<rea
   };
 }
 
-function summaryOf(made: number, losses: readonly PlannedLoss[]): string {
+function summaryOf({ made, madeStacks }: Followed, losses: readonly PlannedLoss[]): string {
   const of = (verdict: string): number => losses.filter((each) => each.verdict === verdict).length;
   const helpers = of('perhaps');
   const judged = helpers === 0 ? '' : ` ${count(helpers, 'other player')} may have helped: judge them.`;
-  return `${grouped(made)} gold too much: ${of('guilty')} guilty, ${of('used')} used it once or twice.${judged}`;
+  return `${grouped(made)} gold${andStacks(madeStacks)} too much: ${of('guilty')} guilty, ${of('used')} used it once or twice.${judged}`;
 }
 
 function nothingBy(what: string, { sources }: Followed): string {
   const shown = sources.map(
-    ({ call, gold, items }) =>
-      `  ${call === '' ? 'events of other logs' : call}: ${grouped(gold)} gold, ${count(items, 'item')}`,
+    ({ call, gold, items, stacks }) =>
+      `  ${call === '' ? 'events of other logs' : call}: ${grouped(gold)} gold, ${count(items, 'item')}${andStacks(stacks)}`,
   );
   const instead =
     shown.length === 0

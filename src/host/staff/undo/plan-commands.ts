@@ -9,6 +9,8 @@ import { callAsOperator, worldIn } from '../calls.ts';
 import { formatDuration } from '../../duration.ts';
 import { playerMeant } from '../find-player.ts';
 import { count, grouped, printResult } from '../../lines.ts';
+import { andStacks, countOf, stacksField } from '../../stacks-text.ts';
+import type { Stacks } from '../../../wire/goods.ts';
 import type { World } from '../../world-folder.ts';
 import { carryOut, type Taken } from './carrying-out.ts';
 import { claimApproval } from './overlapping-plans.ts';
@@ -135,25 +137,35 @@ async function preview({ plans, options, doors }: PlanContext, plan: Plan): Prom
     readonly has: number | null;
     readonly gold: number;
     readonly items: number;
+    readonly stacks?: Stacks;
     readonly isSure: boolean;
   }[] = [];
   for (let at = 0; at < losses.length; at += PREVIEWED_AT_ONCE) {
     const some = losses.slice(at, at + PREVIEWED_AT_ONCE);
     const held = await Promise.all(some.map(({ player }) => plans.holdingsOf(player)));
-    for (const [place, { player, verdict, goldLeft, itemsLeft }] of some.entries()) {
+    for (const [place, { player, verdict, goldLeft, itemsLeft, stacksLeft = [] }] of some.entries()) {
       const now = held[place];
       const items = now === undefined ? itemsLeft : itemsLeft.filter((id) => now.items.includes(id));
+      const stacks = stacksLeft.map(({ kind, count: owed }) => ({
+        kind,
+        count: now === undefined ? owed : Math.min(owed, countOf(now.stacks, kind)),
+      }));
       rows.push({
         player,
         has: now?.gold ?? null,
         gold: Math.min(goldLeft, now?.gold ?? goldLeft),
         items: items.length,
+        ...stacksField(stacks),
         isSure: verdict !== 'perhaps',
       });
     }
   }
-  const shown = rows.map(({ player, has, gold, items, isSure }) => [
-    ...[nameOf(player, names), has === null ? '?' : grouped(has), `${grouped(gold)} gold, ${count(items, 'item')}`],
+  const shown = rows.map(({ player, has, gold, items, stacks, isSure }) => [
+    ...[
+      nameOf(player, names),
+      has === null ? '?' : grouped(has),
+      `${grouped(gold)} gold, ${count(items, 'item')}${andStacks(stacks)}`,
+    ],
     isSure ? '' : 'if you find them guilty',
   ]);
   const sum = rows.reduce((all, { gold }) => all + gold, 0);
@@ -242,12 +254,12 @@ async function judgeFirst({ plans }: PlanContext, { plan, unjudged }: Plan): Pro
   ].join('\n');
 }
 
-function linesOf(plan: number, { gold, items, players, waiting, failed }: Taken): readonly string[] {
+function linesOf(plan: number, { gold, items, stacks, players, waiting, failed }: Taken): readonly string[] {
   const again = `run \`bluemarble undo ${plan} --do\` again`;
   return [
     players + waiting.length + failed.length === 0
       ? `Plan ${plan} is done. Nothing more was taken.`
-      : `Took ${grouped(gold)} gold and ${count(items, 'item')} from ${count(players, 'player')}.`,
+      : `Took ${grouped(gold)} gold and ${count(items, 'item')}${andStacks(stacks)} from ${count(players, 'player')}.`,
     ...(waiting.length === 0
       ? []
       : [
@@ -268,9 +280,9 @@ async function giveBack(
   const { player } = found;
   const answer = await desk.plans.try('giveBack', { plan, player }, { why });
   if (answer.kind === 'done') {
-    const { gold, items } = answer.value as Pick<Loss, 'gold' | 'items'>;
-    printResult(desk.doors.terminal, desk.options.isJson, { plan, player, gold, items }, [
-      `Player ${player} has ${grouped(gold)} gold and ${count(items.length, 'item')} back.`,
+    const { gold, items, stacks } = answer.value as Pick<Loss, 'gold' | 'items' | 'stacks'>;
+    printResult(desk.doors.terminal, desk.options.isJson, { plan, player, gold, items, ...stacksField(stacks) }, [
+      `Player ${player} has ${grouped(gold)} gold and ${count(items.length, 'item')}${andStacks(stacks)} back.`,
     ]);
     return 0;
   }
@@ -283,5 +295,8 @@ const SENTENCES: Readonly<Record<string, string>> = {
   'not-in-plan': 'is not in this plan, so there is nothing to give back.',
   'nothing-taken': 'has lost nothing by this plan, or has it back already.',
   'too-much-gold': 'has too much gold to get it back now. Try again when they have spent some.',
+  'bag-full': 'has no room in their bag for these. Try again when they have room.',
+  'unknown-kind':
+    'lost a kind that the catalogue has changed or dropped since, so nothing was given back. Publish that kind again first.',
   'too-many-items': 'has too many items to get these back now. Try again when they have room.',
 };

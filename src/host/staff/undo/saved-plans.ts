@@ -4,6 +4,8 @@
 import { inBatches } from '../../../base/in-batches.ts';
 import type { Clock } from '../../../runtime/ports.ts';
 import type { HoldingsView } from '../../../wire/calls.ts';
+import type { ItemsView, Stacks } from '../../../wire/goods.ts';
+import { stacksField } from '../../stacks-text.ts';
 import type { StaffAnswer } from '../../../wire/outside-call.ts';
 import {
   ITEMS_AT_ONCE,
@@ -13,6 +15,7 @@ import {
   PLANS_MAX,
   type Plan,
   type PlannedLoss,
+  TEXT_MAX,
 } from '../../../system/undo.ts';
 import { callAsOperator } from '../calls.ts';
 import { namesOf } from '../cases.ts';
@@ -20,6 +23,15 @@ import type { World } from '../../world-folder.ts';
 
 /** The most names that one query can look up. */
 const NAMES_AT_ONCE = 100;
+/** A stack has the bytes of about this many item numbers. */
+const ITEMS_A_STACK = 10;
+
+/** A player's free and locked goods. */
+export interface HeldGoods {
+  readonly gold: number;
+  readonly items: readonly number[];
+  readonly stacks?: Stacks;
+}
 
 /** The world didn't do what it was asked. */
 export class NotDone extends Error {
@@ -89,17 +101,19 @@ export class SavedPlans {
   /** Returns the plan's number. */
   async save(cause: string, losses: readonly PlannedLoss[]): Promise<number> {
     const { plan } = await this.ask<{ readonly plan: number }>('open', { cause, planned: losses.length });
-    const batches = inBatches(losses, {
+    // The evidence about many kinds may be longer than a plan keeps.
+    const fitting = losses.map((loss) => ({ ...loss, evidence: loss.evidence.slice(0, TEXT_MAX).toWellFormed() }));
+    const batches = inBatches(fitting, {
       countMax: LOSSES_AT_ONCE,
       bytesMax: ITEMS_AT_ONCE,
-      bytesOf: ({ items }) => items.length,
+      bytesOf: ({ items, stacks = [] }) => items.length + ITEMS_A_STACK * stacks.length,
     });
     for (const some of batches) await this.ask('add', { plan, losses: some });
     return plan;
   }
 
   /** Returns a player's free and locked goods. Returns `undefined` if the query fails, or if the economy is sharded. */
-  async holdingsOf(player: number): Promise<{ readonly gold: number; readonly items: readonly number[] } | undefined> {
+  async holdingsOf(player: number): Promise<HeldGoods | undefined> {
     if (this.#world.topology.groups.filter(({ features }) => features.includes('holdings')).length !== 1)
       return undefined;
     const answer = await callAsOperator(
@@ -108,8 +122,9 @@ export class SavedPlans {
       this.#clock,
     );
     if (answer.kind !== 'done') return undefined;
-    const { gold, goldLocked, items } = answer.value as HoldingsView;
-    return { gold: gold + goldLocked, items: items.map(({ id }) => id) };
+    const { gold, goldLocked, items, stacks = [] } = answer.value as HoldingsView & Partial<Pick<ItemsView, 'stacks'>>;
+    const whole = stacks.map(({ kind, count, locked }) => ({ kind, count: count + locked }));
+    return { gold: gold + goldLocked, items: items.map(({ id }) => id), ...stacksField(whole) };
   }
 
   /** Returns the players' names in the game. Players without a name are missing. */

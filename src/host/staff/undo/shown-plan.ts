@@ -1,7 +1,10 @@
 // Formats a plan for people: who loses what, and the evidence. It's pure.
 import type { Loss, Plan, PlannedLoss } from '../../../system/undo.ts';
-import type { Suspect, Verdict } from '../../../system/taint/verdicts.ts';
+import type { GoodsSuspect } from '../../../system/taint/goods-verdicts.ts';
+import type { Trail } from '../../../system/taint/taint.ts';
+import type { Verdict } from '../../../system/taint/verdicts.ts';
 import { count, grouped, plainText } from '../../lines.ts';
+import { andStacks, stacksField, stackWords } from '../../stacks-text.ts';
 
 /** The table shows this many players. The JSON output has them all. */
 const SHOWN_MAX = 50;
@@ -12,23 +15,23 @@ const WORDS: Readonly<Record<Verdict, string>> = {
   cleared: 'innocent',
 };
 
-export function lossOf({ player, verdict, gold, items, refund, trail, isLikely }: Suspect): PlannedLoss {
-  const { uses, made, given, gifts, surplus, sales, givers } = trail;
+export function lossOf(suspect: GoodsSuspect): PlannedLoss {
+  const { player, verdict, gold, items, refund, stacks, trail, stackTrails, isLikely } = suspect;
+  const trails = [{ kind: 'gold', trail }, ...stackTrails];
+  const givers = new Set(trails.flatMap((each) => [...each.trail.givers]));
   const others = `${givers.size === 1 ? 'by player' : 'by players'} ${[...givers].join(', ')}`;
-  const deeds = [
-    ...(uses === 0 ? [] : [`used it ${times(uses)} for ${grouped(made)} gold`]),
-    ...(gifts === 0 ? [] : [`was given ${grouped(given)} gold in ${count(gifts, 'gift')}`]),
-    ...(surplus <= 0 ? [] : [`sold ${count(sales, 'thing')} for ${grouped(surplus)} gold above the usual price`]),
-  ];
+  const deeds = trails.flatMap((each) => deedsIn(each.trail, each.kind));
   const sure = verdict !== 'perhaps' ? '' : isLikely ? 'likely a helper: ' : 'perhaps a helper: ';
-  return {
-    player,
-    verdict,
-    gold,
-    items,
-    refund,
-    evidence: `${sure}${deeds.join('; ')}${givers.size === 0 ? '' : ` (${others})`}`,
-  };
+  const evidence = `${sure}${deeds.join('; ')}${givers.size === 0 ? '' : ` (${others})`}`;
+  return { player, verdict, gold, items, refund, evidence, ...stacksField(stacks) };
+}
+
+function deedsIn({ uses, made, given, gifts, surplus, sales }: Trail, kind: string): readonly string[] {
+  return [
+    ...(uses === 0 ? [] : [`used it ${times(uses)} for ${grouped(made)} ${kind}`]),
+    ...(gifts === 0 ? [] : [`was given ${grouped(given)} ${kind} in ${count(gifts, 'gift')}`]),
+    ...(surplus <= 0 ? [] : [`sold ${count(sales, 'thing')} for ${grouped(surplus)} ${kind} above the usual price`]),
+  ];
 }
 
 /** Returns a line for each player who may lose something, largest loss first. */
@@ -71,15 +74,18 @@ function costOf({
   state,
   goldTaken = 0,
   itemsTaken = [],
+  stacks,
+  stacksTaken,
 }: PlannedLoss & Partial<Loss>): string {
   if (state === 'given-back') return 'has it back';
   if (state === 'done' || state === 'waiting') {
-    return `lost ${grouped(goldTaken)} gold, ${count(itemsTaken.length, 'item')}${state === 'waiting' ? '; the rest is locked' : ''}`;
+    return `lost ${grouped(goldTaken)} gold, ${count(itemsTaken.length, 'item')}${andStacks(stacksTaken)}${state === 'waiting' ? '; the rest is locked' : ''}`;
   }
   if (verdict === 'cleared') return 'nothing';
   const parts = [
     ...(gold > 0 ? [`${grouped(gold)} gold`] : []),
     ...(items.length > 0 ? [count(items.length, 'item')] : []),
+    ...stackWords(stacks),
     ...(refund > 0 ? [`gets ${grouped(refund)} gold back`] : []),
   ];
   return `${verdict === 'perhaps' ? 'if guilty: ' : ''}${parts.join(', ') || 'nothing is left'}`;

@@ -1,0 +1,205 @@
+// The version of `undo` for worlds with a catalogue: it also takes stacks, and keeps the properties of taken items.
+//
+// `presets/catalogue-versions.ts` puts it in place of `undo.ts`, whose invariants and other calls it keeps.
+// 1. A stack is taken like gold. Its locked part waits until it's free.
+// 2. An equipped item isn't locked, so it's taken at once. It comes back with its number and properties, unequipped.
+import { call, feature, itemLedger, push, reject, stockFeature, t, table } from '../authoring/index.ts';
+import { HELD_ITEMS_MAX } from '../wire/calls.ts';
+import { column } from '../wire/columns.ts';
+import { type Props, propsSchema, STACK_MAX, type Stacks, stacksColumn } from '../wire/goods.ts';
+import type { Catalogue } from '../wire/item-catalogue.ts';
+import type { Feature } from '../world/feature.ts';
+import type { ItemLedger } from '../world/ledger/item-ledger.ts';
+import { KIND_MAX } from '../world/ledger/ledger.ts';
+import {
+  addLosses,
+  type Desk,
+  dueLoss,
+  giveBack,
+  LOSSES_AT_ONCE,
+  type LossRow,
+  lossesOf,
+  PLANS_MAX,
+  settle,
+  TAKEN_AT_ONCE,
+  takeFrom,
+  takenFrom,
+  takenLoss,
+  undoCalls,
+  undoColumns,
+} from './undo.ts';
+
+/** One loss names at most this many kinds of stacks. */
+const KINDS_MAX = 1_000;
+/** The JSON of an item's properties is much shorter. */
+const PROPS_TEXT_MAX = 20_000;
+
+const { gold, items, numbered, one, planned, loss, text } = undoColumns;
+const stacks = t.list(t.object({ kind: t.text(1, KIND_MAX), count: t.int(1, STACK_MAX) }), KINDS_MAX);
+const someStacks = stacks.default([]);
+const stackLoss = { ...loss, stacks: someStacks, stacksLeft: someStacks, stacksTaken: someStacks };
+const goods = { gold, items, stacks };
+
+const desk = feature('linearizable', {
+  ...undoCalls.parts,
+  ledger: itemLedger,
+  losses: table({
+    plan: t.int.key,
+    ...stackLoss,
+    player: t.player.key.index,
+    /** The properties are JSON, so that the saved bytes don't depend on the catalogue. */
+    propsTaken: t.list(t.object({ id: t.int, props: t.text(PROPS_TEXT_MAX) }), HELD_ITEMS_MAX).default([]),
+  }),
+  taken: push({ plan: t.int, ...goods, text }),
+  givenBack: push({ plan: t.int, ...goods }),
+});
+
+const commands = desk.commandsBy('operator', {
+  add: call(
+    {
+      takes: { ...numbered, losses: t.list(t.object({ ...planned, stacks: someStacks }), LOSSES_AT_ONCE) },
+      refuses: ['no-such-plan', 'already-approved', 'too-many-players'],
+    },
+    (state, { plan, losses }) => {
+      const whole = losses.map((each) => ({ ...each, stacks: summed(each.stacks) }));
+      const fresh = whole.map((each) => ({ ...each, stacksLeft: each.stacks, stacksTaken: [], propsTaken: [] }));
+      const refused = addLosses(shared(state), plan, fresh);
+      if (refused) return reject(refused);
+    },
+  ),
+  take: call(
+    {
+      takes: { ...one, goldLeft: gold, itemsLeft: t.items(TAKEN_AT_ONCE), stacksLeft: stacksColumn.default([]) },
+      returns: { ...goods, left: t.int },
+      refuses: ['not-in-plan', 'not-approved', 'not-open'],
+      spends: ({ player, goldLeft, itemsLeft, stacksLeft }) => {
+        return { player, gold: goldLeft, items: itemsLeft, stacks: stacksLeft, isAtMost: true };
+      },
+    },
+    (state, { plan, player, goldLeft, itemsLeft, stacksLeft }) => {
+      const due = dueLoss(shared(state), { plan, player });
+      if (typeof due === 'string') return reject(due);
+      const { ledger } = state;
+      const { row, holder } = due;
+      const seen = ledger.described(itemsLeft.filter((id) => ledger.rows.item(id) !== undefined));
+      const { taken: stacksTaken, rest } = takeStacks(ledger, row, stacksLeft);
+      const after = takeFrom(ledger, holder, rest, { gold: goldLeft, items: itemsLeft });
+      const gone = seen.filter(({ id }) => ledger.rows.item(id) === undefined);
+      const kept = gone.map(({ id, props }) => ({ id, props: JSON.stringify(props) }));
+      const propsTaken = [...(row.propsTaken ?? []), ...kept];
+      const { left, ...plain } = settle(shared(state), due, { ...after, propsTaken });
+      const taken = { plan, ...plain, stacks: stacksTaken };
+      if (taken.gold + taken.items.length + taken.stacks.length > 0)
+        state.tell(player, 'taken', { ...taken, text: due.text });
+      return { ...taken, left };
+    },
+  ),
+  /** `unknown-kind` means that the catalogue has changed since, and can't hold a taken kind any more. */
+  giveBack: call(
+    {
+      takes: one,
+      returns: goods,
+      refuses: [
+        'not-in-plan',
+        'nothing-taken',
+        'not-open',
+        'unknown-kind',
+        'too-much-gold',
+        'too-many-items',
+        'bag-full',
+      ],
+      spends: ({ player }) => ({ player }),
+    },
+    (state, { plan, player }) => {
+      const found = takenLoss(shared(state), { plan, player });
+      if (typeof found === 'string') return reject(found);
+      const { ledger } = state;
+      const { goldTaken, itemsTaken, stacksTaken = [], propsTaken = [] } = found.row;
+      const unfit =
+        stacksTaken.find(({ kind }) => !ledger.catalogue.isStack(kind)) ??
+        itemsTaken.find(({ kind }) => ledger.catalogue.isStack(kind));
+      if (unfit !== undefined) return reject('unknown-kind', unfit.kind);
+      const refused = ledger.bagRefusal(found.holder, {
+        gold: goldTaken,
+        items: itemsTaken.length,
+        stacks: stacksTaken,
+      });
+      if (refused !== undefined) return reject(refused);
+      const back = { ...giveBack(shared(state), found), stacks: stacksTaken };
+      for (const { id, props } of propsTaken) ledger.setProps(id, JSON.parse(props) as Props);
+      ledger.stacks.mint(player, stacksTaken);
+      state.tell(player, 'givenBack', back);
+      return back;
+    },
+  ),
+});
+
+/** The catalogue only describes the properties to clients. */
+export function itemUndo(catalogue?: Catalogue): Feature {
+  const thing = t.object({ id: t.int, kind: t.text(1_000), props: column(propsSchema(catalogue)) });
+  const lost = { plan: t.int, gold, items: t.list(thing, HELD_ITEMS_MAX), stacks, text, isGivenBack: t.flag };
+  const own = commands
+    .queriesBy('operator', {
+      losses: call(
+        { takes: { ...numbered, after: t.int }, returns: t.list(t.object(stackLoss), LOSSES_AT_ONCE) },
+        (state, { plan, after }) => lossesOf(shared(state), plan, after).map(withStacks),
+      ),
+    })
+    .queries({
+      mine: call({ returns: t.list(t.object(lost), PLANS_MAX) }, (state) =>
+        takenFrom(shared(state), state.player).map(({ row, shown }) => ({
+          ...shown,
+          items: row.itemsTaken.map((item) => ({ ...item, props: propsIn(state.ledger, row, item.id) })),
+          stacks: row.stacksTaken ?? [],
+        })),
+      ),
+    });
+  const [former, plan] = [undoCalls['~plan'], own['~plan']];
+  const all = {
+    ...former,
+    parts: plan.parts,
+    commands: { ...former.commands, ...plan.commands },
+    queries: { ...former.queries, ...plan.queries },
+  };
+  return stockFeature('undo', { ...own, '~plan': all }) as Feature;
+}
+
+/** Returns the context as the rules of `undo.ts` see it. They pass the further columns of a loss through. */
+function shared(state: { readonly losses: object }): Desk {
+  return state as unknown as Desk;
+}
+
+function withStacks(row: LossRow): LossRow & Record<'stacks' | 'stacksLeft' | 'stacksTaken', Stacks> {
+  return { stacks: [], stacksLeft: [], stacksTaken: [], ...row };
+}
+
+/** Burns the free stacks, and leaves locked ones for a later try. The player no longer has the rest. */
+function takeStacks(
+  ledger: ItemLedger,
+  row: LossRow,
+  asked: Stacks,
+): { readonly taken: Stacks; readonly rest: LossRow } {
+  const { player, stacksLeft = [], stacksTaken = [] } = row;
+  const parts = stacksLeft.map(({ kind, count: owed }) => {
+    const wanted = Math.min(owed, asked.find((each) => each.kind === kind)?.count ?? 0);
+    const count = Math.min(wanted, ledger.stacks.free(player, kind));
+    return { kind, count, left: owed - wanted + Math.min(wanted - count, ledger.stacks.locked(player, kind)) };
+  });
+  const taken = summed(parts);
+  ledger.stacks.burn(player, taken);
+  const left = summed(parts.map(({ kind, left: count }) => ({ kind, count })));
+  return { taken, rest: { ...row, stacksLeft: left, stacksTaken: summed([...stacksTaken, ...taken]) } };
+}
+
+/** Returns each kind once, and leaves out those with a count of 0. */
+function summed(some: Stacks): Stacks {
+  const sums = new Map<string, number>();
+  for (const { kind, count } of some) if (count > 0) sums.set(kind, Math.min(STACK_MAX, (sums.get(kind) ?? 0) + count));
+  return Array.from(sums, ([kind, count]) => ({ kind, count }));
+}
+
+/** A property that the catalogue got after the item was taken has its default. */
+function propsIn({ catalogue }: Pick<ItemLedger, 'catalogue'>, { propsTaken = [] }: LossRow, id: number): Props {
+  const kept = propsTaken.find((each) => each.id === id)?.props ?? '{}';
+  return { ...catalogue.unpack(catalogue.pack({})), ...(JSON.parse(kept) as Props) };
+}

@@ -1,0 +1,35 @@
+// A world gets a catalogue in the middle of an undo plan, and the plan goes on.
+import assert from 'node:assert/strict';
+import test from 'node:test';
+import { feature, holdings, t, world } from 'bluemarble';
+import { worldFeatures } from '../../src/presets/catalogue.ts';
+import type { ItemsView } from '../../src/wire/goods.ts';
+import type { Feature } from '../../src/world/feature.ts';
+import { ChangingLog } from '../support/changing-log.ts';
+
+const IN_LOG = ['holdings', 'holdings-staff', 'undo', '$setup'];
+const featuresOf = (own: readonly Feature[]) => worldFeatures(own).filter(({ name }) => IN_LOG.includes(name));
+const goods = holdings.with({ kinds: [{ kind: 'rope' }], props: { wear: t.int }, currencies: ['gems'] });
+const catalogued = world({ shop: feature('linearizable', { goods }) }, { stock: [] });
+
+test('a plan from before the catalogue takes its rest, and gives back all that it took', () => {
+  const log = new ChangingLog(featuresOf([]), []);
+  log.ask(1, 'holdings.open');
+  const loss = { player: 1, verdict: 'guilty', gold: 100, items: [1, 3], refund: 0, evidence: '' };
+  const one = { plan: 1, player: 1 };
+  log.ask(0, 'undo.open', { cause: 'a quest', planned: 1 });
+  log.ask(0, 'undo.add', { plan: 1, losses: [loss] });
+  log.ask(0, 'undo.approve', { plan: 1, revision: 1, why: 'ticket 9', text: 'Sorry.' });
+  const first = log.ask(0, 'undo.take', { ...one, goldLeft: 100, itemsLeft: [1] });
+  assert.deepEqual(first, { gold: 100, items: [1], left: 1 });
+
+  assert.equal(log.publish(featuresOf(catalogued)), undefined);
+  log.restart();
+  const rest = log.ask(0, 'undo.take', { ...one, goldLeft: 0, itemsLeft: [3], stacksLeft: [] });
+  assert.deepEqual(rest, { gold: 0, items: [3], stacks: [], left: 0 });
+  log.restart();
+  assert.match(JSON.stringify(log.ask(1, 'undo.mine')), /"kind":"lantern","props":{"wear":0}/);
+  assert.deepEqual(log.ask(0, 'undo.giveBack', one), { gold: 100, items: [1, 3], stacks: [] });
+  const { gold, items } = log.ask(1, 'holdings.mine') as ItemsView;
+  assert.deepEqual([gold, items.map(({ kind }) => kind)], [1_000, ['compass', 'lantern', 'rope']]);
+});
