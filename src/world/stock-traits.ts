@@ -17,8 +17,6 @@ export interface StockTraits<State = unknown> {
   readonly refusesCatalogue?: true;
   /** Returns the players' gold and items that the feature holds, if any. Its log then refuses to remove it. */
   heldGoods?(state: State): HeldGoods | undefined;
-  /** The feature creates items of fixed kinds, and knows no stacks or slots. A world with a catalogue refuses it. */
-  readonly refusesCatalogue?: true;
   /** The primary of each region runs this task regularly. */
   readonly regionTask?: RegionTask;
   /**

@@ -64,7 +64,9 @@ export class ChangingLog {
   ask(player: number, call: string, said: unknown = null, owner?: string): unknown {
     const [prefix, own = ''] = call.split('.');
     const [of, name] = owner === undefined || owner === prefix ? [prefix, own] : [owner, call];
-    const feature = [...this.#stockOf(this.#inForce), ...(this.#files[this.#inForce] ?? [])].find((each) => each.name === of);
+    const feature = [...this.#stockOf(this.#inForce), ...(this.#files[this.#inForce] ?? [])].find(
+      (each) => each.name === of,
+    );
     const { args: schema, value } = feature?.commands[name] ?? feature?.queries[name] ?? assert.fail(call);
     const args = encodeWith(schema, said);
     const reply = decodeReply(
