@@ -20,12 +20,24 @@ const reserved: ReadonlySet<string> = new Set<Reserved>([
   'foreign-command-id',
 ]);
 
+type Unreserved<Reason> = Reason extends Reserved
+  ? `the world itself refuses with "${Reason}": choose another word`
+  : Reason;
+
+/**
+ * The compiler can't decide `Unreserved` for the type parameter of a studio's helper. It does look that parameter's
+ * bound up here. `keyof` then gives `string`, and for a reserved word it gives nothing.
+ */
+interface Words extends Record<Reserved, Record<never, never>> {
+  readonly [other: string]: Record<string, unknown>;
+}
+
 /**
  * Refuses a call: write `return reject('too-low')`. The call changes nothing, and the caller gets `rejected` with your
  * reason. Throws for a reason that BlueMarble itself uses, such as `bad-arguments`.
  */
 export function reject<const Reason extends string>(
-  reason: Reason extends Reserved ? `the world itself refuses with "${Reason}": choose another word` : Reason,
+  reason: Unreserved<Reason> | (Reason & keyof Words[Reason]),
   detail?: string,
 ): Rejection<Reason> {
   if (reserved.has(reason))

@@ -6,7 +6,6 @@ import { CHARACTERS_MAX } from '../wire/character-calls.ts';
 import { type Catalogue, CatalogueIndex } from '../wire/item-catalogue.ts';
 import type { Feature } from '../world/feature.ts';
 import { KIND_MAX } from '../world/ledger/ledger.ts';
-import { traitsOf } from '../world/stock-mark.ts';
 import { type ListedFeature, listedWith, type NewPlayers, setupFeature, withCharacters } from '../world/world-setup.ts';
 
 /** The options of `world()`. A world with options has only the system's features, the listed ones and your own. */
@@ -49,7 +48,7 @@ export function setupBy(options: unknown, own: readonly string[], catalogue?: Ca
   refuseDoubleNames(listed, own);
   refuseMissingNeeds(listed, own);
   const newPlayers = options['newPlayers'] === undefined ? undefined : readNewPlayers(options['newPlayers']);
-  if (catalogue !== undefined) refuseUnlistedKinds(new CatalogueIndex(catalogue), listed, newPlayers?.items ?? []);
+  if (catalogue !== undefined) refuseUnlistedKinds(new CatalogueIndex(catalogue), newPlayers?.items ?? []);
   const { characters } = options;
   const setup = setupFeature(listed, newPlayers, catalogue);
   return (characters === undefined ? setup : withCharacters(setup, readCharacters(characters))) as Feature;
@@ -67,18 +66,11 @@ export function catalogueIn(parts: readonly object[], hasOptions: boolean): Cata
   throw new InvalidInputError('a world with holdings.with() needs options: write world({ … }, { stock: [] })');
 }
 
-function refuseUnlistedKinds(
-  catalogue: CatalogueIndex,
-  listed: readonly ListedFeature[],
-  first: readonly string[],
-): void {
+function refuseUnlistedKinds(catalogue: CatalogueIndex, first: readonly string[]): void {
   const unknown = first.find((kind) => !catalogue.has(kind));
   if (unknown !== undefined) {
     throw new InvalidInputError(`newPlayers.items has "${unknown}", which holdings.with() lacks: add it to kinds`);
   }
-  const demo = listed.find(({ features }) => features.some((each) => traitsOf(each).refusesCatalogue === true));
-  if (demo === undefined) return;
-  throw new InvalidInputError(`the stock feature "${demo.name}" can't work with holdings.with(): remove it from stock`);
 }
 
 /** Throws `InvalidInputError` for a stock feature, or for options, that stand among the studio's own features. */

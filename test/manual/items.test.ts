@@ -1,0 +1,53 @@
+// The armory of the manual, as a studio plays it.
+import assert from 'node:assert/strict';
+import test from 'node:test';
+import { holdings, feature, world } from 'bluemarble';
+import { simulate } from 'bluemarble/test';
+import armory from '../../examples/armory.ts';
+
+type Same<One, Other> = [One, Other] extends [Other, One] ? true : false;
+
+test('a player upgrades a sword and sells it for gems, while a leader dies', async () => {
+  await simulate(armory, {}, async (game) => {
+    const [ann, bob] = [await game.player('ann'), await game.player('bob')];
+    const [to, sword] = [bob.player, (await ann.holdings.mine().orThrow()).items[0]?.id ?? 0];
+    const poor = await ann.armory.upgrade({ item: sword });
+    assert.equal(poor.kind === 'rejected' && poor.reason, 'not-enough-items');
+    await ann.armory.buy({ kind: 'gems', count: 3 }).orThrow();
+    for (let time = 0; time < 3; time++) await bob.armory.buy({ kind: 'gems', count: 10 }).orThrow();
+    game.kill('leader of economy');
+    await ann.armory.upgrade({ item: sword }).orThrow();
+    await game.heal();
+
+    const stacks = [{ kind: 'gems', count: 30 }];
+    await ann.trade.offer({ to, give: { gold: 0, items: [sword] }, want: { gold: 0, items: [], stacks } }).orThrow();
+
+    const offers = await bob.trade.offers().orThrow();
+    for (const { offer, details, want } of offers) {
+      if (details[0]?.props.bonus === 1) await bob.trade.accept({ offer, stacks: want.stacks }).orThrow();
+    }
+
+    await bob.armory.equip({ item: sword }).orThrow();
+    assert.equal(await bob.armory.power().orThrow(), 2);
+    await ann.armory.drink().orThrow();
+    assert.deepEqual((await ann.holdings.mine().orThrow()).stacks, [{ kind: 'gems', count: 30, locked: 0 }]);
+
+    for (const kind of [' sextant ', 'Sextant']) {
+      const bought = await ann.armory.buy({ kind, count: 1 });
+      if (bought.kind !== 'rejected') assert.fail(`"${kind}" became a kind`);
+      assert.equal(bought.reason, 'unknown-kind');
+      // The reasons pass through `unless`: the client knows these, and no others.
+      type Reason = Extract<typeof bought.reason, 'bag-full' | 'not-enough-gold' | 'not-equippable'>;
+      true satisfies Same<Reason, 'bag-full' | 'not-enough-gold'>;
+    }
+    assert.equal((await ann.holdings.mine().orThrow()).gold, 485, 'a refused purchase costs nothing');
+  });
+});
+
+test('neither the catalogue nor the goods of new players can spell a kind in a second way', () => {
+  const shop = feature('linearizable', { goods: holdings.with({ kinds: [{ kind: 'sextant' }] }) });
+  for (const kind of [' sextant ', 'Sextant']) {
+    assert.throws(() => holdings.with({ kinds: [{ kind: 'sextant' }, { kind }] }), /outer spaces|list each kind once/);
+    assert.throws(() => world({ shop }, { stock: [], newPlayers: { items: [kind] } }), /newPlayers\.items/);
+  }
+});
