@@ -10,7 +10,7 @@ type Same<One, Other> = [One, Other] extends [Other, One] ? true : false;
 test('a player upgrades a sword and sells it for gems, while a leader dies', async () => {
   await simulate(armory, {}, async (game) => {
     const [ann, bob] = [await game.player('ann'), await game.player('bob')];
-    const [to, sword] = [bob.player, (await ann.holdings.mine().orThrow()).items[0]?.id ?? 0];
+    const [to, sword] = [bob.id, (await ann.holdings.mine().orThrow()).items[0]?.id ?? 0];
     const poor = await ann.armory.upgrade({ item: sword });
     assert.equal(poor.kind === 'rejected' && poor.reason, 'not-enough-items');
     await ann.armory.buy({ kind: 'gems', count: 3 }).orThrow();

@@ -45,7 +45,7 @@ export const inStaffLimits: readonly PlantedFault[] = [
     what: 'staff take gold that a player does not have',
     changes: [
       {
-        file: 'authoring/holdings.ts',
+        file: 'authoring/ledger-holdings.ts',
         from: `if (holder.gold.balance < amount(gold)) return this.#call.refuse('holdings.spend', 'not-enough-gold');`,
         to: ``,
       },
