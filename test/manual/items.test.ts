@@ -10,7 +10,7 @@ type Same<One, Other> = [One, Other] extends [Other, One] ? true : false;
 test('a player upgrades a sword and sells it for gems, while a leader dies', async () => {
   await simulate(armory, {}, async (game) => {
     const [ann, bob] = [await game.player('ann'), await game.player('bob')];
-    const [to, sword] = [bob.id, (await ann.holdings.mine().orThrow()).items[0]?.id ?? 0];
+    const [to, sword] = [bob.session.player, (await ann.holdings.mine().orThrow()).items[0]?.id ?? 0];
     const poor = await ann.armory.upgrade({ item: sword });
     assert.equal(poor.kind === 'rejected' && poor.reason, 'not-enough-items');
     await ann.armory.buy({ kind: 'gems', count: 3 }).orThrow();
@@ -35,10 +35,10 @@ test('a player upgrades a sword and sells it for gems, while a leader dies', asy
     for (const kind of [' sextant ', 'Sextant']) {
       const bought = await ann.armory.buy({ kind, count: 1 });
       if (bought.kind !== 'rejected') assert.fail(`"${kind}" became a kind`);
-      assert.equal(bought.reason, 'unknown-kind');
       // The reasons pass through `unless`: the client knows these, and no others.
       type Reason = Extract<typeof bought.reason, 'bag-full' | 'not-enough-gold' | 'not-equippable'>;
       true satisfies Same<Reason, 'bag-full' | 'not-enough-gold'>;
+      assert.equal(bought.reason, 'unknown-kind');
     }
     assert.equal((await ann.holdings.mine().orThrow()).gold, 485, 'a refused purchase costs nothing');
   });
