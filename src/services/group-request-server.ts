@@ -68,8 +68,13 @@ export class GroupRequestServer {
       this.#answer(from, number, answer);
       if (mode === 'command') changed?.(asked);
     };
+    const replied = (reply: GroupAnswer): void => {
+      if (message.level !== 'all' || reply.kind !== 'answered') return end(reply);
+      // Only a majority has the reply's entry yet. A repeat changes nothing, and is answered once all copies have both.
+      group.propose(body, (repeat) => end(repeat.kind === 'answered' ? repeat : { kind: 'uncertain' }), 'all');
+    };
     const answer = (answer: GroupAnswer): void => {
-      if (mode === 'command' && replies?.awaitReply(message, answer, end) === true) return;
+      if (mode === 'command' && replies?.awaitReply(message, answer, replied) === true) return;
       if (answer.kind !== 'moved' || !this.#handOn(answer.leader, message, end)) end(answer);
     };
     if (mode === 'query') return group.query(body, answer, readHere?.has(asked) === true ? 'here' : message.bound);

@@ -9,8 +9,9 @@ import { LateAnswers } from '../../src/services/calls/late-answers.ts';
 import { decodeCommand, decodeReply, encodeCommand, encodeReply, serviceCommand } from '../../src/wire/command.ts';
 import { deliverAfter, encodeEvent } from '../../src/wire/events.ts';
 import { FRAME_BYTES_MAX } from '../../src/wire/frame.ts';
-import { CARRY, LATER, SHARDS } from '../../src/wire/journeys.ts';
+import { CARRY, LATE_PUSH, LATER, SHARDS } from '../../src/wire/journeys.ts';
 import { decodePeerMessage, type GroupAnswer, type PeerMessage } from '../../src/wire/peer.ts';
+import { REPLIES } from '../../src/wire/requests.ts';
 import type { GroupStatus } from '../../src/wire/status.ts';
 import { answered } from '../../src/world/shards/events.ts';
 import { IDLE_GROUP } from '../support/idle-group.ts';
@@ -67,6 +68,7 @@ function open(readHere: readonly number[] = []): {
     sender: new BatchedSender(clock, peers),
     regionNodes: [GATEWAY, OTHER],
     readHere: new Set(readHere),
+    replies: LateAnswers.ofRegions(clock),
   });
   return { global, clock, heard, waiting, asked, place };
 }
@@ -167,6 +169,24 @@ test('what a group tells a player goes to every region', () => {
   const notice = { kind: 'notice', player: 3, push: 'trade.received', value: '{"gold":5}' };
   assert.deepEqual(heard.get(GATEWAY), [notice]);
   assert.deepEqual(heard.get(OTHER), [notice]);
+});
+
+test('a request at the level "all" is answered only once all copies have its reply', () => {
+  const { global, clock, heard, waiting } = open();
+  const id = { session: 5, number: 1 };
+  const head = { ...id, player: 3, sessionExpiresAtMs: 1, answeredBelow: 1 };
+  const body = encodeCommand({ ...head, call: 'town.buy', args: new Uint8Array() });
+  global.asked(GATEWAY, { ...ask(1), body, level: 'all' });
+  waiting[0]?.({
+    kind: 'answered',
+    reply: encodeReply({ kind: 'rejected', order: 1, reason: LATER, detail: REPLIES }),
+  });
+  global.notify([{ player: 0, push: LATE_PUSH, value: { ...id, group: 2, reply: Uint8Array.of(5), isUndone: false } }]);
+  clock.advance(5);
+  assert.deepEqual(heard.get(GATEWAY), []);
+  waiting[1]?.(REPLY);
+  clock.advance(5);
+  assert.deepEqual(heard.get(GATEWAY), [{ kind: 'answer', number: 1, answer: REPLY }]);
 });
 
 test('a command that was held back goes to the group as it is by then, though its log has moved meanwhile', () => {
