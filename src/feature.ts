@@ -41,7 +41,7 @@ export {
   type UpdateContext,
   type UpdateEventContext,
 } from './world/convergent/feature.ts';
-export type { Deed, Deed as Action, DrawDeed, DrawDeed as NextAction, Known } from './world/deed.ts';
+export type { Deed, Deed as Action, DrawDeed, DrawDeed as NextAction, Known, KnownGoods } from './world/deed.ts';
 export {
   acknowledgedAt,
   atPace,

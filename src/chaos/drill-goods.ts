@@ -7,16 +7,19 @@ import { callAsOperator } from '../host/staff/calls.ts';
 import type { World } from '../host/world-folder.ts';
 import type { Clock } from '../runtime/ports.ts';
 import type { StartingGoods } from '../system/holdings.ts';
+import type { Catalogue } from '../wire/item-catalogue.ts';
 
 /** Traders and merchants deal with these. Residents craft with these kinds of items. */
 const NEEDED: StartingGoods = { gold: 1_000, items: ['lantern', 'compass', 'rope'] };
 const GIFTS_AT_ONCE_MAX = 4;
 
-/** Returns what a new player lacks for a drill, or `undefined` if they have enough. */
-export function missingGoods({ gold, items }: StartingGoods): StartingGoods | undefined {
+/** Returns what a new player lacks for a drill, or `undefined` if they have enough. A catalogue supplies the kinds. */
+export function missingGoods({ gold, items }: StartingGoods, catalogue?: Catalogue): StartingGoods | undefined {
+  const numbered = catalogue?.kinds.filter(({ stack }) => stack === 1).map(({ kind }) => kind);
+  const room = Math.max(0, Math.min(NEEDED.items.length, (catalogue?.bag ?? Infinity) - items.length));
   const missing = {
     gold: Math.max(0, NEEDED.gold - gold),
-    items: NEEDED.items.filter((kind) => !items.includes(kind)),
+    items: (numbered ?? NEEDED.items).filter((kind) => !items.includes(kind)).slice(0, room),
   };
   return missing.gold === 0 && missing.items.length === 0 ? undefined : missing;
 }

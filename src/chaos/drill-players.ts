@@ -5,6 +5,7 @@ import { type DrawnWorldFile, readHoldings } from '../host/code/world-file.ts';
 import type { World } from '../host/world-folder.ts';
 import type { Clock } from '../runtime/ports.ts';
 import { studioFeatures } from '../world/stock-mark.ts';
+import { catalogueOf } from '../world/world-setup.ts';
 import { startingGoodsOf } from '../system/holdings.ts';
 import { ChatHistory } from './chat-history.ts';
 import { giveGoods, missingGoods } from './drill-goods.ts';
@@ -107,6 +108,7 @@ export class DrillPlayers {
   /** Players make no new call. Resolves when every open call has its outcome. */
   async finish(): Promise<void> {
     await Promise.all(this.#kinds.map(({ party }) => party.finish()));
+    this.own?.leaveRegions();
   }
 
   leave(): void {
@@ -116,7 +118,8 @@ export class DrillPlayers {
   /** Returns false if the world didn't give the dealers what they lack. */
   async #giveGoods(): Promise<boolean> {
     const { world, folder, topology, clock, note } = this.#options;
-    const goods = missingGoods(startingGoodsOf(world?.features ?? []));
+    const features = world?.features ?? [];
+    const goods = missingGoods(startingGoodsOf(features), catalogueOf(features));
     if (goods === undefined) return true;
     const players = this.#dealers.flatMap(({ party }) => party.numbers);
     note(

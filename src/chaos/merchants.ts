@@ -173,7 +173,9 @@ export class Merchants<Players extends Playing = Party> {
       const item = await someItem(player, random);
       return item && player.call('auctions.open', { items: [item], gold: 1, forMs: LOT_MS });
     }
-    const lot = random.pick(valueOf(await player.call('auctions.search', { kind: null, after: 0 })));
+    const lots = valueOf(await player.call('auctions.search', { kind: null, after: 0 }));
+    // A bid on another player's lot would change the merchants' sums.
+    const lot = random.pick(lots.filter(({ seller }) => this.party.numbers.includes(seller)));
     return lot && player.call('auctions.bid', { lot: lot.lot, gold: lot.gold + random.integer(1, BID_MAX) });
   }
 

@@ -1,6 +1,7 @@
 // What a drill says of a studio's own features, besides the history of their players.
 //
 // `verdict.ts` adds it to the verdict. Pure.
+import { describeItems, describeRequests, describeStacks } from '../world/checks/economy-activity.ts';
 import { check, type Check } from './check.ts';
 import type { OwnTruth } from './own-truth.ts';
 import type { StoreReplay } from './store-truth.ts';
@@ -29,6 +30,7 @@ export function ownChecks({ truth, store, decided, actions, fault }: OwnFindings
     check('all nodes make the same of what your features are asked', differing),
     known('your features answer the same when their logs are replayed', wrong),
     known('your features forget nothing when they are saved and loaded', forgotten),
+    ...economyChecks(truth),
     ...(store === undefined
       ? []
       : [
@@ -37,6 +39,24 @@ export function ownChecks({ truth, store, decided, actions, fault }: OwnFindings
           check('your features without one order answer by their states alone', store.wrong),
         ]),
   ];
+}
+
+/** A check that held says how much it had to check. These checks compare logs, so they need all of them. */
+function economyChecks({ economy, unknown }: OwnTruth): readonly Check[] {
+  if (economy === undefined) return [];
+  const { activity } = economy;
+  const counted = (name: string, broken: readonly string[], ...sentences: string[]): Check => {
+    if (unknown.length > 0) return { name, result: 'unknown', sentences: unknown };
+    return broken.length > 0 ? check(name, broken) : { name, result: 'held', sentences };
+  };
+  const goods = [
+    counted('the stacks of each kind add up', economy.stacks, describeStacks(activity)),
+    counted('each slot holds one item', economy.slots, describeItems(activity)),
+    counted('the audit log explains all stacks, items, properties and slots', economy.audit),
+  ];
+  const broken = [...economy.requests, ...economy.openRequests];
+  const requests = counted('each request is decided once, and gets one reply', broken, describeRequests(activity));
+  return [...(economy.hasCatalogue ? goods : []), ...(economy.hasRequests ? [requests] : [])];
 }
 
 /** Takes the place of `wereAsked` in a world that has only stock features. */

@@ -7,6 +7,7 @@ import { readTaps } from '../adapters/node/drill-files.ts';
 import { StartError } from '../adapters/node/start-error.ts';
 import { InvalidInputError } from '../base/errors.ts';
 import { Random } from '../base/random.ts';
+import { retryUntilDecided } from '../crowd/insist.ts';
 import type { Player } from '../crowd/player.ts';
 import { studioCode } from '../host/code/kept-code.ts';
 import type { DrawnWorldFile } from '../host/code/world-file.ts';
@@ -15,9 +16,11 @@ import { withOwnFeatures } from '../services/topology/own-features.ts';
 import type { Topology } from '../services/topology/topology.ts';
 import { isWrittenAlike } from '../wire/schema.ts';
 import { worldFeatures } from '../presets/catalogue.ts';
+import { economyScopeOf } from '../world/checks/economy-replay.ts';
+import { placeInside, tracksPlayers } from '../world/checks/standing-players.ts';
 import { isConvergent } from '../world/convergent/feature.ts';
 import { learn } from '../presets/stock-deeds.ts';
-import type { Known } from '../world/deed.ts';
+import { type Known, noGoodsKnown } from '../world/deed.ts';
 import type { Feature } from '../world/feature.ts';
 import { namedCalls, playerCalls } from '../world/named-calls.ts';
 import { studioFeatures } from '../world/stock-mark.ts';
@@ -63,9 +66,11 @@ export class OwnDrill {
   /** Has the features of all files. If several files have a name, the first one's feature stands for it. */
   readonly #features: readonly Feature[];
   readonly #hasOwnBook: boolean;
-  readonly #known: Known = { players: [], items: new Map(), offers: [], jobs: new Map() };
+  readonly #known: Known = { players: [], items: new Map(), offers: [], jobs: new Map(), goods: noGoodsKnown() };
   readonly #unlike: ReadonlySet<string>;
   readonly #misread = new Set<string>();
+  /** Names the region in which each player stands. */
+  readonly #homes = new Map<Player, string>();
   #played: Played;
   /** Counts the decided calls that `drawDeed` drew. */
   #actions = 0;
@@ -126,9 +131,15 @@ export class OwnDrill {
       if (outcome.kind === 'done')
         learn(this.#known, { player: party.numbers[place] ?? 0 }, 'holdings.open', outcome.value);
     }
+    if (!(await this.#enterRegions())) return false;
     const many = party.players.length > PLAYERS ? party.players.length : 1;
     party.begin((player, random) => this.#act(player, random), [0, PAUSE_MS_MAX * many]);
     return true;
+  }
+
+  /** Takes these players out of their regions, where the drill then counts its residents. */
+  leaveRegions(): void {
+    if (this.#homes.size > 0) this.party.leave();
   }
 
   /**
@@ -145,6 +156,7 @@ export class OwnDrill {
       own,
       later: later.map(({ features }) => withOwnFeatures(topology, features)),
       studio: studioCode(folder, world.digest),
+      economy: economyScopeOf([world, ...later].map(({ features }) => features)),
       taken: readTaps(tapFolder),
       startOf: (region, epoch) => promotions.startOf(region, epoch),
     });
@@ -160,8 +172,24 @@ export class OwnDrill {
     return { truth, store, ...played };
   }
 
+  /** Returns false if a player couldn't enter. Nobody enters in a world whose regions don't track their players. */
+  async #enterRegions(): Promise<boolean> {
+    const { regions } = this.#o.topology;
+    if (!tracksPlayers(this.#features)) return true;
+    const { players, giveUp } = this.party;
+    const entering = players.map(async (player, place) => {
+      const region = regions[place % regions.length];
+      if (region === undefined) return true;
+      this.#homes.set(player, region.name);
+      return (await retryUntilDecided(() => player.client.enter(placeInside(region)), giveUp))?.kind === 'done';
+    });
+    return !(await Promise.all(entering)).includes(false);
+  }
+
   async #act(player: Player, random: Random): Promise<void> {
-    const regions = this.#o.topology.regions.map(({ name }) => name);
+    const home = this.#homes.get(player);
+    const isAtHome = home !== undefined && random.chance(5, 6);
+    const regions = isAtHome ? [home] : this.#o.topology.regions.map(({ name }) => name);
     if (this.#fault !== undefined) return;
     try {
       const stage = { played: this.#played, known: this.#known, regions, unlike: this.#unlike };

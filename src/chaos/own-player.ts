@@ -13,7 +13,7 @@ import type { OwnCall as AskedCall } from '../wire/feature-calls.ts';
 import { type AckLevel, ackLevels } from '../wire/levels.ts';
 import type { Schema } from '../wire/schema.ts';
 import { learn } from '../presets/stock-deeds.ts';
-import { type Deed, type DrawDeed, type Known, sound } from '../world/deed.ts';
+import { type Deed, type DrawDeed, type Known, noGoodsKnown, sound } from '../world/deed.ts';
 import type { Feature } from '../world/feature.ts';
 import { namedCalls, playerCalls } from '../world/named-calls.ts';
 import { OWN_BOOK, type Recorder } from './recorder.ts';
@@ -92,7 +92,7 @@ export async function playOwn(
 
 /** Throws `InvalidInputError` for deeds that nobody can do: every promise about them would be kept. */
 export function tryDeeds(played: Played, random: Random): void {
-  const known: Known = { players: [1], items: new Map(), offers: [], jobs: new Map() };
+  const known: Known = { players: [1], items: new Map(), offers: [], jobs: new Map(), goods: noGoodsKnown() };
   for (let count = 0; count < DEEDS_TRIED; count++) mustFit(played.drawDeed(random, 1, known), played);
 }
 

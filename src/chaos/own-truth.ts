@@ -5,6 +5,7 @@
 // fresh machine of the same features does too, also one that is saved and loaded on its way; and for each
 // answer that a player got the log says what it had to be, as observations that `verify/log` judges. Where the log
 // changed its rules, each entry is read and decided by those that were in force.
+import type { AppliedEntry } from '../protocols/state-machine.ts';
 import { logRules, type StudioCode } from '../services/topology/log-rules.ts';
 import { surroundingsOf } from '../services/topology/surroundings.ts';
 import type { GroupPlan, RegionPlan, Topology } from '../services/topology/topology.ts';
@@ -12,6 +13,7 @@ import { decodeCommand, decodeQuery, decodeReply, isSessionRefusal } from '../wi
 import { awaitsReply } from '../wire/requests.ts';
 import { decodeWith } from '../wire/schema.ts';
 import type { Tapped, TappedQuery } from '../wire/tap.ts';
+import { type EconomyFindings, EconomyReplay, type EconomyScope } from '../world/checks/economy-replay.ts';
 import { areSameVersions, type FeatureRegistry, type FeatureVersions } from '../world/feature-versions.ts';
 import type { Feature } from '../world/feature.ts';
 import { createVersionedMachine, type VersionedMachine } from '../world/group-machine.ts';
@@ -54,6 +56,8 @@ export interface OwnTruth {
   readonly shown: readonly LoggedAnswer[];
   /** Those that are known as a whole, and how long they are. */
   readonly logs: readonly { readonly log: string; readonly entries: number }[];
+  /** Covers a world with a catalogue or with requests. */
+  readonly economy?: EconomyFindings;
 }
 
 /** The reply to a request, and the entry that took it. */
@@ -79,16 +83,21 @@ export interface OwnTruthOptions {
   readonly later?: readonly Topology[];
   /** Where the code of these may have changed meanwhile. */
   readonly studio?: StudioCode | undefined;
+  /** Says what else to check in a world with a catalogue or with requests. */
+  readonly economy?: EconomyScope | undefined;
   readonly taken: Iterable<Taken>;
   /** See `Promotions.startOf`. */
   startOf?(region: string, epoch: number): ReturnType<Promotions['startOf']>;
 }
 
 /** `topology` and `features` are those that the logs began with. */
-export function ownTruth({ topology, features, own, later = [], studio, taken, startOf }: OwnTruthOptions): OwnTruth {
+export function ownTruth(options: OwnTruthOptions): OwnTruth {
+  const { topology, features, own, later = [], studio, taken, startOf } = options;
+  const economy = options.economy && new EconomyReplay(options.economy);
   const { regions } = topology;
   const isOwn = (name: string): boolean => own.some((feature) => feature.name === name);
-  const withOwn = [topology, ...later].flatMap(logsOf).filter((plan) => plan.features.some(isOwn));
+  const isJudged = (name: string): boolean => isOwn(name) || (economy !== undefined && name === 'holdings');
+  const withOwn = [topology, ...later].flatMap(logsOf).filter((plan) => plan.features.some(isJudged));
   const plans = logsOf(topology).filter(({ name }) => withOwn.some((plan) => plan.name === name));
   const isRegion = (log: string): boolean => regions.some(({ name }) => name === log);
   const logs = new Map(plans.map(({ name }) => [name, new TappedLog(isRegion(name))]));
@@ -99,8 +108,15 @@ export function ownTruth({ topology, features, own, later = [], studio, taken, s
     const rules = logRules(plan, { features, studio });
     const machine = (): VersionedMachine => createVersionedMachine(rules, surroundingsOf(topology, plan.number));
     new LogTruth(plan.name, rules, isOwn).judge(log, machine, truth);
+    if (truth.unknown.length === 0) economy?.replay(surroundingsOf(topology, plan.number), rules, commandsIn(log));
   }
-  return truth;
+  return economy === undefined ? truth : { ...truth, economy: economy.findings() };
+}
+
+function commandsIn({ entries }: FinalLog): readonly AppliedEntry[] {
+  return entries.flatMap(({ index, timeMs, applied }) =>
+    applied ? [{ index, timeMs, command: applied.command }] : [],
+  );
 }
 
 function logsOf({ groups, regions }: Topology): readonly (GroupPlan | RegionPlan)[] {
@@ -108,7 +124,7 @@ function logsOf({ groups, regions }: Topology): readonly (GroupPlan | RegionPlan
 }
 
 /** What each log adds to. */
-type Findings = { readonly [Name in keyof OwnTruth]: OwnTruth[Name][number][] };
+type Findings = { readonly [Name in Exclude<keyof OwnTruth, 'economy'>]: OwnTruth[Name][number][] };
 
 /** Arguments and values as JSON carries them. */
 export function plain(value: unknown): unknown {

@@ -169,6 +169,9 @@ function booksBalance({ totals }: Findings): Check {
       const { expected, counted } = totals[what];
       return expected === counted ? [] : [`${what}: ${expected} minted, ${counted} there`];
     }),
+    ...(totals.stacks ?? []).flatMap(({ kind, expected, counted }) =>
+      expected === counted ? [] : [`${kind}: ${expected} minted, ${counted} there`],
+    ),
     ...(miscounts === 0 ? [] : [`${miscounts} deliveries between shards were not what was sent`]),
     ...(commands === 0 ? [] : [`${commands} trades between shards have no answer`]),
   ]);

@@ -15,6 +15,8 @@ import { describePlan, type Plan } from '../sim/plan/plan.ts';
 import { digestOf, type Note, runPlan, type Verdict } from '../sim/run.ts';
 import { drawSvg, drawText, type Mark } from '../sim/timeline.ts';
 import type { WorldUnderTest } from '../sim/play/worlds.ts';
+import { addActivity, describeItems, describeRequests, describeStacks } from '../world/checks/economy-activity.ts';
+import { type EconomyActivity, economyScopeOf } from '../world/checks/economy-replay.ts';
 import { isConvergent } from '../world/convergent/feature.ts';
 import { troubleOf } from './all-cores.ts';
 import { isClone } from './version.ts';
@@ -59,6 +61,8 @@ interface Tally {
   readonly exercised: Set<Subject>;
   /** Lists the checks that no run has exercised. It's set after the last run. */
   notChecked: readonly string[];
+  /** Adds up what happened in a world with a catalogue or with requests. */
+  economy?: EconomyActivity;
   readonly failures: Failure[];
   /** Of each run, by seed. */
   readonly digests: Map<number, string>;
@@ -83,7 +87,7 @@ export async function runSeeds(wish: SeedsWish, terminal: Terminal): Promise<num
   tally.failures.sort((a, b) => a.seed - b.seed);
   for (const failure of tally.failures.slice(0, TOLD_MAX)) notify(failure, wish, { world, terminal });
   const print = (text: string): void => (wish.isJson ? terminal.note(text) : terminal.print(text));
-  print(summary(tally, wish, seconds));
+  print(summary(tally, wish, seconds) + economyLines(tally, world));
   if (wish.isJson) terminal.print(`${JSON.stringify(reportOf(tally, seconds))}\n`);
   return exitCodeOf(tally);
 }
@@ -115,8 +119,8 @@ async function runAll(wish: SeedsWish, terminal: Terminal, tally: Tally): Promis
     if (seed >= wish.from + wish.count) return undefined;
     tally.isStopped = isStopping;
     if (isStopping || performance.now() - beganMs > wish.endsAfterMs) return undefined;
-    const { worldFile, beforeFile, chaosMs } = wish;
-    return { seed: seed++, worldFile, beforeFile, chaosMs };
+    const { worldFile, beforeFile, shards, chaosMs } = wish;
+    return { seed: seed++, worldFile, beforeFile, shards, chaosMs };
   }, take);
   unlisten();
   progress.finish();
@@ -131,6 +135,7 @@ function count(tally: Tally, { seed, verdict }: Failure): void {
     tally.decidedOf.set(feature, decided + (verdict.decidedOf[feature] ?? 0));
   }
   for (const subject of verdict.exercised) tally.exercised.add(subject);
+  if (verdict.economy !== undefined) tally.economy = addActivity(tally.economy, verdict.economy);
   tally.digests.set(seed, verdict.digest);
   if (verdict.result !== 'ok') tally.failures.push({ seed, verdict });
 }
@@ -152,6 +157,13 @@ function summary(tally: Tally, wish: SeedsWish, seconds: number): string {
     ...(silent === '' ? [] : [`NOT CALLED: ${silent}, so nothing is known about it. Export nextAction to call it`]),
     '',
   ].join('\n');
+}
+
+function economyLines({ economy }: Tally, world: WorldUnderTest): string {
+  const scope = economyScopeOf([world, ...world.later].map(({ features }) => features));
+  if (economy === undefined || scope === undefined) return '';
+  const goods = scope.hasCatalogue ? `${describeItems(economy)}\n${describeStacks(economy)}\n` : '';
+  return scope.hasRequests ? `${goods}${describeRequests(economy)}\n` : goods;
 }
 
 /** `digest` sums up all runs: equal for equal seeds on every machine. */
@@ -219,11 +231,12 @@ function notify(
 }
 
 /** The command that repeats the run, for a shell; `npm run` is there in a clone only. */
-function again(seed: number, { worldFile, beforeFile, chaosMs }: SeedsWish): string {
+function again(seed: number, { worldFile, beforeFile, shards, chaosMs }: SeedsWish): string {
   const own = worldFile === undefined ? '' : ` --world ${shellWord(worldFile)}`;
   const before = beforeFile === undefined ? '' : ` --before ${shellWord(beforeFile)}`;
+  const split = shards === undefined ? '' : ` --shards ${shards}`;
   const span = chaosMs === undefined ? '' : ` --chaos ${spanOf(chaosMs)}`;
-  return `${isClone() ? 'npm run sim --' : 'npx bluemarble sim'} --seed ${seed}${own}${before}${span}`;
+  return `${isClone() ? 'npm run sim --' : 'npx bluemarble sim'} --seed ${seed}${own}${before}${split}${span}`;
 }
 
 /** Marks that come nearer to each other share a look. */

@@ -12,22 +12,24 @@ import type { Topology } from '../services/topology/topology.ts';
 import { drawPlan } from '../sim/plan/faults.ts';
 import type { Plan } from '../sim/plan/plan.ts';
 import { stockDeedsIn } from '../sim/play/deeds.ts';
-import { changingWorld, stockWorld, worldOf, type WorldUnderTest } from '../sim/play/worlds.ts';
+import { changingWorld, simulatedWith, stockWorld, worldOf, type WorldUnderTest } from '../sim/play/worlds.ts';
 
 export interface WorldFiles {
   /** `undefined`: the stock world. */
   readonly worldFile: string | undefined;
   /** What the world begins with, where its code changes to that of `worldFile`. */
   readonly beforeFile: string | undefined;
+  /** How many logs share the economy of `worldFile`. The default is one. */
+  readonly shards?: number | undefined;
 }
 
 /** Throws `StartError` with what to change in the files. */
-export async function loadWorld({ worldFile, beforeFile }: WorldFiles): Promise<WorldUnderTest> {
+export async function loadWorld({ worldFile, beforeFile, shards = 1 }: WorldFiles): Promise<WorldUnderTest> {
   if (worldFile === undefined) return stockWorld;
   const today = await readDrawnWorldFile(worldFile);
-  if (beforeFile === undefined) return worldIn(today);
+  if (beforeFile === undefined) return worldIn(today, shards);
   const before = await readDrawnWorldFile(beforeFile);
-  const begun = worldIn(before);
+  const begun = worldIn(before, shards);
   const former = {
     folder: beforeFile,
     topology: begun.topology,
@@ -40,7 +42,7 @@ export async function loadWorld({ worldFile, beforeFile }: WorldFiles): Promise<
   }
   return changingWorld([
     { digest: before.digest, world: begun },
-    { digest: today.digest, world: worldIn(today, topology) },
+    { digest: today.digest, world: worldIn(today, shards, topology) },
   ]);
 }
 
@@ -52,10 +54,10 @@ export function planOf(
   return drawPlan({ seed, topology, codeChanges, stores, hasMarkets, ...(chaosMs === undefined ? {} : { chaosMs }) });
 }
 
-function worldIn({ file, features, drawDeed }: DrawnWorldFile, topology?: Topology): WorldUnderTest {
+function worldIn({ file, features, drawDeed }: DrawnWorldFile, shards: number, topology?: Topology): WorldUnderTest {
   const played = drawDeed === readHoldings ? stockDeedsIn(worldFeatures(features)) : drawDeed;
   return orRefuse(
-    () => worldOf(features, played, topology),
+    () => worldOf(features, played, topology ?? (shards === 1 ? undefined : simulatedWith(features, shards))),
     (why) => `${file} can't be simulated: ${why}`,
   );
 }

@@ -15,6 +15,7 @@ import { keptFeatures } from '../host/code/kept-code.ts';
 import { grouped } from '../host/lines.ts';
 import { readAsDigest } from '../host/code/code-levels.ts';
 import { findWorld } from '../host/world-folder.ts';
+import { withGoodsDeeds } from '../presets/goods-deeds.ts';
 import type { Victim } from '../sim/simulate/places.ts';
 import { type PlayedCode, rehearse, type Rehearsed } from '../sim/simulate/rehearse.ts';
 import { logFeaturesOf } from '../services/topology/topology.ts';
@@ -159,7 +160,7 @@ function whyUntried({ faults }: Rehearsed): string {
 
 function playedCode(features: readonly Feature[], digest: string, values: KnownValues): PlayedCode | undefined {
   try {
-    return { features, digest, drawDeed: drawnCalls(features, values) };
+    return { features, digest, drawDeed: withGoodsDeeds(features, drawnCalls(features, values)) };
   } catch (cause) {
     if (cause instanceof InvalidInputError) return undefined;
     throw cause;

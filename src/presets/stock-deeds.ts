@@ -5,12 +5,14 @@
 import type { Random } from '../base/random.ts';
 import type { Lock } from '../stock/locks.ts';
 import type { OfferNumber } from '../system/trade.ts';
+import type { ItemsView } from '../wire/goods.ts';
 import type { Job } from '../wire/regional-calls.ts';
-import type { Deed, Known } from '../world/deed.ts';
+import type { Deed, Known, KnownGoods } from '../world/deed.ts';
 
 const OFFERS_MAX = 64;
 const GUILDS_MAX = 4;
 const JOBS_MAX = 8;
+const LOTS_MAX = 8;
 
 /** A player who is about to trade, and another one. */
 export interface Trader {
@@ -54,6 +56,7 @@ export interface Asker {
 /** Updates `known` from the answer to a call. */
 export function learn(known: Known, by: Asker, call: string, value: unknown): void {
   SHOWN[call]?.(known, by, value as never);
+  if (known.goods !== undefined) GOODS_SHOWN[call]?.(known.goods, by, value as never);
 }
 
 export function jobsOf(known: Known, by: Asker): readonly number[] {
@@ -81,6 +84,31 @@ const SHOWN: Readonly<Record<string, (known: Known, by: Asker, value: never) => 
   },
 };
 
+type Offers = NonNullable<ReturnType<KnownGoods['offers']['get']>>;
+
+const GOODS_SHOWN: Readonly<Record<string, (goods: KnownGoods, by: Asker, value: never) => void>> = {
+  'holdings.open': learnHoldings,
+  'holdings.mine': learnHoldings,
+  'trade.offers': ({ offers }, { player }, open: Offers) => offers.set(player, [...open]),
+  'mail.mine': ({ letters }, { player }, all: readonly { readonly letter: number; readonly to: number }[]) =>
+    letters.set(
+      player,
+      all.filter(({ to }) => to === player).map(({ letter }) => letter),
+    ),
+  'auctions.open': learnLot,
+  'auctions.bid': learnLot,
+};
+
+function learnHoldings({ holdings }: KnownGoods, { player }: Asker, view: Partial<ItemsView>): void {
+  if (view.stacks !== undefined) holdings.set(player, view as ItemsView);
+}
+
+function learnLot({ lots }: KnownGoods, _by: Asker, shown: KnownGoods['lots'][number]): void {
+  const place = lots.findIndex(({ lot }) => lot === shown.lot);
+  if (place >= 0) lots[place] = shown;
+  else keepLatest(lots, shown, LOTS_MAX);
+}
+
 function learnItems(
   known: Known,
   { player }: Asker,
@@ -97,7 +125,7 @@ function learnLock({ locks }: Known, { player }: Asker, lock: Lock | undefined):
   else locks?.set(player, lock);
 }
 
-function keepLatest(known: number[], one: number, most: number): void {
+function keepLatest<Each>(known: Each[], one: Each, most: number): void {
   known.push(one);
   if (known.length > most) known.shift();
 }

@@ -8,9 +8,12 @@ import { Random } from '../base/random.ts';
 import { logRules } from '../services/topology/log-rules.ts';
 import { surroundingsOf } from '../services/topology/surroundings.ts';
 import type { Topology } from '../services/topology/topology.ts';
+import { type EconomyActivity, economyScopeOf, type EconomyScope } from '../world/checks/economy-replay.ts';
+import { tracksPlayers } from '../world/checks/standing-players.ts';
 import { createVersionedMachine } from '../world/group-machine.ts';
 import { areRegionsCommitted, type ClusterLook, isGroupLevel, lookAt } from './cluster/levels.ts';
 import { topologyOfNodes } from './cluster/shipped-node.ts';
+import { VirtualSpace } from './cluster/virtual-space.ts';
 import { comeBack, deposePrimary } from './drills/leader-drills.ts';
 import { RunProgress } from './drills/run-progress.ts';
 import { crossTheEdge } from './drills/crossing-drill.ts';
@@ -24,6 +27,7 @@ import { countPurchases, openSaga } from './drills/sagas.ts';
 import { rotMemory } from './drills/rot-drill.ts';
 import { JudgedWorld } from './judged-world.ts';
 import { hasNewCode, type Plan } from './plan/plan.ts';
+import { checkEconomy } from './checks/economy-checks.ts';
 import type { Subject } from './checks/unchecked.ts';
 import { type Invariant, isLiveness } from './checks/violation.ts';
 import { Walkers } from './drills/walkers.ts';
@@ -66,6 +70,8 @@ export interface Verdict {
   readonly exercised: readonly Subject[];
   readonly unavailable: number;
   readonly uncertain: number;
+  /** Counts what happened in a world with a catalogue or with requests. */
+  readonly economy?: EconomyActivity;
 }
 
 /** Told of everything worth a mark in a timeline; lane 0 is the whole world. `look`: what it is like at that moment. */
@@ -73,7 +79,13 @@ export type Note = (atMs: number, lane: number, what: string, look: () => Cluste
 
 /** `untilMs`: what comes later in the run is not asked for. */
 export function runPlan(plan: Plan, world: WorldUnderTest, note?: Note, untilMs?: number): Verdict {
-  return new Run(plan, peopled(plan, world), note).verdict(untilMs);
+  // The space of players who stand still takes the place of the one that walkers need.
+  const played = arePlayersPlaced(world) ? { ...plan, motion: undefined } : plan;
+  return new Run(played, peopled(plan, world), note).verdict(untilMs);
+}
+
+function arePlayersPlaced(world: WorldUnderTest): boolean {
+  return [world, ...world.later].some(({ features }) => tracksPlayers(features));
 }
 
 /** The stock world has no code of a studio's that could change, and little without one order. */
@@ -112,16 +124,20 @@ class Run {
   readonly #progress: RunProgress;
   readonly #note: Note | undefined;
   readonly #hasOwnMint: boolean;
+  readonly #economy: EconomyScope | undefined;
   readonly #look = (): ClusterLook => lookAt(this.#cluster);
 
   constructor(plan: Plan, world: WorldUnderTest, note: Note | undefined) {
     this.#plan = plan;
     this.#note = note;
     this.#hasOwnMint = world.hasOwnMint;
+    this.#economy = economyScopeOf([world, ...world.later].map(({ features }) => features));
     const marks =
       note && ((lane: number, what: string): void => note(this.#queue.nowUs / 1_000, lane, what, this.#look));
     const topology = asPlanned(world.topology, plan);
-    const judged = new JudgedWorld({ plan, world, topology, note: marks });
+    const wallMs = (): number => this.#cluster.machine(topology.regions[0]?.copies[0] ?? 0).wallMs;
+    const virtualSpace = arePlayersPlaced(world) ? new VirtualSpace(topology.regions, wallMs) : undefined;
+    const judged = new JudgedWorld({ plan, world, topology, virtualSpace, note: marks });
     const { queue, verdicts, cluster, operator, workload, invariants, regionInvariants } = judged;
     this.#judged = judged;
     [this.#queue, this.#verdicts, this.#cluster, this.#operator, this.#workload] = [
@@ -191,6 +207,11 @@ class Run {
     progress.until(() => this.#workload.open === 0, 4_000);
     this.#answerChecker.finish();
     this.#spreadAll();
+    return this.#conclude();
+  }
+
+  #conclude(): Verdict {
+    const economy = this.#economy && !this.#progress.isOver && checkEconomy(this.#progress, this.#economy);
     const { first } = this.#verdicts;
     if (first !== undefined) this.#note?.(this.#queue.nowMs, 0, `${first.invariant}: ${first.what}`, this.#look);
     return {
@@ -205,6 +226,7 @@ class Run {
       exercised: this.#judged.exercised(),
       unavailable: this.#answerChecker.unavailable,
       uncertain: this.#answerChecker.uncertain,
+      ...(economy && { economy }),
     };
   }
 

@@ -4,6 +4,7 @@
 // actions for stock features.
 import { InvalidInputError } from '../base/errors.ts';
 import type { Random } from '../base/random.ts';
+import type { ItemsView, Stacks } from '../wire/goods.ts';
 
 /** An action of a simulated player: a call and its arguments. */
 export interface Deed {
@@ -27,6 +28,25 @@ export interface Known {
   readonly guilds?: number[];
   /** The lock that each player was last seen to hold. */
   readonly locks?: Map<number, { readonly lock: number; readonly token: number }>;
+  /** What players last saw of their goods. It has holdings only in a world with a catalogue. */
+  readonly goods?: KnownGoods;
+}
+
+/** What simulated players have seen in a world with a catalogue. */
+export interface KnownGoods {
+  /** Each player's last answer from `holdings.mine`. */
+  readonly holdings: Map<number, ItemsView>;
+  /** The open offers that each player has seen, and hasn't answered yet. */
+  readonly offers: Map<number, { readonly offer: number; readonly to: number; readonly want: { stacks?: Stacks } }[]>;
+  /** The numbers of the letters that wait for each player. */
+  readonly letters: Map<number, number[]>;
+  /** The latest lots of these players. `gold` is the last bid that was seen. */
+  readonly lots: { readonly lot: number; readonly seller: number; readonly gold: number }[];
+}
+
+/** Returns the knowledge of players who have seen no goods yet. */
+export function noGoodsKnown(): KnownGoods {
+  return { holdings: new Map(), offers: new Map(), letters: new Map(), lots: [] };
 }
 
 /**

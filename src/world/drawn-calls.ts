@@ -8,6 +8,7 @@ import { type Form, formOf, type Schema } from '../wire/schema.ts';
 import type { DrawDeed } from './deed.ts';
 import type { Feature } from './feature.ts';
 import { isForClients, namedCalls } from './named-calls.ts';
+import { catalogueOf } from './world-setup.ts';
 
 const LETTERS = 'abcdefghijklmnopqrstuvwxyz';
 const LETTERS_MAX = 12;
@@ -22,15 +23,19 @@ const NOTHING: KnownValues = new Map();
 
 /**
  * Throws `InvalidInputError` if all calls leave open what they take. An argument with the name of a column mostly has a value
- * that is there, so that players meet what is in the world.
+ * that is there, so that players meet what is in the world. With a catalogue, `kind` is mostly one of its kinds, and
+ * `item` one of the player's items.
  */
 export function drawnCalls(features: readonly Feature[], known: KnownValues = NOTHING): DrawDeed {
   const calls = namedCalls(features).filter((call) => isForClients(call) && isDrawable(formOf(call.args)));
   const [first] = calls;
   if (first === undefined) throw new InvalidInputError('no call of its features says what its arguments look like');
-  return (random) => {
+  const kinds = catalogueOf(features)?.kinds.map(({ kind }) => kind);
+  return (random, player, seen) => {
     const { name, args } = random.pick(calls) ?? first;
-    return { call: name, args: argsFor(args, random, known) };
+    const goods = kinds === undefined ? [] : Object.entries({ kind: kinds, item: seen.items.get(player) ?? [] });
+    const there = goods.filter(([, values]) => values.length > 0);
+    return { call: name, args: argsFor(args, random, there.length === 0 ? known : new Map([...known, ...there])) };
   };
 }
 

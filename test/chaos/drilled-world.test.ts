@@ -42,6 +42,12 @@ test('a drill names what it can’t check, and why', () => {
 test('the operator gives players only the goods that they lack', () => {
   assert.equal(missingGoods(startingGoodsOf(withoutOptions)), undefined);
   assert.deepEqual(missingGoods(startingGoodsOf(bare)), { gold: 1_000, items: ['lantern', 'compass', 'rope'] });
+  const kinds = [
+    { kind: 'flask', stack: 10, slot: null },
+    { kind: 'axe', stack: 1, slot: null },
+  ];
+  const catalogue = { kinds, currencies: [], props: [], bag: 24 };
+  assert.deepEqual(missingGoods({ gold: 1_000, items: [] }, catalogue), { gold: 0, items: ['axe'] });
   assert.deepEqual(missingGoods({ gold: 5_000, items: ['rope'] }), { gold: 0, items: ['lantern', 'compass'] });
 });
 

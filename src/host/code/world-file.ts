@@ -7,6 +7,7 @@ import { issuerPackages } from '../../adapters/issuers/known-issuer.ts';
 import { type LoadedModule, loadModule, type LoadOptions, type ModuleCode } from '../../adapters/node/module-file.ts';
 import { tryKept } from '../../adapters/node/kept-module.ts';
 import { StartError } from '../../adapters/node/start-error.ts';
+import { withGoodsDeeds } from '../../presets/goods-deeds.ts';
 import { refuseUnsound } from '../../presets/sound-features.ts';
 import { type LogIns, readLogIns } from '../../wire/log-ins.ts';
 import type { DrawDeed } from '../../world/deed.ts';
@@ -58,12 +59,14 @@ export async function readDrawnWorldFile(file: string): Promise<DrawnWorldFile> 
   // `nextAction` is an alias of `drawDeed`.
   const { nextAction, drawDeed = nextAction } = loaded.exports;
   const world = worldFileOf(file, loaded);
-  if (typeof drawDeed === 'function') return { ...world, drawDeed: drawDeed as DrawDeed };
+  if (typeof drawDeed === 'function')
+    return { ...world, drawDeed: withGoodsDeeds(world.features, drawDeed as DrawDeed) };
   if (drawDeed !== undefined) throw new StartError(`${file} exports a drawDeed or nextAction that isn't a function`);
   if (studioFeatures(world.features).length === 0) return { ...world, drawDeed: readHoldings };
   const missing = (why: string): string =>
     `${file} must export a function nextAction, which says what players do: ${why}`;
-  return { ...world, drawDeed: orRefuse(() => drawnCalls(world.features), missing) };
+  const drawn = orRefuse(() => drawnCalls(world.features), missing);
+  return { ...world, drawDeed: withGoodsDeeds(world.features, drawn) };
 }
 
 /** Throws `StartError` unless a kept copy of the file loads and has the same features. Nodes run that copy. */

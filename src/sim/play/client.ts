@@ -95,6 +95,7 @@ export class Client {
     this.#next = 1;
     this.#stage.links.holds(opened.player, this.#gateway);
     this.#unanswered.clear();
+    if (this.#home !== undefined) this.#stage.enter(opened.player, this.#home);
     const { players } = this.#stage.known;
     if (!this.#isProbe && !players.includes(opened.player)) players.push(opened.player);
     settleIn(
@@ -155,9 +156,12 @@ export class Client {
 
   /** Mostly where they live, so that their own traces are there. */
   #someRegion(): RegionPlan | undefined {
+    return this.#random.chance(2, 3) ? this.#home : this.#random.pick(this.#stage.regions);
+  }
+
+  get #home(): RegionPlan | undefined {
     const { regions } = this.#stage;
-    const home = regions[this.id % regions.length];
-    return this.#random.chance(2, 3) ? home : this.#random.pick(regions);
+    return regions[this.id % regions.length];
   }
 
   /** A deed that nobody can do would be done by nobody, and every promise about it kept. */

@@ -35,6 +35,8 @@ export interface Stage {
   readonly links: Links;
   /** Returns true if the world's code has this stock feature now. A studio's feature of that name doesn't count. */
   hasStock(name: string): boolean;
+  /** Puts the player into the region, if the world's regions track their players. */
+  enter(player: number, region: RegionPlan): void;
   after(ms: number, then: () => void): void;
   anyGateway(random: Random): number;
   newCall(plan: GroupCall, body: Uint8Array, id: CommandId, region?: { readonly group: number } & RegionalPart): Call;

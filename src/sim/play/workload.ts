@@ -1,6 +1,7 @@
 // All simulated players of a run, and the checker of their answers.
 //
 // `run.ts` owns one: players play while faults come, then probes ask fresh commands at every gateway.
+import { playerId } from '../../base/id.ts';
 import { Random } from '../../base/random.ts';
 import type { GroupCall } from '../../services/calls/group-calls.ts';
 import { ASK_DEADLINE_MS } from '../../services/calls/route.ts';
@@ -10,9 +11,11 @@ import type { RegionPlan } from '../../services/topology/topology.ts';
 import type { CommandId } from '../../wire/events.ts';
 import { decodeWith } from '../../wire/schema.ts';
 import { movePlayers } from '../../wire/shard-calls.ts';
-import type { DrawDeed, Known } from '../../world/deed.ts';
+import { placeInside } from '../../world/checks/standing-players.ts';
+import { type DrawDeed, type Known, noGoodsKnown } from '../../world/deed.ts';
 import { includesStock } from '../../world/stock-mark.ts';
 import type { Cluster } from '../cluster/cluster.ts';
+import { VirtualSpace } from '../cluster/virtual-space.ts';
 import type { Plan } from '../plan/plan.ts';
 import type { AnswerChecker, Call, RegionalPart } from '../checks/answer-checker.ts';
 import { Asks, TodaysCalls } from './asks.ts';
@@ -22,7 +25,15 @@ import { type Ended, Links, type Stage } from './stage.ts';
 const LOG_REFUSALS: ReadonlySet<string> = new Set(groupRefusals);
 
 export class Workload implements Stage {
-  readonly known: Known = { players: [], items: new Map(), offers: [], jobs: new Map(), guilds: [], locks: new Map() };
+  readonly known: Known = {
+    players: [],
+    items: new Map(),
+    offers: [],
+    jobs: new Map(),
+    guilds: [],
+    locks: new Map(),
+    goods: noGoodsKnown(),
+  };
   readonly answerChecker: AnswerChecker;
   readonly regions: readonly RegionPlan[];
   readonly shards: ShardCalls | undefined;
@@ -95,6 +106,11 @@ export class Workload implements Stage {
 
   hasStock(name: string): boolean {
     return includesStock(this.#cluster.world.features, name);
+  }
+
+  enter(player: number, region: RegionPlan): void {
+    const { virtualSpace } = this.#cluster.world;
+    if (virtualSpace instanceof VirtualSpace) virtualSpace.stands(playerId(player), placeInside(region));
   }
 
   anyGateway(random: Random): number {

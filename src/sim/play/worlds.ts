@@ -143,9 +143,16 @@ export function worldMadeOf(
 }
 
 /** Leaves out the stock features that `simulated` leaves out, but keeps a studio's features of the same names. */
-function simulatedWith(own: readonly Feature[]): Topology {
+export function simulatedWith(own: readonly Feature[], shards: number = 1): Topology {
   const isStock = (name: string): boolean => !own.some((feature) => feature.name === name);
-  return simulated(withAllFeatures(FIRST, own), [SHARDS, ...IN_SPACE, ...OF_STAFF].filter(isStock), true);
+  const leftOut = [...IN_SPACE, ...OF_STAFF].filter(isStock);
+  // Characters need moderation, for example. The staff's features need each other and `shards`, so all of them stay.
+  const needsStaff = worldFeatures(own).some(
+    ({ name, needs }) => !leftOut.includes(name) && needs.some((need) => OF_STAFF.includes(need) && isStock(need)),
+  );
+  const without = needsStaff ? IN_SPACE : [...(shards === 1 ? [SHARDS] : []), ...leftOut];
+  const topology = simulated(withAllFeatures(FIRST, own), without.filter(isStock), true);
+  return shards === 1 ? topology : withShards(topology, shards);
 }
 
 /** A studio's world as one code of it has it; `digest` names the code. */

@@ -6,11 +6,14 @@ import { InvalidInputError } from '../../base/errors.ts';
 import { Random } from '../../base/random.ts';
 import { CallError } from '../../client/call-error.ts';
 import type { Pending } from '../../client/world-calls.ts';
+import { learn } from '../../presets/stock-deeds.ts';
 import type { LogFeatures } from '../../services/topology/topology.ts';
-import type { DrawDeed, Known } from '../../world/deed.ts';
+import { placeInside, tracksPlayers } from '../../world/checks/standing-players.ts';
+import { type DrawDeed, type Known, noGoodsKnown } from '../../world/deed.ts';
 import type { Feature } from '../../world/feature.ts';
 import { type CopiedWorld, SimulatedGame } from './game.ts';
 import type { Region, Victim } from './places.ts';
+import type { Position } from './position.ts';
 import { PausedCallError } from './watched-rules.ts';
 
 /** The first players of the world: the copy has what they own. */
@@ -20,14 +23,6 @@ const CALLS = 160;
 const CALLS_AFTER = 40;
 /** Why a call is refused that players made by the one file, and a gateway read by the other. */
 const OF_OTHER_FILE: ReadonlySet<string> = new Set(['unknown-call', 'bad-arguments']);
-const NOBODY: Known = {
-  players: [1, 2, 3, 4],
-  items: new Map(),
-  offers: [],
-  jobs: new Map(),
-  guilds: [],
-  locks: new Map(),
-};
 
 /** A studio's features, and what players do with them. */
 export interface PlayedCode {
@@ -89,6 +84,7 @@ class Run implements Rehearsed {
   readonly #o: Rehearsal;
   readonly #game: SimulatedGame;
   readonly #random: Random;
+  readonly #known: Known = { players: [], items: new Map(), offers: [], jobs: new Map(), goods: noGoodsKnown() };
   #drawDeed: DrawDeed;
   #calls = 0;
   #steps: readonly Step[] = [];
@@ -107,11 +103,17 @@ class Run implements Rehearsed {
   }
 
   async play(): Promise<void> {
-    const regions = this.#o.copy.topology.regions.map(({ name }) => name as Region);
+    const { copy, before, after = before } = this.#o;
+    const regions = copy.topology.regions.map(({ name }) => name as Region);
     const players: object[] = [];
     for (let place = 0; place < PLAYERS; place++) {
-      players.push(await this.#game.player(`rehearsing-${place + 1}`, regions[place % regions.length]));
+      const region = copy.topology.regions[place % regions.length];
+      const player = await this.#game.player(`rehearsing-${place + 1}`, region?.name as Region | undefined);
+      if (region !== undefined && tracksPlayers([...before.features, ...after.features]))
+        (player as { readonly position: Position }).position.enter(placeInside(region));
+      players.push(player);
     }
+    this.#known.players.push(...players.map(numberOf));
     this.#steps = this.#drawSteps(regions);
     await this.#callUntil(CALLS, players);
     await this.#change;
@@ -186,7 +188,7 @@ class Run implements Rehearsed {
   }
 
   async #call(player: object, random: Random): Promise<void> {
-    const { call, args } = this.#drawDeed(random, 1, NOBODY);
+    const { call, args } = this.#drawDeed(random, numberOf(player), this.#known);
     const [feature = '', name = ''] = call.split('.');
     const stage = this.#stage;
     const calls = player as Readonly<
@@ -195,6 +197,9 @@ class Run implements Rehearsed {
     try {
       const outcome = await calls[feature]?.[name]?.(args);
       if (outcome?.kind === 'done' || outcome?.kind === 'rejected') this.decided += 1;
+      // A studio's call can have the name of a stock call, and return something else.
+      if (outcome?.kind === 'done' && !this.#isOwn(feature))
+        learn(this.#known, { player: numberOf(player) }, call, outcome.value);
     } catch (cause) {
       // What it threw before is a fault already.
       if (cause instanceof PausedCallError) return;
@@ -204,4 +209,13 @@ class Run implements Rehearsed {
       this.failed(call, cause);
     }
   }
+
+  #isOwn(feature: string): boolean {
+    const { before, after = before } = this.#o;
+    return [...before.features, ...after.features].some(({ name }) => name === feature);
+  }
+}
+
+function numberOf(player: object): number {
+  return (player as { readonly session: { readonly player: number } }).session.player;
 }
