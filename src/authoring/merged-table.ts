@@ -122,6 +122,10 @@ export class MergedTable {
     return this.#isCorrected ? () => this.#refuseRanking() : undefined;
   }
 
+  get top(): (() => never) | undefined {
+    return this.rank;
+  }
+
   range(column: string, o: RangeOptions = {}): readonly Row[] {
     if (this.#isCorrected && needsRanking(o)) this.#refuseRanking();
     const { from, below, max = Infinity, descending = false } = o;

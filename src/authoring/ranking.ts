@@ -15,15 +15,15 @@ import type { Table } from '../world/tables/table.ts';
 type Row = Readonly<Record<string, unknown>>;
 
 export interface RankOptions {
-  readonly where?: Row;
+  readonly where?: Row | undefined;
   readonly descending?: boolean;
 }
 
 export interface RangeOptions extends RankOptions {
   readonly from?: Value;
   readonly below?: Value;
-  readonly offset?: number;
-  readonly around?: Row;
+  readonly offset?: number | undefined;
+  readonly around?: Row | undefined;
   readonly max?: number;
 }
 
@@ -65,6 +65,12 @@ export class Ranking {
     const value = this.#valueOf(values);
     const ahead = descending ? end - this.#countBefore(successorOf(value)) : this.#countBefore(value) - first;
     return 1 + clamped(ahead, end - first);
+  }
+
+  /** Whether the index has this row of the table, among those that `where` selects. */
+  has(row: Row, where: Row = {}): boolean {
+    const isSelected = this.#leading(where).every((value, place) => row[this.#columns[place] as string] === value);
+    return isSelected && this.#columns.every((name) => row[name] !== null);
   }
 
   /** Returns the number of rows with these values in the leading columns. */

@@ -21,6 +21,12 @@ export type Key = Value | Row;
 
 /** An answer with more of them is too long, unless each is shorter than 6 characters. */
 const ANSWER_ROWS_MAX = 10_000;
+/** `top` returns so many rows, unless it gets `max`. */
+const TOP_ROWS = 10;
+
+interface TopOptions extends Omit<RangeOptions, 'from' | 'below' | 'around'> {
+  readonly around?: Key;
+}
 
 export class ReadRows {
   protected readonly table: Table<Row>;
@@ -32,7 +38,7 @@ export class ReadRows {
 
   constructor(table: Table<Row>, refusal: string, apiLevel: number = API_LEVEL) {
     this.#canRank = apiLevel >= CORRECTED_TABLES;
-    if (!this.#canRank) Object.defineProperty(this, 'rank', { value: undefined });
+    if (!this.#canRank) Object.defineProperties(this, { rank: { value: undefined }, top: { value: undefined } });
     this.table = table;
     this.keys = keysOf(table.plan);
     this.#refusal = refusal;
@@ -73,6 +79,19 @@ export class ReadRows {
 
   rank(index: string, row: Row, options: RankOptions = {}): number {
     return new Ranking(this.table, index).rank(row, options);
+  }
+
+  top(index: string, options: TopOptions = {}): readonly Row[] {
+    const { where, offset, max = TOP_ROWS, descending = true } = options;
+    if (Object.hasOwn(this.table.plan.columns, 'rank'))
+      throw new InvalidInputError(`top would hide the column ${this.table.name}.rank: use range and rank instead`);
+    const ranking = new Ranking(this.table, index);
+    const around = options.around === undefined ? undefined : this.get(options.around);
+    if (options.around !== undefined && (around === undefined || !ranking.has(around, where))) return [];
+    const rows = this.table.inOrder(ranking.index, ranking.bounds({ where, offset, around, max, descending }));
+    // Without `where` and `around`, the list has the whole index, so all rows compete.
+    const rivals = { where: around === undefined ? (where ?? {}) : where, descending };
+    return rows.map((row) => ({ ...row, rank: ranking.rank(row, rivals) }));
   }
 
   newest(max: number): readonly Row[] {

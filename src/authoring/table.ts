@@ -185,6 +185,22 @@ export interface Reading<Row, Key, Found> extends Iterable<Readonly<Row>> {
       readonly descending?: boolean;
     },
   ): number;
+  /** Returns the rows with the highest values in an index, each with its `rank`. Rows that tie share a rank. */
+  top<Name extends (Found & keyof Row) | CompoundName<Found>>(
+    index: Name,
+    options?: {
+      /** Selects the rows that compete, by the first columns of a compound index. */
+      readonly where?: Leading<Row, Found, Name>;
+      /** Skips this many rows. */
+      readonly offset?: number;
+      /** Returns the row with this key and its neighbours. If the index has no such row, the list is empty. */
+      readonly around?: KeyOf<Row, Key>;
+      /** The largest number of rows to return. The default is 10. */
+      readonly max?: number;
+      /** Pass `false` if the lowest value is the best, as with lap times. */
+      readonly descending?: boolean;
+    },
+  ): readonly Readonly<Row & { rank: number }>[];
 }
 
 /**
@@ -220,11 +236,11 @@ export interface Rows<Row, Key, Free, Found, Marks> extends Reading<Row, Key, Fo
 
 /**
  * A table as a command of a convergent or tunable feature sees it. Copies change independently and merge, so it has no
- * `insert`, `newest`, `oldest`, `near` or `rank`.
+ * `insert`, `newest`, `oldest`, `near`, `rank` or `top`.
  */
 export interface Merged<Row, Key, Free, Found, Marks> extends Omit<
   Rows<Row, Key, Free, Found, Marks>,
-  'insert' | 'delete' | 'newest' | 'oldest' | 'near' | 'put' | 'rank'
+  'insert' | 'delete' | 'newest' | 'oldest' | 'near' | 'put' | 'rank' | 'top'
 > {
   /**
    * Adds a row, or replaces the row with the same key. Its counters keep their values, because only `add` changes them.
@@ -233,6 +249,7 @@ export interface Merged<Row, Key, Free, Found, Marks> extends Omit<
   newest: Impossible<'copies that change apart insert rows in no common order: use range with a column of time'>;
   oldest: Impossible<'copies that change apart insert rows in no common order: use range with a column of time'>;
   rank: Impossible<'copies that change apart keep no rows in order: make the feature linearizable or regional'>;
+  top: Impossible<'copies that change apart keep no rows in order: make the feature linearizable or regional'>;
   /** Deletes the row with this key, and returns whether it existed. Rows with counters can't be deleted. */
   delete: [Marked<Marks, 'counter'>] extends [never]
     ? Rows<Row, Key, Free, Found, Marks>['delete']

@@ -15,10 +15,12 @@ export interface CsvCells extends CsvFile {
   readonly readings: readonly Sheet[];
 }
 
-/** Lists from a JSON file have a `JsonOrigin` under this hidden key. Kept code has none, so use it for messages only. */
+/** Lists from a JSON file have a `JsonOrigin` under this hidden key. Kept code has none, so it must not change a row. */
 export const JSON_ORIGIN: unique symbol = Symbol.for('bluemarble.json-origin');
 
 export interface JsonOrigin {
+  /** Says why no table may take this list. Other code may still use it, as earlier releases allowed. */
+  readonly refusal: string | undefined;
   /** Returns the file, line and column of a row, or of one of its fields. */
   placeOf(row: number, field?: string): string;
   /** Returns a field that the row has twice. `JSON.parse` silently takes the last. */

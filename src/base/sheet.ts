@@ -4,6 +4,8 @@
 // Kept code calls them again in a replay, so a change that reads accepted cells differently needs an API level.
 
 const SUM = /^(?:(?:grand |sub)?totals?|sum|summe|gesamt):?$/i;
+/** Pasted cells bring invisible characters along. */
+const BLANK_ENDS = /^[\s\u200b\u200e\u200f]+|[\s\u200b\u200e\u200f]+$/g;
 
 export interface Row {
   /** The line on which the row begins. */
@@ -25,6 +27,10 @@ export interface HeadedSheet extends Sheet {
 
 export function filledIn(row: Row | undefined): readonly string[] {
   return row?.cells.filter((cell) => cell !== '') ?? [];
+}
+
+export function trimmedCell(cell: string): string {
+  return cell.replaceAll(BLANK_ENDS, '');
 }
 
 /** `Player ID`, `player_id` and `playerId` are the same heading. */

@@ -151,6 +151,32 @@ test('a wrong use of an index gets a sentence, and the compiler catches most', (
   );
 });
 
+test('top gives the best rows or the neighbours of a key, with the ranks among the rows that compete', () => {
+  const cases: readonly (readonly [object, string])[] = [
+    [{ where: { season: 1 } }, '4:1 3:1 2:3 1:4'],
+    [{ where: { season: 1 }, offset: 1, max: 2 }, '3:1 2:3'],
+    [{ where: { season: 1 }, descending: false }, '1:1 2:2 3:3 4:3'],
+    [{ max: 3 }, '5:1 4:2 3:2'],
+    [{ around: 2, max: 3 }, '3:1 2:3 1:4'],
+    [{ around: 9 }, ''],
+    [{ around: 5, where: { season: 1 } }, ''],
+  ];
+  for (const [options, expected] of cases) {
+    const shown = tried((rows) => {
+      rows.put({ player: 4, season: 1, points: 3 });
+      rows.put({ player: 5, season: 2, points: 0 });
+      return rows.top('board', options as never).map(({ player, rank }) => `${player}:${rank}`);
+    });
+    assert.equal((shown as readonly string[]).join(' '), expected, JSON.stringify(options));
+  }
+  assert.deepEqual(
+    tried((rows) => [rows.top('guilds', { around: 1 }), rows.top('points')[0]?.player]),
+    [[], 3],
+  );
+  const ranked = table({ player: t.player.key, season: t.int, points: t.int.index, rank: t.int.default(0) });
+  assert.match(String(tried((rows) => rows.top('points'), ranked)), /top would hide the column .*rank/);
+});
+
 test('a helper that names only an indexed column takes a table with compound indexes', () => {
   const lowest = <Row extends { points: number }>(rows: Reading<Row, 'player', 'points'>): unknown =>
     rows.range('points', { from: 1, max: 1 })[0]?.points;
@@ -164,10 +190,12 @@ test('a convergent table refuses ranks and offsets with a sentence', () => {
   const apart = feature('convergent', { scores: plain }).commands({
     // @ts-expect-error -- the compiler refuses it too
     rank: ({ scores }) => scores.rank('points', { points: 1 }),
+    // @ts-expect-error -- the compiler refuses it too
+    top: ({ scores }) => scores.top('points'),
     page: ({ scores }) => scores.range('points', { offset: 1 }),
   });
   const stores = new Stores({ features: world({ apart }) as readonly unknown[] as readonly ConvergentFeature[] });
-  for (const call of ['apart.rank', 'apart.page']) {
+  for (const call of ['apart.rank', 'apart.top', 'apart.page']) {
     stores.now([nodeId(8), 1], call, null);
     assert.match(String(stores.faults.pop()?.cause), /copies of scores keep no rows in order/);
   }
@@ -180,6 +208,7 @@ test('code of the first API level has no rank and no compound index, and its ran
       3,
     );
     assert.match(String(tried((rows) => rows.rank('points', { points: 1 }), plain)), /rank is not a function/);
+    assert.match(String(tried((rows) => rows.top('points'), plain)), /top is not a function/);
     assert.throws(() => tried(() => 0), /needs API level 2: upgrade every node/);
   });
 });

@@ -5,6 +5,7 @@ import { tablesIn } from '../../src/adapters/csv/tables.ts';
 import { parseWithOrigins } from '../../src/adapters/json/json-origins.ts';
 import type { CsvCells } from '../../src/base/data-file.ts';
 import { type Column, type DataOptions, dataTable, decimal, t } from '../../src/index.ts';
+import type { Columns } from '../../src/wire/columns.ts';
 
 const COLUMNS = { kind: t.text(32).key, maxHp: t.int, speed: decimal(), isBoss: t.flag.default(false) };
 const ROWS = [
@@ -26,6 +27,8 @@ for (const [how, text] of Object.entries({
   'by Google Sheets with decimal commas': `${HEAD}rat,20,"1,5",no\n"king, old",1 200,2,yes`,
   'with a title, empty rows and notes':
     'Speed,,,,\n,,,,\n IS_BOSS , kind,note,speed,max-hp\n,rat,small,1.5,20\n\nx,"king, old",,2,"1,200"\n,,,,\n',
+  'by hand, with aligned columns': `${HEAD}"rat"       , 20, 1.5,\n"king, old" , 1200, 2, x`,
+  'with a separator after each row': `${HEAD}rat,20,1.5,,\n"king, old",1200,2,x,`,
   'with tabs and a repeated heading': `${HEAD}rat,20,1.5\n${HEAD}`.replaceAll(',', '\t') + 'king, old\t1200\t2\t1',
 })) {
   test(`a sheet that was saved ${how} gives the same rows`, () => {
@@ -47,6 +50,16 @@ for (const [what, text, message] of [
   ['a misspelled optional heading', 'kind,maxHp,speed,isBos\nrat,1,1,x', /line 1: the heading lacks isBoss.*isBos/],
   ['a heading that is there twice', 'kind,maxHp,speed,isBoss,Speed\n', /columns C and E are both called speed/],
   ['an unquoted decimal comma', `${HEAD}rat,1,1,0,0`, /line 2: this has more cells/],
+  ['a decimal comma that shifts an empty cell out', `${HEAD}bat,1,1,\nrat,1,2,0,`, /line 3: this has more separators/],
+  [
+    'a second heading in another order',
+    `${HEAD}rat,1,1,\nkind,speed,maxHp,isBoss`,
+    /line 3: this looks like another h/,
+  ],
+  ['a stray quote that swallows rows', `note,${HEAD}"old,rat,1,1,\n5" tall,bat,1,1,`, /line 2 has a quote/],
+  ['a price that one typed point would shrink', `${HEAD}rat,1.000,2.5,`, /column B: .* can mean 1 or 1000/],
+  ['two numbers in one cell', `${HEAD}rat,"100\n200",1,`, /column B: .* must be a number/],
+  ["a formula's error in French", `${HEAD}#VALEUR!,1,1,`, /column A: .* a formula's error/],
   ['a row of totals', `${HEAD}rat,1,1,\nTotal,1,1,`, /line 3: this looks like a sum/],
   ['a row that was sorted above the heading', `bat,1,1,\n${HEAD}rat,1,1,`, /line 1 looks like a row of the table/],
   ["a formula's error", `${HEAD}#REF!,1,1,`, /column A: .* a formula's error/],
@@ -72,6 +85,11 @@ test('cells are read as their columns say', () => {
   assert.deepEqual(valueOf('axe, rope', t.list(t.slug(8), 4)), ['axe', 'rope']);
   assert.deepEqual(valueOf('1,5 | 2', t.list(decimal(), 4)), [1.5, 2]);
   assert.throws(() => valueOf('1,5', t.list(decimal(), 4)), /Write \| between/);
+  assert.throws(() => valueOf('100 200', t.list(t.int, 4)), /Write \| between/);
+  assert.throws(() => valueOf('1||3', t.list(t.int, 4)), /has an empty value/);
+  assert.equal(valueOf('1.000', t.int, { decimalMark: '.' }), 1);
+  assert.equal(valueOf('"Run!"\nshe said', t.text(32)), '"Run!"\nshe said');
+  assert.equal(dataTable(csv('a\tb\n"Old" axe\t1'), { a: t.text(32) }).all()[0]?.a, '"Old" axe');
   assert.deepEqual(valueOf('{"gold": 5}', t.object({ gold: t.int })), { gold: 5 });
   assert.throws(() => valueOf('25%', decimal()), /percent sign/);
   assert.throws(() => valueOf('maybe', t.flag), /true or false/);
@@ -121,6 +139,17 @@ test('JSON gives the same rows, and its mistakes have a line and a column', () =
   ] as const) {
     assert.throws(() => dataTable(rows(last), COLUMNS), { message });
   }
+});
+
+test('JSON values are read as strictly as cells', () => {
+  const read = (value: unknown, column: Columns[string]) => dataTable([{ value }], { value: column }).all()[0]?.value;
+  assert.equal(read('épée\u200b', t.text(8)), 'épée');
+  assert.deepEqual(read([' é'], t.list(t.text(8), 1)), ['é']);
+  assert.throws(() => read(['\ufffdp'], t.list(t.text(8), 1)), /damaged/);
+  assert.throws(() => read(46_477, t.time), /must be a date/);
+  assert.equal(read(1_806_451_200_000, t.time), 1_806_451_200_000);
+  const orFive = t.int.optional.default(5);
+  assert.deepEqual([read(null, orFive), read(undefined, orFive)], [null, 5]);
 });
 
 test('wrong use gets a sentence, because Node checks no types', () => {

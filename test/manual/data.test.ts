@@ -3,9 +3,14 @@ import assert from 'node:assert/strict';
 import { cpSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test, { type TestContext } from 'node:test';
+import { pathToFileURL } from 'node:url';
+import { runInThisContext } from 'node:vm';
+import { dataTable, decimal } from 'bluemarble';
 import type vendorWorld from '../../examples/vendor.ts';
+import { DataImports } from '../../src/adapters/node/data-imports.ts';
 import { keepModule, loadKept, packKept, unpackKept } from '../../src/adapters/node/kept-module.ts';
 import { loadModule } from '../../src/adapters/node/module-file.ts';
+import { codeQuestion } from '../../src/host/publish/far-publish.ts';
 import { simulate } from '../../src/sim/simulate/index.ts';
 import { studioFolder } from '../support/studio-folder.ts';
 
@@ -67,6 +72,45 @@ test('bad cells fail the load as the manual shows, and the next load takes the c
   await assert.rejects(load(Buffer.from('504b0304', 'hex')), /data\/items\.csv can't be read: it is a workbook/);
   await assert.rejects(load(Buffer.alloc(17 * 1024 * 1024)), /With data\/items\.csv, .* exceed 16 MB/);
   assert.ok((await load(ITEMS)).exports['ITEMS']);
+});
+
+test('a sheet in Windows-1252 is read, and one in another code page is refused', async (t) => {
+  const { load } = studioOf(t);
+  const named = (name: string) => load(Buffer.from(ITEMS.replace('Axe', name), 'latin1'));
+  const { ITEMS: table } = (await named('Größe épée ação')).exports as { ITEMS: Iterable<{ name: string }> };
+  assert.equal([...table][0]?.name, 'Größe épée ação');
+  // These are "Топор" in Windows-1251, "épée" in Mac Roman and "Młot" in Windows-1250.
+  for (const name of ['\xd2\xee\xef\xee\xf0', '\x8ep\x8ee', 'M\xb3ot']) {
+    await assert.rejects(named(name), /items\.csv can't be read: line 2: .* save it as UTF-8/);
+  }
+});
+
+test("JSON counts towards the limit of data, but a world without designers' data may import more", (t) => {
+  const folder = studioFolder(t);
+  writeFileSync(join(folder, 'half.json'), `[${' '.repeat(9 * 1024 * 1024)}]`);
+  writeFileSync(join(folder, 'items.csv'), ITEMS);
+  const sourcesOf = (...names: readonly string[]) => {
+    const imports = new DataImports(folder);
+    return names.map((name) => {
+      const url = pathToFileURL(join(folder, name)).href;
+      const context = { conditions: ['import'], importAttributes: {}, parentURL: undefined };
+      return imports.load(url, imports.marked({ url }, `./${name}`, context))?.source ?? '';
+    });
+  };
+  assert.throws(() => sourcesOf('items.csv', 'half.json', 'half.json'), /With half\.json, .* exceed 16 MB/);
+  assert.throws(() => sourcesOf('half.json', 'half.json', 'items.csv'), /With items\.csv, .* exceed 16 MB/);
+  const [within, beyond] = sourcesOf('half.json', 'half.json').map(
+    (source) => runInThisContext(source.replace('export default', '')) as readonly object[],
+  );
+  const columns = { weight: decimal() };
+  assert.deepEqual([dataTable(within ?? [], columns).count, beyond], [0, []]);
+  assert.throws(() => dataTable(beyond ?? [], columns), /With half\.json, .* exceed 16 MB/);
+});
+
+test("an operator's computer sends 3 MB, and names the size of more", () => {
+  const ofBytes = (bytes: number) => ({ digest: 'd', files: { '1.csv': Buffer.alloc(bytes).toString('base64') } });
+  assert.equal(codeQuestion(ofBytes(3_100_000)).files.length, 1);
+  assert.throws(() => codeQuestion(ofBytes(3_200_000)), /at most 3 MB of code and data\. .* take 3\.1 MB\. Run/);
 });
 
 for (const attribute of ['', " with { type: 'json' }"]) {

@@ -3,15 +3,13 @@
 // `base/sheet.ts` chooses the reading that has the expected heading. `csv-parse` handles quotes and cells of several
 // lines (RFC 4180). Pure.
 import { CsvError, parse } from 'csv-parse/sync';
-import { filledIn, type Row, type Sheet } from '../../base/sheet.ts';
+import { filledIn, type Row, type Sheet, trimmedCell } from '../../base/sheet.ts';
 
 const DELIMITERS = [',', ';', '\t', '|'];
 /** Excel takes the delimiter from such a first line. */
 const SEPARATOR_LINE = /^"?sep=([^\n"])"?[,;\t ]*(?=\n|$)/i;
 /** Exports write `="002"`, so that Excel keeps the zeros. */
 const TEXT_FORMULA = /^="(.*)"$/;
-/** Pasted cells bring invisible characters along. */
-const BLANK_ENDS = /^[\s\u200b\u200e\u200f]+|[\s\u200b\u200e\u200f]+$/g;
 
 export function tablesIn(text: string): readonly Sheet[] {
   const plain = text.replaceAll(/\r\n?/g, '\n');
@@ -24,10 +22,14 @@ export function tablesIn(text: string): readonly Sheet[] {
 function tableOf(text: string, delimiter: string): Sheet {
   const rows: Row[] = [];
   let line = 1;
-  const keep = (record: string[], { lines }: { readonly lines: number }): null => {
-    const row = { line, cells: record.map(cleaned) };
+  const lines = text.split('\n');
+  const keep = (record: string[], { lines: last }: { readonly lines: number }): null => {
+    // The lenient parser leaves the quotes in a cell that goes on behind its closing quote.
+    const isDoubtful = record.some((cell) => cell.startsWith('"'));
+    const cells = isDoubtful ? strictCells(lines.slice(line - 1, last), delimiter) : undefined;
+    const row = { line, cells: (cells ?? record).map(cleaned) };
     if (filledIn(row).length > 0) rows.push(row);
-    line = lines + 1;
+    line = last + 1;
     return null;
   };
   const lenient = { relax_column_count: true, relax_quotes: true, ltrim: delimiter !== '\t' };
@@ -40,6 +42,19 @@ function tableOf(text: string, delimiter: string): Sheet {
   }
 }
 
+/**
+ * Returns `undefined` if one line has stray quotes, which are then part of its text. Throws `CsvError` if the row has
+ * several lines, because a stray quote has then swallowed other rows.
+ */
+function strictCells(lines: readonly string[], delimiter: string): readonly string[] | undefined {
+  try {
+    return parse(lines.join('\n'), { delimiter, record_delimiter: '\n', trim: delimiter !== '\t' })[0];
+  } catch (cause) {
+    if (cause instanceof CsvError && lines.length === 1) return undefined;
+    throw cause;
+  }
+}
+
 function cleaned(cell: string): string {
-  return cell.replaceAll(BLANK_ENDS, '').replace(TEXT_FORMULA, '$1').normalize('NFC');
+  return trimmedCell(cell).replace(TEXT_FORMULA, '$1').normalize('NFC');
 }

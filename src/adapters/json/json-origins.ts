@@ -18,7 +18,7 @@ interface Scanned {
 }
 
 /** Returns the same value as `JSON.parse`. Throws `InvalidInputError` with the place of a syntax error. */
-export function parseWithOrigins(text: string, file: string): unknown {
+export function parseWithOrigins(text: string, file: string, refusal?: string): unknown {
   let root: Scanned | undefined;
   const scanned = (): Scanned => (root ??= new Scanner(text, file).all());
   const mark = (value: unknown, path: readonly string[]): void => {
@@ -27,6 +27,7 @@ export function parseWithOrigins(text: string, file: string): unknown {
     const find = (...more: readonly string[]): Scanned =>
       [...path, ...more].reduce((outer, name) => outer.members?.get(name) ?? outer, scanned());
     const origin: JsonOrigin = {
+      refusal,
       placeOf: (row, field) => placeAt(text, file, find(String(row), ...(field === undefined ? [] : [field])).at),
       repeatedIn: (row) => find(String(row)).repeated,
     };

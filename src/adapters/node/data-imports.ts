@@ -12,10 +12,10 @@ import { InvalidInputError } from '../../base/errors.ts';
 import { tablesIn } from '../csv/tables.ts';
 import { parseWithOrigins } from '../json/json-origins.ts';
 import { plainText } from './code-digest.ts';
-import { decodeText } from './text-files.ts';
+import { decodeWestern } from './text-files.ts';
 
-/** Machines send each other kept code in one message. The limit is for all CSV files of a world file together. */
-const CELL_BYTES_MAX: number = 16 * 1024 * 1024;
+/** Machines send each other kept code in one message. The limit is for all data files of a world file together. */
+const DATA_BYTES_MAX: number = 16 * 1024 * 1024;
 /** The resolve hook gives these formats to the load hook. */
 const [CSV, JSON_FILE] = ['bluemarble-csv', 'bluemarble-json'];
 /** A generated module calls the JSON parser under this global symbol, because a build has no path to import it by. */
@@ -30,7 +30,8 @@ export interface DataModule {
 
 export class DataImports {
   readonly #folder: string;
-  #cellBytes = 0;
+  #bytes = 0;
+  #hasCsv = false;
 
   /** Messages name files by their path from `folder`. */
   constructor(folder: string) {
@@ -57,17 +58,30 @@ export class DataImports {
     if (format !== CSV && format !== JSON_FILE) return undefined;
     const path = fileURLToPath(url);
     const file = relative(this.#folder, path).replaceAll(sep, '/');
-    return format === CSV ? this.#csvModule(path, file) : jsonModule(path, file);
+    return format === CSV ? this.#csvModule(path, file) : this.#jsonModule(path, file);
   }
 
   #csvModule(path: string, file: string): DataModule {
-    if (statSync(path).size > CELL_BYTES_MAX) throw tooLarge(file);
+    this.#hasCsv = true;
+    if (statSync(path).size > DATA_BYTES_MAX) throw new InvalidInputError(tooLarge(file));
     const cells: CsvCells = { kind: 'csv', file, readings: tablesIn(textOf(path, file)) };
     const source = `export default ${JSON.stringify(cells)};\n`;
     const text = Buffer.from(source);
-    this.#cellBytes += text.length;
-    if (this.#cellBytes > CELL_BYTES_MAX) throw tooLarge(file);
+    this.#bytes += text.length;
+    if (this.#bytes > DATA_BYTES_MAX) throw new InvalidInputError(tooLarge(file));
     return { source, kept: { text, format: 'module' } };
+  }
+
+  /** JSON has only one reading, so the world keeps the file itself, as earlier releases did. */
+  #jsonModule(path: string, file: string): DataModule {
+    const bytes = readFileSync(path);
+    this.#bytes += bytes.length;
+    // Earlier releases imported JSON of any size. So a world without CSV is refused only when `dataTable` gets the list.
+    const refusal = this.#bytes > DATA_BYTES_MAX ? [tooLarge(file)] : [];
+    if (this.#hasCsv && refusal.length > 0) throw new InvalidInputError(tooLarge(file));
+    const words = JSON.stringify([Buffer.from(plainText(bytes)).toString(), file, ...refusal]);
+    const source = `export default globalThis[Symbol.for('${PARSER}')](...${words});\n`;
+    return { source, kept: { text: bytes, format: 'json' } };
   }
 }
 
@@ -95,25 +109,18 @@ export function registerDataImports(): void {
   });
 }
 
-/** JSON has only one reading, so the world keeps the file itself, as earlier releases did. */
-function jsonModule(path: string, file: string): DataModule {
-  const bytes = readFileSync(path);
-  const words = JSON.stringify([Buffer.from(plainText(bytes)).toString(), file]);
-  const source = `export default globalThis[Symbol.for('${PARSER}')](...${words});\n`;
-  return { source, kept: { text: bytes, format: 'json' } };
-}
-
 function textOf(path: string, file: string): string {
   try {
-    return decodeText(readFileSync(path));
+    return decodeWestern(readFileSync(path));
   } catch (cause) {
     if (!(cause instanceof InvalidInputError)) throw cause;
     throw new InvalidInputError(`${file} can't be read: ${cause.message}.`);
   }
 }
 
-function tooLarge(file: string): InvalidInputError {
-  return new InvalidInputError(
-    `With ${file}, the cells of all CSV files exceed ${CELL_BYTES_MAX / 1024 / 1024} MB. Remove columns that no rule reads.`,
+function tooLarge(file: string): string {
+  return (
+    `With ${file}, the world's CSV and JSON data exceed ${DATA_BYTES_MAX / 1024 / 1024} MB. ` +
+    'A CSV file counts as its cells, which take several times its size. Remove columns that no rule reads.'
   );
 }

@@ -10,6 +10,15 @@ import { StartError } from './start-error.ts';
 
 /** A character of several bytes in UTF-8, with each byte read as one Latin-1 character. */
 const UTF8_SEQUENCE = /[\xc2-\xdf][\x80-\xbf]|[\xe0-\xef][\x80-\xbf]{2}|[\xf0-\xf4][\x80-\xbf]{3}/;
+/** Windows-1252 shows other code pages as text that no Western language has. */
+const FOREIGN_PAGES = [
+  // Cyrillic, Greek and Asian words
+  /(?:(?![×·])[¡-ÿ]){4}|[ƒ‚][^\s,;"]?[ƒ‚]/,
+  // The accents of Mac Roman and DOS
+  /[a-z][ŠŽŸˆ‡‰ƒ‚]|[a-z][„†‹›][a-z]|(?<![A-Za-z])Ž[b-df-hj-np-tv-z]/,
+  // Polish letters
+  /[A-Za-z][³¹¿£¥¯][a-z]/,
+];
 /** The first bytes of .xlsx, .ods and .numbers, and those of .xls. */
 const WORKBOOKS = ['504b0304', 'd0cf11e0'];
 
@@ -42,6 +51,15 @@ export function decodeText(bytes: Uint8Array, firstLine: number = 1): string {
   return (text.endsWith('\x1a') ? text.slice(0, -1) : text).replace(/^\ufeff+/, '');
 }
 
+/** Like `decodeText`, but also throws if a file that isn't Unicode seems to have another code page than Windows-1252. */
+export function decodeWestern(bytes: Uint8Array): string {
+  const text = decodeText(bytes);
+  if (encodingOf(bytes) !== 'utf-8' || isUtf8(bytes)) return text;
+  const [wrong] = FOREIGN_PAGES.flatMap((signs) => signs.exec(text)?.[0] ?? []);
+  if (wrong !== undefined) throw unknownEncoding(text, wrong, 1);
+  return text;
+}
+
 /** Decodes UTF-8 or UTF-16 only: in the world's own files, any other byte is damage. Throws `InvalidInputError`. */
 export function decodeUnicode(bytes: Uint8Array, firstLine: number = 1): string {
   const encoding = encodingOf(bytes);
@@ -60,6 +78,6 @@ export function encodingOf([first, second]: Uint8Array): 'utf-8' | 'utf-16le' | 
 }
 
 function unknownEncoding(text: string, wrong: string, firstLine: number): InvalidInputError {
-  const line = firstLine + text.slice(0, text.indexOf(wrong)).split('\n').length - 1;
+  const line = firstLine + text.slice(0, text.indexOf(wrong)).split(/\r\n?|\n/).length - 1;
   return new InvalidInputError(`line ${line}: a letter is in no known encoding, so save it as UTF-8`);
 }

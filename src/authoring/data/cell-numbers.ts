@@ -5,18 +5,25 @@ import { InvalidInputError } from '../../base/errors.ts';
 
 export type DecimalMark = '.' | ',';
 
+/** What is known of a file's decimal mark. */
+export interface Notation {
+  readonly mark: DecimalMark | undefined;
+  /** Whether the author gave the mark. Otherwise the file's numbers showed it. */
+  readonly isStated: boolean;
+}
+
 const MARKS: readonly DecimalMark[] = ['.', ','];
 /** The groups are the sign, the whole part and the fraction. Thousands may be grouped, also as in India. */
 const NUMBER: Readonly<Record<DecimalMark, RegExp>> = {
-  '.': /^([-+\u2212]?)(\d*|[1-9]\d{0,2}(?:[,\s'\u2019]\d{3})+|[1-9]\d?(?:,\d\d)+,\d{3})(?:\.(\d+))?$/,
-  ',': /^([-+\u2212]?)(\d*|[1-9]\d{0,2}(?:[.\s'\u2019]\d{3})+)(?:,(\d+))?$/,
+  '.': /^([-+\u2212]?)(\d*|[1-9]\d{0,2}(?:[, \u00a0\u2009\u202f'\u2019]\d{3})+|[1-9]\d?(?:,\d\d)+,\d{3})(?:\.(\d+))?$/,
+  ',': /^([-+\u2212]?)(\d*|[1-9]\d{0,2}(?:[. \u00a0\u2009\u202f'\u2019]\d{3})+)(?:,(\d+))?$/,
 };
 const EXPONENT = /^([-+]?\d)(?:[.,](\d+))?(e[-+]?\d+)$/i;
 /** Spreadsheets rewrite ISO dates in their country's form. These two forms have only one reading. */
 const YEAR_FIRST = /^(?<year>\d{4})[/.](?<month>\d\d?)[/.](?<day>\d\d?)(?!\d)/;
 const DOTTED = /^(?<day>\d\d?)\.(?<month>\d\d?)\.(?<year>\d{4})(?!\d)/;
 const ISO_TIME =
-  /^(\d{4})-(\d\d?)-(\d\d?)(?:[T ]([01]?\d|2[0-3]):([0-5]\d)(?::([0-5]\d)(?:\.(\d{3})0*)?)? ?(?:Z|UTC|([-+])(\d\d):?(\d\d))?)?$/;
+  /^(\d{4})-(\d\d?)-(\d\d?)(?:[T ]([01]?\d|2[0-3]):([0-5]\d)(?::([0-5]\d)(?:\.(\d{3})0*)?)? ?(?:Z|UTC|([-+])([01]\d):?([0-5]\d))?)?$/;
 /** Shorter numbers are Unix seconds, or a spreadsheet's count of days. */
 const UNIX_MS = /^(?:0|\d{12,})$/;
 const DAY_MS = 86_400_000;
@@ -31,8 +38,14 @@ export function markShownBy(cells: readonly string[]): DecimalMark | undefined {
   return shown.size === 1 ? [...shown][0] : undefined;
 }
 
+/** One typed `2.5` in a German sheet must not turn the price `1.000` into 1. So only a stated mark can do that. */
+export function integerIn(cell: string, { mark, isStated }: Notation): number {
+  const hasFraction = mark !== undefined && cell.includes(mark);
+  return numberIn(cell, hasFraction && !isStated ? undefined : mark);
+}
+
 /** Throws `InvalidInputError` if the cell is no number, or has two readings and `mark` is unknown. */
-export function numberIn(cell: string, mark: DecimalMark | undefined): number {
+function numberIn(cell: string, mark: DecimalMark | undefined): number {
   const [withPoint, withComma] = MARKS.map((each) => numberWith(cell, each));
   const number = mark === ',' ? (withComma ?? withPoint) : (withPoint ?? withComma);
   if (number === undefined) {

@@ -4,39 +4,48 @@
 import { InvalidInputError } from '../../base/errors.ts';
 import type { ColumnFacts } from '../../wire/columns.ts';
 import { type Form, formOf } from '../../wire/schema.ts';
-import { decimalIn, type DecimalMark, numberIn, timeIn } from './cell-numbers.ts';
+import { decimalIn, integerIn, type Notation, timeIn } from './cell-numbers.ts';
 import { DECIMAL_FORM } from './decimal.ts';
 
 /** Spreadsheets write flags in the user's language. */
 const YES = /^(?:true|yes|y|t|x|1|on|ja|wahr|waar|oui|vrai|s[iíì]|verdadero|verdadeiro|vero|prawda|истина)$/i;
 const NO = /^(?:false|no|n|f|0|off|nein|nee|falsch|onwaar|non|faux|falso|fałsz|ложь)$/i;
-const FORMULA_ERROR = /^(?:#(?:N\/A|NV|DIV\/0!|NAME\?|(?:REF|VALUE|NUM|NULL|SPILL|CALC|ERROR|WERT|BEZUG)!)|Err:\d{3})$/;
+/** Spreadsheets translate these too: `#REF!`, `#NOM?`, `#¡VALOR!`, `#ЗНАЧ!`. */
+const FORMULA_ERROR = /^(?:#(?:[NН]\/[ABDД]|NV|[¡¿]?[A-ZÀ-ÞА-Я][A-ZÀ-ÞА-Я/0.]{2,}[!?])|Err:\d{3})$/;
 /** A control character other than a tab or a line break, or the mark of a letter that couldn't be decoded. */
 const DAMAGED = /(?![\t\n\r])[\p{Cc}\ufffd]/u;
 /** The first of them that a cell has separates its list. */
 const LIST_SEPARATORS = ['|', '\n', ';', ','];
 
 /** Throws `InvalidInputError` with a sentence about "it". */
-export function valueOfCell(cell: unknown, facts: ColumnFacts, mark: DecimalMark | undefined): unknown {
+export function valueOfCell(cell: unknown, facts: ColumnFacts, notation: Notation): unknown {
   const { schema, kept, traits, initial } = facts;
   const form = formOf(schema);
   // Versions of Node may judge visible text differently, and kept code must load on all of them.
   const inner = innermost(form);
   const checked = inner.kind === 'text' && inner.isShown === true ? kept : schema;
+  if (cell === null && traits.includes('optional')) return null;
   if (cell === undefined || cell === null || cell === '')
     return checked.parse(initial === undefined ? blank(facts, cell) : initial, 'it');
+  if (isDamaged(cell))
+    throw new InvalidInputError('it has a damaged or invisible character. Retype it, and save the file as UTF-8');
+  // Converters write a spreadsheet's count of days as a JSON number.
+  if (typeof cell === 'number' && traits.includes('time')) return checked.parse(timeIn(String(cell)), 'it');
   if (typeof cell !== 'string') return checked.parse(cell, 'it');
   if (FORMULA_ERROR.test(cell))
     throw new InvalidInputError("it is a formula's error. Fix the formula, and export again");
-  if (DAMAGED.test(cell))
-    throw new InvalidInputError('it has a damaged or invisible character. Retype it, and save the file as UTF-8');
-  return checked.parse(traits.includes('time') ? timeIn(cell) : valueIn(cell, form, mark), 'it');
+  return checked.parse(traits.includes('time') ? timeIn(cell) : valueIn(cell, form, notation), 'it');
 }
 
 /** Whether the cells of this column are single numbers. */
 export function hasNumbers({ schema }: ColumnFacts): boolean {
   const form = formOf(schema);
   return isNumber(form.kind === 'optional' ? form.of : form);
+}
+
+function isDamaged(cell: unknown): boolean {
+  if (typeof cell === 'string') return DAMAGED.test(cell);
+  return typeof cell === 'object' && cell !== null && Object.values(cell).some(isDamaged);
 }
 
 function isNumber(form: Form): boolean {
@@ -56,13 +65,13 @@ function blank({ schema, traits }: ColumnFacts, cell: unknown): unknown {
   throw new InvalidInputError('it needs a value. Fill it in, or give the column .optional or .default(value)');
 }
 
-function valueIn(cell: string, form: Form, mark: DecimalMark | undefined): unknown {
-  if (form === DECIMAL_FORM) return decimalIn(cell, mark);
+function valueIn(cell: string, form: Form, notation: Notation): unknown {
+  if (form === DECIMAL_FORM) return decimalIn(cell, notation.mark);
   switch (form.kind) {
     case 'integer':
-      return numberIn(cell, mark);
+      return integerIn(cell, notation);
     case 'optional':
-      return valueIn(cell, form.of, mark);
+      return valueIn(cell, form.of, notation);
     case 'text':
       return cell;
     case 'flag':
@@ -72,7 +81,9 @@ function valueIn(cell: string, form: Form, mark: DecimalMark | undefined): unkno
       return other === undefined ? (alike ?? cell) : cell;
     }
     case 'list':
-      return cell.startsWith('[') ? jsonIn(cell) : partsOf(cell, form.of).map((part) => valueIn(part, form.of, mark));
+      return cell.startsWith('[')
+        ? jsonIn(cell)
+        : partsOf(cell, form.of).map((part) => valueIn(part, form.of, notation));
     default:
       return jsonIn(cell);
   }
@@ -83,10 +94,15 @@ function partsOf(cell: string, of: Form): readonly string[] {
   if (separator === ',' && isNumber(of) && /\d,\d/.test(cell)) {
     throw new InvalidInputError('its comma can be part of a number. Write | between the numbers of a list');
   }
-  return cell
-    .split(separator)
-    .map((part) => part.trim())
-    .filter((part) => part !== '');
+  if (!cell.includes(separator) && isNumber(of) && /\d \d/.test(cell)) {
+    throw new InvalidInputError('its space can be part of a number. Write | between the numbers of a list');
+  }
+  const parts = cell.split(separator).map((part) => part.trim());
+  // Leaving out a gap would move the later values to other positions.
+  if (separator !== '\n' && parts.slice(0, -1).includes('')) {
+    throw new InvalidInputError(`its list has an empty value. Fill it in, or delete the extra ${separator}`);
+  }
+  return parts.filter((part) => part !== '');
 }
 
 function jsonIn(cell: string): unknown {

@@ -3,7 +3,7 @@
 // `data-table.ts` calls it. A designer then fixes a file in one go.
 import { InvalidInputError } from '../../base/errors.ts';
 import type { Columns, Trait } from '../../wire/columns.ts';
-import { type DecimalMark, markShownBy } from './cell-numbers.ts';
+import { type DecimalMark, markShownBy, type Notation } from './cell-numbers.ts';
 import { hasNumbers, valueOfCell } from './cell-values.ts';
 import { type GivenRow, type GivenRows, quoted } from './given-rows.ts';
 
@@ -14,16 +14,16 @@ const FAULTS_MAX = 10;
 
 /** Returns frozen rows. Throws `InvalidInputError` with a line for each mistake. */
 export function checkedRows({ rows, titles }: GivenRows, columns: Columns, stated?: DecimalMark): readonly DataRow[] {
-  const mark = stated ?? markShownBy(numberCells(rows, columns));
+  const notation = { mark: stated ?? markShownBy(numberCells(rows, columns)), isStated: stated !== undefined };
   // Sorting a whole sheet moves its heading down among the rows.
   const faults = titles
-    .filter((title) => readRow(title, columns, mark).faults.length === 0)
+    .filter((title) => readRow(title, columns, notation).faults.length === 0)
     .map((title) => `${title.placeOf()} looks like a row of the table. Move it below the heading, or delete it.`);
   const repeatsIn = repeatFinder(columns);
   const checked: DataRow[] = [];
   for (const given of rows) {
     if (faults.length > FAULTS_MAX) break;
-    const read = readRow(given, columns, mark);
+    const read = readRow(given, columns, notation);
     faults.push(...(read.faults.length > 0 ? read.faults : repeatsIn(read.row, given)));
     checked.push(read.row);
   }
@@ -43,14 +43,14 @@ function numberCells(rows: readonly GivenRow[], columns: Columns): readonly stri
     .filter((cell) => typeof cell === 'string');
 }
 
-function readRow(given: GivenRow, columns: Columns, mark?: DecimalMark): { row: DataRow; faults: readonly string[] } {
+function readRow(given: GivenRow, columns: Columns, notation: Notation): { row: DataRow; faults: readonly string[] } {
   if (given.fault !== undefined) return { row: {}, faults: [`${given.placeOf()}: this ${given.fault}.`] };
   const row: Record<string, unknown> = {};
   const faults: string[] = [];
   for (const [name, column] of Object.entries(columns)) {
     const cell = given.cells[name];
     try {
-      row[name] = valueOfCell(cell, column['~column'], mark);
+      row[name] = valueOfCell(cell, column['~column'], notation);
     } catch (cause) {
       if (!(cause instanceof InvalidInputError)) throw cause;
       const found = cell === undefined ? 'missing' : cell === '' ? 'empty' : quoted(cell);

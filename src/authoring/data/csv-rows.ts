@@ -10,6 +10,9 @@ import { columnFinder, type GivenRow, type GivenRows, quoted } from './given-row
 
 const LETTERS = 26;
 const SUM_FAULT = 'looks like a sum. Delete it, or move it up if it is a row of the table';
+const WIDE_FAULT =
+  'has more separators than the other rows. Put cells with separators in quotes, or delete the extra one';
+const HEADING_FAULT = 'looks like another heading. Delete it, and check that the rows below it have the same columns';
 
 /** Throws `InvalidInputError` if the file has no heading with all the columns. */
 export function csvRows(csv: CsvCells, columns: Columns): GivenRows {
@@ -24,9 +27,17 @@ export function csvRows(csv: CsvCells, columns: Columns): GivenRows {
     },
   });
   const body = rowsUnder(head, rows);
-  const isSum = (row: Row): boolean => row === body.at(-1) && isSumLabel(filledIn(row)[0] ?? '');
+  const columnOf = columnFinder(columns);
+  // Some programs end each row with a separator, but not the heading.
+  const narrowest = body.reduce((least, { cells }) => Math.min(least, cells.length), Infinity);
+  const faultOf = (row: Row): string | undefined => {
+    // An unquoted `2,5` shifts the later cells, and an empty last cell would hide that.
+    if (row.cells.length > Math.max(head.cells.length, narrowest)) return WIDE_FAULT;
+    if (places.size > 1 && namedIn(row, columnOf) === places.size) return HEADING_FAULT;
+    return row === body.at(-1) && isSumLabel(filledIn(row)[0] ?? '') ? SUM_FAULT : undefined;
+  };
   return {
-    rows: body.map((row) => given(row, shapeFault(row, head) ?? (isSum(row) ? SUM_FAULT : undefined))),
+    rows: body.map((row) => given(row, shapeFault(row, head) ?? faultOf(row))),
     titles: rows.filter((row) => row.line < head.line && filledIn(row).length > 1).map((row) => given(row, undefined)),
   };
 }
@@ -34,15 +45,22 @@ export function csvRows(csv: CsvCells, columns: Columns): GivenRows {
 /** The heading is the first row that names the most columns, so a title may have the name of one. */
 function headedSheet({ file, readings }: CsvCells, columns: Columns): { head: Row; rows: readonly Row[] } {
   const [columnOf, names] = [columnFinder(columns), Object.keys(columns)];
-  const namedIn = ({ cells }: Row): number => new Set(cells.flatMap((cell) => columnOf(cell) ?? [])).size;
   let most = 1;
   for (const { rows } of readings) {
-    for (const row of rows) if (most < Math.min(names.length, row.cells.length)) most = Math.max(most, namedIn(row));
+    for (const row of rows)
+      if (most < Math.min(names.length, row.cells.length)) most = Math.max(most, namedIn(row, columnOf));
   }
-  const { head, rows, fault } = chooseSheet(readings, (row) => row.cells.length >= most && namedIn(row) === most);
+  const { head, rows, fault } = chooseSheet(
+    readings,
+    (row) => row.cells.length >= most && namedIn(row, columnOf) === most,
+  );
   if (fault !== undefined) throw new InvalidInputError(`${file}, ${fault}.`);
   if (head !== undefined) return { head, rows };
   throw new InvalidInputError(`${file} has no heading. Write a first line with the columns ${names.join(', ')}.`);
+}
+
+function namedIn({ cells }: Row, columnOf: (heading: string) => string | undefined): number {
+  return new Set(cells.flatMap((cell) => columnOf(cell) ?? [])).size;
 }
 
 function placesIn(file: string, head: Row, columns: Columns): ReadonlyMap<string, number> {

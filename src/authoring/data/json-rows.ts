@@ -2,7 +2,8 @@
 //
 // `data-table.ts` calls it. Other fields are ignored, unless one looks like a misspelling of a column that the row lacks.
 import { JSON_ORIGIN, type JsonOrigin } from '../../base/data-file.ts';
-import { headingKey } from '../../base/sheet.ts';
+import { InvalidInputError } from '../../base/errors.ts';
+import { headingKey, trimmedCell } from '../../base/sheet.ts';
 import type { Columns } from '../../wire/columns.ts';
 import { columnFinder, type GivenRow, type GivenRows, quoted } from './given-rows.ts';
 
@@ -11,6 +12,7 @@ const MISSPELLED_LENGTH_MIN = 4;
 
 export function jsonRows(list: readonly unknown[], columns: Columns): GivenRows {
   const origin = Reflect.get(list, JSON_ORIGIN) as JsonOrigin | undefined;
+  if (origin?.refusal !== undefined) throw new InvalidInputError(origin.refusal);
   const columnOf = columnFinder(columns);
   const rows = Array.from(list, (row, number): GivenRow => {
     const isObject = typeof row === 'object' && row !== null && !Array.isArray(row);
@@ -26,7 +28,8 @@ export function jsonRows(list: readonly unknown[], columns: Columns): GivenRows 
 }
 
 function trimmed(cell: unknown): unknown {
-  return typeof cell === 'string' ? cell.trim() : cell;
+  if (Array.isArray(cell)) return cell.map(trimmed);
+  return typeof cell === 'string' ? trimmedCell(cell) : cell;
 }
 
 function faultIn(

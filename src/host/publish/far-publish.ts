@@ -3,7 +3,7 @@
 // The CLI calls it. It fetches a backup into a hidden folder, and the usual `publish` runs there. The project's tests
 // run on this computer. That folder's control socket forwards requests to the world, and sends the new code first.
 import { serveControl } from '../../adapters/node/control.ts';
-import { packKept } from '../../adapters/node/kept-module.ts';
+import { type PackedModule, packKept } from '../../adapters/node/kept-module.ts';
 import { QUESTION_BYTES_MAX } from '../../adapters/node/machine-server.ts';
 import { makeFolder, removeFolder } from '../../adapters/node/process-files.ts';
 import { StartError } from '../../adapters/node/start-error.ts';
@@ -13,6 +13,7 @@ import { askRemoteSupervisor } from '../machines/far-world.ts';
 import { codeFolder } from '../code/kept-code.ts';
 import type { Answer, Question } from '../operator.ts';
 import { isOperatorsFolder, relay } from '../machines/operators-folder.ts';
+import type { RelayedCode } from '../machines/relayed-questions.ts';
 
 const WORK_FOLDER = '.publish';
 const SEND_MS_MAX = 10_000;
@@ -97,12 +98,23 @@ async function forward(question: Question, state: string, folder: string): Promi
 
 /** Sends the code to the first machine that answers. That machine then publishes, and passes the code on. */
 async function sendCode(state: string, digest: string, folder: string): Promise<void> {
-  const { files } = packKept(codeFolder(state), digest);
+  const reply = await relay(folder, codeQuestion(packKept(codeFolder(state), digest)), SEND_MS_MAX);
+  if (reply.kind !== 'answered') throw new StartError('No machine of the world took the code. Publish it again.');
+}
+
+/** Returns the question that carries the code. Throws `StartError` if no machine would take one so long. */
+export function codeQuestion({ digest, files }: PackedModule): RelayedCode {
   const packed = Object.entries(files).map(([name, base64]) => ({ name, base64 }));
   const question = { kind: 'relay-code', digest, files: packed } as const;
-  if (JSON.stringify(question).length > QUESTION_BYTES_MAX) {
-    throw new StartError(`Nothing was published, because this computer can send at most 3 MB of code. ${ON_A_MACHINE}`);
-  }
-  const reply = await relay(folder, question, SEND_MS_MAX);
-  if (reply.kind !== 'answered') throw new StartError('No machine of the world took the code. Publish it again.');
+  const { length } = JSON.stringify(question);
+  if (length <= QUESTION_BYTES_MAX) return question;
+  throw new StartError(
+    `Nothing was published, because this computer can send at most ${megabytesIn(QUESTION_BYTES_MAX)} MB of code and data. ` +
+      `The world file and its imports take ${megabytesIn(length)} MB. Run \`bluemarble publish\` on a machine of the world.`,
+  );
+}
+
+/** Base64 takes four characters for three bytes. It rounds up, so an excess always shows. */
+function megabytesIn(characters: number): number {
+  return Math.ceil(((characters * 3) / 4 / 1024 / 1024) * 10) / 10;
 }

@@ -11,6 +11,7 @@ import type { Pending } from '../../client/world-calls.ts';
 import type { CodedFeatures } from '../../services/topology/live-features.ts';
 import type { StudioCode } from '../../services/topology/log-rules.ts';
 import { SavedCode } from '../../services/topology/saved-code.ts';
+import { withShards } from '../../services/topology/shards.ts';
 import {
   type LogFeatures,
   logFeaturesOf,
@@ -61,6 +62,8 @@ export interface GameOptions {
   readonly seed: number;
   /** Whether regions live though no feature of the studio's needs them. */
   readonly regions: boolean;
+  /** The number of the economy's shards. A copied world keeps its own. */
+  readonly shards?: number;
   readonly copy?: CopiedWorld | undefined;
 }
 
@@ -95,10 +98,10 @@ export class SimulatedGame {
   #isNoting = false;
   #isOver = false;
 
-  constructor(features: readonly Feature[], { seed, regions, copy }: GameOptions) {
+  constructor(features: readonly Feature[], { seed, regions, shards = 1, copy }: GameOptions) {
     this.#rules = new WatchedRules(copy === undefined ? 0 : BEHIND);
     refuseUnsound(features);
-    const placed = copy?.topology ?? withAllFeatures(seedTopology({ world: 'simulated' }), features);
+    const placed = copy?.topology ?? newTopology(features, shards);
     const made = worldMadeOf(features, { drawDeed: nobodyPlays, made: this.#made, placed });
     // Staff can make gold and items in every world.
     const world = { ...made, hasOwnMint: true };
@@ -451,4 +454,11 @@ function patient(feature: Feature): Feature {
 /** The players are the test's own. */
 function nobodyPlays(): never {
   throw new InvalidInputError('nobody plays by himself in a test');
+}
+
+function newTopology(features: readonly Feature[], shards: number): Topology {
+  if (!Number.isSafeInteger(shards) || shards < 1)
+    throw new InvalidInputError(`shards must be a whole number from 1, such as 3, and not ${String(shards)}`);
+  const topology = withAllFeatures(seedTopology({ world: 'simulated' }), features);
+  return shards === 1 ? topology : withShards(topology, shards);
 }

@@ -79,6 +79,8 @@ export interface SimulateOptions {
   readonly seed?: number;
   /** Starts the regions even if no feature of the world needs them. That takes longer. */
   readonly regions?: boolean;
+  /** Splits the economy into this many shards, as `up --shards` does. The default is 1. */
+  readonly shards?: number;
 }
 
 /**
@@ -101,12 +103,12 @@ export function simulate<World extends readonly Feature[], Result>(
 ): Promise<Result>;
 export async function simulate<World extends readonly Feature[], Result>(
   world: World,
-  { seed = 1, regions = false }: SimulateOptions = {},
+  { seed = 1, regions = false, shards = 1 }: SimulateOptions = {},
   play?: (game: Game<World>) => Promise<Result>,
 ): Promise<Game<World> | Result> {
   if (!Number.isSafeInteger(seed))
     throw new InvalidInputError(`the seed is a whole number, such as 7, and not ${String(seed)}`);
-  const simulated = new SimulatedGame(world, { seed, regions });
+  const simulated = new SimulatedGame(world, { seed, regions, shards });
   await simulated.start();
   // What players can call is known to the world's type alone.
   const game = simulated as unknown as Game<World>;

@@ -5,7 +5,7 @@ import { InvalidInputError } from '../../base/errors.ts';
 import type { RegionPlan, Topology } from '../../services/topology/topology.ts';
 
 /** The name of a group in a simulated world. */
-export type Group = 'auth' | 'economy' | 'guild' | 'world';
+export type Group = 'auth' | 'economy' | `economy-${number}` | 'guild' | 'world';
 /** The name of a region in a simulated world. */
 export type Region = 'na-west' | 'na-east' | 'eu' | 'asia';
 /** The node that `game.kill` stops: the current leader of a group, or the current primary of a region. */
