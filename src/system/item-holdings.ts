@@ -12,6 +12,13 @@ import { ItemLedger } from '../world/ledger/item-ledger.ts';
 import { type Ledger, wireKind } from '../world/ledger/ledger.ts';
 import { applyOpen, holdings } from './holdings.ts';
 
+const VERSION = 4;
+
+/** Returns whether a world has stacks, given its version of `holdings`. */
+export function hasStacks(version: number | undefined): boolean {
+  return version === VERSION;
+}
+
 /** The catalogue only describes the answers. The rules read the one that the ledger has recorded. */
 export function itemHoldingsFeature(catalogue?: Catalogue): Feature {
   const shapes = itemShapes(catalogue);
@@ -26,7 +33,8 @@ export function itemHoldingsFeature(catalogue?: Catalogue): Feature {
   const mine = query('player', shapes.mine, (ledger: ItemLedger, _none, { player }) => readOf(ledger, player));
   return vouched<Feature<ItemLedger>>({
     ...(holdings as Feature<ItemLedger>),
-    version: 4,
+    version: VERSION,
+    stockTraits: { ...holdings.stockTraits, keepsStacks: true },
     migrate: { [holdings.version]: (plain: Ledger) => ItemLedger.from(plain) },
     commands: { open: travelling(() => ({ isFirst: true }), open) },
     queries: {

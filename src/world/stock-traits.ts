@@ -15,6 +15,8 @@ export interface StockTraits<State = unknown> {
   readonly giving?: readonly string[];
   /** The feature creates items of fixed kinds, and knows no stacks or slots. A world with a catalogue refuses it. */
   readonly refusesCatalogue?: true;
+  /** It keeps stacks. Gateways then count a call's argument `stacks` against the daily limits of staff. */
+  readonly keepsStacks?: true;
   /** Returns the players' gold and items that the feature holds, if any. Its log then refuses to remove it. */
   heldGoods?(state: State): HeldGoods | undefined;
   /** The primary of each region runs this task regularly. */

@@ -15,11 +15,17 @@ export interface CallTotals {
 /** Reads the losses of a plan of `undo`. */
 export type LossesOf = (plan: number) => AsyncIterable<Pick<Loss, 'verdict' | 'gold' | 'items' | 'stacks'>>;
 
-export async function totalsOf(call: string, args: unknown, lossesOf: LossesOf): Promise<CallTotals> {
+/** The argument `stacks` counts only in a world that has stacks. */
+export async function totalsOf(
+  call: string,
+  args: unknown,
+  lossesOf: LossesOf,
+  hasStacks = false,
+): Promise<CallTotals> {
   const { gold, items } = givenAway(args);
   const { plan, players } = (args ?? {}) as { readonly plan?: unknown; readonly players?: unknown };
   if (call === 'undo.approve') return totalsOfPlan(lossesOf(Number(plan)));
-  const stacks = stacksIn(args);
+  const stacks = hasStacks ? stacksIn(args) : [];
   if (call === 'gifts.open' && typeof players === 'number') {
     const all = stacks.map((stack) => ({ ...stack, count: stack.count * players }));
     return { gold: gold * players, items: items * players, players, ...stacksField(all) };

@@ -1,6 +1,7 @@
 // `bluemarble confirm 4711` and `bluemarble decline 4711`: a second person decides a call that someone else requested.
 //
 // The log of staff calls checks who may decide (`system/staff.ts`).
+import { hasStacks } from '../../system/item-holdings.ts';
 import { rejected } from '../../base/errors.ts';
 import type { StaffAnswer } from '../../wire/outside-call.ts';
 import { AUTHOR_REMOVED } from '../../wire/staff-calls.ts';
@@ -94,7 +95,9 @@ async function reviewed(
     ? { ...waiting, receivers: await receiversOfGift({ gift, max: namesMax }, world, doors) }
     : waiting;
   try {
-    return { ...shown, totals: await totalsOf(call, args, (plan) => new SavedPlans(world, doors.clock).losses(plan)) };
+    const lossesOf = (plan: number) => new SavedPlans(world, doors.clock).losses(plan);
+    const mayHaveStacks = world.stock === undefined || hasStacks(world.stock['holdings']);
+    return { ...shown, totals: await totalsOf(call, args, lossesOf, mayHaveStacks) };
   } catch (cause) {
     if (cause instanceof NotDone) return { ...shown, totals: null };
     throw cause;

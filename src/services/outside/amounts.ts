@@ -6,9 +6,16 @@ import { SHOWN_ARGS_MAX } from '../../wire/staff-calls.ts';
 /** Above every limit a day, and far below what a number holds. */
 const AMOUNT_MAX = 1e12;
 
-/** Returns what a call counts against the daily limits. Each unit of a stack counts as much as an item. */
-export function countedAgainstLimits(args: unknown): { readonly gold: number; readonly items: number } {
+/**
+ * Returns what a call counts against the daily limits. Each unit of a stack counts as much as an item. Without a
+ * catalogue, a studio's argument `stacks` means something else, and doesn't count.
+ */
+export function countedAgainstLimits(
+  args: unknown,
+  hasStacks: boolean,
+): { readonly gold: number; readonly items: number } {
   const { gold, items } = givenAway(args);
+  if (!hasStacks) return { gold, items };
   return { gold, items: stacksIn(args).reduce((sum, { count }) => Math.min(AMOUNT_MAX, sum + count), items) };
 }
 

@@ -18,7 +18,7 @@ import { CallPaces } from '../gateway/token-bucket.ts';
 import { FIND_PERSONAL } from '../../wire/personal.ts';
 import { PREVIEW, previewCall } from '../../wire/preview.ts';
 import { ADD_CALLER, PLAYERS_MAX, STAFF_BYTES_MAX } from '../../wire/staff-calls.ts';
-import { isOwnFeature } from '../../world/stock-mark.ts';
+import { isOwnFeature, traitsOf } from '../../world/stock-mark.ts';
 import type { GatewayParts } from '../gateway/player-session.ts';
 import type { RewindGuard } from '../gateway/rewind-guard.ts';
 import type { RegionPlan } from '../topology/topology.ts';
@@ -39,6 +39,8 @@ const OUTSIDE_SESSIONS: number = 2 ** 52;
 const DAY_MS = 86_400_000;
 const FULL_RETRY_MS = 10_000;
 const AGAIN_MS = 250;
+/** Its feature says whether the world has stacks. */
+const HOLDINGS = 'holdings.of';
 /** Which gateways answer themselves. */
 const WHEREABOUTS = 'position.of';
 const WAITING = 'staff.waiting';
@@ -280,13 +282,18 @@ export class OutsideCalls {
       return {
         log,
         args: encodeWith(call.args, parsed),
-        ...countedAgainstLimits(parsed),
+        ...countedAgainstLimits(parsed, this.#hasStacks()),
         players: this.#o.rows?.playersIn(call.name, parsed) ?? playersIn(parsed),
       };
     } catch (cause) {
       if (!(cause instanceof InvalidInputError)) throw cause;
       return refused('bad-arguments', cause.message);
     }
+  }
+
+  #hasStacks(): boolean {
+    const call = this.#o.calls.find(HOLDINGS);
+    return call !== undefined && traitsOf(call.feature).keepsStacks === true;
   }
 
   /** A key that names calls which its program can't make would only be noticed by the first customer. */

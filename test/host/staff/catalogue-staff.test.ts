@@ -1,7 +1,7 @@
 // The commands of staff in a world with a catalogue: they see and move stacks, properties and equipped items.
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { feature, holdings, reject, t as types, takes, world as studioWorld } from 'bluemarble';
+import { call, feature, holdings, reject, t as types, takes, world as studioWorld } from 'bluemarble';
 import { showAudit, textOf } from '../../../src/host/staff/audit.ts';
 import { makeCall } from '../../../src/host/staff/calls.ts';
 import { listWaiting } from '../../../src/host/staff/confirm.ts';
@@ -122,6 +122,20 @@ async function giveAndTake(world: StaffedWorld): Promise<void> {
   assert.match((await asLead(listWaiting)).out, /In all: 0 gold, 0 items, 9,000 × gems, 1 player/);
   assert.equal(stacksOf(await heldBy(world, ben)), '10 flask', 'gems above the limit wait for a second person');
 }
+
+test("without a catalogue, a studio's own argument `stacks` counts against no limit", async (t) => {
+  const stacks = types.list(types.object({ kind: types.text(9), count: types.int }), 2);
+  const piles = feature('linearizable', {}).commandsBy('operator', {
+    set: call({ takes: { stacks }, returns: types.text(9), role: 'lead' }, () => 'set'),
+  });
+  const world = await StaffedWorld.open(t, studioWorld({ piles }, { stock: [] }) as readonly Feature[]);
+  const asLead = await hire(world, 'lea', 'lead');
+  const args = JSON.stringify({ stacks: [{ kind: 'hay', count: 9_000 }] });
+  const { out, err } = await asLead((...rest) =>
+    makeCall({ call: 'piles.set', args, id: undefined, region: undefined, why: 'ticket 13' }, ...rest),
+  );
+  assert.match(out + err, /"set"/);
+});
 
 test('staff of a world with a catalogue', async (t) => {
   const world = await StaffedWorld.open(t, studio);
