@@ -20,6 +20,12 @@ export function stacksField(...all: readonly (Stacks | undefined)[]): { readonly
   return stacks.length === 0 ? {} : { stacks };
 }
 
+/** Returns the field `stacksRefund` of a loss, in the same way. */
+export function refundField(refund: Stacks | undefined): { readonly stacksRefund?: Stacks } {
+  const { stacks } = stacksField(refund);
+  return stacks === undefined ? {} : { stacksRefund: stacks };
+}
+
 export function countOf(stacks: Stacks | undefined, kind: string): number {
   return stacks?.find((each) => each.kind === kind)?.count ?? 0;
 }

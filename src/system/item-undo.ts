@@ -3,11 +3,13 @@
 // `presets/catalogue-versions.ts` puts it in place of `undo.ts`, whose invariants and other calls it keeps.
 // 1. A stack is taken like gold. Its locked part waits until it's free.
 // 2. An equipped item isn't locked, so it's taken at once. It comes back with its number and properties, unequipped.
-import { call, feature, itemLedger, push, reject, stockFeature, t, table } from '../authoring/index.ts';
+// 3. Stacks that a player paid to the exploit are refunded like gold, even into a full bag.
+import { call, feature, itemLedger, type ObjectOf, push, reject, stockFeature, t, table } from '../authoring/index.ts';
 import { HELD_ITEMS_MAX } from '../wire/calls.ts';
-import { column } from '../wire/columns.ts';
+import { column, saidSchema } from '../wire/columns.ts';
 import { type Props, propsSchema, STACK_MAX, type Stacks, stacksColumn } from '../wire/goods.ts';
 import type { Catalogue } from '../wire/item-catalogue.ts';
+import type { Schema } from '../wire/schema.ts';
 import type { Feature } from '../world/feature.ts';
 import type { ItemLedger } from '../world/ledger/item-ledger.ts';
 import { KIND_MAX } from '../world/ledger/ledger.ts';
@@ -21,10 +23,12 @@ import {
   lossesOf,
   PLANS_MAX,
   settle,
+  type StackColumn,
   TAKEN_AT_ONCE,
   takeFrom,
   takenFrom,
   takenLoss,
+  takenShareOf,
   undoCalls,
   undoColumns,
 } from './undo.ts';
@@ -37,7 +41,11 @@ const PROPS_TEXT_MAX = 20_000;
 const { gold, items, numbered, one, planned, loss, text } = undoColumns;
 const stacks = t.list(t.object({ kind: t.text(1, KIND_MAX), count: t.int(1, STACK_MAX) }), KINDS_MAX);
 const someStacks = stacks.default([]);
-const stackLoss = { ...loss, stacks: someStacks, stacksLeft: someStacks, stacksTaken: someStacks };
+const plannedStacks = { stacks: someStacks, stacksRefund: someStacks };
+/** `t.object` would fill in no defaults, and commands leave out the stacks of a loss that has none. */
+const plannedColumns = { ...planned, ...plannedStacks };
+const plannedLoss = column(saidSchema(plannedColumns) as Schema<ObjectOf<typeof plannedColumns>>);
+const stackLoss = { ...loss, ...plannedStacks, stacksLeft: someStacks, stacksTaken: someStacks };
 const goods = { gold, items, stacks };
 
 const desk = feature('linearizable', {
@@ -47,6 +55,7 @@ const desk = feature('linearizable', {
     plan: t.int.key,
     ...stackLoss,
     player: t.player.key.index,
+    stacksRefunded: someStacks,
     /** The properties are JSON, so that the saved bytes don't depend on the catalogue. */
     propsTaken: t.list(t.object({ id: t.int, props: t.text(PROPS_TEXT_MAX) }), HELD_ITEMS_MAX).default([]),
   }),
@@ -57,12 +66,22 @@ const desk = feature('linearizable', {
 const commands = desk.commandsBy('operator', {
   add: call(
     {
-      takes: { ...numbered, losses: t.list(t.object({ ...planned, stacks: someStacks }), LOSSES_AT_ONCE) },
+      takes: { ...numbered, losses: t.list(plannedLoss, LOSSES_AT_ONCE) },
       refuses: ['no-such-plan', 'already-approved', 'too-many-players'],
     },
     (state, { plan, losses }) => {
-      const whole = losses.map((each) => ({ ...each, stacks: summed(each.stacks) }));
-      const fresh = whole.map((each) => ({ ...each, stacksLeft: each.stacks, stacksTaken: [], propsTaken: [] }));
+      const whole = losses.map((each) => ({
+        ...each,
+        stacks: summed(each.stacks),
+        stacksRefund: summed(each.stacksRefund),
+      }));
+      const fresh = whole.map((each) => ({
+        ...each,
+        stacksLeft: each.stacks,
+        stacksTaken: [],
+        stacksRefunded: [],
+        propsTaken: [],
+      }));
       const refused = addLosses(shared(state), plan, fresh);
       if (refused) return reject(refused);
     },
@@ -87,7 +106,8 @@ const commands = desk.commandsBy('operator', {
       const gone = seen.filter(({ id }) => ledger.rows.item(id) === undefined);
       const kept = gone.map(({ id, props }) => ({ id, props: JSON.stringify(props) }));
       const propsTaken = [...(row.propsTaken ?? []), ...kept];
-      const { left, ...plain } = settle(shared(state), due, { ...after, propsTaken });
+      const stacksRefunded = refundStacks(ledger, after);
+      const { left, ...plain } = settle(shared(state), due, { ...after, propsTaken, stacksRefunded });
       const taken = { plan, ...plain, stacks: stacksTaken };
       if (taken.gold + taken.items.length + taken.stacks.length > 0)
         state.tell(player, 'taken', { ...taken, text: due.text });
@@ -114,19 +134,20 @@ const commands = desk.commandsBy('operator', {
       const found = takenLoss(shared(state), { plan, player });
       if (typeof found === 'string') return reject(found);
       const { ledger } = state;
-      const { goldTaken, itemsTaken, stacksTaken = [], propsTaken = [] } = found.row;
+      const { goldTaken, itemsTaken, stacksTaken = [], propsTaken = [], stacksRefunded = [] } = found.row;
       const unfit =
         stacksTaken.find(({ kind }) => !ledger.catalogue.isStack(kind)) ??
         itemsTaken.find(({ kind }) => ledger.catalogue.isStack(kind));
       if (unfit !== undefined) return reject('unknown-kind', unfit.kind);
-      const refused = ledger.bagRefusal(found.holder, {
-        gold: goldTaken,
-        items: itemsTaken.length,
-        stacks: stacksTaken,
-      });
+      const refund = summed(
+        stacksRefunded.map(({ kind, count }) => ({ kind, count: Math.min(count, ledger.stacks.free(player, kind)) })),
+      );
+      const comes = { gold: goldTaken, items: itemsTaken.length, stacks: stacksTaken };
+      const refused = ledger.bagRefusal(found.holder, comes, { stacks: refund });
       if (refused !== undefined) return reject(refused);
       const back = { ...giveBack(shared(state), found), stacks: stacksTaken };
       for (const { id, props } of propsTaken) ledger.setProps(id, JSON.parse(props) as Props);
+      ledger.stacks.burn(player, refund);
       ledger.stacks.mint(player, stacksTaken);
       state.tell(player, 'givenBack', back);
       return back;
@@ -169,8 +190,8 @@ function shared(state: { readonly losses: object }): Desk {
   return state as unknown as Desk;
 }
 
-function withStacks(row: LossRow): LossRow & Record<'stacks' | 'stacksLeft' | 'stacksTaken', Stacks> {
-  return { stacks: [], stacksLeft: [], stacksTaken: [], ...row };
+function withStacks(row: LossRow): LossRow & Record<StackColumn, Stacks> {
+  return { stacks: [], stacksLeft: [], stacksTaken: [], stacksRefund: [], ...row };
 }
 
 /** Burns the free stacks, and leaves locked ones for a later try. The player no longer has the rest. */
@@ -189,6 +210,20 @@ function takeStacks(
   ledger.stacks.burn(player, taken);
   const left = summed(parts.map(({ kind, left: count }) => ({ kind, count })));
   return { taken, rest: { ...row, stacksLeft: left, stacksTaken: summed([...stacksTaken, ...taken]) } };
+}
+
+/** Pays the stacks that are due for the goods taken so far. Returns all stacks that this loss has refunded. */
+function refundStacks(ledger: ItemLedger, row: LossRow): Stacks {
+  const { player, stacksRefund = [], stacksRefunded = [] } = row;
+  const due = stacksRefund
+    .filter(({ kind }) => ledger.catalogue.isStack(kind))
+    .map(({ kind, count: whole }) => {
+      const paid = stacksRefunded.find((each) => each.kind === kind)?.count ?? 0;
+      const room = STACK_MAX - ledger.stacks.free(player, kind) - ledger.stacks.locked(player, kind);
+      return { kind, count: Math.min(room, takenShareOf(row, whole) - paid) };
+    });
+  ledger.stacks.mint(player, summed(due));
+  return summed([...stacksRefunded, ...due]);
 }
 
 /** Returns each kind once, and leaves out those with a count of 0. */

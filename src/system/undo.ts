@@ -59,11 +59,12 @@ const planned = {
   /** Describes what the player did, for the reviewers. */
   evidence: t.text(TEXT_MAX),
 };
-export type PlannedLoss = ObjectOf<typeof planned> & { readonly stacks?: Stacks };
+export type PlannedLoss = ObjectOf<typeof planned> & { readonly stacks?: Stacks; readonly stacksRefund?: Stacks };
 /** `planned` means that nothing was tried yet. `waiting` means that some goods are locked. */
 const state = t.word('planned', 'waiting', 'done', 'given-back');
 const loss = { ...planned, state, tries: t.int, goldLeft: gold, itemsLeft: items, goldTaken: gold, itemsTaken: things };
-export type Loss = ObjectOf<typeof loss> & Partial<Readonly<Record<'stacks' | 'stacksLeft' | 'stacksTaken', Stacks>>>;
+export type StackColumn = 'stacks' | 'stacksLeft' | 'stacksTaken' | 'stacksRefund';
+export type Loss = ObjectOf<typeof loss> & Partial<Readonly<Record<StackColumn, Stacks>>>;
 const plan = {
   plan: t.id,
   /** Describes what went wrong, in words. */
@@ -97,6 +98,7 @@ const desk = feature('linearizable', {
 export type Desk = Omit<ContextOf<typeof desk>, 'player'>;
 export type LossRow = Loss & {
   readonly plan: number;
+  readonly stacksRefunded?: Stacks;
   readonly propsTaken?: readonly { readonly id: number; readonly props: string }[];
 };
 type LossKey = Pick<LossRow, 'plan' | 'player'>;
@@ -378,11 +380,15 @@ export function takeFrom(ledger: Desk['ledger'], holder: Holder, row: LossRow, a
   };
 }
 
+function refundedFor(row: LossRow): number {
+  return takenShareOf(row, row.refund);
+}
+
 /**
- * Returns the refund for the goods that were taken. The player was already paid for any that they sold. Each kind of
- * stack weighs as much as an item.
+ * Returns the share of a refund for the goods that were taken. The player was already paid for any that they sold. Each
+ * kind of stack weighs as much as an item.
  */
-function refundedFor({ refund, items, itemsTaken, stacks = [], stacksTaken = [] }: LossRow): number {
+export function takenShareOf({ items, itemsTaken, stacks = [], stacksTaken = [] }: LossRow, refund: number): number {
   const taken = stacks.reduce(
     (sum, { kind, count }) => sum + (stacksTaken.find((each) => each.kind === kind)?.count ?? 0) / count,
     itemsTaken.length,

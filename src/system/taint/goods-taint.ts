@@ -6,6 +6,7 @@
 // 3. Audit logs without stacks reach the `Taint` of gold unchanged.
 import type { Move } from '../../wire/audit-log.ts';
 import { Parcels } from './parcels.ts';
+import { paidToMint, StackPayments } from './stack-payments.ts';
 import { type Cause, GOLD, type LoggedMoves, type StackExcess, Taint } from './taint.ts';
 
 /** Follows gold, or one kind of stack. */
@@ -24,6 +25,7 @@ export class GoodsTaint {
   /** Gold, then each kind that the exploit has made. Only these need the lines that don't move their kind. */
   readonly followed: Set<KindTaint> = new Set();
   readonly gold: KindTaint;
+  readonly payments: StackPayments = new StackPayments();
 
   /** Follows only these parts of the cause, as `Taint` does. */
   constructor(cause: Cause, parts: readonly Cause[] = [cause]) {
@@ -41,11 +43,23 @@ export class GoodsTaint {
     const balanceOf = (player: number, kind: string): number => this.#taintOf(kind).taint.of(player).gold;
     // All split the line first, because each reads the others' balances from before it.
     const views = [...concerned].map((each) => [each, each.parcels.split(moves, balanceOf)] as const);
+    const payments = paidToMint(moves).map((paid) => ({ ...paid, tainted: this.#taintedOf(paid) }));
+    const made: { readonly player: number; readonly kind: string }[] = [];
     for (const [each, seen] of views) {
       const before = usesIn(each, moves);
       each.taint.take({ ...line, moves: seen });
       each.parcels.settle();
-      for (const [player, made] of before) if (madeBy(each, player) > made) this.#noteUse(each, player, moves);
+      for (const [player, earlier] of before) {
+        if (madeBy(each, player) <= earlier) continue;
+        this.#noteUse(each, player, moves);
+        made.push({ player, kind: each.kind });
+      }
+    }
+    for (const { player, kind, count, tainted } of payments) {
+      // Only the player's own goods are refunded, and not those that the exploit has made.
+      const own = count - Math.max(0, tainted - this.#taintedOf({ player, kind }));
+      const kinds = made.filter((each) => each.player === player).map((each) => each.kind);
+      this.payments.note(player, { kind, count: own }, [...this.#itemsMadeFor(player, moves), ...kinds]);
     }
   }
 
@@ -54,6 +68,16 @@ export class GoodsTaint {
     const { tainted = 0, doubtful = 0 } = this.#byKind.get(kind)?.taint.of(player) ?? {};
     const heaps = [...this.followed].flatMap(({ parcels }) => parcels.of(player));
     return heaps.reduce((sum, heap) => (heap.kind === kind ? sum + heap.count : sum), tainted + doubtful);
+  }
+
+  #taintedOf({ player, kind }: { readonly player: number; readonly kind: string }): number {
+    return this.#taintOf(kind).taint.of(player).tainted;
+  }
+
+  /** Returns the items that the exploit has made for a player in these moves. */
+  #itemsMadeFor(player: number, moves: readonly Move[]): readonly number[] {
+    const minted = moves.flatMap((move) => ('item' in move && move.from === 0 && move.to === player ? move.item : []));
+    return minted.filter((item) => this.gold.taint.items.get(item)?.paid !== undefined);
   }
 
   /** Shares the gold that a player paid in a line evenly among the kinds that they got. */

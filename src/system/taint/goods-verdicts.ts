@@ -3,6 +3,7 @@
 // `host/staff/undo/follow.ts` calls it. Without stacks in the audit logs, it returns the findings of `verdicts.ts`. Pure.
 import type { Stacks } from '../../wire/goods.ts';
 import type { GoodsTaint, KindTaint } from './goods-taint.ts';
+import type { StackPayments } from './stack-payments.ts';
 import { GOLD, type Trail } from './taint.ts';
 import { type Findings, findingsOf, type Suspect, type Verdict } from './verdicts.ts';
 
@@ -12,6 +13,8 @@ const GRAVEST_FIRST: readonly Verdict[] = ['guilty', 'perhaps', 'used'];
 export interface GoodsSuspect extends Suspect {
   /** The stacks that a guilty player loses. */
   readonly stacks: Stacks;
+  /** The stacks that they get back, because they paid them for goods that are taken. */
+  readonly stacksRefund: Stacks;
   /** What the player did with each kind of stack that the exploit made. Amounts are in that kind. */
   readonly stackTrails: readonly { readonly kind: string; readonly trail: Readonly<Trail> }[];
 }
@@ -38,12 +41,14 @@ export function goodsFindingsOf(goods: GoodsTaint): GoodsFindings {
   );
   return {
     ...ofGold,
-    suspects: [...byPlayer].sort(([one], [other]) => one - other).map(([player, found]) => merged(player, found)),
+    suspects: [...byPlayer]
+      .sort(([one], [other]) => one - other)
+      .map(([player, found]) => merged(player, found, goods.payments)),
     madeStacks: all.flatMap(({ of: { kind }, made }) => (kind === GOLD ? [] : [{ kind, count: made }])),
   };
 }
 
-function merged(player: number, found: readonly Finding[]): GoodsSuspect {
+function merged(player: number, found: readonly Finding[], payments: StackPayments): GoodsSuspect {
   const owed = new Map<string, number>();
   const add = (kind: string, count: number): void => void owed.set(kind, (owed.get(kind) ?? 0) + count);
   for (const { of, suspect } of found) {
@@ -53,16 +58,20 @@ function merged(player: number, found: readonly Finding[]): GoodsSuspect {
     for (const heap of of.parcels.of(player))
       if (verdict !== 'used' || heap.paid !== undefined) add(heap.kind, heap.count);
     const paid = of.paid.get(player) ?? 0;
-    if (paid > 0) add(GOLD, -Math.floor(paid * Math.min(1, count / trail.made)));
+    const prices = [...(paid > 0 ? [{ kind: GOLD, count: paid }] : []), ...payments.paidFor(player, of.kind)];
+    for (const price of prices) add(price.kind, -Math.floor(price.count * Math.min(1, count / trail.made)));
   }
+  const items = [...new Set(found.flatMap(({ suspect }) => suspect.items))];
+  for (const { kind, count } of items.flatMap((item) => payments.paidFor(player, item))) add(kind, -count);
   const gold = owed.get(GOLD) ?? 0;
   return {
     player,
     verdict: GRAVEST_FIRST.find((verdict) => found.some(({ suspect }) => suspect.verdict === verdict)) ?? 'used',
     gold: Math.max(0, gold),
     refund: Math.max(0, -gold),
-    items: [...new Set(found.flatMap(({ suspect }) => suspect.items))],
+    items,
     stacks: [...owed].flatMap(([kind, count]) => (kind === GOLD || count <= 0 ? [] : [{ kind, count }])),
+    stacksRefund: [...owed].flatMap(([kind, count]) => (kind === GOLD || count >= 0 ? [] : [{ kind, count: -count }])),
     trail: found.find(({ of }) => of.kind === GOLD)?.suspect.trail ?? NO_TRAIL,
     stackTrails: found.flatMap(({ of: { kind }, suspect: { trail } }) => (kind === GOLD ? [] : [{ kind, trail }])),
     isLikely: found.some(({ suspect }) => suspect.isLikely),

@@ -387,6 +387,6 @@ function goldParcels(things: readonly ItemMove[], from: number, to: number): num
 }
 
 /** Whole gold for each of `count`; the first ones have one more where it doesn't come out even. */
-function partOf(gold: number, place: number, count: number): number {
+export function partOf(gold: number, place: number, count: number): number {
   return Math.floor(gold / count) + (place < gold % count ? 1 : 0);
 }

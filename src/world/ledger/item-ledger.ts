@@ -150,14 +150,11 @@ export class ItemLedger extends Ledger {
 
   /** Throws `InvalidInputError` unless the catalogue has numbered items of this kind. */
   override mintItem(kind: string, owner: Holder, props: Partial<Props> = {}): HeldItem {
-    if (this.catalogue.has(kind)) return this.restoreItem(kind, owner, props);
-    throw new InvalidInputError(
-      `the catalogue has no kind ${JSON.stringify(kind)}: add it to kinds in holdings.with()`,
-    );
-  }
-
-  /** Creates an item in place of a lost one, whose kind may be older than the catalogue. */
-  restoreItem(kind: string, owner: Holder, props: Partial<Props> = {}): HeldItem {
+    if (!this.catalogue.has(kind)) {
+      throw new InvalidInputError(
+        `the catalogue has no kind ${JSON.stringify(kind)}: add it to kinds in holdings.with()`,
+      );
+    }
     if (this.catalogue.isStack(kind)) {
       throw new InvalidInputError(`"${kind}" stacks, so it has no numbered items: use give() of holdings.with()`);
     }

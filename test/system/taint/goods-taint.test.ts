@@ -37,9 +37,10 @@ async function lossesIn(logs: Record<string, readonly AuditLine[]>, more: Partia
     return [log, async () => left.pop()] as const;
   });
   const { suspects } = await follow(new Map(pages), { fromMs: 1_000, toMs: 9_000, call: 'bug', rightful: 0, ...more });
-  return suspects.map(({ player, verdict, gold: lost, items, stacks, refund }) => {
+  return suspects.map(({ player, verdict, gold: lost, items, stacks, refund, stacksRefund }) => {
     const goods = [...items.map((id) => `#${id}`), ...stacks.map(({ kind, count }) => `${count} ${kind}`)];
-    return `${player} ${verdict}: ${[`${lost - refund} gold`, ...goods].join(', ')}`;
+    const back = stacksRefund.map(({ kind, count }) => `-${count} ${kind}`);
+    return `${player} ${verdict}: ${[`${lost - refund} gold`, ...goods, ...back].join(', ')}`;
   });
 }
 
@@ -88,6 +89,25 @@ test('flasks that were sold too cheaply are taken for a refund, and those at the
   const exploit = [...thrice(gold(1, 0, 2), flasks(0, 1, 5)), ...thrice(gold(2, 0, 50), flasks(0, 2, 5))];
   const story = { before: [[gold(0, 1, 6), gold(0, 2, 150)]], exploit };
   assert.deepEqual(await lossesBy(story), ['1 guilty: -6 gold, 15 flask']);
+});
+
+test('gems that paid for taken swords or flasks are refunded, but not for a sword that was given away', async () => {
+  const before = [[gems(0, 1, 15), gems(0, 2, 6)]];
+  const exploit = [
+    ...[1, 2, 3].map((id) => [gems(1, 0, 5), sword(0, 1, id)]),
+    ...thrice(gems(2, 0, 2), flasks(0, 2, 10)),
+  ];
+  const after = [[sword(1, 3, 3)], [flasks(2, 0, 15)]];
+  assert.deepEqual(await lossesBy({ before, exploit, after }), [
+    '1 guilty: 0 gold, #1, #2, -10 gems',
+    '2 guilty: 0 gold, 15 flask, -3 gems',
+    '3 perhaps: 0 gold, #3',
+  ]);
+});
+
+test('gems that the exploit made itself are not refunded', async () => {
+  const exploit = [...thrice(gems(0, 1, 5)), [gems(1, 0, 5), sword(0, 1, 1)]];
+  assert.deepEqual(await lossesBy({ exploit }), ['1 guilty: 0 gold, #1, 10 gems']);
 });
 
 test('a stack that arrives from another shard is not new, and new gold of that amount is', async () => {

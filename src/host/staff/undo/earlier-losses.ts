@@ -8,7 +8,7 @@ import type { Loss, PlannedLoss } from '../../../system/undo.ts';
 import { GoodsTaint } from '../../../system/taint/goods-taint.ts';
 import { type Cause, GOLD, type LoggedMoves } from '../../../system/taint/taint.ts';
 import { count, grouped } from '../../lines.ts';
-import { andStacks, countOf, stacksField } from '../../stacks-text.ts';
+import { andStacks, countOf, refundField, stacksField } from '../../stacks-text.ts';
 
 const CALLS_OF_PLANS: readonly string[] = ['undo.take', 'undo.giveBack'];
 
@@ -50,7 +50,7 @@ export class EarlierLosses {
     const shared = this.#shared;
     const claimed = earlier.reduce((sum, { goldTaken, goldLeft }) => sum + goldTaken + goldLeft, 0);
     const deducted = Math.min(claimed, shared.suspected(loss.player, GOLD));
-    const { stacks: wanted = [], ...plain } = loss;
+    const { stacks: wanted = [], stacksRefund = [], ...plain } = loss;
     const claimedStacks = stacksField(...earlier.flatMap(({ stacksTaken, stacksLeft }) => [stacksTaken, stacksLeft]));
     const deductedStacks = wanted.map(({ kind, count: most }) => ({
       kind,
@@ -61,13 +61,24 @@ export class EarlierLosses {
     );
     const items = new Set(loss.items);
     let refunded = 0;
-    for (const { itemsTaken, itemsLeft, refund, items: planned, stacks: kinds = [] } of earlier) {
+    const refunds = [...stacksRefund];
+    for (const {
+      itemsTaken,
+      itemsLeft,
+      refund,
+      items: planned,
+      stacks: kinds = [],
+      stacksRefund: paid = [],
+    } of earlier) {
       const same = [...itemsTaken.map(({ id }) => id), ...itemsLeft].filter((id) => items.delete(id));
       const share = kinds.reduce(
         (sum, each) => sum + Math.min(1, countOf(deductedStacks, each.kind) / each.count),
         same.length,
       );
-      refunded += Math.floor((refund * share) / Math.max(1, planned.length + kinds.length));
+      const shareOf = (whole: number): number =>
+        Math.floor((whole * share) / Math.max(1, planned.length + kinds.length));
+      refunded += shareOf(refund);
+      refunds.push(...paid.map((each) => ({ kind: each.kind, count: -shareOf(each.count) })));
     }
     // A loss has either gold or a refund, because one is set off against the other.
     const owed = loss.gold - deducted - (loss.refund - refunded);
@@ -77,6 +88,7 @@ export class EarlierLosses {
     return {
       ...plain,
       ...stacks,
+      ...refundField(refunds),
       // Staff have decided for this player before, so a person must judge again.
       verdict: wasSpared ? 'perhaps' : loss.verdict,
       gold: Math.max(0, owed),

@@ -11,7 +11,7 @@ import { describeCause } from './cause.ts';
 import type { EarlierPlan } from './earlier-losses.ts';
 import { NotDone, type SavedPlans } from './saved-plans.ts';
 import { count } from '../../lines.ts';
-import { stacksField } from '../../stacks-text.ts';
+import { refundField, stacksField } from '../../stacks-text.ts';
 
 type Plans = Pick<SavedPlans, 'all' | 'allLosses' | 'ask' | 'try'>;
 
@@ -58,7 +58,16 @@ async function raiseRevision(plans: Plans, plan: number): Promise<'already-appro
   const [first] = await plans.ask<readonly Loss[]>('losses', { plan, after: 0 });
   if (first === undefined) return undefined;
   const { player, verdict, gold, items, refund, evidence, stacks } = first;
-  const loss = { player, verdict, gold, items, refund, evidence, ...stacksField(stacks) };
+  const loss = {
+    player,
+    verdict,
+    gold,
+    items,
+    refund,
+    evidence,
+    ...stacksField(stacks),
+    ...refundField(first.stacksRefund),
+  };
   const answer = await plans.try('add', { plan, losses: [loss] });
   if (answer.kind === 'done' || (answer.kind === 'rejected' && answer.reason === 'no-such-plan')) return undefined;
   if (answer.kind === 'rejected' && (answer.reason === 'already-approved' || answer.reason === 'not-allowed'))

@@ -106,7 +106,8 @@ export class SavedPlans {
     const batches = inBatches(fitting, {
       countMax: LOSSES_AT_ONCE,
       bytesMax: ITEMS_AT_ONCE,
-      bytesOf: ({ items, stacks = [] }) => items.length + ITEMS_A_STACK * stacks.length,
+      bytesOf: ({ items, stacks = [], stacksRefund = [] }) =>
+        items.length + ITEMS_A_STACK * (stacks.length + stacksRefund.length),
     });
     for (const some of batches) await this.ask('add', { plan, losses: some });
     return plan;

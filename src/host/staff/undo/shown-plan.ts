@@ -4,7 +4,7 @@ import type { GoodsSuspect } from '../../../system/taint/goods-verdicts.ts';
 import type { Trail } from '../../../system/taint/taint.ts';
 import type { Verdict } from '../../../system/taint/verdicts.ts';
 import { count, grouped, plainText } from '../../lines.ts';
-import { andStacks, stacksField, stackWords } from '../../stacks-text.ts';
+import { andStacks, refundField, stacksField, stackWords } from '../../stacks-text.ts';
 
 /** The table shows this many players. The JSON output has them all. */
 const SHOWN_MAX = 50;
@@ -23,7 +23,16 @@ export function lossOf(suspect: GoodsSuspect): PlannedLoss {
   const deeds = trails.flatMap((each) => deedsIn(each.trail, each.kind));
   const sure = verdict !== 'perhaps' ? '' : isLikely ? 'likely a helper: ' : 'perhaps a helper: ';
   const evidence = `${sure}${deeds.join('; ')}${givers.size === 0 ? '' : ` (${others})`}`;
-  return { player, verdict, gold, items, refund, evidence, ...stacksField(stacks) };
+  return {
+    player,
+    verdict,
+    gold,
+    items,
+    refund,
+    evidence,
+    ...stacksField(stacks),
+    ...refundField(suspect.stacksRefund),
+  };
 }
 
 function deedsIn({ uses, made, given, gifts, surplus, sales }: Trail, kind: string): readonly string[] {
@@ -76,6 +85,7 @@ function costOf({
   itemsTaken = [],
   stacks,
   stacksTaken,
+  stacksRefund,
 }: PlannedLoss & Partial<Loss>): string {
   if (state === 'given-back') return 'has it back';
   if (state === 'done' || state === 'waiting') {
@@ -87,6 +97,7 @@ function costOf({
     ...(items.length > 0 ? [count(items.length, 'item')] : []),
     ...stackWords(stacks),
     ...(refund > 0 ? [`gets ${grouped(refund)} gold back`] : []),
+    ...stackWords(stacksRefund).map((words) => `gets ${words} back`),
   ];
   return `${verdict === 'perhaps' ? 'if guilty: ' : ''}${parts.join(', ') || 'nothing is left'}`;
 }
