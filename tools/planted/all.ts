@@ -9,6 +9,7 @@ import { inAnswers } from './answers.ts';
 import { inCharacters } from './characters.ts';
 import { inCopies, inStream } from './copies.ts';
 import type { PlantedFault, SoughtFault, Worlds } from './fault.ts';
+import { inItems } from './items.ts';
 import { inLogs } from './logs.ts';
 import { inMemberships } from './members.ts';
 import { inOutcomes } from './outcomes.ts';
@@ -61,6 +62,7 @@ export const plantedFaults: readonly SoughtFault[] = [
     inRealm,
     inCharacters,
     inStackOffers,
+    inItems,
   ),
 ];
 

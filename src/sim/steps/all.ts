@@ -6,6 +6,7 @@ import { DECLINED_CENTS, NAMELESS, UNKNOWN_CENTS } from '../play/shop.ts';
 import { abuseScenario } from './abuse-scenario.ts';
 import { banScenario } from './ban-scenario.ts';
 import { characterScenario } from './character-scenario.ts';
+import { itemScenario } from './item-scenario.ts';
 import { lockScenario } from './lock-scenario.ts';
 import { outcomeScenario } from './outcome-scenario.ts';
 import { giftScenario, offerScenario, refusedScenario } from './shard-scenario.ts';
@@ -46,6 +47,7 @@ export const scenarios: readonly Scenario[] = [
   ...realmScenarios,
   characterScenario,
   stackOfferScenario,
+  itemScenario,
 ];
 
 /**

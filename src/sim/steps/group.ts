@@ -213,6 +213,18 @@ export function playersCommand(player: number, number: number, call: string, arg
   });
 }
 
+/** Returns a function that writes a player's command to one of these features. Arguments get their defaults. */
+export function commandsOf(
+  features: readonly Feature[],
+): (player: number, number: number, call: string, args: unknown) => Uint8Array {
+  return (player, number, call, args) => {
+    const [of, name = ''] = call.split('.');
+    const schema = features.find((each) => each.name === of)?.commands[name]?.args;
+    if (schema === undefined) throw new Error(`this world has no command ${call}`);
+    return playersCommand(player, number, call, encodeWith(schema, schema.parse(args, 'args')));
+  };
+}
+
 /** Calls `answer` once: with what is said to it, or that nobody knows. */
 function inTime({ clock }: VirtualProcess, answer: Answer): Answer {
   let isOver = false;

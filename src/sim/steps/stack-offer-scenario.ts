@@ -7,11 +7,11 @@ import { world } from '../../authoring/world.ts';
 import { worldFeatures } from '../../presets/catalogue.ts';
 import { decodeReply, type Reply } from '../../wire/command.ts';
 import { itemShapes, NO_STACKS } from '../../wire/goods.ts';
-import { decodeWith, encodeWith } from '../../wire/schema.ts';
+import { decodeWith } from '../../wire/schema.ts';
 import { makeOffer } from '../../system/trade.ts';
 import { SETUP } from '../../world/world-setup.ts';
 import type { VirtualProcess } from '../machine/process.ts';
-import { playersCommand, SteppedGroup } from './group.ts';
+import { commandsOf, SteppedGroup } from './group.ts';
 import { Harness } from './harness.ts';
 import type { InjectedFault, Played, Scenario } from './scenario.ts';
 
@@ -27,6 +27,7 @@ const chest = feature('linearizable', { goods }).commands({
 const FEATURES = worldFeatures(world({ chest }, { stock: [] })).filter(({ name }) =>
   [SETUP, 'holdings', 'trade', 'chest'].includes(name),
 );
+const commandOf = commandsOf(FEATURES);
 
 export const stackOfferScenario: Scenario = {
   name: 'an offer of stacks',
@@ -91,11 +92,4 @@ class Swap {
     const wanted = ['1: 30 gems', '1: 45 flask', '2: 20 gems', '2: 5 flask'].map((each) => `${each}, 0 locked`);
     return held.join() === wanted.join() ? undefined : `the players hold ${held.join('; ')}`;
   }
-}
-
-function commandOf(player: number, number: number, call: string, args: unknown): Uint8Array {
-  const [of, name = ''] = call.split('.');
-  const schema = FEATURES.find((each) => each.name === of)?.commands[name]?.args;
-  if (schema === undefined) throw new Error(`the scenario's world has no command ${call}`);
-  return playersCommand(player, number, call, encodeWith(schema, args));
 }
