@@ -14,6 +14,7 @@ import { benchFailover } from './failover.ts';
 import { benchFanOut } from './fan-out.ts';
 import { benchGift } from './gift.ts';
 import { benchIdle } from './idle.ts';
+import { benchItems } from './items.ts';
 import { benchLogIns } from './log-ins.ts';
 import { benchLogs } from './logs.ts';
 import { benchLongTurns } from './long-turns.ts';
@@ -119,6 +120,12 @@ export const BENCHMARKS: ReadonlyMap<string, Benchmark> = new Map(
       unit: 'windows of 10 s',
       words: 'a port',
       run: benchIdle,
+    },
+    items: {
+      measures: 'the bytes of items and stacks, and a trade of gold with a catalogue',
+      rounds: 9,
+      words: 'a number of players',
+      run: asNode(benchItems),
     },
     'log-ins': { measures: 'many log-ins at once', rounds: 1, words: 'numbers of players', run: benchLogIns },
     logs: { measures: 'the embedded log, beside etcd', rounds: 5, run: benchLogs },
