@@ -63,7 +63,7 @@ export const named = feature('linearizable', { now: lots });
 
 // A regional feature holds gold.
 export const near = feature('regional', { holdings });
-//! Type 'Capability<Holdings, "linearizable">' is not assignable to type '"holdings is linearizable: a regional feature is in another log, and can't change it in one step"'.
+//! Type 'HoldingsPart' is not assignable to type '"holdings is linearizable: a regional feature is in another log, and can't change it in one step"'.
 
 // Copies that change apart count a key up.
 export const apart = feature('convergent', { lots });
