@@ -1,13 +1,16 @@
 // The table of staff calls and roles in the manual, from the table that gateways decide by.
 import { stockFeatures } from '../../src/presets/catalogue.ts';
 import { staffRights } from '../../src/services/outside/staff-roles.ts';
+import { characters } from '../../src/system/characters.ts';
 import { staffRoles } from '../../src/wire/staff-calls.ts';
 import type { StaffRight } from '../../src/world/stock-traits.ts';
 
 /** Joins the rights of the system and of the stock features. Rights with the same text share a row. */
 function allRights(): readonly StaffRight[] {
   const rows = new Map<string, StaffRight>();
-  for (const right of [...staffRights, ...stockFeatures.flatMap(({ stockTraits }) => stockTraits?.staffRights ?? [])]) {
+  // Only worlds with characters have that feature, so the stock list lacks it.
+  const features = [...stockFeatures, characters];
+  for (const right of [...staffRights, ...features.flatMap(({ stockTraits }) => stockTraits?.staffRights ?? [])]) {
     const key = `${right.role} ${right.needsSecond} ${right.does}`;
     const known = rows.get(key);
     rows.set(key, known === undefined ? right : { ...known, calls: `${known.calls} ${right.calls}` });

@@ -11,11 +11,13 @@ import type { OutsideCall, StaffAnswer } from '../../../src/wire/outside-call.ts
 import { type Form, formOf } from '../../../src/wire/schema.ts';
 import { staffRoles } from '../../../src/wire/staff-calls.ts';
 import { stockFeatures } from '../../../src/presets/catalogue.ts';
+import { characters } from '../../../src/system/characters.ts';
+import type { Feature } from '../../../src/world/feature.ts';
 import { namedCalls } from '../../../src/world/named-calls.ts';
 import { plainSecrets, TinyWorld } from '../../support/tiny-world.ts';
 
 const DAY_MS = 86_400_000;
-const STOCK = namedCalls(stockFeatures).filter(({ by }) => by === 'operator');
+const STOCK = namedCalls([...stockFeatures, characters as Feature]).filter(({ by }) => by === 'operator');
 const PAGE = readFileSync(new URL('../../../docs/reference/staff-roles.md', import.meta.url), 'utf8');
 /** Each call of the page, with its cell for each role. */
 const CELLS = [...PAGE.matchAll(/^\| [^|]+ \| (`.+`) \| (.+) \|$/gm)].flatMap(([, calls = '', cells = '']) =>
@@ -39,9 +41,9 @@ const vault = feature('linearizable', { secrets: table({ id: t.id }) }).queriesB
   guarded: call({ returns: t.int, role: 'lead' }, () => 2),
 });
 
-async function openOffice() {
+async function openOffice(own: readonly Feature[] = studioWorld({ vault })) {
   const secrets = plainSecrets();
-  const world = new TinyWorld(secrets, studioWorld({ vault }));
+  const world = new TinyWorld(secrets, own);
   const endsAtMs = world.clock.wallMs() + 30 * DAY_MS;
   const keys = new Map([['world', issueKey(secrets, { name: 'operator', endsAtMs, calls: undefined })]]);
   let ids = 0;
@@ -114,13 +116,15 @@ test('the table of roles has every stock call for staff', () => {
 
 test('each role may make the calls that the manual gives it, and no others', async () => {
   const { ask } = await openOffice();
+  const withCharacters = await openOffice(studioWorld({}, { stock: [], characters: 2 }));
   assert.ok(CELLS.length > 70);
   const wrong: string[] = [];
   // The jump pauses all keys, so it comes last.
   const isLast = ({ name }: { readonly name: string }): number => Number(name === 'accounts.jumpNumbers');
   for (const { name, cells } of CELLS.toSorted((a, b) => isLast(a) - isLast(b))) {
     const seen: string[] = [];
-    for (const role of staffRoles) seen.push(cellOf(await ask(role, name, null, exampleOf(name))));
+    const asking = name.startsWith(`${characters.name}.`) ? withCharacters.ask : ask;
+    for (const role of staffRoles) seen.push(cellOf(await asking(role, name, null, exampleOf(name))));
     if (String(seen) !== String(cells)) wrong.push(`${name}: ${seen.join(' | ')}`);
   }
   assert.deepEqual(wrong, []);
