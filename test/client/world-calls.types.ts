@@ -8,6 +8,7 @@ import type { OfferedWorld } from './offered-world.ts';
 import type { Player as SimulatedPlayer } from '../../src/sim/simulate/index.ts';
 import type world from '../support/auction-world.ts';
 import type chosen from '../support/own-chat-world.ts';
+import type ownGame from '../support/studio/own-game.ts';
 import type bare from '../../examples/waves.ts';
 
 type Same<A, B> = (<X>() => X extends A ? 1 : 2) extends <X>() => X extends B ? 1 : 2 ? true : false;
@@ -160,4 +161,20 @@ export async function wholeFile(game: Entrance<File>): Promise<void> {
   await game.enter({ apple: 'a token' });
   // @ts-expect-error: nor here.
   await me.account.link({ apple: 'a token' });
+}
+
+/** A world with a catalogue gives its own property types to real and simulated players, and to later characters. */
+export async function itemProperties(me: Player<typeof ownGame>, tester: SimulatedPlayer<typeof ownGame>) {
+  const hero = await me.account.characters.play({ player: 2 }).orThrow();
+  for (const each of [me, hero, tester]) {
+    const { items, stacks } = await each.holdings.mine().orThrow();
+    holds<Same<(typeof stacks)[number]['locked'], number>>();
+    for (const { props } of items) {
+      holds<Same<keyof typeof props, 'bonus' | 'element' | 'engraving'>>();
+      holds<Same<typeof props.bonus, number>>();
+      holds<Same<typeof props.element, 'none' | 'fire'>>();
+      // @ts-expect-error: the catalogue has no such property.
+      void props.weight;
+    }
+  }
 }

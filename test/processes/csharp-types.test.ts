@@ -13,12 +13,13 @@ import { openTerminal } from '../../src/adapters/node/terminal.ts';
 import { type TypesOptions, writeTypes } from '../../src/host/code/write-types.ts';
 import { AWKWARD_TEXT, awkwardDescription } from '../support/awkward-description.ts';
 import { compileCSharp, CSHARP, librarySources, runMono, withoutMono } from '../support/mono.ts';
-import { everyThirdDay } from '../support/nightly.ts';
+import { everyThirdDay, untilNight } from '../support/nightly.ts';
 import { type Ending, urlOf } from '../support/players.ts';
 import { PROGRAM } from '../support/program.ts';
 import { allUp, folderOf, until, upSmall } from '../support/real-world.ts';
 
 const WORLD = fileURLToPath(import.meta.resolve('../support/studio/typed-world.ts'));
+const OWN_GAME = fileURLToPath(import.meta.resolve('../support/studio/own-game.ts'));
 const TERMINAL = openTerminal();
 const SMALL = {
   format: 1,
@@ -115,6 +116,27 @@ test(
     assert.match(running.err, /^Calls of auction return plain JSON.*\n.*`bluemarble describe`/);
     const checked = await bluemarble(folder, urlOf(basePort + 5), '--only', 'auction,trade', '--check');
     assert.deepEqual([checked.code, checked.out.endsWith('World.cs is up to date.\n')], [0, true]);
+  },
+);
+
+test(
+  'a C# game reads typed properties, trades a stack with its second character, and gets the refusal of a request',
+  { skip: withoutMono || untilNight },
+  async (t) => {
+    const { folder, file } = studio(t);
+    const { world, basePort } = await upSmall(t, '--world', OWN_GAME);
+    const written = await bluemarble(folder, OWN_GAME, '--out', file);
+    assert.deepEqual([written.code, written.err], [0, '']);
+    const game = await compiled(t, 'OwnGame.cs', file);
+    await until(world, allUp);
+    assert.deepEqual((await runMono(game, urlOf(basePort + 4))).trim().split('\n'), [
+      'second character True',
+      'sword 3 True Dawn weapon 12',
+      'without stacks StacksDiffer',
+      'holds 130 gold, 25 gems',
+      'holds 70 gold, 15 gems',
+      'refused TooDear',
+    ]);
   },
 );
 
