@@ -41,6 +41,7 @@ import type { FeaturePlan, SavedTable } from './plan.ts';
 import { cellsOf, NEAR } from './near-rows.ts';
 import type { Visitors } from '../world/region-visits.ts';
 import { type Following, ReadRows, type Row, WrittenRows } from './rows.ts';
+import { ranksOf } from './row-ranks.ts';
 import type { Table } from './table.ts';
 import { hasPlaces } from './shown-parts.ts';
 import { PartChanges } from './watched.ts';
@@ -381,7 +382,7 @@ function tablePlan(name: string, { columns, found, compound }: Table): Plan<Fiel
       ? found
       : { ...found, [NEAR]: (row: Row) => cellsOf(row[place] as Spot | null) }) as Required<Plan<Fields>>['many'],
     ordered: having('index', 'time'),
-    ...(Object.keys(compound).length === 0 ? {} : { compound: new Map(Object.entries(compound)) }),
+    ...(Object.keys(compound).length === 0 ? {} : { compound: new Map(Object.entries(compound)), ranksOf }),
     isOrdered: true,
     defaults: Object.fromEntries(defaults) as Row,
     was: Object.fromEntries(was) as Readonly<Record<string, string>>,

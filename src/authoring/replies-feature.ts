@@ -8,7 +8,7 @@ import { type Decision, done, InvalidInputError, invariant, rejected } from '../
 import { playerId } from '../base/id.ts';
 import { decodeReply, encodeReply } from '../wire/command.ts';
 import type { CommandId } from '../wire/events.ts';
-import { REPLIES, REQUEST_BYTES_MAX, requested } from '../wire/requests.ts';
+import { OPEN_REQUESTS, REPLIES, REQUEST_BYTES_MAX, requested } from '../wire/requests.ts';
 import { decodeWith, encodeExactly, integer, nothing, text } from '../wire/schema.ts';
 import { type CommandContext, type EventContext, type Feature, taker } from '../world/feature.ts';
 import { isIdle, vouched } from '../world/idle-promise.ts';
@@ -45,7 +45,9 @@ type OpenRequest = RowOf<typeof columns>;
 
 function create() {
   const undoLog = new UndoLog();
-  const open = createTable({ name: `${REPLIES}.open`, columns, key: 'id', told: [], isFrozen: false }, undoLog);
+  // With this mark, support and exports find a player's open requests.
+  const personal = { player: { kind: 'player' } } as const;
+  const open = createTable({ name: OPEN_REQUESTS, columns, key: 'id', told: [], isFrozen: false, personal }, undoLog);
   return { undoLog, tables: [open] as readonly unknown[] as readonly Table[], open };
 }
 type State = ReturnType<typeof create>;
@@ -85,6 +87,7 @@ export function repliesFeature(
     promise: 'regional',
     version: 1,
     needs: askers,
+    tables: ({ tables }) => tables,
     commands: {},
     queries: {},
     events: [taker(answered, take)],

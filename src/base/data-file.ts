@@ -1,4 +1,4 @@
-// Describes an imported data file, as `dataTable` receives it.
+// Describes an imported data file, as `dataTable` receives it, and collects the tables that a load makes.
 //
 // `adapters/node/data-imports.ts` makes these values. Worlds keep them with their code, so their shape can only grow.
 import type { Sheet } from './sheet.ts';
@@ -25,4 +25,28 @@ export interface JsonOrigin {
   placeOf(row: number, field?: string): string;
   /** Returns a field that the row has twice. `JSON.parse` silently takes the last. */
   repeatedIn(row: number): string | undefined;
+}
+
+/** A table that `dataTable` has made. */
+export interface MadeTable {
+  /** The imported CSV file, or the list of objects. */
+  readonly given: unknown;
+  readonly rows: readonly object[];
+}
+
+let madeInLoad: MadeTable[] | undefined;
+
+export function noteDataTable(table: MadeTable): void {
+  madeInLoad?.push(table);
+}
+
+/** Runs `load`, and adds each table that it makes to `made`. */
+export function collectDataTables<Loaded>(made: MadeTable[], load: () => Loaded): Loaded {
+  const before = madeInLoad;
+  madeInLoad = made;
+  try {
+    return load();
+  } finally {
+    madeInLoad = before;
+  }
 }

@@ -4,7 +4,7 @@ import { useState } from 'preact/hooks';
 import type { Place } from '../wire/calls.ts';
 import type { Form } from '../wire/schema.ts';
 import type { CallFacts } from '../wire/watch.ts';
-import { type Field, fieldsOf, hintOf, type Typed, valueOf } from './forms.ts';
+import { areStacks, type Field, fieldsOf, hintOf, type Typed, valueOf } from './forms.ts';
 
 export interface AskProps {
   readonly calls: readonly CallFacts[];
@@ -31,14 +31,27 @@ export function Ask({ calls, near, place, onAsk }: AskProps): JSX.Element {
       <select aria-label="Call" value={name} onChange={(event) => setName(event.currentTarget.value)}>
         <option value="">Choose a call</option>
         {features.map(([feature, each]) => (
-          <optgroup key={feature} label={feature}>{each.map((one) => <option key={one.name}>{one.name}</option>)}</optgroup>
+          <optgroup key={feature} label={feature}>
+            {each.map((one) => (
+              <option key={one.name}>{one.name}</option>
+            ))}
+          </optgroup>
         ))}
       </select>
       {call !== undefined && (
         <>
-          <p class="soft">{call.promise} {call.kind}{call.isSurveyed ? ', about the place where you stand' : ''}</p>
-          {fieldsOf(argsOf(call)).map((field) => <Input key={`${name} ${field.path}`} field={field} />)}
-          <datalist id="near">{near.map((player) => <option key={player} value={player} />)}</datalist>
+          <p class="soft">
+            {call.promise} {call.kind}
+            {call.isSurveyed ? ', about the place where you stand' : ''}
+          </p>
+          {fieldsOf(argsOf(call)).map((field) => (
+            <Input key={`${name} ${field.path}`} field={field} />
+          ))}
+          <datalist id="near">
+            {near.map((player) => (
+              <option key={player} value={player} />
+            ))}
+          </datalist>
           <button type="submit">Ask</button>
         </>
       )}
@@ -62,9 +75,23 @@ export function Input({ field: { path, form, fallback } }: { readonly field: Fie
     <label>
       {path === '' ? 'arguments' : path}
       {words === undefined ? (
-        <input name={path} placeholder={fallback === undefined ? hintOf(form) : `${Array.isArray(fallback) && fallback.length === 0 ? 'none' : JSON.stringify(fallback)} if left out`} inputMode={form.kind === 'integer' ? 'numeric' : 'text'} list="near" autocomplete="off" />
+        <input
+          name={path}
+          placeholder={
+            fallback === undefined || areStacks(form)
+              ? hintOf(form)
+              : `${Array.isArray(fallback) && fallback.length === 0 ? 'none' : JSON.stringify(fallback)} if left out`
+          }
+          inputMode={form.kind === 'integer' ? 'numeric' : 'text'}
+          list="near"
+          autocomplete="off"
+        />
       ) : (
-        <select name={path}>{words.map((word) => <option key={word}>{word}</option>)}</select>
+        <select name={path}>
+          {words.map((word) => (
+            <option key={word}>{word}</option>
+          ))}
+        </select>
       )}
     </label>
   );

@@ -7,7 +7,7 @@ import type { Outcome } from '../base/errors.ts';
 import type { ShownCall, ShownFeature, ShownTable } from '../wire/world-description.ts';
 import { Input, typedIn } from './ask.tsx';
 import { fieldsOf, valueOf } from './forms.ts';
-import { keyOf, placeAfter, type Row, ROWS_SHOWN, type Tables, timeIn } from './tables.ts';
+import { type DataTables, keyOf, placeAfter, type Row, ROWS_SHOWN, type Tables, timeIn } from './tables.ts';
 
 const CELL_CHARACTERS_MAX = 80;
 /** Shorter ones need no room of their own. */
@@ -32,15 +32,41 @@ export function Features(props: FeaturesProps): JSX.Element {
     return () => tables.show(false);
   }, [tables]);
   if (!mayLook) {
-    return <p class="soft">Rows are shown to operators. Open the address that <code>bluemarble dev</code> or <code>bluemarble dashboard</code> prints.</p>;
+    return (
+      <p class="soft">
+        Rows are shown to operators. Open the address that <code>bluemarble dev</code> or{' '}
+        <code>bluemarble dashboard</code> prints.
+      </p>
+    );
   }
   if (!tables.areExpected) return <p class="soft">This world has no features of your own.</p>;
   if (tables.features.size === 0) return <p class="soft">Waiting for a gateway to describe your features</p>;
   return (
     <>
-      {[...tables.features].map(([name, feature]) => <FeatureView key={name} name={name} feature={feature} {...props} />)}
-      <p class="soft">{caller === '' ? 'Your first call makes a test player, who then makes them all.' : `${caller} makes your calls. The tab Play has more of that player.`}</p>
+      {tables.data !== undefined && <DataView {...tables.data} />}
+      {[...tables.features].map(([name, feature]) => (
+        <FeatureView key={name} name={name} feature={feature} {...props} />
+      ))}
+      <p class="soft">
+        {caller === ''
+          ? 'Your first call makes a test player, who then makes them all.'
+          : `${caller} makes your calls. The tab Play has more of that player.`}
+      </p>
     </>
+  );
+}
+
+function DataView({ tables, trouble }: DataTables): JSX.Element | null {
+  if (trouble !== undefined) return <p class="bad">The designers' data can't be listed: {trouble}</p>;
+  if (tables.length === 0) return null;
+  const rows = tables.map((table, place) => ({ ...table, place, file: table.file ?? 'a list in the code' }));
+  return (
+    <section class="feature" aria-label="Data in force">
+      <h2>
+        <b>Data</b> in force
+      </h2>
+      <Rows rows={rows} fresh={undefined} columns={['file', 'rows', 'digest']} keys={['file', 'place']} none="" />
+    </section>
   );
 }
 
@@ -50,17 +76,31 @@ interface OfFeature extends FeaturesProps {
 }
 
 function FeatureView(props: OfFeature): JSX.Element {
-  const { name, feature: { guarantee, tables = {}, calls } } = props;
+  const {
+    name,
+    feature: { guarantee, tables = {}, calls },
+  } = props;
   return (
     <section class="feature">
-      <h2><b>{name}</b> {guarantee}</h2>
-      {Object.entries(tables).map(([table, shown]) => <TableView key={table} table={table} shown={shown} {...props} />)}
-      {Object.entries(calls).map(([call, shown]) => <CallForm key={call} name={`${name}.${call}`} call={shown} onCall={props.onCall} />)}
+      <h2>
+        <b>{name}</b> {guarantee}
+      </h2>
+      {Object.entries(tables).map(([table, shown]) => (
+        <TableView key={table} table={table} shown={shown} {...props} />
+      ))}
+      {Object.entries(calls).map(([call, shown]) => (
+        <CallForm key={call} name={`${name}.${call}`} call={shown} onCall={props.onCall} />
+      ))}
     </section>
   );
 }
 
-function TableView({ name, feature, table, shown, tables, regions, counts }: OfFeature & { readonly table: string; readonly shown: ShownTable }): JSX.Element {
+interface TableProps extends OfFeature {
+  readonly table: string;
+  readonly shown: ShownTable;
+}
+
+function TableView({ name, feature, table, shown, tables, regions, counts }: TableProps): JSX.Element {
   const isRegional = feature.guarantee === 'regional';
   const [region, setRegion] = useState(regions[0] ?? '');
   const [after, setAfter] = useState<unknown>(undefined);
@@ -73,18 +113,46 @@ function TableView({ name, feature, table, shown, tables, regions, counts }: OfF
   const read = tables.rowsOf(full);
   const { rows = [], fresh, trouble } = read ?? {};
   // Nodes count now and then, and what is read here is newer.
-  const count = after === undefined && trouble === undefined && rows.length < ROWS_SHOWN && isReadable ? read?.rows.length : counts.get(full);
+  const count =
+    after === undefined && trouble === undefined && rows.length < ROWS_SHOWN && isReadable
+      ? read?.rows.length
+      : counts.get(full);
   return (
     <figure class="table">
       <figcaption>
-        <b>{table}</b> <span class="soft">{count === undefined ? '' : `${count.toLocaleString('en')} ${count === 1 ? 'row' : 'rows'}`}</span>
+        <b>{table}</b>{' '}
+        <span class="soft">
+          {count === undefined ? '' : `${count.toLocaleString('en')} ${count === 1 ? 'row' : 'rows'}`}
+        </span>
         {isRegional && isReadable && (
-          <select aria-label="Region" value={region} onChange={({ currentTarget }) => setRegion(currentTarget.value)}>{regions.map((each) => <option key={each}>{each}</option>)}</select>
+          <select aria-label="Region" value={region} onChange={({ currentTarget }) => setRegion(currentTarget.value)}>
+            {regions.map((each) => (
+              <option key={each}>{each}</option>
+            ))}
+          </select>
         )}
-        {after !== undefined && <button type="button" onClick={() => setAfter(undefined)}>First rows</button>}
-        {rows.length === ROWS_SHOWN && <button type="button" onClick={() => setAfter(placeAfter(rows, shown))}>Next rows</button>}
+        {after !== undefined && (
+          <button type="button" onClick={() => setAfter(undefined)}>
+            First rows
+          </button>
+        )}
+        {rows.length === ROWS_SHOWN && (
+          <button type="button" onClick={() => setAfter(placeAfter(rows, shown))}>
+            Next rows
+          </button>
+        )}
       </figcaption>
-      {isReadable ? <Rows rows={rows} fresh={fresh} columns={Object.keys(shown.columns)} keys={shown.key} none={read === undefined ? 'Reading …' : 'No rows yet'} /> : <p class="soft">Its copies differ for moments, so rows are shown by queries alone.</p>}
+      {isReadable ? (
+        <Rows
+          rows={rows}
+          fresh={fresh}
+          columns={Object.keys(shown.columns)}
+          keys={shown.key}
+          none={read === undefined ? 'Reading …' : 'No rows yet'}
+        />
+      ) : (
+        <p class="soft">Its copies differ for moments, so rows are shown by queries alone.</p>
+      )}
       {trouble !== undefined && <p class="bad">{trouble}</p>}
     </figure>
   );
@@ -104,13 +172,33 @@ export function Rows({ rows, fresh, columns, keys, none }: RowsProps): JSX.Eleme
   return (
     <div class="rows" tabIndex={0}>
       <table>
-        <thead><tr>{columns.map((column) => <th key={column} scope="col" class={keys.includes(column) ? 'key' : ''}>{column}</th>)}</tr></thead>
+        <thead>
+          <tr>
+            {columns.map((column) => (
+              <th key={column} scope="col" class={keys.includes(column) ? 'key' : ''}>
+                {column}
+              </th>
+            ))}
+          </tr>
+        </thead>
         <tbody>
           {rows.map((row) => {
             const key = keyOf(row, { key: keys });
-            return <tr key={key} class={fresh?.has(key) === true ? 'fresh' : ''}>{columns.map((column) => <Cell key={column} name={column} value={row[column]} />)}</tr>;
+            return (
+              <tr key={key} class={fresh?.has(key) === true ? 'fresh' : ''}>
+                {columns.map((column) => (
+                  <Cell key={column} name={column} value={row[column]} />
+                ))}
+              </tr>
+            );
           })}
-          {rows.length === 0 && <tr><td class="soft" colSpan={columns.length}>{none}</td></tr>}
+          {rows.length === 0 && (
+            <tr>
+              <td class="soft" colSpan={columns.length}>
+                {none}
+              </td>
+            </tr>
+          )}
         </tbody>
       </table>
     </div>
@@ -119,13 +207,29 @@ export function Rows({ rows, fresh, columns, keys, none }: RowsProps): JSX.Eleme
 
 function Cell({ name, value }: { readonly name: string; readonly value: unknown }): JSX.Element {
   const time = timeIn(name, value);
-  if (time !== undefined) return <td class="number" title={String(value)}>{time}</td>;
+  if (time !== undefined)
+    return (
+      <td class="number" title={String(value)}>
+        {time}
+      </td>
+    );
   const text = typeof value === 'string' ? value : value === undefined || value === null ? '' : JSON.stringify(value);
   const isLong = text.length > CELL_CHARACTERS_MAX;
-  return <td class={typeof value === 'number' ? 'number' : text.length > TEXT_CHARACTERS ? 'text' : ''} title={isLong ? text : undefined}>{isLong ? `${text.slice(0, CELL_CHARACTERS_MAX)}…` : text}</td>;
+  return (
+    <td
+      class={typeof value === 'number' ? 'number' : text.length > TEXT_CHARACTERS ? 'text' : ''}
+      title={isLong ? text : undefined}
+    >
+      {isLong ? `${text.slice(0, CELL_CHARACTERS_MAX)}…` : text}
+    </td>
+  );
 }
 
-function CallForm({ name, call, onCall }: { readonly name: string; readonly call: ShownCall } & Pick<FeaturesProps, 'onCall'>): JSX.Element {
+function CallForm({
+  name,
+  call,
+  onCall,
+}: { readonly name: string; readonly call: ShownCall } & Pick<FeaturesProps, 'onCall'>): JSX.Element {
   const [outcome, setOutcome] = useState<Outcome<unknown> | undefined>(undefined);
   const [isAsking, setAsking] = useState(false);
   const ask = (event: TargetedEvent<HTMLFormElement>): void => {
@@ -139,17 +243,46 @@ function CallForm({ name, call, onCall }: { readonly name: string; readonly call
   const fields = fieldsOf(call.args);
   return (
     <form class="call" onSubmit={ask}>
-      <button type="submit" disabled={isAsking} title={call.kind === 'query' ? 'Reads, and changes nothing' : 'Changes rows'}>{name.slice(name.lastIndexOf('.') + 1)}</button>
-      {fields.length > 0 && <div class="fields">{fields.map((field) => <Input key={field.path} field={field} />)}</div>}
+      <button
+        type="submit"
+        disabled={isAsking}
+        title={call.kind === 'query' ? 'Reads, and changes nothing' : 'Changes rows'}
+      >
+        {name.slice(name.lastIndexOf('.') + 1)}
+      </button>
+      {fields.length > 0 && (
+        <div class="fields">
+          {fields.map((field) => (
+            <Input key={field.path} field={field} />
+          ))}
+        </div>
+      )}
       {outcome !== undefined && <Answer outcome={outcome} />}
     </form>
   );
 }
 
 function Answer({ outcome }: { readonly outcome: Outcome<unknown> }): JSX.Element {
-  if (outcome.kind === 'done') return <output><pre>{textOf(outcome.value)}</pre></output>;
-  if (outcome.kind === 'rejected') return <output class="bad">Refused: <b>{outcome.reason}</b>{outcome.detail === undefined ? '' : `. ${outcome.detail}`}</output>;
-  return <output class="bad">{outcome.kind === 'unavailable' ? 'It did not happen: nobody can decide it now.' : 'It may have happened: the answer was lost.'}</output>;
+  if (outcome.kind === 'done')
+    return (
+      <output>
+        <pre>{textOf(outcome.value)}</pre>
+      </output>
+    );
+  if (outcome.kind === 'rejected')
+    return (
+      <output class="bad">
+        Refused: <b>{outcome.reason}</b>
+        {outcome.detail === undefined ? '' : `. ${outcome.detail}`}
+      </output>
+    );
+  return (
+    <output class="bad">
+      {outcome.kind === 'unavailable'
+        ? 'It did not happen: nobody can decide it now.'
+        : 'It may have happened: the answer was lost.'}
+    </output>
+  );
 }
 
 function textOf(value: unknown): string {

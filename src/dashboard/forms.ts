@@ -27,7 +27,9 @@ export function callsToName(calls: readonly CallFacts[]): OwnCalls {
 export function fieldsOf(form: ShownForm, path: string = '', fallback?: unknown): readonly Field[] {
   if (form.kind === 'nothing') return [];
   if (form.kind !== 'object') return [{ path, form, ...(fallback === undefined ? {} : { fallback }) }];
-  return Object.entries(form.fields).flatMap(([name, each]) => fieldsOf(each, path === '' ? name : `${path}.${name}`, form.defaults?.[name]));
+  return Object.entries(form.fields).flatMap(([name, each]) =>
+    fieldsOf(each, path === '' ? name : `${path}.${name}`, form.defaults?.[name]),
+  );
 }
 
 /** The arguments; what can't be understood is passed on as text, for the world to refuse. */
@@ -37,7 +39,8 @@ export function valueOf(form: ShownForm, typed: Typed, path: string = ''): unkno
   return Object.fromEntries(
     Object.entries(form.fields).flatMap(([name, each]) => {
       const place = path === '' ? name : `${path}.${name}`;
-      const isLeftOut = form.defaults !== undefined && Object.hasOwn(form.defaults, name) && (typed[place] ?? '').trim() === '';
+      const isLeftOut =
+        form.defaults !== undefined && Object.hasOwn(form.defaults, name) && (typed[place] ?? '').trim() === '';
       return isLeftOut && each.kind !== 'object' ? [] : [[name, valueOf(each, typed, place)]];
     }),
   );
@@ -51,6 +54,7 @@ export function hintOf(form: ShownForm): string {
     case 'text':
       return form.rule ?? `${form.min} to ${form.max} characters`;
     case 'list':
+      if (areStacks(form)) return 'kind=count, …';
       return isPlain(form.of) ? 'several, by commas' : 'JSON';
     case 'optional':
       return `${hintOf(form.of)}, or nothing`;
@@ -76,6 +80,7 @@ function read(form: ShownForm, text: string): unknown {
       return text === '' ? null : read(form.of, text);
     case 'list':
       if (isPlain(form.of)) return text === '' ? [] : text.split(',').map((word) => read(form.of, word.trim()));
+      if (areStacks(form) && /^[^[]/.test(text)) return text.split(',').map(stackIn);
       return json(text === '' ? '[]' : text);
     case 'object':
     case 'record':
@@ -85,6 +90,16 @@ function read(form: ShownForm, text: string): unknown {
     default:
       return text;
   }
+}
+
+/** Whether the form is a list of `{ kind, count }`. People type that as in `bluemarble gift --stacks`. */
+export function areStacks(form: ShownForm): boolean {
+  return form.kind === 'list' && form.of.kind === 'object' && Object.keys(form.of.fields).join() === 'kind,count';
+}
+
+function stackIn(text: string): unknown {
+  const [, kind, count] = /^\s*(.+?)\s*=\s*(\d+)\s*$/.exec(text) ?? [];
+  return kind === undefined ? text : { kind, count: Number(count) };
 }
 
 function isPlain({ kind }: ShownForm): boolean {

@@ -2,8 +2,9 @@
 //
 // `page.tsx` shows it to whoever has the operator's key. Each correction is tried first: the page says what would change, and only then takes the
 // reason. What people wrote is text here, whatever is in it.
-import type { JSX, TargetedEvent } from 'preact';
+import type { ComponentChildren, JSX, TargetedEvent } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
+import { type AccountCharacters, CHARACTERS } from '../wire/character-calls.ts';
 import type { Form } from '../wire/schema.ts';
 import type {
   FoundPlayer,
@@ -16,6 +17,9 @@ import { Input, typedIn } from './ask.tsx';
 import { Rows } from './features.tsx';
 import { fieldsOf, valueOf } from './forms.ts';
 import { Reports } from './reports.tsx';
+import { Characters } from './support-characters.tsx';
+import { Goods, isItemsView } from './support-goods.tsx';
+import { PlayerHistory } from './support-history.tsx';
 import { OtherRows } from './support-rows.tsx';
 import { type Asking, type Correcting, type Tried, wordsOf } from './support-words.ts';
 import type { Row } from './tables.ts';
@@ -64,7 +68,14 @@ export function Support({ mayLook, whom, hasReports, ask, onFind }: SupportProps
       </button>
       {found === undefined && <p class="soft">Looking for {whom} …</p>}
       {shown !== undefined && (
-        <PlayerView key={shown.player} shown={shown} calls={calls} ask={ask} onDone={() => setTurn(turn + 1)} />
+        <PlayerView
+          key={shown.player}
+          shown={shown}
+          calls={calls}
+          ask={ask}
+          onFind={onFind}
+          onDone={() => setTurn(turn + 1)}
+        />
       )}
       {others !== undefined && <Others whom={whom} others={others} onFind={onFind} />}
       {isAway && (
@@ -110,12 +121,12 @@ function Others({
   );
 }
 
-interface PlayerProps extends Omit<Correcting, 'player'> {
+interface PlayerProps extends Omit<Correcting, 'player'>, Pick<SupportProps, 'onFind'> {
   readonly shown: ShownPlayer;
   readonly calls: readonly ShownStaffCall[];
 }
 
-function PlayerView({ shown, calls, ask, onDone }: PlayerProps): JSX.Element {
+function PlayerView({ shown, calls, ask, onDone, onFind }: PlayerProps): JSX.Element {
   const { player, name, logIn, region, sections } = shown;
   const known = new Set(sections.map(({ of }) => of));
   const others = [
@@ -137,8 +148,11 @@ function PlayerView({ shown, calls, ask, onDone }: PlayerProps): JSX.Element {
           section={section}
           calls={calls.filter((call) => featureOf(call) === section.of)}
           {...correcting}
-        />
+        >
+          <SectionValue section={section} player={player} ask={ask} onFind={onFind} />
+        </SectionView>
       ))}
+      <PlayerHistory id={player} ask={ask} />
       <OtherRows {...correcting} />
       {others.map(([feature, some]) => (
         <SectionView key={feature} section={{ title: feature, of: feature, words: '' }} calls={some} {...correcting} />
@@ -147,11 +161,13 @@ function PlayerView({ shown, calls, ask, onDone }: PlayerProps): JSX.Element {
   );
 }
 
-function SectionView({
-  section,
-  calls,
-  ...correcting
-}: Correcting & { readonly section: ShownSection; readonly calls: readonly ShownStaffCall[] }): JSX.Element {
+interface SectionProps extends Correcting {
+  readonly section: ShownSection;
+  readonly calls: readonly ShownStaffCall[];
+  readonly children?: ComponentChildren;
+}
+
+function SectionView({ section, calls, children, ...correcting }: SectionProps): JSX.Element {
   const { title, value, trouble, words } = section;
   return (
     <details>
@@ -163,13 +179,26 @@ function SectionView({
           <span class="bad">can't be read now: {trouble}</span>
         )}
       </summary>
-      {listsIn(value).map(([name, rows]) => (
-        <List key={name} rows={rows} />
-      ))}
+      {children}
       {calls.map((call) => (
         <Correction key={call.name} call={call} {...correcting} />
       ))}
     </details>
+  );
+}
+
+type ValueProps = Pick<SectionProps, 'section' | 'player' | 'ask'> & Pick<SupportProps, 'onFind'>;
+
+function SectionValue({ section: { of, value }, player, ask, onFind }: ValueProps): JSX.Element {
+  if (of === 'holdings' && isItemsView(value)) return <Goods view={value} ask={ask} />;
+  if (of === CHARACTERS && value !== undefined && value !== null)
+    return <Characters {...(value as AccountCharacters)} shown={player} onFind={onFind} />;
+  return (
+    <>
+      {listsIn(value).map(([name, rows]) => (
+        <List key={name} rows={rows} />
+      ))}
+    </>
   );
 }
 

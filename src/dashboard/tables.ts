@@ -14,6 +14,8 @@ const LAST_MS = 8.64e15;
 
 export type Row = Readonly<Record<string, unknown>>;
 
+export type DataTables = Extract<TablesAnswer, { kind: 'data-tables' }>;
+
 export interface Rows {
   readonly rows: readonly Row[];
   /** Keys, as `keyOf` has them, of rows that came or changed with the last answer. */
@@ -40,6 +42,7 @@ export class Tables {
   #isShown = false;
   #own: readonly string[] = [];
   #isKnown = true;
+  #data: DataTables | undefined;
 
   constructor(options: TablesOptions) {
     this.#o = options;
@@ -48,6 +51,11 @@ export class Tables {
   /** By name. */
   get features(): ReadonlyMap<string, ShownFeature> {
     return this.#features;
+  }
+
+  /** The designers' data of the running code. It's `undefined` until the world has answered. */
+  get data(): DataTables | undefined {
+    return this.#data;
   }
 
   rowsOf(table: string): Rows | undefined {
@@ -65,6 +73,7 @@ export class Tables {
   /** The world has these features of its studio's, or other code of them. */
   expect(own: readonly string[]): void {
     this.#own = own;
+    this.#data = undefined;
     this.#isKnown = own.length === 0;
     if (this.#isShown) void this.#describe();
   }
@@ -79,7 +88,9 @@ export class Tables {
     const answer = await this.#o.ask({ kind: 'describe' });
     if (answer?.kind !== 'described' || answer.world === undefined || own !== this.#own) return;
     const { features } = answer.world;
-    this.#features = new Map(own.flatMap((name) => (Object.hasOwn(features, name) ? [[name, features[name] as ShownFeature]] : [])));
+    this.#features = new Map(
+      own.flatMap((name) => (Object.hasOwn(features, name) ? [[name, features[name] as ShownFeature]] : [])),
+    );
     // What the compiler knows of calls comes a moment after a save.
     this.#isKnown = this.#features.size === own.length;
     this.#o.changed();
@@ -99,8 +110,17 @@ export class Tables {
 
   async #turn(): Promise<void> {
     if (!this.#isKnown) await this.#describe();
+    if (this.#data === undefined && this.areExpected) await this.#readData();
     if (this.#o.isSeen()) await Promise.all([...this.#watched.keys()].map((table) => this.#read(table)));
     if (this.#isShown) this.#timer = setTimeout(() => void this.#turn(), EVERY_MS);
+  }
+
+  async #readData(): Promise<void> {
+    const own = this.#own;
+    const answer = await this.#o.ask({ kind: 'data-tables' });
+    if (answer?.kind !== 'data-tables' || own !== this.#own) return;
+    this.#data = answer;
+    this.#o.changed();
   }
 
   async #read(table: string): Promise<void> {
@@ -119,12 +139,20 @@ export class Tables {
 /** What is shown of a table after an answer; what came or changed since `before` is fresh. Pure. */
 export function rowsAfter(before: Rows | undefined, outcome: StaffAnswer, table: ShownTable): Rows {
   if (outcome.kind !== 'done' || !Array.isArray(outcome.value)) {
-    return { rows: before?.rows ?? [], fresh: new Set(), trouble: outcome.kind === 'rejected' ? (outcome.detail ?? outcome.reason) : 'Nobody can read it at the moment.' };
+    return {
+      rows: before?.rows ?? [],
+      fresh: new Set(),
+      trouble: outcome.kind === 'rejected' ? (outcome.detail ?? outcome.reason) : 'Nobody can read it at the moment.',
+    };
   }
   const rows = outcome.value as readonly Row[];
   const known = new Map(before?.rows.map((row) => [keyOf(row, table), JSON.stringify(row)]));
   const changed = rows.filter((row) => known.get(keyOf(row, table)) !== JSON.stringify(row));
-  return { rows, fresh: new Set(before === undefined ? [] : changed.map((row) => keyOf(row, table))), trouble: undefined };
+  return {
+    rows,
+    fresh: new Set(before === undefined ? [] : changed.map((row) => keyOf(row, table))),
+    trouble: undefined,
+  };
 }
 
 export function keyOf(row: Row, { key }: Pick<ShownTable, 'key'>): string {
@@ -150,7 +178,8 @@ export function countsIn(audits: readonly AuditFact[]): ReadonlyMap<string, numb
   for (const { call, value } of audits) {
     const [feature, query] = call.split('.');
     if (query !== 'row-counts' || typeof value !== 'object' || value === null) continue;
-    for (const [table, count] of Object.entries(value)) counts.set(`${feature}.${table}`, (counts.get(`${feature}.${table}`) ?? 0) + Number(count));
+    for (const [table, count] of Object.entries(value))
+      counts.set(`${feature}.${table}`, (counts.get(`${feature}.${table}`) ?? 0) + Number(count));
   }
   return counts;
 }

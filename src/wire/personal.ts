@@ -40,12 +40,25 @@ export interface RowEdit {
   readonly set: RowValues | null;
 }
 
+/** Where a row stands in one compound index, among the rows that have the same values in all but the last column. */
+export interface RowRank {
+  readonly index: string;
+  readonly columns: readonly string[];
+  /** The rank if the highest value comes first. Rows that tie share a rank. */
+  readonly descending: number;
+  readonly ascending: number;
+  /** How many rows it's ranked among. */
+  readonly among: number;
+}
+
 /** A row that says something of a player. */
 export interface PersonalRow {
   readonly of: string;
   readonly key: unknown;
   /** What the player may read of it. */
   readonly row: RowValues;
+  /** Absent if its table has no compound index. */
+  readonly ranks?: readonly RowRank[];
   /** What the row becomes if the player is erased. Absent if it says nothing that has to go. */
   readonly erased?: Pick<RowEdit, 'was' | 'set'> & Partial<Pick<RowEdit, 'of'>>;
 }

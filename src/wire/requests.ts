@@ -11,6 +11,8 @@ import { type Infer, integer, object, text } from './schema.ts';
 export const REQUESTS = '$requests';
 /** This feature keeps a region's open requests, and takes their replies. */
 export const REPLIES = '$replies';
+/** Its table of the requests that wait for a reply. */
+export const OPEN_REQUESTS = `${REPLIES}.open`;
 /** Limits a request's arguments and its result, as JSON. Each must fit in an event, also between shards. */
 export const REQUEST_BYTES_MAX = 1_800;
 

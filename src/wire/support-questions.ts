@@ -42,11 +42,20 @@ export interface ShownStaffCall {
 }
 
 /** A row that says something of a player, in whatever feature. */
-export interface ShownRow extends Pick<PersonalRow, 'of' | 'key' | 'row'> {
+export interface ShownRow extends Pick<PersonalRow, 'of' | 'key' | 'row' | 'ranks'> {
   /** The group or region that has it. */
   readonly log: string;
   /** Staff can correct it by hand. */
   readonly isCorrectable: boolean;
+}
+
+/** What one command, timer or event did to a player's goods or to an item. */
+export interface HistoryLine {
+  readonly atMs: number;
+  /** The call and who made it. */
+  readonly cause: string;
+  /** A sentence for each move, and for each change of properties. */
+  readonly changes: readonly string[];
 }
 
 /** A player as a list shows them; without a name, their number stands there. */
@@ -91,6 +100,7 @@ export type SupportQuestion =
   /** Any name of a player. */
   | { readonly kind: 'player'; readonly text: string }
   | { readonly kind: 'rows-about'; readonly player: number }
+  | { readonly kind: 'history'; readonly of: 'player' | 'item'; readonly id: number }
   /** Only if the row is still as it was seen. */
   | {
       readonly kind: 'correct-row';
@@ -136,6 +146,13 @@ export type SupportAnswer =
     }
   /** `isWhole`: false if some log didn't answer, or there are more. */
   | { readonly kind: 'rows-about'; readonly rows: readonly ShownRow[]; readonly isWhole: boolean }
+  /** `lines` has the newest ones, the newest first. `count` includes the others. `notes` say what couldn't be read. */
+  | {
+      readonly kind: 'history';
+      readonly lines: readonly HistoryLine[];
+      readonly count: number;
+      readonly notes: readonly string[];
+    }
   | { readonly kind: 'staff-calls'; readonly calls: readonly ShownStaffCall[] }
   /** `changes`: a line for each thing that would change. */
   | { readonly kind: 'staff-call'; readonly outcome: StaffAnswer; readonly changes: readonly string[] };

@@ -6,6 +6,7 @@ import { callsToName, fieldsOf, hintOf, valueOf } from '../../src/dashboard/form
 import { factsOf } from '../../src/host/page/page-facts.ts';
 import { withAllFeatures } from '../../src/presets/world-topology.ts';
 import { makeOffer } from '../../src/system/trade.ts';
+import { stacksSchema } from '../../src/wire/goods.ts';
 import { formOf, type Schema } from '../../src/wire/schema.ts';
 import { stockFeatures } from '../../src/presets/catalogue.ts';
 import { topology } from '../support/world-views.ts';
@@ -62,4 +63,12 @@ test("the page's player can make every call that the page shows", () => {
     [],
   );
   assert.ok(calls.some(({ name }) => name === 'wilds.strike'));
+});
+
+test('staff type stacks as kind=count or as JSON, and the world refuses anything else', () => {
+  const typed = (text: string): unknown => stacksSchema.parse(valueOf(formOf(stacksSchema), { '': text }), 'stacks');
+  const gems = { kind: 'gems', count: 50 };
+  assert.deepEqual(typed('gems=50, flask = 3'), [gems, { kind: 'flask', count: 3 }]);
+  assert.deepEqual([typed(JSON.stringify([gems])), typed('')], [[gems], []]);
+  assert.throws(() => typed('gems'), /stacks/);
 });

@@ -75,6 +75,6 @@ function named(sources: readonly Source[]): readonly { file: string; name: strin
   return files.map(({ file, text }, place) => ({ file, text, name: place === 0 ? '' : relative(folder, file) }));
 }
 
-function sha256(content: string | Uint8Array): string {
+export function sha256(content: string | Uint8Array): string {
   return createHash('sha256').update(content).digest('hex');
 }

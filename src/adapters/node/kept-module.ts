@@ -11,6 +11,7 @@ import { extname, join } from 'node:path';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { API_LEVEL, atApiLevel, FIRST_API_LEVEL } from '../../base/api-level.ts';
+import { collectDataTables, type MadeTable } from '../../base/data-file.ts';
 import { plainText } from './code-digest.ts';
 import { contentNames, portablePath, type ReadRecord, recordedReader } from './file-reads.ts';
 import { OURS } from './import-trace.ts';
@@ -28,6 +29,8 @@ const ROOT = 'at';
 /** Says more of the module, and may come later than it, or anew. */
 export const DESCRIPTION = 'calls.json';
 const load: (path: string) => unknown = createRequire(import.meta.url);
+/** A process runs kept code only once, so the first load notes its data tables here, by the code's folder. */
+const dataTables = new Map<string, readonly MadeTable[]>();
 
 /** Each file by the name that it was kept under; the first one is the module itself. */
 interface Contents {
@@ -183,11 +186,27 @@ export function loadKept(folder: string, digest: string): Exports {
   const home = join(folder, digest);
   try {
     // Node names modules by their real paths, and the folder may be behind a symbolic link.
-    return loadFrom(existsSync(home) ? realpathSync(home) : home);
+    const real = existsSync(home) ? realpathSync(home) : home;
+    const made: MadeTable[] = [];
+    const exports = collectDataTables(made, () => loadFrom(real));
+    if (made.length > 0) dataTables.set(real, made);
+    return exports;
   } catch (cause) {
     if (cause instanceof StartError) throw cause;
     throw new StartError(`The code kept in ${home} can't be loaded: ${String(cause)}`, { cause });
   }
+}
+
+/** Loads kept code, and returns the tables that it makes with `dataTable`. Throws like `loadKept`. */
+export function keptTables(folder: string, digest: string): readonly MadeTable[] {
+  loadKept(folder, digest);
+  return dataTables.get(realpathSync(join(folder, digest))) ?? [];
+}
+
+/** Lists the modules of kept code, the world file first. `place` is the path that each had, and `path` has its copy. */
+export function keptSources(folder: string, digest: string): readonly { place: string; path: string }[] {
+  const home = join(folder, digest);
+  return contentsOf(home).files.map(({ name, place = name }) => ({ place, path: join(home, name) }));
 }
 
 function loadFrom(home: string): Exports {

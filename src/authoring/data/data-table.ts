@@ -3,7 +3,7 @@
 // A world file calls it while it loads, so a bad cell fails the load and the world keeps its code. A replay calls it
 // again. So a change in this folder that refuses accepted data, or reads it differently, needs an API level.
 import { DESIGNERS_DATA, needApiLevel } from '../../base/api-level.ts';
-import type { CsvCells, CsvFile } from '../../base/data-file.ts';
+import { type CsvCells, type CsvFile, noteDataTable } from '../../base/data-file.ts';
 import { InvalidInputError } from '../../base/errors.ts';
 import type { Columns, Named, ValueOf } from '../../wire/columns.ts';
 import { type Impossible, type KeyOf, mustBeColumns } from '../table.ts';
@@ -53,7 +53,9 @@ export function dataTable<C extends Columns>(
   if (Object.keys(unknown).length > 0 || ![undefined, '.', ','].includes(decimalMark)) {
     throw new InvalidInputError("dataTable has one option: { decimalMark: '.' } or { decimalMark: ',' }");
   }
-  return new DataRows(checkedRows(givenIn(rows, columns), columns, decimalMark), columns) as never;
+  const checked = checkedRows(givenIn(rows, columns), columns, decimalMark);
+  noteDataTable({ given: rows, rows: checked });
+  return new DataRows(checked, columns) as never;
 }
 
 function givenIn(rows: unknown, columns: Columns): GivenRows {

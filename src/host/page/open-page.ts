@@ -15,6 +15,7 @@ import { KEY_FILE, type World } from '../world-folder.ts';
 import { CopyReader } from '../ask-node.ts';
 import { PageBroadcaster } from './page-broadcaster.ts';
 import { factsOf } from './page-facts.ts';
+import { dataTablesOf } from './data-tables.ts';
 import { answerSupport } from './support-desk.ts';
 
 import type { TablesAnswer } from '../../wire/table-questions.ts';
@@ -118,6 +119,7 @@ function answerTables(question: unknown, { world, clock }: TablesSource): Promis
   const { kind, table, region, after = null }: Readonly<Record<string, unknown>> = { ...question };
   if (kind === 'describe')
     return readDescription(world()).then((described) => ({ kind: 'described', world: described }));
+  if (kind === 'data-tables') return Promise.resolve(dataTablesOf(world()));
   if (kind !== 'rows' || typeof table !== 'string') return undefined;
   const [feature = '', name = ''] = table.split('.', 2);
   const args = JSON.stringify({ table: name, after, max: null });

@@ -13,15 +13,18 @@ import { type Form, formOf } from '../../wire/schema.ts';
 import type { ShownRow, ShownStaffCall, SupportAnswer, SupportQuestion } from '../../wire/support-questions.ts';
 import { worldFeatures } from '../../presets/catalogue.ts';
 import type { Feature } from '../../world/feature.ts';
+import { studioFeatures } from '../../world/stock-mark.ts';
 import { callAsOperator, changesIn } from '../staff/calls.ts';
 import { findPlayers } from '../staff/find-player.ts';
 import { lookAt } from '../staff/who.ts';
 import { hasStockFeature } from '../stock-in-world.ts';
 import type { World } from '../world-folder.ts';
+import { historyShown } from './history-desk.ts';
 import { caseShown, reportsShown } from './report-desk.ts';
 
-/** Of each log. */
-const PAGES_MAX = 10;
+/** For each log. A page of a table without an index of players covers 5,000 rows, so this covers a million. */
+const PAGES_MAX = 250;
+const ROWS_MAX = 1_000;
 const LOOKED = 'looked up on the page';
 
 export interface SupportDesk {
@@ -41,6 +44,8 @@ export function answerSupport(question: unknown, desk: SupportDesk): Promise<Sup
   if (asked.kind === 'case') return caseShown(Number(asked.case), desk.world(), desk.clock);
   if (asked.kind === 'staff-calls') return Promise.resolve({ kind: 'staff-calls', calls: staffCalls(desk) });
   if (asked.kind === 'rows-about') return rowsAbout(Number(asked.player), desk);
+  if (asked.kind === 'history')
+    return historyShown({ kind: asked.of === 'item' ? 'item' : 'player', id: Number(asked.id) }, desk.world());
   if (asked.kind === 'correct-row') return correctRow(asked, desk);
   return asked.kind === 'staff-call' ? makeCall(asked, desk) : undefined;
 }
@@ -57,22 +62,23 @@ async function findPlayer(text: string, { world, clock }: SupportDesk): Promise<
 /** Of all logs. */
 async function rowsAbout(player: number, { world, own, clock }: SupportDesk): Promise<SupportAnswer> {
   const { groups, regions } = world().topology;
-  const names = own().map(({ name }) => name);
+  const names = studioFeatures(own()).map(({ name }) => name);
   const found = await Promise.all(
     [...groups, ...regions].map(async ({ name: log }) => {
       const rows: ShownRow[] = [];
       let from: PersonalPlace | null = null;
-      for (let pages = 0; pages < PAGES_MAX; pages++) {
+      for (let pages = 0; pages < PAGES_MAX && rows.length < ROWS_MAX; pages++) {
         const asked = { call: FIND_PERSONAL, args: JSON.stringify({ player, from }), region: log, why: LOOKED };
         const outcome: StaffAnswer = await callAsOperator(world(), asked, clock);
         if (outcome.kind !== 'done') return { rows, isWhole: false };
         const page = outcome.value as PersonalPage;
         rows.push(
-          ...page.rows.map(({ of, key, row }) => ({
+          ...page.rows.map(({ of, key, row, ranks }) => ({
             log,
             of,
             key,
             row,
+            ...(ranks && { ranks }),
             isCorrectable: names.includes(of.split('.', 1)[0] ?? ''),
           })),
         );

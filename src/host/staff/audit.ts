@@ -76,7 +76,7 @@ export async function storyAbout(
     others,
     topology,
   }: { readonly folder: string; readonly others: Others | undefined; readonly topology: Topology | undefined },
-  terminal: Terminal,
+  terminal: Pick<Terminal, 'note'>,
 ): Promise<{ readonly told: readonly AuditLineWithStaff[]; readonly silent: readonly string[] }> {
   const { lines, after, staff: archived } = await archivedStory(subject, { folder, topology }, terminal);
   const { reported, silent } =
@@ -152,7 +152,7 @@ interface ArchivedStory {
 async function archivedStory(
   subject: Subject,
   { folder, topology }: { readonly folder: string; readonly topology: Topology | undefined },
-  terminal: Terminal,
+  terminal: Pick<Terminal, 'note'>,
 ): Promise<ArchivedStory> {
   const none = { lines: [], staff: [], after: {} };
   const address = topology?.engines?.archive;
@@ -208,12 +208,22 @@ async function archivedStaff(
 
 /** Formats a line for the terminal. */
 export function textOf(line: AuditLineWithStaff): string {
-  const { group, order, atMs, call, player, commandId, moves, facts = [], staff } = line;
-  if (staff !== undefined && moves.length + facts.length === 0) return staffLine(staff);
+  const { group, order, atMs, staff } = line;
+  const changes = changesOf(line);
+  if (staff !== undefined && changes.length === 0) return staffLine(staff);
+  return `${new Date(atMs).toISOString()}  ${group} ${order}  ${causeOf(line)}: ${changes.join('; ')}`;
+}
+
+/** Names the call of a line, and who made it. */
+export function causeOf({ call, player, commandId, staff }: AuditLineWithStaff): string {
+  if (staff !== undefined) return madeBy(staff);
   const by = BY_ITSELF[call] ?? `${call}${player === 0 ? '' : ` by player ${player}`}`;
   const ids = commandId === '' ? [] : commandId.split(' ');
   const more = ids.length > IDS_SHOWN_MAX ? ` and ${ids.length - IDS_SHOWN_MAX} more` : '';
-  const id = ids.length === 0 ? '' : ` (command ${ids.slice(0, IDS_SHOWN_MAX).join(' ')}${more})`;
-  const what = [...moves.map(describeMove), ...facts.map((fact) => plainText(describeProps(fact)))].join('; ');
-  return `${new Date(atMs).toISOString()}  ${group} ${order}  ${staff === undefined ? `${by}${id}` : madeBy(staff)}: ${what}`;
+  return ids.length === 0 ? by : `${by} (command ${ids.slice(0, IDS_SHOWN_MAX).join(' ')}${more})`;
+}
+
+/** Describes each move of a line, and each change of properties. */
+export function changesOf({ moves, facts = [] }: AuditLineWithStaff): readonly string[] {
+  return [...moves.map(describeMove), ...facts.map((fact) => plainText(describeProps(fact)))];
 }

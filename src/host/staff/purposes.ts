@@ -16,6 +16,7 @@ const PURPOSES: Readonly<Record<string, Purpose>> = {
     keptFor: 'as a hash, until a day after the ban ends',
   },
   $characters: { why: 'to know which characters belong to the account', keptFor: 'as numbers, as long as the world' },
+  $replies: { why: "to answer the player's command", keptFor: 'until the other log replies' },
   names: { why: 'so that others know whom they meet', keptFor: WHILE_PLAYING },
   guilds: { why: 'so that members find each other', keptFor: WHILE_PLAYING },
   guild_members: { why: 'so that members find each other', keptFor: WHILE_PLAYING },

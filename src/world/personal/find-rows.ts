@@ -127,7 +127,8 @@ function scanned(table: Table, after: unknown, read: (row: Row) => readonly Pers
 
 function shown({ table, marks, areDeleted, versionColumn }: MarkedTable, row: Row, player: number): PersonalRow {
   const key = table.keyOf(row);
-  const told = { of: table.name, key, row: readableBy(marks, row, player) };
+  const ranks = table.plan.ranksOf?.(table, row as never);
+  const told = { of: table.name, key, row: readableBy(marks, row, player), ...(ranks && { ranks }) };
   const changes = blankedIn(marks, row, player);
   const names = Object.keys(changes);
   if (areDeleted === true) return { ...told, erased: { was: {}, set: null } };

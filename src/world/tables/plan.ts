@@ -1,5 +1,6 @@
 // The plan of a table: its columns, key and indexes, said once. Everything else follows from it.
 import type { Fact } from '../../wire/audit-log.ts';
+import type { RowRank } from '../../wire/personal.ts';
 import type { PersonalMarks } from '../../wire/personal-marks.ts';
 import type { Infer, Schema } from '../../wire/schema.ts';
 import type { Value } from './slots.ts';
@@ -61,6 +62,8 @@ export interface Plan<Columns, Key extends keyof Columns = keyof Columns> {
   readonly told?: readonly NameIn<Columns>[];
   /** What the archive has of a row, if that is no column of it. */
   archived?(row: RowOf<Columns>): Fact['row'];
+  /** Returns a row's rank in each compound index, for staff. `table` is the table that has this plan. */
+  ranksOf?(table: unknown, row: RowOf<Columns>): readonly RowRank[];
   /** Columns that say something of players: exports and erasures find rows by them. */
   readonly personal?: PersonalMarks;
   /** What rows have in a column that is younger than they are: constants. */
