@@ -9,7 +9,7 @@ import { decodeReply } from '../src/wire/command.ts';
 import type { Feature } from '../src/world/feature.ts';
 import { createGroupMachine } from '../src/world/group-machine.ts';
 import { SETUP } from '../src/world/world-setup.ts';
-import { heapBytes } from './heap.ts';
+import { collectGarbage, heapBytes } from './heap.ts';
 import { prove } from './proof.ts';
 import { spread, table } from './spread.ts';
 
@@ -56,7 +56,9 @@ const SIZES = [
 /** Its word is the number of players. */
 export async function benchItems(rounds: number, [given = String(PLAYERS)]: readonly string[]): Promise<void> {
   const players = Number(given);
-  const sizes = SIZES.map(([what, features, call]) => ({ what, ...new Economy(features, players).bytesOf(call) }));
+  // All states exist from the start. Otherwise one would be freed while the next is measured.
+  const cases = SIZES.map(([what, features, call]) => ({ what, call, economy: new Economy(features, players) }));
+  const sizes = cases.map(({ what, call, economy }) => ({ what, ...economy.bytesOf(call) }));
   process.stdout.write(table(sizes, `bytes for each of ${players * EACH}`));
 
   const [plain, catalogued] = [new Economy(PLAIN, players), new Economy(CATALOGUED, players)];
@@ -105,7 +107,10 @@ class Economy {
   }
 
   #savedBytes(): number {
-    return this.#machine.snapshot().length;
+    const { length } = this.#machine.snapshot();
+    // A buffer leaves the count only with the second collection after its use.
+    collectGarbage();
+    return length;
   }
 
   #gifts(): readonly Uint8Array[] {
