@@ -34,7 +34,7 @@ import type {
 } from './plan.ts';
 import type { Answering, CheckedOf, OutcomeOf, RequestOf, RequestsOf, Settled } from './request-types.ts';
 import type { Marked, Table } from './table.ts';
-import type { Answer, SaidArgs } from './takes.ts';
+import type { Spending, Answer, SaidArgs } from './takes.ts';
 
 /**
  * The functions that you pass to `.commands()` or `.queries()`, by the name of the call.
@@ -197,11 +197,17 @@ export interface Feature<
     run: (context: DueContext<K, P, true>, row: Standing<P>[Column]) => Answer,
     options?: LooksAround,
   ): Feature<K, P, C, Q>;
-  /** Adds a handler for another feature's event. Several features can handle one event, and each fails alone. */
+  /**
+   * Adds a handler for another feature's event. Several features can handle one event, and each fails alone. If several
+   * shards share the economy, `options.spends` returns the player and their goods that the handler needs.
+   */
   on<Theirs extends Other, Name extends keyof ToldIn<Theirs['parts'], 'event'>>(
     from: K extends Merging ? 'only linearizable and regional features have a log that takes events' : Theirs,
     event: Name,
     run: (context: DueContext<K, P>, value: ToldIn<Theirs['parts'], 'event'>[Name]) => Answer,
+    options?: {
+      readonly spends?: (value: ToldIn<Theirs['parts'], 'event'>[Name]) => Spending & { readonly player: number };
+    },
   ): Feature<K, P, C, Q>;
   /**
    * Adds a handler for an event from a feature that writes its own bytes. `context.origin` is the number of the sending
@@ -263,7 +269,7 @@ interface Steps extends SomeFeature {
   savedAs(version: number, tables: SavedState['tables'], duePerEntry?: number): Steps;
   at(at: string, run: DueRun['run'], options?: LooksAround): Steps;
   met(at: string, metres: number, run: DueRun['run'], options?: LooksAround): Steps;
-  on(from: SomeFeature, event: string, run: TakenRun['run']): Steps;
+  on(from: SomeFeature, event: string, run: TakenRun['run'], options?: Pick<TakenRun, 'spends'>): Steps;
   onEvent(shape: EventShape<unknown>, run: TakenRun['run'], by?: string): Steps;
 }
 
@@ -289,7 +295,8 @@ function built(plan: FeaturePlan): Steps {
     savedAs: (version, tables, duePerEntry) => built({ ...plan, saved: { version, tables, duePerEntry } }),
     at: (at, run, { sees } = {}) => built({ ...plan, due: [...due, { at, run, sees }] }),
     met: (at, metres, run, { sees = metres } = {}) => built({ ...plan, due: [...due, { at, run, metres, sees }] }),
-    on: (from, event, run) => built({ ...plan, taken: [...taken, { from, event, run }] }),
+    on: (from, event, run, options) =>
+      built({ ...plan, taken: [...taken, { from, event, run, spends: options?.spends }] }),
     onEvent: (shape, run, by) => built({ ...plan, taken: [...taken, { event: shape.name, shape, run, by }] }),
   };
 }

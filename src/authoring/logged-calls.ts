@@ -18,6 +18,7 @@ import {
 import { bookedAs } from '../world/ledger/booked.ts';
 import { callName } from '../world/named-calls.ts';
 import { nestedContextOf } from '../world/nested-context.ts';
+import { waitsForSpending } from '../world/shards/event-spending.ts';
 import { answerOf, asDescribed, shapeOf } from './arguments.ts';
 import { applyAsking } from './ask.ts';
 import type { Due, DueWork } from './due-rows.ts';
@@ -96,10 +97,15 @@ export function queryOf({ name: feature, plan }: Described, call: string, run: R
   return asDescribed(run, query(plan.callers[call] ?? 'player', shapeOf(run), read));
 }
 
-export function takerOf(o: Described, { from, event: name, shape, run, by }: TakenRun): EventTaker<FeatureState> {
+export function takerOf(
+  o: Described,
+  { from, event: name, shape, run, by, spends }: TakenRun,
+): EventTaker<FeatureState> {
   const event = shape ?? o.names.event(from as SomeFeature, name, o.name);
   const options = optionsOf(o, `${o.name} on ${event.name}`);
   return taker(event, (state: FeatureState, value, context) => {
+    const travel = o.plan.apiLevel >= CORRECTED_TABLES && spends !== undefined ? (spends(value) ?? {}) : undefined;
+    if (travel !== undefined && waitsForSpending({ taker: o.name, event, value }, travel, context)) return;
     if (by !== undefined) bookedAs(context, by, value as Parameters<typeof bookedAs>[2]);
     runRule(state, context, options, (given) => run(given, value));
     // Nobody repeats an event as a player repeats a call. The log keeps an event that throws.

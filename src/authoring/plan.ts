@@ -39,6 +39,7 @@ export interface TakenRun {
   /** The call that leads to it, in another log: for the audit log. */
   readonly by?: string | undefined;
   run(context: object, value: unknown): unknown;
+  readonly spends?: ((value: unknown) => Spending) | undefined;
 }
 
 /** A rule for the replies to one request. */

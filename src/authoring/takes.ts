@@ -41,7 +41,7 @@ export interface Spending {
   readonly items?: readonly number[];
   /** The amounts of stacks and currencies, such as `{ flask: 1 }`. */
   readonly stacks?: StackCounts | Stacks;
-  /** Whether the call can run with less gold. It then gets all the gold that the player has. */
+  /** Whether the call can run with less gold or fewer stacks. It then gets all that the player has. */
   readonly isAtMost?: boolean;
   /** The owner of the gold and items, if an operator or a service makes the call. */
   readonly player?: number;

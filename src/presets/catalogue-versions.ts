@@ -12,12 +12,14 @@ import { itemHoldingsStaff } from '../system/item-holdings-staff.ts';
 import { itemUndo } from '../system/item-undo.ts';
 import type { Catalogue } from '../wire/item-catalogue.ts';
 import type { Feature } from '../world/feature.ts';
+import { itemShards } from '../world/shards/item-feature.ts';
 
 /** A log finds a stock feature by name and version alone. So the catalogue may change its descriptions, and nothing else. */
 const VERSIONS: readonly ((catalogue?: Catalogue) => Feature)[] = [
   // The ledger comes first.
   itemHoldingsFeature,
   catalogueTrade,
+  () => itemShards as Feature,
   catalogueMail,
   catalogueMailStaff,
   catalogueAuctions,

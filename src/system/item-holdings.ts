@@ -61,9 +61,11 @@ function viewOf(ledger: ItemLedger, player: number): ItemsView {
     const slot = equipment.slotOf(id) ?? null;
     return { id, kind: wireKind(kind), locked: lockedIn !== 0, props: ledger.propsOf(id), slot };
   });
-  const standing = (there?.items ?? []).map(({ id, kind, packed = '' }) => {
-    return { id, kind, locked: true, props: catalogue.unpack(packed), slot: null };
-  });
+  const standing = [...(ledger.others?.wornAway?.(player) ?? []), ...(there?.items ?? [])].map(
+    ({ id, kind, packed = '', slot = '' }) => {
+      return { id, kind, locked: true, props: catalogue.unpack(packed), slot: slot === '' ? null : slot };
+    },
+  );
   const stacks = new Map(ledger.stacks.of(player).map(({ kind, count, locked }) => [kind, { kind, count, locked }]));
   for (const { kind, count } of there?.stacks ?? NO_STACKS) {
     const known = stacks.get(kind) ?? { kind, count: 0, locked: 0 };

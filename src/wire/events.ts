@@ -5,7 +5,7 @@
 import { ByteReader, ByteWriter } from '../base/bytes.ts';
 import { shape } from './call-shape.ts';
 import { COMMAND_BYTES_MAX } from './command.ts';
-import { encodeExactly, type Infer, integer, list, nothing, object, octets, type Schema } from './schema.ts';
+import { encodeExactly, type Infer, integer, list, nothing, object, octets, type Schema, text } from './schema.ts';
 import { STORE } from './levels.ts';
 import type { PersonalMarks } from './personal-marks.ts';
 
@@ -98,6 +98,12 @@ export function askedBy<Args extends object>(args: Schema<Args>): Schema<Args & 
     },
   };
 }
+
+/** Wraps an event that only one of its handlers is to get. `taker` names that handler's feature. */
+export const addressedEvent: EventShape<{ readonly taker: string; readonly body: Uint8Array }> = {
+  name: 'events.addressed',
+  args: object({ taker: text(1, EVENT_NAME_MAX), body: octets(EVENT_BYTES_MAX) }),
+};
 
 export function encodeEvent<Args>(event: EventShape<Args>, args: Args): Uint8Array {
   const writer = new ByteWriter(128).text(event.name);

@@ -53,6 +53,27 @@ export function stackCounts(stacks: Stacks): StackCounts {
   return Object.fromEntries(stacks.map(({ kind, count }) => [kind, count]));
 }
 
+/** Returns each kind once, with the sum of its counts. It leaves out kinds whose sum is 0. */
+export function summedStacks(stacks: Stacks): Stacks {
+  const sums = new Map<string, number>();
+  for (const { kind, count } of stacks) sums.set(kind, (sums.get(kind) ?? 0) + count);
+  return Array.from(sums, ([kind, count]) => ({ kind, count })).filter(({ count }) => count > 0);
+}
+
+/** Returns the stacks that `spends` names. If they're invalid it returns none, and the rule itself refuses the call. */
+export function stacksToBring(given: Stacks | StackCounts | undefined): Stacks {
+  if (given === undefined) return NO_STACKS;
+  try {
+    return stacksSchema.parse(
+      stackList(given).map(({ kind, count }) => ({ kind, count })),
+      'stacks',
+    );
+  } catch (cause) {
+    if (cause instanceof InvalidInputError) return NO_STACKS;
+    throw cause;
+  }
+}
+
 function isList(given: Stacks | StackCounts): given is Stacks {
   return Array.isArray(given);
 }

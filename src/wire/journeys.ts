@@ -4,7 +4,19 @@
 // `world/shards` acts by it. Numbers that logs give (offers, say) tell which shard gave them.
 import { shape } from './call-shape.ts';
 import { decodeReply, encodeReply, type Reply } from './command.ts';
-import { boolean, decodeWith, encodeWith, type Infer, integer, list, object, octets, text } from './schema.ts';
+import { type Stacks, stacksSchema } from './goods.ts';
+import {
+  boolean,
+  decodeWith,
+  encodeWith,
+  type Infer,
+  integer,
+  list,
+  object,
+  octets,
+  type Schema,
+  text,
+} from './schema.ts';
 
 export const SHARDS_MAX = 32;
 /** Of one command. */
@@ -27,7 +39,7 @@ export const ELSEWHERE = 'lives-elsewhere';
 export const LATE_PUSH = 'shards.late';
 export const SHARDS = 'shards';
 export const CARRY = 'shards.carry';
-const carried = object({
+export const carriedFields = {
   /** The log that decides it; 0: where the partner lives. */
   log: count,
   /** The player whom it concerns besides who asks; 0 for nobody. */
@@ -42,8 +54,22 @@ const carried = object({
   items: list(count, CARRIED_ITEMS_MAX),
   call: text(1, 64),
   args: octets(CARRIED_BYTES_MAX),
-});
-export type Carried = Infer<typeof carried>;
+};
+const plainCarried = object(carriedFields);
+/** Only a world with a catalogue carries stacks. */
+export type Carried = Infer<typeof plainCarried> & { readonly stacks?: Stacks | undefined };
+/** Stacks follow the other fields, and only if there are any. So other worlds keep their bytes. */
+const carried: Schema<Carried> = {
+  ...plainCarried,
+  encode(writer, value) {
+    plainCarried.encode(writer, value);
+    if (value.stacks !== undefined && value.stacks.length > 0) stacksSchema.encode(writer, value.stacks);
+  },
+  decode(reader) {
+    const value = plainCarried.decode(reader);
+    return reader.remaining === 0 ? value : { ...value, stacks: stacksSchema.decode(reader) };
+  },
+};
 export type Journey = Omit<Carried, 'call' | 'args'>;
 /** The value is the reply to what was carried. */
 export const carry = shape(carried, octets(CARRIED_BYTES_MAX), [LATER]);

@@ -12,6 +12,7 @@
 // 6. Several features may take one event, in the log's order. Each fails alone, and only those that failed get it again.
 import { type Decision, done, InvalidInputError, invariant, rejected } from '../base/errors.ts';
 import {
+  addressedEvent,
   deliverAfter,
   deliverEvents,
   type EventBatch,
@@ -77,6 +78,8 @@ const WITH_TAKERS: number = WITH_SKIPPED + 1;
 
 /** `entry-work` wraps each taker, and returns these if it threw. `stock-threw`: no studio's code could have run. */
 export type TakerFailure = 'threw' | 'stock-threw';
+
+type Addressed = ReturnType<typeof addressedEvent.args.decode>;
 
 interface Takers {
   readonly byName: ReadonlyMap<string, readonly BoundTaker[]>;
@@ -179,7 +182,11 @@ function takingOf(
   origin: number,
   emit: Emit = answering(origin, entry.context),
 ): Taking {
-  const retake: Redeliver = (event, from) => takeOrKeep(entry.takers, entry.state, event, takingOf(entry, from));
+  const retake: Redeliver = (event, from) => {
+    const addressed = readEvent(event, (name) => (name === addressedEvent.name ? addressedEvent : undefined));
+    if (addressed.kind !== 'read') return takeOrKeep(entry.takers, entry.state, event, takingOf(entry, from));
+    takeAddressed(entry.takers, entry.state, addressed.args as Addressed, takingOf(entry, from));
+  };
   return { ...entry.context, origin, emit, emitPlainly: entry.context.emit, retake };
 }
 
@@ -248,6 +255,14 @@ function takeOrKeep(
     if (failure === undefined || (failure !== 'stock-threw' && !keepsSkipped)) continue;
     skipped.keep({ event, origin, body, taker: all.length > 1 ? bound.feature.name : undefined });
   }
+}
+
+/** The other takers have had the event, or wait for goods of their own. */
+function takeAddressed({ byName }: Takers, { skipped }: EventState, { taker, body }: Addressed, context: Taking): void {
+  const event = nameOf(body) ?? '';
+  const [bound] = waitingAmong(byName.get(event) ?? [], taker);
+  if (bound !== undefined && take(bound, body, withOneAnswer(context)) === undefined) return;
+  skipped.keep({ event, origin: context.origin, body, taker });
 }
 
 /**

@@ -18,6 +18,7 @@ import {
   shardOf,
 } from '../../src/wire/journeys.ts';
 import { deliverAfter, type EventBatch, type UpTo } from '../../src/wire/events.ts';
+import { stacksToBring } from '../../src/wire/goods.ts';
 import { decodeWith, encodeWith } from '../../src/wire/schema.ts';
 import { seedTopology, type Topology } from '../../src/services/topology/topology.ts';
 import { surroundingsOf } from '../../src/services/topology/surroundings.ts';
@@ -92,7 +93,7 @@ export class LinkedShards extends LogLinks {
   ask(player: number, call: string, args: unknown = null, number = (this.#numbers.get(player) ?? 0) + 1): number {
     this.#numbers.set(player, Math.max(number, this.#numbers.get(player) ?? 0));
     const { travels } = this.#commandOf(call);
-    const { to = 0, made, isFirst = false, gold = 0, isAtMost = false, items = [] } = travels?.(args) ?? {};
+    const { to = 0, made, isFirst = false, gold = 0, isAtMost = false, items = [], stacks } = travels?.(args) ?? {};
     const log = made === undefined ? (to === 0 ? HUB : 0) : ([HUB, SECOND, THIRD][shardOf(made)] ?? HUB);
     const likely = to === 0 ? 0 : (firstHomeOf(to, [HUB, SECOND, THIRD]) ?? 0);
     const carried = {
@@ -103,6 +104,7 @@ export class LinkedShards extends LogLinks {
       gold,
       isAtMost,
       items,
+      stacks: stacksToBring(stacks),
       call,
       args: this.hub.argsOf(call, args),
     };

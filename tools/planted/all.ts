@@ -25,6 +25,7 @@ import { inRules } from './rules.ts';
 import { inLocks, inSagas } from './sagas.ts';
 import { inRewinds } from './rewinds.ts';
 import { inSanctions } from './sanctions.ts';
+import { inItemShards } from './item-shards.ts';
 import { betweenShards, inShards } from './shards.ts';
 import { inGhosts, inHandOver } from './space.ts';
 import { inStackOffers } from './stack-offers.ts';
@@ -63,6 +64,7 @@ export const plantedFaults: readonly SoughtFault[] = [
     inCharacters,
     inStackOffers,
     inItems,
+    inItemShards,
   ),
 ];
 

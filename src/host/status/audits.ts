@@ -3,7 +3,7 @@
 // `view.ts` shows the result each second, `operator.ts` returns it to an operator, and `report.ts` checks it. For each
 // log it uses the most advanced copy. Each log is counted at a different moment. It's pure.
 import { InvalidInputError } from '../../base/errors.ts';
-import { type ItemsAudit, itemsAudit } from '../../wire/goods.ts';
+import { itemsAudit } from '../../wire/goods.ts';
 import { describeSaga, listSagas, type SagaDeed, type SagaView } from '../../wire/saga-calls.ts';
 import type { Schema } from '../../wire/schema.ts';
 import { auditShards } from '../../wire/shard-calls.ts';
@@ -11,6 +11,7 @@ import type { GroupAudit, NodeAudit } from '../../wire/status.ts';
 import type { HoldingsTotals, TroubleView } from '../../wire/world-view.ts';
 import { compareByNeed } from '../../world/sagas/running-saga.ts';
 import { inAllShards } from '../../world/shards/feature.ts';
+import { type ShardStacks, stacksInAllShards } from '../../world/shards/stack-totals.ts';
 import type { CopyReader } from '../ask-node.ts';
 
 /** These operator queries return the counts. */
@@ -91,9 +92,8 @@ export function holdingsTotals({
   );
   const counted = copies.flatMap(({ facts }) => {
     const totals = readFact(itemsAudit.value, facts[HOLDINGS_AUDIT]);
-    return totals === undefined
-      ? []
-      : [{ ...totals, ...(readFact(auditShards.value, facts[SHARDS_AUDIT]) ?? NO_TRAFFIC) }];
+    const traffic = readFact(auditShards.value, facts[SHARDS_AUDIT]);
+    return totals === undefined ? [] : [{ ...(traffic ?? NO_TRAFFIC), ...totals, traffic: traffic?.stacks }];
   });
   if (counted.length === 0) return undefined;
   const { goldOnItsWay, itemsOnTheirWay, ...all } = inAllShards(counted);
@@ -119,18 +119,12 @@ export function holdingsTotals({
   return { ...totals, between };
 }
 
-/** Each shard balances by itself, because a stack that travels leaves one mint and comes from another. */
-function stackTotals(shards: readonly ItemsAudit[]): Pick<HoldingsTotals, 'stacks'> {
-  if (shards.every(({ stacks }) => stacks.length === 0)) return {};
-  const byKind = Map.groupBy(
-    shards.flatMap(({ stacks }) => stacks),
-    ({ kind }) => kind,
-  );
-  const stacks = Array.from(byKind, ([kind, parts]) => {
-    const sum = (field: 'minted' | 'held' | 'locked'): number => parts.reduce((all, part) => all + part[field], 0);
-    return { kind, expected: sum('minted'), counted: sum('held') + sum('locked'), setAside: sum('locked') };
+/** Stacks that are under way count as held, as gold does. */
+function stackTotals(shards: readonly ShardStacks[]): Pick<HoldingsTotals, 'stacks'> {
+  const stacks = stacksInAllShards(shards).map(({ kind, minted, held, locked, underWay }) => {
+    return { kind, expected: minted, counted: held + locked + underWay, setAside: locked };
   });
-  return { stacks };
+  return stacks.length === 0 ? {} : { stacks };
 }
 
 export interface ShardView {

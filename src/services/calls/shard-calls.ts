@@ -7,6 +7,7 @@ import { done, type Outcome } from '../../base/errors.ts';
 import type { Logger } from '../../runtime/ports.ts';
 import type { Shape } from '../../wire/call-shape.ts';
 import { decodeReply, type Reply, serviceRequest } from '../../wire/command.ts';
+import { stacksToBring } from '../../wire/goods.ts';
 import { askedInstead, carriedReply, carry, firstHomeOf, shardOf } from '../../wire/journeys.ts';
 import { encodeWith } from '../../wire/schema.ts';
 import { settlePlayer, whereLives } from '../../wire/shard-calls.ts';
@@ -62,10 +63,11 @@ export class ShardCalls {
 
   /** The arguments of `shards.carry` for a command. */
   carried({ name, group = 0, travels }: GroupCall, value: unknown, args: Uint8Array): Uint8Array {
-    const { to = 0, made, isFirst = false, gold = 0, isAtMost = false, items = [] } = travels?.(value) ?? {};
+    const { to = 0, made, isFirst = false, gold = 0, isAtMost = false, items = [], stacks } = travels?.(value) ?? {};
     const log = made === undefined ? (to === 0 ? group : 0) : (this.#logs[shardOf(made)] ?? group);
     const likely = to === 0 ? 0 : (firstHomeOf(to, this.#logs) ?? 0);
-    return encodeWith(carry.args, { log, partner: to, likely, isFirst, gold, isAtMost, items, call: name, args });
+    const goods = { gold, isAtMost, items, stacks: stacksToBring(stacks) };
+    return encodeWith(carry.args, { log, partner: to, likely, isFirst, ...goods, call: name, args });
   }
 
   ask({ call, body, shard, settle }: ShardAsk): void {
@@ -132,7 +134,9 @@ export class ShardCalls {
         if (outcomes.size < logs.length) return;
         const all = logs.map((each) => outcomes.get(each) ?? outcome);
         const missing = all.find(({ kind }) => kind !== 'done');
-        settle(missing ?? done(all.flatMap((each) => (each.kind === 'done' ? (each.value as readonly unknown[]) : []))));
+        settle(
+          missing ?? done(all.flatMap((each) => (each.kind === 'done' ? (each.value as readonly unknown[]) : []))),
+        );
       });
     }
   }

@@ -9,7 +9,6 @@ import { VOTERS_MAX } from '../../protocols/raft/messages.ts';
 import type { PromiseKind } from '../../wire/feature-calls.ts';
 import { SHARDS_MAX } from '../../wire/journeys.ts';
 import type { Feature } from '../../world/feature.ts';
-import { catalogueOf } from '../../world/world-setup.ts';
 import { mayBeLeftOut } from './own-features.ts';
 import { type GroupPlan, parseTopology, type RegionPlan, type Topology } from './topology.ts';
 
@@ -204,8 +203,6 @@ function shardFaults({ groups }: Topology, features: readonly Feature[]): string
   const everywhere = features.filter(({ isEverywhere }) => isEverywhere === true).map(({ name }) => name);
   const shards = groups.filter((group) => group.features.some((name) => sharded.includes(name)));
   if (shards.length < 2) return [];
-  if (catalogueOf(features) !== undefined)
-    return ["A world with holdings.with() can't have several shards yet: use one."];
   const [first, ...further] = shards;
   const listed = sharded.join(', ');
   return [

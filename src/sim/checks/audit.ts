@@ -15,6 +15,7 @@ import { land } from '../../demo/land.ts';
 import { rewards } from '../../stock/rewards.ts';
 import { callOf } from '../../world/named-calls.ts';
 import { inAllShards } from '../../world/shards/feature.ts';
+import { type ShardStacks, stacksInAllShards } from '../../world/shards/stack-totals.ts';
 import type { StartingGoods } from '../../system/holdings.ts';
 import type { Verdicts } from './violation.ts';
 
@@ -39,7 +40,7 @@ const NO_TRAFFIC = {
 type RowCounts = Readonly<Record<string, number>>;
 /** Undefined where the log has no such call. */
 type Ask = <Value>(call: { readonly name: string; readonly shape: Shape<null, Value> }) => Value | undefined;
-type ShardBooks = Audit & Omit<ShardsAudit, 'residents' | 'moves' | 'oldestVisitMs'>;
+type ShardBooks = Audit & Omit<ShardsAudit, 'residents' | 'moves' | 'oldestVisitMs' | 'stacks'> & ShardStacks;
 
 export interface BooksOptions {
   readonly hasOwnMint: boolean;
@@ -87,7 +88,8 @@ export class Books {
   get areAtRest(): boolean {
     const { goldOnItsWay, itemsOnTheirWay } = inAllShards([...this.#logs.values()]);
     const isQuiet = [...this.#logs.values()].every(({ openVisits, leaving }) => openVisits === 0 && leaving === 0);
-    return isQuiet && goldOnItsWay === 0 && itemsOnTheirWay === 0;
+    const areStacksHome = stacksInAllShards([...this.#logs.values()]).every(({ underWay }) => underWay === 0);
+    return isQuiet && areStacksHome && goldOnItsWay === 0 && itemsOnTheirWay === 0;
   }
 
   /** Checks the state right after entry `index` of a log. */
@@ -95,7 +97,8 @@ export class Books {
     const ask: Ask = (call) => serviceValue(call, machine.query(serviceQuery(call, null), index, 0));
     const books = ask(BOOKS);
     if (books === undefined) return;
-    const own = { ...books, ...((this.#hasShards ? ask(TRAFFIC) : undefined) ?? NO_TRAFFIC) };
+    const traffic = this.#hasShards ? ask(TRAFFIC) : undefined;
+    const own = { ...books, ...(traffic ?? NO_TRAFFIC), stacks: books.stacks, traffic: traffic?.stacks };
     const before = this.all;
     this.#logs.set(log, own);
     const all = this.all ?? books;

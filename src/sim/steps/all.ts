@@ -7,6 +7,7 @@ import { abuseScenario } from './abuse-scenario.ts';
 import { banScenario } from './ban-scenario.ts';
 import { characterScenario } from './character-scenario.ts';
 import { itemScenario } from './item-scenario.ts';
+import { itemShardScenarios } from './item-shard-scenario.ts';
 import { lockScenario } from './lock-scenario.ts';
 import { outcomeScenario } from './outcome-scenario.ts';
 import { giftScenario, offerScenario, refusedScenario } from './shard-scenario.ts';
@@ -48,6 +49,7 @@ export const scenarios: readonly Scenario[] = [
   characterScenario,
   stackOfferScenario,
   itemScenario,
+  ...itemShardScenarios,
 ];
 
 /**

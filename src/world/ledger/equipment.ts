@@ -73,9 +73,12 @@ export class Equipment {
   /** Adds the item's wearer to `changed`, if it has one. */
   touch(item: number): void {
     const worn = this.table.get(item);
-    if (worn === undefined) return;
+    if (worn !== undefined) this.touchPlayer(worn.player);
+  }
+
+  touchPlayer(player: number): void {
     this.#undoLog.begin(this.#changedUndo, this.#changed.length, undefined);
-    this.#changed.push(worn.player);
+    this.#changed.push(player);
     this.#undoLog.end();
   }
 

@@ -17,6 +17,7 @@ import {
   STACK_MAX,
   type Stacks,
   STACKS_FACT,
+  summedStacks,
 } from '../../wire/goods.ts';
 import { type Catalogue, CatalogueIndex, type Props } from '../../wire/item-catalogue.ts';
 import { integer, type Schema } from '../../wire/schema.ts';
@@ -96,17 +97,23 @@ export class ItemLedger extends Ledger {
     return super.told(ids).map(({ id, kind }) => ({ id, kind, props: this.propsOf(id) }));
   }
 
-  /** Returns the items that a player wears, by slot. */
+  /** Returns the items that a player wears, by slot. That includes those that are visiting another shard. */
   equipped(player: number): Readonly<Record<string, DescribedItem>> {
     const worn = this.equipment.of(player);
-    return Object.fromEntries(worn.flatMap(({ item, slot }) => this.described([item]).map((each) => [slot, each])));
+    const away = (this.others?.wornAway?.(player) ?? []).map(({ id, kind, packed = '', slot }) => {
+      return [slot, { id, kind, props: this.catalogue.unpack(packed) }];
+    });
+    const here = worn.flatMap(({ item, slot }) => this.described([item]).map((each) => [slot, each]));
+    return Object.fromEntries([...here, ...away]);
   }
 
-  /** Counts the places that a player's goods take in this log. Equipped items take none, and locked goods do. */
+  /** Counts the places that a player's goods take, as far as this log knows. Equipped items take none, and locked goods do. */
   placesOf(player: number): number {
-    const items = this.rows.countOf(player) - this.equipment.countOf(player);
-    const stacks = this.stacks.of(player);
-    return stacks.reduce((sum, { kind, count, locked }) => sum + this.catalogue.placesOf(kind, count + locked), items);
+    const { places = 0, stacks: away = NO_STACKS } = this.others?.placesElsewhere?.(player) ?? {};
+    const items = this.rows.countOf(player) - this.equipment.countOf(player) + places;
+    const here = this.stacks.of(player).map(({ kind, count, locked }) => ({ kind, count: count + locked }));
+    const stacks = away.length === 0 ? here : summedStacks([...here, ...away]);
+    return stacks.reduce((sum, { kind, count }) => sum + this.catalogue.placesOf(kind, count), items);
   }
 
   /** Returns why a stake can't be taken from a holder, if it can't. Equipped items can be taken. */
@@ -128,12 +135,12 @@ export class ItemLedger extends Ledger {
     const more = { gold: (comes.gold ?? 0) - (goes.gold ?? 0), items: (comes.items ?? 0) - (goes.items ?? 0) };
     let places = more.items;
     for (const [kind, count] of netCounts(comes, goes)) {
-      const before = this.stacks.free(player, kind) + this.stacks.locked(player, kind);
+      const away = this.others?.placesElsewhere?.(player).stacks.find((each) => each.kind === kind)?.count ?? 0;
+      const before = this.stacks.free(player, kind) + this.stacks.locked(player, kind) + away;
       if (before + count > STACK_MAX) return 'too-many-items';
       places += this.catalogue.placesOf(kind, Math.max(0, before + count)) - this.catalogue.placesOf(kind, before);
     }
-    const atHome = this.others?.atHome(player).items ?? 0;
-    if (places > 0 && this.placesOf(player) + atHome + places > this.catalogue.data.bag) return 'bag-full';
+    if (places > 0 && this.placesOf(player) + places > this.catalogue.data.bag) return 'bag-full';
     return super.roomRefusal(holder, more);
   }
 

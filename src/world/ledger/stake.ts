@@ -41,6 +41,12 @@ export interface Needed {
   readonly stacks?: Stacks | undefined;
 }
 
+/** Goods in other shards fill `places` in a player's bag, and `stacks` besides. */
+export interface PlacesElsewhere {
+  readonly places: number;
+  readonly stacks: Stacks;
+}
+
 /** Gives this shard's view of the other shards (`world/shards`). An economy with one log has none. */
 export interface OtherShards {
   /** Returns a local player's goods in other shards, except those that a command has taken along. */
@@ -54,4 +60,8 @@ export interface OtherShards {
   fetch<Args>(needed: Needed, event: EventShape<Args>, args: Args, from: number | undefined): boolean;
   /** Returns how much a visiting player has in their home shard, while this shard decides their command. */
   atHome(player: number): { readonly gold: number; readonly items: number };
+  /** Returns a local player's equipped items that are visiting another shard. Only a world with a catalogue has it. */
+  wornAway?(player: number): readonly PurseItem[];
+  /** Returns a local player's locked goods in other shards, or a visitor's goods at home. */
+  placesElsewhere?(player: number): PlacesElsewhere;
 }

@@ -13,6 +13,7 @@ import { decodeWith, encodeWith } from '../../wire/schema.ts';
 import { isOwnFeature } from '../stock-mark.ts';
 import { EVENTS, type EventState } from '../events.ts';
 import { goodsBrought, goodsWanted } from '../shards/events.ts';
+import { itemVersionOf } from '../shards/item-events.ts';
 import { markedStockEvent } from './stock-events.ts';
 import type { HeldFeature } from './declared-rows.ts';
 
@@ -20,7 +21,10 @@ import type { HeldFeature } from './declared-rows.ts';
 export const SKIPPED_ROWS = `${EVENTS}.$skipped`;
 
 /** These events of shards carry another event, which waits for a player's goods. */
-const CARRIERS: readonly string[] = [goodsWanted.name, goodsBrought.name];
+const CARRIERS: readonly string[] = [goodsWanted, goodsBrought].flatMap((event: EventShape<unknown>) => [
+  event.name,
+  itemVersionOf(event).name,
+]);
 
 interface MarkedEvent {
   readonly marks: PersonalMarks;

@@ -1,10 +1,14 @@
 // What the shards of the economy send each other: commands, answers and goods.
 //
 // `feature.ts` emits and takes them. Each that brings goods also says how much its origin ever sent this way before,
-// so that a lost or doubled coin shows with the next event, and not in a nightly count.
+// so that a lost or doubled coin shows with the next event, and not in a nightly count. The types also have the optional
+// fields of `item-events.ts`.
 import { GOLD_MAX } from '../../wire/calls.ts';
-import { CARRIED_BYTES_MAX, CARRIED_ITEMS_MAX, carry } from '../../wire/journeys.ts';
+import type { EventShape } from '../../wire/events.ts';
+import type { Stack, Stacks } from '../../wire/goods.ts';
+import { CARRIED_BYTES_MAX, CARRIED_ITEMS_MAX, type Carried, carriedFields, carry } from '../../wire/journeys.ts';
 import { boolean, type Infer, integer, list, object, type ObjectOf, octets, text } from '../../wire/schema.ts';
+import type { PurseItem } from '../ledger/stake.ts';
 
 const id = integer(0, Number.MAX_SAFE_INTEGER);
 const gold = integer(0, GOLD_MAX);
@@ -14,26 +18,28 @@ const items = list(object({ id, kind: text(1, 128) }), CARRIED_ITEMS_MAX);
 const before = { goldBefore: id, itemsBefore: id };
 export type Before = ObjectOf<typeof before>;
 const transfer = { gold, items, ...before };
-export type Transfer = ObjectOf<typeof transfer>;
+export interface Transfer extends Before {
+  readonly gold: number;
+  readonly items: readonly PurseItem[];
+  readonly stacks?: readonly (Stack & { readonly before?: number })[] | undefined;
+}
 /** What a player has left at home. */
 const left = { goldAtHome: gold, itemsAtHome: id };
-export type Left = ObjectOf<typeof left>;
+export type Left = ObjectOf<typeof left> & { readonly stacksAtHome?: Stacks | undefined };
 /** A command by its session, and the log that its player asked. */
 const commandOf = { entry: id, session: id, number: id, player: id };
 export type CommandOf = ObjectOf<typeof commandOf>;
 
-export const remoteCommand = {
-  name: 'shards.visit',
-  args: object({
-    ...commandOf,
-    command: carry.args,
-    /** Where its player lives, and what it may spend comes from; 0 while the command is on its way there. */
-    home: id,
-    ...left,
-    ...transfer,
-  }),
+const visit = {
+  ...commandOf,
+  command: object(carriedFields),
+  /** Where its player lives, and what it may spend comes from; 0 while the command is on its way there. */
+  home: id,
+  ...left,
+  ...transfer,
 };
-export type RemoteCommand = Infer<typeof remoteCommand.args>;
+export type RemoteCommand = CommandOf & Left & Transfer & { readonly command: Carried; readonly home: number };
+export const remoteCommand: EventShape<RemoteCommand> = { name: 'shards.visit', args: object(visit) };
 
 export const answered = {
   name: 'shards.answered',
@@ -50,22 +56,23 @@ export const answered = {
 };
 export type Answer = Infer<typeof answered.args>;
 
-export const goodsReturned = {
-  name: 'shards.homecoming',
-  args: object({
-    player: id,
-    /** Where what `stands` does so: what is told replaces what was, or adds to it. */
-    log: id,
-    goldStands: gold,
-    stands: items,
-    isAnew: boolean(),
-    /** The player comes to live here, once nothing more follows. */
-    isMoving: boolean(),
-    isMore: boolean(),
-    ...transfer,
-  }),
+const homecoming = {
+  player: id,
+  /** Where what `stands` does so: what is told replaces what was, or adds to it. */
+  log: id,
+  goldStands: gold,
+  stands: items,
+  isAnew: boolean(),
+  /** The player comes to live here, once nothing more follows. */
+  isMoving: boolean(),
+  isMore: boolean(),
+  ...transfer,
 };
-export type Returned = Infer<typeof goodsReturned.args>;
+export interface Returned extends Omit<ObjectOf<typeof homecoming>, 'items' | 'stands'>, Transfer {
+  readonly stands: readonly PurseItem[];
+  readonly stacksStand?: Stacks | undefined;
+}
+export const goodsReturned: EventShape<Returned> = { name: 'shards.homecoming', args: object(homecoming) };
 
 /** To a log in which something of a resident may stand: what others pass on of it may be old. */
 export const newsWanted = { name: 'shards.newsWanted', args: object({ player: id }) };
@@ -74,9 +81,22 @@ export const newsWanted = { name: 'shards.newsWanted', args: object({ player: id
 const waiting = { player: id, event: octets(CARRIED_BYTES_MAX), from: id };
 export type Waiting = ObjectOf<typeof waiting>;
 /** `log`: the one that waits for the goods. */
-export const goodsWanted = { name: 'shards.goodsWanted', args: object({ ...waiting, gold, items: list(id, CARRIED_ITEMS_MAX), log: id }) };
-export type GoodsRequest = Infer<typeof goodsWanted.args>;
-export const goodsBrought = { name: 'shards.goodsBrought', args: object({ ...waiting, ...left, ...transfer }) };
+const wanted = { ...waiting, gold, items: list(id, CARRIED_ITEMS_MAX), log: id };
+export type GoodsRequest = ObjectOf<typeof wanted> & { readonly stacks?: Stacks | undefined };
+export const goodsWanted: EventShape<GoodsRequest> = { name: 'shards.goodsWanted', args: object(wanted) };
+const brought = { ...waiting, ...left, ...transfer };
+export const goodsBrought: EventShape<Waiting & Left & Transfer> = {
+  name: 'shards.goodsBrought',
+  args: object(brought),
+};
+
+/** `item-events.ts` adds to these fields. */
+export const eventFields = {
+  remoteCommand: visit,
+  goodsReturned: homecoming,
+  goodsWanted: wanted,
+  goodsBrought: brought,
+};
 
 /** To this log itself: the goods are here that a command of a service waits for. */
 export const commandDue = { name: 'shards.commandDue', args: object({ order: id }) };

@@ -10,7 +10,7 @@ import { done } from '../../base/errors.ts';
 import type { Audit } from '../../wire/calls.ts';
 import { carry, firstHomeOf, SHARDS } from '../../wire/journeys.ts';
 import {
-  auditShards,
+  auditPlainShards,
   MOVED_AT_ONCE,
   movePlayers,
   settlePlayer,
@@ -86,7 +86,7 @@ export const shards: Feature<Shards> = vouched<Feature<Shards>>({
     where: query('service', whereLives, (state: Shards, { player }) =>
       done({ log: state.homeOf(player) ?? 0, isKnown: state.isKnown(player) }),
     ),
-    audit: query('operator', auditShards, (state: Shards, _none, { nowMs }) => done(auditOf(state, nowMs))),
+    audit: query('operator', auditPlainShards, (state: Shards, _none, { nowMs }) => done(auditOf(state, nowMs))),
   },
   events: [
     { ...taker(remoteCommand, takeRemoteCommand), spoiled: spoilRemoteCommand },
@@ -140,7 +140,7 @@ function move(state: Shards, player: number, to: number, context: EntryContext):
   return true;
 }
 
-function auditOf({ residents, tables }: Shards, nowMs: number): ShardsAudit {
+export function auditOf({ residents, tables }: Shards, nowMs: number): ShardsAudit {
   const flows = [...tables.flows];
   const sum = (of: (flow: Flow) => number): number => flows.reduce((all, flow) => all + of(flow), 0);
   const remoteCommands = [...tables.remoteCommands].flatMap(({ open }) => open);

@@ -9,7 +9,7 @@ import type { CommandContext, EntryContext, EventContext, Surroundings } from '.
 import { partsOf } from '../log-parts.ts';
 import { type NestedCommand, nestedContextOf } from '../nested-context.ts';
 import { type Answer, answered, type CommandOf, type RemoteCommand, remoteCommand } from './events.ts';
-import { homeElsewhere, hubOf, leftOf, NO_GOODS, purseOf, refused, type Shards } from './state.ts';
+import { homeElsewhere, hubOf, NO_GOODS, refused, type Shards } from './state.ts';
 import { returnAll } from './transfers.ts';
 
 interface Destination {
@@ -50,9 +50,10 @@ export function carryRequest(request: NestedCommand, context: EventContext): voi
   const state = partsOf(context).find(({ feature }) => feature.name === SHARDS)?.state as Shards | undefined;
   invariant(state !== undefined, 'a shard knows where players live');
   const { session, number, player, call, args } = request;
-  const { gold = 0, isAtMost = false, items = [] } = nestedContextOf(context).travelOf(request);
+  const travel = nestedContextOf(context).travelOf(request);
+  const { gold = 0, isAtMost = false, items = [] } = travel;
   const journey = { log: context.here.number, partner: 0, likely: 0, isFirst: false, gold, isAtMost, items };
-  const command: Carried = { ...journey, call, args };
+  const command: Carried = { ...journey, stacks: state.stacksOf(travel), call, args };
   const of: CommandOf = { entry: context.origin, session, number, player };
   const fate = carryOn(state, of, command, context);
   if (fate.kind !== 'sent') answerTo(state, { ...of, home: 0, command }, fate, context);
@@ -75,35 +76,37 @@ function carryOn(state: Shards, of: CommandOf, carried: Carried, context: EntryC
   const { to } = destination;
   if (!destination.isFromHome) {
     const remote = { ...of, command: carried, home: 0, goldAtHome: 0, itemsAtHome: 0, ...state.loaded(to, NO_GOODS) };
-    return { kind: context.emit(remoteCommand, remote, { to, keep: 'always' }) ? 'sent' : 'no-room' };
+    return { kind: state.send(remoteCommand, remote, { to, context, mayFail: true }) ? 'sent' : 'no-room' };
   }
   if (state.tables.leaving.has(player)) return { kind: 'no-room' };
   const holder = state.ledger.holder(playerId(player));
   invariant(holder !== undefined, 'a resident has holdings');
-  const balance = holder.gold.balance;
-  const stake = { gold: carried.isAtMost ? Math.min(carried.gold, balance) : carried.gold, items: carried.items };
-  const reason = state.ledger.stakeRefusal(holder, stake);
+  const stake = carried.isAtMost ? state.atMost(holder, carried) : carried;
+  const reason = state.refusalOf(holder, stake);
   if (reason !== undefined) return { kind: 'decided', reply: refused(reason), isAll: true };
-  const purse = purseOf(state, stake);
+  const purse = state.purseOf(stake);
   const remote = {
     ...of,
     command: carried,
     home: context.here.number,
-    ...leftOf(holder, purse),
+    ...state.leftOf(holder, purse, to),
     ...state.loaded(to, purse),
   };
   // It may be sent on, with other totals.
   if (
+    !state.hasLongEvents &&
     !isEvent(remoteCommand, { ...remote, goldBefore: Number.MAX_SAFE_INTEGER, itemsBefore: Number.MAX_SAFE_INTEGER })
   ) {
     const reply = refused('invalid-input', 'the command is too long for another shard');
     return { kind: 'decided', reply, isAll: true };
   }
-  if (!context.emit(remoteCommand, remote, { to, keep: 'always' })) return { kind: 'no-room' };
+  if (!state.send(remoteCommand, remote, { to, context, mayFail: true })) return { kind: 'no-room' };
   nestedContextOf(context).sends({ ...of, call: carried.call });
   state.ledger.release(holder, purse);
+  state.lend(player, purse, 'command');
   state.sent(to, purse);
-  state.openRemote(player, { session, number, sinceMs: context.nowMs, ...purse });
+  const items = purse.items.map(({ id, kind }) => ({ id, kind }));
+  state.openRemote(player, { session, number, sinceMs: context.nowMs, gold: purse.gold, items });
   return { kind: 'sent' };
 }
 
@@ -115,7 +118,7 @@ function decide(state: Shards, of: CommandOf, { call, args }: Carried, context: 
 
 export function takeRemoteCommand(state: Shards, remote: RemoteCommand, context: EventContext): void {
   state.taken(context.origin, remote);
-  const { command: carried, home, player, goldAtHome, itemsAtHome } = remote;
+  const { command: carried, home, player, goldAtHome, itemsAtHome, stacksAtHome } = remote;
   if (home === 0) {
     // It may have been away, and be back for what it has to bring.
     state.closeRemote(player, remote);
@@ -127,11 +130,11 @@ export function takeRemoteCommand(state: Shards, remote: RemoteCommand, context:
   // The hub knows where everybody lives: of whom it asks here, and nothing is known, there are no holdings.
   const isNobody = context.origin === hubOf(context.here) && !state.isKnown(carried.partner);
   if (onward !== context.here.number && !isNobody) {
-    nestedContextOf(context).emitSurely(remoteCommand, state.loaded(onward, remote), onward);
+    state.send(remoteCommand, state.loaded(onward, remote), { to: onward, context });
     state.sent(onward, remote);
     return;
   }
-  const missing = missingOf(remote, context);
+  const missing = missingOf(state, remote, context);
   if (missing !== undefined) {
     const again = {
       ...remote,
@@ -141,10 +144,10 @@ export function takeRemoteCommand(state: Shards, remote: RemoteCommand, context:
       itemsAtHome: 0,
       ...state.loaded(home, NO_GOODS),
     };
-    return nestedContextOf(context).emitSurely(remoteCommand, again, home);
+    return void state.send(remoteCommand, again, { to: home, context });
   }
   welcome(state, remote, context.here);
-  const guest = { player, gold: goldAtHome, items: itemsAtHome };
+  const guest = { player, gold: goldAtHome, items: itemsAtHome, stacks: stacksAtHome };
   const decided = state.during(guest, () => decide(state, remote, carried, context));
   answerTo(state, remote, decided, context);
 }
@@ -154,13 +157,16 @@ export function takeRemoteCommand(state: Shards, remote: RemoteCommand, context:
  * lived when it was made, and they have moved.
  */
 function missingOf(
+  state: Shards,
   { session, number, player, command: carried }: RemoteCommand,
   context: EventContext,
 ): Carried | undefined {
-  if (carried.gold > 0 || carried.items.length > 0) return undefined;
-  const { gold = 0, items = [] } = nestedContextOf(context).travelOf({ session, number, player, ...carried });
-  if (gold === 0 && items.length === 0) return undefined;
-  return { ...carried, log: context.here.number, gold, items: items.slice(0, CARRIED_ITEMS_MAX) };
+  if (carried.gold > 0 || carried.items.length > 0 || state.stacksOf(carried).length > 0) return undefined;
+  const travel = nestedContextOf(context).travelOf({ session, number, player, ...carried });
+  const { gold = 0, items = [] } = travel;
+  const stacks = state.stacksOf(travel);
+  if (gold === 0 && items.length === 0 && stacks.length === 0) return undefined;
+  return { ...carried, log: context.here.number, gold, items: items.slice(0, CARRIED_ITEMS_MAX), stacks };
 }
 
 /** Of a studio's feature that threw: what came with the command returns. */
@@ -172,9 +178,12 @@ export function spoilRemoteCommand(state: Shards, remote: RemoteCommand, context
 }
 
 function welcome(state: Shards, remote: RemoteCommand, here: Surroundings): void {
-  state.ledger.admit(state.guestOf(remote.player), remote);
+  const { player, home } = remote;
+  state.admit(state.guestOf(player), remote);
   // A partner who has moved may live where the command comes from.
-  if (remote.home !== here.number) state.livesIn(remote.player, remote.home);
+  if (home === here.number) return;
+  state.livesIn(player, home);
+  state.borrow(player, remote, { home, visit: 'command' });
 }
 
 /** Taken where the player lives, and then in the log that the player asked. */

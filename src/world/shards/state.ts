@@ -9,15 +9,18 @@ import { type Loading, savedInSlices, savedTogether, type Slices } from '../../b
 import { GOLD_MAX } from '../../wire/calls.ts';
 import { encodeReply } from '../../wire/command.ts';
 import { encodeEvent, type EventShape } from '../../wire/events.ts';
-import { integer, list, nullable, object, octets, text } from '../../wire/schema.ts';
-import type { Surroundings } from '../feature.ts';
+import { NO_STACKS, type Stacks, stacksSchema, summedStacks } from '../../wire/goods.ts';
+import { integer, list, nullable, object, octets, type Schema, text } from '../../wire/schema.ts';
+import type { EntryContext, Surroundings, Travel } from '../feature.ts';
 import { type Holder, type Ledger, type Needed, type OtherShards, type Purse, wireKind } from '../ledger/ledger.ts';
+import type { Stake } from '../ledger/stake.ts';
+import { nestedContextOf } from '../nested-context.ts';
 import { createTable } from '../tables/of-tables.ts';
 import type { Fields, Plan, RowOf } from '../tables/plan.ts';
 import { SingleRow } from '../tables/single-row.ts';
 import type { Table } from '../tables/table.ts';
 import type { UndoLog } from '../tables/undo-log.ts';
-import type { Before, Transfer, Left } from './events.ts';
+import type { Before, GoodsRequest, Transfer, Left } from './events.ts';
 
 const MANY = Number.MAX_SAFE_INTEGER;
 const id = integer(0, Number.MAX_SAFE_INTEGER);
@@ -26,12 +29,18 @@ const purse = { gold: id, items: list(object({ id, kind: text(1, 128) }), MANY) 
 const counters = { moves: id, miscounts: id };
 const flows = { log: id, goldSent: id, itemsSent: id, goldTaken: id, itemsTaken: id };
 const remoteCommands = { player: id, open: list(object({ session: id, number: id, sinceMs: id, ...purse }), MANY) };
-const standings = { player: id, logs: list(object({ log: id, ...purse }), MANY) };
 const players = { player: id };
 const playersIn = { player: id, log: id };
 const waiting = { order: id, session: id, number: id, call: text(0, 64), args: octets(MANY), sinceMs: id };
 /** Of an event: whose goods have to be brought for it. `from`: the log that emitted it; `null` for this one. */
-const wanted = object({ player: id, gold: id, items: list(id, MANY), event: octets(MANY), from: nullable(id) });
+const wanted = object({
+  player: id,
+  gold: id,
+  items: list(id, MANY),
+  stacks: stacksSchema,
+  event: octets(MANY),
+  from: nullable(id),
+});
 /** `seenMoves`: of the ledger's moves in this entry, those that were looked at. */
 const underWay = { seenMoves: id, wanted: list(wanted, MANY) };
 
@@ -40,7 +49,12 @@ export type Flow = RowOf<typeof flows>;
 type RemoteCommands = RowOf<typeof remoteCommands>;
 /** A command that another shard decides, with what it took along. */
 export type OpenCommand = RemoteCommands['open'][number];
-type Standings = RowOf<typeof standings>;
+interface Standings {
+  readonly player: number;
+  readonly logs: readonly (Purse & { readonly log: number })[];
+}
+type PurseColumns = Readonly<Record<string, Schema<unknown>>>;
+type Saved = Pick<Table, 'save' | 'slices' | 'load'>;
 /** A command of a service that is decided once what it may spend is here. `order`: the place of its entry. */
 export type WaitingCommand = RowOf<typeof waiting>;
 type PlayerIn = RowOf<typeof playersIn>;
@@ -69,8 +83,11 @@ class ShardTables {
   readonly homes: Table<PlayerIn, number>;
   /** Where others were met that never lived nor were here; they may have moved since. */
   readonly hints: Table<PlayerIn, number>;
+  /** A world with a catalogue saves these tables after the others. */
+  readonly further: Saved[] = [];
 
-  constructor(undoLog: UndoLog) {
+  constructor(undoLog: UndoLog, standing: PurseColumns) {
+    const standings = { player: id, logs: list(object({ log: id, ...(standing as typeof purse) }), MANY) };
     const first = { moves: 0, miscounts: 0 };
     this.counters = new SingleRow({ name: 'shards', columns: counters, first }, undoLog);
     this.underWay = new SingleRow(
@@ -103,9 +120,18 @@ class ShardTables {
     for (const table of this.#inOrder()) yield* table.load(reader);
   }
 
-  #inOrder(): readonly Pick<Table, 'save' | 'slices' | 'load'>[] {
+  /** Fills these empty tables with the rows of `former`. */
+  copy(former: ShardTables): void {
+    this.counters.update(former.counters.get());
+    const tables = this.#inOrder() as readonly Table[];
+    (former.#inOrder() as readonly Table[]).forEach((table, place) => {
+      for (const row of table) tables[place]?.insert(row);
+    });
+  }
+
+  #inOrder(): readonly Saved[] {
     const { flows, remoteCommands, standings, reported, leaving, waiting, homes, hints } = this;
-    return [flows, remoteCommands, standings, reported, leaving, waiting, homes, hints];
+    return [flows, remoteCommands, standings, reported, leaving, waiting, homes, hints, ...this.further];
   }
 }
 
@@ -117,8 +143,25 @@ interface Guest {
   readonly player: number;
   readonly gold: number;
   readonly items: number;
+  readonly stacks?: Stacks | undefined;
 }
 
+export interface Goods {
+  readonly free: Purse;
+  readonly locked: Purse;
+}
+
+/** Goods visit another shard with their player's command, or are fetched for an event or a service's command. */
+export type Visit = 'command' | 'fetch';
+
+export interface Sending {
+  readonly to: number;
+  readonly context: EntryContext;
+  /** The event isn't sent if too many wait already. */
+  readonly mayFail?: boolean;
+}
+
+/** `item-shards.ts` extends it for worlds with a catalogue. The methods that do nothing here are for that. */
 export class Shards implements OtherShards {
   readonly ledger: Ledger;
   readonly tables: ShardTables;
@@ -127,10 +170,18 @@ export class Shards implements OtherShards {
   /** Goods were fetched for the event that is being taken. */
   #isBrought = false;
 
-  constructor(ledger: Ledger) {
+  readonly #replaced: OtherShards | undefined;
+
+  constructor(ledger: Ledger, standing: PurseColumns = purse) {
     this.ledger = ledger;
-    this.tables = new ShardTables(ledger.undoLog);
+    this.tables = new ShardTables(ledger.undoLog, standing);
+    this.#replaced = ledger.others;
     ledger.others = this;
+  }
+
+  /** Gives the ledger back the view of other shards that it had before this state was loaded. */
+  detach(): void {
+    this.ledger.others = this.#replaced;
   }
 
   /** Of all who have holdings here: at the hub everybody has. */
@@ -179,8 +230,10 @@ export class Shards implements OtherShards {
     return this.ledger.holder(player) ?? this.ledger.open(playerId(player));
   }
 
-  standing(player: number): Purse {
-    return (this.tables.standings.get(player)?.logs ?? []).reduce(together, NO_GOODS);
+  /** `except` names a log whose goods are left out. */
+  standing(player: number, except?: number): Purse {
+    const logs = this.tables.standings.get(player)?.logs;
+    return logs === undefined ? NO_GOODS : logs.filter(({ log }) => log !== except).reduce<Purse>(together, NO_GOODS);
   }
 
   hasElsewhere(player: number, item: number): boolean {
@@ -189,7 +242,7 @@ export class Shards implements OtherShards {
     return away.some(({ items }) => items.some(({ id }) => id === item));
   }
 
-  atHome(player: number): { readonly gold: number; readonly items: number } {
+  atHome(player: number): Guest {
     return player === this.#guest.player ? this.#guest : NOBODY;
   }
 
@@ -214,7 +267,7 @@ export class Shards implements OtherShards {
   }
 
   fetch<Args>(
-    { player, gold = 0, items = [] }: Needed,
+    { player, gold = 0, items = [], stacks = NO_STACKS }: Needed,
     event: EventShape<Args>,
     args: Args,
     from: number | undefined,
@@ -222,7 +275,14 @@ export class Shards implements OtherShards {
     const { homes, underWay } = this.tables;
     // A player who has logged in lives somewhere, and has nothing before their holdings are open.
     if (this.#isBrought || !homes.has(player) || !this.hasHoldings(player)) return false;
-    const request: Wanted = { player, gold, items, event: encodeEvent(event, args), from: from ?? null };
+    const request: Wanted = {
+      player,
+      gold,
+      items,
+      stacks: this.stacksOf({ stacks }),
+      event: encodeEvent(event, args),
+      from: from ?? null,
+    };
     underWay.update({ wanted: [...underWay.get().wanted, request] });
     return true;
   }
@@ -249,13 +309,13 @@ export class Shards implements OtherShards {
   }
 
   /** What another log reports of a player's locked things there. */
-  stand(player: number, log: number, { isAnew, gold, items }: Purse & { readonly isAnew: boolean }): void {
+  stand(player: number, log: number, { isAnew, ...goods }: Purse & { readonly isAnew: boolean }): void {
     const { standings } = this.tables;
     const before = standings.get(player)?.logs ?? [];
     const known = before.find((each) => each.log === log);
-    const after = { log, ...together(isAnew ? NO_GOODS : (known ?? NO_GOODS), { gold, items }) };
+    const after = { log, ...together(isAnew ? NO_GOODS : (known ?? NO_GOODS), goods) };
     const others = before.filter((each) => each !== known);
-    const isGone = after.gold === 0 && after.items.length === 0;
+    const isGone = isEmpty(after);
     const now = isGone
       ? others
       : known === undefined
@@ -278,11 +338,79 @@ export class Shards implements OtherShards {
 
   /** Counts events that bring something else than their origin had counted: 0, always. */
   taken(log: number, { gold, items, goldBefore, itemsBefore }: Transfer): void {
-    const { counters, flows } = this.tables;
+    const { flows } = this.tables;
     const flow = this.#flow(log);
-    if (flow.goldTaken !== goldBefore || flow.itemsTaken !== itemsBefore)
-      counters.update({ miscounts: counters.get().miscounts + 1 });
+    if (flow.goldTaken !== goldBefore || flow.itemsTaken !== itemsBefore) this.countMiscount();
     flows.update(log, { goldTaken: goldBefore + gold, itemsTaken: itemsBefore + items.length });
+  }
+
+  protected countMiscount(): void {
+    const { counters } = this.tables;
+    counters.update({ miscounts: counters.get().miscounts + 1 });
+  }
+
+  /** Whether an event of any length can be sent. */
+  get hasLongEvents(): boolean {
+    return false;
+  }
+
+  /** Returns whether the event is on its way. */
+  send<Args>(event: EventShape<Args>, args: Args, { to, context, mayFail }: Sending): boolean {
+    if (mayFail === true) return context.emit(event, args, { to, keep: 'always' });
+    nestedContextOf(context).emitSurely(event, args, to);
+    return true;
+  }
+
+  /** Returns the stacks that travel for a call. */
+  stacksOf(_travel: Pick<Travel, 'stacks'>): Stacks {
+    return NO_STACKS;
+  }
+
+  /** Returns why a resident can't take a stake along, if they can't. */
+  refusalOf(holder: Holder, stake: Stake): string | undefined {
+    return this.ledger.stakeRefusal(holder, stake);
+  }
+
+  /** Lowers the amounts of a stake to those that the holder has. */
+  atMost(holder: Holder, { gold, items }: Stake): Stake {
+    return { gold: Math.min(gold, holder.gold.balance), items };
+  }
+
+  /** An item that is named twice is there once: a studio's feature may take any list. */
+  purseOf({ gold, items }: Stake): Purse {
+    return { gold, items: this.ledger.told([...new Set(items)]) };
+  }
+
+  goodsOf({ gold, goldLocked, items }: Holder): Goods {
+    const [free, locked]: [Purse['items'][number][], Purse['items'][number][]] = [[], []];
+    for (const { id, kind, lockedIn } of items) (lockedIn === 0 ? free : locked).push({ id, kind: wireKind(kind) });
+    return { free: { gold: gold.balance, items: free }, locked: { gold: goldLocked.balance, items: locked } };
+  }
+
+  /** Returns what a player has at home besides the goods that leave for another log. */
+  leftOf({ gold, items }: Holder, leaving: Purse, _to: number): Left {
+    return {
+      goldAtHome: Math.min(GOLD_MAX, gold.balance - leaving.gold),
+      itemsAtHome: items.size - leaving.items.length,
+    };
+  }
+
+  admit(holder: Holder, goods: Purse): void {
+    this.ledger.admit(holder, goods);
+  }
+
+  /** Notes that a resident's goods have left for a visit. */
+  lend(_player: number, _goods: Purse, _visit: Visit): void {}
+
+  /** Notes that a guest's goods have come for a visit. */
+  borrow(_player: number, _goods: Purse, _from: { home: number; visit: Visit }): void {}
+
+  /** Reports the borrowed goods that don't return. */
+  endVisits(_context: EntryContext): void {}
+
+  /** Returns whether a request is kept until the items that it names are back. */
+  delays(_request: GoodsRequest): boolean {
+    return false;
   }
 
   #flow(log: number): Flow {
@@ -291,36 +419,19 @@ export class Shards implements OtherShards {
   }
 }
 
-/** A player's free gold and items, and what is locked. */
-export function goodsOf({ gold, goldLocked, items }: Holder): { readonly free: Purse; readonly locked: Purse } {
-  const [free, locked]: [Purse['items'][number][], Purse['items'][number][]] = [[], []];
-  for (const { id, kind, lockedIn } of items) (lockedIn === 0 ? free : locked).push({ id, kind: wireKind(kind) });
-  return { free: { gold: gold.balance, items: free }, locked: { gold: goldLocked.balance, items: locked } };
-}
-
-/** An item that is named twice is there once: a studio's feature may take any list. */
-export function purseOf(
-  { ledger }: Shards,
-  { gold, items }: { readonly gold: number; readonly items: readonly number[] },
-): Purse {
-  return { gold, items: ledger.told([...new Set(items)]) };
-}
-
-/** What a player has at home besides what leaves it. */
-export function leftOf({ gold, items }: Holder, leaving: Purse = NO_GOODS): Left {
-  return {
-    goldAtHome: Math.min(GOLD_MAX, gold.balance - leaving.gold),
-    itemsAtHome: items.size - leaving.items.length,
-  };
-}
-
 /** The reply to a command that came to nothing. */
 export function refused(reason: string, detail?: string): Uint8Array {
   return encodeReply({ ...rejected(reason, detail), order: 0 });
 }
 
 function together(one: Purse, other: Purse): Purse {
-  return { gold: one.gold + other.gold, items: [...one.items, ...other.items] };
+  const plain = { gold: one.gold + other.gold, items: [...one.items, ...other.items] };
+  const stacks = [...(one.stacks ?? NO_STACKS), ...(other.stacks ?? NO_STACKS)];
+  return stacks.length === 0 ? plain : { ...plain, stacks: summedStacks(stacks) };
+}
+
+export function isEmpty({ gold, items, stacks = NO_STACKS }: Purse): boolean {
+  return gold === 0 && items.length === 0 && stacks.length === 0;
 }
 
 /** The shard that knows where everybody lives. */

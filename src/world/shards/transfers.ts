@@ -26,7 +26,7 @@ import {
   newsWanted,
   type Waiting,
 } from './events.ts';
-import { goodsOf, hubOf, leftOf, NO_GOODS, purseOf, refused, type Shards, type WaitingCommand } from './state.ts';
+import { hubOf, isEmpty, NO_GOODS, refused, type Shards, type WaitingCommand } from './state.ts';
 
 const PART_BYTES_MAX = 1_800;
 const ITEM_BYTES = 10;
@@ -44,6 +44,7 @@ export function returnAll(state: Shards, context: EntryContext): ReadonlySet<num
   const { ledger } = state;
   const { homes, leaving, underWay, remoteCommands } = state.tables;
   const { seenMoves } = underWay.get();
+  state.endVisits(context);
   if (homes.size > 0) {
     const touched = new Set<number>();
     for (const { from, to } of ledger.moves.slice(seenMoves)) touched.add(from).add(to);
@@ -82,20 +83,24 @@ function returnGoods(
 ): boolean {
   const holder = state.ledger.holder(player);
   if (holder === undefined) return false;
-  const { free, locked } = goodsOf(holder);
-  const stands = locked.gold > 0 || locked.items.length > 0;
+  const { free, locked } = state.goodsOf(holder);
+  const stands = !isEmpty(locked);
   const { reported } = state.tables;
-  const isNews = stands || reported.has(player) || free.gold > 0 || free.items.length > 0;
+  const isNews = stands || reported.has(player) || !isEmpty(free);
   if (!isNews && !isMoving && !isAsked) return false;
   if (!stands) reported.delete(player);
   else if (!reported.has(player)) reported.insert({ player });
   const isFree = new Set(free.items);
-  const parts = inParts([...free.items, ...locked.items]);
+  const all = [...free.items, ...locked.items];
+  const parts = state.hasLongEvents ? [all] : inParts(all);
   parts.forEach((part, place) => {
     const isFirst = place === 0;
     const purse: Purse = { gold: isFirst ? free.gold : 0, items: part.filter((item) => isFree.has(item)) };
+    // Only a world with a catalogue has stacks, and its goods travel in one part.
+    const goods = { ...free, ...purse };
     const coming = {
-      ...purse,
+      ...goods,
+      stacksStand: locked.stacks,
       player,
       log: context.here.number,
       goldStands: isFirst ? locked.gold : 0,
@@ -105,7 +110,7 @@ function returnGoods(
       isMore: place < parts.length - 1,
     };
     send(state, home, coming, context);
-    state.ledger.release(holder, purse);
+    state.ledger.release(holder, goods);
   });
   return true;
 }
@@ -121,26 +126,26 @@ function reportStandings(state: Shards, player: number, home: number, context: E
 }
 
 function send(state: Shards, to: number, coming: Omit<Returned, keyof Before>, context: EntryContext): void {
-  nestedContextOf(context).emitSurely(goodsReturned, state.loaded(to, coming), to);
+  state.send(goodsReturned, state.loaded(to, coming), { to, context });
   state.sent(to, coming);
 }
 
 /** Taken where the player lives, or lived: then it is sent on. */
 export function takeReturned(state: Shards, coming: Returned, context: EventContext): void {
   state.taken(context.origin, coming);
-  const { player, log, goldStands: gold, stands: items, isAnew, isMoving, isMore } = coming;
+  const { player, log, goldStands: gold, stands: items, stacksStand: stacks, isAnew, isMoving, isMore } = coming;
   const { ledger, tables } = state;
   const onward = state.homeOf(player);
   if (onward !== undefined && !isMoving) {
     // It has missed the player, and is back where it began: `returnAll` sends it on, with today's news of what is locked here.
-    if (log === context.here.number) return ledger.admit(state.guestOf(player), coming);
+    if (log === context.here.number) return state.admit(state.guestOf(player), coming);
     return send(state, onward, coming, context);
   }
   if (isMoving && isMore) state.livesIn(player, context.origin);
   else tables.homes.delete(player);
-  ledger.admit(ledger.holder(player) ?? ledger.open(playerId(player)), coming);
+  state.admit(ledger.holder(player) ?? ledger.open(playerId(player)), coming);
   // Only a log's own word is taken, since these come in order.
-  if (log === context.origin) state.stand(player, log, { gold, items, isAnew });
+  if (log === context.origin) state.stand(player, log, { gold, items, stacks, isAnew });
   else if (log !== context.here.number) nestedContextOf(context).emitSurely(newsWanted, { player }, log);
 }
 
@@ -160,13 +165,13 @@ function inParts<Item extends Purse['items'][number]>(items: readonly Item[]): r
 /** Whether a command of a service has to wait for what it may spend; its place in the log is its name then. */
 export function waitsForGoods(
   state: Shards,
-  { player = 0, gold = 0, items = [] }: Travel,
+  { player = 0, gold = 0, items = [], stacks }: Travel,
   command: Omit<WaitingCommand, 'order' | 'sinceMs'>,
   { order, nowMs: sinceMs }: { readonly order: number; readonly nowMs: number },
 ): boolean {
   // Nobody has more gold, and what does not fit is missed by the command itself.
   const needed = { player, gold: Math.min(gold, GOLD_MAX), items: items.slice(0, CARRIED_ITEMS_MAX) };
-  if (!state.fetch(needed, commandDue, { order }, undefined)) return false;
+  if (!state.fetch({ ...needed, stacks: state.stacksOf({ stacks }) }, commandDue, { order }, undefined)) return false;
   const { session, number, call, args } = command;
   state.tables.waiting.insert({ order, session, number, call, args, sinceMs });
   return true;
@@ -176,11 +181,8 @@ export function waitsForGoods(
 export function sendForGoods(state: Shards, context: EntryContext): void {
   const { number: log } = context.here;
   for (const request of state.takeWanted()) {
-    nestedContextOf(context).emitSurely(
-      goodsWanted,
-      { ...request, from: request.from ?? log, log },
-      state.homeOf(request.player) ?? log,
-    );
+    const to = state.homeOf(request.player) ?? log;
+    state.send(goodsWanted, { ...request, from: request.from ?? log, log }, { to, context });
   }
 }
 
@@ -199,32 +201,39 @@ export function refuseOverdue(state: Shards, context: EntryContext): void {
 }
 
 export function takeGoodsWanted(state: Shards, request: GoodsRequest, context: EventContext): void {
+  if (state.isResident(request.player)) {
+    // The player has come to live where they are wanted.
+    if (request.log === context.here.number) return takeAgain(state, request, context);
+    if (state.delays(request)) return;
+  }
+  sendGoods(state, request, context);
+}
+
+/** Sends the goods that the player has of those wanted, or passes the request on if they live elsewhere. */
+export function sendGoods(state: Shards, request: GoodsRequest, context: EntryContext): void {
   const { player, event, from, log } = request;
-  const within = nestedContextOf(context);
   const holder = state.ledger.holder(player);
   if (holder === undefined || !state.isResident(player)) {
-    return within.emitSurely(goodsWanted, request, state.homeOf(player) ?? hubOf(context.here));
+    return void state.send(goodsWanted, request, { to: state.homeOf(player) ?? hubOf(context.here), context });
   }
-  // The player has come to live where they are wanted.
-  if (log === context.here.number) return takeAgain(state, request, context);
   const isFree = (id: number): boolean => {
     const item = state.ledger.item(id);
     return item?.owner === player && item.lockedIn === 0;
   };
-  const purse = purseOf(state, {
-    gold: Math.min(request.gold, holder.gold.balance),
-    items: request.items.filter(isFree),
-  });
+  const purse = state.purseOf(state.atMost(holder, { ...request, items: request.items.filter(isFree) }));
   state.ledger.release(holder, purse);
-  within.emitSurely(goodsBrought, { player, event, from, ...leftOf(holder), ...state.loaded(log, purse) }, log);
+  state.lend(player, purse, 'fetch');
+  const brought = { player, event, from, ...state.leftOf(holder, NO_GOODS, log), ...state.loaded(log, purse) };
+  state.send(goodsBrought, brought, { to: log, context });
   state.sent(log, purse);
 }
 
 export function takeGoodsBrought(state: Shards, brought: Waiting & Transfer & Left, context: EventContext): void {
-  const { player, goldAtHome: gold, itemsAtHome: items } = brought;
+  const { player, goldAtHome: gold, itemsAtHome: items, stacksAtHome: stacks } = brought;
   state.taken(context.origin, brought);
-  state.ledger.admit(state.guestOf(player), brought);
-  state.during({ player, gold, items }, () => takeAgain(state, brought, context));
+  state.admit(state.guestOf(player), brought);
+  state.borrow(player, brought, { home: context.origin, visit: 'fetch' });
+  state.during({ player, gold, items, stacks }, () => takeAgain(state, brought, context));
 }
 
 export function takeCommandDue(state: Shards, { order }: { readonly order: number }, context: EventContext): void {

@@ -1,0 +1,63 @@
+// The events between the shards of a world with a catalogue. They also carry stacks, properties and slots.
+//
+// `item-shards.ts` sends them in place of those in `events.ts`. They have other names, so a shard that doesn't have the
+// catalogue yet leaves them with their sender (`early-events.ts`).
+import type { EventShape } from '../../wire/events.ts';
+import { NO_STACKS } from '../../wire/goods.ts';
+import { CARRIED_BYTES_MAX, carriedFields } from '../../wire/journeys.ts';
+import { boolean, integer, list, object, octets, type Schema, text } from '../../wire/schema.ts';
+import { packedProps } from '../ledger/item-ledger.ts';
+import { eventFields, goodsBrought, goodsReturned, goodsWanted, remoteCommand } from './events.ts';
+
+/** A long event travels in pieces, so its lists need no limit of their own. */
+const MANY = Number.MAX_SAFE_INTEGER;
+const id = integer(0, Number.MAX_SAFE_INTEGER);
+const kind = text(1, 128);
+
+/** Goods from before the catalogue lack the newer fields. */
+function orElse<Value>(schema: Schema<Value>, absent: Value): Schema<Value> {
+  return {
+    ...schema,
+    parse: (input, path) => schema.parse(input ?? absent, path),
+    encode: (writer, value) => schema.encode(writer, value ?? absent),
+  };
+}
+
+const items = list(object({ id, kind, packed: orElse(packedProps, ''), slot: orElse(text(0, 128), '') }), MANY);
+const stacks = orElse(list(object({ kind, count: id }), MANY), NO_STACKS);
+/** `before` is how many of the kind the sender ever sent this way before. */
+const countedStacks = orElse(list(object({ kind, count: id, before: id }), MANY), []);
+const transfer = { items, stacks: countedStacks };
+
+/** A shard's tables keep a purse in these columns. */
+export const itemPurse: Readonly<Record<string, Schema<unknown>>> = { gold: id, items, stacks };
+
+function withItems(name: string, fields: Readonly<Record<string, Schema<unknown>>>): [string, EventShape<unknown>] {
+  return [name, { name: `${name}WithItems`, args: object(fields) as Schema<unknown> }];
+}
+
+const command = object({ ...carriedFields, stacks });
+const ITEM_EVENTS: ReadonlyMap<string, EventShape<unknown>> = new Map([
+  withItems(remoteCommand.name, { ...eventFields.remoteCommand, ...transfer, command, stacksAtHome: stacks }),
+  withItems(goodsReturned.name, { ...eventFields.goodsReturned, ...transfer, stands: items, stacksStand: stacks }),
+  withItems(goodsWanted.name, { ...eventFields.goodsWanted, stacks }),
+  withItems(goodsBrought.name, { ...eventFields.goodsBrought, ...transfer, stacksAtHome: stacks }),
+]);
+
+/** Returns the version of an event for worlds with a catalogue. An event without goods has only one version. */
+export function itemVersionOf<Args>(event: EventShape<Args>): EventShape<Args> {
+  return (ITEM_EVENTS.get(event.name) as EventShape<Args> | undefined) ?? event;
+}
+
+export const PIECE_BYTES_MAX: number = CARRIED_BYTES_MAX;
+/** Holds a part of an event that is too long. The pieces of one event follow each other without a gap. */
+export const piece: EventShape<{ readonly bytes: Uint8Array; readonly isMore: boolean }> = {
+  name: 'shards.piece',
+  args: object({ bytes: octets(PIECE_BYTES_MAX), isMore: boolean() }),
+};
+
+/** Tells a player's home that an item which it has lent doesn't return. */
+export const itemGone: EventShape<{ readonly player: number; readonly item: number }> = {
+  name: 'shards.itemGone',
+  args: object({ player: id, item: id }),
+};

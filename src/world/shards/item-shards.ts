@@ -1,0 +1,250 @@
+// The state of a shard in a world with a catalogue. Its purses also hold stacks, properties and slots.
+//
+// `item-feature.ts` keeps it. The protocol is that of `feature.ts`; this file changes what the purses hold.
+// 1. For each kind, what all shards have sent and not yet taken is under way.
+// 2. Travel changes no property.
+// 3. Goods that come home are never refused. A bag may then hold more than its size.
+import { ByteWriter } from '../../base/bytes.ts';
+import { encodeEvent, EVENT_BYTES_MAX, type EventShape } from '../../wire/events.ts';
+import { NO_STACKS, type Stacks, stacksToBring, summedStacks } from '../../wire/goods.ts';
+import { decodeWith, encodeWith, integer, list, object, octets, text } from '../../wire/schema.ts';
+import type { StackTraffic } from '../../wire/shard-calls.ts';
+import type { EntryContext, Travel } from '../feature.ts';
+import type { ItemLedger } from '../ledger/item-ledger.ts';
+import type { Holder, Ledger } from '../ledger/ledger.ts';
+import type { PlacesElsewhere, Purse, PurseItem, Stake } from '../ledger/stake.ts';
+import { nestedContextOf } from '../nested-context.ts';
+import { compoundKey } from '../tables/compound-key.ts';
+import { createTable } from '../tables/of-tables.ts';
+import { SingleRow } from '../tables/single-row.ts';
+import type { Table } from '../tables/table.ts';
+import { type Before, type GoodsRequest, goodsWanted, type Left, type Transfer } from './events.ts';
+import { itemGone, itemPurse, itemVersionOf, piece, PIECE_BYTES_MAX } from './item-events.ts';
+import { LentItems } from './lent-items.ts';
+import { type Goods, NO_GOODS, type Sending, Shards, type Visit } from './state.ts';
+
+/** A visit names this many of the unfilled stacks at home. The others count as full. */
+const UNFILLED_MAX = 64;
+/** This many requests of one player wait for lent items. Further ones go on without those items. */
+const DELAYED_MAX = 256;
+
+const MANY = Number.MAX_SAFE_INTEGER;
+const OWN = { told: [], isFrozen: false } as const;
+const FLOW_KEY = ['log', 'kind'] as const;
+const id = integer(0, Number.MAX_SAFE_INTEGER);
+const flows = { log: id, kind: text(1, 128), sent: id, taken: id };
+const visitors = { items: list(object({ player: id, item: id, home: id }), MANY) };
+
+interface StackFlow extends StackTraffic {
+  readonly log: number;
+}
+
+export class ItemShards extends Shards {
+  declare readonly ledger: ItemLedger;
+  readonly lent: LentItems;
+  /** Holds the requests for goods that wait until a lent item is back, in order. */
+  readonly delayed: Table<{ readonly player: number; readonly requests: readonly GoodsRequest[] }, number>;
+  readonly #flows: Table<StackFlow>;
+  /** Holds the beginning of a long event, by its sender. */
+  readonly #pieces: Table<{ readonly log: number; readonly pieces: readonly Uint8Array[] }, number>;
+  /** Lists the items that other shards have lent for the current entry. It's saved nowhere. */
+  readonly #visitors: SingleRow<typeof visitors>;
+
+  constructor(ledger: Ledger) {
+    super(ledger, itemPurse);
+    const { undoLog } = ledger;
+    const delayed = { player: id, requests: list(itemVersionOf<GoodsRequest>(goodsWanted).args, DELAYED_MAX) };
+    const pieces = { log: id, pieces: list(octets(PIECE_BYTES_MAX), MANY) };
+    this.lent = new LentItems(this.ledger);
+    this.delayed = createTable({ ...OWN, name: 'delayed', columns: delayed, key: 'player' }, undoLog);
+    this.#flows = createTable({ ...OWN, name: 'stackFlows', columns: flows, key: FLOW_KEY }, undoLog);
+    this.#pieces = createTable({ ...OWN, name: 'pieces', columns: pieces, key: 'log' }, undoLog);
+    this.#visitors = new SingleRow({ name: 'visitors', columns: visitors, first: { items: [] } }, undoLog);
+    this.tables.further.push(this.lent.table, this.delayed, this.#flows, this.#pieces);
+  }
+
+  get hasVisitors(): boolean {
+    return this.#visitors.get().items.length > 0;
+  }
+
+  /** Returns what this shard ever sent to all others and took from them, for each kind. */
+  traffic(): readonly StackTraffic[] {
+    const byKind = Map.groupBy(this.#flows, ({ kind }) => kind);
+    return Array.from(byKind, ([kind, rows]) => ({
+      kind,
+      sent: rows.reduce((sum, { sent }) => sum + sent, 0),
+      taken: rows.reduce((sum, { taken }) => sum + taken, 0),
+    }));
+  }
+
+  wornAway(player: number): readonly PurseItem[] {
+    return this.lent.table.size === 0 ? NO_GOODS.items : this.lent.worn(player);
+  }
+
+  placesElsewhere(player: number): PlacesElsewhere {
+    if (this.tables.homes.has(player)) {
+      const { items: places, stacks = NO_STACKS } = this.atHome(player);
+      return { places, stacks };
+    }
+    const { items, stacks = NO_STACKS } = this.standing(player);
+    return { places: items.length, stacks };
+  }
+
+  override hasElsewhere(player: number, item: number): boolean {
+    return this.lent.has(player, item) || super.hasElsewhere(player, item);
+  }
+
+  override stacksOf({ stacks }: Pick<Travel, 'stacks'>): Stacks {
+    return stacksToBring(stacks);
+  }
+
+  /** Equipped items travel too. The rule that gets them decides whether it can use them. */
+  override refusalOf(holder: Holder, stake: Stake): string | undefined {
+    return this.ledger.takeRefusal(holder, stake);
+  }
+
+  override atMost(holder: Holder, stake: Stake): Stake {
+    const stacks = (stake.stacks ?? NO_STACKS).map(({ kind, count }) => {
+      return { kind, count: Math.min(count, this.ledger.stacks.free(holder.player, kind)) };
+    });
+    return { ...super.atMost(holder, stake), stacks: summedStacks(stacks) };
+  }
+
+  override purseOf({ gold, items, stacks = NO_STACKS }: Stake): Purse {
+    return { gold, items: this.ledger.packed([...new Set(items)]), stacks };
+  }
+
+  override goodsOf(holder: Holder): Goods {
+    const { free, locked } = super.goodsOf(holder);
+    const rows = this.ledger.stacks.of(holder.player);
+    const whole = ({ gold, items }: Purse, stacks: Stacks): Purse =>
+      this.purseOf({ gold, items: items.map((item) => item.id), stacks: summedStacks(stacks) });
+    const lockedStacks = rows.map(({ kind, locked: count }) => ({ kind, count }));
+    return { free: whole(free, rows), locked: whole(locked, lockedStacks) };
+  }
+
+  /** `itemsAtHome` counts places in the bag. Unfilled stacks are listed instead, because more fits into their places. */
+  override leftOf(holder: Holder, leaving: Purse, to: number): Left {
+    const { catalogue, equipment, rows, stacks } = this.ledger;
+    const { player } = holder;
+    // The other shard counts the goods that are locked there by itself.
+    const standing = this.standing(player, to);
+    const staying = summedStacks([
+      ...stacks.of(player).map(({ kind, count, locked }) => ({ kind, count: count + locked })),
+      ...(standing.stacks ?? NO_STACKS),
+      ...(leaving.stacks ?? NO_STACKS).map(({ kind, count }) => ({ kind, count: -count })),
+    ]);
+    const placesOf = (some: Stacks): number =>
+      some.reduce((sum, { kind, count }) => sum + catalogue.placesOf(kind, count), 0);
+    const unfilled = staying
+      .filter(
+        ({ kind, count }) =>
+          catalogue.placesOf(kind, count) > 0 &&
+          placesOf([{ kind, count: count + 1 }]) === catalogue.placesOf(kind, count),
+      )
+      .slice(0, UNFILLED_MAX);
+    const inBag = rows.countOf(player) - equipment.countOf(player) - leaving.items.filter(({ slot }) => !slot).length;
+    const itemsAtHome = inBag + standing.items.length + placesOf(staying) - placesOf(unfilled);
+    return { ...super.leftOf(holder, leaving, to), itemsAtHome, stacksAtHome: unfilled };
+  }
+
+  override lend(player: number, { items }: Purse, visit: Visit): void {
+    this.lent.lend(player, lentAmong(items, visit));
+  }
+
+  override borrow(player: number, { items }: Purse, { home, visit }: { home: number; visit: Visit }): void {
+    const more = lentAmong(items, visit).map(({ id: item }) => ({ player, item, home }));
+    if (more.length > 0) this.#visitors.update({ items: [...this.#visitors.get().items, ...more] });
+  }
+
+  override endVisits(context: EntryContext): void {
+    const { items } = this.#visitors.get();
+    if (items.length > 0) this.#visitors.update({ items: [] });
+    for (const { player, item, home } of items) {
+      const row = this.ledger.rows.item(item);
+      if (row?.owner !== player || row.lockedIn !== 0) this.send(itemGone, { player, item }, { to: home, context });
+    }
+  }
+
+  override admit(holder: Holder, purse: Purse): void {
+    const items = purse.items.map((item) => this.lent.settle(holder.player, item));
+    super.admit(holder, { ...purse, items });
+  }
+
+  override livesIn(player: number, log: number): void {
+    super.livesIn(player, log);
+    this.lent.endAll(player);
+  }
+
+  override delays(request: GoodsRequest): boolean {
+    const { player } = request;
+    const requests = this.delayed.get(player)?.requests ?? [];
+    if (requests.length === DELAYED_MAX || (requests.length === 0 && !this.needsLent(request))) return false;
+    this.delayed.put({ player, requests: [...requests, request] });
+    return true;
+  }
+
+  needsLent({ player, items }: GoodsRequest): boolean {
+    return items.some((item) => this.lent.has(player, item));
+  }
+
+  override loaded<Sent extends Purse>(log: number, sent: Sent): Sent & Before {
+    const stacks = (sent.stacks ?? NO_STACKS).map(({ kind, count }) => {
+      return { kind, count, before: this.#flow(log, kind).sent };
+    });
+    return { ...super.loaded(log, sent), stacks };
+  }
+
+  override sent(log: number, purse: Purse): void {
+    super.sent(log, purse);
+    for (const { kind, count } of purse.stacks ?? NO_STACKS) {
+      const flow = this.#flow(log, kind);
+      this.#flows.put({ ...flow, sent: flow.sent + count });
+    }
+  }
+
+  override taken(log: number, transfer: Transfer): void {
+    super.taken(log, transfer);
+    for (const { kind, count, before = 0 } of transfer.stacks ?? []) {
+      const flow = this.#flow(log, kind);
+      if (flow.taken !== before) this.countMiscount();
+      this.#flows.put({ ...flow, taken: before + count });
+    }
+  }
+
+  override get hasLongEvents(): boolean {
+    return true;
+  }
+
+  override send<Args>(plain: EventShape<Args>, args: Args, sending: Sending): boolean {
+    const event = itemVersionOf(plain);
+    const bytes = encodeWith(event.args, args);
+    // Reading it back fills in absent fields, and throws for a value that the other shard couldn't read.
+    const whole = decodeWith(event.args, bytes);
+    const body = encodeEvent(event, whole);
+    if (body.length <= EVENT_BYTES_MAX) return super.send(event, whole, sending);
+    for (let at = 0; at < body.length; at += PIECE_BYTES_MAX) {
+      const next = { bytes: body.slice(at, at + PIECE_BYTES_MAX), isMore: at + PIECE_BYTES_MAX < body.length };
+      if (at > 0) nestedContextOf(sending.context).emitSurely(piece, next, sending.to);
+      else if (!super.send(piece, next, sending)) return false;
+    }
+    return true;
+  }
+
+  /** Returns the whole event once its last piece is here. */
+  joinPiece(log: number, bytes: Uint8Array, isMore: boolean): Uint8Array | undefined {
+    const pieces = [...(this.#pieces.get(log)?.pieces ?? []), bytes.slice()];
+    if (isMore) return void this.#pieces.put({ log, pieces });
+    this.#pieces.delete(log);
+    return pieces.reduce((writer, each) => writer.raw(each), new ByteWriter()).finish();
+  }
+
+  #flow(log: number, kind: string): StackFlow {
+    return this.#flows.get(compoundKey({ log, kind }, FLOW_KEY)) ?? { log, kind, sent: 0, taken: 0 };
+  }
+}
+
+/** A command's open record covers the items from the bag. A shard without the catalogue lends nothing. */
+function lentAmong(items: readonly PurseItem[], visit: Visit): readonly PurseItem[] {
+  return items.filter(({ slot }) => slot !== undefined && (visit === 'fetch' || slot !== ''));
+}

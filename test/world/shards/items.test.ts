@@ -1,0 +1,116 @@
+// A studio's world with a catalogue runs on three shards. Players are spread over them as they register.
+import assert from 'node:assert/strict';
+import test from 'node:test';
+import { event, feature, holdings, reject, t, table, takes, world } from 'bluemarble';
+import { auctions, mail } from 'bluemarble/stock';
+import { simulate } from 'bluemarble/test';
+
+const goods = holdings.with({
+  kinds: [
+    { kind: 'axe', slot: 'weapon' },
+    { kind: 'flask', stack: 5 },
+  ],
+  props: { bonus: t.int(0, 9), wear: t.int },
+  currencies: ['gems'],
+  bag: 4,
+});
+const unless = (refused: string | undefined) => (refused === undefined ? null : reject(refused));
+const one = { item: t.int };
+const withItem = { spends: ({ item }: { item: number }) => ({ items: [item] }) };
+
+const smith = feature('linearizable', { goods })
+  .commands({
+    give: takes(
+      { kind: t.text(32), count: t.int },
+      (state, { kind, count }) => unless(state.goods.give(state.player, kind, { count })),
+      { spends: () => ({}) },
+    ),
+    forge: takes({}, (state) => state.goods.make(state.player, 'axe', { bonus: 2 }), { spends: () => ({}) }),
+    equip: takes(one, (state, { item }) => unless(state.goods.equip(state.player, item)), withItem),
+  })
+  .requests({
+    sharpen: takes(
+      one,
+      ({ goods: held, player }, { item }) =>
+        unless(held.take(player, { stacks: { gems: 3 } }) ?? held.setProps(item, { bonus: 3 })),
+      { spends: ({ item }) => ({ items: [item], stacks: { gems: 3 } }) },
+    ),
+  });
+const field = feature('regional', { struck: event({ player: t.player, item: t.int }) }).commands({
+  strike: takes(one, ({ emit, player }, { item }) => {
+    for (let blow = 0; blow < 3; blow++) emit('struck', { player, item });
+  }),
+  sharpen: takes(one, ({ ask }, args) => ask(smith, 'sharpen', args)),
+});
+const wear = feature('linearizable', { goods }).on(
+  field,
+  'struck',
+  ({ goods: held }, { player, item }) =>
+    unless(held.setProps(item, { wear: (held.item(player, item)?.props.wear ?? 0) + 1 })),
+  { spends: ({ player, item }) => ({ player, items: [item] }) },
+);
+const thirst = feature('linearizable', { goods }).on(
+  field,
+  'struck',
+  ({ goods: held }, { player }) => unless(held.take(player, { stacks: { flask: 1 } })),
+  { spends: ({ player }) => ({ player, stacks: { flask: 1 } }) },
+);
+const tally = feature('linearizable', { blows: table({ player: t.player.key, count: t.counter }) })
+  .on(field, 'struck', ({ blows }, { player }) => void blows.add(player, { count: 1 }))
+  .queries({ mine: ({ blows, player }) => blows.get(player)?.count ?? 0 });
+
+const file = world({ smith, field, wear, thirst, tally }, { stock: [auctions, mail], newPlayers: { gold: 100 } });
+const gems = (count: number) => [{ kind: 'gems', count }];
+
+test('requests and event handlers spend stacks and equipped items of a player in another shard', async () => {
+  await simulate(file, { shards: 3 }, async (game) => {
+    const ann = await game.player('ann');
+    const item = await ann.smith.forge({}).orThrow();
+    await ann.smith.equip({ item }).orThrow();
+    await ann.smith.give({ kind: 'gems', count: 4 }).orThrow();
+    await ann.smith.give({ kind: 'flask', count: 10 }).orThrow();
+    await ann.field.sharpen({ item }).orThrow();
+    assert.partialDeepStrictEqual(await ann.field.sharpen({ item }), { reason: 'not-enough-items' });
+    await ann.field.strike({ item }).orThrow();
+    game.kill('leader of economy');
+    await game.heal();
+    await game.pass('2 s');
+    const { items, stacks } = await ann.holdings.mine().orThrow();
+    assert.deepEqual(items, [{ id: item, kind: 'axe', locked: false, props: { bonus: 3, wear: 3 }, slot: 'weapon' }]);
+    assert.deepEqual(Object.fromEntries(stacks.map(({ kind, count }) => [kind, count])), { gems: 1, flask: 7 });
+    assert.equal(await ann.tally.mine().orThrow(), 3);
+  });
+});
+
+test('offers, letters, lots and staff move stacks between shards, and a bag counts its places in all of them', async () => {
+  await simulate(file, { shards: 3 }, async (game) => {
+    const [ann, bob] = [await game.player('ann'), await game.player('bob')];
+    const to = bob.session.player;
+    const item = await ann.smith.forge({}).orThrow();
+    await bob.smith.give({ kind: 'gems', count: 50 }).orThrow();
+    await ann.smith.give({ kind: 'flask', count: 13 }).orThrow();
+    await ann.auctions.open({ items: [], stacks: [{ kind: 'flask', count: 5 }], gold: 1, forMs: 600_000 }).orThrow();
+    const stakes = { give: { gold: 0, items: [item] }, want: { gold: 0, items: [], stacks: gems(30) } };
+    const { offer } = await ann.trade.offer({ to, ...stakes }).orThrow();
+    assert.partialDeepStrictEqual(await ann.holdings.mine().orThrow(), {
+      items: [{ locked: true, props: { bonus: 2 } }],
+      stacks: [{ kind: 'flask', count: 8, locked: 5 }],
+      bag: { used: 4 },
+    });
+    assert.partialDeepStrictEqual(await ann.smith.give({ kind: 'flask', count: 3 }), { reason: 'bag-full' });
+    await ann.smith.give({ kind: 'flask', count: 2 }).orThrow();
+    await bob.trade.accept({ offer, stacks: gems(30) }).orThrow();
+    await game.pass('1 s');
+    const { letter } = await ann.mail.send({ to, text: 'Yours', gold: 0, items: [], stacks: gems(10) }).orThrow();
+    await bob.mail.take({ letter }).orThrow();
+    await bob.smith.equip({ item }).orThrow();
+    assert.partialDeepStrictEqual(await bob.trade.give({ to: ann.session.player, gold: 0, items: [item] }), {
+      reason: 'item-equipped',
+    });
+    const taken = await game.call('holdings.take', { player: to, items: [item], stacks: gems(5) }).orThrow();
+    assert.partialDeepStrictEqual(taken, { items: [{ props: { bonus: 2 } }] });
+    await game.pass('1 s');
+    const { items, stacks } = await bob.holdings.mine().orThrow();
+    assert.deepEqual({ items, stacks }, { items: [], stacks: [{ kind: 'gems', count: 25, locked: 0 }] });
+  });
+});
