@@ -37,8 +37,8 @@ const smith = feature('linearizable', { goods })
     ),
   });
 const field = feature('regional', { struck: event({ player: t.player, item: t.int }) }).commands({
-  strike: takes(one, ({ emit, player }, { item }) => {
-    for (let blow = 0; blow < 3; blow++) emit('struck', { player, item });
+  strike: takes(one, ({ send, player }, { item }) => {
+    for (let blow = 0; blow < 3; blow++) send('struck', { player, item });
   }),
   sharpen: takes(one, ({ ask }, args) => ask(smith, 'sharpen', args)),
 });

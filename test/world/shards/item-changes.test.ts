@@ -1,0 +1,122 @@
+// Shards with a catalogue keep all goods while players move, and while a publish reaches the shards one by one.
+import assert from 'node:assert/strict';
+import test from 'node:test';
+import { feature, holdings, t, takes, world } from 'bluemarble';
+import { worldFeatures } from '../../../src/presets/catalogue.ts';
+import { withAllFeatures } from '../../../src/presets/world-topology.ts';
+import { shardsOf, withShards } from '../../../src/services/topology/shards.ts';
+import { seedTopology } from '../../../src/services/topology/topology.ts';
+import { decodeReply, encodeQuery } from '../../../src/wire/command.ts';
+import { deliverEvents } from '../../../src/wire/events.ts';
+import { itemShapes, type ItemsView } from '../../../src/wire/goods.ts';
+import { CARRY, carry } from '../../../src/wire/journeys.ts';
+import { decodeWith, encodeWith } from '../../../src/wire/schema.ts';
+import type { Feature } from '../../../src/world/feature.ts';
+import { serviceCommand } from '../../support/asked-group.ts';
+import { ECONOMY, StoredWorld } from '../../support/stored-world.ts';
+
+const [ANN, BOB] = [1, 2];
+const newPlayers = { gold: 100, items: ['axe'] };
+const PLAIN = world({}, { stock: [], newPlayers });
+const COINS = Array.from({ length: 150 }, (_, place) => `coin-of-the-realm-number-${place}`);
+
+function fileWith(axe: { readonly stack: number } | { readonly slot: string } = { slot: 'weapon' }) {
+  const goods = holdings.with({
+    kinds: [{ kind: 'axe', ...axe }],
+    props: { name: t.text(15) },
+    currencies: COINS,
+    bag: 40,
+  });
+  const chest = feature('linearizable', { goods }).commandsBy('operator', {
+    fill: takes({ player: t.player, axes: t.int }, ({ goods: held }, { player, axes }) => {
+      for (const kind of COINS) held.give(player, kind, { count: 7 });
+      for (let made = 0; made < axes; made++) held.equip(player, held.make(player, 'axe', { name: `axe ${made}` }));
+    }),
+  });
+  return world({ chest }, { stock: [], newPlayers });
+}
+
+/** Ann lives in the second shard, and Bob in the third. */
+function threeShards(file: readonly Feature[]) {
+  const topology = withShards(withAllFeatures(seedTopology({ world: 'stored' }), file), 3);
+  const game = new StoredWorld(file, topology);
+  const [, second = 0, third = 0] = shardsOf(topology).map(({ number }) => number);
+  game.log(ECONOMY).serve('shards.settle', { player: ANN, among: [second] });
+  game.log(ECONOMY).serve('shards.settle', { player: BOB, among: [third] });
+  for (const player of [ANN, BOB]) game.log(ECONOMY).apply(game.log(ECONOMY).command(player, 'holdings.open', null));
+  settle(game);
+  return { game, second, third };
+}
+
+function settle(game: StoredWorld): void {
+  const logs = shardsOf(game.stored.topology).map(({ number }) => number);
+  for (let round = 0; round < 4; round++) for (const from of logs) for (const to of logs) game.links.send(from, to);
+}
+
+function fill(game: StoredWorld, player: number, axes: number): void {
+  const { args } = worldFeatures(fileWith()).find(({ name }) => name === 'chest')?.commands['fill'] ?? assert.fail();
+  const reply = game.log(ECONOMY).apply(serviceCommand('chest.fill', encodeWith(args, { player, axes })));
+  assert.equal(decodeReply(reply).kind, 'done');
+}
+
+function heldIn(game: StoredWorld, number: number, player: number): ItemsView {
+  const log = game.log(number);
+  const request = encodeQuery({ player, call: 'holdings.mine', args: log.argsOf('holdings.mine', null) });
+  const reply = decodeReply(log.machine.query(request, log.index, log.timeMs));
+  return reply.kind === 'done' ? decodeWith(itemShapes().mine.value, reply.value) : assert.fail(reply.reason);
+}
+
+test('a player moves with more goods than one event or their bag holds, across a restart between its pieces', () => {
+  const { game, second, third } = threeShards(fileWith());
+  for (const axes of [30, 30]) {
+    fill(game, ANN, axes);
+    settle(game);
+  }
+  const before = heldIn(game, second, ANN);
+  assert.deepEqual([before.items.length, before.stacks.length, before.bag], [61, 150, { used: 60, size: 40 }]);
+  assert.partialDeepStrictEqual(
+    before.items.filter(({ slot }) => slot !== null),
+    [{ id: 62, props: { name: 'axe 29' } }],
+  );
+  game.log(ECONOMY).serve('shards.move', { from: ANN, upTo: ANN, to: third });
+  game.links.send(ECONOMY, second);
+  const pieces = game.links.pending(second, ECONOMY) ?? assert.fail();
+  assert.ok(pieces.events.length > 2);
+  game.links.deliver({ ...pieces, events: pieces.events.slice(0, 2) });
+  game.restart();
+  settle(game);
+  assert.deepEqual(heldIn(game, third, ANN), before);
+});
+
+test('goods that travel arrive after a publish has brought the catalogue', () => {
+  const { game, second, third } = threeShards(PLAIN);
+  const home = game.log(second);
+  const stake = { gold: 5, items: [1] };
+  const args = home.argsOf('trade.offer', { to: BOB, give: stake, want: { gold: 1, items: [] } });
+  const journey = { log: 0, partner: BOB, likely: third, isFirst: false, isAtMost: false, ...stake };
+  home.apply(home.command(ANN, CARRY, encodeWith(carry.args, { ...journey, call: 'trade.offer', args })));
+  game.links.send(second, third);
+  game.links.send(third, second);
+  const gift = { to: BOB, gold: 9, items: [] };
+  const giving = { ...journey, ...gift, call: 'trade.give', args: home.argsOf('trade.give', gift) };
+  home.apply(home.command(ANN, CARRY, encodeWith(carry.args, giving)));
+  assert.deepEqual(game.publish(fileWith()), []);
+  settle(game);
+  game.restart();
+  const [ann, bob] = [heldIn(game, second, ANN), heldIn(game, third, BOB)];
+  assert.deepEqual([ann.gold + bob.gold, ann.goldLocked], [195, 5]);
+  assert.deepEqual(ann.items, [{ id: 1, kind: 'axe', locked: true, props: { name: '' }, slot: null }]);
+});
+
+test("stacks wait with their sender while their player's shard doesn't have the catalogue", () => {
+  const { game, second } = threeShards(PLAIN);
+  // Only the hub holds no numbered axe, so only the hub accepts this catalogue.
+  assert.equal(game.publish(fileWith({ stack: 5 })).length, 2);
+  fill(game, ANN, 0);
+  const { origin, events } = game.links.pending(ECONOMY, second) ?? assert.fail();
+  const delivery = serviceCommand('events.deliver', encodeWith(deliverEvents.args, { origin, events }));
+  assert.equal(game.log(second).machine.isForeign?.(delivery, 'command'), true);
+  assert.deepEqual(game.publish(fileWith()), []);
+  settle(game);
+  assert.equal(heldIn(game, second, ANN).stacks.length, COINS.length);
+});
