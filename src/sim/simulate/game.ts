@@ -38,6 +38,7 @@ import type { MachineClock } from '../machine/queue.ts';
 import { calmPlan } from '../plan/plan.ts';
 import { callFromOutside, type OutsideCall } from '../play/session-calls.ts';
 import { beganAs, worldMadeOf } from '../play/worlds.ts';
+import { ErasureWatch } from './erasure-watch.ts';
 import { positionIn } from './position.ts';
 import { passTime } from './pass-time.ts';
 import { msOf, type Span, VirtualTime } from './virtual-time.ts';
@@ -83,6 +84,7 @@ export class SimulatedGame {
   readonly #space: VirtualSpace;
   readonly #time: VirtualTime;
   readonly #sanctions: SanctionWatch;
+  readonly #erasures: ErasureWatch;
   readonly #story: Story;
   readonly #rules: WatchedRules;
   /** Of a copied world. */
@@ -131,6 +133,7 @@ export class SimulatedGame {
     this.#story = new Story(seed, () => this.#wallMs - this.#beganMs);
     this.#time = new VirtualTime(this.#judged, () => this.#whyOver());
     this.#sanctions = new SanctionWatch(this.#judged.cluster, this.#time);
+    this.#erasures = new ErasureWatch(this.#judged.cluster, this.#time);
   }
 
   /** The end of what happened so far, as failures show it. */
@@ -283,6 +286,7 @@ export class SimulatedGame {
     this.#cuts.clear();
     this.#judged.nemesis.heal();
     await this.#untilServed('heal');
+    await this.#erasures.finishAll();
     this.#throwUnasked();
   }
 
@@ -317,7 +321,7 @@ export class SimulatedGame {
     this.#mustLive();
     const ms = msOf(span);
     this.#story.happens('world', `${span} pass`);
-    await passTime(this.#judged.cluster, this.#time, ms);
+    await passTime(this.#judged.cluster, this.#time, ms, this.#erasures);
     this.#throwUnasked();
   }
 

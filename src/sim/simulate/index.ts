@@ -62,7 +62,7 @@ export interface Game<World> {
   cut(region: Region): void;
   /** Ends all faults from `kill` and `cut`, and waits until all copies have caught up. */
   heal(): Promise<void>;
-  /** Lets virtual time pass. Everything that becomes due runs at its own time. */
+  /** Lets virtual time pass. Everything that becomes due runs at its own time. An erasure may add up to 5 s. */
   pass(span: Span): Promise<void>;
   /** Throws if a guarantee has been broken, or if copies of the world differ. */
   check(): void;

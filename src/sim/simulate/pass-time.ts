@@ -13,6 +13,7 @@ import { isSagaFeature } from '../../world/sagas/feature.ts';
 import type { ShownRow } from '../../world/shown-rows.ts';
 import type { SpaceRules } from '../../world/space-rules.ts';
 import type { Cluster } from '../cluster/cluster.ts';
+import type { ErasureWatch } from './erasure-watch.ts';
 import type { VirtualTime } from './virtual-time.ts';
 
 /** The last of any span passes without a jump: what was due has then reached everybody. */
@@ -32,7 +33,7 @@ const PENDING = { name: 'events.pending', shape: pendingEvents };
 const ALL_EVENTS = { committed: Number.MAX_SAFE_INTEGER, busy: [], taken: [] };
 
 /** Throws `InvalidInputError` where work is due so often that the span would take too long. */
-export async function passTime(cluster: Cluster, time: VirtualTime, ms: number): Promise<void> {
+export async function passTime(cluster: Cluster, time: VirtualTime, ms: number, erasures: ErasureWatch): Promise<void> {
   const clocks = [...cluster.globals.keys(), ...cluster.regions.keys()].map((node) => cluster.machine(node));
   const nowMs = (): number => clocks[0]?.wallMs ?? 0;
   const endMs = nowMs() + ms;
@@ -43,6 +44,7 @@ export async function passTime(cluster: Cluster, time: VirtualTime, ms: number):
   for (let stops = 0; endMs - nowMs() > WHOLE_MS; stops++) {
     if (stops === STOPS_MAX) throw tooMuchWork(endMs - nowMs());
     await untilQuiet(cluster, time, nowMs, endMs - WHOLE_MS);
+    await erasures.finishNew();
     const beganMs = nowMs();
     const untilMs = Math.min(endMs - WHOLE_MS, ...duesOf(cluster).filter((dueMs) => dueMs > beganMs));
     if (untilMs <= beganMs) break;
@@ -60,6 +62,7 @@ export async function passTime(cluster: Cluster, time: VirtualTime, ms: number):
     await runUntil(untilMs);
   }
   await time.untilTrue(() => nowMs() >= endMs, WHOLE_MS);
+  await erasures.finishNew();
 }
 
 function tooMuchWork(leftMs: number): InvalidInputError {
