@@ -51,6 +51,16 @@ export function refusalUnlessAccount(
   return account === player ? undefined : reject('no-such-account', `this is a character of account ${account}`);
 }
 
+/**
+ * Rejects a later character's command about the whole account. Calls don't list this reason, so that worlds without
+ * characters keep their description.
+ */
+export function refusalOfCharacter(context: InLog & { readonly player: number }): Rejection<never> | undefined {
+  if (accountOf(context, context.player) === context.player) return undefined;
+  const detail = "only the account's own player can make this call, so use the player from enter()";
+  return reject('not-the-account', detail) as Rejection<never>;
+}
+
 function membersIn(context: InLog): Members | undefined {
   const part = partsOf(context).find(({ feature }) => feature.name === CHARACTERS);
   return (part?.state as FeatureState | undefined)?.reading['members'] as Members | undefined;

@@ -1,13 +1,13 @@
 // Appeals: a banned or muted player can ask once for a review by another staff member.
 //
 // `moderation.ts` includes these calls, so that an accepted appeal lifts the ban in the same entry.
-// 1. Each ban and each mute has at most one appeal, whichever character of the account makes it.
+// 1. Each ban and each mute has at most one appeal. Only the account's own player can make it.
 // 2. Nobody decides an appeal against a ban or mute that they imposed.
 import { call, type ContextOf, feature, type ObjectOf, push, reject, t, table } from '../authoring/index.ts';
 import type { Rejection } from '../wire/offer.ts';
 import { isInForce, SANCTION_REASON_MAX, type SanctionKind } from '../wire/sanction-calls.ts';
 import { staffName } from '../wire/staff-calls.ts';
-import { charactersOf } from './account-characters.ts';
+import { refusalOfCharacter } from './account-characters.ts';
 import { rewinds } from './rewinds.ts';
 
 const APPEAL_TEXT_MAX = 1_000;
@@ -93,11 +93,11 @@ export const appealCommands = {
       forBanned: true,
     },
     ({ appeals, rewinds, list, player, now: atMs, here }: Desk, { number: of, text }) => {
+      const refused = refusalOfCharacter({ here, player });
+      if (refused !== undefined) return refused;
       const found = list.by('player', player).find((each) => each.number === of && isInForce(each, atMs));
       if (found === undefined || (found.kind !== 'ban' && found.kind !== 'mute')) return reject('not-in-force');
-      const copies = charactersOf({ here }, player).flatMap((each) => list.by('player', each));
-      if (copies.some((each) => each.kind === found.kind && appeals.countBy('number', each.number) > 0))
-        return reject('already-appealed');
+      if (appeals.countBy('number', of) > 0) return reject('already-appealed');
       const { kind, reason, by, report, untilMs } = found;
       rewinds.skipUsedIds(appeals);
       appeals.insert({

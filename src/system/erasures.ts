@@ -5,6 +5,7 @@
 //    player wrote (`services/erasures`).
 // 3. Players keep their number forever, so moves of gold and items stay unchanged, and sums balance.
 // 4. An erasure covers all characters of the account. Each has its own row, and all are due at the same time.
+//    Later characters can neither ask for it nor cancel it.
 // Guarantee: linearizable, in the log of `accounts`.
 import type { Capability } from '../authoring/capability.ts';
 import type { FeatureState } from '../authoring/feature-state.ts';
@@ -22,7 +23,7 @@ import {
 import { shape } from '../wire/call-shape.ts';
 import { schemaOf } from '../wire/columns.ts';
 import { staffName } from '../wire/staff-calls.ts';
-import { charactersOf } from './account-characters.ts';
+import { charactersOf, refusalOfCharacter } from './account-characters.ts';
 
 const DAY_MS = 86_400_000;
 /** An erasure waits this many days, unless the studio chooses another number. */
@@ -67,11 +68,13 @@ const asked = { dueAtMs: t.int };
 const calls = office
   .commands({
     /** Asks the world to erase the player in three days. */
-    ask: call({ returns: asked, refuses: ['already-erased'], forBanned: true }, (state) =>
-      begin(state, { player: state.player, by: '', days: WAIT_DAYS }),
+    ask: call(
+      { returns: asked, refuses: ['already-erased'], forBanned: true },
+      (state) => refusalOfCharacter(state) ?? begin(state, { player: state.player, by: '', days: WAIT_DAYS }),
     ),
-    cancel: call({ refuses: ['no-erasure', 'already-erased'], forBanned: true }, (state) =>
-      cancel(state, state.player),
+    cancel: call(
+      { refuses: ['no-erasure', 'already-erased'], forBanned: true },
+      (state) => refusalOfCharacter(state) ?? cancel(state, state.player),
     ),
   })
   .queries({

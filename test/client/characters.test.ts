@@ -53,7 +53,33 @@ test("a character's stored session reaches neither the account nor its other cha
   t.after(() => resumed.session.close());
   assert.equal(reasonOf(await resumed.account.characters.play(third)), 'not-the-account');
   assert.equal(reasonOf(await resumed.account.characters.delete(third)), 'not-the-account');
-  assert.equal(reasonOf(await resumed.account.link({ name: 'thief', password: 'long enough' })), 'no-such-account');
+  const refused = [
+    await resumed.account.link({ name: 'thief', password: 'long enough' }),
+    await resumed.account.link({ steam: 'a ticket' }),
+    await resumed.account.unlink({ issuer: 'steam' }),
+    await resumed.account.changePassword({ old: ANN.password, password: 'long enough' }),
+    await resumed.account.proofs(),
+    await resumed.account.endDevice({ number: 1 }),
+  ];
+  assert.deepEqual(new Set(refused.map(reasonOf)), new Set(['not-the-account']));
+});
+
+test("a new password ends a character's stored session at once, and the account's own client plays on", async (t) => {
+  const entrance = entranceTo(new TinyWorld(plainSecrets(), FILE));
+  const account = await entrance.enter(ANN);
+  t.after(() => account.session.close());
+  const { characters } = account.account;
+  const [second, third] = [await characters.create().orThrow(), await characters.create().orThrow()];
+  const [me, other] = [await characters.play(second).orThrow(), await characters.play(third).orThrow()];
+  t.after(() => me.session.close());
+  const stored = other.session.stored ?? assert.fail();
+  other.session.close();
+  const copied = await entrance.resume(stored);
+  t.after(() => copied.session.close());
+  await copied.names.claim({ name: 'Before' }).orThrow();
+  await account.account.changePassword({ old: ANN.password, password: 'another horse' }).orThrow();
+  assert.match(reasonOf(await copied.names.release()), /^(session-expired|not-logged-in)$/);
+  await me.names.claim({ name: 'After' }).orThrow();
 });
 
 test('a world without the option says how to get characters', async (t) => {
@@ -86,4 +112,22 @@ test('a character outlasts a failover and its session, until a ban or a sign-out
   await game.call('proofs.signOut', { ...second, by: 'mara' }).orThrow();
   assert.equal(reasonOf(await me.trade.give(gift)), 'not-logged-in');
   game.check();
+});
+
+test("an erasure blanks the names of all characters, and only the account's own player can ask for it", async () => {
+  const game = await simulate(FILE);
+  const [ann, ben] = [await game.player('ann'), await game.player('ben')];
+  const { characters } = ann.account;
+  const me = await characters.play(await characters.create().orThrow()).orThrow();
+  await ann.names.claim({ name: 'Anna' }).orThrow();
+  await me.names.claim({ name: 'Annika' }).orThrow();
+  assert.equal(reasonOf(await me.erasures.ask()), 'not-the-account');
+  await ann.erasures.ask().orThrow();
+  await game.pass('73 h');
+  const names = [
+    await ben.names.of({ player: ann.session.player }).orThrow(),
+    await ben.names.of({ player: me.session.player }).orThrow(),
+  ];
+  assert.doesNotMatch(JSON.stringify(names), /Ann/);
+  assert.equal(reasonOf(await me.holdings.mine()), 'not-logged-in');
 });

@@ -124,6 +124,16 @@ test('a character gets no password, identity, device or reset code of its own', 
   assert.deepEqual(new Set(refusals), new Set(['no-such-account']));
 });
 
+test('each command that players have in the features of accounts is refused to a later character', () => {
+  const auth = new Auth();
+  const second = auth.create(auth.register('ann'));
+  const args: Record<string, unknown> = { 'moderation.appeal': { number: 1, text: 'sorry' } };
+  const calls = STOCK.flatMap(({ name, commands }) =>
+    Object.entries(commands).flatMap(([call, { by }]) => (by === 'player' ? [`${name}.${call}`] : [])),
+  );
+  assert.deepEqual(new Set(calls.map((call) => auth.log.ask(second, call, args[call]))), new Set(['not-the-account']));
+});
+
 test('each way to end a session ends those of the characters, and the ended session opens no more', () => {
   const ways: readonly ((auth: Auth, guest: Session, second: number) => unknown)[] = [
     (auth, { player }) => auth.serve('proofs.signOut', { player, by: 'mara' }),
@@ -202,7 +212,7 @@ test('an account appeals a sanction once, and an accepted appeal frees all chara
     const [mute] = auth.log.ask(player, 'moderation.mine', null) as readonly { readonly number: number }[];
     return auth.log.ask(player, 'moderation.appeal', { number: mute?.number, text: 'sorry' });
   };
-  assert.deepEqual([appeal(second), appeal(ann.player)], [null, 'already-appealed']);
+  assert.deepEqual([second, ann.player, ann.player].map(appeal), ['not-the-account', null, 'already-appealed']);
   const [open] = (auth.serve('moderation.appeals', { player: null }) as { readonly appeals: readonly object[] })
     .appeals;
   auth.serve('moderation.decideAppeal', { ...open, isAccepted: true, answer: 'yes', by: 'lea' });
@@ -217,7 +227,11 @@ test('an erasure and its cancellation cover all characters, and no new one escap
     (auth.serve('erasures.list', { before: null }) as { erasures: { player: number; number: number }[] }).erasures
       .map(({ player, number }) => [player, number > 0])
       .sort();
-  auth.log.ask(second, 'erasures.ask');
+  assert.equal(auth.log.ask(second, 'erasures.ask'), 'not-the-account');
+  assert.deepEqual(states(), []);
+  auth.log.ask(ann.player, 'erasures.ask');
+  assert.equal(auth.log.ask(second, 'erasures.cancel'), 'not-the-account');
+  assert.notEqual(auth.log.ask(second, 'erasures.mine'), null);
   assert.equal(auth.create(ann), 'account-erased');
   auth.log.ask(ann.player, 'erasures.cancel');
   assert.deepEqual(states(), []);

@@ -72,17 +72,25 @@ export class Characters {
     return log.withToken(opened);
   }
 
+  /** Refuses a later character's session. The call itself deals with a session that has ended. */
+  async refusalUnlessAccount(session: OpenedSession): Promise<Outcome<never> | undefined> {
+    const listed = await this.list(session);
+    if (listed.kind === 'rejected') return listed.reason === 'not-the-account' ? listed : undefined;
+    return listed.kind === 'done' ? undefined : listed;
+  }
+
   async #refusal({ player }: OpenedSession): Promise<Outcome<never> | undefined> {
-    if (!this.#isThere) return NO_CHARACTERS;
+    if (!this.isOffered) return NO_CHARACTERS;
     const early = await this.#o.cache.charge(`characters/${player}`, ENTRIES);
     return early.kind === 'done' && early.value > 0 ? { kind: 'unavailable', retryAfterMs: early.value } : undefined;
   }
 
   #ask<Args, Value>(call: string, shape: Shape<Args, Value>, args: Args): Promise<Outcome<Value>> {
-    return this.#isThere ? this.#o.log.ask(`${CHARACTERS}.${call}`, shape, args) : Promise.resolve(NO_CHARACTERS);
+    return this.isOffered ? this.#o.log.ask(`${CHARACTERS}.${call}`, shape, args) : Promise.resolve(NO_CHARACTERS);
   }
 
-  get #isThere(): boolean {
+  /** Whether the world has the option `characters`. */
+  get isOffered(): boolean {
     return this.#o.calls.find(`${CHARACTERS}.play`) !== undefined;
   }
 }

@@ -46,32 +46,35 @@ export class OwnAccount {
     this.#o = options;
     const { log, characters } = options;
     this.calls = new Map([
-      ['account.link', owned(log, ownAccountCalls.link, (ticket, owner) => this.#link(ticket, owner))],
+      ['account.link', owned(options, ownAccountCalls.link, (ticket, owner) => this.#link(ticket, owner))],
       [
         'account.unlink',
-        owned(log, ownAccountCalls.unlink, ({ issuer }, { player, session }) =>
+        owned(options, ownAccountCalls.unlink, ({ issuer }, { player, session }) =>
           log.ask('proofs.unlink', unlinkIdentity, { player, session, issuer }),
         ),
       ],
       [
         'account.changePassword',
-        owned(log, ownAccountCalls.changePassword, (asked, owner) => this.#changePassword(asked, owner)),
+        owned(options, ownAccountCalls.changePassword, (asked, owner) => this.#changePassword(asked, owner)),
       ],
-      ['account.proofs', owned(log, ownAccountCalls.proofs, ({ device }, { player }) => this.#proofs(player, device))],
+      [
+        'account.proofs',
+        owned(options, ownAccountCalls.proofs, ({ device }, { player }) => this.#proofs(player, device)),
+      ],
       [
         'account.endDevice',
-        owned(log, ownAccountCalls.endDevice, ({ number }, { player, session }) =>
+        owned(options, ownAccountCalls.endDevice, ({ number }, { player, session }) =>
           log.ask('proofs.endDevice', endDevice, { player, session, number }),
         ),
       ],
-      ['account.characters', owned(log, characterCalls.characters, (_none, owner) => characters.list(owner))],
+      ['account.characters', owned(options, characterCalls.characters, (_none, owner) => characters.list(owner))],
       [
         'account.createCharacter',
-        owned(log, characterCalls.createCharacter, ({ nonce }, owner) => characters.create(nonce, owner)),
+        owned(options, characterCalls.createCharacter, ({ nonce }, owner) => characters.create(nonce, owner)),
       ],
       [
         'account.deleteCharacter',
-        owned(log, characterCalls.deleteCharacter, ({ player }, owner) => characters.delete(player, owner)),
+        owned(options, characterCalls.deleteCharacter, ({ player }, owner) => characters.delete(player, owner)),
       ],
     ]);
   }
@@ -129,14 +132,19 @@ export class OwnAccount {
   }
 }
 
+/** Every call about the account passes here, so a later character's session reaches none. */
 function owned<Args>(
-  log: AccountLog,
+  { log, characters }: OwnAccountOptions,
   { args }: Pick<Shape<Args, unknown>, 'args'>,
   run: (args: Args, owner: Owner) => Promise<Outcome<unknown>>,
 ): OwnCall {
   return (given, owner) => {
     const asked = args.parse(given, 'args');
-    return log.hasProofs ? run(asked, owner).then(forPlayers) : Promise.resolve(log.withoutProofs);
+    if (!log.hasProofs) return Promise.resolve(log.withoutProofs);
+    if (!characters.isOffered) return run(asked, owner).then(forPlayers);
+    return characters
+      .refusalUnlessAccount(owner)
+      .then(async (refusal) => refusal ?? forPlayers(await run(asked, owner)));
   };
 }
 
