@@ -4,13 +4,15 @@
 // 1. A reply closes its request, runs the rules and fills the player's session in one entry. So it takes effect once.
 // 2. Open requests are replicated state, so a new primary takes their replies.
 // 3. A request never times out, because the other log may have done it.
+// 4. A restore may lose replies. So the requests that were open then no longer count toward the limit, and are
+//    forgotten after some days. No rule runs for them without a reply, because an undo could double goods.
 import { type Decision, done, InvalidInputError, invariant, rejected } from '../base/errors.ts';
 import { playerId } from '../base/id.ts';
 import { decodeReply, encodeReply } from '../wire/command.ts';
 import type { CommandId } from '../wire/events.ts';
-import { OPEN_REQUESTS, REPLIES, REQUEST_BYTES_MAX, requested } from '../wire/requests.ts';
+import { DOUBTFUL_REQUESTS, OPEN_REQUESTS, regionRestored, REPLIES, REQUEST_BYTES_MAX, requested } from '../wire/requests.ts';
 import { decodeWith, encodeExactly, integer, nothing, text } from '../wire/schema.ts';
-import { type CommandContext, type EventContext, type Feature, taker } from '../world/feature.ts';
+import { command as commandBy, type CommandContext, type EventContext, type Feature, taker } from '../world/feature.ts';
 import { isIdle, vouched } from '../world/idle-promise.ts';
 import { partsOf } from '../world/log-parts.ts';
 import { nestedContextOf } from '../world/nested-context.ts';
@@ -31,11 +33,16 @@ import { type KnownRequest, readArgs, type Requests } from './requests.ts';
 /** This covers a full outbox, and as many requests that wait for a shard. Further commands that ask are `unavailable`. */
 const OPEN_REQUESTS_MAX: number = ANSWERED_EVENTS_MAX;
 
+const DAY_MS = 86_400_000;
+/** A restored region waits this many days for older replies. Downtime counts as one day, however long it was. */
+const RESTORED_WAIT_DAYS = 8;
+
+const count = integer(0, Number.MAX_SAFE_INTEGER);
 const name = text(1, 64);
 /** `feature` and `command` name the command that asked. `call` and `args` are those of its request. */
 const columns = {
   id: name,
-  player: integer(0, Number.MAX_SAFE_INTEGER),
+  player: count,
   feature: name,
   command: name,
   call: name,
@@ -48,7 +55,20 @@ function create() {
   // With this mark, support and exports find a player's open requests.
   const personal = { player: { kind: 'player' } } as const;
   const open = createTable({ name: OPEN_REQUESTS, columns, key: 'id', told: [], isFrozen: false, personal }, undoLog);
-  return { undoLog, tables: [open] as readonly unknown[] as readonly Table[], open };
+  /** These requests were open when the region was restored. */
+  const doubtful = createTable(
+    {
+      name: DOUBTFUL_REQUESTS,
+      columns: { ...columns, daysLeft: count, nextDayMs: count },
+      key: 'id',
+      timer: { column: 'nextDayMs', of: 'player', isInRow: true },
+      told: [],
+      isFrozen: false,
+      personal,
+    },
+    undoLog,
+  );
+  return { undoLog, tables: [open, doubtful] as readonly unknown[] as readonly Table[], open, doubtful };
 }
 type State = ReturnType<typeof create>;
 
@@ -67,10 +87,11 @@ export function repliesFeature(
   rules: readonly ReplyRule[],
 ): Feature<State> {
   const take = (state: State, answer: Answer, context: EventContext): void => {
-    const open = state.open.get(idOf(answer));
+    const open = state.open.get(idOf(answer)) ?? state.doubtful.get(idOf(answer));
     // A region that went back to an older checkpoint doesn't know the request.
     if (open === undefined) return;
-    state.open.delete(open.id);
+    if (state.doubtful.has(open.id)) state.doubtful.delete(open.id);
+    else state.open.delete(open.id);
     const outcome = outcomeOf(answer);
     const asker = partNamed(open.feature, context);
     const request = requests.find(open.call);
@@ -88,12 +109,28 @@ export function repliesFeature(
     version: 1,
     needs: askers,
     tables: ({ tables }) => tables,
-    commands: {},
+    commands: { restored: commandBy('service', regionRestored.shape, doubtOpenRequests) },
     queries: {},
     events: [taker(answered, take)],
-    advance() {},
+    advance: countDays,
     [isIdle]: () => true,
   });
+}
+
+function doubtOpenRequests({ open, doubtful }: State, _none: null, { nowMs }: CommandContext): Decision<number, never> {
+  const requests = [...open];
+  for (const request of requests) {
+    open.delete(request.id);
+    doubtful.put({ ...request, daysLeft: RESTORED_WAIT_DAYS, nextDayMs: nowMs + DAY_MS });
+  }
+  return done(requests.length);
+}
+
+function countDays({ doubtful }: State, nowMs: number): void {
+  for (let row = doubtful.first('nextDayMs'); row && row.nextDayMs <= nowMs; row = doubtful.first('nextDayMs')) {
+    if (row.daysLeft === 1) doubtful.delete(row.id);
+    else doubtful.update(row.id, { daysLeft: row.daysLeft - 1, nextDayMs: nowMs + DAY_MS });
+  }
 }
 
 export interface NewRequest extends Pick<OpenRequest, 'feature' | 'command' | 'args'> {

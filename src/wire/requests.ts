@@ -2,10 +2,11 @@
 //
 // `authoring/ask.ts` sends the event, and `authoring/requests-feature.ts` takes it. The answer returns as a shard's does.
 import { type Decision, rejected } from '../base/errors.ts';
-import { decodeReply } from './command.ts';
+import { shape } from './call-shape.ts';
+import { decodeReply, type ServiceCall } from './command.ts';
 import type { EventShape } from './events.ts';
 import { LATER } from './journeys.ts';
-import { type Infer, integer, object, text } from './schema.ts';
+import { type Infer, integer, nothing, object, text } from './schema.ts';
 
 /** This feature decides requests. Only worlds with requests have it. */
 export const REQUESTS = '$requests';
@@ -13,6 +14,8 @@ export const REQUESTS = '$requests';
 export const REPLIES = '$replies';
 /** Its table of the requests that wait for a reply. */
 export const OPEN_REQUESTS = `${REPLIES}.open`;
+/** This table has the requests that were open when their region was restored. */
+export const DOUBTFUL_REQUESTS = '$replies.doubtful';
 /** Limits a request's arguments and its result, as JSON. Each must fit in an event, also between shards. */
 export const REQUEST_BYTES_MAX = 1_800;
 
@@ -27,6 +30,12 @@ const request = object({
 });
 export type Request = Infer<typeof request>;
 export const requested: EventShape<Request> = { name: `${REQUESTS}.asked`, args: request };
+
+/** A restore makes this call in the region's first new entry. It returns how many requests were open. */
+export const regionRestored: ServiceCall<null, number> = {
+  name: `${REPLIES}.restored`,
+  shape: shape(nothing, count, []),
+};
 
 /** The decision of a command that has asked another log. Its changes stay, and the reply replaces it in the session. */
 export const AWAITS_REPLY: Decision<never> = rejected(LATER, REPLIES);

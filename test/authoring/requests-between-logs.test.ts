@@ -2,14 +2,15 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { type Feature, feature, holdings, reject, t, table, takes, world } from 'bluemarble';
+import { TIME_ENTRY } from '../../src/runtime/applied-state.ts';
 import { featureVersionsOf } from '../../src/services/topology/log-rules.ts';
 import { surroundingsOf } from '../../src/services/topology/surroundings.ts';
 import { holdings as ledger } from '../../src/system/holdings.ts';
 import { trade } from '../../src/system/trade.ts';
 import type { AuditLine } from '../../src/wire/audit-log.ts';
-import { BOUND_SESSIONS, decodeReply } from '../../src/wire/command.ts';
+import { BOUND_SESSIONS, decodeReply, serviceValue } from '../../src/wire/command.ts';
 import { deliverEvents } from '../../src/wire/events.ts';
-import { awaitsReply } from '../../src/wire/requests.ts';
+import { awaitsReply, regionRestored } from '../../src/wire/requests.ts';
 import { encodeWith } from '../../src/wire/schema.ts';
 import { retryEvents } from '../../src/wire/skipped-events.ts';
 import type { FeatureVersion } from '../../src/world/feature-versions.ts';
@@ -177,6 +178,29 @@ test(
     assert.deepEqual([...new Set(asked.map((repeat) => repeat()))], ['not-open']);
   },
 );
+
+test("a restored region stops counting its open requests, and still takes the replies that weren't lost", () => {
+  const town = new Town();
+  const region = town.log(EU);
+  const restore = (): unknown =>
+    serviceValue(regionRestored, region.apply(serviceCommand(regionRestored.name, new Uint8Array(0))));
+  const lost = town.ask(1, 'buy', { gold: 5 });
+  const checkpoint = region.machine.snapshot();
+  town.settle();
+  region.machine.restore(checkpoint);
+  const late = town.ask(2, 'buy', { gold: 7 });
+  assert.deepEqual([restore(), restore()], [2, 0]);
+  region.machine.restore(region.machine.snapshot());
+  town.settle();
+  assert.deepEqual([lost(), late(), town.notes], ['waits', 7, ['7: done']]);
+  assert.deepEqual([town.gold(1), town.gold(2)], [995, 993]);
+  const isKept = (): boolean => Buffer.from(region.machine.snapshot()).includes('shop.buy');
+  const days = Array.from({ length: 9 }, (_, day) => {
+    region.machine.apply({ index: 1_000 + day, timeMs: 4e12 + day * 86_400_000, command: TIME_ENTRY });
+    return isKept();
+  });
+  assert.deepEqual([days[6], days[8]], [true, false], 'a long downtime counts as one day');
+});
 
 test('a reply whose rule throws is kept, and answers the player after a corrected publish', () => {
   const town = new Town(world({ shop, field: fieldOf(shop, true) }));

@@ -19,8 +19,8 @@ export const inRequests: readonly PlantedFault[] = [
     changes: [
       {
         file: 'authoring/replies-feature.ts',
-        from: `tables: [open] as readonly unknown[]`,
-        to: `tables: [] as readonly unknown[]`,
+        from: `tables: [open, doubtful] as readonly unknown[]`,
+        to: `tables: [doubtful] as readonly unknown[]`,
       },
     ],
   },

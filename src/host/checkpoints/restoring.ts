@@ -23,6 +23,7 @@ import {
 } from '../../runtime/copy-restore.ts';
 import type { Clock } from '../../runtime/ports.ts';
 import { serviceCommand, serviceValue } from '../../wire/command.ts';
+import { regionRestored, REPLIES } from '../../wire/requests.ts';
 import { logRules, type WorldCode } from '../../services/topology/log-rules.ts';
 import { featuresNamed, surroundingsOf } from '../../services/topology/surroundings.ts';
 import { nodePlan, type NodePlan, type RegionPlan } from '../../services/topology/topology.ts';
@@ -76,6 +77,8 @@ export type Restored =
       /** The folders with the previous data, one for each copy that had any. */
       readonly aside: readonly string[];
       readonly jobs: WaitingJobs;
+      /** How many requests waited for a reply at that point. It's absent in a world without requests. */
+      readonly requests?: number | undefined;
     }
   | { readonly kind: 'refused'; readonly sentence: string };
 
@@ -156,7 +159,10 @@ export function restoreRegion(folder: string, region: string, wanted: RestoreOpt
       (all, each) => ({ asked: all.asked + each.asked, unasked: all.unasked + each.unasked }),
       NO_JOBS,
     );
-    return { kind: 'restored', sequence, timeMs, goesOnAt: mark.sequence, aside, jobs };
+    const counted = found.replies[settling.length];
+    const requests = counted && serviceValue(regionRestored, counted);
+    const restored = { kind: 'restored', sequence, timeMs, goesOnAt: mark.sequence, aside, jobs } as const;
+    return requests === undefined ? restored : { ...restored, requests };
   } finally {
     for (const claim of claims) claim.release();
   }
@@ -171,7 +177,10 @@ function findIn(world: World, plan: RegionPlan, { target, code, beyond }: Restor
     target,
     beyond,
     machine,
-    afterwards: settlingCalls(plan, code).map((call) => serviceCommand(call, null)),
+    afterwards: [
+      ...settlingCalls(plan, code).map((call) => serviceCommand(call, null)),
+      ...(plan.features.includes(REPLIES) ? [serviceCommand(regionRestored, null)] : []),
+    ],
   });
   const faults = found.kind === 'found' ? retiredGoodsFaults(plan, parts()) : [];
   return faults.length === 0 ? found : { kind: 'refused', sentence: faults.join(' ') };

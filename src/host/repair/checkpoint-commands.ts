@@ -96,13 +96,16 @@ export async function restore(wish: RestoreRequest, terminal: Terminal): Promise
 
 function reportRestored(
   { region, isJson }: RestoreRequest,
-  { sequence, timeMs, goesOnAt, aside, jobs }: Extract<Restored, { kind: 'restored' }>,
+  { sequence, timeMs, goesOnAt, aside, jobs, requests }: Extract<Restored, { kind: 'restored' }>,
   terminal: Terminal,
 ): void {
-  printResult(terminal, isJson, { region, sequence, timeMs, goesOnAt, aside, jobs }, [
+  printResult(terminal, isJson, { region, sequence, timeMs, goesOnAt, aside, jobs, requests }, [
     `Restored ${region} to entry ${sequence} (${new Date(timeMs).toISOString()}). Its log continues at ${goesOnAt}.`,
     ...aside.map((before) => `The data from before is in ${before}.`),
     ...jobLines(jobs),
+    ...(requests
+      ? [`Open requests at that point: ${requests}. If one was answered since, .replied won't run for it.`]
+      : []),
   ]);
 }
 
