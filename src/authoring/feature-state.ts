@@ -191,7 +191,8 @@ export class TablePlans {
     }
     this.#addNeeded({ parts: parts as Context, reading: reading as Context, call, held }, needed, undoLogs);
     const all = [held ?? [], tables.map(({ stored }) => stored), own].flat() as unknown as readonly Stored[];
-    const changes = new PartChanges(undoLogs);
+    const visitors = needed.get(REGION_VISITS) as Visitors | undefined;
+    const changes = new PartChanges(visitors === undefined ? undoLogs : undoLogs.set(REGION_VISITS, visitors.undoLog));
     call.sees(parts as Context, hasPlaces(this.#plan.parts));
     const turns = new TimedRows(this.#dueColumns(tables, true));
     return {
@@ -208,7 +209,7 @@ export class TablePlans {
       last,
       hidden,
       held,
-      visitors: needed.get(REGION_VISITS) as Visitors | undefined,
+      visitors,
     };
   }
 

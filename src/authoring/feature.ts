@@ -86,14 +86,14 @@ type None = Record<never, never>;
 type Hearing<K, P> = K extends Merging
   ? 'only linearizable and regional features hear of players'
   : (context: CommandContext<K, P>) => Answer;
-/** `joined` marks the commands of a regional feature with `~joined`. Each of them can then answer `not-here`. */
-type OfferedCommands<C> = C extends { readonly '~joined': true }
+/** `joined` marks the commands of a regional feature with `~joined`. Each of its calls can then answer `not-here`. */
+type OfferedCalls<C, Own> = C extends { readonly '~joined': true }
   ? {
-      [Name in Exclude<keyof C, '~joined'>]: C[Name] extends Call<infer Args, infer Result>
+      [Name in Exclude<keyof Own, '~joined'>]: Own[Name] extends Call<infer Args, infer Result>
         ? Call<Args, Result | Rejection<'not-here'>>
         : never;
     }
-  : C;
+  : Own;
 type ByOthers<K> = K extends Merging
   ? 'operators and services call linearizable and regional features only'
   : OutsideCaller;
@@ -109,7 +109,7 @@ export interface Feature<
   readonly guarantee: K;
   /** The parts that you passed to `feature()`. */
   readonly parts: P;
-  readonly [OFFERED]?: FeatureOffer<K, OfferedCommands<C>, Q, ToldIn<P, 'push'>>;
+  readonly [OFFERED]?: FeatureOffer<K, OfferedCalls<C, C>, OfferedCalls<C, Q>, ToldIn<P, 'push'>>;
   /** Adds commands: calls by which players change something. */
   commands<More extends Calls<CommandContext<K, P>>>(
     calls: More,
@@ -149,8 +149,8 @@ export interface Feature<
    * Adds a rule that runs when `player` enters the world. It runs once until `left`, however many devices the player
    * uses. A connection that breaks for a few seconds doesn't count as leaving.
    *
-   * In a regional feature, it runs when the player comes to stand in the region. The player's commands wait for it, and
-   * players outside the region get `not-here`.
+   * In a regional feature, it runs when the player comes to stand in the region. The player's calls wait for it.
+   * Players outside the region get `not-here` from commands, and from queries that read `player`.
    */
   joined(run: Hearing<K, P>): Feature<K, P, K extends 'regional' ? C & { readonly '~joined': true } : C, Q>;
   /**

@@ -26,10 +26,12 @@ import { type Entry, type RuleOptions, runRule } from './entry.ts';
 import { routeTo, type Taker } from './event-routes.ts';
 import type { FeatureState } from './feature-state.ts';
 import type { Names } from './names.ts';
+import { runForOutsider } from './outsider-query.ts';
 import type { DueRun, FeaturePlan, Run, SomeFeature, TakenRun } from './plan.ts';
 import { sentEvents, sentPushes } from './push.ts';
 import type { Requests } from './requests.ts';
 import { decide } from './rule.ts';
+import { outsideTest, withNotHere } from './visits.ts';
 
 // Logs are replayed to what they came to, so these figures stay as they are.
 /** How many due rows one entry of the log sees to: the next entry goes on. */
@@ -85,16 +87,20 @@ export function commandOf(o: Described, call: string, run: Run): Command<Feature
 
 export function queryOf({ name: feature, plan }: Described, call: string, run: Run): Query<FeatureState> {
   const name = `${feature}.${call}`;
-  const read = ({ reading }: FeatureState, args: unknown, { player, nowMs, here }: QueryContext): Decision<unknown> => {
+  const by = plan.callers[call] ?? 'player';
+  const isOutside = by === 'player' ? outsideTest(feature, plan) : undefined;
+  const read = (state: FeatureState, args: unknown, { player, nowMs, here }: QueryContext): Decision<unknown> => {
+    const { reading } = state;
     // Only stock features get `here`, for `partsOf`.
     const context =
       plan.isStock === true ? { here, ...reading, player, now: nowMs } : { ...reading, player, now: nowMs };
     return answerOf(
       run,
-      decide(name, () => run(context, args)),
+      decide(name, () => (isOutside?.(state, player) ? runForOutsider(run, context, args) : run(context, args))),
     );
   };
-  return asDescribed(run, query(plan.callers[call] ?? 'player', shapeOf(run), read));
+  const described = asDescribed(run, query(by, shapeOf(run), read));
+  return isOutside === undefined ? described : withNotHere(described);
 }
 
 export function takerOf(

@@ -16,7 +16,7 @@ import { editFaultIn, playersIn } from './row-edits.ts';
 import { hasPlaces, ShownParts } from './shown-parts.ts';
 import { shownTables, tablesShown } from './shown-tables.ts';
 import { lookingRules, turnCommand } from './turns.ts';
-import { forVisitors, hearing, visitNeeds } from './visits.ts';
+import { forVisitors, hearing, outsideTest, visitNeeds } from './visits.ts';
 import { watchedQueries } from './watched.ts';
 
 const NONE: readonly Fact[] = [];
@@ -52,12 +52,7 @@ export function loggedFeature(o: Described): Feature<FeatureState> & Correctable
     queries: {
       ...Object.fromEntries(Object.entries(queries).map(([call, run]) => [call, queryOf(o, call, run)])),
       ...shownTables,
-      ...watchedQueries<FeatureState>({
-        name,
-        plan,
-        reading: (state) => state.reading,
-        changes: (state, order) => state.changes.upTo(order),
-      }),
+      ...watchingQueries(o),
     },
     ...(hasEvents ? { events: taken.map((each) => takerOf(o, each)) } : {}),
     tables: (state) => state.tables,
@@ -79,6 +74,17 @@ export function loggedFeature(o: Described): Feature<FeatureState> & Correctable
       const [facts, ofDeleted] = [factsOf(undoLog.take(), all), last.take()];
       return ofDeleted.length === 0 ? facts : [...facts, ...ofDeleted];
     },
+  });
+}
+
+/** Returns the queries by which gateways watch those of the author. */
+function watchingQueries({ name, plan }: Described): Feature<FeatureState>['queries'] {
+  return watchedQueries<FeatureState>({
+    name,
+    plan,
+    reading: (state) => state.reading,
+    changes: (state, order) => state.changes.upTo(order),
+    isOutside: outsideTest(name, plan),
   });
 }
 

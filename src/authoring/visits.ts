@@ -54,16 +54,27 @@ export function refuseHearing(name: string, plan: FeaturePlan): void {
 
 /** Makes a command refuse players outside the region, if its feature is regional and has `joined`. */
 export function forVisitors(name: string, plan: FeaturePlan, call: Command<FeatureState>): Command<FeatureState> {
-  if (plan.guarantee !== 'regional' || plan.joined.length === 0 || call.by !== 'player') return call;
-  const feature = plan.formerly === undefined ? { name } : { name, formerly: plan.formerly };
+  const isOutside = outsideTest(name, plan);
+  if (isOutside === undefined || call.by !== 'player') return call;
   return {
-    ...call,
-    refusals: [...new Set([...call.refusals, NOT_HERE])],
+    ...withNotHere(call),
     apply: (state, args, context) =>
-      hasJoined(state.visitors as Visitors, context.player, feature)
-        ? call.apply(state, args, context)
-        : rejected(NOT_HERE),
+      isOutside(state, context.player) ? rejected(NOT_HERE) : call.apply(state, args, context),
   };
+}
+
+/** Returns a test for players who haven't had the feature's `joined`, if it's regional and has one. */
+export function outsideTest(
+  name: string,
+  { guarantee, joined, formerly }: FeaturePlan,
+): ((state: FeatureState, player: number) => boolean) | undefined {
+  if (guarantee !== 'regional' || joined.length === 0) return undefined;
+  const feature = formerly === undefined ? { name } : { name, formerly };
+  return (state, player) => !hasJoined(state.visitors as Visitors, player, feature);
+}
+
+export function withNotHere<Call extends { readonly refusals: readonly string[] }>(call: Call): Call {
+  return { ...call, refusals: [...new Set([...call.refusals, NOT_HERE])] };
 }
 
 /** `optionsOf` has the options of a rule by its name. */

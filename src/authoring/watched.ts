@@ -14,10 +14,12 @@ import {
   type PartChange,
   RULES_PART,
 } from '../wire/live-queries.ts';
+import { REGION_VISITS } from '../wire/region-visits.ts';
 import { decodeWith, encodeExactly, encodeWith } from '../wire/schema.ts';
 import { type Query, query, type QueryContext } from '../world/feature.ts';
 import type { UndoLog } from '../world/tables/undo-log.ts';
 import { answerOf, shapeOf } from './arguments.ts';
+import { runForOutsider } from './outsider-query.ts';
 import type { FeaturePlan } from './plan.ts';
 import { decide } from './rule.ts';
 
@@ -30,6 +32,8 @@ export interface WatchedOptions<State> {
   reading(state: State): Context;
   /** When each part of that has last changed, up to the entry `order`. */
   changes(state: State, order: number): readonly PartChange[];
+  /** Only a regional feature with `joined` has it. */
+  readonly isOutside?: ((state: State, player: number) => boolean) | undefined;
 }
 
 export function watchedQueries<State>(o: WatchedOptions<State>): Readonly<Record<string, Query<State>>> {
@@ -58,7 +62,7 @@ function rulesChange(rules: object, state: object, order: number): PartChange {
 }
 
 function lookAt<State>(
-  { name, plan, reading }: WatchedOptions<State>,
+  { name, plan, reading, isOutside }: WatchedOptions<State>,
   state: State,
   { player, call, args, nowMs }: Looking & Pick<QueryContext, 'nowMs'>,
 ): Decision<Looked, never> {
@@ -78,7 +82,7 @@ function lookAt<State>(
   }
   const result = answerOf(
     run,
-    decide(`${name}.${call}`, () => run(noted, said)),
+    decide(`${name}.${call}`, () => (isOutside?.(state, player) ? runForOutsider(run, noted, said) : run(noted, said))),
   );
   // The result passes the schema of an answer, which leaves out undescribed fields and refuses too long a text.
   // Rows that come one by one may read on until then.
@@ -86,6 +90,7 @@ function lookAt<State>(
   const shown = result.kind === 'done' ? decodeWith(shape.value, encode(shape.value, result.value)) : undefined;
   const isOwn = read.delete('player');
   const isTimed = read.delete('now');
+  if (isOwn && isOutside !== undefined) read.add(REGION_VISITS);
   const about = { isOwn, isTimed, reads: [...read] };
   if (result.kind === 'rejected') {
     const { reason, detail = null } = result;

@@ -38,6 +38,11 @@ const RETRY_AFTER_MS = 50;
 
 type Answer = (answer: GroupAnswer) => void;
 
+/** Only the primary answers this query. With `retryAfterMs`, it isn't ready yet. */
+export interface QueryHold {
+  readonly retryAfterMs: number | undefined;
+}
+
 export interface ReplicaSetOptions {
   readonly number: number;
   readonly name: string;
@@ -62,6 +67,8 @@ export interface ReplicaSetOptions {
   readonly shown?: () => readonly Notice[];
   /** A command as it is to be appended: with what its rules may see. `unavailable` while that is not known. */
   readonly look?: (command: Uint8Array) => Uint8Array | Extract<GroupAnswer, { kind: 'unavailable' }>;
+  /** Returns `undefined` if any copy may answer this query now. */
+  readonly holdQuery?: (request: Uint8Array) => QueryHold | undefined;
   /** An entry was applied or committed, the audit log got a mark, or the copy's role changed. */
   readonly onProgress?: () => void;
   /** A promise of ours is broken: the process must end now. */
@@ -414,6 +421,9 @@ export class ReplicaSet implements Group, RuledLog {
     if (this.#rulesBarrier.holdsBack(read.request, 'query')) {
       return this.#wait({ ...read, askAgain: () => this.query(read.request, read.answer, read.at) });
     }
+    const hold = this.#options.holdQuery?.(read.request);
+    if (hold !== undefined && !this.#copy.isPrimary) return read.answer(this.#moved());
+    if (hold?.retryAfterMs !== undefined) return read.answer({ kind: 'unavailable', retryAfterMs: hold.retryAfterMs });
     const query = this.#state.query(read.request);
     this.#options.tap?.(this.name, query);
     read.answer({ kind: 'answered', reply: query.asked.reply, epoch: query.epoch });

@@ -238,6 +238,7 @@ export class RegionCopies {
         return rows === undefined ? [] : [shownNotice(rows, true)];
       },
       look: (command) => this.#look(number, versionedMachine.space, command),
+      holdQuery: (request) => this.#arrivals.get(number)?.holdQuery(request),
       onProgress: () => {
         held?.release(() => set.standing);
         this.#dispatcher.changed(number);

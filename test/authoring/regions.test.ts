@@ -24,6 +24,7 @@ const field = feature('regional', {
   .on(bag, 'drank', ({ fighters }, { player }) => void fighters.add(player, { flasks: 1 }))
   .commands({ look: ({ fighters, player }) => fighters.get(player)?.joins ?? 0 })
   .queries({
+    me: ({ fighters, player }) => fighters.get(player)?.joins ?? 'no row',
     flasks: takes({ of: t.player }, ({ fighters }, { of }) => fighters.get(of)?.flasks ?? 0),
     visits: takes({ of: t.player }, ({ fighters }, { of }) => [fighters.get(of)?.joins, fighters.get(of)?.leaves]),
   });
@@ -76,6 +77,34 @@ test('a newcomer waits for joined, an outsider is refused, and only a long absen
   ann.session.close();
   await game.pass('10 s');
   assert.deepEqual(await visits(), [1, 1]);
+});
+
+test("a newcomer's own query waits for joined, and a watch delivers once it has run", async () => {
+  const game = await simulate(realm);
+  const [ann, ben, cem] = [await game.player('ann'), await game.player('ben'), await game.player('cem')];
+  const seen = { ann: [] as unknown[], ben: [] as unknown[] };
+  const watch = (me: typeof ann, all: unknown[]): unknown =>
+    me.field.me.watch(
+      (joins) => void all.push(joins),
+      ({ message }) => void all.push(/not-here/.exec(message)?.[0]),
+    );
+  watch(ann, seen.ann);
+  await game.pass('1 s');
+  ben.position.enter(PARIS);
+  watch(ben, seen.ben);
+  await game.pass('1 s');
+  ann.position.enter(PARIS);
+  await game.pass('1 s');
+  assert.deepEqual(seen, { ann: ['not-here', 1], ben: [1] });
+
+  cem.position.enter(PARIS);
+  assert.equal(await cem.field.me().orThrow(), 1);
+  cem.position.leave();
+  await game.pass('10 s');
+  const outside = await cem.field.me();
+  assert.ok(outside.kind === 'rejected' && outside.reason === 'not-here');
+  cem.position.enter(PARIS);
+  assert.equal(await cem.field.me().orThrow(), 2);
 });
 
 test('a regional feature hears of players only once every machine is upgraded', () => {

@@ -33,6 +33,9 @@ test(
     valueOf(await me.potions.drink());
     await waitUntil('the potion heals', async () => valueOf(await me.field.hp()) === 102);
     await me.position.leave();
-    await waitUntil('the player has left', async () => valueOf(await me.field.hp()) === 0);
+    await waitUntil('the player has left', async () => {
+      const hp = await me.field.hp();
+      return hp.kind === 'rejected' && hp.reason === 'not-here';
+    });
   },
 );

@@ -5,15 +5,17 @@
 import { changesToReport, hasJoined, type Standing, visitorsIn, waitsForJoin } from '../../world/region-visits.ts';
 import { nextTickMs } from '../../base/ticks.ts';
 import type { Clock } from '../../runtime/ports.ts';
-import type { ReplicaSet } from '../../runtime/replica-set.ts';
-import { decodeCommand, decodeReply, serviceCommand } from '../../wire/command.ts';
+import type { QueryHold, ReplicaSet } from '../../runtime/replica-set.ts';
+import { decodeCommand, decodeQuery, decodeReply, serviceCommand } from '../../wire/command.ts';
+import { LOOK, look } from '../../wire/live-queries.ts';
 import { reportVisits } from '../../wire/region-visits.ts';
+import { decodeWith } from '../../wire/schema.ts';
 import type { Part } from '../../world/parts.ts';
 import { readable } from '../../world/replies.ts';
 
 /** A primary compares this often. A newcomer's command doesn't wait for that. */
 export const COMPARE_MS = 200;
-/** A newcomer repeats a command after this time. */
+/** A newcomer repeats a call after this time. */
 const JOIN_MS = 20;
 
 export interface ArrivalsOptions {
@@ -57,12 +59,29 @@ export class Arrivals {
   delayMs(bytes: Uint8Array): number | undefined {
     if (!this.#hasVisits) return undefined;
     const { player = 0, call = '' } = readable(bytes, decodeCommand) ?? {};
+    return this.#lacksJoined(player, call) ? this.#joinMs(player) : undefined;
+  }
+
+  /** The same for a query or a watch. Other copies can't tell a newcomer from an outsider, so they hand it on. */
+  holdQuery(bytes: Uint8Array): QueryHold | undefined {
+    const query = this.#hasVisits ? readable(bytes, decodeQuery) : undefined;
+    if (query === undefined) return undefined;
+    const isWatch = query.call.endsWith(`.${LOOK}`);
+    const { player = 0 } = (isWatch ? readable(query.args, (args) => decodeWith(look.args, args)) : query) ?? {};
+    return this.#lacksJoined(player, query.call) ? { retryAfterMs: this.#joinMs(player) } : undefined;
+  }
+
+  #lacksJoined(player: number, call: string): boolean {
     const parts = this.#o.parts();
     const [name] = call.split('.');
     const { feature } = parts.find((each) => each.feature.name === name || each.feature.formerly === name) ?? {};
     const visitors = visitorsIn(parts);
-    if (player === 0 || visitors === undefined || feature === undefined || !waitsForJoin(feature)) return undefined;
-    if (hasJoined(visitors, player, feature)) return undefined;
+    if (player === 0 || visitors === undefined || feature === undefined || !waitsForJoin(feature)) return false;
+    return !hasJoined(visitors, player, feature);
+  }
+
+  /** Returns `undefined` unless this is the primary, and the player may stand here. */
+  #joinMs(player: number): number | undefined {
     const standing = this.#o.standing();
     if (standing === undefined || (standing.isComplete && !standing.has(player))) return undefined;
     this.#reportSoon();
