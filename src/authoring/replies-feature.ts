@@ -10,7 +10,14 @@ import { type Decision, done, InvalidInputError, invariant, rejected } from '../
 import { playerId } from '../base/id.ts';
 import { decodeReply, encodeReply } from '../wire/command.ts';
 import type { CommandId } from '../wire/events.ts';
-import { DOUBTFUL_REQUESTS, OPEN_REQUESTS, regionRestored, REPLIES, REQUEST_BYTES_MAX, requested } from '../wire/requests.ts';
+import {
+  DOUBTFUL_REQUESTS,
+  OPEN_REQUESTS,
+  regionRestored,
+  REPLIES,
+  REQUEST_BYTES_MAX,
+  requested,
+} from '../wire/requests.ts';
 import { decodeWith, encodeExactly, integer, nothing, text } from '../wire/schema.ts';
 import { command as commandBy, type CommandContext, type EventContext, type Feature, taker } from '../world/feature.ts';
 import { isIdle, vouched } from '../world/idle-promise.ts';
