@@ -3,6 +3,7 @@
 // Nodes replay old entries by this record, and use it to talk to nodes of earlier releases. Only add to it.
 import type { Feature } from '../world/feature.ts';
 import { accounts1 } from './accounts.ts';
+import { hasStacks } from './item-holdings.ts';
 import { moderation1 } from './moderation.ts';
 import { names1 } from './names-1.ts';
 import { proofs1 } from './proofs.ts';
@@ -40,9 +41,19 @@ export const firstVersions: Readonly<Record<string, number>> = {
 };
 const WITH_GUILDS: Readonly<Record<string, number>> = { ...firstVersions, names: 2, guilds: 1 };
 
-/** Returns the versions that a log started with, if nothing records them. Its features show how old it is. */
-export function foundingVersions(features: readonly string[]): Readonly<Record<string, number>> {
-  const versions = features.includes('guilds') ? WITH_GUILDS : firstVersions;
+/**
+ * Returns the versions that a log started with, if nothing records them. Its features show how old it is. `today` has
+ * the versions that the world wants for them.
+ */
+export function foundingVersions(
+  features: readonly string[],
+  today: Readonly<Record<string, number>> = {},
+): Readonly<Record<string, number>> {
+  const { holdings, trade } = today;
+  // A publish records the first versions, so this world has always had its catalogue. The plain ledger would give its
+  // first players numbered items of kinds that stack, and then refuse the catalogue for good.
+  const goods = holdings !== undefined && hasStacks(holdings) && trade !== undefined ? { holdings, trade } : {};
+  const versions = { ...(features.includes('guilds') ? WITH_GUILDS : firstVersions), ...goods };
   if (features.includes('sessions')) return { ...versions, accounts: 2 };
   return { ...versions, ...versionsOf(BEFORE_SESSIONS.filter(({ name }) => features.includes(name))) };
 }

@@ -5,9 +5,12 @@ import { fileURLToPath } from 'node:url';
 import { simulate } from 'bluemarble/test';
 import type loot from '../../examples/loot.ts';
 import { loadWorld, planOf } from '../../src/cli/world-file.ts';
+import { remembered, todaysStock } from '../../src/host/code/kept-code.ts';
+import { planChange } from '../../src/host/code/world-change.ts';
 import { readWorldFile } from '../../src/host/code/world-file.ts';
 import { withGoodsDeeds } from '../../src/presets/goods-deeds.ts';
 import { withAllFeatures } from '../../src/presets/world-topology.ts';
+import { logRules } from '../../src/services/topology/log-rules.ts';
 import { seedTopology } from '../../src/services/topology/topology.ts';
 import { runPlan, type Verdict } from '../../src/sim/run.ts';
 import { rehearse } from '../../src/sim/simulate/rehearse.ts';
@@ -38,6 +41,19 @@ test('a flask is bought once and heals once, though the economy loses its leader
   assert.deepEqual({ gold, stacks }, { gold: 490, stacks: [{ kind: 'flask', count: 2, locked: 0 }] });
   assert.equal((await ann.field.me().orThrow())?.hp, Math.min(100, hp + 40));
   game.check();
+});
+
+test('a new world has its catalogue from the first entry on, also after its first publish', async () => {
+  const file = await readWorldFile(LOOT);
+  const { topology, ...code } = await loadWorld({ worldFile: LOOT, beforeFile: undefined });
+  const economy = (groups: typeof topology.groups) => groups.find(({ name }) => name === 'economy') ?? assert.fail();
+  const { founding, wanted } = logRules(economy(topology.groups), code);
+  assert.deepEqual(founding, wanted);
+
+  const former = { folder: LOOT, topology, own: remembered(file), stock: todaysStock(file.features) };
+  const { began } = economy(planChange(former, { ...file, digest: 'changed' }).topology.groups);
+  const versionsIn = (rules = founding) => rules.map(({ name, version }) => `${name} ${version}`);
+  assert.deepEqual(versionsIn(began ?? []), versionsIn());
 });
 
 test('players loot, equip, trade, mail and auction while servers fail', { skip: untilNight }, async () => {

@@ -206,7 +206,10 @@ class Change {
    * at the world's first start.
    */
   #beganWith({ features }: GroupPlan | RegionPlan): FeatureVersions {
-    const founding = foundingVersions(features.filter((name) => !this.#wasOwn(name)));
+    const founding = foundingVersions(
+      features.filter((name) => !this.#wasOwn(name)),
+      this.#formerStock,
+    );
     return this.#versionOfFeature(features, { ...this.#formerStock, ...founding });
   }
 

@@ -157,7 +157,10 @@ function isOf({ name, version }: Feature, featureVersion: FeatureVersion): boole
 
 /** Returns the first rules of a log that records no change. Its stock features may have had older versions then. */
 export function foundingOf(wanted: FeatureVersions): FeatureVersions {
-  const versions = foundingVersions(wanted.filter(({ code }) => code === '').map(({ name }) => name));
+  const stock = Object.fromEntries(
+    wanted.filter(({ code }) => code === '').map(({ name, version }) => [name, version]),
+  );
+  const versions = foundingVersions(Object.keys(stock), stock);
   return wanted.map((featureVersion) => {
     return featureVersion.code === ''
       ? { ...featureVersion, version: versions[featureVersion.name] ?? featureVersion.version }
