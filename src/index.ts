@@ -39,6 +39,10 @@ export {
 } from './authoring/holdings.ts';
 export type { ItemHoldings, ItemStake, ItemWithProps, OwnedItem } from './authoring/item-holdings.ts';
 export type { CatalogueOptions, KindRow } from './authoring/read-catalogue.ts';
+export { type Mirror, mirror, type MirrorStatus } from './authoring/mirrors/mirror.ts';
+export type { Mirrorable } from './authoring/mirrors/mirror-source.ts';
+export type { MirroredGoods } from './authoring/mirrors/mirrored-goods.ts';
+export type { MirroredTable } from './authoring/mirrors/mirrored-table.ts';
 export { type PlayerNames, playerNames } from './authoring/player-names.ts';
 export { type Event, event, eventTo, type Push, push } from './authoring/push.ts';
 export { reject } from './authoring/reject.ts';

@@ -87,7 +87,19 @@ type Written<K, P> =
           ? { readonly [Name in PartsThatAre<Parts, 'table'>]: Written<K, Parts[Name]> }
           : never;
 /** The members of a capability that only read. */
-type Reader = 'of' | 'has' | 'kindsOf' | 'rows' | 'kind' | 'item' | 'equipped' | 'described' | 'catalogue' | 'stacks';
+type Reader =
+  | 'get'
+  | 'status'
+  | 'of'
+  | 'has'
+  | 'kindsOf'
+  | 'rows'
+  | 'kind'
+  | 'item'
+  | 'equipped'
+  | 'described'
+  | 'catalogue'
+  | 'stacks';
 type Read<P> =
   P extends Table<infer Row, infer Key, unknown, infer Found, unknown>
     ? ToRead<Row, Key, Found>

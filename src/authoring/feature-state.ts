@@ -6,6 +6,7 @@ import { CORRECTED_TABLES } from '../base/api-level.ts';
 import { InvalidInputError } from '../base/errors.ts';
 import { savedTogether } from '../base/slices.ts';
 import { type AnyColumn, type Columns, personalMarks, type Trait } from '../wire/columns.ts';
+import { MIRRORS } from '../wire/mirrors.ts';
 import { markOfFields } from '../wire/personal-marks.ts';
 import { REGION_VISITS } from '../wire/region-visits.ts';
 import { formOf, integer, layoutOf, text } from '../wire/schema.ts';
@@ -36,10 +37,12 @@ import { Call } from './entry.ts';
 import { giveBack, lockedAmount } from './held-record.ts';
 import { type HiddenTables, NAME_MAX } from './hidden-names.ts';
 import { holdings } from './holdings.ts';
+import type { Copies } from './mirrors/copies.ts';
+import { mirroredIn } from './mirrors/mirror-source.ts';
 import type { Names } from './names.ts';
 import type { FeaturePlan, SavedTable } from './plan.ts';
 import { cellsOf, NEAR } from './near-rows.ts';
-import type { Visitors } from '../world/region-visits.ts';
+import type { Visitors, Waiting } from '../world/region-visits.ts';
 import { type Following, ReadRows, type Row, WrittenRows } from './rows.ts';
 import { ranksOf } from './row-ranks.ts';
 import type { Table } from './table.ts';
@@ -48,7 +51,7 @@ import { PartChanges } from './watched.ts';
 
 type Context = Readonly<Record<string, unknown>>;
 
-export interface FeatureState extends TablesState {
+export interface FeatureState extends TablesState, Waiting {
   readonly tables: readonly Stored[];
   readonly call: Call;
   readonly due: DueWork;
@@ -210,7 +213,14 @@ export class TablePlans {
       hidden,
       held,
       visitors,
+      waitsFor: this.#waiting(needed),
     };
+  }
+
+  /** A feature with mirrors waits for a player's first rows. */
+  #waiting(needed: NeededStates): Waiting['waitsFor'] {
+    const sources = mirroredIn(this.#plan.parts);
+    return sources.length === 0 ? undefined : (player) => !(needed.get(MIRRORS) as Copies).hasAll(player, sources);
   }
 
   /** Adds the parts whose states belong to other features, and notes their undo logs. */

@@ -20,6 +20,7 @@ import type {
   ReadParts,
   ToldIn,
 } from './context.ts';
+import { mirroredIn } from './mirrors/mirror-source.ts';
 import type {
   DueRun,
   FeaturePlan,
@@ -94,6 +95,10 @@ type OfferedCalls<C, Own> = C extends { readonly '~joined': true }
         : never;
     }
   : Own;
+/** A feature with a mirror waits for its players as one with `joined` does. */
+type FirstCommands<P> = [Extract<P[keyof P], { readonly '~source': unknown }>] extends [never]
+  ? None
+  : { readonly '~joined': true };
 type ByOthers<K> = K extends Merging
   ? 'operators and services call linearizable and regional features only'
   : OutsideCaller;
@@ -227,8 +232,8 @@ export interface Feature<
 export function feature<const K extends Guarantee, P extends Parts>(
   guarantee: Supported<K>,
   parts: [Faults<K, P>] extends [never] ? P : Fitting<K, P>,
-): Feature<K, P, None, None> {
-  const calls = { commands: {}, queries: {}, callers: {}, joined: [], left: [], due: [], taken: [] };
+): Feature<K, P, FirstCommands<P>, None> {
+  const calls = { commands: {}, queries: {}, callers: {}, left: [], due: [], taken: [] };
   if (guarantee !== 'regional') refuseSeen(guarantee, mustBeParts(parts));
   // A copy tells features apart that are made of the same parts.
   const plan = {
@@ -236,10 +241,12 @@ export function feature<const K extends Guarantee, P extends Parts>(
     apiLevel: loadingApiLevel(),
     guarantee,
     parts: { ...mustBeParts(parts) },
+    // An empty rule makes players' calls wait for their mirrored rows.
+    joined: mirroredIn(mustBeParts(parts)).length === 0 ? [] : [() => {}],
     formerly: undefined,
     saved: undefined,
   } as unknown as FeaturePlan;
-  return built(plan) as unknown as Feature<K, P, None, None>;
+  return built(plan) as unknown as Feature<K, P, FirstCommands<P>, None>;
 }
 
 /** Node runs world files without checking their types. */

@@ -8,13 +8,15 @@ import type { Ledger } from '../world/ledger/ledger.ts';
 import type { Capability } from './capability.ts';
 import { changeItems, type ItemHoldings, readItems } from './item-holdings.ts';
 import { heldBy, type Holdings, LedgerHoldings } from './ledger-holdings.ts';
+import type { Mirrorable } from './mirrors/mirror-source.ts';
+import { type MirroredGoods, mirroredGoods } from './mirrors/mirrored-goods.ts';
 import { type CatalogueOptions, type KindRow, readCatalogue } from './read-catalogue.ts';
 
 export type { HeldItem, Holdings, Stake } from './ledger-holdings.ts';
 
 /** The part that `holdings.with()` returns. `P` is the type of an item's properties, and `Slot` names the slots. */
 export interface HoldingsWith<P, Slot extends string>
-  extends Capability<ItemHoldings<P, Slot>, 'linearizable'>, Catalogued<P> {
+  extends Capability<ItemHoldings<P, Slot>, 'linearizable'>, Catalogued<P>, Mirrorable<MirroredGoods<P, Slot>> {
   /** The kinds, properties and currencies, and the size of a bag. */
   readonly catalogue: Catalogue;
 }
@@ -41,7 +43,10 @@ export const holdings: HoldingsPart = {
   of: 'holdings',
   guarantee: 'linearizable',
   setsAside: true,
-  with: (options) => ({ ...itemHoldings, catalogue: readCatalogue(options) }) as never,
+  with(options) {
+    const catalogue = readCatalogue(options);
+    return { ...itemHoldings, catalogue, '~mirror': mirroredGoods(catalogue) } as never;
+  },
   open: (ledger, call, held) => new LedgerHoldings(ledger as Ledger, call, held) as Holdings,
   look: (ledger) => ({
     ...ONLY_LOOKS,

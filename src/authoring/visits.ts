@@ -11,7 +11,7 @@ import { type Command, command, type CommandContext, type Feature } from '../wor
 import { runRule, type RuleOptions } from './entry.ts';
 import type { FeatureState } from './feature-state.ts';
 import type { FeaturePlan, Run } from './plan.ts';
-import { hasJoined, regionVisits, type Visitors } from '../world/region-visits.ts';
+import { hasJoined, isWaiting, regionVisits, type Visitors } from '../world/region-visits.ts';
 import { visits } from './visits-feature.ts';
 import { whereabouts } from './whereabouts.ts';
 
@@ -70,7 +70,7 @@ export function outsideTest(
 ): ((state: FeatureState, player: number) => boolean) | undefined {
   if (guarantee !== 'regional' || joined.length === 0) return undefined;
   const feature = formerly === undefined ? { name } : { name, formerly };
-  return (state, player) => !hasJoined(state.visitors as Visitors, player, feature);
+  return (state, player) => !hasJoined(state.visitors as Visitors, player, feature) || isWaiting(state, player);
 }
 
 export function withNotHere<Call extends { readonly refusals: readonly string[] }>(call: Call): Call {

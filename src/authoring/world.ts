@@ -9,6 +9,7 @@ import type { OfferedBy } from './feature.ts';
 import { type Described, optionsOf } from './logged-calls.ts';
 import { loggedFeature } from './logged-feature.ts';
 import { mergingFeature } from './merging-feature.ts';
+import { mirrorFeatures } from './mirrors/mirror-features.ts';
 import { Names } from './names.ts';
 import type { SomeFeature } from './plan.ts';
 import { repliesFeature } from './replies-feature.ts';
@@ -53,11 +54,12 @@ export function world<F extends Features, Listed extends ListedFeature = ListedF
   const setup = hasOptions ? [setupBy(options, own, catalogue)] : [];
   const names = new Names(features);
   const requests = Requests.of(features, names);
+  const { copies, senders } = mirrorFeatures(features, names);
   const whole = { features, names, requests };
   const all = Object.entries(features).map(([name, feature]) => featureOf(name, feature, whole));
   if (requests !== undefined) all.push(...carriersOf(requests, whole));
   const added = visitFeatures(Object.values(features).map(({ '~plan': plan }) => plan));
-  return [...setup, ...added, ...all, ...further] as unknown as World<F, Listed['name']>;
+  return [...setup, ...added, ...copies, ...all, ...senders, ...further] as unknown as World<F, Listed['name']>;
 }
 
 interface WholeWorld extends Pick<Described, 'names' | 'requests'> {

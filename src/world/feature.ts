@@ -284,6 +284,8 @@ export interface Feature<State = unknown> {
    * can't have `needs` or handle events.
    */
   readonly isEverywhere?: boolean;
+  /** Whether other logs can fill the state again. If you remove such a feature, the log keeps none of its data. */
+  readonly isCache?: boolean;
   /** Whether the rules use `context.chance`. The log then keeps a secret seed. */
   readonly drawsChance?: boolean;
   /** Whether the rules read the caller's position, `context.at`. */

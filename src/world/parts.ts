@@ -351,7 +351,9 @@ export class Parts {
     const part = this.all.find((each) => each.featureVersion.name === featureVersion.name);
     if (part === undefined)
       throw new RulesRefused(`"${featureVersion.name}" is not in this log: nothing can be taken out`);
-    return DisabledFeature.of(part);
+    if (part.feature.isCache !== true) return DisabledFeature.of(part);
+    const states = new Map(this.all.map(({ feature, state }) => [feature.name, state]));
+    return DisabledFeature.of({ ...part, state: part.feature.create(neededBy(part.feature, states)) });
   }
 
   #saveHead(writer: ByteWriter): void {

@@ -4,7 +4,8 @@
 // (`services/space/arrivals.ts`). A feature that hears of players lists this one in its `needs`.
 // 1. For each player, a feature gets `joined` and `left` in turn, each once.
 // 2. A player who is back within `RETURN_MS` never left.
-// 3. The economy learns each player's latest state, however long it was unreachable.
+// 3. A feature can delay its `joined`. The primary reports the player again once the feature is ready.
+// 4. The economy learns each player's latest state, however long it was unreachable.
 import { done } from '../base/errors.ts';
 import { firstOf } from '../base/slices.ts';
 import {
@@ -67,6 +68,12 @@ function create() {
 }
 export type Visitors = ReturnType<typeof create>;
 
+/** The state of a feature that may not be ready for a player yet. */
+export interface Waiting {
+  /** While this returns `true`, the feature gets neither `joined` nor the player's calls. */
+  readonly waitsFor: ((player: number) => boolean) | undefined;
+}
+
 type Named = Pick<Feature, 'name' | 'formerly'>;
 
 export const regionVisits: Feature<Visitors> = vouched<Feature<Visitors>>({
@@ -104,6 +111,11 @@ export function hasJoined({ players }: Visitors, player: number, feature: Named)
   return isAmong(players.get(player)?.told ?? [], feature);
 }
 
+/** `state` belongs to a feature that hears of players. */
+export function isWaiting(state: unknown, player: number): boolean {
+  return (state as Partial<Waiting>).waitsFor?.(player) === true;
+}
+
 /** Whether players' commands of this feature wait until they have joined its region. */
 export function waitsForJoin({ needs, commands }: Feature): boolean {
   return needs.includes(REGION_VISITS) && Object.hasOwn(commands, JOINED);
@@ -130,7 +142,7 @@ export function changesToReport(parts: readonly Part[], standing: Standing): Vis
   const changes: { player: number; isHere: boolean }[] = [];
   for (const player of standing.players) {
     const row = known.get(player);
-    if (row?.leavesAtMs === null && hearers.every(({ feature }) => row.told.includes(feature.name))) continue;
+    if (row?.leavesAtMs === null && hearers.every((part) => !isOwed(part, row))) continue;
     if (changes.push({ player, isHere: true }) === REPORTED_MAX) return changes;
   }
   for (const { player, leavesAtMs } of standing.isComplete ? known : []) {
@@ -138,6 +150,10 @@ export function changesToReport(parts: readonly Part[], standing: Standing): Vis
     if (changes.push({ player, isHere: false }) === REPORTED_MAX) break;
   }
   return changes;
+}
+
+function isOwed({ feature, state }: Part, { player, told }: { player: number; told: readonly string[] }): boolean {
+  return !told.includes(feature.name) && !isWaiting(state, player);
 }
 
 function hearersIn(parts: readonly Part[]): readonly Part[] {
@@ -156,8 +172,11 @@ function isAmong(told: readonly string[], { name, formerly }: Named): boolean {
 function arrive({ players, unsent }: Visitors, player: number, hearers: readonly Part[], context: EntryContext): void {
   const known = players.get(player);
   if (known?.leavesAtMs !== null) unsent.put({ player, atMs: context.nowMs });
-  const untold = hearers.filter(({ feature }) => !isAmong(known?.told ?? [], feature));
-  players.put({ player, told: hearers.map(({ feature }) => feature.name), leavesAtMs: null });
+  const ready = hearers.filter(
+    ({ feature, state }) => isAmong(known?.told ?? [], feature) || !isWaiting(state, player),
+  );
+  const untold = ready.filter(({ feature }) => !isAmong(known?.told ?? [], feature));
+  players.put({ player, told: ready.map(({ feature }) => feature.name), leavesAtMs: null });
   for (const { feature } of untold) notify(feature, JOINED, player, context);
 }
 

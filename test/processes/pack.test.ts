@@ -225,7 +225,17 @@ for (const [pages, names] of [
   [['docs/quickstart.md'], ['waves.ts', 'wave.ts', 'waves.test.ts']],
   [
     ['docs/build/features.md', 'docs/build/test.md', 'docs/build/across-logs.md'],
-    ['auction.ts', 'ladder.ts', 'play.ts', 'auction.test.ts', 'trainer.ts', 'hunt.ts', 'potions.ts', 'stalls.ts'],
+    [
+      'auction.ts',
+      'ladder.ts',
+      'play.ts',
+      'auction.test.ts',
+      'trainer.ts',
+      'hunt.ts',
+      'potions.ts',
+      'stalls.ts',
+      'arena.ts',
+    ],
   ],
 ] as const) {
   test(`the files of ${pages.join(', ')} are checked strictly, and their tests pass`, () => {

@@ -12,6 +12,7 @@ import type { PlantedFault, SoughtFault, Worlds } from './fault.ts';
 import { inItems } from './items.ts';
 import { inLogs } from './logs.ts';
 import { inMemberships } from './members.ts';
+import { inMirrors } from './mirrors.ts';
 import { inOutcomes } from './outcomes.ts';
 import { inOverload } from './overload.ts';
 import { inRanks } from './ranks.ts';
@@ -65,6 +66,7 @@ export const plantedFaults: readonly SoughtFault[] = [
     inStackOffers,
     inItems,
     inItemShards,
+    inMirrors,
   ),
 ];
 

@@ -2,7 +2,14 @@
 //
 // `region-copies.ts` has one for each copy. A primary compares its space with the log's table, and keeps no list of its
 // own. So a new primary continues where the last one stopped. Without `world/region-visits.ts`, it sets no timer.
-import { changesToReport, hasJoined, type Standing, visitorsIn, waitsForJoin } from '../../world/region-visits.ts';
+import {
+  changesToReport,
+  hasJoined,
+  isWaiting,
+  type Standing,
+  visitorsIn,
+  waitsForJoin,
+} from '../../world/region-visits.ts';
 import { nextTickMs } from '../../base/ticks.ts';
 import type { Clock } from '../../runtime/ports.ts';
 import type { QueryHold, ReplicaSet } from '../../runtime/replica-set.ts';
@@ -74,10 +81,10 @@ export class Arrivals {
   #lacksJoined(player: number, call: string): boolean {
     const parts = this.#o.parts();
     const [name] = call.split('.');
-    const { feature } = parts.find((each) => each.feature.name === name || each.feature.formerly === name) ?? {};
+    const { feature, state } = parts.find((each) => each.feature.name === name || each.feature.formerly === name) ?? {};
     const visitors = visitorsIn(parts);
     if (player === 0 || visitors === undefined || feature === undefined || !waitsForJoin(feature)) return false;
-    return !hasJoined(visitors, player, feature);
+    return !hasJoined(visitors, player, feature) || isWaiting(state, player);
   }
 
   /** Returns `undefined` unless this is the primary, and the player may stand here. */

@@ -2,6 +2,8 @@
 //
 // The simulator and the host both use it, so a simulated world has the same layout as a real one.
 import type { PromiseKind } from '../../wire/feature-calls.ts';
+import { SHARDS } from '../../wire/journeys.ts';
+import { GOODS_SENDER } from '../../wire/mirrors.ts';
 import { firstFeatures } from '../../wire/stock-facts.ts';
 import { isOwnFeature } from '../../world/stock-mark.ts';
 import type { Feature } from '../../world/feature.ts';
@@ -20,19 +22,33 @@ export function withOwnFeatures(topology: Topology, features: readonly Feature[]
   const promising = (promise: PromiseKind): readonly Feature[] =>
     [...ordered, ...circular].filter((feature) => feature.promise === promise);
   const regional = promising('regional').map(({ name }) => name);
+  const generated = regional.filter((name) => name.startsWith('$'));
   const everywhere = features.filter(({ isEverywhere }) => isEverywhere === true).map(({ name }) => name);
   const grouped = promising('linearizable').filter(({ name }) => !everywhere.includes(name));
   const groups = topology.groups.map((group) => withFeatures(withoutOthers(group, features), everywhere));
   return {
     ...topology,
     groups: grouped.reduce<readonly GroupPlan[]>((all, feature) => withFeature(all, feature, features), groups),
-    regions: topology.regions.map((region) => withFeatures(region, [...everywhere, ...regional])),
+    regions: topology.regions.map((region) =>
+      generated.reduceRight(
+        (plan, name) => withFirst(plan, name, features),
+        withFeatures(region, [...everywhere, ...regional]),
+      ),
+    ),
   };
 }
 
 function withFeatures<Plan extends GroupPlan | RegionPlan>(plan: Plan, names: readonly string[]): Plan {
   const further = names.filter((name) => !plan.features.includes(name));
   return further.length === 0 ? plan : { ...plan, features: [...plan.features, ...further] };
+}
+
+/** A publish can make an existing feature need one that `world()` adds. That one then moves before it. */
+function withFirst(region: RegionPlan, name: string, all: readonly Feature[]): RegionPlan {
+  const before = region.features.slice(0, region.features.indexOf(name));
+  const first = before.findIndex((other) => all.some((each) => each.name === other && each.needs.includes(name)));
+  if (first < 0) return region;
+  return { ...region, features: region.features.filter((each) => each !== name).toSpliced(first, 0, name) };
 }
 
 /** Topologies of the first release don't name the stock features that came later, so a topology may lack them. */
@@ -48,6 +64,9 @@ function withoutOthers(group: GroupPlan, own: readonly Feature[]): GroupPlan {
 }
 
 function withFeature(groups: readonly GroupPlan[], feature: Feature, all: readonly Feature[]): readonly GroupPlan[] {
+  // Every shard sends the equipment of its own players to mirrors.
+  if (feature.name === GOODS_SENDER)
+    return groups.map((group) => (group.features.includes(SHARDS) ? withFeatures(group, [feature.name]) : group));
   if (groups.some(({ features }) => features.includes(feature.name))) return groups;
   // A feature that every group has says nothing about the right group.
   const needs = feature.needs.filter((need) => !all.some(({ name, isEverywhere }) => name === need && isEverywhere));

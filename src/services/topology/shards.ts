@@ -4,6 +4,7 @@
 // holdings. The others have only holdings, trade and the features that every log has.
 import { InvalidInputError, invariant } from '../../base/errors.ts';
 import { SHARDS, SHARDS_MAX } from '../../wire/journeys.ts';
+import { GOODS_SENDER } from '../../wire/mirrors.ts';
 import { systemFeatures } from '../../system/system-features.ts';
 import type { Feature } from '../../world/feature.ts';
 import { SETUP } from '../../world/world-setup.ts';
@@ -25,7 +26,8 @@ export function withShards(topology: Topology, count: number): Topology {
   const isInEach = ({ name, isSharded, isEverywhere }: Feature): boolean =>
     isSharded === true || (isEverywhere === true && hub.features.includes(name));
   const setup = hub.features.filter((name) => name === SETUP);
-  const features = [...setup, ...systemFeatures.filter(isInEach).map(({ name }) => name)];
+  const sender = hub.features.filter((name) => name === GOODS_SENDER);
+  const features = [...setup, ...systemFeatures.filter(isInEach).map(({ name }) => name), ...sender];
   const taken = new Set([...groups, ...regions].map(({ number }) => number));
   const names = new Set(groups.map(({ name }) => name));
   const further: GroupPlan[] = [];

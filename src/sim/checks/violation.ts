@@ -26,6 +26,7 @@
  * - `ABUSE` staff take more than there is, or act without a reason, as a player, on their own player, above their role, or alone beyond a limit.
  * - `SANCTION` a log accepts what it knows to be forbidden, or never learns of it.
  * - `REQUEST` a request is decided twice, has no reply or two, or a player makes it directly.
+ * - `MIRROR` a mirror shows a state that was never committed, goes back, or doesn't catch up.
  * - `CHARACTER` another account or a banned one opens a character's session, or a character lacks its account's sanction.
  * - `IDENTITY` after a restore or a loss, a number of a player or session is given out again, or an old token works.
  * - `STAY` a player is had by a region under what his gateway did not give it, under less than before, or
@@ -85,6 +86,7 @@ export type Invariant =
   | 'SANCTION'
   | 'REQUEST'
   | 'CHARACTER'
+  | 'MIRROR'
   | 'IDENTITY'
   | 'LOOK'
   | 'TAKEN'

@@ -9,6 +9,7 @@ import { characterScenario } from './character-scenario.ts';
 import { itemScenario } from './item-scenario.ts';
 import { itemShardScenarios } from './item-shard-scenario.ts';
 import { lockScenario } from './lock-scenario.ts';
+import { mirrorScenario } from './mirror-scenario.ts';
 import { outcomeScenario } from './outcome-scenario.ts';
 import { giftScenario, offerScenario, refusedScenario } from './shard-scenario.ts';
 import { rankScenario } from './rank-scenario.ts';
@@ -50,6 +51,7 @@ export const scenarios: readonly Scenario[] = [
   stackOfferScenario,
   itemScenario,
   ...itemShardScenarios,
+  mirrorScenario,
 ];
 
 /**

@@ -1,0 +1,34 @@
+// Finds the mirrors of a world, and returns the features that keep them up to date.
+//
+// `world()` calls it. A world without a mirror gets no feature.
+import { InvalidInputError } from '../../base/errors.ts';
+import type { Feature } from '../../world/feature.ts';
+import type { Names } from '../names.ts';
+import type { SomeFeature } from '../plan.ts';
+import { copiesFeature } from './copies-feature.ts';
+import { SOURCES_MAX } from './copies.ts';
+import { mirroredIn } from './mirror-source.ts';
+import { senderFeature } from './sender-feature.ts';
+
+export interface MirrorFeatures {
+  /** This feature comes before the features with mirrors. */
+  readonly copies: readonly Feature[];
+  /** These come after their sources. */
+  readonly senders: readonly Feature[];
+}
+
+/** Throws `InvalidInputError` for a mirror that the world can't keep. */
+export function mirrorFeatures(features: Readonly<Record<string, SomeFeature>>, names: Names): MirrorFeatures {
+  const mirrors = Object.entries(features).flatMap(([name, { guarantee, parts }]) =>
+    mirroredIn(parts).map((source) => {
+      if (guarantee === 'regional') return { source, sender: source.senderIn(names, name) };
+      throw new InvalidInputError(`"${name}" is ${guarantee} and has a mirror: only regional features have mirrors`);
+    }),
+  );
+  if (mirrors.length === 0) return { copies: [], senders: [] };
+  const senders = new Map(mirrors.map(({ sender }) => [sender.name, sender]));
+  if (senders.size > SOURCES_MAX)
+    throw new InvalidInputError(`the world mirrors ${senders.size} sources: merge tables until it has ${SOURCES_MAX}`);
+  const copies = copiesFeature(new Map(mirrors.map(({ source, sender }) => [source, sender.name])));
+  return { copies: [copies as Feature], senders: Array.from(senders.values(), senderFeature) as readonly Feature[] };
+}

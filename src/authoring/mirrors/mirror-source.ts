@@ -1,0 +1,52 @@
+// What a mirror needs from its source: where the rows are, when they change, and how a rule reads them.
+//
+// `mirrored-table.ts` and `mirrored-goods.ts` are sources. Any other part becomes one by the field `~mirror`.
+import type { NeededStates, Surroundings } from '../../world/feature.ts';
+import type { UndoLog } from '../../world/tables/undo-log.ts';
+import type { Parts } from '../context.ts';
+import type { Names } from '../names.ts';
+
+/** A source as its own log sees it. */
+export interface SourceRows {
+  /** Every change of the rows is noted in this undo log. */
+  readonly undoLog: UndoLog;
+  /** Lists the players whose rows the current entry has changed or moved. A player may stand twice. */
+  changed(here: Surroundings): Iterable<number>;
+  /** Returns a player's rows as plain data, or `undefined` if there are none. Every copy must give the same JSON. */
+  of(player: number): unknown;
+  /** Returns the log to ask for a player's rows. Without it, this log has all rows. */
+  homeOf?(player: number, here: Surroundings): number;
+}
+
+/** A source within one world. */
+export interface Sender {
+  /** The name of the feature that sends the rows. Equal sources have equal names. */
+  readonly name: string;
+  /** The features whose states `open` gets. */
+  readonly needs: readonly string[];
+  readonly isSharded?: boolean;
+  open(needed: NeededStates): SourceRows;
+}
+
+/** Describes rows that regions can mirror. `Api` has the methods that rules call. */
+export interface MirrorSource<Api = unknown> {
+  /** `asker` names a feature with this mirror, for messages. */
+  senderIn(names: Names, asker: string): Sender;
+  /** Turns data from `SourceRows.of` into the value that rules get. Older or newer rules may have sent the data. */
+  read(data: unknown): unknown;
+  /** Returns `false` if the data lacks something that these rules read. */
+  understands(data: unknown): boolean;
+  /** `valueOf` returns the result of `read`, or `undefined` if the region has no rows of the player. */
+  methods(valueOf: (player: number) => unknown): Api;
+}
+
+/** A part that you can pass to `mirror()` by itself, such as the result of `holdings.with()`. */
+export interface Mirrorable<Api> {
+  /** Describes the rows to BlueMarble. Your rules don't use it. */
+  readonly '~mirror': MirrorSource<Api>;
+}
+
+/** Returns the sources of the mirrors among a feature's parts. */
+export function mirroredIn(parts: Parts): readonly MirrorSource[] {
+  return Object.values(parts).flatMap((part) => ('~source' in part ? [part['~source'] as MirrorSource] : []));
+}

@@ -1,0 +1,201 @@
+// Sends the rows of one source to the regions that mirror them.
+//
+// `mirror-features.ts` adds one for each source, in the source's log. `copies-feature.ts` subscribes to it.
+// 1. It reads rows at the end of an entry, and events leave after the commit. So a mirror shows a committed state.
+// 2. It only marks changed players while an outbox has no spare room. So an absent region never blocks the source.
+// 3. Versions grow with the log's time, and beyond each version that a subscriber names. So they survive a restore,
+//    and a player's move to another shard.
+import { ByteWriter } from '../../base/bytes.ts';
+import { InvalidInputError } from '../../base/errors.ts';
+import { inBatches } from '../../base/in-batches.ts';
+import { savedTogether } from '../../base/slices.ts';
+import {
+  type Content,
+  digestOf,
+  MIRRORED_BYTES_MAX,
+  MIRRORED_PLAYERS_MAX,
+  rowsSent,
+  UNKNOWN_DIGEST,
+  type Watch,
+  watchEvent,
+} from '../../wire/mirrors.ts';
+import { integer, list } from '../../wire/schema.ts';
+import { type EntryContext, type Feature, type NeededStates, taker } from '../../world/feature.ts';
+import { isIdle, vouched } from '../../world/idle-promise.ts';
+import { nestedContextOf } from '../../world/nested-context.ts';
+import { hasSpareRoom } from '../../world/spare-room.ts';
+import { createTable } from '../../world/tables/of-tables.ts';
+import type { RowOf } from '../../world/tables/plan.ts';
+import type { Table } from '../../world/tables/table.ts';
+import type { Sender } from './mirror-source.ts';
+
+/** A player who can't be sent now waits this long. An absent region thus costs few entries. */
+const WAIT_MS = 3_000;
+/** An event spends this much on each player besides their JSON. */
+const PLAYER_BYTES = 12;
+/** Versions for each millisecond of the log's time. They stay exact integers until the year 2240. */
+const VERSIONS_PER_MS = 1_024;
+/** No world has more logs. */
+const REGIONS_MAX = 1_000;
+
+const count = integer(0, Number.MAX_SAFE_INTEGER);
+const OWN = { told: [], isFrozen: false } as const;
+/** A region may need news of a player at `atMs`. `digest` describes the rows that it has. */
+const owedColumns = { region: count, player: count, digest: count, atMs: count };
+type Owed = RowOf<typeof owedColumns>;
+
+/** The tables share the source's undo log, so each change of the source wakes this feature. */
+function create({ name, open }: Sender, needed: NeededStates) {
+  const rows = open(needed);
+  const { undoLog } = rows;
+  const watches = createTable(
+    { ...OWN, name: 'watches', columns: { player: count, regions: list(count, REGIONS_MAX) }, key: 'player' },
+    undoLog,
+  );
+  const owed = createTable(
+    { ...OWN, name: 'owed', columns: owedColumns, key: ['region', 'player'], ordered: ['atMs'] },
+    undoLog,
+  );
+  /** Its only row has the highest version so far. */
+  const versions = createTable({ ...OWN, name: 'versions', columns: { id: count, last: count }, key: 'id' }, undoLog);
+  const tables = [watches, owed, versions] as readonly unknown[] as readonly Table[];
+  return { name, rows, watches, owed, versions, tables };
+}
+type State = ReturnType<typeof create>;
+
+export function senderFeature(sender: Sender): Feature<State> {
+  const { name, needs, isSharded = false } = sender;
+  return vouched<Feature<State>>({
+    name,
+    promise: 'linearizable',
+    version: 1,
+    isSharded,
+    isCache: true,
+    needs,
+    commands: {},
+    queries: {},
+    events: [taker(watchEvent(name), (state: State, watch, { nowMs }) => subscribe(state, watch, nowMs))],
+    create: (needed) => create(sender, needed),
+    advance() {},
+    after(state, context) {
+      if (state.watches.size > 0) markChanged(state, context);
+      if (state.owed.size > 0) sendOwed(state, context);
+    },
+    due: ({ owed }) => owed.least('atMs') as number | undefined,
+    [isIdle]: () => true,
+    undoLog: ({ rows }) => rows.undoLog,
+    tables: ({ tables }) => tables,
+    save: ({ tables }, writer) => tables.forEach((table) => table.save(writer)),
+    slices: ({ tables }) => savedTogether(tables.map((table) => table.slices())),
+    *load(reader, needed) {
+      const state = create(sender, needed);
+      for (const table of state.tables) yield* table.load(reader);
+      return state;
+    },
+  });
+}
+
+function subscribe(state: State, { region, version, players }: Watch, nowMs: number): void {
+  const { owed, versions } = state;
+  if (version > lastVersion(state)) versions.put({ id: 0, last: version });
+  for (const { player, digest, isWanted } of players) {
+    const row = { region, player, digest, atMs: nowMs };
+    setWatched(state, row, isWanted);
+    // A change stays marked. Rows that are under way may replace those that the digest describes.
+    const isChanged = owed.get(owed.keyOf(row))?.digest === UNKNOWN_DIGEST;
+    owed.put(isChanged ? { ...row, digest: UNKNOWN_DIGEST } : row);
+  }
+}
+
+function markChanged({ rows, watches, owed }: State, { here, nowMs }: EntryContext): void {
+  for (const player of rows.changed(here)) {
+    for (const region of watches.get(player)?.regions ?? [])
+      owed.put({ region, player, digest: UNKNOWN_DIGEST, atMs: nowMs });
+  }
+}
+
+/** Handles as many marked players as one event can name. The rest is due at once. */
+function sendOwed(state: State, context: EntryContext): void {
+  const { here, nowMs } = context;
+  const { rows, owed } = state;
+  const due = owed.inOrder('atMs', { below: nowMs + 1, max: MIRRORED_PLAYERS_MAX });
+  for (const [region, ofRegion] of Map.groupBy(due, (row) => row.region)) {
+    const byHome = Map.groupBy(ofRegion, ({ player }) => rows.homeOf?.(player, here) ?? here.number);
+    for (const [home, marked] of byHome) {
+      const isDone =
+        home === here.number
+          ? sendRows(state, region, marked, context)
+          : passOn(state, { region, home }, marked, context);
+      for (const row of marked) {
+        if (isDone) owed.delete(owed.keyOf(row));
+        else owed.put({ ...row, atMs: nowMs + WAIT_MS });
+      }
+    }
+  }
+}
+
+/** Sends the rows that the region lacks. Returns `false` if its outbox has no room. */
+function sendRows(state: State, region: number, marked: readonly Owed[], context: EntryContext): boolean {
+  if (!hasSpareRoom(context, region)) return false;
+  const news = marked.flatMap((row) => {
+    const content = isWatched(state, row) ? contentOf(state, row.player) : undefined;
+    return content === undefined || digestOf(content) === row.digest ? [] : [{ player: row.player, ...content }];
+  });
+  if (news.length === 0) return true;
+  const version = Math.max(lastVersion(state) + 1, context.nowMs * VERSIONS_PER_MS);
+  state.versions.put({ id: 0, last: version });
+  for (const { player, isTooLarge } of news)
+    if (isTooLarge) nestedContextOf(context).failed(state.name, tooLarge(player));
+  const limits = { bytesMax: MIRRORED_BYTES_MAX, bytesOf: ({ json }: Content) => PLAYER_BYTES + bytesIn(json) };
+  return inBatches(news, limits).every((players) =>
+    context.emit(rowsSent, { sender: state.name, version, players }, { to: region, keep: 'always' }),
+  );
+}
+
+/** Hands subscriptions to the log that has the rows. Returns `false` if its outbox has no room. */
+function passOn(
+  state: State,
+  { region, home }: { readonly region: number; readonly home: number },
+  marked: readonly Owed[],
+  context: EntryContext,
+): boolean {
+  if (!hasSpareRoom(context, home)) return false;
+  const players = marked.map((row) => ({ player: row.player, digest: row.digest, isWanted: isWatched(state, row) }));
+  for (const row of marked) setWatched(state, row, false);
+  const watch = { region, version: lastVersion(state), players };
+  return context.emit(watchEvent(state.name), watch, { to: home, keep: 'always' });
+}
+
+function contentOf({ rows }: State, player: number): Content {
+  const data = rows.of(player);
+  const json = data === undefined ? '' : JSON.stringify(data);
+  return bytesIn(json) > MIRRORED_BYTES_MAX ? { json: '', isTooLarge: true } : { json, isTooLarge: false };
+}
+
+function tooLarge(player: number): InvalidInputError {
+  return new InvalidInputError(
+    `the rows of player ${player} have over ${MIRRORED_BYTES_MAX} bytes, so the mirror shows none: ` +
+      'move large columns to another table',
+  );
+}
+
+function isWatched({ watches }: State, { region, player }: Owed): boolean {
+  return watches.get(player)?.regions.includes(region) === true;
+}
+
+function setWatched(state: State, row: Owed, isWanted: boolean): void {
+  if (isWatched(state, row) === isWanted) return;
+  const { region, player } = row;
+  const before = state.watches.get(player)?.regions ?? [];
+  const regions = isWanted ? [...before, region] : before.filter((each) => each !== region);
+  if (regions.length === 0) state.watches.delete(player);
+  else state.watches.put({ player, regions });
+}
+
+function lastVersion({ versions }: State): number {
+  return versions.get(0)?.last ?? 0;
+}
+
+function bytesIn(text: string): number {
+  return new ByteWriter().text(text).length;
+}
