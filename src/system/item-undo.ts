@@ -201,10 +201,12 @@ function takeStacks(
   asked: Stacks,
 ): { readonly taken: Stacks; readonly rest: LossRow } {
   const { player, stacksLeft = [], stacksTaken = [] } = row;
+  const away = ledger.others?.lockedElsewhere?.(player)?.stacks ?? [];
   const parts = stacksLeft.map(({ kind, count: owed }) => {
     const wanted = Math.min(owed, asked.find((each) => each.kind === kind)?.count ?? 0);
     const count = Math.min(wanted, ledger.stacks.free(player, kind));
-    return { kind, count, left: owed - wanted + Math.min(wanted - count, ledger.stacks.locked(player, kind)) };
+    const locked = ledger.stacks.locked(player, kind) + (away.find((each) => each.kind === kind)?.count ?? 0);
+    return { kind, count, left: owed - wanted + Math.min(wanted - count, locked) };
   });
   const taken = summed(parts);
   ledger.stacks.burn(player, taken);

@@ -365,9 +365,11 @@ export function takeFrom(ledger: Desk['ledger'], holder: Holder, row: LossRow, a
   const free = own.filter(({ lockedIn }) => lockedIn === 0).map(({ id, kind }) => ({ id, kind }));
   ledger.move(holder.gold, ledger.mint, goldTaken);
   for (const { id } of free) ledger.burn(id);
-  const goldLeft = row.goldLeft - gold + Math.min(gold - goldTaken, holder.goldLocked.balance);
+  const away = ledger.others?.lockedElsewhere?.(row.player);
+  const goldLeft = row.goldLeft - gold + Math.min(gold - goldTaken, holder.goldLocked.balance + (away?.gold ?? 0));
+  const isAway = (id: number): boolean => away?.items.includes(id) === true;
   const locked = own.flatMap(({ id, lockedIn }) => (lockedIn === 0 ? [] : [id]));
-  const itemsLeft = [...row.itemsLeft.filter((id) => !asked.items.includes(id)), ...locked];
+  const itemsLeft = [...row.itemsLeft.filter((id) => !asked.items.includes(id) || isAway(id)), ...locked];
   const state = goldLeft + itemsLeft.length + (row.stacksLeft?.length ?? 0) === 0 ? 'done' : 'waiting';
   return {
     ...row,

@@ -11,10 +11,12 @@ import { storyIn } from '../../src/host/audit/audit-lines.ts';
 import type { SagaView } from '../../src/wire/saga-calls.ts';
 import type { Feature } from '../../src/world/feature.ts';
 import { playerCalls } from '../../src/world/named-calls.ts';
+import type { ItemsView } from '../../src/wire/goods.ts';
+import { worldFeatures } from '../../src/presets/catalogue.ts';
 import { untilNight } from '../support/nightly.ts';
 import { player, valueOf } from '../support/players.ts';
 import { SOURCE_PROGRAM } from '../support/program.ts';
-import { allUp, ask, end, until, upShardedBy } from '../support/real-world.ts';
+import { allUp, ask, end, until, upBy, upShardedBy } from '../support/real-world.ts';
 import { studioFolder } from '../support/studio-folder.ts';
 import { waitUntil } from '../support/wait-until.ts';
 
@@ -90,4 +92,42 @@ test('players of all shards buy by sagas, also those who are moved meanwhile', {
     const last = storyIn(world.folder, { kind: 'item', id: item }).lines.at(-1);
     assert.deepEqual([last?.group, last?.call], ['economy', 'stall.melt'], 'what bluemarble audit tells');
   }
+});
+
+const LOOT = `
+import { feature, holdings, t, world } from 'bluemarble';
+const goods = holdings.with({ kinds: [{ kind: 'axe', slot: 'weapon' }], props: { bonus: t.int }, currencies: ['gems'] });
+const loot = feature('linearizable', { goods }).commands({
+  take({ goods, player }) {
+    goods.equip(player, goods.make(player, 'axe', { bonus: 2 }));
+    goods.give(player, 'gems', { count: 30 });
+  },
+});
+export default world({ loot }, { stock: [] });
+`;
+
+test('a stored world with a catalogue gets more shards, and a player moves there', { skip: untilNight }, async (t) => {
+  const module = join(studioFolder(t), 'world.ts');
+  writeFileSync(module, LOOT);
+  const own = ((await import(pathToFileURL(module).href)) as { default: readonly Feature[] }).default;
+  const { world: first, basePort } = await upShardedBy(SOURCE_PROGRAM, t, ['--shards', '1', '--world', module]);
+  await until(first, allUp);
+  const ann = await player(t, { name: 'ann', ports: [basePort + 4], calls: playerCalls(worldFeatures(own)) });
+  valueOf(await ann.ask('holdings.open', null));
+  valueOf(await ann.ask('loot.take', null));
+  const before = valueOf(await ann.ask('holdings.mine', null)) as ItemsView;
+  assert.partialDeepStrictEqual(before, { items: [{ props: { bonus: 2 }, slot: 'weapon' }], stacks: [{ count: 30 }] });
+  assert.equal(await end(first, 'SIGTERM'), 0);
+
+  const world = upBy(SOURCE_PROGRAM, t, first.folder, ['--shards', '2']);
+  await until(world, allUp);
+  await waitUntil('her axe is in the new shard', async () => {
+    await ask(world, { kind: 'move', from: 1, upTo: 1, shard: 'economy-2' });
+    const shown = await ask(world, { kind: 'shards' });
+    return shown?.kind === 'shards' && shown.shards.some(({ shard, items }) => shard === 'economy-2' && items === 1);
+  });
+  assert.deepEqual(valueOf(await ann.ask('holdings.mine', null)), before);
+  const { holdings } = await until(world, ({ holdings: books }) => books?.between !== undefined);
+  assert.deepEqual(holdings?.stacks, [{ kind: 'gems', expected: 30, counted: 30, setAside: 0 }]);
+  assert.equal(await end(world, 'SIGTERM'), 0);
 });

@@ -64,4 +64,6 @@ export interface OtherShards {
   wornAway?(player: number): readonly PurseItem[];
   /** Returns a local player's locked goods in other shards, or a visitor's goods at home. */
   placesElsewhere?(player: number): PlacesElsewhere;
+  /** Returns a player's goods that are locked in other shards. For a visitor, it knows only those that were asked for. */
+  lockedElsewhere?(player: number): Stake | undefined;
 }

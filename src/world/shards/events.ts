@@ -8,7 +8,7 @@ import type { EventShape } from '../../wire/events.ts';
 import type { Stack, Stacks } from '../../wire/goods.ts';
 import { CARRIED_BYTES_MAX, CARRIED_ITEMS_MAX, type Carried, carriedFields, carry } from '../../wire/journeys.ts';
 import { boolean, type Infer, integer, list, object, type ObjectOf, octets, text } from '../../wire/schema.ts';
-import type { PurseItem } from '../ledger/stake.ts';
+import type { PurseItem, Stake } from '../ledger/stake.ts';
 
 const id = integer(0, Number.MAX_SAFE_INTEGER);
 const gold = integer(0, GOLD_MAX);
@@ -85,7 +85,9 @@ const wanted = { ...waiting, gold, items: list(id, CARRIED_ITEMS_MAX), log: id }
 export type GoodsRequest = ObjectOf<typeof wanted> & { readonly stacks?: Stacks | undefined };
 export const goodsWanted: EventShape<GoodsRequest> = { name: 'shards.goodsWanted', args: object(wanted) };
 const brought = { ...waiting, ...left, ...transfer };
-export const goodsBrought: EventShape<Waiting & Left & Transfer> = {
+/** `locked` lists the wanted goods that are locked in other logs than the one that waits. */
+export type Brought = Waiting & Left & Transfer & { readonly locked?: Stake | undefined };
+export const goodsBrought: EventShape<Brought> = {
   name: 'shards.goodsBrought',
   args: object(brought),
 };

@@ -27,6 +27,8 @@ const items = list(object({ id, kind, packed: orElse(packedProps, ''), slot: orE
 const stacks = orElse(list(object({ kind, count: id }), MANY), NO_STACKS);
 /** `before` is how many of the kind the sender ever sent this way before. */
 const countedStacks = orElse(list(object({ kind, count: id, before: id }), MANY), []);
+const NO_STAKE = { gold: 0, items: [], stacks: [] };
+const stake = orElse(object({ gold: id, items: list(id, MANY), stacks }), NO_STAKE);
 const transfer = { items, stacks: countedStacks };
 
 /** A shard's tables keep a purse in these columns. */
@@ -41,7 +43,7 @@ const ITEM_EVENTS: ReadonlyMap<string, EventShape<unknown>> = new Map([
   withItems(remoteCommand.name, { ...eventFields.remoteCommand, ...transfer, command, stacksAtHome: stacks }),
   withItems(goodsReturned.name, { ...eventFields.goodsReturned, ...transfer, stands: items, stacksStand: stacks }),
   withItems(goodsWanted.name, { ...eventFields.goodsWanted, stacks }),
-  withItems(goodsBrought.name, { ...eventFields.goodsBrought, ...transfer, stacksAtHome: stacks }),
+  withItems(goodsBrought.name, { ...eventFields.goodsBrought, ...transfer, stacksAtHome: stacks, locked: stake }),
 ]);
 
 /** Returns the version of an event for worlds with a catalogue. An event without goods has only one version. */

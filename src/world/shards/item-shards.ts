@@ -90,6 +90,29 @@ export class ItemShards extends Shards {
     return { places: items.length, stacks };
   }
 
+  lockedElsewhere(player: number): Stake | undefined {
+    if (this.tables.homes.has(player)) return this.atHome(player).locked;
+    const { gold, items, stacks } = this.standing(player);
+    return { gold, items: items.map((item) => item.id), stacks };
+  }
+
+  override lockedAmong({ player, log, items, stacks = NO_STACKS }: GoodsRequest, holder: Holder): Stake {
+    const { rows, stacks: book } = this.ledger;
+    const standing = this.standing(player, log);
+    const isLocked = (item: number): boolean =>
+      rows.item(item)?.owner === player || standing.items.some((each) => each.id === item);
+    const counts = stacks.map(({ kind }) => {
+      const away = standing.stacks?.find((each) => each.kind === kind)?.count ?? 0;
+      return { kind, count: book.locked(player, kind) + away };
+    });
+    // The wanted items that were free have left already.
+    return {
+      gold: holder.goldLocked.balance + standing.gold,
+      items: items.filter(isLocked),
+      stacks: summedStacks(counts),
+    };
+  }
+
   override hasElsewhere(player: number, item: number): boolean {
     return this.lent.has(player, item) || super.hasElsewhere(player, item);
   }

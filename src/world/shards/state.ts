@@ -144,6 +144,7 @@ interface Guest {
   readonly gold: number;
   readonly items: number;
   readonly stacks?: Stacks | undefined;
+  readonly locked?: Stake | undefined;
 }
 
 export interface Goods {
@@ -407,6 +408,11 @@ export class Shards implements OtherShards {
 
   /** Reports the borrowed goods that don't return. */
   endVisits(_context: EntryContext): void {}
+
+  /** Returns those of a resident's wanted goods that are locked, except in the log that wants them. */
+  lockedAmong(_request: GoodsRequest, _holder: Holder): Stake | undefined {
+    return undefined;
+  }
 
   /** Returns whether a request is kept until the items that it names are back. */
   delays(_request: GoodsRequest): boolean {

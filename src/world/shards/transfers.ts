@@ -15,14 +15,13 @@ import type { Purse } from '../ledger/ledger.ts';
 import { redeliverOf, nestedContextOf } from '../nested-context.ts';
 import {
   type Before,
-  type Transfer,
+  type Brought,
   commandDue,
   type GoodsRequest,
   goodsBrought,
   goodsWanted,
   type Returned,
   goodsReturned,
-  type Left,
   newsWanted,
   type Waiting,
 } from './events.ts';
@@ -224,16 +223,16 @@ export function sendGoods(state: Shards, request: GoodsRequest, context: EntryCo
   state.ledger.release(holder, purse);
   state.lend(player, purse, 'fetch');
   const brought = { player, event, from, ...state.leftOf(holder, NO_GOODS, log), ...state.loaded(log, purse) };
-  state.send(goodsBrought, brought, { to: log, context });
+  state.send(goodsBrought, { ...brought, locked: state.lockedAmong(request, holder) }, { to: log, context });
   state.sent(log, purse);
 }
 
-export function takeGoodsBrought(state: Shards, brought: Waiting & Transfer & Left, context: EventContext): void {
-  const { player, goldAtHome: gold, itemsAtHome: items, stacksAtHome: stacks } = brought;
+export function takeGoodsBrought(state: Shards, brought: Brought, context: EventContext): void {
+  const { player, goldAtHome: gold, itemsAtHome: items, stacksAtHome: stacks, locked } = brought;
   state.taken(context.origin, brought);
   state.admit(state.guestOf(player), brought);
   state.borrow(player, brought, { home: context.origin, visit: 'fetch' });
-  state.during({ player, gold, items, stacks }, () => takeAgain(state, brought, context));
+  state.during({ player, gold, items, stacks, locked }, () => takeAgain(state, brought, context));
 }
 
 export function takeCommandDue(state: Shards, { order }: { readonly order: number }, context: EventContext): void {

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { feature, holdings, t, takes, world } from 'bluemarble';
-import { worldFeatures } from '../../../src/presets/catalogue.ts';
+import { listableFeatures, worldFeatures } from '../../../src/presets/catalogue.ts';
 import { withAllFeatures } from '../../../src/presets/world-topology.ts';
 import { shardsOf, withShards } from '../../../src/services/topology/shards.ts';
 import { seedTopology } from '../../../src/services/topology/topology.ts';
@@ -18,6 +18,7 @@ import { ECONOMY, StoredWorld } from '../../support/stored-world.ts';
 const [ANN, BOB] = [1, 2];
 const newPlayers = { gold: 100, items: ['axe'] };
 const PLAIN = world({}, { stock: [], newPlayers });
+const STOCK = listableFeatures.map(({ name }) => name);
 const COINS = Array.from({ length: 150 }, (_, place) => `coin-of-the-realm-number-${place}`);
 
 function fileWith(axe: { readonly stack: number } | { readonly slot: string } = { slot: 'weapon' }) {
@@ -119,4 +120,12 @@ test("stacks wait with their sender while their player's shard doesn't have the 
   assert.deepEqual(game.publish(fileWith()), []);
   settle(game);
   assert.equal(heldIn(game, second, ANN).stacks.length, COINS.length);
+});
+
+test('a world without options gets a catalogue in all its shards', () => {
+  const { game, second } = threeShards([]);
+  assert.deepEqual(game.publish(fileWith(), STOCK), []);
+  fill(game, ANN, 1);
+  settle(game);
+  assert.partialDeepStrictEqual(heldIn(game, second, ANN), { items: [{ slot: 'weapon' }], bag: { size: 40 } });
 });

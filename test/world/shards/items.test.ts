@@ -99,6 +99,19 @@ test('offers, letters, lots and staff move stacks between shards, and a bag coun
     });
     assert.partialDeepStrictEqual(await ann.smith.give({ kind: 'flask', count: 3 }), { reason: 'bag-full' });
     await ann.smith.give({ kind: 'flask', count: 2 }).orThrow();
+    // Undo takes the free flasks. It waits for those in the hub, and for the axe in Bob's shard.
+    const owed = { player: ann.session.player, gold: 0, items: [item], stacks: [{ kind: 'flask', count: 15 }] };
+    await game.call('undo.open', { cause: 'a quest', planned: 1 }).orThrow();
+    await game
+      .call('undo.add', { plan: 1, losses: [{ ...owed, refund: 0, verdict: 'guilty', evidence: '' }] })
+      .orThrow();
+    await game.call('undo.approve', { plan: 1, revision: 1, why: 'ticket 9', text: 'Sorry.' }).orThrow();
+    await game
+      .call('undo.take', { plan: 1, player: owed.player, goldLeft: 0, itemsLeft: [item], stacksLeft: owed.stacks })
+      .orThrow();
+    assert.partialDeepStrictEqual(await game.call('undo.losses', { plan: 1, after: 0 }).orThrow(), [
+      { itemsLeft: [item], stacksLeft: [{ count: 5 }], stacksTaken: [{ count: 10 }] },
+    ]);
     await bob.trade.accept({ offer, stacks: gems(30) }).orThrow();
     await game.pass('1 s');
     const { letter } = await ann.mail.send({ to, text: 'Yours', gold: 0, items: [], stacks: gems(10) }).orThrow();
