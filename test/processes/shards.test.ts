@@ -12,7 +12,6 @@ import type { SagaView } from '../../src/wire/saga-calls.ts';
 import type { Feature } from '../../src/world/feature.ts';
 import { playerCalls } from '../../src/world/named-calls.ts';
 import type { ItemsView } from '../../src/wire/goods.ts';
-import { worldFeatures } from '../../src/presets/catalogue.ts';
 import { untilNight } from '../support/nightly.ts';
 import { player, valueOf } from '../support/players.ts';
 import { SOURCE_PROGRAM } from '../support/program.ts';
@@ -112,7 +111,7 @@ test('a stored world with a catalogue gets more shards, and a player moves there
   const own = ((await import(pathToFileURL(module).href)) as { default: readonly Feature[] }).default;
   const { world: first, basePort } = await upShardedBy(SOURCE_PROGRAM, t, ['--shards', '1', '--world', module]);
   await until(first, allUp);
-  const ann = await player(t, { name: 'ann', ports: [basePort + 4], calls: playerCalls(worldFeatures(own)) });
+  const ann = await player(t, { name: 'ann', ports: [basePort + 4], calls: playerCalls(own) });
   valueOf(await ann.ask('holdings.open', null));
   valueOf(await ann.ask('loot.take', null));
   const before = valueOf(await ann.ask('holdings.mine', null)) as ItemsView;

@@ -4,7 +4,7 @@
 import { InvalidInputError, type Outcome, rejected } from '../../base/errors.ts';
 import type { GroupCall } from '../../services/calls/group-calls.ts';
 import type { RegionPlan } from '../../services/topology/topology.ts';
-import { encodeCommand, encodeQuery, OF_A_SERVICE, type Reply } from '../../wire/command.ts';
+import { encodeCommand, encodeQuery, OF_A_SERVICE, SERVICE_SESSION_END_MS, type Reply } from '../../wire/command.ts';
 import { CARRY } from '../../wire/journeys.ts';
 import { type AckLevel, STORE } from '../../wire/levels.ts';
 import type { CommonRefusal } from '../../wire/player.ts';
@@ -119,6 +119,19 @@ const NOBODY: Identity = { client: 0, player: 0, session: 0, expiresAtMs: 0, sha
 /** A call that nobody can decide for so long ends as `unavailable`. */
 const ASKED_MS_MAX = 15_000;
 
+/** No saga and no staff call has this session. */
+const OUTSIDE_SESSION: number = Number.MAX_SAFE_INTEGER;
+/** Counts the commands that each run has made in that session. */
+const numbers = new WeakMap<Stage, number>();
+
+/** A command that waits for goods from another shard needs a session, or nobody gets its answer. */
+function numberedCall(stage: Stage, plan: GroupCall, args: unknown): Call {
+  const id = { session: OUTSIDE_SESSION, number: (numbers.get(stage) ?? 0) + 1 };
+  numbers.set(stage, id.number);
+  const head = { ...OF_A_SERVICE, ...id, sessionExpiresAtMs: SERVICE_SESSION_END_MS, answeredBelow: 1 };
+  return stage.newCall(plan, encodeCommand({ ...head, call: plan.name, args: encodeWith(plan.args, args) }), id);
+}
+
 export interface OutsideCall {
   readonly name: string;
   readonly args: unknown;
@@ -142,11 +155,12 @@ export function callFromOutside(
     args: plan.args.parse(args, 'args'),
     where: plan.group === undefined ? { region, ack: undefined, msOld: undefined } : undefined,
   };
+  const mayWait = plan.mode === 'command' && plan.travels !== undefined && stage.shards !== undefined;
   const call: Call =
     plan.mode === 'query'
       ? queryCall(stage, NOBODY, asked)
       : asked.where === undefined
-        ? serviceCall(stage, plan, asked.args)
+        ? (mayWait ? numberedCall : serviceCall)(stage, plan, asked.args)
         : commandCall(stage, NOBODY, { ...asked, number: 0, answeredBelow: 0 });
   let leftMs = ASKED_MS_MAX;
   const attempt = (): void =>
@@ -156,7 +170,7 @@ export function callFromOutside(
         return settle(reply.kind === 'done' ? { ...reply, value: decodeWith(plan.value, reply.value) } : reply);
       }
       noteUndecided(stage.answerChecker, call, ended);
-      if (ended.kind === 'uncertain' && plan.mode === 'command') return settle(ended);
+      if (ended.kind === 'uncertain' && plan.mode === 'command' && !mayWait) return settle(ended);
       leftMs -= RETRY_MS;
       if (leftMs > 0) stage.after(RETRY_MS, attempt);
       else settle({ kind: 'unavailable', retryAfterMs: RETRY_MS });

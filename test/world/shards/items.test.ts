@@ -79,6 +79,11 @@ test('requests and event handlers spend stacks and equipped items of a player in
     assert.deepEqual(items, [{ id: item, kind: 'axe', locked: false, props: { bonus: 3, wear: 3 }, slot: 'weapon' }]);
     assert.deepEqual(Object.fromEntries(stacks.map(({ kind, count }) => [kind, count])), { gems: 1, flask: 7 });
     assert.equal(await ann.tally.mine().orThrow(), 3);
+    // The hub has sent Ann ten flasks, and three came back for the blows.
+    assert.partialDeepStrictEqual(await game.call('shards.audit').orThrow(), {
+      miscounts: 0,
+      stacks: [{ kind: 'flask', sent: 10, taken: 3 }],
+    });
   });
 });
 
