@@ -7,6 +7,7 @@ import { withAllFeatures } from '../../src/presets/world-topology.ts';
 import { atApiLevel, FIRST_API_LEVEL } from '../../src/base/api-level.ts';
 import { remembered, todaysStock } from '../../src/host/code/kept-code.ts';
 import { planChange } from '../../src/host/code/world-change.ts';
+import { withShards } from '../../src/services/topology/shards.ts';
 import { logFeaturesOf, seedTopology } from '../../src/services/topology/topology.ts';
 import { SimulatedGame } from '../../src/sim/simulate/game.ts';
 import { untilNight } from '../support/nightly.ts';
@@ -88,21 +89,24 @@ test('a mirror follows the equipment of players in several shards', { skip: unti
   assert.deepEqual(await Promise.all(players.map((each) => each.field.strike().orThrow())), [1, 2, 3]);
 });
 
-test('a publish gives a mirror to a feature whose players stand in its region', { skip: untilNight }, async () => {
+test('a publish brings a mirror while players of two shards stand in the region', { skip: untilNight }, async () => {
   const plain = feature('regional', {}).commands({ strike: () => 1 });
   const first = world({ heroes, field: plain }, { stock: [] });
-  const topology = withAllFeatures(seedTopology({ world: 'published' }), first);
+  const topology = withShards(withAllFeatures(seedTopology({ world: 'published' }), first), 2);
   const own = remembered({ file: 'first.ts', features: first, digest: 'first' });
   const next = { file: 'next.ts', features: arena, digest: 'next' };
   const planned = planChange({ folder: 'none', topology, stock: todaysStock(), own }, next);
   const copy = { topology, states: new Map(), wallMs: 0, digest: 'first', earlier: new Map() };
   const game = new SimulatedGame(first, { seed: 1, regions: true, copy });
   await game.start();
-  const ann = await (game as unknown as Game<typeof arena>).player('ann', 'eu');
-  ann.position.enter(PARIS);
-  await ann.heroes.arm({ bonus: 2 }).orThrow();
+  const typed = game as unknown as Game<typeof arena>;
+  const players = [await typed.player('ann', 'eu'), await typed.player('ben', 'eu')];
+  for (const each of players) {
+    each.position.enter(PARIS);
+    await each.heroes.arm({ bonus: 2 }).orThrow();
+  }
   await game.become(arena, 'next', logFeaturesOf(planned.topology));
-  assert.equal(await ann.field.strike().orThrow(), 2);
+  for (const each of players) assert.equal(await each.field.strike().orThrow(), 2);
   game.finish();
   game.end();
 });
