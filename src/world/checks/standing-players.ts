@@ -2,20 +2,25 @@
 //
 // `sim`, `chaos` and the rehearsal of `publish` use it. A regional feature with `joined` refuses players who stand
 // nowhere, so a test without them would show nothing of its rules.
-import { normalLon } from '../../base/earth.ts';
 import type { Place } from '../../wire/calls.ts';
 import { REGION_VISITS } from '../../wire/region-visits.ts';
 import type { Feature } from '../feature.ts';
-import type { Meridians } from '../space/region-map.ts';
+import { type Meridians, within } from '../space/region-map.ts';
 
-/** One degree, which is far out of sight of the region's edge. */
-const INSIDE = 10_000_000;
+/** Real regions let players enter only on land. Each region of the default topology has one of these places. */
+const ON_LAND: readonly Place[] = [
+  { lat: 400_000_000, lon: -1_050_000_000 },
+  { lat: 400_000_000, lon: -830_000_000 },
+  { lat: 500_000_000, lon: 90_000_000 },
+  { lat: 480_000_000, lon: 1_070_000_000 },
+];
 
 /** Returns whether a world's regions track which players stand in them. */
 export function tracksPlayers(features: readonly Feature[]): boolean {
   return features.some(({ name }) => name === REGION_VISITS);
 }
 
-export function placeInside({ westLon }: Meridians): Place {
-  return { lat: 0, lon: normalLon(westLon + INSIDE) };
+/** Returns a place in the region. In another topology it may be at sea, which only simulated regions allow. */
+export function placeInside(region: Meridians): Place {
+  return ON_LAND.find(({ lon }) => within(region, lon)) ?? { lat: 0, lon: region.westLon };
 }
