@@ -7,6 +7,7 @@ import type { Random } from '../base/random.ts';
 import type { CallOptions } from '../client/index.ts';
 import type { Note, Player } from '../crowd/player.ts';
 import { worldFeatures } from '../presets/catalogue.ts';
+import { shardsOf } from '../services/topology/surroundings.ts';
 import type { Topology } from '../services/topology/topology.ts';
 import { groupRefusals, isSessionRefusal } from '../wire/command.ts';
 import type { OwnCall as AskedCall } from '../wire/feature-calls.ts';
@@ -33,6 +34,8 @@ export interface OwnCall extends Pick<AskedCall, 'kind' | 'promise' | 'isRegiona
   readonly args: Schema<unknown>;
   /** The group that decides it; `undefined` where a region does. */
   readonly group: string | undefined;
+  /** The call travels between shards, so its answer names no place in a log. */
+  readonly isCarried?: boolean;
 }
 
 /** What players do by one file of their world's features. */
@@ -58,11 +61,13 @@ export function ownCalls(
   features: readonly Feature[],
 ): ReadonlyMap<string, OwnCall> {
   const asked = playerCalls(features);
+  const hasShards = shardsOf({ groups }).length > 0;
   return new Map(
-    namedCalls(features).flatMap(({ name, feature, ack = 'quorum', args }) => {
+    namedCalls(features).flatMap(({ name, feature, ack = 'quorum', args, travels }) => {
       const call = asked[name];
       const group = groups.find((plan) => plan.features.includes(feature.name))?.name;
-      return call === undefined ? [] : [[name, { ...call, ack, args, group }] as const];
+      const isCarried = hasShards && group !== undefined && travels !== undefined;
+      return call === undefined ? [] : [[name, { ...call, ack, args, group, isCarried }] as const];
     }),
   );
 }
@@ -109,27 +114,29 @@ export function ownBooks(o: {
   return ({ player, call: f, args, region, ack, bound }) => {
     const own = o.played().calls.get(f);
     if (own === undefined) return () => {};
-    const { kind, promise, isRegional, group } = own;
+    const { kind, promise, isRegional, group, isCarried = false } = own;
     const [process, askedMs] = [String(player), performance.now()];
     const level = promise === 'convergent' ? 'one' : (ack ?? own.ack);
     const isStored = promise === 'convergent' || promise === 'tunable';
     const how = isRegional ? (kind === 'command' ? { level } : bound) : {};
     const entry = { book: OWN_BOOK, f, key: group ?? region ?? '', value: { [kind]: args, ...how } } as const;
     // A refusal without a place is a gateway's, and nothing happened.
-    const answered = isStored
-      ? undefined
-      : o.recorder.asks(process, entry, {
-          reasonOf: ({ reason, order }) => (order === undefined ? undefined : reason),
-        });
+    const answered =
+      isStored || isCarried
+        ? undefined
+        : o.recorder.asks(process, entry, {
+            reasonOf: ({ reason, order }) => (order === undefined ? undefined : reason),
+          });
     return (outcome) => {
       // A refusal by the session says nothing of former attempts: one that went another way may have been applied.
       const isUnknown = outcome.kind === 'rejected' && isSessionRefusal(outcome);
       answered?.(isUnknown ? { kind: 'uncertain' } : outcome);
       if (isUnknown || (outcome.kind !== 'done' && outcome.kind !== 'rejected')) return;
-      if (outcome.kind === 'rejected' && groupRefusals.some((reason) => reason === outcome.reason))
-        o.refused(f, outcome.reason);
+      const isLogRefusal = outcome.kind === 'rejected' && groupRefusals.some((reason) => reason === outcome.reason);
+      if (isLogRefusal) o.refused(f, outcome.reason);
       const { order } = outcome;
-      if (order === undefined) return;
+      if (isCarried && !isLogRefusal) o.decided(f);
+      if (order === undefined || isCarried) return;
       o.decided(f);
       // Of what has no order nothing is known of an answer yet but the place in the log of whatever copy gave it.
       if (isStored) o.store.answered({ process, f, kind, args, level, order, askedMs, answeredMs: performance.now() });

@@ -4,6 +4,7 @@ import test from 'node:test';
 import { fileURLToPath } from 'node:url';
 import { simulate } from 'bluemarble/test';
 import type loot from '../../examples/loot.ts';
+import { ownBooks, ownCalls } from '../../src/chaos/own-player.ts';
 import { loadWorld, planOf } from '../../src/cli/world-file.ts';
 import { remembered, todaysStock } from '../../src/host/code/kept-code.ts';
 import { planChange } from '../../src/host/code/world-change.ts';
@@ -12,6 +13,7 @@ import { withGoodsDeeds } from '../../src/presets/goods-deeds.ts';
 import { withAllFeatures } from '../../src/presets/world-topology.ts';
 import { logRules } from '../../src/services/topology/log-rules.ts';
 import { seedTopology } from '../../src/services/topology/topology.ts';
+import { simulatedWith } from '../../src/sim/play/worlds.ts';
 import { runPlan, type Verdict } from '../../src/sim/run.ts';
 import { rehearse } from '../../src/sim/simulate/rehearse.ts';
 import type { DrawDeed } from '../../src/world/deed.ts';
@@ -54,6 +56,29 @@ test('a new world has its catalogue from the first entry on, also after its firs
   const { began } = economy(planChange(former, { ...file, digest: 'changed' }).topology.groups);
   const versionsIn = (rules = founding) => rules.map(({ name, version }) => `${name} ${version}`);
   assert.deepEqual(versionsIn(began ?? []), versionsIn());
+});
+
+test('with several shards, a drill counts a command with spends, and expects no log position for it', async () => {
+  const { features } = await readWorldFile(LOOT);
+  const noted = (shards: number): readonly string[] => {
+    const [events, calls] = [[] as string[], ownCalls(simulatedWith(features, shards), features)];
+    const note = ownBooks({
+      played: () => ({ calls }),
+      recorder: { asks: () => () => void events.push('recorded') },
+      store: { answered() {} },
+      decided: (call) => void events.push(call),
+      refused() {},
+    });
+    const order = shards === 1 ? 7 : undefined;
+    note({ player: 1, call: 'heroes.equip', args: { item: 1 } })({
+      kind: 'done',
+      value: null,
+      ...(order && { order }),
+    });
+    return events;
+  };
+  assert.deepEqual(noted(1), ['recorded', 'heroes.equip']);
+  assert.deepEqual(noted(3), ['heroes.equip']);
 });
 
 test('players loot, equip, trade, mail and auction while servers fail', { skip: untilNight }, async () => {
