@@ -42,6 +42,8 @@ export interface CatalogueOptions<Row extends KindRow = KindRow, P extends Colum
 const KINDS_MAX = 50_000;
 /** A mirror copies all of a player's equipment at once. */
 const SLOTS_MAX = 16;
+/** A word is stored in one byte. */
+const WORDS_MAX = 256;
 /** UTF-8 needs at most this many bytes for one unit of a text. */
 const UNIT_BYTES = 3;
 const OPTIONS = ['kinds', 'props', 'currencies', 'bag'];
@@ -116,6 +118,11 @@ function readProp(name: string, column: AnyColumn | undefined): ItemProp {
   const inner = form.kind === 'optional' ? form.of : form;
   if (facts === undefined || !['integer', 'flag', 'word', 'text'].includes(inner.kind)) {
     throw fault(`can't store the property "${name}": make it t.int, t.flag, t.word or t.text`);
+  }
+  if (inner.kind === 'word' && inner.words.length > WORDS_MAX) {
+    throw fault(
+      `stores up to ${WORDS_MAX} words, and the property "${name}" has ${inner.words.length} words: use t.int`,
+    );
   }
   if (facts.personal?.kind === 'text') {
     throw fault(`can't erase players' texts from the property "${name}": keep them in a table of your own`);

@@ -201,7 +201,7 @@ class FeatureMachine implements StateMachine {
     this.#rules = withSessionRule(this.#work.taking(rules));
     this.#offer = new SecretOffer(rules.entropy);
     this.#parts = Parts.founded(this.#rules, here.number);
-    this.#scopes = new LogScopes(this.#parts.all);
+    this.#scopes = LogScopes.founded(this.#parts.all);
     this.#settle();
     let { wanted } = rules;
     rules.watch?.(() => {
@@ -433,6 +433,7 @@ class FeatureMachine implements StateMachine {
       this.#scopes.close();
       this.#scopes = new LogScopes(this.#parts.all);
       this.#scopes.listAll();
+      this.#scopes.inheritMoves(before.all);
       for (const scope of this.#scopes.all) scope.replaced();
     } catch (cause) {
       if (!(cause instanceof RulesRefused)) throw cause;

@@ -11,6 +11,8 @@ import type { Feature } from './feature.ts';
 import type { Part } from './parts.ts';
 import { holderOf } from './personal/edit-rows.ts';
 import { RollbackScope, type ScopeOwner, type Step } from './rollback-scope.ts';
+import { isOwnFeature } from './stock-mark.ts';
+import { catalogueOf } from './world-setup.ts';
 
 const NONE: readonly never[] = [];
 
@@ -28,10 +30,18 @@ export class LogScopes implements ScopeOwner {
   /** The first `#listedCount` are the features that the entry has visited, in the log's order. */
   readonly #listed: Duties[] = [];
   #listedCount = 0;
+  #inherited: readonly Move[] = NONE;
 
   constructor(parts: readonly Part[]) {
     this.all = setsOf(parts).map((set) => new RollbackScope(parts, set, this));
     for (const scope of this.all) for (const part of scope.parts) this.#scopeOf.set(part, scope);
+  }
+
+  /** A scope reloads an unsaved state by creating it, and that gives a ledger no catalogue. So this saves those states. */
+  static founded(parts: readonly Part[]): LogScopes {
+    const scopes = new LogScopes(parts);
+    if (catalogueOf(parts.map(({ feature }) => feature)) !== undefined) for (const each of scopes.all) each.replaced();
+    return scopes;
   }
 
   /** Does the work of an entry. Returns the reply, if a feature was asked. */
@@ -65,6 +75,12 @@ export class LogScopes implements ScopeOwner {
     for (const scope of this.all) for (const duties of scope.duties) if (!duties.isListed) this.list(duties);
   }
 
+  /** Due work runs before a change of rules in the same entry. This keeps its moves if the change replaces the ledger. */
+  inheritMoves(before: readonly Part[]): void {
+    const replaced = before.filter((part) => !this.#scopeOf.has(part) && !isOwnFeature(part.feature));
+    this.#inherited = replaced.flatMap(({ feature, state }) => feature.moves?.(state) ?? []);
+  }
+
   rescheduled(): void {
     let wakeMs = Infinity;
     for (let at = 0; at < this.all.length; at++) wakeMs = Math.min(wakeMs, (this.all[at] as RollbackScope).wakeMs);
@@ -73,7 +89,8 @@ export class LogScopes implements ScopeOwner {
 
   /** Asks the visited features for the entry's `moves` and `facts`. The facts follow those of `before`. */
   takeReports(before: readonly Fact[]): void {
-    this.moves = NONE;
+    this.moves = this.#inherited;
+    this.#inherited = NONE;
     this.facts = before;
     for (let at = 0; at < this.#listedCount; at++) {
       const duties = this.#listed[at] as Duties;

@@ -9,9 +9,11 @@ import { simulate } from '../../src/sim/simulate/index.ts';
 import { LOT_MS_MIN } from '../../src/stock/auctions.ts';
 import { LETTER_MS } from '../../src/stock/mail.ts';
 import { OFFER_OPEN_MS } from '../../src/system/trade.ts';
+import { shape } from '../../src/wire/call-shape.ts';
 import type { ItemsView } from '../../src/wire/goods.ts';
 import { PlayerSet } from '../../src/wire/player-sets.ts';
-import type { Feature } from '../../src/world/feature.ts';
+import { nothing } from '../../src/wire/schema.ts';
+import { command, type Feature } from '../../src/world/feature.ts';
 import { traitsOf } from '../../src/world/stock-mark.ts';
 import { ChangingLog } from '../support/changing-log.ts';
 
@@ -234,4 +236,48 @@ test("a world with a catalogue refuses the features that make the demo's items",
     const sentence = new RegExp(`"${listed.name}" makes the demo's items, so it can't run with holdings.with`);
     assert.throws(() => refuseUnsound(world({ smith }, { stock: [listed] })), sentence);
   }
+});
+
+test('the audit log has the sale of a lot that ends in the entry that brings the catalogue', () => {
+  const market = new Market(before);
+  const { lot } = market.ask(BOB, 'auctions.open', { items: [2], gold: 5, forMs: LOT_MS_MIN });
+  market.ask(ANN, 'auctions.bid', { lot, gold: 7 });
+  market.log.passWithoutEntry(3 * LOT_MS_MIN);
+  market.publish(after);
+  assert.deepEqual(market.items(ANN), [1, 2]);
+  assert.deepEqual(market.log.audited.at(-1)?.moves, [
+    { from: ANN, to: BOB, isLocked: false, gold: 7 },
+    { from: BOB, to: ANN, isLocked: false, item: 2, kind: 'sword' },
+  ]);
+});
+
+test('a new world keeps its catalogue when an exception makes the economy reload its states', () => {
+  const clumsy: Feature<null> = {
+    name: 'clumsy',
+    promise: 'linearizable',
+    version: 1,
+    needs: ['holdings'],
+    commands: { trip: command('player', shape(nothing, nothing, []), () => assert.fail('tripped')) },
+    queries: {},
+    create: () => null,
+    advance() {},
+    save() {},
+    *load() {
+      yield undefined;
+      return null;
+    },
+  };
+  const log = new ChangingLog([...economyOf(after), clumsy as Feature], []);
+  log.ask(ANN, 'holdings.open');
+  log.ask(ANN, 'smith.find', { kind: 'gems', count: 5 });
+  assert.equal(log.ask(ANN, 'clumsy.trip'), 'faulty-call');
+  assert.equal(log.ask(ANN, 'smith.find', { kind: 'gems', count: 5 }), null);
+  assert.deepEqual((log.ask(ANN, 'holdings.mine') as ItemsView).stacks, [{ kind: 'gems', count: 10, locked: 0 }]);
+  log.restart();
+});
+
+test('a property has no more words than its byte can tell apart', () => {
+  const words = Array.from({ length: 257 }, (_, place) => `affix ${place}`);
+  assert.throws(() => holdings.with({ kinds, props: { affix: t.word(...words) } }), /"affix" has 257 words/);
+  holdings.with({ kinds, props: { affix: t.word(...words.slice(1)) } });
 });

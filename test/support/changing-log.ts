@@ -111,6 +111,11 @@ export class ChangingLog {
     this.#apply(TIME_ENTRY);
   }
 
+  /** The next entry, whatever it asks, then does the work that has become due. */
+  passWithoutEntry(ms: number): void {
+    this.#timeMs += ms;
+  }
+
   /** Begins a checkpoint, which must not show the entries that follow. */
   beginCheckpoint(): { mustBeAsBegun(): void } {
     const [entries, slices] = [[...this.#entries], slicesOf(this.#live.machine)];
