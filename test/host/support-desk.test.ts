@@ -4,11 +4,13 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'node:test';
 import { feature, holdings, t as type, table, takes, world as studioWorld } from 'bluemarble';
+import { storyIn } from '../../src/host/audit/audit-lines.ts';
 import { keepCode, remembered } from '../../src/host/code/kept-code.ts';
 import { readWorldFile } from '../../src/host/code/world-file.ts';
 import { dataTablesOf } from '../../src/host/page/data-tables.ts';
 import { answerSupport } from '../../src/host/page/support-desk.ts';
 import { findWorld } from '../../src/host/world-folder.ts';
+import { encodeLine } from '../../src/wire/audit-log.ts';
 import type { SupportQuestion } from '../../src/wire/support-questions.ts';
 import type { Feature } from '../../src/world/feature.ts';
 import { StaffedWorld } from '../support/staffed-world.ts';
@@ -51,6 +53,42 @@ test("support sees a player's rank in each season, and their history with the ne
     found.rows.filter(({ of }) => of === 'ladder.scores').map(({ ranks }) => ranks),
     [[{ ...board, descending: 2, ascending: 1, among: 3 }], [{ ...board, descending: 1, ascending: 1, among: 1 }], []],
   );
+});
+
+test('a long history leaves the process free for other work, and says where it stops', async (t) => {
+  const staffed = await StaffedWorld.open(t, []);
+  const world = findWorld(staffed.folder) ?? assert.fail('the folder has a world');
+  const node = join(staffed.folder, 'global-1');
+  const fileOf = (first: number): string => join(node, `books-old-${String(first).padStart(16, '0')}.bin`);
+  for (const first of [1, 3_001]) {
+    const lines = Array.from({ length: 3_000 }, (_, at) => {
+      const [order, cause] = [first + at, { call: 'shop.sell', player: 77, commandId: '' }];
+      return encodeLine({ order, atMs: order, ...cause, moves: [{ from: 0, to: 77, isLocked: false, gold: order }] });
+    });
+    writeFileSync(fileOf(first), Buffer.concat(lines));
+  }
+  const subject = { kind: 'player', id: 77 } as const;
+  let turns = 0;
+  let next = setImmediate(function count() {
+    turns += 1;
+    next = setImmediate(count);
+  });
+  const all = await storyIn(staffed.folder, subject).finally(() => clearImmediate(next));
+  assert.deepEqual([all.lines.length, all.isCut, turns >= 6], [6_000, false, true]);
+  const newest = await storyIn(staffed.folder, subject, {}, { bytes: 1, lines: Infinity });
+  assert.deepEqual([newest.lines[0]?.order, newest.isCut], [3_001, true]);
+
+  const ask = async () => {
+    const desk = { world: () => world, own: () => [], clock: staffed.seed.clock };
+    const story = await answerSupport({ kind: 'history', of: 'player', id: 77 }, desk);
+    return story?.kind === 'history' ? story : assert.fail('the desk answers');
+  };
+  const [story, , , , refused] = await Promise.all([ask(), ask(), ask(), ask(), ask()]);
+  assert.deepEqual(story.lines[0]?.changes, ['6000 gold comes to player 77']);
+  assert.match(story.notes.join(), /Older lines weren't read. Run `bluemarble audit player 77`/);
+  assert.match(refused.notes.join(), /4 other histories/);
+  writeFileSync(fileOf(6_001), new Uint8Array([1, 0, 0, 0, 7]));
+  assert.match((await ask()).notes.join(), /damaged/);
 });
 
 test('the data in force is that of the kept code, and a digest changes only with its table', async (t) => {

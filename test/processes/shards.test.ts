@@ -88,7 +88,7 @@ test('players of all shards buy by sagas, also those who are moved meanwhile', {
   assert.equal(shown?.kind === 'shards' && shown.shards.length, 3);
   assert.equal(await end(world, 'SIGTERM'), 0);
   for (const { item } of bought) {
-    const last = storyIn(world.folder, { kind: 'item', id: item }).lines.at(-1);
+    const last = (await storyIn(world.folder, { kind: 'item', id: item })).lines.at(-1);
     assert.deepEqual([last?.group, last?.call], ['economy', 'stall.melt'], 'what bluemarble audit tells');
   }
 });

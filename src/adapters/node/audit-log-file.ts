@@ -77,16 +77,29 @@ export function* readAuditLog(
   folder: string,
   beyond: (group: string) => number | undefined = () => undefined,
 ): Generator<{ readonly group: string; readonly line: AuditLine }> {
+  for (const { group, file, place } of auditFilesBeyond(folder, beyond)) {
+    for (const line of decodeLines(readFileSync(file), place)) yield { group, line };
+  }
+}
+
+/** A file of a log's audit log. Its lines up to `place` aren't wanted. */
+export interface AuditFile {
+  readonly group: string;
+  readonly file: string;
+  readonly place: number;
+}
+
+/** Lists the files that may have lines beyond each log's place, by log and oldest first. */
+export function auditFilesBeyond(folder: string, beyond: (group: string) => number | undefined): readonly AuditFile[] {
   const names = readdirSync(folder).sort();
-  for (const [at, name] of names.entries()) {
+  return names.flatMap((name, at) => {
     const [, group] = AUDIT_FILE.exec(name) ?? [];
-    if (group === undefined) continue;
+    if (group === undefined) return [];
     const place = beyond(group) ?? -1;
     const [, after, first] = AUDIT_FILE.exec(names[at + 1] ?? '') ?? [];
     // The next file begins before it: all that is here is older.
-    if (after === group && Number(first) <= place) continue;
-    for (const line of decodeLines(readFileSync(join(folder, name)), place)) yield { group, line };
-  }
+    return after === group && Number(first) <= place ? [] : [{ group, file: join(folder, name), place }];
+  });
 }
 
 interface End {
@@ -322,6 +335,6 @@ function countWhile<Item>(items: readonly Item[], holds: (item: Item) => boolean
   return end < 0 ? items.length : end;
 }
 
-function sizeOf(file: string): number {
+export function sizeOf(file: string): number {
   return statSync(file, { throwIfNoEntry: false })?.size ?? 0;
 }

@@ -2,7 +2,8 @@
 //
 // `audit.ts` shows it, and `machine-questions.ts` sends it to other machines. It only reads files, so the world may be
 // running or stopped.
-import { readAuditLog } from '../../adapters/node/audit-log-file.ts';
+import { type AuditFile, auditFilesBeyond, readAuditLog } from '../../adapters/node/audit-log-file.ts';
+import { auditPages, newestFiles } from '../../adapters/node/audit-log-pages.ts';
 import { namesIn } from '../../adapters/node/process-files.ts';
 import { type AuditLine, type Fact, linesByCause, type Move } from '../../wire/audit-log.ts';
 import { PROPS_FACT } from '../../wire/goods.ts';
@@ -107,17 +108,68 @@ export interface Story {
   readonly lines: readonly GroupAuditLine[];
   /** The staff calls that caused one of these lines, and those about the player. */
   readonly staff: readonly StaffCall[];
+  /** Whether a limit has left older lines out. */
+  readonly isCut: boolean;
 }
 
+/** These limits apply to each node's copy of each log. */
+export interface StoryLimit {
+  /** Only the newest files that hold this many bytes are read. */
+  readonly bytes: number;
+  /** Only this many of the newest lines about the subject are kept. */
+  readonly lines: number;
+}
+
+const NO_LIMIT: StoryLimit = { bytes: Infinity, lines: Infinity };
+
 /** Reads the audit logs of all global nodes on this machine. The result is empty if the folder has no world. */
-export function storyIn(folder: string, subject: Subject, after: LogPositions = {}): Story {
+export async function storyIn(
+  folder: string,
+  subject: Subject,
+  after: LogPositions = {},
+  limit: StoryLimit = NO_LIMIT,
+): Promise<Story> {
   const world = findWorld(folder);
   const nodes = world?.topology.nodes.filter(({ name, kind }) => kind === 'global' && isHere(world, name)) ?? [];
   // A node that is being replaced briefly has no folder.
   const folders = nodes.map(({ name }) => `${folder}/${name}`).filter((each) => namesIn(each).length > 0);
   const history = new StaffHistory();
-  const lines = storyOf(subject, history.reading(linesOfNodes(folders, after)));
-  return { lines, staff: history.of(subject, lines) };
+  const copies = folders.flatMap((each) => [
+    ...Map.groupBy(
+      auditFilesBeyond(each, (log) => after[log]),
+      ({ group }) => group,
+    ),
+  ]);
+  let lines: readonly GroupAuditLine[] = [];
+  let isCut = false;
+  for (const [group, files] of copies) {
+    const found = await storyInCopy(subject, { group, files, history }, limit);
+    lines = storyOf(subject, [...lines, ...found.lines]);
+    isCut ||= found.isCut;
+  }
+  return { lines, staff: history.of(subject, lines), isCut };
+}
+
+/** Reads one node's copy of one log, and adds its staff calls to `history`. */
+async function storyInCopy(
+  subject: Subject,
+  {
+    group,
+    files,
+    history,
+  }: { readonly group: string; readonly files: readonly AuditFile[]; readonly history: StaffHistory },
+  limit: StoryLimit,
+): Promise<Omit<Story, 'staff'>> {
+  const newest = newestFiles(files, limit.bytes);
+  const lines: GroupAuditLine[] = [];
+  let isCut = newest.length < files.length;
+  for await (const page of auditPages(newest)) {
+    for (const line of storyOf(subject, history.reading(page.map((each) => ({ group, ...each }))))) lines.push(line);
+    if (lines.length <= limit.lines) continue;
+    lines.splice(0, lines.length - limit.lines);
+    isCut = true;
+  }
+  return { lines, isCut };
 }
 
 /** Yields all audit lines in these node folders, or only those after the given positions. */

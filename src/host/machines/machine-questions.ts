@@ -7,7 +7,13 @@ import type { PackedModule } from '../../adapters/node/kept-module.ts';
 import { StartError } from '../../adapters/node/start-error.ts';
 import type { LogEnd, Restorable, RestoreTarget } from '../../runtime/copy-restore.ts';
 import type { Topology } from '../../services/topology/topology.ts';
-import { type GroupAuditLine, type LogPositions, storyIn, type Subject } from '../audit/audit-lines.ts';
+import {
+  type GroupAuditLine,
+  type LogPositions,
+  storyIn,
+  type StoryLimit,
+  type Subject,
+} from '../audit/audit-lines.ts';
 import { nextMissingCode, type PublishedCode } from '../code/kept-code.ts';
 import type { DirectedFault, Network } from '../faults/network.ts';
 import { NODE_ACTIONS, type NodeAction, type NodeControl } from '../node-process.ts';
@@ -47,7 +53,13 @@ export type MachineQuestion =
 
 /** A request about data that only one machine has on its disks. The answer is a `MachineAnswer`. */
 export type FolderQuestion =
-  | { readonly kind: 'books'; readonly subject: Subject; readonly after: LogPositions }
+  /** Earlier releases ignore `limit`. */
+  | {
+      readonly kind: 'books';
+      readonly subject: Subject;
+      readonly after: LogPositions;
+      readonly limit?: StoryLimit | undefined;
+    }
   /** Lists the checkpoints of the named region, or of all regions. */
   | { readonly kind: 'checkpoints'; readonly region?: string | undefined }
   /** Reports what `restore` would restore on that machine, and changes nothing. */
@@ -61,8 +73,13 @@ export type FolderQuestion =
   | { readonly kind: 'code'; readonly known: readonly string[] };
 
 export type MachineAnswer =
-  /** Earlier releases don't send `staff`. */
-  | { readonly kind: 'books'; readonly lines: readonly GroupAuditLine[]; readonly staff?: readonly StaffCall[] }
+  /** Earlier releases don't send `staff` and `isCut`. */
+  | {
+      readonly kind: 'books';
+      readonly lines: readonly GroupAuditLine[];
+      readonly staff?: readonly StaffCall[];
+      readonly isCut?: boolean;
+    }
   | { readonly kind: 'checkpoints'; readonly copies: readonly CopyCheckpoints[] }
   | { readonly kind: 'restorable'; readonly sequence: number; readonly newestEpoch: number; readonly end: LogEnd }
   | Restored
@@ -156,7 +173,7 @@ async function found(folder: string, question: FolderQuestion): Promise<MachineA
   try {
     switch (question.kind) {
       case 'books':
-        return { kind: 'books', ...storyIn(folder, question.subject, question.after) };
+        return { kind: 'books', ...(await storyIn(folder, question.subject, question.after, question.limit)) };
       case 'lines': {
         const world = findWorld(folder);
         return { kind: 'lines', page: world && (await new LogsInFolder(world).next(question.log, question.after)) };

@@ -1,9 +1,10 @@
 // Reads the history of a player or an item for the support console, as `bluemarble audit` does for a terminal.
 //
-// `support-desk.ts` hands the question in.
+// `support-desk.ts` hands the question in. This process may be the supervisor, so it reads in pages, and within limits.
 import { StartError } from '../../adapters/node/start-error.ts';
+import { InvalidInputError } from '../../base/errors.ts';
 import type { HistoryLine, SupportAnswer } from '../../wire/support-questions.ts';
-import type { Subject } from '../audit/audit-lines.ts';
+import type { StoryLimit, Subject } from '../audit/audit-lines.ts';
 import { staffLine } from '../audit/staff-history.ts';
 import { openOthers } from '../machines/far-world.ts';
 import { type AuditLineWithStaff, causeOf, changesOf, storyAbout } from '../staff/audit.ts';
@@ -11,19 +12,39 @@ import type { World } from '../world-folder.ts';
 
 /** `bluemarble audit` shows the older ones. */
 const LINES_MAX = 100;
+const READ_MAX: StoryLimit = { bytes: 64 * 1024 * 1024, lines: 2_000 };
+/** Each reader holds one file of an audit log in memory. Further questions are refused. */
+const READERS_MAX = 4;
 
-export async function historyShown(subject: Subject, { folder, topology }: World): Promise<SupportAnswer> {
+let readers = 0;
+
+export async function historyShown(subject: Subject, world: World): Promise<SupportAnswer> {
+  if (readers >= READERS_MAX)
+    return onlyNote(`${READERS_MAX} other histories are being read. Open this one again soon.`);
+  readers += 1;
+  try {
+    return await readHistory(subject, world);
+  } catch (cause) {
+    if (cause instanceof StartError) return onlyNote(cause.message);
+    if (cause instanceof InvalidInputError) return onlyNote(`A file of the audit log is damaged: ${cause.message}.`);
+    throw cause;
+  } finally {
+    readers -= 1;
+  }
+}
+
+async function readHistory(subject: Subject, { folder, topology }: World): Promise<SupportAnswer> {
   const notes: string[] = [];
   const note = (text: string): void => void notes.push(text.trim());
-  try {
-    const others = await openOthers(folder);
-    const { told, silent } = await storyAbout(subject, { folder, others, topology }, { note });
-    if (silent.length > 0) note(`Lines may be missing, because these machines don't answer: ${silent.join(', ')}.`);
-    return { kind: 'history', lines: told.slice(-LINES_MAX).map(lineOf).toReversed(), count: told.length, notes };
-  } catch (cause) {
-    if (!(cause instanceof StartError)) throw cause;
-    return { kind: 'history', lines: [], count: 0, notes: [cause.message] };
-  }
+  const others = await openOthers(folder);
+  const { told, silent, isCut } = await storyAbout(subject, { folder, others, topology }, { note }, READ_MAX);
+  if (silent.length > 0) note(`Lines may be missing, because these machines don't answer: ${silent.join(', ')}.`);
+  if (isCut) note(`Older lines weren't read. Run \`bluemarble audit ${subject.kind} ${subject.id}\` to see them all.`);
+  return { kind: 'history', lines: told.slice(-LINES_MAX).map(lineOf).toReversed(), count: told.length, notes };
+}
+
+function onlyNote(note: string): SupportAnswer {
+  return { kind: 'history', lines: [], count: 0, notes: [note] };
 }
 
 function lineOf(line: AuditLineWithStaff): HistoryLine {

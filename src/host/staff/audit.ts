@@ -16,6 +16,7 @@ import {
   type GroupAuditLine,
   type LogPositions,
   storyIn,
+  type StoryLimit,
   storyOf,
   type Subject,
   withoutShardTransfers,
@@ -68,7 +69,15 @@ export async function showAudit(
   return reportSilentMachines(silent, terminal);
 }
 
-/** Merges the audit logs of all machines with the archive. `silent` lists the machines that didn't answer. */
+export interface MergedStory {
+  readonly told: readonly AuditLineWithStaff[];
+  /** Lists the machines that didn't answer. */
+  readonly silent: readonly string[];
+  /** Whether the limit has left older lines out. */
+  readonly isCut: boolean;
+}
+
+/** Merges the audit logs of all machines with the archive. `limit` applies to the audit logs. */
 export async function storyAbout(
   subject: Subject,
   {
@@ -77,12 +86,13 @@ export async function storyAbout(
     topology,
   }: { readonly folder: string; readonly others: Others | undefined; readonly topology: Topology | undefined },
   terminal: Pick<Terminal, 'note'>,
-): Promise<{ readonly told: readonly AuditLineWithStaff[]; readonly silent: readonly string[] }> {
+  limit?: StoryLimit,
+): Promise<MergedStory> {
   const { lines, after, staff: archived } = await archivedStory(subject, { folder, topology }, terminal);
   const { reported, silent } =
-    others === undefined ? NO_REMOTE_ANSWERS : await askFolders(others, { kind: 'books', subject, after });
+    others === undefined ? NO_REMOTE_ANSWERS : await askFolders(others, { kind: 'books', subject, after, limit });
   const elsewhere = reported.flatMap((found) => (found.kind === 'books' ? [found] : []));
-  const here = storyIn(folder, subject, after);
+  const here = await storyIn(folder, subject, after, limit);
   const story = withoutShardTransfers(
     storyOf(
       subject,
@@ -91,7 +101,8 @@ export async function storyAbout(
   );
   const history = new StaffHistory();
   for (const { staff = [] } of [{ staff: archived }, here, ...elsewhere]) for (const call of staff) history.add(call);
-  return { told: withStaff(story, history.of(subject, story)), silent };
+  const isCut = [here, ...elsewhere].some((found) => found.isCut === true);
+  return { told: withStaff(story, history.of(subject, story)), silent, isCut };
 }
 
 /** If the request names no subject, it prints why and returns an exit code. */
