@@ -7,7 +7,7 @@
 import type { ByteReader, ByteWriter } from '../base/bytes.ts';
 import { InvalidInputError } from '../base/errors.ts';
 import { atOnce } from '../base/slices.ts';
-import { EVENT_BYTES_MAX, EVENT_NAME_MAX, EVENTS_PER_BATCH_MAX } from '../wire/events.ts';
+import { EVENT_NAME_MAX, EVENTS_PER_BATCH_MAX } from '../wire/events.ts';
 import { integer, octets, text } from '../wire/schema.ts';
 import { type RetriedEvents, SKIPPED_EVENTS_MAX, type SkippedCount } from '../wire/skipped-events.ts';
 import { createTable } from './tables/of-tables.ts';
@@ -24,9 +24,11 @@ export interface SkippedEvent {
 }
 
 const count = integer(0, Number.MAX_SAFE_INTEGER);
+/** Shards send a player's goods in pieces, and the whole event may be far longer than one piece. */
+const wholeEvent = octets(Number.MAX_SAFE_INTEGER);
 const plan = {
   name: 'skipped',
-  columns: { id: count, event: text(0, EVENT_NAME_MAX), origin: count, body: octets(EVENT_BYTES_MAX) },
+  columns: { id: count, event: text(0, EVENT_NAME_MAX), origin: count, body: wholeEvent },
   key: 'id',
   isFrozen: false,
 } as const;

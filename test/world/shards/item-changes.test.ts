@@ -7,11 +7,12 @@ import { withAllFeatures } from '../../../src/presets/world-topology.ts';
 import { shardsOf, withShards } from '../../../src/services/topology/shards.ts';
 import { seedTopology } from '../../../src/services/topology/topology.ts';
 import { decodeReply, encodeQuery } from '../../../src/wire/command.ts';
-import { deliverEvents } from '../../../src/wire/events.ts';
+import { deliverEvents, encodeEvent } from '../../../src/wire/events.ts';
 import { itemShapes, type ItemsView } from '../../../src/wire/goods.ts';
 import { CARRY, carry } from '../../../src/wire/journeys.ts';
-import { decodeWith, encodeWith } from '../../../src/wire/schema.ts';
+import { decodeWith, encodeWith, octets } from '../../../src/wire/schema.ts';
 import type { Feature } from '../../../src/world/feature.ts';
+import { piece, PIECE_BYTES_MAX } from '../../../src/world/shards/item-events.ts';
 import { serviceCommand } from '../../support/asked-group.ts';
 import { ECONOMY, StoredWorld } from '../../support/stored-world.ts';
 
@@ -87,6 +88,20 @@ test('a player moves with more goods than one event or their bag holds, across a
   game.restart();
   settle(game);
   assert.deepEqual(heldIn(game, third, ANN), before);
+});
+
+test('a shard keeps a long event that it has to skip, and takes the later ones', () => {
+  const { game, second, third } = threeShards(PLAIN);
+  game.publish(fileWith());
+  const long = encodeEvent({ name: 'shards.unknown', args: octets(3_000) }, new Uint8Array(3_000));
+  const events = [long.slice(0, PIECE_BYTES_MAX), long.slice(PIECE_BYTES_MAX)].map((bytes, place) => ({
+    number: place + 1,
+    body: encodeEvent(piece, { bytes, isMore: place === 0 }),
+  }));
+  assert.deepEqual(game.links.deliver({ origin: third, to: second, events }), { upTo: 2 });
+  const { machine } = game.log(second);
+  machine.restore(machine.snapshot());
+  assert.ok(Buffer.from(machine.snapshot()).includes(Buffer.from(long)));
 });
 
 test('goods that travel arrive after a publish has brought the catalogue', () => {
