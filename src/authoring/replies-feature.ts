@@ -57,6 +57,9 @@ const columns = {
 };
 type OpenRequest = RowOf<typeof columns>;
 
+/** An erasure leaves this in place of a request's arguments. No JSON is empty. */
+const ERASED_ARGS = '';
+
 function create() {
   const undoLog = new UndoLog();
   // With this mark, support and exports find a player's open requests.
@@ -71,7 +74,8 @@ function create() {
       timer: { column: 'nextDayMs', of: 'player', isInRow: true },
       told: [],
       isFrozen: false,
-      personal,
+      // These rows can stay for days, and their arguments may have the player's texts.
+      personal: { ...personal, args: { kind: 'text', blank: ERASED_ARGS } },
     },
     undoLog,
   );
@@ -102,7 +106,7 @@ export function repliesFeature(
     const outcome = outcomeOf(answer);
     const asker = partNamed(open.feature, context);
     const request = requests.find(open.call);
-    for (const rule of rules) {
+    for (const rule of open.args === ERASED_ARGS ? [] : rules) {
       if (rule.request === request && rule.feature === asker?.feature.name)
         runReplied(rule, asker.state as FeatureState, { open, outcome, context });
     }

@@ -8,8 +8,9 @@ import { surroundingsOf } from '../../src/services/topology/surroundings.ts';
 import { holdings as ledger } from '../../src/system/holdings.ts';
 import { trade } from '../../src/system/trade.ts';
 import type { AuditLine } from '../../src/wire/audit-log.ts';
-import { BOUND_SESSIONS, decodeReply, serviceValue } from '../../src/wire/command.ts';
+import { BOUND_SESSIONS, decodeReply, serviceQuery, serviceValue } from '../../src/wire/command.ts';
 import { deliverEvents } from '../../src/wire/events.ts';
+import { EDIT_ROWS, editRows, findPersonal } from '../../src/wire/personal.ts';
 import { awaitsReply, regionRestored } from '../../src/wire/requests.ts';
 import { encodeWith } from '../../src/wire/schema.ts';
 import { retryEvents } from '../../src/wire/skipped-events.ts';
@@ -200,6 +201,24 @@ test("a restored region stops counting its open requests, and still takes the re
     return isKept();
   });
   assert.deepEqual([days[6], days[8]], [true, false], 'a long downtime counts as one day');
+});
+
+test('an erasure deletes the arguments of a request that a restore left open, and its reply then runs no rule', () => {
+  const town = new Town();
+  const region = town.log(EU);
+  const repeat = town.ask(1, 'buy', { gold: 7 });
+  region.apply(serviceCommand(regionRestored.name, new Uint8Array(0)));
+  const call = { name: '$personal', shape: findPersonal };
+  const page = region.machine.query(serviceQuery(call, { player: 1, from: null }), region.index, region.timeMs);
+  const { rows } = serviceValue(call, page) ?? assert.fail();
+  const edits = rows.flatMap(({ of, key, erased }) => (erased === undefined ? [] : [{ of, key, ...erased }]));
+  const hasArgs = (): boolean => Buffer.from(region.machine.snapshot()).includes('{"gold":7}');
+  town.send(EU, HUB);
+  assert.ok(hasArgs());
+  region.apply(serviceCommand(EDIT_ROWS, encodeWith(editRows.args, edits)));
+  assert.ok(!hasArgs());
+  town.settle();
+  assert.deepEqual([repeat(), town.notes], [7, []]);
 });
 
 test('a reply whose rule throws is kept, and answers the player after a corrected publish', () => {
