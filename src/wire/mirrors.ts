@@ -6,8 +6,10 @@ import { crc32c } from '../base/crc32c.ts';
 import type { EventShape } from './events.ts';
 import { boolean, type Infer, integer, list, object, type Schema, text } from './schema.ts';
 
-/** This feature keeps a region's copies. The name of each sender begins with `$mirror-`. */
+/** This feature keeps a region's copies. */
 export const MIRRORS = '$mirrors';
+/** The name of each sender begins with this. */
+export const SENDER_PREFIX = '$mirror-';
 /** This sender runs in every shard of the economy. */
 export const GOODS_SENDER = '$mirror-goods';
 /** One player's rows may have this many bytes of JSON in one mirror. So many fit into an event. */
@@ -50,6 +52,10 @@ export function watchEvent(sender: string): EventShape<Watch> {
 }
 
 export const rowsSent: EventShape<SentRows> = { name: `${MIRRORS}.rows`, args: rows };
+
+export function isMirrorEvent(name: string): boolean {
+  return name === rowsSent.name || name.startsWith(SENDER_PREFIX);
+}
 
 export function digestOf({ json, isTooLarge }: Content): number {
   const bytes = new ByteWriter().text(json).finish();

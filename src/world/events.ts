@@ -22,6 +22,7 @@ import {
   trimEvents,
   type UpTo,
 } from '../wire/events.ts';
+import { isMirrorEvent } from '../wire/mirrors.ts';
 import { integer } from '../wire/schema.ts';
 import { dropEvents, retryEvents, skippedEvents } from '../wire/skipped-events.ts';
 import {
@@ -248,7 +249,8 @@ function takeOrKeep(
   if (event === undefined) return;
   const { origin } = context;
   const all = byName.get(event) ?? [];
-  if (all.length === 0 && keepsSkipped) skipped.keep({ event, origin, body });
+  // A removed mirror needs none of its events, and no erasure could read the rows in them.
+  if (all.length === 0 && keepsSkipped && !isMirrorEvent(event)) skipped.keep({ event, origin, body });
   const taking = all[0]?.taker.event.isShared === true ? withOneAnswer(context) : context;
   for (const bound of all) {
     const failure = take(bound, body, taking);

@@ -6,6 +6,7 @@ import { featureVersionsOf } from '../../src/services/topology/log-rules.ts';
 import { decodeReply, serviceCommand, serviceQuery, serviceValue } from '../../src/wire/command.ts';
 import { EDIT_ROWS, editRows, findPersonal } from '../../src/wire/personal.ts';
 import { reportVisits } from '../../src/wire/region-visits.ts';
+import { skippedEvents } from '../../src/wire/skipped-events.ts';
 import type { FeatureVersion } from '../../src/world/feature-versions.ts';
 import { createVersionedMachine, type VersionedMachine } from '../../src/world/group-machine.ts';
 import { changesToReport } from '../../src/world/region-visits.ts';
@@ -159,6 +160,39 @@ for (const [name, log, xp] of [
     assert.deepEqual(front.row, trained(xp + 1));
   });
 }
+
+test('the rows of a player who has left are corrected too, and follow their source again', () => {
+  const front = new Front(fileWith([]));
+  front.publish(FIRST);
+  const unwatched = front.log(ECONOMY).machine.snapshot();
+  front.play();
+  front.ask('train');
+  front.standing.clear();
+  front.play();
+  front.play(5_000);
+  front.log(ECONOMY).machine.restore(unwatched);
+  front.play(MINUTE_MS);
+  assert.deepEqual(front.row, trained(1));
+  front.ask('train');
+  front.settle();
+  assert.deepEqual(front.row, trained(2));
+});
+
+test('no log keeps the rows and subscriptions that were under way when their mirror was removed', () => {
+  const front = new Front();
+  front.ask('say', { motto: 'my secret' });
+  front.wait(MINUTE_MS);
+  front.report();
+  assert.ok(front.pending(ECONOMY, EU) && front.pending(EU, ECONOMY));
+  front.publish(fileWith([]));
+  front.settle();
+  const call = { name: 'events.skipped', shape: skippedEvents };
+  const skipped = front.logs.map((log) =>
+    serviceValue(call, log.machine.query(serviceQuery(call, null), log.index, log.timeMs)),
+  );
+  assert.deepEqual(skipped, [[], []]);
+  assert.ok(!Buffer.from(front.log(EU).machine.snapshot()).includes('my secret'));
+});
 
 test('a publish adds and removes mirrors while a player stands in the region', () => {
   const front = new Front(fileWith([]));

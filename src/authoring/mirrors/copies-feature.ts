@@ -136,7 +136,8 @@ function renewOverdue({ players, asks, visitors }: Copies, { names, digest }: Se
       // A player who was leaving when a publish brought mirrors gets no `left` here.
       forgetsAtMs: isHere ? null : (forgetsAtMs ?? nowMs + KEPT_MS),
     });
-    if (isHere) asks.put({ player, atMs: nowMs });
+    // A player who has left is renewed too, because their `joined` won't wait for new rows.
+    asks.put({ player, atMs: nowMs });
   }
 }
 

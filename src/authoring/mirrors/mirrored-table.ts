@@ -3,6 +3,7 @@
 // `mirror(feature, 'table')` makes it. Rows travel by column name, because two logs never change their rules together.
 import { InvalidInputError } from '../../base/errors.ts';
 import { type AnyColumn, type Columns, keptSchema } from '../../wire/columns.ts';
+import { SENDER_PREFIX } from '../../wire/mirrors.ts';
 import { decodeWith, encodeWith, type Schema } from '../../wire/schema.ts';
 import { describedVersion } from '../../world/feature-versions.ts';
 import type { FeatureState } from '../feature-state.ts';
@@ -55,7 +56,7 @@ function senderOf(feature: string, table: string, columns: Columns): Sender {
   const shown = table.replaceAll(/\W/g, '').slice(0, SHOWN_NAME_MAX);
   const schema = keptSchema(columns) as Schema<unknown>;
   return {
-    name: `$mirror-${shown}-${describedVersion(fullName).toString(36)}`,
+    name: `${SENDER_PREFIX}${shown}-${describedVersion(fullName).toString(36)}`,
     needs: [feature],
     open(needed) {
       const { undoLog, reading } = needed.get(feature) as FeatureState;
