@@ -7,6 +7,7 @@ import { StartError } from '../../adapters/node/start-error.ts';
 import { withOwnFeatures } from '../../services/topology/own-features.ts';
 import type { GroupPlan, RegionPlan, Topology } from '../../services/topology/topology.ts';
 import { findFeature, requiredStockNames, stockFeatures, worldFeatures } from '../../presets/catalogue.ts';
+import { hasStacks } from '../../system/item-holdings.ts';
 import { formerFeatures, foundingVersions } from '../../system/released-features.ts';
 import { isOwnFeature } from '../../world/stock-mark.ts';
 import { isHandedOver } from '../../world/handed-over.ts';
@@ -85,7 +86,7 @@ class Change {
   }
 
   faults(): readonly string[] {
-    const ofStock = this.#stockChange.faults();
+    const ofStock = [...this.#stockChange.faults(), ...this.#catalogueFaults()];
     // These faults would cause misleading further ones, such as a wrong version.
     if (ofStock.length > 0) return ofStock;
     return [...this.losses(), ...this.#today.flatMap((each) => this.#faultsOf(each))];
@@ -190,6 +191,15 @@ class Change {
   #wasOwn(name: string): boolean {
     if (Object.hasOwn(this.#world.own?.versions ?? {}, name)) return true;
     return findFeature(name) === undefined && !this.#known.some((each) => each.name === name);
+  }
+
+  #catalogueFaults(): readonly string[] {
+    const isKept = hasStacks(this.#stock.find(({ name }) => name === 'holdings')?.version);
+    if (this.#file === undefined || isKept || !hasStacks(this.#world.stock?.['holdings'])) return [];
+    return [
+      `The world in ${this.#world.folder} has a catalogue, and ${this.#file.file} does not: ` +
+        'keep holdings.with() in one of its features.',
+    ];
   }
 
   #formerName({ name, formerly }: Feature): string {

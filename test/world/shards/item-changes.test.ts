@@ -137,6 +137,13 @@ test("stacks wait with their sender while their player's shard doesn't have the 
   assert.equal(heldIn(game, second, ANN).stacks.length, COINS.length);
 });
 
+test('a file that removes the catalogue is refused with the cure', () => {
+  const { game } = threeShards(fileWith());
+  assert.throws(() => game.publish(PLAIN, ['chest']), {
+    message: 'The world in /world has a catalogue, and world.ts does not: keep holdings.with() in one of its features.',
+  });
+});
+
 test('a world without options gets a catalogue in all its shards', () => {
   const { game, second } = threeShards([]);
   assert.deepEqual(game.publish(fileWith(), STOCK), []);
