@@ -11,6 +11,7 @@ import type { ItemsView } from '../../wire/goods.ts';
 import { count, grouped, untilWhen } from '../lines.ts';
 
 const KINDS_SHOWN_MAX = 4;
+const PROPS_SHOWN_MAX = 4;
 /** The list also has entries for ended sessions, which aren't punishments. */
 const PUNISHMENTS: readonly string[] = ['ban', 'mute', 'hold'];
 
@@ -140,7 +141,21 @@ function holdingsWords(view: HoldingsView | ItemsView): string {
     stacks.length > 0 && stacks.join(', '),
     worn.length > 0 && `equipped: ${worn.join(', ')}`,
     `bag ${view.bag.used} of ${view.bag.size}`,
+    propsOf(view.items),
   ]);
+}
+
+/** `sword 7 (bonus 9, cursed), ring 9 (element "fire") and 3 more in --json`. Equipped items come first. */
+function propsOf(items: ItemsView['items']): string | false {
+  const wornFirst = items.toSorted((one, other) => Number(one.slot === null) - Number(other.slot === null));
+  const all = wornFirst.flatMap(({ id, kind, props }) => {
+    // Values such as 0, false and an empty text are left out.
+    const set = Object.entries(props).filter(([, value]) => Boolean(value));
+    const words = set.map(([name, value]) => (value === true ? name : `${name} ${JSON.stringify(value)}`));
+    return words.length === 0 ? [] : [`${kind} ${id} (${words.join(', ')})`];
+  });
+  const more = all.length > PROPS_SHOWN_MAX ? ` and ${grouped(all.length - PROPS_SHOWN_MAX)} more in --json` : '';
+  return all.length > 0 && `properties: ${all.slice(0, PROPS_SHOWN_MAX).join(', ')}${more}`;
 }
 
 function hasGoods(letter: { gold: number; items: readonly unknown[]; stacks?: readonly unknown[] }): boolean {

@@ -101,6 +101,7 @@ async function giveAndTake(world: StaffedWorld): Promise<void> {
   const asLead = await hire(world, 'lea', 'lead');
   const { out } = await asLead((...rest) => showPlayer({ player: ben.name, why: 'ticket 11' }, ...rest));
   assert.match(out, /0 gold, 1 item: sword; 12 × flask; equipped: sword \(weapon\); bag 2 of 8/);
+  assert.match(out, new RegExp(`; properties: sword ${item} \\(bonus 9\\)`));
   const exported = await world.run((...rest) => exportPlayer({ player: ben.name, why: 'asked' }, ...rest));
   assert.match(exported.out, /"bonus":9[^]*"history":[^]*"kind":"flask","count":12/);
   assert.match(exported.out, /"of":"stacks".*"flask"/);
