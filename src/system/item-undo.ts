@@ -7,10 +7,10 @@
 import { call, feature, itemLedger, type ObjectOf, push, reject, stockFeature, t, table } from '../authoring/index.ts';
 import { HELD_ITEMS_MAX } from '../wire/calls.ts';
 import { column, saidSchema } from '../wire/columns.ts';
-import { type Props, propsSchema, STACK_MAX, type Stacks, stacksColumn } from '../wire/goods.ts';
+import { type Props, propsSchema, STACK_MAX, type Stacks, stacksColumn, STAKE_KINDS_MAX } from '../wire/goods.ts';
 import type { Catalogue } from '../wire/item-catalogue.ts';
 import type { Schema } from '../wire/schema.ts';
-import type { Feature } from '../world/feature.ts';
+import type { Feature, Travel } from '../world/feature.ts';
 import type { ItemLedger } from '../world/ledger/item-ledger.ts';
 import { KIND_MAX } from '../world/ledger/ledger.ts';
 import {
@@ -128,7 +128,6 @@ const commands = desk.commandsBy('operator', {
         'too-many-items',
         'bag-full',
       ],
-      spends: ({ player }) => ({ player }),
     },
     (state, { plan, player }) => {
       const found = takenLoss(shared(state), { plan, player });
@@ -182,7 +181,20 @@ export function itemUndo(catalogue?: Catalogue): Feature {
     commands: { ...former.commands, ...plan.commands },
     queries: { ...former.queries, ...plan.queries },
   };
-  return stockFeature('undo', { ...own, '~plan': all }) as Feature;
+  const made = stockFeature('undo', { ...own, '~plan': all }) as Feature;
+  return {
+    ...made,
+    commands: { ...made.commands, giveBack: { ...made.commands['giveBack'], travels: refundOf } },
+  } as Feature;
+}
+
+/** Names the refund that `giveBack` takes back, so that it's fetched from the player's shard. `spends` sees no rows. */
+function refundOf(key: ObjectOf<typeof one>, state?: { readonly reading: Pick<Desk, 'losses'> }): Travel {
+  const { player } = key;
+  const row: LossRow | undefined = state?.reading.losses.get(key);
+  if (row === undefined || row.state === 'given-back') return { player };
+  const { refund, stacksRefunded = [] } = row;
+  return { player, gold: takenShareOf(row, refund), stacks: stacksRefunded.slice(0, STAKE_KINDS_MAX), isAtMost: true };
 }
 
 /** Returns the context as the rules of `undo.ts` see it. They pass the further columns of a loss through. */
