@@ -39,6 +39,11 @@ export class Troubles {
     this.#standing.delete(about);
   }
 
+  /** Ends each trouble that `isOver` picks. */
+  endAll(isOver: (about: string, text: string) => boolean): void {
+    for (const [about, { text }] of this.#standing) if (isOver(about, text)) this.#standing.delete(about);
+  }
+
   list(): readonly TroubleStatus[] {
     const nowMs = this.#clock.monotonicMs();
     return [...this.#standing].map(([about, { text, times, sinceMs }]) => {
@@ -57,6 +62,8 @@ export function wentBackText(
   isTrailing: boolean,
 ): string {
   const lost = from > to ? `lost entries ${to + 1} to ${from}` : 'forgot how it had voted';
-  const now = isTrailing ? "is copying what it lacks from other nodes. Don't restore or stop another node meanwhile" : 'has everything again';
+  const now = isTrailing
+    ? "is copying what it lacks from other nodes. Don't restore or stop another node meanwhile"
+    : 'has everything again';
   return `${name}: this node ${lost}, and ${now}. Somebody restored an old snapshot, or the disk lost writes`;
 }

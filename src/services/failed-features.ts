@@ -10,6 +10,7 @@ import type { NodeSetting } from './node-role.ts';
 const LOG_EVERY_MS = 10_000;
 /** Of what was thrown: a status stays readable, whatever a studio puts into an error. */
 const CAUSE_MAX = 500;
+const OF_STUDIO = 'your feature code failed in';
 
 export function failedFeatures({ doors, troubles, threw }: NodeSetting): (fault: Fault) => void {
   const { clock, logger } = doors;
@@ -33,8 +34,13 @@ export function failedFeatures({ doors, troubles, threw }: NodeSetting): (fault:
   };
 }
 
+/** Ends the troubles of a studio's former code in a log. Code that still throws reports them again. */
+export function forgetFailures(troubles: NodeSetting['troubles'], log: string): void {
+  troubles.endAll((about, text) => about.endsWith(` in ${log}`) && text.startsWith(OF_STUDIO));
+}
+
 function studioTrouble(at: string, what: string): string {
-  return `your feature code failed in ${at}: ${what}. The call was rolled back. Fix the code and publish it. The stack trace is in log.jsonl, event feature-threw`;
+  return `${OF_STUDIO} ${at}: ${what}. The call was rolled back. Fix the code and publish it. The stack trace is in log.jsonl, event feature-threw`;
 }
 
 function stockTrouble(at: string, what: string): string {

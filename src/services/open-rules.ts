@@ -5,6 +5,7 @@
 import { CROWDED_SESSIONS, FIRST_LIMITS } from '../protocols/sessions.ts';
 import type { FeatureRegistry } from '../world/feature-versions.ts';
 import { holdersIn } from '../world/removed-stock.ts';
+import { forgetFailures } from './failed-features.ts';
 import type { NodeSetting } from './node-role.ts';
 import { logRules } from './topology/log-rules.ts';
 import type { GroupPlan, RegionPlan } from './topology/topology.ts';
@@ -61,7 +62,11 @@ export function openRules(setting: NodeSetting, plan: GroupPlan | RegionPlan): F
       else notify();
     },
     crowded: toldOfRoom(setting, name),
-    changed: (since) => doors.logger.log('info', 'rules-changed', { log: name, since }),
+    changed(since) {
+      doors.logger.log('info', 'rules-changed', { log: name, since });
+      // A replay reports old failures again, and then passes this entry again too.
+      forgetFailures(troubles, name);
+    },
     refused(why) {
       isWaiting = false;
       // Each next leader offers them again.

@@ -3,6 +3,8 @@ import test from 'node:test';
 import { Troubles } from '../../src/runtime/troubles.ts';
 import { failedFeatures } from '../../src/services/failed-features.ts';
 import type { NodeSetting } from '../../src/services/node-role.ts';
+import { openRules } from '../../src/services/open-rules.ts';
+import type { GroupPlan } from '../../src/services/topology/topology.ts';
 import { VirtualClock } from '../support/virtual-clock.ts';
 
 test('status has the sentence by which a call failed, whatever was thrown', () => {
@@ -11,11 +13,39 @@ test('status has the sentence by which a call failed, whatever was thrown', () =
   const logged: unknown[] = [];
   const logger = { log: (...words: unknown[]) => void logged.push(words) };
   const failed = failedFeatures({ doors: { clock, logger }, troubles } as unknown as NodeSetting);
-  const causes = [new Error('the shop is empty'), 'no error', undefined, Object.create(null), new Error('x'.repeat(10_000))];
+  const causes = [
+    new Error('the shop is empty'),
+    'no error',
+    undefined,
+    Object.create(null),
+    new Error('x'.repeat(10_000)),
+  ];
   for (const [place, cause] of causes.entries()) failed({ log: 'economy', at: `shop.buy${place}`, cause });
   const texts = troubles.list().map(({ text }) => text);
-  assert.equal(texts[0], 'your feature code failed in shop.buy0: Error: the shop is empty. The call was rolled back. Fix the code and publish it. The stack trace is in log.jsonl, event feature-threw');
-  assert.deepEqual(texts.slice(1, 4).map((text) => text.split('.')[1]), ['buy1: no error', 'buy2: undefined', 'buy3: something without a text']);
+  assert.equal(
+    texts[0],
+    'your feature code failed in shop.buy0: Error: the shop is empty. The call was rolled back. Fix the code and publish it. The stack trace is in log.jsonl, event feature-threw',
+  );
+  assert.deepEqual(
+    texts.slice(1, 4).map((text) => text.split('.')[1]),
+    ['buy1: no error', 'buy2: undefined', 'buy3: something without a text'],
+  );
   assert.ok((texts[4]?.length ?? 0) < 1_000);
   assert.equal(logged.length, causes.length);
+});
+
+test("new rules end the troubles of a studio's code in their log, and no others", () => {
+  const clock = new VirtualClock();
+  const troubles = new Troubles(clock);
+  const doors = { clock, logger: { log: () => {} } };
+  const setting = { doors, troubles, features: [], topology: { groups: [], regions: [] } } as unknown as NodeSetting;
+  const failed = failedFeatures(setting);
+  failed({ log: 'economy', at: 'shop.buy', cause: 'empty' });
+  failed({ log: 'economy', at: 'trade.give', cause: 'a bug', isStock: true });
+  failed({ log: 'eu', at: 'field.strike', cause: 'no weapon' });
+  openRules(setting, { name: 'economy', number: 1, features: [] } as unknown as GroupPlan).changed?.(7);
+  assert.deepEqual(
+    troubles.list().map(({ about }) => about),
+    ['trade.give in economy', 'field.strike in eu'],
+  );
 });
