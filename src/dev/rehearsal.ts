@@ -12,7 +12,7 @@ import { InvalidInputError } from '../base/errors.ts';
 import { type ChangeToTry, featuresToTry, tryInThread } from '../host/publish/change-trial.ts';
 import { spanOf } from '../host/duration.ts';
 import { keptFeatures } from '../host/code/kept-code.ts';
-import { grouped } from '../host/lines.ts';
+import { count, grouped } from '../host/lines.ts';
 import { readAsDigest } from '../host/code/code-levels.ts';
 import { findWorld } from '../host/world-folder.ts';
 import { withGoodsDeeds } from '../presets/goods-deeds.ts';
@@ -59,7 +59,8 @@ export async function rehearseChange(change: ChangeToTry, options: RehearsalOpti
   const tests = hasTests ? await testProject(file) : undefined;
   if (tests?.kind === 'failed')
     throw notPublished(`the tests of your project fail.\n${tests.text}`, file, '--no-tests');
-  if (tests?.kind === 'passed') lines.push(`Your project's tests pass: ${tests.count}`);
+  if (tests?.kind === 'passed')
+    lines.push(tests.count === 0 ? 'Your project has no tests.' : `Your project's tests pass: ${tests.count}`);
   if (hasSimulation) {
     note('Simulating the change …');
     const said = await simulated(change, limitMs ?? SILENCE_MS_MAX);
@@ -144,7 +145,7 @@ async function simulateAll(change: ChangeToTry, say: (said: RehearsalMessage) =>
   }
   const share = copy.copiedRows === copy.rows ? 'all' : `the newest ${grouped(copy.copiedRows)}`;
   const line =
-    `Simulated with ${share} of your ${grouped(copy.rows)} rows: in ${seed} worlds with failing servers, ` +
+    `Simulated with ${share} of your ${grouped(copy.rows)} rows: in ${count(seed, 'world')} with failing servers, ` +
     `${grouped(decided)} calls found no new fault`;
   const old = [...known.values()]
     .slice(0, OLD_FAULTS_MAX)

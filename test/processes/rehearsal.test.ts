@@ -67,7 +67,7 @@ test('a change that holds while servers fail says how much was simulated', { ski
   );
   assert.match(
     line,
-    /^Simulated with all of your 0 rows: in \d worlds with failing servers, [\d,]+ calls found no new fault/,
+    /^Simulated with all of your 0 rows: in \d worlds? with failing servers, [\d,]+ calls found no new fault/,
   );
 });
 

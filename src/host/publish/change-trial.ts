@@ -261,11 +261,14 @@ export function refusalOf(refusal: string): string {
   return `This change isn't possible: ${refusal}. The world is unchanged, and starts with its former features.`;
 }
 
-/** Formats the result of one log's trial. It leaves out the features that `world()` adds, such as `$setup`. */
+/** Formats the result of one log's trial. It leaves out unchanged states, and features that `world()` adds, such as `$setup`. */
 export function logLines({ log, entry, waitMs, features }: LogTrial): readonly string[] {
   return [
     `${log}, after entry ${grouped(entry)}: its calls wait for about ${grouped(waitMs)} ms`,
-    ...features.filter(({ name }) => !name.startsWith('$')).flatMap(featureLines),
+    ...features
+      .filter(({ name }) => !name.startsWith('$'))
+      .filter(looksChanged)
+      .flatMap(featureLines),
     ...slowChangeLines(waitMs),
   ];
 }
@@ -289,6 +292,10 @@ function deletedLines(logs: readonly LogTrial[]): readonly string[] {
       ? `This change deletes the table ${name} with its ${rows}. The previous file won't bring them back.`
       : `This change deletes the values of ${name} in ${rows}. If you renamed it, write .was('${name.split('.').at(-1)}') behind the new name.`;
   });
+}
+
+function looksChanged({ before, after }: FeatureTrial): boolean {
+  return JSON.stringify(before) !== JSON.stringify(after);
 }
 
 function featureLines({ name, before, after }: FeatureTrial): readonly string[] {

@@ -13,6 +13,7 @@ import { fileForPublish, isSameFiles, levelOf } from '../code/code-levels.ts';
 import { hiddenValueLines } from '../code/hidden-values.ts';
 import { keepCode, keptFile, remembered } from '../code/kept-code.ts';
 import { printResult } from '../lines.ts';
+import { catalogueLines } from '../code/catalogue-change.ts';
 import { newPlayersLines } from '../code/new-players.ts';
 import { previousDigest } from '../code/pending-removal.ts';
 import { retiredNotes } from '../code/retired-notes.ts';
@@ -52,7 +53,8 @@ export async function publishFile(options: PublishOptions, { terminal, clock }: 
   for (const line of notes) terminal.note(`${line}\n`);
   const isWayBack = world.inForce?.some((digest) => isSameFiles(folder, read, digest)) === true;
   const { topology, lines: planned, logs: changing } = changeInPlace(world, read, isWayBack);
-  const changes = [...planned, ...newPlayersLines(formerFeaturesOf(world), read.features)];
+  const former = formerFeaturesOf(world);
+  const changes = [...planned, ...newPlayersLines(former, read.features), ...catalogueLines(former, read.features)];
   if (isWayBack && changes.length > 0 && !isSameFiles(folder, read, world.own?.digest ?? '')) {
     terminal.note(
       `This world had ${file} before. Publishing it again takes later changes back:\n${changes.map((line) => `  ${line}\n`).join('')}`,
@@ -62,7 +64,7 @@ export async function publishFile(options: PublishOptions, { terminal, clock }: 
   const { logs, refusal } = await tryChange(toTry, { clock, limitMs });
   if (refusal !== undefined) throw new StartError(refusalOf(refusal));
   const rehearsed = changing.length === 0 ? [] : ((await options.rehearse?.(toTry)) ?? []);
-  const losses = [...lossLines(logs), ...hiddenValueLines(formerFeaturesOf(world), read.features)];
+  const losses = [...lossLines(logs), ...hiddenValueLines(former, read.features)];
   const notify = (published?: Published): void => {
     const lines =
       changes.length === 0

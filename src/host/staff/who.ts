@@ -98,9 +98,11 @@ function jsonOf({ player, name, logIn, isRemoved, region, sections: all }: Shown
 export function linesOf(shown: ShownPlayer): readonly string[] {
   const { region, sections: all } = shown;
   const told = all.filter(({ words }) => words !== '');
-  const width = Math.max(0, ...told.map(({ title }) => title.length));
+  // The key `bans` of the JSON output also has mutes and holds.
+  const labelOf = (title: string): string => (title === 'bans' ? 'sanctions' : title);
+  const width = Math.max(0, ...told.map(({ title }) => labelOf(title).length));
   return [
     `player ${lineOf(shown)}  ${region === undefined ? 'offline' : `online in ${region}`}`,
-    ...told.map(({ title, words }) => `  ${title.padEnd(width)}  ${plainText(words)}`),
+    ...told.map(({ title, words }) => `  ${labelOf(title).padEnd(width)}  ${plainText(words)}`),
   ];
 }

@@ -65,6 +65,8 @@ export interface Trail {
   /** How often they used it, and what that made. */
   uses: number;
   made: number;
+  /** The items that those uses made, and their share of `made`. It's absent if they made none. */
+  items?: { readonly count: number; readonly worth: number };
   /** Tainted gold, and the worth of tainted things, that they were given. */
   given: number;
   gifts: number;
@@ -321,6 +323,8 @@ export class Taint {
       trail.uses += 1;
       if (isOnceRight && trail.uses === 1) continue;
       trail.made += excess;
+      if (isOfItems)
+        trail.items = { count: (trail.items?.count ?? 0) + made.length, worth: (trail.items?.worth ?? 0) + excess };
       if (!isOfItems) this.#account(player).tainted += excess;
       else
         for (const [place, each] of made.entries()) {

@@ -74,6 +74,8 @@ test("a player is shown in a few lines, and what can't be read is left to a note
     ],
   };
   assert.deepEqual(linesOf(shown), ['player 12  Ada (log-in ann)  online in eu', '  land  2 parcels']);
+  const held = { ...shown, sections: [{ title: 'bans', of: 'moderation', words: 'hold for good: we look' }] };
+  assert.equal(linesOf(held)[1], '  sanctions  hold for good: we look');
   const hostile = { ...shown, sections: [{ title: 'guild', of: 'guilds', words: 'officer of \u009b2J' }] };
   assert.deepEqual(
     linesOf(hostile),

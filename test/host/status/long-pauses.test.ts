@@ -18,3 +18,14 @@ test('publish warns only of a change that may cause a failover', () => {
   assert.doesNotMatch(logLines({ ...trial, waitMs: 40 }).join('\n'), /Warning/);
   assert.match(logLines({ ...trial, waitMs: 3_000 }).join('\n'), /Warning: .* may fail over/);
 });
+
+test('publish lists only the features whose state looks different', () => {
+  const feature = (name: string, bytes: number) => ({
+    name,
+    before: { bytes: 3, facts: {} },
+    after: { bytes, facts: {} },
+  });
+  const trial = { log: 'economy', entry: 1, waitMs: 1, lost: [], held: [], unrecorded: [] };
+  const lines = logLines({ ...trial, features: [feature('shop', 3), feature('sign', 4)] });
+  assert.deepEqual(lines.slice(1), ['  sign: 3 B become 4 B']);
+});

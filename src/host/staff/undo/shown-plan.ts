@@ -35,9 +35,14 @@ export function lossOf(suspect: GoodsSuspect): PlannedLoss {
   };
 }
 
-function deedsIn({ uses, made, given, gifts, surplus, sales }: Trail, kind: string): readonly string[] {
+function deedsIn({ uses, made, items, given, gifts, surplus, sales }: Trail, kind: string): readonly string[] {
+  const amount = made - (items?.worth ?? 0);
+  const gains = [
+    ...(items === undefined || amount > 0 ? [`${grouped(amount)} ${kind}`] : []),
+    ...(items === undefined ? [] : [count(items.count, 'item')]),
+  ];
   return [
-    ...(uses === 0 ? [] : [`used it ${times(uses)} for ${grouped(made)} ${kind}`]),
+    ...(uses === 0 ? [] : [`used it ${times(uses)} for ${gains.join(' and ')}`]),
     ...(gifts === 0 ? [] : [`was given ${grouped(given)} ${kind} in ${count(gifts, 'gift')}`]),
     ...(surplus <= 0 ? [] : [`sold ${count(sales, 'thing')} for ${grouped(surplus)} ${kind} above the usual price`]),
   ];
