@@ -107,10 +107,9 @@ export function call<
   const answered: Answered = { value: returnedSchema(returns), refusals, how };
   const described = { answered, ...(args === undefined ? {} : { args }), ...(spends === undefined ? {} : { spends }) };
   // Without columns there are no arguments, and `args` is missing from the type as well.
-  return Object.assign(
-    (context: Context, given?: ArgsOf<Args>) => run(context, given as ArgsOf<Args>),
-    described,
-  ) as unknown as DescribedCall<Context, Args, ReturnedValue<R> | Refused<Reason>>;
+  return Object.assign((context: Context, given?: ArgsOf<Args>) => run(context, given as ArgsOf<Args>), described, {
+    written: run,
+  }) as unknown as DescribedCall<Context, Args, ReturnedValue<R> | Refused<Reason>>;
 }
 
 function returnedSchema(returns: Returned | undefined): Schema<unknown> {

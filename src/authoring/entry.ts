@@ -16,7 +16,7 @@ import type { CallUnderWay } from './capability.ts';
 import { picked, type SentEvents, type SentPushes } from './push.ts';
 import { isRejection, TOO_BUSY } from './reject.ts';
 import { decide } from './rule.ts';
-import { NO_SIGHT, type Seen, sightOf } from './sight.ts';
+import { type Reach, type Seen, sightWithin } from './sight.ts';
 
 export interface RuleOptions {
   /** `feature.call`, for messages. */
@@ -33,6 +33,8 @@ export interface RuleOptions {
 /** `origin`: of an event that is taken. */
 export type Entry = EntryContext & { readonly player?: number; readonly origin?: number } & Pick<Seen, 'at' | 'look'>;
 
+const ASK_FIRST = '. To go on without the goods, ask fits(player, kind, { count }) before you give';
+
 /** Runs a rule. What it rejects has not happened. */
 export function runRule(
   { call }: { readonly call: Call },
@@ -48,8 +50,9 @@ export function runRule(
     return result;
   }
   if (call.refused !== undefined) {
+    const advice = call.refused.startsWith('holdings.give ') ? ASK_FIRST : '';
     throw new InvalidInputError(
-      `${o.at} went on although ${call.refused}: return reject(…) with that reason, so that nothing happens`,
+      `${o.at} went on although ${call.refused}: return reject(…) with that reason, so that nothing happens${advice}`,
     );
   }
   if (call.restricted !== undefined) {
@@ -85,10 +88,10 @@ export class Call implements CallUnderWay {
   /** The calls of the features whose tables this feature writes. */
   #lenders: readonly Call[] | undefined;
 
-  /** `parts`: the tables and capabilities that rules change, by name. `hasPlaces`: rules can ask who stands where. */
-  sees(parts: Context, hasPlaces: boolean): void {
+  /** `parts`: the tables and capabilities that rules change, by name. `reach`: what rules can ask about places. */
+  sees(parts: Context, reach: Reach): void {
     const { tell, tellRegion, send, trySend } = this;
-    const sight = hasPlaces ? sightOf(() => this.#now) : NO_SIGHT;
+    const sight = sightWithin(reach, () => this.#now);
     this.#context = flatCopy({
       order: 0,
       origin: undefined,
@@ -202,8 +205,11 @@ export class Call implements CallUnderWay {
     const logs = aim === undefined ? to(here, origin) : isAimed ? aimed(here, aim) : [aim as number];
     // All logs get the event, or none does. Other routes than those of `event-routes.ts` must replay as they were decided.
     const takeBack = isAimed && logs.length > 1 ? nestedContextOf(this.#now).mark() : undefined;
+    // A studio's event reaches only rules of the same file, so they have the sender's API level.
+    const heedsOwners = this.#rule.heedsOwners && !this.#rule.isStock && columns !== undefined;
     let isSent = true;
-    for (const each of logs) isSent = each !== undefined && emit(shape, args, { to: each, keep }) && isSent;
+    for (const each of logs)
+      isSent = each !== undefined && emit(shape, args, { to: each, keep, heedsOwners }) && isSent;
     if (!isSent) takeBack?.();
     return isSent;
   };

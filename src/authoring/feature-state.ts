@@ -46,7 +46,7 @@ import type { Visitors, Waiting } from '../world/region-visits.ts';
 import { type Following, ReadRows, type Row, WrittenRows } from './rows.ts';
 import { ranksOf } from './row-ranks.ts';
 import type { Table } from './table.ts';
-import { hasPlaces } from './shown-parts.ts';
+import { reachOf } from './shown-parts.ts';
 import { PartChanges } from './watched.ts';
 
 type Context = Readonly<Record<string, unknown>>;
@@ -196,7 +196,7 @@ export class TablePlans {
     const all = [held ?? [], tables.map(({ stored }) => stored), own].flat() as unknown as readonly Stored[];
     const visitors = needed.get(REGION_VISITS) as Visitors | undefined;
     const changes = new PartChanges(visitors === undefined ? undoLogs : undoLogs.set(REGION_VISITS, visitors.undoLog));
-    call.sees(parts as Context, hasPlaces(this.#plan.parts));
+    call.sees(parts as Context, reachOf(this.#plan));
     const turns = new TimedRows(this.#dueColumns(tables, true));
     return {
       undoLog,

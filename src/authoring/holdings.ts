@@ -93,6 +93,9 @@ export const itemHoldings: Capability<ItemHoldings, 'linearizable'> = {
   look: (state) => ({
     ...holdings.look(state),
     ...ONLY_LOOKS,
+    fits: () => {
+      throw new InvalidInputError("a query can't ask holdings.fits(): ask it in the rule that gives the goods");
+    },
     give: refuse,
     take: refuse,
     equip: refuse,

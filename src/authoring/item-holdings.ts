@@ -62,6 +62,8 @@ export interface ItemHoldings<P = Props, Slot extends string = string> extends U
     kind: string,
     options?: { readonly count?: number; readonly props?: Partial<P> | null | undefined },
   ): 'not-open' | 'unknown-kind' | 'bag-full' | 'too-many-items' | undefined;
+  /** Returns whether `give` would succeed. Ask it first if the rule must go on without the goods, as with loot. */
+  fits(player: number, kind: string, options?: { readonly count?: number }): boolean;
   /** Creates one numbered item and returns its ID. Throws if `give` would refuse, so call `room` first. */
   make(player: number, kind: string, props?: Partial<P>): number;
   /** Takes goods from a player and removes them from the world. It takes equipped items too. */
@@ -156,19 +158,23 @@ function creating({ ledger, call }: Tools) {
     if (holder !== undefined && refusal === undefined) return ledger.mintItem(kind, holder, props).id;
     throw new InvalidInputError(`player ${player} can't take an item (${refusal}): ask holdings.room() first`);
   };
+  const giveRefusal = (player: number, kind: string, count: number) => {
+    const stacks = stackList([{ kind, count }]);
+    if (!ledger.catalogue.has(kind)) return 'unknown-kind';
+    return room(player, ledger.catalogue.isStack(kind) ? { stacks } : { items: count });
+  };
   return {
     room,
     make,
+    fits: (player: number, kind: string, { count = 1 } = {}) => giveRefusal(player, kind, count) === undefined,
     give(player: number, kind: string, { count = 1, props }: Parameters<ItemHoldings['give']>[2] = {}) {
-      const stacks = stackList([{ kind, count }]);
-      if (!ledger.catalogue.has(kind)) return call.refuse('holdings.give', 'unknown-kind');
+      const refusal = giveRefusal(player, kind, count);
       const isStack = ledger.catalogue.isStack(kind);
       if (isStack && Object.keys(props ?? {}).length > 0) {
         throw new InvalidInputError(`"${kind}" stacks, so it has no properties: leave props out`);
       }
-      const refusal = room(player, isStack ? { stacks } : { items: count });
       if (refusal !== undefined) return call.refuse('holdings.give', refusal);
-      if (isStack) ledger.stacks.mint(player, stacks);
+      if (isStack) ledger.stacks.mint(player, stackList([{ kind, count }]));
       else for (let made = 0; made < count; made++) make(player, kind, props ?? {});
       return undefined;
     },

@@ -13,7 +13,7 @@ import { commandOf, type Described, dueWork, optionsOf, queryOf, takerOf } from 
 import { pushesOf } from './push.ts';
 import { asRequest } from './requests-feature.ts';
 import { editFaultIn, playersIn } from './row-edits.ts';
-import { hasPlaces, ShownParts } from './shown-parts.ts';
+import { reachOf, ShownParts } from './shown-parts.ts';
 import { shownTables, tablesShown } from './shown-tables.ts';
 import { lookingRules, turnCommand } from './turns.ts';
 import { forVisitors, hearing, outsideTest, visitNeeds } from './visits.ts';
@@ -40,7 +40,7 @@ export function loggedFeature(o: Described): Feature<FeatureState> & Correctable
     promise: guarantee,
     version: tables.version,
     drawsChance: true,
-    seesPlaces: guarantee === 'regional' && hasPlaces(parts),
+    ...placesSeen(plan),
     ...(shown.isEmpty ? {} : showing(shown)),
     ...(looking === undefined ? {} : { looking }),
     needs: needsOf(o),
@@ -75,6 +75,11 @@ export function loggedFeature(o: Described): Feature<FeatureState> & Correctable
       return ofDeleted.length === 0 ? facts : [...facts, ...ofDeleted];
     },
   });
+}
+
+function placesSeen(plan: Described['plan']): Pick<Feature, 'seesPlaces' | 'placesNothing'> {
+  const reach = plan.guarantee === 'regional' ? reachOf(plan) : 'none';
+  return reach === 'caller' ? { seesPlaces: true, placesNothing: true } : { seesPlaces: reach === 'all' };
 }
 
 /** Returns the queries by which gateways watch those of the author. */

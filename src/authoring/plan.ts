@@ -12,6 +12,8 @@ import type { Spending, Taken } from './takes.ts';
 export interface Run {
   (context: object, args?: unknown): unknown;
   readonly args?: Taken;
+  /** The author's own function, if `takes` or `call` has wrapped it. */
+  readonly written?: unknown;
   /** `undefined` where the compiler alone knows it. */
   readonly answered?: Answered | undefined;
   spends?(args: unknown): Spending;

@@ -61,7 +61,7 @@ export function readCatalogue(options: CatalogueOptions): Catalogue {
   }
   const kinds = rows.map(readKind);
   const catalogue = { kinds, currencies: currencies.map(readCurrency), props: readProps(props), bag };
-  refuseDoubles([...kinds.map(({ kind }) => kind), ...catalogue.currencies]);
+  refuseDoubles(catalogue);
   refuseTooMany(catalogue);
   return catalogue;
 }
@@ -87,12 +87,17 @@ function readName(name: unknown, what: string): string {
   throw fault(`can't use the ${what} ${JSON.stringify(name)}: write 1 to ${KIND_MAX} characters, without outer spaces`);
 }
 
-function refuseDoubles(names: readonly string[]): void {
+function refuseDoubles({ kinds, currencies }: Catalogue): void {
   const known = new Map<string, string>();
-  for (const name of names) {
+  const names = [...kinds.map(({ kind }) => kind), ...currencies];
+  for (const [at, name] of names.entries()) {
     // Only A to Z are folded, because versions of Node may fold other letters differently.
     const folded = name.replaceAll(/[A-Z]/g, (letter) => letter.toLowerCase());
-    if (known.has(folded)) throw fault(`has both "${known.get(folded)}" and "${name}": list each kind once`);
+    const first = known.get(folded);
+    if (first !== undefined && at >= kinds.length && names.indexOf(first) < kinds.length)
+      throw fault(`has the kind "${first}" and the currency "${name}": remove or rename one of them`);
+    if (first === name) throw fault(`has "${name}" twice: list each kind once`);
+    if (first !== undefined) throw fault(`has both "${first}" and "${name}": list each kind once`);
     known.set(folded, name);
   }
 }

@@ -1,6 +1,7 @@
 // Which rows of a feature players in sight are shown, and which of their columns: `.seen` behind a column.
 //
 // `logged-feature.ts` reports each change of such a row, and all of them where a copy becomes primary.
+import { CORRECTED_TABLES } from '../base/api-level.ts';
 import { InvalidInputError } from '../base/errors.ts';
 import type { Trait } from '../wire/columns.ts';
 import { type Form, formOf } from '../wire/schema.ts';
@@ -10,7 +11,9 @@ import type { ShownRow } from '../world/shown-rows.ts';
 import type { Changed } from '../world/tables/undo-log.ts';
 import type { Table as Stored } from '../world/tables/table.ts';
 import type { Parts } from './context.ts';
+import type { FeaturePlan, Run } from './plan.ts';
 import type { Row } from './rows.ts';
+import type { Reach } from './sight.ts';
 import type { Table } from './table.ts';
 
 interface ShownTable {
@@ -25,7 +28,9 @@ export class ShownParts {
 
   /** Throws `InvalidInputError` with a sentence for the author. */
   constructor(feature: string, parts: Parts) {
-    const tables = Object.entries(parts).flatMap(([name, part]) => (part.kind === 'table' ? (shownTable(`${feature}.${name}`, part) ?? []) : []));
+    const tables = Object.entries(parts).flatMap(([name, part]) =>
+      part.kind === 'table' ? (shownTable(`${feature}.${name}`, part) ?? []) : [],
+    );
     this.#tables = new Map(tables.map((table) => [table.of, table]));
   }
 
@@ -41,7 +46,9 @@ export class ShownParts {
   all(stored: readonly Stored[]): readonly ShownRow[] {
     return stored.flatMap((table) => {
       const shown = this.#tables.get(table.name);
-      return shown === undefined ? [] : Array.from(table as unknown as Stored<Row>, (row) => shownRow(shown, keyIn(table, table.keyOf(row)), row));
+      return shown === undefined
+        ? []
+        : Array.from(table as unknown as Stored<Row>, (row) => shownRow(shown, keyIn(table, table.keyOf(row)), row));
     });
   }
 
@@ -49,7 +56,9 @@ export class ShownParts {
   changed(changes: readonly Changed[], stored: readonly Stored[]): readonly ShownRow[] {
     return changes.flatMap(({ table: of, key, row }) => {
       const [shown, table] = [this.#tables.get(of), stored.find(({ name }) => name === of)];
-      return shown === undefined || table === undefined ? [] : [shownRow(shown, keyIn(table, key), row as Row | undefined)];
+      return shown === undefined || table === undefined
+        ? []
+        : [shownRow(shown, keyIn(table, key), row as Row | undefined)];
     });
   }
 }
@@ -60,7 +69,9 @@ export function partWith(parts: Parts, at: string, trait: Trait): string {
   const part = parts[name];
   const [column] = part?.kind === 'table' ? columnsOf(part, trait) : [];
   if (column !== undefined) return column;
-  throw new InvalidInputError(`${at} has a rule that looks around, but rows of ${name} ${trait === 'place' ? 'stand nowhere: add a column t.place' : 'are not seen: write .seen behind a column'}`);
+  throw new InvalidInputError(
+    `${at} has a rule that looks around, but rows of ${name} ${trait === 'place' ? 'stand nowhere: add a column t.place' : 'are not seen: write .seen behind a column'}`,
+  );
 }
 
 /** Things are known by what people read of a key, and rows with several keys aren't found by that. */
@@ -68,12 +79,24 @@ export function mustHaveOneKey(parts: Parts, at: string): void {
   const [name = ''] = at.split('.');
   const part = parts[name];
   if (part?.kind !== 'table' || columnsOf(part, 'key').length <= 1) return;
-  throw new InvalidInputError(`${at} has a rule for players who come near, but rows of ${name} have several keys: give them an id: t.id`);
+  throw new InvalidInputError(
+    `${at} has a rule for players who come near, but rows of ${name} have several keys: give them an id: t.id`,
+  );
 }
 
-/** Whether a rule can ask for the place of its caller: see `isNear`. */
-export function hasPlaces(parts: Parts): boolean {
-  return Object.values(parts).some((part) => part.kind === 'table' && columnsOf(part, 'place').length > 0);
+/**
+ * Returns what a feature's rules can ask about places. The primary adds the caller's position before a rule runs, and makes
+ * newcomers wait for it. So a feature without places gets positions only if the source of a command names them.
+ */
+export function reachOf({ parts, commands, guarantee, apiLevel }: FeaturePlan): Reach {
+  if (Object.values(parts).some((part) => part.kind === 'table' && columnsOf(part, 'place').length > 0)) return 'all';
+  if (guarantee !== 'regional' || apiLevel < CORRECTED_TABLES) return 'none';
+  const names = ['isNear', 'standsAt'].filter((name) => !Object.hasOwn(parts, name));
+  const asks = (run: Run): boolean =>
+    String(run.written ?? run)
+      .split(/\W+/)
+      .some((word) => names.includes(word));
+  return Object.values(commands).some(asks) ? 'caller' : 'none';
 }
 
 function keyIn(table: Stored, key: Parameters<Stored['factOf']>[0]): unknown {
@@ -89,12 +112,21 @@ function shownTable(of: string, table: Table): ShownTable | undefined {
   const seen = columnsOf(table, 'seen');
   if (seen.length === 0) return undefined;
   const [place = ofPlayer(table), other] = columnsOf(table, 'place');
-  if (place === undefined) throw new InvalidInputError(`players see rows of ${of} where these stand: add a column t.place, or make a player the key`);
-  if (other !== undefined) throw new InvalidInputError(`a row of ${of} stands in one place: only one column can be t.place`);
+  if (place === undefined)
+    throw new InvalidInputError(
+      `players see rows of ${of} where these stand: add a column t.place, or make a player the key`,
+    );
+  if (other !== undefined)
+    throw new InvalidInputError(`a row of ${of} stands in one place: only one column can be t.place`);
   const columns = seen.filter((name) => name !== place);
-  const characters = [...new Set([...columnsOf(table, 'key'), ...columns])].reduce((sum, name) => sum + name.length + 4 + longest(formOf(schemaIn(table, name))), 2);
+  const characters = [...new Set([...columnsOf(table, 'key'), ...columns])].reduce(
+    (sum, name) => sum + name.length + 4 + longest(formOf(schemaIn(table, name))),
+    2,
+  );
   if (characters > SEEN_ROW_MAX) {
-    throw new InvalidInputError(`what players see of a row has at most ${SEEN_ROW_MAX} characters, and one of ${of} can have ${characters}: make texts shorter, or show fewer columns`);
+    throw new InvalidInputError(
+      `what players see of a row has at most ${SEEN_ROW_MAX} characters, and one of ${of} can have ${characters}: make texts shorter, or show fewer columns`,
+    );
   }
   return { of, place, columns };
 }

@@ -89,16 +89,30 @@ const withoutPlaces = (): never => {
     'no table of this feature has a place: add a column t.place, and its rules can ask who is near',
   );
 };
+const withoutCaller = (): never => {
+  throw new InvalidInputError(
+    'no table of this feature has a place, and no command names isNear: write ({ isNear }) => … in the command itself',
+  );
+};
 /** Of a feature without places. */
-export const NO_SIGHT: Omit<OwnSight, 'standsAt'> = {
+const NO_SIGHT: Omit<OwnSight, 'standsAt'> = {
   near: withoutPlaces,
   walk: withoutPlaces,
   move: withoutPlaces,
-  isNear: withoutPlaces,
+  isNear: withoutCaller,
 };
 
-/** `entry`: that of the rule under way. */
-export function sightOf(entry: () => Seen): Omit<OwnSight, 'standsAt'> {
+/** What a feature's rules can ask about places: everything, only where the caller stands, or nothing. */
+export type Reach = 'all' | 'caller' | 'none';
+
+/** Returns the methods for a feature's rules. Those beyond its reach throw. `entry`: that of the rule under way. */
+export function sightWithin(reach: Reach, entry: () => Seen): Omit<OwnSight, 'standsAt'> {
+  if (reach === 'none') return NO_SIGHT;
+  const sight = sightOf(entry);
+  return reach === 'all' ? sight : { ...NO_SIGHT, isNear: (place, metres) => sight.isNear(place, metres) };
+}
+
+function sightOf(entry: () => Seen): Omit<OwnSight, 'standsAt'> {
   const near = new NearestFirst();
   return {
     move: (player, to) =>

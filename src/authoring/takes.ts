@@ -67,6 +67,7 @@ export function takes<Context, Args extends Taken, Result extends Answer>(
 ): Taking<Context, Args, Result> {
   return Object.assign((context: Context, given?: ArgsOf<Args>) => run(context, given as ArgsOf<Args>), {
     args,
+    written: run,
     ...options,
   });
 }

@@ -94,12 +94,13 @@ export class EntryWork {
   #eventsTaken = 0;
   /** Earlier entries are done again: what threw in them was left out then. */
   #isAgain = false;
-  /** Where the command that is watched has sent events. */
+  /** Where the watched command has sent events whose handlers might take a held player's goods. */
   #emittedTo: number[] | undefined;
   readonly #notify: Tell = (player, push, value) => this.#say({ player, push, value });
   readonly #notifyRegion: TellRegion = (push, value) =>
     this.#say({ player: 0, region: this.#o.here.number, push, value });
-  readonly #emit: Emit = (event, args, { to, keep }) => this.#put(event, args, { to, keep, isAnswer: false });
+  readonly #emit: Emit = (event, args, { to, keep, heedsOwners }) =>
+    this.#put(event, args, { to, keep, heedsOwners, isAnswer: false });
 
   readonly #within: Omit<NestedCommandContext, 'session' | 'number'> = {
     decide: (command) => this.#decideWithin(command),
@@ -466,10 +467,10 @@ export class EntryWork {
   #put<Args>(
     event: EventShape<Args>,
     args: Args,
-    { to, keep, isAnswer }: Parameters<Emit>[2] & { readonly isAnswer: boolean },
+    { to, keep, heedsOwners, isAnswer }: Parameters<Emit>[2] & { readonly isAnswer: boolean },
   ): boolean {
     const { index: order = 0, timeMs: nowMs = 0 } = this.#step ?? {};
-    this.#emittedTo?.push(to);
+    if (heedsOwners !== true) this.#emittedTo?.push(to);
     const body = this.#isChecked ? encodeExactEvent(event, args, to) : encodeEvent(event, args);
     return this.#o.events().outboxes.emit(to, body, { keep, isAnswer, order, nowMs });
   }

@@ -74,12 +74,13 @@ export type Keep = 'always' | 'latest';
 
 /**
  * Sends an event to the log numbered `how.to`, once the current entry is committed. That log handles events exactly
- * once, and in order. Returns `false` if the event wasn't queued.
+ * once, and in order. Returns `false` if the event wasn't queued. `heedsOwners` promises that its handlers can't take a
+ * held player's goods. Without it, a held player's command can't send the event to the economy.
  */
 export type Emit = <Args>(
   event: EventShape<Args>,
   args: Args,
-  how: { readonly to: number; readonly keep: Keep },
+  how: { readonly to: number; readonly keep: Keep; readonly heedsOwners?: boolean | undefined },
 ) => boolean;
 
 /**
@@ -290,6 +291,8 @@ export interface Feature<State = unknown> {
   readonly drawsChance?: boolean;
   /** Whether the rules read the caller's position, `context.at`. */
   readonly seesPlaces?: boolean;
+  /** Whether the feature reads positions, but has no rows with a place. The demo's `wilds` then still fills the world. */
+  readonly placesNothing?: boolean;
   /** The rules that need to know which players are near their rows. */
   readonly looking?: LookingRules<State>;
   /**

@@ -38,7 +38,7 @@ export function refusedBefore(asked: GoodsAsked, feature: Feature, isUndone: boo
   return mayGive ? undefined : BOUND;
 }
 
-/** `asksEconomy` says whether the command sent an event to the economy. Earlier bids and letters go on. */
+/** `asksEconomy`: the command sent the economy an event whose handlers ignore holds. Earlier bids and letters go on. */
 export function refusedAfter(asked: GoodsAsked, moves: readonly Move[], asksEconomy: boolean): Refusal | undefined {
   const { player, session } = asked;
   const own = asksEconomy ? holdOn(asked, player) : undefined;

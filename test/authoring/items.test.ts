@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { type CatalogueOptions, feature, holdings, reject, t, takes, world } from 'bluemarble';
 import { simulate } from 'bluemarble/test';
+import { catalogueLines } from '../../src/host/code/catalogue-change.ts';
 import type { ItemsAudit, ItemsView } from '../../src/wire/goods.ts';
 import { ChangingLog } from '../support/changing-log.ts';
 
@@ -108,4 +109,34 @@ test('equipment and its properties survive the death of the leader', async () =>
     await game.heal();
     assert.equal(await ann.loot.worn().orThrow(), 2);
   });
+});
+
+test('a rule asks whether goods fit, and the error of a rule that ignores a full bag says so', () => {
+  const goods = holdings.with({ kinds: [AXE, FLASK], currencies: ['gems'], bag: 1 });
+  const loot = feature('linearizable', { goods }).commands({
+    drop: takes(amount, ({ goods: bags, player }, { kind, count }) =>
+      bags.fits(player, kind, { count }) ? unless(bags.give(player, kind, { count })) : { lost: kind },
+    ),
+    careless: ({ goods: bags, player }) => void bags.give(player, 'axe'),
+  });
+  const log = opened(world({ loot }, { stock: [] }));
+  const drop = (kind: string, count = 1) => log.ask(ANN, 'loot.drop', { kind, count });
+  assert.deepEqual([drop('axe', 2), drop('flask', 4), drop('flask')], [{ lost: 'axe' }, null, null]);
+  assert.deepEqual([drop('flask'), drop('axe'), drop('saw')], [{ lost: 'flask' }, { lost: 'axe' }, { lost: 'saw' }]);
+  assert.equal(drop('gems', 99), null);
+  const causes: unknown[] = [];
+  log.failed = ({ cause }) => void causes.push(cause);
+  assert.equal(log.ask(ANN, 'loot.careless'), 'faulty-call');
+  assert.match(String(causes[0]), /went on although holdings.give refused with "bag-full".*ask fits\(/);
+});
+
+test('a catalogue says which name it has twice', () => {
+  assert.throws(() => fileWith({ kinds: [{ kind: 'gems' }] }), /the kind "gems" and the currency "gems"/);
+  assert.throws(() => fileWith({ kinds: [ROPE, ROPE] }), /has "rope" twice/);
+});
+
+test('publish names the kinds that a change adds and drops', () => {
+  const changed = fileWith({ kinds: [AXE, FLASK, { kind: 'saw' }] });
+  assert.deepEqual(catalogueLines(fileWith(), changed), ['the catalogue adds "saw"', 'the catalogue drops "rope"']);
+  assert.deepEqual(catalogueLines(changed, changed), []);
 });

@@ -1,7 +1,7 @@
 // The armory of the manual, as a studio plays it.
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { holdings, feature, world } from 'bluemarble';
+import { holdings, feature, push, reject, t, table, takes, world } from 'bluemarble';
 import { simulate } from 'bluemarble/test';
 import armory from '../../examples/armory.ts';
 
@@ -50,4 +50,25 @@ test('neither the catalogue nor the goods of new players can spell a kind in a s
     assert.throws(() => holdings.with({ kinds: [{ kind: 'sextant' }, { kind }] }), /outer spaces|list each kind once/);
     assert.throws(() => world({ shop }, { stock: [], newPlayers: { items: [kind] } }), /newPlayers\.items/);
   }
+});
+
+const unless = <Reason extends string>(refused: Reason | undefined) => refused && reject(refused);
+
+test('a kill with a full bag costs the loot, and keeps the experience', async () => {
+  const hunt = feature('linearizable', {
+    goods: holdings.with({ kinds: [{ kind: 'pelt' }], bag: 1 }),
+    levels: table({ player: t.player.key, xp: t.counter }),
+    lost: push({ kind: t.text(32) }),
+  })
+    .commands({
+      kill: takes({ loot: t.text(32) }, ({ goods, levels, player, tell }, { loot }) => {
+        levels.add(player, { xp: 10 });
+        if (!goods.fits(player, loot)) return tell(player, 'lost', { kind: loot });
+        return unless(goods.give(player, loot));
+      }),
+    })
+    .queries({ xp: ({ levels, player }) => levels.get(player)?.xp ?? 0 });
+  const ann = await (await simulate(world({ hunt }, { stock: [] }))).player('ann');
+  for (let kill = 0; kill < 2; kill++) await ann.hunt.kill({ loot: 'pelt' }).orThrow();
+  assert.deepEqual([await ann.hunt.xp().orThrow(), (await ann.holdings.mine().orThrow()).items.length], [20, 1]);
 });

@@ -79,7 +79,8 @@ export class RegionTasks {
       thingsNear: (place) => space.thingsNear(number, place),
       isLand: (place) => space.isLand(place),
       hasStock: (name) => features().some((each) => each.name === name && !isOwnFeature(each)),
-      hasOwnThings: () => features().some((each) => isOwnFeature(each) && each.seesPlaces === true),
+      hasOwnThings: () =>
+        features().some((each) => isOwnFeature(each) && each.seesPlaces === true && each.placesNothing !== true),
     };
   }
 }
