@@ -45,11 +45,18 @@ export class VirtualTime {
       };
       this.#waiting.add(ended);
       this.#lingersUntilUs = this.#judged.queue.nowUs + LINGER_US;
-      begin((value) => {
+      const settle = (value: Value): void => {
         if (!this.#waiting.delete(ended)) return;
         this.#isNews = true;
         resolve(value);
-      }, ended);
+      };
+      try {
+        begin(settle, ended);
+      } catch (cause) {
+        // A wait that never began would keep time running for ever.
+        this.#waiting.delete(ended);
+        throw cause;
+      }
       this.#turn();
     });
   }
