@@ -101,9 +101,27 @@ export const itemHoldings: Capability<ItemHoldings, 'linearizable'> = {
     equip: refuse,
     unequip: refuse,
     setProps: refuse,
-    ...readItems(state as ItemLedger),
+    ...readAtHome(state as ItemLedger),
   }),
 };
+
+/** A query brings no goods from other shards. It throws for their players, because it would find them empty-handed. */
+function readAtHome(state: ItemLedger): ReturnType<typeof readItems> {
+  const read = readItems(state);
+  const atHome = (method: string, player: number): number => {
+    if (state.others?.livesElsewhere?.(player) !== true) return player;
+    throw new InvalidInputError(
+      `a query can't read holdings.${method}() of player ${player}, who lives in another shard: ` +
+        'call holdings.mine from the client, or read a mirror in a region',
+    );
+  };
+  return {
+    ...read,
+    of: (player) => read.of(atHome('of', player)),
+    item: (player, item) => read.item(atHome('item', player), item),
+    equipped: (player) => read.equipped(atHome('equipped', player)),
+  };
+}
 
 /** The same as `ledger`, for stock features of a world with a catalogue. */
 export const itemLedger = ledger as Capability<ItemLedger, 'linearizable'>;

@@ -7,8 +7,8 @@ import armory from '../../examples/armory.ts';
 
 type Same<One, Other> = [One, Other] extends [Other, One] ? true : false;
 
-test('a player upgrades a sword and sells it for gems, while a leader dies', async () => {
-  await simulate(armory, {}, async (game) => {
+test('a player upgrades a sword and sells it for gems across shards, while a leader dies', async () => {
+  await simulate(armory, { shards: 3 }, async (game) => {
     const [ann, bob] = [await game.player('ann'), await game.player('bob')];
     const [to, sword] = [bob.session.player, (await ann.holdings.mine().orThrow()).items[0]?.id ?? 0];
     const poor = await ann.armory.upgrade({ item: sword });
@@ -28,8 +28,10 @@ test('a player upgrades a sword and sells it for gems, while a leader dies', asy
     }
 
     await bob.armory.equip({ item: sword }).orThrow();
-    assert.equal(await bob.armory.power().orThrow(), 2);
-    await ann.armory.drink().orThrow();
+    assert.partialDeepStrictEqual((await bob.holdings.mine().orThrow()).items, [
+      { slot: 'weapon', props: { bonus: 1 } },
+    ]);
+    await ann.armory.drink({}).orThrow();
     assert.deepEqual((await ann.holdings.mine().orThrow()).stacks, [{ kind: 'gems', count: 30, locked: 0 }]);
 
     for (const kind of [' sextant ', 'Sextant']) {

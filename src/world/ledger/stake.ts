@@ -60,9 +60,11 @@ export interface OtherShards {
   fetch<Args>(needed: Needed, event: EventShape<Args>, args: Args, from: number | undefined): boolean;
   /** Returns how much a visiting player has in their home shard, while this shard decides their command. */
   atHome(player: number): { readonly gold: number; readonly items: number };
+  /** Returns whether a player's goods are in another shard. Only a world with a catalogue has it. */
+  livesElsewhere?(player: number): boolean;
   /** Returns a local player's equipped items that are visiting another shard. Only a world with a catalogue has it. */
   wornAway?(player: number): readonly PurseItem[];
-  /** Returns a local player's locked goods in other shards, or a visitor's goods at home. */
+  /** Returns a local player's locked and travelling goods, or a visitor's goods at home. */
   placesElsewhere?(player: number): PlacesElsewhere;
   /** Returns a player's goods that are locked in other shards. For a visitor, it knows only those that were asked for. */
   lockedElsewhere?(player: number): Stake | undefined;

@@ -22,10 +22,20 @@ export interface Transfer extends Before {
   readonly gold: number;
   readonly items: readonly PurseItem[];
   readonly stacks?: readonly (Stack & { readonly before?: number })[] | undefined;
+  /** Numbers goods that come home and need a place in the bag (`travelling-goods.ts`). */
+  readonly serial?: number | undefined;
+}
+/** The number of the last goods that a player's home has taken from a log. */
+export interface LastTaken {
+  readonly log: number;
+  readonly serial: number;
 }
 /** What a player has left at home. */
 const left = { goldAtHome: gold, itemsAtHome: id };
-export type Left = ObjectOf<typeof left> & { readonly stacksAtHome?: Stacks | undefined };
+export interface Left extends ObjectOf<typeof left> {
+  readonly stacksAtHome?: Stacks | undefined;
+  readonly lastTaken?: readonly LastTaken[] | undefined;
+}
 /** A command by its session, and the log that its player asked. */
 const commandOf = { entry: id, session: id, number: id, player: id };
 export type CommandOf = ObjectOf<typeof commandOf>;

@@ -30,6 +30,8 @@ const countedStacks = orElse(list(object({ kind, count: id, before: id }), MANY)
 const NO_STAKE = { gold: 0, items: [], stacks: [] };
 const stake = orElse(object({ gold: id, items: list(id, MANY), stacks }), NO_STAKE);
 const transfer = { items, stacks: countedStacks };
+const left = { stacksAtHome: stacks, lastTaken: orElse(list(object({ log: id, serial: id }), MANY), []) };
+const returned = { stands: items, stacksStand: stacks, serial: orElse(id, 0) };
 
 /** A shard's tables keep a purse in these columns. */
 export const itemPurse: Readonly<Record<string, Schema<unknown>>> = { gold: id, items, stacks };
@@ -39,11 +41,13 @@ function withItems(name: string, fields: Readonly<Record<string, Schema<unknown>
 }
 
 const command = object({ ...carriedFields, stacks });
+/** A shard's tables keep a command that waits for a lent item in these columns. */
+export const delayedCommand = object({ entry: id, session: id, number: id, player: id, command });
 const ITEM_EVENTS: ReadonlyMap<string, EventShape<unknown>> = new Map([
-  withItems(remoteCommand.name, { ...eventFields.remoteCommand, ...transfer, command, stacksAtHome: stacks }),
-  withItems(goodsReturned.name, { ...eventFields.goodsReturned, ...transfer, stands: items, stacksStand: stacks }),
+  withItems(remoteCommand.name, { ...eventFields.remoteCommand, ...transfer, command, ...left }),
+  withItems(goodsReturned.name, { ...eventFields.goodsReturned, ...transfer, ...returned }),
   withItems(goodsWanted.name, { ...eventFields.goodsWanted, stacks }),
-  withItems(goodsBrought.name, { ...eventFields.goodsBrought, ...transfer, stacksAtHome: stacks, locked: stake }),
+  withItems(goodsBrought.name, { ...eventFields.goodsBrought, ...transfer, ...left, locked: stake }),
 ]);
 
 /** Returns the version of an event for worlds with a catalogue. An event without goods has only one version. */

@@ -11,6 +11,7 @@ import { redeliverOf } from '../nested-context.ts';
 import { auditOf, shards } from './feature.ts';
 import { itemGone, itemVersionOf, piece } from './item-events.ts';
 import { ItemShards } from './item-shards.ts';
+import { carryLater } from './remote-commands.ts';
 import type { Shards } from './state.ts';
 import { returnAll, sendGoods } from './transfers.ts';
 
@@ -44,7 +45,10 @@ export const itemShards: Feature<ItemShards> = vouched<Feature<ItemShards>>({
     // Goods go home before any are asked for. So an event finds the loot that an earlier event of this entry gave.
     if (state.tables.homes.size > 0 || state.hasVisitors) returnAll(state, context);
     plain.after?.(state, context);
+    // Commands go first. Otherwise the blows of a long fight would keep a weapon from its owner.
+    if (state.delayedCommands.size > 0) carryDelayed(state, context);
     if (state.delayed.size > 0) serveDelayed(state, context);
+    state.endEntry();
   },
   *load(reader, needed) {
     const state = new ItemShards(ledgerOf(needed));
@@ -52,6 +56,15 @@ export const itemShards: Feature<ItemShards> = vouched<Feature<ItemShards>>({
     return state;
   },
 });
+
+/** Carries the waiting commands on. One whose item is still lent waits again. */
+function carryDelayed(state: ItemShards, context: EntryContext): void {
+  for (const { player, commands } of Array.from(state.delayedCommands)) {
+    if (commands.every(({ command }) => state.needsLent({ player, items: command.items }))) continue;
+    state.delayedCommands.delete(player);
+    for (const { command, ...of } of commands) carryLater(state, of, command, context);
+  }
+}
 
 /** Answers each player's waiting requests in order, up to the first that still needs a lent item. */
 function serveDelayed(state: ItemShards, context: EntryContext): void {

@@ -3,10 +3,11 @@
 // `item-feature.ts` keeps it. The protocol is that of `feature.ts`; this file changes what the purses hold.
 // 1. For each kind, what all shards have sent and not yet taken is under way.
 // 2. Travel changes no property.
-// 3. Goods that come home are never refused. A bag may then hold more than its size.
+// 3. Goods that come home are never refused. So a bag's places count travelling goods too.
 import { ByteWriter } from '../../base/bytes.ts';
 import { encodeEvent, EVENT_BYTES_MAX, type EventShape } from '../../wire/events.ts';
 import { NO_STACKS, type Stacks, stacksToBring, summedStacks } from '../../wire/goods.ts';
+import type { Carried } from '../../wire/journeys.ts';
 import { decodeWith, encodeWith, integer, list, object, octets, text } from '../../wire/schema.ts';
 import type { StackTraffic } from '../../wire/shard-calls.ts';
 import type { EntryContext, Travel } from '../feature.ts';
@@ -18,15 +19,18 @@ import { compoundKey } from '../tables/compound-key.ts';
 import { createTable } from '../tables/of-tables.ts';
 import { SingleRow } from '../tables/single-row.ts';
 import type { Table } from '../tables/table.ts';
-import { type Before, type GoodsRequest, goodsWanted, type Left, type Transfer } from './events.ts';
-import { itemGone, itemPurse, itemVersionOf, piece, PIECE_BYTES_MAX } from './item-events.ts';
+import { type Before, type CommandOf, type GoodsRequest, goodsWanted, type Left, type Transfer } from './events.ts';
+import { delayedCommand, itemGone, itemPurse, itemVersionOf, piece, PIECE_BYTES_MAX } from './item-events.ts';
 import { LentItems } from './lent-items.ts';
-import { type Goods, NO_GOODS, type Sending, Shards, type Visit } from './state.ts';
+import { type Goods, type Guest, NO_GOODS, type Sending, Shards, type Visit } from './state.ts';
+import { summedPlaces, TravellingGoods } from './travelling-goods.ts';
 
 /** A visit names this many of the unfilled stacks at home. The others count as full. */
 const UNFILLED_MAX = 64;
 /** This many requests of one player wait for lent items. Further ones go on without those items. */
 const DELAYED_MAX = 256;
+/** This many commands of one player wait for lent items. Further ones are refused as `item-locked`. */
+const DELAYED_COMMANDS_MAX = 16;
 
 const MANY = Number.MAX_SAFE_INTEGER;
 const OWN = { told: [], isFrozen: false } as const;
@@ -34,6 +38,9 @@ const FLOW_KEY = ['log', 'kind'] as const;
 const id = integer(0, Number.MAX_SAFE_INTEGER);
 const flows = { log: id, kind: text(1, 128), sent: id, taken: id };
 const visitors = { items: list(object({ player: id, item: id, home: id }), MANY) };
+const cameWorn = { items: list(id, MANY) };
+
+type DelayedCommand = CommandOf & { readonly command: Carried };
 
 interface StackFlow extends StackTraffic {
   readonly log: number;
@@ -44,6 +51,11 @@ export class ItemShards extends Shards {
   readonly lent: LentItems;
   /** Holds the requests for goods that wait until a lent item is back, in order. */
   readonly delayed: Table<{ readonly player: number; readonly requests: readonly GoodsRequest[] }, number>;
+  /** Holds the commands that wait until a lent item is back, in order. */
+  readonly delayedCommands: Table<{ readonly player: number; readonly commands: readonly DelayedCommand[] }, number>;
+  readonly #travelling: TravellingGoods;
+  /** Lists the visiting items of the current entry that were equipped when they came. It's saved nowhere. */
+  readonly #cameWorn: SingleRow<typeof cameWorn>;
   readonly #flows: Table<StackFlow>;
   /** Holds the beginning of a long event, by its sender. */
   readonly #pieces: Table<{ readonly log: number; readonly pieces: readonly Uint8Array[] }, number>;
@@ -60,7 +72,20 @@ export class ItemShards extends Shards {
     this.#flows = createTable({ ...OWN, name: 'stackFlows', columns: flows, key: FLOW_KEY }, undoLog);
     this.#pieces = createTable({ ...OWN, name: 'pieces', columns: pieces, key: 'log' }, undoLog);
     this.#visitors = new SingleRow({ name: 'visitors', columns: visitors, first: { items: [] } }, undoLog);
+    const commands = { player: id, commands: list(delayedCommand, DELAYED_COMMANDS_MAX) };
+    this.delayedCommands = createTable({ ...OWN, name: 'delayedCommands', columns: commands, key: 'player' }, undoLog);
+    this.#travelling = new TravellingGoods(undoLog);
+    this.#cameWorn = new SingleRow({ name: 'cameWorn', columns: cameWorn, first: { items: [] } }, undoLog);
     this.tables.further.push(this.lent.table, this.delayed, this.#flows, this.#pieces);
+    this.tables.further.push(this.delayedCommands, ...this.#travelling.tables);
+  }
+
+  endEntry(): void {
+    if (this.#cameWorn.get().items.length > 0) this.#cameWorn.update({ items: [] });
+  }
+
+  livesElsewhere(player: number): boolean {
+    return this.tables.homes.has(player);
   }
 
   get hasVisitors(): boolean {
@@ -86,8 +111,8 @@ export class ItemShards extends Shards {
       const { items: places, stacks = NO_STACKS } = this.atHome(player);
       return { places, stacks };
     }
-    const { items, stacks = NO_STACKS } = this.standing(player);
-    return { places: items.length, stacks };
+    const { items, stacks } = this.standing(player);
+    return summedPlaces([{ places: items.length, stacks }, this.#travelling.takenAlong(player)]);
   }
 
   lockedElsewhere(player: number): Stake | undefined {
@@ -152,7 +177,9 @@ export class ItemShards extends Shards {
     const { player } = holder;
     // The other shard counts the goods that are locked there by itself.
     const standing = this.standing(player, to);
+    const along = this.#travelling.takenAlong(player, to);
     const staying = summedStacks([
+      ...along.stacks,
       ...stacks.of(player).map(({ kind, count, locked }) => ({ kind, count: count + locked })),
       ...(standing.stacks ?? NO_STACKS),
       ...(leaving.stacks ?? NO_STACKS).map(({ kind, count }) => ({ kind, count: -count })),
@@ -167,8 +194,47 @@ export class ItemShards extends Shards {
       )
       .slice(0, UNFILLED_MAX);
     const inBag = rows.countOf(player) - equipment.countOf(player) - leaving.items.filter(({ slot }) => !slot).length;
-    const itemsAtHome = inBag + standing.items.length + placesOf(staying) - placesOf(unfilled);
-    return { ...super.leftOf(holder, leaving, to), itemsAtHome, stacksAtHome: unfilled };
+    const itemsAtHome = inBag + standing.items.length + along.places + placesOf(staying) - placesOf(unfilled);
+    const lastTaken = this.#travelling.lastTaken();
+    return { ...super.leftOf(holder, leaving, to), itemsAtHome, stacksAtHome: unfilled, lastTaken };
+  }
+
+  /** Adds the goods that this shard has sent home, and that the view doesn't include yet. */
+  override guestFrom(player: number, left: Left, { home, here }: { home: number; here: number }): Guest {
+    const serial = left.lastTaken?.find(({ log }) => log === here)?.serial ?? 0;
+    const { places, stacks } = summedPlaces([
+      { places: left.itemsAtHome, stacks: left.stacksAtHome },
+      this.#travelling.sentAfter(player, home, serial),
+    ]);
+    return { player, gold: left.goldAtHome, items: places, stacks };
+  }
+
+  /** An item that was equipped here may push another one into the bag, so it counts as a place. */
+  override numbered(player: number, home: number, { items, stacks }: Purse): Pick<Transfer, 'serial'> {
+    const worn = this.#cameWorn.get().items;
+    const places = items.filter((item) => !item.slot || !worn.includes(item.id)).length;
+    return { serial: this.#travelling.sendHome(player, home, { places, stacks: this.#inBag(stacks) }) };
+  }
+
+  override takeAlong({ player, session, number }: CommandOf, log: number, { items, stacks }: Purse): void {
+    const places = items.filter(({ slot }) => !slot).length;
+    this.#travelling.takeAlong(player, { session, number, log, places, stacks: this.#inBag(stacks) });
+  }
+
+  override closeRemote(player: number, command: Pick<CommandOf, 'session' | 'number'>): void {
+    super.closeRemote(player, command);
+    this.#travelling.answered(player, command);
+  }
+
+  /** Trades don't wait: the items that are away are mostly equipped, and can't be traded. */
+  override delaysCommand({ entry, session, number, player }: CommandOf, command: Carried): boolean {
+    if (command.log === 0 || !this.needsLent({ player, items: command.items })) return false;
+    const commands = this.delayedCommands.get(player)?.commands ?? [];
+    if (commands.length === DELAYED_COMMANDS_MAX) return false;
+    // The arguments may be a view of the entry's bytes.
+    const kept = { ...command, args: command.args.slice() };
+    this.delayedCommands.put({ player, commands: [...commands, { entry, session, number, player, command: kept }] });
+    return true;
   }
 
   override lend(player: number, { items }: Purse, visit: Visit): void {
@@ -176,6 +242,8 @@ export class ItemShards extends Shards {
   }
 
   override borrow(player: number, { items }: Purse, { home, visit }: { home: number; visit: Visit }): void {
+    const worn = items.flatMap((item) => (item.slot ? [item.id] : []));
+    if (worn.length > 0) this.#cameWorn.update({ items: [...this.#cameWorn.get().items, ...worn] });
     const more = lentAmong(items, visit).map(({ id: item }) => ({ player, item, home }));
     if (more.length > 0) this.#visitors.update({ items: [...this.#visitors.get().items, ...more] });
   }
@@ -207,7 +275,7 @@ export class ItemShards extends Shards {
     return true;
   }
 
-  needsLent({ player, items }: GoodsRequest): boolean {
+  needsLent({ player, items }: Pick<GoodsRequest, 'player' | 'items'>): boolean {
     return items.some((item) => this.lent.has(player, item));
   }
 
@@ -228,6 +296,7 @@ export class ItemShards extends Shards {
 
   override taken(log: number, transfer: Transfer): void {
     super.taken(log, transfer);
+    if (transfer.serial) this.#travelling.arrived(log, transfer.serial);
     for (const { kind, count, before = 0 } of transfer.stacks ?? []) {
       const flow = this.#flow(log, kind);
       if (flow.taken !== before) this.countMiscount();
@@ -260,6 +329,12 @@ export class ItemShards extends Shards {
     if (isMore) return void this.#pieces.put({ log, pieces });
     this.#pieces.delete(log);
     return pieces.reduce((writer, each) => writer.raw(each), new ByteWriter()).finish();
+  }
+
+  /** Leaves out the currencies. */
+  #inBag(stacks: Stacks = NO_STACKS): Stacks {
+    const { catalogue } = this.ledger;
+    return summedStacks(stacks.filter(({ kind, count }) => catalogue.placesOf(kind, count) > 0));
   }
 
   #flow(log: number, kind: string): StackFlow {

@@ -55,6 +55,11 @@ export function carryRequest(request: NestedCommand, context: EventContext): voi
   const journey = { log: context.here.number, partner: 0, likely: 0, isFirst: false, gold, isAtMost, items };
   const command: Carried = { ...journey, stacks: state.stacksOf(travel), call, args };
   const of: CommandOf = { entry: context.origin, session, number, player };
+  carryLater(state, of, command, context);
+}
+
+/** Carries a command whose own entry is over, so its answer comes late or as an event. */
+export function carryLater(state: Shards, of: CommandOf, command: Carried, context: EntryContext): void {
   const fate = carryOn(state, of, command, context);
   if (fate.kind !== 'sent') answerTo(state, { ...of, home: 0, command }, fate, context);
 }
@@ -79,6 +84,7 @@ function carryOn(state: Shards, of: CommandOf, carried: Carried, context: EntryC
     return { kind: state.send(remoteCommand, remote, { to, context, mayFail: true }) ? 'sent' : 'no-room' };
   }
   if (state.tables.leaving.has(player)) return { kind: 'no-room' };
+  if (state.delaysCommand(of, carried)) return { kind: 'sent' };
   const holder = state.ledger.holder(playerId(player));
   invariant(holder !== undefined, 'a resident has holdings');
   const stake = carried.isAtMost ? state.atMost(holder, carried) : carried;
@@ -104,6 +110,7 @@ function carryOn(state: Shards, of: CommandOf, carried: Carried, context: EntryC
   nestedContextOf(context).sends({ ...of, call: carried.call });
   state.ledger.release(holder, purse);
   state.lend(player, purse, 'command');
+  state.takeAlong(of, carried.log, purse);
   state.sent(to, purse);
   const items = purse.items.map(({ id, kind }) => ({ id, kind }));
   state.openRemote(player, { session, number, sinceMs: context.nowMs, gold: purse.gold, items });
@@ -118,7 +125,7 @@ function decide(state: Shards, of: CommandOf, { call, args }: Carried, context: 
 
 export function takeRemoteCommand(state: Shards, remote: RemoteCommand, context: EventContext): void {
   state.taken(context.origin, remote);
-  const { command: carried, home, player, goldAtHome, itemsAtHome, stacksAtHome } = remote;
+  const { command: carried, home, player } = remote;
   if (home === 0) {
     // It may have been away, and be back for what it has to bring.
     state.closeRemote(player, remote);
@@ -147,7 +154,7 @@ export function takeRemoteCommand(state: Shards, remote: RemoteCommand, context:
     return void state.send(remoteCommand, again, { to: home, context });
   }
   welcome(state, remote, context.here);
-  const guest = { player, gold: goldAtHome, items: itemsAtHome, stacks: stacksAtHome };
+  const guest = state.guestFrom(player, remote, { home, here: context.here.number });
   const decided = state.during(guest, () => decide(state, remote, carried, context));
   answerTo(state, remote, decided, context);
 }
@@ -199,7 +206,7 @@ function answerTo(
   state: Shards,
   remote: CommandOf & Pick<RemoteCommand, 'home' | 'command'>,
   fate: Exclude<Fate, { readonly kind: 'sent' }>,
-  context: EventContext,
+  context: EntryContext,
 ): void {
   const { entry, session, number, player, home, command } = remote;
   const { reply, isAll } = fate.kind === 'decided' ? fate : { reply: refused('too-many-outstanding'), isAll: false };

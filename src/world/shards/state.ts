@@ -10,6 +10,7 @@ import { GOLD_MAX } from '../../wire/calls.ts';
 import { encodeReply } from '../../wire/command.ts';
 import { encodeEvent, type EventShape } from '../../wire/events.ts';
 import { NO_STACKS, type Stacks, stacksSchema, summedStacks } from '../../wire/goods.ts';
+import type { Carried } from '../../wire/journeys.ts';
 import { integer, list, nullable, object, octets, type Schema, text } from '../../wire/schema.ts';
 import type { EntryContext, Surroundings, Travel } from '../feature.ts';
 import { type Holder, type Ledger, type Needed, type OtherShards, type Purse, wireKind } from '../ledger/ledger.ts';
@@ -20,7 +21,7 @@ import type { Fields, Plan, RowOf } from '../tables/plan.ts';
 import { SingleRow } from '../tables/single-row.ts';
 import type { Table } from '../tables/table.ts';
 import type { UndoLog } from '../tables/undo-log.ts';
-import type { Before, GoodsRequest, Transfer, Left } from './events.ts';
+import type { Before, CommandOf, GoodsRequest, Transfer, Left } from './events.ts';
 
 const MANY = Number.MAX_SAFE_INTEGER;
 const id = integer(0, Number.MAX_SAFE_INTEGER);
@@ -139,7 +140,7 @@ export const NO_GOODS: Purse = { gold: 0, items: [] };
 const NOBODY: Guest = { player: 0, gold: 0, items: 0 };
 
 /** A player who lives in another shard, with what is left there. */
-interface Guest {
+export interface Guest {
   readonly player: number;
   readonly gold: number;
   readonly items: number;
@@ -245,6 +246,11 @@ export class Shards implements OtherShards {
 
   atHome(player: number): Guest {
     return player === this.#guest.player ? this.#guest : NOBODY;
+  }
+
+  /** Returns what a guest has at home, given the view that their home has sent. */
+  guestFrom(player: number, { goldAtHome, itemsAtHome }: Left, _route: { home: number; here: number }): Guest {
+    return { player, gold: goldAtHome, items: itemsAtHome };
   }
 
   /** Does what is to be done for a guest, who has so much at home. */
@@ -398,6 +404,19 @@ export class Shards implements OtherShards {
 
   admit(holder: Holder, goods: Purse): void {
     this.ledger.admit(holder, goods);
+  }
+
+  /** Returns the fields by which an event numbers goods that leave for their player's home. */
+  numbered(_player: number, _home: number, _goods: Purse): Pick<Transfer, 'serial'> {
+    return {};
+  }
+
+  /** Notes the goods that a resident's command takes along. `log` is 0 if the command follows its partner. */
+  takeAlong(_command: CommandOf, _log: number, _goods: Purse): void {}
+
+  /** Returns whether a command is kept until the items that it spends are back. */
+  delaysCommand(_of: CommandOf, _command: Carried): boolean {
+    return false;
   }
 
   /** Notes that a resident's goods have left for a visit. */

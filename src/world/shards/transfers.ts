@@ -125,7 +125,8 @@ function reportStandings(state: Shards, player: number, home: number, context: E
 }
 
 function send(state: Shards, to: number, coming: Omit<Returned, keyof Before>, context: EntryContext): void {
-  state.send(goodsReturned, state.loaded(to, coming), { to, context });
+  const numbered = { ...coming, ...state.numbered(coming.player, to, coming) };
+  state.send(goodsReturned, state.loaded(to, numbered), { to, context });
   state.sent(to, coming);
 }
 
@@ -228,11 +229,12 @@ export function sendGoods(state: Shards, request: GoodsRequest, context: EntryCo
 }
 
 export function takeGoodsBrought(state: Shards, brought: Brought, context: EventContext): void {
-  const { player, goldAtHome: gold, itemsAtHome: items, stacksAtHome: stacks, locked } = brought;
+  const { player, locked } = brought;
   state.taken(context.origin, brought);
   state.admit(state.guestOf(player), brought);
   state.borrow(player, brought, { home: context.origin, visit: 'fetch' });
-  state.during({ player, gold, items, stacks, locked }, () => takeAgain(state, brought, context));
+  const guest = state.guestFrom(player, brought, { home: context.origin, here: context.here.number });
+  state.during({ ...guest, locked }, () => takeAgain(state, brought, context));
 }
 
 export function takeCommandDue(state: Shards, { order }: { readonly order: number }, context: EventContext): void {

@@ -28,6 +28,7 @@ const smith = feature('linearizable', { goods })
     forge: takes({}, (state) => state.goods.make(state.player, 'axe', { bonus: 2 }), { spends: () => ({}) }),
     equip: takes(one, (state, { item }) => unless(state.goods.equip(state.player, item)), withItem),
   })
+  .queries({ weapon: (state) => state.goods.equipped(state.player).weapon?.id ?? 0 })
   .requests({
     sharpen: takes(
       one,
@@ -36,7 +37,14 @@ const smith = feature('linearizable', { goods })
       { spends: ({ item }) => ({ items: [item], stacks: { gems: 3 } }) },
     ),
   });
-const field = feature('regional', { struck: event({ player: t.player, item: t.int }) }).commands({
+const field = feature('regional', {
+  struck: event({ player: t.player, item: t.int }),
+  slain: event({ player: t.player }),
+}).commands({
+  slay: takes(one, ({ send, player }, { item }) => {
+    send('struck', { player, item });
+    for (let wolf = 0; wolf < 3; wolf++) send('slain', { player });
+  }),
   strike: takes(one, ({ send, player }, { item }) => {
     for (let blow = 0; blow < 3; blow++) send('struck', { player, item });
   }),
@@ -55,11 +63,17 @@ const thirst = feature('linearizable', { goods }).on(
   ({ goods: held }, { player }) => unless(held.take(player, { stacks: { flask: 1 } })),
   { spends: ({ player }) => ({ player, stacks: { flask: 1 } }) },
 );
+const loot = feature('linearizable', { goods }).on(
+  field,
+  'slain',
+  ({ goods: held }, { player }) => void (held.room(player, { items: 1 }) ?? held.make(player, 'axe')),
+  { spends: ({ player }) => ({ player }) },
+);
 const tally = feature('linearizable', { blows: table({ player: t.player.key, count: t.counter }) })
   .on(field, 'struck', ({ blows }, { player }) => void blows.add(player, { count: 1 }))
   .queries({ mine: ({ blows, player }) => blows.get(player)?.count ?? 0 });
 
-const file = world({ smith, field, wear, thirst, tally }, { stock: [auctions, mail], newPlayers: { gold: 100 } });
+const file = world({ smith, field, wear, thirst, loot, tally }, { stock: [auctions, mail], newPlayers: { gold: 100 } });
 const gems = (count: number) => [{ kind: 'gems', count }];
 
 test('requests and event handlers spend stacks and equipped items of a player in another shard', async () => {
@@ -130,5 +144,54 @@ test('offers, letters, lots and staff move stacks between shards, and a bag coun
     await game.pass('1 s');
     const { items, stacks } = await bob.holdings.mine().orThrow();
     assert.deepEqual({ items, stacks }, { items: [], stacks: [{ kind: 'gems', count: 25, locked: 0 }] });
+  });
+});
+
+test('parallel calls of a player in another shard fill the bag and no more', async () => {
+  await simulate(file, { shards: 3 }, async (game) => {
+    const [ann, bob] = [await game.player('ann'), await game.player('bob')];
+    const used = async () => (await ann.holdings.mine().orThrow()).bag.used;
+    const give = (kind: string, count: number) => ann.smith.give({ kind, count });
+    const doneOf = async (calls: readonly PromiseLike<{ readonly kind: string }>[]) =>
+      (await Promise.all(calls)).filter(({ kind }) => kind === 'done').length;
+    const item = await ann.smith.forge({}).orThrow();
+    await ann.smith.equip({ item }).orThrow();
+    assert.equal(await doneOf([1, 2, 3].map(() => give('axe', 3))), 1);
+
+    // The weapon travels for the blow, and takes no place. So exactly one of three axes fits.
+    await Promise.all([ann.field.slay({ item }), game.pass('1 s')]);
+    assert.equal(await used(), 4);
+
+    // Axes that travel to Bob's shard keep their places, because he may refuse them.
+    await bob.smith.give({ kind: 'axe', count: 4 }).orThrow();
+    const items = (await ann.holdings.mine().orThrow()).items.filter(({ slot }) => slot === null).map(({ id }) => id);
+    assert.equal(await doneOf([ann.trade.give({ to: bob.session.player, gold: 0, items }), give('axe', 4)]), 0);
+
+    await game.call('holdings.take', { player: ann.session.player, items }).orThrow();
+    await game.pass('1 s');
+    assert.equal(await doneOf([1, 2, 3, 4].map(() => give('flask', 6))), 3);
+    await give('flask', 2).orThrow();
+    assert.equal(await used(), 4);
+  });
+});
+
+test('commands and requests wait for a weapon that is away for its wear', async () => {
+  await simulate(file, { shards: 3 }, async (game) => {
+    const ann = await game.player('ann');
+    const item = await ann.smith.forge({}).orThrow();
+    await ann.smith.equip({ item }).orThrow();
+    await ann.smith.give({ kind: 'gems', count: 9 }).orThrow();
+    await ann.smith.give({ kind: 'flask', count: 10 }).orThrow();
+    for (let round = 0; round < 3; round++) {
+      await ann.field.strike({ item }).orThrow();
+      const calls = [ann.smith.equip({ item }), ann.smith.equip({ item }), ann.field.sharpen({ item })];
+      await Promise.all(calls.map((call) => call.orThrow()));
+    }
+    await game.pass('1 s');
+    assert.partialDeepStrictEqual(await ann.holdings.mine().orThrow(), {
+      items: [{ locked: false, props: { bonus: 3, wear: 9 }, slot: 'weapon' }],
+      stacks: [{ kind: 'flask', count: 1 }],
+    });
+    await assert.rejects(ann.smith.weapon().orThrow(), /can't read holdings.equipped\(\) .* lives in another shard/);
   });
 });
