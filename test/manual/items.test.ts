@@ -1,7 +1,7 @@
 // The armory of the manual, as a studio plays it.
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { holdings, feature, push, reject, t, table, takes, world } from 'bluemarble';
+import { type ItemHoldings, event, holdings, feature, push, reject, t, table, takes, world } from 'bluemarble';
 import { simulate } from 'bluemarble/test';
 import armory from '../../examples/armory.ts';
 
@@ -73,4 +73,32 @@ test('a kill with a full bag costs the loot, and keeps the experience', async ()
   const ann = await (await simulate(world({ hunt }, { stock: [] }))).player('ann');
   for (let kill = 0; kill < 2; kill++) await ann.hunt.kill({ loot: 'pelt' }).orThrow();
   assert.deepEqual([await ann.hunt.xp().orThrow(), (await ann.holdings.mine().orThrow()).items.length], [20, 1]);
+});
+
+test('calls that declare their goods wear and repair a sword in a world of three shards', async () => {
+  const goods = holdings.with({ kinds: [{ kind: 'sword' }], props: { wear: t.int }, currencies: ['gems'] });
+  type Smithy = { readonly goods: ItemHoldings<{ wear: number }, never> };
+  const wearOut = ({ goods: held }: Smithy, { item }: { item: number }) => unless(held.setProps(item, { wear: 1 }));
+  const repair = ({ goods: held, player }: Smithy & { player: number }, { item }: { item: number }) =>
+    unless(held.take(player, { stacks: { gems: 3 } }) ?? held.setProps(item, { wear: 0 }));
+  const field = feature('regional', { struck: event({ player: t.player, item: t.int }) }).commands({
+    strike: takes({ item: t.int }, ({ send, player }, { item }) => send('struck', { player, item })),
+  });
+  const smithy = feature('linearizable', { goods })
+    .commands({
+      dig: ({ goods: held, player }) => unless(held.give(player, 'gems', { count: 3 })),
+      repair: takes({ item: t.int }, repair, { spends: ({ item }) => ({ items: [item], stacks: { gems: 3 } }) }),
+    })
+    .on(field, 'struck', wearOut, { spends: ({ player, item }) => ({ player, items: [item] }) });
+  const game = await simulate(world({ field, smithy }, { stock: [], newPlayers: { items: ['sword'] } }), { shards: 3 });
+  const ann = await game.player('ann');
+  const sword = async () => (await ann.holdings.mine().orThrow()).items[0] ?? assert.fail('ann has a sword');
+  const { id: item } = await sword();
+  await ann.smithy.dig().orThrow();
+  await ann.field.strike({ item }).orThrow();
+  await game.pass('1 s');
+  assert.equal((await sword()).props.wear, 1);
+  await ann.smithy.repair({ item }).orThrow();
+  await game.pass('1 s');
+  assert.equal((await sword()).props.wear, 0);
 });
