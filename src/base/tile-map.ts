@@ -1,0 +1,117 @@
+// Lays a grid of tiles on its plot of the Earth, and says which straight lines are free.
+//
+// The region's primary, the rules and the clients all decide by this code. It computes in whole units of latitude and
+// longitude, so that the C# client gets the same results.
+import type { LatLon } from './earth.ts';
+import { GROUND, type Point, type TileGrid, WALL } from './tile-grid.ts';
+
+/** Where a map lies. */
+export interface Plot {
+  /** The map's top left corner. `x` grows eastward from there, and `y` southward. */
+  readonly origin: LatLon;
+  /** A tile's side, in whole units of 1e-7 degree. */
+  readonly unitsPerTile: number;
+}
+
+/** The numbers of the tiles that doors close now. A closed door stops steps and sight. */
+export interface ClosedTiles {
+  has(tile: number): boolean;
+}
+
+export const NO_DOORS: ClosedTiles = new Set();
+
+export class TileMap {
+  readonly grid: TileGrid;
+  readonly plot: Plot;
+
+  constructor(grid: TileGrid, plot: Plot) {
+    this.grid = grid;
+    this.plot = plot;
+  }
+
+  /** Converts a place to tiles. */
+  pointOf({ lat, lon }: LatLon): Point {
+    const { origin, unitsPerTile } = this.plot;
+    return { x: (lon - origin.lon) / unitsPerTile, y: (origin.lat - lat) / unitsPerTile };
+  }
+
+  /** Converts tiles to the nearest place. */
+  placeOf({ x, y }: Point): LatLon {
+    const { origin, unitsPerTile } = this.plot;
+    return {
+      lat: origin.lat - Math.floor(y * unitsPerTile + 0.5),
+      lon: origin.lon + Math.floor(x * unitsPerTile + 0.5),
+    };
+  }
+
+  /** Returns the number of the tile under a place, or -1 outside the map. */
+  tileAt(place: LatLon): number {
+    const { x, y } = this.pointOf(place);
+    return this.#tile(Math.floor(x), Math.floor(y));
+  }
+
+  /** Whether somebody can stand on this tile. */
+  isFree(tile: number, closed: ClosedTiles): boolean {
+    return this.grid.tiles[tile] === GROUND && !closed.has(tile);
+  }
+
+  /** Whether somebody can walk the straight line. The first tile doesn't count, so a player can leave a closing door. */
+  canStep(from: LatLon, to: LatLon, closed: ClosedTiles): boolean {
+    return this.#isClear(from, to, GROUND, closed);
+  }
+
+  /** Whether no wall and no closed door lies on the straight line. */
+  canSee(from: LatLon, to: LatLon, closed: ClosedTiles): boolean {
+    return this.#isClear(from, to, WALL - 1, closed);
+  }
+
+  /** Returns `wanted` if the step is free. Otherwise the step goes along the wall, or stays at `from`. */
+  slide(from: LatLon, wanted: LatLon, closed: ClosedTiles): LatLon {
+    const tries = [wanted, { lat: from.lat, lon: wanted.lon }, { lat: wanted.lat, lon: from.lon }];
+    const moves = ({ lat, lon }: LatLon): boolean => lat !== from.lat || lon !== from.lon;
+    return tries.find((to) => moves(to) && this.canStep(from, to, closed)) ?? from;
+  }
+
+  /** Visits the tiles of a line in order. Through an exact corner, both tiles beside it must be clear too. */
+  #isClear(from: LatLon, to: LatLon, highest: number, closed: ClosedTiles): boolean {
+    const { origin, unitsPerTile: side } = this.plot;
+    const u = from.lon - origin.lon;
+    const v = origin.lat - from.lat;
+    const du = to.lon - from.lon;
+    const dv = from.lat - to.lat;
+    const endX = Math.floor((u + du) / side);
+    const endY = Math.floor((v + dv) / side);
+    const stepX = Math.sign(du);
+    const stepY = Math.sign(dv);
+    let x = Math.floor(u / side);
+    let y = Math.floor(v / side);
+    // These count half units from the middle of the first unit to the next edge. So a line and its reverse agree.
+    let toEdgeX = du > 0 ? 2 * ((x + 1) * side - u) - 1 : 2 * (u - x * side) + 1;
+    let toEdgeY = dv > 0 ? 2 * ((y + 1) * side - v) - 1 : 2 * (v - y * side) + 1;
+    while (x !== endX || y !== endY) {
+      const order = x === endX ? 1 : y === endY ? -1 : toEdgeX * Math.abs(dv) - toEdgeY * Math.abs(du);
+      if (order === 0 && (this.#stops(x + stepX, y, highest, closed) || this.#stops(x, y + stepY, highest, closed)))
+        return false;
+      if (order <= 0) {
+        x += stepX;
+        toEdgeX += 2 * side;
+      }
+      if (order >= 0) {
+        y += stepY;
+        toEdgeY += 2 * side;
+      }
+      if (this.#stops(x, y, highest, closed)) return false;
+    }
+    return true;
+  }
+
+  #stops(x: number, y: number, highest: number, closed: ClosedTiles): boolean {
+    const tile = this.#tile(x, y);
+    return (this.grid.tiles[tile] ?? WALL) > highest || closed.has(tile);
+  }
+
+  #tile(x: number, y: number): number {
+    const { width, height } = this.grid;
+    return x < 0 || y < 0 || x >= width || y >= height ? -1 : y * width + x;
+  }
+}
