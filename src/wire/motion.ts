@@ -34,7 +34,7 @@ export const FORGET_AFTER_MS = 3_000;
 const CORRECTION = 3;
 const UPDATE = 4;
 const TICK = 5;
-const REASONS = ['too-fast', 'outside-region', 'not-in-the-world'] as const;
+const REASONS = ['too-fast', 'outside-region', 'not-in-the-world', 'moved', 'blocked'] as const;
 
 /** What every update, tick and correction holds of a place. `sequence` wraps after 2^32 - 1. */
 interface Sequenced extends Place {

@@ -69,7 +69,7 @@ test('a tick frame tells where somebody is at its time, and how he goes on', () 
 });
 
 test('a correction is read as it was written, with each of its reasons', () => {
-  const reason = fc.constantFrom('too-fast', 'outside-region', 'not-in-the-world');
+  const reason = fc.constantFrom('too-fast', 'outside-region', 'not-in-the-world', 'moved', 'blocked');
   fc.assert(
     fc.property(update, reason, ({ sequence, ...place }, why) => {
       const correction = { sequence, lat: place.lat, lon: place.lon, reason: why } as const;
