@@ -61,3 +61,9 @@ export function gridOf(rows: readonly string[]): TileGrid {
   }
   return { width, height: rows.length, tiles };
 }
+
+/** Names an object in a message, such as `object 7 (door "north")`. Tiled finds an object by this ID. */
+export function objectLabel({ id, type, name }: Pick<MapObjectData, 'id' | 'type' | 'name'>): string {
+  const words = [type, name === '' ? '' : `"${name}"`].filter((word) => word !== '');
+  return words.length === 0 ? `object ${id}` : `object ${id} (${words.join(' ')})`;
+}
