@@ -172,7 +172,13 @@ function termsOf(ledger: ItemLedger): Terms {
     roomRefusal: (holder, comes, goes) =>
       ledger.bagRefusal(holder, counted(comes), counted(goes)) as RoomRefusal | undefined,
     stacks: ledger.stacks,
-    showGift: (received, given) => ({ ...received, stacks: given.stacks, details: ledger.described(given.items) }),
+    showGift: ({ from, gold, items }, given) => ({
+      from,
+      gold,
+      items,
+      stacks: given.stacks,
+      details: ledger.described(items),
+    }),
     showOffer(offer) {
       const { asOffered: _, ...want }: Wanted = offer.want;
       return { ...offer, want, details: ledger.described(offer.give.items) };

@@ -109,11 +109,7 @@ export function writeTickHead(writer: ByteWriter, timeMs: number): void {
 }
 
 /** Appends `AVATAR_BYTES`: where the player is at the frame's time by their track, and how they go on. */
-export function writeAvatar(
-  writer: ByteWriter,
-  avatar: Track & { readonly player: number },
-  timeMs: number,
-): void {
+export function writeAvatar(writer: ByteWriter, avatar: Track & { readonly player: number }, timeMs: number): void {
   writer.u32(avatar.player).i32(latAt(avatar, timeMs)).i32(lonAt(avatar, timeMs));
   writer.u16(avatar.north).u16(avatar.east);
 }

@@ -306,7 +306,12 @@ export function itemLedgerOf(needed: NeededStates): ItemLedger {
   return ledgerOf(needed) as ItemLedger;
 }
 
-function netCounts({ stacks: comes = NO_STACKS }: Change, { stacks: goes = NO_STACKS }: Change): Map<string, number> {
+function netCounts(
+  { stacks: comes = NO_STACKS }: Change,
+  { stacks: goes = NO_STACKS }: Change,
+): Iterable<readonly [string, number]> {
+  // Most trades have no stacks, and a map would slow them down.
+  if (comes.length + goes.length === 0) return [];
   const net = new Map(comes.map(({ kind, count }) => [kind, count]));
   for (const { kind, count } of goes) net.set(kind, (net.get(kind) ?? 0) - count);
   return net;
