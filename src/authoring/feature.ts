@@ -78,6 +78,10 @@ export interface LooksAround {
 }
 
 declare const OFFERED: unique symbol;
+/** Attaches a feature's offer to a type that isn't a `Feature`. It adds nothing at run time. */
+export interface Offers<Offer> {
+  readonly [OFFERED]?: Offer;
+}
 /** What a feature offers its callers: see `wire/offer.ts`. */
 export type OfferedBy<F> = F extends { readonly [OFFERED]?: infer O } ? Exclude<O, undefined> : never;
 

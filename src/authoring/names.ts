@@ -3,6 +3,7 @@ import { CORRECTED_TABLES } from '../base/api-level.ts';
 import { InvalidInputError } from '../base/errors.ts';
 import type { EventShape } from '../wire/events.ts';
 import { eventSchema, personalEvent } from './event-schema.ts';
+import { isMadeStock, notListed } from './made-stock.ts';
 import type { SomeFeature } from './plan.ts';
 import { partNamed } from './push.ts';
 
@@ -19,9 +20,10 @@ export class Names {
   }
 
   /** `asker` works with the feature. */
-  of({ parts }: Pick<SomeFeature, 'parts'>, asker: string): string {
-    const name = this.#names.get(parts);
+  of(feature: Pick<SomeFeature, 'parts'>, asker: string): string {
+    const name = this.#names.get(feature.parts);
     if (name === undefined) {
+      if (isMadeStock(feature)) throw notListed(feature);
       throw new InvalidInputError(
         `"${asker}" works with a feature that is not in this world: add that feature to world({ … })`,
       );

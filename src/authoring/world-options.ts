@@ -7,9 +7,10 @@ import { type Catalogue, CatalogueIndex } from '../wire/item-catalogue.ts';
 import type { Feature } from '../world/feature.ts';
 import { KIND_MAX } from '../world/ledger/ledger.ts';
 import { type ListedFeature, listedWith, type NewPlayers, setupFeature, withCharacters } from '../world/world-setup.ts';
+import type { MadeStock } from './made-stock.ts';
 
 /** The options of `world()`. A world with options has only the system's features, the listed ones and your own. */
-export interface WorldOptions<Listed extends ListedFeature = ListedFeature> {
+export interface WorldOptions<Listed extends ListedFeature | MadeStock = ListedFeature> {
   /** The stock features that players can use, from `bluemarble/stock`. Write `[]` for none. */
   readonly stock: readonly Listed[];
   /** The gold and items that each new player gets. */
@@ -97,6 +98,9 @@ function readStock(stock: unknown): readonly ListedFeature[] {
   }
   return Array.from(stock, (each: unknown, place) => {
     if (isListed(each)) return each;
+    if (typeof each === 'function') {
+      throw new InvalidInputError('stock lists a function: call it with its options, and list the result');
+    }
     const what = typeof each === 'string' ? `the text "${each}"` : `the entry at position ${place + 1}`;
     const name = typeof each === 'string' && /^[a-z]+$/.test(each) ? each : 'NAME';
     throw new InvalidInputError(

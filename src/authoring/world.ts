@@ -8,6 +8,7 @@ import type { Taker } from './event-routes.ts';
 import type { OfferedBy } from './feature.ts';
 import { type Described, optionsOf } from './logged-calls.ts';
 import { loggedFeature } from './logged-feature.ts';
+import { type MadeStock, takeMadeStock, type WithMadeStock } from './made-stock.ts';
 import { mergingFeature } from './merging-feature.ts';
 import { mirrorFeatures } from './mirrors/mirror-features.ts';
 import { Names } from './names.ts';
@@ -39,11 +40,16 @@ export interface World<F extends Features, Stock extends string = string>
  * Pass features that write their own bytes, and those from `convergentFeature()` and `sagaFeature()`, as further
  * arguments.
  */
-export function world<F extends Features, Listed extends ListedFeature = ListedFeature>(
+export function world<F extends Features, Listed extends ListedFeature | MadeStock = ListedFeature>(
   features: F,
   options?: WorldOptions<Listed> | Feature,
   ...others: readonly Feature[]
-): World<F, Listed['name']> {
+): World<WithMadeStock<F, Listed>, Listed['name']> {
+  const all = takeMadeStock(features, options);
+  return worldFrom(all.features, all.options, others) as World<WithMadeStock<F, Listed>, Listed['name']>;
+}
+
+function worldFrom(features: Features, options: unknown, others: readonly Feature[]): readonly Feature[] {
   const hasOptions = isOptions(options);
   const further = hasOptions || options === undefined ? others : [options as Feature, ...others];
   refuseMisplaced([...Object.values(features), ...further]);
@@ -59,7 +65,7 @@ export function world<F extends Features, Listed extends ListedFeature = ListedF
   const all = Object.entries(features).map(([name, feature]) => featureOf(name, feature, whole));
   if (requests !== undefined) all.push(...carriersOf(requests, whole));
   const added = visitFeatures(Object.values(features).map(({ '~plan': plan }) => plan));
-  return [...setup, ...added, ...copies, ...all, ...senders, ...further] as unknown as World<F, Listed['name']>;
+  return [...setup, ...added, ...copies, ...all, ...senders, ...further];
 }
 
 interface WholeWorld extends Pick<Described, 'names' | 'requests'> {

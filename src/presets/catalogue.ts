@@ -12,8 +12,10 @@ import { isSetup, type ListedFeature, setupOf } from '../world/world-setup.ts';
 import { catalogueVersions, withCatalogue } from './catalogue-versions.ts';
 import * as stock from './stock.ts';
 
-/** Every stock feature that a world can list. */
-export const listableFeatures: readonly ListedFeature[] = Object.values(stock);
+/** Every stock feature without options that a world can list. One with options joins the studio's features. */
+export const listableFeatures: readonly ListedFeature[] = Object.values(stock).filter(
+  (each) => typeof each !== 'function',
+);
 
 const byName: ReadonlyMap<string, Feature> = new Map(
   [...systemFeatures, ...listableFeatures.flatMap(({ features }) => features)].map((each) => [each.name, each]),

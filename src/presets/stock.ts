@@ -28,6 +28,9 @@ import { succession } from '../stock/succession.ts';
 import type { ListedFeature } from '../world/world-setup.ts';
 import { listed } from './listed.ts';
 
+export { type Parties, parties, type PartyMirror } from '../stock/parties.ts';
+export type { PartyOptions } from '../stock/party-options.ts';
+
 /** Players sell items to the highest bidder. */
 export const auctions: ListedFeature<'auctions'> = listed('auctions', [auctionsFeature]);
 

@@ -15,6 +15,7 @@ import { inMemberships } from './members.ts';
 import { inMirrors } from './mirrors.ts';
 import { inOutcomes } from './outcomes.ts';
 import { inOverload } from './overload.ts';
+import { inParties } from './parties.ts';
 import { inRanks } from './ranks.ts';
 import { inRareItems } from './rare.ts';
 import { inLeases, inReads } from './reads.ts';
@@ -67,6 +68,7 @@ export const plantedFaults: readonly SoughtFault[] = [
     inItems,
     inItemShards,
     inMirrors,
+    inParties,
   ),
 ];
 

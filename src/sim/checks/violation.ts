@@ -27,6 +27,7 @@
  * - `SANCTION` a log accepts what it knows to be forbidden, or never learns of it.
  * - `REQUEST` a request is decided twice, has no reply or two, or a player makes it directly.
  * - `MIRROR` a mirror shows a state that was never committed, goes back, or doesn't catch up.
+ * - `PARTY` a player has two parties or tickets, or a ticket is matched twice or split.
  * - `CHARACTER` another account or a banned one opens a character's session, or a character lacks its account's sanction.
  * - `IDENTITY` after a restore or a loss, a number of a player or session is given out again, or an old token works.
  * - `STAY` a player is had by a region under what his gateway did not give it, under less than before, or
@@ -87,6 +88,7 @@ export type Invariant =
   | 'REQUEST'
   | 'CHARACTER'
   | 'MIRROR'
+  | 'PARTY'
   | 'IDENTITY'
   | 'LOOK'
   | 'TAKEN'

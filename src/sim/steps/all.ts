@@ -11,6 +11,7 @@ import { itemShardScenarios } from './item-shard-scenario.ts';
 import { lockScenario } from './lock-scenario.ts';
 import { mirrorScenario } from './mirror-scenario.ts';
 import { outcomeScenario } from './outcome-scenario.ts';
+import { partyScenario } from './party-scenario.ts';
 import { giftScenario, offerScenario, refusedScenario } from './shard-scenario.ts';
 import { rankScenario } from './rank-scenario.ts';
 import { realmScenarios } from './realm-scenario.ts';
@@ -52,6 +53,7 @@ export const scenarios: readonly Scenario[] = [
   itemScenario,
   ...itemShardScenarios,
   mirrorScenario,
+  partyScenario,
 ];
 
 /**

@@ -1,0 +1,115 @@
+// Parties: players form small groups, and wait in queues until a match fills one.
+//
+// A world file calls `parties()`, and lists the result in `stock`. Guarantee: linearizable, because parties cross regions.
+// 1. A player has one party and one ticket at most.
+// 2. A ticket is matched once, whichever server dies, and is never split.
+// Kept code runs today's version of these rules. So a correction must check the API level: `base/api-level.ts`.
+import type { OfferedBy, Offers } from '../authoring/feature.ts';
+import { call, t } from '../authoring/index.ts';
+import type { MadeStock } from '../authoring/made-stock.ts';
+import type { Mirrorable, MirrorSource } from '../authoring/mirrors/mirror-source.ts';
+import { mirroredTable } from '../authoring/mirrors/mirrored-table.ts';
+import type { SomeFeature } from '../authoring/plan.ts';
+import type { Event } from '../authoring/push.ts';
+import { InvalidInputError } from '../base/errors.ts';
+import type { Call, FeatureOffer } from '../wire/offer.ts';
+import type { DrawDeed } from '../world/deed.ts';
+import { partyDeeds } from './party-deeds.ts';
+import { isOpen, memberCommands, noteAbsence, RECEIVED_MAX, SENT_MAX } from './party-members.ts';
+import { type PartyOptions, type PartySizes, readPartyOptions } from './party-options.ts';
+import { checkTicket, queueCommands } from './party-queue.ts';
+import { leaderOf, partyDefinition, partyOf, playerList, queueName, removeMember } from './party-tables.ts';
+
+/** The methods that `mirror(party)` gives a regional rule. */
+export interface PartyMirror {
+  /** Returns the members of a player's party, leader first. It's just the player if the region knows no party. */
+  of(player: number): readonly number[];
+}
+
+type Offer = OfferedBy<ReturnType<typeof partyFeature>>;
+type Commands<Queue> = Omit<Offer['commands'], 'queue'> & {
+  readonly queue: Offer['commands']['queue'] extends Call<infer _Args, infer Result>
+    ? Call<{ name: Queue }, Result>
+    : never;
+};
+
+/** The result of `parties()`. List it in `stock`, and pass it to `mirror` and `.on`. */
+export interface Parties<Queue extends string = string>
+  extends
+    MadeStock<'parties'>,
+    Mirrorable<PartyMirror>,
+    Offers<FeatureOffer<'linearizable', Commands<Queue>, Offer['queries'], Offer['pushes']>> {
+  readonly guarantee: 'linearizable';
+  /** The event `matched` has the queue's name and the players, leader first. */
+  readonly parts: { readonly matched: Event<{ queue: Queue; players: readonly number[] }> };
+  /** Draws a party call for the test players of `sim` and `chaos`. Call it from your world file's `nextAction`. */
+  readonly nextAction: DrawDeed;
+}
+
+const mine = {
+  leader: t.player,
+  members: playerList,
+  invitations: t.list(t.object({ from: t.player, expiresAt: t.int }), RECEIVED_MAX),
+  invited: t.list(t.object({ player: t.player, expiresAt: t.int }), SENT_MAX),
+  ticket: t.object({ queue: queueName, since: t.int }).optional,
+};
+
+/** Players form parties, and wait in queues for a dungeon. Call it once, and list the result in `stock`. */
+export function parties<Queue extends string = never>(options: PartyOptions<Queue>): Parties<Queue> {
+  const sizes = readPartyOptions(options);
+  const { kind, guarantee, parts, '~plan': plan } = partyFeature(sizes);
+  const made: MadeStock<'parties'> = {
+    kind,
+    guarantee,
+    parts,
+    name: 'parties',
+    '~plan': plan,
+    '~stock': (own) => {
+      if (sizes.queues.size > 0 && !own.some(takesMatches)) throw new InvalidInputError(NO_HANDLER);
+    },
+  };
+  // The rules know the names of queues only as texts.
+  return { ...made, '~mirror': partyMirror(made), nextAction: partyDeeds(sizes) } as unknown as Parties<Queue>;
+}
+
+const NO_HANDLER =
+  "parties() has queues, but no regional feature takes their matches: add .on(party, 'matched', …) to one";
+
+function takesMatches({ guarantee, '~plan': { taken } }: SomeFeature): boolean {
+  return guarantee === 'regional' && taken.some(({ from, event }) => event === 'matched' && from && '~stock' in from);
+}
+
+function partyFeature(sizes: PartySizes) {
+  return partyDefinition(sizes)
+    .commands({ ...memberCommands(sizes), ...queueCommands(sizes) })
+    .queries({
+      // It doesn't read the time, so gateways ask again only after a change. A timer deletes expired invitations.
+      mine: call({ returns: mine }, (state) => {
+        const { invitations, tickets, player } = state;
+        const leader = leaderOf(state, player);
+        return {
+          leader,
+          members: partyOf(state, player),
+          invitations: invitations.by('player', player).filter((each) => isOpen(state, each)),
+          invited: invitations.by('from', leader).filter((each) => isOpen(state, each)),
+          ticket: tickets.get(leader) ?? null,
+        };
+      }),
+    })
+    .joined(({ absent, player }) => void absent.delete(player))
+    .left(noteAbsence)
+    .at('absent.leavesAt', (state, { player }) => removeMember(state, player))
+    .at('invitations.expiresAt', ({ invitations }, { id }) => void invitations.delete(id))
+    .at('tickets.checkAt', (state, ticket) => checkTicket(state, ticket, sizes));
+}
+
+function partyMirror(made: SomeFeature): MirrorSource<PartyMirror> {
+  const source = mirroredTable(made, 'members');
+  return {
+    ...source,
+    methods(valueOf) {
+      const rows = source.methods(valueOf);
+      return { of: (player) => (rows.get(player)?.['party'] as readonly number[] | undefined) ?? [player] };
+    },
+  };
+}

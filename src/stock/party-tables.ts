@@ -1,0 +1,81 @@
+// The tables of `parties`, and the only functions that change a party's members.
+//
+// `party-members.ts` and `party-queue.ts` write their rules with them. No table depends on the options, so a publish
+// that changes those converts nothing.
+import { type ContextOf, event, feature, t, table } from '../authoring/index.ts';
+import type { Column } from '../wire/columns.ts';
+import { PARTY_MEMBERS_MAX, type PartySizes, QUEUE_NAME_MAX } from './party-options.ts';
+
+export const playerList = t.list(t.player, PARTY_MEMBERS_MAX);
+export const queueName = t.text(1, QUEUE_NAME_MAX);
+
+const onlyDeleted = (_before: unknown, after: unknown): string | undefined =>
+  after === undefined ? undefined : 'staff can only delete this row';
+
+/** Calls and events list the names. So an event of a new queue waits until its region has the new rules. */
+export function queueColumn({ queues }: PartySizes): Column<string> {
+  return queues.size === 0 ? queueName : t.word(...queues.keys());
+}
+
+// oxlint-disable-next-line typescript/explicit-module-boundary-types -- clients take their types from the inferred one
+export function partyDefinition(sizes: PartySizes) {
+  return feature('linearizable', {
+    /** Each member's row lists the whole party, leader first, so a region mirrors one row. A lone player has none. */
+    members: table({ player: t.player.key, party: playerList }).checkedBy(
+      () => 'all members of a party have the same list, so only their own calls change it',
+    ),
+    /** These members have left the world. They leave their party at `leavesAt`. */
+    absent: table({ player: t.player.key, leavesAt: t.time }),
+    invitations: table({
+      id: t.id,
+      from: t.player.index,
+      player: t.player.index,
+      expiresAt: t.time,
+      isDeclined: t.flag,
+    }).checkedBy(onlyDeleted),
+    /** A ticket stands for its leader's whole party, which has `size` members. */
+    tickets: table({
+      leader: t.player.key,
+      number: t.serial,
+      queue: queueName,
+      size: t.int,
+      since: t.int,
+      checkAt: t.time,
+    })
+      .index({ line: ['queue', 'size', 'number'] })
+      .checkedBy(onlyDeleted),
+    matched: event({ queue: queueColumn(sizes), players: playerList }),
+  });
+}
+
+export type PartyContext = ContextOf<ReturnType<typeof partyDefinition>>;
+/** Timers have no calling player. */
+export type PartyState = Omit<PartyContext, 'player'>;
+interface Members {
+  readonly members: Pick<PartyState['members'], 'get'>;
+}
+
+/** Returns the members of a player's party, leader first. A lone player is the only member. */
+export function partyOf({ members }: Members, player: number): readonly number[] {
+  return members.get(player)?.party ?? [player];
+}
+
+export function leaderOf(state: Members, player: number): number {
+  return partyOf(state, player)[0] ?? player;
+}
+
+/** Makes these players one party, and cancels their tickets. Pass whole parties, or what remains of one. */
+export function formParty({ members, absent, tickets }: PartyState, party: readonly number[]): void {
+  for (const player of party) {
+    tickets.delete(player);
+    if (party.length > 1) members.put({ player, party });
+    else if (members.delete(player)) absent.delete(player);
+  }
+}
+
+/** If the player was the leader, the next member leads. */
+export function removeMember(state: PartyState, player: number): void {
+  const others = partyOf(state, player).filter((each) => each !== player);
+  formParty(state, others);
+  formParty(state, [player]);
+}
