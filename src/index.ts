@@ -2,7 +2,7 @@
 //
 // Nobody inside imports it. Players' clients have their own face, `bluemarble/client`.
 // oxlint-disable-next-line typescript/triple-slash-reference -- A module can't declare the type of `*.csv`.
-/// <reference path="./csv-files.d.ts" />
+/// <reference path="./data-files.d.ts" />
 export { steamLogIn, type SteamOptions } from './adapters/issuers/steam.ts';
 export type { Capability } from './authoring/capability.ts';
 export type {
@@ -59,6 +59,7 @@ export {
   table,
   type ToRead,
 } from './authoring/table.ts';
+export type { PlainGrid } from './authoring/maps/map-data.ts';
 export { type Answer, type StandardSchema, type Taken, takes, type Taking } from './authoring/takes.ts';
 export { type World, world } from './authoring/world.ts';
 export type { WorldOptions } from './authoring/world-options.ts';
@@ -67,6 +68,7 @@ export type { Outcome } from './base/errors.ts';
 export { flat, metresOf } from './base/flat-map.ts';
 export { InvalidInputError } from './base/errors.ts';
 export { type NodeId, nodeId } from './base/id.ts';
+export type { MapData } from './base/tile-grid.ts';
 export { Checkpoints } from './runtime/checkpoints.ts';
 export type { CopyStorage } from './runtime/copy-journal.ts';
 export { Journal } from './runtime/journal.ts';

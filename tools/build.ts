@@ -18,12 +18,12 @@ export async function buildAll(folder: string): Promise<void> {
   const words = [compiler, '-p', join(ROOT, 'tsconfig.build.json'), '--outDir', folder, '--noCheck'];
   const { status, stdout } = spawnSync(process.execPath, words, { encoding: 'utf8' });
   if (status !== 0) throw new Error(`the types could not be built:\n${stdout}`);
-  addCsvTypes(folder);
+  addDataFileTypes(folder);
 }
 
 /** The compiler neither copies a declaration file nor keeps the reference to it. */
-function addCsvTypes(folder: string): void {
-  const [name, index] = ['csv-files.d.ts', join(folder, 'index.d.ts')];
+function addDataFileTypes(folder: string): void {
+  const [name, index] = ['data-files.d.ts', join(folder, 'index.d.ts')];
   copyFileSync(join(ROOT, 'src', name), join(folder, name));
   writeFileSync(index, `/// <reference path="./${name}" />\n${readFileSync(index, 'utf8')}`);
 }

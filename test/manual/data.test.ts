@@ -90,7 +90,7 @@ test("JSON counts towards the limit of data, but a world without designers' data
   writeFileSync(join(folder, 'half.json'), `[${' '.repeat(9 * 1024 * 1024)}]`);
   writeFileSync(join(folder, 'items.csv'), ITEMS);
   const sourcesOf = (...names: readonly string[]) => {
-    const imports = new DataImports(folder);
+    const imports = new DataImports(folder, () => {});
     return names.map((name) => {
       const url = pathToFileURL(join(folder, name)).href;
       const context = { conditions: ['import'], importAttributes: {}, parentURL: undefined };

@@ -66,9 +66,9 @@ export async function loadModule(file: string, absent: string, options: LoadOpti
 
 async function loadTraced(path: string, options: LoadOptions): Promise<LoadedModule> {
   const { apiLevel = API_LEVEL, found = () => {} } = options;
-  // Nodes run kept code, so they never need the CSV parser.
+  // Nodes run kept code, so they never need the readers of CSV files and maps.
   const { DataImports } = await import('./data-imports.ts');
-  const trace = new ImportTrace(pathToFileURL(path).href, found, new DataImports(dirname(path)));
+  const trace = new ImportTrace(pathToFileURL(path).href, found, new DataImports(dirname(path), found));
   const recorder = new ReadRecorder(found);
   const hooks = registerHooks({ resolve: trace.resolve, load: trace.load });
   const tooNew = new Set<string>();

@@ -8,3 +8,8 @@ declare module '*.tsv' {
   const cells: import('bluemarble').CsvFile;
   export default cells;
 }
+
+declare module '*.tmj' {
+  const map: import('bluemarble').MapData;
+  export default map;
+}

@@ -1,0 +1,101 @@
+// Turns an object of a Tiled map into a `MapObjectData`, with all that it inherits from its template and its tile.
+//
+// Source: `MapObject::syncWithTemplate` and `MapObject::alignment` in Tiled's `libtiled`.
+import { type MapObjectData, objectLabel, type Point } from '../../base/tile-grid.ts';
+import type { InheritedTile, LinkedFiles, TileOwner } from './linked-files.ts';
+import { DEPTH_MAX, isFields, shown, TiledPart } from './tiled-part.ts';
+
+/** Rounding hides the last digits of sine and cosine, which would give two machines different digests. */
+const STEPS_PER_TILE = 1_000_000;
+const ALIGNMENT = /^(?:(?:top|bottom)(?:left|right)?|left|right|center)$/;
+
+export interface ObjectLayer extends TileOwner {
+  readonly links: LinkedFiles;
+  readonly pixelsPerTile: number;
+  /** The offsets of the layer and of its groups together, in pixels. */
+  readonly offset: Point;
+}
+
+export function mapObjectOf(given: TiledPart, layer: ObjectLayer): MapObjectData {
+  const id = given.integer('id', 0);
+  const own = given.at(`${given.place}, ${objectLabel({ id, type: given.className(), name: given.text('name') })}`);
+  const template = layer.links.templateOf(own, layer);
+  const base = template?.object ?? new TiledPart({}, own.place);
+  const tile = layer.links.tileOf(own, layer) ?? (template && layer.links.tileOf(base, template));
+  const corners = rotated(outlineOf(own, base, tile), own.number('rotation', base.number('rotation', 0)));
+  const [left, right] = rangeOf(corners.map(({ x }) => x));
+  const [top, bottom] = rangeOf(corners.map(({ y }) => y));
+  // Adding 0 turns -0 into 0.
+  const inTiles = (pixels: number): number =>
+    Math.round((pixels / layer.pixelsPerTile) * STEPS_PER_TILE) / STEPS_PER_TILE + 0;
+  return {
+    id,
+    name: own.text('name') || base.text('name'),
+    type: own.className() || base.className() || (tile?.tile.className() ?? ''),
+    x: inTiles(layer.offset.x + own.number('x') + (left + right) / 2),
+    y: inTiles(layer.offset.y + own.number('y') + (top + bottom) / 2),
+    width: inTiles(right - left),
+    height: inTiles(bottom - top),
+    properties: Object.fromEntries([...(tile ? [tile.tile] : []), base, own].flatMap(propertiesOf)),
+  };
+}
+
+/** Returns the corners in pixels from the object's position, before its rotation. */
+function outlineOf(own: TiledPart, base: TiledPart, tile: InheritedTile | undefined): readonly Point[] {
+  for (const part of [own, base]) {
+    const points = [...part.parts('polygon', []), ...part.parts('polyline', [])];
+    if (points.length > 0) return points.map((point) => ({ x: point.number('x'), y: point.number('y') }));
+  }
+  const sideOf = (side: 'width' | 'height'): number =>
+    own.number(side, 0) || base.number(side, 0) || (tile === undefined ? 0 : tileSide(tile, side));
+  const [width, height] = [sideOf('width'), sideOf('height')];
+  const anchor = tile === undefined ? { x: 0, y: 0 } : anchorOf(tile.tileset);
+  return [0, 1].flatMap((x) => [0, 1].map((y) => ({ x: (x - anchor.x) * width, y: (y - anchor.y) * height })));
+}
+
+function tileSide({ tile, tileset }: InheritedTile, side: 'width' | 'height'): number {
+  return tile.number(side, 0) || tile.number(`image${side}`, 0) || tileset.number(`tile${side}`);
+}
+
+/** Returns where a tile object's position lies within it, from 0 to 1. By default that's its bottom left corner. */
+function anchorOf(tileset: TiledPart): Point {
+  const alignment = tileset.text('objectalignment', 'unspecified').replace('unspecified', 'bottomleft');
+  if (!ALIGNMENT.test(alignment)) throw tileset.damage(`${shown(alignment)} is no object alignment`);
+  const between = (low: string, high: string): number => {
+    if (alignment.includes(low)) return 0;
+    return alignment.includes(high) ? 1 : 0.5;
+  };
+  return { x: between('left', 'right'), y: between('top', 'bottom') };
+}
+
+function rotated(points: readonly Point[], degrees: number): readonly Point[] {
+  const radians = (degrees * Math.PI) / 180;
+  const [sin, cos] = [Math.sin(radians), Math.cos(radians)];
+  return points.map(({ x, y }) => ({ x: x * cos - y * sin, y: x * sin + y * cos }));
+}
+
+function rangeOf(values: readonly number[]): readonly [number, number] {
+  return [values.reduce((one, other) => Math.min(one, other)), values.reduce((one, other) => Math.max(one, other))];
+}
+
+type Property = readonly [string, string | number | boolean];
+
+function propertiesOf(part: TiledPart): readonly Property[] {
+  const { properties } = part.fields;
+  // Before 1.2, Tiled wrote an object instead of a list.
+  const given = isFields(properties)
+    ? Object.entries(properties)
+    : part.parts('properties', []).map((property) => [property.text('name'), property.fields['value']] as const);
+  return given.flatMap(([name, value]) => flattened(part, name, value, 0));
+}
+
+/** The members of a class and the items of a list become properties like `loot.gold` and `route.0`. */
+function flattened(part: TiledPart, name: string, value: unknown, depth: number): readonly Property[] {
+  if (typeof value === 'string' || typeof value === 'boolean') return [[name, value]];
+  if (typeof value === 'number' && Number.isFinite(value)) return [[name, value]];
+  const inner = Array.isArray(value) ? value.map((item: unknown) => (isFields(item) ? item['value'] : item)) : value;
+  if (typeof inner !== 'object' || inner === null || depth > DEPTH_MAX) {
+    throw part.damage(`the property ${shown(name)} has no valid value`);
+  }
+  return Object.entries(inner).flatMap(([key, member]) => flattened(part, `${name}.${key}`, member, depth + 1));
+}
