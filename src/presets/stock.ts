@@ -30,6 +30,8 @@ import { listed } from './listed.ts';
 
 export { type Parties, parties, type PartyMirror } from '../stock/parties.ts';
 export type { PartyOptions } from '../stock/party-options.ts';
+// A studio's declarations name the type of `party.nextAction`.
+export type { DrawDeed } from '../world/deed.ts';
 
 /** Players sell items to the highest bidder. */
 export const auctions: ListedFeature<'auctions'> = listed('auctions', [auctionsFeature]);

@@ -25,7 +25,7 @@ export function partyDefinition(sizes: PartySizes) {
       () => 'all members of a party have the same list, so only their own calls change it',
     ),
     /** These members have left the world. They leave their party at `leavesAt`. */
-    absent: table({ player: t.player.key, leavesAt: t.time }),
+    absent: table({ player: t.player.key, leavesAt: t.time }).checkedBy(onlyDeleted),
     invitations: table({
       id: t.id,
       from: t.player.index,

@@ -25,6 +25,7 @@ test('declarations of a feature have its rows and calls, and nothing of the insi
   assert.equal(status, 0, stdout);
   for (const file of [
     'test/support/auction-world.d.ts',
+    'examples/dungeon.d.ts',
     'examples/hunt.d.ts',
     'examples/ladder.d.ts',
     'examples/stalls.d.ts',

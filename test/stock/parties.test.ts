@@ -159,6 +159,30 @@ test('a published size matches the tickets that already wait', { skip: untilNigh
   game.end();
 });
 
+test('test players make every party call, and the rules keep each party whole', { skip: untilNight }, async () => {
+  const game = await simulate(dungeons);
+  const all = [await game.player('tester0')];
+  for (let count = 1; count < 5; count++) all.push(await game.player(`tester${count}`));
+  const { nextAction } = parties({ max: 3, queues: { vault: { size: 3 } } });
+  const known = { players: all.map(({ session }) => session.player), items: new Map(), offers: [], jobs: new Map() };
+  const [random, succeeded] = [new Random('testers'), new Set<string>()];
+  for (let round = 0; round < 150; round++) {
+    for (const { parties: calls, session } of all) {
+      const { call, args } = nextAction(random, session.player, known);
+      const ask = calls[call.replace('parties.', '') as 'queue'];
+      if ((await ask(args as never)).kind === 'done') succeeded.add(call);
+    }
+    const views = await Promise.all(all.map((each) => each.parties.mine().orThrow()));
+    for (const { members, ticket } of views) {
+      const theirs = members.map((member) => views[known.players.indexOf(member)]);
+      for (const view of theirs) assert.deepEqual([view?.members, view?.ticket], [members, ticket]);
+    }
+    await game.pass('5 s');
+  }
+  assert.equal(succeeded.size, 8);
+  game.check();
+});
+
 test('a match takes the oldest tickets that fill it exactly', () => {
   const random = new Random('tickets');
   const firstFilling = (tickets: readonly { size: number }[], free: number): { size: number }[] | undefined => {
