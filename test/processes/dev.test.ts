@@ -104,6 +104,31 @@ export default world({ waves: feature('linearizable', {}).commands({ wave: () =>
   await dev.end();
 });
 
+test("a saved tileset changes a map's objects", { skip: untilNight }, async (t) => {
+  const { save, run } = await developing(t);
+  const rules = `import { feature, world } from 'bluemarble';
+import map from './map.tmj';
+const wave = () => map.objects[0]?.properties;
+export default world({ waves: feature('linearizable', {}).commands({ wave }) }, { stock: [] });`;
+  const layers = [
+    { type: 'tilelayer', name: 'walls', data: [0] },
+    { type: 'objectgroup', objects: [{ id: 1, gid: 1, x: 0, y: 8, width: 8, height: 8 }] },
+  ];
+  const tilesets = [{ firstgid: 1, source: 'things.tsj' }];
+  const saveCount = (value: number): void =>
+    save('things.tsj', JSON.stringify({ tiles: [{ id: 0, properties: [{ name: 'count', value }] }] }));
+  save('map.tmj', JSON.stringify({ width: 1, height: 1, tilewidth: 8, tileheight: 8, layers, tilesets }));
+  saveCount(5);
+  save('world.ts', rules);
+  const dev = run();
+  const me = await entered(t, (await dev.next('ready')).address);
+  assert.equal(await countOf(me), 5);
+  saveCount(7);
+  await dev.next('saved');
+  assert.equal(await countOf(me), 7);
+  await dev.end();
+});
+
 test('players, sessions and rows are there after a restart, and gone after a reset', async (t) => {
   const { save, run } = await developing(t);
   const first = run();
