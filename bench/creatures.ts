@@ -175,6 +175,7 @@ class Wilderness {
     sights.ofLog(1, [shownNotice([], true)]);
     this.#turns = new Turns(this.#meter.clock(this.#clock, 'creatures'), {
       near: (region, place, metres) => space.near(region, place, metres),
+      seenAt: (region, player) => space.seenAt(region, player),
       people: (region) => space.people(region),
       thingsNear: (region, place) => sights.around(region, place),
     });

@@ -106,7 +106,7 @@ export {
 export { type Column, type Columns, t } from './wire/columns.ts';
 export type { IssuerLogIn, LogIns, StoreLogIn } from './wire/log-ins.ts';
 export type { Call, FeatureOffer, Offering, Rejection } from './wire/offer.ts';
-export type { Spot, Way } from './wire/spot.ts';
+export { placeAt, type Spot, type Way } from './wire/spot.ts';
 export type { NodeStatus } from './wire/status.ts';
 export { stockFeatures } from './presets/catalogue.ts';
 export type { Feature } from './world/feature.ts';

@@ -8,6 +8,7 @@ import type { AckLevel } from '../wire/levels.ts';
 import type { Rejection } from '../wire/offer.ts';
 import { nothing, type Schema } from '../wire/schema.ts';
 import type { StaffRole } from '../wire/staff-calls.ts';
+import type { CommandLooks, Seeing } from './look-types.ts';
 import type { Asked } from './request-types.ts';
 import type { ArgsOf, Spending, Taken } from './takes.ts';
 
@@ -82,9 +83,10 @@ export function call<
   const Reason extends string = never,
   Args extends Taken | undefined = undefined,
   R extends Returned | undefined = undefined,
+  Sees extends number | undefined = undefined,
 >(
-  shape: CallShape<Args, R, Reason>,
-  run: (context: Context, args: ArgsOf<Args>) => NowOrLater<ReturnedValue<R> | Refused<NoInfer<Reason>>>,
+  shape: CallShape<Args, R, Reason> & CommandLooks<Context, ArgsOf<Args>, Sees>,
+  run: (context: Context & Seeing<Sees>, args: ArgsOf<Args>) => NowOrLater<ReturnedValue<R> | Refused<NoInfer<Reason>>>,
 ): DescribedCall<Context, Args, ReturnedValue<R> | Refused<Reason>> {
   const {
     takes: args,
@@ -98,6 +100,9 @@ export function call<
     isPublic,
     forBanned,
     forMuted,
+    sees,
+    max,
+    locates,
   } = shape;
   const how = Object.fromEntries(
     Object.entries({ ack, pace, role, needsSecond, isPublic, forBanned, forMuted }).filter(
@@ -107,9 +112,16 @@ export function call<
   const answered: Answered = { value: returnedSchema(returns), refusals, how };
   const described = { answered, ...(args === undefined ? {} : { args }), ...(spends === undefined ? {} : { spends }) };
   // Without columns there are no arguments, and `args` is missing from the type as well.
-  return Object.assign((context: Context, given?: ArgsOf<Args>) => run(context, given as ArgsOf<Args>), described, {
-    written: run,
-  }) as unknown as DescribedCall<Context, Args, ReturnedValue<R> | Refused<Reason>>;
+  return Object.assign(
+    (context: Context, given?: ArgsOf<Args>) => run(context as Context & Seeing<Sees>, given as ArgsOf<Args>),
+    described,
+    {
+      written: run,
+      sees,
+      max,
+      locates,
+    },
+  ) as unknown as DescribedCall<Context, Args, ReturnedValue<R> | Refused<Reason>>;
 }
 
 function returnedSchema(returns: Returned | undefined): Schema<unknown> {

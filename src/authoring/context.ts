@@ -155,7 +155,7 @@ type OfCopy<P> = [PartsThatAre<P, 'crdt'>] extends [never] ? unknown : ChangingC
 type Looking<Sees> = Sees extends true
   ? Sight
   : Omit<Sight, 'near'> & {
-      readonly near: Impossible<'only rules of .at and .met look around, and say how far: { sees: 40 }. Calls ask isNear(place, metres)'>;
+      readonly near: Impossible<'say behind the rule how far it looks: { sees: 40 }. For the caller alone, ask isNear(place, metres)'>;
     };
 /** Context fields that were added after the first release. If a part has the same name, the part wins. */
 type Younger<K, P, Sees> = K extends Merging

@@ -20,6 +20,8 @@ import type {
   ReadParts,
   ToldIn,
 } from './context.ts';
+import type { RowLooks } from './look-types.ts';
+import { dueLooks, type LookOptions } from './looks.ts';
 import { mirroredIn } from './mirrors/mirror-source.ts';
 import type {
   DueRun,
@@ -75,6 +77,8 @@ export interface LooksAround {
    * give its row a later time, or `null`.
    */
   readonly sees?: number;
+  /** `near` finds at most this many players, up to 256. The default is 32. */
+  readonly max?: number;
 }
 
 declare const OFFERED: unique symbol;
@@ -188,13 +192,10 @@ export interface Feature<
    * rule runs once for each time, even if servers fail. If it rejects, nothing changes and it runs again a minute
    * later.
    */
-  at<Column extends keyof Times<P>, Looks extends LooksAround = None>(
+  at<Column extends keyof Times<P>, Sees extends number | undefined = undefined>(
     column: K extends Merging ? 'copies that change apart have no time in common' : Column,
-    run: (
-      context: DueContext<K, P, Looks extends { readonly sees: number } ? true : false>,
-      row: Times<P>[Column],
-    ) => Answer,
-    options?: Looks,
+    run: (context: DueContext<K, P, [Sees] extends [number] ? true : false>, row: Times<P>[Column]) => Answer,
+    options?: LooksAround & { readonly sees?: Sees } & RowLooks<OutsideQueryContext<P>, Times<P>[Column]>,
   ): Feature<K, P, C, Q>;
   /**
    * Adds a rule that runs when a player comes within `metres` of a row that had nobody near it. It may run again after
@@ -204,7 +205,7 @@ export interface Feature<
     column: K extends 'regional' ? Column : 'players stand in regions: make the feature regional',
     metres: number,
     run: (context: DueContext<K, P, true>, row: Standing<P>[Column]) => Answer,
-    options?: LooksAround,
+    options?: LooksAround & RowLooks<OutsideQueryContext<P>, Standing<P>[Column]>,
   ): Feature<K, P, C, Q>;
   /**
    * Adds a handler for another feature's event. Several features can handle one event, and each fails alone. If several
@@ -278,8 +279,8 @@ interface Steps extends SomeFeature {
   left(run: Run): Steps;
   was(name: string): Steps;
   savedAs(version: number, tables: SavedState['tables'], duePerEntry?: number): Steps;
-  at(at: string, run: DueRun['run'], options?: LooksAround): Steps;
-  met(at: string, metres: number, run: DueRun['run'], options?: LooksAround): Steps;
+  at(at: string, run: DueRun['run'], options?: LookOptions): Steps;
+  met(at: string, metres: number, run: DueRun['run'], options?: LookOptions): Steps;
   on(from: SomeFeature, event: string, run: TakenRun['run'], options?: Pick<TakenRun, 'spends'>): Steps;
   onEvent(shape: EventShape<unknown>, run: TakenRun['run'], by?: string): Steps;
 }
@@ -304,8 +305,9 @@ function built(plan: FeaturePlan): Steps {
     left: (run) => built({ ...plan, left: [...plan.left, run] }),
     was: (formerly) => built({ ...plan, formerly }),
     savedAs: (version, tables, duePerEntry) => built({ ...plan, saved: { version, tables, duePerEntry } }),
-    at: (at, run, { sees } = {}) => built({ ...plan, due: [...due, { at, run, sees }] }),
-    met: (at, metres, run, { sees = metres } = {}) => built({ ...plan, due: [...due, { at, run, metres, sees }] }),
+    at: (at, run, options = {}) => built({ ...plan, due: [...due, { at, run, ...dueLooks(plan, options) }] }),
+    met: (at, metres, run, { sees = metres, ...options } = {}) =>
+      built({ ...plan, due: [...due, { at, run, metres, ...dueLooks(plan, { ...options, sees }) }] }),
     on: (from, event, run, options) =>
       built({ ...plan, taken: [...taken, { from, event, run, spends: options?.spends }] }),
     onEvent: (shape, run, by) => built({ ...plan, taken: [...taken, { event: shape.name, shape, run, by }] }),

@@ -25,6 +25,7 @@ import type { Due, DueWork } from './due-rows.ts';
 import { type Entry, type RuleOptions, runRule } from './entry.ts';
 import { routeTo, type Taker } from './event-routes.ts';
 import type { FeatureState } from './feature-state.ts';
+import { lookingCommand } from './looks.ts';
 import type { Names } from './names.ts';
 import { runForOutsider } from './outsider-query.ts';
 import type { DueRun, FeaturePlan, Run, SomeFeature, TakenRun } from './plan.ts';
@@ -79,7 +80,7 @@ export function commandOf(o: Described, call: string, run: Run): Command<Feature
   const by = plan.callers[call] ?? 'player';
   const mayAsk = requests !== undefined && plan.guarantee === 'regional' && by === 'player';
   const asking = mayAsk ? applyAsking({ requests, feature, command: call, run, options }) : undefined;
-  const plainCommand = command(by, shapeOf(run), asking ?? apply);
+  const plainCommand = lookingCommand(options.at, plan, run, command(by, shapeOf(run), asking ?? apply));
   const { spends } = run;
   const brought = spends === undefined ? plainCommand : travelling((args) => spends(args), plainCommand);
   return asDescribed(run, brought);

@@ -1,7 +1,6 @@
 // A feature whose calls stand in a log, `linearizable` or `regional`, as the `Feature` that groups and regions run.
 import { CORRECTED_TABLES } from '../base/api-level.ts';
 import type { Fact } from '../wire/audit-log.ts';
-import { TURN } from '../wire/turns.ts';
 import type { Correctable } from '../world/corrections.ts';
 import type { Feature } from '../world/feature.ts';
 import { isIdle, vouched } from '../world/idle-promise.ts';
@@ -15,7 +14,7 @@ import { asRequest } from './requests-feature.ts';
 import { editFaultIn, playersIn } from './row-edits.ts';
 import { reachOf, ShownParts } from './shown-parts.ts';
 import { shownTables, tablesShown } from './shown-tables.ts';
-import { lookingRules, turnCommand } from './turns.ts';
+import { lookingRules, turnCommands } from './turns.ts';
 import { forVisitors, hearing, outsideTest, visitNeeds } from './visits.ts';
 import { watchedQueries } from './watched.ts';
 
@@ -46,7 +45,7 @@ export function loggedFeature(o: Described): Feature<FeatureState> & Correctable
     needs: needsOf(o),
     commands: {
       ...writtenCommands(o),
-      ...(looking === undefined ? {} : { [TURN]: turnCommand(o) }),
+      ...(looking === undefined ? {} : turnCommands(o)),
       ...hearing(plan, (at) => optionsOf(o, `${name} ${at}`)),
     },
     queries: {

@@ -6,10 +6,11 @@ import type { NeededStates } from '../world/feature.ts';
 import type { Fields, Plan } from '../world/tables/plan.ts';
 import type { Answered } from './call.ts';
 import type { Guarantee, Parts } from './context.ts';
+import type { LookOptions } from './looks.ts';
 import type { Spending, Taken } from './takes.ts';
 
 /** A call as its author wrote it, without its types. */
-export interface Run {
+export interface Run extends LookOptions {
   (context: object, args?: unknown): unknown;
   readonly args?: Taken;
   /** The author's own function, if `takes` or `call` has wrapped it. */
@@ -24,9 +25,9 @@ export type Runs = Readonly<Record<string, Run>>;
 export type OutsideCaller = 'operator' | 'service';
 
 /** Work at the times of a column, named `table.column`. */
-export interface DueRun {
+export interface DueRun extends LookOptions {
   readonly at: string;
-  /** How many metres it looks around; absent where it needs no look. */
+  /** How many metres it looks around. It's 0 if it only locates players, and absent if it needs no look. */
   readonly sees?: number | undefined;
   /** It runs when a player comes within so many metres, and at no time. */
   readonly metres?: number;

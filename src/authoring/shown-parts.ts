@@ -11,6 +11,7 @@ import type { ShownRow } from '../world/shown-rows.ts';
 import type { Changed } from '../world/tables/undo-log.ts';
 import type { Table as Stored } from '../world/tables/table.ts';
 import type { Parts } from './context.ts';
+import { asksForPlayers } from './looks.ts';
 import type { FeaturePlan, Run } from './plan.ts';
 import type { Row } from './rows.ts';
 import type { Reach } from './sight.ts';
@@ -93,6 +94,7 @@ export function reachOf({ parts, commands, guarantee, apiLevel }: FeaturePlan): 
   if (guarantee !== 'regional' || apiLevel < CORRECTED_TABLES) return 'none';
   const names = ['isNear', 'standsAt'].filter((name) => !Object.hasOwn(parts, name));
   const asks = (run: Run): boolean =>
+    asksForPlayers(run) ||
     String(run.written ?? run)
       .split(/\W+/)
       .some((word) => names.includes(word));

@@ -1,15 +1,15 @@
 // What the rules of a region see and do in space: who is near, and how a thing walks.
 //
 // `entry.ts` puts these functions into the context of each rule. They know only what stands in the entry.
-import { velocityBetween } from '../base/dead-reckoning.ts';
 import { distanceMm } from '../base/earth.ts';
 import { InvalidInputError } from '../base/errors.ts';
 import { playerId } from '../base/id.ts';
 import type { Place } from '../wire/calls.ts';
-import { groundSpeed, placeAt, type Spot, spot, WAY_METRES_MAX, WAY_MS_MAX } from '../wire/spot.ts';
+import { placeAt, type Spot, spot } from '../wire/spot.ts';
 import type { NearPlayer } from '../wire/turns.ts';
 import type { Tell } from '../world/feature.ts';
 import { MOVED_PUSH } from '../world/shown-rows.ts';
+import { mustBeSpeed, straightWalk } from '../world/space/straight-walk.ts';
 
 /** A player that `near` has found. */
 export interface Near {
@@ -26,9 +26,14 @@ export interface Near {
 export interface Sight {
   /**
    * Returns up to 32 players within `metres` of a place, nearest first. Throws if `metres` exceeds the rule's `sees`,
-   * as in `.at('wolves.turnsAt', rule, { sees: 40 })`.
+   * as in `.at('wolves.turnsAt', rule, { sees: 40 })`. The rule's `max` raises the number to 256 at most.
    */
   near(place: Spot, metres: number): readonly Near[];
+  /**
+   * Returns where a player stands. It knows the caller, the players that the rule's `locates` names, and those within
+   * its `sees`. For anybody else, and for a player outside the region, it returns `undefined`.
+   */
+  placeOf(player: number | null | undefined): Place | undefined;
   /**
    * Returns a place that moves in a straight line from `from` to `to`. Write it into the row. A walk ends after one
    * minute or 500 metres at most. The highest speed is 100 metres per second.
@@ -52,8 +57,13 @@ export interface Seen {
   readonly tell: Tell;
   /** Where the caller stood. */
   readonly at?: Place;
-  /** Who was near the row whose turn it is, and how far the look reached. */
-  readonly look?: { readonly near: readonly NearPlayer[]; readonly metres: number };
+  readonly player?: number;
+  /** The players near the row or the caller, how far the look reached, and the players that `locates` has named. */
+  readonly look?: {
+    readonly near: readonly NearPlayer[];
+    readonly metres: number;
+    readonly located?: readonly NearPlayer[] | undefined;
+  };
 }
 
 /** The players of a look by their distance from a place. Rules ask several times from where their row stands. */
@@ -81,9 +91,6 @@ class NearestFirst {
   }
 }
 
-/** Faster, nobody could see it walk. */
-const SPEED_MAX = 100;
-
 const withoutPlaces = (): never => {
   throw new InvalidInputError(
     'no table of this feature has a place: add a column t.place, and its rules can ask who is near',
@@ -95,7 +102,7 @@ const withoutCaller = (): never => {
   );
 };
 /** Of a feature without places. */
-const NO_SIGHT: Omit<OwnSight, 'standsAt'> = {
+const NO_SIGHT: Omit<OwnSight, 'standsAt' | 'placeOf'> = {
   near: withoutPlaces,
   walk: withoutPlaces,
   move: withoutPlaces,
@@ -107,12 +114,37 @@ export type Reach = 'all' | 'caller' | 'none';
 
 /** Returns the methods for a feature's rules. Those beyond its reach throw. `entry`: that of the rule under way. */
 export function sightWithin(reach: Reach, entry: () => Seen): Omit<OwnSight, 'standsAt'> {
-  if (reach === 'none') return NO_SIGHT;
+  const placeOf: Sight['placeOf'] = (player) => placeIn(entry(), player, reach);
+  if (reach === 'none') return { ...NO_SIGHT, placeOf };
   const sight = sightOf(entry);
-  return reach === 'all' ? sight : { ...NO_SIGHT, isNear: (place, metres) => sight.isNear(place, metres) };
+  if (reach === 'all') return { ...sight, placeOf };
+  return {
+    ...NO_SIGHT,
+    isNear: (place, metres) => sight.isNear(place, metres),
+    near: (place, metres) => sight.near(place, metres),
+    placeOf,
+  };
 }
 
-function sightOf(entry: () => Seen): Omit<OwnSight, 'standsAt'> {
+function placeIn(
+  { look, at, player: caller }: Seen,
+  player: number | null | undefined,
+  reach: Reach,
+): Place | undefined {
+  if (player === null || player === undefined) return undefined;
+  const isCaller = player === caller;
+  if (isCaller && at !== undefined) return { ...at };
+  if (look === undefined && (!isCaller || reach === 'none')) {
+    throw new InvalidInputError(
+      'this rule asks where a player stands, but names nobody: say { locates: (context, args) => [player] } behind it',
+    );
+  }
+  const isAsked = (each: NearPlayer): boolean => each.player === player;
+  const found = look?.located?.find(isAsked) ?? look?.near.find(isAsked);
+  return found && { lat: found.lat, lon: found.lon };
+}
+
+function sightOf(entry: () => Seen): Omit<OwnSight, 'standsAt' | 'placeOf'> {
   const near = new NearestFirst();
   return {
     move: (player, to) =>
@@ -132,22 +164,8 @@ function sightOf(entry: () => Seen): Omit<OwnSight, 'standsAt'> {
       return near.within(look.near, placeAt(place, nowMs), metres * 1_000);
     },
     walk(from, to, metresPerSecond) {
-      if (!(metresPerSecond > 0 && metresPerSecond <= SPEED_MAX)) {
-        throw new InvalidInputError(
-          `${metresPerSecond} is no speed: a thing walks at up to ${SPEED_MAX} metres a second`,
-        );
-      }
-      const { nowMs } = entry();
-      const [start, end] = [placeAt(from, nowMs), placeAt(to, nowMs)];
-      // Metres per second are millimetres per millisecond.
-      const takesMs = Math.ceil(distanceMm(start, end) / metresPerSecond);
-      const { up = 0 } = from;
-      if (takesMs === 0) return { ...start, up };
-      const velocity = velocityBetween(start, end, takesMs);
-      // Faster than was said where the way leads far: degrees of longitude differ along it.
-      const speed = Math.max(metresPerSecond, groundSpeed(velocity, start.lat));
-      const lastsMs = Math.min(takesMs, WAY_MS_MAX, Math.floor((WAY_METRES_MAX * 1_000) / speed));
-      return { ...start, up, way: { ...velocity, since: nowMs, until: nowMs + lastsMs } };
+      mustBeSpeed(metresPerSecond);
+      return straightWalk(from, to, metresPerSecond, entry().nowMs);
     },
   };
 }

@@ -1,6 +1,7 @@
 // Calls with arguments: `takes({ gold: t.int }, (context, { gold }) => …)`.
 import type { Columns, ObjectOf, SaidOf } from '../wire/columns.ts';
 import type { StackCounts, Stacks } from '../wire/goods.ts';
+import type { CommandLooks, Seeing } from './look-types.ts';
 
 /** The values that a call may return. They must be plain data, and never a promise. */
 export type Answer = void | null | boolean | number | string | (object & NoPromise);
@@ -58,16 +59,20 @@ export interface Taking<Context, Args extends Taken, Result> {
 
 /**
  * Defines a call with arguments. `args` describes them, and `run` gets them once they're checked. If several shards
- * share the economy, `options.spends` returns the player's gold and items that the call needs.
+ * share the economy, `options.spends` returns the player's gold and items that the call needs. A regional command
+ * finds other players with `options.sees` and `options.locates`.
  */
-export function takes<Context, Args extends Taken, Result extends Answer>(
+export function takes<Context, Args extends Taken, Result extends Answer, Sees extends number | undefined = undefined>(
   args: Args,
-  run: (context: Context, args: ArgsOf<Args>) => Result,
-  options: { readonly spends?: (args: ArgsOf<Args>) => Spending } = {},
+  run: (context: Context & Seeing<Sees>, args: ArgsOf<Args>) => Result,
+  options: { readonly spends?: (args: ArgsOf<Args>) => Spending } & CommandLooks<Context, ArgsOf<Args>, Sees> = {},
 ): Taking<Context, Args, Result> {
-  return Object.assign((context: Context, given?: ArgsOf<Args>) => run(context, given as ArgsOf<Args>), {
-    args,
-    written: run,
-    ...options,
-  });
+  return Object.assign(
+    (context: Context, given?: ArgsOf<Args>) => run(context as Context & Seeing<Sees>, given as ArgsOf<Args>),
+    {
+      args,
+      written: run,
+      ...options,
+    },
+  );
 }

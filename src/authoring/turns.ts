@@ -3,13 +3,15 @@
 // Their rows wait until the region's primary has looked: `services/space/turns.ts`. It then makes the command here, which runs
 // each rule with its look. A row whose time has passed meanwhile, or that is gone, is passed over.
 import { done, InvalidInputError } from '../base/errors.ts';
-import { turn } from '../wire/turns.ts';
+import type { Shape } from '../wire/call-shape.ts';
+import { NEAR_MAX, turn, TURN, type Turns, WIDE_TURN, wideTurn } from '../wire/turns.ts';
 import { type Command, command, type CommandContext } from '../world/feature.ts';
 import type { LookingRules, WantedLook } from '../world/looking.ts';
 import type { Value } from '../world/tables/slots.ts';
 import type { Due } from './due-rows.ts';
 import type { FeatureState } from './feature-state.ts';
 import { type Described, dueRules, seeTo } from './logged-calls.ts';
+import { LOOK_METRES_MAX, mustLocate, wantedBy } from './looks.ts';
 import type { DueRun } from './plan.ts';
 import type { Row } from './rows.ts';
 import { mustHaveOneKey, partWith } from './shown-parts.ts';
@@ -18,22 +20,43 @@ import { mustHaveOneKey, partWith } from './shown-parts.ts';
 const DUE_MAX = 4_096;
 /** Least reach of `.met`: players who run are looked for once a second. */
 const MET_METRES_MIN = 15;
-/** Farther than players see things on most maps. */
-const LOOK_METRES_MAX = 5_000;
 
-export function turnCommand(o: Described): Command<FeatureState> {
+/** Returns the commands by which the primary gives rows their turns. */
+export function turnCommands(o: Described): Readonly<Record<string, Command<FeatureState>>> {
+  return { [TURN]: turnCommand(o, turn), ...(isWide(o) ? { [WIDE_TURN]: turnCommand(o, wideTurn) } : {}) };
+}
+
+function isWide({ plan }: Described): boolean {
+  return plan.due.some(({ locates, max }) => locates !== undefined || max !== undefined);
+}
+
+function turnCommand(o: Described, shape: Shape<Turns, null, never>): Command<FeatureState> {
   const rules = dueRules(o);
-  return command('service', turn, (state: FeatureState, { rules: names, people, turns }, context: CommandContext) => {
-    for (const { rule: place, key, near: places } of turns) {
+  return command('service', shape, (state: FeatureState, { rules: names, people, turns }, context: CommandContext) => {
+    for (const { rule: place, key, near: places, located: named } of turns) {
       const rule = rules.get(names[place] ?? '');
       const near = places.flatMap((each) => people[each] ?? []);
       const due = rule && dueRow(state, rule, JSON.parse(key) as Value, context.nowMs);
       if (rule?.sees === undefined || due === undefined) continue;
       const work = rule.metres === undefined ? state.turns : UNTIMED;
-      seeTo(state, { ...context, look: { near, metres: rule.sees } }, { due, rule, work });
+      const located = named?.flatMap((each) => people[each] ?? []);
+      const checked =
+        rule.locates === undefined || located?.length ? rule : withLocatesChecked(state, rule, context.nowMs);
+      seeTo(state, { ...context, look: { near, located, metres: rule.sees } }, { due, rule: checked, work });
     }
     return done(null);
   });
+}
+
+/** The primary finds nobody if `locates` throws. So it runs again within the rule, where the log reports the error. */
+function withLocatesChecked<Rule extends DueRun>(state: FeatureState, rule: Rule, nowMs: number): Rule {
+  return {
+    ...rule,
+    run(context: object, row: object) {
+      mustLocate(rule.at, rule, { ...state.reading, now: nowMs }, row);
+      return rule.run(context, row);
+    },
+  };
 }
 
 /** A row that is met has no time. */
@@ -47,7 +70,8 @@ function dueRow({ turns, tables }: FeatureState, { at, metres }: DueRun, key: Va
 }
 
 /** `undefined` where no rule looks around. Throws `InvalidInputError` with a sentence for the author. */
-export function lookingRules({ name, plan }: Described): LookingRules<FeatureState> | undefined {
+export function lookingRules(o: Described): LookingRules<FeatureState> | undefined {
+  const { name, plan } = o;
   const looking = plan.due.filter(({ sees }) => sees !== undefined);
   if (looking.length === 0) return undefined;
   if (plan.guarantee !== 'regional')
@@ -61,7 +85,8 @@ export function lookingRules({ name, plan }: Described): LookingRules<FeatureSta
         `"${name}" has a rule that looks ${far} metres around: ${LOOK_METRES_MAX} are the most`,
       );
   }
-  const placeOf = new Map(looking.map(({ at }) => [at, partWith(plan.parts, at, 'place')]));
+  const placed = looking.filter(({ sees, metres, locates }) => sees !== 0 || metres !== undefined || !locates);
+  const placeOf = new Map(placed.map(({ at }) => [at, partWith(plan.parts, at, 'place')]));
   const met = looking.flatMap(({ at, metres, sees = 0 }) => {
     if (metres === undefined) return [];
     if (metres < MET_METRES_MIN)
@@ -74,13 +99,25 @@ export function lookingRules({ name, plan }: Described): LookingRules<FeatureSta
   });
   return {
     met,
+    ...(isWide(o) ? { wants: wantsOf(o) } : {}),
     nextMs: (state) => state.turns.nextMs,
     due(state, nowMs) {
       return state.turns.all(nowMs, DUE_MAX).flatMap(({ at, key, row }): readonly WantedLook[] => {
         const rule = looking.find((each) => each.at === at);
-        const place = row[placeOf.get(at) ?? ''] as WantedLook['place'] | null;
+        const place = (row[placeOf.get(at) ?? ''] ?? null) as WantedLook['place'];
         return rule === undefined ? [] : [{ at, key: JSON.stringify(key), place, metres: rule.sees ?? 0 }];
       });
     },
+  };
+}
+
+/** It reads the row again, because an earlier entry of the same round may have changed it. */
+function wantsOf(o: Described): NonNullable<LookingRules<FeatureState>['wants']> {
+  const rules = dueRules(o);
+  return (state, { at, key, metres }, nowMs) => {
+    const rule = rules.get(at);
+    const due = rule && dueRow(state, rule, JSON.parse(key) as Value, Infinity);
+    if (rule === undefined || due === undefined) return { metres, max: NEAR_MAX, named: [] };
+    return wantedBy(rule.options.at, rule, { ...state.reading, now: nowMs }, due.row);
   };
 }

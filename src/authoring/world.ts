@@ -8,6 +8,7 @@ import type { Taker } from './event-routes.ts';
 import type { OfferedBy } from './feature.ts';
 import { type Described, optionsOf } from './logged-calls.ts';
 import { loggedFeature } from './logged-feature.ts';
+import { refuseLooks } from './looks.ts';
 import { type MadeStock, takeMadeStock, type WithMadeStock } from './made-stock.ts';
 import { mergingFeature } from './merging-feature.ts';
 import { mirrorFeatures } from './mirrors/mirror-features.ts';
@@ -93,6 +94,7 @@ function featureOf(name: string, feature: SomeFeature, o: WholeWorld): Feature {
     throw new InvalidInputError(`"${name}" is ephemeral, but only positions are so far: make it regional`);
   }
   refuseHearing(name, plan);
+  refuseLooks(name, plan);
   const isMerging = guarantee === 'convergent' || guarantee === 'tunable';
   if (isMerging && Object.values(plan.callers).some((caller) => caller !== 'player')) {
     throw new InvalidInputError(

@@ -10,6 +10,8 @@ export const FIRST_API_LEVEL = 1;
 export const CORRECTED_TABLES = 2;
 /** Has `dataTable`, and imports of JSON without an attribute. */
 export const DESIGNERS_DATA = 2;
+/** Has `locates` and `max`, and `sees` on commands. */
+export const OTHER_PLAYERS = 2;
 /** New code gets this level. */
 export const API_LEVEL: number = CORRECTED_TABLES;
 

@@ -7,7 +7,7 @@
 import type { Standing } from '../world/region-visits.ts';
 import { ByteReader } from '../base/bytes.ts';
 import { CorruptionError } from '../base/errors.ts';
-import { type NodeId, type PlayerId, playerId } from '../base/id.ts';
+import { type NodeId, type PlayerId } from '../base/id.ts';
 import type { CopySummary } from '../protocols/primary/copy.ts';
 import type { Notice, StateMachine } from '../protocols/state-machine.ts';
 import type { StateLimits } from '../runtime/applied-state.ts';
@@ -15,7 +15,7 @@ import type { Clock, Events, Logger } from '../runtime/ports.ts';
 import { ReplicaSet, type ReplicaSetOptions } from '../runtime/replica-set.ts';
 import { type AuditLine, markOf, RESUMED } from '../wire/audit-log.ts';
 import type { Place } from '../wire/calls.ts';
-import { type CommandEnvelope, encodeCommand, serviceQuery, serviceValue } from '../wire/command.ts';
+import { encodeCommand, serviceQuery, serviceValue } from '../wire/command.ts';
 import type { PeerMessage } from '../wire/peer.ts';
 import type { CopyStatus } from '../wire/status.ts';
 import type { Fault } from '../world/entry-work.ts';
@@ -38,6 +38,7 @@ import { readCheckpointWish } from './calls/operation.ts';
 import { BatchedSender } from './calls/batched-sender.ts';
 import { openRules } from './open-rules.ts';
 import { Arrivals } from './space/arrivals.ts';
+import { withPlaces } from './space/find-players.ts';
 import { RegionTasks, type TaskSpace } from './space/region-tasks.ts';
 import { type SeenSpace, Turns } from './space/turns.ts';
 import { surroundingsOf } from './topology/surroundings.ts';
@@ -56,8 +57,6 @@ export interface CopyTuning {
 export interface CopiedSpace extends SeenSpace, Pick<TaskSpace, 'isLand'> {
   /** Takes out of a region's notices what they say of things that players see; returns the others. */
   ofLog(region: number, notices: readonly Notice[]): readonly Notice[];
-  /** Where rules see a player: see `Space.seenAt`. */
-  seenAt(region: number, player: PlayerId): Place | { readonly inMs: number } | undefined;
   /** Returns the players in a region, or `undefined` where another node has it. */
   standing(region: number): Standing | undefined;
 }
@@ -66,6 +65,7 @@ export class RegionCopies {
   readonly sets: ReadonlyMap<number, ReplicaSet>;
   readonly auditor: Auditor;
   readonly #tuning: CopyTuning;
+  readonly #clock: Clock;
   readonly #space: CopiedSpace | undefined;
   readonly #turns: Turns | undefined;
   readonly #tasks: RegionTasks | undefined;
@@ -80,6 +80,7 @@ export class RegionCopies {
   /** The doors' peers must lead to this node too (`withOwnLink`). `events` carries what is emitted. */
   constructor(setting: NodeSetting, events: Events, tuning: CopyTuning = {}, space?: CopiedSpace) {
     this.#tuning = tuning;
+    this.#clock = setting.doors.clock;
     this.#space = space;
     this.#turns = space && new Turns(setting.doors.clock, space);
     this.#tasks = space && new RegionTasks(setting.doors, space);
@@ -193,15 +194,9 @@ export class RegionCopies {
     const retryAfterMs = this.#arrivals.get(region)?.delayMs(command);
     if (retryAfterMs !== undefined) return { kind: 'unavailable', retryAfterMs };
     const asked = space.seeing(command);
-    return asked === undefined ? command : this.#withPlace(region, asked);
-  }
-
-  /** The command with what its rules see; a player who can't be seen yet asks again. */
-  #withPlace(region: number, command: CommandEnvelope): ReturnType<NonNullable<ReplicaSetOptions['look']>> {
-    const { at: _said, ...asked } = command;
-    const seen = asked.player === 0 ? undefined : this.#space?.seenAt(region, playerId(asked.player));
-    if (seen === undefined) return encodeCommand(asked);
-    return 'inMs' in seen ? { kind: 'unavailable', retryAfterMs: seen.inMs } : encodeCommand({ ...asked, at: seen });
+    if (asked === undefined) return command;
+    const placed = withPlaces(this.#space, region, asked, space.wantedBy(asked, this.#clock.wallMs()));
+    return 'inMs' in placed ? { kind: 'unavailable', retryAfterMs: placed.inMs } : encodeCommand(placed);
   }
 
   #openFolder(setting: NodeSetting, plan: RegionPlan): ReplicaSet {

@@ -159,7 +159,7 @@ function spaceOf(spaces: () => Spaces, isLand: CopiedSpace['isLand']): CopiedSpa
   return {
     ofLog: (region, notices) => spaces().sights.ofLog(region, notices),
     seenAt: (region, player) => spaces().seenAt(region, player),
-    near: (region, place, metres) => spaces().near(region, place, metres),
+    near: (region, place, metres, max) => spaces().near(region, place, metres, max),
     people: (region) => spaces().people(region),
     standing: (region) => spaces().standing(region),
     isLand,

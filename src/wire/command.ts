@@ -7,11 +7,14 @@ import { InvalidInputError, type Outcome } from '../base/errors.ts';
 import type { Shape } from './call-shape.ts';
 import type { Place } from './calls.ts';
 import { decodeWith, encodeWith, type Schema } from './schema.ts';
+import { type OtherPlayers, otherPlayers } from './turns.ts';
 
 export const COMMAND_BYTES_MAX: number = 64 * 1024;
 const COMMAND_VERSION = 1;
 /** With the place of its caller behind all else. */
 const PLACED_VERSION = 2;
+/** Ends with a flag, the caller's place if the flag is 1, and the places of other players. */
+const LOOKING_VERSION = 3;
 const CALL_NAME_MAX = 64;
 const REASON_MAX = 64;
 const DETAIL_MAX = 512;
@@ -36,6 +39,8 @@ export interface CommandEnvelope {
    * decides alike.
    */
   readonly at?: Place;
+  /** The primary adds these too, if the command sets `sees` or `locates`. */
+  readonly others?: OtherPlayers;
 }
 
 /** What a command says about its session: enough to know whether it was applied before. */
@@ -97,8 +102,9 @@ export const SERVICE_OUTSTANDING_MAX = 16_384;
 export const SERVICE_SESSION_END_MS: number = 2 ** 43;
 
 export function encodeCommand(command: CommandEnvelope): Uint8Array {
+  const { at, others } = command;
   const writer = new ByteWriter(64 + command.args.length)
-    .u8(command.at === undefined ? COMMAND_VERSION : PLACED_VERSION)
+    .u8(others !== undefined ? LOOKING_VERSION : at === undefined ? COMMAND_VERSION : PLACED_VERSION)
     .varint(command.session)
     .varint(command.sessionExpiresAtMs)
     .varint(command.number)
@@ -106,7 +112,9 @@ export function encodeCommand(command: CommandEnvelope): Uint8Array {
     .varint(command.player)
     .text(command.call)
     .bytes(command.args);
-  if (command.at !== undefined) writer.i32(command.at.lat).i32(command.at.lon);
+  if (others !== undefined) writer.u8(at === undefined ? 0 : 1);
+  if (at !== undefined) writer.i32(at.lat).i32(at.lon);
+  if (others !== undefined) otherPlayers.encode(writer, others);
   return writer.finish();
 }
 
@@ -123,15 +131,18 @@ export function decodeCommand(bytes: Uint8Array): CommandEnvelope {
     call: reader.text(CALL_NAME_MAX),
     args: reader.view(COMMAND_BYTES_MAX),
   };
-  const at = bytes[0] === PLACED_VERSION ? { lat: reader.i32(), lon: reader.i32() } : undefined;
+  const isLooking = bytes[0] === LOOKING_VERSION;
+  const isPlaced = isLooking ? reader.u8() === 1 : bytes[0] === PLACED_VERSION;
+  const placed = isPlaced ? { ...command, at: { lat: reader.i32(), lon: reader.i32() } } : command;
+  const others = isLooking ? otherPlayers.decode(reader) : undefined;
   reader.end();
-  return at === undefined ? command : { ...command, at };
+  return others === undefined ? placed : { ...placed, others };
 }
 
-/** The command as its gateway sent it, without the place that the primary has added. */
+/** The command as its gateway sent it, without the places that the primary has added. */
 export function askedCommand(bytes: Uint8Array): Uint8Array {
-  if (bytes[0] !== PLACED_VERSION) return bytes;
-  const { at: _, ...asked } = decodeCommand(bytes);
+  if (bytes[0] !== PLACED_VERSION && bytes[0] !== LOOKING_VERSION) return bytes;
+  const { at: _at, others: _others, ...asked } = decodeCommand(bytes);
   return encodeCommand(asked);
 }
 
@@ -142,8 +153,7 @@ export function decodeCommandHead(bytes: Uint8Array): CommandHead {
 
 function readHead(reader: ByteReader): CommandHead {
   const version = reader.u8();
-  if (version !== COMMAND_VERSION && version !== PLACED_VERSION)
-    throw new InvalidInputError(`command version ${version}`);
+  if (version < COMMAND_VERSION || version > LOOKING_VERSION) throw new InvalidInputError(`command version ${version}`);
   return {
     session: reader.varint(),
     sessionExpiresAtMs: reader.varint(),

@@ -100,7 +100,7 @@ export function groundSpeed({ north, east }: Velocity, lat: number): number {
   return (Math.sqrt(north * north + onGround * onGround) * MM_PER_UNIT) / 1_000;
 }
 
-/** Where it is at that time: on its way, or at its end. */
+/** Returns where a thing is at that time: on its way, or at its end. In a rule, pass a row's place and `now`. */
 export function placeAt({ lat, lon, way }: Spot, nowMs: number): Place {
   if (!way) return { lat, lon };
   const track = { lat, lon, north: way.north, east: way.east, atMs: way.since };

@@ -444,7 +444,7 @@ export class EntryWork {
 
   #contextOf(
     step: Step,
-    { player, session, number, at }: Omit<NestedCommand, 'call' | 'args'> & Pick<CommandContext, 'at'>,
+    { player, session, number, at, others }: Pick<CommandEnvelope, 'player' | 'session' | 'number' | 'at' | 'others'>,
     place = 0,
   ): CommandContext {
     const { here } = this.#o;
@@ -460,6 +460,7 @@ export class EntryWork {
       player: playerId(player),
       within: nestedContext(this.#within, session, number),
     };
+    if (others !== undefined) Object.assign(context, { others });
     return at === undefined ? context : Object.assign(context, { at });
   }
 

@@ -18,9 +18,10 @@ import type { StackCounts, Stacks } from '../wire/goods.ts';
 import type { AckLevel } from '../wire/levels.ts';
 import type { Schema } from '../wire/schema.ts';
 import type { StaffRole } from '../wire/staff-calls.ts';
+import type { OtherPlayers } from '../wire/turns.ts';
 import type { ShownTable } from '../wire/world-description.ts';
 import type { Chance } from './chance.ts';
-import type { LookingRules } from './looking.ts';
+import type { LookingRules, WantedPlayers } from './looking.ts';
 import type { ShownRow } from './shown-rows.ts';
 import type { GoodsRecord } from './held-rows.ts';
 import type { Renaming } from './tables/renaming.ts';
@@ -115,6 +116,8 @@ export interface CommandContext extends EntryContext {
   readonly player: PlayerId;
   /** Where the player stood, if the feature sets `seesPlaces`. It's absent if the player wasn't in this region. */
   readonly at?: Place;
+  /** The players that the command's `wants` has asked for. */
+  readonly others?: OtherPlayers;
 }
 
 /** The context of an event handler in a feature that writes its own bytes. */
@@ -197,6 +200,8 @@ export interface Command<State = unknown, Args = unknown, Value = unknown> {
   readonly isRequest?: boolean;
   /** Returns the gold and items that the command needs. `spends()` sets it. */
   travels?(args: Args, state?: State): Travel;
+  /** Returns the players whose places the region's primary adds to the entry. The feature must set `seesPlaces`. */
+  wants?(state: State, args: Args, caller: { readonly player: number; readonly nowMs: number }): WantedPlayers;
   /** Runs the command on the state. It must be deterministic, because every copy runs it. */
   apply(state: State, args: Args, context: CommandContext): Decision<Value>;
 }

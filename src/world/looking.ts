@@ -12,6 +12,16 @@ export interface WantedLook {
   readonly metres: number;
 }
 
+/** The players whose places a rule needs. */
+export interface WantedPlayers {
+  /** The radius around the caller or the row. With 0, the rule needs only the named players. */
+  readonly metres: number;
+  /** The rule gets at most this many players within that radius. */
+  readonly max: number;
+  /** The rule gets these players wherever they stand in the region. */
+  readonly named: readonly number[];
+}
+
 /** A rule that runs when a player comes near a row. */
 export interface MetRule {
   readonly at: string;
@@ -29,4 +39,6 @@ export interface LookingRules<State> {
   nextMs(state: State): number | undefined;
   /** The rows whose time has come, the first ones first. */
   due(state: State, nowMs: number): readonly WantedLook[];
+  /** Returns what a row's rule needs now. Only a feature whose rules set `locates` or `max` has it. */
+  wants?(state: State, row: WantedLook, nowMs: number): WantedPlayers;
 }

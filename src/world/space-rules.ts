@@ -1,10 +1,11 @@
 // What the features of a log see and show of space: the region's primary asks, and writes into each entry what its rules may see.
 //
 // `group-machine.ts` has one for all features of its log.
+import { InvalidInputError } from '../base/errors.ts';
 import { type CommandEnvelope, decodeCommand } from '../wire/command.ts';
-import type { LookingRules, WantedLook } from './looking.ts';
+import type { LookingRules, WantedLook, WantedPlayers } from './looking.ts';
 import type { Parts } from './parts.ts';
-import { readable } from './replies.ts';
+import { argsOf, mayCommand, readable } from './replies.ts';
 import type { ShownRow } from './shown-rows.ts';
 
 /** A feature with rules that look around, and the rows that wait for a look. */
@@ -12,6 +13,8 @@ export interface Looking {
   readonly feature: string;
   readonly rules: LookingRules<unknown>;
   readonly due: readonly WantedLook[];
+  /** See `LookingRules.wants`. */
+  readonly wants: ((row: WantedLook) => WantedPlayers) | undefined;
 }
 
 export class SpaceRules {
@@ -44,11 +47,24 @@ export class SpaceRules {
       : undefined;
   }
 
+  /** Returns the players whose places a command needs, if it asks for any and the log will run it. */
+  wantedBy(command: CommandEnvelope, nowMs: number): WantedPlayers | undefined {
+    const { part, call } = this.#parts().command(command.call) ?? {};
+    if (call?.wants === undefined || !mayCommand(call.by, command)) return undefined;
+    const args = argsOf(call.args, command.args);
+    return args instanceof InvalidInputError
+      ? undefined
+      : call.wants(part?.state, args, { player: command.player, nowMs });
+  }
+
   /** Of each feature with such rules: the rows that wait for a look by now. */
   looking(nowMs: number): readonly Looking[] {
-    return this.#parts().all.flatMap(({ feature: { name: feature, looking: rules }, state }) =>
-      rules === undefined ? [] : [{ feature, rules, due: rules.due(state, nowMs) }],
-    );
+    return this.#parts().all.flatMap(({ feature: { name: feature, looking: rules }, state }) => {
+      if (rules === undefined) return [];
+      const wantsOf = rules.wants?.bind(rules);
+      const wants = wantsOf && ((row: WantedLook): WantedPlayers => wantsOf(state, row, nowMs));
+      return [{ feature, rules, due: rules.due(state, nowMs), wants }];
+    });
   }
 
   /** For each feature that has such rows, the earliest time at which one waits for a look. */

@@ -98,9 +98,11 @@ export class Space {
    * Players within so many metres, the nearest first. `undefined` while closed, and while players of a former primary come back:
    * a creature would forget whom it hunts.
    */
-  near(place: Place, metres: number): readonly NearPlayer[] | undefined {
+  near(place: Place, metres: number, max?: number): readonly NearPlayer[] | undefined {
     const nowMs = this.#nowMs;
-    return this.isOpen && nowMs - this.#openedAtMs >= GATHERED_MS ? this.#region.near(place, metres, nowMs) : undefined;
+    return this.isOpen && nowMs - this.#openedAtMs >= GATHERED_MS
+      ? this.#region.near(place, metres, nowMs, max)
+      : undefined;
   }
 
   /** Who is here as a viewer from outside sees it; `undefined` while closed. */

@@ -125,8 +125,8 @@ export class Spaces {
   }
 
   /** See `Space.near`. */
-  near(region: number, place: Place, metres: number): ReturnType<Space['near']> {
-    return this.#spaces.get(region)?.near(place, metres);
+  near(region: number, place: Place, metres: number, max?: number): ReturnType<Space['near']> {
+    return this.#spaces.get(region)?.near(place, metres, max);
   }
 
   /** See `Space.standing`. */

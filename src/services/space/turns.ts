@@ -10,10 +10,12 @@ import type { Place } from '../../wire/calls.ts';
 import { COMMAND_BYTES_MAX, serviceCommand } from '../../wire/command.ts';
 import { placeAt } from '../../wire/spot.ts';
 import { type Thing, thingId } from '../../wire/things.ts';
-import { type LookedRow, NEAR_MAX, type NearPlayer, turn, TURN, TURNS_MAX, turnsOf } from '../../wire/turns.ts';
+import { type LookedRow, NEAR_MAX, turn, TURN, TURNS_MAX, turnsOf, WIDE_TURN, wideTurn } from '../../wire/turns.ts';
 import type { VersionedMachine } from '../../world/group-machine.ts';
 import type { MetRule, WantedLook } from '../../world/looking.ts';
+import type { Looking } from '../../world/space-rules.ts';
 import { Cells, SIGHT_METRES_MIN } from '../../world/space/cells.ts';
+import { findPlayers, type PlayerPlaces } from './find-players.ts';
 
 const LOOK_MS = 100;
 /** Of these, creatures have so many at most: where they need more, each thinks less often, and players are still answered. */
@@ -25,9 +27,7 @@ const STRIPE_UNITS = 20_000;
 const APART = 1.2;
 
 /** The space of the regions of which this node is primary. */
-export interface SeenSpace {
-  /** `undefined` where this node is not the primary, or its players are not back yet. */
-  near(region: number, place: Place, metres: number): readonly NearPlayer[] | undefined;
+export interface SeenSpace extends PlayerPlaces {
   /** Where all players of the region stand. */
   people(region: number): readonly Place[];
   /** Mostly the same list for players who are close together. */
@@ -54,6 +54,12 @@ interface Turning {
 /** A thing that somebody has come near. */
 interface Meeting extends WantedLook {
   readonly id: string;
+}
+
+/** The rows that still wait for their turns, and when the primary stops giving any. */
+interface Round extends Pick<Looking, 'wants'> {
+  readonly rows: readonly (WantedLook | Meeting)[];
+  readonly untilMs: number;
 }
 
 export class Turns {
@@ -89,7 +95,7 @@ export class Turns {
   }
 
   #look(log: TurningLog, untilMs: number): void {
-    for (const { feature, rules, due } of log.machine.space.looking(this.#clock.wallMs())) {
+    for (const { feature, rules, due, wants } of log.machine.space.looking(this.#clock.wallMs())) {
       const turning = log.turning.get(feature) ?? {
         feature,
         isUnderWay: false,
@@ -102,19 +108,21 @@ export class Turns {
       this.#turn(log, turning, {
         rows: [...this.#meetings(log.set.number, turning, rules.met), ...byPlace(due)],
         untilMs,
+        wants,
       });
     }
   }
 
   /** Has the log give these rows their turns, as many at once as an entry has room for. */
-  #turn(
-    log: TurningLog,
-    turning: Turning,
-    { rows, untilMs }: { readonly rows: readonly (WantedLook | Meeting)[]; readonly untilMs: number },
-  ): void {
+  #turn(log: TurningLog, turning: Turning, { rows, untilMs, wants }: Round): void {
     const nowMs = this.#clock.wallMs();
     const asked = rows.slice(0, TURNS_MAX);
-    const looked = asked.flatMap(({ at, key, place, metres }) => {
+    const looked = asked.flatMap((row): readonly LookedRow[] => {
+      const { at, key, place, metres } = row;
+      if (wants !== undefined) {
+        const found = findPlayers(this.#space, log.set.number, place ? placeAt(place, nowMs) : undefined, wants(row));
+        return found === undefined ? [] : [{ at, key, near: found.near, located: found.located }];
+      }
       const near = place === null ? [] : this.#space.near(log.set.number, placeAt(place, nowMs), metres);
       return near === undefined ? [] : [{ at, key, near: near.slice(0, NEAR_MAX) }];
     });
@@ -128,7 +136,7 @@ export class Turns {
         if (kind === 'answered') for (const row of rows.slice(0, count)) if ('id' in row) turning.met.add(row.id);
         const left = rows.slice(count);
         turning.isUnderWay = kind === 'answered' && left.length > 0 && this.#nowMs < untilMs;
-        if (turning.isUnderWay) this.#clock.defer(() => this.#turn(log, turning, { rows: left, untilMs }));
+        if (turning.isUnderWay) this.#clock.defer(() => this.#turn(log, turning, { rows: left, untilMs, wants }));
       },
       'one',
     );
@@ -173,7 +181,8 @@ function fitting(
   feature: string,
   rows: readonly LookedRow[],
 ): { readonly command: Uint8Array; readonly count: number } {
-  const command = serviceCommand({ name: `${feature}.${TURN}`, shape: turn }, turnsOf(rows));
+  const [name, shape] = rows[0]?.located === undefined ? [TURN, turn] : [WIDE_TURN, wideTurn];
+  const command = serviceCommand({ name: `${feature}.${name}`, shape }, turnsOf(rows));
   return command.length <= COMMAND_BYTES_MAX
     ? { command, count: rows.length }
     : fitting(feature, rows.slice(0, Math.ceil(rows.length / 2)));

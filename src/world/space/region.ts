@@ -153,12 +153,12 @@ export class Region {
   }
 
   /** Players within so many metres, also beyond an edge: where rules see them, the nearest first. */
-  near(place: Place, metres: number, nowMs: number): readonly NearPlayer[] {
+  near(place: Place, metres: number, nowMs: number, max: number = NEAR_MAX): readonly NearPlayer[] {
     const seenAt = (player: PlayerId): Place | undefined => {
       const seen = this.seenAt(player, nowMs);
       return seen === undefined || 'inMs' in seen ? undefined : seen;
     };
-    return this.#interest.nearest(place, { metres, spareMetres: BURST_METRES, max: NEAR_MAX, nowMs, seenAt });
+    return this.#interest.nearest(place, { metres, spareMetres: BURST_METRES, max, nowMs, seenAt });
   }
 
   /** Everyone who is here, as others see him. */

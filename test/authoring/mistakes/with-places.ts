@@ -8,7 +8,7 @@ export const woods = feature('regional', { herbs })
     // A call looks around.
     look: ({ herbs, near }) => herbs.all().map(({ place }) => near(place, 40)),
     //! This expression is not callable.
-    //!   Type 'Impossible<"only rules of .at and .met look around, and say how far: { sees: 40 }. Calls ask isNear(place, metres)">' has no call signatures.
+    //!   Type 'Impossible<"say behind the rule how far it looks: { sees: 40 }. For the caller alone, ask isNear(place, metres)">' has no call signatures.
 
     // A place lacks its longitude.
     plant: ({ herbs, now }) => herbs.insert({ place: { lat: 5 }, kind: 'sage', until: now }),
@@ -28,7 +28,7 @@ export const woods = feature('regional', { herbs })
 // A rule looks around without saying how far.
 woods.at('herbs.until', ({ near }, { place }) => void near(place, 40));
 //! This expression is not callable.
-//!   Type 'Impossible<"only rules of .at and .met look around, and say how far: { sees: 40 }. Calls ask isNear(place, metres)">' has no call signatures.
+//!   Type 'Impossible<"say behind the rule how far it looks: { sees: 40 }. For the caller alone, ask isNear(place, metres)">' has no call signatures.
 
 // Players are to come near a column that is no place.
 woods.met('herbs.kind', 30, () => {});

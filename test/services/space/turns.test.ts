@@ -39,20 +39,35 @@ class Region {
 
   constructor(features: readonly Feature[]) {
     this.#features = features;
-    this.#log = createVersionedMachine(onlyThese(features), { number: 1, name: 'eu', otherRegions: [], homeOf: () => undefined });
+    this.#log = createVersionedMachine(onlyThese(features), {
+      number: 1,
+      name: 'eu',
+      otherRegions: [],
+      homeOf: () => undefined,
+    });
     const space: SeenSpace = {
-      near: () => (this.isWhole ? Array.from({ length: 32 }, (_, at) => ({ player: ++this.#players % 20_000 + at + 1, ...PARIS })) : undefined),
+      near: () =>
+        this.isWhole
+          ? Array.from({ length: 32 }, (_, at) => ({ player: (++this.#players % 20_000) + at + 1, ...PARIS }))
+          : undefined,
+      seenAt: () => undefined,
       people: () => this.people,
-      thingsNear: () => this.shown.flatMap(({ of, key, place }) => (place === null ? [] : { of, key: JSON.stringify(key), place: place as Spot, row: '' })),
+      thingsNear: () =>
+        this.shown.flatMap(({ of, key, place }) =>
+          place === null ? [] : { of, key: JSON.stringify(key), place: place as Spot, row: '' },
+        ),
     };
     const turns = new Turns(this.clock, space);
-    turns.add({
-      number: 1,
-      propose: (command, answer) => {
-        this.#apply(command);
-        answer({ kind: 'answered', reply: new Uint8Array() });
+    turns.add(
+      {
+        number: 1,
+        propose: (command, answer) => {
+          this.#apply(command);
+          answer({ kind: 'answered', reply: new Uint8Array() });
+        },
       },
-    }, this.#log);
+      this.#log,
+    );
     turns.start();
   }
 
@@ -67,7 +82,8 @@ class Region {
 
   appear(count: number): void {
     for (const each of this.#features) {
-      for (let left = count; left > 0; left -= AT_ONCE) this.#apply(serviceCommand(callOf(each, 'appear'), { count: Math.min(left, AT_ONCE) }));
+      for (let left = count; left > 0; left -= AT_ONCE)
+        this.#apply(serviceCommand(callOf(each, 'appear'), { count: Math.min(left, AT_ONCE) }));
     }
   }
 
@@ -116,7 +132,9 @@ test('creatures wait for the players of a former primary, and wake then', async 
 });
 
 test('a creature that waits for such players wakes also beside rows that stand nowhere', async () => {
-  const ghosts = feature('regional', { all: table({ id: t.id, place: t.place.optional, times: t.int.seen, turnsAt: t.time.optional }) })
+  const ghosts = feature('regional', {
+    all: table({ id: t.id, place: t.place.optional, times: t.int.seen, turnsAt: t.time.optional }),
+  })
     .met('all.place', 30, ({ all }, { id, times }) => void all.update(id, { times: times + 1 }))
     .at('all.turnsAt', ({ all, now }, { id }) => void all.update(id, { turnsAt: now + 100 }), { sees: 30 })
     .commandsBy('service', {
@@ -136,9 +154,20 @@ test('a creature that waits for such players wakes also beside rows that stand n
 });
 
 test('who is near each creature is read as it was written', () => {
-  const people = [{ player: 7, lat: LAT_MAX, lon: LON_HALF_TURN - 1 }, { player: 1, lat: -LAT_MAX, lon: -LON_HALF_TURN }, { player: 3_000_000, ...PARIS }];
-  const rows = [[2, 0], [], [1, 2, 0]].map((near, key) => ({ at: 'wolves.turnsAt', key: `${key}`, near: near.flatMap((at) => people[at] ?? []) }));
+  const people = [
+    { player: 7, lat: LAT_MAX, lon: LON_HALF_TURN - 1 },
+    { player: 1, lat: -LAT_MAX, lon: -LON_HALF_TURN },
+    { player: 3_000_000, ...PARIS },
+  ];
+  const rows = [[2, 0], [], [1, 2, 0]].map((near, key) => ({
+    at: 'wolves.turnsAt',
+    key: `${key}`,
+    near: near.flatMap((at) => people[at] ?? []),
+  }));
   const written = turnsOf(rows);
   assert.deepEqual(decodeWith(turn.args, encodeWith(turn.args, written)), written);
-  assert.deepEqual(written.turns.map(({ near }) => near.map((at) => written.people[at])), rows.map(({ near }) => near));
+  assert.deepEqual(
+    written.turns.map(({ near }) => near.map((at) => written.people[at])),
+    rows.map(({ near }) => near),
+  );
 });
