@@ -18,6 +18,12 @@ export interface ClosedTiles {
   has(tile: number): boolean;
 }
 
+/** A map's tiles, with the doors that are closed now. */
+export interface Walls {
+  readonly tiles: TileMap;
+  readonly closed: ClosedTiles;
+}
+
 export const NO_DOORS: ClosedTiles = new Set();
 
 export class TileMap {
@@ -65,11 +71,31 @@ export class TileMap {
     return this.#isClear(from, to, WALL - 1, closed);
   }
 
-  /** Returns `wanted` if the step is free. Otherwise the step goes along the wall, or stays at `from`. */
+  /** Returns `wanted` if the step is free. Otherwise the step goes along the wall, or ends in front of it. */
   slide(from: LatLon, wanted: LatLon, closed: ClosedTiles): LatLon {
     const tries = [wanted, { lat: from.lat, lon: wanted.lon }, { lat: wanted.lat, lon: from.lon }];
     const moves = ({ lat, lon }: LatLon): boolean => lat !== from.lat || lon !== from.lon;
-    return tries.find((to) => moves(to) && this.canStep(from, to, closed)) ?? from;
+    return tries.find((to) => moves(to) && this.canStep(from, to, closed)) ?? this.reach(from, wanted, closed);
+  }
+
+  /** Returns `to` if the step is free. Otherwise returns a place on the line just before the first obstacle. */
+  reach(from: LatLon, to: LatLon, closed: ClosedTiles): LatLon {
+    if (this.canStep(from, to, closed)) return to;
+    const north = to.lat - from.lat;
+    const east = to.lon - from.lon;
+    const units = Math.max(Math.abs(north), Math.abs(east));
+    let reached = from;
+    // A binary search over the units of the line's longer side.
+    for (let free = 0, blocked = units; blocked - free > 1;) {
+      const middle = Math.floor((free + blocked) / 2);
+      const lat = from.lat + Math.trunc((north * middle) / units);
+      const lon = from.lon + Math.trunc((east * middle) / units);
+      if (this.canStep(from, { lat, lon }, closed)) {
+        free = middle;
+        reached = { lat, lon };
+      } else blocked = middle;
+    }
+    return reached;
   }
 
   /** Visits the tiles of a line in order. Through an exact corner, both tiles beside it must be clear too. */

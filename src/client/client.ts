@@ -4,14 +4,17 @@
 // the four outcomes allow is said in `base/errors` and in docs/reference/protocol.md.
 import { Connection, type InLine, type Listeners, type Motion, type SocketConstructor } from './connection.ts';
 import { type CallOptions, NO_OPTIONS } from './calls.ts';
+import type { WalkProgress } from './gait.ts';
 import type { KnownCalls } from './known-calls.ts';
 import { knownFields } from './known-fields.ts';
 import type { Seen } from './motion.ts';
+import type { PlayerMap } from './player-map.ts';
 import { byPassword, byRegistering, type Proof } from './proofs.ts';
 import type { ClientState, Renewed, SessionOptions, StoredSession } from './session.ts';
 import type { ThingChange } from './things.ts';
 import type { CallName, StockCalls, Unsurveyed } from './stock-world.ts';
 import { InvalidInputError, type Outcome, rejected } from '../base/errors.ts';
+import type { Point } from '../base/tile-grid.ts';
 import type { LoggedIn, LogIn, Place } from '../wire/calls.ts';
 import type { Entered, Whereabouts } from '../wire/position-calls.ts';
 import type { SeenThing } from '../wire/things.ts';
@@ -106,6 +109,16 @@ export class Client {
     return this.#connection.things;
   }
 
+  /** The player's map. It's `undefined` until `enter()` resolves, and while the tiles of the next map load. */
+  get map(): PlayerMap | undefined {
+    return this.#connection.stay.map;
+  }
+
+  /** The player's own position on `map`, in tiles. */
+  get point(): Point | undefined {
+    return this.#connection.stay.point;
+  }
+
   /** Creates an account and logs in. A player who is already logged in on this client is logged out first. */
   register(who: LogIn, options: LogInOptions = {}): Promise<Outcome<LoggedIn>> {
     return this.prove(byRegistering(who), options);
@@ -163,9 +176,11 @@ export class Client {
 
   /**
    * Puts the player into the world at this place. The client then crosses region borders by itself, and enters again
-   * after a reconnect.
+   * after a reconnect. In a world with maps, pass no place: the call then resolves once `map` is there.
    */
-  enter({ lat, lon }: Place): Promise<Outcome<Entered>> {
+  enter(place?: Place): Promise<Outcome<Entered>> {
+    if (place === undefined) return this.#ask<Entered>((settle) => this.#connection.appear(settle));
+    const { lat, lon } = place;
     return this.#ask<Entered>((settle) => this.#connection.enter({ lat, lon }, settle));
   }
 
@@ -182,13 +197,25 @@ export class Client {
   /**
    * Moves the player with the next tick. A newer place replaces one that wasn't sent yet. It does nothing until the
    * player has entered. If the region refuses the move, `onMotion` gets a `correction`. Throws `InvalidInputError` for
-   * an invalid place.
+   * an invalid place. On a map, pass `{ x, y }` in tiles.
    */
-  moveTo({ lat, lon }: Place): void {
+  moveTo(to: Place | Point): void {
+    if (!('lat' in to) && 'x' in to) return this.#connection.onMap((stay, nowMs) => stay.moveTo(to, nowMs));
+    const { lat, lon } = to;
     if (!isWithin(lat, LAT_MAX) || !isWithin(lon, LON_MAX)) {
       throw new InvalidInputError('lat and lon must be integers, in units of 1e-7 degree');
     }
     this.#connection.moveTo({ lat, lon });
+  }
+
+  /** Walks in a direction for one frame of the game, at the player's speed and along walls. */
+  walk(direction: Point, elapsedMs: number): void {
+    this.#connection.onMap((stay, nowMs) => stay.walk(direction, elapsedMs, nowMs));
+  }
+
+  /** Walks along a path to the target for one frame of the game, at the player's speed. */
+  walkTo(target: Point, elapsedMs: number): WalkProgress {
+    return this.#connection.onMap((stay, nowMs) => stay.walkTo(target, elapsedMs, nowMs));
   }
 
   /** Listens to the pushes with this name. A push arrives at most once, and an offline player misses it. */

@@ -4,8 +4,10 @@
 // carries out its effects in order. What others registered runs in a microtask of its own, so that
 // neither an exception nor a call made in there can disturb the order of effects.
 import type { Request } from './calls.ts';
+import type { WalkProgress } from './gait.ts';
 import { GatewaySocket, type Socket, type SocketConstructor } from './gateway-socket.ts';
 import { knownFields } from './known-fields.ts';
+import { type MapMotion, MapStay } from './map-stay.ts';
 import { Others, type Seen, MotionLane } from './motion.ts';
 import type { Proof } from './proofs.ts';
 import {
@@ -17,10 +19,11 @@ import {
   type StoredSession,
 } from './session.ts';
 import { type ThingChange, ThingsInSight } from './things.ts';
-import { InvalidInputError, type Outcome } from '../base/errors.ts';
+import { InvalidInputError, type Outcome, rejected } from '../base/errors.ts';
 import type { Place } from '../wire/calls.ts';
+import { MAP_PUSH } from '../wire/map-calls.ts';
 import { type Entered, enter } from '../wire/position-calls.ts';
-import { decodeServerMotion, type ServerMotion } from '../wire/motion.ts';
+import { type Correction, decodeServerMotion, type ServerMotion } from '../wire/motion.ts';
 import { decodeThings, type SeenThing, THINGS } from '../wire/things.ts';
 import { CROSSED_PUSH } from '../wire/player.ts';
 
@@ -36,12 +39,15 @@ export type { Socket, SocketConstructor };
  * Reports what the region says about movement, such as new positions or a refused move. `kind` tells the events apart.
  *
  * - `tick`: the region sent the positions of players in sight.
- * - `correction`: the region refused a move, and put the player back.
+ * - `correction`: the region refused a move, and put the player back. On a map, `point` is the place in tiles, and
+ *   the reason `moved` says that a rule has moved the player.
+ * - `map`: the player has come to a map, or their speed or the map's tiles have changed.
  * - `entered`: the player entered a region, crossed a border, or entered again after a reconnect.
  * - `out`: the player couldn't enter again after a reconnect.
  */
 export type Motion =
-  | ServerMotion
+  | Extract<ServerMotion, { readonly kind: 'tick' }>
+  | MapMotion
   | { readonly kind: 'entered'; readonly entered: Entered }
   | { readonly kind: 'out'; readonly reason: string };
 
@@ -58,6 +64,7 @@ export type InLine = (place: number) => void;
 
 export class Connection {
   readonly session: ClientSession;
+  readonly stay: MapStay;
   readonly #listeners: Listeners;
   readonly #Socket: SocketConstructor;
   readonly #settlers = new Map<number, Settle>();
@@ -70,6 +77,8 @@ export class Connection {
   #isAskingForThings = false;
   /** Out of the world: what is still on its way is seen no more. */
   #isOut = false;
+  /** The game has entered without a place, so the world says where the player is. */
+  #wantsMap = false;
   #tickets = 0;
   #current: { readonly link: number; readonly socket: GatewaySocket } | undefined;
   /** Effects that came about while others were carried out. */
@@ -89,6 +98,15 @@ export class Connection {
     this.session = new ClientSession(options);
     this.#Socket = Socket;
     this.#listeners = listeners;
+    this.stay = new MapStay({
+      lane: this.#lane,
+      others: () => this.others,
+      things: () => this.#things.at(now()),
+      isReady: () => this.session.state === 'ready',
+      ask: (call, args, settle) => this.#askPosition(call, args, settle),
+      after: (ms, then) => void setTimeout(then, ms),
+      tell: (motion) => this.#tellMotion(motion),
+    });
     this.#run(this.session.time(now()));
   }
 
@@ -97,7 +115,7 @@ export class Connection {
   }
 
   get others(): ReadonlyMap<number, Seen> {
-    return this.#others.at(now());
+    return this.#others.at(now(), this.stay.map);
   }
 
   /** From the first call on the gateway sends them. */
@@ -141,12 +159,30 @@ export class Connection {
   }
 
   enter(place: Place, settle: Settle): void {
+    this.#wantsMap = false;
     this.#enter(
       place,
-      ({ tickMs }) => this.#lane.entered(place, tickMs, now()),
+      ({ tickMs }) => {
+        this.stay.forget();
+        this.#lane.entered(place, tickMs, now());
+      },
       (outcome) => {
         settle(outcome);
         // After a break, a player who can't enter there goes on where they were.
+        this.#enterAgain();
+      },
+    );
+  }
+
+  /** Enters where the world has the player, and settles once the map's tiles are there. */
+  appear(settle: Settle): void {
+    this.#wantsMap = true;
+    this.#enter(
+      null,
+      ({ tickMs }) => this.#lane.reentered(tickMs),
+      (outcome) => {
+        if (outcome.kind !== 'done') settle(outcome);
+        else this.stay.whenShown((hasMap) => settle(hasMap || this.#isOut ? outcome : { kind: 'uncertain' }));
         this.#enterAgain();
       },
     );
@@ -162,12 +198,23 @@ export class Connection {
   }
 
   moveTo(place: Place): void {
-    this.#lane.moveTo(place, now());
+    this.#lane.moveTo(place, now(), this.stay.map);
     this.#afterInput();
+  }
+
+  /** Lets the game move its player on their map. Throws `InvalidInputError` if they entered at a place. */
+  onMap<Result extends WalkProgress | void>(move: (stay: MapStay, nowMs: number) => Result): Result {
+    if (this.#lane.place !== undefined && !this.stay.isOnMap) {
+      throw new InvalidInputError('x and y need a map: call position.enter() without a place, or pass lat and lon');
+    }
+    const result = move(this.stay, now());
+    this.#afterInput();
+    return result;
   }
 
   close(): void {
     this.#lane.left();
+    this.#leaveMap();
     this.#run(this.session.close(now()));
   }
 
@@ -176,16 +223,20 @@ export class Connection {
     this.call({ ticket: this.ticketFor(settle), call, kind: 'position', promise: 'ephemeral', args });
   }
 
+  /** Without a place, the player appears where the world has them. */
   #enter(
-    place: Place,
+    place: Place | null,
     granted: (entered: Entered) => void,
     settle: (outcome: Outcome<unknown>, isLatest: boolean) => void,
   ): void {
     this.#isOut = false;
     this.#entering += 1;
     const wish = ++this.#wishes;
-    this.#askPosition('position.enter', place, (outcome) => {
+    this.#askPosition(place === null ? 'position.appear' : 'position.enter', place, (answer) => {
       this.#entering -= 1;
+      // A gateway of an earlier release doesn't know the call. No world with maps has such a gateway.
+      const isUnknown = place === null && answer.kind === 'rejected' && answer.reason === 'unknown-call';
+      const outcome = isUnknown ? rejected('no-maps') : answer;
       const entered = outcome.kind === 'done' && wish > this.#grantedWish ? (outcome.value as Entered) : undefined;
       if (entered !== undefined) {
         this.#grantedWish = wish;
@@ -205,7 +256,7 @@ export class Connection {
     const place = this.#lane.reentry;
     if (place === undefined || this.#entering > 0 || this.session.state !== 'ready') return;
     this.#enter(
-      place,
+      this.stay.isOnMap ? null : place,
       ({ tickMs }) => this.#lane.reentered(tickMs, place),
       (outcome, isLatest) => {
         if (outcome.kind === 'done') return;
@@ -231,7 +282,13 @@ export class Connection {
     this.#lane.left();
     this.#isOut = true;
     this.#tellThings(this.#things.forget());
+    this.#leaveMap();
     this.session.stands(undefined);
+  }
+
+  #leaveMap(): void {
+    this.#wantsMap = false;
+    this.stay.forget();
   }
 
   /** Carries out effects in their order, also those that carrying out others brings about. */
@@ -276,6 +333,7 @@ export class Connection {
       }
       case 'push':
         if (effect.push === CROSSED_PUSH) this.#crossed(effect.value);
+        if (effect.push === MAP_PUSH) this.#heardOfMap(effect.value);
         return queueMicrotask(() => this.#listeners.push(effect.push, effect.value));
       case 'state':
         if (effect.state === 'ready') this.#linked();
@@ -289,6 +347,7 @@ export class Connection {
     if (this.session.player !== this.#player) {
       this.#lane.left();
       this.#tellThings(this.#things.forget());
+      this.stay.forget();
     }
     this.#player = this.session.player;
     if (this.#wantsThings) this.#askForThings();
@@ -318,6 +377,7 @@ export class Connection {
       // As good as lost: the next tick says it anew.
       return;
     }
+    if (motion.kind === 'correction' && this.stay.isOnMap) return this.#correctedOnMap(motion.correction);
     this.#tellMotion(motion);
     if (motion.kind === 'tick') {
       const nowMs = now();
@@ -332,6 +392,21 @@ export class Connection {
     this.#enterAgain();
   }
 
+  #heardOfMap(value: unknown): void {
+    if (!this.#wantsMap && !this.stay.isOnMap) return;
+    this.stay.heard(value, this.#entering > 0, now());
+    // Doors are things.
+    this.wantThings();
+  }
+
+  /** If the region has lost the player, they appear again, and a push says where. */
+  #correctedOnMap(correction: Correction): void {
+    if (correction.reason === 'not-in-the-world') this.#lane.interrupted();
+    else this.stay.corrected(correction, now());
+    this.#enterAgain();
+    this.#afterInput();
+  }
+
   /** Once for each link. A gateway of an earlier release has none, and refuses. */
   #askForThings(): void {
     if (this.#isAskingForThings || this.session.state !== 'ready') return;
@@ -343,7 +418,8 @@ export class Connection {
   }
 
   #tellThings(changes: readonly ThingChange[]): void {
-    for (const change of changes) queueMicrotask(() => this.#listeners.thing(change));
+    for (const change of changes.map((each) => this.stay.saw(each)))
+      queueMicrotask(() => this.#listeners.thing(change));
   }
 
   /** Another region has him now: it is told anew where he goes. */

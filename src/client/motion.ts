@@ -14,6 +14,7 @@ import {
   velocityBetween,
 } from '../base/dead-reckoning.ts';
 import { distanceMm } from '../base/earth.ts';
+import type { Walls } from '../base/tile-map.ts';
 import type { Place } from '../wire/calls.ts';
 import {
   type Avatar,
@@ -59,6 +60,22 @@ export class MotionLane {
   #tickAtMs = -Infinity;
   #sentAtMs = -Infinity;
   #sequence = 0;
+  /** The last update that left before the world put the player somewhere on a map. */
+  #outdated: number | undefined;
+
+  /** The player's own place: the last move or correction. */
+  get place(): Place | undefined {
+    return this.#step;
+  }
+
+  get isInRegion(): boolean {
+    return this.#tickMs > 0;
+  }
+
+  /** The number of the last update. */
+  get sequence(): number {
+    return this.#sequence;
+  }
 
   /** Where to enter again once a link is proven; `undefined` when there is no need to. */
   get reentry(): Place | undefined {
@@ -121,7 +138,7 @@ export class MotionLane {
   }
 
   /** Ignored before the first `entered` and after `left`. */
-  moveTo({ lat, lon }: Place, nowMs: number): void {
+  moveTo({ lat, lon }: Place, nowMs: number, walls?: Walls): void {
     const last = this.#step;
     if (last === undefined) return;
     this.#step = { lat, lon, atMs: nowMs };
@@ -134,6 +151,21 @@ export class MotionLane {
     if (told === undefined) return;
     const predicted = { lat: latAt(told, nowMs), lon: lonAt(told, nowMs) };
     if (distanceMm(predicted, this.#step) > CLIENT_STRAY_MM) this.#told = undefined;
+    // The region sees only straight lines between updates, and its prediction stops at a wall.
+    else if (walls !== undefined && !(canStep(walls, told, this.#step) && canStep(walls, told, predicted)))
+      this.#told = undefined;
+  }
+
+  /** The world has put the player at this place on a map. The next update confirms it. */
+  put(place: Place, nowMs: number): void {
+    this.#stand(place, nowMs);
+    this.#told = undefined;
+    this.#outdated = this.#sequence;
+  }
+
+  /** Whether this update left before the last `put`. */
+  isOutdated(sequence: number): boolean {
+    return this.#outdated !== undefined && ((sequence - this.#outdated) | 0) <= 0;
   }
 
   /** The region puts the player back: moves that it has not taken are forgotten. */
@@ -228,16 +260,27 @@ export class Others {
     return atMs;
   }
 
-  /** Everybody where he is predicted to be at that time. */
-  at(nowMs: number): ReadonlyMap<number, Seen> {
+  /** Returns everybody at their predicted place. On a map, it stops at obstacles and leaves out other maps. */
+  at(nowMs: number, walls?: Walls): ReadonlyMap<number, Seen> {
     const seen = new Map<number, Seen>();
     for (const [player, told] of this.#told) {
-      const { north, east, seenAtMs } = told;
-      if (nowMs - seenAtMs >= FORGET_AFTER_MS) this.#told.delete(player);
-      else seen.set(player, { lat: latAt(told, nowMs), lon: lonAt(told, nowMs), north, east, seenAtMs });
+      if (nowMs - told.seenAtMs >= FORGET_AFTER_MS) this.#told.delete(player);
+      else if (walls === undefined || walls.tiles.tileAt(told) >= 0) seen.set(player, seenAt(told, nowMs, walls));
     }
     return seen;
   }
+}
+
+function seenAt(told: Track & Seen, nowMs: number, walls: Walls | undefined): Seen {
+  const { north, east, seenAtMs } = told;
+  const seen = { lat: latAt(told, nowMs), lon: lonAt(told, nowMs), north, east, seenAtMs };
+  if (walls === undefined || canStep(walls, told, seen)) return seen;
+  const { lat, lon } = walls.tiles.reach(told, seen, walls.closed);
+  return { lat, lon, ...STANDING, seenAtMs };
+}
+
+function canStep({ tiles, closed }: Walls, from: Place, to: Place): boolean {
+  return tiles.canStep(from, to, closed);
 }
 
 function isWalking({ north, east }: Velocity): boolean {

@@ -8,13 +8,16 @@ import type { Client } from './client.ts';
 import type { DeviceKeys } from './device-keys.ts';
 import type { Motion } from './connection.ts';
 import { type Carrier, facing, partOf } from './facing.ts';
+import type { WalkProgress } from './gait.ts';
 import type { HeardCalls } from './known-calls.ts';
 import type { Seen } from './motion.ts';
+import type { PlayerMap } from './player-map.ts';
 import type { ClientState, StoredSession } from './session.ts';
 import type { ThingChange } from './things.ts';
 import { Watches } from './watches.ts';
 import type { Pending, Stop, WorldCalls } from './world-calls.ts';
 import { type Outcome, rejected } from '../base/errors.ts';
+import type { Point } from '../base/tile-grid.ts';
 import type { Place } from '../wire/calls.ts';
 import { CALLS_PUSH } from '../wire/described-calls.ts';
 import type { Entered, Whereabouts } from '../wire/position-calls.ts';
@@ -48,6 +51,11 @@ interface PlayersQuery {
 /** The type of `me.position`. It moves the player, and shows the players and things in sight. */
 export interface Position {
   /**
+   * In a world with maps, puts the player where the world has them. It resolves once `map` is there. The client enters
+   * again after a reconnect.
+   */
+  enter(): Pending<Entered, 'no-maps' | 'region-full'>;
+  /**
    * Puts the player into the world at this place. The client then crosses region borders by itself, and enters again
    * after a reconnect.
    */
@@ -56,8 +64,22 @@ export interface Position {
   leave(): Pending<null, 'not-in-the-world'>;
   /** Returns the names and regions of up to 100 players. The answer may be a few seconds old. */
   of(asked: PlayersQuery): Pending<readonly Whereabouts[], never>;
-  /** Moves the player with the next tick. A newer place replaces one that wasn't sent yet. */
-  moveTo(place: Place): void;
+  /**
+   * Moves the player with the next tick. A newer place replaces one that wasn't sent yet. On a map it takes tiles, and
+   * checks neither walls nor speed: `walk` does.
+   */
+  moveTo(place: Place | Point): void;
+  /**
+   * Walks on the map for one frame of the game, at the player's speed and along walls. `{ x: 1, y: 0 }` leads right, and
+   * `{ x: 0, y: 1 }` down. A direction that is shorter than 1 walks more slowly.
+   */
+  walk(direction: Point, elapsedMs: number): void;
+  /** Walks along a path to the target for one frame of the game. Call it in each frame while it returns `walking`. */
+  walkTo(target: Point, elapsedMs: number): WalkProgress;
+  /** The player's map. It's `undefined` until `enter()` resolves, and while the tiles of the next map load. */
+  readonly map: PlayerMap | undefined;
+  /** The player's own position on `map`, in tiles. Corrections and portals change it too. */
+  readonly point: Point | undefined;
   /** The other players in sight at their predicted positions, by player number. */
   readonly others: ReadonlyMap<number, Seen>;
   /**
@@ -67,7 +89,7 @@ export interface Position {
   readonly things: ReadonlyMap<number, SeenThing>;
   /** Listens for things that come into sight, change or disappear. */
   onThing(listener: (change: ThingChange) => void): Stop;
-  /** Listens for ticks and corrections, and for the player entering a region or dropping out of the world. */
+  /** Listens for ticks, corrections and maps, and for the player entering a region or dropping out of the world. */
   on(listener: (motion: Motion) => void): Stop;
 }
 
@@ -188,7 +210,8 @@ function sessionOf(client: Client): Session {
 
 /** The client makes these by methods of their own; `undefined` for any other call. */
 function askPosition(client: Client, call: string, args: unknown): Promise<Outcome<unknown>> | undefined {
-  if (call === 'position.enter') return client.enter(args as Place);
+  // A call without arguments arrives as an object without fields.
+  if (call === 'position.enter') return client.enter(JSON.stringify(args) === '{}' ? undefined : (args as Place));
   if (call === 'position.leave') return client.leave();
   return call === 'position.of' ? client.whereabouts((args as PlayersQuery).players) : undefined;
 }
@@ -201,6 +224,14 @@ function positionOf(client: Client, carrier: Carrier): Position {
     leave: part('leave'),
     of: part('of'),
     moveTo: (place) => client.moveTo(place),
+    walk: (direction, elapsedMs) => client.walk(direction, elapsedMs),
+    walkTo: (target, elapsedMs) => client.walkTo(target, elapsedMs),
+    get map() {
+      return client.map;
+    },
+    get point() {
+      return client.point;
+    },
     get others() {
       return client.others;
     },

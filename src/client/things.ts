@@ -2,6 +2,7 @@
 //
 // `connection.ts` hands in each frame, and tells the game what has changed. Pure.
 // Invariant: a thing keeps its number here over links and gateways, for as long as it is in sight.
+import type { Point } from '../base/tile-grid.ts';
 import { spotFrom } from '../wire/spot.ts';
 import type { SeenThing, ThingsFrame } from '../wire/things.ts';
 
@@ -11,6 +12,8 @@ export interface ThingChange {
   readonly kind: 'came' | 'changed' | 'went';
   /** The thing as it is now. If it went out of sight, this is its last known state. */
   readonly thing: SeenThing;
+  /** The thing's position in tiles, if it's on the player's map. */
+  readonly point?: Point;
 }
 
 export class ThingsInSight {

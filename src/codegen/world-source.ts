@@ -17,7 +17,7 @@ export const GENERATED_MARK = '// Written by `bluemarble types --csharp`.';
  */
 const TAKEN_ELSEWHERE: ReadonlySet<string> = new Set(
   `World BlueMarble Account Ack Call Client Correction Entered Guarantee InSight JsonValue Metres Nothing OtherPlayer Outcome Place
-  Platform Position Proofs Thing Ticket Whereabouts
+  Platform PlayerMap Position Proofs Thing Ticket TileKind TilePoint Whereabouts
   System Action Array Buffer Console Environment Exception File List Math Object Path Queue Random Range String Task Thread Timer Type
   Unity UnityEngine UnityEditor Animation Application Camera Collider Color Debug Event Grid Input Light Material Mesh Physics Ping
   Resources Screen Social Sprite Terrain Time Transform Tree

@@ -40,6 +40,7 @@ export interface Step {
   readonly state?: string;
   readonly others?: readonly Fields[];
   readonly things?: readonly Fields[];
+  readonly point?: Fields | null;
 }
 
 export interface Conversation extends Named {
@@ -55,6 +56,7 @@ export const reckonings =
   read<(Named & { from: Omit<Track, 'atMs'>; afterMs: number; is: Fields })[]>('dead-reckoning.json');
 export const clocks =
   read<(Named & { ticks: { timeMs: number; arrivesMs: number; is: number }[] })[]>('remote-clock.json');
+export const tileLines = read<(Named & { is: Fields })[]>('tile-lines.json');
 export const textFrames = read<(Named & { frame?: unknown; text?: string; is: Fields | null })[]>('text-frames.json');
 export const patches =
   read<(Named & { rows: unknown[]; gone: number[]; put: [number, unknown][]; is: unknown[] })[]>('list-patches.json');

@@ -9,6 +9,7 @@ import type { TestContext } from 'node:test';
 import { normalLon } from '../../../src/base/earth.ts';
 import { accountCalls, newDevice } from '../../../src/wire/calls.ts';
 import { unwatchArgs, watchArgs } from '../../../src/wire/live-queries.ts';
+import { appear, tiles } from '../../../src/wire/map-calls.ts';
 import { decodeUpdate } from '../../../src/wire/motion.ts';
 import { PLAYER_FRAME_BYTES_MAX, type PlayerFrame, playerFrameOf, playerFramesIn } from '../../../src/wire/player.ts';
 import { positionCalls } from '../../../src/wire/position-calls.ts';
@@ -24,6 +25,7 @@ import {
   reckonings,
   type Step,
   textFrames,
+  tileLines,
   updates,
   valueEdits,
 } from './files.ts';
@@ -37,6 +39,7 @@ export interface Report {
   readonly state: string;
   readonly others: readonly Fields[];
   readonly things: readonly Fields[];
+  readonly point?: Fields | undefined;
 }
 
 interface Walk {
@@ -52,6 +55,8 @@ const WALK_STEP_MS = 50;
 const readers = new Map<string, { parse(input: unknown, path: string): unknown }>([
   ...Object.entries(accountCalls.account).map(([name, { args }]) => [`account.${name}`, args] as const),
   ...Object.entries(positionCalls.position).map(([name, { args }]) => [`position.${name}`, args] as const),
+  ['position.appear', appear.args],
+  ['position.tiles', tiles.args],
   ['watch', watchArgs],
   ['unwatch', unwatchArgs],
 ]);
@@ -112,6 +117,9 @@ export async function runAllVectors(t: TestContext, drive: Driver): Promise<void
     assert.deepEqual(await drive({ do: 'decode', hex: hexOf(hex, json) }), is),
   );
   await runMotionRules(t, drive);
+  await passes(t, 'lines on tiles', tileLines, async ({ is, ...line }) =>
+    assert.deepEqual(await drive({ do: 'line', ...line }), is),
+  );
   await passes(t, 'text frames', textFrames, async ({ frame, text = JSON.stringify(frame), is }) => {
     const read = (await drive({ do: 'parse', text })) as Fields | null;
     assert.deepEqual(
@@ -167,7 +175,7 @@ class Judge {
       return this.#ask({ do: 'wait', ms: 0 });
     }
     if (game !== undefined) {
-      const { then: _, state: _state, others: _others, things: _things, game: _game, ...given } = step;
+      const { then: _, state: _state, others: _others, things: _things, point: _point, game: _game, ...given } = step;
       return this.#ask({ do: game, ...given });
     }
     if (answer !== undefined || receive !== undefined) return this.#ask({ do: 'text', text: this.#frameOf(step) });
@@ -261,9 +269,13 @@ class Judge {
     return { send: frame.call, ...(given as Fields) };
   }
 
-  #check({ then = [], state, others, things }: Step, report: Report): void {
+  #check({ then = [], state, others, things, point }: Step, report: Report): void {
     assert.ok(this.#matchesInAnyOrder(then, report.events), `the client did ${JSON.stringify(report.events)}`);
     assert.ok(state === undefined || state === report.state, `the client is ${report.state}`);
+    assert.ok(
+      point === undefined || this.#matches(point, report.point),
+      `the player is at ${JSON.stringify(report.point)}`,
+    );
     assert.ok(
       others === undefined || this.#matchesInAnyOrder(others, report.others),
       `the client sees ${JSON.stringify(report.others)}`,

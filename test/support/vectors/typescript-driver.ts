@@ -6,11 +6,12 @@ import type { TestContext } from 'node:test';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { latAt, lonAt, RemoteClock, type Track } from '../../../src/base/dead-reckoning.ts';
 import { InvalidInputError, type Outcome } from '../../../src/base/errors.ts';
+import { TILE_LETTERS } from '../../../src/base/tile-grid.ts';
 import { Client } from '../../../src/client/client.ts';
 import type { Socket } from '../../../src/client/connection.ts';
 import { DeviceKeys } from '../../../src/client/device-keys.ts';
 import { memoryStore } from '../../../src/client/device-store.ts';
-import { type CallError, connect, type StoredSession } from '../../../src/client/index.ts';
+import { type CallError, connect, type PlayerMap, type StoredSession } from '../../../src/client/index.ts';
 import { HeardCalls } from '../../../src/client/known-calls.ts';
 import { playerOf } from '../../../src/client/player.ts';
 import { byDevice, byPassword, byRegistering } from '../../../src/client/proofs.ts';
@@ -21,6 +22,7 @@ import { parseServerFrame } from '../../../src/wire/player.ts';
 import { decodeThings, THINGS } from '../../../src/wire/things.ts';
 import type { Fields } from './files.ts';
 import type { Driver, Report } from './runner.ts';
+import { judgedLine, type TileLine } from './tile-lines.ts';
 
 /** Each command has some of these fields. */
 interface Command extends MotionUpdate {
@@ -34,6 +36,8 @@ interface Command extends MotionUpdate {
   readonly put: readonly [number, unknown][];
   readonly gateways: readonly string[];
   readonly ms: number;
+  readonly x: number;
+  readonly y: number;
   readonly code: number;
   readonly as: string;
   readonly call: string;
@@ -91,6 +95,8 @@ export function typescriptDriver(t: TestContext): Driver {
         return { lat: latAt(track, afterMs), lon: lonAt(track, afterMs) };
       case 'clock':
         return command.ticks.map(([timeMs, arrivesMs]) => clock.localMs(timeMs, arrivesMs));
+      case 'line':
+        return judgedLine(given as unknown as TileLine);
       case 'parse':
         return unlessRefused(() => parsed(command.text));
       case 'edit':
@@ -141,6 +147,15 @@ function spoil(value: unknown): void {
   for (const row of value) if (typeof row === 'object' && row !== null) row.isDrawn = true;
 }
 
+function describedMap(map: PlayerMap): Fields {
+  const letterAt = (x: number, y: number): string =>
+    TILE_LETTERS.charAt(['ground', 'water', 'wall'].indexOf(map.tileAt({ x: x + 0.5, y: y + 0.5 })));
+  const rows = Array.from({ length: map.height }, (_, y) =>
+    Array.from({ length: map.width }, (_each, x) => letterAt(x, y)).join(''),
+  );
+  return { map: map.name, id: map.id, isInstance: map.isInstance, speed: map.speed, rows };
+}
+
 interface Timer {
   readonly atMs: number;
   readonly run: () => void;
@@ -189,6 +204,7 @@ class Game {
       events: this.#events.splice(0),
       passedMs: this.nowMs - fromMs,
       state: client.state,
+      point: client.point && { ...client.point },
       others: Array.from(client.others, ([player, { lat, lon }]) => ({ player, lat, lon })),
       things: this.#sees ? Array.from(client.things.values(), (thing) => ({ ...thing, ...thing.place })) : [],
     };
@@ -253,6 +269,10 @@ class Game {
         return this.#stops.get(as)?.();
       case 'enter':
         return settles(client.enter(command));
+      case 'appear':
+        return settles(client.enter());
+      case 'stride':
+        return client.walk(command, command.ms);
       case 'leave':
         return settles(client.leave());
       case 'move':
@@ -313,7 +333,8 @@ class Game {
     client.onMotion((motion) => {
       if (motion.kind === 'entered') this.#events.push({ entered: motion.entered.region });
       if (motion.kind === 'correction')
-        this.#events.push({ corrected: motion.correction.reason, ...motion.correction });
+        this.#events.push({ corrected: motion.correction.reason, ...motion.correction, ...motion.point });
+      if (motion.kind === 'map') this.#events.push(describedMap(motion.map));
       if (motion.kind === 'out') this.#events.push({ out: motion.reason });
     });
     return client;

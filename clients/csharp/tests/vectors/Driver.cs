@@ -2,6 +2,7 @@
 //
 // test/processes/vectors-csharp.test.ts compiles it with the library. clients/vectors/README.md lists the commands.
 using System;
+using System.Collections.Generic;
 using System.Globalization;
 using System.IO;
 using System.Linq;
@@ -11,6 +12,8 @@ namespace BlueMarble.Vectors
 {
     internal static class Driver
     {
+        public const string TileLetters = ".~#";
+
         private static Game _game;
 
         public static byte[] Bytes(string hex) => Enumerable.Range(0, hex.Length / 2).Select(at => Convert.ToByte(hex.Substring(2 * at, 2), 16)).ToArray();
@@ -75,6 +78,8 @@ namespace BlueMarble.Vectors
                 case "clock":
                     var clock = new RemoteClock();
                     return JsonValue.List(command["ticks"].Items, tick => clock.LocalMs((uint)tick[0].AsLong, tick[1].AsLong));
+                case "line":
+                    return Judged(command);
                 case "parse":
                     return Parsed(command["text"].AsString);
                 case "patch":
@@ -90,6 +95,18 @@ namespace BlueMarble.Vectors
 
         private static Track TrackIn(JsonValue command) =>
             new Track { Place = PlaceIn(command), North = (short)command["north"].AsLong, East = (short)command["east"].AsLong, AtMs = command["timeMs"].AsLong };
+
+        private static JsonValue Judged(JsonValue line)
+        {
+            List<string> rows = line["rows"].ToList(row => row.AsString);
+            var grid = new FetchedGrid("", rows[0].Length, rows.Count);
+            string.Concat(rows).Select(letter => (byte)TileLetters.IndexOf(letter)).ToArray().CopyTo(grid.Tiles, 0);
+            var lines = new TileLines(grid, PlaceIn(line["origin"]), line["unitsPerTile"].AsLong);
+            var closed = new HashSet<int>(line["closed"].ToList(tile => (int)tile.AsLong));
+            Place from = PlaceIn(line["from"]), to = PlaceIn(line["to"]);
+            return JsonValue.Object().With("canStep", lines.CanStep(from, to, closed)).With("canSee", lines.CanSee(from, to, closed))
+                .With("reach", lines.Reach(from, to, closed).ToJson()).With("slide", lines.Slide(from, to, closed).ToJson());
+        }
 
         private static JsonValue Decoded(byte[] bytes)
         {

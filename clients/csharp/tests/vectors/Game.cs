@@ -3,6 +3,7 @@
 // `Driver` makes one for each conversation. While time passes, it pumps the client every millisecond.
 using System;
 using System.Collections.Generic;
+using System.Linq;
 using System.Text;
 using System.Threading.Tasks;
 
@@ -38,8 +39,14 @@ namespace BlueMarble.Vectors
             _events.Clear();
             return JsonValue.Object().With("events", events).With("passedMs", _nowMs - fromMs).With("state", Driver.Word(_client.State))
                 .With("others", JsonValue.List(_client.Position.Others, other => other.Place.ToJson().With("player", other.Player)))
-                .With("things", _sees ? JsonValue.List(_client.Position.Things, Described) : JsonValue.List());
+                .With("things", _sees ? JsonValue.List(_client.Position.Things, Described) : JsonValue.List())
+                .With("point", _client.Position.Point == null ? JsonValue.Null : WithPoint(JsonValue.Object(), _client.Position.Point.Value));
         }
+
+        private static JsonValue WithPoint(JsonValue fields, TilePoint point) => fields.With("x", point.X).With("y", point.Y);
+
+        private static JsonValue RowsOf(PlayerMap map) => JsonValue.List(Enumerable.Range(0, map.Height), y =>
+            string.Concat(Enumerable.Range(0, map.Width).Select(x => Driver.TileLetters[(int)map.TileAt(new TilePoint(x + 0.5, y + 0.5))])));
 
         private static JsonValue Described(Thing thing) =>
             thing.Place.ToJson().With("up", thing.UpCentimetres).With("region", thing.Region).With("of", thing.Of).With("key", thing.Key).With("row", thing.Row);
@@ -58,7 +65,8 @@ namespace BlueMarble.Vectors
             _client.On("trade.received", value => Report("push", "trade.received").With("value", value));
             _client.RegionLost += lost => Report("lost", lost.Region).With("epoch", lost.Epoch).With("from", lost.From).With("to", lost.To);
             _client.Position.Entered += entered => Report("entered", entered.Region);
-            _client.Position.Corrected += correction => _events.Add(correction.Place.ToJson().With("corrected", Driver.Word(correction.Reason)));
+            _client.Position.Corrected += correction => _events.Add(WithPoint(correction.Place.ToJson(), correction.Point).With("corrected", Driver.Word(correction.Reason)));
+            _client.Position.MapChanged += map => Report("map", map.Name).With("id", map.Id).With("isInstance", map.IsInstance).With("speed", map.Speed).With("rows", RowsOf(map));
             _client.Position.Out += reason => Report("out", reason);
         }
 
@@ -87,6 +95,8 @@ namespace BlueMarble.Vectors
                 case "watch": _watches[label] = _client.Watch(command["call"].AsString, command["args"], shown => Heard(label, shown)); break;
                 case "unwatch": _watches[label].Dispose(); break;
                 case "enter": Await(action, _client.Position.EnterAsync(Driver.PlaceIn(command))); break;
+                case "appear": Await(action, _client.Position.EnterMapAsync()); break;
+                case "stride": _client.Position.Walk(command["x"].AsDouble, command["y"].AsDouble, command["ms"].AsDouble); break;
                 case "leave": Await(action, _client.Position.LeaveAsync()); break;
                 case "move": _client.Position.MoveTo(Driver.PlaceIn(command)); break;
                 case "see": _sees = _client.Position.Things != null; break;

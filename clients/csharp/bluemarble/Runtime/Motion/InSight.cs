@@ -23,6 +23,9 @@ namespace BlueMarble
         /// <summary>The time of the last pump: all places of one frame are as of then.</summary>
         internal double NowMs { get; set; }
 
+        /// <summary>The player's map as of the last pump, or null.</summary>
+        internal PlayerMap Map { get; set; }
+
         /// <summary>From 0 to <see cref="Count"/>. An index changes when others go.</summary>
         public T this[int index] => _items[index];
 

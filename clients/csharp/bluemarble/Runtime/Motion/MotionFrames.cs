@@ -16,6 +16,10 @@ namespace BlueMarble
         OutsideRegion = 2,
         /// <summary>The region has lost the player, or they were at sea when the connection broke. The client enters again.</summary>
         NotInTheWorld = 3,
+        /// <summary>A rule has moved the player, such as through a portal. Only on a map.</summary>
+        Moved = 4,
+        /// <summary>A wall, water or a closed door is in the way. Only on a map.</summary>
+        Blocked = 5,
     }
 
     /// <summary>The world didn't take a move. The player stands at <see cref="Place"/>.</summary>
@@ -23,6 +27,9 @@ namespace BlueMarble
     {
         /// <summary>Where the player stands.</summary>
         public Place Place { get; internal set; }
+
+        /// <summary>The same place in tiles, if the player is on a map.</summary>
+        public TilePoint Point { get; internal set; }
 
         /// <summary>Why.</summary>
         public CorrectionReason Reason { get; internal set; }
@@ -70,7 +77,7 @@ namespace BlueMarble
 
         public static bool TryReadCorrection(byte[] bytes, int length, out Correction correction)
         {
-            bool isOne = length == 14 && bytes[0] == 3 && ArePlaces(bytes, 5, 1, 0) && bytes[13] >= 1 && bytes[13] <= 3;
+            bool isOne = length == 14 && bytes[0] == 3 && ArePlaces(bytes, 5, 1, 0) && bytes[13] >= 1 && bytes[13] <= 5;
             correction = !isOne ? default(Correction) :
                 new Correction { Sequence = LittleEndian.ReadUnsigned32(bytes, 1), Place = PlaceAt(bytes, 5), Reason = (CorrectionReason)bytes[13] };
             return isOne;

@@ -35,6 +35,10 @@ namespace BlueMarble
         private double _tickAtMs = double.NegativeInfinity;
         private double _sentAtMs = double.NegativeInfinity;
         private uint _sequence;
+        // The last update that left before the world put the player somewhere on a map.
+        private uint? _outdated;
+
+        public bool IsInRegion => _tickMs > 0;
 
         /// <summary>Null while the player isn't in the world and doesn't want to be.</summary>
         public Place? Place => _step?.Place;
@@ -78,7 +82,7 @@ namespace BlueMarble
             _tickMs = 0;
         }
 
-        public void MoveTo(Place place, double nowMs)
+        public void MoveTo(Place place, PlayerMap map, double nowMs)
         {
             if (_step == null) return;
             Track last = _step.Value;
@@ -98,10 +102,26 @@ namespace BlueMarble
             {
                 _newerAnchor = _olderAnchor = last;
             }
-            if (_sent == null || _sent.Value.At(nowMs).DistanceTo(place) < StrayMetres) return;
+            if (_sent == null) return;
+            Place predicted = _sent.Value.At(nowMs);
+            // The region sees only straight lines between updates, and its prediction stops at a wall.
+            bool isClear = map == null || map.CanStepBetween(_sent.Value.Place, place) && map.CanStepBetween(_sent.Value.Place, predicted);
+            if (isClear && predicted.DistanceTo(place) < StrayMetres) return;
             _sent = null;
             _strayedAtMs = nowMs;
         }
+
+        /// <summary>The world has put the player at this place on a map. The next update confirms it.</summary>
+        public void Put(Place place, double nowMs)
+        {
+            Stand(place, nowMs);
+            _sent = null;
+            _strayedAtMs = nowMs;
+            _outdated = _sequence;
+        }
+
+        /// <summary>Whether this update left before the last `Put`.</summary>
+        public bool IsOutdated(uint sequence) => _outdated != null && unchecked((int)(sequence - _outdated.Value)) <= 0;
 
         public void Corrected(Place place, double nowMs)
         {

@@ -22,14 +22,22 @@ namespace BlueMarble
         /// <summary>The player's number.</summary>
         public long Player { get; }
 
-        /// <summary>Where the player is in this frame, as far as can be predicted.</summary>
-        public Place Place => Track.At(_all.NowMs);
+        /// <summary>Where the player is in this frame, as far as can be predicted. On a map, the prediction stops at the first obstacle.</summary>
+        public Place Place => _all.Map?.Reach(Track.Place, Track.At(_all.NowMs)) ?? Track.At(_all.NowMs);
 
         /// <summary>In metres a second.</summary>
-        public Metres Velocity => Track.Velocity;
+        public Metres Velocity => IsStopped ? default(Metres) : Track.Velocity;
+
+        /// <summary>The same place in tiles, while there is a <see cref="Position.Map"/>.</summary>
+        public TilePoint Point => _all.Map?.PointOf(Place) ?? default(TilePoint);
+
+        /// <summary>In tiles per second, while there is a <see cref="Position.Map"/>.</summary>
+        public TilePoint TileVelocity => _all.Map == null || IsStopped ? default(TilePoint) : _all.Map.VelocityOf(Track);
 
         /// <summary>Yours, for the player's object in the scene.</summary>
         public object Tag { get; set; }
+
+        private bool IsStopped => _all.Map != null && !_all.Map.CanStepBetween(Track.Place, Track.At(_all.NowMs));
     }
 
     internal sealed class OtherPlayers
@@ -54,35 +62,38 @@ namespace BlueMarble
         public void Crossed() => _clock = new RemoteClock();
 
         /// <summary>Returns when the region made the frame, by the client's clock.</summary>
-        public double Saw(TickFrame frame, long self, double nowMs)
+        public double Saw(TickFrame frame, long self, PlayerMap map, double nowMs)
         {
             double atMs = _clock.LocalMs(frame.TimeMs, nowMs);
             for (int index = 0; index < frame.Count; index++)
             {
                 long player = frame.PlayerAt(index);
-                if (player == self) continue;
+                Track track = frame.TrackAt(index, atMs);
+                if (player == self || map?.Holds(track.Place) == false) continue;
                 OtherPlayer other = All.Find(player);
                 if (other == null)
                 {
                     All.Add(player, other = new OtherPlayer(player, All));
                     _came(other);
                 }
-                other.Track = frame.TrackAt(index, atMs);
+                other.Track = track;
                 other.SeenAtMs = nowMs;
             }
             _oldestAtMs = Math.Min(_oldestAtMs, nowMs);
             return atMs;
         }
 
-        public void Pump(double nowMs)
+        /// <summary>`stay` has the player's map. The players of a former map go at once.</summary>
+        public void Pump(MapStay stay, double nowMs)
         {
             All.NowMs = nowMs;
-            if (nowMs - _oldestAtMs < ForgetAfterMs) return;
+            if (nowMs - _oldestAtMs < ForgetAfterMs && All.Map == stay.Map) return;
+            All.Map = stay.Map;
             _oldestAtMs = double.PositiveInfinity;
             for (int index = All.Count - 1; index >= 0; index--)
             {
                 OtherPlayer other = All[index];
-                if (nowMs - other.SeenAtMs < ForgetAfterMs)
+                if (nowMs - other.SeenAtMs < ForgetAfterMs && stay.Current?.Holds(other.Track.Place) != false)
                 {
                     _oldestAtMs = Math.Min(_oldestAtMs, other.SeenAtMs);
                     continue;

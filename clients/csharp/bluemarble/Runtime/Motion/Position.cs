@@ -9,7 +9,7 @@ using System.Threading.Tasks;
 namespace BlueMarble
 {
     /// <summary>Why a player can't enter or leave a region.</summary>
-    public enum PositionRefusal { None, Other, NotOnLand, RegionFull, NotInTheWorld }
+    public enum PositionRefusal { None, Other, NotOnLand, RegionFull, NotInTheWorld, NoMaps }
 
     /// <summary>The region that has the player.</summary>
     public sealed class Entered
@@ -52,7 +52,7 @@ namespace BlueMarble
     }
 
     /// <summary>Where the player is, and what is in sight. Read it on the thread that pumps.</summary>
-    public sealed class Position
+    public sealed partial class Position
     {
         // After a call that nobody could answer.
         private const int AgainMs = 250;
@@ -88,12 +88,14 @@ namespace BlueMarble
             _session = session;
             _main = main;
             _others = new OtherPlayers(Posting<OtherPlayer>(() => PlayerCame), Posting<OtherPlayer>(() => PlayerWent));
-            _things = new ThingsInSight(Posting<Thing>(() => _thingCame), Posting<Thing>(() => _thingChanged), Posting<Thing>(() => _thingWent));
+            _things = new ThingsInSight(PostingThing(() => _thingCame), PostingThing(() => _thingChanged), PostingThing(() => _thingWent));
+            _stay = new MapStay(session, _lane, _things.All, Posting<PlayerMap>(() => MapChanged), Report);
             session.MotionReceived += Received;
             session.StateChanged += StateChanged;
             session.Pushed += (push, value) =>
             {
                 if (push == "position.entered") Crossed(new Entered(value));
+                if (push == "position.map") HeardOfMap(value);
             };
         }
 
@@ -155,7 +157,12 @@ namespace BlueMarble
         /// <summary>Appears there. From then on the client crosses between regions by itself.</summary>
         public Task<Outcome<Entered, PositionRefusal>> EnterAsync(Place place, CancellationToken cancel = default(CancellationToken))
         {
-            return _main.Run(Enter, cancel, settle => AskToEnter(place, entered => _lane.Entered(place, entered.TickMs, _session.NowMs), settle));
+            Action<Entered> taken = entered =>
+            {
+                _stay.Forget();
+                _lane.Entered(place, entered.TickMs, _session.NowMs);
+            };
+            return _main.Run(Enter, cancel, settle => AskToEnter(place, taken, settle));
         }
 
         /// <summary>Takes the player out of the world. Calls go on.</summary>
@@ -180,7 +187,7 @@ namespace BlueMarble
         {
             lock (_main.Gate)
             {
-                _lane.MoveTo(place, _session.NowMs);
+                _lane.MoveTo(place, _stay.Map, _session.NowMs);
                 SendUpdate(_session.NowMs);
             }
         }
@@ -188,9 +195,11 @@ namespace BlueMarble
         internal void Pump()
         {
             double nowMs = _things.All.NowMs = _session.NowMs;
-            _others.Pump(nowMs);
+            _things.All.Map = _stay.Current;
+            _others.Pump(_stay, nowMs);
             if (_isOut) _things.Forget();
             if (_session.State != ClientState.Ready) return;
+            _stay.Pump(nowMs);
             if (_askAtMs <= nowMs && !_isAskingForThings) AskForThings();
             if (_lane.Reentry != null && _entering == 0 && _enterAtMs <= nowMs) EnterAgain(_lane.Reentry.Value);
             SendUpdate(nowMs);
@@ -200,6 +209,7 @@ namespace BlueMarble
         {
             return new Call<TValue, PositionRefusal>(name, CallKind.Query, Guarantee.Ephemeral, read, reason =>
                 reason == "not-on-land" ? PositionRefusal.NotOnLand :
+                reason == "no-maps" ? PositionRefusal.NoMaps :
                 reason == "region-full" ? PositionRefusal.RegionFull :
                 reason == "not-in-the-world" ? PositionRefusal.NotInTheWorld : PositionRefusal.Other);
         }
@@ -226,20 +236,25 @@ namespace BlueMarble
             {
                 _lane.Left();
                 _things.Forget();
+                _stay.Forget();
             }
             _player = _session.LoggedIn.Player;
             _enterAtMs = 0;
             if (_wantsThings) _askAtMs = 0;
         }
 
-        private Action AskToEnter(Place place, Action<Entered> taken, Action<Outcome> settle)
+        // Without a place, the player appears where the world has them.
+        private Action AskToEnter(Place? place, Action<Entered> taken, Action<Outcome> settle)
         {
             long wish = ++_wishes;
             _isOut = false;
             _entering++;
-            return _session.Call(Enter.Name, CallFacts.Position, place.ToJson(), null, outcome =>
+            _wantsMap = place == null;
+            return _session.Call(_wantsMap ? Appear.Name : Enter.Name, CallFacts.Position, place?.ToJson(), null, outcome =>
             {
                 _entering--;
+                // A gateway of an earlier release doesn't know the call. No world with maps has such a gateway.
+                if (place == null && outcome.IsRejectedFor(KnownCalls.Unknown)) outcome = Outcome.Rejected("no-maps");
                 var entered = new Entered(outcome.Json);
                 if (outcome.IsDone && wish > _grantedWish)
                 {
@@ -255,7 +270,7 @@ namespace BlueMarble
         private void EnterAgain(Place place)
         {
             long wish = _wishes + 1;
-            AskToEnter(place, entered => _lane.Reentered(entered.TickMs, place), outcome =>
+            AskToEnter(_stay.Current == null ? place : (Place?)null, entered => _lane.Reentered(entered.TickMs, place), outcome =>
             {
                 if (outcome.IsDone || wish != _wishes) return;
                 // A region answers nothing while it has no primary.
@@ -280,6 +295,8 @@ namespace BlueMarble
             _grantedWish = ++_wishes;
             _lane.Left();
             _isOut = true;
+            _wantsMap = false;
+            _stay.Forget();
             _session.StandsIn = null;
         }
 
@@ -305,7 +322,7 @@ namespace BlueMarble
             double nowMs = _session.NowMs;
             if (TickFrame.TryRead(bytes, length, out TickFrame tick))
             {
-                _lane.Ticked(_others.Saw(tick, _player, nowMs));
+                _lane.Ticked(_others.Saw(tick, _player, _stay.Current, nowMs));
             }
             else if (ThingsFrame.TryRead(bytes, length, out ThingsFrame things))
             {
@@ -313,9 +330,18 @@ namespace BlueMarble
             }
             else if (MotionFrames.TryReadCorrection(bytes, length, out Correction correction))
             {
-                _lane.Corrected(correction.Place, nowMs);
-                if (correction.Reason == CorrectionReason.NotInTheWorld) _lane.Interrupted();
-                Report(correction);
+                bool isLost = correction.Reason == CorrectionReason.NotInTheWorld;
+                if (isLost) _lane.Interrupted();
+                if (_stay.Current == null)
+                {
+                    _lane.Corrected(correction.Place, nowMs);
+                    Report(correction);
+                }
+                // A player whom the region has lost appears again, and a push says where.
+                else if (!isLost)
+                {
+                    _stay.Corrected(correction);
+                }
             }
         }
 

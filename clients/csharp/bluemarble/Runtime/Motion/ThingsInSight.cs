@@ -46,12 +46,20 @@ namespace BlueMarble
         public int UpCentimetres => Way.UpCentimetres;
 
         /// <summary>In metres a second.</summary>
-        public Metres Velocity => _all.NowMs < Way.Track.AtMs + Way.LastsMs ? Way.Track.Velocity : default(Metres);
+        public Metres Velocity => IsOnItsWay ? Way.Track.Velocity : default(Metres);
+
+        /// <summary>Its place in tiles, if the player is on a map.</summary>
+        public TilePoint Point => _all.Map?.PointOf(Place) ?? default(TilePoint);
+
+        /// <summary>In tiles per second, if the player is on a map.</summary>
+        public TilePoint TileVelocity => _all.Map != null && IsOnItsWay ? _all.Map.VelocityOf(Way.Track) : default(TilePoint);
 
         /// <summary>Yours, for the thing's object in the scene.</summary>
         public object Tag { get; set; }
 
         internal string Id { get; }
+
+        private bool IsOnItsWay => _all.NowMs < Way.Track.AtMs + Way.LastsMs;
 
         // Each region gives its rows keys of its own.
         internal static string IdOf(JsonValue described) => described["region"].AsString + " " + described["of"].AsString + " " + described["key"];

@@ -1,0 +1,75 @@
+// Keeps the tiles of the maps that a client has fetched, by their hash.
+//
+// `MapStay` fills a grid page by page. A fetch that a portal interrupts goes on at the player's next visit.
+using System;
+using System.Collections.Generic;
+
+namespace BlueMarble
+{
+    internal sealed class FetchedGrid
+    {
+        public readonly string Hash;
+        public readonly int Width;
+        public readonly int Height;
+        /// <summary>Row by row from the top.</summary>
+        public readonly byte[] Tiles;
+
+        public FetchedGrid(string hash, int width, int height)
+        {
+            Hash = hash;
+            Width = width;
+            Height = height;
+            Tiles = new byte[width * height];
+        }
+
+        /// <summary>The first tile that is still missing.</summary>
+        public int Next { get; private set; }
+
+        public bool IsComplete => Next == Tiles.Length;
+
+        /// <summary>Takes the answer of `position.tiles` for `Next`. Returns false if it doesn't fit the grid.</summary>
+        public bool TryAdd(JsonValue page)
+        {
+            byte[] bytes = BytesOrNull(page["tiles"].AsString);
+            long count = (page["next"].IsNull ? Tiles.Length : page["next"].AsLong) - Next;
+            if (bytes == null || count <= 0 || Next + count > Tiles.Length || bytes.Length != (count + 3) / 4) return false;
+            for (int at = 0; at < count; at++) Tiles[Next + at] = (byte)(bytes[at >> 2] >> 2 * (at & 3) & 3);
+            Next += (int)count;
+            return true;
+        }
+
+        private static byte[] BytesOrNull(string base64Url)
+        {
+            if (base64Url == null) return null;
+            try
+            {
+                return Convert.FromBase64String(base64Url.Replace('-', '+').Replace('_', '/').PadRight((base64Url.Length + 3) / 4 * 4, '='));
+            }
+            catch (FormatException)
+            {
+                return null;
+            }
+        }
+    }
+
+    internal sealed class KeptTiles
+    {
+        // A tile takes a byte. Beyond this, the client forgets the maps that it visited longest ago.
+        private const int KeptTilesMax = 1 << 24;
+
+        // The latest visit comes last.
+        private readonly List<FetchedGrid> _grids = new List<FetchedGrid>();
+
+        /// <summary>Returns the map's grid, which may still lack tiles.</summary>
+        public FetchedGrid Of(string hash, int width, int height)
+        {
+            FetchedGrid grid = _grids.Find(each => each.Hash == hash && each.Width == width && each.Height == height) ?? new FetchedGrid(hash, width, height);
+            _grids.Remove(grid);
+            _grids.Add(grid);
+            int count = 0;
+            foreach (FetchedGrid each in _grids) count += each.Tiles.Length;
+            for (; count > KeptTilesMax; _grids.RemoveAt(0)) count -= _grids[0].Tiles.Length;
+            return grid;
+        }
+    }
+}

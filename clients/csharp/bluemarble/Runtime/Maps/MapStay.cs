@@ -1,0 +1,170 @@
+// Follows the player from map to map: it takes the gateway's news, fetches the tiles, and judges corrections.
+//
+// `Position` owns one. It has no effect until the game enters without a place.
+// Invariants: only the latest push decides the map. The game gets a map only with all its tiles, and can't move before.
+using System;
+using System.Collections.Generic;
+
+namespace BlueMarble
+{
+    internal sealed class MapStay
+    {
+        // The pause after a page of tiles that didn't come.
+        private const int AgainMs = 1000;
+        private const int SideTilesMax = 2048;
+        private const double Never = double.PositiveInfinity;
+
+        private readonly Session _session;
+        private readonly MotionLane _lane;
+        private readonly InSight<Thing> _things;
+        private readonly Action<PlayerMap> _shown;
+        private readonly Action<Correction> _corrected;
+        private readonly KeptTiles _kept = new KeptTiles();
+        // Each waits for the tiles on behalf of a call of `EnterMapAsync`.
+        private readonly List<Action<bool>> _waiting = new List<Action<bool>>();
+        private bool _isFetching;
+        private double _fetchAtMs = Never;
+        // The game hears of this move once the tiles are there.
+        private Correction? _untoldMove;
+        // A correction has reported this move before its push.
+        private Place? _toldMove;
+
+        public MapStay(Session session, MotionLane lane, InSight<Thing> things, Action<PlayerMap> shown, Action<Correction> corrected)
+        {
+            _session = session;
+            _lane = lane;
+            _things = things;
+            _shown = shown;
+            _corrected = corrected;
+        }
+
+        /// <summary>The map of the latest push, or null. Its tiles may still be missing.</summary>
+        public PlayerMap Current { get; private set; }
+
+        /// <summary>The same map once it has all its tiles.</summary>
+        public PlayerMap Map => Current != null && Current.Lines.Grid.IsComplete ? Current : null;
+
+        /// <summary>Takes the value of the push `position.map`. While the player appears, its place is no move.</summary>
+        public void Heard(JsonValue news, bool isAppearing)
+        {
+            if (!IsValid(news)) return;
+            FetchedGrid grid = _kept.Of(news["hash"].AsString, (int)news["width"].AsLong, (int)news["height"].AsLong);
+            Place origin = Place.FromJson(news["origin"]);
+            bool isSameMap = Current?.Lines.Grid == grid && Current.Id == news["id"].AsLong && Current.Lines.Origin == origin;
+            if (!isSameMap) Current = new PlayerMap(news, new TileLines(grid, origin, news["unitsPerTile"].AsLong), _things);
+            Current.Heard(news);
+            if (!news["place"].IsNull)
+            {
+                Place place = Place.FromJson(news["place"]);
+                _untoldMove = isAppearing || _toldMove == place ? (Correction?)null : new Correction { Place = place, Reason = CorrectionReason.Moved };
+                _toldMove = null;
+                _lane.Put(place, _session.NowMs);
+            }
+            ShowOrFetch();
+        }
+
+        /// <summary>Calls back once the map is there, or once a page has failed. The client goes on fetching then.</summary>
+        public void WhenShown(Action<bool> then)
+        {
+            if (Current == null || Map != null) then(Map != null);
+            else _waiting.Add(then);
+        }
+
+        /// <summary>Ends a wait of `WhenShown` early.</summary>
+        public void GiveUp(Action<bool> then)
+        {
+            if (_waiting.Remove(then)) then(false);
+        }
+
+        /// <summary>The player has left the world, or entered at a place. The tiles stay.</summary>
+        public void Forget()
+        {
+            Current = null;
+            _untoldMove = null;
+            _toldMove = null;
+            EndWaiting(false);
+        }
+
+        /// <summary>
+        /// Ignores the answers to updates that left before the player was put somewhere, because they would undo newer steps.
+        /// Also ignores a place on another map, which a push will bring.
+        /// </summary>
+        public void Corrected(Correction correction)
+        {
+            if (_lane.IsOutdated(correction.Sequence) || !Current.Holds(correction.Place)) return;
+            _lane.Put(correction.Place, _session.NowMs);
+            if (Map == null) return;
+            if (correction.Reason == CorrectionReason.Moved) _toldMove = correction.Place;
+            Report(correction);
+        }
+
+        public void Pump(double nowMs)
+        {
+            if (_fetchAtMs <= nowMs) Fetch();
+        }
+
+        private static bool IsValid(JsonValue news) =>
+            news["hash"].AsString != null && news["name"].AsString != null && IsSide(news["width"].AsLong) && IsSide(news["height"].AsLong) &&
+            news["unitsPerTile"].AsLong > 0 && news["metresPerTile"].AsDouble > 0 && news["speed"].AsDouble >= 0 && !news["origin"].IsNull;
+
+        private static bool IsSide(long tiles) => tiles >= 1 && tiles <= SideTilesMax;
+
+        private void Report(Correction correction)
+        {
+            correction.Point = Current.PointOf(correction.Place);
+            _corrected(correction);
+        }
+
+        private void ShowOrFetch()
+        {
+            if (Map == null)
+            {
+                Fetch();
+                return;
+            }
+            _shown(Map);
+            if (_untoldMove != null) Report(_untoldMove.Value);
+            _untoldMove = null;
+            EndWaiting(true);
+        }
+
+        // One page is under way at a time.
+        private void Fetch()
+        {
+            _fetchAtMs = Never;
+            if (Current == null || Map != null || _isFetching) return;
+            _isFetching = true;
+            Ask(Current.Lines.Grid);
+        }
+
+        private void Ask(FetchedGrid grid)
+        {
+            JsonValue args = JsonValue.Object().With("hash", grid.Hash).With("from", grid.Next);
+            _session.Call("position.tiles", CallFacts.Position, args, null, outcome =>
+            {
+                _isFetching = false;
+                bool isAdded = outcome.IsDone && grid.TryAdd(outcome.Json);
+                if (grid != Current?.Lines.Grid)
+                {
+                    Fetch();
+                }
+                else if (isAdded)
+                {
+                    ShowOrFetch();
+                }
+                else
+                {
+                    EndWaiting(false);
+                    _fetchAtMs = _session.NowMs + AgainMs;
+                }
+            });
+        }
+
+        private void EndWaiting(bool hasMap)
+        {
+            Action<bool>[] waiting = _waiting.ToArray();
+            _waiting.Clear();
+            foreach (Action<bool> then in waiting) then(hasMap);
+        }
+    }
+}

@@ -1,0 +1,160 @@
+// Shows a game the map that its player is on, with everything measured in tiles.
+//
+// `MapStay` makes one for each map that the player comes to. None of its methods allocates.
+using System;
+using System.Collections.Generic;
+using System.Globalization;
+
+namespace BlueMarble
+{
+    /// <summary>Water stops steps, and a wall stops sight too.</summary>
+    public enum TileKind { Ground, Water, Wall }
+
+    /// <summary>A position in tiles from a map's top left corner, or a velocity in tiles per second. The first tile's middle is (0.5, 0.5).</summary>
+    public struct TilePoint
+    {
+        // No game has a reason to name a point farther from a map's corner.
+        private const int CoordinateMax = 10000;
+
+        /// <summary>Makes a point.</summary>
+        public TilePoint(double x, double y)
+        {
+            X = x;
+            Y = y;
+        }
+
+        /// <summary>The distance from the left edge.</summary>
+        public double X { get; }
+
+        /// <summary>The distance from the top edge.</summary>
+        public double Y { get; }
+
+        /// <summary>Both numbers, for a log.</summary>
+        public override string ToString() => string.Format(CultureInfo.InvariantCulture, "{0:F2}, {1:F2}", X, Y);
+
+        internal TilePoint Checked()
+        {
+            if (Math.Abs(X) <= CoordinateMax && Math.Abs(Y) <= CoordinateMax) return this;
+            throw new ArgumentOutOfRangeException("point", "X and Y must be numbers within " + CoordinateMax + " tiles, but are " + ToString() + ".");
+        }
+    }
+
+    /// <summary>The map or instance that the player is on. The same object stays until the player leaves it, or its tiles change.</summary>
+    public sealed class PlayerMap
+    {
+        internal readonly TileLines Lines;
+
+        private readonly InSight<Thing> _things;
+        private readonly HashSet<int> _closed = new HashSet<int>();
+        private IReadOnlyList<JsonValue> _doors;
+        private bool _knowsDoors;
+
+        internal PlayerMap(JsonValue news, TileLines lines, InSight<Thing> things)
+        {
+            Id = news["id"].AsLong;
+            Name = news["name"].AsString;
+            IsInstance = news["isInstance"].AsBool;
+            Lines = lines;
+            _things = things;
+        }
+
+        /// <summary>The number of this map or instance. No other one ever gets it.</summary>
+        public long Id { get; }
+
+        /// <summary>The map's name in the world file. All its instances have the same one.</summary>
+        public string Name { get; }
+
+        /// <summary>Whether this is an instance, which closes at some time.</summary>
+        public bool IsInstance { get; }
+
+        /// <summary>The number of tiles in a row.</summary>
+        public int Width => Lines.Grid.Width;
+
+        /// <summary>The number of rows.</summary>
+        public int Height => Lines.Grid.Height;
+
+        /// <summary>The length of a tile's side, in metres.</summary>
+        public double MetresPerTile { get; private set; }
+
+        /// <summary>The player's top speed, in tiles per second.</summary>
+        public double Speed => MetresPerSecond / MetresPerTile;
+
+        internal double MetresPerSecond { get; private set; }
+
+        // The numbers of the tiles that doors close now.
+        private HashSet<int> Closed
+        {
+            get
+            {
+                if (_knowsDoors) return _closed;
+                _knowsDoors = true;
+                _closed.Clear();
+                foreach (Thing thing in _things)
+                {
+                    if (IsDoor(thing, true) && Holds(thing.Place)) _closed.Add(Lines.TileAt(thing.Place));
+                }
+                return _closed;
+            }
+        }
+
+        /// <summary>The kind of the tile under a point. Everything outside the map is a wall.</summary>
+        public TileKind TileAt(TilePoint point) => Lines.KindOf(Lines.TileAt(PlaceOf(point)));
+
+        /// <summary>Whether a door closes the tile under a point. A door that is out of sight counts as open.</summary>
+        public bool IsClosed(TilePoint point) => Closed.Contains(Lines.TileAt(PlaceOf(point)));
+
+        /// <summary>Whether a player can stand at a point: on ground, and in no closed door.</summary>
+        public bool IsFree(TilePoint point) => TileAt(point) == TileKind.Ground && !IsClosed(point);
+
+        /// <summary>Whether a player can walk the straight line.</summary>
+        public bool CanStep(TilePoint from, TilePoint to) => CanStepBetween(PlaceOf(from), PlaceOf(to));
+
+        /// <summary>Whether no wall and no closed door lies on the straight line. Water doesn't stop sight.</summary>
+        public bool CanSee(TilePoint from, TilePoint to) => Lines.CanSee(PlaceOf(from), PlaceOf(to), Closed);
+
+        /// <summary>Where a step ends: at <paramref name="wanted"/> if the line is free, otherwise along the wall or in front of it.</summary>
+        public TilePoint Slide(TilePoint from, TilePoint wanted) => PointOf(SlideBetween(PlaceOf(from), PlaceOf(wanted)));
+
+        /// <summary>Converts a place, such as in a call's result, to tiles.</summary>
+        public TilePoint PointOf(Place place) => Lines.PointOf(place);
+
+        /// <summary>Converts tiles to a place, such as for a call's arguments.</summary>
+        public Place PlaceOf(TilePoint point) => Lines.PlaceOf(point.Checked());
+
+        /// <summary>Takes what a later push may change.</summary>
+        internal void Heard(JsonValue news)
+        {
+            MetresPerTile = news["metresPerTile"].AsDouble;
+            MetresPerSecond = news["speed"].AsDouble;
+            _doors = news["doors"].Items;
+            _knowsDoors = false;
+        }
+
+        /// <summary>A thing came, changed or went.</summary>
+        internal void Saw(Thing thing)
+        {
+            if (IsDoor(thing, false)) _knowsDoors = false;
+        }
+
+        /// <summary>Whether a place lies on this map, and not on another plot.</summary>
+        internal bool Holds(Place place) => Lines.TileAt(place) >= 0;
+
+        internal bool CanStepBetween(Place from, Place to) => Lines.CanStep(from, to, Closed);
+
+        internal Place SlideBetween(Place from, Place wanted) => Lines.Slide(from, wanted, Closed);
+
+        internal Place Reach(Place from, Place to) => Lines.Reach(from, to, Closed);
+
+        internal TilePoint VelocityOf(Track track) => new TilePoint((double)track.East / Lines.UnitsPerTile, (double)-track.North / Lines.UnitsPerTile);
+
+        private bool IsDoor(Thing thing, bool mustBeClosed)
+        {
+            for (int index = 0; index < _doors.Count; index++)
+            {
+                JsonValue door = _doors[index];
+                if (door["of"].AsString == thing.Of && (!mustBeClosed || thing.Row[door["column"].AsString ?? ""].AsBool)) return true;
+            }
+            return false;
+        }
+    }
+}

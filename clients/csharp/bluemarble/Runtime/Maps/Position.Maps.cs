@@ -1,0 +1,104 @@
+// The part of `Position` for worlds with maps: entering without a place, and walking in tiles.
+using System;
+using System.Threading;
+using System.Threading.Tasks;
+
+namespace BlueMarble
+{
+    public sealed partial class Position
+    {
+        private static readonly Call<Entered, PositionRefusal> Appear = Described("position.appear", value => new Entered(value));
+
+        private readonly MapStay _stay;
+        private readonly Gait _gait = new Gait();
+        // The game has entered without a place, so the world says where the player is.
+        private bool _wantsMap;
+
+        /// <summary>The player has come to a map, or their speed or the map's tiles have changed. It also fires after a reconnect.</summary>
+        public event Action<PlayerMap> MapChanged;
+
+        /// <summary>The player's map. It's null until <see cref="EnterMapAsync"/> ends, and while the tiles of the next map load.</summary>
+        public PlayerMap Map
+        {
+            get { lock (_main.Gate) return _stay.Map; }
+        }
+
+        /// <summary>The player's own position on <see cref="Map"/>, in tiles. Corrections and portals change it too.</summary>
+        public TilePoint? Point
+        {
+            get { lock (_main.Gate) return _lane.Place == null ? null : _stay.Map?.PointOf(_lane.Place.Value); }
+        }
+
+        /// <summary>In a world with maps, puts the player where the world has them. It ends once <see cref="Map"/> is there.</summary>
+        public Task<Outcome<Entered, PositionRefusal>> EnterMapAsync(CancellationToken cancel = default(CancellationToken))
+        {
+            return _main.Run(Appear, cancel, settle =>
+            {
+                Action<bool> shown = null;
+                Action giveUp = AskToEnter(null, entered => _lane.Reentered(entered.TickMs, null), outcome =>
+                {
+                    if (outcome.IsDone) _stay.WhenShown(shown = hasMap => settle(hasMap || _isOut ? outcome : Outcome.InDoubt));
+                    else settle(outcome);
+                });
+                return () =>
+                {
+                    if (shown == null) giveUp?.Invoke();
+                    else _stay.GiveUp(shown);
+                };
+            });
+        }
+
+        /// <summary>
+        /// Walks on the map for one frame, at the player's speed and along walls. (1, 0) leads right, and (0, 1) down. A direction
+        /// that is shorter than 1 walks more slowly.
+        /// </summary>
+        public void Walk(double x, double y, double elapsedMs)
+        {
+            TilePoint direction = new TilePoint(x, y).Checked();
+            if (double.IsNaN(elapsedMs)) throw new ArgumentOutOfRangeException(nameof(elapsedMs), "Pass the milliseconds since the last frame.");
+            lock (_main.Gate)
+            {
+                PlayerMap map = MapToMoveOn();
+                // A player without a connection stands still, because the world will put them back to where it has them.
+                if (map != null && _lane.IsInRegion) MoveTo(_gait.Walk(map, _lane.Place.Value, direction, elapsedMs, _session.NowMs));
+            }
+        }
+
+        /// <summary>Reports where the player is on the map, in tiles. It checks neither walls nor speed: <see cref="Walk"/> does.</summary>
+        public void MoveTo(double x, double y)
+        {
+            lock (_main.Gate)
+            {
+                PlayerMap map = MapToMoveOn();
+                if (map != null) MoveTo(map.PlaceOf(new TilePoint(x, y)));
+            }
+        }
+
+        // Returns null while the player can't move.
+        private PlayerMap MapToMoveOn()
+        {
+            if (_lane.Place == null) return null;
+            if (_stay.Current == null) throw new InvalidOperationException("Tiles need a map: enter with EnterMapAsync, or pass a Place.");
+            return _stay.Map;
+        }
+
+        private void HeardOfMap(JsonValue news)
+        {
+            if (!_wantsMap && _stay.Current == null) return;
+            _stay.Heard(news, _entering > 0);
+            // Doors are things.
+            WantThings();
+        }
+
+        // The map hears of a door at once, and the game with the next delivery.
+        private Action<Thing> PostingThing(Func<Action<Thing>> listeners)
+        {
+            Action<Thing> post = Posting(listeners);
+            return thing =>
+            {
+                _stay.Current?.Saw(thing);
+                post(thing);
+            };
+        }
+    }
+}

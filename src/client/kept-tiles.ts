@@ -1,0 +1,60 @@
+// Keeps the tiles of the maps that a client has fetched, by their hash.
+//
+// `map-stay.ts` fills a grid page by page. A fetch that a portal interrupts goes on at the player's next visit.
+import { fromBase64Url } from '../base/base64url.ts';
+import { InvalidInputError } from '../base/errors.ts';
+import type { TileGrid } from '../base/tile-grid.ts';
+import { type MapNews, tiles } from '../wire/map-calls.ts';
+import { knownFields } from './known-fields.ts';
+
+/** A tile takes a byte. Beyond this, the client forgets the maps that it visited longest ago. */
+const KEPT_TILES_MAX: number = 2 ** 24;
+
+export class FetchedGrid implements TileGrid {
+  readonly hash: string;
+  readonly width: number;
+  readonly height: number;
+  readonly tiles: Uint8Array;
+  /** The first tile that is still missing. It's `null` once the grid is complete. */
+  next: number | null = 0;
+
+  constructor({ hash, width, height }: MapNews) {
+    this.hash = hash;
+    this.width = width;
+    this.height = height;
+    this.tiles = new Uint8Array(width * height);
+  }
+
+  /** Takes the answer of `position.tiles` for `next`. Throws `InvalidInputError` if it doesn't fit the grid. */
+  add(value: unknown): void {
+    const page = knownFields(tiles.value, value, 'position.tiles');
+    const bytes = fromBase64Url(page.tiles);
+    const from = this.next ?? this.tiles.length;
+    const count = (page.next ?? this.tiles.length) - from;
+    if (count <= 0 || from + count > this.tiles.length || bytes.length !== Math.ceil(count / 4)) {
+      throw new InvalidInputError(`a page of ${bytes.length} bytes doesn't hold ${count} tiles`);
+    }
+    for (let at = 0; at < count; at++) this.tiles[from + at] = ((bytes[at >> 2] ?? 0) >> (2 * (at & 3))) & 3;
+    this.next = from + count < this.tiles.length ? from + count : null;
+  }
+}
+
+export class KeptTiles {
+  /** The latest visit comes last. */
+  readonly #grids = new Map<string, FetchedGrid>();
+
+  /** Returns the map's grid, which may still lack tiles. */
+  of(news: MapNews): FetchedGrid {
+    const key = `${news.width} ${news.height} ${news.hash}`;
+    const grid = this.#grids.get(key) ?? new FetchedGrid(news);
+    this.#grids.delete(key);
+    this.#grids.set(key, grid);
+    let count = [...this.#grids.values()].reduce((sum, each) => sum + each.tiles.length, 0);
+    for (const [oldest, each] of this.#grids) {
+      if (count <= KEPT_TILES_MAX) break;
+      this.#grids.delete(oldest);
+      count -= each.tiles.length;
+    }
+    return grid;
+  }
+}

@@ -1,0 +1,37 @@
+// Reads the push that names a player's map. A gateway of a later release may send more fields.
+//
+// `map-stay.ts` calls it. It's no schema, because speeds and sides have fractions.
+import { knownFields } from './known-fields.ts';
+import { LAT_MAX, LON_HALF_TURN } from '../base/earth.ts';
+import { InvalidInputError } from '../base/errors.ts';
+import { SIDE_TILES_MAX } from '../base/tile-grid.ts';
+import { type DoorColumn, MAP_PUSH, type MapNews } from '../wire/map-calls.ts';
+import { boolean, integer, nullable, object, text } from '../wire/schema.ts';
+
+const NAME_MAX = 1_024;
+const side = integer(1, SIDE_TILES_MAX);
+const place = object({ lat: integer(-LAT_MAX, LAT_MAX), lon: integer(-LON_HALF_TURN, LON_HALF_TURN) });
+const door = object({ of: text(1, NAME_MAX), column: text(1, NAME_MAX) });
+const wholeFields = object({
+  id: integer(0, Number.MAX_SAFE_INTEGER),
+  name: text(0, NAME_MAX),
+  isInstance: boolean(),
+  hash: text(1, 64),
+  width: side,
+  height: side,
+  origin: place,
+  unitsPerTile: integer(1, LAT_MAX),
+  place: nullable(place),
+});
+
+/** Throws `InvalidInputError` for what no gateway sends. */
+export function readMapNews(value: unknown): MapNews {
+  const fields = knownFields(wholeFields, value, MAP_PUSH);
+  const { metresPerTile, speed, doors } = value as Readonly<Record<string, unknown>>;
+  const areNumbers = typeof metresPerTile === 'number' && typeof speed === 'number';
+  if (!areNumbers || metresPerTile <= 0 || speed < 0 || !Array.isArray(doors)) {
+    throw new InvalidInputError(`${MAP_PUSH} lacks the side of a tile, the speed or the doors`);
+  }
+  const columns = doors.map((each): DoorColumn => knownFields(door, each, MAP_PUSH));
+  return { ...fields, metresPerTile, speed, doors: columns };
+}

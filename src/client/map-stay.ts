@@ -1,0 +1,199 @@
+// Follows the player from map to map: it takes the gateway's news, fetches the tiles, and judges corrections.
+//
+// `connection.ts` owns one. It has no effect until the game enters without a place.
+// Invariants: only the latest push decides the map. The game gets a map only with all its tiles, and can't move before.
+import { type Frame, Gait, isSame, type WalkProgress } from './gait.ts';
+import { type FetchedGrid, KeptTiles } from './kept-tiles.ts';
+import { readMapNews } from './map-news.ts';
+import type { MotionLane } from './motion.ts';
+import { checkedPoint, KnownMap, type PlayerMap, type Sight } from './player-map.ts';
+import type { ThingChange } from './things.ts';
+import { InvalidInputError, type Outcome } from '../base/errors.ts';
+import type { Point } from '../base/tile-grid.ts';
+import { TileMap } from '../base/tile-map.ts';
+import type { Place } from '../wire/calls.ts';
+import type { MapNews } from '../wire/map-calls.ts';
+import type { Correction } from '../wire/motion.ts';
+
+/** The pause after a page of tiles that didn't come. */
+const AGAIN_MS = 1_000;
+
+/** The events that only a player on a map gets. */
+export type MapMotion =
+  | { readonly kind: 'map'; readonly map: PlayerMap }
+  | { readonly kind: 'correction'; readonly correction: Correction; readonly point?: Point };
+
+/** What the stay needs of its connection. */
+export interface StayLink extends Sight {
+  readonly lane: MotionLane;
+  isReady(): boolean;
+  ask(call: string, args: unknown, settle: (outcome: Outcome<unknown>) => void): void;
+  after(ms: number, then: () => void): void;
+  tell(motion: MapMotion): void;
+}
+
+export class MapStay {
+  readonly #link: StayLink;
+  readonly #kept = new KeptTiles();
+  readonly #gait = new Gait();
+  #current: { readonly map: KnownMap; readonly grid: FetchedGrid } | undefined;
+  #isFetching = false;
+  /** Each waits for the tiles on behalf of a call of `enter`. */
+  readonly #waiting: ((hasMap: boolean) => void)[] = [];
+  /** The game hears of this move once the tiles are there. */
+  #untoldMove: Correction | undefined;
+  /** A correction has reported this move before its push. */
+  #toldMove: Place | undefined;
+
+  constructor(link: StayLink) {
+    this.#link = link;
+  }
+
+  /** Whether the world has told the player's map. Its tiles may still be missing. */
+  get isOnMap(): boolean {
+    return this.#current !== undefined;
+  }
+
+  get map(): KnownMap | undefined {
+    return this.#current?.grid.next === null ? this.#current.map : undefined;
+  }
+
+  get point(): Point | undefined {
+    const { place } = this.#link.lane;
+    return place && this.map?.pointOf(place);
+  }
+
+  /** Takes the value of `MAP_PUSH`. While the player appears, its place is no move. */
+  heard(value: unknown, isAppearing: boolean, nowMs: number): void {
+    const news = newsIn(value);
+    if (news === undefined) return;
+    const grid = this.#kept.of(news);
+    const former = this.#current;
+    const isSameMap = former?.grid === grid && former.map.id === news.id && isSame(former.map.news.origin, news.origin);
+    const map = isSameMap ? former.map : new KnownMap(news, new TileMap(grid, news), this.#link);
+    map.news = news;
+    map.forgetDoors();
+    this.#current = { map, grid };
+    if (news.place !== null) {
+      const { lane } = this.#link;
+      const isTold = isAppearing || (this.#toldMove !== undefined && isSame(this.#toldMove, news.place));
+      this.#untoldMove = isTold ? undefined : { sequence: lane.sequence, ...news.place, reason: 'moved' };
+      this.#toldMove = undefined;
+      lane.put(news.place, nowMs);
+    }
+    this.#showOrFetch();
+  }
+
+  /** Calls back once the map is there, or once a page has failed. The client goes on fetching then. */
+  whenShown(then: (hasMap: boolean) => void): void {
+    if (this.#current === undefined || this.map !== undefined) then(this.map !== undefined);
+    else this.#waiting.push(then);
+  }
+
+  /** The player has left the world, or entered at a place. The tiles stay. */
+  forget(): void {
+    this.#current = undefined;
+    this.#untoldMove = undefined;
+    this.#toldMove = undefined;
+    this.#endWaiting(false);
+  }
+
+  /**
+   * Ignores the answers to updates that left before the player was put somewhere, because they would undo newer steps.
+   * Also ignores a place on another map, which a push will bring.
+   */
+  corrected(correction: Correction, nowMs: number): void {
+    const { lane } = this.#link;
+    const map = this.#current?.map;
+    if (map === undefined || lane.isOutdated(correction.sequence) || !map.holds(correction)) return;
+    lane.put(correction, nowMs);
+    if (this.map === undefined) return;
+    if (correction.reason === 'moved') this.#toldMove = correction;
+    this.#link.tell({ kind: 'correction', correction, point: map.pointOf(correction) });
+  }
+
+  /** Notes a change of doors, and adds the thing's point if it's on this map. */
+  saw(change: ThingChange): ThingChange {
+    const map = this.#current?.map;
+    if (map === undefined) return change;
+    const { of, place } = change.thing;
+    if (map.news.doors.some((door) => door.of === of)) map.forgetDoors();
+    return map.holds(place) ? { ...change, point: map.pointOf(place) } : change;
+  }
+
+  moveTo(point: Point, nowMs: number): void {
+    checkedPoint(point);
+    const { map } = this;
+    if (map !== undefined) this.#link.lane.moveTo(map.placeOf(point), nowMs, map);
+  }
+
+  walk(direction: Point, elapsedMs: number, nowMs: number): void {
+    checkedPoint(direction);
+    const frame = this.#frame(elapsedMs, nowMs);
+    if (frame !== undefined) this.#link.lane.moveTo(this.#gait.walk(frame, direction), nowMs, frame.map);
+  }
+
+  walkTo(target: Point, elapsedMs: number, nowMs: number): WalkProgress {
+    checkedPoint(target);
+    const frame = this.#frame(elapsedMs, nowMs);
+    if (frame === undefined) return this.isOnMap ? 'walking' : 'no-way';
+    const { place, progress } = this.#gait.walkTo(frame, frame.map.placeOf(target));
+    this.#link.lane.moveTo(place, nowMs, frame.map);
+    return progress;
+  }
+
+  /** A player without a connection stands still, because the world will put them back to where it has them. */
+  #frame(elapsedMs: number, nowMs: number): Frame | undefined {
+    if (!Number.isFinite(elapsedMs)) {
+      throw new InvalidInputError(`elapsedMs must be the milliseconds since the last frame, but is ${elapsedMs}`);
+    }
+    const { map } = this;
+    const { place: from, isInRegion } = this.#link.lane;
+    return map === undefined || from === undefined || !isInRegion ? undefined : { map, from, elapsedMs, nowMs };
+  }
+
+  #showOrFetch(): void {
+    const { map } = this;
+    if (map === undefined) return this.#fetch();
+    const correction = this.#untoldMove;
+    this.#untoldMove = undefined;
+    this.#link.tell({ kind: 'map', map });
+    if (correction !== undefined) this.#link.tell({ kind: 'correction', correction, point: map.pointOf(correction) });
+    this.#endWaiting(true);
+  }
+
+  /** One page is under way at a time. If it fails without a connection, the next push starts the fetch again. */
+  #fetch(): void {
+    const grid = this.#current?.grid;
+    if (grid === undefined || grid.next === null || this.#isFetching) return;
+    this.#isFetching = true;
+    this.#link.ask('position.tiles', { hash: grid.hash, from: grid.next }, (outcome) => {
+      this.#isFetching = false;
+      const isAdded = outcome.kind === 'done' && isValid(() => grid.add(outcome.value));
+      if (grid !== this.#current?.grid) return this.#fetch();
+      if (isAdded) return this.#showOrFetch();
+      this.#endWaiting(false);
+      if (this.#link.isReady()) this.#link.after(AGAIN_MS, () => this.#fetch());
+    });
+  }
+
+  #endWaiting(hasMap: boolean): void {
+    for (const then of this.#waiting.splice(0)) then(hasMap);
+  }
+}
+
+function newsIn(value: unknown): MapNews | undefined {
+  let news: MapNews | undefined;
+  isValid(() => (news = readMapNews(value)));
+  return news;
+}
+
+function isValid(read: () => unknown): boolean {
+  try {
+    read();
+    return true;
+  } catch (cause) {
+    if (cause instanceof InvalidInputError) return false;
+    throw cause;
+  }
+}
