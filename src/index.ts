@@ -39,6 +39,8 @@ export {
 } from './authoring/holdings.ts';
 export type { ItemHoldings, ItemStake, ItemWithProps, OwnedItem } from './authoring/item-holdings.ts';
 export type { CatalogueOptions, KindRow } from './authoring/read-catalogue.ts';
+export type { GameMap, MapObject, Maps } from './authoring/maps/maps-api.ts';
+export { type Tilemaps, tilemaps, type TilemapsOptions } from './authoring/maps/tilemaps.ts';
 export { type Mirror, mirror, type MirrorStatus } from './authoring/mirrors/mirror.ts';
 export type { Mirrorable } from './authoring/mirrors/mirror-source.ts';
 export type { MirroredGoods } from './authoring/mirrors/mirrored-goods.ts';

@@ -99,7 +99,10 @@ type Reader =
   | 'equipped'
   | 'described'
   | 'catalogue'
-  | 'stacks';
+  | 'stacks'
+  | 'at'
+  | 'object'
+  | 'distance';
 type Read<P> =
   P extends Table<infer Row, infer Key, unknown, infer Found, unknown>
     ? ToRead<Row, Key, Found>

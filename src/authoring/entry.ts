@@ -80,6 +80,8 @@ export class Call implements CallUnderWay {
   restricted: Decision<never> | undefined;
   /** Whether an event found no room. */
   isCrowded = false;
+  /** In a world with maps, it corrects the caller's place if an earlier entry has moved them. */
+  placed: ((entry: Entry) => Entry) | undefined;
   #entry: Entry | undefined;
   #o: RuleOptions | undefined;
   #context: Record<string, unknown> = {};
@@ -111,7 +113,8 @@ export class Call implements CallUnderWay {
   }
 
   /** The context of the next rule. Only stock rules are known to leave it as it is. */
-  begin(entry: Entry, o: RuleOptions): object {
+  begin(given: Entry, o: RuleOptions): object {
+    const entry = this.placed === undefined ? given : this.placed(given);
     this.#entry = entry;
     this.#o = o;
     this.refused = undefined;
@@ -150,6 +153,11 @@ export class Call implements CallUnderWay {
 
   get here(): Surroundings {
     return this.#now.here;
+  }
+
+  /** Returns where this player stands, if the running rule is their own command. */
+  placeOfCaller(player: number): Seen['at'] {
+    return this.#now.player === player ? this.#now.at : undefined;
   }
 
   event(name: string): EventShape<unknown> {

@@ -4,6 +4,7 @@
 import { CORRECTED_TABLES } from '../base/api-level.ts';
 import { InvalidInputError } from '../base/errors.ts';
 import type { Surroundings } from '../world/feature.ts';
+import { MAPS_ORIGIN } from '../world/maps/terrain.ts';
 import type { FeaturePlan } from './plan.ts';
 import type { Route } from './push.ts';
 import { regionOf, whereaboutsIn } from './whereabouts.ts';
@@ -12,6 +13,8 @@ import { regionOf, whereaboutsIn } from './whereabouts.ts';
 export interface Taker {
   readonly name: string;
   readonly guarantee: string;
+  /** In a world with maps, all players stand in one region. An event goes there, unless it names another. */
+  readonly isOnMaps?: boolean;
 }
 
 export function routeTo(
@@ -26,18 +29,24 @@ export function routeTo(
     const all = reachesRegions ? [...homes, ...regions] : homes;
     return all.length > 1 ? [...new Set(all)] : all;
   };
+  const isOnMaps = takers.some((taker) => taker.isOnMaps === true);
+  const mapsRegion = (here: Surroundings): number | undefined => (isOnMaps ? here.regionAt?.(MAPS_ORIGIN) : undefined);
+  const allRegions = (here: Surroundings): readonly number[] => {
+    const only = mapsRegion(here);
+    if (only !== undefined) return [only];
+    return reachesRegions && guarantee === 'regional' ? [here.number, ...here.otherRegions] : here.otherRegions;
+  };
   return {
-    to: (here) =>
-      logs(here, reachesRegions && guarantee === 'regional' ? [here.number, ...here.otherRegions] : here.otherRegions),
+    to: (here) => logs(here, allRegions(here)),
     aimed(here, aim) {
-      if (reachesRegions) return logs(here, regionsBy(aim, here));
+      if (reachesRegions) return logs(here, regionsBy(aim, here, mapsRegion(here)));
       throw new InvalidInputError('no regional feature handles this event: leave out { player } or { region }');
     },
   };
 }
 
 /** Node runs world files without checking their types, so `aim` may be anything. */
-function regionsBy(aim: unknown, here: Surroundings): readonly number[] {
+function regionsBy(aim: unknown, here: Surroundings, mapsRegion: number | undefined): readonly number[] {
   const { region, player } = Object(aim) as { readonly region?: unknown; readonly player?: unknown };
   if (typeof region === 'string' && player === undefined) {
     const number = here.regionNamed?.(region);
@@ -49,6 +58,7 @@ function regionsBy(aim: unknown, here: Surroundings): readonly number[] {
       `${JSON.stringify(aim)} is no destination of an event: pass { player } with a player's number, or { region } with a name`,
     );
   }
+  if (mapsRegion !== undefined) return [mapsRegion];
   const known = whereaboutsIn(here);
   if (known === undefined) {
     throw new InvalidInputError(

@@ -37,6 +37,7 @@ import { Call } from './entry.ts';
 import { giveBack, lockedAmount } from './held-record.ts';
 import { type HiddenTables, NAME_MAX } from './hidden-names.ts';
 import { holdings } from './holdings.ts';
+import { joinMaps, withPlotIndexes } from './maps/world-maps.ts';
 import type { Copies } from './mirrors/copies.ts';
 import { mirroredIn } from './mirrors/mirror-source.ts';
 import type { Names } from './names.ts';
@@ -105,7 +106,7 @@ export class TablePlans {
               table: each,
               plan: savedAs(
                 {
-                  ...tablePlan(`${name}.${part}`, each),
+                  ...withPlotIndexes(tablePlan(`${name}.${part}`, each), each, plan.maps),
                   ...toldOf(part, each, plan),
                   ...former(part, each.formerly),
                   isFrozen: plan.isStock !== true,
@@ -196,7 +197,7 @@ export class TablePlans {
     const all = [held ?? [], tables.map(({ stored }) => stored), own].flat() as unknown as readonly Stored[];
     const visitors = needed.get(REGION_VISITS) as Visitors | undefined;
     const changes = new PartChanges(visitors === undefined ? undoLogs : undoLogs.set(REGION_VISITS, visitors.undoLog));
-    call.sees(parts as Context, reachOf(this.#plan));
+    call.sees({ ...joinMaps(this.#plan, needed, { tables, undoLog, call }), ...parts }, reachOf(this.#plan));
     const turns = new TimedRows(this.#dueColumns(tables, true));
     return {
       undoLog,

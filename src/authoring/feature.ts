@@ -22,10 +22,12 @@ import type {
 } from './context.ts';
 import type { RowLooks } from './look-types.ts';
 import { dueLooks, type LookOptions } from './looks.ts';
+import type { GameMap } from './maps/maps-api.ts';
 import { mirroredIn } from './mirrors/mirror-source.ts';
 import type {
   DueRun,
   FeaturePlan,
+  OpenedRun,
   OutsideCaller,
   RepliedRun,
   Run,
@@ -171,6 +173,15 @@ export interface Feature<
    * later if a server failed. In a regional feature, it runs 5 seconds after the player has left the region.
    */
   left(run: Hearing<K, P>): Feature<K, P, C, Q>;
+  /**
+   * Adds a rule that runs once for each map and each new instance. Use it to turn the map's objects into rows. It runs
+   * again when a publish changes the map, so write the rows with `put`.
+   */
+  opened(
+    run: K extends 'regional'
+      ? (context: DueContext<K, P>, map: GameMap) => Answer
+      : 'maps lie in a region: make the feature regional',
+  ): Feature<K, P, C, Q>;
   /** Names the feature's former name. The feature keeps its tables, and calls under the former name still work. */
   was(
     name: K extends Merging ? 'copies that change apart find a feature by its name alone' : string,
@@ -277,6 +288,7 @@ interface Steps extends SomeFeature {
   queriesBy(caller: OutsideCaller, more: Runs): Steps;
   joined(run: Run): Steps;
   left(run: Run): Steps;
+  opened(run: OpenedRun): Steps;
   was(name: string): Steps;
   savedAs(version: number, tables: SavedState['tables'], duePerEntry?: number): Steps;
   at(at: string, run: DueRun['run'], options?: LookOptions): Steps;
@@ -303,6 +315,7 @@ function built(plan: FeaturePlan): Steps {
     queriesBy: (caller, more) => built({ ...plan, ...by(caller, more), queries: { ...queries, ...more } }),
     joined: (run) => built({ ...plan, joined: [...plan.joined, run] }),
     left: (run) => built({ ...plan, left: [...plan.left, run] }),
+    opened: (run) => built({ ...plan, opened: [...(plan.opened ?? []), run] }),
     was: (formerly) => built({ ...plan, formerly }),
     savedAs: (version, tables, duePerEntry) => built({ ...plan, saved: { version, tables, duePerEntry } }),
     at: (at, run, options = {}) => built({ ...plan, due: [...due, { at, run, ...dueLooks(plan, options) }] }),

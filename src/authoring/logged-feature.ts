@@ -4,6 +4,7 @@ import type { Fact } from '../wire/audit-log.ts';
 import type { Correctable } from '../world/corrections.ts';
 import type { Feature } from '../world/feature.ts';
 import { isIdle, vouched } from '../world/idle-promise.ts';
+import { PLOTS } from '../world/maps/terrain.ts';
 import { SHOWN_PUSH } from '../world/shown-rows.ts';
 import { factsOf, ofTables } from '../world/tables/of-tables.ts';
 import { type FeatureState, TablePlans } from './feature-state.ts';
@@ -125,5 +126,6 @@ function needsOf({ name, plan, names }: Described): readonly string[] {
     if (part.kind === 'capability') return [part.of];
     return part.kind === 'feature' ? [names.of(part as never, name)] : [];
   });
+  if (plan.maps !== undefined) needed.push(PLOTS);
   return [...new Set(needed), ...visitNeeds(plan)];
 }

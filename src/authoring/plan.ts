@@ -3,6 +3,7 @@
 // `feature.ts` collects it step by step, `world.ts` makes today's `Feature` of it.
 import type { EventShape } from '../wire/events.ts';
 import type { NeededStates } from '../world/feature.ts';
+import type { WorldMaps } from '../world/maps/plots.ts';
 import type { Fields, Plan } from '../world/tables/plan.ts';
 import type { Answered } from './call.ts';
 import type { Guarantee, Parts } from './context.ts';
@@ -51,6 +52,9 @@ export interface RepliedRun {
   readonly request: string;
   run(context: object, outcome: unknown, args: unknown): unknown;
 }
+
+/** A rule for each map or instance that opens. */
+export type OpenedRun = (context: object, map: object) => unknown;
 
 /** Describes to `savedAs` how a table was saved before it had columns. */
 export interface SavedTable<Row = never, Tables = never> {
@@ -103,6 +107,9 @@ export interface FeaturePlan {
   /** The calls that regional commands make with `ask`. Absent in a feature without any. */
   readonly requests?: Runs;
   readonly replied?: readonly RepliedRun[];
+  readonly opened?: readonly OpenedRun[];
+  /** `world()` sets it for the regional features of a world with maps. */
+  readonly maps?: WorldMaps | undefined;
   /** Who makes each call. */
   readonly callers: Readonly<Record<string, 'player' | OutsideCaller>>;
   /** What players who come and go bring about. */

@@ -12,6 +12,7 @@ import type { Changed } from '../world/tables/undo-log.ts';
 import type { Table as Stored } from '../world/tables/table.ts';
 import type { Parts } from './context.ts';
 import { asksForPlayers } from './looks.ts';
+import { atlasesIn } from './maps/world-maps.ts';
 import type { FeaturePlan, Run } from './plan.ts';
 import type { Row } from './rows.ts';
 import type { Reach } from './sight.ts';
@@ -91,6 +92,7 @@ export function mustHaveOneKey(parts: Parts, at: string): void {
  */
 export function reachOf({ parts, commands, guarantee, apiLevel }: FeaturePlan): Reach {
   if (Object.values(parts).some((part) => part.kind === 'table' && columnsOf(part, 'place').length > 0)) return 'all';
+  if (atlasesIn(parts).length > 0) return 'all';
   if (guarantee !== 'regional' || apiLevel < CORRECTED_TABLES) return 'none';
   const names = ['isNear', 'standsAt'].filter((name) => !Object.hasOwn(parts, name));
   const asks = (run: Run): boolean =>

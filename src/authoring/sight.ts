@@ -39,7 +39,10 @@ export interface Sight {
    * minute or 500 metres at most. The highest speed is 100 metres per second.
    */
   walk(from: Spot, to: Spot, metresPerSecond: number): Spot;
-  /** Teleports a player once the call is durable, if the player is still in the region. The target may be at sea. */
+  /**
+   * Teleports a player. On the Earth, the player must still be in the region, and the target may be at sea. On maps, the
+   * move is durable and also reaches a player who is offline. The target must then be ground.
+   */
   move(player: number, to: Spot): void;
 }
 

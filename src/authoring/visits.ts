@@ -25,9 +25,9 @@ export function visitNeeds(plan: FeaturePlan): readonly string[] {
 }
 
 /** Returns the features that track players for a world with these features. Most worlds need none. */
-export function visitFeatures(plans: readonly FeaturePlan[]): readonly Feature[] {
+export function visitFeatures(plans: readonly FeaturePlan[], hasMaps: boolean): readonly Feature[] {
   const needs = plans.flatMap(visitNeeds);
-  const tracksRegions = needs.includes(REGION_VISITS) || plans.some(takesFromGroups);
+  const tracksRegions = hasMaps || needs.includes(REGION_VISITS) || plans.some(takesFromGroups);
   return [
     ...(needs.includes(VISITS) ? [visits as Feature] : []),
     ...(tracksRegions ? [whereabouts as Feature, regionVisits as Feature] : []),

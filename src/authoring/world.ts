@@ -3,6 +3,7 @@ import { InvalidInputError } from '../base/errors.ts';
 import type { Catalogued, PropsOf } from '../wire/goods.ts';
 import type { Listing, Offering } from '../wire/offer.ts';
 import type { Feature } from '../world/feature.ts';
+import type { WorldMaps } from '../world/maps/plots.ts';
 import type { ListedFeature } from '../world/world-setup.ts';
 import type { Taker } from './event-routes.ts';
 import type { OfferedBy } from './feature.ts';
@@ -10,6 +11,8 @@ import { type Described, optionsOf } from './logged-calls.ts';
 import { loggedFeature } from './logged-feature.ts';
 import { refuseLooks } from './looks.ts';
 import { type MadeStock, takeMadeStock, type WithMadeStock } from './made-stock.ts';
+import { plotsFeature } from './maps/plots-feature.ts';
+import { worldMapsOf } from './maps/world-maps.ts';
 import { mergingFeature } from './merging-feature.ts';
 import { mirrorFeatures } from './mirrors/mirror-features.ts';
 import { Names } from './names.ts';
@@ -62,15 +65,27 @@ function worldFrom(features: Features, options: unknown, others: readonly Featur
   const names = new Names(features);
   const requests = Requests.of(features, names);
   const { copies, senders } = mirrorFeatures(features, names);
-  const whole = { features, names, requests };
+  const maps = worldMapsOf(features);
+  const whole = { features, names, requests, maps };
   const all = Object.entries(features).map(([name, feature]) => featureOf(name, feature, whole));
   if (requests !== undefined) all.push(...carriersOf(requests, whole));
-  const added = visitFeatures(Object.values(features).map(({ '~plan': plan }) => plan));
+  const plans = Object.values(features).map(({ '~plan': plan }) => plan);
+  const added = [...visitFeatures(plans, maps !== undefined), ...(maps === undefined ? [] : [plotsOf(maps, whole)])];
   return [...setup, ...added, ...copies, ...all, ...senders, ...further];
 }
 
 interface WholeWorld extends Pick<Described, 'names' | 'requests'> {
   readonly features: Features;
+  readonly maps: WorldMaps | undefined;
+}
+
+function plotsOf(maps: WorldMaps, o: WholeWorld): Feature {
+  const hearers = Object.entries(o.features).flatMap(([name, feature]) => {
+    const { opened: runs, formerly } = feature['~plan'];
+    if (runs === undefined) return [];
+    return [{ feature: name, formerly, runs, options: optionsOf(describedIn(name, feature, o), `${name} opened`) }];
+  });
+  return plotsFeature(maps, hearers) as Feature;
 }
 
 /** Returns the two features that carry a world's requests and their replies. */
@@ -111,8 +126,9 @@ function describedIn(name: string, { '~plan': plan }: SomeFeature, o: WholeWorld
       .filter(([, taker]) =>
         taker['~plan'].taken.some((each) => each.event === event && each.from?.parts === plan.parts),
       )
-      .map(([taker, of]) => ({ name: taker, guarantee: of.guarantee }));
-  return { name, plan, names: o.names, requests: o.requests, takersOf };
+      .map(([taker, of]) => ({ name: taker, guarantee: of.guarantee, isOnMaps: o.maps !== undefined }));
+  const placed = o.maps !== undefined && plan.guarantee === 'regional' ? { ...plan, maps: o.maps } : plan;
+  return { name, plan: placed, names: o.names, requests: o.requests, takersOf };
 }
 
 /** A client has its own `session` and `position`, and `await` would call a `then`. */

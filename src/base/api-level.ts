@@ -12,6 +12,8 @@ export const CORRECTED_TABLES = 2;
 export const DESIGNERS_DATA = 2;
 /** Has `locates` and `max`, and `sees` on commands. */
 export const OTHER_PLAYERS = 2;
+/** Has `tilemaps`. */
+export const PLACES_ON_MAPS = 2;
 /** New code gets this level. */
 export const API_LEVEL: number = CORRECTED_TABLES;
 

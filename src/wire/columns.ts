@@ -25,7 +25,8 @@ export type Trait =
   | 'counter'
   | 'set'
   | 'place'
-  | 'seen';
+  | 'seen'
+  | 'blocks';
 
 /** What is known of a column at run time. */
 export interface ColumnFacts<Value = unknown> {
@@ -68,6 +69,8 @@ export interface Column<Value = unknown, Traits extends Trait = never> {
   readonly unique: Column<Value, Traits | 'index' | 'unique'>;
   /** Shows this column to players who have the row's place in sight. They don't see columns without `.seen`. */
   readonly seen: Column<Value, Traits | 'seen'>;
+  /** Makes a `t.flag` a door: while it's true, the row closes its tile of the map. The column is also `.seen`. */
+  readonly blocks: Column<Value, Traits | 'seen' | 'blocks'>;
   /**
    * Marks a text that is blanked when its player is erased, like `t.visibleText`. The text belongs to the row's first
    * player.
@@ -170,6 +173,7 @@ function described(target: object, facts: ColumnFacts): object {
     index: { get: () => having('index') },
     unique: { get: () => having('index', 'unique') },
     seen: { get: () => having('seen') },
+    blocks: { get: () => having(...doorTraits(kept)) },
     personal: { get: () => column(schema, { ...facts, personal: { ...hidden, kind: 'text', blank: blankOf(kept) } }) },
     kept: { get: () => column(schema, { ...facts, personal: hidden && { ...hidden, kind: 'other' } }) },
     unexported: {
@@ -195,6 +199,12 @@ function described(target: object, facts: ColumnFacts): object {
     },
     was: { value: (formerly: string) => column(schema, { ...facts, formerly }) },
   });
+}
+
+function doorTraits(kept: Schema<unknown>): readonly Trait[] {
+  const form = formOf(kept);
+  if ((form.kind === 'optional' ? form.of : form).kind === formOf(boolean()).kind) return ['seen', 'blocks'];
+  throw new InvalidInputError('only a flag can close a tile: write t.flag.blocks');
 }
 
 /** The shortest text that such a column can have. */

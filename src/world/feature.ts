@@ -59,6 +59,8 @@ export interface Surroundings {
   homeOf(feature: string, own?: readonly Feature[]): number | undefined;
   /** Returns the number of the region with this name. */
   regionNamed?(name: string): number | undefined;
+  /** Returns the number of the region that holds a place. */
+  regionAt?(place: LatLon): number | undefined;
   /** Returns whether a place is in this region. Only regions have this method. */
   holds?(place: LatLon): boolean;
   /** The index of this log among the economy's shards, from 0. Only shards have it. */

@@ -7,7 +7,7 @@ import { SHARDS } from '../../wire/journeys.ts';
 import { defaultFeatureNames } from '../../system/released-features.ts';
 import { isSystemName, systemFeatures } from '../../system/system-features.ts';
 import type { Feature, Surroundings } from '../../world/feature.ts';
-import { within } from '../../world/space/region-map.ts';
+import { regionAt, within } from '../../world/space/region-map.ts';
 import { isSetup } from '../../world/world-setup.ts';
 import { withOwnFeatures } from './own-features.ts';
 import type { Topology } from './topology.ts';
@@ -27,6 +27,7 @@ export function surroundingsOf(topology: Topology, number: number): Surroundings
     otherRegions: regions.map((region) => region.number).filter((other) => other !== number),
     homeOf: homesIn(topology),
     regionNamed: (name) => regions.find((region) => region.name === name)?.number,
+    regionAt: (place) => regionAt(regions, place)?.number,
     ...('westLon' in log ? { holds: ({ lon }) => within(log, lon) } : {}),
     ...(shard < 0 ? {} : { shard, hub: shards[0] ?? number }),
   };

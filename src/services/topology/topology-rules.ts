@@ -9,6 +9,10 @@ import { VOTERS_MAX } from '../../protocols/raft/messages.ts';
 import type { PromiseKind } from '../../wire/feature-calls.ts';
 import { SHARDS_MAX } from '../../wire/journeys.ts';
 import type { Feature } from '../../world/feature.ts';
+import { MAPS_SIGHT_METRES_MAX, PLOTS_EAST_LON } from '../../world/maps/plot-grid.ts';
+import { hasMaps } from '../../world/maps/plots.ts';
+import { MAPS_ORIGIN } from '../../world/maps/terrain.ts';
+import { regionAt } from '../../world/space/region-map.ts';
 import { mayBeLeftOut } from './own-features.ts';
 import { type GroupPlan, parseTopology, type RegionPlan, type Topology } from './topology.ts';
 
@@ -49,6 +53,7 @@ export function validateTopology(topology: Topology, features: readonly Feature[
       togetherFaults(`region ${name}`, held, { topology, features: promising('regional') }),
     ),
     ...coverFaults(topology.regions),
+    ...(hasMaps(features) ? mapFaults(topology.regions) : []),
   ];
 }
 
@@ -289,6 +294,26 @@ function regionalFeatureFaults(topology: Topology, features: readonly Feature[])
       .filter((feature) => !held.includes(feature))
       .map((feature) => `Feature "${feature}" is not in region ${name}: every region needs it.`),
   ]);
+}
+
+/** All plots must lie in one region, and out of each other's sight. */
+function mapFaults(regions: readonly RegionPlan[]): string[] {
+  const region = regionAt(regions, MAPS_ORIGIN);
+  if (region === undefined) return [];
+  const { name, westLon, eastLon, sightMetres = 0 } = region;
+  const faults: string[] = [];
+  if (eastward(westLon, eastLon) > 0 && eastward(MAPS_ORIGIN.lon, eastLon) < PLOTS_EAST_LON - MAPS_ORIGIN.lon) {
+    const end = Math.ceil(PLOTS_EAST_LON / (GLOBE / 360));
+    faults.push(
+      `Region ${name} ends at ${degrees(eastLon)} degrees, among the world's maps: let it reach from 0 to ${end} degrees.`,
+    );
+  }
+  if (sightMetres > MAPS_SIGHT_METRES_MAX) {
+    faults.push(
+      `In region ${name}, players would see into other maps: set its sightMetres to ${MAPS_SIGHT_METRES_MAX} or less.`,
+    );
+  }
+  return faults;
 }
 
 /** Walks eastward around the globe, from the westernmost region on, and looks at each seam. */

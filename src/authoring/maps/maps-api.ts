@@ -1,0 +1,67 @@
+// The types by which a studio's rules use maps. `rule-maps.ts` implements them.
+import type { Point } from '../../base/tile-grid.ts';
+import type { Place } from '../../wire/calls.ts';
+import type { Spot } from '../../wire/spot.ts';
+
+/** An object that the map's author has placed, such as a monster or a door. `x` and `y` are its middle, in tiles. */
+export interface MapObject extends Point {
+  /** No other object of any map or instance has this number. It stays the same when you edit the map. */
+  readonly id: number;
+  /** The object's name in the map editor. */
+  readonly name: string;
+  /** The object's class or type in the map editor. */
+  readonly type: string;
+  /** The object's middle, for a `t.place` column or for `move`. */
+  readonly place: Place;
+  /** The width in tiles. A point has 0. */
+  readonly width: number;
+  /** The height in tiles. A point has 0. */
+  readonly height: number;
+  /** The object's custom properties. */
+  readonly properties: Readonly<Record<string, string | number | boolean>>;
+}
+
+/** A map, or one instance of a map. */
+export interface GameMap<Name extends string = string> {
+  /** No other map or instance ever gets this number. */
+  readonly id: number;
+  /** The name that you gave the map in `tilemaps`. */
+  readonly name: Name;
+  /** Whether `maps.open` has made it. */
+  readonly isInstance: boolean;
+  /** The place of the `spawn` object. On a map without one, it's the first tile of ground. */
+  readonly spawn: Place;
+  /** The width in tiles. */
+  readonly width: number;
+  /** The height in tiles. */
+  readonly height: number;
+  /** Returns the objects of one type, or all objects. */
+  objects(type?: string): readonly MapObject[];
+  /** Converts a place to tiles. For a thing that walks, pass `placeAt(place, now)`. */
+  pointOf(place: Place): Point;
+  /** Converts tiles to a place. The middle of the top left tile is `{ x: 0.5, y: 0.5 }`. */
+  placeOf(point: Point): Place;
+}
+
+/** What a rule gets for the part that `tilemaps` returns. Queries have `get`, `at`, `of`, `object` and `distance`. */
+export interface Maps<Name extends string = string, Instanced extends string = string> {
+  /** Returns the map with this name. Throws for an unknown name, and for a map that is instanced. */
+  get(name: Name | (string & Record<never, never>)): GameMap<Name>;
+  /** Returns the map or instance that holds a place. Throws if none does. */
+  at(place: Spot): GameMap<Name>;
+  /** Returns the map or instance that a player is on, even if they are offline. */
+  of(player: number): GameMap<Name>;
+  /** Returns `undefined` if a publish has removed the object, or its instance is gone. */
+  object(id: number): MapObject | undefined;
+  /** Returns the straight distance in metres. It's `Infinity` between two maps, or if a place is missing. */
+  distance(from: Spot | null | undefined, to: Spot | null | undefined): number;
+  /**
+   * Opens an instance of a map. It closes after `lastsMs`, or after five minutes without players. Returns `undefined` if
+   * 2,000 instances are open.
+   */
+  open(name: Instanced, options?: { readonly lastsMs?: number }): GameMap<Name> | undefined;
+  /** Closes an instance now, or after `inMs` at the latest. Its players go back, and the rows placed in it are deleted. */
+  close(instance: Pick<GameMap, 'id'>, options?: { readonly inMs?: number }): void;
+  /** Sets a player's top speed, from 0 to 15 metres per second. It lasts until you set another. */
+  setSpeed(player: number, metresPerSecond: number): void;
+}

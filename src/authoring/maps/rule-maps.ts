@@ -1,0 +1,137 @@
+// Implements `maps` and `move` for the rules of a world with maps. Wrong use throws a sentence for the author.
+import { InvalidInputError } from '../../base/errors.ts';
+import type { Place } from '../../wire/calls.ts';
+import { placeAt, type Spot, spot } from '../../wire/spot.ts';
+import { OBJECT_IDS, PLAYER_SPEED_MAX } from '../../world/maps/atlas.ts';
+import { plotAt } from '../../world/maps/plot-grid.ts';
+import { holdsMaps, type Plots } from '../../world/maps/plots.ts';
+import type { Call, Entry } from '../entry.ts';
+import { gameMapOf, objectsOf } from './game-map.ts';
+import type { Maps } from './maps-api.ts';
+
+/** About thirty years. */
+const LASTS_MS_MAX = 1_000_000_000_000;
+
+type ReadMaps = Pick<Maps, 'get' | 'at' | 'of' | 'object' | 'distance'>;
+
+/** Returns the methods that only read. `placeNow` says where a thing is that may be walking. */
+export function readMaps(plots: Plots, placeNow: (place: Spot) => Place = standing): ReadMaps {
+  const { register, maps } = plots;
+  return {
+    get(name) {
+      const map = register.named(name);
+      if (map !== undefined) return gameMapOf(map);
+      if (maps.atlas.blueprints.has(name))
+        throw new InvalidInputError(`the map "${name}" is instanced: make an instance with maps.open('${name}')`);
+      throw new InvalidInputError(`there is no map "${name}": name one of ${listedNames(plots)}`);
+    },
+    at(place) {
+      const map = place ? register.at(place) : undefined;
+      if (map !== undefined) return gameMapOf(map);
+      throw new InvalidInputError(
+        `maps.at() got ${JSON.stringify(place)}, which is on no map: pass a place from a map, such as map.spawn`,
+      );
+    },
+    of: (player) => gameMapOf(plots.stayOf(mustBePlayer(player, 'maps.of')).map),
+    object(id) {
+      const map = register.withId(Math.floor(id / OBJECT_IDS));
+      return map && objectsOf(map).get(id);
+    },
+    distance(from, to) {
+      if (!from || !to || plotAt(from) < 0 || plotAt(from) !== plotAt(to)) return Infinity;
+      const start = placeNow(from);
+      const end = placeNow(to);
+      const north = end.lat - start.lat;
+      const east = end.lon - start.lon;
+      return (Math.sqrt(north * north + east * east) / maps.atlas.unitsPerTile) * maps.atlas.metresPerTile;
+    },
+  };
+}
+
+/** Returns the methods for the rules that `call` runs. */
+export function mapsApi(plots: Plots, call: Call): Maps {
+  const { register, instances, stays } = plots;
+  return {
+    ...readMaps(plots, (place) => placeAt(place, call.nowMs)),
+    open(name, { lastsMs } = {}) {
+      mustHoldMaps(call, 'maps.open');
+      const blueprint = plots.maps.atlas.blueprints.get(name);
+      if (blueprint?.isInstanced !== true)
+        throw new InvalidInputError(`"${name}" is no instanced map: list it under instanced in tilemaps()`);
+      if (lastsMs !== undefined) mustBeSpan(lastsMs, 'lastsMs', 1);
+      const id = instances.open(blueprint, call.nowMs, lastsMs);
+      const instance = id === undefined ? undefined : register.withId(id);
+      return instance && gameMapOf(instance);
+    },
+    close(instance, { inMs = 0 } = {}) {
+      mustHoldMaps(call, 'maps.close');
+      if (typeof instance?.id !== 'number' || register.withId(instance.id)?.isInstance === false)
+        throw new InvalidInputError('maps.close() closes only instances: pass a map whose isInstance is true');
+      mustBeSpan(inMs, 'inMs', 0);
+      instances.closeAt(instance.id, call.nowMs + inMs, call.nowMs);
+    },
+    setSpeed(player, metresPerSecond) {
+      mustHoldMaps(call, 'maps.setSpeed');
+      if (typeof metresPerSecond !== 'number' || !(metresPerSecond >= 0 && metresPerSecond <= PLAYER_SPEED_MAX))
+        throw new InvalidInputError(`${metresPerSecond} is no speed: pass 0 to ${PLAYER_SPEED_MAX} metres per second`);
+      stays.setSpeed(mustBePlayer(player, 'maps.setSpeed'), metresPerSecond);
+    },
+  };
+}
+
+/** Returns the `move` of a rule's context. It writes the stay, which the primary follows. */
+export function moveOnMaps(plots: Plots, call: Call): (player: number, to: Spot) => void {
+  const { register, instances, stays } = plots;
+  return (player, to) => {
+    mustHoldMaps(call, 'move');
+    const place = placeAt(spot.parse(to, 'the place of move()'), call.nowMs);
+    const map = register.open(register.at(place)?.id ?? 0);
+    if (map === undefined)
+      throw new InvalidInputError('the place of move() is on no open map: pass a place such as maps.get(name).spawn');
+    if (!map.isGround(place)) {
+      const { x, y } = map.tiles.pointOf(place);
+      throw new InvalidInputError(
+        `move() can't put a player on tile ${Math.floor(x)}, ${Math.floor(y)} of "${map.name}": choose a tile of ground`,
+      );
+    }
+    const left = stays.of(mustBePlayer(player, 'move')).map;
+    stays.move(player, { map, place }, call.placeOfCaller(player));
+    if (left === map) return;
+    instances.review(left.id, call.nowMs);
+    instances.review(map.id, call.nowMs);
+  };
+}
+
+/** The primary notes a caller's place before earlier entries apply. So a command behind a portal may have the old map's. */
+export function onMapOfStay(plots: Plots, entry: Entry): Entry {
+  if (entry.at === undefined || !entry.player) return entry;
+  const { map, place } = plots.stayOf(entry.player);
+  return plotAt(entry.at) === map.plot ? entry : { ...entry, at: { lat: place.lat, lon: place.lon } };
+}
+
+function standing(place: Spot): Place {
+  if (!place.way) return place;
+  throw new InvalidInputError('in a query, maps.distance() needs to know where a thing is: pass placeAt(place, now)');
+}
+
+function listedNames({ maps }: Plots): string {
+  const blueprints = [...maps.atlas.blueprints.values()].filter(({ isInstanced }) => !isInstanced);
+  return blueprints.map(({ name }) => name).join(', ');
+}
+
+function mustHoldMaps({ here }: Call, method: string): void {
+  if (holdsMaps(here)) return;
+  throw new InvalidInputError(
+    `${method}() ran in the region ${here.name}, but the maps lie in another: name no region in the call or event`,
+  );
+}
+
+function mustBePlayer(player: number, method: string): number {
+  if (Number.isSafeInteger(player) && player > 0) return player;
+  throw new InvalidInputError(`${method}() needs a player's number, and got ${String(player)}`);
+}
+
+function mustBeSpan(ms: number, option: string, min: number): void {
+  if (Number.isInteger(ms) && ms >= min && ms <= LASTS_MS_MAX) return;
+  throw new InvalidInputError(`${option} is ${String(ms)}: pass a whole number of milliseconds, from ${min}`);
+}

@@ -1,0 +1,94 @@
+// `tilemaps()`: checks a world's maps and their options, and returns the part by which regional features use them.
+import { needApiLevel, PLACES_ON_MAPS } from '../../base/api-level.ts';
+import { UNITS_PER_METRE } from '../../base/earth.ts';
+import { InvalidInputError } from '../../base/errors.ts';
+import type { MapData } from '../../base/tile-grid.ts';
+import { type Atlas, MAPS_MAX, PLAYER_SPEED_MAX } from '../../world/maps/atlas.ts';
+import type { Plots } from '../../world/maps/plots.ts';
+import { PLOTS } from '../../world/maps/terrain.ts';
+import type { Capability } from '../capability.ts';
+import type { Call } from '../entry.ts';
+import { blueprintOf } from './blueprint.ts';
+import { mapDataOf, type PlainGrid } from './map-data.ts';
+import type { Maps } from './maps-api.ts';
+import { mapsApi, readMaps } from './rule-maps.ts';
+
+const OPTIONS = ['start', 'instanced', 'metresPerTile', 'speed'];
+const NAME_BYTES_MAX = 64;
+const TILE_METRES_MIN = 0.25;
+const TILE_METRES_MAX = 100;
+
+/** The options of `tilemaps`. */
+export interface TilemapsOptions<Name extends string = string, Instanced extends string = string> {
+  /** The map on which new players appear, at its `spawn` object. */
+  readonly start: Name;
+  /** The maps that exist only as instances, which `maps.open` makes. Each needs a `spawn` object. */
+  readonly instanced?: readonly Instanced[];
+  /** The side of a tile, from 0.25 to 100 metres. The default is 1. */
+  readonly metresPerTile?: number;
+  /** The players' top speed, up to 15 metres per second. The default is 5. */
+  readonly speed?: number;
+}
+
+/** The part that `tilemaps` returns. */
+export interface Tilemaps<Name extends string = string, Instanced extends string = string> extends Capability<
+  Maps<Name, Instanced>,
+  'regional'
+> {
+  /** Describes the maps to BlueMarble. Your rules don't use it. */
+  readonly '~atlas': Atlas;
+}
+
+/**
+ * Makes a world take place on maps instead of the Earth. Pass `.tmj` files or plain grids by name. Call it once, and list
+ * the result among the parts of each regional feature that uses maps.
+ */
+export function tilemaps<Name extends string, const Instanced extends NoInfer<Name> = never>(
+  maps: Readonly<Record<Name, MapData | PlainGrid>>,
+  options: TilemapsOptions<NoInfer<Name>, Instanced>,
+): Tilemaps<Name, Instanced> {
+  needApiLevel(PLACES_ON_MAPS, 'tilemaps');
+  const names = Object.keys(Object(maps) as object).sort();
+  const { start, instanced, metresPerTile, speed } = checkedOptions(names, options);
+  const unitsPerTile = Math.round(metresPerTile * UNITS_PER_METRE);
+  const blueprints = names.map((name) => {
+    const use = { name, isStart: name === start, isInstanced: instanced.includes(name), metresPerTile };
+    return [name, blueprintOf(mapDataOf(maps[name as Name], name), use)] as const;
+  });
+  return {
+    kind: 'capability',
+    of: PLOTS,
+    guarantee: 'regional',
+    '~atlas': { blueprints: new Map(blueprints), start, metresPerTile, unitsPerTile, speed },
+    open: (state, call) => mapsApi(state as Plots, call as Call) as Maps<Name, Instanced>,
+    look: (state) => readMaps(state as Plots) as Partial<Maps<Name, Instanced>>,
+  };
+}
+
+/** Node runs world files without checking their types. */
+function checkedOptions(names: readonly string[], options: TilemapsOptions): Required<TilemapsOptions> {
+  const { start, instanced = [], metresPerTile = 1, speed = 5 } = Object(options) as TilemapsOptions;
+  const unknown = Object.keys(Object(options) as object).find((option) => !OPTIONS.includes(option));
+  const long = names.find((name) => new TextEncoder().encode(name).length > NAME_BYTES_MAX);
+  if (names.length === 0 || names.length > MAPS_MAX)
+    refuse(`got ${names.length} maps: pass 1 to ${MAPS_MAX}, as in tilemaps({ town }, { start: 'town' })`);
+  if (long !== undefined) refuse(`got the name "${long}": shorten it to ${NAME_BYTES_MAX} bytes`);
+  if (unknown !== undefined) refuse(`has no option "${unknown}": it has ${OPTIONS.join(', ')}`);
+  if (!names.includes(start)) refuse(`needs the map on which players start: set start to one of ${names.join(', ')}`);
+  if (!Array.isArray(instanced) || instanced.some((name) => !names.includes(name)))
+    refuse(`got ${JSON.stringify(instanced)} for instanced: pass a list with some of ${names.join(', ')}`);
+  if (instanced.includes(start)) refuse(`can't start players on "${start}", which is instanced: choose another map`);
+  if (!isBetween(metresPerTile, TILE_METRES_MIN, TILE_METRES_MAX))
+    refuse(`got ${metresPerTile} for metresPerTile: pass ${TILE_METRES_MIN} to ${TILE_METRES_MAX}`);
+  if (!isBetween(speed, 0, PLAYER_SPEED_MAX))
+    refuse(`got ${speed} for speed: pass 0 to ${PLAYER_SPEED_MAX} metres per second`);
+  return { start, instanced, metresPerTile, speed };
+}
+
+function isBetween(value: unknown, min: number, max: number): boolean {
+  return typeof value === 'number' && value >= min && value <= max;
+}
+
+function refuse(sentence: string): never {
+  throw new InvalidInputError(`tilemaps() ${sentence}`);
+}

@@ -1,0 +1,92 @@
+// Finds the maps and the doors of a world, and connects the tables of its regional features with `$plots`.
+//
+// In a world with maps, every regional feature needs `$plots`, whether it lists the maps or not. Its `move` writes
+// stays, and its rows vanish with their instance.
+import { InvalidInputError } from '../../base/errors.ts';
+import type { DoorColumn } from '../../wire/map-calls.ts';
+import type { NeededStates } from '../../world/feature.ts';
+import type { Atlas } from '../../world/maps/atlas.ts';
+import { type PlacedColumns, type PlacedTable, plotIndexes } from '../../world/maps/placed-rows.ts';
+import type { Plots, WorldMaps } from '../../world/maps/plots.ts';
+import { PLOTS } from '../../world/maps/terrain.ts';
+import type { Fields, Plan } from '../../world/tables/plan.ts';
+import type { UndoLog } from '../../world/tables/undo-log.ts';
+import type { Parts } from '../context.ts';
+import type { Call } from '../entry.ts';
+import type { FeaturePlan, SomeFeature } from '../plan.ts';
+import type { Sight } from '../sight.ts';
+import type { Table } from '../table.ts';
+import { digestOf } from './blueprint.ts';
+import { moveOnMaps, onMapOfStay } from './rule-maps.ts';
+
+/** Returns `undefined` for a world without maps. Throws `InvalidInputError` with a sentence for the author. */
+export function worldMapsOf(features: Readonly<Record<string, SomeFeature>>): WorldMaps | undefined {
+  const entries = Object.entries(features);
+  const [atlas, other] = new Set(entries.flatMap(([, { parts }]) => atlasesIn(parts)));
+  if (other !== undefined)
+    throw new InvalidInputError('a world has one set of maps: call tilemaps() once, and give each feature its result');
+  for (const [name, feature] of entries) refuseMisuse(name, feature, atlas !== undefined);
+  if (atlas === undefined) return undefined;
+  const hearers = entries.filter(([, feature]) => feature['~plan'].opened !== undefined).map(([name]) => name);
+  const editions = [...atlas.blueprints.values()].map(({ name, isInstanced, edition }) => [name, isInstanced, edition]);
+  const doorColumns = entries.flatMap(([name, { parts }]) => doorColumnsIn(name, parts));
+  return { atlas, doorColumns, digest: digestOf([editions, atlas.start, hearers]) };
+}
+
+export function atlasesIn(parts: Parts): readonly Atlas[] {
+  return Object.values(parts).flatMap((part) => ('~atlas' in part ? [part['~atlas'] as Atlas] : []));
+}
+
+/** Adds the indexes by which `$plots` finds a table's rows. */
+export function withPlotIndexes(plan: Plan<Fields>, table: Table, maps: WorldMaps | undefined): Plan<Fields> {
+  const columns = maps && placedColumnsOf(table);
+  if (maps === undefined || columns === undefined) return plan;
+  const many = { ...plan.many, ...plotIndexes(columns, maps.atlas.unitsPerTile) };
+  return { ...plan, many, ...(plan.manyOf === undefined ? {} : { manyOf: [...plan.manyOf, ...columns.blocking] }) };
+}
+
+interface NewState {
+  readonly tables: readonly { readonly table: Table; readonly stored: PlacedTable['table'] }[];
+  readonly undoLog: UndoLog;
+  readonly call: Call;
+}
+
+/** Shows `$plots` the tables of a feature's new state. Returns what maps replace in the context of its rules. */
+export function joinMaps({ maps }: FeaturePlan, needed: NeededStates, state: NewState): Partial<Pick<Sight, 'move'>> {
+  const plots = needed.get(PLOTS) as Plots | undefined;
+  // An export loads removed features with their former code. Their rows stand on no map.
+  if (maps === undefined || plots?.maps !== maps) return {};
+  for (const { table, stored } of state.tables) {
+    const columns = placedColumnsOf(table);
+    if (columns !== undefined) plots.register.placed.add({ ...columns, table: stored, undoLog: state.undoLog });
+  }
+  state.call.placed = (entry) => onMapOfStay(plots, entry);
+  return { move: moveOnMaps(plots, state.call) };
+}
+
+function refuseMisuse(name: string, { guarantee, parts, '~plan': plan }: SomeFeature, hasMaps: boolean): void {
+  const [door] = doorColumnsIn(name, parts);
+  if (guarantee !== 'regional' && (plan.opened !== undefined || atlasesIn(parts).length > 0))
+    throw new InvalidInputError(`"${name}" is ${guarantee} and uses maps, which lie in a region: make it regional`);
+  if (hasMaps || (door === undefined && plan.opened === undefined)) return;
+  const what = door === undefined ? `"${name}" has .opened` : `${door.of}.${door.column} blocks tiles`;
+  throw new InvalidInputError(`${what}, but the world has no maps: list the result of tilemaps() among the parts`);
+}
+
+function doorColumnsIn(feature: string, parts: Parts): readonly DoorColumn[] {
+  return Object.entries(parts).flatMap(([name, part]) => {
+    if (part.kind !== 'table') return [];
+    const doors = columnsWith(part, 'blocks').map((column) => ({ of: `${feature}.${name}`, column }));
+    if (doors.length === 0 || placedColumnsOf(part) !== undefined) return doors;
+    throw new InvalidInputError(`rows of ${feature}.${name} block tiles, but stand nowhere: add a column t.place`);
+  });
+}
+
+function placedColumnsOf(table: Table): PlacedColumns | undefined {
+  const [place] = columnsWith(table, 'place');
+  return place === undefined ? undefined : { place, blocking: columnsWith(table, 'blocks') };
+}
+
+function columnsWith({ columns }: Table, trait: 'place' | 'blocks'): readonly string[] {
+  return Object.keys(columns).filter((name) => columns[name]?.['~column'].traits.includes(trait));
+}

@@ -1,0 +1,32 @@
+// Describes the maps in a world's code. `tilemaps` makes an atlas, and `$plots` lays its maps on plots.
+import type { MapObjectData, Point, TileGrid } from '../../base/tile-grid.ts';
+
+export const MAPS_MAX = 256;
+/** Released clients predict nothing faster, in metres per second. */
+export const PLAYER_SPEED_MAX = 15;
+/** An object's ID in the world is its map's ID times this number, plus its ID in the file. */
+export const OBJECT_IDS: number = 2 ** 20;
+
+/** A map as the code has it. All its instances share it. */
+export interface Blueprint {
+  readonly name: string;
+  readonly isInstanced: boolean;
+  readonly grid: TileGrid;
+  readonly objects: readonly MapObjectData[];
+  /** The `spawn` object. On a map without one, it's the first tile of ground. */
+  readonly spawn: Point;
+  /** Names the tiles and their size. */
+  readonly hash: string;
+  /** Names the tiles, their size and the objects. */
+  readonly edition: string;
+}
+
+export interface Atlas {
+  /** In the order of the names. */
+  readonly blueprints: ReadonlyMap<string, Blueprint>;
+  readonly start: string;
+  readonly metresPerTile: number;
+  readonly unitsPerTile: number;
+  /** The players' speed until a rule sets another, in metres per second. */
+  readonly speed: number;
+}

@@ -1,0 +1,75 @@
+// Opens instances, closes them on time or when they stay empty, and frees the plots of closed maps.
+//
+// An instance is empty while none of its players stands in the region. So a player who is offline doesn't keep it open.
+import type { Visitors } from '../region-visits.ts';
+import type { Blueprint } from './atlas.ts';
+import type { PlotRegister, PlotRow } from './plot-register.ts';
+import type { Stays } from './stays.ts';
+
+// Logs are replayed to what they came to, so these figures stay as they are.
+/** Instances count until their plots are free. */
+export const INSTANCES_MAX = 2_000;
+export const EMPTY_MS = 300_000;
+/** One entry handles at most this many rows, stays and plots. The next entry continues. */
+const SLICE_MAX = 1_000;
+
+export class Instances {
+  readonly #plots: PlotRegister;
+  readonly #stays: Stays;
+  readonly #visitors: Visitors;
+
+  constructor(plots: PlotRegister, stays: Stays, visitors: Visitors) {
+    this.#plots = plots;
+    this.#stays = stays;
+    this.#visitors = visitors;
+  }
+
+  /** Returns the new instance's ID, or `undefined` at the limit. */
+  open(blueprint: Blueprint, nowMs: number, lastsMs: number | undefined): number | undefined {
+    if (this.#plots.rows.count('isInstance', true) >= INSTANCES_MAX) return undefined;
+    const { id, plot } = this.#plots.addInstance(blueprint, nowMs);
+    // A rule may have put a row here after the last instance had closed.
+    this.#plots.placed.clear(plot, SLICE_MAX);
+    if (lastsMs !== undefined) this.#plots.rows.update(id, { closesAtMs: nowMs + lastsMs });
+    this.review(id, nowMs);
+    return id;
+  }
+
+  /** An earlier time of closing stays in force. */
+  closeAt(id: number, atMs: number, nowMs: number): void {
+    const row = this.#plots.rows.get(id);
+    if (row === undefined || row.isClosing) return;
+    this.#plots.rows.update(id, { closesAtMs: Math.min(atMs, row.closesAtMs ?? atMs) });
+    this.review(id, nowMs);
+  }
+
+  /** Closes an instance if its time has come, and otherwise sets its timer. Call it when a player comes or goes. */
+  review(id: number, nowMs: number): void {
+    const row = this.#plots.rows.get(id);
+    if (row === undefined || !row.isInstance || row.isClosing) return;
+    const isEmpty = !this.#stays.playersIn(id).some((player) => this.#visitors.players.has(player));
+    const emptySinceMs = isEmpty ? (row.emptySinceMs ?? nowMs) : null;
+    // An instance with players has a timer too, because an erasure deletes a stay without notice.
+    const dueAtMs = Math.min(row.closesAtMs ?? Infinity, (emptySinceMs ?? nowMs) + EMPTY_MS);
+    if (dueAtMs <= nowMs) this.#plots.close(id, nowMs, this.#plots.nextStamp());
+    else this.#plots.rows.update(id, { emptySinceMs, dueAtMs });
+  }
+
+  /** Does one slice of the work that is due. */
+  advance(nowMs: number): void {
+    for (let room = SLICE_MAX; room > 0; room--) {
+      const row = this.#plots.rows.first('dueAtMs');
+      if (row === undefined || (row.dueAtMs ?? Infinity) > nowMs) return;
+      if (row.isClosing) room -= this.#clear(row, room);
+      else this.review(row.id, nowMs);
+    }
+  }
+
+  /** Frees the plot once nothing is left on it. Returns how many stays and rows it handled. */
+  #clear(row: PlotRow, max: number): number {
+    const released = this.#stays.release(row.id, max);
+    const handled = released + this.#plots.placed.clear(row.plot, max - released);
+    if (handled < max) this.#plots.free(row);
+    return handled;
+  }
+}

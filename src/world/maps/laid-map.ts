@@ -1,0 +1,56 @@
+// A map or an instance on its plot: its tiles, its spawn point and its doors.
+//
+// `plot-register.ts` makes one for each plot in use. It holds no state of the log, so a rollback leaves it right.
+import type { LatLon } from '../../base/earth.ts';
+import { type ClosedTiles, NO_DOORS, TileMap } from '../../base/tile-map.ts';
+import type { Atlas, Blueprint } from './atlas.ts';
+import type { PlacedRows } from './placed-rows.ts';
+import { originOf } from './plot-grid.ts';
+import type { OpenMap } from './terrain.ts';
+
+export class LaidMap implements OpenMap {
+  readonly id: number;
+  readonly plot: number;
+  readonly blueprint: Blueprint;
+  readonly name: string;
+  readonly isInstance: boolean;
+  readonly hash: string;
+  readonly metresPerTile: number;
+  readonly tiles: TileMap;
+  readonly closed: ClosedTiles;
+  readonly spawn: LatLon;
+  readonly #rows: PlacedRows;
+  #doors: ReadonlySet<number> = new Set();
+  #doorCommits = -1;
+
+  constructor({ id, plot }: Pick<LaidMap, 'id' | 'plot'>, blueprint: Blueprint, atlas: Atlas, rows: PlacedRows) {
+    const { width } = blueprint.grid;
+    this.id = id;
+    this.plot = plot;
+    this.blueprint = blueprint;
+    this.name = blueprint.name;
+    this.isInstance = blueprint.isInstanced;
+    this.hash = blueprint.hash;
+    this.metresPerTile = atlas.metresPerTile;
+    this.tiles = new TileMap(blueprint.grid, { origin: originOf(plot), unitsPerTile: atlas.unitsPerTile });
+    this.closed = { has: (tile) => tile >= 0 && rows.isClosed(plot, tile % width, Math.floor(tile / width)) };
+    this.spawn = Object.freeze(this.tiles.placeOf(blueprint.spawn));
+    this.#rows = rows;
+  }
+
+  /** Read it between entries. It stays the same object until a door comes, goes or moves. */
+  get doors(): ReadonlySet<number> {
+    const commits = this.#rows.doorCommits;
+    if (commits === this.#doorCommits) return this.#doors;
+    this.#doorCommits = commits;
+    const tiles = this.#rows.doorsOn(this.plot).map((place) => this.tiles.tileAt(place));
+    const doors = new Set(tiles.filter((tile) => tile >= 0));
+    if (doors.size !== this.#doors.size || !doors.isSubsetOf(this.#doors)) this.#doors = doors;
+    return this.#doors;
+  }
+
+  /** Whether the place is on this map, and neither in a wall nor in water. Doors don't count. */
+  isGround(place: LatLon): boolean {
+    return this.tiles.isFree(this.tiles.tileAt(place), NO_DOORS);
+  }
+}

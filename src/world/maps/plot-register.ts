@@ -1,0 +1,229 @@
+// Records which map or instance lies on each plot, and keeps that record in step with the world's code.
+//
+// 1. A map keeps its plot and its ID for as long as the code has its name.
+// 2. No ID is used twice, and no plot has two maps.
+// 3. New code takes effect one entry before `settle` writes it down. Until then, reads answer as they will afterwards.
+import type { LatLon } from '../../base/earth.ts';
+import { invariant } from '../../base/errors.ts';
+import { boolean, integer, list, nullable, text } from '../../wire/schema.ts';
+import { createTable } from '../tables/of-tables.ts';
+import type { RowOf } from '../tables/plan.ts';
+import type { Table } from '../tables/table.ts';
+import type { UndoLog } from '../tables/undo-log.ts';
+import { type Atlas, type Blueprint, MAPS_MAX } from './atlas.ts';
+import { LaidMap } from './laid-map.ts';
+import { PlacedRows } from './placed-rows.ts';
+import { PLOT_COUNT, plotAt } from './plot-grid.ts';
+import { PLOTS } from './terrain.ts';
+
+/** Maps get the plots below this one. Removed maps keep theirs until their rows are deleted. */
+const FIRST_INSTANCE_PLOT = 3 * MAPS_MAX;
+/** No log has more features. */
+const FEATURES_MAX = 256;
+
+const count = integer(0, Number.MAX_SAFE_INTEGER);
+const name = text(0, 64);
+
+const plotColumns = {
+  id: count,
+  plot: count,
+  name,
+  /** The name by which `maps.get` finds it. Instances and removed maps have none. */
+  listedAs: nullable(name),
+  isInstance: boolean(),
+  /** A closing map has sent its players away, and its rows are being deleted. */
+  isClosing: boolean(),
+  hash: name,
+  edition: name,
+  /** The stamp of its closing, or of the last change of its tiles. Both move its players. */
+  changed: count,
+  /** The features whose `opened` has run for this edition. */
+  told: list(name, FEATURES_MAX),
+  /** When the other features get their `opened`. */
+  opensAtMs: nullable(count),
+  closesAtMs: nullable(count),
+  emptySinceMs: nullable(count),
+  /** When the instance may have to close, or the next slice of a closing is due. */
+  dueAtMs: nullable(count),
+};
+export type PlotRow = RowOf<typeof plotColumns>;
+
+/** `stamp` is the last number that a `move`, a closing or a publish has drawn. `settled` is that of the last publish. */
+const totalColumns = { key: count, code: name, lastId: count, lastPlot: count, stamp: count, settled: count };
+type Totals = RowOf<typeof totalColumns>;
+const NO_TOTALS: Totals = { key: 0, code: '', lastId: 0, lastPlot: PLOT_COUNT - 1, stamp: 0, settled: 0 };
+
+/** What one version of a world's code says about maps. */
+export interface MapsCode {
+  readonly atlas: Atlas;
+  /** Changes with the maps, their options, and the features that have `opened`. */
+  readonly digest: string;
+}
+
+export class PlotRegister {
+  readonly rows: Table<PlotRow, number>;
+  readonly totals: Table<Totals, number>;
+  readonly placed: PlacedRows = new PlacedRows();
+  readonly #code: MapsCode;
+  /** By plot. */
+  readonly #laid = new Map<number, LaidMap>();
+
+  constructor(code: MapsCode, undoLog: UndoLog) {
+    const hidden = { told: [], isFrozen: false } as const;
+    this.#code = code;
+    this.totals = createTable({ ...hidden, name: `${PLOTS}.totals`, columns: totalColumns, key: 'key' }, undoLog);
+    this.rows = createTable(
+      {
+        ...hidden,
+        name: `${PLOTS}.plots`,
+        columns: plotColumns,
+        key: 'id',
+        unique: ['plot', 'listedAs'],
+        by: ['isInstance'],
+        ordered: ['opensAtMs', 'dueAtMs'],
+      },
+      undoLog,
+    );
+  }
+
+  get isSettled(): boolean {
+    return this.#totals.code === this.#code.digest;
+  }
+
+  /** The stamp of the last publish that concerned maps. */
+  get settledStamp(): number {
+    return this.isSettled ? this.#totals.settled : this.#totals.stamp + 1;
+  }
+
+  get start(): LaidMap {
+    const map = this.named(this.#code.atlas.start);
+    invariant(map !== undefined, 'the start map has a plot');
+    return map;
+  }
+
+  named(listedAs: string): LaidMap | undefined {
+    return this.#lay(this.rows.by('listedAs', listedAs)[0] ?? this.#coming().find((row) => row.name === listedAs));
+  }
+
+  /** Also finds a map that is closing. */
+  withId(id: number): LaidMap | undefined {
+    return this.#lay(this.rows.get(id) ?? this.#coming().find((row) => row.id === id));
+  }
+
+  /** Also finds a map that is closing. */
+  at(place: LatLon): LaidMap | undefined {
+    const plot = plotAt(place);
+    return this.#lay(this.rows.by('plot', plot)[0] ?? this.#coming().find((row) => row.plot === plot));
+  }
+
+  /** Returns the map only if players can be on it. */
+  open(id: number): LaidMap | undefined {
+    return this.rows.get(id)?.isClosing === true ? undefined : this.withId(id);
+  }
+
+  allOpen(): readonly LaidMap[] {
+    const rows = [...this.rows.by('isInstance', false), ...this.#coming(), ...this.rows.by('isInstance', true)];
+    return rows.flatMap((row) => (row.isClosing ? [] : (this.#lay(row) ?? [])));
+  }
+
+  /** Returns the stamp of the last change that moved all players of a map. */
+  changeOf(id: number): number {
+    const row = this.rows.get(id);
+    if (row === undefined) return 0;
+    return row.isClosing || row.hash === this.#blueprintOf(row)?.hash ? row.changed : this.settledStamp;
+  }
+
+  nextStamp(): number {
+    return this.totals.put({ ...this.#totals, stamp: this.#totals.stamp + 1 }).stamp;
+  }
+
+  /** Writes down what new code has added, changed and removed. `opensAtMs` is `null` in regions without maps. */
+  settle(nowMs: number, opensAtMs: number | null): void {
+    const stamp = this.settledStamp;
+    const coming = this.#coming();
+    for (const row of [...this.rows].filter(({ isClosing }) => !isClosing)) {
+      const blueprint = this.#blueprintOf(row);
+      if (blueprint === undefined) {
+        this.close(row.id, nowMs, stamp);
+        continue;
+      }
+      const { hash, edition } = blueprint;
+      const told = edition === row.edition ? row.told : [];
+      this.rows.update(row.id, { hash, edition, told, opensAtMs, changed: this.changeOf(row.id) });
+    }
+    for (const row of coming) this.rows.insert({ ...row, opensAtMs });
+    const lastId = this.#totals.lastId + coming.length;
+    this.totals.put({ ...this.#totals, code: this.#code.digest, lastId, stamp, settled: stamp });
+  }
+
+  /** Plots take turns, so that a late message about a closed instance concerns no new one. */
+  addInstance(blueprint: Blueprint, nowMs: number): PlotRow {
+    const { lastId, lastPlot } = this.#totals;
+    let plot = lastPlot;
+    do plot = plot + 1 === PLOT_COUNT ? FIRST_INSTANCE_PLOT : plot + 1;
+    while (this.rows.count('plot', plot) > 0);
+    this.totals.put({ ...this.#totals, lastId: lastId + 1, lastPlot: plot });
+    return this.rows.insert({ ...newRow(blueprint, lastId + 1, plot), opensAtMs: nowMs });
+  }
+
+  close(id: number, nowMs: number, stamp: number): void {
+    this.rows.update(id, { isClosing: true, listedAs: null, changed: stamp, opensAtMs: null, dueAtMs: nowMs });
+  }
+
+  free({ id, plot }: PlotRow): void {
+    this.rows.delete(id);
+    this.#laid.delete(plot);
+  }
+
+  get #totals(): Totals {
+    return this.totals.get(NO_TOTALS.key) ?? NO_TOTALS;
+  }
+
+  /** Returns the rows that `settle` will insert. */
+  #coming(): readonly PlotRow[] {
+    if (this.isSettled) return [];
+    const rows: PlotRow[] = [];
+    let plot = 0;
+    for (const blueprint of this.#code.atlas.blueprints.values()) {
+      if (blueprint.isInstanced || this.rows.count('listedAs', blueprint.name) > 0) continue;
+      while (this.rows.count('plot', plot) > 0) plot += 1;
+      rows.push(newRow(blueprint, this.#totals.lastId + rows.length + 1, plot++));
+    }
+    return rows;
+  }
+
+  #blueprintOf(row: PlotRow): Blueprint | undefined {
+    const blueprint = this.#code.atlas.blueprints.get(row.name);
+    return blueprint?.isInstanced === row.isInstance ? blueprint : undefined;
+  }
+
+  #lay(row: PlotRow | undefined): LaidMap | undefined {
+    const blueprint = row && this.#blueprintOf(row);
+    if (row === undefined || blueprint === undefined) return undefined;
+    const known = this.#laid.get(row.plot);
+    // After a rollback, another instance may have the same ID and plot.
+    if (known?.id === row.id && known.blueprint === blueprint) return known;
+    const laid = new LaidMap(row, blueprint, this.#code.atlas, this.placed);
+    this.#laid.set(row.plot, laid);
+    return laid;
+  }
+}
+
+function newRow({ name: mapName, isInstanced, hash, edition }: Blueprint, id: number, plot: number): PlotRow {
+  return {
+    id,
+    plot,
+    name: mapName,
+    listedAs: isInstanced ? null : mapName,
+    isInstance: isInstanced,
+    isClosing: false,
+    hash,
+    edition,
+    changed: 0,
+    told: [],
+    opensAtMs: null,
+    closesAtMs: null,
+    emptySinceMs: null,
+    dueAtMs: null,
+  };
+}

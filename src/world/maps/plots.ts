@@ -1,0 +1,67 @@
+// The state of the feature `$plots`: a region's maps, instances and stays. It's the `Terrain` of the region's primary.
+//
+// `authoring/maps/plots-feature.ts` makes the feature. Every region has it, but only the one that holds `MAPS_ORIGIN`
+// has players and instances.
+import type { LatLon } from '../../base/earth.ts';
+import type { DoorColumn } from '../../wire/map-calls.ts';
+import type { Feature, Surroundings } from '../feature.ts';
+import type { Visitors } from '../region-visits.ts';
+import type { Table } from '../tables/table.ts';
+import { UndoLog } from '../tables/undo-log.ts';
+import { Instances } from './instances.ts';
+import type { LaidMap } from './laid-map.ts';
+import { type MapsCode, PlotRegister } from './plot-register.ts';
+import { type LaidStay, Stays } from './stays.ts';
+import { MAPS_ORIGIN, PLOTS, type Terrain } from './terrain.ts';
+
+/** Each call of `world()` makes one, and gives it to `$plots` and to all regional features. */
+export interface WorldMaps extends MapsCode {
+  readonly doorColumns: readonly DoorColumn[];
+}
+
+export class Plots implements Terrain {
+  readonly undoLog: UndoLog = new UndoLog();
+  readonly tables: readonly Table[];
+  readonly maps: WorldMaps;
+  readonly register: PlotRegister;
+  readonly stays: Stays;
+  readonly instances: Instances;
+
+  constructor(maps: WorldMaps, visitors: Visitors) {
+    this.maps = maps;
+    this.register = new PlotRegister(maps, this.undoLog);
+    this.stays = new Stays(this.register, maps.atlas.speed, this.undoLog);
+    this.instances = new Instances(this.register, this.stays, visitors);
+    this.tables = [this.register.totals, this.register.rows, this.stays.rows] as readonly unknown[] as readonly Table[];
+  }
+
+  get doorColumns(): readonly DoorColumn[] {
+    return this.maps.doorColumns;
+  }
+
+  stayOf(player: number): LaidStay {
+    return this.stays.of(player);
+  }
+
+  mapAt(place: LatLon): LaidMap | undefined {
+    return this.register.at(place);
+  }
+
+  all(): readonly LaidMap[] {
+    return this.register.allOpen();
+  }
+}
+
+/** Returns `undefined` in a world without maps. `stateOf` returns the state of a feature of the region's log. */
+export function terrainOf(stateOf: (feature: string) => unknown): Terrain | undefined {
+  return stateOf(PLOTS) as Plots | undefined;
+}
+
+export function hasMaps(features: readonly Pick<Feature, 'name'>[]): boolean {
+  return features.some(({ name }) => name === PLOTS);
+}
+
+/** Whether this log is the region with the maps. A log without a topology is. */
+export function holdsMaps(here: Surroundings): boolean {
+  return here.holds?.(MAPS_ORIGIN) !== false;
+}

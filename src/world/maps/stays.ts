@@ -1,0 +1,116 @@
+// Keeps one stay for each player: their map, their place and their speed.
+//
+// A row may name a map that has closed, or a place that a publish has walled up. `of` corrects that as it reads. So a
+// closing or a publish moves any number of players in one entry.
+// 1. A stay is on an open map, and on ground.
+// 2. `moves` never falls, and rises whenever the log puts the player somewhere else.
+// 3. A saved place never undoes a move, and never changes the map.
+import type { LatLon } from '../../base/earth.ts';
+import { integer, nullable } from '../../wire/schema.ts';
+import { createTable } from '../tables/of-tables.ts';
+import type { RowOf } from '../tables/plan.ts';
+import type { Table } from '../tables/table.ts';
+import type { UndoLog } from '../tables/undo-log.ts';
+import type { LaidMap } from './laid-map.ts';
+import type { PlotRegister } from './plot-register.ts';
+import { PLOTS, type SavedStay, type Stay } from './terrain.ts';
+
+export const STAYS: string = `${PLOTS}.stays`;
+
+const count = integer(0, Number.MAX_SAFE_INTEGER);
+const coordinate = integer(-1_800_000_000, 1_800_000_000);
+
+const columns = {
+  player: count,
+  /** The map that the player is on, or goes back to. */
+  map: count,
+  lat: coordinate,
+  lon: coordinate,
+  /** The instance that the player is in, or 0. */
+  instance: count,
+  instanceLat: coordinate,
+  instanceLon: coordinate,
+  moves: count,
+  /** In millimetres per second. It's `null` while the world's speed applies. */
+  speed: nullable(count),
+};
+type StayRow = RowOf<typeof columns>;
+
+export interface LaidStay extends Stay {
+  readonly map: LaidMap;
+}
+
+export class Stays {
+  readonly rows: Table<StayRow, number>;
+  readonly #plots: PlotRegister;
+  readonly #speed: number;
+
+  /** `speed` is that of players for whom no rule has set one. */
+  constructor(plots: PlotRegister, speed: number, undoLog: UndoLog) {
+    const personal = { player: { kind: 'player' } } as const;
+    this.#plots = plots;
+    this.#speed = speed;
+    this.rows = createTable(
+      { name: STAYS, columns, key: 'player', by: ['instance'], personal, told: [], isFrozen: false },
+      undoLog,
+    );
+  }
+
+  of(player: number): LaidStay {
+    const plots = this.#plots;
+    const row = this.rows.get(player);
+    const speed = row === undefined || row.speed === null ? this.#speed : row.speed / 1_000;
+    let moves = row?.moves ?? 0;
+    if (row !== undefined && row.instance > 0) {
+      moves = Math.max(moves, plots.changeOf(row.instance));
+      const instance = plots.open(row.instance);
+      if (instance !== undefined) return stayOn(instance, { lat: row.instanceLat, lon: row.instanceLon }, speed, moves);
+    }
+    const map = row && plots.open(row.map);
+    if (row !== undefined && map !== undefined)
+      return stayOn(map, { lat: row.lat, lon: row.lon }, speed, Math.max(moves, plots.changeOf(map.id)));
+    return stayOn(plots.start, plots.start.spawn, speed, Math.max(moves, plots.settledStamp));
+  }
+
+  /** The place must be on the ground of an open map. `from` is where the player stands, if the entry knows that. */
+  move(player: number, to: Pick<LaidStay, 'map' | 'place'>, from: LatLon | undefined): void {
+    const stay = this.of(player);
+    // This leaves in the row where the player goes back to.
+    this.#write(player, from !== undefined && stay.map.isGround(from) ? { ...stay, place: from } : stay);
+    this.#write(player, { ...to, moves: this.#plots.nextStamp() });
+  }
+
+  save(saved: SavedStay): void {
+    const stay = this.of(saved.player);
+    if (saved.moves === stay.moves && stay.map.isGround(saved)) this.#write(saved.player, { ...stay, place: saved });
+  }
+
+  setSpeed(player: number, metresPerSecond: number): void {
+    if (!this.rows.has(player)) this.#write(player, this.of(player));
+    this.rows.update(player, { speed: Math.round(metresPerSecond * 1_000) });
+  }
+
+  playersIn(instance: number): readonly number[] {
+    return this.rows.by('instance', instance).map(({ player }) => player);
+  }
+
+  /** Writes down where up to `max` players of a closed instance are now. Returns how many it wrote. */
+  release(instance: number, max: number): number {
+    const players = this.playersIn(instance).slice(0, max);
+    for (const player of players) this.#write(player, this.of(player));
+    return players.length;
+  }
+
+  #write(player: number, { map, place: { lat, lon }, moves }: Omit<LaidStay, 'speed'>): void {
+    if (map.isInstance) {
+      this.rows.update(player, { instance: map.id, instanceLat: lat, instanceLon: lon, moves });
+      return;
+    }
+    const speed = this.rows.get(player)?.speed ?? null;
+    this.rows.put({ player, map: map.id, lat, lon, instance: 0, instanceLat: 0, instanceLon: 0, moves, speed });
+  }
+}
+
+function stayOn(map: LaidMap, place: LatLon, speed: number, moves: number): LaidStay {
+  return { map, place: map.isGround(place) ? place : map.spawn, speed, moves };
+}
