@@ -139,6 +139,7 @@ class Run {
     const virtualSpace = arePlayersPlaced(world) ? new VirtualSpace(topology.regions, wallMs) : undefined;
     const judged = new JudgedWorld({ plan, world, topology, virtualSpace, note: marks });
     const { queue, verdicts, cluster, operator, workload, invariants, regionInvariants } = judged;
+    virtualSpace?.follow(cluster);
     this.#judged = judged;
     [this.#queue, this.#verdicts, this.#cluster, this.#operator, this.#workload] = [
       queue,

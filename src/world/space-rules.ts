@@ -4,6 +4,8 @@
 import { InvalidInputError } from '../base/errors.ts';
 import { type CommandEnvelope, decodeCommand } from '../wire/command.ts';
 import type { LookingRules, WantedLook, WantedPlayers } from './looking.ts';
+import { terrainOf } from './maps/plots.ts';
+import type { Terrain } from './maps/terrain.ts';
 import type { Parts } from './parts.ts';
 import { argsOf, mayCommand, readable } from './replies.ts';
 import type { ShownRow } from './shown-rows.ts';
@@ -36,6 +38,11 @@ export class SpaceRules {
   /** Whether any feature has rules that look around. */
   get looksAround(): boolean {
     return this.#looksAround;
+  }
+
+  /** It's `undefined` in a world without maps. */
+  get terrain(): Terrain | undefined {
+    return terrainOf((name) => this.#parts().all.find(({ feature }) => feature.name === name)?.state);
   }
 
   /** The command, if its rules ask where the player stands. */

@@ -14,13 +14,16 @@ import type { Thing } from '../../wire/things.ts';
 import type { NearPlayer } from '../../wire/turns.ts';
 import { type ShownRow, SHOWN_PUSH } from '../../world/shown-rows.ts';
 import { regionAt } from '../../world/space/region-map.ts';
+import type { Cluster } from './cluster.ts';
+import { VirtualStays } from './virtual-stays.ts';
 
 /** As far as players see in a world that does not say. */
 const SIGHT_METRES = 200;
 
 export class VirtualSpace implements CopiedSpace {
   readonly #regions: readonly RegionPlan[];
-  readonly #places = new Map<PlayerId, Place>();
+  readonly #onEarth = new Map<PlayerId, Place>();
+  #stays: VirtualStays | undefined;
   /** These players have left their regions. Rules that look around still find them, as released tests expect. */
   readonly #loggedOut = new Set<PlayerId>();
   /** By region, and by table and key. */
@@ -33,13 +36,24 @@ export class VirtualSpace implements CopiedSpace {
     this.#nowMs = nowMs;
   }
 
+  /** Lets players follow the log of this cluster, if its world has maps. */
+  follow(cluster: Cluster): void {
+    this.#stays = new VirtualStays(cluster);
+  }
+
+  /** It's `undefined` in a world without maps. */
+  get stays(): VirtualStays | undefined {
+    return this.#stays?.hasMaps === true ? this.#stays : undefined;
+  }
+
   /** The player stands there from now on; nowhere without a place. */
   stands(player: PlayerId, place: Place | undefined): void {
-    if (place === undefined) this.#places.delete(player);
-    else this.#places.set(player, place);
+    if (place === undefined) this.#onEarth.delete(player);
+    else this.#onEarth.set(player, place);
   }
 
   setLoggedIn(player: PlayerId, isLoggedIn: boolean): void {
+    if (!isLoggedIn) this.stays?.leave(player);
     if (isLoggedIn) this.#loggedOut.delete(player);
     else this.#loggedOut.add(player);
   }
@@ -52,15 +66,16 @@ export class VirtualSpace implements CopiedSpace {
   }
 
   placeOf(player: PlayerId): Place | undefined {
-    return this.#places.get(player);
+    const { stays } = this;
+    return stays === undefined ? this.#onEarth.get(player) : stays.of(player)?.place;
   }
 
   /** The rows that the player sees. */
   seenBy(player: PlayerId): readonly ShownRow[] {
-    const place = this.#places.get(player);
+    const place = this.placeOf(player);
     if (place === undefined) return [];
     return [...this.#rows.values()].flatMap((rows) =>
-      [...rows.values()].filter((row) => this.#isNear(place, this.#placeIn(row), SIGHT_METRES)),
+      [...rows.values()].filter((row) => this.#isNear(place, this.placeIn(row), SIGHT_METRES)),
     );
   }
 
@@ -80,7 +95,7 @@ export class VirtualSpace implements CopiedSpace {
   }
 
   seenAt(region: number, player: PlayerId): Place | undefined {
-    const place = this.#places.get(player);
+    const place = this.placeOf(player);
     return place !== undefined && regionAt(this.#regions, place)?.number === region ? place : undefined;
   }
 
@@ -99,12 +114,12 @@ export class VirtualSpace implements CopiedSpace {
 
   thingsNear(region: number, place: Place): readonly Thing[] {
     const rows = [...(this.#rows.get(region)?.values() ?? [])].filter((row) =>
-      this.#isNear(place, this.#placeIn(row), SIGHT_METRES),
+      this.#isNear(place, this.placeIn(row), SIGHT_METRES),
     );
     return rows.map((row) => ({
       of: row.of,
       key: JSON.stringify(row.key),
-      place: this.#placeIn(row) ?? place,
+      place: this.placeIn(row) ?? place,
       row: JSON.stringify(row.row),
     }));
   }
@@ -114,8 +129,20 @@ export class VirtualSpace implements CopiedSpace {
     return false;
   }
 
-  #placeIn({ place }: ShownRow): Place | undefined {
-    if (typeof place === 'number') return this.#places.get(place as PlayerId);
+  get #places(): ReadonlyMap<PlayerId, Place> {
+    const { stays } = this;
+    if (stays === undefined) return this.#onEarth;
+    const places = new Map<PlayerId, Place>();
+    for (const player of stays.players) {
+      const place = stays.of(player)?.place;
+      if (place !== undefined) places.set(player, place);
+    }
+    return places;
+  }
+
+  /** Returns where a row is now. */
+  placeIn({ place }: ShownRow): Place | undefined {
+    if (typeof place === 'number') return this.placeOf(place as PlayerId);
     return place === null ? undefined : placeAt(place, this.#nowMs());
   }
 

@@ -110,7 +110,9 @@ export class Workload implements Stage {
 
   enter(player: number, region: RegionPlan): void {
     const { virtualSpace } = this.#cluster.world;
-    if (virtualSpace instanceof VirtualSpace) virtualSpace.stands(playerId(player), placeInside(region));
+    if (!(virtualSpace instanceof VirtualSpace)) return;
+    virtualSpace.stays?.enter(playerId(player));
+    virtualSpace.stands(playerId(player), placeInside(region));
   }
 
   anyGateway(random: Random): number {

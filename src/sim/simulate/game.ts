@@ -42,7 +42,7 @@ import { ErasureWatch } from './erasure-watch.ts';
 import { positionIn } from './position.ts';
 import { passTime } from './pass-time.ts';
 import { msOf, type Span, VirtualTime } from './virtual-time.ts';
-import { placeOf, type Region, regionOf, type Victim } from './places.ts';
+import { mapsRegionOf, placeOf, type Region, regionOf, type Victim } from './places.ts';
 import { TestPlayer } from './player.ts';
 import { SanctionWatch } from './sanction-watch.ts';
 import { describeOutcome, describeViolation, Story } from './story.ts';
@@ -112,7 +112,7 @@ export class SimulatedGame {
     this.#space = new VirtualSpace(world.topology.regions, () => this.#wallMs);
     this.#judged = new JudgedWorld({
       virtualSpace: this.#space,
-      standsIn: (player) => this.#regionNames.get(player),
+      standsIn: (player) => mapsRegionOf(world)?.name ?? this.#regionNames.get(player),
       plan: calmPlan(seed, { hasRegions: this.#hasRegions, hasStore: this.#hasRegions }),
       world: copy === undefined ? world : { ...world, studio: this.#codeOf(copy, world.features) },
       topology: world.topology,
@@ -128,6 +128,7 @@ export class SimulatedGame {
         if (this.#rules.failed(fault)) this.#story.happens('world', `${fault.at} threw ${String(fault.cause)}`);
       },
     });
+    this.#space.follow(this.#judged.cluster);
     if (copy !== undefined) for (const clock of this.#clocks) clock.jumpWall(copy.wallMs - clock.wallMs);
     this.#beganMs = this.#wallMs;
     this.#story = new Story(seed, () => this.#wallMs - this.#beganMs);

@@ -13,7 +13,7 @@ import type { Span } from './virtual-time.ts';
 import { atTestEnd } from './this-process.ts';
 
 export type { Group, Region, Victim } from './places.ts';
-export type { Position } from './position.ts';
+export type { Position, SeenMap, SeenThing } from './position.ts';
 export type { Span } from './virtual-time.ts';
 
 /** An untyped call or push, for a feature that wasn't made with `feature()`. */

@@ -1,36 +1,112 @@
 // Where a player of a test stands, and what they see: `ann.position.enter(place)`, `ann.position.things`.
 //
 // `game.ts` gives each player one. Nobody walks in a test: the player stands there at once.
+import { InvalidInputError } from '../../base/errors.ts';
 import type { PlayerId } from '../../base/id.ts';
+import type { Point } from '../../base/tile-grid.ts';
+import { NO_DOORS } from '../../base/tile-map.ts';
 import type { Place } from '../../wire/calls.ts';
+import type { Stay } from '../../world/maps/terrain.ts';
 import type { ShownRow } from '../../world/shown-rows.ts';
 import type { VirtualSpace } from '../cluster/virtual-space.ts';
 
+/** A row that a player of a test sees. Comparisons of whole things skip `place` and `point`. */
+export interface SeenThing extends Pick<ShownRow, 'of' | 'key' | 'row'> {
+  /** Where the thing is now. */
+  readonly place: Place;
+  /** The same place in tiles. It's `undefined` in a world without maps. */
+  readonly point: Point | undefined;
+}
+
+/** The map or instance that a player of a test is on. */
+export interface SeenMap {
+  /** No other map or instance has this number. */
+  readonly id: number;
+  /** The map's name in `tilemaps`. */
+  readonly name: string;
+  /** Whether `maps.open` has made it. */
+  readonly isInstance: boolean;
+  /** The player's top speed, in tiles per second. */
+  readonly speed: number;
+  /** Returns whether a door closes this tile now. */
+  isClosed(point: Point): boolean;
+}
+
 /** A player's position in a simulated world. Players don't walk there, but arrive immediately. */
 export interface Position {
-  /** Puts the player at this place. It must be in the region that the player is connected to. */
-  enter(place: Place): void;
-  /** Moves the player to this place immediately, like `enter`. */
-  moveTo(place: Place): void;
+  /**
+   * On maps, pass nothing: the player appears where the world has them. On the Earth, pass a place in the region that
+   * the player is connected to.
+   */
+  enter(place?: Place): void;
+  /** Moves the player immediately, even past walls. On a map, pass tiles or a place. It must be ground of that map. */
+  moveTo(to: Place | Point): void;
   /** Takes the player out of the world. */
   leave(): void;
   /** Where the player stands, including moves by rules. It's `undefined` if the player isn't in the world. */
   readonly place: Place | undefined;
+  /** The same place in tiles. It's `undefined` unless the player is on a map. */
+  readonly point: Point | undefined;
+  /** The map or instance that the player is on. */
+  readonly map: SeenMap | undefined;
   /** The rows that the player sees. */
-  readonly things: readonly Pick<ShownRow, 'of' | 'key' | 'row'>[];
+  readonly things: readonly SeenThing[];
 }
 
 export function positionIn(space: VirtualSpace, player: PlayerId): Position {
-  const stands = (place: Place | undefined): void => space.stands(player, place);
+  const stay = (): Stay | undefined => space.stays?.of(player);
   return {
-    enter: stands,
-    moveTo: stands,
-    leave: () => stands(undefined),
+    enter(place) {
+      if (space.stays === undefined) return space.stands(player, onEarth(place));
+      if (place !== undefined) throw new InvalidInputError('the world has maps: call enter() without a place');
+      space.stays.enter(player);
+    },
+    moveTo(to) {
+      if (space.stays === undefined) return space.stands(player, onEarth(to));
+      const from = stay();
+      if (from === undefined) throw new InvalidInputError('the player is on no map yet: call position.enter() first');
+      space.stays.walk(player, from, groundOf(from, to));
+    },
+    leave() {
+      space.stays?.leave(player);
+      space.stands(player, undefined);
+    },
     get place() {
       return space.placeOf(player);
     },
+    get point() {
+      const now = stay();
+      return now?.map.tiles.pointOf(now.place);
+    },
+    get map() {
+      const now = stay();
+      return now && seenMap(now);
+    },
     get things() {
-      return space.seenBy(player).map(({ of, key, row }) => ({ of, key, row }));
+      const tiles = stay()?.map.tiles;
+      return space.seenBy(player).map((shown) => {
+        const { of, key, row } = shown;
+        const place = space.placeIn(shown) as Place;
+        // Released tests compare things with objects that have no place.
+        const hidden = { place: { value: place }, point: { value: tiles?.pointOf(place) } };
+        return Object.defineProperties({ of, key, row }, hidden) as SeenThing;
+      });
     },
   };
+}
+
+function onEarth(place: Place | Point | undefined): Place {
+  if (place !== undefined && 'lat' in place) return place;
+  throw new InvalidInputError('the world has no maps: pass a place with lat and lon');
+}
+
+function groundOf({ map: { tiles, name } }: Stay, to: Place | Point): Place {
+  const place = 'lat' in to ? to : tiles.placeOf(to);
+  if (tiles.isFree(tiles.tileAt(place), NO_DOORS)) return place;
+  throw new InvalidInputError(`nobody can stand at ${JSON.stringify(to)} on "${name}": choose a tile of ground`);
+}
+
+function seenMap({ map: { id, name, isInstance, metresPerTile, tiles, closed }, speed }: Stay): SeenMap {
+  const isClosed = (point: Point): boolean => closed.has(tiles.tileAt(tiles.placeOf(point)));
+  return { id, name, isInstance, speed: speed / metresPerTile, isClosed };
 }

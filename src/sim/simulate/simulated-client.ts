@@ -13,6 +13,7 @@ import type { RegionPlan } from '../../services/topology/topology.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import type { Scheduled } from '../machine/queue.ts';
 import { type GatewayEnd, GatewayLink } from './gateway-link.ts';
+import { mapsRegionOf } from './places.ts';
 
 /** The defaults of `connect` in `bluemarble/client`. */
 const LIMITS: BookLimits = { deadlineMs: 15_000, unavailableMs: 5_000, outstandingMax: 64, waitingMax: 1_024 };
@@ -72,7 +73,7 @@ export class SimulatedClient {
   }
 
   call(request: Omit<Request, 'ticket'>, settle: Settle): void {
-    this.#session.stands(this.#o.region.name);
+    this.#session.stands((mapsRegionOf(this.#o.cluster.world) ?? this.#o.region).name);
     this.#run(this.#session.call({ ...request, ticket: this.#ticketFor(settle) }, this.#nowMs));
   }
 
