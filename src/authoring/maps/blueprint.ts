@@ -28,7 +28,15 @@ export function blueprintOf(data: MapData, use: MapUse): Blueprint {
   checkObjects(data, grid);
   const { objects } = data;
   const hash = digestOf([digestOf(data.rows), metresPerTile]);
-  return { name, isInstanced, grid, objects, spawn: spawnOf(data, grid, use), hash, edition: digestOf([hash, objects]) };
+  return {
+    name,
+    isInstanced,
+    grid,
+    objects,
+    spawn: spawnOf(data, grid, use),
+    hash,
+    edition: digestOf([hash, objects]),
+  };
 }
 
 /** Returns 16 hexadecimal digits that name a JSON value. */
@@ -58,7 +66,9 @@ function spawnOf({ file, objects }: MapData, { width, tiles }: TileGrid, use: Ma
   if (spawn !== undefined) return { x: Math.floor(spawn.x) + 0.5, y: Math.floor(spawn.y) + 0.5 };
   if (use.isStart || use.isInstanced) {
     const role = use.isStart ? 'the start map' : 'instanced';
-    throw new InvalidInputError(`${file} has no spawn point, but "${use.name}" is ${role}: add an object of type spawn`);
+    throw new InvalidInputError(
+      `${file} has no spawn point, but "${use.name}" is ${role}: add an object of type spawn`,
+    );
   }
   const first = tiles.indexOf(GROUND);
   if (first < 0) throw new InvalidInputError(`${file} has no ground on which a player could stand: remove some walls`);
