@@ -36,6 +36,7 @@ import { inStates } from './states.ts';
 import { inSpread, inStores } from './stores.ts';
 import { inJournal, inSnapshots } from './storage.ts';
 import { inElections } from './votes.ts';
+import { inWalks } from './walks.ts';
 import { inLooks, inScenes } from './wilds.ts';
 
 export const plantedFaults: readonly SoughtFault[] = [
@@ -69,6 +70,7 @@ export const plantedFaults: readonly SoughtFault[] = [
     inItemShards,
     inMirrors,
     inParties,
+    inWalks,
   ),
 ];
 

@@ -22,6 +22,7 @@
  * - `SAGA` a saga is done or undone by half, does a step twice, or does not end; `LOCK` two players have a lock at
  *   once, or who waits for it does not get it.
  * - `RANK` an index gives another order or rank than sorting all rows.
+ * - `PATH` a creature walks over a blocked tile, or doesn't arrive though a path exists.
  * - `STAFF` a call by staff is made twice, not at all, or before a second person has confirmed it.
  * - `ABUSE` staff take more than there is, or act without a reason, as a player, on their own player, above their role, or alone beyond a limit.
  * - `SANCTION` a log accepts what it knows to be forbidden, or never learns of it.
@@ -82,6 +83,7 @@ export type Invariant =
   | 'SAGA'
   | 'LOCK'
   | 'RANK'
+  | 'PATH'
   | 'STAFF'
   | 'ABUSE'
   | 'SANCTION'

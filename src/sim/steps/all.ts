@@ -22,6 +22,7 @@ import { sagaScenario } from './saga-scenario.ts';
 import { shardSagaScenarios } from './shard-saga-scenario.ts';
 import { stackOfferScenario } from './stack-offer-scenario.ts';
 import { staffScenario } from './staff-scenario.ts';
+import { walkScenario } from './walk-scenario.ts';
 
 const FIRST = 60;
 
@@ -54,6 +55,7 @@ export const scenarios: readonly Scenario[] = [
   ...itemShardScenarios,
   mirrorScenario,
   partyScenario,
+  walkScenario,
 ];
 
 /**
