@@ -211,7 +211,10 @@ class Search {
   #isFree(x: number, y: number): boolean {
     if (x < 0 || y < 0 || x >= this.#width || y >= this.#height) return false;
     const tile = y * this.#width + x;
-    return this.#ground[tile] === GROUND && this.#closed?.has(tile) !== true;
+    if (this.#ground[tile] !== GROUND) return false;
+    // Asking for a door is dear, and every node but the first is known to be free.
+    const node = this.#nodeOf[tile] ?? 0;
+    return (node > 0 && node < this.#nodes && this.#tileOf[node] === tile) || this.#closed?.has(tile) !== true;
   }
 
   /** Queues a tile, unless a path to it is known that costs no more. */

@@ -12,12 +12,21 @@ test('of two players who reach for one herb, one has it, and both see it disappe
   const game = await simulate(await listedFeatures(t, 'build/places.md', 'woods.ts'));
   const [ann, bob] = [await game.player<Player>('ann'), await game.player<Player>('bob')];
   bob.position.enter(near(2));
-  const { id: herb } = (await game.call('woods.plant', { place: near(4), kind: 'sage' }).orThrow()) as { readonly id: number };
+  const { id: herb } = (await game.call('woods.plant', { place: near(4), kind: 'sage' }).orThrow()) as {
+    readonly id: number;
+  };
   ann.position.enter({ lat: 488_566_000, lon: 23_522_000 });
   await game.pass('1 s');
   assert.deepEqual(ann.position.things, [{ of: 'woods.herbs', key: herb, row: { kind: 'sage' } }]);
-  const picks = [await ann['woods']?.['pick']?.({ herb }), await bob['woods']?.['pick']?.({ herb }), await ann['woods']?.['pick']?.({ herb })];
-  assert.deepEqual(picks.map((outcome) => (outcome?.kind === 'done' ? outcome.value : outcome?.kind === 'rejected' && outcome.reason)), ['too-far', 'sage', 'gone']);
+  const picks = [
+    await ann['woods']?.['pick']?.({ herb }),
+    await bob['woods']?.['pick']?.({ herb }),
+    await ann['woods']?.['pick']?.({ herb }),
+  ];
+  assert.deepEqual(
+    picks.map((outcome) => (outcome?.kind === 'done' ? outcome.value : outcome?.kind === 'rejected' && outcome.reason)),
+    ['too-far', 'sage', 'gone'],
+  );
   await game.pass('1 s');
   assert.deepEqual([ann.position.things, bob.position.things], [[], []]);
   game.check();
@@ -32,6 +41,21 @@ test('a wolf wakes, hunts, and hunts on when the primary of its region dies', as
   game.kill('primary of eu');
   await game.pass('10 s');
   await game.heal();
-  assert.deepEqual(ann.position.things.map(({ of, row }) => [of, row]), [['wolves.wolves', { health: 10 }]]);
+  assert.deepEqual(
+    ann.position.things.map(({ of, row }) => [of, row]),
+    [['wolves.wolves', { health: 10 }]],
+  );
   game.check();
+});
+
+test('a healer blesses a friend within 30 metres, and counts the players around', async (t) => {
+  const game = await simulate(await listedFeatures(t, 'build/places.md', 'healers.ts'));
+  const [ann, bob] = [await game.player<Player>('ann'), await game.player<Player>('bob')];
+  const bless = () => ann['healers']?.['bless']?.({ friend: bob.session.player });
+  ann.position.enter(PARIS);
+  bob.position.enter(near(40));
+  assert.partialDeepStrictEqual(await bless(), { reason: 'too-far' });
+  bob.position.enter(near(5));
+  assert.partialDeepStrictEqual(await bless(), { value: 1 });
+  assert.partialDeepStrictEqual(await ann['healers']?.['count']?.({}), { value: 2 });
 });

@@ -56,6 +56,13 @@ export interface Maps<Name extends string = string, Instanced extends string = s
   /** Returns the straight distance in metres. It's `Infinity` between two maps, or if a place is missing. */
   distance(from: Spot | null | undefined, to: Spot | null | undefined): number;
   /**
+   * Returns the first straight leg of a path around walls, water and closed doors. Write it into the row, and ask again
+   * at the next turn. Returns `undefined` if a search of 2,048 tiles finds no path, or if a place is missing.
+   */
+  walk(from: Spot | null | undefined, to: Spot | null | undefined, metresPerSecond: number): Spot | undefined;
+  /** Returns whether two places lie on one map, with no wall and no closed door between them. */
+  canSee(from: Spot | null | undefined, to: Spot | null | undefined): boolean;
+  /**
    * Opens an instance of a map. It closes after `lastsMs`, or after five minutes without players. Returns `undefined` if
    * 2,000 instances are open.
    */

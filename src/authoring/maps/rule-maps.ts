@@ -5,6 +5,7 @@ import { placeAt, type Spot, spot } from '../../wire/spot.ts';
 import { OBJECT_IDS, PLAYER_SPEED_MAX } from '../../world/maps/atlas.ts';
 import { plotAt } from '../../world/maps/plot-grid.ts';
 import { holdsMaps, type Plots } from '../../world/maps/plots.ts';
+import { canSeeOn, walkOn } from '../../world/maps/walks.ts';
 import type { Call, Entry } from '../entry.ts';
 import { gameMapOf, objectsOf } from './game-map.ts';
 import type { Maps } from './maps-api.ts';
@@ -53,6 +54,8 @@ export function mapsApi(plots: Plots, call: Call): Maps {
   const { register, instances, stays } = plots;
   return {
     ...readMaps(plots, (place) => placeAt(place, call.nowMs)),
+    walk: (from, to, speed) => walkOn(plots, from, to, { speed, nowMs: call.nowMs }),
+    canSee: (from, to) => canSeeOn(plots, from, to, call.nowMs),
     open(name, { lastsMs } = {}) {
       mustHoldMaps(call, 'maps.open');
       const blueprint = plots.maps.atlas.blueprints.get(name);
