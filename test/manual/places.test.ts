@@ -3,10 +3,11 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { simulate, type AnyCalls, type Position } from '../../src/sim/simulate/index.ts';
 import { listedFeatures } from '../support/listed-features.ts';
+import { untilNight } from '../support/nightly.ts';
 
 const PARIS = { lat: 488_566_000, lon: 23_522_000 };
 const near = (metres: number) => ({ lat: PARIS.lat + metres * 90, lon: PARIS.lon });
-type Player = AnyCalls & { readonly position: Position };
+type Player = AnyCalls & { readonly position: Position; readonly session: { readonly player: number } };
 
 test('of two players who reach for one herb, one has it, and both see it disappear', async (t) => {
   const game = await simulate(await listedFeatures(t, 'build/places.md', 'woods.ts'));
@@ -58,4 +59,22 @@ test('a healer blesses a friend within 30 metres, and counts the players around'
   bob.position.enter(near(5));
   assert.partialDeepStrictEqual(await bless(), { value: 1 });
   assert.partialDeepStrictEqual(await ann['healers']?.['count']?.({}), { value: 2 });
+});
+
+test('a hound runs around the wall to its player, also when the primary dies', { skip: untilNight }, async (t) => {
+  const game = await simulate(await listedFeatures(t, 'build/maps.md', 'hounds.ts'));
+  const [ann, bob] = [await game.player<Player>('ann'), await game.player<Player>('bob')];
+  const wave = () => ann['kennel']?.['wave']?.({ to: bob.session.player });
+  for (const each of [ann, bob]) each.position.enter();
+  assert.partialDeepStrictEqual(await wave(), { value: 'seen' });
+  bob.position.moveTo({ x: 6.5, y: 0.5 });
+  assert.partialDeepStrictEqual(await wave(), { reason: 'hidden' });
+  await ann['kennel']?.['whistle']?.();
+  await game.pass('1 s');
+  game.kill('primary of eu');
+  await game.pass('10 s');
+  await game.heal();
+  const { x = 9, y = 9 } = ann.position.things[0]?.point ?? {};
+  assert.ok(Math.hypot(x - 0.5, y - 0.5) <= 1, `the hound stands at ${x}, ${y}`);
+  game.check();
 });
