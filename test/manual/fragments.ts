@@ -1,6 +1,6 @@
 // Fragments of the manual in working code, so that the compiler reads them. `fragments.test.ts` compares them.
 import { feature, flat, holdings, reject, t, table, takes } from 'bluemarble';
-import { connect, type Position } from 'bluemarble/client';
+import { connect, type PlayerMap, type Point, type Position } from 'bluemarble/client';
 import type { NextAction } from 'bluemarble/feature';
 import { auction } from '../../examples/auction.ts';
 import type world from '../../examples/auction.ts';
@@ -54,7 +54,7 @@ export async function play(draw: (lots: unknown) => void): Promise<void> {
   const stop = ann.auction.lots.watch((lots) => draw(lots));
 
   const { position } = me;
-  await position.enter({ lat: 488_566_000, lon: 23_522_000 });           // Paris, in units of 1e-7 degree
+  await position.enter({ lat: 488_566_000, lon: 23_522_000 }); // Paris, in units of 1e-7 degree
   position.on(() => console.log(`${position.others.size} others in sight`));
   position.moveTo({ lat: 488_566_500, lon: 23_522_000 });
   seeThings(me);
@@ -64,11 +64,26 @@ export async function play(draw: (lots: unknown) => void): Promise<void> {
 
 function seeThings(me: { readonly position: Position }): void {
   const { position } = me;
-  position.onThing(({ kind, thing }) => console.log(kind, thing.of, thing.row));   // 'came', 'changed' or 'went'
+  position.onThing(({ kind, thing }) => console.log(kind, thing.of, thing.row)); // 'came', 'changed' or 'went'
   for (const { thing, place } of position.things.values()) console.log(thing, place);
 }
 
+declare function onFrame(run: (elapsedMs: number) => void): void;
+declare function drawTiles(map: PlayerMap): void;
+declare function drawFigures(points: readonly Point[]): void;
+
+export async function walkOnMap(position: Position, keys: Point, clicked: Point | undefined): Promise<void> {
+  position.on((motion) => motion.kind === 'map' && drawTiles(motion.map));
+  await position.enter().orThrow(); // the world knows where the player is
+  onFrame((elapsedMs) => {
+    if (clicked === undefined) position.walk(keys, elapsedMs); // { x: 1, y: 0 } leads right
+    else if (position.walkTo(clicked, elapsedMs) !== 'walking') clicked = undefined;
+    const { map, point } = position;
+    if (map && point) drawFigures([point, ...map.others.values(), ...map.things.values()]);
+  });
+}
+
 export function openGate(): void {
-  const gate = flat(120, -40);   // 120 metres east and 40 metres south of the middle
+  const gate = flat(120, -40); // 120 metres east and 40 metres south of the middle
   console.log(gate);
 }

@@ -10,6 +10,7 @@ import { issueToken } from '../../src/services/gateway/token.ts';
 import { compilePlayers, garbageOf, operatorOf, play, type Played, serveSockets } from '../support/csharp-players.ts';
 import { freeBasePort } from '../support/free-base-port.ts';
 import { withoutMono } from '../support/mono.ts';
+import { untilNight } from '../support/nightly.ts';
 import { urlOf } from '../support/players.ts';
 import { allUp, end, reportOf, until, upSmall } from '../support/real-world.ts';
 import { waitUntil } from '../support/wait-until.ts';
@@ -80,6 +81,11 @@ test('the C# client', { skip: withoutMono }, async (t) => {
       );
     },
   );
+
+  await t.test('allocates nothing for a frame on a map', { skip: untilNight }, async (own) => {
+    const { gameThread, players, things } = await garbageOf(own, program, 'map');
+    assert.deepEqual({ gameThread, players, things }, { gameThread: 0, players: 50, things: 50 });
+  });
 
   await t.test('plays in a real world', async (own) => {
     const { world, basePort } = await upSmall(own, '--world', AUCTION, '--json');

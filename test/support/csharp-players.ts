@@ -12,9 +12,11 @@ import { text } from 'node:stream/consumers';
 import { promisify } from 'node:util';
 import { type WebSocket, WebSocketServer } from 'ws';
 import { issue } from '../../src/adapters/pki/authority.ts';
+import { toBase64Url } from '../../src/base/base64url.ts';
 import { ByteWriter } from '../../src/base/bytes.ts';
 import { writeAvatar, writeTickHead } from '../../src/wire/motion.ts';
-import { formatOutcome, parsePlayerFrame } from '../../src/wire/player.ts';
+import { MAP_PUSH, type MapNews } from '../../src/wire/map-calls.ts';
+import { formatOutcome, formatPush, parsePlayerFrame } from '../../src/wire/player.ts';
 import { encodeThings } from '../../src/wire/things.ts';
 import { authority } from './certificates.ts';
 import { compileCSharp, CSHARP, librarySources, startMono } from './mono.ts';
@@ -106,12 +108,27 @@ export async function serveSockets(t: Ending, isSecure: boolean): Promise<Served
 
 const IN_SIGHT = 50;
 const TICKS_AT_ONCE = 50;
+/** A corridor of ground that holds everybody in sight. Its sides are walls to slide along. */
+const MAP: MapNews = {
+  id: 1,
+  name: 'corridor',
+  isInstance: false,
+  hash: 'h',
+  width: 4,
+  height: 2_048,
+  origin: { lat: 180_000, lon: 0 },
+  unitsPerTile: 90,
+  metresPerTile: 1,
+  doors: [{ of: 'wilds.beasts', column: 'isClosed' }],
+  speed: 8,
+  place: { lat: 0, lon: 0 },
+};
 
 /** Runs `Garbage.cs`. A stand-in sends the real encoders' frames, since a real gateway needs a quarter of an hour for so many ticks. */
 export async function garbageOf(
   t: Ending,
   program: string,
-  how: 'own' | 'tls' | 'system' | 'littering',
+  how: 'own' | 'tls' | 'system' | 'littering' | 'map',
 ): Promise<Played['figures']> {
   const gateway = await serveSockets(t, how === 'tls');
   sendTicks(gateway);
@@ -124,13 +141,16 @@ function sendTicks({ sockets }: Served): void {
   const values: Readonly<Record<string, unknown>> = {
     'account.logIn': { player: 1, session: 1, expiresAtMs: 1, token: 'token', region: 'eu' },
     'position.enter': { region: 'eu', tickMs: 100, sightMetres: 200 },
+    'position.appear': { region: 'eu', tickMs: 100, sightMetres: 200 },
+    'position.tiles': { tiles: toBase64Url(new Uint8Array(MAP.width * MAP.height * 0.25)), next: null },
   };
   sockets.on('connection', (socket) => {
     socket.on('message', (data, isBinary) => {
       if (isBinary) return;
       const { id, call } = parsePlayerFrame(String(data));
+      if (call === 'position.appear') socket.send(formatPush(MAP_PUSH, JSON.stringify(MAP)));
       socket.send(formatOutcome(id, { kind: 'done', value: values[call] ?? null }));
-      if (call === 'position.enter') tickOn(socket, 0);
+      if (call === 'position.enter' || call === 'position.appear') tickOn(socket, 0);
     });
   });
 }

@@ -23,7 +23,7 @@ namespace BlueMarble.Tests
         private static float _sum;
         private static object _litter;
 
-        /// <summary>`how`: `own` for the library's socket, `system` for `ClientWebSocket`, `littering` for a game that allocates.</summary>
+        /// <summary>`how`: `own` for the library's socket, `system` for `ClientWebSocket`, `littering` for a game that allocates, `map` for one on a map.</summary>
         public static Task Run(string gateway, string how) => Test("the bytes for each tick are measured", async () =>
         {
             var options = new ClientOptions { CheckCertificate = (sender, certificate, chain, errors) => true };
@@ -32,7 +32,7 @@ namespace BlueMarble.Tests
             int changes = 0;
             client.Position.ThingChanged += thing => changes++;
             (await client.EnterAsync("ann", Password)).OrThrow();
-            (await client.Position.EnterAsync(default(Place))).OrThrow();
+            (await (how == "map" ? client.Position.EnterMapAsync() : client.Position.EnterAsync(default(Place)))).OrThrow();
             await Until("everything is in sight", () => client.Position.Others.Count > 0 && client.Position.Things.Count > 0);
             await Task.Yield();
             bool litters = how == "littering";
@@ -64,7 +64,8 @@ namespace BlueMarble.Tests
             for (int seen = first; seen - first < TicksInWindow;)
             {
                 if (Clock.Elapsed.TotalMilliseconds - beganMs > PatienceMs) throw new Exception("waited in vain for ticks");
-                client.Position.MoveTo(default(Place).Offset(5 * Math.Sin(Clock.Elapsed.TotalSeconds), 0));
+                if (client.Position.Map != null) PlayOnMap(client.Position);
+                else client.Position.MoveTo(default(Place).Offset(5 * Math.Sin(Clock.Elapsed.TotalSeconds), 0));
                 client.Pump();
                 foreach (OtherPlayer other in client.Position.Others) _sum += default(Place).MetresTo(other.Place).East + other.Velocity.North;
                 foreach (Thing thing in client.Position.Things) _sum += default(Place).MetresTo(thing.Place).East;
@@ -72,6 +73,14 @@ namespace BlueMarble.Tests
                 Thread.Sleep(1);
             }
             return counter.Place.Lat - first;
+        }
+
+        private static void PlayOnMap(Position position)
+        {
+            position.Walk(Math.Sin(Clock.Elapsed.TotalSeconds), Math.Cos(Clock.Elapsed.TotalSeconds), 16);
+            TilePoint own = position.Point.Value;
+            foreach (OtherPlayer other in position.Others) _sum += (float)(other.Point.X + other.TileVelocity.Y);
+            foreach (Thing thing in position.Things) _sum += position.Map.CanSee(own, thing.Point) && position.Map.IsFree(thing.Point) ? 1 : 0;
         }
 
         /// <summary>The least that `ClientWebSocket` needs to carry the client, for comparison.</summary>
