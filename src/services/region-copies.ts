@@ -39,6 +39,8 @@ import { BatchedSender } from './calls/batched-sender.ts';
 import { openRules } from './open-rules.ts';
 import { Arrivals } from './space/arrivals.ts';
 import { withPlaces } from './space/find-players.ts';
+import { mapLogOf } from './space/map-log.ts';
+import type { MapLog } from './space/map-space.ts';
 import { RegionTasks, type TaskSpace } from './space/region-tasks.ts';
 import { type SeenSpace, Turns } from './space/turns.ts';
 import { surroundingsOf } from './topology/surroundings.ts';
@@ -64,6 +66,8 @@ export interface CopiedSpace extends SeenSpace, Pick<TaskSpace, 'isLand'> {
 export class RegionCopies {
   readonly sets: ReadonlyMap<number, ReplicaSet>;
   readonly auditor: Auditor;
+  /** By the region's number. */
+  readonly mapLogs: Map<number, MapLog> = new Map();
   readonly #tuning: CopyTuning;
   readonly #clock: Clock;
   readonly #space: CopiedSpace | undefined;
@@ -259,6 +263,10 @@ export class RegionCopies {
     const features = (): readonly Feature[] => machine.features();
     this.#features.set(number, features);
     this.#tasks?.add(set, features);
+    this.mapLogs.set(
+      number,
+      mapLogOf(set, () => machine.parts()),
+    );
     const arrivals = new Arrivals({
       clock,
       propose: (...words) => set.propose(...words),

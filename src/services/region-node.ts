@@ -7,6 +7,7 @@ import type { Cache } from '../runtime/ports.ts';
 import { encodeQuery } from '../wire/command.ts';
 import { PLACEMENT_PUSH } from '../wire/placement.ts';
 import { STORE } from '../wire/levels.ts';
+import { hasMaps } from '../world/maps/plots.ts';
 import { regionAt } from '../world/space/region-map.ts';
 import { Accounts, type AccountsOptions } from './gateway/accounts.ts';
 import { BrowserLogIns } from './gateway/browser-log-ins.ts';
@@ -58,7 +59,7 @@ export function openRegionNode(setting: NodeSetting, probe: RegionProbe = {}): N
   const reach = new Reach(route, topology.groups);
   const watches = [watchCache(setting), watchLogIns(setting, gateway), watchIdentities(setting, identities)];
   return {
-    ...playedAt(setting, gateway),
+    ...playedAt(setting, gateway, spaces),
     start() {
       for (const part of [copies, events, store, spaces, gateway, appointments, reach, ...watches]) part.start();
     },
@@ -171,6 +172,7 @@ function spaceOf(spaces: () => Spaces, isLand: CopiedSpace['isLand']): CopiedSpa
 function playedAt(
   setting: NodeSetting,
   gateway: Gateway,
+  spaces: Spaces,
 ): Pick<NodeRole, 'players' | 'gateway' | 'staleLogIns' | 'outcomes' | 'hold' | 'become'> {
   return {
     players: gateway,
@@ -181,12 +183,13 @@ function playedAt(
     become() {
       gateway.parts.calls.become(setting.topology, featuresNow(setting));
       gateway.callsChanged();
+      if (spaces.codeChanged()) gateway.reconnectAll();
     },
   };
 }
 
 function openSpaces(
-  { topology, node: self, doors, releases }: NodeSetting,
+  setting: NodeSetting,
   {
     sender,
     isLand,
@@ -194,6 +197,7 @@ function openSpaces(
   }: { readonly sender: BatchedSender; readonly isLand: IsLand; readonly copies: RegionCopies },
   probe: RegionProbe,
 ): Spaces {
+  const { topology, node: self, doors, releases } = setting;
   const { clock, logger } = doors;
   const options: SpacesOptions = {
     self,
@@ -204,6 +208,8 @@ function openSpaces(
     isLand,
     spawnFor: (region, place) => copies.spawnFor(region, place),
     keptAt: (region, player, place) => copies.keptAt(region, player, place),
+    hasMaps: () => hasMaps(featuresNow(setting)),
+    mapLog: (region) => copies.mapLogs.get(region),
     isAlike: (node) => node === self || releases?.isLike(node) !== false,
   };
   return new Spaces(probe.spaces?.(options) ?? options);
@@ -235,7 +241,7 @@ function openGateway(
   const profiles = new Profiles({ cache, clock, calls, presences });
   const { identities, browser } = openIdentities(setting, cache);
   const accounts = openAccounts(setting, { cache, calls, region: home, shards, identities });
-  const standsIn = (player: PlayerId): string | undefined => presences.regionOf(player)?.name;
+  const standsIn = (player: PlayerId): string | undefined => (presences.mapsRegion ?? presences.regionOf(player))?.name;
   const regional = new RegionCalls({ calls, self, regions, home, standsIn: probe.standsIn ?? standsIn });
   const arrive: Store['arrive'] = (session, welcome) => store.arrive(session, welcome);
   const survey = openSurvey({ cellOf: doors.parcelOf, isLand });

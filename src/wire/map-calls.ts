@@ -47,6 +47,15 @@ export interface MapNews {
 /** A page of `position.tiles` holds at most this many tiles. */
 export const PAGE_TILES = 131_072;
 
+/** Packs the page that begins at tile number `from`. */
+export function packTiles(all: Uint8Array, from: number): Uint8Array {
+  const page = all.subarray(from, from + PAGE_TILES);
+  const packed = new Uint8Array(Math.ceil(page.length / 4));
+  for (let at = 0; at < page.length; at++)
+    packed[at >> 2] = (packed[at >> 2] ?? 0) | ((page[at] ?? 0) << (2 * (at & 3)));
+  return packed;
+}
+
 /**
  * `position.tiles` returns the tiles from number `from` on, as base64url. A byte holds four tiles, the first in its lowest
  * two bits. `next` is the `from` of the next page.

@@ -31,13 +31,45 @@ export interface SharedFrame {
   readonly players: readonly number[];
 }
 
+/** Says on which map a player is, and how fast they may go. The primary repeats it until the gateway answers `heard`. */
+export interface Placement {
+  /** Rises with each news. */
+  readonly serial: number;
+  /** The last news that put the player at `place`, or 0. A gateway that has heard that one ignores `place`. */
+  readonly placedIn: number;
+  /** Of the player's stay in the log. */
+  readonly moves: number;
+  readonly place: Place;
+  /** The JSON of `MapNews`, without `place`. */
+  readonly map: string;
+}
+
+/** Only worlds with maps send these, and such a world has no node of an earlier release. */
+type MapMessage =
+  // From a gateway.
+  | (StayMark & { readonly kind: 'heard'; readonly serial: number })
+  | { readonly kind: 'want-tiles'; readonly hash: string; readonly from: number }
+  // From a region.
+  | (StayMark & Placement & { readonly kind: 'placed' })
+  /** A page of `position.tiles`. `count` is the number of the map's tiles, or 0 if no open map has the hash. */
+  | {
+      readonly kind: 'tiles';
+      readonly hash: string;
+      readonly from: number;
+      readonly count: number;
+      readonly packed: Uint8Array;
+    };
+
 export type SpaceMessage =
+  | MapMessage
   // From a gateway.
   | (StayMark & {
       readonly kind: 'enter';
       readonly place: Place;
       /** How far the player may go at once, if they come on foot; absent: they leap in. Millimetres. */
       readonly allowedMm: number | undefined;
+      /** In a world with maps: the player has walked to `place` since this move of the log. */
+      readonly moves?: number;
     })
   | (StayMark & { readonly kind: 'move'; readonly update: Uint8Array })
   | (StayMark & { readonly kind: 'leave' })
@@ -73,12 +105,14 @@ export function thingsMessages(cells: readonly CellNews[]): readonly SpaceMessag
   for (const news of cells) {
     let { from } = news;
     let unfinished = news.version;
-    for (let next = 0; next === 0 || next < news.put.length; ) {
+    for (let next = 0; next === 0 || next < news.put.length;) {
       const first = next;
       while (next < news.put.length && bytes < THINGS_BYTES) bytes += thingBytes(news.put[next++]);
       const isLast = next >= news.put.length;
       const version = isLast ? news.version : --unfinished;
-      messages.at(-1)?.push({ ...news, from, version, put: news.put.slice(first, next), gone: isLast ? news.gone : [] });
+      messages
+        .at(-1)
+        ?.push({ ...news, from, version, put: news.put.slice(first, next), gone: isLast ? news.gone : [] });
       from = version;
       if (bytes >= THINGS_BYTES) {
         messages.push([]);
@@ -110,17 +144,22 @@ const KINDS = [
   'ghosts',
   'watch-things',
   'things',
+  'come-back',
+  'placed',
+  'heard',
+  'want-tiles',
+  'tiles',
 ] as const;
 
 export function encodeSpaceMessage(message: SpaceMessage): Uint8Array {
   const writer = new ByteWriter(64);
-  const isWalk = message.kind === 'enter' && message.allowedMm !== undefined;
-  writer.u8(KINDS.indexOf(isWalk ? 'walk-in' : message.kind));
+  writer.u8(KINDS.indexOf(message.kind === 'enter' ? entryKindOf(message) : message.kind));
   if ('player' in message) writer.varint(message.player).varint(message.epoch);
   switch (message.kind) {
     case 'enter':
       writePlace(writer, message.place);
-      if (message.allowedMm !== undefined) writer.varint(message.allowedMm);
+      if (message.moves !== undefined) writer.varint(message.moves);
+      else if (message.allowedMm !== undefined) writer.varint(message.allowedMm);
       break;
     case 'move':
       writer.bytes(message.update);
@@ -161,8 +200,30 @@ export function encodeSpaceMessage(message: SpaceMessage): Uint8Array {
       break;
     case 'things':
       writeNews(writer, message.cells);
+      break;
+    default:
+      writeOfMaps(writer, message);
   }
   return writer.finish();
+}
+
+function entryKindOf({ moves, allowedMm }: Extract<SpaceMessage, { kind: 'enter' }>): (typeof KINDS)[number] {
+  if (moves !== undefined) return 'come-back';
+  return allowedMm === undefined ? 'enter' : 'walk-in';
+}
+
+function writeOfMaps(writer: ByteWriter, message: MapMessage): void {
+  switch (message.kind) {
+    case 'placed':
+      writer.varint(message.serial).varint(message.placedIn).varint(message.moves).text(message.map);
+      return writePlace(writer, message.place);
+    case 'heard':
+      return void writer.varint(message.serial);
+    case 'want-tiles':
+      return void writer.text(message.hash).varint(message.from);
+    case 'tiles':
+      writer.text(message.hash).varint(message.from).varint(message.count).bytes(message.packed);
+  }
 }
 
 /** Throws `InvalidInputError` for anything that `encodeSpaceMessage` did not make. */
@@ -194,6 +255,10 @@ function readBody(reader: ByteReader, kind: (typeof KINDS)[number]): SpaceMessag
       return { kind, cells: readNews(reader) };
     case 'ghosts':
       return { kind, from: reader.varint(), bytes: reader.bytes(MOTION_BYTES_MAX) };
+    case 'want-tiles':
+      return { kind, hash: reader.text(), from: reader.varint() };
+    case 'tiles':
+      return { kind, hash: reader.text(), from: reader.varint(), count: reader.varint(), packed: reader.bytes() };
     default:
       return readOfStay(reader, kind, readStay(reader));
   }
@@ -201,7 +266,10 @@ function readBody(reader: ByteReader, kind: (typeof KINDS)[number]): SpaceMessag
 
 function readOfStay(
   reader: ByteReader,
-  kind: Exclude<(typeof KINDS)[number], 'present' | 'frames' | 'ghosts' | 'watch-things' | 'things'>,
+  kind: Exclude<
+    (typeof KINDS)[number],
+    'present' | 'frames' | 'ghosts' | 'watch-things' | 'things' | 'want-tiles' | 'tiles'
+  >,
   stay: StayMark,
 ): SpaceMessage {
   switch (kind) {
@@ -209,6 +277,14 @@ function readOfStay(
       return { kind, ...stay, place: readPlace(reader), allowedMm: undefined };
     case 'walk-in':
       return { kind: 'enter', ...stay, place: readPlace(reader), allowedMm: reader.varint() };
+    case 'come-back':
+      return { kind: 'enter', ...stay, place: readPlace(reader), allowedMm: undefined, moves: reader.varint() };
+    case 'placed': {
+      const [serial, placedIn, moves] = [reader.varint(), reader.varint(), reader.varint()];
+      return { kind, ...stay, serial, placedIn, moves, map: reader.text(), place: readPlace(reader) };
+    }
+    case 'heard':
+      return { kind, ...stay, serial: reader.varint() };
     case 'move':
       return { kind, ...stay, update: reader.bytes(MOTION_BYTES_MAX) };
     case 'leave':

@@ -37,6 +37,7 @@ import { inSpread, inStores } from './stores.ts';
 import { inJournal, inSnapshots } from './storage.ts';
 import { inElections } from './votes.ts';
 import { inWalks } from './walks.ts';
+import { inWalls } from './walls.ts';
 import { inLooks, inScenes } from './wilds.ts';
 
 export const plantedFaults: readonly SoughtFault[] = [
@@ -71,6 +72,7 @@ export const plantedFaults: readonly SoughtFault[] = [
     inMirrors,
     inParties,
     inWalks,
+    inWalls,
   ),
 ];
 

@@ -131,6 +131,11 @@ export class Gateway implements PlayerListener, SessionGateway<PlayerSession> {
     this.#rewind = guard.rewind?.id;
     guard.start();
     // After `signed-out`, clients would ask for the password. After this they try their token, then log in again.
+    this.reconnectAll();
+  }
+
+  /** Closes every link. Clients connect again by themselves. */
+  reconnectAll(): void {
     for (const session of this.#sessions.values()) session.close('node-leaving');
   }
 
@@ -141,7 +146,7 @@ export class Gateway implements PlayerListener, SessionGateway<PlayerSession> {
     this.parts.live.stop();
     this.parts.sanctions.stop();
     this.parts.accounts.guard.stop();
-    for (const session of this.#sessions.values()) session.close('node-leaving');
+    this.reconnectAll();
   }
 
   admitted(player: PlayerId, session: PlayerSession): void {

@@ -8,7 +8,7 @@ import { type PlayerId, playerId } from '../../base/id.ts';
 import type { PlaceAtOne } from '../../base/acked-at-one.ts';
 import type { PlayerLink } from '../../runtime/ports.ts';
 import { type LoggedIn, type OpenedSession, resume } from '../../wire/calls.ts';
-import { type Entered, enter, leave, scene, whereabouts } from '../../wire/position-calls.ts';
+import type { Entered } from '../../wire/position-calls.ts';
 import { encodeQuery, type GroupRefusal } from '../../wire/command.ts';
 import { CALLS_PUSH } from '../../wire/described-calls.ts';
 import { CARRY } from '../../wire/journeys.ts';
@@ -47,6 +47,7 @@ import { commandBody, type GroupCall, isOfStore, misplacedIn, refusedToPlayers }
 import { type AppointedRegion, LostNotices } from './lost-notices.ts';
 import type { Viewer } from '../space/presences.ts';
 import type { OwnCall } from './own-account.ts';
+import { answerPositionCall } from './position-calls.ts';
 import { NAMING_CALLS } from './profiles.ts';
 import { SeenPlaces } from '../calls/region-calls.ts';
 
@@ -195,10 +196,12 @@ export class PlayerSession implements Viewer {
     const own = accounts.own.calls.get(frame.call);
     if (own !== undefined) return this.#ownAccount(frame, own);
     switch (frame.call) {
+      case 'position.appear':
       case 'position.enter':
       case 'position.leave':
       case 'position.of':
       case 'position.scene':
+      case 'position.tiles':
         return this.#position(frame);
       case WATCH:
       case UNWATCH:
@@ -301,35 +304,18 @@ export class PlayerSession implements Viewer {
   }
 
   #position(frame: PlayerFrame): void {
-    const { id } = frame;
-    if (this.#identity === undefined) return this.#refuse(id, 'not-logged-in');
-    const { presences } = this.#gateway.parts;
-    if (frame.call === 'position.leave') {
-      if (this.#args(frame, leave.args) === undefined) return;
-      const left = presences.leave(this.player);
-      this.#answer(id, left ? { kind: 'done', value: null } : rejected('not-in-the-world'));
-      return;
-    }
-    if (frame.call === 'position.of') {
-      const asked = this.#args(frame, whereabouts.args);
-      if (asked?.value.players.length === 0) return this.#heartbeat(id);
-      if (asked !== undefined)
-        this.#gateway.parts.profiles.of(asked.value.players, (value) => this.#answer(id, done(value)));
-      return;
-    }
-    if (frame.call === 'position.scene') {
-      if (this.#args(frame, scene.args) === undefined) return;
-      this.#gateway.parts.sights.watch(this.player, this);
-      return this.#answer(id, done(null));
-    }
-    const place = this.#args(frame, enter.args);
-    if (place === undefined) return;
-    const barred = this.#gateway.parts.sanctions.refusalOf(this.#identity, { name: frame.call });
-    if (barred !== undefined) return this.#answer(id, barred);
-    presences.enter(this.player, {
-      place: place.value,
+    const { id, call: name } = frame;
+    const identity = this.#identity;
+    if (identity === undefined) return this.#refuse(id, 'not-logged-in');
+    const { parts } = this.#gateway;
+    answerPositionCall(parts, {
+      name,
+      player: this.player,
       viewer: this,
-      settle: (outcome) => this.#answer(id, outcome),
+      args: (schema) => this.#args(frame, schema),
+      barred: () => parts.sanctions.refusalOf(identity, { name }),
+      answer: (outcome) => this.#answer(id, outcome),
+      heartbeat: () => this.#heartbeat(id),
     });
   }
 

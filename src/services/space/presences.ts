@@ -11,10 +11,13 @@ import type { Place } from '../../wire/calls.ts';
 import type { Entered } from '../../wire/position-calls.ts';
 import { decodeServerMotion, decodeUpdate, encodeCorrection, encodeUpdate } from '../../wire/motion.ts';
 import { PRESENT_MAX, type SpaceMessage, type StayMark } from '../../wire/space.ts';
+import { MAPS_ORIGIN } from '../../world/maps/terrain.ts';
 import { type EnterRefusal, Presence, type PresenceEffect, type Unavailable } from '../../world/space/presence.ts';
 import { regionAt } from '../../world/space/region-map.ts';
 import { DEFAULT_TICK_MS } from '../../world/space/region.ts';
 import type { RegionPlan } from '../topology/topology.ts';
+import { MapLink, type MapViewer } from './map-link.ts';
+import { TilePages } from './tile-pages.ts';
 
 /** How often each region is told whom this gateway has there; `UNNAMED_MS_MAX` is three of them. */
 const NAME_EVERY_MS = 1_000;
@@ -45,6 +48,8 @@ export interface PresencesOptions {
 interface Player {
   readonly presence: Presence;
   readonly viewer: Viewer;
+  /** In a world with maps, it follows the player's steps, and `presence` only counts epochs. */
+  readonly onMap: MapLink | undefined;
   settle: ((outcome: EnterOutcome) => void) | undefined;
   /** A region has let the player in, and none has refused them since. Their client enters again after a failover. */
   isAdmitted: boolean;
@@ -55,6 +60,9 @@ interface Player {
 }
 
 export class Presences {
+  /** The region that holds the world's maps. It's `undefined` on the Earth. */
+  mapsRegion: RegionPlan | undefined;
+  readonly tilePages: TilePages;
   readonly #options: PresencesOptions;
   readonly #regionOf = (place: Place): number => regionAt(this.#options.regions, place)?.number ?? 0;
   readonly #players = new Map<PlayerId, Player>();
@@ -68,6 +76,7 @@ export class Presences {
 
   constructor(options: PresencesOptions) {
     this.#options = options;
+    this.tilePages = new TilePages(options.clock, (message) => options.send(this.#regionOf(MAPS_ORIGIN), message));
   }
 
   start(): void {
@@ -81,6 +90,7 @@ export class Presences {
   stop(): void {
     this.#cancelNaming();
     this.#cancelSweep?.();
+    this.tilePages.stop();
   }
 
   /** How many players are in the world through this gateway. */
@@ -104,6 +114,13 @@ export class Presences {
   /** Where the player is and who is asked to take them; `undefined` when they have no link here. */
   presenceOf(player: PlayerId): Presence | undefined {
     return this.#players.get(player)?.presence;
+  }
+
+  /** Returns where the player stands, or `undefined` while no region has them. */
+  placeOf(player: PlayerId): Place | undefined {
+    const known = this.#players.get(player);
+    const place = known?.presence.place;
+    return place && (known.onMap?.presence.place ?? place);
   }
 
   /** The region in which the player stands; `undefined` while none has them. */
@@ -133,17 +150,35 @@ export class Presences {
     o: { readonly place: Place; readonly viewer: Viewer; settle(outcome: EnterOutcome): void },
   ): void {
     const known = this.#players.get(player) ?? this.#newPlayer(player, o.viewer);
+    const { onMap } = known;
+    if (onMap === undefined) return this.#enter(player, known, o.place, o.settle);
+    // On a map the log decides. The client believes its own place once it has the answer, so the correction follows that.
+    this.#enter(player, known, MAPS_ORIGIN, (outcome) => {
+      o.settle(outcome);
+      const { place } = onMap.presence;
+      if (outcome.kind === 'done' && place !== undefined) onMap.correct({ sequence: 0, reason: 'moved', ...place });
+    });
+  }
+
+  /** Puts the player where a world with maps has them. `settle` is called once. */
+  appear(player: PlayerId, o: { readonly viewer: Viewer & MapViewer; settle(outcome: EnterOutcome): void }): void {
+    const known = this.#players.get(player) ?? this.#newPlayer(player, o.viewer);
+    if (known.onMap !== undefined) known.onMap.mapViewer = o.viewer;
+    this.#enter(player, known, MAPS_ORIGIN, o.settle);
+  }
+
+  #enter(player: PlayerId, known: Player, place: Place, settle: (outcome: EnterOutcome) => void): void {
     known.settle?.({ kind: 'unavailable', retryAfterMs: 0 });
     known.settle = undefined;
-    const effects = known.presence.enter(o.place, this.#nowMs);
-    known.settle = o.settle;
+    const effects = known.presence.enter(place, this.#nowMs);
+    known.settle = settle;
     this.#do(player, effects);
   }
 
-  /** The world's rules have the player stand there from now on. */
+  /** The world's rules have the player stand there from now on. On a map, the primary says so itself. */
   put(player: PlayerId, place: Place): void {
     const known = this.#players.get(player);
-    if (known === undefined || !this.holds(player)) return;
+    if (known === undefined || known.onMap !== undefined || !this.holds(player)) return;
     known.viewer.offer(encodeCorrection({ sequence: known.sequence, reason: 'too-fast', ...place }));
     this.#do(player, known.presence.put(place, this.#nowMs));
   }
@@ -166,12 +201,16 @@ export class Presences {
     if (known === undefined) return;
     const { lat, lon, sequence } = decodeUpdate(bytes);
     known.sequence = sequence;
-    this.#do(player, known.presence.moved({ lat, lon }, bytes, this.#nowMs));
+    if (known.onMap === undefined) return this.#do(player, known.presence.moved({ lat, lon }, bytes, this.#nowMs));
+    known.onMap.presence.stepped({ lat, lon }, this.#nowMs);
+    const stay = known.presence.settledStay;
+    if (stay !== undefined) this.#options.send(stay.region, { kind: 'move', player, epoch: stay.epoch, update: bytes });
   }
 
   /** What a region says. */
   received(region: number, message: SpaceMessage): void {
     if (message.kind === 'frames') return this.#show(message.frames);
+    if (message.kind === 'tiles') return this.tilePages.received(message);
     if (!('player' in message)) return;
     const player = playerId(message.player);
     const known = this.#players.get(player);
@@ -197,7 +236,8 @@ export class Presences {
     stay: { readonly region: number; readonly epoch: number },
     message: SpaceMessage,
   ): readonly PresenceEffect[] {
-    const { presence, viewer } = known;
+    const { presence, viewer, onMap } = known;
+    if (onMap !== undefined && this.#takesOnMap(known, onMap, stay.region, message)) return [];
     switch (message.kind) {
       case 'entered':
         return presence.entered(stay, this.#described(stay.region, message), this.#nowMs);
@@ -223,6 +263,29 @@ export class Presences {
     }
   }
 
+  /** Returns true if the message needs nothing else. */
+  #takesOnMap(known: Player, onMap: MapLink, region: number, message: SpaceMessage): boolean {
+    if (!('player' in message)) return false;
+    const { player, epoch } = message;
+    const isCurrent = known.presence.stays.some((stay) => stay.epoch === epoch);
+    switch (message.kind) {
+      case 'entered':
+        // If the news before it were lost, the gateway asks again.
+        return isCurrent && !onMap.presence.hasNewsOf(epoch);
+      case 'placed':
+        if (isCurrent && onMap.placed(epoch, message, known.settle === undefined ? known.sequence : undefined))
+          this.#options.send(region, { kind: 'heard', player, epoch, serial: message.serial });
+        return true;
+      case 'answer': {
+        const motion = decodeServerMotion(message.bytes);
+        if (isCurrent && motion.kind === 'correction') onMap.correct(motion.correction);
+        return true;
+      }
+      default:
+        return false;
+    }
+  }
+
   #do(player: PlayerId, effects: readonly PresenceEffect[]): void {
     // Where this node is the region's primary, an effect is answered before `send` returns, and the
     // presence has moved on: so whatever is done here depends on the effect alone.
@@ -244,7 +307,8 @@ export class Presences {
       case 'move':
       case 'leave': {
         const { region, ...message } = effect;
-        return send(region, { player, ...message });
+        const comesBack = effect.kind === 'enter' && effect.allowedMm !== undefined;
+        return send(region, { player, ...message, ...(comesBack && known?.onMap?.presence.claim) });
       }
       case 'settle': {
         const settle = known?.settle;
@@ -267,7 +331,8 @@ export class Presences {
       }
       case 'put-back': {
         const sequence = known?.sequence ?? 0;
-        known?.viewer.offer(encodeCorrection({ sequence, reason: 'outside-region', ...effect.place }));
+        const place = known?.onMap?.presence.place ?? effect.place;
+        known?.viewer.offer(encodeCorrection({ sequence, reason: 'outside-region', ...place }));
       }
     }
   }
@@ -305,7 +370,8 @@ export class Presences {
     // former ones here, which may be ahead of the clock: what was sent under theirs may come at any time.
     const epoch = Math.max(this.#options.clock.wallMs(), this.#endedEpoch);
     const presence = new Presence(this.#regionOf, epoch);
-    const known: Player = { presence, viewer, settle: undefined, isAdmitted: false, sequence: 0, slow: 0 };
+    const onMap = this.mapsRegion && new MapLink(viewer, this.tilePages, this.#nowMs);
+    const known: Player = { presence, viewer, onMap, settle: undefined, isAdmitted: false, sequence: 0, slow: 0 };
     this.#players.set(player, known);
     return known;
   }

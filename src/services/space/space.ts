@@ -17,6 +17,8 @@ import type { NearPlayer } from '../../wire/turns.ts';
 import { FRAMES_MAX, type SharedFrame, type SpaceMessage } from '../../wire/space.ts';
 import { PHASES, Region, type SeenPerson, type TickFrame } from '../../world/space/region.ts';
 import { Residents, UNNAMED_MS_MAX } from '../../world/space/residents.ts';
+import type { MapRegion } from '../../world/space/walking/map-region.ts';
+import { type MapLog, MapSpace } from './map-space.ts';
 import { RecentMax } from '../../base/recent-max.ts';
 import { nextTickMs } from '../../base/ticks.ts';
 import type { RegionPlan } from '../topology/topology.ts';
@@ -39,6 +41,8 @@ export interface SpaceOptions {
   spawnFor?(place: Place): Place | undefined;
   /** Where the world's rules have the player, who wants to come in at `place`; `undefined` where they don't say. */
   keptAt?(player: PlayerId, place: Place): Place | undefined;
+  /** Returns the region's log if it holds the world's maps. The space asks each time it opens. */
+  mapLog?(): MapLog | undefined;
   /** Carries a message to a gateway; it may be lost. */
   toGateway(gateway: NodeId, message: SpaceMessage): void;
   /** Carries ghosts to the primary of another region; they may be lost. */
@@ -48,7 +52,8 @@ export interface SpaceOptions {
 export class Space {
   readonly #options: SpaceOptions;
   readonly #tickMs = new RecentMax();
-  #region: Region;
+  #region: Region | MapRegion;
+  #maps: MapSpace | undefined;
   #residents: Residents;
   #phases = 0;
   #openedAtMs = 0;
@@ -86,7 +91,11 @@ export class Space {
     if (!this.isOpen) return undefined;
     const residents = this.#residents;
     const isComplete = this.#nowMs - this.#openedAtMs >= UNNAMED_MS_MAX;
-    return { players: this.#region.standing(), has: (player) => residents.has(playerId(player)), isComplete };
+    const region = this.#region;
+    // A player who lingers on a map has no gateway any more.
+    const has = (player: number): boolean =>
+      residents.has(playerId(player)) || region.placeOf(playerId(player)) !== undefined;
+    return { players: region.standing(), has, isComplete };
   }
 
   /** Where rules see everybody who is here, or in sight beyond an edge. */
@@ -106,7 +115,7 @@ export class Space {
   }
 
   /** Who is here as a viewer from outside sees it; `undefined` while closed. */
-  get region(): Region | undefined {
+  get region(): Region | MapRegion | undefined {
     return this.isOpen ? this.#region : undefined;
   }
 
@@ -114,8 +123,11 @@ export class Space {
   open(): void {
     if (this.isOpen) return;
     this.#openedAtMs = this.#nowMs;
-    this.#region = this.#newRegion();
-    this.#residents = new Residents(this.#region);
+    const { plan, toGateway } = this.#options;
+    const log = this.#options.mapLog?.();
+    this.#maps = log && new MapSpace({ plan, log, toGateway });
+    this.#region = this.#maps?.region ?? this.#newRegion();
+    this.#residents = this.#maps?.residents ?? new Residents(this.#region);
     this.#turnAt(this.#nowMs + this.#phaseMs);
   }
 
@@ -123,13 +135,15 @@ export class Space {
   close(): void {
     this.#cancelTurn?.();
     this.#cancelTurn = undefined;
+    this.#maps?.close();
+    this.#maps = undefined;
     this.#region = this.#newRegion();
     this.#residents = new Residents(this.#region);
   }
 
   /** What a gateway, or a neighbouring region's primary, says. While closed nobody is known here. */
   received(from: NodeId, message: SpaceMessage): void {
-    if (!this.isOpen) return;
+    if (!this.isOpen || this.#maps?.isReady === false) return;
     try {
       this.#receive(from, message);
     } catch (cause) {
@@ -164,7 +178,11 @@ export class Space {
         for (const reply of residents.present(from, message.stays, nowMs)) toGateway(from, reply);
         return;
       case 'ghosts':
-        return this.#region.ghosts(message, nowMs);
+        return this.#region instanceof Region ? this.#region.ghosts(message, nowMs) : undefined;
+      case 'heard':
+        return this.#maps?.heard(message, nowMs);
+      case 'want-tiles':
+        return this.#maps?.sendTiles(from, message);
       default:
         return;
     }
@@ -176,9 +194,11 @@ export class Space {
     // An entry that is repeated says nothing new, and the player may have walked on.
     const isRepeated = this.#residents.isUnder(message);
     const reply = this.#residents.enter(gateway, message, this.#nowMs);
+    // A client learns its map before its call is answered.
+    if (reply.kind === 'entered') this.#maps?.tell(playerId(player), this.#nowMs);
     this.#options.toGateway(gateway, reply);
     // Whoever is not let in by it may be here by another one.
-    if (isRepeated || reply.kind !== 'entered') return;
+    if (isRepeated || reply.kind !== 'entered' || this.#maps !== undefined) return;
     const at = this.#region.placeOf(playerId(player));
     if (at === undefined || (at.lat === place.lat && at.lon === normalLon(place.lon))) return;
     this.#options.toGateway(gateway, {
@@ -215,6 +235,9 @@ export class Space {
     for (let turn = 0; turn < due; turn++) this.#region.turn(startMs, (frame) => frames.push(frame));
     this.#show(frames);
     this.#showGhosts();
+    this.#maps?.turned(startMs);
+    // Gateways can bring their players only once the log has caught up.
+    if (this.#maps?.isReady === false) this.#openedAtMs = startMs;
     // A region that rests is not behind, so its rate of ticks stays the same.
     this.#phases += this.#restsSinceMs === undefined ? due : missed + 1;
     const endMs = this.#nowMs;
@@ -240,6 +263,7 @@ export class Space {
 
   #showGhosts(): void {
     const { plan, toRegion } = this.#options;
+    if (!(this.#region instanceof Region)) return;
     for (const { to, bytes } of this.#region.takeGhosts()) {
       toRegion(to, { kind: 'ghosts', from: plan.number, bytes });
     }

@@ -11,16 +11,28 @@ import type { Place } from '../../wire/calls.ts';
 import { encodePeerMessage } from '../../wire/peer.ts';
 import { decodeSpaceMessage, encodeSpaceMessage, type SpaceMessage, thingsMessages } from '../../wire/space.ts';
 import type { SpaceStatus } from '../../wire/status.ts';
+import { MAPS_ORIGIN } from '../../world/maps/terrain.ts';
+import { regionAt } from '../../world/space/region-map.ts';
 import type { Region } from '../../world/space/region.ts';
 import type { Residents } from '../../world/space/residents.ts';
+import type { MapRegion } from '../../world/space/walking/map-region.ts';
 import type { BatchedSender } from '../calls/batched-sender.ts';
+import type { MapLog } from './map-space.ts';
 import { Presences } from './presences.ts';
 import { Sights } from './sights.ts';
 import { Space } from './space.ts';
 import type { RegionPlan } from '../topology/topology.ts';
 
 /** What a space hears; everything else is for the gateway that keeps the player's presence. */
-const TO_SPACE: ReadonlySet<SpaceMessage['kind']> = new Set(['enter', 'move', 'leave', 'present', 'ghosts']);
+const TO_SPACE: ReadonlySet<SpaceMessage['kind']> = new Set([
+  'enter',
+  'move',
+  'leave',
+  'present',
+  'ghosts',
+  'heard',
+  'want-tiles',
+]);
 
 export interface SpacesOptions {
   readonly self: NodeId;
@@ -33,6 +45,10 @@ export interface SpacesOptions {
   spawnFor?(region: number, place: Place): Place | undefined;
   /** See `SpaceOptions.keptAt`. */
   keptAt?(region: number, player: PlayerId, place: Place): Place | undefined;
+  /** Whether the world's code has maps. Call `codeChanged` when the answer may differ. */
+  hasMaps?(): boolean;
+  /** Returns the log of a region that has a copy here. */
+  mapLog?(region: number): MapLog | undefined;
   /** Whether that node is of this release: others would not read what is new. */
   isAlike?(node: NodeId): boolean;
 }
@@ -52,6 +68,7 @@ export class Spaces {
       regions,
       send: (region, message) => this.#toPrimary(region, message),
     });
+    this.presences.mapsRegion = this.#mapsRegion;
     this.sights = new Sights({
       clock,
       regions,
@@ -65,7 +82,7 @@ export class Spaces {
       },
       standsIn: (region, player) => this.#spaces.get(region)?.region?.placeOf(player),
       playersIn: (region) => this.#spaces.get(region)?.region?.standing() ?? [],
-      placeOf: (player) => this.presences.presenceOf(player)?.place,
+      placeOf: (player) => this.presences.placeOf(player),
     });
     const held = regions.filter(({ copies }) => copies.includes(self));
     this.#spaces = new Map(
@@ -79,6 +96,7 @@ export class Spaces {
           isLand: (place) => options.isLand(place),
           spawnFor: (place) => options.spawnFor?.(plan.number, place),
           keptAt: (player, place) => options.keptAt?.(plan.number, player, place),
+          mapLog: () => (this.presences.mapsRegion === plan ? options.mapLog?.(plan.number) : undefined),
           toGateway: (gateway, message) => this.#send(gateway, plan.number, message),
           toRegion: (region, message) => this.#toPrimary(region, message),
         }),
@@ -104,6 +122,19 @@ export class Spaces {
       this.sights.closed(region);
     }
     this.presences.regionLost(region);
+  }
+
+  /** Returns true if the world has gained or lost its maps. Then all players must enter again. */
+  codeChanged(): boolean {
+    const region = this.#mapsRegion;
+    if (region === this.presences.mapsRegion) return false;
+    this.presences.mapsRegion = region;
+    for (const space of this.#spaces.values()) {
+      if (!space.isOpen) continue;
+      space.close();
+      space.open();
+    }
+    return true;
   }
 
   /** Until placement says otherwise, the first copy of each region is where it was founded. */
@@ -140,7 +171,7 @@ export class Spaces {
   }
 
   /** The regions that this node has, by their places in the topology. */
-  *open(): Iterable<{ readonly at: number; readonly plan: RegionPlan; readonly region: Region }> {
+  *open(): Iterable<{ readonly at: number; readonly plan: RegionPlan; readonly region: Region | MapRegion }> {
     for (const [at, plan] of this.#options.regions.entries()) {
       const region = this.#spaces.get(plan.number)?.region;
       if (region !== undefined) yield { at, plan, region };
@@ -166,6 +197,10 @@ export class Spaces {
         const region = regions.find((plan) => plan.number === number)?.name ?? '';
         return { region, ...space.status() };
       });
+  }
+
+  get #mapsRegion(): RegionPlan | undefined {
+    return this.#options.hasMaps?.() === true ? regionAt(this.#options.regions, MAPS_ORIGIN) : undefined;
   }
 
   #hear(from: NodeId, region: number, message: SpaceMessage): void {

@@ -23,6 +23,8 @@
  *   once, or who waits for it does not get it.
  * - `RANK` an index gives another order or rank than sorting all rows.
  * - `PATH` a creature walks over a blocked tile, or doesn't arrive though a path exists.
+ * - `WALL` a player passes a wall or is seen beyond it, walks too fast on a map, or is corrected although honest.
+ * - `MOVE` a client or a primary loses a move on a map, or a change of speed.
  * - `STAFF` a call by staff is made twice, not at all, or before a second person has confirmed it.
  * - `ABUSE` staff take more than there is, or act without a reason, as a player, on their own player, above their role, or alone beyond a limit.
  * - `SANCTION` a log accepts what it knows to be forbidden, or never learns of it.
@@ -84,6 +86,8 @@ export type Invariant =
   | 'LOCK'
   | 'RANK'
   | 'PATH'
+  | 'WALL'
+  | 'MOVE'
   | 'STAFF'
   | 'ABUSE'
   | 'SANCTION'

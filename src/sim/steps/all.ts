@@ -13,6 +13,7 @@ import { mirrorScenario } from './mirror-scenario.ts';
 import { outcomeScenario } from './outcome-scenario.ts';
 import { partyScenario } from './party-scenario.ts';
 import { giftScenario, offerScenario, refusedScenario } from './shard-scenario.ts';
+import { portalScenario } from './portal-scenario.ts';
 import { rankScenario } from './rank-scenario.ts';
 import { realmScenarios } from './realm-scenario.ts';
 import { renameScenarios } from './rename-scenario.ts';
@@ -23,6 +24,7 @@ import { shardSagaScenarios } from './shard-saga-scenario.ts';
 import { stackOfferScenario } from './stack-offer-scenario.ts';
 import { staffScenario } from './staff-scenario.ts';
 import { walkScenario } from './walk-scenario.ts';
+import { wallsScenario } from './walls-scenario.ts';
 
 const FIRST = 60;
 
@@ -56,6 +58,8 @@ export const scenarios: readonly Scenario[] = [
   mirrorScenario,
   partyScenario,
   walkScenario,
+  wallsScenario,
+  portalScenario,
 ];
 
 /**

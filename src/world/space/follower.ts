@@ -12,7 +12,7 @@ import { SILENT_MS } from '../../wire/motion.ts';
 import { SPEED_METRES_PER_SECOND } from './footing.ts';
 
 /** Runners on a stalling link are seldom farther off: they stand where others see them. */
-const SPARE_MM = 3_000;
+export const SPARE_MM = 3_000;
 
 export class Follower {
   /** Rules see the player from then on. */

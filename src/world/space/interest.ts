@@ -136,10 +136,7 @@ export class Interest {
   #round = 0;
 
   /** `lookersInto` tells which other regions look into a cell: see `region.ts`. */
-  constructor(
-    sightMetres: number,
-    lookersInto: (key: number, cells: Cells) => readonly number[] = () => [],
-  ) {
+  constructor(sightMetres: number, lookersInto: (key: number, cells: Cells) => readonly number[] = () => []) {
     this.#grid = new Cells(sightMetres);
     this.#lookersInto = lookersInto;
   }
@@ -164,7 +161,17 @@ export class Interest {
       const cell = this.#cellFor(key);
       const slot = cell.avatars.length;
       const way = { lat, lon, north, east, atMs };
-      const tracked = { player, isGhost, ...way, heardAtMs: nowMs, cell, slot, changedIn: 0, seen: undefined, lookedAtMs: Number.NEGATIVE_INFINITY };
+      const tracked = {
+        player,
+        isGhost,
+        ...way,
+        heardAtMs: nowMs,
+        cell,
+        slot,
+        changedIn: 0,
+        seen: undefined,
+        lookedAtMs: Number.NEGATIVE_INFINITY,
+      };
       cell.avatars.push(tracked);
       if (!isGhost) cell.people += 1;
       this.#tracked.set(player, tracked);
@@ -184,6 +191,16 @@ export class Interest {
     const strays = strayMm(known, track, nowMs) > REGION_STRAY_MM;
     if (strays || strayMm(known, track, nowMs + HEARTBEAT_MS) > REGION_STRAY_MM) rebase(known, track);
     else if (!isElsewhere) return;
+    this.#changed(known);
+  }
+
+  /** Viewers get exactly this track, however little it differs from the last one. The player keeps their cell. */
+  redirect(player: PlayerId, track: Track): void {
+    const known = this.#tracked.get(player);
+    if (known === undefined) return;
+    const bothStand = known.north === 0 && known.east === 0 && track.north === 0 && track.east === 0;
+    if (bothStand && known.lat === track.lat && known.lon === track.lon) return;
+    rebase(known, track);
     this.#changed(known);
   }
 
@@ -209,7 +226,8 @@ export class Interest {
     let withinMm = look.metres * 1_000;
     for (const key of this.#grid.within(place, look.metres + spareMetres)) {
       for (const avatar of this.#cells.get(key)?.avatars ?? []) {
-        if (!(nowMs - avatar.lookedAtMs < SEEN_MS)) [avatar.seen, avatar.lookedAtMs] = [look.seenAt(avatar.player), nowMs];
+        if (!(nowMs - avatar.lookedAtMs < SEEN_MS))
+          [avatar.seen, avatar.lookedAtMs] = [look.seenAt(avatar.player), nowMs];
         const { player, seen } = avatar;
         if (seen === undefined || !mayBeWithin(place, seen, withinMm)) continue;
         const mm = distanceMm(place, seen);
@@ -403,12 +421,7 @@ function begin(sweep: Sweep, near: Cell, round: number): void {
 }
 
 /** Goes on over a cell while there is room, and packs those who are due. */
-function sweep(
-  sweep: Sweep,
-  { avatars }: Cell,
-  packing: Packing,
-  isDue: (avatar: Tracked) => boolean,
-): void {
+function sweep(sweep: Sweep, { avatars }: Cell, packing: Packing, isDue: (avatar: Tracked) => boolean): void {
   sweep.left = Math.min(sweep.left, avatars.length);
   while (sweep.left > 0 && packing.room > 0) {
     if (sweep.next >= avatars.length) sweep.next = 0;

@@ -129,6 +129,11 @@ export class Presence {
     return [this.#stay, this.#entry].filter((stay) => stay !== undefined);
   }
 
+  /** The stay that takes the player's steps. It's `undefined` while a region is being asked. */
+  get settledStay(): Stay | undefined {
+    return this.#entry === undefined ? this.#stay : undefined;
+  }
+
   /** Whether he is in the world or on his way into it. */
   get isWanted(): boolean {
     return this.#stay !== undefined || this.#entry !== undefined;

@@ -100,11 +100,7 @@ export class Region {
 
   constructor(options: RegionOptions) {
     this.#options = options;
-    this.#entered = {
-      region: options.name,
-      tickMs: options.tickMs ?? DEFAULT_TICK_MS,
-      sightMetres: options.sightMetres ?? DEFAULT_SIGHT_METRES,
-    };
+    this.#entered = enteredOf(options);
     const { others = [] } = options;
     this.#interest = new Interest(this.#entered.sightMetres, (key, cells) => {
       return lookersInto(key, cells, others);
@@ -307,6 +303,12 @@ export class Region {
   }
 }
 
+/** Returns what a player is told who enters this region. */
+export function enteredOf(options: Pick<RegionOptions, 'name' | 'tickMs' | 'sightMetres'>): Entered {
+  const { name: region, tickMs = DEFAULT_TICK_MS, sightMetres = DEFAULT_SIGHT_METRES } = options;
+  return { region, tickMs, sightMetres };
+}
+
 /** How far somebody can be by now whom the region last had at `atMs`. */
 function walkedMm({ footing, atMs }: { readonly footing: Footing; readonly atMs: number }, nowMs: number): number {
   // Metres per second are millimetres per millisecond.
@@ -318,6 +320,6 @@ function standing({ lat, lon }: Place, nowMs: number): Track {
 }
 
 /** Serial number arithmetic (RFC 1982): right across the wrap of 32 bits. */
-function isNewer(sequence: number, than: number): boolean {
+export function isNewer(sequence: number, than: number): boolean {
   return ((sequence - than) | 0) > 0;
 }

@@ -15,7 +15,8 @@ import { playerId } from '../../base/id.ts';
 import type { Place } from '../../wire/calls.ts';
 import { decodeUpdate, encodeCorrection } from '../../wire/motion.ts';
 import type { SpaceMessage, StayMark } from '../../wire/space.ts';
-import type { Region } from './region.ts';
+import { Region } from './region.ts';
+import type { MapRegion } from './walking/map-region.ts';
 
 /** Gateways name their players each second; after so long without that a player is let go. */
 export const UNNAMED_MS_MAX = 3_500;
@@ -38,18 +39,23 @@ export interface ResidentStay extends StayMark {
 }
 
 export class Residents {
-  readonly #region: Region;
+  readonly #region: Region | MapRegion;
   readonly #residents = new Map<PlayerId, Resident>();
   /** The epochs of stays that ended, and when; in the order of their ends. */
   readonly #ended = new Map<PlayerId, { readonly epoch: number; readonly atMs: number }>();
 
-  constructor(region: Region) {
+  constructor(region: Region | MapRegion) {
     this.#region = region;
   }
 
   /** Whose frames go through that gateway; `undefined` when he is not here. */
   gatewayOf(player: PlayerId): NodeId | undefined {
     return this.#residents.get(player)?.gateway;
+  }
+
+  /** Returns the gateway and the epoch that have the player here. */
+  stayOf(player: PlayerId): Pick<ResidentStay, 'gateway' | 'epoch'> | undefined {
+    return this.#residents.get(player);
   }
 
   has(player: PlayerId): boolean {
@@ -72,12 +78,12 @@ export class Residents {
   /** Lets the player in, again if he is here under this epoch or a lower one. */
   enter(gateway: NodeId, message: SpaceMessageOf<'enter'>, nowMs: number): SpaceReply {
     const player = playerId(message.player);
-    const { epoch, place, allowedMm } = message;
+    const { epoch, place, allowedMm, moves } = message;
     const mark: StayMark = { player, epoch };
     if (epoch < this.#newest(player) || epoch <= this.#lastEnded(player)) return this.#unknown(mark);
     if (this.#isAnothers(gateway, mark)) return this.#unknown(mark);
     if (this.#residents.get(player)?.epoch !== epoch) {
-      const decision = this.#region.enter(player, place, nowMs, allowedMm);
+      const decision = this.#region.enter(player, place, nowMs, this.#region instanceof Region ? allowedMm : moves);
       if (decision.kind === 'rejected') return { kind: 'refused', ...mark, reason: decision.reason };
     }
     this.#residents.set(player, { gateway, epoch, namedAtMs: nowMs });

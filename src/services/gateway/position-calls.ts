@@ -1,0 +1,56 @@
+// Answers the calls about where a player is, which the gateway serves by itself.
+//
+// `player-session.ts` hands them over once the player is logged in.
+import { done, type Outcome, rejected } from '../../base/errors.ts';
+import type { PlayerId } from '../../base/id.ts';
+import { appear, tiles } from '../../wire/map-calls.ts';
+import { enter, leave, scene, whereabouts } from '../../wire/position-calls.ts';
+import type { Schema } from '../../wire/schema.ts';
+import type { MapViewer } from '../space/map-link.ts';
+import type { Viewer } from '../space/presences.ts';
+import type { GatewayParts } from './gateway-parts.ts';
+
+/** One call of a logged-in player. */
+export interface PositionCall {
+  readonly name: string;
+  readonly player: PlayerId;
+  readonly viewer: Viewer & MapViewer;
+  /** Returns `undefined` once it has refused the arguments. */
+  args<Args>(schema: Schema<Args>): { readonly value: Args } | undefined;
+  /** Returns the refusal for a player who is banned. */
+  barred(): Outcome<never> | undefined;
+  answer(outcome: Outcome<unknown>): void;
+  /** Answers a question about nobody. */
+  heartbeat(): void;
+}
+
+export function answerPositionCall({ presences, profiles, sights }: GatewayParts, call: PositionCall): void {
+  const { player, viewer, answer } = call;
+  switch (call.name) {
+    case 'position.leave':
+      if (call.args(leave.args) === undefined) return;
+      return answer(presences.leave(player) ? done(null) : rejected('not-in-the-world'));
+    case 'position.of': {
+      const players = call.args(whereabouts.args)?.value.players;
+      if (players?.length === 0) return call.heartbeat();
+      return players && profiles.of(players, (value) => answer(done(value)));
+    }
+    case 'position.scene':
+      if (call.args(scene.args) === undefined) return;
+      sights.watch(player, viewer);
+      return answer(done(null));
+    case 'position.tiles': {
+      const page = call.args(tiles.args);
+      return page && presences.tilePages.ask(page.value, answer);
+    }
+    default: {
+      const given = call.name === 'position.appear' ? call.args(appear.args) : call.args(enter.args);
+      if (given === undefined) return;
+      const barred = call.barred();
+      if (barred !== undefined) return answer(barred);
+      if (given.value !== null) return presences.enter(player, { place: given.value, viewer, settle: answer });
+      if (presences.mapsRegion === undefined) return answer(rejected('no-maps'));
+      presences.appear(player, { viewer, settle: answer });
+    }
+  }
+}

@@ -1,0 +1,61 @@
+// Tells one connection of a world with maps where its player is, in the words that its client knows.
+//
+// `presences.ts` has one for each player there. A client that has called `position.appear` gets `MAP_PUSH` and the reason
+// of each correction. A released client gets only `too-fast`, because it would ignore the other reasons.
+import type { Place } from '../../wire/calls.ts';
+import { parsedJson } from '../../wire/json-checks.ts';
+import { MAP_PUSH, type MapNews } from '../../wire/map-calls.ts';
+import { type Correction, encodeCorrection } from '../../wire/motion.ts';
+import { formatPush } from '../../wire/player.ts';
+import type { Placement } from '../../wire/space.ts';
+import { MapPresence } from '../../world/space/walking/map-presence.ts';
+import type { TilePages } from './tile-pages.ts';
+
+/** A connection that takes pushes. */
+export interface MapViewer {
+  /** Returns false if too much waits in the connection. */
+  offer(frame: string): boolean;
+}
+
+export class MapLink {
+  readonly presence: MapPresence;
+  /** It's set once the client has called `position.appear`. */
+  mapViewer: MapViewer | undefined;
+  readonly #viewer: { offer(frame: Uint8Array): boolean };
+  readonly #pages: Pick<TilePages, 'named'>;
+
+  constructor(viewer: { offer(frame: Uint8Array): boolean }, pages: Pick<TilePages, 'named'>, nowMs: number) {
+    this.presence = new MapPresence(nowMs);
+    this.#viewer = viewer;
+    this.#pages = pages;
+  }
+
+  /**
+   * Returns false if the connection has no room for the news. The primary then repeats it. While the client waits to
+   * enter, `sequence` is `undefined`, and it gets no correction.
+   */
+  placed(epoch: number, placement: Placement, sequence: number | undefined): boolean {
+    const news = this.presence.newsIn(epoch, placement);
+    if (news === undefined) return true;
+    const place = news === 'place' ? placement.place : null;
+    if (this.mapViewer !== undefined && !this.#push(this.mapViewer, placement.map, place)) return false;
+    const isTold = place === null || sequence === undefined || this.correct({ sequence, reason: 'moved', ...place });
+    if (!isTold && this.mapViewer === undefined) return false;
+    this.presence.passedOn(epoch, placement);
+    return true;
+  }
+
+  /** Returns false if the connection has no room for it. */
+  correct(correction: Correction): boolean {
+    const isNew = correction.reason === 'moved' || correction.reason === 'blocked';
+    const reason = isNew && this.mapViewer === undefined ? 'too-fast' : correction.reason;
+    this.presence.corrected(correction);
+    return this.#viewer.offer(encodeCorrection({ ...correction, reason }));
+  }
+
+  #push(viewer: MapViewer, map: string, place: Place | null): boolean {
+    const news: MapNews = { ...(parsedJson(map, MAP_PUSH) as Omit<MapNews, 'place'>), place };
+    this.#pages.named(news.hash, news.width * news.height);
+    return viewer.offer(formatPush(MAP_PUSH, JSON.stringify(news)));
+  }
+}

@@ -1,0 +1,113 @@
+// Joins the region of a world with maps to its log and its gateways, on the primary.
+//
+// `space.ts` makes one each time it opens. It repeats news until gateways confirm them, saves stays, and serves tiles.
+// Invariant: nobody enters before the log has applied an entry of this primary, so no player gets an outdated stay.
+import { invariant } from '../../base/errors.ts';
+import { type NodeId, type PlayerId, playerId } from '../../base/id.ts';
+import { packTiles } from '../../wire/map-calls.ts';
+import type { SpaceMessage } from '../../wire/space.ts';
+import { SAVED_STAYS_MAX, type SavedStay, type Terrain } from '../../world/maps/terrain.ts';
+import { Residents } from '../../world/space/residents.ts';
+import { MapRegion } from '../../world/space/walking/map-region.ts';
+import type { RegionPlan } from '../topology/topology.ts';
+
+/** The primary saves a batch, and repeats unconfirmed news, at most this often. */
+const REPEAT_MS = 200;
+
+/** The log of the region that holds the maps. */
+export interface MapLog {
+  /** Returns `undefined` while the log has no maps. */
+  terrain(): Terrain | undefined;
+  /** Proposes `$plots.save`, and calls `done` once. */
+  save(stays: readonly SavedStay[], done: (isApplied: boolean) => void): void;
+}
+
+export interface MapSpaceOptions {
+  readonly plan: RegionPlan;
+  readonly log: MapLog;
+  toGateway(gateway: NodeId, message: SpaceMessage): void;
+}
+
+export class MapSpace {
+  readonly region: MapRegion;
+  readonly residents: Residents;
+  readonly #o: MapSpaceOptions;
+  /** A publish can take the maps away just before the space closes. Until then, the last ones apply. */
+  #lastTerrain: Terrain | undefined;
+  #state: 'behind' | 'asking' | 'ready' | 'closed' = 'behind';
+  /** The players who have got their last news in this period. */
+  readonly #told = new Set<PlayerId>();
+  #repeatAtMs = 0;
+
+  constructor(options: MapSpaceOptions) {
+    this.#o = options;
+    this.region = new MapRegion({ ...options.plan, terrain: () => this.#terrain });
+    this.residents = new Residents(this.region);
+  }
+
+  get isReady(): boolean {
+    return this.#state === 'ready';
+  }
+
+  close(): void {
+    this.#state = 'closed';
+  }
+
+  /** Call it after each phase of a tick. */
+  turned(nowMs: number): void {
+    if (this.#state === 'behind') this.#catchUp();
+    if (nowMs >= this.#repeatAtMs) {
+      this.#repeatAtMs = nowMs + REPEAT_MS;
+      this.#told.clear();
+      this.#save();
+    }
+    for (const player of this.region.unheard) if (!this.#told.has(player)) this.tell(player, nowMs);
+  }
+
+  /** Sends the player's news to their gateway. */
+  tell(player: PlayerId, nowMs: number): void {
+    const stay = this.residents.stayOf(player);
+    const news = stay && this.region.placementOf(player, nowMs);
+    if (stay === undefined || news === undefined) return;
+    this.#told.add(player);
+    this.#o.toGateway(stay.gateway, { kind: 'placed', player, epoch: stay.epoch, ...news });
+  }
+
+  heard(message: Extract<SpaceMessage, { kind: 'heard' }>, nowMs: number): void {
+    if (!this.residents.isUnder(message)) return;
+    const player = playerId(message.player);
+    this.region.heard(player, message.serial, nowMs);
+    this.#told.delete(player);
+  }
+
+  sendTiles(gateway: NodeId, { hash, from }: Extract<SpaceMessage, { kind: 'want-tiles' }>): void {
+    const map = Array.from(this.#terrain.all()).find((each) => each.hash === hash);
+    const tiles = map?.tiles.grid.tiles ?? new Uint8Array(0);
+    this.#o.toGateway(gateway, { kind: 'tiles', hash, from, count: tiles.length, packed: packTiles(tiles, from) });
+  }
+
+  get #terrain(): Terrain {
+    this.#lastTerrain = this.#o.log.terrain() ?? this.#lastTerrain;
+    invariant(this.#lastTerrain !== undefined, 'players enter only once the log has maps');
+    return this.#lastTerrain;
+  }
+
+  /** The answer to an empty save shows that all earlier entries are applied. */
+  #catchUp(): void {
+    this.#lastTerrain = this.#o.log.terrain();
+    if (this.#lastTerrain === undefined) return;
+    this.#state = 'asking';
+    this.#o.log.save([], (isApplied) => {
+      if (this.#state === 'asking') this.#state = isApplied ? 'ready' : 'behind';
+    });
+  }
+
+  #save(): void {
+    const stays = this.isReady ? this.region.takeSaves() : [];
+    if (stays.length === 0) return;
+    this.#o.log.save(stays, (isApplied) => {
+      this.region.saved(isApplied);
+      if (isApplied && stays.length === SAVED_STAYS_MAX) this.#save();
+    });
+  }
+}

@@ -1,0 +1,54 @@
+// Measures straight lines on a map, and finds where a wall ends them.
+//
+// The other files of this folder share it. A map is flat, so distances here ignore the Earth's curve.
+import { latAt, lonAt, type Track } from '../../../base/dead-reckoning.ts';
+import type { Place } from '../../../wire/calls.ts';
+import type { OpenMap } from '../../maps/terrain.ts';
+
+/** A search by halving ends within a 256th of its line. */
+const HALVINGS = 8;
+
+export function mmPerUnit(map: OpenMap): number {
+  return (map.metresPerTile * 1_000) / map.tiles.plot.unitsPerTile;
+}
+
+export function unitsBetween(from: Place, to: Place): number {
+  const north = to.lat - from.lat;
+  const east = to.lon - from.lon;
+  return Math.sqrt(north * north + east * east);
+}
+
+/** Returns the place at a share of the line, from 0 to 1. */
+export function along(from: Place, to: Place, share: number): Place {
+  return {
+    lat: from.lat + Math.trunc((to.lat - from.lat) * share),
+    lon: from.lon + Math.trunc((to.lon - from.lon) * share),
+  };
+}
+
+/** Returns a far place of the line that `accepts` takes, or else `from`. */
+export function farthest(from: Place, to: Place, accepts: (place: Place) => boolean): Place {
+  let best = from;
+  for (let share = 0, step = 0.5, left = HALVINGS; left > 0; left--, step /= 2) {
+    const place = along(from, to, share + step);
+    if (!accepts(place)) continue;
+    best = place;
+    share += step;
+  }
+  return best;
+}
+
+/** Returns `to` itself if the line is free. Otherwise returns a place just before the first obstacle. */
+export function untilWall({ tiles, closed }: OpenMap, from: Place, to: Place): Place {
+  if (tiles.canStep(from, to, closed)) return to;
+  return farthest({ lat: from.lat, lon: from.lon }, to, (place) => tiles.canStep(from, place, closed));
+}
+
+/** Predicts a track as if there were no walls. */
+export function placeOn(track: Track, atMs: number): Place {
+  return { lat: latAt(track, atMs), lon: lonAt(track, atMs) };
+}
+
+export function standing({ lat, lon }: Place, atMs: number): Track {
+  return { lat, lon, north: 0, east: 0, atMs };
+}

@@ -1,0 +1,87 @@
+// Says where rules see a player on a map: at the predicted place, approached on foot along the player's own way.
+//
+// `walker.ts` has one for each player. Like `follower.ts` on the Earth, it keeps a burst of steps from becoming a leap.
+// Invariant: the place lies on the accepted way, or on a free line from its end.
+import type { Track } from '../../../base/dead-reckoning.ts';
+import { GROUND } from '../../../base/tile-grid.ts';
+import type { Place } from '../../../wire/calls.ts';
+import { SILENT_MS } from '../../../wire/motion.ts';
+import type { OpenMap } from '../../maps/terrain.ts';
+import { SPARE_MM } from '../follower.ts';
+import { along, mmPerUnit, placeOn, unitsBetween, untilWall } from './lines.ts';
+
+/** Players walk at their top speed all the time, so a follower must be faster to catch up after a stall. */
+export const CATCH_UP = 1.5;
+/** A follower also reaches a player who is rooted. In metres per second. */
+const SPEED_MIN = 2;
+/** With more bends ahead, the follower skips the oldest ones. */
+const TRAIL_MAX = 256;
+
+/** The follower's view of its player. */
+export interface Followed {
+  readonly map: OpenMap;
+  /** Begins at the last accepted place. */
+  readonly track: Track;
+  /** In metres per second. */
+  readonly speed: number;
+}
+
+export class MapFollower {
+  readonly #player: Followed;
+  /** The accepted places ahead. Once it's empty, the follower is on the track's line. */
+  readonly #trail: Place[] = [];
+  #place: Place;
+  #atMs: number;
+
+  constructor(player: Followed, place: Place, nowMs: number) {
+    this.#player = player;
+    this.#place = place;
+    this.#atMs = nowMs;
+  }
+
+  /** Call it before the player's track changes to one that begins at `to`. */
+  turns(bends: readonly Place[], to: Place, nowMs: number): void {
+    this.#advance(nowMs);
+    const { map, track } = this.#player;
+    const trail = this.#trail;
+    const isDirect = trail.length === 0 && map.tiles.canStep(this.#place, to, map.closed);
+    if (trail.length === 0 && !isDirect) trail.push({ lat: track.lat, lon: track.lon });
+    if (!isDirect) trail.push(...bends);
+    trail.push(to);
+    while (trail.length > TRAIL_MAX) this.#place = trail.shift() ?? to;
+  }
+
+  at(nowMs: number): Place {
+    const predicted = this.#advance(nowMs);
+    let from = this.#place;
+    let behindUnits = 0;
+    for (const next of this.#trail) {
+      behindUnits += unitsBetween(from, next);
+      from = next;
+    }
+    behindUnits += unitsBetween(from, predicted);
+    return behindUnits * mmPerUnit(this.#player.map) <= SPARE_MM ? predicted : this.#place;
+  }
+
+  /** Returns the predicted place. */
+  #advance(nowMs: number): Place {
+    const { map, track, speed } = this.#player;
+    const predictedMs = Math.max(track.atMs, Math.min(nowMs, track.atMs + SILENT_MS));
+    const predicted = untilWall(map, track, placeOn(track, predictedMs));
+    let reachUnits = (Math.max(0, nowMs - this.#atMs) * Math.max(speed, SPEED_MIN) * CATCH_UP) / mmPerUnit(map);
+    this.#atMs = Math.max(this.#atMs, nowMs);
+    for (;;) {
+      const next = this.#trail[0] ?? predicted;
+      const units = unitsBetween(this.#place, next);
+      if (units > reachUnits) {
+        const place = along(this.#place, next, reachUnits / units);
+        // Rounding can put a place of a free line into a wall's corner.
+        if (map.tiles.grid.tiles[map.tiles.tileAt(place)] === GROUND) this.#place = place;
+        return predicted;
+      }
+      this.#place = next;
+      reachUnits -= units;
+      if (this.#trail.shift() === undefined) return predicted;
+    }
+  }
+}

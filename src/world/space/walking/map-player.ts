@@ -1,0 +1,119 @@
+// Keeps one player of a map in line with their stay in the log, and remembers what their gateway has yet to hear.
+//
+// `map-region.ts` has one for each player who stands in the region, also while they have no connection.
+// Invariant: once the log has moved a player, no step that was made before counts.
+import { RemoteClock } from '../../../base/dead-reckoning.ts';
+import { GROUND } from '../../../base/tile-grid.ts';
+import type { Place } from '../../../wire/calls.ts';
+import type { CorrectionReason, MotionUpdate } from '../../../wire/motion.ts';
+import type { Stay } from '../../maps/terrain.ts';
+import { isNewer } from '../region.ts';
+import { unitsBetween } from './lines.ts';
+import { Pace } from './pace.ts';
+import { type StepVerdict, Walker } from './walker.ts';
+
+/** After the gateway has passed a move on, steps from the old place get no answer for this long. */
+export const OLD_STEPS_MS = 1_000;
+
+export class MapPlayer {
+  walker: Walker;
+  /** Counts the news for the gateway. */
+  serial = 0;
+  /** The last news that put the player somewhere, or 0. */
+  placedIn = 0;
+  /** The last news that the gateway has passed on. */
+  heard = 0;
+  /** The player has walked since the last save. */
+  isUnsaved = false;
+  /** The time at which the player left. It's `undefined` while they are connected. */
+  leftAtMs: number | undefined;
+  readonly #pace: Pace;
+  #moves: number;
+  #speed: number;
+  #mapId: number;
+  #hash: string;
+  #origin: Place;
+  #clock = new RemoteClock();
+  #sequence: number | undefined;
+  /** The place before the last move, until the client steps from the new one. */
+  #oldPlace: Place | undefined;
+  #quietUntilMs = 0;
+
+  constructor(stay: Stay, place: Place, nowMs: number) {
+    this.#pace = new Pace(stay.speed, nowMs);
+    this.walker = new Walker(stay.map, place, this.#pace, nowMs);
+    this.#moves = stay.moves;
+    this.#speed = stay.speed;
+    this.#mapId = stay.map.id;
+    this.#hash = stay.map.hash;
+    this.#origin = stay.map.tiles.plot.origin;
+  }
+
+  /** The stay's `moves`, as of the last `follow`. */
+  get moves(): number {
+    return this.#moves;
+  }
+
+  /** A connection takes the player over. `goesOn` says that its client knows where the player is. */
+  connect(goesOn: boolean): void {
+    this.leftAtMs = undefined;
+    this.#clock = new RemoteClock();
+    this.#sequence = undefined;
+    this.serial += 1;
+    this.placedIn = goesOn ? 0 : this.serial;
+  }
+
+  /** Whether the log has put the player somewhere since the last `follow`. */
+  isMovedBy({ map, moves }: Stay): boolean {
+    if (moves !== this.#moves || map.id !== this.#mapId) return true;
+    if (map.hash === this.#hash) return false;
+    // A publish has changed the tiles. It may have built a wall here, or laid the map on another plot.
+    const { tiles } = map;
+    return (
+      unitsBetween(tiles.plot.origin, this.#origin) > 0 || tiles.grid.tiles[tiles.tileAt(this.walker.place)] !== GROUND
+    );
+  }
+
+  /** Takes over what the log says now. Returns what has changed. */
+  follow(stay: Stay, nowMs: number): 'place' | 'news' | undefined {
+    const { map, speed } = stay;
+    const isMoved = this.isMovedBy(stay);
+    this.walker.map = map;
+    if (!isMoved && speed === this.#speed && map.hash === this.#hash) return undefined;
+    if (speed !== this.#speed) this.#pace.change(speed, nowMs);
+    this.#moves = stay.moves;
+    this.#speed = speed;
+    this.#mapId = map.id;
+    this.#hash = map.hash;
+    this.#origin = map.tiles.plot.origin;
+    this.serial += 1;
+    if (!isMoved) return 'news';
+    this.#oldPlace = this.walker.place;
+    this.walker = new Walker(map, stay.place, this.#pace, nowMs);
+    this.placedIn = this.serial;
+    this.isUnsaved = false;
+    return 'place';
+  }
+
+  /** The gateway has passed on the news up to this one. */
+  noteHeard(serial: number, nowMs: number): void {
+    if (this.heard < this.placedIn) this.#quietUntilMs = nowMs + OLD_STEPS_MS;
+    this.heard = Math.max(this.heard, Math.min(serial, this.serial));
+  }
+
+  /** A `stale` step needs no answer. */
+  step(motion: MotionUpdate, nowMs: number): StepVerdict | Extract<CorrectionReason, 'moved'> | 'stale' {
+    if (this.#sequence !== undefined && !isNewer(motion.sequence, this.#sequence)) return 'stale';
+    this.#sequence = motion.sequence;
+    if (this.heard < this.placedIn) return 'stale';
+    const old = this.#oldPlace;
+    const isOld = old !== undefined && unitsBetween(old, motion) < unitsBetween(this.walker.place, motion);
+    if (isOld && nowMs < this.#quietUntilMs) return 'stale';
+    const { lat, lon, north, east } = motion;
+    const verdict = this.walker.step({ lat, lon, north, east, atMs: this.#clock.localMs(motion.timeMs, nowMs) }, nowMs);
+    if (verdict === 'too-fast' || verdict === 'blocked') return isOld ? 'moved' : verdict;
+    this.#oldPlace = undefined;
+    this.isUnsaved = true;
+    return verdict;
+  }
+}

@@ -1,0 +1,264 @@
+// The region of a world with maps, on its primary: where each player stands, and what each tick sends.
+//
+// It takes the place of `region.ts`. `services/space/map-space.ts` hands in the log's terrain, and carries away the
+// news for gateways and the places to save. All maps lie in one region, so it has no edges and no ghosts.
+// Invariants: (1) a player stands here once, whatever their connections; (2) only a step, the log or a failover changes
+// a player's place; (3) a player who has left stands until `LINGER_MS` is over and the log has their place.
+import type { Track } from '../../../base/dead-reckoning.ts';
+import { type Decision, done, InvalidInputError, rejected } from '../../../base/errors.ts';
+import type { PlayerId } from '../../../base/id.ts';
+import type { Place } from '../../../wire/calls.ts';
+import type { MapNews } from '../../../wire/map-calls.ts';
+import { MOTION_PLAYER_MAX, type MotionUpdate } from '../../../wire/motion.ts';
+import type { Entered } from '../../../wire/position-calls.ts';
+import type { Placement } from '../../../wire/space.ts';
+import { NEAR_MAX, type NearPlayer } from '../../../wire/turns.ts';
+import { SAVED_STAYS_MAX, type SavedStay, type Stay, type Terrain } from '../../maps/terrain.ts';
+import { Interest, PHASES, type TickFrame } from '../interest.ts';
+import { enteredOf, type MoveVerdict, REGION_PLAYERS_MAX, type RegionOptions, type SeenPerson } from '../region.ts';
+import { MapPlayer } from './map-player.ts';
+import { Rooms } from './rooms.ts';
+
+/** A player who leaves stands in the fight for so long. */
+export const LINGER_MS = 10_000;
+/** Players who walk within one room are saved this often. */
+export const SAVE_MS = 30_000;
+/** For so long after its first player, a primary believes the gateways that bring players back. */
+export const BELIEVES_MS = 10_000;
+/** Rules see a player at most this far from where others do: a burst at the top speed. */
+const BEHIND_METRES_MAX = 48;
+
+export interface MapRegionOptions extends Pick<RegionOptions, 'name' | 'tickMs' | 'sightMetres'> {
+  /** It's called only while players are here. */
+  terrain(): Terrain;
+}
+
+export class MapRegion {
+  /** What a player is told who enters. */
+  readonly described: Entered;
+  readonly #terrain: () => Terrain;
+  readonly #interest: Interest;
+  readonly #players = new Map<PlayerId, MapPlayer>();
+  readonly #rooms = new Rooms();
+  /** Connected players whose gateway hasn't confirmed the last news. */
+  readonly #unheard = new Set<PlayerId>();
+  /** Players for the next save, and those of the save that is under way. */
+  readonly #toSave = new Set<PlayerId>();
+  readonly #saving = new Set<PlayerId>();
+  #believesUntilMs: number | undefined;
+  #saveAllAtMs = 0;
+  #doorColumns = '';
+  #phase = 0;
+
+  constructor(options: MapRegionOptions) {
+    this.described = enteredOf(options);
+    this.#terrain = options.terrain;
+    this.#interest = new Interest(this.described.sightMetres);
+  }
+
+  get players(): number {
+    return this.#players.size;
+  }
+
+  get isEmpty(): boolean {
+    return this.#players.size === 0;
+  }
+
+  /** Lists the players, with those who linger. */
+  standing(): Iterable<PlayerId> {
+    return this.#players.keys();
+  }
+
+  /** Returns the last accepted place, or `undefined` if the player isn't here. */
+  placeOf(player: PlayerId): Place | undefined {
+    return this.#players.get(player)?.walker.place;
+  }
+
+  /** Returns where rules see the player. A move counts at once, although the player follows it only at the next tick. */
+  seenAt(player: PlayerId, nowMs: number): Place | undefined {
+    const here = this.#players.get(player);
+    if (here === undefined) return undefined;
+    const stay = this.#terrain().stayOf(player);
+    return here.isMovedBy(stay) ? { lat: stay.place.lat, lon: stay.place.lon } : here.walker.seenAt(nowMs);
+  }
+
+  seen(nowMs: number): readonly SeenPerson[] {
+    return Array.from(this.#players.keys()).flatMap((player) => this.seenAt(player, nowMs) ?? []);
+  }
+
+  /** Returns the players within so many metres, the nearest first. */
+  near(place: Place, metres: number, nowMs: number, max: number = NEAR_MAX): readonly NearPlayer[] {
+    const seenAt = (player: PlayerId): Place | undefined => this.seenAt(player, nowMs);
+    return this.#interest.nearest(place, { metres, spareMetres: BEHIND_METRES_MAX, max, nowMs, seenAt });
+  }
+
+  /** Lists the players as others see them. */
+  people(): Iterable<Track & { readonly player: PlayerId }> {
+    return this.#interest.people();
+  }
+
+  /** Returns a tick frame of a player and those nearby, for an onlooker. */
+  around(player: PlayerId, nowMs: number): Uint8Array | undefined {
+    const place = this.placeOf(player);
+    return place && this.#interest.lookAt(place, nowMs);
+  }
+
+  /**
+   * Puts the player where the world has them. With `moves`, a gateway brings back a player who has walked to `at` since
+   * that move. Otherwise `at` doesn't count.
+   */
+  enter(player: PlayerId, at: Place, nowMs: number, moves?: number): Decision<Entered, 'region-full'> {
+    if (player <= 0 || player > MOTION_PLAYER_MAX) throw new InvalidInputError(`player ${player}`);
+    const stay = this.#terrain().stayOf(player);
+    const known = this.#players.get(player);
+    if (known === undefined && this.#players.size >= REGION_PLAYERS_MAX) return rejected('region-full');
+    const isBelieved = known === undefined && moves === stay.moves && this.#believes(stay, at, nowMs);
+    const here = known ?? new MapPlayer(stay, isBelieved ? at : stay.place, nowMs);
+    this.#believesUntilMs ??= nowMs + BELIEVES_MS;
+    this.#players.set(player, here);
+    here.follow(stay, nowMs);
+    here.connect(isBelieved || (known !== undefined && moves === stay.moves));
+    here.isUnsaved ||= isBelieved;
+    this.#stop(player, here, nowMs);
+    this.#unheard.add(player);
+    return done(this.described);
+  }
+
+  /** The player lingers. Returns false if they weren't connected. */
+  leave(player: PlayerId, nowMs: number): boolean {
+    const here = this.#players.get(player);
+    if (here === undefined || here.leftAtMs !== undefined) return false;
+    here.leftAtMs = nowMs;
+    this.#stop(player, here, nowMs);
+    this.#unheard.delete(player);
+    if (here.isUnsaved) this.#toSave.add(player);
+    return true;
+  }
+
+  move(player: PlayerId, motion: MotionUpdate, nowMs: number): MoveVerdict {
+    const here = this.#players.get(player);
+    if (here === undefined) return { reason: 'not-in-the-world', back: { lat: motion.lat, lon: motion.lon } };
+    const stay = this.#terrain().stayOf(player);
+    this.#follow(player, here, stay, nowMs);
+    const verdict = here.step(motion, nowMs);
+    if (verdict !== 'stale') this.#show(player, here, nowMs);
+    if (verdict !== 'same-room' && verdict !== 'other-room') return { reason: verdict, back: here.walker.place };
+    // A new primary believes no gateway about a rooted player, so the log needs their last steps.
+    if (verdict === 'other-room' || stay.speed === 0) this.#toSave.add(player);
+    return undefined;
+  }
+
+  /** Turns one of the `PHASES` of a tick. */
+  turn(nowMs: number, send: (frame: TickFrame) => void): void {
+    this.#phase = (this.#phase + 1) % PHASES;
+    if (this.#phase === 0 && !this.isEmpty) this.#tick(nowMs);
+    this.#interest.turn({ nowMs, phase: this.#phase }, send);
+  }
+
+  /** The players whose gateway must get `placementOf`, until it confirms that with `heard`. */
+  get unheard(): ReadonlySet<PlayerId> {
+    return this.#unheard;
+  }
+
+  placementOf(player: PlayerId, nowMs: number): Placement | undefined {
+    const here = this.#players.get(player);
+    if (here === undefined) return undefined;
+    const terrain = this.#terrain();
+    const stay = terrain.stayOf(player);
+    this.#follow(player, here, stay, nowMs);
+    const { serial, placedIn, moves, walker } = here;
+    return { serial, placedIn, moves, place: walker.place, map: JSON.stringify(newsOf(stay, terrain)) };
+  }
+
+  heard(player: PlayerId, serial: number, nowMs: number): void {
+    const here = this.#players.get(player);
+    here?.noteHeard(serial, nowMs);
+    if (here?.heard === here?.serial) this.#unheard.delete(player);
+  }
+
+  /** Returns the next places to save. It returns none until `saved` has reported on the last ones. */
+  takeSaves(): readonly SavedStay[] {
+    if (this.#saving.size > 0) return [];
+    const stays: SavedStay[] = [];
+    for (const player of this.#toSave) {
+      if (stays.length >= SAVED_STAYS_MAX) break;
+      this.#toSave.delete(player);
+      const here = this.#players.get(player);
+      if (here?.isUnsaved !== true) continue;
+      here.isUnsaved = false;
+      this.#saving.add(player);
+      stays.push({ player, moves: here.moves, ...here.walker.place });
+    }
+    return stays;
+  }
+
+  /** If the log may lack the last places, they are saved again. */
+  saved(isApplied: boolean): void {
+    for (const player of isApplied ? [] : this.#saving) {
+      const here = this.#players.get(player);
+      if (here !== undefined) here.isUnsaved = true;
+      this.#toSave.add(player);
+    }
+    this.#saving.clear();
+  }
+
+  #believes(stay: Stay, at: Place, nowMs: number): boolean {
+    const isNew = nowMs < (this.#believesUntilMs ?? Infinity);
+    return isNew && stay.speed > 0 && this.#rooms.areJoined(stay.map, stay.place, at);
+  }
+
+  #tick(nowMs: number): void {
+    const terrain = this.#terrain();
+    const doorColumns = JSON.stringify(terrain.doorColumns);
+    const hasOtherDoors = this.#doorColumns !== '' && this.#doorColumns !== doorColumns;
+    const savesAll = nowMs >= this.#saveAllAtMs;
+    this.#doorColumns = doorColumns;
+    if (savesAll) this.#saveAllAtMs = nowMs + SAVE_MS;
+    if (savesAll && nowMs >= (this.#believesUntilMs ?? 0)) this.#rooms.forget();
+    for (const [player, here] of this.#players) {
+      this.#follow(player, here, terrain.stayOf(player), nowMs);
+      const braked = here.walker.braked(nowMs);
+      if (braked !== undefined) this.#interest.redirect(player, braked);
+      if (savesAll && here.isUnsaved) this.#toSave.add(player);
+      if (here.leftAtMs !== undefined) this.#expire(player, here.leftAtMs, nowMs);
+      else if (hasOtherDoors) {
+        here.serial += 1;
+        this.#unheard.add(player);
+      }
+    }
+  }
+
+  #expire(player: PlayerId, leftAtMs: number, nowMs: number): void {
+    if (nowMs - leftAtMs < LINGER_MS || this.#toSave.has(player) || this.#saving.has(player)) return;
+    this.#players.delete(player);
+    this.#interest.remove(player);
+  }
+
+  #follow(player: PlayerId, here: MapPlayer, stay: Stay, nowMs: number): void {
+    const change = here.follow(stay, nowMs);
+    if (change === undefined) return;
+    if (change === 'place') this.#show(player, here, nowMs);
+    else if (stay.speed === 0) this.#toSave.add(player);
+    if (here.leftAtMs === undefined) this.#unheard.add(player);
+  }
+
+  #stop(player: PlayerId, here: MapPlayer, nowMs: number): void {
+    here.walker.stop(nowMs);
+    this.#show(player, here, nowMs);
+  }
+
+  /** Viewers usually keep a prediction that is nearly right. Before a wall it must be exact, or it would creep in. */
+  #show(player: PlayerId, { walker }: MapPlayer, nowMs: number): void {
+    const { track } = walker;
+    this.#interest.place(player, track, nowMs);
+    const exact = track.north === 0 && track.east === 0 ? track : walker.braked(nowMs);
+    if (exact !== undefined) this.#interest.redirect(player, exact);
+  }
+}
+
+function newsOf({ map, speed }: Stay, { doorColumns: doors }: Terrain): Omit<MapNews, 'place'> {
+  const { id, name, isInstance, hash, metresPerTile } = map;
+  const { width, height } = map.tiles.grid;
+  const { origin, unitsPerTile } = map.tiles.plot;
+  return { id, name, isInstance, hash, width, height, origin, unitsPerTile, metresPerTile, doors, speed };
+}

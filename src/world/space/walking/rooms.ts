@@ -1,0 +1,72 @@
+// Says whether two places lie in one room: an area of ground between walls, water and doors.
+//
+// A new primary asks it for each player whom a gateway brings back. It explores each room once, and only on demand.
+import { GROUND } from '../../../base/tile-grid.ts';
+import type { Place } from '../../../wire/calls.ts';
+import type { OpenMap } from '../../maps/terrain.ts';
+
+/** Beyond so many tiles, all rooms are forgotten and explored again. A tile takes four bytes. */
+const KEPT_TILES_MAX: number = 2 ** 24;
+
+export class Rooms {
+  /** Each tile's room, or 0 if it's unexplored. Instances with the same tiles and doors share an entry. */
+  readonly #byLayout = new Map<string, Int32Array>();
+  #keptTiles = 0;
+
+  /** An open doorway belongs to the rooms beside it. A closed one belongs to none. */
+  areJoined(map: OpenMap, saved: Place, claimed: Place): boolean {
+    const from = map.tiles.tileAt(saved);
+    const to = map.tiles.tileAt(claimed);
+    if (from === to) return true;
+    if (!map.tiles.isFree(to, map.closed)) return false;
+    const rooms = this.#roomsOf(map);
+    const floorsOf = (tile: number): readonly number[] =>
+      (map.doors.has(tile) ? beside(map, tile) : [tile]).filter((each) => isFloor(map, each));
+    const own = floorsOf(from).map((tile) => explore(map, rooms, tile));
+    return floorsOf(to).some((tile) => own.includes(rooms[tile] ?? 0));
+  }
+
+  forget(): void {
+    this.#byLayout.clear();
+    this.#keptTiles = 0;
+  }
+
+  #roomsOf({ hash, doors, tiles }: OpenMap): Int32Array {
+    const layout = `${hash} ${[...doors].join()}`;
+    const known = this.#byLayout.get(layout);
+    if (known !== undefined) return known;
+    const rooms = new Int32Array(tiles.grid.tiles.length);
+    if (this.#keptTiles + rooms.length > KEPT_TILES_MAX) this.forget();
+    this.#keptTiles += rooms.length;
+    this.#byLayout.set(layout, rooms);
+    return rooms;
+  }
+}
+
+/** Returns the number of a tile's room. */
+function explore(map: OpenMap, rooms: Int32Array, start: number): number {
+  const known = rooms[start] ?? 0;
+  if (known !== 0) return known;
+  const room = start + 1;
+  const open = [start];
+  rooms[start] = room;
+  for (let tile = open.pop(); tile !== undefined; tile = open.pop()) {
+    for (const next of beside(map, tile)) {
+      if (rooms[next] !== 0 || !isFloor(map, next)) continue;
+      rooms[next] = room;
+      open.push(next);
+    }
+  }
+  return room;
+}
+
+function isFloor({ tiles, doors }: OpenMap, tile: number): boolean {
+  return tiles.grid.tiles[tile] === GROUND && !doors.has(tile);
+}
+
+/** Numbers beyond the map's edge name no tile. */
+function beside({ tiles }: OpenMap, tile: number): readonly number[] {
+  const { width } = tiles.grid;
+  const x = tile % width;
+  return [tile - width, tile + width, x > 0 ? tile - 1 : -1, x < width - 1 ? tile + 1 : -1];
+}

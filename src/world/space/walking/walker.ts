@@ -1,0 +1,140 @@
+// One player on a map, as the primary has them: it judges their steps, and predicts them up to the first wall.
+//
+// `map-region.ts` has one for each player, and makes a new one whenever the log moves the player.
+// Invariant: accepted places are joined by a way that was free at the time, and `pace.ts` has allowed its length.
+import { believed, type Track, type Velocity } from '../../../base/dead-reckoning.ts';
+import type { Place } from '../../../wire/calls.ts';
+import { HEARTBEAT_MS, SILENT_MS } from '../../../wire/motion.ts';
+import type { OpenMap } from '../../maps/terrain.ts';
+import { Detours } from './detours.ts';
+import { mmPerUnit, placeOn, standing, unitsBetween, untilWall } from './lines.ts';
+import { type Followed, MapFollower } from './map-follower.ts';
+import { type Pace, TOLERANCE } from './pace.ts';
+
+/** Viewers predict a frame until the next one arrives. They see a player slow down this long before a wall. */
+export const BRAKE_MS = 400;
+const NO_BENDS: readonly Place[] = [];
+
+/** `other-room` is an accepted step that may have passed a doorway. */
+export type StepVerdict = 'same-room' | 'other-room' | 'too-fast' | 'blocked';
+
+export class Walker implements Followed {
+  /** The region replaces it when the log is restored. */
+  map: OpenMap;
+  readonly #pace: Pace;
+  readonly #follower: MapFollower;
+  #detours: Detours | undefined;
+  #place: Place;
+  #track: Track;
+  /** Until then, viewers can predict the track without meeting a wall or a door. */
+  #clearUntilMs = Infinity;
+  #isBraking = false;
+
+  constructor(map: OpenMap, place: Place, pace: Pace, nowMs: number) {
+    this.map = map;
+    this.#pace = pace;
+    this.#place = { lat: place.lat, lon: place.lon };
+    this.#track = standing(place, nowMs);
+    this.#follower = new MapFollower(this, this.#place, nowMs);
+  }
+
+  /** The last accepted place. */
+  get place(): Place {
+    return this.#place;
+  }
+
+  get track(): Track {
+    return this.#track;
+  }
+
+  get speed(): number {
+    return this.#pace.speed;
+  }
+
+  /** Returns where rules see the player. */
+  seenAt(nowMs: number): Place {
+    return this.#follower.at(nowMs);
+  }
+
+  /** After a refused step, the player stands at the last accepted place. */
+  step(reported: Track, nowMs: number): StepVerdict {
+    const { tiles, doors, closed } = this.map;
+    const from = this.#place;
+    const to = { lat: reported.lat, lon: reported.lon };
+    const scale = mmPerUnit(this.map);
+    const allowedMm = this.#pace.allowedMm(nowMs);
+    if (unitsBetween(from, to) * scale > allowedMm) return this.#refuse('too-fast', nowMs);
+    const isPlain = tiles.canStep(from, to, doors);
+    const isStraight = isPlain || tiles.canStep(from, to, closed);
+    const bends = isStraight ? NO_BENDS : (this.#detours ??= new Detours()).find(this.map, from, to, nowMs);
+    if (bends === undefined) return this.#refuse('blocked', nowMs);
+    const mm = unitsAlong(from, bends, to) * scale;
+    if (mm > allowedMm) return this.#refuse('blocked', nowMs);
+    this.#pace.charge(mm);
+    const { north, east } = this.#withinSpeed(believed(reported, to.lat), scale);
+    this.#turn(bends, to, { lat: to.lat, lon: to.lon, north, east, atMs: reported.atMs }, nowMs);
+    return isPlain && !doors.has(tiles.tileAt(from)) ? 'same-room' : 'other-room';
+  }
+
+  /** The player stands at the last accepted place. */
+  stop(nowMs: number): void {
+    this.#turn(NO_BENDS, this.#place, standing(this.#place, nowMs), nowMs);
+  }
+
+  /** Returns what viewers must predict instead of the track, or `undefined` if they can go on. Call it each tick. */
+  braked(nowMs: number): Track | undefined {
+    if (nowMs < this.#clearUntilMs) return undefined;
+    const { map } = this;
+    const track = this.#track;
+    const silentAtMs = track.atMs + SILENT_MS;
+    if (nowMs >= silentAtMs) {
+      this.#clearUntilMs = Infinity;
+      return standing(untilWall(map, track, placeOn(track, silentAtMs)), nowMs);
+    }
+    const untilMs = Math.min(nowMs + HEARTBEAT_MS + BRAKE_MS, silentAtMs);
+    if (!this.#isBraking && map.tiles.canStep(track, placeOn(track, untilMs + BRAKE_MS), map.doors)) {
+      this.#clearUntilMs = untilMs;
+      return undefined;
+    }
+    const wanted = placeOn(track, nowMs + BRAKE_MS);
+    const end = untilWall(map, track, wanted);
+    if (end === wanted && !this.#isBraking) return undefined;
+    this.#isBraking = true;
+    const here = placeOn(track, nowMs);
+    if (!map.tiles.canStep(track, here, map.closed)) return standing(end, nowMs);
+    const { lat, lon } = here;
+    const perSecond = (units: number): number => Math.trunc((units * 1_000) / BRAKE_MS) + 0;
+    return { lat, lon, north: perSecond(end.lat - lat), east: perSecond(end.lon - lon), atMs: nowMs };
+  }
+
+  #refuse(verdict: 'too-fast' | 'blocked', nowMs: number): StepVerdict {
+    this.stop(nowMs);
+    return verdict;
+  }
+
+  #turn(bends: readonly Place[], place: Place, track: Track, nowMs: number): void {
+    this.#follower.turns(bends, place, nowMs);
+    this.#place = place;
+    this.#track = track;
+    this.#isBraking = false;
+    this.#clearUntilMs = track.north === 0 && track.east === 0 ? Infinity : nowMs;
+  }
+
+  #withinSpeed(velocity: Velocity, scale: number): Velocity {
+    const { north, east } = velocity;
+    const speed = (Math.sqrt(north * north + east * east) * scale) / 1_000;
+    const speedMax = this.#pace.speed * TOLERANCE;
+    if (speed <= speedMax) return velocity;
+    return { north: Math.trunc((north * speedMax) / speed) + 0, east: Math.trunc((east * speedMax) / speed) + 0 };
+  }
+}
+
+function unitsAlong(from: Place, bends: readonly Place[], to: Place): number {
+  let last = from;
+  let units = 0;
+  for (const bend of bends) {
+    units += unitsBetween(last, bend);
+    last = bend;
+  }
+  return units + unitsBetween(last, to);
+}

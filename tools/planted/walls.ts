@@ -1,0 +1,64 @@
+// Faults planted in walking on a map: walls, speed, prediction, and the news of a move.
+//
+// `all.ts` lists them.
+import type { PlantedFault } from './fault.ts';
+
+const WALKER = 'world/space/walking/walker.ts';
+
+export const inWalls: readonly PlantedFault[] = [
+  {
+    name: 'closed-doors-let-pass',
+    what: 'a step passes a closed door',
+    changes: [
+      { file: WALKER, from: `isPlain || tiles.canStep(from, to, closed)`, to: `tiles.canStep(from, to, new Set())` },
+    ],
+  },
+  {
+    name: 'detours-cost-nothing',
+    what: 'a step around a wall is charged as a straight line',
+    changes: [{ file: WALKER, from: `unitsAlong(from, bends, to) * scale`, to: `unitsBetween(from, to) * scale` }],
+  },
+  {
+    name: 'corners-are-refused',
+    what: 'an honest step that cuts a corner gets no search',
+    changes: [{ file: 'world/space/walking/detours.ts', from: `if (ends === undefined) continue;`, to: `continue;` }],
+  },
+  {
+    name: 'rules-predict-through-walls',
+    what: 'rules see a silent player drift through a wall',
+    changes: [
+      {
+        file: 'world/space/walking/map-follower.ts',
+        from: `untilWall(map, track, placeOn(track, predictedMs))`,
+        to: `placeOn(track, predictedMs)`,
+      },
+    ],
+  },
+  {
+    name: 'viewers-predict-through-walls',
+    what: 'others see a silent player drift through a wall',
+    changes: [
+      {
+        file: 'world/space/walking/map-region.ts',
+        from: `if (braked !== undefined) this.#interest.redirect(player, braked);`,
+        to: ``,
+      },
+    ],
+  },
+  {
+    name: 'lost-news-stay-lost',
+    what: 'the primary sends the news of a move only once',
+    changes: [{ file: 'services/space/map-space.ts', from: `this.#told.clear();`, to: `` }],
+  },
+  {
+    name: 'failover-undoes-a-move',
+    what: "a new primary believes a gateway that hasn't heard of the last move",
+    changes: [
+      {
+        file: 'world/space/walking/map-region.ts',
+        from: `known === undefined && moves === stay.moves &&`,
+        to: `known === undefined && moves !== undefined &&`,
+      },
+    ],
+  },
+];
