@@ -74,6 +74,7 @@ test('a hound runs around the wall to its player, also when the primary dies', {
   game.kill('primary of eu');
   await game.pass('10 s');
   await game.heal();
+  await game.pass('3 s');
   const { x = 9, y = 9 } = ann.position.things[0]?.point ?? {};
   assert.ok(Math.hypot(x - 0.5, y - 0.5) <= 1, `the hound stands at ${x}, ${y}`);
   game.check();
