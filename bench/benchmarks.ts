@@ -88,7 +88,7 @@ export const BENCHMARKS: ReadonlyMap<string, Benchmark> = new Map(
     creatures: {
       measures: 'creatures among players',
       rounds: 3,
-      words: 'numbers of players, creatures and players in a town; or delay',
+      words: 'numbers of players, creatures and players in a town, also with paths; or delay',
       run: asNode(benchCreatures),
     },
     csharp: {

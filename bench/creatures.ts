@@ -1,8 +1,9 @@
 // What players and creatures cost a region: processor time of the primary, of another copy and of a gateway, and bytes.
 //
 // In one process and in virtual time, without disks and sockets; nodes exchange the bytes that they exchange in a real world.
-// Players walk about in towns. Half of the creatures hunt them, with a turn every half second, and the others sleep out of reach. Its words are numbers of players, of creatures, and of
-// players in each town: `5000 10000 25`. With the word `delay` it measures a real world: `sight-delay.ts`.
+// Players walk about in towns, and creatures hunt them with a turn every half second: see `hunting-grounds.ts`.
+// Its words are numbers of players, of creatures, and of players in each town: `5000 10000 25`. With the word `paths` it
+// plays on a map with walls. With the word `delay` it measures a real world: `sight-delay.ts`.
 import { type NodeId, nodeId, playerId } from '../src/base/id.ts';
 import { Random } from '../src/base/random.ts';
 import type { Clock, Peers } from '../src/runtime/ports.ts';
@@ -15,14 +16,14 @@ import { encodeUpdate } from '../src/wire/motion.ts';
 import { decodePeerMessage } from '../src/wire/peer.ts';
 import { decodeWith } from '../src/wire/schema.ts';
 import { THINGS } from '../src/wire/things.ts';
-import { turn } from '../src/wire/turns.ts';
+import { turn, WIDE_TURN, wideTurn } from '../src/wire/turns.ts';
 import { onlyThese } from '../src/world/feature-versions.ts';
 import { createVersionedMachine, type VersionedMachine } from '../src/world/group-machine.ts';
-import { callOf } from '../src/world/named-calls.ts';
+import { hasMaps, terrainOf } from '../src/world/maps/plots.ts';
+import { PLOTS, saveStays, type Terrain } from '../src/world/maps/terrain.ts';
 import { shownNotice } from '../src/world/shown-rows.ts';
-import { feature, t, table as tableOf, takes, world } from '../src/index.ts';
-import type { Feature } from '../src/world/feature.ts';
 import { VirtualClock } from '../test/support/virtual-clock.ts';
+import { earth, type HuntingGround, walledMap } from './hunting-grounds.ts';
 import { benchSightDelay } from './sight-delay.ts';
 import { mustBeDone, mustEqual, prove } from './proof.ts';
 import { spread, table } from './spread.ts';
@@ -30,33 +31,8 @@ import { spread, table } from './spread.ts';
 const SECONDS = 20;
 /** Until everybody is there and was shown everything, and creatures think. */
 const WARM_UP_SECONDS = 5;
-const TOWN_METRES = 60;
-const UNITS_PER_METRE = 90;
-/** Out of reach, and mostly in sight. */
-const WOODS_METRES = 180;
-const GROWN_AT_ONCE = 64;
 const [PRIMARY, GATEWAY] = [nodeId(1), nodeId(2)];
 const PLAN = { number: 1, name: 'eu', westLon: 0, eastLon: 0, copies: [PRIMARY], features: [] };
-/** As in docs/build/places.md. */
-const wolves = feature('regional', {
-  wolves: tableOf({ id: t.id, place: t.place.seen, health: t.int.seen, turnsAt: t.time.optional }),
-})
-  .met('wolves.place', 30, ({ wolves: pack, now }, { id }) => void pack.update(id, { turnsAt: now }))
-  .at(
-    'wolves.turnsAt',
-    ({ wolves: pack, near, walk, now }, { id, place }) => {
-      const [prey] = near(place, 40);
-      if (!prey) return void pack.update(id, { turnsAt: null });
-      pack.update(id, { place: walk(place, prey.place, 5), turnsAt: now + 500 });
-    },
-    { sees: 40 },
-  )
-  .commandsBy('service', {
-    appear: takes({ places: t.list(t.object({ place: t.place }), GROWN_AT_ONCE) }, ({ wolves: pack }, { places }) => {
-      for (const { place } of places) pack.insert({ place, health: 10, turnsAt: null });
-    }),
-  });
-const FEATURES = world({ wolves });
 const HERE = { number: 1, name: 'eu', otherRegions: [], homeOf: () => undefined };
 
 const PARTS = {
@@ -82,10 +58,15 @@ interface Costs extends Counts {
 
 export async function benchCreatures(rounds: number, words: readonly string[]): Promise<void> {
   if (words.includes('delay')) return benchSightDelay(rounds);
-  const [players = 5_000, creatures = 10_000, town = 25] = words.map(Number);
+  const hasPaths = words.includes('paths');
+  const numbers = words.filter((word) => word !== 'paths').map(Number);
+  const [players = hasPaths ? 2_000 : 5_000, creatures = hasPaths ? 4_000 : 10_000, town = 25] = numbers;
   const all: Costs[] = [];
-  for (let round = 1; round <= rounds; round++)
-    all.push(await new Wilderness(round, { players, creatures, town }).live());
+  for (let round = 1; round <= rounds; round++) {
+    const random = new Random(`creatures ${round}`);
+    const ground = (hasPaths ? walledMap : earth)(random, { players, creatures, town });
+    all.push(await new Wilderness(random, ground).live());
+  }
   const rate = (count: (costs: Costs) => number): string => spread(all.map((costs) => count(costs) / SECONDS));
   const rows = [
     ...Object.entries(PARTS).map(([part, what]) => ({ what, value: rate(({ spent }) => spent[part as Part] / 1e4) })),
@@ -104,7 +85,7 @@ export async function benchCreatures(rounds: number, words: readonly string[]): 
   process.stdout.write(
     table(
       rows,
-      `${players} players and ${creatures} creatures, ${town} players in a town, min / median / max of ${rounds}`,
+      `${players} players and ${creatures} creatures${hasPaths ? ' with paths' : ''}, ${town} players in a town, min / median / max of ${rounds}`,
     ),
   );
 }
@@ -148,58 +129,44 @@ class Wilderness {
   readonly #clock = new VirtualClock();
   readonly #meter = new Meter();
   readonly #random: Random;
-  readonly #machines: readonly VersionedMachine[] = [0, 1].map(() => createVersionedMachine(onlyThese(FEATURES), HERE));
+  readonly #machines: readonly VersionedMachine[];
+  readonly #hasMaps: boolean;
   readonly #places: Place[];
   readonly #nodes: ReadonlyMap<NodeId, Spaces>;
   readonly #turns: Turns;
   readonly #counts: Counts = { turns: 0, entries: 0, logBytes: 0, thingBytes: 0, playerBytes: 0 };
+  #knownTerrain: Terrain | undefined;
   #index = 0;
 
-  constructor(
-    seed: number,
-    { players, creatures, town }: { readonly players: number; readonly creatures: number; readonly town: number },
-  ) {
-    const random = new Random(`creatures ${seed}`);
+  constructor(random: Random, ground: HuntingGround) {
     this.#random = random;
-    const towns = Array.from({ length: Math.ceil(players / town) }, () => ({
-      lat: random.integer(300_000_000, 600_000_000),
-      lon: random.integer(0, 500_000_000),
-    }));
-    const near = (place: Place, metres: number): Place => {
-      const reach = metres * UNITS_PER_METRE;
-      return { lat: place.lat + random.integer(-reach, reach), lon: place.lon + random.integer(-reach, reach) };
-    };
-    this.#places = Array.from({ length: players }, (_, at) => near(towns[at % towns.length] as Place, TOWN_METRES));
+    this.#machines = [0, 1].map(() => createVersionedMachine(onlyThese(ground.features), HERE));
+    this.#hasMaps = hasMaps(ground.features);
     this.#nodes = new Map([PRIMARY, GATEWAY].map((self) => [self, this.#spacesOf(self)]));
     const [{ sights }, space] = [this.#at(PRIMARY), this.#at(PRIMARY)];
     sights.ofLog(1, [shownNotice([], true)]);
     this.#turns = new Turns(this.#meter.clock(this.#clock, 'creatures'), {
-      near: (region, place, metres) => space.near(region, place, metres),
+      near: (region, place, metres, max) => space.near(region, place, metres, max),
       seenAt: (region, player) => space.seenAt(region, player),
       people: (region) => space.people(region),
       thingsNear: (region, place) => sights.around(region, place),
     });
     const [primary] = this.#machines;
     const propose = (command: Uint8Array, answer: (said: never) => void): void => {
-      this.#counts.turns += decodeWith(turn.args, decodeCommand(command).args).turns.length;
+      const { call, args } = decodeCommand(command);
+      this.#counts.turns += decodeWith((call.endsWith(WIDE_TURN) ? wideTurn : turn).args, args).turns.length;
       this.#apply(command);
       answer({ kind: 'answered' } as never);
     };
     if (primary !== undefined) this.#turns.add({ number: 1, propose }, primary);
-    for (let left = creatures; left > 0; left -= GROWN_AT_ONCE) {
-      const places = Array.from({ length: Math.min(left, GROWN_AT_ONCE) }, (_, at) => {
-        const { lat, lon } = near(random.pick(towns) as Place, TOWN_METRES);
-        return { place: { lat: at % 2 === 0 ? lat : lat + WOODS_METRES * UNITS_PER_METRE, lon } };
-      });
-      this.#apply(serviceCommand(callOf(FEATURES[0] as Feature, 'appear'), { places }));
-    }
+    this.#places = ground.fill({ apply: (command) => this.#apply(command), terrain: () => this.#terrain });
   }
 
   async live(): Promise<Costs> {
     const { presences, sights } = this.#at(GATEWAY);
     for (const node of this.#nodes.values()) node.start();
     const viewer = {
-      offer: (frame: Uint8Array): boolean => {
+      offer: (frame: Uint8Array | string): boolean => {
         this.#counts[frame[0] === THINGS ? 'thingBytes' : 'playerBytes'] += frame.length;
         return true;
       },
@@ -207,12 +174,12 @@ class Wilderness {
       superseded() {},
     };
     let entered = 0;
+    const settle = ({ kind }: { readonly kind: string }): void => void (entered += Number(kind === 'done'));
+    // A primary with maps lets players in after its first tick.
+    if (this.#hasMaps) await this.#clock.live(200);
     for (const [at, place] of this.#places.entries()) {
-      presences.enter(playerId(at + 1), {
-        place,
-        viewer,
-        settle: ({ kind }) => void (entered += Number(kind === 'done')),
-      });
+      if (this.#hasMaps) presences.appear(playerId(at + 1), { viewer, settle });
+      else presences.enter(playerId(at + 1), { place, viewer, settle });
       sights.watch(playerId(at + 1), viewer);
     }
     this.#turns.start();
@@ -236,13 +203,17 @@ class Wilderness {
     }
   }
 
-  /** Everybody turns once a second. */
+  /** Everybody turns once a second. A player who would meet a wall rests for that second. */
   #walk(step: number): void {
     const timeMs = this.#clock.monotonicMs();
     const { presences } = this.#at(GATEWAY);
+    const map = this.#terrain?.stayOf(1).map;
     for (let at = step % 10; at < this.#places.length; at += 10) {
-      const { lat, lon } = this.#places[at] as Place;
-      const [north, east] = [this.#random.integer(-180, 180), this.#random.integer(-180, 180)];
+      const place = this.#places[at] as Place;
+      const { lat, lon } = place;
+      const wanted = { north: this.#random.integer(-180, 180), east: this.#random.integer(-180, 180) };
+      const isFree = map?.tiles.canStep(place, { lat: lat + wanted.north, lon: lon + wanted.east }, map.closed) ?? true;
+      const { north, east } = isFree ? wanted : { north: 0, east: 0 };
       presences.moved(playerId(at + 1), encodeUpdate({ sequence: timeMs, timeMs, lat, lon, north, east }));
       this.#places[at] = { lat: lat + north, lon: lon + east };
     }
@@ -259,6 +230,12 @@ class Wilderness {
     mustBeDone('a command of the region', decodeReply(reply));
     this.#meter.run('replica', () => replica?.machine.apply(entry));
     this.#meter.run('creatures', () => this.#at(PRIMARY).sights.ofLog(1, notices));
+  }
+
+  get #terrain(): Terrain | undefined {
+    return (this.#knownTerrain ??= terrainOf(
+      (name) => this.#machines[0]?.parts().find(({ feature }) => feature.name === name)?.state,
+    ));
   }
 
   #at(node: NodeId): Spaces {
@@ -289,6 +266,14 @@ class Wilderness {
       sender: new BatchedSender(clock, peers),
       regions: [PLAN],
       isLand: () => true,
+      hasMaps: () => this.#hasMaps,
+      mapLog: () => ({
+        terrain: () => this.#terrain,
+        save: (stays, done) => {
+          this.#apply(serviceCommand({ name: `${PLOTS}.save`, shape: saveStays }, stays));
+          done(true);
+        },
+      }),
     });
   }
 
