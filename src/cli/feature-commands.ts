@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { existsSync } from 'node:fs';
 import Module from 'node:module';
 import { resolve } from 'node:path';
-import type { Command } from 'commander';
+import { type Command, Option } from 'commander';
 import { readJson } from '../adapters/node/process-files.ts';
 import { StartError } from '../adapters/node/start-error.ts';
 import { openTerminal } from '../adapters/node/terminal.ts';
@@ -52,6 +52,11 @@ Exit codes: 0 all passed; 1 some failed.`,
     });
 }
 
+interface RunOptions {
+  readonly data: string;
+  readonly endWithParent?: boolean;
+}
+
 /**
  * A machine whose own Node is too old for TypeScript, or for the package, needs no second way. `connect()` of
  * `bluemarble/client` then finds the world of the folder, whatever ports it has. What follows the file belongs to the program,
@@ -63,6 +68,8 @@ export function runCommand(program: Command): void {
     .description('Runs your program with the same version of Node.js as the world.')
     .argument('<file>', 'the program')
     .argument('[words...]', 'its arguments')
+    // `up --bots` passes it, so that the program doesn't outlive a world that was killed.
+    .addOption(new Option('--end-with-parent').hideHelp())
     .passThroughOptions()
     .addHelpText(
       'after',
@@ -73,7 +80,8 @@ Example:
 
 Exit codes: 0 or what the program ends with; 2 there is no such file.`,
     )
-    .action(async (file: string, _words: readonly string[], { data }: { readonly data: string }) => {
+    .action(async (file: string, _words: readonly string[], { data, endWithParent }: RunOptions) => {
+      if (endWithParent === true) endOnDisconnect();
       const path = resolve(file);
       if (!existsSync(path)) throw new StartError(`There is no file ${path}.`);
       process.env[VARIABLE] ??= gatewaysOf(data);
@@ -82,6 +90,12 @@ Exit codes: 0 or what the program ends with; 2 there is no such file.`,
       registerDataImports();
       Module.runMain();
     });
+}
+
+function endOnDisconnect(): void {
+  if (!process.connected) process.exit();
+  process.once('disconnect', () => process.exit());
+  process.channel?.unref();
 }
 
 /** Empty where no world is: the program may need none. */

@@ -1,31 +1,20 @@
 // `bluemarble new`: makes a project with a feature, its test and a page.
 //
 // The project depends on the very package that runs this command, whose archive lies in the project: so it needs no
-// registry that has BlueMarble, and installs in seconds on any machine. The files are those of `bin/new-game`.
+// registry that has BlueMarble, and installs in seconds on any machine. `project-files.ts` has its files.
 import { spawnSync } from 'node:child_process';
-import {
-  cpSync,
-  existsSync,
-  mkdirSync,
-  mkdtempSync,
-  readdirSync,
-  readFileSync,
-  renameSync,
-  rmSync,
-  statSync,
-  writeFileSync,
-} from 'node:fs';
+import { cpSync, existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
 import { basename, join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import type { Command } from 'commander';
+import { type Command, Option } from 'commander';
 import { openTerminal } from '../adapters/node/terminal.ts';
 import { StartError } from '../adapters/node/start-error.ts';
 import { EXIT_HELP, folder as absolute } from './options.ts';
+import { copyTemplate, type Template, TEMPLATES } from './project-files.ts';
 
 const ROOT: string = fileURLToPath(new URL('../../', import.meta.url));
-const FILES: string = join(ROOT, 'bin/new-game');
 const LAUNCHER: string = join(ROOT, 'tools/launch.cjs');
 /** npm's own limit. */
 const NAME_LENGTH_MAX = 214;
@@ -46,23 +35,29 @@ export function newCommand(program: Command): void {
     .description('Creates a project with a feature, its test and a web page, and installs what it needs.')
     .argument('<folder>', 'a new folder, or an empty one', absolute)
     .option('--from <package>', 'install BlueMarble from this archive or git URL')
+    .addOption(
+      new Option('--template <name>', 'waves is one small feature, and quest is a whole game with maps and bots')
+        .choices(TEMPLATES)
+        .default('waves'),
+    )
     .addHelpText(
       'after',
       `
 Examples:
   bluemarble new my-game
+  bluemarble new my-game --template quest
   bluemarble new my-game --from ../bluemarble-0.2.0.tgz
   bluemarble new my-game --from ${GIT_EXAMPLE}
 ${EXIT_HELP}`,
     )
-    .action((folder: string, { from }: { readonly from?: string }) => {
+    .action((folder: string, { from, template }: { readonly from?: string; readonly template: Template }) => {
       const { note, print } = openTerminal();
       const name = nameOf(folder);
       refuseUsed(folder);
       const dependency = from !== undefined && GIT_ADDRESS.test(from) ? from : undefined;
       const archive = dependency === undefined ? archiveOf(from, note) : undefined;
       try {
-        writeProject(folder, { name, dependency, archive });
+        writeProject(folder, { name, template, dependency, archive });
       } finally {
         if (archive?.isOurs === true) rmSync(join(archive.path, '..'), { recursive: true, force: true });
       }
@@ -133,21 +128,19 @@ function buildInto(folder: string): string | undefined {
 
 interface Project {
   readonly name: string;
+  readonly template: Template;
   /** A git address; `undefined` where there is an archive. */
   readonly dependency: string | undefined;
   readonly archive: Archive | undefined;
 }
 
 /** Throws `StartError` where this user may not write. */
-function writeProject(folder: string, { name, dependency, archive }: Project): void {
+function writeProject(folder: string, { name, template, dependency, archive }: Project): void {
   try {
     mkdirSync(folder, { recursive: true });
-    cpSync(FILES, folder, { recursive: true });
-    // npm leaves files of this name out of every package.
-    renameSync(join(folder, 'gitignore'), join(folder, '.gitignore'));
+    const manifest = copyTemplate(template, folder);
     if (archive !== undefined) cpSync(archive.path, join(folder, basename(archive.path)));
     const bluemarble = dependency ?? `file:${basename(archive?.path ?? '')}`;
-    const manifest = JSON.parse(readFileSync(join(FILES, 'package.json'), 'utf8')) as object;
     writeFileSync(
       join(folder, 'package.json'),
       `${JSON.stringify({ name, ...manifest, dependencies: { bluemarble } }, null, 2)}\n`,

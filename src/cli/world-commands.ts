@@ -1,6 +1,8 @@
 // `bluemarble up`, `status`, `dashboard`, `replay` and `down`: a world is started, shown and stopped.
+import { existsSync } from 'node:fs';
 import { type Command, Option } from 'commander';
 import type { GamePage } from '../adapters/node/game-page.ts';
+import { StartError } from '../adapters/node/start-error.ts';
 import { openTerminal } from '../adapters/node/terminal.ts';
 import type { ServePage } from '../host/up.ts';
 import { enginesOf } from './engines.ts';
@@ -34,6 +36,7 @@ interface UpOptions extends AskOptions {
   readonly seed: number;
   readonly port?: number;
   readonly page?: string;
+  readonly bots?: string;
   readonly backup?: string;
   readonly topology?: string;
   readonly only?: readonly string[];
@@ -77,6 +80,7 @@ export function upCommand(program: Command, script: string): void {
     .description('Starts a new world, or the one in the folder, and shows its state until Ctrl-C.')
     .option('--backup <folder>', 'create the world from a backup', folder)
     .option('--page <folder>', "serve your game's web page from this folder, on --port minus 10", folder)
+    .option('--bots <file>', 'run this program of yours while the world runs, as `bluemarble run` does', folder)
     .option('--players <n>', 'simulated players who walk and trade', wholeNumber(0, PLAYERS_MAX), 0)
     .option('--for <span>', 'stop after this time and print a report: 30s, 5m', duration)
     .option('--json', 'print the report as JSON in the last line, and everything else to stderr', false)
@@ -126,6 +130,7 @@ async function start(options: UpOptions, script: string): Promise<void> {
   const {
     acceptLoss,
     backup,
+    bots,
     data,
     dryRun: isDryRun,
     for: forMs,
@@ -152,6 +157,7 @@ async function start(options: UpOptions, script: string): Promise<void> {
   const doors = { terminal: openTerminal(), clock, entropy, script };
   // A node would say so, and again at each start.
   proxiesAt(trustProxy ?? []);
+  if (bots !== undefined && !existsSync(bots)) throw new StartError(`There is no file ${bots}. Correct --bots.`);
   if (isDryRun) {
     process.exitCode = await dryRun(wish, doors);
     return;
@@ -164,6 +170,7 @@ async function start(options: UpOptions, script: string): Promise<void> {
   const letsOpenLinks = options.openLinks || options.allowPlaintext;
   const run = {
     ...wish,
+    bots,
     players,
     seed,
     forMs,

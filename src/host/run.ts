@@ -13,6 +13,7 @@ import { lostIn, type Topology, withoutLost } from '../services/topology/topolog
 import type { HappeningKind } from '../wire/watch.ts';
 import { MultiMachineSupervisor } from './machines/machines.ts';
 import type { CommandPorts } from './ask.ts';
+import { startBots } from './bots.ts';
 import { BackupPart } from './backup/part.ts';
 import { catchUp, keepUp, TopologyAdopter, takeOver } from './joining/catching-up.ts';
 import { OperationLock, type WorldHome } from './repair/changeable-world.ts';
@@ -60,6 +61,8 @@ export interface RunOptions extends ShowOptions, NodeWishes {
   /** Test players; 0 for none. */
   readonly players: number;
   readonly seed: number;
+  /** A studio's program that plays in the world while it runs. */
+  readonly bots?: string | undefined;
   /** Links as slow as between the regions of the planet. */
   readonly isWan: boolean;
   /** Members that are given up where they can't run, and their group not without them. */
@@ -88,6 +91,7 @@ export class Run {
   #watch: Watch | undefined;
   #looks: { stop(): Promise<void> } | undefined;
   #crowd: CrowdProcess | undefined;
+  #stopBots: (() => void) | undefined;
   #page: OpenedPage | undefined;
   readonly #inHand: OperationLock = new OperationLock();
   readonly #backup: BackupPart;
@@ -153,6 +157,7 @@ export class Run {
     } finally {
       this.#show.leaveScreen();
       this.#crowd?.abort();
+      this.#stopBots?.();
       this.#backup.stop();
       await this.#page?.close();
       await this.#looks?.stop();
@@ -340,12 +345,15 @@ export class Run {
     if (this.#options.forMs === undefined) this.#show.event('Ctrl-C stops the world');
     const watch = early ?? this.#openEyes();
     const crowd = this.#letCrowdIn();
+    const { bots: file } = this.#options;
+    if (file !== undefined) this.#stopBots = startBots({ file, folder, script: this.#doors.script }, this.#show);
     // Or a short run would show log-ins and little else.
     if (this.#options.forMs !== undefined) await Promise.race([crowd?.gathered, this.#stops.first]);
     const end = waitFor(clock, this.#options.forMs);
     await Promise.race([end.over, this.#stops.first]);
     end.cut();
     this.#isEnding = true;
+    this.#stopBots?.();
     // A part of a world that goes on elsewhere has nothing to report, unless it was to be tried.
     if (this.#apart !== undefined && crowd === undefined && this.#options.forMs === undefined) return undefined;
     const result = await this.#endCrowd(crowd);

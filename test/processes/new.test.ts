@@ -9,13 +9,24 @@ import { pathToFileURL } from 'node:url';
 import { untilNight } from '../support/nightly.ts';
 import { PROGRAM } from '../support/program.ts';
 
-
 for (const [what, words, sentence] of [
-  ['a folder that has files', ['used'], /^\S+used exists and isn't empty\. Nothing was changed: name another folder\.\n$/],
+  [
+    'a folder that has files',
+    ['used'],
+    /^\S+used exists and isn't empty\. Nothing was changed: name another folder\.\n$/,
+  ],
   ['a file in place of a folder', ['used/file'], /file exists and isn't empty/],
-  ['a name that npm refuses', ['My Game'], /^A project can't have the name "My Game"\. Take another one .*`bluemarble new my-game`\.\n$/],
+  [
+    'a name that npm refuses',
+    ['My Game'],
+    /^A project can't have the name "My Game"\. Take another one .*`bluemarble new my-game`\.\n$/,
+  ],
   ['the name of the package itself', ['bluemarble'], /^A project can't have the name "bluemarble"/],
-  ['a name in the registry', ['game', '--from', 'bluemarble@latest'], /^"bluemarble@latest" is neither an archive .* nor a git address\. Write --from /],
+  [
+    'a name in the registry',
+    ['game', '--from', 'bluemarble@latest'],
+    /^"bluemarble@latest" is neither an archive .* nor a git address\. Write --from /,
+  ],
   ['an archive that is not there', ['game', '--from', './gone.tgz'], /^"\.\/gone\.tgz" is neither an archive/],
 ] as const) {
   test(`${what} is refused by a sentence`, (t) => {
@@ -23,7 +34,10 @@ for (const [what, words, sentence] of [
     t.after(() => rmSync(folder, { recursive: true, force: true }));
     mkdirSync(join(folder, 'used'));
     writeFileSync(join(folder, 'used/file'), 'mine');
-    const { status, stderr } = spawnSync(process.execPath, [...PROGRAM, 'new', ...words], { cwd: folder, encoding: 'utf8' });
+    const { status, stderr } = spawnSync(process.execPath, [...PROGRAM, 'new', ...words], {
+      cwd: folder,
+      encoding: 'utf8',
+    });
     assert.equal(status, 2, stderr);
     assert.match(stderr, sentence);
     assert.deepEqual(readdirSync(folder, { recursive: true }).sort(), ['used', join('used', 'file')]);
@@ -34,7 +48,10 @@ test("a git address that can't be reached leaves a project that names it, and a 
   const folder = mkdtempSync(join(tmpdir(), 'bm-new-'));
   t.after(() => rmSync(folder, { recursive: true, force: true }));
   const address = `git+${pathToFileURL(join(folder, 'gone.git')).href}`;
-  const { status, stderr } = spawnSync(process.execPath, [...PROGRAM, 'new', 'game', '--from', address], { cwd: folder, encoding: 'utf8' });
+  const { status, stderr } = spawnSync(process.execPath, [...PROGRAM, 'new', 'game', '--from', address], {
+    cwd: folder,
+    encoding: 'utf8',
+  });
   assert.equal(status, 2, stderr);
   assert.match(stderr, /The project is in \S+game, but its packages are not installed\. Run `npm install` there: /);
   const { dependencies } = JSON.parse(readFileSync(join(folder, 'game/package.json'), 'utf8'));
@@ -44,7 +61,25 @@ test("a git address that can't be reached leaves a project that names it, and a 
 test('in a clone, a new project gets the package as its sources are', { skip: untilNight }, (t) => {
   const folder = mkdtempSync(join(tmpdir(), 'bm-new-'));
   t.after(() => rmSync(folder, { recursive: true, force: true }));
-  const { status, stderr } = spawnSync(process.execPath, [...PROGRAM, 'new', 'game'], { cwd: folder, encoding: 'utf8' });
+  const { status, stderr } = spawnSync(process.execPath, [...PROGRAM, 'new', 'game'], {
+    cwd: folder,
+    encoding: 'utf8',
+  });
   assert.equal(status, 0, stderr);
   assert.ok(existsSync(join(folder, 'game/node_modules/bluemarble/dist/index.d.ts')));
+});
+
+test('a project from the template quest passes its own tests, and starts its bots', { skip: untilNight }, (t) => {
+  const folder = mkdtempSync(join(tmpdir(), 'bm-new-'));
+  t.after(() => rmSync(folder, { recursive: true, force: true }));
+  const words = [...PROGRAM, 'new', 'game', '--template', 'quest'];
+  const made = spawnSync(process.execPath, words, { cwd: folder, encoding: 'utf8' });
+  assert.equal(made.status, 0, made.stderr);
+  const { scripts } = JSON.parse(readFileSync(join(folder, 'game/package.json'), 'utf8'));
+  assert.match(scripts.start, /--bots \.\/bots\/main\.ts$/);
+  // Inside another test run, Node would skip the project's tests.
+  const env = { ...process.env, NODE_TEST_CONTEXT: undefined };
+  const tested = spawnSync('npm', ['test'], { cwd: join(folder, 'game'), encoding: 'utf8', env });
+  assert.equal(tested.status, 0, `${tested.stdout}${tested.stderr}`);
+  assert.match(tested.stdout, /pass 3/);
 });

@@ -1,0 +1,29 @@
+// Copies the files of a new project from one of the templates.
+//
+// `new.ts` calls it. Every project gets its settings from `bin/new-game`. The game is the one there, or `examples/quest`.
+import { cpSync, readFileSync, renameSync } from 'node:fs';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+
+export const TEMPLATES = ['waves', 'quest'] as const;
+export type Template = (typeof TEMPLATES)[number];
+
+const ROOT: string = fileURLToPath(new URL('../../', import.meta.url));
+const WAVES: string = join(ROOT, 'bin/new-game');
+const QUEST: string = join(ROOT, 'examples/quest');
+const SETTINGS = ['.dockerignore', 'gitignore', 'tsconfig.json'];
+
+interface Manifest {
+  readonly scripts: { readonly start: string };
+}
+
+/** Copies the template's files into a folder. Returns the project's `package.json`, which the caller completes. */
+export function copyTemplate(template: Template, folder: string): Manifest {
+  cpSync(template === 'quest' ? QUEST : WAVES, folder, { recursive: true });
+  for (const name of SETTINGS) cpSync(join(WAVES, name), join(folder, name));
+  // npm leaves files of this name out of every package.
+  renameSync(join(folder, 'gitignore'), join(folder, '.gitignore'));
+  const manifest = JSON.parse(readFileSync(join(WAVES, 'package.json'), 'utf8')) as Manifest;
+  if (template === 'waves') return manifest;
+  return { ...manifest, scripts: { ...manifest.scripts, start: `${manifest.scripts.start} --bots ./bots/main.ts` } };
+}
