@@ -34,7 +34,10 @@ test('a command is read as it was written', () => {
 });
 
 test('a command has the place of its caller behind all else, and is asked for again without it', () => {
-  const place = fc.record({ lat: fc.integer({ min: -(2 ** 31), max: 2 ** 31 - 1 }), lon: fc.integer({ min: -(2 ** 31), max: 2 ** 31 - 1 }) }, { noNullPrototype: true });
+  const place = fc.record(
+    { lat: fc.integer({ min: -(2 ** 31), max: 2 ** 31 - 1 }), lon: fc.integer({ min: -(2 ** 31), max: 2 ** 31 - 1 }) },
+    { noNullPrototype: true },
+  );
   fc.assert(
     fc.property(anyCommand, place, (command, at) => {
       const [asked, placed] = [encodeCommand(command), encodeCommand({ ...command, at })];
@@ -76,8 +79,13 @@ test('a command that was cut, lengthened, or is of another version is refused', 
   }
   assert.throws(() => decodeCommand(Uint8Array.of(...bytes, 0)), InvalidInputError);
   assert.throws(() => decodeCommand(Uint8Array.of(2, ...bytes.subarray(1))), InvalidInputError, 'the place is missing');
-  assert.throws(() => decodeCommand(Uint8Array.of(3, ...bytes.subarray(1))), InvalidInputError);
-  assert.throws(() => decodeCommandHead(Uint8Array.of(3, ...bytes.subarray(1))), InvalidInputError);
+  assert.throws(
+    () => decodeCommand(Uint8Array.of(3, ...bytes.subarray(1))),
+    InvalidInputError,
+    'the others are missing',
+  );
+  assert.throws(() => decodeCommand(Uint8Array.of(4, ...bytes.subarray(1))), InvalidInputError);
+  assert.throws(() => decodeCommandHead(Uint8Array.of(4, ...bytes.subarray(1))), InvalidInputError);
 });
 
 test('a query is read as it was written', () => {
