@@ -2,7 +2,7 @@
 //
 // `new.ts` calls it. Every project gets its settings from `bin/new-game`. The game is the one there, or `examples/quest`.
 import { cpSync, readFileSync, renameSync } from 'node:fs';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
 export const TEMPLATES = ['waves', 'quest'] as const;
@@ -19,7 +19,9 @@ interface Manifest {
 
 /** Copies the template's files into a folder. Returns the project's `package.json`, which the caller completes. */
 export function copyTemplate(template: Template, folder: string): Manifest {
-  cpSync(template === 'quest' ? QUEST : WAVES, folder, { recursive: true });
+  // A project's own tsconfig.json covers its page.
+  const filter = (file: string): boolean => basename(file) !== 'tsconfig.json';
+  cpSync(template === 'quest' ? QUEST : WAVES, folder, { recursive: true, filter });
   for (const name of SETTINGS) cpSync(join(WAVES, name), join(folder, name));
   // npm leaves files of this name out of every package.
   renameSync(join(folder, 'gitignore'), join(folder, '.gitignore'));

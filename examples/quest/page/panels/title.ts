@@ -1,0 +1,57 @@
+// The title screen. It makes up an account for this browser and suggests a name, so one click starts the game.
+import { connect } from 'bluemarble/client';
+import type world from '../../world.ts';
+import { pick } from '../art/noise.ts';
+import type { Me } from '../play/game.ts';
+import { sentenceFor } from '../play/sentences.ts';
+import { part, partOf } from './elements.ts';
+
+const BEGINNINGS = ['Ar', 'Bel', 'Cal', 'Dor', 'El', 'Fen', 'Gal', 'Ivo', 'Lor', 'Mar', 'Ros', 'Tam', 'Wil'] as const;
+const MIDDLES = ['', 'a', 'an', 'e', 'en', 'i', 'o', 'or'] as const;
+const ENDINGS = ['bert', 'dric', 'la', 'lin', 'mir', 'na', 'ra', 'ric', 'win', 'wyn'] as const;
+
+/** Resolves once the player is logged in and has a name. A returning player skips the form. */
+export function enterGame(): Promise<Me> {
+  const [form, input, play] = [part('title'), partOf('hero-name', HTMLInputElement), partOf('play', HTMLButtonElement)];
+  const known = localStorage.getItem('quest.hero');
+  input.value = known ?? pick(BEGINNINGS, Math.random()) + pick(MIDDLES, Math.random()) + pick(ENDINGS, Math.random());
+  const { promise, resolve } = Promise.withResolvers<Me>();
+  const submit = async () => {
+    play.disabled = true;
+    const entered = await logIn(input.value.trim());
+    play.disabled = false;
+    if (typeof entered === 'string') part('title-status').textContent = entered;
+    else resolve(entered);
+  };
+  form.addEventListener('submit', (event) => {
+    event.preventDefault();
+    void submit();
+  });
+  play.disabled = false;
+  if (known !== null) void submit();
+  return promise;
+}
+
+/** Returns the player, or a sentence that says what went wrong. */
+async function logIn(heroName: string): Promise<Me | string> {
+  // The account has a password, because guests can't use the auction.
+  const name = remembered('quest.account', `hero-${crypto.randomUUID().slice(0, 13)}`);
+  const password = remembered('quest.password', crypto.randomUUID());
+  const inLine = (place: number) => (part('title-status').textContent = `You are number ${place} in line.`);
+  const entered = await connect<typeof world>().enter({ name, password }, { inLine }).outcome();
+  if (entered.kind !== 'done') return sentenceFor(entered);
+  const me = entered.value;
+  const claimed = await me.names.claim({ name: heroName });
+  if (claimed.kind === 'done' || (claimed.kind === 'rejected' && claimed.reason === 'has-a-name')) {
+    localStorage.setItem('quest.hero', heroName);
+    return me;
+  }
+  me.session.close();
+  return sentenceFor(claimed);
+}
+
+function remembered(key: string, fresh: string): string {
+  const value = localStorage.getItem(key) ?? fresh;
+  localStorage.setItem(key, value);
+  return value;
+}

@@ -1,0 +1,47 @@
+// Says in a sentence why a call didn't succeed, or what is wrong with the connection.
+import type { ClientState, Outcome } from 'bluemarble/client';
+
+const REFUSALS: Readonly<Record<string, string>> = {
+  'already-invited': 'You have invited this hero already.',
+  'already-queued': 'You are in the queue already.',
+  'bad-arguments': "The game can't use what you typed.",
+  'bag-full': 'Your bag is full. Sell something to the vendor.',
+  dead: 'You have fallen. Wait until you rise again.',
+  gone: 'Somebody else was faster.',
+  'in-party': 'This hero is in a party already.',
+  'item-equipped': 'Take the item off first.',
+  'item-locked': 'This item is up for auction.',
+  'name-taken': 'Another hero has this name. Choose a different one.',
+  'no-invitation': 'This invitation has expired.',
+  'no-such-lot': 'This auction has ended.',
+  'not-at-vendor': 'Walk up to the vendor first.',
+  'not-enough-gold': "You don't have enough gold.",
+  'not-enough-items': 'You have none left. The vendor in town sells flasks.',
+  'not-hurt': "You aren't hurt.",
+  'not-leader': "Only the party's leader can do that.",
+  'not-logged-in': 'You are logged out. Reload the page to play on.',
+  'not-yours': 'That belongs to another hero.',
+  offline: 'A hero of the party is offline.',
+  'party-full': 'The party is full.',
+  'region-full': 'The world is full. Try again in a minute.',
+  'too-far': 'That is too far away.',
+  'too-fast': 'You are typing too fast. Wait a moment.',
+  'too-low': 'Somebody has bid more.',
+  'too-many-lots': 'You have too many auctions. Wait until one ends.',
+  'world-full': 'The world is full. Try again in a minute.',
+  'your-own': "You can't bid on your own auction.",
+};
+
+export const CONNECTION: Readonly<Record<ClientState, string>> = {
+  ready: '',
+  connecting: 'The connection was lost. Reconnecting …',
+  replaced: 'You are playing in another window. Reload this page to play here.',
+  'logged-out': 'You are logged out. Reload the page to play on.',
+  closed: 'The connection is closed. Reload the page to play on.',
+};
+
+export function sentenceFor(outcome: Exclude<Outcome<unknown>, { kind: 'done' }>): string {
+  if (outcome.kind === 'rejected') return REFUSALS[outcome.reason] ?? `That didn't work (${outcome.reason}).`;
+  if (outcome.kind === 'unavailable') return "The world can't be reached, so nothing happened. Try again.";
+  return 'The answer was lost. Check whether it worked before you try again.';
+}

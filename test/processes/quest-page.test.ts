@@ -1,0 +1,128 @@
+// The page of the example game, played in a real browser by real clicks, beside its bots and on real servers.
+//
+// `QUEST_PICTURES=folder` saves a picture of each stage there. The README's picture is `town.png`.
+import assert from 'node:assert/strict';
+import { join } from 'node:path';
+import test from 'node:test';
+import type { Page } from 'playwright-core';
+import { openGamePage } from '../../src/adapters/node/game-page.ts';
+import { openBrowser, openWindow, withoutBrowser } from '../support/browser.ts';
+import { untilNight } from '../support/nightly.ts';
+import { urlOf } from '../support/players.ts';
+import { allUp, until, upSmall } from '../support/real-world.ts';
+import { waitUntil } from '../support/wait-until.ts';
+
+const GAME = join(import.meta.dirname, '../../examples/quest');
+const PICTURES = process.env['QUEST_PICTURES'];
+/** The processor paints each frame, so the browser gets only a few a second. */
+const FEW_FRAMES = 'window.requestAnimationFrame = (draw) => setTimeout(() => draw(performance.now()), 120)';
+/** Finds the green of a slime east of the hero, in the window's pixels. */
+const FIND_SLIME = `(() => {
+  const { width, height, clientWidth } = art;
+  const pixels = new Uint32Array(art.getContext('2d').getImageData(0, 0, width, height).data.buffer);
+  const isClear = (x, y) => x > width / 2 + 12 && x < width - 8 && y > height * 0.3 && y < height * 0.8;
+  const found = pixels.findIndex((pixel, at) => pixel === 0xff9bb33c && isClear(at % width, at / width));
+  return found < 0 ? null : [found % width, Math.floor(found / width)].map((each) => (each * clientWidth) / width);
+})()`;
+
+const press = (page: Page, name: string | RegExp): Promise<void> =>
+  page.getByRole('button', { name, exact: true }).first().click();
+const sees = (page: Page, id: string, text: string | RegExp): Promise<void> =>
+  page.locator(`#${id}`, { hasText: text }).waitFor();
+const textOf = (page: Page, id: string): Promise<string> => page.locator(`#${id}`).innerText();
+
+async function picture(page: Page, name: string): Promise<void> {
+  if (PICTURES !== undefined) await page.screenshot({ path: join(PICTURES, `${name}.png`) });
+}
+
+/** Presses the hint's button again and again, and drinks when the hero is weak, until `isDone`. */
+async function followHints(page: Page, goal: string, isDone: () => Promise<boolean>): Promise<void> {
+  await waitUntil(goal, async () => {
+    if (await isDone()) return true;
+    const [hp = 0, maxHp = 0] = (await page.locator('.health').innerText()).split('/').map(Number);
+    await page.keyboard.press(hp > 0 && hp < maxHp / 3 ? '3' : '2');
+    await page.keyboard.press('f');
+    await page.waitForTimeout(500);
+    return false;
+  });
+}
+
+async function shopAndChat(page: Page): Promise<void> {
+  await press(page, 'Equip it');
+  await press(page, 'Vendor');
+  await press(page, 'Buy Leather armor');
+  await sees(page, 'toast', "You don't have enough gold.");
+  await press(page, 'Buy Tunic');
+  await press(page, 'Tunic');
+  await press(page, 'Equip');
+  await sees(page, 'worn', '3 defence');
+  await sees(page, 'figures', '36');
+  await picture(page, 'vendor');
+  await page.keyboard.press('Escape');
+  await page.getByLabel('Message').fill('Hello, <b>town</b>!');
+  await page.keyboard.press('Enter');
+  await sees(page, 'lines', 'Hello, <b>town</b>!');
+  await picture(page, 'town');
+}
+
+async function hunt(page: Page): Promise<void> {
+  await press(page, 'Go hunting');
+  await sees(page, 'area', 'The Meadow');
+  await waitUntil('the hero has slain a slime', async () => {
+    const slime = await page.evaluate<[number, number] | null>(FIND_SLIME);
+    if (slime !== null) await page.mouse.click(...slime);
+    await page.waitForTimeout(1_000);
+    return !(await textOf(page, 'figures')).includes('Level 1 · 0 /');
+  });
+  await picture(page, 'fight');
+  await press(page, 'Leaderboard');
+  await sees(page, 'own-rank', / XP$/);
+  await picture(page, 'ladder');
+}
+
+async function beatTheBoss(page: Page): Promise<void> {
+  await press(page, 'Party');
+  await picture(page, 'party');
+  await press(page, 'Enter the Vault');
+  await sees(page, 'area', 'The Vault');
+  await page.reload();
+  await sees(page, 'area', 'The Vault');
+  await page.locator('#companions .meter').nth(1).waitFor();
+  await picture(page, 'vault');
+  const bossHealth = async () => Number(/(\d+) \//.exec(await textOf(page, 'boss'))?.[1] ?? Infinity);
+  await followHints(page, 'the party has reached the boss', async () => (await bossHealth()) < 600);
+  await picture(page, 'boss');
+  await followHints(page, 'the hero is home', async () => (await textOf(page, 'area')) === 'Hearthwick');
+}
+
+async function offerTheCrown(page: Page): Promise<void> {
+  await press(page, 'Auction');
+  await press(page, /^Warden's crown.*, worn$/);
+  await press(page, 'Take off');
+  await page.getByLabel('Price in gold').fill('9000');
+  await picture(page, 'auction');
+  await press(page, 'Put up for auction');
+  await sees(page, 'lots', /Warden's crown.*Yours/);
+  await sees(page, 'chosen', 'This item is up for auction.');
+}
+
+test(
+  'a player shops, chats, hunts, beats the boss and offers its crown',
+  { skip: untilNight || withoutBrowser },
+  async (t) => {
+    const words = ['--world', join(GAME, 'world.ts'), '--bots', join(GAME, 'bots/main.ts'), '--json'];
+    const { world, basePort } = await upSmall(t, ...words);
+    await until(world, allUp);
+    const served = await openGamePage({ folder: join(GAME, 'page'), port: 0, gateways: () => urlOf(basePort + 4) });
+    t.after(() => served.close());
+    const { page, errors } = await openWindow(await openBrowser(t), 'about:blank');
+    await page.addInitScript(FEW_FRAMES);
+    await page.setViewportSize({ width: 1280, height: 720 });
+    await page.goto(served.address);
+    await picture(page, 'title');
+    await press(page, 'Play');
+    await sees(page, 'area', 'Hearthwick');
+    for (const stage of [shopAndChat, hunt, beatTheBoss, offerTheCrown]) await stage(page);
+    assert.deepEqual(errors, []);
+  },
+);
