@@ -14,6 +14,7 @@ import { benchFailover } from './failover.ts';
 import { benchFanOut } from './fan-out.ts';
 import { benchGift } from './gift.ts';
 import { benchIdle } from './idle.ts';
+import { benchInstances } from './instances.ts';
 import { benchItems } from './items.ts';
 import { benchLogIns } from './log-ins.ts';
 import { benchLogs } from './logs.ts';
@@ -152,6 +153,12 @@ export const BENCHMARKS: ReadonlyMap<string, Benchmark> = new Map(
       unit: 'events',
       words: 'causes, and a .txt file that keeps the figures',
       run: benchPromotion,
+    },
+    instances: {
+      measures: 'opening and closing instances of a map, and their memory',
+      rounds: 3,
+      words: 'a number of instances at once',
+      run: asNode(benchInstances),
     },
     ranks: {
       measures: 'a rank among a million rows',

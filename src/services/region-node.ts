@@ -36,6 +36,7 @@ import { ShardCalls } from './calls/shard-calls.ts';
 import { Spaces, type SpacesOptions } from './space/spaces.ts';
 import { Store } from './store/store.ts';
 import { featuresNow, openLogIns } from './topology/log-rules.ts';
+import { mapsRegionOf } from './topology/maps-region.ts';
 import {
   DEFAULT_HOME_AFTER_MS,
   foundationOf,
@@ -292,7 +293,17 @@ function openAccounts(
   parts: Omit<AccountsOptions, 'clock' | 'secrets' | 'rewind' | 'room'>,
 ): Accounts {
   const { clock, secrets } = setting.doors;
-  return new Accounts({ ...parts, clock, secrets, rewind: () => setting.topology.rewind, room: setting.playerRoom });
+  return new Accounts({
+    ...parts,
+    clock,
+    secrets,
+    rewind: () => setting.topology.rewind,
+    room: setting.playerRoom,
+    // Clients send regional calls there until their player has entered. A publish may bring maps.
+    get region() {
+      return mapsRegionOf({ topology: setting.topology, features: featuresNow(setting) })?.name ?? parts.region;
+    },
+  });
 }
 
 /** Log-ins by other services, such as Google or Steam. */

@@ -98,6 +98,10 @@ export class ChangingLog {
     return reply.kind === 'done' ? decodeWith(shape.value, reply.value) : reply.reason;
   }
 
+  stateOf(name: string): unknown {
+    return this.#live.parts().find(({ feature }) => feature.name === name)?.state;
+  }
+
   read(query: Uint8Array): Uint8Array {
     return this.#live.machine.query(query, this.#entries.length, this.#timeMs);
   }

@@ -33,6 +33,7 @@ import { inGhosts, inHandOver } from './space.ts';
 import { inStackOffers } from './stack-offers.ts';
 import { inStaffCalls, inStaffLimits } from './staff.ts';
 import { inStates } from './states.ts';
+import { inStays } from './stays.ts';
 import { inSpread, inStores } from './stores.ts';
 import { inJournal, inSnapshots } from './storage.ts';
 import { inElections } from './votes.ts';
@@ -73,6 +74,7 @@ export const plantedFaults: readonly SoughtFault[] = [
     inParties,
     inWalks,
     inWalls,
+    inStays,
   ),
 ];
 

@@ -25,6 +25,7 @@
  * - `PATH` a creature walks over a blocked tile, or doesn't arrive though a path exists.
  * - `WALL` a player passes a wall or is seen beyond it, walks too fast on a map, or is corrected although honest.
  * - `MOVE` a client or a primary loses a move on a map, or a change of speed.
+ * - `STAY` a player has two stays, a confirmed `move` is lost, or one plot is in sight of another.
  * - `STAFF` a call by staff is made twice, not at all, or before a second person has confirmed it.
  * - `ABUSE` staff take more than there is, or act without a reason, as a player, on their own player, above their role, or alone beyond a limit.
  * - `SANCTION` a log accepts what it knows to be forbidden, or never learns of it.
@@ -88,6 +89,7 @@ export type Invariant =
   | 'PATH'
   | 'WALL'
   | 'MOVE'
+  | 'STAY'
   | 'STAFF'
   | 'ABUSE'
   | 'SANCTION'

@@ -2,11 +2,11 @@
 //
 // `virtual-space.ts` has one. A player follows each `move`, and the primary saves each place that a test chooses.
 import type { PlayerId } from '../../base/id.ts';
+import { mapsRegionOf } from '../../services/topology/maps-region.ts';
 import type { Place } from '../../wire/calls.ts';
 import { serviceCommand } from '../../wire/command.ts';
 import { hasMaps } from '../../world/maps/plots.ts';
-import { MAPS_ORIGIN, PLOTS, saveStays, type Stay, type Terrain } from '../../world/maps/terrain.ts';
-import { regionAt } from '../../world/space/region-map.ts';
+import { PLOTS, saveStays, type Stay, type Terrain } from '../../world/maps/terrain.ts';
 import type { Cluster } from './cluster.ts';
 
 const SAVE = { name: `${PLOTS}.save`, shape: saveStays };
@@ -61,7 +61,7 @@ export class VirtualStays {
   }
 
   get #region(): number {
-    return regionAt(this.#cluster.world.topology.regions, MAPS_ORIGIN)?.number ?? 0;
+    return mapsRegionOf(this.#cluster.world)?.number ?? 0;
   }
 
   get #primary(): ReturnType<Cluster['regions']['get']> {

@@ -10,6 +10,7 @@ import { type Carrier, facing, partOf } from '../../client/facing.ts';
 import type { Pending } from '../../client/world-calls.ts';
 import type { CodedFeatures } from '../../services/topology/live-features.ts';
 import type { StudioCode } from '../../services/topology/log-rules.ts';
+import { mapsRegionOf } from '../../services/topology/maps-region.ts';
 import { SavedCode } from '../../services/topology/saved-code.ts';
 import { withShards } from '../../services/topology/shards.ts';
 import {
@@ -42,7 +43,7 @@ import { ErasureWatch } from './erasure-watch.ts';
 import { positionIn } from './position.ts';
 import { passTime } from './pass-time.ts';
 import { msOf, type Span, VirtualTime } from './virtual-time.ts';
-import { mapsRegionOf, placeOf, type Region, regionOf, type Victim } from './places.ts';
+import { placeOf, type Region, regionOf, type Victim } from './places.ts';
 import { TestPlayer } from './player.ts';
 import { SanctionWatch } from './sanction-watch.ts';
 import { describeOutcome, describeViolation, Story } from './story.ts';

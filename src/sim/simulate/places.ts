@@ -3,10 +3,6 @@
 // `game.ts` finds by it whom to kill and whom to cut off. A world of a test always has the groups and regions of a new world.
 import { InvalidInputError } from '../../base/errors.ts';
 import type { RegionPlan, Topology } from '../../services/topology/topology.ts';
-import type { Feature } from '../../world/feature.ts';
-import { hasMaps } from '../../world/maps/plots.ts';
-import { MAPS_ORIGIN } from '../../world/maps/terrain.ts';
-import { regionAt } from '../../world/space/region-map.ts';
 
 /** The name of a group in a simulated world. */
 export type Group = 'auth' | 'economy' | `economy-${number}` | 'guild' | 'world';
@@ -42,14 +38,6 @@ export function regionOf(name: string, { regions }: Topology): RegionPlan {
   const region = regions.find((each) => each.name === name);
   if (region !== undefined) return region;
   throw new InvalidInputError(`there is no region "${name}" in this world: write one of ${namesOf(regions)}`);
-}
-
-/** In a world with maps, all players stand in this region, whichever gateway they use. */
-export function mapsRegionOf(world: {
-  readonly topology: Topology;
-  readonly features: readonly Feature[];
-}): RegionPlan | undefined {
-  return hasMaps(world.features) ? regionAt(world.topology.regions, MAPS_ORIGIN) : undefined;
 }
 
 function namesOf(plans: readonly { readonly name: string }[]): string {

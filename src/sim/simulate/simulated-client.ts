@@ -9,11 +9,11 @@ import type { BookLimits, Request } from '../../client/calls.ts';
 import { readFrames } from '../../client/gateway-socket.ts';
 import type { Proof } from '../../client/proofs.ts';
 import { ClientSession, type ClientState, type SessionEffect } from '../../client/session.ts';
+import { mapsRegionOf } from '../../services/topology/maps-region.ts';
 import type { RegionPlan } from '../../services/topology/topology.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import type { Scheduled } from '../machine/queue.ts';
 import { type GatewayEnd, GatewayLink } from './gateway-link.ts';
-import { mapsRegionOf } from './places.ts';
 
 /** The defaults of `connect` in `bluemarble/client`. */
 const LIMITS: BookLimits = { deadlineMs: 15_000, unavailableMs: 5_000, outstandingMax: 64, waitingMax: 1_024 };

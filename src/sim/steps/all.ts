@@ -23,6 +23,7 @@ import { sagaScenario } from './saga-scenario.ts';
 import { shardSagaScenarios } from './shard-saga-scenario.ts';
 import { stackOfferScenario } from './stack-offer-scenario.ts';
 import { staffScenario } from './staff-scenario.ts';
+import { stayScenario } from './stay-scenario.ts';
 import { walkScenario } from './walk-scenario.ts';
 import { wallsScenario } from './walls-scenario.ts';
 
@@ -60,6 +61,7 @@ export const scenarios: readonly Scenario[] = [
   walkScenario,
   wallsScenario,
   portalScenario,
+  stayScenario,
 ];
 
 /**

@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { event, feature, reject, t, table, takes, tilemaps, world } from 'bluemarble';
 import { simulate } from 'bluemarble/test';
+import { untilNight } from '../../support/nightly.ts';
 
 const town = {
   rows: ['######', '#....#', '#.#..#', '######'],
@@ -40,7 +41,7 @@ const field = feature('regional', {
   .queries({ mine: (call) => ({ map: call.maps.of(call.player).name, mobs: call.mobs.count }) });
 const game = world({ tickets, field }, { stock: [] });
 
-test('players appear on the start map, enter an instance, and are back after a reload and a failover', async () => {
+test('an event opens an instance, where its player is back after a reload and a failover', { skip: untilNight }, async () => {
   const played = await simulate(game);
   const [ann, bob] = [await played.player('ann', 'asia'), await played.player('bob')];
   ann.position.enter();

@@ -1,0 +1,260 @@
+// Maps, doors, stays and instances in a region's log: through rollbacks, restarts and publishes.
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { feature, type PlainGrid, reject, seedTopology, t, table, takes, tilemaps, validateTopology, world } from 'bluemarble';
+import { worldFeatures } from '../../../src/presets/catalogue.ts';
+import { withAllFeatures } from '../../../src/presets/world-topology.ts';
+import { serviceCommand, serviceQuery, serviceValue } from '../../../src/wire/command.ts';
+import { EDIT_ROWS, editRows, findPersonal } from '../../../src/wire/personal.ts';
+import { reportVisits } from '../../../src/wire/region-visits.ts';
+import type { Plots } from '../../../src/world/maps/plots.ts';
+import { PLOTS, saveStays } from '../../../src/world/maps/terrain.ts';
+import { ChangingLog } from '../../support/changing-log.ts';
+
+const [ANN, BOB] = [1, 2];
+const MINUTE_MS = 60_000;
+const spawn = { type: 'spawn', x: 0.5, y: 0.5 };
+const TOWN = { rows: ['....', '..#.'], objects: [spawn, { type: 'door', x: 1.5, y: 0.5 }] };
+const CAVE = { rows: ['#...'], objects: [{ type: 'mob', x: 2.5, y: 0.5 }] };
+const VAULT = { rows: ['....'], objects: [spawn, { type: 'mob', x: 3.5, y: 0.5 }] };
+const MAPS = { town: TOWN, cave: CAVE, vault: VAULT };
+
+function fileWith(grids: Readonly<Record<string, PlainGrid>> = MAPS, { isOpenedBroken = false } = {}) {
+  const maps = tilemaps(grids, { start: 'town', instanced: ['vault'], metresPerTile: 2 });
+  const field = feature('regional', {
+    maps,
+    doors: table({ id: t.int.key, place: t.place, isClosed: t.flag.blocks }),
+    mobs: table({ id: t.int.key, place: t.place }),
+    openings: table({ map: t.int.key, times: t.counter }),
+  })
+    .opened(({ doors, mobs, openings }, map) => {
+      openings.add(map.id, { times: 1 });
+      if (isOpenedBroken) throw new Error('broken');
+      for (const { id, place } of map.objects('door')) doors.put({ id, place, isClosed: true });
+      for (const { id, place } of map.objects('mob')) mobs.put({ id, place });
+    })
+    .commands({
+      go: takes({ map: t.text(8), x: t.int }, (call, { map, x }) =>
+        call.move(call.player, call.maps.get(map).placeOf({ x: x + 0.5, y: 0.5 })),
+      ),
+      descend: takes({ count: t.int }, (call, { count }) => {
+        const run = Array.from({ length: count }, () => call.maps.open('vault', { lastsMs: 20 * MINUTE_MS })).at(-1);
+        return run ? call.move(call.player, run.spawn) : reject('no-room');
+      }),
+      close: takes({ inMs: t.int }, (call, options) => call.maps.close(call.maps.of(call.player), options)),
+      unlock: takes({ isRejected: t.flag }, (call, { isRejected }) => {
+        for (const { id } of call.doors.all()) call.doors.update(id, { isClosed: false });
+        return isRejected ? reject('no') : null;
+      }),
+    })
+    .queries({
+      mobs: (call) => call.mobs.all().map(({ id }) => [id, call.maps.object(id)?.x ?? null]),
+      openings: (call) => call.openings.all().map(({ times }) => times),
+      metres: (call) => [call.maps.get('town'), call.maps.get('cave')].map((map) =>
+        String(call.maps.distance(call.maps.get('town').spawn, map.placeOf({ x: 3.5, y: 0.5 })))),
+    });
+  // This feature doesn't list the maps.
+  const litter = feature('regional', { coins: table({ id: t.id, place: t.place }) })
+    .commands({
+      drop: takes({ place: t.place, count: t.int }, ({ coins }, { place, count }) => {
+        for (let left = count; left > 0; left--) coins.insert({ place });
+      }),
+      pull: takes({ place: t.place }, ({ move }, { place }) => move(BOB, place)),
+    })
+    .queries({ coins: ({ coins }) => coins.count });
+  return world({ field, litter }).filter(({ promise }) => promise === 'regional');
+}
+
+class Region extends ChangingLog {
+  readonly faults: string[] = [];
+
+  constructor(file = fileWith()) {
+    super(file, []);
+    this.failed = ({ cause }) => void this.faults.push(String(cause));
+  }
+
+  get plots(): Plots {
+    return this.stateOf(PLOTS) as Plots;
+  }
+
+  where(player: number): readonly [string, number] {
+    const { map, place } = this.plots.stayOf(player);
+    return [map.name, map.tiles.pointOf(place).x];
+  }
+
+  walk(player: number, x: number, y = 0.5): void {
+    const { map, moves } = this.plots.stayOf(player);
+    this.serve(`${PLOTS}.save`, saveStays, [{ player, moves, ...map.tiles.placeOf({ x, y }) }]);
+  }
+
+  report(player: number, isHere: boolean): void {
+    this.write(serviceCommand(reportVisits, [{ player, isHere }]));
+  }
+}
+
+test('a newcomer stands at the spawn point before the first entry, and each map opens once', () => {
+  const region = new Region();
+  const { map, place, moves, speed } = region.plots.stayOf(ANN);
+  assert.deepEqual([region.where(ANN), speed], [['town', 0.5], 5]);
+  region.pass(1);
+  region.restart();
+  region.pass(MINUTE_MS);
+  const later = region.plots.stayOf(ANN);
+  assert.deepEqual([later.map.id, later.place, later.moves], [map.id, place, moves]);
+  assert.deepEqual(region.ask(ANN, 'field.openings'), [1, 1]);
+  assert.deepEqual(region.ask(ANN, 'field.metres'), ['6', 'Infinity']);
+});
+
+test('closed tiles follow the table through a rejection, a restart, a publish and an edit by staff', () => {
+  const region = new Region();
+  const isClosed = (): boolean => region.plots.stayOf(ANN).map.closed.has(1);
+  region.ask(ANN, 'field.unlock', { isRejected: true });
+  assert.deepEqual([isClosed(), [...region.plots.stayOf(ANN).map.doors]], [true, [1]]);
+  region.restart();
+  assert.equal(region.publish(fileWith()), undefined);
+  assert.equal(isClosed(), true);
+  region.ask(ANN, 'field.unlock', { isRejected: false });
+  assert.deepEqual([isClosed(), [...region.plots.stayOf(ANN).map.doors]], [false, [1]]);
+  const key = region.plots.stayOf(ANN).map.id * 2 ** 20 + 2;
+  region.serve(EDIT_ROWS, editRows, [{ of: 'field.doors', key, was: {}, set: { isClosed: true } }]);
+  assert.equal(isClosed(), true);
+});
+
+test('neither a move nor a saved place puts a player into a wall', () => {
+  const region = new Region();
+  assert.equal(region.ask(ANN, 'field.go', { map: 'cave', x: 0 }), 'faulty-call');
+  assert.match(region.faults.join(), /can't put a player on tile 0, 0 of "cave"/);
+  region.walk(ANN, 2.5, 1.5);
+  assert.deepEqual(region.where(ANN), ['town', 0.5]);
+});
+
+test('a closed instance sends its players back at once, and its rows go in slices', () => {
+  const region = new Region();
+  region.walk(ANN, 3.5);
+  region.ask(ANN, 'field.descend', { count: 1 });
+  const { place, moves } = region.plots.stayOf(ANN);
+  region.ask(ANN, 'litter.pull', { place });
+  region.ask(ANN, 'litter.drop', { place, count: 1_500 });
+  assert.deepEqual(region.where(BOB), ['vault', 0.5]);
+  region.ask(ANN, 'field.close', { inMs: 0 });
+  const back = region.plots.stayOf(ANN).moves;
+  assert.deepEqual([region.where(ANN), region.where(BOB), back > moves], [['town', 3.5], ['town', 0.5], true]);
+  region.pass(1);
+  assert.equal(region.ask(ANN, 'litter.coins'), 503);
+  region.restart();
+  region.pass(1);
+  assert.deepEqual([region.ask(ANN, 'litter.coins'), region.plots.mapAt(place)], [0, undefined]);
+  assert.deepEqual([region.where(ANN), region.plots.stayOf(ANN).moves, region.faults], [['town', 3.5], back, []]);
+});
+
+test('an instance closes on time, or five minutes after its last player has left', () => {
+  const region = new Region();
+  const maps = (): readonly string[] => [region.where(ANN)[0], region.where(BOB)[0]];
+  for (const player of [ANN, BOB]) {
+    region.report(player, true);
+    region.ask(player, 'field.descend', { count: 1 });
+  }
+  region.pass(7 * MINUTE_MS);
+  region.report(BOB, false);
+  region.pass(5_000);
+  region.pass(5 * MINUTE_MS - 1);
+  assert.deepEqual(maps(), ['vault', 'vault']);
+  region.pass(1);
+  assert.deepEqual(maps(), ['vault', 'town']);
+  region.ask(ANN, 'field.close', { inMs: 60 * MINUTE_MS });
+  region.pass(8 * MINUTE_MS);
+  assert.deepEqual(maps(), ['town', 'town']);
+});
+
+test('the instance after the 2,000th is refused, and plots are used again with new object IDs', () => {
+  const region = new Region();
+  assert.equal(region.ask(ANN, 'field.descend', { count: 2_000 }), null);
+  assert.equal(region.ask(BOB, 'field.descend', { count: 1 }), 'no-room');
+  const first = new Map(region.plots.all().map(({ plot, id }) => [plot, id]));
+  for (let entry = 0; entry < 8; entry++) region.pass(20 * MINUTE_MS);
+  assert.equal(region.ask(BOB, 'field.descend', { count: 400 }), null);
+  const { plot, id } = region.plots.stayOf(BOB).map;
+  assert.ok(id > (first.get(plot) ?? Infinity));
+  assert.deepEqual(region.faults, []);
+});
+
+test('a publish opens only the changed map again, and moves a player out of its new wall', () => {
+  const region = new Region();
+  region.ask(ANN, 'field.go', { map: 'cave', x: 3 });
+  region.walk(BOB, 3.5);
+  const [[id] = []] = region.ask(ANN, 'field.mobs') as readonly number[][];
+  const moves = () => [ANN, BOB].map((player) => region.plots.stayOf(player).moves);
+  const before = moves();
+  region.publish(fileWith({ arena: CAVE, ...MAPS, cave: { rows: ['#..#'], objects: [{ type: 'mob', x: 1.5, y: 0.5 }] } }));
+  const [after, ids] = [moves(), region.plots.all().map((map) => map.id)];
+  assert.deepEqual([region.where(ANN), region.where(BOB)], [['cave', 1.5], ['town', 3.5]]);
+  assert.deepEqual(after.map((each, at) => each > (before[at] ?? 0)), [true, false]);
+  region.pass(1);
+  region.restart();
+  assert.deepEqual([moves(), region.plots.all().map((map) => map.id)], [after, ids]);
+  assert.deepEqual(region.ask(ANN, 'field.openings'), [2, 1, 1]);
+  assert.deepEqual((region.ask(ANN, 'field.mobs') as unknown[])[0], [id, 1.5]);
+});
+
+test('a publish that removes a map deletes its rows, and sends its players to the start', () => {
+  const region = new Region();
+  for (const player of [ANN, BOB]) region.ask(player, 'field.go', { map: 'cave', x: 3 });
+  region.ask(BOB, 'field.descend', { count: 1 });
+  const { moves } = region.plots.stayOf(ANN);
+  region.publish(fileWith({ town: TOWN, vault: VAULT }));
+  assert.deepEqual([region.where(ANN), region.where(BOB)[0]], [['town', 0.5], 'vault']);
+  assert.ok(region.plots.stayOf(ANN).moves > moves);
+  region.ask(BOB, 'field.close', { inMs: 0 });
+  region.pass(1);
+  region.restart();
+  assert.deepEqual([region.where(BOB), region.ask(ANN, 'field.mobs'), region.faults], [['town', 0.5], [], []]);
+});
+
+test('a rule of opened that throws changes nothing, and runs again after a correction', () => {
+  const region = new Region(fileWith(MAPS, { isOpenedBroken: true }));
+  region.pass(1);
+  assert.deepEqual([region.ask(ANN, 'field.openings'), region.faults.length], [[], 2]);
+  region.publish(fileWith());
+  region.pass(MINUTE_MS);
+  assert.deepEqual(region.ask(ANN, 'field.openings'), [1, 1]);
+});
+
+test("an export has a player's stay, and an erasure deletes it", () => {
+  const region = new Region();
+  region.ask(ANN, 'field.go', { map: 'cave', x: 3 });
+  const call = { name: '$personal', shape: findPersonal };
+  const { rows } = serviceValue(call, region.read(serviceQuery(call, { player: ANN, from: null }))) ?? assert.fail();
+  assert.deepEqual(rows.map(({ of }) => of), ['$plots.stays']);
+  const edits = rows.flatMap(({ of, key, erased }) => (erased === undefined ? [] : [{ of, key, ...erased }]));
+  region.serve(EDIT_ROWS, editRows, edits);
+  assert.deepEqual([region.where(ANN), region.plots.stays.rows.size], [['town', 0.5], 0]);
+});
+
+test('a map that nobody could play on is refused with its file and object', () => {
+  const door = { id: 7, name: 'gate', type: 'door', x: 2.5, y: 1.5, width: 0, height: 0, properties: {} };
+  const file = { kind: 'map', file: 'maps/town.tmj', rows: TOWN.rows, objects: [door] } as const;
+  assert.throws(() => tilemaps({ town: file }, { start: 'town' }), /maps\/town\.tmj, .*gate.*: it lies in a wall/);
+  assert.throws(() => tilemaps({ cave: CAVE }, { start: 'cave' }), /"cave" has no spawn point/);
+  assert.throws(() => tilemaps(MAPS, { start: 'town', instanced: ['cave'] }), /"cave" is instanced: add an object/);
+  assert.throws(() => tilemaps(MAPS, { start: 'town', speed: 16 }), /pass 0 to 15 metres per second/);
+  // @ts-expect-error: no map has this name.
+  assert.throws(() => tilemaps(MAPS, { start: 'twon' }), /set start to one of cave, town, vault/);
+});
+
+test('a world is refused with two sets of maps, with doors but no maps, or in a topology that cuts its plots', () => {
+  const onMaps = () => feature('regional', { maps: tilemaps(MAPS, { start: 'town' }) });
+  const doors = feature('regional', { doors: table({ id: t.id, place: t.place, isClosed: t.flag.blocks }) });
+  assert.throws(() => world({ one: onMaps(), other: onMaps() }), /a world has one set of maps/);
+  assert.throws(() => world({ doors }), /doors\.doors\.isClosed blocks tiles, but the world has no maps/);
+  assert.throws(() => t.int.blocks, /only a flag can close a tile/);
+  const own = world({ field: onMaps() }, { stock: [] });
+  const topology = withAllFeatures(seedTopology({ world: 'maps' }), own);
+  const faults = (border: number, sightMetres: number): string => {
+    const changes = { eu: { eastLon: border, sightMetres }, asia: { westLon: border } };
+    const regions = topology.regions.map((region) => ({ ...region, ...changes[region.name as 'eu'] }));
+    return validateTopology({ ...topology, regions }, worldFeatures(own)).join();
+  };
+  assert.equal(faults(140_000_000, 1_500), '');
+  assert.match(faults(130_000_000, 200), /Region eu ends at 13 degrees, .* from 0 to 14 degrees/);
+  assert.match(faults(140_000_000, 1_501), /players would see into other maps/);
+});
