@@ -105,8 +105,10 @@ type OfferedCalls<C, Own> = C extends { readonly '~joined': true }
         : never;
     }
   : Own;
-/** A feature with a mirror waits for its players as one with `joined` does. */
-type FirstCommands<P> = [Extract<P[keyof P], { readonly '~source': unknown }>] extends [never]
+/** A feature with a mirror waits for its players as one with `joined` does. One with maps answers `not-here` too. */
+type FirstCommands<P> = [
+  Extract<P[keyof P], { readonly '~source': unknown } | { readonly '~atlas': unknown }>,
+] extends [never]
   ? None
   : { readonly '~joined': true };
 type ByOthers<K> = K extends Merging

@@ -8,8 +8,10 @@ import { NOT_HERE, REGION_VISITS } from '../wire/region-visits.ts';
 import { nothing } from '../wire/schema.ts';
 import { JOINED, LEFT, visitor, VISITS } from '../wire/visit-calls.ts';
 import { type Command, command, type CommandContext, type Feature } from '../world/feature.ts';
+import { holdsMaps } from '../world/maps/plots.ts';
 import { runRule, type RuleOptions } from './entry.ts';
 import type { FeatureState } from './feature-state.ts';
+import { atlasesIn } from './maps/world-maps.ts';
 import type { FeaturePlan, Run } from './plan.ts';
 import { hasJoined, isWaiting, regionVisits, type Visitors } from '../world/region-visits.ts';
 import { visits } from './visits-feature.ts';
@@ -52,14 +54,17 @@ export function refuseHearing(name: string, plan: FeaturePlan): void {
   );
 }
 
-/** Makes a command refuse players outside the region, if its feature is regional and has `joined`. */
+/** Makes a command refuse players outside the region, if its feature has `joined`, or maps that lie elsewhere. */
 export function forVisitors(name: string, plan: FeaturePlan, call: Command<FeatureState>): Command<FeatureState> {
   const isOutside = outsideTest(name, plan);
-  if (isOutside === undefined || call.by !== 'player') return call;
+  const isOnMaps = atlasesIn(plan.parts).length > 0;
+  if ((isOutside === undefined && !isOnMaps) || call.by !== 'player') return call;
   return {
     ...withNotHere(call),
     apply: (state, args, context) =>
-      isOutside(state, context.player) ? rejected(NOT_HERE) : call.apply(state, args, context),
+      isOutside?.(state, context.player) === true || (isOnMaps && !holdsMaps(context.here))
+        ? rejected(NOT_HERE)
+        : call.apply(state, args, context),
   };
 }
 

@@ -12,6 +12,7 @@ import type { Player } from '../crowd/player.ts';
 import { studioCode } from '../host/code/kept-code.ts';
 import type { DrawnWorldFile } from '../host/code/world-file.ts';
 import { findWorld } from '../host/world-folder.ts';
+import { mapsRegionOf } from '../services/topology/maps-region.ts';
 import { withOwnFeatures } from '../services/topology/own-features.ts';
 import type { Topology } from '../services/topology/topology.ts';
 import { isWrittenAlike } from '../wire/schema.ts';
@@ -177,11 +178,13 @@ export class OwnDrill {
     const { regions } = this.#o.topology;
     if (!tracksPlayers(this.#features)) return true;
     const { players, giveUp } = this.party;
+    const mapsRegion = mapsRegionOf({ topology: this.#o.topology, features: this.#features });
     const entering = players.map(async (player, place) => {
-      const region = regions[place % regions.length];
+      const region = mapsRegion ?? regions[place % regions.length];
       if (region === undefined) return true;
       this.#homes.set(player, region.name);
-      return (await retryUntilDecided(() => player.client.enter(placeInside(region)), giveUp))?.kind === 'done';
+      const at = mapsRegion === undefined ? placeInside(region) : undefined;
+      return (await retryUntilDecided(() => player.client.enter(at), giveUp))?.kind === 'done';
     });
     return !(await Promise.all(entering)).includes(false);
   }

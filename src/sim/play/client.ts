@@ -170,7 +170,7 @@ export class Client {
     if (plan === undefined) throw new InvalidInputError(`drawDeed drew "${call}", which no feature has`);
     sound({ call, args }, plan.by === 'player', () => encodeWith(plan.args, args));
     if (plan.group !== undefined || this.#stage.regions.length === 0) return [call, args];
-    const region = this.#someRegion();
+    const region = this.#stage.mapsRegion ?? this.#someRegion();
     const { ack, msOld } = drawLevels(this.#random);
     if (region === undefined) return [call, args];
     const isCommand = plan.mode === 'command';

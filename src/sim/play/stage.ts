@@ -44,6 +44,8 @@ export interface Stage {
   readonly hasStore: boolean;
   /** The regions that live; none where they are not simulated. */
   readonly regions: readonly RegionPlan[];
+  /** In a world with maps, all players stand in this region. */
+  readonly mapsRegion?: RegionPlan | undefined;
   /** Judges a decided answer, and returns it decoded. */
   answered(call: Call, ended: Extract<Ended, { kind: 'answered' }>): Reply;
   /** `settle` is called once, after the answer has travelled back. */

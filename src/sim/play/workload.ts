@@ -7,6 +7,7 @@ import type { GroupCall } from '../../services/calls/group-calls.ts';
 import { ASK_DEADLINE_MS } from '../../services/calls/route.ts';
 import { groupRefusals, type Reply, serviceCommand } from '../../wire/command.ts';
 import { ShardCalls } from '../../services/calls/shard-calls.ts';
+import { mapsRegionOf } from '../../services/topology/maps-region.ts';
 import type { RegionPlan } from '../../services/topology/topology.ts';
 import type { CommandId } from '../../wire/events.ts';
 import { decodeWith } from '../../wire/schema.ts';
@@ -106,6 +107,10 @@ export class Workload implements Stage {
 
   hasStock(name: string): boolean {
     return includesStock(this.#cluster.world.features, name);
+  }
+
+  get mapsRegion(): RegionPlan | undefined {
+    return mapsRegionOf(this.#cluster.world);
   }
 
   enter(player: number, region: RegionPlan): void {

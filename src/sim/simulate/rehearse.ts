@@ -12,6 +12,7 @@ import { placeInside, tracksPlayers } from '../../world/checks/standing-players.
 import { type DrawDeed, type Known, noGoodsKnown } from '../../world/deed.ts';
 import type { Feature } from '../../world/feature.ts';
 import { type CopiedWorld, SimulatedGame } from './game.ts';
+import { hasMaps } from '../../world/maps/plots.ts';
 import type { Region, Victim } from './places.ts';
 import type { Position } from './position.ts';
 import { PausedCallError } from './watched-rules.ts';
@@ -106,11 +107,12 @@ class Run implements Rehearsed {
     const { copy, before, after = before } = this.#o;
     const regions = copy.topology.regions.map(({ name }) => name as Region);
     const players: object[] = [];
+    const isOnMaps = hasMaps(before.features);
     for (let place = 0; place < PLAYERS; place++) {
       const region = copy.topology.regions[place % regions.length];
       const player = await this.#game.player(`rehearsing-${place + 1}`, region?.name as Region | undefined);
       if (region !== undefined && tracksPlayers([...before.features, ...after.features]))
-        (player as { readonly position: Position }).position.enter(placeInside(region));
+        (player as { readonly position: Position }).position.enter(isOnMaps ? undefined : placeInside(region));
       players.push(player);
     }
     this.#known.players.push(...players.map(numberOf));

@@ -1,14 +1,27 @@
 // Maps, doors, stays and instances in a region's log: through rollbacks, restarts and publishes.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { feature, type PlainGrid, reject, seedTopology, t, table, takes, tilemaps, validateTopology, world } from 'bluemarble';
+import {
+  feature,
+  type PlainGrid,
+  reject,
+  seedTopology,
+  t,
+  table,
+  takes,
+  tilemaps,
+  validateTopology,
+  world,
+} from 'bluemarble';
 import { worldFeatures } from '../../../src/presets/catalogue.ts';
 import { withAllFeatures } from '../../../src/presets/world-topology.ts';
+import type { Place } from '../../../src/wire/calls.ts';
 import { serviceCommand, serviceQuery, serviceValue } from '../../../src/wire/command.ts';
 import { EDIT_ROWS, editRows, findPersonal } from '../../../src/wire/personal.ts';
 import { reportVisits } from '../../../src/wire/region-visits.ts';
 import type { Plots } from '../../../src/world/maps/plots.ts';
 import { PLOTS, saveStays } from '../../../src/world/maps/terrain.ts';
+import { AskedGroup, reasonOf } from '../../support/asked-group.ts';
 import { ChangingLog } from '../../support/changing-log.ts';
 
 const [ANN, BOB] = [1, 2];
@@ -50,8 +63,10 @@ function fileWith(grids: Readonly<Record<string, PlainGrid>> = MAPS, { isOpenedB
     .queries({
       mobs: (call) => call.mobs.all().map(({ id }) => [id, call.maps.object(id)?.x ?? null]),
       openings: (call) => call.openings.all().map(({ times }) => times),
-      metres: (call) => [call.maps.get('town'), call.maps.get('cave')].map((map) =>
-        String(call.maps.distance(call.maps.get('town').spawn, map.placeOf({ x: 3.5, y: 0.5 })))),
+      metres: (call) =>
+        [call.maps.get('town'), call.maps.get('cave')].map((map) =>
+          String(call.maps.distance(call.maps.get('town').spawn, map.placeOf({ x: 3.5, y: 0.5 }))),
+        ),
     });
   // This feature doesn't list the maps.
   const litter = feature('regional', { coins: table({ id: t.id, place: t.place }) })
@@ -185,10 +200,21 @@ test('a publish opens only the changed map again, and moves a player out of its 
   const [[id] = []] = region.ask(ANN, 'field.mobs') as readonly number[][];
   const moves = () => [ANN, BOB].map((player) => region.plots.stayOf(player).moves);
   const before = moves();
-  region.publish(fileWith({ arena: CAVE, ...MAPS, cave: { rows: ['#..#'], objects: [{ type: 'mob', x: 1.5, y: 0.5 }] } }));
+  region.publish(
+    fileWith({ arena: CAVE, ...MAPS, cave: { rows: ['#..#'], objects: [{ type: 'mob', x: 1.5, y: 0.5 }] } }),
+  );
   const [after, ids] = [moves(), region.plots.all().map((map) => map.id)];
-  assert.deepEqual([region.where(ANN), region.where(BOB)], [['cave', 1.5], ['town', 3.5]]);
-  assert.deepEqual(after.map((each, at) => each > (before[at] ?? 0)), [true, false]);
+  assert.deepEqual(
+    [region.where(ANN), region.where(BOB)],
+    [
+      ['cave', 1.5],
+      ['town', 3.5],
+    ],
+  );
+  assert.deepEqual(
+    after.map((each, at) => each > (before[at] ?? 0)),
+    [true, false],
+  );
   region.pass(1);
   region.restart();
   assert.deepEqual([moves(), region.plots.all().map((map) => map.id)], [after, ids]);
@@ -224,10 +250,33 @@ test("an export has a player's stay, and an erasure deletes it", () => {
   region.ask(ANN, 'field.go', { map: 'cave', x: 3 });
   const call = { name: '$personal', shape: findPersonal };
   const { rows } = serviceValue(call, region.read(serviceQuery(call, { player: ANN, from: null }))) ?? assert.fail();
-  assert.deepEqual(rows.map(({ of }) => of), ['$plots.stays']);
+  assert.deepEqual(
+    rows.map(({ of }) => of),
+    ['$plots.stays'],
+  );
   const edits = rows.flatMap(({ of, key, erased }) => (erased === undefined ? [] : [{ of, key, ...erased }]));
   region.serve(EDIT_ROWS, editRows, edits);
   assert.deepEqual([region.where(ANN), region.plots.stays.rows.size], [['town', 0.5], 0]);
+});
+
+test('a command right behind a portal stands on the new map, though the primary saw it on the old one', () => {
+  const maps = tilemaps(MAPS, { start: 'town' });
+  const field = feature('regional', { maps }).commands({
+    go: (call) => call.move(call.player, call.maps.get('cave').spawn),
+    look: (call) => call.standsAt && call.maps.at(call.standsAt).name,
+    town: (call) => call.maps.get('town').spawn,
+  });
+  const region = new AskedGroup(world({ field }).filter(({ promise }) => promise === 'regional'));
+  const { value: town } = region.ask(ANN, 'field.town') as { readonly kind: string; readonly value: Place };
+  region.ask(ANN, 'field.go', null, town);
+  assert.partialDeepStrictEqual(region.ask(ANN, 'field.look', null, town), { value: 'cave' });
+});
+
+test('a region without the maps opens none, and refuses their commands', () => {
+  const here = { number: 104, name: 'asia', otherRegions: [], homeOf: () => undefined, holds: () => false };
+  const asia = new AskedGroup(fileWith(), here);
+  assert.equal(reasonOf(asia.ask(ANN, 'field.descend', { count: 1 })), 'not-here');
+  assert.deepEqual(asia.query(ANN, 'field.openings'), { kind: 'done', order: 1, value: [] });
 });
 
 test('a map that nobody could play on is refused with its file and object', () => {

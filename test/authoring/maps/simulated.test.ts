@@ -41,45 +41,49 @@ const field = feature('regional', {
   .queries({ mine: (call) => ({ map: call.maps.of(call.player).name, mobs: call.mobs.count }) });
 const game = world({ tickets, field }, { stock: [] });
 
-test('an event opens an instance, where its player is back after a reload and a failover', { skip: untilNight }, async () => {
-  const played = await simulate(game);
-  const [ann, bob] = [await played.player('ann', 'asia'), await played.player('bob')];
-  ann.position.enter();
-  bob.position.enter();
-  await played.pass('1 s');
-  assert.deepEqual(ann.position.point, { x: 1.5, y: 1.5 });
-  assert.equal(ann.position.map?.isClosed({ x: 3.2, y: 1.9 }), true);
-  assert.throws(() => ann.position.moveTo({ x: 2.5, y: 2.5 }), /nobody can stand at .* on "town"/);
-  ann.position.moveTo({ x: 4.5, y: 2.5 });
+test(
+  'an event opens an instance, where its player is back after a reload and a failover',
+  { skip: untilNight },
+  async () => {
+    const played = await simulate(game);
+    const [ann, bob] = [await played.player('ann', 'asia'), await played.player('bob')];
+    ann.position.enter();
+    bob.position.enter();
+    await played.pass('1 s');
+    assert.deepEqual(ann.position.point, { x: 1.5, y: 1.5 });
+    assert.equal(ann.position.map?.isClosed({ x: 3.2, y: 1.9 }), true);
+    assert.throws(() => ann.position.moveTo({ x: 2.5, y: 2.5 }), /nobody can stand at .* on "town"/);
+    ann.position.moveTo({ x: 4.5, y: 2.5 });
 
-  await bob.tickets.buy({ player: ann.session.player }).orThrow();
-  await played.pass('1 s');
-  assert.deepEqual(await ann.field.mine().orThrow(), { map: 'vault', mobs: 1 });
-  assert.deepEqual(
-    ann.position.things.map(({ row, point }) => [row, point]),
-    [[{ kind: 'rat' }, { x: 3.5, y: 1.5 }]],
-  );
-  assert.deepEqual(
-    bob.position.things.map(({ of }) => of),
-    ['field.doors'],
-  );
+    await bob.tickets.buy({ player: ann.session.player }).orThrow();
+    await played.pass('1 s');
+    assert.deepEqual(await ann.field.mine().orThrow(), { map: 'vault', mobs: 1 });
+    assert.deepEqual(
+      ann.position.things.map(({ row, point }) => [row, point]),
+      [[{ kind: 'rat' }, { x: 3.5, y: 1.5 }]],
+    );
+    assert.deepEqual(
+      bob.position.things.map(({ of }) => of),
+      ['field.doors'],
+    );
 
-  ann.position.moveTo({ x: 1.5, y: 1.5 });
-  await ann.field.root().orThrow();
-  ann.session.close();
-  played.kill('primary of eu');
-  await played.heal();
-  const again = await played.player('ann');
-  again.position.enter();
-  assert.deepEqual([again.position.map?.name, again.position.map?.speed], ['vault', 0]);
-  assert.deepEqual(again.position.point, { x: 1.5, y: 1.5 });
+    ann.position.moveTo({ x: 1.5, y: 1.5 });
+    await ann.field.root().orThrow();
+    ann.session.close();
+    played.kill('primary of eu');
+    await played.heal();
+    const again = await played.player('ann');
+    again.position.enter();
+    assert.deepEqual([again.position.map?.name, again.position.map?.speed], ['vault', 0]);
+    assert.deepEqual(again.position.point, { x: 1.5, y: 1.5 });
 
-  await played.pass('6 min');
-  assert.equal(again.position.map?.name, 'vault');
-  again.position.leave();
-  await played.pass('6 min');
-  again.position.enter();
-  assert.deepEqual(again.position.point, { x: 4.5, y: 2.5 });
-  assert.deepEqual(await again.field.mine().orThrow(), { map: 'town', mobs: 0 });
-  played.check();
-});
+    await played.pass('6 min');
+    assert.equal(again.position.map?.name, 'vault');
+    again.position.leave();
+    await played.pass('6 min');
+    again.position.enter();
+    assert.deepEqual(again.position.point, { x: 4.5, y: 2.5 });
+    assert.deepEqual(await again.field.mine().orThrow(), { map: 'town', mobs: 0 });
+    played.check();
+  },
+);
