@@ -10,6 +10,8 @@ import { knownFields } from './known-fields.ts';
 /** A tile takes a byte. Beyond this, the client forgets the maps that it visited longest ago. */
 const KEPT_TILES_MAX: number = 2 ** 24;
 
+type NamedGrid = Pick<MapNews, 'hash' | 'width' | 'height'>;
+
 export class FetchedGrid implements TileGrid {
   readonly hash: string;
   readonly width: number;
@@ -18,7 +20,7 @@ export class FetchedGrid implements TileGrid {
   /** The first tile that is still missing. It's `null` once the grid is complete. */
   next: number | null = 0;
 
-  constructor({ hash, width, height }: MapNews) {
+  constructor({ hash, width, height }: NamedGrid) {
     this.hash = hash;
     this.width = width;
     this.height = height;
@@ -44,7 +46,7 @@ export class KeptTiles {
   readonly #grids = new Map<string, FetchedGrid>();
 
   /** Returns the map's grid, which may still lack tiles. */
-  of(news: MapNews): FetchedGrid {
+  of(news: NamedGrid): FetchedGrid {
     const key = `${news.width} ${news.height} ${news.hash}`;
     const grid = this.#grids.get(key) ?? new FetchedGrid(news);
     this.#grids.delete(key);

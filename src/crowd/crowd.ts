@@ -35,6 +35,8 @@ export interface CrowdOptions {
   isLand(place: Place): boolean;
   /** Returns true if the world has this stock feature now. Test players call no other ones. */
   hasStock(name: string): boolean;
+  /** Returns true if the world has maps now. Test players then walk on those, and not on the Earth. */
+  hasMaps?(): boolean;
 }
 
 export class Crowd {
@@ -58,6 +60,7 @@ export class Crowd {
       closing: this.#closing.signal,
       isLand: (place) => options.isLand(place),
       hasStock: (name) => options.hasStock(name),
+      hasMaps: () => options.hasMaps?.() === true,
       partnerOf: (self, near, random) => this.#partnerOf(self, near, random),
     };
     const random = new Random(options.seed).split('crowd');

@@ -19,6 +19,7 @@ import { nearestOf, reachFor } from './hunt.ts';
 import { retryUntilDecided, pause } from './insist.ts';
 import { type Ledger, type Move, movesOf } from './ledger.ts';
 import { Player, timed } from './player.ts';
+import { Stroll } from './stroll.ts';
 import type { Tally } from './tally.ts';
 import { Walker } from './walker.ts';
 import { chooseCraft, settleWorkshop } from './workshop.ts';
@@ -54,6 +55,7 @@ export interface Company {
   isLand(place: Birth['place']): boolean;
   /** Returns true if the world has this stock feature now. */
   hasStock(name: string): boolean;
+  hasMaps(): boolean;
   /** A player of the crowd other than `self`, of those `near` if any of them can trade. */
   partnerOf(self: number, near: Iterable<number>, random: Random): TestPlayer | undefined;
 }
@@ -76,6 +78,7 @@ export class TestPlayer {
   readonly #options: TestPlayerOptions;
   readonly #me: Player;
   readonly #walker: Walker;
+  readonly #stroll: Stroll;
   readonly #estate: Estate;
   readonly #openOffers = new Set<number>();
   readonly #accepting = new Set<Promise<void>>();
@@ -87,6 +90,8 @@ export class TestPlayer {
   /** What they believe to hold is no longer sure. */
   #isStale = true;
   #stands = false;
+  /** Whether they last entered a world with maps. */
+  #isOnMaps = false;
   #outAtMs: number | undefined;
 
   constructor(options: TestPlayerOptions) {
@@ -105,6 +110,7 @@ export class TestPlayer {
       market,
       mayStand: (place) => company.isLand(place),
     });
+    this.#stroll = new Stroll(this.#me.client, random.split('stroll'));
     this.#estate = new Estate({ number, player: this.#me, ledger, hasStock: (name) => this.#has(name) });
     this.#listen();
   }
@@ -148,7 +154,9 @@ export class TestPlayer {
 
   /** Walks on for so long. */
   step(milliseconds: number): void {
-    if (this.#stands) this.#me.client.moveTo(this.#walker.step(milliseconds));
+    if (!this.#stands) return;
+    if (this.#isOnMaps) this.#stroll.step(milliseconds);
+    else this.#me.client.moveTo(this.#walker.step(milliseconds));
   }
 
   /** Withdraws what they still offer and lets their workshop come to rest: all they have is their own again. */
@@ -190,7 +198,7 @@ export class TestPlayer {
     if (random.chance(1, 2) && this.#has('crafting')) await this.#craft(mine, random);
     if (random.chance(1, 8) && this.#has('chat')) await this.#talk(random);
     if (await this.#estate.live(mine, this.#walker.place, random)) this.#isStale = true;
-    const isGatherer = this.#options.number % GATHERERS_ONE_OF === 0 && this.#has('wilds');
+    const isGatherer = this.#options.number % GATHERERS_ONE_OF === 0 && this.#has('wilds') && !this.#isOnMaps;
     if (isGatherer && mine.items.length < ITEMS_MAX) await this.#gather();
     if (partner === undefined || !random.chance(1, 16)) return;
     if (this.#has('roster')) await me.call('roster.here', { isHere: true });
@@ -298,7 +306,7 @@ export class TestPlayer {
       this.#openOffers.delete((value as OfferNumber).offer);
     });
     client.onMotion((motion) => {
-      if (motion.kind === 'correction') this.#walker.putBack(motion.correction);
+      if (motion.kind === 'correction' && !this.#isOnMaps) this.#walker.putBack(motion.correction);
       if (motion.kind === 'entered') this.#stands = true;
       if (motion.kind !== 'out') return;
       this.#stands = false;
@@ -307,12 +315,16 @@ export class TestPlayer {
   }
 
   #enter(): Promise<Outcome<unknown>> {
+    this.#isOnMaps = this.#options.company.hasMaps();
+    if (this.#isOnMaps) return this.#me.noted({ call: 'position.appear', args: null }, () => this.#me.client.enter());
     const { place } = this.#walker;
     return this.#me.noted({ call: 'position.enter', args: place }, () => this.#me.client.enter(place));
   }
 
   #comeBack(): void {
-    if (this.#outAtMs === undefined || performance.now() - this.#outAtMs < COME_BACK_MS) return;
+    const isDue = this.#outAtMs !== undefined && performance.now() - this.#outAtMs >= COME_BACK_MS;
+    // A publish may have brought the first maps, or removed them.
+    if (!isDue && this.#isOnMaps === this.#options.company.hasMaps()) return;
     this.#outAtMs = undefined;
     void this.#enter().then(({ kind }) => {
       if (kind !== 'done') this.#outAtMs = performance.now();

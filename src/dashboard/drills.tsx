@@ -11,6 +11,7 @@ export type Drill = 'cut' | 'slow';
 export interface DrillProps {
   /** Whether there are processes to cut off: a world that is being written runs in one. */
   readonly hasServers: boolean;
+  readonly hasGlobe: boolean;
   readonly view: WorldView | undefined;
   /** Nodes by the data centre that they stand in. */
   readonly centres: readonly Centre[];
@@ -44,9 +45,14 @@ export function centresOf(places: readonly NodePlace[], regions: readonly string
 
 export function Drills(props: DrillProps): JSX.Element {
   const { view, drill, mayOrder, answer, centres } = props;
-  const isBroken = view !== undefined && (view.linkFaults.length > 0 || view.nodes.some(({ condition }) => condition !== 'up'));
+  const isBroken =
+    view !== undefined && (view.linkFaults.length > 0 || view.nodes.some(({ condition }) => condition !== 'up'));
   const toggle = (which: Drill): JSX.Element => (
-    <button type="button" aria-pressed={drill === which} onClick={() => props.onDrill(drill === which ? undefined : which)}>
+    <button
+      type="button"
+      aria-pressed={drill === which}
+      onClick={() => props.onDrill(drill === which ? undefined : which)}
+    >
       {which === 'cut' ? 'Cut' : 'Slow'}
     </button>
   );
@@ -56,20 +62,30 @@ export function Drills(props: DrillProps): JSX.Element {
         <div class="choice">
           {mayOrder ? (
             <>
-              <p>Draw a line on the globe, or choose:</p>
+              <p>{props.hasGlobe ? 'Draw a line on the globe, or choose:' : 'Choose a data centre:'}</p>
               {centres.map(({ name, nodes }) => (
-                <button key={name} type="button" onClick={() => props.onPart(nodes)} title={nodes.join(', ')}>{WORDS[drill]} {name}</button>
+                <button key={name} type="button" onClick={() => props.onPart(nodes)} title={nodes.join(', ')}>
+                  {WORDS[drill]} {name}
+                </button>
               ))}
             </>
-          ) : <Key onKey={props.onKey} />}
+          ) : (
+            <Key onKey={props.onKey} />
+          )}
         </div>
       )}
-      {answer !== '' && drill === undefined && <p class="answer" role="status">{answer}</p>}
+      {answer !== '' && drill === undefined && (
+        <p class="answer" role="status">
+          {answer}
+        </p>
+      )}
       {props.hasServers && (
         <div class="bar" role="toolbar" aria-label="Drills">
           {toggle('cut')}
           {toggle('slow')}
-          <button type="button" disabled={!isBroken} onClick={props.onMend}>Heal</button>
+          <button type="button" disabled={!isBroken} onClick={props.onMend}>
+            Heal
+          </button>
         </div>
       )}
     </div>
@@ -85,7 +101,10 @@ function Key({ onKey }: Pick<DrillProps, 'onKey'>): JSX.Element {
   return (
     <form onSubmit={use}>
       <label>
-        <p>To break and mend, this page needs the operator's key. <code>npx bluemarble dashboard</code> prints an address that has it. Paste that here:</p>
+        <p>
+          To break and mend, this page needs the operator's key. <code>npx bluemarble dashboard</code> prints an address
+          that has it. Paste that here:
+        </p>
         <input name="key" type="password" autocomplete="off" required />
       </label>
       <button type="submit">Use it</button>

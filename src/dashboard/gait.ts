@@ -2,6 +2,7 @@
 //
 // `player.ts` asks ten times a second. Places are in units of 1e-7 degree.
 import { UNITS_PER_METRE } from '../base/earth.ts';
+import type { Point } from '../base/tile-grid.ts';
 import type { Place } from '../wire/calls.ts';
 
 export const STEP_MS = 100;
@@ -25,8 +26,14 @@ export function isWay(key: string): boolean {
 
 /** `undefined` while no key is held, or where they undo each other. */
 export function stepBy(keys: Iterable<string>, from: Place): Place | undefined {
+  const { x, y } = directionOf(keys);
+  return ahead(from, -y, x);
+}
+
+/** Adds up the held keys. As on a map, `x` grows eastward and `y` southward. */
+export function directionOf(keys: Iterable<string>): Point {
   const ways = [...keys].flatMap((key) => (WAYS[key] === undefined ? [] : [WAYS[key]]));
-  return ahead(from, ways.reduce((sum, [north]) => sum + north, 0), ways.reduce((sum, [, east]) => sum + east, 0));
+  return { x: ways.reduce((sum, [, east]) => sum + east, 0), y: ways.reduce((sum, [north]) => sum - north, 0) };
 }
 
 /** `undefined` once they are there. */

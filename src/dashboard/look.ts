@@ -1,6 +1,6 @@
-// The colours of the globe, out of the page's style sheet: one place says what is light and what is dark.
+// The colours of the globe and the maps, out of the page's style sheet: one place says what is light and what is dark.
 //
-// `stage.ts` asks for them when the theme has changed.
+// The stages ask for them when they draw.
 import type { Look } from './globe/globe.ts';
 
 /** A world with more regions begins again with the first colour; neighbours always differ. */
@@ -9,16 +9,19 @@ const STORED = 'theme';
 
 /** For so many regions. */
 export function lookOf(regions: number): Look {
-  const style = getComputedStyle(document.documentElement);
-  const colour = (name: string): string => style.getPropertyValue(`--${name}`).trim();
   return {
-    sea: colour('sea'),
-    land: colour('land'),
-    line: colour('line'),
-    rim: colour('rim'),
-    regions: Array.from({ length: regions }, (_, region) => colour(hueOf(region))),
+    sea: colourOf('sea'),
+    land: colourOf('land'),
+    line: colourOf('line'),
+    rim: colourOf('rim'),
+    regions: Array.from({ length: regions }, (_, region) => colourOf(hueOf(region))),
     isDark: isDark(),
   };
+}
+
+/** Returns a colour of the style sheet, in the current theme. */
+export function colourOf(name: string): string {
+  return getComputedStyle(document.documentElement).getPropertyValue(`--${name}`).trim();
 }
 
 /** The name of a region's colour in the style sheet. */

@@ -6,9 +6,11 @@ import type { Topology } from 'topojson-specification';
 import type { Outcome } from '../base/errors.ts';
 import type { SupportAnswer, SupportQuestion } from '../wire/support-questions.ts';
 import { offersStock, type PlayerFound, type WorldFacts } from '../wire/watch.ts';
-import { centresOf, type Drill } from './drills.tsx';
+import { centresOf, type Drill, type DrillProps } from './drills.tsx';
 import type { FeaturesProps } from './features.tsx';
 import { followTheme, switchTheme } from './look.ts';
+import type { MapNotesProps } from './maps/map-notes.tsx';
+import { MapStage } from './maps/map-stage.ts';
 import { Operator, type Order, SLOW, VANISH } from './operator.ts';
 import { Page, type Tab } from './page.tsx';
 import type { PlayProps } from './play.tsx';
@@ -69,10 +71,17 @@ const stage = new Stage(model, {
   },
   nameOf,
 });
-const player = new Player({
+const maps = new MapStage({
+  wishes: (wish) => stream.lookAtMap(wish),
+  changed: show,
+  nameOf,
+  own: () => player.onMap,
+});
+const player: Player = new Player({
   gatewaysNear: (place) => gatewaysNear(place),
   calls: () => model.facts?.calls ?? [],
   hasStock,
+  hasMaps,
   changed() {
     stage.eyes = player.isIn ? player : undefined;
     stage.refresh();
@@ -83,6 +92,7 @@ const stream: Stream = new Stream(`${location.origin.replace('http', 'ws')}/v1/w
   notify(frame) {
     const before = model.facts;
     if (frame.kind === 'found') return went(frame);
+    if (frame.kind === 'maps' || frame.kind === 'scene') return maps.heard(frame);
     model.heard(frame, Date.now());
     if (frame.kind === 'named') names.heard(frame.names);
     lately.notify(frame, Date.now());
@@ -104,6 +114,10 @@ function hasStock(feature: string): boolean {
   return offersStock(model.facts?.features ?? [], feature);
 }
 
+function hasMaps(): boolean {
+  return model.facts?.hasMaps === true;
+}
+
 /** Whoever has no name, or is not known yet, is called by his number. */
 function nameOf(player: number): string {
   const isOther = replay !== undefined && replay.story !== lately;
@@ -117,17 +131,25 @@ async function opened(facts: WorldFacts, before: WorldFacts | undefined): Promis
     sessionStorage.setItem(RELOADED, facts.build);
     return location.reload();
   }
-  if (replay === undefined) await openGlobe(facts);
+  if (facts.world !== before?.world) maps.forget();
+  if (replay === undefined) await openStage(facts);
   const own = facts.features.filter(({ isOwn }) => isOwn).map(({ name }) => name);
   tables.expect(own);
   if (before === undefined) {
     // Whoever writes features looks at them first.
     if (operator.mayOrder && own.length > 0) tab = 'Features';
     await player.comeBack();
-  } else if (JSON.stringify(before.calls) !== JSON.stringify(facts.calls)) {
+  } else if (JSON.stringify(before.calls) !== JSON.stringify(facts.calls) || before.hasMaps !== facts.hasMaps) {
     await player.learnCalls();
   }
   show();
+}
+
+/** Shows the maps if the world has some, and otherwise the globe. */
+async function openStage(facts: WorldFacts, isPast: boolean = false): Promise<void> {
+  stage.isHidden = facts.hasMaps === true;
+  maps.isHidden = facts.hasMaps !== true || isPast;
+  if (facts.hasMaps !== true) await openGlobe(facts);
 }
 
 /** Anew where there are other regions, as in a story of another world. */
@@ -165,7 +187,7 @@ function goTo(atMs: number, story: Story = replay?.story ?? lately): void {
   replay = new Replay(story, atMs, {
     shows(then, deeds, atThen) {
       shown = then;
-      if (then.facts !== undefined) void openGlobe(then.facts);
+      if (then.facts !== undefined) void openStage(then.facts, true);
       stage.show(then, atThen);
       for (const each of deeds) stage.notify(each);
       show();
@@ -177,7 +199,7 @@ function goNow(): void {
   replay?.end();
   replay = undefined;
   shown = model;
-  if (model.facts !== undefined) void openGlobe(model.facts);
+  if (model.facts !== undefined) void openStage(model.facts);
   stage.show(model, undefined);
   show();
 }
@@ -245,7 +267,10 @@ function say(text: string): void {
 
 async function enter(name: string, password: string): Promise<void> {
   await player.enter({ name, password }, stage.middle);
-  if (player.isIn) stage.focusStreets();
+  if (!player.isIn) return;
+  if (!hasMaps()) return stage.focusStreets();
+  maps.follow(player.player);
+  maps.focus();
 }
 
 /** By a player of this tab's own, where nobody has logged in yet. */
@@ -274,6 +299,7 @@ function find(whom: string): void {
 }
 
 function went({ name, player: found }: Pick<PlayerFound, 'name' | 'player'>): void {
+  if (found !== null && found > 0 && hasMaps()) return maps.follow(found);
   const isThere = found !== null && stage.find(found);
   // Support says it, too.
   if (!isThere && !operator.mayOrder)
@@ -324,7 +350,7 @@ function supportShown(): SupportProps {
 function playShown(): PlayProps {
   return {
     player,
-    town: nearestTown({ lat: stage.middle.lat / UNITS, lon: stage.middle.lon / UNITS }),
+    town: hasMaps() ? undefined : nearestTown({ lat: stage.middle.lat / UNITS, lon: stage.middle.lon / UNITS }),
     chosen,
     calls: shown.facts?.calls ?? [],
     land: model.land?.parcels ?? [],
@@ -334,8 +360,40 @@ function playShown(): PlayProps {
   };
 }
 
-function draw(into: Element): void {
+function drillsShown(regions: readonly string[]): DrillProps {
   const { facts, look } = shown;
+  return {
+    hasGlobe: facts?.hasMaps !== true,
+    hasServers: facts?.isOneProcess !== true,
+    view: look?.view,
+    centres: centresOf(facts?.nodes ?? [], regions),
+    drill,
+    mayOrder: operator.mayOrder,
+    answer,
+    onDrill: choose,
+    onOrder: (asked) => (operator.mayOrder ? void order(asked) : choose('cut')),
+    onPart: part,
+    onMend: () => (operator.mayOrder ? void mend() : choose('cut')),
+    onKey(key) {
+      operator.useKey(key);
+      choose(drill);
+    },
+  };
+}
+
+function mapsShown(): MapNotesProps | undefined {
+  if (shown.facts?.hasMaps !== true) return undefined;
+  const onSupport = operator.mayOrder ? (whom: number) => find(String(whom)) : undefined;
+  return { stage: maps, isPast: replay !== undefined, nameOf, onSupport };
+}
+
+function themed(): void {
+  stage.themed();
+  maps.themed();
+}
+
+function draw(into: Element): void {
+  const { facts } = shown;
   const nowMs = replay?.atMs ?? Date.now();
   const [fromMs, toMs] =
     replay === undefined || replay.story === lately
@@ -360,22 +418,8 @@ function draw(into: Element): void {
       replay={
         replay && { speed: replay.speed, onRun: (speed) => replay?.run(speed), onNow: isStoryAlone ? undefined : goNow }
       }
-      drills={{
-        hasServers: facts?.isOneProcess !== true,
-        view: look?.view,
-        centres: centresOf(facts?.nodes ?? [], regions),
-        drill,
-        mayOrder: operator.mayOrder,
-        answer,
-        onDrill: choose,
-        onOrder: (asked) => (operator.mayOrder ? void order(asked) : choose('cut')),
-        onPart: part,
-        onMend: () => (operator.mayOrder ? void mend() : choose('cut')),
-        onKey(key) {
-          operator.useKey(key);
-          choose(drill);
-        },
-      }}
+      drills={drillsShown(regions)}
+      maps={mapsShown()}
       features={featuresShown(regions)}
       support={supportShown()}
       play={playShown()}
@@ -385,7 +429,7 @@ function draw(into: Element): void {
       }}
       onTheme={() => {
         switchTheme();
-        stage.themed();
+        themed();
       }}
       onFind={find}
     />,
@@ -393,12 +437,12 @@ function draw(into: Element): void {
   );
 }
 
-followTheme(() => stage.themed());
+followTheme(themed);
 if (isStoryAlone) void fetch('story.jsonl').then(openStory);
 addEventListener('keydown', (event) => {
   if (event.key === 'Escape') choose(undefined);
-  const isInLens = event.target instanceof HTMLElement && event.target.closest('#lens') !== null;
-  if (isInLens && player.key(event.key, true)) event.preventDefault();
+  const isForWalking = event.target instanceof HTMLElement && event.target.closest('#lens, #map') !== null;
+  if (isForWalking && player.key(event.key, true)) event.preventDefault();
 });
 addEventListener('keyup', ({ key }) => player.key(key, false));
 addEventListener('blur', () => player.rest());

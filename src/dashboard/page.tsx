@@ -1,10 +1,12 @@
-// Everything on the page besides the globe, put together: Preact draws it anew each second and after each press.
+// Everything on the page besides the globe or the map, put together: Preact draws it anew each second and after each press.
 //
 // `main.tsx` renders it. Components show what they are given and decide nothing.
 import type { JSX, TargetedEvent, TargetedKeyboardEvent } from 'preact';
 import { Drills, type DrillProps } from './drills.tsx';
 import { Features, type FeaturesProps } from './features.tsx';
 import { Health } from './health.tsx';
+import { Maps } from './maps/map-list.tsx';
+import { MapNotes, type MapNotesProps } from './maps/map-notes.tsx';
 import { Play, type PlayProps } from './play.tsx';
 import { ReplayBar, type ReplayProps } from './replay.tsx';
 import { Support, type SupportProps } from './support.tsx';
@@ -25,6 +27,8 @@ export interface PageProps {
   readonly support: SupportProps;
   readonly play: PlayProps;
   readonly time: TimeProps;
+  /** It's `undefined` in a world without maps. */
+  readonly maps: MapNotesProps | undefined;
   /** While the world is shown as it was. */
   readonly replay: ReplayProps | undefined;
   onTab(tab: Tab): void;
@@ -41,11 +45,17 @@ export function Page(props: PageProps): JSX.Element {
     <>
       <header>
         <h1>BlueMarble</h1>
-        <p class={state.isBad ? 'state bad' : 'state'}>{then}<span role="status">{state.text}</span></p>
+        <p class={state.isBad ? 'state bad' : 'state'}>
+          {then}
+          <span role="status">{state.text}</span>
+        </p>
         <Find onFind={props.onFind} />
-        <button type="button" class="quiet" onClick={props.onTheme} aria-label="Light or dark">◐</button>
+        <button type="button" class="quiet" onClick={props.onTheme} aria-label="Light or dark">
+          ◐
+        </button>
       </header>
-      <Vitals model={model} />
+      <Vitals model={model} maps={props.maps} />
+      {props.maps !== undefined && <MapNotes {...props.maps} />}
       <aside>
         <Tabs tab={tab} onTab={props.onTab} />
         <div role="tabpanel" class="panel" aria-label={tab}>
@@ -77,7 +87,16 @@ function Tabs({ tab, onTab }: Pick<PageProps, 'tab' | 'onTab'>): JSX.Element {
   return (
     <div class="tabs" role="tablist" onKeyDown={turn}>
       {TABS.map((each) => (
-        <button key={each} type="button" role="tab" aria-selected={each === tab} tabIndex={each === tab ? 0 : -1} onClick={() => onTab(each)}>{each}</button>
+        <button
+          key={each}
+          type="button"
+          role="tab"
+          aria-selected={each === tab}
+          tabIndex={each === tab ? 0 : -1}
+          onClick={() => onTab(each)}
+        >
+          {each}
+        </button>
       ))}
     </div>
   );
@@ -90,39 +109,61 @@ function Find({ onFind }: Pick<PageProps, 'onFind'>): JSX.Element {
   };
   return (
     <form class="find" role="search" onSubmit={find}>
-      <input name="whom" type="search" aria-label="Find a player" placeholder="⌕ Find a player" autocomplete="off" maxlength={64} />
+      <input
+        name="whom"
+        type="search"
+        aria-label="Find a player"
+        placeholder="⌕ Find a player"
+        autocomplete="off"
+        maxlength={64}
+      />
     </form>
   );
 }
 
 // The three numbers and the corner that stays green: players, answers, how fast they come, what is counted live.
 
-function Vitals({ model: { look } }: { readonly model: WorldModel }): JSX.Element {
+function Vitals({ model: { look }, maps }: Pick<PageProps, 'model' | 'maps'>): JSX.Element {
   const players = look?.view.regions.reduce((sum, region) => sum + region.players, 0);
   const { done = 0, rejected = 0, unavailable = 0, uncertain = 0 } = look?.view.outcomesPerSecond ?? {};
   const open = unavailable + uncertain;
+  const list = maps?.isPast === false ? maps.stage.model.list : undefined;
   const { p50Ms } = look?.view.answers ?? {};
   return (
-    <section class="vitals" aria-label="At a glance">
+    <section class={maps === undefined ? 'vitals' : 'vitals with-maps'} aria-label="At a glance">
       <dl>
         <Figure name={players === 1 ? 'player' : 'players'} value={players} />
         <Figure name="answers a second" value={look && done + rejected} />
         <Figure name="ms to an answer" value={p50Ms} />
       </dl>
-      {players === 0 && <p class="soft">Nobody is here yet. Come in under Play, or send test players: <code>bluemarble players</code></p>}
+      {players === 0 && (
+        <p class="soft">
+          Nobody is here yet. Come in under Play, or send test players: <code>bluemarble players</code>
+        </p>
+      )}
       {open >= 0.5 && <p class="bad">{whole(open)} calls a second wait or are in doubt</p>}
       <ul class="held" aria-label="Counted all the time">
         {look?.invariants.map(({ name, isHeld, text }) => (
           <li key={name} class={isHeld ? '' : 'bad'} title={text}>
             <span aria-hidden="true">{isHeld ? '✓' : '✕'}</span> {name}
-            <span class="hidden">: {isHeld ? 'kept' : 'broken'}, {text}</span>
+            <span class="hidden">
+              : {isHeld ? 'kept' : 'broken'}, {text}
+            </span>
           </li>
         ))}
       </ul>
+      {list !== undefined && (
+        <Maps list={list} shown={maps?.stage.model.map?.id} onChoose={(map) => maps?.stage.choose(map)} />
+      )}
     </section>
   );
 }
 
 function Figure({ name, value }: { readonly name: string; readonly value: number | undefined }): JSX.Element {
-  return <div><dd>{value === undefined ? '–' : whole(value)}</dd><dt>{name}</dt></div>;
+  return (
+    <div>
+      <dd>{value === undefined ? '–' : whole(value)}</dd>
+      <dt>{name}</dt>
+    </div>
+  );
 }

@@ -15,8 +15,8 @@ const LOT = { gold: 10, forMs: 120_000 } as const;
 
 export interface PlayProps extends Pick<AskProps, 'calls'> {
   readonly player: Player;
-  /** Where somebody who enters now appears. */
-  readonly town: string;
+  /** Where somebody who enters now appears. In a world with maps, the world decides that. */
+  readonly town: string | undefined;
   /** Who was pressed in the magnifier; 0 for nobody. */
   readonly chosen: number;
   readonly land: readonly ParcelFacts[];
@@ -40,7 +40,10 @@ function Door({ player, town, onEnter }: PlayProps): JSX.Element {
   return (
     <form class="door" onSubmit={enter}>
       <h2>Walk into the world</h2>
-      <p class="soft">You appear in {town}. A second window is a second player.</p>
+      <p class="soft">
+        You appear {town === undefined ? 'on the start map, or where you left' : `in ${town}`}. A second window is a
+        second player.
+      </p>
       <label>
         Name{' '}
         <input
@@ -116,7 +119,7 @@ function Talk({ player, nameOf }: PlayProps): JSX.Element {
   );
 }
 
-function You({ player, hasStock, land, nameOf }: PlayProps): JSX.Element {
+function You({ player, town, hasStock, land, nameOf }: PlayProps): JSX.Element {
   const { holdings, region, chances } = player;
   return (
     <section>
@@ -126,7 +129,9 @@ function You({ player, hasStock, land, nameOf }: PlayProps): JSX.Element {
           <span>
             <b>{player.name}</b>{' '}
             <span class="soft">
-              {region === '' ? 'on the way back into the world' : `player ${player.player} in ${region}`}
+              {region === ''
+                ? 'on the way back into the world'
+                : `player ${player.player} in ${player.mapName ?? region}`}
             </span>
           </span>
           {holdings !== undefined && <span>{holdings.gold.toLocaleString('en')} gold</span>}
@@ -162,7 +167,8 @@ function You({ player, hasStock, land, nameOf }: PlayProps): JSX.Element {
         ))}
       </ul>
       <p class="notice" role="status">
-        {player.notice || 'Walk by arrow keys, or press where to go in the magnifier.'}
+        {player.notice ||
+          `Walk by arrow keys, or press where to go ${town === undefined ? 'on the map' : 'in the magnifier'}.`}
       </p>
     </section>
   );

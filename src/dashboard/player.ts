@@ -4,12 +4,15 @@
 // session is kept for this tab, so that loading the page anew loses nobody.
 import { type Client, connect, type LogIn, type Outcome, type StoredSession } from '../client/index.ts';
 import { distanceMm } from '../base/earth.ts';
+import type { Point } from '../base/tile-grid.ts';
 import type { Place } from '../wire/calls.ts';
 import type { SeenThing } from '../wire/things.ts';
 import type { CallFacts } from '../wire/watch.ts';
+import { type Chance, chancesOf } from './chances.ts';
 import { callsToName } from './forms.ts';
-import { isWay, STEP_MS, stepBy, stepTowards } from './gait.ts';
+import { directionOf, isWay, STEP_MS, stepBy, stepTowards } from './gait.ts';
 import type { LatLon } from './globe/camera.ts';
+import type { OwnPlayer } from './maps/map-stage.ts';
 import type { Eyes } from './stage.ts';
 
 const STORED = 'player';
@@ -33,21 +36,10 @@ const HINTS: readonly string[] = [
 const AGAIN: readonly string[] = ['too-far', 'too-soon'];
 /** And without any. */
 const LOOK_MS = 5_000;
-const LOTS_MAX = 2;
 
 export interface Holdings {
   readonly gold: number;
   readonly items: readonly { readonly id: number; readonly kind: string; readonly locked: boolean }[];
-}
-
-/** What waits for the player's word: an offer, an invitation to a guild, a lot. */
-export interface Chance {
-  /** The player who wants it of them; 0 for nobody. */
-  readonly by: number;
-  readonly text: string;
-  readonly act: string;
-  readonly call: string;
-  readonly args: unknown;
 }
 
 export interface Neighbour {
@@ -82,6 +74,7 @@ export interface PlayerOptions {
   calls(): readonly CallFacts[];
   /** Tells whether the world has a stock feature. A studio's feature of the same name has other calls. */
   hasStock(feature: string): boolean;
+  hasMaps(): boolean;
   /** Something that is shown has changed. */
   changed(): void;
 }
@@ -100,6 +93,8 @@ export class Player implements Eyes {
   readonly #keys = new Set<string>();
   /** Where they walk by themselves, until a key is pressed or they are there. */
   #goal: LatLon | undefined;
+  /** The same on a map. */
+  #mapGoal: Point | undefined;
   /** The thing that they go after, until it is picked up or felled; 0 for none. */
   #sought = 0;
   #actsAtMs = 0;
@@ -130,6 +125,17 @@ export class Player implements Eyes {
 
   get place(): Place {
     return this.#place;
+  }
+
+  get mapName(): string | undefined {
+    return this.#client?.map?.name;
+  }
+
+  /** It's `undefined` unless they stand on a map. */
+  get onMap(): OwnPlayer | undefined {
+    const { map, point } = this.#client ?? {};
+    if (map === undefined || point === undefined) return undefined;
+    return { player: this.player, map: map.id, point, walkTo: (goal) => (this.#mapGoal = goal) };
   }
 
   get state(): string {
@@ -250,7 +256,7 @@ export class Player implements Eyes {
   /** An arrow key went down or up; false for any other. */
   key(key: string, isDown: boolean): boolean {
     if (!this.isIn || !isWay(key)) return false;
-    [this.#goal, this.#sought] = [undefined, 0];
+    [this.#goal, this.#mapGoal, this.#sought] = [undefined, undefined, 0];
     if (isDown) this.#keys.add(key);
     else this.#keys.delete(key);
     return true;
@@ -308,6 +314,7 @@ export class Player implements Eyes {
     for (const push of HINTS) client.on(push, () => void this.#count());
     client.onMotion((motion) => {
       if (motion.kind === 'correction') this.#place = { lat: motion.correction.lat, lon: motion.correction.lon };
+      if (motion.kind === 'map') this.#mapGoal = undefined;
       if (motion.kind === 'entered') this.#region = motion.entered.region;
       if (motion.kind === 'out') this.#region = '';
       if (motion.kind === 'entered' || motion.kind === 'out') this.#options.changed();
@@ -331,7 +338,7 @@ export class Player implements Eyes {
   async #appear(place: Place): Promise<void> {
     const client = this.#client;
     if (client === undefined) return;
-    const entered = await client.enter(place);
+    const entered = await client.enter(this.#options.hasMaps() ? undefined : place);
     if (entered.kind !== 'done') return this.#refused(entered);
     this.#place = place;
     this.#region = entered.value.region;
@@ -344,15 +351,24 @@ export class Player implements Eyes {
 
   #step(): void {
     if (Date.now() - this.#lookedAtMs > LOOK_MS) {
-      if (this.#region === '') void this.#client?.enter(this.#place);
+      if (this.#region === '') void this.#client?.enter(this.#options.hasMaps() ? undefined : this.#place);
       void this.#count();
     }
+    if (this.#options.hasMaps()) return this.#stepOnMap();
     if (this.#sought > 0) this.#goAfter(this.#sought);
     const next = this.#goal === undefined ? stepBy(this.#keys, this.#place) : stepTowards(this.#goal, this.#place);
     if (next === undefined) return void (this.#goal = undefined);
     this.#place = next;
     this.#client?.moveTo(this.#place);
     this.#changesSoon();
+  }
+
+  #stepOnMap(): void {
+    const client = this.#client;
+    if (client?.map === undefined) return;
+    if (this.#keys.size > 0) client.walk(directionOf(this.#keys), STEP_MS);
+    else if (this.#mapGoal && client.walkTo(this.#mapGoal, STEP_MS) !== 'walking') this.#mapGoal = undefined;
+    if (client.point !== undefined) this.#place = client.map.placeOf(client.point);
   }
 
   #goAfter(thing: number): void {
@@ -434,55 +450,4 @@ export function wordsOf(outcome: Outcome<unknown>): string {
     case 'uncertain':
       return 'it may have happened: the answer was lost';
   }
-}
-
-async function chancesOf(
-  client: Pick<Client, 'call' | 'player'>,
-  world: Pick<PlayerOptions, 'hasStock'>,
-): Promise<readonly Chance[]> {
-  const [offers, invitations, lots] = await Promise.all([
-    client.call('trade.offers', null),
-    world.hasStock('guilds') ? client.call('guilds.invitations', null) : undefined,
-    world.hasStock('auctions') ? client.call('auctions.search', { kind: null, after: 0 }) : undefined,
-  ]);
-  const received = valuesOf(offers).filter(({ to }) => to === client.player);
-  const others = valuesOf(lots).filter(({ seller, bidder }) => seller !== client.player && bidder !== client.player);
-  return [
-    ...received.map(({ offer, from, give, want }): Chance => {
-      const text = `gives ${stakeWords(give)} for ${stakeWords(want)}`;
-      return { by: from, text, act: 'Accept', call: 'trade.accept', args: { offer } };
-    }),
-    ...valuesOf(invitations).map(({ guild, guildName, by }): Chance => {
-      return {
-        by: by.player,
-        text: `invites you to ${guildName}`,
-        act: 'Join',
-        call: 'guilds.accept',
-        args: { guild },
-      };
-    }),
-    ...others.slice(0, LOTS_MAX).map(({ lot, seller, items, gold, bidder }): Chance => {
-      const bid = bidder === 0 ? gold : gold + 1;
-      const text = `sells ${items.map(({ kind }) => kind).join(', ')}`;
-      return { by: seller, text, act: `Bid ${bid}`, call: 'auctions.bid', args: { lot, gold: bid } };
-    }),
-  ];
-}
-
-/** Returns no values for a query that failed or wasn't made. The page repeats its queries every few seconds. */
-function valuesOf<Each>(
-  outcome:
-    | { readonly kind: 'done'; readonly value: readonly Each[] }
-    | { readonly kind: 'rejected' | 'unavailable' | 'uncertain' }
-    | undefined,
-): readonly Each[] {
-  return outcome?.kind === 'done' ? outcome.value : [];
-}
-
-function stakeWords({ gold, items }: { readonly gold: number; readonly items: readonly number[] }): string {
-  const words = [
-    ...(gold > 0 ? [`${gold} gold`] : []),
-    ...(items.length > 0 ? [items.length === 1 ? 'an item' : `${items.length} items`] : []),
-  ];
-  return words.join(' and ') || 'nothing';
 }

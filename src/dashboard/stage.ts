@@ -11,11 +11,13 @@ import { decodeThings, type SeenThing, THINGS } from '../wire/things.ts';
 import type { Deeds, WorldFacts } from '../wire/watch.ts';
 import { Bubbles } from './bubbles.ts';
 import { degreesBetween, type Town } from './crowd-map.ts';
+import { Gestures, type ViewMove } from './gestures.ts';
 import { Camera, type LatLon, type Point } from './globe/camera.ts';
 import { Globe } from './globe/globe.ts';
 import { cornersOf, degreesOf, regionAt, sidesOf } from './land.ts';
 import { type Ground, Lens } from './lens.ts';
 import { lookOf } from './look.ts';
+import { partOf } from './part-of.ts';
 import { nearestTown } from './town-names.ts';
 import { span } from './words.ts';
 import type { WorldModel } from './world-model.ts';
@@ -34,16 +36,6 @@ const TOWN_DEGREES = 1;
 const UNITS = 1e7;
 /** Land that is farther north or south is not seen in the magnifier: some 400 metres. */
 const STREETS = 40_000;
-const STEP_PIXELS = 24;
-const KEYS: Readonly<Record<string, readonly [x: number, y: number, nearer: number]>> = {
-  ArrowLeft: [STEP_PIXELS, 0, 1],
-  ArrowRight: [-STEP_PIXELS, 0, 1],
-  ArrowUp: [0, STEP_PIXELS, 1],
-  ArrowDown: [0, -STEP_PIXELS, 1],
-  '+': [0, 0, 1.2],
-  '=': [0, 0, 1.2],
-  '-': [0, 0, 1 / 1.2],
-};
 
 /** What the page's own player sees, while they are in the world. */
 export interface Eyes {
@@ -72,6 +64,7 @@ export class Stage {
   readonly #listener: StageListener;
   readonly #camera = new Camera();
   readonly #lens: Lens;
+  readonly #gestures: Gestures;
   readonly #parts = partsOf();
   readonly #bubbles = new Bubbles(this.#parts.bubbles);
   readonly #calm: MediaQueryList = matchMedia('(prefers-reduced-motion: reduce)');
@@ -82,9 +75,6 @@ export class Stage {
   /** Who was looked for, until the globe is turned. */
   #found = 0;
   #thenMs: number | undefined;
-  /** Fingers on the globe, or the mouse's button, and where the last one began. */
-  readonly #grips = new Map<number, Point>();
-  #from: Point = { x: 0, y: 0 };
   #isCutting = false;
   #drawnAtMs = 0;
   /** What the last drawn frames took, and until when the next one waits. */
@@ -101,6 +91,10 @@ export class Stage {
     this.#model = model;
     this.#listener = listener;
     this.#lens = new Lens(this.#parts.lensCanvas);
+    this.#gestures = new Gestures(this.#parts.stage, {
+      moved: (move) => this.#moved(move),
+      released: (from, to) => this.#released(from, to),
+    });
     this.#listen();
     const frame = (ms: number): void => {
       this.#frame(ms);
@@ -113,6 +107,12 @@ export class Stage {
   set isCutting(isCutting: boolean) {
     this.#isCutting = isCutting;
     this.#parts.stage.classList.toggle('cutting', isCutting);
+  }
+
+  /** A world with maps has no globe. A hidden stage draws nothing and follows nobody. */
+  set isHidden(isHidden: boolean) {
+    this.#parts.stage.hidden = isHidden;
+    if (isHidden) this.#listener.follows(0);
   }
 
   /** While somebody plays, the magnifier is what they see, and larger. */
@@ -151,10 +151,14 @@ export class Stage {
 
   /** After whatever the model was told. */
   refresh(): void {
+    if (this.#parts.stage.hidden) return;
     const nowMs = this.#nowMs;
     if (!this.#isTouched && this.#model.crowd.count > 0) this.#faceCrowd();
     const regions = this.#model.facts?.regions ?? [];
-    const estates = (this.#model.land?.parcels ?? []).map((parcel) => ({ ...degreesOf(parcel), region: regionAt(parcel, regions) ?? 0 }));
+    const estates = (this.#model.land?.parcels ?? []).map((parcel) => ({
+      ...degreesOf(parcel),
+      region: regionAt(parcel, regions) ?? 0,
+    }));
     this.#globe?.setDots(this.#model.crowd.dots(estates));
     // Before anything was told nobody is cut off.
     const isKnown = this.#model.look !== undefined;
@@ -165,11 +169,17 @@ export class Stage {
   }
 
   notify({ trades, said }: Deeds): void {
+    if (this.#parts.stage.hidden) return;
     const { crowd } = this.#model;
     for (const [from, to] of this.#calm.matches ? [] : trades) {
       const [start, end] = [crowd.placeOf(from), crowd.placeOf(to)];
       if (start === undefined || end === undefined) continue;
-      this.#globe?.addArc({ from: start, to: end, region: crowd.regionOf(from) ?? 0, seconds: performance.now() / 1_000 });
+      this.#globe?.addArc({
+        from: start,
+        to: end,
+        region: crowd.regionOf(from) ?? 0,
+        seconds: performance.now() / 1_000,
+      });
     }
     for (const { player, text } of said) {
       const place = crowd.placeOf(player);
@@ -182,7 +192,8 @@ export class Stage {
   near(bytes: Uint8Array): void {
     try {
       // An onlooker is sent one frame: what has no room in it is left out.
-      if (bytes[0] === THINGS) return void this.#things.saw({ ...decodeThings(bytes, performance.now()), isMore: false });
+      if (bytes[0] === THINGS)
+        return void this.#things.saw({ ...decodeThings(bytes, performance.now()), isMore: false });
       const motion = decodeServerMotion(bytes);
       if (motion.kind !== 'tick') return;
       this.#others.saw({ avatars: motion.avatars, stampMs: motion.timeMs }, 0, performance.now());
@@ -232,6 +243,7 @@ export class Stage {
   /** After every change of the camera, the page's size, or the crowd. */
   #place(): void {
     const { stage, lens, thread, found, town, count } = this.#parts;
+    if (stage.hidden) return;
     this.#isStale = true;
     this.#camera.fit(stage.clientWidth, stage.clientHeight);
     const before = this.#followed;
@@ -243,7 +255,12 @@ export class Stage {
     const place = this.#ownPlace ?? crowd.placeOf(this.#followed) ?? this.#town;
     const at = place && this.#camera.project(place);
     const [x, y] = [lens.offsetLeft + lens.offsetWidth * 0.86, lens.offsetTop + lens.offsetWidth * 0.14];
-    thread.setAttribute('d', at === undefined || this.#thenMs !== undefined ? '' : `M${x} ${y}L${at.x} ${at.y}m-11 0a11 11 0 1 0 22 0a11 11 0 1 0 -22 0`);
+    thread.setAttribute(
+      'd',
+      at === undefined || this.#thenMs !== undefined
+        ? ''
+        : `M${x} ${y}L${at.x} ${at.y}m-11 0a11 11 0 1 0 22 0a11 11 0 1 0 -22 0`,
+    );
     found.style.display = this.#found > 0 && at !== undefined ? '' : 'none';
     if (at !== undefined) found.style.translate = `${at.x}px ${at.y}px`;
     lens.hidden = this.#town === undefined || this.#thenMs !== undefined;
@@ -256,7 +273,10 @@ export class Stage {
   /** Once, unless the reader has turned the Earth before anybody was there. */
   #faceCrowd(): void {
     this.#isTouched = true;
-    const sides = Array.from({ length: SIDES }, (_, side) => ({ lat: this.#camera.lat, lon: (side * 360) / SIDES - 180 }));
+    const sides = Array.from({ length: SIDES }, (_, side) => ({
+      lat: this.#camera.lat,
+      lon: (side * 360) / SIDES - 180,
+    }));
     const seen = sides.map((side) => ({ side, players: this.#model.crowd.facing(side) }));
     const best = seen.reduce((most, each) => (each.players > most.players ? each : most));
     this.#camera.lookAt(best.side);
@@ -277,6 +297,7 @@ export class Stage {
   }
 
   #frame(ms: number): void {
+    if (this.#parts.stage.hidden) return;
     const isCalm = this.#calm.matches;
     this.#rest(ms);
     this.#isDrawn = ms >= this.#restsUntilMs && (this.#isStale || !isCalm);
@@ -288,7 +309,8 @@ export class Stage {
     this.#drawnAtMs = ms;
     const eyes = this.#eyes;
     const place = this.#ownPlace;
-    const region = (place && regionAt(place, this.#model.facts?.regions ?? [])) ?? this.#model.crowd.regionOf(this.#followed) ?? 0;
+    const region =
+      (place && regionAt(place, this.#model.facts?.regions ?? [])) ?? this.#model.crowd.regionOf(this.#followed) ?? 0;
     const isLive = this.#model.isLive(region, this.#nowMs);
     this.#lens.draw(
       {
@@ -305,8 +327,14 @@ export class Stage {
 
   #landNear(place: LatLon | undefined): readonly Ground[] {
     if (place === undefined) return [];
-    const near = (this.#model.land?.parcels ?? []).filter(({ lat, lon }) => Math.abs(lat - place.lat) < STREETS && Math.abs(lon - place.lon) < 4 * STREETS);
-    return near.map((parcel) => ({ corners: cornersOf(parcel), middle: parcel, owner: this.#listener.nameOf(parcel.owner) }));
+    const near = (this.#model.land?.parcels ?? []).filter(
+      ({ lat, lon }) => Math.abs(lat - place.lat) < STREETS && Math.abs(lon - place.lon) < 4 * STREETS,
+    );
+    return near.map((parcel) => ({
+      corners: cornersOf(parcel),
+      middle: parcel,
+      owner: this.#listener.nameOf(parcel.owner),
+    }));
   }
 
   #rest(ms: number): void {
@@ -314,7 +342,8 @@ export class Stage {
     this.#frameAtMs = ms;
     if (!this.#isDrawn) return;
     this.#frameMs = this.#frameMs * 0.7 + Math.min(tookMs, 1_000) * 0.3;
-    if (this.#frameMs > FRAME_MS_MAX && this.#grips.size === 0) this.#restsUntilMs = ms + this.#frameMs * RESTS_FRAMES;
+    if (this.#frameMs > FRAME_MS_MAX && !this.#gestures.isGripped)
+      this.#restsUntilMs = ms + this.#frameMs * RESTS_FRAMES;
   }
 
   #turn(x: number, y: number, nearer: number = 1): void {
@@ -330,31 +359,6 @@ export class Stage {
     const { stage, lensCanvas } = this.#parts;
     const sizes = new ResizeObserver(() => this.#place());
     for (const part of [stage, lensCanvas]) sizes.observe(part);
-    stage.addEventListener('pointerdown', ({ offsetX: x, offsetY: y, pointerId }) => {
-      this.#grips.set(pointerId, { x, y });
-      this.#from = { x, y };
-      stage.setPointerCapture(pointerId);
-    });
-    stage.addEventListener('pointermove', ({ offsetX: x, offsetY: y, pointerId }) => this.#moved(pointerId, { x, y }));
-    const letGo = ({ pointerId }: PointerEvent): boolean => this.#grips.delete(pointerId);
-    stage.addEventListener('pointerup', (event) => {
-      letGo(event);
-      this.#parts.knife.setAttribute('d', '');
-      const to = { x: event.offsetX, y: event.offsetY };
-      if (this.#isCutting) this.#listener.cut(this.#partedBy(this.#from, to));
-    });
-    stage.addEventListener('pointercancel', letGo);
-    const onWheel = (event: WheelEvent): void => {
-      event.preventDefault();
-      this.#turn(0, 0, Math.exp(-event.deltaY / 500));
-    };
-    stage.addEventListener('wheel', onWheel, { passive: false });
-    stage.addEventListener('keydown', (event) => {
-      const way = event.target === stage ? KEYS[event.key] : undefined;
-      if (way === undefined) return;
-      event.preventDefault();
-      this.#turn(...way);
-    });
     lensCanvas.addEventListener('pointerdown', ({ offsetX, offsetY }) => {
       const { player = 0, thing } = this.#lens.at(offsetX, offsetY);
       if (player > 0 && player !== this.#eyes?.player) return this.#listener.pressed(player);
@@ -364,16 +368,15 @@ export class Stage {
     });
   }
 
-  /** One finger turns the Earth or draws a line; two bring it nearer, too. */
-  #moved(pointer: number, to: Point): void {
-    const before = this.#grips.get(pointer);
-    if (before === undefined) return;
-    this.#grips.set(pointer, to);
-    if (this.#isCutting) return this.#draw(this.#from, to);
-    const [other] = [...this.#grips].filter(([each]) => each !== pointer).map(([, at]) => at);
-    const nearer = other === undefined ? 1 : distance(other, to) / Math.max(1, distance(other, before));
-    const share = 1 / this.#grips.size;
-    this.#turn((to.x - before.x) * share, (to.y - before.y) * share, nearer);
+  /** A drag turns the Earth, or draws a line. */
+  #moved({ by, nearer, at, from }: ViewMove): void {
+    if (this.#isCutting && from !== undefined && at !== undefined) this.#draw(from, at);
+    else this.#turn(by.x, by.y, nearer);
+  }
+
+  #released(from: Point, to: Point): void {
+    this.#parts.knife.setAttribute('d', '');
+    if (this.#isCutting) this.#listener.cut(this.#partedBy(from, to));
   }
 
   #draw(from: Point, to: Point): void {
@@ -390,31 +393,22 @@ export class Stage {
   }
 }
 
-function distance(one: Point, other: Point): number {
-  return Math.hypot(one.x - other.x, one.y - other.y);
-}
-
 function playersIn(town: Town | undefined): string {
   if (town === undefined) return '';
   return town.players === 1 ? '1 player' : `${town.players} players`;
 }
 
 function partsOf() {
-  const find = <Kind extends Element>(what: string): Kind => {
-    const found = document.querySelector<Kind>(what);
-    if (found === null) throw new Error(`the page has no ${what}`);
-    return found;
-  };
   return {
-    stage: find<HTMLElement>('#stage'),
-    labels: find<HTMLElement>('#labels'),
-    bubbles: find<HTMLElement>('#bubbles'),
-    lens: find<HTMLElement>('#lens'),
-    lensCanvas: find<HTMLCanvasElement>('#lens canvas'),
-    town: find<HTMLElement>('#lens b'),
-    count: find<HTMLElement>('#lens span'),
-    thread: find<SVGPathElement>('#thread'),
-    knife: find<SVGPathElement>('#knife'),
-    found: find<SVGCircleElement>('#found'),
+    stage: partOf<HTMLElement>('#stage'),
+    labels: partOf<HTMLElement>('#labels'),
+    bubbles: partOf<HTMLElement>('#bubbles'),
+    lens: partOf<HTMLElement>('#lens'),
+    lensCanvas: partOf<HTMLCanvasElement>('#lens canvas'),
+    town: partOf<HTMLElement>('#lens b'),
+    count: partOf<HTMLElement>('#lens span'),
+    thread: partOf<SVGPathElement>('#thread'),
+    knife: partOf<SVGPathElement>('#knife'),
+    found: partOf<SVGCircleElement>('#found'),
   };
 }

@@ -2,6 +2,7 @@
 //
 // `main.tsx` owns one. Each look is answered with its number once it is shown, so that a page that can't keep up is
 // sent less. The world sends a look every second, so a link that stays silent is dead: another one takes its place.
+import { type MapWish, wishText } from '../wire/map-views.ts';
 import { CROWD, type Crowd, decodeCrowd, type FromPage, type FromWorld, WHO_MAX } from '../wire/watch.ts';
 
 const RETRY_MS_MIN = 50;
@@ -23,6 +24,7 @@ export class Stream {
   #hasHeard = false;
   #failures = 0;
   #near = 0;
+  #mapWish: MapWish | undefined;
 
   constructor(url: string, listener: StreamListener) {
     this.#url = url;
@@ -37,6 +39,13 @@ export class Stream {
     this.#say({ near: player });
   }
 
+  /** Asks for the scenes of a map from now on, or for none. */
+  lookAtMap(wish: MapWish | undefined): void {
+    if ((wish && wishText(wish)) === (this.#mapWish && wishText(this.#mapWish))) return;
+    this.#mapWish = wish;
+    this.#say(wish === undefined ? { hidesMap: true } : { map: wish });
+  }
+
   /** Whose names somebody wants to know, or who has one: the world answers one question at a time. */
   ask(question: Partial<Pick<FromPage, 'who' | 'find'>>): void {
     this.#say(question);
@@ -49,6 +58,7 @@ export class Stream {
     socket.binaryType = 'arraybuffer';
     socket.addEventListener('open', () => {
       if (this.#near > 0) this.#say({ near: this.#near });
+      if (this.#mapWish !== undefined) this.#say({ map: this.#mapWish });
     });
     socket.addEventListener('message', ({ data }: { readonly data: unknown }) => {
       if (socket !== this.#socket) return;

@@ -10,6 +10,7 @@ import type { WorldNode } from '../services/node.ts';
 import type { NodePlan, Topology } from '../services/topology/topology.ts';
 import type { Shape } from '../wire/call-shape.ts';
 import { decodeReply, encodeQuery } from '../wire/command.ts';
+import { encodeMapViews, parseMapsQuery } from '../wire/map-views.ts';
 import { decodeReadings, encodeReadings, parseReadingQuery, readingQuery } from '../wire/reading.ts';
 import { decodeWith, encodeWith } from '../wire/schema.ts';
 import { decodeShare, encodeShare, parseShareQuery, type Share, shareQuery } from '../wire/share.ts';
@@ -58,9 +59,13 @@ export function routesOf(node: WorldNode): HttpRoutes {
   };
 }
 
-export function forSupervisors({ share, read }: Pick<WorldNode, 'share' | 'read'>, key: Uint8Array): ForSupervisors {
+export function forSupervisors(
+  { share, maps, read }: Pick<WorldNode, 'share' | 'maps' | 'read'>,
+  key: Uint8Array,
+): ForSupervisors {
   const answers = new Map<string, ToldAnswer>();
   if (share !== undefined) answers.set('/v1/share', (query) => encodeShare(share(parseShareQuery(query))));
+  if (maps !== undefined) answers.set('/v1/maps', (query) => encodeMapViews(maps(parseMapsQuery(query))));
   if (read !== undefined) {
     answers.set('/v1/read', (query) => {
       const { log, queries } = parseReadingQuery(query);

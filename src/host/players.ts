@@ -17,6 +17,7 @@ import { worldFeatures } from '../presets/catalogue.ts';
 import { isConvergent } from '../world/convergent/feature.ts';
 import { createLand } from '../world/space/land.ts';
 import { isOwnFeature } from '../world/stock-mark.ts';
+import { PLOTS } from '../world/maps/terrain.ts';
 import { EXIT_NOT_DONE, noWorld } from './ask.ts';
 import { keptFeatures } from './code/kept-code.ts';
 import { paintLine, printResult } from './lines.ts';
@@ -108,6 +109,7 @@ function gather(world: World, options: PlayersOptions): Crowd {
   const citiesMax = Math.max(CITIES_MIN, Math.min(CITIES_MAX, Math.floor(players / PLAYERS_PER_CITY)));
   const towns = loadTowns(isLand, TOWN_POPULATION_MIN);
   const cities = largestCities({ towns, regions: topology.regions, citiesMax, cellOf });
+  const hasStock = followStock(world);
   return new Crowd({
     topology,
     players,
@@ -115,7 +117,8 @@ function gather(world: World, options: PlayersOptions): Crowd {
     known: knownOf(world, seed),
     cities,
     isLand,
-    hasStock: followStock(world),
+    hasStock,
+    hasMaps: () => hasStock(PLOTS),
   });
 }
 
@@ -142,7 +145,7 @@ function stockOf({ folder, own, topology }: World): ReadonlySet<string> {
   const logged = [...topology.groups, ...topology.regions].flatMap(({ features }) => features);
   const features = worldFeatures(own === undefined ? [] : keptFeatures(folder, own.digest));
   const running = features.filter((feature) => isConvergent(feature) || logged.includes(feature.name));
-  return new Set(running.filter((feature) => !isOwnFeature(feature)).map(({ name }) => name));
+  return new Set(running.filter((feature) => feature.name === PLOTS || !isOwnFeature(feature)).map(({ name }) => name));
 }
 
 function reportEverySecond(

@@ -28,6 +28,7 @@ import type { Place } from '../wire/calls.ts';
 import type { BrowserAnswer, BrowserRequest } from '../wire/log-ins.ts';
 import type { OutsideCall, StaffAnswer } from '../wire/outside-call.ts';
 import type { PeerMessage } from '../wire/peer.ts';
+import type { MapsQuestion, MapViews } from '../wire/map-views.ts';
 import type { Share, ShareQuestion } from '../wire/share.ts';
 import type {
   ArchivedStatus,
@@ -191,6 +192,8 @@ export interface NodeRole {
   spaces(): readonly SpaceStatus[];
   /** What a page that watches the world shows of the players here; global nodes have none. */
   share?(question: ShareQuestion): Share;
+  /** Returns `undefined` unless this node is the primary of a region with maps. */
+  maps?(question: MapsQuestion): MapViews | undefined;
   /** Asks this node's own copy of a log, by the log's name, a query; `undefined` where it has none. */
   read?(log: string, query: Uint8Array): Uint8Array | undefined;
   /** Makes a call for an operator or a studio's service; only where players connect. */

@@ -50,6 +50,8 @@ export interface WorldNode {
   operate(message: unknown): void;
   /** Returns this node's players for the dashboard. Only a supervisor may call it. It's `undefined` on global nodes. */
   readonly share: NodeRole['share'];
+  /** Returns the dashboard's views of the world's maps, under the same conditions as `share`. */
+  readonly maps: NodeRole['maps'];
   /**
    * Runs a query on this node's own copy of a log. Only a supervisor may call it. It's `undefined` on nodes without
    * groups.
@@ -110,7 +112,7 @@ export function startWorldNode(given: GivenSetting, version: string, probe: Node
   const { clock } = doors;
   const { name, kind } = nodePlan(known.now, node);
   const role = kind === 'global' ? openGlobalNode(setting, probe.global) : openRegionNode(setting, probe.region);
-  const { share, read, moveLog, call, logInPages, hold, become } = role;
+  const { share, maps, read, moveLog, call, logInPages, hold, become } = role;
   const startedAtMs = clock.monotonicMs();
   const lateness = watchLateness(setting);
   const archive = watchArchive(setting, role);
@@ -129,7 +131,7 @@ export function startWorldNode(given: GivenSetting, version: string, probe: Node
     status,
     metrics: () => metricsText(status(), known.now),
     operate: (message) => role.operated(message),
-    ...{ share, read, moveLog, call, logInPages, hold, become },
+    ...{ share, maps, read, moveLog, call, logInPages, hold, become },
     prepare: () => preparations.prepare(),
     describedCalls: () =>
       role.players === undefined ? undefined : describedWorld({ topology: known.now, ...codeNow(given) }),

@@ -88,6 +88,7 @@ export function openRegionNode(setting: NodeSetting, probe: RegionProbe = {}): N
     spaces: () => spaces.status(),
     share: (question) =>
       (sharing ??= new Sharing({ clock, spaces, serves: (player) => gateway.serves(player) })).answer(question),
+    maps: (question) => spaces.mapViews(question),
     ...fromOutside,
     copies: () => copies.statuses(),
     store: () => store.status(),

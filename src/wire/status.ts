@@ -146,6 +146,14 @@ export interface SpaceStatus {
   readonly ticks: number;
   /** The longest tick of the last ten seconds. */
   readonly tickMsMax: number;
+  /** It's absent unless the region holds the world's maps. */
+  readonly instances?: InstanceCount;
+}
+
+/** How many instances of maps are open, and how many can be. */
+export interface InstanceCount {
+  readonly open: number;
+  readonly max: number;
 }
 
 /** The players' connections and traffic at this node's gateway. */

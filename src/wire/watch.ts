@@ -9,7 +9,8 @@ import { LAT_MAX, LON_HALF_TURN, LON_TURN } from '../base/earth.ts';
 import { InvalidInputError } from '../base/errors.ts';
 import type { Place } from './calls.ts';
 import type { OwnCall, PromiseKind } from './feature-calls.ts';
-import { type Form, integer, list, nullable, object, type Schema, text } from './schema.ts';
+import { type MapList, type MapScene, type MapWish, mapWish } from './map-views.ts';
+import { boolean, type Form, integer, list, nullable, object, type Schema, text } from './schema.ts';
 import type { WorldView } from './world-view.ts';
 
 /** A page of another build than the world's loads itself anew. */
@@ -27,6 +28,8 @@ export interface WorldFacts {
   readonly engines: Readonly<Record<string, string>>;
   /** All nodes share one process: none of them can be killed or cut off. */
   readonly isOneProcess?: boolean;
+  /** The world has maps, which the page shows in place of the globe. */
+  readonly hasMaps?: boolean;
 }
 
 /** Units of 1e-7 degree; from west (included) eastward to east (excluded). */
@@ -188,7 +191,7 @@ export interface Land {
   readonly parcels: readonly ParcelFacts[];
 }
 
-export type FromWorld = WorldFacts | Look | Deeds | Named | PlayerFound | Land;
+export type FromWorld = WorldFacts | Look | Deeds | Named | PlayerFound | Land | MapList | MapScene;
 
 /** What a page says, one thing or several. */
 export interface FromPage {
@@ -200,6 +203,10 @@ export interface FromPage {
   readonly who: readonly number[] | null;
   /** Who has this name. */
   readonly find: string | null;
+  /** Which map it looks at from now on. */
+  readonly map: MapWish | null;
+  /** It's true once the page shows no map any more. */
+  readonly hidesMap: boolean | null;
 }
 
 export const WHO_MAX = 32;
@@ -210,6 +217,8 @@ export const fromPage: Schema<FromPage> = object({
   near: nullable(count),
   who: nullable(list(count, WHO_MAX)),
   find: nullable(text(1, 64)),
+  map: nullable(mapWish),
+  hidesMap: nullable(boolean()),
 });
 
 /** First byte of a frame that tells of players. */

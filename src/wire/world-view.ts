@@ -2,7 +2,7 @@
 //
 // `host/status/view.ts` makes it once a second out of what the nodes tell; the live screen, `bluemarble status --json` and
 // the page in the browser read it. All times in milliseconds.
-import type { ArchivedStatus, NodeStatus, OutcomeCounts, TroubleStatus } from './status.ts';
+import type { ArchivedStatus, InstanceCount, NodeStatus, OutcomeCounts, TroubleStatus } from './status.ts';
 
 /**
  * `silent`: the process is there and does not answer. `restarting`: it ended by itself and is started
@@ -60,6 +60,8 @@ export interface RegionView extends PlacedView {
   readonly players: number;
   readonly ticksPerSecond: number;
   readonly tickMsMax: number;
+  /** It's absent unless the region holds the world's maps, and its primary answers. */
+  readonly instances?: InstanceCount;
   readonly bytesOutPerSecond: number;
   readonly bytesInPerSecond: number;
   readonly framesSkipped: number;

@@ -5,7 +5,7 @@
 import { outlineOf } from '../../adapters/earth/land.ts';
 import { InvalidInputError } from '../../base/errors.ts';
 import type { Clock, PlayerLink, PlayerListener } from '../../runtime/ports.ts';
-import type { Topology } from '../../services/topology/topology.ts';
+import type { NodePlan, Topology } from '../../services/topology/topology.ts';
 import type { Share } from '../../wire/share.ts';
 import {
   type AuditFact,
@@ -20,14 +20,17 @@ import {
 } from '../../wire/watch.ts';
 import { NEWEST_PARCELS_MAX, newestParcels } from '../../demo/land.ts';
 import { nameOf, ownerOfName } from '../../system/names.ts';
+import { MAPS_ORIGIN } from '../../world/maps/terrain.ts';
+import { regionAt } from '../../world/space/region-map.ts';
 import { worldName } from '../../world/names/world-name.ts';
 import type { NodeView, Sample } from '../status/view.ts';
 import { mostAdvancedCopies, isSagas } from '../status/audits.ts';
 import type { Watch } from '../status/watch.ts';
 import { repeat } from '../waits.ts';
-import { CopyReader, SHARE_EVERY_MS, Shares } from '../ask-node.ts';
+import { askNode, CopyReader, SHARE_EVERY_MS, Shares } from '../ask-node.ts';
 import { happenedElsewhere, Happenings, RecentActions } from './happenings.ts';
 import { LiveInvariants } from './live-invariants.ts';
+import { MapFeed } from './map-feed.ts';
 import { CrowdView, PageStream } from './page-stream.ts';
 import { standingsOf, underWay } from './page-facts.ts';
 
@@ -63,6 +66,7 @@ export class PageBroadcaster implements PlayerListener {
   readonly #recentActions: RecentActions;
   readonly #shares: Shares;
   readonly #copies: CopyReader;
+  readonly #maps = new MapFeed((path) => this.#askForMaps(path));
   /** A frame for the pages; empty before anything is known. */
   #land = '';
   #topology: Topology;
@@ -122,6 +126,7 @@ export class PageBroadcaster implements PlayerListener {
     const { clock } = this.#options;
     this.#rounds = [
       repeat(clock, SHARE_EVERY_MS, () => this.#showActions()),
+      repeat(clock, SHARE_EVERY_MS, () => this.#maps.feed(this.#pages.values())),
       repeat(clock, LAND_EVERY_MS, () => this.#readLand()),
     ];
   }
@@ -183,6 +188,16 @@ export class PageBroadcaster implements PlayerListener {
     const actions = this.#recentActions.take();
     const text = actions && JSON.stringify(actions);
     for (const page of this.#pages.values()) if (text !== undefined) page.offer(text);
+  }
+
+  /** Asks the node that the latest look has as the primary. Until placement names one, that is the first copy. */
+  async #askForMaps(path: string): Promise<Uint8Array | undefined> {
+    const plan = regionAt(this.#topology.regions, MAPS_ORIGIN);
+    const view = this.#latest?.watch.view.regions.find(({ region }) => region === plan?.name);
+    const isPrimary = ({ id, name }: NodePlan): boolean =>
+      view?.primary === undefined ? id === plan?.copies[0] : name === view.primary;
+    const primary = this.#facts.hasMaps === true ? this.#topology.nodes.find(isPrimary) : undefined;
+    return primary && askNode(primary, path, this.#options.authorization);
   }
 
   /** Beyond `NEWEST_PARCELS_MAX` parcels those that were claimed last are shown. */

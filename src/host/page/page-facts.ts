@@ -9,6 +9,7 @@ import { formOf } from '../../wire/schema.ts';
 import type { GroupAudit, NodeStatus } from '../../wire/status.ts';
 import type { CallFacts, FeatureFacts, RegionStanding, UnderWay, WorldFacts } from '../../wire/watch.ts';
 import type { Feature } from '../../world/feature.ts';
+import { hasMaps } from '../../world/maps/plots.ts';
 import { sagasIn } from '../status/audits.ts';
 import { leaderStatus, nameOf, type Sample } from '../status/view.ts';
 import { centresOf } from '../faults/wan.ts';
@@ -31,6 +32,7 @@ export function factsOf(topology: Topology, features: WorldFeatures, build: stri
     nodes: [...centresOf(topology)].map(([name, place]) => ({ name, ...place })),
     features: [...featuresOf(topology, features), POSITIONS],
     calls: callsOf(topology, features),
+    ...(hasMaps(features.all) && { hasMaps: true }),
     // Without the rest of the address, in which passwords may stand.
     engines: Object.fromEntries(
       Object.entries(topology.engines ?? {}).map(([server, address]) => [server, address.split(':')[0] ?? '']),

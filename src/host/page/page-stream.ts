@@ -5,9 +5,20 @@
 // Invariant: nothing is queued here, however slow the page is.
 import { InvalidInputError } from '../../base/errors.ts';
 import type { PlayerLink } from '../../runtime/ports.ts';
-import { CROWD_DOTS_MAX, type Dot, encodeCrowd, fromPage, type FromWorld, type Happening, type WorldFacts } from '../../wire/watch.ts';
+import type { MapWish } from '../../wire/map-views.ts';
+import {
+  CROWD_DOTS_MAX,
+  type Dot,
+  encodeCrowd,
+  fromPage,
+  type FromWorld,
+  type Happening,
+  type WorldFacts,
+} from '../../wire/watch.ts';
 
 const UNSEEN_MAX = 2;
+/** With more unsent bytes, a page gets no scene. One more scene and the list then still fit into its link's queue. */
+const UNSENT_BYTES_MAX: number = 256 * 1024;
 /** Of WebSocket: the other side broke a rule of the protocol. */
 const BAD_MESSAGE_CODE = 1008;
 
@@ -23,6 +34,7 @@ export class PageStream {
   #crowdVersion = 0;
   #lastHappening = 0;
   #near = 0;
+  #mapWish: MapWish | undefined;
   #land = '';
   #isAsking = false;
 
@@ -35,6 +47,16 @@ export class PageStream {
   /** The player whose surroundings the page looks at; 0 for nobody. */
   get near(): number {
     return this.#near;
+  }
+
+  /** What the page looks at, while it shows a map. */
+  get mapWish(): MapWish | undefined {
+    return this.#mapWish;
+  }
+
+  /** Whether the page can take a large frame now. */
+  get hasRoom(): boolean {
+    return !this.isBehind && this.#link.queuedBytes() < UNSENT_BYTES_MAX;
   }
 
   get isBehind(): boolean {
@@ -75,9 +97,10 @@ export class PageStream {
   /** Ends the link for what no page of ours says. */
   said(text: string): void {
     try {
-      const { seen, near, who, find } = fromPage.parse(JSON.parse(text), 'message');
+      const { seen, near, who, find, map, hidesMap } = fromPage.parse(JSON.parse(text), 'message');
       if (seen !== null) this.#seen = Math.max(this.#seen, Math.min(seen, this.#sent));
       if (near !== null) this.#near = near;
+      if (map !== null || hidesMap === true) this.#mapWish = map ?? undefined;
       if (find !== null) void this.#ask({ find });
       else if (who !== null) void this.#ask({ who });
     } catch (cause) {

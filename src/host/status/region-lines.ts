@@ -24,6 +24,7 @@ const OLD_MS = 3_500;
 const BUSY_COLUMNS = ['TICKS/S', 'LONGEST', 'OUT/S', 'IN/S', 'SKIPPED'];
 const FIGURES_HEAD = 'EPOCH  LOST PLAYERS ';
 const COPIES_HEAD = ' LAG OF COPIES';
+const NEARLY_FULL = 0.9;
 const SOUGHT = 'no primary';
 /** From this width on, each region has one line. Wider terminals leave more room for names. */
 const WIDE_COLUMNS = 120;
@@ -95,6 +96,18 @@ export function lossLines(regions: readonly RegionView[]): readonly Line[] {
     const earlier = losses.length - 1;
     const more = earlier === 0 ? '' : `, and ${earlier} earlier loss${earlier === 1 ? '' : 'es'}`;
     return [[piece('LOST   ', 'faint'), piece(`${region}: ${describeLostEntries(newest)}${more}`, 'bad')]];
+  });
+}
+
+/** Counts the open instances, in a world with maps. At the limit, no further one opens. */
+export function instanceLines(regions: readonly RegionView[]): readonly Line[] {
+  return regions.flatMap(({ region, instances }): readonly Line[] => {
+    if (instances === undefined) return [];
+    const { open, max } = instances;
+    const tone = open >= max ? 'bad' : open >= max * NEARLY_FULL ? 'warning' : 'plain';
+    return [
+      [piece('MAPS   ', 'faint'), piece(`in ${region}, ${grouped(open)} of ${grouped(max)} instances open`, tone)],
+    ];
   });
 }
 

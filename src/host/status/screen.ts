@@ -20,7 +20,7 @@ import {
   rowWidth,
   shortened,
 } from '../lines.ts';
-import { gatewayLines, lossLines, regionLines, storeLines } from './region-lines.ts';
+import { gatewayLines, instanceLines, lossLines, regionLines, storeLines } from './region-lines.ts';
 import { type GroupView, type NodeCondition, type NodeView, type WorldView } from './view.ts';
 import type { HoldingsTotals } from '../../wire/world-view.ts';
 
@@ -58,6 +58,7 @@ export function renderScreen(view: WorldView, events: readonly string[], size: S
     titleLine(view),
     ...groupLines(view, size.columns),
     ...regions.lines,
+    ...instanceLines(view.regions),
     ...storeLines(view.store ?? []),
     ...gatewayLines(view.gateways),
     ...nodeLines(view.nodes, size.columns),

@@ -173,6 +173,7 @@ function regionView(
     players: space?.players ?? 0,
     ticksPerSecond: holder === undefined ? 0 : rate(holder, ticksOf, now, before),
     tickMsMax: space?.tickMsMax ?? 0,
+    ...(space?.instances && { instances: space.instances }),
     ...trafficOf(home, now, before),
   };
 }

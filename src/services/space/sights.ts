@@ -13,6 +13,7 @@ import { type ShownRow, SHOWN_PUSH } from '../../world/shown-rows.ts';
 import { Scenes } from '../../world/space/scenes.ts';
 import { DEFAULT_SIGHT_METRES } from '../../world/space/region.ts';
 import { Things } from '../../world/space/things.ts';
+import { PlacedThings } from './placed-things.ts';
 import type { RegionPlan } from '../topology/topology.ts';
 
 /** Players are sent what has changed so often. */
@@ -116,10 +117,20 @@ export class Sights {
     return this.#own.get(region)?.things.around(place) ?? [];
   }
 
+  /** All that a region here shows, for the dashboard. */
+  placedIn(region: number): PlacedThings {
+    return new PlacedThings(this.#own.get(region));
+  }
+
   /** One frame of what is near a player of a region here, for somebody who looks on. */
   lookAt(region: number, player: PlayerId): readonly Uint8Array[] {
     const place = this.#o.standsIn(region, player);
-    const put = place === undefined ? [] : this.around(region, place).slice(0, LOOKED_AT_MAX).map((thing, at) => ({ number: at + 1, thing }));
+    const put =
+      place === undefined
+        ? []
+        : this.around(region, place)
+            .slice(0, LOOKED_AT_MAX)
+            .map((thing, at) => ({ number: at + 1, thing }));
     return encodeThings({ isAll: true, put, gone: [] }, this.#o.clock.wallMs()).slice(0, 1);
   }
 
@@ -141,7 +152,14 @@ export class Sights {
     const { clock, regions } = this.#o;
     const { sightMetres = DEFAULT_SIGHT_METRES } = regions.find((region) => region.number === number) ?? {};
     // No former primary had as many changes in a millisecond.
-    return { region: number, things: new Things(sightMetres, clock.wallMs() * 1_000), rows: [], expiredAtMs: this.#nowMs, avatars: new Map(), here: new Set() };
+    return {
+      region: number,
+      things: new Things(sightMetres, clock.wallMs() * 1_000),
+      rows: [],
+      expiredAtMs: this.#nowMs,
+      avatars: new Map(),
+      here: new Set(),
+    };
   }
 
   #takeRows(region: number): void {
@@ -194,7 +212,8 @@ export class Sights {
       const [rows, place] = [own.avatars.get(player), this.#o.standsIn(region, player)];
       if (rows === undefined || place === undefined) continue;
       own.here.add(player);
-      for (const row of rows) if (!own.things.isIn(thingId(row), place)) own.things.put({ ...row, place }, this.#o.clock.wallMs());
+      for (const row of rows)
+        if (!own.things.isIn(thingId(row), place)) own.things.put({ ...row, place }, this.#o.clock.wallMs());
     }
   }
 
@@ -206,7 +225,8 @@ export class Sights {
       own.things.walk(this.#o.clock.wallMs());
       this.#follow(region, own);
     }
-    for (const [gateway, cells] of own.things.take(this.#o.clock.wallMs())) this.#o.toGateway(gateway, region, { kind: 'things', cells });
+    for (const [gateway, cells] of own.things.take(this.#o.clock.wallMs()))
+      this.#o.toGateway(gateway, region, { kind: 'things', cells });
   }
 
   #showSoon(): () => void {

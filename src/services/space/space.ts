@@ -71,6 +71,11 @@ export class Space {
     return this.#cancelTurn !== undefined;
   }
 
+  /** Whether it holds the world's maps, and its log has caught up. */
+  get hasMaps(): boolean {
+    return this.#maps?.isReady === true;
+  }
+
   /** Who is here, anew with each opening; `undefined` while closed. */
   get residents(): Residents | undefined {
     return this.isOpen ? this.#residents : undefined;

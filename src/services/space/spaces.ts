@@ -8,16 +8,18 @@
 import type { NodeId, PlayerId } from '../../base/id.ts';
 import type { Clock, Logger } from '../../runtime/ports.ts';
 import type { Place } from '../../wire/calls.ts';
+import type { MapsQuestion, MapViews } from '../../wire/map-views.ts';
 import { encodePeerMessage } from '../../wire/peer.ts';
 import { decodeSpaceMessage, encodeSpaceMessage, type SpaceMessage, thingsMessages } from '../../wire/space.ts';
 import type { SpaceStatus } from '../../wire/status.ts';
-import { MAPS_ORIGIN } from '../../world/maps/terrain.ts';
+import { MAPS_ORIGIN, type Terrain } from '../../world/maps/terrain.ts';
 import { regionAt } from '../../world/space/region-map.ts';
 import type { Region } from '../../world/space/region.ts';
 import type { Residents } from '../../world/space/residents.ts';
 import type { MapRegion } from '../../world/space/walking/map-region.ts';
 import type { BatchedSender } from '../calls/batched-sender.ts';
 import type { MapLog } from './map-space.ts';
+import { instancesIn, mapViewsOf } from './map-views.ts';
 import { Presences } from './presences.ts';
 import { Sights } from './sights.ts';
 import { Space } from './space.ts';
@@ -178,6 +180,21 @@ export class Spaces {
     }
   }
 
+  /** Returns the dashboard's views, if this node is the primary of the maps and lets players in. */
+  mapViews(question: MapsQuestion): MapViews | undefined {
+    const number = this.presences.mapsRegion?.number;
+    if (number === undefined) return undefined;
+    const terrain = this.#terrainOf(number);
+    const space = this.#spaces.get(number);
+    if (terrain === undefined || space?.region === undefined) return undefined;
+    const players = Array.from(space.region.standing()).flatMap((player) => {
+      const place = space.seenAt(player);
+      return place === undefined || 'inMs' in place ? [] : [{ player, place }];
+    });
+    const wallMs = this.#options.clock.wallMs();
+    return mapViewsOf({ terrain, players, things: this.sights.placedIn(number), wallMs }, question);
+  }
+
   stop(): void {
     this.presences.stop();
     this.sights.stop();
@@ -195,8 +212,13 @@ export class Spaces {
       .filter(([, space]) => space.isOpen)
       .map(([number, space]) => {
         const region = regions.find((plan) => plan.number === number)?.name ?? '';
-        return { region, ...space.status() };
+        const terrain = this.#terrainOf(number);
+        return { region, ...space.status(), ...(terrain && { instances: instancesIn(terrain) }) };
       });
+  }
+
+  #terrainOf(region: number): Terrain | undefined {
+    return this.#spaces.get(region)?.hasMaps === true ? this.#options.mapLog?.(region)?.terrain() : undefined;
   }
 
   get #mapsRegion(): RegionPlan | undefined {

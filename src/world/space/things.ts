@@ -80,6 +80,24 @@ export class Things {
     return this.#cellOf.get(id)?.key === this.#grid.at(place);
   }
 
+  get(id: string): Thing | undefined {
+    const cell = this.#cellOf.get(id);
+    return cell?.things.get(id) ?? cell?.waiting.get(id);
+  }
+
+  /** Returns the number of things in each cell, with the place of one of them. */
+  *counts(): Iterable<{ readonly place: Place; readonly count: number }> {
+    for (const { things, waiting } of this.#cells.values()) {
+      const [first] = things.values();
+      if (first !== undefined) yield { place: first.place, count: things.size + waiting.size };
+    }
+  }
+
+  /** Returns the things of all cells within so many metres of the place. */
+  within(place: Place, metres: number): readonly Thing[] {
+    return this.#allIn(this.#grid.within(place, metres));
+  }
+
   remove(id: string): void {
     const cell = this.#cellOf.get(id);
     if (cell === undefined) return;
@@ -154,19 +172,32 @@ export class Things {
     const key = this.#grid.at(place);
     const known = this.#around.get(key);
     if (known !== undefined) return known;
-    const found = this.#grid.around(key).flatMap((near) => {
-      const cell = this.#cells.get(near);
-      return cell === undefined ? [] : [...cell.things.values(), ...cell.waiting.values()];
-    });
+    const found = this.#allIn(this.#grid.around(key));
     this.#around.set(key, found);
     return found;
+  }
+
+  #allIn(keys: readonly number[]): readonly Thing[] {
+    return keys.flatMap((key) => {
+      const cell = this.#cells.get(key);
+      return cell === undefined ? [] : [...cell.things.values(), ...cell.waiting.values()];
+    });
   }
 
   #cellFor(key: number): Cell {
     const known = this.#cells.get(key);
     if (known !== undefined) return known;
     // 0 is the version of every cell in which nothing is or was.
-    const cell: Cell = { key, version: 0, things: new Map(), waiting: new Map(), gateways: new Map(), behind: new Set(), changed: new Set(), changedFrom: 0 };
+    const cell: Cell = {
+      key,
+      version: 0,
+      things: new Map(),
+      waiting: new Map(),
+      gateways: new Map(),
+      behind: new Set(),
+      changed: new Set(),
+      changedFrom: 0,
+    };
     this.#cells.set(key, cell);
     return cell;
   }
@@ -204,7 +235,13 @@ export class Things {
 }
 
 function wholeOf({ key: cell, version, things }: Cell, nowMs: number): CellNews {
-  return { cell, from: undefined, version, put: Array.from(things.values(), (thing) => sentAt(thing, nowMs)), gone: [] };
+  return {
+    cell,
+    from: undefined,
+    version,
+    put: Array.from(things.values(), (thing) => sentAt(thing, nowMs)),
+    gone: [],
+  };
 }
 
 function changesOf({ key: cell, changedFrom: from, version, things, changed }: Cell, nowMs: number): CellNews {

@@ -1,0 +1,146 @@
+// The texts around the shown map: its title, the legend, and the card of the selected player or thing.
+//
+// `page.tsx` lays them over the canvas of `map-stage.ts`. Players' names and rows become text, never markup.
+import type { JSX } from 'preact';
+import type { SceneMap, SeenRow } from '../../wire/map-views.ts';
+import { span, whole } from '../words.ts';
+import { labelOf } from './listed-maps.ts';
+import type { MapStage } from './map-stage.ts';
+
+export interface MapNotesProps {
+  readonly stage: MapStage;
+  /** Whether the page shows an earlier moment. */
+  readonly isPast: boolean;
+  nameOf(player: number): string;
+  /** It's `undefined` without the operator's key. */
+  readonly onSupport: ((player: number) => void) | undefined;
+}
+
+type Props = MapNotesProps & { readonly map: SceneMap };
+
+export function MapNotes(props: MapNotesProps): JSX.Element {
+  const { model } = props.stage;
+  const { map, isClosed } = model;
+  if (props.isPast || map === undefined) {
+    return (
+      <section class="notes empty soft">
+        {props.isPast
+          ? "The dashboard doesn't record maps. It shows them only in the present."
+          : 'Waiting for the maps'}
+      </section>
+    );
+  }
+  const staleMs = model.staleMs(performance.now());
+  return (
+    <section class={isClosed || staleMs !== undefined ? 'notes faded' : 'notes'} aria-label="The shown map">
+      <div class="title">
+        <b>{labelOf(map)}</b>
+        {isClosed || staleMs !== undefined ? (
+          <span class="bad">
+            {isClosed ? 'This instance has closed.' : `No primary answers. This picture is ${span(staleMs ?? 0)} old.`}
+          </span>
+        ) : (
+          <span class="soft">
+            {map.width} × {map.height} tiles of {map.metresPerTile} m
+            {map.omitted > 0 && `; ${whole(map.omitted)} players and things aren't drawn`}
+          </span>
+        )}
+        {!props.stage.isWhole && (
+          <button type="button" onClick={() => props.stage.showWhole()}>
+            Whole map
+          </button>
+        )}
+      </div>
+      <Card {...props} map={map} />
+      {!isClosed && <Legend {...props} map={map} />}
+    </section>
+  );
+}
+
+function Legend({ map, stage }: Props): JSX.Element {
+  const tables = map.tables.filter(({ isDoors }) => !isDoors).toSorted((a, b) => a.of.localeCompare(b.of));
+  const closed = map.doors.filter(([, isClosed]) => isClosed).length;
+  return (
+    <ul class="legend" aria-label="Legend">
+      <li>
+        <i class="player" /> players {whole(map.players.length)}
+      </li>
+      {tables.map(({ of, things }) => (
+        <li key={of}>
+          <label>
+            <input class="hidden" type="checkbox" checked={stage.shows(of)} onChange={() => stage.toggle(of)} />
+            <i class="thing" style={{ '--hue': `var(--${stage.hueOf(of)})` }} /> {of} {whole(things.length)}
+          </label>
+        </li>
+      ))}
+      {map.doors.length > 0 && (
+        <li>
+          <i class="door" /> doors {whole(map.doors.length)}, {whole(closed)} closed
+        </li>
+      )}
+    </ul>
+  );
+}
+
+function Card({ map, stage, nameOf, onSupport }: Props): JSX.Element | null {
+  const { wish, selectedRows: rows, isFollowing } = stage.model;
+  const { player, thing } = wish;
+  if (rows === undefined || (player === 0 && thing === null)) return null;
+  const figures = player > 0 ? map.players : map.tables.flatMap(({ things }) => things);
+  const [, x, y] = figures.find(([number]) => number === (player || thing)) ?? [];
+  const [first] = rows;
+  const absent =
+    player === 0
+      ? 'It has left this map, or its row is gone.'
+      : isFollowing
+        ? 'Not in the world now.'
+        : 'Not on this map now.';
+  return (
+    <article class="card" aria-label="Selected">
+      <h2>
+        <b>{player > 0 ? nameOf(player) : (first?.of ?? 'Gone')}</b>
+        <button type="button" class="quiet" aria-label="Close" onClick={() => stage.unselect()}>
+          ×
+        </button>
+      </h2>
+      <p class="soft">
+        {x === undefined || y === undefined
+          ? absent
+          : `${player > 0 ? `player ${player}` : `key ${first?.key}`} at ${x.toFixed(1)}, ${y.toFixed(1)}`}
+      </p>
+      {rows.map(({ of, row }) => (
+        <Columns key={of} of={of} row={row} hasTitle={player > 0} />
+      ))}
+      {player > 0 && (
+        <div class="acts">
+          {!isFollowing && (
+            <button type="button" onClick={() => stage.follow(player)}>
+              Follow
+            </button>
+          )}
+          {onSupport !== undefined && (
+            <button type="button" onClick={() => onSupport(player)}>
+              Open in Support
+            </button>
+          )}
+        </div>
+      )}
+    </article>
+  );
+}
+
+function Columns({ of, row, hasTitle }: Omit<SeenRow, 'key'> & { readonly hasTitle: boolean }): JSX.Element {
+  const columns: Readonly<Record<string, unknown>> = JSON.parse(row);
+  return (
+    <div>
+      {hasTitle && <small>{of}</small>}
+      <dl class="figures">
+        {Object.entries(columns).map(([name, value]) => (
+          <div key={name}>
+            <dt>{name}</dt> <dd>{typeof value === 'string' ? value : JSON.stringify(value)}</dd>
+          </div>
+        ))}
+      </dl>
+    </div>
+  );
+}
