@@ -124,12 +124,14 @@ test('a held player of another shard parts with no stack, but can equip, receive
       await ann.auctions.open({ items: [], stacks, gold: 1, forMs: 60_000 }),
       await ann.trade.accept({ offer: asked.offer, stacks }),
       await bob.trade.accept({ offer }),
-      await ann.field.run(),
     ];
     assert.deepEqual(
       outcomes.map((outcome) => ('reason' in outcome ? outcome.reason : outcome.kind)),
       outcomes.map(() => 'goods-held'),
     );
+    // The region's command is done, but the handler of its event takes no flask.
+    await ann.field.run().orThrow();
+    await game.pass('1 s');
     await ann.smith.equip({ item }).orThrow();
     await ann.smith.give({ kind: 'gems', count: 2 }).orThrow();
     await bob.trade.give({ to: player, ...NOTHING, stacks }).orThrow();
