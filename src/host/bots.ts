@@ -3,17 +3,22 @@
 // `run.ts` starts them once the world is ready. They're a process of their own, so their faults don't reach the world.
 import { startChild } from '../adapters/node/children.ts';
 
-export interface BotsStart {
-  /** The studio's program. */
-  readonly file: string;
+export interface BotsOptions {
+  /** A studio's program that plays in the world while it runs. */
+  readonly bots?: string | undefined;
+}
+
+interface BotsHost {
   /** The world's data folder. */
   readonly folder: string;
   /** The CLI's own script. */
   readonly script: string;
+  readonly show: { event(text: string): void };
 }
 
 /** Returns the function that stops the bots. Bots that end earlier are reported, and not started again. */
-export function startBots({ file, folder, script }: BotsStart, show: { event(text: string): void }): () => void {
+export function startBots({ bots: file }: BotsOptions, { folder, script, show }: BotsHost): () => void {
+  if (file === undefined) return () => {};
   let isStopped = false;
   const child = startChild(
     { script, args: ['run', '--data', folder, '--end-with-parent', file], stderrFile: `${folder}/bots.stderr` },

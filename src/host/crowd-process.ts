@@ -92,3 +92,8 @@ export class CrowdProcess {
     else if (said.kind === 'result') this.#result = said.result;
   }
 }
+
+export function describeCrowdEnd({ code, signal, tail }: Ended): string {
+  const how = signal ?? (code === undefined ? 'never starting' : `exit code ${code}`);
+  return `the test players ended by ${how}${tail === '' ? '' : `: ${tail}`}`;
+}

@@ -3,7 +3,7 @@
 // `up.ts` makes it once the folder is claimed. The end comes by the clock or by a signal, and takes the same
 // way: the crowd settles and counts, the replicas are compared, then region nodes end, then global ones.
 // Invariant: whatever happens in between, every child has ended when `toItsEnd` does.
-import { type Child, type ChildListener, type Ended, startChild } from '../adapters/node/children.ts';
+import { type Child, type ChildListener, startChild } from '../adapters/node/children.ts';
 import { StartError } from '../adapters/node/start-error.ts';
 import { API_LEVEL } from '../base/api-level.ts';
 import type { CrowdResult } from '../crowd/messages.ts';
@@ -13,11 +13,11 @@ import { lostIn, type Topology, withoutLost } from '../services/topology/topolog
 import type { HappeningKind } from '../wire/watch.ts';
 import { MultiMachineSupervisor } from './machines/machines.ts';
 import type { CommandPorts } from './ask.ts';
-import { startBots } from './bots.ts';
+import { type BotsOptions, startBots } from './bots.ts';
 import { BackupPart } from './backup/part.ts';
 import { catchUp, keepUp, TopologyAdopter, takeOver } from './joining/catching-up.ts';
 import { OperationLock, type WorldHome } from './repair/changeable-world.ts';
-import { CrowdProcess } from './crowd-process.ts';
+import { CrowdProcess, describeCrowdEnd } from './crowd-process.ts';
 import { formatDuration } from './duration.ts';
 import { type FinishableWorld, ReplacementDriver } from './repair/finishing.ts';
 import type { NodeControl } from './node-process.ts';
@@ -57,12 +57,10 @@ const EXIT_BROKEN = 1;
 /** As a shell reports a process that Ctrl-C ended. */
 const EXIT_AT_ONCE = 130;
 
-export interface RunOptions extends ShowOptions, NodeWishes {
+export interface RunOptions extends ShowOptions, NodeWishes, BotsOptions {
   /** Test players; 0 for none. */
   readonly players: number;
   readonly seed: number;
-  /** A studio's program that plays in the world while it runs. */
-  readonly bots?: string | undefined;
   /** Links as slow as between the regions of the planet. */
   readonly isWan: boolean;
   /** Members that are given up where they can't run, and their group not without them. */
@@ -345,8 +343,7 @@ export class Run {
     if (this.#options.forMs === undefined) this.#show.event('Ctrl-C stops the world');
     const watch = early ?? this.#openEyes();
     const crowd = this.#letCrowdIn();
-    const { bots: file } = this.#options;
-    if (file !== undefined) this.#stopBots = startBots({ file, folder, script: this.#doors.script }, this.#show);
+    this.#stopBots = startBots(this.#options, { folder, script: this.#doors.script, show: this.#show });
     // Or a short run would show log-ins and little else.
     if (this.#options.forMs !== undefined) await Promise.race([crowd?.gathered, this.#stops.first]);
     const end = waitFor(clock, this.#options.forMs);
@@ -499,9 +496,4 @@ export class Run {
     this.#crowd?.abort();
     this.#supervisor.abort();
   }
-}
-
-function describeCrowdEnd({ code, signal, tail }: Ended): string {
-  const how = signal ?? (code === undefined ? 'never starting' : `exit code ${code}`);
-  return `the test players ended by ${how}${tail === '' ? '' : `: ${tail}`}`;
 }

@@ -7,8 +7,8 @@ import { equipBest, visitAuction, visitVendor } from './trading.ts';
 import { strollNear, takePortal } from './walking.ts';
 
 /** The level from which a bot hunts each kind. */
-const PREY: Record<string, number> = { slime: 1, boar: 2, wolf: 3, bandit: 4 };
-const KILLS_PER_TRIP = 6;
+const PREY: Record<string, number> = { slime: 1, boar: 1, wolf: 2, bandit: 3 };
+const HUNT_MS_MIN = 30_000;
 /** A bot leaves a party if it has seen no human of it for this long. */
 const PATIENCE_MS = 120_000;
 
@@ -54,7 +54,8 @@ async function doErrands(bot: Bot, bots: readonly Bot[]): Promise<void> {
 
 async function hunt(bot: Bot, bots: readonly Bot[]): Promise<void> {
   const isHere = bot.whileHere();
-  for (let kills = 0; kills < KILLS_PER_TRIP || attacker(bot); kills++) {
+  const endsAt = Date.now() + HUNT_MS_MIN * (1 + 2 * Math.random());
+  while (Date.now() < endsAt || attacker(bot)) {
     while (isHere() && bot.health < 0.6 && !attacker(bot)) await sleep(500);
     if (!isHere() || humanNear(bot, bots)) return;
     const monster = attacker(bot) ?? choosePrey(bot);
@@ -71,7 +72,7 @@ function choosePrey(bot: Bot) {
   const level = bot.sheet?.level ?? 1;
   const fitting = bot.things('field.monsters').filter(({ row }) => {
     const from = PREY[String(row['kind'])] ?? Infinity;
-    return row['target'] === null && from <= level && from >= Math.min(level, 4) - 1;
+    return row['target'] === null && from <= level && from >= Math.min(level, 3) - 1;
   });
-  return anyOf(fitting.slice(0, 3));
+  return anyOf(fitting.slice(0, 5));
 }
