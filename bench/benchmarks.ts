@@ -43,6 +43,7 @@ import { benchTrade } from './trade.ts';
 import { benchTransfers } from './transfers.ts';
 import { benchUndo } from './undo.ts';
 import { benchVerify } from './verify.ts';
+import { benchWalls } from './walls.ts';
 import { benchWatchers } from './watchers.ts';
 
 export interface Benchmark {
@@ -223,6 +224,12 @@ export const BENCHMARKS: ReadonlyMap<string, Benchmark> = new Map(
       run: benchUndo,
     },
     verify: { measures: 'the speed of checking histories', rounds: 5, run: benchVerify },
+    walls: {
+      measures: 'walking on a map with walls, beside the same steps on the Earth',
+      rounds: 5,
+      words: 'a number of players',
+      run: asNode(benchWalls),
+    },
     watchers: {
       measures: 'players who watch a table, beside Colyseus',
       rounds: 5,

@@ -5,6 +5,7 @@ import { Random } from '../../src/base/random.ts';
 import type { Peers } from '../../src/runtime/ports.ts';
 import { BatchedSender } from '../../src/services/calls/batched-sender.ts';
 import type { EnterOutcome, Viewer } from '../../src/services/space/presences.ts';
+import type { MapLog } from '../../src/services/space/map-space.ts';
 import { Spaces } from '../../src/services/space/spaces.ts';
 import { type RegionPlan, seedTopology } from '../../src/services/topology/topology.ts';
 import type { Place } from '../../src/wire/calls.ts';
@@ -35,8 +36,11 @@ export class Planet {
   readonly #network: MemoryNetwork = new MemoryNetwork(this.clock);
   readonly #ends = new Map<NodeId, Peers>();
   readonly #random: Random;
+  readonly #mapLog: MapLog | undefined;
 
-  constructor(seed: number = 1) {
+  /** With `mapLog`, the world has maps. */
+  constructor(seed: number = 1, mapLog?: MapLog) {
+    this.#mapLog = mapLog;
     this.#random = new Random(`planet ${seed}`);
     for (const { number, copies } of this.regions) this.primaries.set(number, copies[0] as NodeId);
     for (const node of NODES) this.start(node);
@@ -48,7 +52,8 @@ export class Planet {
     const peers: Peers = { ...real, send: (to, frame) => this.#send(real, { self, to, frame }) };
     const { clock, logger, regions } = this;
     const sender = new BatchedSender(clock, peers);
-    const spaces = new Spaces({ self, clock, logger, sender, regions, isLand: () => true });
+    const maps = { hasMaps: () => this.#mapLog !== undefined, mapLog: () => this.#mapLog };
+    const spaces = new Spaces({ self, clock, logger, sender, regions, isLand: () => true, ...maps });
     real.listen({
       received: (from, frame) => {
         const message = decodePeerMessage(frame);

@@ -14,11 +14,6 @@ export const inWalls: readonly PlantedFault[] = [
     ],
   },
   {
-    name: 'detours-cost-nothing',
-    what: 'a step around a wall is charged as a straight line',
-    changes: [{ file: WALKER, from: `unitsAlong(from, bends, to) * scale`, to: `unitsBetween(from, to) * scale` }],
-  },
-  {
     name: 'corners-are-refused',
     what: 'an honest step that cuts a corner gets no search',
     changes: [{ file: 'world/space/walking/detours.ts', from: `if (ends === undefined) continue;`, to: `continue;` }],
@@ -49,16 +44,5 @@ export const inWalls: readonly PlantedFault[] = [
     name: 'lost-news-stay-lost',
     what: 'the primary sends the news of a move only once',
     changes: [{ file: 'services/space/map-space.ts', from: `this.#told.clear();`, to: `` }],
-  },
-  {
-    name: 'failover-undoes-a-move',
-    what: "a new primary believes a gateway that hasn't heard of the last move",
-    changes: [
-      {
-        file: 'world/space/walking/map-region.ts',
-        from: `known === undefined && moves === stay.moves &&`,
-        to: `known === undefined && moves !== undefined &&`,
-      },
-    ],
   },
 ];

@@ -40,8 +40,7 @@ export function farthest(from: Place, to: Place, accepts: (place: Place) => bool
 
 /** Returns `to` itself if the line is free. Otherwise returns a place just before the first obstacle. */
 export function untilWall({ tiles, closed }: OpenMap, from: Place, to: Place): Place {
-  if (tiles.canStep(from, to, closed)) return to;
-  return farthest({ lat: from.lat, lon: from.lon }, to, (place) => tiles.canStep(from, place, closed));
+  return tiles.reach({ lat: from.lat, lon: from.lon }, to, closed);
 }
 
 /** Predicts a track as if there were no walls. */
