@@ -48,6 +48,8 @@ export class Gait {
   walkTo(frame: Frame, target: Place): { readonly place: Place; readonly progress: WalkProgress } {
     const { map } = frame;
     let place = frame.from;
+    // A frame without a way uses no time, so that the game can walk to another target in the same frame.
+    if (!isSame(place, target) && this.#nextEnd(map, place, target) === undefined) return { place, progress: 'no-way' };
     let units = this.#take(frame);
     while (!isSame(place, target)) {
       const end = this.#nextEnd(map, place, target);

@@ -185,6 +185,12 @@ test('a door that closes ends a path, and the path is found again when it opens'
   assert.deepEqual([walk.walkTo(target, 16), walk.point], ['arrived', target]);
 });
 
+test('a target without a way leaves the time of its frame for another target', () => {
+  const walk = openWalk(['.........#.']);
+  assert.equal(walk.stay.walkTo({ x: 10.5, y: 0.5 }, 500, 0), 'no-way');
+  assert.equal(walk.stay.walkTo({ x: 1, y: 0.5 }, 500, 0), 'arrived');
+});
+
 test('a direction or a time that is no number is refused with a sentence, and the player stays', () => {
   const walk = openWalk(['..']);
   assert.throws(() => walk.stay.walk({ x: NaN, y: 0 }, 16, 0), /x and y must be numbers/);
