@@ -1,6 +1,6 @@
-// Defines the events about picked-up things between a region's `wilds` and `spoils`, in the economy.
+// Defines the events that a region's `wilds` exchanges with `spoils` in the economy, with `quests` and with other regions.
 import { askedBy, type CommandId, type EventShape } from '../wire/events.ts';
-import { distinct, type Infer, integer, list, object, oneOf, text } from '../wire/schema.ts';
+import { boolean, distinct, type Infer, integer, list, object, oneOf, text } from '../wire/schema.ts';
 
 const place = { lat: integer(-900_000_000, 900_000_000), lon: integer(-1_800_000_000, 1_800_000_000) };
 /** `log` is the region's number. `lat` and `lon` say where the thing lay. */
@@ -37,3 +37,14 @@ export const toolForged: EventShape<Infer<typeof forged> & { readonly command?: 
 };
 /** `wilds` handles this event. The player had no room, so the thing returns to the ground. */
 export const thingLeft: EventShape<Infer<typeof left>> = { name: 'wilds.left', args: left };
+
+const wound = object({
+  player: integer(1, Number.MAX_SAFE_INTEGER),
+  isDown: boolean(),
+  health: integer(1, 1_000),
+  atMs: integer(0, Number.MAX_SAFE_INTEGER),
+});
+/** The player has `health` at `atMs`. If `isDown`, they have none until then. */
+export type Wound = Infer<typeof wound>;
+/** `wilds` handles this event in the other regions. A beast has bitten the player. */
+export const playerHurt: EventShape<Wound> = { name: 'wilds.hurt', args: wound };

@@ -7,6 +7,7 @@
 // 3. Every player who helps to kill a bear gets a share.
 // 4. A lair is private to the players who entered together. It lasts as long as its row, and its guests return to where
 //    they were.
+// 5. A player has one health in all regions, if the world lists this feature: `wilds-health.ts`.
 import {
   call,
   type ContextOf,
@@ -19,13 +20,15 @@ import {
   t,
   table,
 } from '../authoring/index.ts';
+import { without } from '../authoring/stock-feature.ts';
 import { distanceMm, normalLon, UNITS_PER_METRE } from '../base/earth.ts';
 import type { Place } from '../wire/calls.ts';
 import { placeAt, type Spot } from '../wire/spot.ts';
 import { STORE } from '../wire/levels.ts';
 import { felledQuarries, killsCounted } from './hunting.ts';
 import { type BeastKind, beastKinds, findKinds, growNature } from './nature.ts';
-import { stepSeen, thingLeft, thingPicked } from './wilds-events.ts';
+import { playerHurt, stepSeen, thingLeft, thingPicked, type Wound } from './wilds-events.ts';
+import { DOWN_MS, healthOf, ifWorse, woundOf } from './wilds-health.ts';
 
 export { findKinds };
 
@@ -55,12 +58,6 @@ const FLIGHT_METRES = 12;
 const GUARDED_METRES = 20;
 const TURN_MS = 500;
 const STRIKE_MS = 400;
-const HEALTH = 100;
-/** A player heals one point per `HEAL_MS`, and stays down for `DOWN_MS` after the last bite. */
-const HEAL_MS = 1_000;
-const DOWN_MS = 10_000;
-/** A player gets up with this much health. */
-const RISEN_HEALTH = 50;
 /** Finds and beasts disappear after these times. */
 const FINDS_LIE_MS = 1_800_000;
 const BEASTS_STAY_MS = 3_600_000;
@@ -103,6 +100,8 @@ const region = feature('regional', {
   picked: eventTo(thingPicked, ({ homeOf }) => [homeOf('holdings')]),
   counted: eventTo(killsCounted, () => [STORE]),
   seen: eventTo(stepSeen, () => [STORE]),
+  // Wounds heal, so a region that was cut off needs only the latest ones.
+  hurt: eventTo(playerHurt, ({ otherRegions }) => otherRegions, 'latest'),
 });
 
 type Wilds = ContextOf<typeof region>;
@@ -240,48 +239,30 @@ const calls = region
   .met('beasts.place', WAKES_METRES, ({ beasts, now }, { id: beast, kind: met }) => {
     if (met !== 'guard') beasts.update(beast, { turnsAt: now });
   })
-  .at(
-    'beasts.turnsAt',
-    (state, beast) => {
-      const { beasts, near, now, walk } = state;
-      const { speed, bite } = beastStats[beast.kind];
-      const standing = (metres: number) => near(beast.place, metres).find(({ player }) => healthOf(state, player) > 0);
-      const nearest = standing(SEES_METRES);
-      if (nearest === undefined) {
-        // Check again when downed players get up, even if no other player comes to wake the beast.
-        const isWatching = near(beast.place, SEES_METRES).length > 0;
-        return void beasts.update(beast.id, { turnsAt: isWatching ? now + DOWN_MS : null });
-      }
-      const guard =
-        bite === 0 ? undefined : beasts.near(beast.place, GUARDED_METRES).find((other) => other.kind === 'guard');
-      if (bite === 0 || guard !== undefined) {
-        const place = walk(beast.place, awayFrom(beast.place, guard?.place ?? nearest.place), speed);
-        return void beasts.update(beast.id, { place, turnsAt: now + TURN_MS * 2 });
-      }
-      const caught = standing(BITE_METRES);
-      if (caught === undefined)
-        return void beasts.update(beast.id, { place: walk(beast.place, nearest.place, speed), turnsAt: now + TURN_MS });
-      const health = Math.max(0, healthOf(state, caught.player) - bite);
-      const { strikesAtMs = 0 } = state.players.get(caught.player) ?? {};
-      state.players.put({
-        player: caught.player,
-        health: health === 0 ? RISEN_HEALTH : health,
-        atMs: health === 0 ? now + DOWN_MS : now,
-        strikesAtMs,
-      });
-      state.tell(caught.player, 'bitten', { beast: beast.id, by: beast.kind, health });
-      beasts.update(beast.id, { turnsAt: now + TURN_MS * 2 });
-    },
-    { sees: SEES_METRES },
-  )
   // The player had no room for the thing.
   .onEvent(thingLeft, ({ finds, now }, { kind: left, lat, lon }) => {
     const known = findKinds.find((each) => each === left);
     if (known !== undefined) finds.insert({ place: { lat, lon }, kind: known, until: now + FINDS_LIE_MS });
   });
 
-export const wilds: StockFeature<typeof calls> = {
-  ...stockFeature('wilds', calls),
+const looks = { sees: SEES_METRES };
+const firstCalls = calls.at('beasts.turnsAt', (state, beast) => void takeTurn(state, beast), looks);
+const sharingCalls = calls
+  .at(
+    'beasts.turnsAt',
+    (state, beast) => {
+      const wound = takeTurn(state, beast);
+      if (wound !== undefined) state.trySend('hurt', wound);
+    },
+    looks,
+  )
+  .onEvent(playerHurt, ({ players, now }, wound) => {
+    const worse = ifWorse({ players, now }, wound);
+    const { player } = wound;
+    if (worse !== undefined) players.put({ player, ...worse, strikesAtMs: players.get(player)?.strikesAtMs ?? 0 });
+  });
+
+const traits: Pick<StockFeature<typeof calls>, 'sendsTo' | 'stockTraits'> = {
   sendsTo: ['spoils'],
   stockTraits: {
     regionTask: growNature,
@@ -289,6 +270,45 @@ export const wilds: StockFeature<typeof calls> = {
     staffRights: [{ role: 'operator', does: 'place things in the world', calls: 'wilds.grow', needsNoReason: true }],
   },
 };
+
+/** This is the released version, in which each region has its own health for a player. Worlds without options keep it. */
+export const wilds: StockFeature<typeof calls> = { ...stockFeature('wilds', without(firstCalls, ['hurt'])), ...traits };
+
+/** A world that lists `wilds` gets this version. It has the same tables and calls, and tells other regions of each bite. */
+export const listedWilds: StockFeature<typeof calls> = {
+  ...stockFeature('wilds', sharingCalls),
+  ...traits,
+  version: wilds.version + 1,
+};
+
+/** Lets a beast flee, hunt or bite. Returns the wound if it bit. */
+function takeTurn(state: Pick<Wilds, 'beasts' | 'players' | 'near' | 'now' | 'walk' | 'tell'>, beast: Beast): Wound | undefined {
+  const { beasts, near, now, walk } = state;
+  const { speed, bite } = beastStats[beast.kind];
+  const standing = (metres: number) => near(beast.place, metres).find(({ player }) => healthOf(state, player) > 0);
+  const nearest = standing(SEES_METRES);
+  if (nearest === undefined) {
+    // Check again when downed players get up, even if no other player comes to wake the beast.
+    const isWatching = near(beast.place, SEES_METRES).length > 0;
+    return void beasts.update(beast.id, { turnsAt: isWatching ? now + DOWN_MS : null });
+  }
+  const guard =
+    bite === 0 ? undefined : beasts.near(beast.place, GUARDED_METRES).find((other) => other.kind === 'guard');
+  if (bite === 0 || guard !== undefined) {
+    const place = walk(beast.place, awayFrom(beast.place, guard?.place ?? nearest.place), speed);
+    return void beasts.update(beast.id, { place, turnsAt: now + TURN_MS * 2 });
+  }
+  const caught = standing(BITE_METRES);
+  if (caught === undefined)
+    return void beasts.update(beast.id, { place: walk(beast.place, nearest.place, speed), turnsAt: now + TURN_MS });
+  const health = Math.max(0, healthOf(state, caught.player) - bite);
+  const { strikesAtMs = 0 } = state.players.get(caught.player) ?? {};
+  const wound = woundOf(caught.player, health, now);
+  state.players.put({ player: caught.player, health: wound.health, atMs: wound.atMs, strikesAtMs });
+  state.tell(caught.player, 'bitten', { beast: beast.id, by: beast.kind, health });
+  beasts.update(beast.id, { turnsAt: now + TURN_MS * 2 });
+  return wound;
+}
 
 /** Returns a place to flee to, on the side opposite the danger. */
 function awayFrom(from: Spot, danger: Spot): Place {
@@ -358,15 +378,4 @@ function despawnBeast({ beasts, wounds }: Pick<Wilds, 'beasts' | 'wounds'>, beas
 
 function woundsOf({ wounds }: Pick<Wilds, 'wounds'>, beast: number): ReturnType<Wilds['wounds']['all']> {
   return wounds.by('beast', beast);
-}
-
-interface Healths {
-  readonly players: { get(player: number): { readonly health: number; readonly atMs: number } | undefined };
-  readonly now: number;
-}
-
-function healthOf({ players, now }: Healths, player: number): number {
-  const { health, atMs } = players.get(player) ?? { health: HEALTH, atMs: now };
-  // A downed player has no health until `atMs`.
-  return now < atMs ? 0 : Math.min(HEALTH, health + Math.floor((now - atMs) / HEAL_MS));
 }

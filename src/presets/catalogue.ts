@@ -2,6 +2,7 @@
 //
 // Everything that starts, changes or simulates a world asks `worldFeatures`.
 import { invariant } from '../base/errors.ts';
+import { listedWilds } from '../demo/wilds.ts';
 import { characters } from '../system/characters.ts';
 import { defaultFeatureNames } from '../system/released-features.ts';
 import { systemFeatures } from '../system/system-features.ts';
@@ -39,10 +40,13 @@ export function findFeature(name: string): Feature | undefined {
   return name === characters.name ? (characters as Feature) : byName.get(name);
 }
 
-/** A log may name either version of these features, whichever the world has today. */
-const otherVersions: readonly Feature[] = catalogueVersions.flatMap((each) => [each, byName.get(each.name) ?? each]);
+/** A world that lists one of these features gets this version. Such a world has no node of an earlier release. */
+const listedVersions: readonly Feature[] = [listedWilds as Feature];
 
-/** Returns a version of a stock feature that a catalogue brings or replaces. */
+/** A log may name either version of these features, whichever the world has today. */
+const otherVersions: readonly Feature[] = [...catalogueVersions, ...listedVersions].flatMap((each) => [each, byName.get(each.name) ?? each]);
+
+/** Returns a version of a stock feature that a catalogue or a list brings or replaces. */
 export function findOtherVersion(name: string, version: number): Feature | undefined {
   return otherVersions.find((each) => each.name === name && each.version === version);
 }
@@ -79,5 +83,5 @@ export function defaultsBeside(ownNames: readonly string[]): readonly Feature[] 
 
 function allBut(unlisted: readonly ListedFeature[]): readonly Feature[] {
   const out = new Set(unlisted.flatMap(({ features }) => features));
-  return allFeatures.filter((feature) => !out.has(feature));
+  return allFeatures.filter((feature) => !out.has(feature)).map((feature) => listedVersions.find(({ name }) => name === feature.name) ?? feature);
 }

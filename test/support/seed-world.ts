@@ -13,7 +13,7 @@ import type { StudioCode } from '../../src/services/topology/log-rules.ts';
 import { withOwnFeatures } from '../../src/services/topology/own-features.ts';
 import { seedTopology, type Topology } from '../../src/services/topology/topology.ts';
 import { VirtualDisk } from '../../src/sim/machine/disk.ts';
-import { catalogueOf } from '../../src/world/world-setup.ts';
+import { catalogueOf, setupOf } from '../../src/world/world-setup.ts';
 import { stockFeatures, worldFeatures } from '../../src/presets/catalogue.ts';
 import type { Feature } from '../../src/world/feature.ts';
 import { openCopyStorage } from './copy-storage.ts';
@@ -57,7 +57,8 @@ export class SeedWorld {
   ) {
     this.#doorsOf = doorsOf;
     this.topology = withOwnFeatures({ ...seedTopology({ world: 'seed' }), ...tuned }, own);
-    this.features = catalogueOf(own) === undefined ? [...stockFeatures, ...own] : worldFeatures(own);
+    const hasOtherVersions = catalogueOf(own) !== undefined || setupOf(own)?.stock.includes('wilds') === true;
+    this.features = hasOtherVersions ? worldFeatures(own) : [...stockFeatures, ...own];
     this.studio = studio;
     this.#hasStore = own.some((feature) => isOfStore({ feature }));
     this.isApart = studio !== undefined;
