@@ -2,6 +2,7 @@
 //
 // Their rows wait until the region's primary has looked: `services/space/turns.ts`. It then makes the command here, which runs
 // each rule with its look. A row whose time has passed meanwhile, or that is gone, is passed over.
+import { SEES_QUITTERS } from '../base/api-level.ts';
 import { done, InvalidInputError } from '../base/errors.ts';
 import type { Shape } from '../wire/call-shape.ts';
 import { NEAR_MAX, turn, TURN, type Turns, WIDE_TURN, wideTurn } from '../wire/turns.ts';
@@ -99,6 +100,7 @@ export function lookingRules(o: Described): LookingRules<FeatureState> | undefin
   });
   return {
     met,
+    seesQuitters: plan.apiLevel >= SEES_QUITTERS,
     ...(isWide(o) ? { wants: wantsOf(o) } : {}),
     nextMs: (state) => state.turns.nextMs,
     due(state, nowMs) {

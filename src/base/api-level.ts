@@ -14,6 +14,8 @@ export const DESIGNERS_DATA = 2;
 export const OTHER_PLAYERS = 2;
 /** Has `tilemaps`. */
 export const PLACES_ON_MAPS = 2;
+/** Rules that look around go on seeing a player who has left the world. */
+export const SEES_QUITTERS = 2;
 /** New code gets this level. */
 export const API_LEVEL: number = CORRECTED_TABLES;
 

@@ -20,6 +20,7 @@ import {
   t,
   table,
 } from '../authoring/index.ts';
+import type { Sight } from '../authoring/sight.ts';
 import { without } from '../authoring/stock-feature.ts';
 import { distanceMm, normalLon, UNITS_PER_METRE } from '../base/earth.ts';
 import type { Place } from '../wire/calls.ts';
@@ -274,15 +275,24 @@ const traits: Pick<StockFeature<typeof calls>, 'sendsTo' | 'stockTraits'> = {
 /** This is the released version, in which each region has its own health for a player. Worlds without options keep it. */
 export const wilds: StockFeature<typeof calls> = { ...stockFeature('wilds', without(firstCalls, ['hurt'])), ...traits };
 
-/** A world that lists `wilds` gets this version. It has the same tables and calls, and tells other regions of each bite. */
+const sharing = stockFeature('wilds', sharingCalls);
+
+/**
+ * A world that lists `wilds` gets this version, with the same tables and calls. It tells other regions of each bite,
+ * and its beasts go on hunting a player who quits.
+ */
 export const listedWilds: StockFeature<typeof calls> = {
-  ...stockFeature('wilds', sharingCalls),
+  ...sharing,
   ...traits,
+  ...(sharing.looking && { looking: { ...sharing.looking, seesQuitters: true } }),
   version: wilds.version + 1,
 };
 
 /** Lets a beast flee, hunt or bite. Returns the wound if it bit. */
-function takeTurn(state: Pick<Wilds, 'beasts' | 'players' | 'near' | 'now' | 'walk' | 'tell'>, beast: Beast): Wound | undefined {
+function takeTurn(
+  state: Pick<Wilds, 'beasts' | 'players' | 'now' | 'tell'> & Pick<Sight, 'near' | 'walk'>,
+  beast: Beast,
+): Wound | undefined {
   const { beasts, near, now, walk } = state;
   const { speed, bite } = beastStats[beast.kind];
   const standing = (metres: number) => near(beast.place, metres).find(({ player }) => healthOf(state, player) > 0);

@@ -44,7 +44,10 @@ export function findFeature(name: string): Feature | undefined {
 const listedVersions: readonly Feature[] = [listedWilds as Feature];
 
 /** A log may name either version of these features, whichever the world has today. */
-const otherVersions: readonly Feature[] = [...catalogueVersions, ...listedVersions].flatMap((each) => [each, byName.get(each.name) ?? each]);
+const otherVersions: readonly Feature[] = [...catalogueVersions, ...listedVersions].flatMap((each) => [
+  each,
+  byName.get(each.name) ?? each,
+]);
 
 /** Returns a version of a stock feature that a catalogue or a list brings or replaces. */
 export function findOtherVersion(name: string, version: number): Feature | undefined {
@@ -83,5 +86,7 @@ export function defaultsBeside(ownNames: readonly string[]): readonly Feature[] 
 
 function allBut(unlisted: readonly ListedFeature[]): readonly Feature[] {
   const out = new Set(unlisted.flatMap(({ features }) => features));
-  return allFeatures.filter((feature) => !out.has(feature)).map((feature) => listedVersions.find(({ name }) => name === feature.name) ?? feature);
+  return allFeatures
+    .filter((feature) => !out.has(feature))
+    .map((feature) => listedVersions.find(({ name }) => name === feature.name) ?? feature);
 }

@@ -41,6 +41,7 @@ import {
   DEFAULT_HOME_AFTER_MS,
   foundationOf,
   type GroupPlan,
+  regionNodesOf,
   type RegionPlan,
   type Topology,
   withLogFeatures,
@@ -163,6 +164,7 @@ function spaceOf(spaces: () => Spaces, isLand: CopiedSpace['isLand']): CopiedSpa
     ofLog: (region, notices) => spaces().sights.ofLog(region, notices),
     seenAt: (region, player) => spaces().seenAt(region, player),
     near: (region, place, metres, max) => spaces().near(region, place, metres, max),
+    quitAt: (region, player) => spaces().connections.quitAt(region, player),
     people: (region) => spaces().people(region),
     standing: (region) => spaces().standing(region),
     isLand,
@@ -213,6 +215,13 @@ function openSpaces(
     hasMaps: () => hasMaps(featuresNow(setting)),
     mapLog: (region) => copies.mapLogs.get(region),
     isAlike: (node) => node === self || releases?.isLike(node) !== false,
+    // A single region settles by itself which connection has a player.
+    gateways: () => (topology.regions.length > 1 ? regionNodesOf(setting.topology) : []),
+    seesQuitters() {
+      const features = featuresNow(setting);
+      // On a map, the primary itself keeps a player who has quit.
+      return features.some(({ looking }) => looking?.seesQuitters) && !hasMaps(features);
+    },
   };
   return new Spaces(probe.spaces?.(options) ?? options);
 }

@@ -1,6 +1,7 @@
 // A world has the system's features, the stock features that its file lists, and the studio's.
 import assert from 'node:assert/strict';
 import test from 'node:test';
+import { listedWilds } from '../../src/demo/wilds.ts';
 import { feature, world } from '../../src/index.ts';
 import { listableFeatures, stockFeatures, worldFeatures } from '../../src/presets/catalogue.ts';
 import { refuseUnsound } from '../../src/presets/sound-features.ts';
@@ -70,7 +71,8 @@ test('a file with options has the listed features with their helpers, and no oth
     ...[SETUP, 'shop'],
   ]);
   const everything = worldFeatures(world({}, { stock: listableFeatures }));
-  assert.deepEqual(everything.slice(0, stockFeatures.length), stockFeatures);
+  const expected = stockFeatures.map((feature) => (feature.name === 'wilds' ? listedWilds : feature));
+  assert.deepEqual(everything.slice(0, stockFeatures.length), expected);
 });
 
 test('each stock feature runs with only what it needs, in the default topology and in one that names all features', () => {

@@ -33,6 +33,10 @@ export class Planet {
   doubled = 0;
   /** Called before each frame leaves: a test may kill somebody then. */
   onFrame: (from: NodeId, to: NodeId) => void = () => {};
+  /** Frames between two nodes are lost while this returns `true`. */
+  isCut: (from: NodeId, to: NodeId) => boolean = () => false;
+  /** These nodes are of an earlier release. */
+  readonly oldNodes: Set<NodeId> = new Set();
   readonly #network: MemoryNetwork = new MemoryNetwork(this.clock);
   readonly #ends = new Map<NodeId, Peers>();
   readonly #random: Random;
@@ -53,7 +57,10 @@ export class Planet {
     const { clock, logger, regions } = this;
     const sender = new BatchedSender(clock, peers);
     const maps = { hasMaps: () => this.#mapLog !== undefined, mapLog: () => this.#mapLog };
-    const spaces = new Spaces({ self, clock, logger, sender, regions, isLand: () => true, ...maps });
+    const gateways = (): readonly NodeId[] => (this.oldNodes.has(self) ? [] : NODES);
+    const isAlike = (node: NodeId): boolean => !this.oldNodes.has(node);
+    const connections = { gateways, isAlike, seesQuitters: () => !maps.hasMaps() };
+    const spaces = new Spaces({ self, clock, logger, sender, regions, isLand: () => true, ...maps, ...connections });
     real.listen({
       received: (from, frame) => {
         const message = decodePeerMessage(frame);
@@ -94,7 +101,7 @@ export class Planet {
 
   #send(real: Peers, { self, to, frame }: { self: NodeId; to: NodeId; frame: Uint8Array }): void {
     this.onFrame(self, to);
-    if (this.#random.chance(this.lost, 1_000)) return;
+    if (this.isCut(self, to) || this.#random.chance(this.lost, 1_000)) return;
     real.send(to, frame);
     if (this.#random.chance(this.doubled, 1_000)) real.send(to, frame);
   }

@@ -18,6 +18,8 @@ export interface PlayerPlaces {
   near(region: number, place: Place, metres: number, max?: number): readonly NearPlayer[] | undefined;
   /** Where rules see a player: see `Space.seenAt`. */
   seenAt(region: number, player: PlayerId): Place | { readonly inMs: number } | undefined;
+  /** Where rules still see a player who has quit. The player's own commands don't count from there. */
+  quitAt?(region: number, player: PlayerId): Place | undefined;
 }
 
 /** Returns the command with the places that its rule sees, or when to ask again. */
@@ -46,7 +48,8 @@ export function findPlayers(
   const located: NearPlayer[] = [];
   for (const player of named) {
     const seen = space.seenAt(region, playerId(player));
-    if (seen !== undefined && !('inMs' in seen)) located.push({ player, lat: seen.lat, lon: seen.lon });
+    const at = seen === undefined || 'inMs' in seen ? space.quitAt?.(region, playerId(player)) : seen;
+    if (at !== undefined) located.push({ player, lat: at.lat, lon: at.lon });
   }
   if (around !== undefined && metres > 0) {
     const near = space.near(region, around, metres, max);

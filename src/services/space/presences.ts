@@ -43,6 +43,10 @@ export interface PresencesOptions {
   readonly regions: readonly RegionPlan[];
   /** Carries a message to the primary of a region, as far as one is known; it may be lost. */
   send(region: number, message: SpaceMessage): void;
+  /** The player's call to enter has its answer. */
+  settled?(player: PlayerId): void;
+  /** The player is about to leave the world. */
+  leaving?(player: PlayerId): void;
 }
 
 interface Player {
@@ -71,7 +75,7 @@ export class Presences {
   #cancelSweep: (() => void) | undefined;
   #cancelNaming: () => void = () => {};
   #framesSkipped = 0;
-  /** The highest one of any link that has ended here. */
+  /** The highest one of any link that has ended here, or that another gateway has claimed. */
   #endedEpoch = 0;
 
   constructor(options: PresencesOptions) {
@@ -183,13 +187,32 @@ export class Presences {
     this.#do(player, known.presence.put(place, this.#nowMs));
   }
 
+  /** Returns the epoch of a player who is in the world. It's `undefined` while their call to enter waits. */
+  admittedEpoch(player: PlayerId): number | undefined {
+    const known = this.#players.get(player);
+    return known?.isAdmitted === true && known.settle === undefined && known.presence.isWanted
+      ? known.presence.epoch
+      : undefined;
+  }
+
+  /** Links that enter from now on begin above this epoch. */
+  beginAbove(epoch: number): void {
+    this.#endedEpoch = Math.max(this.#endedEpoch, epoch);
+  }
+
+  /** A later link has the player, at another gateway. */
+  supersede(player: PlayerId): void {
+    this.#players.get(player)?.viewer.superseded();
+  }
+
   /** False when the player was not in the world. */
   leave(player: PlayerId): boolean {
     const known = this.#players.get(player);
     if (known === undefined) return false;
+    this.#options.leaving?.(player);
     const { wasIn, effects } = known.presence.leave();
     this.#do(player, effects);
-    this.#endedEpoch = Math.max(this.#endedEpoch, known.presence.epoch);
+    this.beginAbove(known.presence.epoch);
     this.#players.delete(player);
     this.#waiting.delete(player);
     return wasIn;
@@ -317,7 +340,8 @@ export class Presences {
         known.settle = undefined;
         if (kind === 'done' || kind === 'rejected')
           known.isAdmitted = kind === 'done' || known.presence.region !== undefined;
-        return settle?.(effect.decision);
+        settle?.(effect.decision);
+        return this.#options.settled?.(player);
       }
       case 'crossed':
         return known?.viewer.crossed(effect.entered);

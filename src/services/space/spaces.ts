@@ -9,6 +9,7 @@ import type { NodeId, PlayerId } from '../../base/id.ts';
 import type { Clock, Logger } from '../../runtime/ports.ts';
 import type { Place } from '../../wire/calls.ts';
 import type { MapsQuestion, MapViews } from '../../wire/map-views.ts';
+import { NO_REGION } from '../../wire/connections.ts';
 import { encodePeerMessage } from '../../wire/peer.ts';
 import { decodeSpaceMessage, encodeSpaceMessage, type SpaceMessage, thingsMessages } from '../../wire/space.ts';
 import type { SpaceStatus } from '../../wire/status.ts';
@@ -18,6 +19,7 @@ import type { Region } from '../../world/space/region.ts';
 import type { Residents } from '../../world/space/residents.ts';
 import type { MapRegion } from '../../world/space/walking/map-region.ts';
 import type { BatchedSender } from '../calls/batched-sender.ts';
+import { Connections, type ConnectionsOptions } from './connections.ts';
 import type { MapLog } from './map-space.ts';
 import { instancesIn, mapViewsOf } from './map-views.ts';
 import { Presences } from './presences.ts';
@@ -36,7 +38,7 @@ const TO_SPACE: ReadonlySet<SpaceMessage['kind']> = new Set([
   'want-tiles',
 ]);
 
-export interface SpacesOptions {
+export interface SpacesOptions extends Pick<ConnectionsOptions, 'gateways' | 'seesQuitters'> {
   readonly self: NodeId;
   readonly clock: Clock;
   readonly logger: Logger;
@@ -58,6 +60,7 @@ export interface SpacesOptions {
 export class Spaces {
   readonly presences: Presences;
   readonly sights: Sights;
+  readonly connections: Connections;
   readonly #options: SpacesOptions;
   readonly #spaces: ReadonlyMap<number, Space>;
   readonly #primaries = new Map<number, NodeId>();
@@ -69,8 +72,11 @@ export class Spaces {
       clock,
       regions,
       send: (region, message) => this.#toPrimary(region, message),
+      settled: (player) => this.connections.settled(player),
+      leaving: (player) => this.connections.leaving(player),
     });
     this.presences.mapsRegion = this.#mapsRegion;
+    this.connections = new Connections(options, this);
     this.sights = new Sights({
       clock,
       regions,
@@ -159,7 +165,8 @@ export class Spaces {
 
   /** See `Space.near`. */
   near(region: number, place: Place, metres: number, max?: number): ReturnType<Space['near']> {
-    return this.#spaces.get(region)?.near(place, metres, max);
+    const near = this.#spaces.get(region)?.near(place, metres, max);
+    return near && this.connections.withQuitters(region, near, { place, metres, max });
   }
 
   /** See `Space.standing`. */
@@ -198,11 +205,13 @@ export class Spaces {
   stop(): void {
     this.presences.stop();
     this.sights.stop();
+    this.connections.stop();
     for (const space of this.#spaces.values()) space.close();
   }
 
   /** Throws `InvalidInputError` for bytes that are no space message. */
   received(from: NodeId, region: number, body: Uint8Array): void {
+    if (region === NO_REGION) return this.connections.received(from, body);
     this.#hear(from, region, decodeSpaceMessage(body));
   }
 

@@ -1,4 +1,4 @@
-// A player of the demo has one health, whichever region they stand in.
+// A player of the demo escapes no wound by crossing a region's edge, or by closing the connection.
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { feature, t, table, world } from 'bluemarble';
@@ -40,7 +40,7 @@ async function healthFor(who: WorldWalker): Promise<number> {
   return ((await who.ask('wilds.mine', null))['value'] as { readonly health: number }).health;
 }
 
-test("a wounded player who crosses a region's edge and comes back isn't healed", async () => {
+test("neither crossing a region's edge nor leaving the world saves a player from wounds", async () => {
   const { seed, ann } = await bittenAtTheEdge();
   const before = await healthFor(ann);
   assert.ok(before < 70, `${before}`);
@@ -57,6 +57,10 @@ test("a wounded player who crosses a region's edge and comes back isn't healed",
     // One point may have healed with time.
     assert.ok((await healthFor(ann)) <= before + 1, region);
   }
+  const bites = bitesOf(ann);
+  await ann.leave();
+  await seed.clock.live(4_000);
+  assert.ok(bitesOf(ann) >= bites + 2, 'the bear goes on biting');
   assert.deepEqual(seed.failures, []);
 });
 
@@ -66,5 +70,8 @@ test('a late wound never heals, and a clock that is ahead knocks nobody down', (
   assert.equal(ifWorse({ players, now }, woundOf(1, 30, now - 20_000)), undefined);
   assert.deepEqual(ifWorse({ players, now }, woundOf(1, 30, now + 500)), { health: 30, atMs: now });
   players.set(1, ifWorse({ players, now }, woundOf(1, 0, now + 500)) ?? assert.fail());
-  assert.deepEqual([9_999, 10_000].map((ms) => healthOf({ players, now: now + ms }, 1)), [0, 50]);
+  assert.deepEqual(
+    [9_999, 10_000].map((ms) => healthOf({ players, now: now + ms }, 1)),
+    [0, 50],
+  );
 });
