@@ -6,7 +6,13 @@
 import { StartError } from '../../adapters/node/start-error.ts';
 import { withOwnFeatures } from '../../services/topology/own-features.ts';
 import type { GroupPlan, RegionPlan, Topology } from '../../services/topology/topology.ts';
-import { findFeature, requiredStockNames, stockFeatures, worldFeatures } from '../../presets/catalogue.ts';
+import {
+  findFeature,
+  findOtherVersion,
+  requiredStockNames,
+  stockFeatures,
+  worldFeatures,
+} from '../../presets/catalogue.ts';
 import { hasStacks } from '../../system/item-holdings.ts';
 import { formerFeatures, foundingVersions } from '../../system/released-features.ts';
 import { isOwnFeature } from '../../world/stock-mark.ts';
@@ -356,5 +362,8 @@ function formFaults(
 }
 
 function versionLine(name: string, from: number, to: number): string {
+  // Some stock features have a second version with the same columns.
+  if (isDescribed(to) && findOtherVersion(name, from) && findOtherVersion(name, to))
+    return `the rules of "${name}" change`;
   return isDescribed(to) ? `the columns of "${name}" change` : `"${name}" goes from version ${from} to ${to}`;
 }

@@ -94,7 +94,10 @@ test('each stock feature can leave a world and return to its log', () => {
 });
 
 test('a world without options that lists all its stock features loses and gains none', () => {
-  assert.deepEqual(planChange(founded(), fileOf(ALL)).lines, ["the file's options apply"]);
+  assert.deepEqual(planChange(founded(), fileOf(ALL)).lines, [
+    'the rules of "wilds" change',
+    "the file's options apply",
+  ]);
 });
 
 test('publishing the previous file removes the stock features that came since', () => {

@@ -46,7 +46,7 @@ test("a player who enters another region through another gateway loses their fir
   const second = await seed.logIn('ann', ASIA);
   assert.equal((await second.link.call('position.enter', IN_ASIA))['kind'], 'done');
   await seed.clock.live(100);
-  assert.deepEqual([first.link.closing?.reason, second.link.closing], ['replaced', undefined]);
+  assert.deepEqual([first.link.closing?.code, second.link.closing], [4003, undefined]);
   assert.deepEqual(seed.failures, []);
 });
 
