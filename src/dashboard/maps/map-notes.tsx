@@ -89,6 +89,8 @@ function Card({ map, stage, nameOf, onSupport }: Props): JSX.Element | null {
   const figures = player > 0 ? map.players : map.tables.flatMap(({ things }) => things);
   const [, x, y] = figures.find(([number]) => number === (player || thing)) ?? [];
   const [first] = rows;
+  // The card keeps clear of its figure.
+  const isEast = stage.isWhole && (x ?? 0) > (map.width * 2) / 3;
   const absent =
     player === 0
       ? 'It has left this map, or its row is gone.'
@@ -96,7 +98,7 @@ function Card({ map, stage, nameOf, onSupport }: Props): JSX.Element | null {
         ? 'Not in the world now.'
         : 'Not on this map now.';
   return (
-    <article class="card" aria-label="Selected">
+    <article class={isEast ? 'card west' : 'card'} aria-label="Selected">
       <h2>
         <b>{player > 0 ? nameOf(player) : (first?.of ?? 'Gone')}</b>
         <button type="button" class="quiet" aria-label="Close" onClick={() => stage.unselect()}>
