@@ -7,7 +7,8 @@ import { join } from 'node:path';
 import test from 'node:test';
 
 const ROOT = join(import.meta.dirname, '../..');
-const APART = ['test/checks.test.ts', 'test/processes/'];
+/** The tests of quest register import hooks, which would stay. `test/processes` runs them. */
+const APART = ['test/checks.test.ts', 'test/processes/', 'examples/quest/'];
 
 /** `isWanted` gets each path from the project's root, with slashes. */
 export async function importTests(isWanted: (path: string) => boolean): Promise<void> {
