@@ -80,9 +80,10 @@ export class Call implements CallUnderWay {
   restricted: Decision<never> | undefined;
   /** Whether an event found no room. */
   isCrowded = false;
-  /** In a world with maps, it corrects the caller's place if an earlier entry has moved them. */
+  /** In a world with maps, it corrects the places of players whom an earlier entry has moved to another map. */
   placed: ((entry: Entry) => Entry) | undefined;
   #entry: Entry | undefined;
+  #hasMovedCaller = false;
   #o: RuleOptions | undefined;
   #context: Record<string, unknown> = {};
   /** The parts, if one of them has a younger name. */
@@ -120,6 +121,7 @@ export class Call implements CallUnderWay {
     this.refused = undefined;
     this.restricted = undefined;
     this.isCrowded = false;
+    this.#hasMovedCaller = false;
     if (this.#lenders !== undefined) for (const lender of this.#lenders) this.lendTo(lender);
     const context = this.#context;
     context['order'] = entry.order;
@@ -155,9 +157,11 @@ export class Call implements CallUnderWay {
     return this.#now.here;
   }
 
-  /** Returns where this player stands, if the running rule is their own command. */
-  placeOfCaller(player: number): Seen['at'] {
-    return this.#now.player === player ? this.#now.at : undefined;
+  /** Notes that the rule moves a player. Returns where they stand, if this is their own command's first move of them. */
+  movesFrom(player: number): Seen['at'] {
+    if (this.#now.player !== player || this.#hasMovedCaller) return undefined;
+    this.#hasMovedCaller = true;
+    return this.#now.at;
   }
 
   event(name: string): EventShape<unknown> {

@@ -98,18 +98,27 @@ export function moveOnMaps(plots: Plots, call: Call): (player: number, to: Spot)
       );
     }
     const left = stays.of(mustBePlayer(player, 'move')).map;
-    stays.move(player, { map, place }, call.placeOfCaller(player));
+    stays.move(player, { map, place }, call.movesFrom(player));
     if (left === map) return;
     instances.review(left.id, call.nowMs);
     instances.review(map.id, call.nowMs);
   };
 }
 
-/** The primary notes a caller's place before earlier entries apply. So a command behind a portal may have the old map's. */
+/** The primary notes places before earlier entries apply. So an entry behind a portal may have those of the old map. */
 export function onMapOfStay(plots: Plots, entry: Entry): Entry {
-  if (entry.at === undefined || !entry.player) return entry;
-  const { map, place } = plots.stayOf(entry.player);
-  return plotAt(entry.at) === map.plot ? entry : { ...entry, at: { lat: place.lat, lon: place.lon } };
+  const { at, player, look } = entry;
+  const own = at === undefined || !player ? undefined : placeOnOtherMap(plots, player, at);
+  const placed = own === undefined ? entry : { ...entry, at: own };
+  if (!look?.located?.some((each) => placeOnOtherMap(plots, each.player, each))) return placed;
+  const located = look.located.map((each) => ({ ...each, ...placeOnOtherMap(plots, each.player, each) }));
+  return { ...placed, look: { ...look, located } };
+}
+
+/** Returns the place of a player's stay, unless the primary saw them on the same map. */
+function placeOnOtherMap(plots: Plots, player: number, seen: Place): Place | undefined {
+  const { map, place } = plots.stayOf(player);
+  return plotAt(seen) === map.plot ? undefined : { lat: place.lat, lon: place.lon };
 }
 
 function standing(place: Spot): Place {
