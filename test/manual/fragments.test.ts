@@ -19,7 +19,7 @@ test('each piece of code in the manual stands in code that works', () => {
   // Listings with a name are compared and run by other tests.
   const listings = filesIn('docs/reference', '.md').flatMap((path) => [...read(path).matchAll(/^```ts\n\/\/ [a-z-]+\.ts\n([^]*?)^```$/gm)].map(([, code = '']) => code));
   const working = [...WORKING.map(read), ...listings].map(plain).join('\n');
-  const fragments = PAGES.flatMap((path) => [...read(path).matchAll(/^```tsx?\n(?!\/\/ [a-z.-]+\.ts\n)([^]*?)^```$/gm)].map(([, code = '']) => ({ path, code })));
+  const fragments = PAGES.flatMap((path) => [...read(path).matchAll(/^```tsx?\n(?!\/\/ [a-z./-]+\.ts\n)([^]*?)^```$/gm)].map(([, code = '']) => ({ path, code })));
   assert.ok(fragments.length > 8, `${fragments.length} fragments`);
   assert.deepEqual(fragments.filter(({ code }) => !working.includes(plain(code))), []);
 });

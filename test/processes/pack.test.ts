@@ -11,6 +11,7 @@ import { pathToFileURL } from 'node:url';
 import { packInto } from '../../tools/pack.ts';
 import { freeBasePort } from '../support/free-base-port.ts';
 import { openBrowser, openWindow, withoutBrowser } from '../support/browser.ts';
+import { followMapGame } from '../support/map-game.ts';
 import { untilNight } from '../support/nightly.ts';
 
 const root = join(import.meta.dirname, '../..');
@@ -124,6 +125,13 @@ test('players of a new project see each other wave on its page', { skip: without
   world.kill('SIGINT');
   await ended;
   assert.match(await said, /No problems found/);
+});
+
+test('the game with a map passes its types and its test in a new project', { skip: untilNight }, () => {
+  followMapGame(game);
+  const { status, stdout, stderr } = spawnSync('npm', ['test'], { cwd: game, encoding: 'utf8', env: environment });
+  assert.equal(status, 0, stdout + stderr);
+  assert.match(stdout, /a cave outlives its server[^]*pass 1\n/);
 });
 
 test('what npm installs from git is built, and brings no Node', { skip: untilNight }, (context) => {
