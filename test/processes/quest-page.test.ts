@@ -1,6 +1,6 @@
 // The page of the example game, played in a real browser by real clicks, beside its bots and on real servers.
 //
-// `QUEST_PICTURES=folder` saves a picture of each stage there. The README's picture is `town.png`.
+// `QUEST_PICTURES=folder` saves a picture of each stage there. `town.png` is the README's `docs/build/quest.png`.
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import test from 'node:test';
@@ -9,7 +9,7 @@ import { openGamePage } from '../../src/adapters/node/game-page.ts';
 import { openBrowser, openWindow, withoutBrowser } from '../support/browser.ts';
 import { untilNight } from '../support/nightly.ts';
 import { urlOf } from '../support/players.ts';
-import { allUp, until, upSmall } from '../support/real-world.ts';
+import { allUp, order, until, type Up, upSmall } from '../support/real-world.ts';
 import { waitUntil } from '../support/wait-until.ts';
 
 const GAME = join(import.meta.dirname, '../../examples/quest');
@@ -62,19 +62,19 @@ async function shopAndChat(page: Page): Promise<void> {
   await page.getByLabel('Message').fill('Hello, <b>town</b>!');
   await page.keyboard.press('Enter');
   await sees(page, 'lines', 'Hello, <b>town</b>!');
-  await picture(page, 'town');
 }
 
 async function hunt(page: Page): Promise<void> {
   await press(page, 'Go hunting');
   await sees(page, 'area', 'The Meadow');
-  await waitUntil('the hero has slain a slime', async () => {
+  await waitUntil('the hero has slain a monster', async () => {
     const slime = await page.evaluate<[number, number] | null>(FIND_SLIME);
-    if (slime !== null) await page.mouse.click(...slime);
+    // The bots may have slain all slimes in view. Then the hint finds the nearest monster.
+    await (slime === null ? page.keyboard.press('f') : page.mouse.click(...slime));
     await page.waitForTimeout(1_000);
+    if ((await textOf(page, 'figures')).includes('Level 1 · 0 /')) await picture(page, 'fight');
     return !(await textOf(page, 'figures')).includes('Level 1 · 0 /');
   });
-  await picture(page, 'fight');
   await press(page, 'Leaderboard');
   await sees(page, 'own-rank', / XP$/);
   await picture(page, 'ladder');
@@ -90,12 +90,18 @@ async function beatTheBoss(page: Page): Promise<void> {
   await page.locator('#companions .meter').nth(1).waitFor();
   await picture(page, 'vault');
   const bossHealth = async () => Number(/(\d+) \//.exec(await textOf(page, 'boss'))?.[1] ?? Infinity);
-  await followHints(page, 'the party has reached the boss', async () => (await bossHealth()) < 600);
+  await followHints(page, 'the party has reached the boss', async () => (await bossHealth()) < 500);
   await picture(page, 'boss');
   await followHints(page, 'the hero is home', async () => (await textOf(page, 'area')) === 'Hearthwick');
 }
 
 async function offerTheCrown(page: Page): Promise<void> {
+  await page.mouse.click(545, 590);
+  await page.getByLabel('Message').fill('The Warden has fallen!');
+  await page.keyboard.press('Enter');
+  await sees(page, 'lines', 'The Warden has fallen!');
+  await page.locator('#banner h2').waitFor({ state: 'detached' });
+  await picture(page, 'town');
   await press(page, 'Auction');
   await press(page, /^Warden's crown.*, worn$/);
   await press(page, 'Take off');
@@ -106,8 +112,20 @@ async function offerTheCrown(page: Page): Promise<void> {
   await sees(page, 'chosen', 'This item is up for auction.');
 }
 
+async function surviveTheGateway(page: Page, world: Up): Promise<void> {
+  await order(world, { kind: 'kill', nodes: ['west'] });
+  await sees(page, 'connection', 'The connection was lost. Reconnecting');
+  await order(world, { kind: 'restart', nodes: ['west'] }, allUp);
+  await page.locator('#connection:empty').waitFor({ state: 'attached' });
+  await page.keyboard.press('Escape');
+  await press(page, 'Vendor');
+  await press(page, 'Tunic');
+  await press(page, 'Sell');
+  await page.getByRole('button', { name: 'Tunic', exact: true }).waitFor({ state: 'detached' });
+}
+
 test(
-  'a player shops, chats, hunts, beats the boss and offers its crown',
+  'a player shops, chats, hunts, beats the boss, offers its crown and survives a reconnect',
   { skip: untilNight || withoutBrowser },
   async (t) => {
     const words = ['--world', join(GAME, 'world.ts'), '--bots', join(GAME, 'bots/main.ts'), '--json'];
@@ -123,6 +141,11 @@ test(
     await press(page, 'Play');
     await sees(page, 'area', 'Hearthwick');
     for (const stage of [shopAndChat, hunt, beatTheBoss, offerTheCrown]) await stage(page);
-    assert.deepEqual(errors, []);
+    assert.deepEqual([...errors], []);
+    await surviveTheGateway(page, world);
+    assert.deepEqual(
+      errors.filter((error) => !error.includes('WebSocket')),
+      [],
+    );
   },
 );

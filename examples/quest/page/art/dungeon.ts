@@ -55,9 +55,13 @@ export const wall = cached((open: string, variant: number, isOutdoors: boolean) 
   art.box([0, 0, TILE, face ? top : TILE], (x, y) => {
     const edges = [open.includes('n') ? y : 9, open.includes('w') ? x : 9, open.includes('e') ? 15 - x : 9];
     const edge = Math.min(...edges, face ? top - y : 9);
-    if (edge < 2) return edge === 0 ? ramp[0] : ramp[3];
+    if (edge < 4) return edge === 0 ? INK : edge === 3 ? ramp[1] : STONE[isOutdoors ? 3 : 2];
     const isJoint = y % 8 === 7 || (x + (y & 8) / 2) % 8 === 7;
-    return mix(ramp[isOutdoors ? 2 : 1], ramp[0], isJoint ? 0.7 : hash((x + (y & 8) / 2) >> 3, y >> 3, variant) * 0.35);
+    return mix(
+      isOutdoors ? STONE[2] : CRYPT[0],
+      isOutdoors ? STONE[0] : DEPTHS,
+      isJoint ? 0.7 : hash((x + (y & 8) / 2) >> 3, y >> 3, variant) * 0.35,
+    );
   });
   art.box([0, top, TILE, face], (x, y) => {
     const row = Math.floor(y / 5);
@@ -75,9 +79,8 @@ export const wall = cached((open: string, variant: number, isOutdoors: boolean) 
 export const door = cached((isClosed: boolean, isSideways: boolean) => {
   const art = new Pixels(TILE, 28);
   if (isSideways) {
-    if (!isClosed) return art.block([1, 4, 13, 11], WOOD).box([1, 7, 13, 1], STEEL[0]).outline();
-    art.box([4, 3, 8, 24], (x, y) => (y % 9 === 4 ? STEEL[1] : WOOD[x % 3 === 2 ? 0 : y < 11 ? 2 : 1]));
-    return art.box([2, 16, 12, 2], GOLD[1]).outline();
+    const planks = (x: number, y: number) => (y % 9 === 4 ? STEEL[0] : WOOD[x % 3 === 2 ? 0 : 2]);
+    return art.box(isClosed ? [4, 3, 8, 24] : [1, 2, 12, 14], planks).outline();
   }
   if (isClosed) {
     art.box([2, 7, 12, 21], (x, y) => (y === 5 || y === 15 ? STEEL[0] : WOOD[x % 3 === 2 ? 0 : 2]));

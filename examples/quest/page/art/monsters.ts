@@ -39,7 +39,7 @@ function slime(frame: number): Pixels {
   const [width, height] = [15 + swing(frame) * 2, 12 - swing(frame)];
   const top = 16 - height - (frame === 3 ? 2 : 0);
   const art = new Pixels(20, 17).ball([10 - (width >> 1), top, width, height], TEAL);
-  return art.stamp(6, top + 2, '.ww...... w........ ......... ...k...k. ...k...k. .....k...', { w: WHITE, k: INK });
+  return art.stamp(6, top + 2, '.ww...... w........ ......... ..wk..wk. ..kk..kk. ....kk...', { w: WHITE, k: INK });
 }
 
 function legs(art: Pixels, frame: number, ramp: Ramp): Pixels {

@@ -59,7 +59,7 @@ function hintFor(game: Game, orders: Orders): Hint {
   if (land?.isDungeon) {
     if (!foe || !all.some(({ kind }) => kind === BOSS)) return goTo('portal', 'The Warden has fallen.', 'Go home');
     return fight(
-      foe.kind === BOSS && distance(foe, self) < 9 ? 'Step out of the red circle!' : 'Fight your way to the Warden.',
+      foe.kind === BOSS && distance(foe, self) < 9 ? 'Run when a red circle appears.' : 'Fight your way to the Warden.',
     );
   }
   if (game.me.position.map?.name === 'town') {

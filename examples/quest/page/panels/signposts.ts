@@ -19,6 +19,10 @@ const USES: Readonly<Record<string, { label?: string; rise: number; opens?: Wind
 };
 const KEY_TILES = 3;
 
+export function isUsable({ kind }: Landmark): boolean {
+  return kind in USES;
+}
+
 /** Walks up to a thing, and uses it. */
 export function use(game: Game, orders: Orders, landmark: Landmark): void {
   const { id, kind, label } = landmark;
@@ -42,7 +46,7 @@ export function showSignposts(game: Game, orders: Orders, stage: Stage): () => v
       .filter(({ isClosed }) => isClosed)
       .map((door) => ({ ...door, kind: 'door', label: '', width: 0, height: 0 }));
     const shown = [...(land?.landmarks ?? []), ...closed].filter(
-      (each) => each.kind in USES && distance(each, self) < (USES[each.kind]?.showsWithin ?? Infinity),
+      (each) => isUsable(each) && distance(each, self) < (USES[each.kind]?.showsWithin ?? Infinity),
     );
     for (const [id, made] of buttons) {
       if (shown.some((each) => each.id === id)) continue;

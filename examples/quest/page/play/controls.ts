@@ -2,6 +2,7 @@
 import { distance, nearest, type Point } from '../art/land.ts';
 import { TILE } from '../art/pixels.ts';
 import { part } from '../panels/elements.ts';
+import { isUsable, use } from '../panels/signposts.ts';
 import { heightOf } from '../view/figures.ts';
 import type { Stage } from '../view/stage.ts';
 import type { Game } from './game.ts';
@@ -18,6 +19,9 @@ export function listen(game: Game, orders: Orders, stage: Stage): () => Point {
   });
   screen.addEventListener('pointermove', (event) => (screen.style.cursor = orderAt(event) ? 'pointer' : ''));
 
+  // A clicked button gives the focus back, so that Enter opens the chat.
+  addEventListener('pointerup', () => document.querySelector<HTMLElement>('button:focus')?.blur());
+
   const held = new Set<string>();
   addEventListener('keydown', (event) => {
     if (event.target instanceof HTMLInputElement || event.ctrlKey || event.metaKey || event.altKey) return;
@@ -33,8 +37,9 @@ export function listen(game: Game, orders: Orders, stage: Stage): () => Point {
   });
 }
 
-/** Returns what a click does to the monster or the loot at a point. */
-function orderFor({ scene }: Game, orders: Orders, point: Point): (() => void) | undefined {
+/** Returns what a click does to the monster, the loot or the trader at a point. */
+function orderFor(game: Game, orders: Orders, point: Point): (() => void) | undefined {
+  const { scene } = game;
   const monsters = [...scene.monsters.values()].filter((monster) => {
     const half = heightOf(monster) / TILE / 2;
     return distance(point, { x: monster.x, y: monster.y - half }) < half + 0.5;
@@ -42,5 +47,9 @@ function orderFor({ scene }: Game, orders: Orders, point: Point): (() => void) |
   const foe = nearest(monsters, point);
   if (foe) return () => orders.fight(foe);
   const drop = nearest(scene.drops.values(), point);
-  return drop && distance(point, { x: drop.x, y: drop.y - 0.4 }) < 0.7 ? () => orders.pick(drop) : undefined;
+  if (drop && distance(point, { x: drop.x, y: drop.y - 0.4 }) < 0.7) return () => orders.pick(drop);
+  const thing = scene.land?.landmarks.find(
+    (each) => isUsable(each) && distance(point, { x: each.x, y: each.y - 0.5 }) < 0.9,
+  );
+  return thing && (() => use(game, orders, thing));
 }

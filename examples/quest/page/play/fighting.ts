@@ -8,7 +8,7 @@ import { showBlow } from './sight.ts';
 /** The reaches are shorter than in `rules/combat.ts`, because the server sees each step a moment later. */
 export const SKILLS = { strike: { tiles: 1.5, cooldownMs: 850 }, bolt: { tiles: 7, cooldownMs: 3_050 } };
 export type Skill = keyof typeof SKILLS;
-const PICK_TILES = 1.2;
+const PICK_TILES = { walking: 1.2, standing: 1.9 };
 /** Loot lies there for this long before the hero picks it up, so that the player sees it fall. */
 const ADMIRE_MS = 900;
 const RETRY_MS = 250;
@@ -52,9 +52,10 @@ export class Fighter {
   gather(): void {
     const { drops, self } = this.#game.scene;
     for (const id of this.#tried) if (!drops.has(id)) this.#tried.delete(id);
+    const reach = PICK_TILES[performance.now() - self.movedMs < RETRY_MS ? 'walking' : 'standing'];
     for (const drop of drops.values()) {
       const isDue = drop.isMine && !this.#tried.has(drop.id) && performance.now() - drop.fellMs > ADMIRE_MS;
-      if (isDue && distance(self, drop) < PICK_TILES) void this.pick(drop);
+      if (isDue && distance(self, drop) < reach) void this.pick(drop);
     }
   }
 

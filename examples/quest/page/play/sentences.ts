@@ -4,7 +4,6 @@ import type { ClientState, Outcome } from 'bluemarble/client';
 const REFUSALS: Readonly<Record<string, string>> = {
   'already-invited': 'You have invited this hero already.',
   'already-queued': 'You are in the queue already.',
-  'bad-arguments': "The game can't use what you typed.",
   'bag-full': 'Your bag is full. Sell something to the vendor.',
   dead: 'You have fallen. Wait until you rise again.',
   gone: 'Somebody else was faster.',
@@ -41,6 +40,8 @@ export const CONNECTION: Readonly<Record<ClientState, string>> = {
 };
 
 export function sentenceFor(outcome: Exclude<Outcome<unknown>, { kind: 'done' }>): string {
+  if (outcome.kind === 'rejected' && outcome.reason === 'bad-arguments')
+    return `The game can't use what you typed: ${outcome.detail ?? 'try something else'}.`;
   if (outcome.kind === 'rejected') return REFUSALS[outcome.reason] ?? `That didn't work (${outcome.reason}).`;
   if (outcome.kind === 'unavailable') return "The world can't be reached, so nothing happened. Try again.";
   return 'The answer was lost. Check whether it worked before you try again.';

@@ -2,6 +2,7 @@
 import type { MapThing, PlayerMap } from 'bluemarble/client';
 import { Land, type Landmark } from '../art/land.ts';
 import { BLUE, BONE, GOLD, LIME, RED, TEAL, VIOLET, WHITE } from '../art/palette.ts';
+import { withRoom } from '../view/elbow-room.ts';
 import { SLAM } from '../view/figures.ts';
 import { Actor, BOSS, type Drop, type Scene } from '../view/scene.ts';
 import type { Game } from './game.ts';
@@ -53,24 +54,24 @@ export class Sight {
   #seeHeroes({ others }: PlayerMap, fighters: readonly MapThing[], share: number): void {
     const { scene, bag, sheet } = this.#game;
     const { heroes, self } = scene;
-    for (const [player, point] of others) {
-      const hero = heroes.get(player) ?? new Actor(player, 'hero', point);
-      heroes.set(player, hero);
-      hero.approach(point, share);
-    }
-    for (const hero of heroes.values()) {
-      if (hero !== self && !others.has(hero.id)) heroes.delete(hero.id);
-      hero.name = this.#game.nameOf(hero.id);
-    }
+    const gone = new Set(heroes.values());
+    const placed = [self, ...scene.monsters.values()];
     for (const { key, row } of fighters) {
-      const hero = heroes.get(numberOf(key));
-      if (!hero || hero === self) continue;
+      const point = others.get(numberOf(key));
+      if (!point) continue;
+      const hero = heroes.get(numberOf(key)) ?? new Actor(numberOf(key), 'hero', point);
+      heroes.set(hero.id, hero);
+      gone.delete(hero);
+      hero.approach(withRoom(hero, point, placed, scene.land), share);
+      placed.push(hero);
       hero.weapon = textOf(row['weapon']);
       hero.armor = textOf(row['armor']);
       seeHealth(scene, hero, row);
       const foe = blowOf(hero, row) && scene.monsters.get(hero.target);
       if (foe) showBlow(scene, hero, foe, textOf(row['skill']));
     }
+    for (const hero of gone) if (hero !== self) heroes.delete(hero.id);
+    for (const hero of heroes.values()) hero.name = this.#game.nameOf(hero.id);
     if (sheet.value) seeHealth(scene, self, sheet.value);
     const wornAt = (slot: string) => bag.value?.items.find((item) => item.slot === slot)?.kind ?? '';
     self.weapon = wornAt('weapon');
@@ -108,7 +109,7 @@ function seeMonsters(scene: Scene, things: readonly MapThing[], share: number): 
     const monster = monsters.get(id) ?? new Actor(id, textOf(thing.row['kind']), thing);
     monsters.set(id, monster);
     gone.delete(monster);
-    monster.approach(thing, share);
+    monster.approach(withRoom(monster, thing, [scene.self], scene.land), share);
     seeHealth(scene, monster, thing.row);
     const prey = blowOf(monster, thing.row) && heroes.get(monster.target);
     if (prey) monster.strike(prey);

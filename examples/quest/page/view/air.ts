@@ -12,7 +12,7 @@ export interface Light {
   readonly colour: number;
 }
 
-const GLOOM = 0x474478;
+const GLOOM = 0x54508a;
 const glows = new Map<number, Sprite>();
 const darkness = newPen(1, 1);
 

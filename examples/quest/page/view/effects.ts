@@ -41,7 +41,7 @@ export class Effects {
   float({ x, y }: Point, text: string, colour: number, size = 1): void {
     const startMs = performance.now();
     const others = this.floats.filter((each) => startMs - each.startMs < 350 && Math.abs(each.x - x) < 1.5).length;
-    const float = { x: x + Math.random() * 0.6 - 0.3, y: y - others * 0.45, text, colour, size, startMs };
+    const float = { x: x + Math.random() * 1.2 - 0.6, y: y - others * 0.45, text, colour, size, startMs };
     this.floats = [...this.floats.slice(-EFFECTS_MAX), float];
   }
 

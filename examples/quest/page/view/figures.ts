@@ -52,7 +52,8 @@ function flashOf(sprite: Sprite): Sprite {
   const pen = newPen(sprite.width, sprite.height);
   pen.drawImage(sprite, 0, 0);
   pen.globalCompositeOperation = 'source-atop';
-  pen.fillStyle = css(WHITE, 0.85);
+  // Several heroes hit the boss all the time, so it flashes less.
+  pen.fillStyle = css(WHITE, sprite.width > 40 ? 0.35 : 0.8);
   pen.fillRect(0, 0, sprite.width, sprite.height);
   flashes.set(sprite, pen.canvas);
   return pen.canvas;
