@@ -69,7 +69,7 @@ test('in a clone, a new project gets the package as its sources are', { skip: un
   assert.ok(existsSync(join(folder, 'game/node_modules/bluemarble/dist/index.d.ts')));
 });
 
-test('a project from the template quest passes its own tests, and starts its bots', { skip: untilNight }, (t) => {
+test('a project from the template quest passes its own types and tests', { skip: untilNight }, (t) => {
   const folder = mkdtempSync(join(tmpdir(), 'bm-new-'));
   t.after(() => rmSync(folder, { recursive: true, force: true }));
   const words = [...PROGRAM, 'new', 'game', '--template', 'quest'];
