@@ -268,6 +268,7 @@ export class SimulatedGame {
     this.#isNoting = false;
     cluster.kill(node, true);
     this.#isNoting = true;
+    this.#time.noteFault();
     this.#relink();
   }
 
@@ -278,6 +279,7 @@ export class SimulatedGame {
     if (this.#cuts.has(name)) return;
     this.#story.happens('world', `${name} is cut off`);
     this.#cuts.set(name, this.#judged.nemesis.cut(copies[0] ?? 0, 'isolated', BREAKS_MS_MAX));
+    this.#time.noteFault();
   }
 
   /** All that was killed or cut off is back, and all copies have caught up. */

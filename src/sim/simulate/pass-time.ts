@@ -41,6 +41,8 @@ export async function passTime(cluster: Cluster, time: VirtualTime, ms: number, 
   // Primaries must notice arrivals and departures before the clocks jump.
   if (cluster.world.features.some(({ name }) => name === REGION_VISITS))
     await runUntil(Math.min(endMs, nowMs() + 2 * COMPARE_MS));
+  // A log without a leader reports no due work, and a jump of the wall clocks doesn't speed up its failover.
+  if (time.failoverMs > 0 && ms > WHOLE_MS) await runUntil(Math.min(endMs - WHOLE_MS, nowMs() + time.failoverMs));
   for (let stops = 0; endMs - nowMs() > WHOLE_MS; stops++) {
     if (stops === STOPS_MAX) throw tooMuchWork(endMs - nowMs());
     await untilQuiet(cluster, time, nowMs, endMs - WHOLE_MS);

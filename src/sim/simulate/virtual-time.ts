@@ -14,6 +14,8 @@ const DAYS_MAX = 3_650;
 const STEPS_PER_TURN = 20_000;
 /** A push may come a little after the answer of the call that caused it: so long it is waited for. */
 const LINGER_US = 3_000_000;
+/** Within this time after a fault, other nodes notice it, take over, and get their players back. */
+const FAILOVER_US = 5_000_000;
 
 type Ended = (cause: Error) => void;
 
@@ -26,6 +28,7 @@ export class VirtualTime {
   /** While anybody is in here, each step is a turn of its own. */
   readonly #needingPromises = new Set<object>();
   #lingersUntilUs = 0;
+  #failsOverUntilUs = 0;
   #isTurning = false;
   #isNews = false;
 
@@ -81,6 +84,16 @@ export class VirtualTime {
     const endUs = queue.nowUs + limitMs * 1_000;
     while (!holds() && !verdicts.isOver) if (!queue.step(endUs)) return holds();
     return !verdicts.isOver;
+  }
+
+  /** A node was killed or cut off. */
+  noteFault(): void {
+    this.#failsOverUntilUs = this.#judged.queue.nowUs + FAILOVER_US;
+  }
+
+  /** Returns how long the failover after the last fault may still take. */
+  get failoverMs(): number {
+    return Math.max(0, Math.ceil((this.#failsOverUntilUs - this.#judged.queue.nowUs) / 1_000));
   }
 
   /** A listener was told something: the test's code may go on with it. */

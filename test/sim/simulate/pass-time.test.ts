@@ -105,3 +105,27 @@ test('one long pass ends a saga with external steps, and no step waits for the j
   );
   assert.ok(reasons.length < ended.length);
 });
+
+const herd = feature('regional', {
+  sheep: table({ id: t.id, place: t.place.seen, steps: t.int, turnsAt: t.time.optional }),
+})
+  .commands({ free: ({ sheep, now }) => void sheep.insert({ place: flat(0, 0), steps: 0, turnsAt: now }) })
+  .at(
+    'sheep.turnsAt',
+    ({ sheep, now }, { id, steps }) =>
+      void sheep.update(id, { steps: steps + 1, turnsAt: steps < 9 ? now + 300 : null }),
+    { sees: 5 },
+  )
+  .queries({ steps: ({ sheep }) => sheep.all().map(({ steps }) => steps) });
+
+for (const fault of ['kill', 'cut'] as const) {
+  test(`a creature goes on after a failover within one long pass: ${fault}`, () =>
+    simulate(world({ herd }, { stock: [] }), {}, async (game) => {
+      const ann = await game.player('ann', 'asia');
+      await ann.herd.free(null, { region: 'eu', ack: 'quorum' }).orThrow();
+      if (fault === 'kill') game.kill('primary of eu');
+      else game.cut('eu');
+      await game.pass('1 min');
+      assert.deepEqual(await ann.herd.steps(null, { region: 'eu' }).orThrow(), [10]);
+    }));
+}
