@@ -89,6 +89,7 @@ function watchingQueries({ name, plan }: Described): Feature<FeatureState>['quer
     plan,
     reading: (state) => state.reading,
     changes: (state, order) => state.changes.upTo(order),
+    undoLog: (state) => state.undoLog,
     isOutside: outsideTest(name, plan),
   });
 }

@@ -123,6 +123,13 @@ export interface FeaturePlan {
   readonly taken: readonly TakenRun[];
   /** Its rows are neither frozen nor kept in the order of their keys: see the plan of a table. */
   readonly isStock?: boolean;
+  /** Narrows the watches of a linearizable stock feature whose queries read only rows of certain players. */
+  readonly watchedByPlayer?: {
+    /** Returns the players whom a row of any table concerns. Values that aren't numbers are ignored. */
+    readonly playersOf: (row: Readonly<Record<string, unknown>>) => readonly unknown[];
+    /** Returns the players whose rows a player's queries read. */
+    readonly dependsOn: (tables: never, player: number) => readonly number[];
+  };
 }
 
 /** Any feature of this form. */

@@ -12,12 +12,17 @@ import {
   type Looked,
   type Looking,
   type PartChange,
+  PARTS_MAX,
+  playerPart,
   RULES_PART,
+  TOUCHED,
+  touched,
 } from '../wire/live-queries.ts';
 import { REGION_VISITS } from '../wire/region-visits.ts';
 import { decodeWith, encodeExactly, encodeWith } from '../wire/schema.ts';
 import { type Query, query, type QueryContext } from '../world/feature.ts';
 import type { UndoLog } from '../world/tables/undo-log.ts';
+import { touchedAfter } from '../world/touched-players.ts';
 import { answerOf, shapeOf } from './arguments.ts';
 import { runForOutsider } from './outsider-query.ts';
 import type { FeaturePlan } from './plan.ts';
@@ -27,7 +32,9 @@ type Context = Readonly<Record<string, unknown>>;
 
 export interface WatchedOptions<State> {
   readonly name: string;
-  readonly plan: Pick<FeaturePlan, 'queries' | 'callers' | 'isStock'>;
+  readonly plan: Pick<FeaturePlan, 'queries' | 'callers' | 'isStock' | 'watchedByPlayer'>;
+  /** A feature with `watchedByPlayer` needs it. */
+  readonly undoLog?: (state: State) => UndoLog;
   /** What queries get of the state. */
   reading(state: State): Context;
   /** When each part of that has last changed, up to the entry `order`. */
@@ -38,15 +45,38 @@ export interface WatchedOptions<State> {
 
 export function watchedQueries<State>(o: WatchedOptions<State>): Readonly<Record<string, Query<State>>> {
   const {
-    plan: { callers },
+    plan: { callers, watchedByPlayer },
+    undoLog,
   } = o;
   if (!Object.values(callers).includes('player')) return {};
+  if (watchedByPlayer !== undefined && undoLog !== undefined) return queriesByPlayer(o, watchedByPlayer, undoLog);
   return {
     [LOOK]: query('service', look, (state: State, looking, { nowMs }) =>
       lookAt(o, state, { ...looking, nowMs }),
     ) as Query<State>,
     [CHANGES]: query('service', changes, (state: State, _args, { order = 0 }) =>
       done([...o.changes(state, order), rulesChange(o, state as object, order)]),
+    ) as Query<State>,
+  };
+}
+
+/** These report changes player by player, so a change runs only the queries that depend on its players. */
+function queriesByPlayer<State>(
+  o: WatchedOptions<State>,
+  { playersOf, dependsOn }: NonNullable<FeaturePlan['watchedByPlayer']>,
+  undoLog: (state: State) => UndoLog,
+): Readonly<Record<string, Query<State>>> {
+  return {
+    [LOOK]: query('service', look, (state: State, looking, { nowMs }) => {
+      const looked = lookAt(o, state, { ...looking, nowMs });
+      if (looked.kind !== 'done') return looked;
+      const parts = dependsOn(o.reading(state) as never, looking.player).map(playerPart);
+      // If the answer can't list all players, the gateway asks again each second.
+      const isTimed = looked.value.isTimed || parts.length > PARTS_MAX;
+      return done({ ...looked.value, isOwn: true, isTimed, reads: parts.slice(0, PARTS_MAX) });
+    }) as Query<State>,
+    [TOUCHED]: query('service', touched, (state: State, { after }, { order = 0 }) =>
+      done(touchedAfter({ undoLog: undoLog(state), rules: o, playersOf }, after, order)),
     ) as Query<State>,
   };
 }

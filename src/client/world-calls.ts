@@ -104,6 +104,9 @@ type StockOffer<Name extends keyof StockWorld, P> = [P] extends [never]
     ? CatalogueWorld<P>[Name]
     : StockWorld[Name];
 
+/** Players can watch their holdings in a world with a catalogue. */
+type IsStockLive<Name, P> = [P] extends [never] ? false : Name extends 'holdings' ? true : false;
+
 /**
  * All calls and pushes of a world, as `feature.call`: your own, the system's, and those of the listed stock features.
  * `World` is the type of the world file's export.
@@ -113,6 +116,6 @@ export type WorldCalls<World> = {
 } & {
   readonly [Name in Exclude<StockName<World>, keyof KnownOffer<World>>]: CallsTo<
     StockOffer<Name, PropsOf<Features<World>>>,
-    false
+    IsStockLive<Name, PropsOf<Features<World>>>
   >;
 };

@@ -11,6 +11,7 @@ import { vouched } from '../world/idle-promise.ts';
 import { ItemLedger } from '../world/ledger/item-ledger.ts';
 import { type Ledger, wireKind } from '../world/ledger/ledger.ts';
 import { applyOpen, holdings } from './holdings.ts';
+import { watchedHoldings } from './watched-holdings.ts';
 
 const VERSION = 4;
 
@@ -41,6 +42,7 @@ export function itemHoldingsFeature(catalogue?: Catalogue): Feature {
       mine: { ...mine, isAtHome: true },
       of: query('operator', shapes.of, (ledger: ItemLedger, { player }) => readOf(ledger, player)),
       audit,
+      ...watchedHoldings(shapes.mine.value, readOf),
     },
     create: () => new ItemLedger(),
     load: (reader) => ItemLedger.load(reader),

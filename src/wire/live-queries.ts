@@ -14,6 +14,8 @@ export const UNWATCH = 'unwatch';
 export const LOOK = '$look';
 /** Of each feature: when its parts have last changed. */
 export const CHANGES = '$changes';
+/** Replaces `$changes` in a feature that reports its changes player by player. */
+export const TOUCHED = '$touched';
 /** `$changes` lists the feature's rules as a part of this name, because every query depends on them. */
 export const RULES_PART = '$rules';
 
@@ -21,7 +23,9 @@ const ARGS_BYTES_MAX: number = 64 * 1024;
 /** An answer has at most 60,000 characters, and a row at least one. */
 const ROWS_MAX = 65_536;
 const ROW_MAX = 65_536;
-const PARTS_MAX = 1_024;
+export const PARTS_MAX = 1_024;
+/** A log remembers the last changes of this many players. If more change at once, all watches run again. */
+export const TOUCHED_MAX = 4_096;
 const PART_MAX = 256;
 const REASON_MAX = 256;
 const STATE_MAX = 64;
@@ -52,6 +56,20 @@ export const look = shape(looking, result, []);
 const partChange = object({ part: text(1, PART_MAX), order: count });
 export type PartChange = Infer<typeof partChange>;
 export const changes = shape(nothing, list(partChange, PARTS_MAX), []);
+
+const touchedPlayers = object({
+  /** The log doesn't know whose rows this entry and earlier ones have changed. */
+  knownAfter: count,
+  /** No entry after `order` has changed the player's rows. */
+  players: list(object({ player: count, order: count }), TOUCHED_MAX),
+});
+export type Touched = Infer<typeof touchedPlayers>;
+export const touched = shape(object({ after: count }), touchedPlayers, []);
+
+/** Names a player's rows in `reads`, for a feature with `$touched`. */
+export function playerPart(player: number): string {
+  return `@${player}`;
+}
 
 /** Read by the query's own schema. */
 const given: Schema<unknown> = {

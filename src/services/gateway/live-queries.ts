@@ -13,10 +13,12 @@ import { done, InvalidInputError, type Outcome, rejected } from '../../base/erro
 import type { PlayerId } from '../../base/id.ts';
 import type { Clock } from '../../runtime/ports.ts';
 import { encodeQuery, type GroupRefusal } from '../../wire/command.ts';
+import { ELSEWHERE } from '../../wire/journeys.ts';
 import {
   changes,
   look,
   type Looked,
+  touched,
   unwatchArgs,
   WATCH,
   watchArgs,
@@ -30,6 +32,7 @@ import { longNameOf } from './live-frames.ts';
 import { LiveQuery, type Watch } from './live-query.ts';
 import { type AskedRequest, LiveRequests, type LiveRequestsOptions, type Watcher } from './live-requests.ts';
 import type { LiveSource, Seen } from './live-source.ts';
+import { TouchedSource } from './touched-source.ts';
 
 const LOOK_MS = 100;
 /** Queries that look at the time are asked again so often. */
@@ -265,13 +268,25 @@ export class LiveQueries {
     if (source.isUnderWay) return;
     source.isUnderWay = true;
     source.askedAtMs = this.#o.clock.monotonicMs();
-    const body = encodeQuery({ player: 0, call: source.changes.name, args: encodeWith(changes.args, null) });
-    this.#ask({ source, call: source.changes, value: changes.value, body }, (outcome, epoch) => {
+    if (source instanceof TouchedSource) {
+      const after = source.checkedUpTo;
+      this.#askSource(source, touched, { after }, (value, { order }) => source.touched(value, { after, order }));
+    } else this.#askSource(source, changes, null, (parts, { epoch }) => source.changed(parts, epoch));
+  }
+
+  #askSource<Args, Value>(
+    source: LiveSource,
+    shape: { readonly args: Schema<Args>; readonly value: Schema<Value> },
+    args: Args,
+    take: (value: Value, at: Pick<Seen, 'order' | 'epoch'>) => void,
+  ): void {
+    const body = encodeQuery({ player: 0, call: source.changes.name, args: encodeWith(shape.args, args) });
+    this.#ask({ source, call: source.changes, value: shape.value, body }, (outcome, epoch) => {
       source.isUnderWay = false;
       if (outcome.kind !== 'done') return;
       const nowMs = this.#o.clock.monotonicMs();
       source.answeredInMs = nowMs - source.askedAtMs;
-      source.changed(outcome.value, epoch);
+      take(outcome.value, { order: outcome.order ?? 0, epoch });
       for (const seen of source.queries) {
         const stale = source.isStale(seen, nowMs) ? this.#queries.get(seen.key) : undefined;
         if (stale?.isUnderWay === false) this.#askSoon(stale);
@@ -312,6 +327,8 @@ export class LiveQueries {
     this.#ask({ source, call: source.look, value: look.value, body, runs: call.name }, (outcome, epoch) => {
       query.isUnderWay = false;
       if (this.#queries.get(query.key) !== query) return;
+      if (outcome.kind === 'rejected' && outcome.reason === ELSEWHERE)
+        return this.#follow(query, Number(outcome.detail));
       const looked = lookedOf(outcome);
       if (looked === undefined) return this.#askLater(query);
       const { isOwn, isTimed, reads } = looked;
@@ -328,6 +345,15 @@ export class LiveQueries {
       this.#isDone(shown);
       this.#send(shown, shown.show(looked));
     });
+  }
+
+  /** The player lives in another shard. The next look asks there, so a player between two shards causes no busy loop. */
+  #follow(query: LiveQuery, shard: number): void {
+    query.seen = undefined;
+    for (const watch of [...query.watches]) {
+      watch.shard = shard;
+      this.#review(watch);
+    }
   }
 
   #send(query: LiveQuery, frames: Iterator<void>): void {
@@ -397,7 +423,7 @@ export class LiveQueries {
     } = o;
     const bound = isOfStore(call)
       ? ({ kind: 'copies', level: 'one' } as const)
-      : log === undefined
+      : call.group !== undefined || log === undefined
         ? undefined
         : ({ kind: 'primary' } as const);
     this.#o.calls.ask({ call, runs, value, body, bound, ...(log === undefined ? {} : { log }), settle });

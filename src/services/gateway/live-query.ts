@@ -20,6 +20,8 @@ export interface Watch {
   readonly wantsEdits: boolean;
   readonly watcher: Watcher;
   readonly wish: WatchWish;
+  /** A log has said that the player lives in this shard. */
+  shard?: number;
   read: ReadWish | RefusedRequest;
   asked: QueryRequest;
   /** The gateway's number for it. Frames with changes name only this one, so two watches of a link never share it. */

@@ -1,15 +1,17 @@
 // Decides what a gateway asks for a watch at this moment: which query, with which bytes, at which log.
 //
-// `live-queries.ts` asks when a watch begins, and again while it lasts. The answer changes when the player travels, when
-// a sanction begins or ends, and when the studio publishes. A watch gets the refusal that the same call would get.
+// `live-queries.ts` asks when a watch begins, and again while it lasts. The answer changes when the player travels or
+// gets another shard, when a sanction begins or ends, and when the studio publishes. A watch gets the refusal that the
+// same call would get.
 import { InvalidInputError } from '../../base/errors.ts';
 import type { PlayerId } from '../../base/id.ts';
-import { CHANGES, LOOK, type WatchRefusal } from '../../wire/live-queries.ts';
+import { CHANGES, LOOK, TOUCHED, type WatchRefusal } from '../../wire/live-queries.ts';
 import type { CommonRefusal } from '../../wire/player.ts';
 import { encodeWith } from '../../wire/schema.ts';
 import { type GroupCall, type GroupCalls, refusedToPlayers } from '../calls/group-calls.ts';
 import { LiveSource } from './live-source.ts';
 import type { Survey } from './survey.ts';
+import { TouchedSource } from './touched-source.ts';
 
 /** A player's link. */
 export interface Watcher {
@@ -50,6 +52,13 @@ export interface RefusedRequest {
 /** Requests with the same key have the same result, unless the query reads `player`. */
 export type QueryRequest = AskedRequest | RefusedRequest;
 
+interface WatchedBy {
+  readonly watcher: Watcher;
+  readonly wish: WatchWish;
+  readonly read: ReadWish | RefusedRequest;
+  readonly shard?: number;
+}
+
 export interface LiveRequestsOptions {
   readonly calls: Pick<GroupCalls, 'find'>;
   /** The region of that name, or the one that the player is in; `undefined` if there is none. */
@@ -82,7 +91,8 @@ export class LiveRequests {
       if (!(cause instanceof InvalidInputError)) throw cause;
       return refused('bad-arguments', cause.message);
     }
-    const [look, changes] = [LOOK, CHANGES].map((each) => calls.find(`${call.feature.name}.${each}`));
+    const find = (query: string): GroupCall | undefined => calls.find(`${call.feature.name}.${query}`);
+    const [look, changes] = [find(LOOK), find(CHANGES) ?? find(TOUCHED)];
     const hasLog = (call.group ?? regionFor(player, region)) !== undefined;
     if (call.mode !== 'query' || look === undefined || changes === undefined || !hasLog)
       return refused('not-watchable', `players can't watch ${name}`);
@@ -99,28 +109,24 @@ export class LiveRequests {
    * Returns `current` if that still holds, so that a gateway checks thousands of watches cheaply. Returns `undefined`
    * if nobody knows yet in which region the player will be.
    */
-  requestFor(
-    {
-      watcher,
-      wish,
-      read,
-    }: { readonly watcher: Watcher; readonly wish: WatchWish; readonly read: ReadWish | RefusedRequest },
-    current?: QueryRequest,
-  ): QueryRequest | undefined {
+  requestFor({ watcher, wish, read, shard }: WatchedBy, current?: QueryRequest): QueryRequest | undefined {
     if ('refused' in read) return read;
     const { call, look, changes } = read;
     const barred = watcher.barredFrom?.(call);
     if (barred !== undefined) return refusedRequest(barred.reason, barred.detail ?? null);
     const isRegional = call.group === undefined;
     if (isRegional && wish.region === null && this.#o.isBetweenRegions?.(watcher.player) === true) return undefined;
-    const log = isRegional ? this.#o.regionFor(watcher.player, wish.region) : undefined;
+    const log = isRegional ? this.#o.regionFor(watcher.player, wish.region) : shard;
     if (current !== undefined && 'source' in current && current.args === read.args && current.source.log === log)
       return current;
     const feature = call.feature.name;
-    const place = `${feature} ${call.group ?? log}`;
-    const source = this.sources.get(place) ?? new LiveSource({ feature, log, look, changes });
+    const place = `${changes.name} ${log ?? call.group}`;
+    const Source = changes.name.endsWith(TOUCHED) ? TouchedSource : LiveSource;
+    const source = this.sources.get(place) ?? new Source({ feature, log, look, changes });
     this.sources.set(place, source);
-    return { ...read, source, key: `${place} ${read.key}` };
+    // A shard sends each player on to their own home, so two players never share such a request.
+    const whose = call.isAtHome === true ? ` ${watcher.player}` : '';
+    return { ...read, source, key: `${place}${whose} ${read.key}` };
   }
 }
 

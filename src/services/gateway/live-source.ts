@@ -6,13 +6,13 @@ import type { GroupCall } from '../calls/group-calls.ts';
 
 /** A result was read from these tables, at this position of its log. */
 export interface Seen {
-  readonly order: number;
+  order: number;
   /** Only a region's log has an epoch. */
   readonly epoch: number | undefined;
   /** `undefined`: nobody knows. */
   readonly reads: readonly string[] | undefined;
-  /** A result that depends on the time is good until then. */
-  readonly untilMs: number;
+  /** A result that depends on the time is good until then. `touched-source.ts` sets 0 after a change. */
+  untilMs: number;
   /** Before that the query isn't asked again. */
   readonly restsUntilMs: number;
 }
@@ -26,7 +26,7 @@ export interface SeenQuery {
 
 export interface SourceOptions {
   readonly feature: string;
-  /** The region's; `undefined` for a feature that one log has, or the store. */
+  /** A region or a shard. It's `undefined` for the call's own group, and for the store. */
   readonly log: number | undefined;
   readonly look: GroupCall;
   readonly changes: GroupCall;

@@ -449,6 +449,7 @@ export class Table<Row extends object = object, Key extends Value = Value> {
     };
     return {
       followed: this.#followed,
+      rowIn: this.#rowIn,
       release,
       undo: (slot, before) => {
         const row = this.#pages.row(slot);

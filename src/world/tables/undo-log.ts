@@ -7,6 +7,7 @@
 //    every other change, so that nobody builds on a half-made one.
 import { InvalidInputError, invariant } from '../../base/errors.ts';
 import { type Changed, ChangedRows, type FollowedTable, NO_CHANGES } from './changed-rows.ts';
+import type { AnyRow } from './row-form.ts';
 import type { Value } from './slots.ts';
 
 export type { Changed, FollowedTable };
@@ -27,6 +28,8 @@ export interface Undoable {
   rebuild?(): void;
   /** Of what `take` returns. */
   readonly followed?: FollowedTable;
+  /** Only a table has it. A deleted row stays in its slot until `release`. */
+  readonly rowIn?: (slot: number) => object;
 }
 
 /** Of each change: the table, the slot, what was there before, and whether it is followed. */
@@ -39,6 +42,8 @@ const KEPT_MAX = 4_096;
 export class UndoLog {
   /** Called before a change while the log is empty. The rollback scope learns from it which states an entry touches. */
   onFirstChange: (() => void) | undefined = undefined;
+  /** `commit` calls it with each changed row, both as it was and as it is. */
+  onKeptRow: ((row: AnyRow, table: string) => void) | undefined = undefined;
   #changes: unknown[] = new Array(256).fill(undefined);
   #count = 0;
   #commits = 0;
@@ -91,6 +96,7 @@ export class UndoLog {
     const followed = this.#followed;
     const count = this.#count;
     this.#commits += 1;
+    if (this.onKeptRow !== undefined) this.#reportRows(this.onKeptRow);
     for (let at = 0; at < count; at += STRIDE) {
       const changed = changes[at] as Undoable;
       const slot = changes[at + 1] as number;
@@ -147,6 +153,16 @@ export class UndoLog {
    */
   take(tables?: ReadonlySet<string>): readonly Changed[] {
     return this.#followed?.take(tables) ?? NO_CHANGES;
+  }
+
+  #reportRows(report: (row: AnyRow, table: string) => void): void {
+    for (let at = 0; at < this.#count; at += STRIDE) {
+      const { followed, rowIn } = this.#changes[at] as Undoable;
+      if (followed === undefined || rowIn === undefined) continue;
+      const before = this.#changes[at + 2];
+      if (before !== INSERTED && before !== DELETED) report(before as AnyRow, followed.name);
+      report(rowIn(this.#changes[at + 1] as number) as AnyRow, followed.name);
+    }
   }
 
   #mend(to: number): void {
