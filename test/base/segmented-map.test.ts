@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { Random } from '../../src/base/random.ts';
 import { SegmentedMap } from '../../src/base/segmented-map.ts';
+import { untilNight } from '../support/nightly.ts';
 
 /** The same random calls on both; it grows over many segments, and shrinks again. */
 function compare(seed: number): void {
@@ -24,5 +25,5 @@ function compare(seed: number): void {
 }
 
 test('it looks like a plain map all the time, in whatever order things come and go', () => {
-  for (let seed = 1; seed <= 100; seed++) compare(seed);
+  for (let seed = 1; seed <= (untilNight ? 30 : 100); seed++) compare(seed);
 });

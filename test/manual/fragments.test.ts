@@ -7,19 +7,41 @@ import test from 'node:test';
 const ROOT = join(import.meta.dirname, '../..');
 const read = (path: string): string => readFileSync(join(ROOT, path), 'utf8');
 const filesIn = (folder: string, ending: string): readonly string[] =>
-  readdirSync(join(ROOT, folder)).filter((name) => name.endsWith(ending)).map((name) => `${folder}/${name}`);
+  readdirSync(join(ROOT, folder))
+    .filter((name) => name.endsWith(ending))
+    .map((name) => `${folder}/${name}`);
 
-const PAGES = ['README.md', ...filesIn('docs', '.md'), ...filesIn('docs/build', '.md'), ...filesIn('docs/operate', '.md')];
+const PAGES = [
+  'README.md',
+  ...filesIn('docs', '.md'),
+  ...filesIn('docs/build', '.md'),
+  ...filesIn('docs/operate', '.md'),
+];
 const WORKING = [...filesIn('test/manual', '.ts'), ...filesIn('examples', '.ts')];
 
 /** Without indentation, and without the paths by which a project of one's own imports. */
-const plain = (code: string): string => code.split('\n').map((line) => line.trim()).filter((line) => line !== '' && !line.startsWith('import ')).join('\n');
+const plain = (code: string): string =>
+  code
+    .split('\n')
+    .map((line) => line.trim())
+    .filter((line) => line !== '' && !line.startsWith('import '))
+    .join('\n');
 
 test('each piece of code in the manual stands in code that works', () => {
   // Listings with a name are compared and run by other tests.
-  const listings = filesIn('docs/reference', '.md').flatMap((path) => [...read(path).matchAll(/^```ts\n\/\/ [a-z-]+\.ts\n([^]*?)^```$/gm)].map(([, code = '']) => code));
+  const listings = filesIn('docs/reference', '.md').flatMap((path) =>
+    [...read(path).matchAll(/^```ts\n\/\/ [a-z-]+\.ts\n([^]*?)^```$/gm)].map(([, code = '']) => code),
+  );
   const working = [...WORKING.map(read), ...listings].map(plain).join('\n');
-  const fragments = PAGES.flatMap((path) => [...read(path).matchAll(/^```tsx?\n(?!\/\/ [a-z./-]+\.ts\n)([^]*?)^```$/gm)].map(([, code = '']) => ({ path, code })));
+  const fragments = PAGES.flatMap((path) =>
+    [...read(path).matchAll(/^```tsx?\n(?!\/\/ [a-z./-]+\.ts\n)([^]*?)^```$/gm)].map(([, code = '']) => ({
+      path,
+      code,
+    })),
+  );
   assert.ok(fragments.length > 8, `${fragments.length} fragments`);
-  assert.deepEqual(fragments.filter(({ code }) => !working.includes(plain(code))), []);
+  assert.deepEqual(
+    fragments.filter(({ code }) => !working.includes(plain(code))),
+    [],
+  );
 });

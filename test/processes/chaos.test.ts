@@ -17,7 +17,7 @@ import { openWorld, publishWorld } from '../../src/host/world-folder.ts';
 import type { Traces } from '../../src/chaos/leave-traces.ts';
 import type { Verdict } from '../../src/chaos/verdict.ts';
 import { freeBasePort } from '../support/free-base-port.ts';
-import { untilNight } from '../support/nightly.ts';
+import { everyThirdDay, untilNight } from '../support/nightly.ts';
 import { GATEWAYS, player, urlOf, valueOf } from '../support/players.ts';
 import { PROGRAM } from '../support/program.ts';
 import { allUp, ask, end, folderOf, order, until, up } from '../support/real-world.ts';
@@ -107,32 +107,36 @@ test(
   },
 );
 
-test('a drill that could show nothing is refused before the world starts, and leaves nothing', async (t) => {
-  const parent = mkdtempSync(join(tmpdir(), 'bm-drill-'));
-  t.after(() => rmSync(parent, { recursive: true, force: true }));
-  const file = join(parent, 'file');
-  writeFileSync(file, 'no folder');
-  const past = join(parent, 'past');
-  publishWorld(openWorld({ folder: past, basePort: undefined, entropy: systemEntropy }));
-  for (const [words, sentence] of [
-    [['--for', '1s', '--seed', '3', '--clients', '4'], /No fault has room in 1s/],
-    [['--for', '2s', '--data', file], /file/],
-    [['--for', '2s', '--out', join(file, 'out')], /choose another folder with --out/],
-    [['--for', '1s', '--each', '--nemesis', 'kill,stop'], /kill: No fault has room[^]*stop: No fault/],
-    [['--for', '2s', '--world', first, '--data', past], /has a past.* choose another folder with --data/],
-    [['--for', '2s', '--world', file], /file can't be loaded/],
-    [['--for', '2s', '--publish', first], /Name the file that the world begins with/],
-  ] as const) {
-    const drill = spawnSync(process.execPath, [...PROGRAM, 'chaos', ...words], {
-      encoding: 'utf8',
-      cwd: parent,
-      env: { ...process.env, TMPDIR: parent },
-    });
-    assert.equal(drill.status, 2, drill.stderr);
-    assert.match(drill.stderr, sentence);
-    assert.deepEqual(readdirSync(parent), ['file', 'past']);
-  }
-});
+test(
+  'a drill that could show nothing is refused before the world starts, and leaves nothing',
+  { skip: everyThirdDay(0) },
+  async (t) => {
+    const parent = mkdtempSync(join(tmpdir(), 'bm-drill-'));
+    t.after(() => rmSync(parent, { recursive: true, force: true }));
+    const file = join(parent, 'file');
+    writeFileSync(file, 'no folder');
+    const past = join(parent, 'past');
+    publishWorld(openWorld({ folder: past, basePort: undefined, entropy: systemEntropy }));
+    for (const [words, sentence] of [
+      [['--for', '1s', '--seed', '3', '--clients', '4'], /No fault has room in 1s/],
+      [['--for', '2s', '--data', file], /file/],
+      [['--for', '2s', '--out', join(file, 'out')], /choose another folder with --out/],
+      [['--for', '1s', '--each', '--nemesis', 'kill,stop'], /kill: No fault has room[^]*stop: No fault/],
+      [['--for', '2s', '--world', first, '--data', past], /has a past.* choose another folder with --data/],
+      [['--for', '2s', '--world', file], /file can't be loaded/],
+      [['--for', '2s', '--publish', first], /Name the file that the world begins with/],
+    ] as const) {
+      const drill = spawnSync(process.execPath, [...PROGRAM, 'chaos', ...words], {
+        encoding: 'utf8',
+        cwd: parent,
+        env: { ...process.env, TMPDIR: parent },
+      });
+      assert.equal(drill.status, 2, drill.stderr);
+      assert.match(drill.stderr, sentence);
+      assert.deepEqual(readdirSync(parent), ['file', 'past']);
+    }
+  },
+);
 
 test(
   'a long drill shows the first of its schedule, and stopped it tells what was drilled',

@@ -65,17 +65,25 @@ test('the test of the game with a map passes', (t) => {
   assert.match(run(followPage(t), ...PROGRAM, 'run', 'world.test.ts'), /pass 1\n.*fail 0\n/s);
 });
 
-test('a reader opens the door, and is still hunted after the primary dies', { skip: withoutBrowser || untilNight }, async (t) => {
-  const folder = followPage(t);
-  const { world, basePort } = await upSmall(t, '--world', join(folder, 'world.ts'), '--json');
-  await until(world, allUp);
-  const served = await openGamePage({ folder: join(folder, 'page'), port: 0, gateways: () => urlOf(basePort + 5) });
-  t.after(() => served.close());
-  const { page, errors } = await openWindow(await openBrowser(t), served.address);
-  await page.getByRole('status').getByText('You are in the town.').waitFor();
-  await walk(page, 'ArrowRight', (x) => x > 5.5);
-  await order(world, { kind: 'kill', nodes: ['primary:east'] });
-  await pressSpaceUntil(page, 'the door opens', async () => (await page.getByRole('status').innerText()) === 'toggle: done');
-  await waitUntil('the wolf has caught the player', async () => Number((await find(page, GOLD))?.[0]) < 3);
-  assert.deepEqual(errors, []);
-});
+test(
+  'a reader opens the door, and is still hunted after the primary dies',
+  { skip: withoutBrowser || untilNight },
+  async (t) => {
+    const folder = followPage(t);
+    const { world, basePort } = await upSmall(t, '--world', join(folder, 'world.ts'), '--json');
+    await until(world, allUp);
+    const served = await openGamePage({ folder: join(folder, 'page'), port: 0, gateways: () => urlOf(basePort + 5) });
+    t.after(() => served.close());
+    const { page, errors } = await openWindow(await openBrowser(t), served.address);
+    await page.getByRole('status').getByText('You are in the town.').waitFor();
+    await walk(page, 'ArrowRight', (x) => x > 5.5);
+    await order(world, { kind: 'kill', nodes: ['primary:east'] });
+    await pressSpaceUntil(
+      page,
+      'the door opens',
+      async () => (await page.getByRole('status').innerText()) === 'toggle: done',
+    );
+    await waitUntil('the wolf has caught the player', async () => Number((await find(page, GOLD))?.[0]) < 3);
+    assert.deepEqual(errors, []);
+  },
+);

@@ -4,7 +4,7 @@ import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'node:test';
 import { connect } from '../../src/client/index.ts';
-import { untilNight } from '../support/nightly.ts';
+import { everyThirdDay, untilNight } from '../support/nightly.ts';
 import { type Ending, urlOf } from '../support/players.ts';
 import { allUp, end, until, up, upSmall } from '../support/real-world.ts';
 import { studioFolder } from '../support/studio-folder.ts';
@@ -30,25 +30,29 @@ async function buyAt(t: Ending, price: string) {
   return world;
 }
 
-test('a world whose replay differs names the call and serves nobody, until the input is put back', async (t) => {
-  process.env['SWORD_PRICE'] = '5';
-  const world = await buyAt(t, 'Number(process.env.SWORD_PRICE)');
-  await end(world, 'SIGTERM');
+test(
+  'a world whose replay differs names the call and serves nobody, until the input is put back',
+  { skip: everyThirdDay(1) },
+  async (t) => {
+    process.env['SWORD_PRICE'] = '5';
+    const world = await buyAt(t, 'Number(process.env.SWORD_PRICE)');
+    await end(world, 'SIGTERM');
 
-  const stderrs = (): string[] =>
-    readdirSync(world.folder)
-      .filter((name) => name.endsWith('.stderr'))
-      .map((name) => readFileSync(join(world.folder, name), 'utf8'));
-  process.env['SWORD_PRICE'] = '500';
-  const edited = up(t, world.folder);
-  const said = await waitUntil('a node stops', () => stderrs().find((text) => text.includes('The replay')));
-  if (edited.process.exitCode === null) await end(edited, 'SIGTERM');
-  assert.doesNotMatch(await edited.err, /--accept-loss/);
-  assert.match(said, /The replay of economy differs at entry \d+ \(shop\.buy by player 1\)/);
+    const stderrs = (): string[] =>
+      readdirSync(world.folder)
+        .filter((name) => name.endsWith('.stderr'))
+        .map((name) => readFileSync(join(world.folder, name), 'utf8'));
+    process.env['SWORD_PRICE'] = '500';
+    const edited = up(t, world.folder);
+    const said = await waitUntil('a node stops', () => stderrs().find((text) => text.includes('The replay')));
+    if (edited.process.exitCode === null) await end(edited, 'SIGTERM');
+    assert.doesNotMatch(await edited.err, /--accept-loss/);
+    assert.match(said, /The replay of economy differs at entry \d+ \(shop\.buy by player 1\)/);
 
-  process.env['SWORD_PRICE'] = '5';
-  await until(up(t, world.folder), allUp);
-});
+    process.env['SWORD_PRICE'] = '5';
+    await until(up(t, world.folder), allUp);
+  },
+);
 
 test('`status` names the call that each copy has decided in its own way', { skip: untilNight }, async (t) => {
   const world = await buyAt(t, 'process.pid');

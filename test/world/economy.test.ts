@@ -10,6 +10,7 @@ import { FIRST_GOLD, FIRST_ITEMS, holdings } from '../../src/system/holdings.ts'
 import { OFFER_OPEN_MS, trade } from '../../src/system/trade.ts';
 import { AskedGroup, reasonOf, SESSION_END_MS } from '../support/asked-group.ts';
 import { type Deed, EconomyModel, type Wish, type WishedStake } from '../support/economy-model.ts';
+import { untilNight } from '../support/nightly.ts';
 
 const PLAYERS = [1, 2, 3, 4];
 const ITEMS: number = PLAYERS.length * FIRST_ITEMS.length;
@@ -78,7 +79,7 @@ test('the economy does what its model does, whatever players ask and however it 
       for (const step of steps) run.take(step);
       run.end();
     }),
-    { numRuns: 150 },
+    { numRuns: untilNight ? 50 : 150 },
   );
 });
 

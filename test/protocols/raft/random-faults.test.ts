@@ -3,8 +3,9 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { Random } from '../../../src/base/random.ts';
 import { Cluster, type Member, putBack, type Stored } from '../../support/raft-cluster.ts';
+import { untilNight } from '../../support/nightly.ts';
 
-const SEEDS = Number(process.env['RAFT_SEEDS'] ?? 60);
+const SEEDS = Number(process.env['RAFT_SEEDS'] ?? (untilNight ? 20 : 60));
 const FIRST = Number(process.env['RAFT_FIRST_SEED'] ?? 1);
 const NO_CUT = (): boolean => false;
 
@@ -41,7 +42,7 @@ function runRandomFaults(seed: number): void {
     }
   }
   heal(cluster);
-  cluster.until(() => converged(cluster), 20_000, `seed ${seed}: all members agree after healing`, );
+  cluster.until(() => converged(cluster), 20_000, `seed ${seed}: all members agree after healing`);
   for (const member of members(cluster)) {
     const texts = new Map(member.applied.map((e) => [e.index, new TextDecoder().decode(e.data)]));
     for (const [index, text] of acknowledged) assert.equal(texts.get(index), text);

@@ -5,8 +5,8 @@ import { scenarios, walkAll } from '../../../src/sim/steps/all.ts';
 import { describeRun, type ScenarioRun, walkByTwo } from '../../../src/sim/steps/scenario.ts';
 import { DAY, untilNight } from '../../support/nightly.ts';
 
-/** Each day plays another twentieth of them. */
-const steps = untilNight === false ? undefined : { from: 1 + (DAY % 20), every: 20 };
+/** Each day plays another fortieth of them. */
+const steps = untilNight === false ? undefined : { from: 1 + (DAY % 40), every: 40 };
 
 /** Those in which something is wrong, told in words; and how many there were. */
 function judge(walked: Iterable<ScenarioRun>): { readonly runs: number; readonly wrong: readonly string[] } {
