@@ -10,7 +10,6 @@ export function showAuction(game: Game): void {
   const { market } = game.me;
   const lots = new Live<readonly Lot[]>();
   market.lots.watch((latest) => lots.set(latest));
-  for (const news of [market.outbid, market.sold, market.unsold]) news.on(() => void game.readBag());
   market.unsold.on(({ kind }) => toast(`Nobody bought your ${titleOf(game, kind)}.`));
   market.outbid.on(({ kind, gold }) => toast(`Somebody has bid ${gold} gold for the ${titleOf(game, kind)}.`));
   market.sold.on(({ kind, gold, isSeller }) => {
@@ -30,7 +29,7 @@ function rowOf(game: Game, { lot, kind, bonus, crit, seller, buyout, bid, bidder
   const offer = (verb: string, gold: number) =>
     button(
       `${verb} ${titleOf(game, kind)} for ${gold} gold`,
-      () => game.deal(market.bid({ lot, gold })),
+      () => game.act(market.bid({ lot, gold })),
       `${verb} `,
       coins(gold),
     );

@@ -73,11 +73,11 @@ function detailsOf(game: Game, { key, kind, count, item }: Entry): HTMLElement[]
   const row = itemRow(game, kind, item?.props);
   if (item?.locked) return [row, element('p', 'quiet', 'This item is up for auction.')];
   const actions = keyed(`${key} ${count}`, element('div', 'actions'));
-  if (item?.slot) actions.append(button('Take off', () => game.deal(heroes.unequip({ item: item.id }))));
-  else if (item) actions.append(button('Equip', () => game.deal(heroes.equip({ item: item.id }))));
-  else if (kind === 'flask') actions.append(button('Drink', () => game.deal(field.drink())));
+  if (item?.slot) actions.append(button('Take off', () => game.act(heroes.unequip({ item: item.id }))));
+  else if (item) actions.append(button('Equip', () => game.act(heroes.equip({ item: item.id }))));
+  else if (kind === 'flask') actions.append(button('Drink', () => game.act(field.drink())));
   if (openWindow.value === 'vendor' && !item?.slot) {
-    const sell = () => game.deal(item ? vendor.sell({ item: item.id }) : vendor.sellStack({ kind, count }));
+    const sell = () => game.act(item ? vendor.sell({ item: item.id }) : vendor.sellStack({ kind, count }));
     actions.append(button('Sell', sell, 'Sell for ', coins((game.wareOf(kind)?.sellsFor ?? 0) * count)));
   }
   if (openWindow.value === 'auction' && item && !item.slot) actions.append(auctionForm(game, item));
@@ -91,7 +91,7 @@ function auctionForm(game: Game, { id, kind }: Item): HTMLElement {
   const form = element('form', '', price, element('button', '', 'Put up for auction'));
   form.addEventListener('submit', (event) => {
     event.preventDefault();
-    void game.deal(game.me.market.open({ item: id, buyout: price.valueAsNumber }));
+    void game.act(game.me.market.open({ item: id, buyout: price.valueAsNumber }));
   });
   return form;
 }

@@ -36,7 +36,7 @@ function hintFor(game: Game, orders: Orders): Hint {
   const upgrade = upgradeOf(game);
   if (upgrade) {
     const text = `Your ${titleOf(game, upgrade.kind, upgrade.props)} is still in the bag.`;
-    return { text, label: 'Equip it', follow: () => game.deal(game.me.heroes.equip({ item: upgrade.id })) };
+    return { text, label: 'Equip it', follow: () => game.act(game.me.heroes.equip({ item: upgrade.id })) };
   }
   const loot = nearest(
     [...drops.values()].filter(({ isMine }) => isMine),

@@ -9,9 +9,7 @@ export function showVendor(game: Game): void {
       .filter(({ isSold }) => isSold)
       .map(({ kind, name, price }) => {
         const row = itemRow(game, kind);
-        row.append(
-          button(`Buy ${name}`, () => game.deal(game.me.vendor.buy({ kind, count: 1 })), 'Buy ', coins(price)),
-        );
+        row.append(button(`Buy ${name}`, () => game.act(game.me.vendor.buy({ kind, count: 1 })), 'Buy ', coins(price)));
         return row;
       });
     fill(part('wares'), ...rows);

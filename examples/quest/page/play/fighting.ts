@@ -43,7 +43,7 @@ export class Fighter {
 
   async drink(): Promise<void> {
     const { me, scene } = this.#game;
-    if (!(await this.#game.deal(me.field.drink()))) return;
+    if (!(await this.#game.act(me.field.drink()))) return;
     scene.effects.burst(scene.self, LIME[2], 14);
     scene.effects.float(scene.self, 'Healed', LIME[2]);
   }
@@ -62,7 +62,7 @@ export class Fighter {
   async pick({ id, kind, count, colour }: Drop): Promise<void> {
     const { me, scene } = this.#game;
     this.#tried.add(id);
-    if (!(await this.#game.deal(me.field.pick({ drop: id })))) return;
+    if (!(await this.#game.act(me.field.pick({ drop: id })))) return;
     scene.effects.float(scene.self, `+${count} ${this.#game.wareOf(kind)?.name ?? kind}`, colour, 0.9);
   }
 }

@@ -46,7 +46,6 @@ export class Game {
   /** Changes whenever another player's name arrives. */
   readonly names = new Live<ReadonlyMap<number, string>>();
   readonly #names = new Map<number, string>();
-  #bagReads = 0;
 
   constructor(me: Me) {
     this.me = me;
@@ -54,8 +53,7 @@ export class Game {
     me.shop.catalogue.watch((wares) => this.wares.set(wares));
     me.field.me.watch((sheet) => this.sheet.set(sheet));
     me.parties.mine.watch((party) => this.party.set(party));
-    me.session.on((state) => state === 'ready' && void this.readBag());
-    void this.readBag();
+    me.holdings.mine.watch((bag) => this.bag.set(bag));
   }
 
   wareOf(kind: string): Ware | undefined {
@@ -73,20 +71,6 @@ export class Game {
     const outcome = await call;
     if (outcome.kind !== 'done') toast(sentenceFor(outcome));
     return outcome.kind === 'done';
-  }
-
-  /** The same, for a command that may change the bag. */
-  async deal(call: Promise<Outcome<unknown>>): Promise<boolean> {
-    const isDone = await this.act(call);
-    await this.readBag();
-    return isDone;
-  }
-
-  /** `holdings.mine` can't be watched, so the page reads it after whatever may change it. */
-  async readBag(): Promise<void> {
-    const read = ++this.#bagReads;
-    const bag = await this.me.holdings.mine();
-    if (bag.kind === 'done' && read === this.#bagReads) this.bag.set(bag.value);
   }
 
   async #askName(player: number): Promise<void> {
