@@ -46,23 +46,38 @@ export function checkDocs(tree: Tree): readonly Violation[] {
       }
     }
   }
-  return [...violations, ...unreported(tree), ...goneFiles(tree, exists), ...staleListings(tree), ...installsByName(tree)];
+  return [
+    ...violations,
+    ...unreported(tree),
+    ...goneFiles(tree, exists),
+    ...staleListings(tree),
+    ...installsByName(tree),
+  ];
 }
 
 function installsByName(tree: Tree): readonly Violation[] {
   return [...tree].flatMap(([path, text]) =>
     text.split('\n').flatMap((line, index) => {
       if (!BY_NAME.some((words) => words.test(line))) return [];
-      return [{ path, line: index + 1, text: "installs bluemarble by name, which isn't ours in npm's registry: name an archive or a git address" }];
+      return [
+        {
+          path,
+          line: index + 1,
+          text: "installs bluemarble by name, which isn't ours in npm's registry: name an archive or a git address",
+        },
+      ];
     }),
   );
 }
+
+/** This page lists the files of a new project. Its tests copy them from the page itself. */
+const OWN_PROJECT_PAGE = 'docs/build/map-game.md';
 
 /** Listings of files in `examples`, which tests run: only the comment in the first line may differ. */
 function staleListings(tree: Tree): readonly Violation[] {
   const violations: Violation[] = [];
   for (const [path, text] of tree) {
-    if (!/^docs\/(?:build\/|quickstart)/.test(path)) continue;
+    if (!/^docs\/(?:build\/|quickstart)/.test(path) || path === OWN_PROJECT_PAGE) continue;
     for (const { 1: name = '', 2: source, index } of text.matchAll(/^```ts\n\/\/ ([a-z.-]+\.ts)\n([^]*?)^```$/gm)) {
       if (tree.get(`examples/${name}`)?.replace(/^.*\n/, '') === source) continue;
       const line = text.slice(0, index).split('\n').length;
@@ -75,22 +90,27 @@ function staleListings(tree: Tree): readonly Violation[] {
 /** Files that a comment names in back-ticks and that are not there any more. */
 function goneFiles(tree: Tree, exists: (path: string) => boolean): readonly Violation[] {
   const paths = [...tree.keys()];
-  return paths.filter((path) => path.startsWith('src/')).flatMap((path) =>
-    (tree.get(path) ?? '').split('\n').flatMap((line, index) => {
-      if (!/^\s*(?:\/\/|\/?\*)/.test(line)) return [];
-      return [...line.matchAll(/`(\w[\w/-]*?)(\.ts)?`/g)].flatMap(([, name = '', ending]) => {
-        const isRoom = name.includes('/') && exists(`src/${name.split('/')[0]}`);
-        if (ending === undefined && !isRoom) return [];
-        if (exists(`src/${name}`) || paths.some((each) => each.endsWith(`/${name}.ts`))) return [];
-        return [{ path, line: index + 1, text: `names ${name}, which does not exist: mend the comment` }];
-      });
-    }),
-  );
+  return paths
+    .filter((path) => path.startsWith('src/'))
+    .flatMap((path) =>
+      (tree.get(path) ?? '').split('\n').flatMap((line, index) => {
+        if (!/^\s*(?:\/\/|\/?\*)/.test(line)) return [];
+        return [...line.matchAll(/`(\w[\w/-]*?)(\.ts)?`/g)].flatMap(([, name = '', ending]) => {
+          const isRoom = name.includes('/') && exists(`src/${name.split('/')[0]}`);
+          if (ending === undefined && !isRoom) return [];
+          if (exists(`src/${name}`) || paths.some((each) => each.endsWith(`/${name}.ts`))) return [];
+          return [{ path, line: index + 1, text: `names ${name}, which does not exist: mend the comment` }];
+        });
+      }),
+    );
 }
 
 /** What an operator meets and no document explains; each is in back-ticks where it is explained. */
 function unreported(tree: Tree): readonly Violation[] {
-  const documents = [...tree].filter(([path]) => path.startsWith('docs/')).map(([, text]) => text).join('\n');
+  const documents = [...tree]
+    .filter(([path]) => path.startsWith('docs/'))
+    .map(([, text]) => text)
+    .join('\n');
   const violations: Violation[] = [];
   for (const [path, text] of tree) {
     if (!path.startsWith('src/')) continue;
