@@ -31,6 +31,8 @@ export class Planet {
   /** Of 1,000 frames. */
   lost = 0;
   doubled = 0;
+  /** Without it, the world has no maps. Nodes notice a change at `codeChanged`. */
+  mapLog: MapLog | undefined;
   /** Called before each frame leaves: a test may kill somebody then. */
   onFrame: (from: NodeId, to: NodeId) => void = () => {};
   /** Frames between two nodes are lost while this returns `true`. */
@@ -40,11 +42,10 @@ export class Planet {
   readonly #network: MemoryNetwork = new MemoryNetwork(this.clock);
   readonly #ends = new Map<NodeId, Peers>();
   readonly #random: Random;
-  readonly #mapLog: MapLog | undefined;
 
   /** With `mapLog`, the world has maps. */
   constructor(seed: number = 1, mapLog?: MapLog) {
-    this.#mapLog = mapLog;
+    this.mapLog = mapLog;
     this.#random = new Random(`planet ${seed}`);
     for (const { number, copies } of this.regions) this.primaries.set(number, copies[0] as NodeId);
     for (const node of NODES) this.start(node);
@@ -56,7 +57,7 @@ export class Planet {
     const peers: Peers = { ...real, send: (to, frame) => this.#send(real, { self, to, frame }) };
     const { clock, logger, regions } = this;
     const sender = new BatchedSender(clock, peers);
-    const maps = { hasMaps: () => this.#mapLog !== undefined, mapLog: () => this.#mapLog };
+    const maps = { hasMaps: () => this.mapLog !== undefined, mapLog: () => this.mapLog };
     const gateways = (): readonly NodeId[] => (this.oldNodes.has(self) ? [] : NODES);
     const isAlike = (node: NodeId): boolean => !this.oldNodes.has(node);
     const connections = { gateways, isAlike, seesQuitters: () => !maps.hasMaps() };

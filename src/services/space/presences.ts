@@ -225,7 +225,7 @@ export class Presences {
     const { lat, lon, sequence } = decodeUpdate(bytes);
     known.sequence = sequence;
     if (known.onMap === undefined) return this.#do(player, known.presence.moved({ lat, lon }, bytes, this.#nowMs));
-    known.onMap.presence.stepped({ lat, lon }, this.#nowMs);
+    known.onMap.presence.stepped({ lat, lon }, sequence, this.#nowMs);
     const stay = known.presence.settledStay;
     if (stay !== undefined) this.#options.send(stay.region, { kind: 'move', player, epoch: stay.epoch, update: bytes });
   }

@@ -49,8 +49,8 @@ class Connection {
     planet.clock.advance(50);
   }
 
-  step(to: Point): void {
-    const update = { ...TOWN.tiles.placeOf(to), north: 0, east: 0, sequence: ++this.#sequence, timeMs: 0 };
+  step(to: Point, sequence: number = ++this.#sequence): void {
+    const update = { ...TOWN.tiles.placeOf(to), north: 0, east: 0, sequence, timeMs: 0 };
     this.presences.moved(ANN, encodeUpdate(update));
     this.#planet.clock.advance(50);
   }
@@ -119,6 +119,17 @@ test('news wait until the connection has room for them', () => {
   assert.deepEqual(ann.got.slice(2), ['town at 2 m/s to 7.5', 'moved to 7.5']);
 });
 
+test('steps with an old sequence move neither the player nor their sight', () => {
+  const ann = new Connection(new Town(), ASIA);
+  ann.step({ x: 0.5, y: 1.5 }, 7);
+  ann.step({ x: 30.5, y: 1.5 }, 7);
+  assert.deepEqual(ann.presences.placeOf(ANN), TOWN.tiles.placeOf({ x: 0.5, y: 1.5 }));
+  ann.presences.appear(ANN, { viewer: ann, settle: () => {} });
+  ann.step({ x: 0.5, y: 1.5 }, 0);
+  ann.step({ x: 1.5, y: 1.5 }, 1);
+  assert.deepEqual(ann.presences.placeOf(ANN), TOWN.tiles.placeOf({ x: 1.5, y: 1.5 }));
+});
+
 test('a second connection takes the player over where they stand', () => {
   const town = new Town();
   const first = new Connection(town, ASIA);
@@ -144,6 +155,33 @@ test('after a failover, a player goes on from where they have walked meanwhile',
     TOWN.tiles.placeOf({ x: 1.5, y: 1.5 }),
   );
 });
+
+for (const [first, order] of Object.entries({ gateway: [ASIA, EU], primary: [EU, ASIA] })) {
+  test(`a publish removes the maps and adds them again, and reaches the ${first} first`, () => {
+    const town = new Town();
+    const { planet } = town;
+    let ann = new Connection(town, ASIA);
+    const got = [undefined, planet.mapLog].map((mapLog) => {
+      planet.mapLog = mapLog;
+      for (const node of order) {
+        assert.equal(planet.nodes.get(node)?.codeChanged(), true);
+        // A gateway closes all its connections then, and their clients enter again.
+        if (node === ASIA) {
+          ann.presences.leave(ANN);
+          ann = new Connection(town, ASIA, mapLog === undefined ? 'enter' : 'appear');
+        }
+        planet.clock.advance(1_200);
+      }
+      planet.clock.advance(5_000);
+      return [ann.got, planet.standing()];
+    });
+    assert.deepEqual(got, [
+      [['done'], { 'na-east': 1 }],
+      [['town at 5 m/s to 0.5', 'done'], { eu: 1 }],
+    ]);
+    assert.equal(planet.nodes.get(EU)?.codeChanged(), false);
+  });
+}
 
 test('a gateway serves the tiles of a large map in pages, also once the primary is gone', () => {
   const town = new Town(drawnMap(1, 'town', Array<string>(65).fill('.~#.'.repeat(512))));

@@ -6,6 +6,7 @@ import { PREDICTED_METRES_PER_SECOND_MAX } from '../../../base/dead-reckoning.ts
 import { distanceMm } from '../../../base/earth.ts';
 import type { Place } from '../../../wire/calls.ts';
 import type { Placement } from '../../../wire/space.ts';
+import { isNewer } from '../region.ts';
 import { Pace } from './pace.ts';
 
 export class MapPresence {
@@ -15,6 +16,8 @@ export class MapPresence {
   /** Of the last news that the client got. */
   #epoch = 0;
   #serial = 0;
+  /** Of the newest step in this epoch. */
+  #sequence: number | undefined;
 
   constructor(nowMs: number) {
     this.#pace = new Pace(PREDICTED_METRES_PER_SECOND_MAX, nowMs);
@@ -44,12 +47,16 @@ export class MapPresence {
   /** The client has got this news. */
   passedOn(epoch: number, news: Placement): void {
     if (this.newsIn(epoch, news) === 'place') this.#place = news.place;
+    if (epoch !== this.#epoch) this.#sequence = undefined;
     this.#epoch = epoch;
     this.#serial = news.serial;
     this.#moves = news.moves;
   }
 
-  stepped(to: Place, nowMs: number): void {
+  /** The primary drops a step with an old sequence, and sends no correction. So that step must not count here either. */
+  stepped(to: Place, sequence: number, nowMs: number): void {
+    if (this.#sequence !== undefined && !isNewer(sequence, this.#sequence)) return;
+    this.#sequence = sequence;
     const mm = this.#place === undefined ? Infinity : distanceMm(this.#place, to);
     if (mm > this.#pace.allowedMm(nowMs)) return;
     this.#pace.charge(mm);
