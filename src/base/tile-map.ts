@@ -63,12 +63,17 @@ export class TileMap {
 
   /** Whether somebody can walk the straight line. The first tile doesn't count, so a player can leave a closing door. */
   canStep(from: LatLon, to: LatLon, closed: ClosedTiles): boolean {
-    return this.#isClear(from, to, GROUND, closed);
+    return this.#clearShare(from, to, GROUND, closed) === 1;
+  }
+
+  /** Returns the share of the line that lies before the first obstacle. It's 1 exactly if `canStep` is true. */
+  freeShare(from: LatLon, to: LatLon, closed: ClosedTiles): number {
+    return this.#clearShare(from, to, GROUND, closed);
   }
 
   /** Whether no wall and no closed door lies on the straight line. */
   canSee(from: LatLon, to: LatLon, closed: ClosedTiles): boolean {
-    return this.#isClear(from, to, WALL - 1, closed);
+    return this.#clearShare(from, to, WALL - 1, closed) === 1;
   }
 
   /** Returns `wanted` if the step is free. Otherwise the step goes along the wall, or ends in front of it. */
@@ -99,7 +104,7 @@ export class TileMap {
   }
 
   /** Visits the tiles of a line in order. Through an exact corner, both tiles beside it must be clear too. */
-  #isClear(from: LatLon, to: LatLon, highest: number, closed: ClosedTiles): boolean {
+  #clearShare(from: LatLon, to: LatLon, highest: number, closed: ClosedTiles): number {
     const { origin, unitsPerTile: side } = this.plot;
     const u = from.lon - origin.lon;
     const v = origin.lat - from.lat;
@@ -117,7 +122,7 @@ export class TileMap {
     while (x !== endX || y !== endY) {
       const order = x === endX ? 1 : y === endY ? -1 : toEdgeX * Math.abs(dv) - toEdgeY * Math.abs(du);
       if (order === 0 && (this.#stops(x + stepX, y, highest, closed) || this.#stops(x, y + stepY, highest, closed)))
-        return false;
+        return toEdgeX / (2 * Math.abs(du));
       if (order <= 0) {
         x += stepX;
         toEdgeX += 2 * side;
@@ -126,9 +131,10 @@ export class TileMap {
         y += stepY;
         toEdgeY += 2 * side;
       }
-      if (this.#stops(x, y, highest, closed)) return false;
+      if (this.#stops(x, y, highest, closed))
+        return order <= 0 ? (toEdgeX / 2 - side) / Math.abs(du) : (toEdgeY / 2 - side) / Math.abs(dv);
     }
-    return true;
+    return 1;
   }
 
   #stops(x: number, y: number, highest: number, closed: ClosedTiles): boolean {

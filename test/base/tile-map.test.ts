@@ -74,3 +74,10 @@ test('nobody steps, slides or sees between two walls that meet at a corner', () 
 test('a place is the same after it was converted to tiles and back', () => {
   forFreeStarts((map, { to }) => assert.deepEqual(map.placeOf(map.pointOf(to)), to));
 });
+
+test('the free share of a line ends at the edge of the first obstacle', () => {
+  const map = new TileMap(gridOf(['...#.', '.....', '#....']), { origin: { lat: 0, lon: 0 }, unitsPerTile: 100 });
+  const shareTo = (x: number, y: number): number =>
+    Math.round(100 * map.freeShare(map.placeOf({ x: 0.5, y: 0.5 }), map.placeOf({ x, y }), NO_DOORS));
+  assert.deepEqual([shareTo(2.5, 1.5), shareTo(4.5, 0.5), shareTo(0.5, 2.5), shareTo(-1.5, 0.5)], [100, 62, 75, 25]);
+});

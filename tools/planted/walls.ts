@@ -35,7 +35,7 @@ export const inWalls: readonly PlantedFault[] = [
     changes: [
       {
         file: 'world/space/walking/map-region.ts',
-        from: `if (braked !== undefined) this.#interest.redirect(player, braked);`,
+        from: `if (redirected !== undefined) this.#interest.redirect(player, redirected);`,
         to: ``,
       },
     ],

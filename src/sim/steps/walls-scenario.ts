@@ -143,7 +143,8 @@ class Yard {
     const shown = this.#shown;
     if (shown === undefined) return undefined;
     const atMs = nowMs + PREDICTED_MS - 100;
-    const { y } = tiles.pointOf({ lat: latAt(shown, atMs), lon: lonAt(shown, atMs) });
+    // Like the clients, the viewer stops its prediction at an obstacle.
+    const { y } = tiles.pointOf(tiles.reach(shown, { lat: latAt(shown, atMs), lon: lonAt(shown, atMs) }, closed));
     return y >= SEALED_ROW - 0.5 ? 'others see the cheater beyond a wall' : undefined;
   }
 }

@@ -40,7 +40,11 @@ export function farthest(from: Place, to: Place, accepts: (place: Place) => bool
 
 /** Returns `to` itself if the line is free. Otherwise returns a place just before the first obstacle. */
 export function untilWall({ tiles, closed }: OpenMap, from: Place, to: Place): Place {
-  return tiles.reach({ lat: from.lat, lon: from.lon }, to, closed);
+  const share = tiles.freeShare(from, to, closed);
+  if (share === 1) return to;
+  const end = along(from, to, share);
+  // Rounding can move the line onto a corner that it only touched. Then the slow search decides.
+  return tiles.canStep(from, end, closed) ? end : tiles.reach({ lat: from.lat, lon: from.lon }, end, closed);
 }
 
 /** Predicts a track as if there were no walls. */

@@ -16,6 +16,8 @@ export const CATCH_UP = 1.5;
 const SPEED_MIN = 2;
 /** With more bends ahead, the follower skips the oldest ones. */
 const TRAIL_MAX = 256;
+/** Places are whole units, so rounding would swallow a shorter stride. The follower waits until it can go this far. */
+const STRIDE_UNITS_MIN = 8;
 
 /** The follower's view of its player. */
 export interface Followed {
@@ -69,19 +71,24 @@ export class MapFollower {
     const predictedMs = Math.max(track.atMs, Math.min(nowMs, track.atMs + SILENT_MS));
     const predicted = untilWall(map, track, placeOn(track, predictedMs));
     let reachUnits = (Math.max(0, nowMs - this.#atMs) * Math.max(speed, SPEED_MIN) * CATCH_UP) / mmPerUnit(map);
-    this.#atMs = Math.max(this.#atMs, nowMs);
+    if (reachUnits < STRIDE_UNITS_MIN) return predicted;
     for (;;) {
       const next = this.#trail[0] ?? predicted;
       const units = unitsBetween(this.#place, next);
       if (units > reachUnits) {
         const place = along(this.#place, next, reachUnits / units);
-        // Rounding can put a place of a free line into a wall's corner.
-        if (map.tiles.grid.tiles[map.tiles.tileAt(place)] === GROUND) this.#place = place;
+        // Rounding can put a place of a free line into a wall's corner. Then the next stride is longer, and passes it.
+        if (map.tiles.grid.tiles[map.tiles.tileAt(place)] === GROUND) this.#goTo(place, nowMs);
         return predicted;
       }
-      this.#place = next;
+      this.#goTo(next, nowMs);
       reachUnits -= units;
       if (this.#trail.shift() === undefined) return predicted;
     }
+  }
+
+  #goTo(place: Place, nowMs: number): void {
+    this.#place = place;
+    this.#atMs = Math.max(this.#atMs, nowMs);
   }
 }

@@ -27,6 +27,8 @@ export const SAVE_MS = 30_000;
 export const BELIEVES_MS = 10_000;
 /** Rules see a player at most this far from where others do: a burst at the top speed. */
 const BEHIND_METRES_MAX = 48;
+/** A player is shown standing at an obstacle this early. So no frame has them inside it, even if a tick is late. */
+const STOP_AHEAD_TICKS = 1.5;
 
 export interface MapRegionOptions extends Pick<RegionOptions, 'name' | 'tickMs' | 'sightMetres'> {
   /** It's called only while players are here. */
@@ -38,6 +40,7 @@ export class MapRegion {
   readonly described: Entered;
   readonly #terrain: () => Terrain;
   readonly #interest: Interest;
+  readonly #aheadMs: number;
   readonly #players = new Map<PlayerId, MapPlayer>();
   readonly #rooms = new Rooms();
   /** Connected players whose gateway hasn't confirmed the last news. */
@@ -53,6 +56,7 @@ export class MapRegion {
   constructor(options: MapRegionOptions) {
     this.described = enteredOf(options);
     this.#terrain = options.terrain;
+    this.#aheadMs = Math.ceil(this.described.tickMs * STOP_AHEAD_TICKS);
     this.#interest = new Interest(this.described.sightMetres);
   }
 
@@ -214,11 +218,11 @@ export class MapRegion {
     const savesAll = nowMs >= this.#saveAllAtMs;
     this.#doorColumns = doorColumns;
     if (savesAll) this.#saveAllAtMs = nowMs + SAVE_MS;
-    if (savesAll && nowMs >= (this.#believesUntilMs ?? 0)) this.#rooms.forget();
+    if (nowMs >= (this.#believesUntilMs ?? 0)) this.#rooms.forget();
     for (const [player, here] of this.#players) {
       this.#follow(player, here, terrain.stayOf(player), nowMs);
-      const braked = here.walker.braked(nowMs);
-      if (braked !== undefined) this.#interest.redirect(player, braked);
+      const redirected = here.walker.redirected(nowMs, this.#aheadMs);
+      if (redirected !== undefined) this.#interest.redirect(player, redirected);
       if (savesAll && here.isUnsaved) this.#toSave.add(player);
       if (here.leftAtMs !== undefined) this.#expire(player, here.leftAtMs, nowMs);
       else if (hasOtherDoors) {
@@ -251,7 +255,7 @@ export class MapRegion {
   #show(player: PlayerId, { walker }: MapPlayer, nowMs: number): void {
     const { track } = walker;
     this.#interest.place(player, track, nowMs);
-    const exact = track.north === 0 && track.east === 0 ? track : walker.braked(nowMs);
+    const exact = track.north === 0 && track.east === 0 ? track : walker.redirected(nowMs, this.#aheadMs);
     if (exact !== undefined) this.#interest.redirect(player, exact);
   }
 }

@@ -11,8 +11,6 @@ import { mmPerUnit, placeOn, standing, unitsBetween, untilWall } from './lines.t
 import { type Followed, MapFollower } from './map-follower.ts';
 import { type Pace, TOLERANCE } from './pace.ts';
 
-/** Viewers predict a frame until the next one arrives. They see a player slow down this long before a wall. */
-export const BRAKE_MS = 400;
 const NO_BENDS: readonly Place[] = [];
 
 /** `other-room` is an accepted step that may have passed a doorway. */
@@ -28,7 +26,8 @@ export class Walker implements Followed {
   #track: Track;
   /** Until then, viewers can predict the track without meeting a wall or a door. */
   #clearUntilMs = Infinity;
-  #isBraking = false;
+  /** Viewers see the player stand in front of an obstacle. */
+  #isStopped = false;
 
   constructor(map: OpenMap, place: Place, pace: Pace, nowMs: number) {
     this.map = map;
@@ -81,8 +80,11 @@ export class Walker implements Followed {
     this.#turn(NO_BENDS, this.#place, standing(this.#place, nowMs), nowMs);
   }
 
-  /** Returns what viewers must predict instead of the track, or `undefined` if they can go on. Call it each tick. */
-  braked(nowMs: number): Track | undefined {
+  /**
+   * Returns what viewers must predict from now on, or `undefined` if they can go on. Call it each tick. A player who
+   * would reach an obstacle within `aheadMs` stands in front of it.
+   */
+  redirected(nowMs: number, aheadMs: number): Track | undefined {
     if (nowMs < this.#clearUntilMs) return undefined;
     const { map } = this;
     const track = this.#track;
@@ -91,20 +93,18 @@ export class Walker implements Followed {
       this.#clearUntilMs = Infinity;
       return standing(untilWall(map, track, placeOn(track, silentAtMs)), nowMs);
     }
-    const untilMs = Math.min(nowMs + HEARTBEAT_MS + BRAKE_MS, silentAtMs);
-    if (!this.#isBraking && map.tiles.canStep(track, placeOn(track, untilMs + BRAKE_MS), map.doors)) {
-      this.#clearUntilMs = untilMs;
-      return undefined;
+    if (!this.#isStopped) {
+      // Any door may close meanwhile, so this look ends at open doors too.
+      const farMs = Math.min(nowMs + HEARTBEAT_MS, silentAtMs) + aheadMs;
+      const share = map.tiles.freeShare(track, placeOn(track, farMs), map.doors);
+      this.#clearUntilMs = track.atMs + Math.floor(share * (farMs - track.atMs)) - aheadMs;
+      if (nowMs < this.#clearUntilMs) return undefined;
     }
-    const wanted = placeOn(track, nowMs + BRAKE_MS);
-    const end = untilWall(map, track, wanted);
-    if (end === wanted && !this.#isBraking) return undefined;
-    this.#isBraking = true;
-    const here = placeOn(track, nowMs);
-    if (!map.tiles.canStep(track, here, map.closed)) return standing(end, nowMs);
-    const { lat, lon } = here;
-    const perSecond = (units: number): number => Math.trunc((units * 1_000) / BRAKE_MS) + 0;
-    return { lat, lon, north: perSecond(end.lat - lat), east: perSecond(end.lon - lon), atMs: nowMs };
+    const wanted = placeOn(track, nowMs + aheadMs);
+    const isStopped = !map.tiles.canStep(track, wanted, map.closed);
+    if (isStopped === this.#isStopped) return undefined;
+    this.#isStopped = isStopped;
+    return isStopped ? standing(untilWall(map, track, wanted), nowMs) : track;
   }
 
   #refuse(verdict: 'too-fast' | 'blocked', nowMs: number): StepVerdict {
@@ -116,7 +116,7 @@ export class Walker implements Followed {
     this.#follower.turns(bends, place, nowMs);
     this.#place = place;
     this.#track = track;
-    this.#isBraking = false;
+    this.#isStopped = false;
     this.#clearUntilMs = track.north === 0 && track.east === 0 ? Infinity : nowMs;
   }
 

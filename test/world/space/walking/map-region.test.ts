@@ -1,6 +1,7 @@
 // The primary's side of walking on a map, without gateways.
 import assert from 'node:assert/strict';
 import test from 'node:test';
+import { lonAt } from '../../../../src/base/dead-reckoning.ts';
 import { playerId } from '../../../../src/base/id.ts';
 import type { Point } from '../../../../src/base/tile-grid.ts';
 import { drawnMap, DrawnTerrain } from '../../../../src/sim/play/drawn-terrain.ts';
@@ -147,6 +148,48 @@ test("a cheater's searches use up only their own budget, which comes back", () =
   assert.notEqual(detours.find(map, from, to, 200), undefined);
 });
 
+test('a detour costs its whole length, not that of the straight line', () => {
+  const house = new House();
+  const [left, right] = [5.5, 7.5];
+  house.step(left, 1.1);
+  house.pass(3_000);
+  // The burst is 12.6 m. The straight line is 2 m long, and the way through the door over 3 m.
+  const verdicts = [right, left, right, left, right].map((x) => house.step(x, 1.1));
+  assert.deepEqual(verdicts.slice(0, 4), ['taken', 'taken', 'taken', 'blocked']);
+});
+
+test('others see a player keep their speed up to a wall, and then stand there', () => {
+  const house = new House();
+  house.step(1.5, 1.5, 360);
+  const speeds = new Set<number>();
+  while (house.nowMs < 3_000) {
+    house.pass(10);
+    for (const shown of house.region.people()) {
+      speeds.add(shown.east);
+      assert.ok(house.map.tiles.pointOf({ lat: shown.lat, lon: lonAt(shown, house.nowMs) }).x < 6);
+    }
+  }
+  assert.deepEqual([...speeds], [360, 0]);
+});
+
+test('others see a player go on if the door opens at the last moment', () => {
+  const house = new House();
+  house.closeDoor();
+  house.step(5.5, 2.5, 360);
+  const speeds = (): number[] => Array.from(house.region.people(), ({ east }) => east);
+  assert.deepEqual(speeds(), [0]);
+  house.map.closed.clear();
+  house.pass(100);
+  assert.deepEqual(speeds(), [360]);
+});
+
+test('rules that look every millisecond still see a player arrive', () => {
+  const house = new House();
+  house.step(12.5, 2.5);
+  while (house.nowMs < 4_000 && house.seen?.x !== 12.5) house.nowMs += 1;
+  assert.deepEqual(house.seen, { x: 12.5, y: 2.5 });
+});
+
 test('a lower speed applies after half a second, and a higher one at once', () => {
   const house = new House();
   house.terrain.setSpeed(ANN, 0);
@@ -251,6 +294,17 @@ test('a new primary believes a gateway only within the saved room', () => {
     [false, SPAWN],
     [false, SPAWN],
   ]);
+});
+
+test('it does not believe a gateway that has missed a move, even within the room', () => {
+  const house = new House();
+  const { moves } = house.terrain.stayOf(ANN);
+  house.terrain.move(ANN, house.map, { x: 5.5, y: 3.5 });
+  house.failOver();
+  house.region.enter(ANN, house.map.tiles.placeOf({ x: 2.5, y: 1.5 }), house.nowMs, moves);
+  assert.notEqual(house.hear()?.placedIn, 0);
+  house.pass(SAVE_MS + 200);
+  assert.deepEqual([house.stands, house.saved], Array(2).fill({ x: 5.5, y: 3.5 }));
 });
 
 test('it believes nothing about a rooted player, and nothing once it is no longer new', () => {
