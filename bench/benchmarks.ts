@@ -227,7 +227,7 @@ export const BENCHMARKS: ReadonlyMap<string, Benchmark> = new Map(
     walls: {
       measures: 'walking on a map with walls, beside the same steps on the Earth',
       rounds: 5,
-      words: 'a number of players',
+      words: 'a number of players, and the seconds of a round',
       run: asNode(benchWalls),
     },
     watchers: {

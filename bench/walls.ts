@@ -1,63 +1,80 @@
 // What walls cost: the same steps go through a gateway and a primary, once on the Earth and once on a map.
 //
 // Players run at full speed between pillars and doors, and send what the client's motion lane would send. Gateway and
-// primary share one process and a virtual clock, so the figure leaves out the sockets. No step may be corrected.
+// primary share one process and a virtual clock. One line counts their logic alone, and the other adds the players'
+// WebSockets. Both leave out the entries that save stays, and the links between nodes. No step may be corrected.
+import { setImmediate } from 'node:timers/promises';
 import { nodeId, playerId } from '../src/base/id.ts';
 import { Random } from '../src/base/random.ts';
 import { MotionLane } from '../src/client/motion.ts';
 import type { Peers } from '../src/runtime/ports.ts';
 import { BatchedSender } from '../src/services/calls/batched-sender.ts';
 import { Spaces } from '../src/services/space/spaces.ts';
-import { drawnMap, DrawnTerrain, UNITS_PER_TILE } from '../src/sim/play/drawn-terrain.ts';
+import { UNITS_PER_TILE } from '../src/sim/play/drawn-terrain.ts';
 import { encodeCorrection } from '../src/wire/motion.ts';
+import type { Terrain } from '../src/world/maps/terrain.ts';
 import { VirtualClock } from '../test/support/virtual-clock.ts';
 import { mustEqual } from './proof.ts';
 import { spread, table } from './spread.ts';
+import { byCalls, bySockets, type Carrier } from './walls-carriers.ts';
+import type { Frames } from './walls-clients.ts';
+import { fieldOfPillars, SPEED } from './walls-terrain.ts';
 
 const PLAYERS = 2_000;
-const SIDE = 1_024;
-const SPEED = 5;
 const FRAME_MS = 50;
-const WALK_MS = 20_000;
+const SECONDS = 20;
 const NODE = nodeId(1);
 const CORRECTION = encodeCorrection({ sequence: 0, lat: 0, lon: 0, reason: 'too-fast' })[0];
 
 interface Walks {
-  readonly terrain: DrawnTerrain;
-  /** The updates of each frame. */
-  readonly frames: readonly (readonly { readonly player: number; readonly bytes: Uint8Array }[])[];
+  readonly terrain: Terrain;
+  readonly players: number;
+  readonly frames: Frames;
 }
 
-/** Its word is the number of players. */
-export async function benchWalls(rounds: number, [count = String(PLAYERS)]: readonly string[]): Promise<void> {
-  const players = Number(count);
-  const walks = recordWalks(players);
+/** What one second of walking costs. */
+interface Cost {
+  readonly cpuMs: number;
+  readonly frames: number;
+  readonly bytes: number;
+}
+
+/** Its words are the number of players, and the seconds that they walk in a round. */
+export async function benchWalls(rounds: number, words: readonly string[]): Promise<void> {
+  const [players = PLAYERS, seconds = SECONDS] = words.map(Number);
+  const walks = recordWalks(players, seconds);
+  const lines = [
+    { sockets: 'left out', ...(await compare(walks, byCalls(walks.frames), rounds)) },
+    { sockets: 'included', ...(await compare(walks, await bySockets(walks.frames, players), rounds)) },
+  ];
+  const updates = (walks.frames.flat().length / players / seconds).toFixed(1);
+  process.stdout.write(`${players} players send ${updates} updates a second each, on both sides.\n`);
+  process.stdout.write(table(lines, 'ms of CPU time for a second of walking, min / median / max of the rounds'));
+}
+
+async function compare(walks: Walks, carrier: Carrier, rounds: number): Promise<Record<string, string>> {
+  const all: { readonly earth: Cost; readonly map: Cost }[] = [];
+  for (let round = 0; round <= rounds; round++)
+    all.push({ earth: await play(walks, carrier, false), map: await play(walks, carrier, true) });
+  await carrier.close();
   // The first round only warms the compiler up.
-  const timed = Array.from({ length: rounds + 1 }, () => ({
-    earth: play(walks, players, false),
-    map: play(walks, players, true),
-  })).slice(1);
-  const line = {
-    players: count,
-    'on the Earth': spread(timed.map(({ earth }) => earth)),
-    'with walls': spread(timed.map(({ map }) => map)),
-    'more, in %': spread(timed.map(({ earth, map }) => (map / earth - 1) * 100)),
+  const timed = all.slice(1);
+  const more = (of: keyof Cost): string => spread(timed.map(({ earth, map }) => (map[of] / earth[of] - 1) * 100));
+  return {
+    'on the Earth': spread(timed.map(({ earth }) => earth.cpuMs)),
+    'with walls': spread(timed.map(({ map }) => map.cpuMs)),
+    'more, in %': more('cpuMs'),
+    'more frames, in %': more('frames'),
+    'more bytes, in %': more('bytes'),
   };
-  process.stdout.write(table([line], 'ms of CPU time for a second of walking, min / median / max of the rounds'));
 }
 
-/** One tile in ten is a pillar, and one in a thousand an open door. Players start on the empty rows. */
-function recordWalks(players: number): Walks {
+function recordWalks(players: number, seconds: number): Walks {
   const random = new Random('walls');
-  const tileOf = (): string => (random.chance(1, 10) ? '#' : random.chance(1, 1_000) ? '/' : '.');
-  const rows = Array.from({ length: SIDE }, (_, y) =>
-    Array.from({ length: SIDE }, y % 64 === 0 ? () => '.' : tileOf).join(''),
-  );
-  const map = drawnMap(1, 'field', rows);
-  const terrain = new DrawnTerrain([map], { x: 0.5, y: 0.5 }, SPEED);
-  const frames = Array.from({ length: WALK_MS / FRAME_MS }, (): Walks['frames'][number][number][] => []);
+  const terrain = fieldOfPillars(random, players);
+  const map = terrain.register.start;
+  const frames = Array.from({ length: (seconds * 1_000) / FRAME_MS }, (): Frames[number][number][] => []);
   for (let player = 1; player <= players; player++) {
-    terrain.move(player, map, { x: random.integer(0, SIDE - 1) + 0.5, y: random.integer(0, SIDE / 64 - 1) * 64 + 0.5 });
     const lane = new MotionLane();
     let { place } = terrain.stayOf(player);
     let angle = 0;
@@ -71,16 +88,16 @@ function recordWalks(players: number): Walks {
       const from = place;
       place = map.tiles.slide(from, wanted, map.closed);
       if (frame === 0 || place === from || random.chance(1, 40)) angle = random.integer(0, 628) / 100;
-      lane.moveTo(place, frame * FRAME_MS);
+      lane.moveTo(place, frame * FRAME_MS, map);
       const bytes = lane.take(frame * FRAME_MS);
       if (bytes !== undefined) updates.push({ player, bytes });
     }
   }
-  return { terrain, frames };
+  return { terrain, players, frames };
 }
 
-/** Returns the milliseconds of CPU time for each second. Saves change nothing, so each round starts alike. */
-function play({ terrain, frames }: Walks, players: number, hasMaps: boolean): number {
+/** Saves change nothing, so each round starts alike. */
+async function play({ terrain, players, frames }: Walks, carrier: Carrier, hasMaps: boolean): Promise<Cost> {
   const clock = new VirtualClock();
   const spaces = new Spaces({
     self: NODE,
@@ -95,23 +112,30 @@ function play({ terrain, frames }: Walks, players: number, hasMaps: boolean): nu
   });
   spaces.start();
   clock.advance(200);
-  let corrections = 0;
-  const offer = (bytes: Uint8Array): boolean => {
-    if (bytes[0] === CORRECTION) corrections += 1;
-    return true;
-  };
-  const viewer = { offer, crossed: () => {}, superseded: () => {} };
-  for (let player = 1; player <= players; player++)
+  let sent = { corrections: 0, frames: 0, bytes: 0 };
+  for (let player = 1; player <= players; player++) {
+    const offer = (bytes: Uint8Array): boolean => {
+      if (bytes[0] === CORRECTION) sent.corrections += 1;
+      sent.frames += 1;
+      sent.bytes += bytes.length;
+      return carrier.send(player, bytes);
+    };
+    const viewer = { offer, crossed: () => {}, superseded: () => {} };
     spaces.presences.enter(playerId(player), { place: terrain.stayOf(player).place, viewer, settle: () => {} });
-  corrections = 0;
+  }
+  await setImmediate();
+  sent = { corrections: 0, frames: 0, bytes: 0 };
+  const moved = (player: number, bytes: Uint8Array): void => spaces.presences.moved(playerId(player), bytes);
   const before = process.cpuUsage();
-  for (const updates of frames) {
-    for (const { player, bytes } of updates) spaces.presences.moved(playerId(player), bytes);
+  for (const frame of frames.keys()) {
+    await carrier.deliver(frame, moved);
     clock.advance(FRAME_MS);
+    await setImmediate();
   }
   const { user, system } = process.cpuUsage(before);
   mustEqual('players in the region', spaces.status()[0]?.players, players);
-  mustEqual('corrections', corrections, 0);
+  mustEqual('corrections', sent.corrections, 0);
   spaces.stop();
-  return (user + system) / WALK_MS;
+  const seconds = (frames.length * FRAME_MS) / 1_000;
+  return { cpuMs: (user + system) / 1_000 / seconds, frames: sent.frames / seconds, bytes: sent.bytes / seconds };
 }
