@@ -7,7 +7,7 @@ import { playerId } from '../../base/id.ts';
 import { Random } from '../../base/random.ts';
 import { MotionLane } from '../../client/motion.ts';
 import type { Place } from '../../wire/calls.ts';
-import { decodeServerMotion, decodeUpdate, type MotionUpdate } from '../../wire/motion.ts';
+import { decodeServerMotion, decodeUpdate, type MotionUpdate, REGION_STRAY_MM } from '../../wire/motion.ts';
 import { unitsBetween } from '../../world/space/walking/lines.ts';
 import { MapRegion } from '../../world/space/walking/map-region.ts';
 import { BURST_MS, TOLERANCE } from '../../world/space/walking/pace.ts';
@@ -36,6 +36,8 @@ const FRAME_MS = 10;
 const LATENCY_MS = 200;
 /** A viewer predicts a frame for a tick, and for their latency. */
 const PREDICTED_MS = 300;
+/** Viewers keep a prediction that is off by so many units. */
+const STRAYS = [-1, 0, 1].map((sign) => (sign * REGION_STRAY_MM * UNITS_PER_TILE) / 1_000);
 
 export const wallsScenario: Scenario = {
   name: 'an honest player and a cheater between walls',
@@ -144,8 +146,12 @@ class Yard {
     if (shown === undefined) return undefined;
     const atMs = nowMs + PREDICTED_MS - 100;
     // Like the clients, the viewer stops its prediction at an obstacle.
-    const { y } = tiles.pointOf(tiles.reach(shown, { lat: latAt(shown, atMs), lon: lonAt(shown, atMs) }, closed));
-    return y >= SEALED_ROW - 0.5 ? 'others see the cheater beyond a wall' : undefined;
+    const { lat, lon } = tiles.reach(shown, { lat: latAt(shown, atMs), lon: lonAt(shown, atMs) }, closed);
+    const isNearGround = STRAYS.some((north) =>
+      STRAYS.some((east) => tiles.isFree(tiles.tileAt({ lat: lat + north, lon: lon + east }), closed)),
+    );
+    if (!isNearGround) return 'others see the cheater in a wall';
+    return tiles.pointOf({ lat, lon }).y >= SEALED_ROW - 0.5 ? 'others see the cheater beyond a wall' : undefined;
   }
 }
 
