@@ -72,7 +72,9 @@ export class Walker implements Followed {
     this.#pace.charge(mm);
     const { north, east } = this.#withinSpeed(believed(reported, to.lat), scale);
     this.#turn(bends, to, { lat: to.lat, lon: to.lon, north, east, atMs: reported.atMs }, nowMs);
-    return isPlain && !doors.has(tiles.tileAt(from)) ? 'same-room' : 'other-room';
+    const missesDoors =
+      isPlain || [...bends, to].every((end, leg) => tiles.canStep(bends[leg - 1] ?? from, end, doors));
+    return missesDoors && !doors.has(tiles.tileAt(from)) ? 'same-room' : 'other-room';
   }
 
   /** The player stands at the last accepted place. */

@@ -242,6 +242,17 @@ test('a place is saved at a change of room, and otherwise every 30 seconds', () 
   assert.deepEqual(house.saved, { x: 10.5, y: 2.5 });
 });
 
+test('a detour is saved at once only if it passes a door', () => {
+  const house = new House();
+  house.pass(200);
+  assert.deepEqual([house.step(2.5, 3.5), house.step(4.5, 3.5)], ['taken', 'taken']);
+  house.pass(1_000);
+  assert.deepEqual(house.saved, SPAWN);
+  house.step(7.5, 3.5);
+  house.pass(100);
+  assert.deepEqual(house.saved, { x: 7.5, y: 3.5 });
+});
+
 test('a player who leaves stands for ten seconds, and comes back at the same place', () => {
   const house = new House();
   house.step(4.5, 2.5, 300);
