@@ -51,16 +51,6 @@ async function walk(page: Page, key: string, isThere: (x: number, y: number) => 
   await page.keyboard.up(key);
 }
 
-async function pressSpaceUntil(page: Page, goal: string, isDone: () => Promise<boolean>): Promise<void> {
-  await waitUntil(goal, async () => {
-    if (await isDone()) return true;
-    await page.evaluate(`document.querySelector('[role=status]').replaceChildren()`);
-    await page.keyboard.press('Space');
-    await page.getByRole('status').getByText(':').waitFor();
-    return false;
-  });
-}
-
 test('the test of the game with a map passes', (t) => {
   assert.match(run(followPage(t), ...PROGRAM, 'run', 'world.test.ts'), /pass 1\n.*fail 0\n/s);
 });
@@ -72,17 +62,14 @@ test(
     const folder = followPage(t);
     const { world, basePort } = await upSmall(t, '--world', join(folder, 'world.ts'), '--json');
     await until(world, allUp);
-    const served = await openGamePage({ folder: join(folder, 'page'), port: 0, gateways: () => urlOf(basePort + 5) });
+    const served = await openGamePage({ folder: join(folder, 'page'), port: 0, gateways: () => urlOf(basePort + 4) });
     t.after(() => served.close());
     const { page, errors } = await openWindow(await openBrowser(t), served.address);
     await page.getByRole('status').getByText('You are in the town.').waitFor();
     await walk(page, 'ArrowRight', (x) => x > 5.5);
+    await page.keyboard.press('Space');
+    await page.getByRole('status').getByText('toggle: done').waitFor();
     await order(world, { kind: 'kill', nodes: ['primary:east'] });
-    await pressSpaceUntil(
-      page,
-      'the door opens',
-      async () => (await page.getByRole('status').innerText()) === 'toggle: done',
-    );
     await waitUntil('the wolf has caught the player', async () => Number((await find(page, GOLD))?.[0]) < 3);
     assert.deepEqual(errors, []);
   },
