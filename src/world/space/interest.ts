@@ -132,6 +132,8 @@ export class Interest {
   readonly #lookersInto: (key: number, cells: Cells) => readonly number[];
   /** What the turns since the last `takeGhosts` have to show to other regions. */
   readonly #showing = new Map<number, Packing>();
+  /** By cell, the players who have left it for another map since the last turn. One frame's worth is kept. */
+  readonly #departed = new Map<number, Tracked[]>();
   /** Turns of phases so far. */
   #round = 0;
 
@@ -204,6 +206,15 @@ export class Interest {
     this.#changed(known);
   }
 
+  /** Call it before `place` puts the player on another map. Former viewers then get the new place once, and drop them. */
+  depart(player: PlayerId): void {
+    const known = this.#tracked.get(player);
+    if (known === undefined) return;
+    const departed = this.#departed.get(known.cell.key) ?? [];
+    if (departed.length < TICK_AVATARS_MAX) departed.push(known);
+    this.#departed.set(known.cell.key, departed);
+  }
+
   /** Everybody but ghosts, by the way that the viewers were told. */
   *people(): Iterable<Track & { readonly player: PlayerId }> {
     for (const tracked of this.#tracked.values()) if (!tracked.isGhost) yield tracked;
@@ -252,9 +263,11 @@ export class Interest {
   /**
    * Gives every viewer in the cells of that phase at most one frame, and none that would show him
    * nobody but himself. A viewer's own avatar is among the others. `send` may remove players.
+   * Each cell from which players have departed adds one frame.
    */
   turn(time: { readonly nowMs: number; readonly phase: number }, send: (frame: TickFrame) => void): void {
     this.#round += 1;
+    if (this.#departed.size > 0) this.#sendDepartures(time.nowMs, send);
     for (const cell of this.#phases[time.phase] ?? []) {
       if (cell.people === 0) continue;
       if (time.nowMs - cell.wholeAtMs >= HEARTBEAT_MS) this.#beginWhole(cell, time.nowMs);
@@ -270,6 +283,18 @@ export class Interest {
     const ghosts = [...this.#showing].map(([to, { frame }]) => ({ to, bytes: frame.finish() }));
     this.#showing.clear();
     return ghosts;
+  }
+
+  #sendDepartures(nowMs: number, send: (frame: TickFrame) => void): void {
+    for (const [key, avatars] of this.#departed) {
+      const frame = this.#frame.reset();
+      writeTickHead(frame, nowMs);
+      for (const avatar of avatars) writeAvatar(frame, avatar, nowMs);
+      const cells = this.#grid.around(key).flatMap((near) => this.#cells.get(near) ?? []);
+      const viewers = cells.flatMap((cell) => viewersOf(cell, undefined));
+      if (viewers.length > 0) send({ bytes: frame.finish(), viewers, isWhole: false });
+    }
+    this.#departed.clear();
   }
 
   #showGhosts(cell: Cell, { region, reported }: Cell['lookers'][number], nowMs: number): void {

@@ -239,6 +239,7 @@ export class MapRegion {
   }
 
   #follow(player: PlayerId, here: MapPlayer, stay: Stay, nowMs: number): void {
+    if (here.walker.map.id !== stay.map.id) this.#interest.depart(player);
     const change = here.follow(stay, nowMs);
     if (change === undefined) return;
     if (change === 'place') this.#show(player, here, nowMs);

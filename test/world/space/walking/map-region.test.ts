@@ -6,6 +6,7 @@ import { playerId } from '../../../../src/base/id.ts';
 import type { Point } from '../../../../src/base/tile-grid.ts';
 import { drawnMap, DrawnTerrain } from '../../../../src/sim/play/drawn-terrain.ts';
 import { walkBetweenWalls } from '../../../../src/sim/steps/walls-scenario.ts';
+import { decodeServerMotion } from '../../../../src/wire/motion.ts';
 import { Detours, VISITS_BURST } from '../../../../src/world/space/walking/detours.ts';
 import { BELIEVES_MS, LINGER_MS, MapRegion, SAVE_MS } from '../../../../src/world/space/walking/map-region.ts';
 import { untilNight } from '../../../support/nightly.ts';
@@ -327,4 +328,24 @@ test('it believes nothing about a rooted player, and nothing once it is no longe
   house.failOver();
   house.terrain.setSpeed(ANN, 0);
   assert.equal(house.enter({ x: 5.5, y: 3.5 }), false);
+});
+
+test('those who saw a player learn at once that the player has gone to another map, and then no more', () => {
+  const house = new House();
+  house.region.enter(BEN, house.map.tiles.placeOf(SPAWN), house.nowMs);
+  house.pass(1_000);
+  house.terrain.move(ANN, house.cellar, SPAWN);
+  const shownToBen = (ms: number): readonly (string | undefined)[] => {
+    const maps: (string | undefined)[] = [];
+    for (const untilMs = house.nowMs + ms; house.nowMs < untilMs;) {
+      house.region.turn((house.nowMs += 10), ({ bytes, viewers }) => {
+        const frame = decodeServerMotion(bytes);
+        const ann = frame.kind === 'tick' ? frame.avatars.find(({ player }) => player === ANN) : undefined;
+        if (ann !== undefined && viewers.includes(BEN)) maps.push(house.terrain.mapAt(ann)?.name);
+      });
+    }
+    return maps;
+  };
+  assert.equal(shownToBen(100).at(-1), 'cellar');
+  assert.deepEqual(shownToBen(3_000), []);
 });
