@@ -39,7 +39,7 @@ export function pause(durationMs: number, closing: AbortSignal): Promise<boolean
       resolve(isWhole);
     };
     const cut = (): void => end(false);
-    const timer = setTimeout(() => end(true), durationMs);
+    const timer = setTimeout(() => end(true), Math.max(0, durationMs));
     closing.addEventListener('abort', cut);
   });
 }
