@@ -41,7 +41,15 @@ export {
   type UpdateContext,
   type UpdateEventContext,
 } from './world/convergent/feature.ts';
-export type { Deed, Deed as Action, DrawDeed, DrawDeed as NextAction, Known, KnownGoods } from './world/deed.ts';
+export type {
+  Deed,
+  Deed as Action,
+  DrawDeed,
+  DrawDeed as NextAction,
+  Known,
+  KnownGoods,
+  KnownThing,
+} from './world/deed.ts';
 export {
   acknowledgedAt,
   atPace,

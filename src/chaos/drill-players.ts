@@ -4,6 +4,7 @@
 import { type DrawnWorldFile, readHoldings } from '../host/code/world-file.ts';
 import type { World } from '../host/world-folder.ts';
 import type { Clock } from '../runtime/ports.ts';
+import { hasMaps } from '../world/maps/plots.ts';
 import { studioFeatures } from '../world/stock-mark.ts';
 import { catalogueOf } from '../world/world-setup.ts';
 import { startingGoodsOf } from '../system/holdings.ts';
@@ -82,7 +83,16 @@ export class DrillPlayers {
       recorder.open(CHAT_BOOK);
       recorder.begin(CHAT_BOOK, []);
     }
-    this.residents = new Residents({ topology, seed, book: this.book, chat: this.chat, hasCrafting, timeline });
+    const isOnMaps = hasMaps(world?.features ?? []);
+    this.residents = new Residents({
+      topology,
+      seed,
+      book: this.book,
+      chat: this.chat,
+      hasCrafting,
+      isOnMaps,
+      timeline,
+    });
     const count = MARKETS.some(hasStock) ? MERCHANTS.count : 0;
     const party = new Party({ ...MERCHANTS, count, topology, seed, notes: () => [timeline.note] });
     this.merchants = new Merchants({ party, regions, seed, hasStock });

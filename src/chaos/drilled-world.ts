@@ -4,6 +4,7 @@
 import { worldFeatures } from '../presets/catalogue.ts';
 import { isConvergent } from '../world/convergent/feature.ts';
 import type { Feature } from '../world/feature.ts';
+import { hasMaps } from '../world/maps/plots.ts';
 import { includesStock, studioFeatures } from '../world/stock-mark.ts';
 
 /** Describes what a drill checks with each of these stock features. */
@@ -39,6 +40,12 @@ export function uncheckedIn(files: Files): readonly string[] {
   }
   if (!own.some(isConvergent)) {
     unchecked.push('the CRDT store, because none of your features is convergent or tunable');
+  }
+  if (files.some(({ features }) => hasMaps(features))) {
+    unchecked.push(
+      'walks across the edges of regions, because all maps lie in one region',
+      'refused steps and places after a failover, because test players keep to the rules and compare no places',
+    );
   }
   return unchecked;
 }

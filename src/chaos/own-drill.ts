@@ -23,6 +23,7 @@ import { isConvergent } from '../world/convergent/feature.ts';
 import { learn } from '../presets/stock-deeds.ts';
 import { type Known, noGoodsKnown } from '../world/deed.ts';
 import type { Feature } from '../world/feature.ts';
+import { hasMaps } from '../world/maps/plots.ts';
 import { namedCalls, playerCalls } from '../world/named-calls.ts';
 import { studioFeatures } from '../world/stock-mark.ts';
 import type { OwnFindings } from './own-checks.ts';
@@ -67,7 +68,14 @@ export class OwnDrill {
   /** Has the features of all files. If several files have a name, the first one's feature stands for it. */
   readonly #features: readonly Feature[];
   readonly #hasOwnBook: boolean;
-  readonly #known: Known = { players: [], items: new Map(), offers: [], jobs: new Map(), goods: noGoodsKnown() };
+  readonly #known: Known = {
+    players: [],
+    items: new Map(),
+    offers: [],
+    jobs: new Map(),
+    goods: noGoodsKnown(),
+    things: new Map(),
+  };
   readonly #unlike: ReadonlySet<string>;
   readonly #misread = new Set<string>();
   /** Names the region in which each player stands. */
@@ -82,7 +90,7 @@ export class OwnDrill {
     const { topology, world, later, players: count = PLAYERS, seed, recorder, timeline } = options;
     const calls = [world, ...later].map(({ features }) => playerCalls(features));
     this.#o = options;
-    this.#decided = new Map(studioFeatures(world.features).map(({ name }) => [name, 0]));
+    this.#decided = new Map(calledFeatures(world).map((name) => [name, 0]));
     this.#features = firstOfEachName([world, ...later].flatMap(({ features }) => features));
     this.#hasOwnBook = [world, ...later].some(hasLoggedFeature);
     if (this.#hasOwnBook) openOwnBook(recorder, topology);
@@ -119,7 +127,7 @@ export class OwnDrill {
   /** The world has this file now, and its players know it. */
   become(world: DrawnWorldFile): void {
     this.#played = playedBy(withOwnFeatures(this.#o.topology, world.features), world);
-    for (const { name } of studioFeatures(world.features)) this.#decided.set(name, this.#decided.get(name) ?? 0);
+    for (const name of calledFeatures(world)) this.#decided.set(name, this.#decided.get(name) ?? 0);
   }
 
   /** Lets everybody in and begins; false when not all could be let in. */
@@ -191,7 +199,7 @@ export class OwnDrill {
 
   async #act(player: Player, random: Random): Promise<void> {
     const home = this.#homes.get(player);
-    const isAtHome = home !== undefined && random.chance(5, 6);
+    const isAtHome = home !== undefined && (hasMaps(this.#features) || random.chance(5, 6));
     const regions = isAtHome ? [home] : this.#o.topology.regions.map(({ name }) => name);
     if (this.#fault !== undefined) return;
     try {
@@ -202,6 +210,13 @@ export class OwnDrill {
       this.#fault = cause.message;
     }
   }
+}
+
+/** Names the studio's features that players can call. The others only handle events and requests. */
+function calledFeatures({ features }: DrawnWorldFile): readonly string[] {
+  const calls = Object.keys(playerCalls(features));
+  const names = studioFeatures(features).map(({ name }) => name);
+  return names.filter((name) => calls.some((call) => call.startsWith(`${name}.`)));
 }
 
 function hasLoggedFeature({ features }: DrawnWorldFile): boolean {

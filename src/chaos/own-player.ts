@@ -17,6 +17,7 @@ import { learn } from '../presets/stock-deeds.ts';
 import { type Deed, type DrawDeed, type Known, noGoodsKnown, sound } from '../world/deed.ts';
 import type { Feature } from '../world/feature.ts';
 import { namedCalls, playerCalls } from '../world/named-calls.ts';
+import { lookAround, walkNear } from './own-walks.ts';
 import { OWN_BOOK, type Recorder } from './recorder.ts';
 import type { StoreBook } from './store-book.ts';
 
@@ -84,11 +85,13 @@ export async function playOwn(
   },
 ): Promise<boolean> {
   const { played, known, regions, unlike } = o;
+  lookAround(player.client, known);
   const deed = played.drawDeed(random, player.number, known);
   const args = mustFit(deed, played);
   const { call } = deed;
   const own = played.calls.get(call);
   if ((own === undefined && call === NOT_DONE) || unlike.has(call)) return false;
+  if (deed.at !== undefined) await walkNear(player.client, deed.at);
   const outcome = await player.ask({ call, args }, optionsOf(own, regions, random));
   // A studio's call can have the name of a stock call, and return something else.
   if (own === undefined && outcome.kind === 'done') learn(known, { player: player.number }, call, outcome.value);

@@ -9,6 +9,7 @@ import { Random } from '../base/random.ts';
 import type { Client } from '../client/index.ts';
 import { retryUntilDecided } from '../crowd/insist.ts';
 import type { Note, Player } from '../crowd/player.ts';
+import { Stroll } from '../crowd/stroll.ts';
 import { Walker } from '../crowd/walker.ts';
 import { chooseCraft, settleWorkshop } from '../crowd/workshop.ts';
 import type { Topology } from '../services/topology/topology.ts';
@@ -44,6 +45,8 @@ export interface ResidentsOptions {
   /** `undefined` in a world without the stock chat. */
   readonly chat: ChatHistory | undefined;
   readonly hasCrafting: boolean;
+  /** In a world with maps they stroll on the start map. */
+  readonly isOnMaps: boolean;
   readonly timeline: Timeline;
 }
 
@@ -57,7 +60,8 @@ export interface ChannelsRead {
 interface Resident {
   readonly region: string;
   readonly home: Place;
-  readonly walker: Walker;
+  /** Walks for `STEP_MS`. */
+  step(): void;
   mine: HoldingsView;
   sayFromMs: number;
   said: number;
@@ -96,10 +100,11 @@ export class Residents {
         roamMetres: ROAM_METRES,
         mayStand: () => true,
       });
+      const stroll = new Stroll(player.client, new Random(`stroll ${seed} ${place}`));
       this.#residents.set(player, {
         region,
         home,
-        walker,
+        step: () => (options.isOnMaps ? stroll.step(STEP_MS) : player.client.moveTo(walker.step(STEP_MS))),
         mine: { gold: 0, goldLocked: 0, items: [] },
         sayFromMs: 0,
         said: 0,
@@ -113,19 +118,11 @@ export class Residents {
     if ((await party.letIn()) === undefined) return false;
     const { giveUp } = party;
     const areIn = await Promise.all(
-      [...this.#residents].map(([player, resident]) =>
-        settleIn(player, resident, { giveUp, hasCrafting: this.#o.hasCrafting }),
-      ),
+      [...this.#residents].map(([player, resident]) => settleIn(player, resident, { ...this.#o, giveUp })),
     );
     if (areIn.includes(false)) return false;
     party.begin((player, random) => this.#act(player, random), PAUSE_MS);
-    party.begin(
-      async (player) => {
-        const walker = this.#residents.get(player)?.walker;
-        if (walker !== undefined) player.client.moveTo(walker.step(STEP_MS));
-      },
-      [STEP_MS, STEP_MS],
-    );
+    party.begin(async (player) => this.#residents.get(player)?.step(), [STEP_MS, STEP_MS]);
     return true;
   }
 
@@ -191,11 +188,11 @@ export class Residents {
 async function settleIn(
   player: Player,
   resident: Resident,
-  { giveUp, hasCrafting }: { readonly giveUp: AbortSignal; readonly hasCrafting: boolean },
+  { giveUp, hasCrafting, isOnMaps }: ResidentsOptions & { readonly giveUp: AbortSignal },
 ): Promise<boolean> {
   const { home, region } = resident;
   const entered = await retryUntilDecided(
-    () => player.noted({ call: 'enter', args: home }, () => player.client.enter(home)),
+    () => player.noted({ call: 'enter', args: home }, () => player.client.enter(isOnMaps ? undefined : home)),
     giveUp,
   );
   if (!hasCrafting) return entered?.kind === 'done';

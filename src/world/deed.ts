@@ -4,6 +4,7 @@
 // actions for stock features.
 import { InvalidInputError } from '../base/errors.ts';
 import type { Random } from '../base/random.ts';
+import type { Point } from '../base/tile-grid.ts';
 import type { ItemsView, Stacks } from '../wire/goods.ts';
 
 /** An action of a simulated player: a call and its arguments. */
@@ -12,6 +13,18 @@ export interface Deed {
   readonly call: string;
   /** The call's arguments. */
   readonly args: unknown;
+  /** In a world with maps, the player first goes to this point of their map, in tiles. */
+  readonly at?: Point | undefined;
+}
+
+/** A row that a simulated player sees on their map. `x` and `y` are in tiles. */
+export interface KnownThing extends Point {
+  /** The row's table, as `feature.table`. */
+  readonly of: string;
+  /** The row's key. */
+  readonly key: unknown;
+  /** The row's columns that are marked `.seen`. */
+  readonly row: Readonly<Record<string, unknown>>;
 }
 
 /** What simulated players have learned about the world. Actions use it to name things that exist. */
@@ -30,6 +43,8 @@ export interface Known {
   readonly locks?: Map<number, { readonly lock: number; readonly token: number }>;
   /** What players last saw of their goods. It has holdings only in a world with a catalogue. */
   readonly goods?: KnownGoods;
+  /** The things that each player sees on their map, nearest first. It has none in a world without maps. */
+  readonly things?: Map<number, readonly KnownThing[]>;
 }
 
 /** What simulated players have seen in a world with a catalogue. */

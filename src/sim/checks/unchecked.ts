@@ -2,6 +2,7 @@
 //
 // `bluemarble sim` prints the list with its verdict, so that a pass claims no more than the runs have shown.
 import { startingGoodsOf } from '../../system/holdings.ts';
+import { hasMaps } from '../../world/maps/plots.ts';
 import { includesStock } from '../../world/stock-mark.ts';
 import type { WorldUnderTest } from '../play/worlds.ts';
 
@@ -17,6 +18,7 @@ interface SubjectCheck {
   readonly idle: string;
 }
 
+const STEPS = 'steps, walls and speed on maps, because simulated players arrive without walking';
 const NO_CHAT = 'no call of the stock chat was decided';
 
 const CHECKS: readonly SubjectCheck[] = [
@@ -58,9 +60,10 @@ const CHECKS: readonly SubjectCheck[] = [
 
 /** Each entry names a check, and says why it's left out. `exercised` has the subjects of all runs together. */
 export function uncheckedIn(world: WorldUnderTest, exercised: ReadonlySet<Subject>): readonly string[] {
-  return CHECKS.filter(({ subject }) => !exercised.has(subject)).map(
+  const unexercised = CHECKS.filter(({ subject }) => !exercised.has(subject)).map(
     ({ what, lack, idle }) => `${what}, because ${lack(world) ?? idle}`,
   );
+  return [world, ...world.later].some(({ features }) => hasMaps(features)) ? [...unexercised, STEPS] : unexercised;
 }
 
 function lackOfStock(name: string): SubjectCheck['lack'] {

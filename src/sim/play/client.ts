@@ -137,7 +137,10 @@ export class Client {
     const { regions, drawDeed, known } = this.#stage;
     const regional = regions.length > 0 && this.#random.chance(1, 2) ? this.#drawInRegion() : undefined;
     if (regional !== undefined && isStockDeed(this.#stage, { call: regional[0] })) return regional;
-    const { call, args } = drawDeed(this.#random, this.#identity.player, known);
+    const { player } = this.#identity;
+    this.#stage.lookAround(player);
+    const { call, args, at } = drawDeed(this.#random, player, known);
+    if (at !== undefined) this.#stage.goTo(player, at);
     return this.#sound(call, args);
   }
 

@@ -3,6 +3,7 @@
 // `workload.ts` is one; `client.ts` plays on it.
 import { playerId } from '../../base/id.ts';
 import type { Random } from '../../base/random.ts';
+import type { Point } from '../../base/tile-grid.ts';
 import type { GroupCall } from '../../services/calls/group-calls.ts';
 import type { ShardCalls } from '../../services/calls/shard-calls.ts';
 import type { RegionPlan } from '../../services/topology/topology.ts';
@@ -37,6 +38,10 @@ export interface Stage {
   hasStock(name: string): boolean;
   /** Puts the player into the region, if the world's regions track their players. */
   enter(player: number, region: RegionPlan): void;
+  /** In a world with maps, writes the things that the player sees into `known`. */
+  lookAround(player: number): void;
+  /** In a world with maps, puts the player at this point of their map, or beside it. */
+  goTo(player: number, goal: Point): void;
   after(ms: number, then: () => void): void;
   anyGateway(random: Random): number;
   newCall(plan: GroupCall, body: Uint8Array, id: CommandId, region?: { readonly group: number } & RegionalPart): Call;

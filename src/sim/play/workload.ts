@@ -3,6 +3,7 @@
 // `run.ts` owns one: players play while faults come, then probes ask fresh commands at every gateway.
 import { playerId } from '../../base/id.ts';
 import { Random } from '../../base/random.ts';
+import type { Point } from '../../base/tile-grid.ts';
 import type { GroupCall } from '../../services/calls/group-calls.ts';
 import { ASK_DEADLINE_MS } from '../../services/calls/route.ts';
 import { groupRefusals, type Reply, serviceCommand } from '../../wire/command.ts';
@@ -21,6 +22,7 @@ import type { Plan } from '../plan/plan.ts';
 import type { AnswerChecker, Call, RegionalPart } from '../checks/answer-checker.ts';
 import { Asks, TodaysCalls } from './asks.ts';
 import { Client } from './client.ts';
+import { goTo, thingsSeenBy } from './map-players.ts';
 import { type Ended, Links, type Stage } from './stage.ts';
 
 const LOG_REFUSALS: ReadonlySet<string> = new Set(groupRefusals);
@@ -34,6 +36,7 @@ export class Workload implements Stage {
     guilds: [],
     locks: new Map(),
     goods: noGoodsKnown(),
+    things: new Map(),
   };
   readonly answerChecker: AnswerChecker;
   readonly regions: readonly RegionPlan[];
@@ -118,6 +121,17 @@ export class Workload implements Stage {
     if (!(virtualSpace instanceof VirtualSpace)) return;
     virtualSpace.stays?.enter(playerId(player));
     virtualSpace.stands(playerId(player), placeInside(region));
+  }
+
+  lookAround(player: number): void {
+    const { virtualSpace } = this.#cluster.world;
+    if (virtualSpace instanceof VirtualSpace)
+      this.known.things?.set(player, thingsSeenBy(virtualSpace, playerId(player)));
+  }
+
+  goTo(player: number, goal: Point): void {
+    const { virtualSpace } = this.#cluster.world;
+    if (virtualSpace instanceof VirtualSpace) goTo(virtualSpace, playerId(player), goal);
   }
 
   anyGateway(random: Random): number {

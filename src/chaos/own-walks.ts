@@ -1,0 +1,29 @@
+// Lets a player of a studio's features look around their map, and walk to where their next action takes place.
+//
+// `own-player.ts` uses it. The shipped client finds the path, and the region checks each step.
+import type { Point } from '../base/tile-grid.ts';
+import type { Client } from '../client/index.ts';
+import { pause } from '../crowd/insist.ts';
+import { nearestFirst, standingPoint } from '../world/checks/test-sight.ts';
+import type { Known } from '../world/deed.ts';
+
+const STEP_MS = 100;
+/** After so long the player makes their call from wherever they are, so that a far goal doesn't silence them. */
+const WALK_MS_MAX = 5_000;
+
+/** Writes the things that the player sees into `known`. A player who is on no map sees none. */
+export function lookAround({ player, map, point }: Client, known: Known): void {
+  if (map === undefined || point === undefined) known.things?.delete(player);
+  else known.things?.set(player, nearestFirst(map.things.values(), point));
+}
+
+/** Resolves when the player has arrived, finds no way, or is on another map. */
+export async function walkNear(client: Client, goal: Point): Promise<void> {
+  const { map, point } = client;
+  const to = map && point && standingPoint(goal, point, (each) => map.isFree(each));
+  if (to === undefined) return;
+  const giveUp = AbortSignal.timeout(WALK_MS_MAX);
+  while (client.map === map && client.walkTo(to, STEP_MS) === 'walking') {
+    if (!(await pause(STEP_MS, giveUp))) return;
+  }
+}
