@@ -2,6 +2,7 @@
 //
 // `virtual-space.ts` has one. A player follows each `move`, and the primary saves each place that a test chooses.
 import type { PlayerId } from '../../base/id.ts';
+import { GROUND } from '../../base/tile-grid.ts';
 import { mapsRegionOf } from '../../services/topology/maps-region.ts';
 import type { Place } from '../../wire/calls.ts';
 import { serviceCommand } from '../../wire/command.ts';
@@ -49,7 +50,8 @@ export class VirtualStays {
     const logged = this.#entered.has(player) ? this.terrain?.stayOf(player) : undefined;
     const chosen = this.#stays.get(player);
     if (logged === undefined || chosen?.moves !== logged.moves || chosen.map.id !== logged.map.id) return logged;
-    return { ...logged, place: chosen.place };
+    const { tiles } = logged.map;
+    return tiles.grid.tiles[tiles.tileAt(chosen.place)] === GROUND ? { ...logged, place: chosen.place } : logged;
   }
 
   /** `stay` is the player's current one, and the place must be ground of its map. */

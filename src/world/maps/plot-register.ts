@@ -35,7 +35,7 @@ const plotColumns = {
   isClosing: boolean(),
   hash: name,
   edition: name,
-  /** The stamp of its closing, or of the last change of its tiles. Both move its players. */
+  /** The stamp of its closing, which moves its players. */
   changed: count,
   /** The features whose `opened` has run for this edition. */
   told: list(name, FEATURES_MAX),
@@ -126,11 +126,11 @@ export class PlotRegister {
     return rows.flatMap((row) => (row.isClosing ? [] : (this.#lay(row) ?? [])));
   }
 
-  /** Returns the stamp of the last change that moved all players of a map. */
+  /** Returns the stamp of the closing or the removal of a map, or else 0. */
   changeOf(id: number): number {
     const row = this.rows.get(id);
     if (row === undefined) return 0;
-    return row.isClosing || row.hash === this.#blueprintOf(row)?.hash ? row.changed : this.settledStamp;
+    return row.isClosing || this.#blueprintOf(row) !== undefined ? row.changed : this.settledStamp;
   }
 
   nextStamp(): number {
@@ -149,7 +149,7 @@ export class PlotRegister {
       }
       const { hash, edition } = blueprint;
       const told = edition === row.edition ? row.told : [];
-      this.rows.update(row.id, { hash, edition, told, opensAtMs, changed: this.changeOf(row.id) });
+      this.rows.update(row.id, { hash, edition, told, opensAtMs });
     }
     for (const row of coming) this.rows.insert({ ...row, opensAtMs });
     const lastId = this.#totals.lastId + coming.length;

@@ -3,7 +3,7 @@
 // A row may name a map that has closed, or a place that a publish has walled up. `of` corrects that as it reads. So a
 // closing or a publish moves any number of players in one entry.
 // 1. A stay is on an open map, and on ground.
-// 2. `moves` never falls, and rises whenever the log puts the player somewhere else.
+// 2. `moves` never falls, and rises with each move, closing or removal. After new tiles, the primary decides who moves.
 // 3. A saved place never undoes a move, and never changes the map.
 import type { LatLon } from '../../base/earth.ts';
 import { integer, nullable } from '../../wire/schema.ts';
@@ -16,6 +16,9 @@ import type { PlotRegister } from './plot-register.ts';
 import { PLOTS, type SavedStay, type Stay } from './terrain.ts';
 
 export const STAYS: string = `${PLOTS}.stays`;
+
+/** The stamp of a world's first code. A player without a row keeps it, so no publish sends them to the spawn point. */
+const NEWCOMER_MOVES = 1;
 
 const count = integer(0, Number.MAX_SAFE_INTEGER);
 const coordinate = integer(-1_800_000_000, 1_800_000_000);
@@ -59,15 +62,16 @@ export class Stays {
   of(player: number): LaidStay {
     const plots = this.#plots;
     const row = this.rows.get(player);
-    const speed = row === undefined || row.speed === null ? this.#speed : row.speed / 1_000;
-    let moves = row?.moves ?? 0;
-    if (row !== undefined && row.instance > 0) {
+    if (row === undefined) return stayOn(plots.start, plots.start.spawn, this.#speed, NEWCOMER_MOVES);
+    const speed = row.speed === null ? this.#speed : row.speed / 1_000;
+    let moves = row.moves;
+    if (row.instance > 0) {
       moves = Math.max(moves, plots.changeOf(row.instance));
       const instance = plots.open(row.instance);
       if (instance !== undefined) return stayOn(instance, { lat: row.instanceLat, lon: row.instanceLon }, speed, moves);
     }
-    const map = row && plots.open(row.map);
-    if (row !== undefined && map !== undefined)
+    const map = plots.open(row.map);
+    if (map !== undefined)
       return stayOn(map, { lat: row.lat, lon: row.lon }, speed, Math.max(moves, plots.changeOf(map.id)));
     return stayOn(plots.start, plots.start.spawn, speed, Math.max(moves, plots.settledStamp));
   }
@@ -112,5 +116,6 @@ export class Stays {
 }
 
 function stayOn(map: LaidMap, place: LatLon, speed: number, moves: number): LaidStay {
-  return { map, place: map.isGround(place) ? place : map.spawn, speed, moves };
+  const isWalledUp = !map.isGround(place);
+  return { map, place: isWalledUp ? map.spawn : place, speed, moves, isWalledUp };
 }

@@ -35,8 +35,10 @@ export interface Stay {
   readonly place: LatLon;
   /** In metres per second. */
   readonly speed: number;
-  /** Rises whenever the log puts the player somewhere. The primary then follows. */
+  /** Rises whenever the log puts the player somewhere. The primary then follows. New tiles don't raise it. */
   readonly moves: number;
+  /** A publish has walled up the saved place, so `place` is the spawn point. The primary then saves a new one. */
+  readonly isWalledUp?: boolean;
 }
 
 /** The current state of the region's log. Ask for it anew after a restore or a change of rules. */

@@ -13,6 +13,7 @@ import {
   validateTopology,
   world,
 } from 'bluemarble';
+import { playerId } from '../../../src/base/id.ts';
 import { worldFeatures } from '../../../src/presets/catalogue.ts';
 import { withAllFeatures } from '../../../src/presets/world-topology.ts';
 import type { Place } from '../../../src/wire/calls.ts';
@@ -21,6 +22,7 @@ import { EDIT_ROWS, editRows, findPersonal } from '../../../src/wire/personal.ts
 import { reportVisits } from '../../../src/wire/region-visits.ts';
 import type { Plots } from '../../../src/world/maps/plots.ts';
 import { PLOTS, saveStays } from '../../../src/world/maps/terrain.ts';
+import { MapRegion } from '../../../src/world/space/walking/map-region.ts';
 import { AskedGroup, reasonOf } from '../../support/asked-group.ts';
 import { ChangingLog } from '../../support/changing-log.ts';
 
@@ -82,6 +84,7 @@ function fileWith(grids: Readonly<Record<string, PlainGrid>> = MAPS, { isOpenedB
 
 class Region extends ChangingLog {
   readonly faults: string[] = [];
+  #tickMs = 0;
 
   constructor(file = fileWith()) {
     super(file, []);
@@ -100,6 +103,33 @@ class Region extends ChangingLog {
   walk(player: number, x: number, y = 0.5): void {
     const { map, moves } = this.plots.stayOf(player);
     this.serve(`${PLOTS}.save`, saveStays, [{ player, moves, ...map.tiles.placeOf({ x, y }) }]);
+  }
+
+  /** Returns a primary of this log, and a function that lets it tick and save. */
+  primary(): readonly [MapRegion, (ms: number) => void] {
+    const primary = new MapRegion({ name: 'maps', terrain: () => this.plots });
+    const pass = (ms: number): void => {
+      for (const untilMs = this.#tickMs + ms; this.#tickMs < untilMs; this.#tickMs += 10) {
+        primary.turn(this.#tickMs, () => {});
+        const stays = primary.takeSaves();
+        if (stays.length > 0) this.serve(`${PLOTS}.save`, saveStays, stays);
+        primary.saved(true);
+      }
+    };
+    return [primary, pass];
+  }
+
+  /** The player enters, and takes one step that the log doesn't know yet. */
+  step(primary: MapRegion, player: number, x: number): void {
+    const [id, nowMs] = [playerId(player), this.#tickMs];
+    const place = this.plots.stayOf(player).map.tiles.placeOf({ x, y: 0.5 });
+    primary.enter(id, place, nowMs);
+    primary.heard(id, primary.placementOf(id, nowMs)?.serial ?? 0, nowMs);
+    assert.equal(primary.move(id, { ...place, north: 0, east: 0, sequence: 1, timeMs: nowMs }, nowMs), undefined);
+  }
+
+  stands(primary: MapRegion, player: number): number {
+    return this.plots.stayOf(player).map.tiles.pointOf(primary.placeOf(playerId(player)) ?? assert.fail()).x;
   }
 
   report(player: number, isHere: boolean): void {
@@ -211,15 +241,28 @@ test('a publish opens only the changed map again, and moves a player out of its 
       ['town', 3.5],
     ],
   );
-  assert.deepEqual(
-    after.map((each, at) => each > (before[at] ?? 0)),
-    [true, false],
-  );
+  assert.deepEqual(after, before);
   region.pass(1);
   region.restart();
   assert.deepEqual([moves(), region.plots.all().map((map) => map.id)], [after, ids]);
   assert.deepEqual(region.ask(ANN, 'field.openings'), [2, 1, 1]);
   assert.deepEqual((region.ask(ANN, 'field.mobs') as unknown[])[0], [id, 1.5]);
+});
+
+test('new tiles move only the player in the new wall, who stays at the spawn point when the wall goes', () => {
+  const townWith = (row: string) => fileWith({ ...MAPS, town: { rows: [row], objects: TOWN.objects.slice(0, 1) } });
+  const region = new Region(townWith('....'));
+  const [primary, pass] = region.primary();
+  region.step(primary, ANN, 3.5);
+  pass(200);
+  region.step(primary, BOB, 2.5);
+  assert.deepEqual([region.where(ANN)[1], region.where(BOB)[1]], [3.5, 0.5]);
+  for (const row of ['...#', '....']) {
+    assert.equal(region.publish(townWith(row)), undefined);
+    pass(200);
+    assert.deepEqual([region.stands(primary, ANN), region.stands(primary, BOB)], [0.5, 2.5]);
+    assert.deepEqual([region.where(ANN)[1], region.where(BOB)[1]], [0.5, 2.5]);
+  }
 });
 
 test('a publish that removes a map deletes its rows, and sends its players to the start', () => {

@@ -240,7 +240,14 @@ export class MapRegion {
 
   #follow(player: PlayerId, here: MapPlayer, stay: Stay, nowMs: number): void {
     if (here.walker.map.id !== stay.map.id) this.#interest.depart(player);
+    const hasNewTiles = stay.map.hash !== here.walker.map.hash && stay.map.id === here.walker.map.id;
     const change = here.follow(stay, nowMs);
+    if (hasNewTiles) this.#stop(player, here, nowMs);
+    // Otherwise a later publish that removes the wall would bring the old place back.
+    if (hasNewTiles || stay.isWalledUp === true) {
+      here.isUnsaved = true;
+      this.#toSave.add(player);
+    }
     if (change === undefined) return;
     if (change === 'place') this.#show(player, here, nowMs);
     else if (stay.speed === 0) this.#toSave.add(player);
