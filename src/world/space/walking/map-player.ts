@@ -5,7 +5,7 @@
 import { RemoteClock } from '../../../base/dead-reckoning.ts';
 import { GROUND } from '../../../base/tile-grid.ts';
 import type { Place } from '../../../wire/calls.ts';
-import type { CorrectionReason, MotionUpdate } from '../../../wire/motion.ts';
+import { type CorrectionReason, type MotionUpdate, SILENT_MS } from '../../../wire/motion.ts';
 import type { Stay } from '../../maps/terrain.ts';
 import { isNewer } from '../region.ts';
 import { unitsBetween } from './lines.ts';
@@ -14,6 +14,9 @@ import { type StepVerdict, Walker } from './walker.ts';
 
 /** After the gateway has passed a move on, steps from the old place get no answer for this long. */
 export const OLD_STEPS_MS = 1_000;
+
+/** A player who has stood for so long is resting. */
+export const REST_MS = 1_000;
 
 export class MapPlayer {
   walker: Walker;
@@ -25,6 +28,8 @@ export class MapPlayer {
   heard = 0;
   /** The player has walked since the last save. */
   isUnsaved = false;
+  /** The time from which the player counts as resting, unless they walk on. */
+  restsAtMs = Infinity;
   /** The time at which the player left. It's `undefined` while they are connected. */
   leftAtMs: number | undefined;
   readonly #pace: Pace;
@@ -110,10 +115,14 @@ export class MapPlayer {
     const isOld = old !== undefined && unitsBetween(old, motion) < unitsBetween(this.walker.place, motion);
     if (isOld && nowMs < this.#quietUntilMs) return 'stale';
     const { lat, lon, north, east } = motion;
+    const before = this.walker.place;
     const verdict = this.walker.step({ lat, lon, north, east, atMs: this.#clock.localMs(motion.timeMs, nowMs) }, nowMs);
     if (verdict === 'too-fast' || verdict === 'blocked') return isOld ? 'moved' : verdict;
     this.#oldPlace = undefined;
-    this.isUnsaved = true;
+    const isElsewhere = lat !== before.lat || lon !== before.lon;
+    const restsAtMs = nowMs + (north === 0 && east === 0 ? REST_MS : SILENT_MS);
+    this.restsAtMs = isElsewhere ? restsAtMs : Math.min(this.restsAtMs, restsAtMs);
+    this.isUnsaved ||= isElsewhere;
     return verdict;
   }
 }

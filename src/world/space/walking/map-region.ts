@@ -16,13 +16,15 @@ import { NEAR_MAX, type NearPlayer } from '../../../wire/turns.ts';
 import { SAVED_STAYS_MAX, type SavedStay, type Stay, type Terrain } from '../../maps/terrain.ts';
 import { Interest, PHASES, type TickFrame } from '../interest.ts';
 import { enteredOf, type MoveVerdict, REGION_PLAYERS_MAX, type RegionOptions, type SeenPerson } from '../region.ts';
-import { MapPlayer } from './map-player.ts';
+import { MapPlayer, REST_MS } from './map-player.ts';
 import { Rooms } from './rooms.ts';
 
 /** A player who leaves stands in the fight for so long. */
 export const LINGER_MS = 10_000;
 /** Players who walk within one room are saved this often. */
 export const SAVE_MS = 30_000;
+/** A batch takes at most this many resting players. The others wait for the next batches. */
+export const RESTS_PER_BATCH = 64;
 /** For so long after its first player, a primary believes the gateways that bring players back. */
 export const BELIEVES_MS = 10_000;
 /** Rules see a player at most this far from where others do: a burst at the top speed. */
@@ -48,6 +50,8 @@ export class MapRegion {
   /** Players for the next save, and those of the save that is under way. */
   readonly #toSave = new Set<PlayerId>();
   readonly #saving = new Set<PlayerId>();
+  /** Players who have come to rest at a new place, the earliest first. */
+  readonly #rested = new Set<PlayerId>();
   #believesUntilMs: number | undefined;
   #saveAllAtMs = 0;
   #doorColumns = '';
@@ -123,6 +127,7 @@ export class MapRegion {
     here.follow(stay, nowMs);
     here.connect(isBelieved || (known !== undefined && moves === stay.moves));
     here.isUnsaved ||= isBelieved;
+    here.restsAtMs = nowMs + REST_MS;
     this.#stop(player, here, nowMs);
     this.#unheard.add(player);
     return done(this.described);
@@ -183,6 +188,7 @@ export class MapRegion {
   /** Returns the next places to save. It returns none until `saved` has reported on the last ones. */
   takeSaves(): readonly SavedStay[] {
     if (this.#saving.size > 0) return [];
+    this.#admitRested();
     const stays: SavedStay[] = [];
     for (const player of this.#toSave) {
       if (stays.length >= SAVED_STAYS_MAX) break;
@@ -206,6 +212,15 @@ export class MapRegion {
     this.#saving.clear();
   }
 
+  #admitRested(): void {
+    let room = RESTS_PER_BATCH;
+    for (const player of this.#rested) {
+      if (room-- === 0) return;
+      this.#rested.delete(player);
+      this.#toSave.add(player);
+    }
+  }
+
   #believes(stay: Stay, at: Place, nowMs: number): boolean {
     const isNew = nowMs < (this.#believesUntilMs ?? Infinity);
     return isNew && stay.speed > 0 && this.#rooms.areJoined(stay.map, stay.place, at);
@@ -224,6 +239,7 @@ export class MapRegion {
       const redirected = here.walker.redirected(nowMs, this.#aheadMs);
       if (redirected !== undefined) this.#interest.redirect(player, redirected);
       if (savesAll && here.isUnsaved) this.#toSave.add(player);
+      else if (here.isUnsaved && nowMs >= here.restsAtMs) this.#rested.add(player);
       if (here.leftAtMs !== undefined) this.#expire(player, here.leftAtMs, nowMs);
       else if (hasOtherDoors) {
         here.serial += 1;

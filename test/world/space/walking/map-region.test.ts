@@ -7,8 +7,16 @@ import type { Point } from '../../../../src/base/tile-grid.ts';
 import { drawnMap, DrawnTerrain } from '../../../../src/sim/play/drawn-terrain.ts';
 import { walkBetweenWalls } from '../../../../src/sim/steps/walls-scenario.ts';
 import { decodeServerMotion } from '../../../../src/wire/motion.ts';
+import { PHASES } from '../../../../src/world/space/interest.ts';
 import { Detours, VISITS_BURST } from '../../../../src/world/space/walking/detours.ts';
-import { BELIEVES_MS, LINGER_MS, MapRegion, SAVE_MS } from '../../../../src/world/space/walking/map-region.ts';
+import { REST_MS } from '../../../../src/world/space/walking/map-player.ts';
+import {
+  BELIEVES_MS,
+  LINGER_MS,
+  MapRegion,
+  RESTS_PER_BATCH,
+  SAVE_MS,
+} from '../../../../src/world/space/walking/map-region.ts';
 import { untilNight } from '../../../support/nightly.ts';
 
 const ANN = playerId(1);
@@ -233,21 +241,60 @@ test('a place is saved at a change of room, and otherwise every 30 seconds', () 
   const house = new House();
   house.pass(200);
   house.step(4.5, 2.5);
-  house.pass(1_000);
+  house.pass(REST_MS - 100);
   assert.deepEqual(house.saved, SPAWN);
   house.step(8.5, 2.5);
   house.pass(100);
   assert.deepEqual(house.saved, { x: 8.5, y: 2.5 });
-  house.step(10.5, 2.5);
-  house.pass(SAVE_MS);
-  assert.deepEqual(house.saved, { x: 10.5, y: 2.5 });
+  const savedXs = new Set<number>();
+  for (let turn = 0; turn < SAVE_MS / 500; turn++) {
+    house.step(10.5 + (turn % 2), 2.5);
+    house.pass(500);
+    savedXs.add(house.saved.x);
+  }
+  assert.equal(savedXs.size, 2);
+});
+
+test('a player who comes to rest is saved a second later, and only once', () => {
+  const house = new House();
+  house.pass(200);
+  house.step(4.5, 2.5);
+  house.pass(REST_MS / 2);
+  house.step(4.5, 2.5);
+  house.pass(REST_MS / 2 + 200);
+  assert.deepEqual(house.saved, { x: 4.5, y: 2.5 });
+  house.step(4.5, 2.5);
+  house.region.leave(ANN, house.nowMs);
+  assert.deepEqual(house.region.takeSaves(), []);
+});
+
+test('a crowd that comes to rest is saved in batches of a limited size', () => {
+  const { region, map } = new House();
+  const stop = { ...map.tiles.placeOf({ x: 2.5, y: 1.5 }), north: 0, east: 0, sequence: 1, timeMs: 0 };
+  const tick = (nowMs: number): void => {
+    for (let phase = 0; phase < PHASES; phase++) region.turn(nowMs, () => {});
+  };
+  tick(0);
+  for (let number = 2; number < 2 + RESTS_PER_BATCH + 5; number++) {
+    const player = playerId(number);
+    region.enter(player, stop, 0);
+    region.heard(player, 1, 0);
+    region.move(player, stop, 0);
+  }
+  tick(REST_MS);
+  const sizes = [0, 1, 2].map(() => {
+    const { length } = region.takeSaves();
+    region.saved(true);
+    return length;
+  });
+  assert.deepEqual(sizes, [RESTS_PER_BATCH, 5, 0]);
 });
 
 test('a detour is saved at once only if it passes a door', () => {
   const house = new House();
   house.pass(200);
   assert.deepEqual([house.step(2.5, 3.5), house.step(4.5, 3.5)], ['taken', 'taken']);
-  house.pass(1_000);
+  house.pass(REST_MS - 100);
   assert.deepEqual(house.saved, SPAWN);
   house.step(7.5, 3.5);
   house.pass(100);
