@@ -34,6 +34,8 @@ const columns = {
   instanceLat: coordinate,
   instanceLon: coordinate,
   moves: count,
+  /** The `moves` before the player entered the instance, if the entry didn't know where they stood. */
+  movesBefore: nullable(count),
   /** In millimetres per second. It's `null` while the world's speed applies. */
   speed: nullable(count),
 };
@@ -82,11 +84,14 @@ export class Stays {
     // This leaves in the row where the player goes back to.
     this.#write(player, from !== undefined && stay.map.isGround(from) ? { ...stay, place: from } : stay);
     this.#write(player, { ...to, moves: this.#plots.nextStamp() });
+    const entersUnseen = to.map.isInstance && !stay.map.isInstance && from === undefined;
+    if (entersUnseen) this.rows.update(player, { movesBefore: stay.moves });
   }
 
   save(saved: SavedStay): void {
     const stay = this.of(saved.player);
     if (saved.moves === stay.moves && stay.map.isGround(saved)) this.#write(saved.player, { ...stay, place: saved });
+    else if (stay.map.isInstance) this.#saveWayBack(saved);
   }
 
   setSpeed(player: number, metresPerSecond: number): void {
@@ -105,13 +110,21 @@ export class Stays {
     return players.length;
   }
 
+  /** The primary learns of a move after the log. It then reports where the player stood before. */
+  #saveWayBack({ player, moves, lat, lon }: SavedStay): void {
+    const row = this.rows.get(player);
+    if (row?.movesBefore !== moves || this.#plots.open(row.map)?.isGround({ lat, lon }) !== true) return;
+    this.rows.update(player, { lat, lon });
+  }
+
   #write(player: number, { map, place: { lat, lon }, moves }: Omit<LaidStay, 'speed'>): void {
     if (map.isInstance) {
       this.rows.update(player, { instance: map.id, instanceLat: lat, instanceLon: lon, moves });
       return;
     }
     const speed = this.rows.get(player)?.speed ?? null;
-    this.rows.put({ player, map: map.id, lat, lon, instance: 0, instanceLat: 0, instanceLon: 0, moves, speed });
+    const outside = { instance: 0, instanceLat: 0, instanceLon: 0, movesBefore: null };
+    this.rows.put({ player, map: map.id, lat, lon, ...outside, moves, speed });
   }
 }
 

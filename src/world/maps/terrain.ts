@@ -51,7 +51,10 @@ export interface Terrain {
   readonly doorColumns: readonly DoorColumn[];
 }
 
-/** A place that the primary has accepted. The log ignores it if the stay's `moves` has risen since. */
+/**
+ * A place that the primary has accepted. The log ignores it if the stay's `moves` has risen since. After a move into an
+ * instance, it only says where the player goes back to.
+ */
 export interface SavedStay extends LatLon {
   readonly player: number;
   readonly moves: number;

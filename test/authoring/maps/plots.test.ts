@@ -76,6 +76,9 @@ function fileWith(grids: Readonly<Record<string, PlainGrid>> = MAPS, { isOpenedB
       drop: takes({ place: t.place, count: t.int }, ({ coins }, { place, count }) => {
         for (let left = count; left > 0; left--) coins.insert({ place });
       }),
+      pullVia: takes({ via: t.place, place: t.place }, ({ move }, { via, place }) => {
+        for (const each of [via, place]) move(BOB, each);
+      }),
       pull: takes({ place: t.place }, ({ move }, { place }) => move(BOB, place)),
     })
     .queries({ coins: ({ coins }) => coins.count });
@@ -190,6 +193,29 @@ test('a closed instance sends its players back at once, and its rows go in slice
   region.pass(1);
   assert.deepEqual([region.ask(ANN, 'litter.coins'), region.plots.mapAt(place)], [0, undefined]);
   assert.deepEqual([region.where(ANN), region.plots.stayOf(ANN).moves, region.faults], [['town', 3.5], back, []]);
+});
+
+test('a player whom another moves into an instance comes back to where they stood, unless the rule chose a place', () => {
+  const backAt = ['pull', 'pullVia'].map((call) => {
+    const region = new Region();
+    const [primary, pass] = region.primary();
+    const via = region.plots.stayOf(BOB).map.tiles.placeOf({ x: 3.5, y: 0.5 });
+    region.ask(ANN, 'field.unlock', { isRejected: false });
+    region.ask(ANN, 'field.descend', { count: 1 });
+    const { place } = region.plots.stayOf(ANN);
+    region.step(primary, BOB, 0.75);
+    region.ask(ANN, `litter.${call}`, call === 'pull' ? { place } : { via, place });
+    pass(200);
+    assert.deepEqual(region.where(BOB), ['vault', 0.5]);
+    region.restart();
+    region.ask(ANN, 'field.close', { inMs: 0 });
+    pass(200);
+    return [region.where(BOB)[0], Math.round(region.stands(primary, BOB) * 100) / 100];
+  });
+  assert.deepEqual(backAt, [
+    ['town', 0.75],
+    ['town', 3.5],
+  ]);
 });
 
 test('an instance closes on time, or five minutes after its last player has left', () => {

@@ -6,7 +6,7 @@
 // a player's place; (3) a player who has left stands until `LINGER_MS` is over and the log has their place.
 import type { Track } from '../../../base/dead-reckoning.ts';
 import { type Decision, done, InvalidInputError, rejected } from '../../../base/errors.ts';
-import type { PlayerId } from '../../../base/id.ts';
+import { type PlayerId, playerId } from '../../../base/id.ts';
 import type { Place } from '../../../wire/calls.ts';
 import type { MapNews } from '../../../wire/map-calls.ts';
 import { MOTION_PLAYER_MAX, type MotionUpdate } from '../../../wire/motion.ts';
@@ -52,6 +52,9 @@ export class MapRegion {
   readonly #saving = new Set<PlayerId>();
   /** Players who have come to rest at a new place, the earliest first. */
   readonly #rested = new Set<PlayerId>();
+  /** Where players stood before a move into an instance, until the log has that. */
+  readonly #waysBack = new Map<PlayerId, SavedStay>();
+  #savingWaysBack: readonly SavedStay[] = [];
   #believesUntilMs: number | undefined;
   #saveAllAtMs = 0;
   #doorColumns = '';
@@ -187,9 +190,10 @@ export class MapRegion {
 
   /** Returns the next places to save. It returns none until `saved` has reported on the last ones. */
   takeSaves(): readonly SavedStay[] {
-    if (this.#saving.size > 0) return [];
+    if (this.#saving.size + this.#savingWaysBack.length > 0) return [];
     this.#admitRested();
-    const stays: SavedStay[] = [];
+    this.#savingWaysBack = [...this.#waysBack.values()].slice(0, SAVED_STAYS_MAX);
+    const stays = [...this.#savingWaysBack];
     for (const player of this.#toSave) {
       if (stays.length >= SAVED_STAYS_MAX) break;
       this.#toSave.delete(player);
@@ -210,6 +214,11 @@ export class MapRegion {
       this.#toSave.add(player);
     }
     this.#saving.clear();
+    for (const sent of isApplied ? this.#savingWaysBack : []) {
+      const player = playerId(sent.player);
+      if (this.#waysBack.get(player) === sent) this.#waysBack.delete(player);
+    }
+    this.#savingWaysBack = [];
   }
 
   #admitRested(): void {
@@ -257,6 +266,8 @@ export class MapRegion {
   #follow(player: PlayerId, here: MapPlayer, stay: Stay, nowMs: number): void {
     if (here.walker.map.id !== stay.map.id) this.#interest.depart(player);
     const hasNewTiles = stay.map.hash !== here.walker.map.hash && stay.map.id === here.walker.map.id;
+    if (stay.map.isInstance && !here.walker.map.isInstance)
+      this.#waysBack.set(player, { player, moves: here.moves, ...here.walker.place });
     const change = here.follow(stay, nowMs);
     if (hasNewTiles) this.#stop(player, here, nowMs);
     // Otherwise a later publish that removes the wall would bring the old place back.
