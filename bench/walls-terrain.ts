@@ -22,7 +22,8 @@ export function fieldOfPillars(random: Random, players: number): Plots {
   const spawn = { x: 0.5, y: 0.5 };
   const field = { name: NAME, isInstanced: false, grid: gridOf(rows), objects: [], spawn, hash: NAME, edition: NAME };
   const blueprints = new Map([[NAME, field]]);
-  const atlas = { blueprints, start: NAME, metresPerTile: 1, unitsPerTile: UNITS_PER_TILE, speed: SPEED };
+  const scale = { metresPerTile: 1, unitsPerTile: UNITS_PER_TILE };
+  const atlas = { blueprints, start: NAME, ...scale, speed: SPEED, renamed: new Map(), removed: [] };
   // Only instances ask who is online.
   const plots = new Plots({ atlas, digest: NAME, doorColumns: [] }, {} as Visitors);
   plots.register.settle(0, null);

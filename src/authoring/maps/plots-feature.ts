@@ -11,6 +11,7 @@ import { command, type EntryContext, type Feature } from '../../world/feature.ts
 import { isIdle, vouched } from '../../world/idle-promise.ts';
 import { partsOf } from '../../world/log-parts.ts';
 import type { LaidMap } from '../../world/maps/laid-map.ts';
+import type { PlotsFeature } from '../../world/maps/maps-change.ts';
 import { holdsMaps, Plots, type WorldMaps } from '../../world/maps/plots.ts';
 import { STAYS } from '../../world/maps/stays.ts';
 import { PLOTS, saveStays } from '../../world/maps/terrain.ts';
@@ -41,9 +42,10 @@ export function plotsFeature(maps: WorldMaps, hearers: readonly OpenedRules[]): 
     instances.review(stays.of(player).map.id, nowMs);
     return done(null);
   });
-  return vouched<Feature<Plots>>({
+  return vouched<PlotsFeature>({
     ...ofTables<Plots>((needed) => new Plots(maps, needed.get(REGION_VISITS) as Visitors)),
     name: PLOTS,
+    atlas: maps.atlas,
     promise: 'regional',
     version: 1,
     needs: [REGION_VISITS],

@@ -13,7 +13,7 @@ import { mapDataOf, type PlainGrid } from './map-data.ts';
 import type { Maps } from './maps-api.ts';
 import { mapsApi, readMaps } from './rule-maps.ts';
 
-const OPTIONS = ['start', 'instanced', 'metresPerTile', 'speed'];
+const OPTIONS = ['start', 'instanced', 'metresPerTile', 'speed', 'formerly', 'removed'];
 const NAME_BYTES_MAX = 64;
 const TILE_METRES_MIN = 0.25;
 const TILE_METRES_MAX = 100;
@@ -28,6 +28,10 @@ export interface TilemapsOptions<Name extends string = string, Instanced extends
   readonly metresPerTile?: number;
   /** The players' top speed, up to 15 metres per second. The default is 5. */
   readonly speed?: number;
+  /** The former names of renamed maps, as in `{ woods: 'forest' }`. Such a map keeps its rows and its players. */
+  readonly formerly?: { readonly [Each in Name]?: string };
+  /** The maps that the world may delete, with all their rows. It refuses a file that lacks any other of its maps. */
+  readonly removed?: readonly string[];
 }
 
 /** The part that `tilemaps` returns. */
@@ -49,7 +53,8 @@ export function tilemaps<Name extends string, const Instanced extends NoInfer<Na
 ): Tilemaps<Name, Instanced> {
   needApiLevel(PLACES_ON_MAPS, 'tilemaps');
   const names = Object.keys(Object(maps) as object).sort();
-  const { start, instanced, metresPerTile, speed } = checkedOptions(names, options);
+  const { start, instanced, metresPerTile, speed, formerly, removed } = checkedOptions(names, options);
+  const renamed = checkedRenames(names, formerly, removed);
   const unitsPerTile = Math.round(metresPerTile * UNITS_PER_METRE);
   const blueprints = names.map((name) => {
     const use = { name, isStart: name === start, isInstanced: instanced.includes(name), metresPerTile };
@@ -59,7 +64,7 @@ export function tilemaps<Name extends string, const Instanced extends NoInfer<Na
     kind: 'capability',
     of: PLOTS,
     guarantee: 'regional',
-    '~atlas': { blueprints: new Map(blueprints), start, metresPerTile, unitsPerTile, speed },
+    '~atlas': { blueprints: new Map(blueprints), start, metresPerTile, unitsPerTile, speed, renamed, removed },
     open: (state, call) => mapsApi(state as Plots, call as Call) as Maps<Name, Instanced>,
     look: (state) => readMaps(state as Plots) as Partial<Maps<Name, Instanced>>,
   };
@@ -67,7 +72,14 @@ export function tilemaps<Name extends string, const Instanced extends NoInfer<Na
 
 /** Node runs world files without checking their types. */
 function checkedOptions(names: readonly string[], options: TilemapsOptions): Required<TilemapsOptions> {
-  const { start, instanced = [], metresPerTile = 1, speed = 5 } = Object(options) as TilemapsOptions;
+  const {
+    start,
+    instanced = [],
+    metresPerTile = 1,
+    speed = 5,
+    formerly = {},
+    removed = [],
+  } = Object(options) as TilemapsOptions;
   const unknown = Object.keys(Object(options) as object).find((option) => !OPTIONS.includes(option));
   const long = names.find((name) => new TextEncoder().encode(name).length > NAME_BYTES_MAX);
   if (names.length === 0 || names.length > MAPS_MAX)
@@ -82,7 +94,24 @@ function checkedOptions(names: readonly string[], options: TilemapsOptions): Req
     refuse(`got ${metresPerTile} for metresPerTile: pass ${TILE_METRES_MIN} to ${TILE_METRES_MAX}`);
   if (!isBetween(speed, 0, PLAYER_SPEED_MAX))
     refuse(`got ${speed} for speed: pass 0 to ${PLAYER_SPEED_MAX} metres per second`);
-  return { start, instanced, metresPerTile, speed };
+  if (!Array.isArray(removed) || removed.some((name) => typeof name !== 'string' || names.includes(name)))
+    refuse(`got ${JSON.stringify(removed)} for removed: pass a list with names that none of your maps has any more`);
+  return { start, instanced, metresPerTile, speed, formerly, removed };
+}
+
+/** Returns today's names by the former ones. */
+function checkedRenames(names: readonly string[], formerly: unknown, removed: readonly string[]): Atlas['renamed'] {
+  const renamed = new Map<string, string>();
+  for (const [name, former] of Object.entries(Object(formerly) as Readonly<Record<string, unknown>>)) {
+    if (!names.includes(name) || typeof former !== 'string')
+      refuse(
+        `got ${JSON.stringify(formerly)} for formerly: write { newName: 'oldName' }, with a name of your maps first`,
+      );
+    if (names.includes(former) || removed.includes(former) || renamed.has(former))
+      refuse(`got "${former}" as the former name of "${name}", and in another place too: keep only one of them`);
+    renamed.set(former, name);
+  }
+  return renamed;
 }
 
 function isBetween(value: unknown, min: number, max: number): boolean {

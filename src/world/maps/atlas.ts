@@ -29,4 +29,13 @@ export interface Atlas {
   readonly unitsPerTile: number;
   /** The players' speed until a rule sets another, in metres per second. */
   readonly speed: number;
+  /** The names of today's maps, by their former names. */
+  readonly renamed: ReadonlyMap<string, string>;
+  /** The author allows a change to delete these maps. */
+  readonly removed: readonly string[];
+}
+
+/** Finds a map by today's name, or by its former one. */
+export function blueprintFor({ blueprints, renamed }: Atlas, name: string): Blueprint | undefined {
+  return blueprints.get(renamed.get(name) ?? name);
 }

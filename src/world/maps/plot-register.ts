@@ -1,6 +1,6 @@
 // Records which map or instance lies on each plot, and keeps that record in step with the world's code.
 //
-// 1. A map keeps its plot and its ID for as long as the code has its name.
+// 1. A map keeps its plot and its ID for as long as the code has its name, or gives that under `formerly`.
 // 2. No ID is used twice, and no plot has two maps.
 // 3. New code takes effect one entry before `settle` writes it down. Until then, reads answer as they will afterwards.
 import type { LatLon } from '../../base/earth.ts';
@@ -10,7 +10,7 @@ import { createTable } from '../tables/of-tables.ts';
 import type { RowOf } from '../tables/plan.ts';
 import type { Table } from '../tables/table.ts';
 import type { UndoLog } from '../tables/undo-log.ts';
-import { type Atlas, type Blueprint, MAPS_MAX } from './atlas.ts';
+import { type Atlas, type Blueprint, blueprintFor, MAPS_MAX } from './atlas.ts';
 import { LaidMap } from './laid-map.ts';
 import { PlacedRows } from './placed-rows.ts';
 import { PLOT_COUNT, plotAt } from './plot-grid.ts';
@@ -102,7 +102,7 @@ export class PlotRegister {
   }
 
   named(listedAs: string): LaidMap | undefined {
-    return this.#lay(this.rows.by('listedAs', listedAs)[0] ?? this.#coming().find((row) => row.name === listedAs));
+    return this.#lay(this.#listed(listedAs) ?? this.#coming().find((row) => row.name === listedAs));
   }
 
   /** Also finds a map that is closing. */
@@ -149,7 +149,7 @@ export class PlotRegister {
       }
       const { hash, edition } = blueprint;
       const told = edition === row.edition ? row.told : [];
-      this.rows.update(row.id, { hash, edition, told, opensAtMs });
+      this.rows.update(row.id, { ...namesOf(blueprint), hash, edition, told, opensAtMs });
     }
     for (const row of coming) this.rows.insert({ ...row, opensAtMs });
     const lastId = this.#totals.lastId + coming.length;
@@ -179,13 +179,21 @@ export class PlotRegister {
     return this.totals.get(NO_TOTALS.key) ?? NO_TOTALS;
   }
 
+  /** A renamed map's row has the former name until `settle`. */
+  #listed(listedAs: string): PlotRow | undefined {
+    const [row] = this.rows.by('listedAs', listedAs);
+    if (row !== undefined || this.isSettled) return row;
+    const [former] = [...this.#code.atlas.renamed].find(([, today]) => today === listedAs) ?? [];
+    return former === undefined ? undefined : this.rows.by('listedAs', former)[0];
+  }
+
   /** Returns the rows that `settle` will insert. */
   #coming(): readonly PlotRow[] {
     if (this.isSettled) return [];
     const rows: PlotRow[] = [];
     let plot = 0;
     for (const blueprint of this.#code.atlas.blueprints.values()) {
-      if (blueprint.isInstanced || this.rows.count('listedAs', blueprint.name) > 0) continue;
+      if (blueprint.isInstanced || this.#listed(blueprint.name) !== undefined) continue;
       while (this.rows.count('plot', plot) > 0) plot += 1;
       rows.push(newRow(blueprint, this.#totals.lastId + rows.length + 1, plot++));
     }
@@ -193,7 +201,7 @@ export class PlotRegister {
   }
 
   #blueprintOf(row: PlotRow): Blueprint | undefined {
-    const blueprint = this.#code.atlas.blueprints.get(row.name);
+    const blueprint = blueprintFor(this.#code.atlas, row.name);
     return blueprint?.isInstanced === row.isInstance ? blueprint : undefined;
   }
 
@@ -209,12 +217,16 @@ export class PlotRegister {
   }
 }
 
-function newRow({ name: mapName, isInstanced, hash, edition }: Blueprint, id: number, plot: number): PlotRow {
+function namesOf({ name: mapName, isInstanced }: Blueprint): Pick<PlotRow, 'name' | 'listedAs'> {
+  return { name: mapName, listedAs: isInstanced ? null : mapName };
+}
+
+function newRow(blueprint: Blueprint, id: number, plot: number): PlotRow {
+  const { isInstanced, hash, edition } = blueprint;
   return {
     id,
     plot,
-    name: mapName,
-    listedAs: isInstanced ? null : mapName,
+    ...namesOf(blueprint),
     isInstance: isInstanced,
     isClosing: false,
     hash,

@@ -10,6 +10,7 @@ import {
   table,
   takes,
   tilemaps,
+  type TilemapsOptions,
   validateTopology,
   world,
 } from 'bluemarble';
@@ -34,8 +35,13 @@ const CAVE = { rows: ['#...'], objects: [{ type: 'mob', x: 2.5, y: 0.5 }] };
 const VAULT = { rows: ['....'], objects: [spawn, { type: 'mob', x: 3.5, y: 0.5 }] };
 const MAPS = { town: TOWN, cave: CAVE, vault: VAULT };
 
-function fileWith(grids: Readonly<Record<string, PlainGrid>> = MAPS, { isOpenedBroken = false } = {}) {
-  const maps = tilemaps(grids, { start: 'town', instanced: ['vault'], metresPerTile: 2 });
+type FileOptions = Partial<TilemapsOptions> & { readonly isOpenedBroken?: boolean };
+
+function fileWith(
+  grids: Readonly<Record<string, PlainGrid>> = MAPS,
+  { isOpenedBroken = false, ...options }: FileOptions = {},
+) {
+  const maps = tilemaps(grids, { start: 'town', instanced: ['vault'], metresPerTile: 2, ...options });
   const field = feature('regional', {
     maps,
     doors: table({ id: t.int.key, place: t.place, isClosed: t.flag.blocks }),
@@ -296,13 +302,55 @@ test('a publish that removes a map deletes its rows, and sends its players to th
   for (const player of [ANN, BOB]) region.ask(player, 'field.go', { map: 'cave', x: 3 });
   region.ask(BOB, 'field.descend', { count: 1 });
   const { moves } = region.plots.stayOf(ANN);
-  region.publish(fileWith({ town: TOWN, vault: VAULT }));
+  region.publish(fileWith({ town: TOWN, vault: VAULT }, { removed: ['cave'] }));
   assert.deepEqual([region.where(ANN), region.where(BOB)[0]], [['town', 0.5], 'vault']);
   assert.ok(region.plots.stayOf(ANN).moves > moves);
   region.ask(BOB, 'field.close', { inMs: 0 });
   region.pass(1);
   region.restart();
   assert.deepEqual([region.where(BOB), region.ask(ANN, 'field.mobs'), region.faults], [['town', 0.5], [], []]);
+});
+
+test('a file that would delete or shift the rows of a stored map is refused, and says what to write', () => {
+  const region = new Region();
+  region.ask(ANN, 'field.go', { map: 'cave', x: 3 });
+  const mobs = region.ask(ANN, 'field.mobs');
+  const refusal = (...file: Parameters<typeof fileWith>): string => region.publish(fileWith(...file)) ?? 'accepted';
+  assert.match(refusal({ town: TOWN, den: CAVE, vault: VAULT }), /formerly: { den: 'cave' }.*removed: \['cave'\]/);
+  assert.match(refusal({ town: TOWN, cave: CAVE }, { instanced: [] }), /lacks the map "vault"/);
+  assert.match(refusal({ ...MAPS, cave: VAULT }, { instanced: ['cave', 'vault'] }), /"cave" can't become instanced/);
+  assert.match(refusal({ town: TOWN, vault: VAULT }, { formerly: { town: 'cave' } }), /the world has both/);
+  assert.match(refusal(MAPS, { metresPerTile: 1 }), /write metresPerTile: 2/);
+  region.pass(1);
+  region.restart();
+  assert.deepEqual([region.where(ANN), region.ask(ANN, 'field.mobs')], [['cave', 3.5], mobs]);
+});
+
+test('a renamed map keeps its rows, its players and its instances, also once the file forgets the former name', () => {
+  const region = new Region();
+  region.ask(ANN, 'field.go', { map: 'cave', x: 3 });
+  region.ask(BOB, 'field.descend', { count: 1 });
+  const rows = () => ['mobs', 'openings'].map((query) => region.ask(ANN, `field.${query}`));
+  const seen = () => [region.where(ANN), region.where(BOB), region.plots.all().length, rows()];
+  const expected = [['den', 3.5], ['crypt', 0.5], 3, rows()];
+  const [grids, options] = [
+    { city: TOWN, den: CAVE, crypt: VAULT },
+    { start: 'city', instanced: ['crypt'] },
+  ];
+  const formerly = { city: 'town', den: 'cave', crypt: 'vault' };
+  for (const each of [{ ...options, formerly }, { ...options, formerly }, options]) {
+    assert.equal(region.publish(fileWith(grids, each)), undefined);
+    assert.deepEqual([seen(), region.plots.register.start.name], [expected, 'city']);
+    region.pass(1);
+    region.restart();
+    assert.deepEqual(seen(), expected);
+  }
+});
+
+test('a name under formerly or removed must be one that no map has', () => {
+  assert.throws(() => fileWith(MAPS, { removed: ['cave'] }), /names that none of your maps has/);
+  assert.throws(() => fileWith(MAPS, { formerly: { cave: 'town' } }), /keep only one of them/);
+  assert.throws(() => fileWith(MAPS, { formerly: { den: 'cave' } }), /write { newName: 'oldName' }/);
 });
 
 test('a rule of opened that throws changes nothing, and runs again after a correction', () => {

@@ -1,0 +1,54 @@
+// Checks new code against the maps that a region has stored.
+//
+// `parts.ts` asks in the entry that changes the log's rules, so `publish`, `dev` and `up` all refuse the same files.
+// 1. A change deletes a map's rows only if the code lists the map under `removed`.
+// 2. A change never shifts a stored place to another tile.
+import type { Feature } from '../feature.ts';
+import { type Atlas, blueprintFor } from './atlas.ts';
+import type { Plots } from './plots.ts';
+
+/** A refusal names at most this many faults, so that it fits into an answer. */
+const NAMED_MAX = 3;
+
+/** The feature `$plots` shows its maps, because it has no state to ask while it's disabled. */
+export interface PlotsFeature extends Feature<Plots> {
+  readonly atlas: Atlas;
+}
+
+/** Returns why `$plots` can't change from the code `former` to the state `next`, or `undefined` if it can. */
+export function mapsRefusal(former: Feature, next: Plots): string | undefined {
+  const [before, after] = [(former as PlotsFeature).atlas, next.maps.atlas];
+  // An instanced map counts even without instances, so that all regions decide alike.
+  const stored = new Map([...before.blueprints.values()].map(({ name, isInstanced }) => [name, isInstanced]));
+  for (const { name, isInstance, isClosing } of next.register.rows) if (!isClosing) stored.set(name, isInstance);
+  const kept = [...stored].filter(([name]) => !after.removed.includes(name));
+  const faults = kept.flatMap(([name, isInstanced]) => mapFault(name, isInstanced, before, after) ?? []);
+  if (kept.length > 0 && before.metresPerTile !== after.metresPerTile) {
+    faults.push(
+      `metresPerTile can't change to ${after.metresPerTile}, because every stored place would shift to another tile: ` +
+        `write metresPerTile: ${before.metresPerTile} in tilemaps()`,
+    );
+  }
+  return faults.length === 0 ? undefined : faults.slice(0, NAMED_MAX).join('. ');
+}
+
+function mapFault(name: string, isInstanced: boolean, before: Atlas, after: Atlas): string | undefined {
+  const heir = blueprintFor(after, name);
+  if (heir === undefined) {
+    const added = [...after.blueprints.values()].filter((each) => !before.blueprints.has(each.name));
+    const newName = added.length === 1 ? added[0]?.name : 'newName';
+    return (
+      `the file lacks the map "${name}", so its rows would be deleted. If you renamed it, add ` +
+      `formerly: { ${newName}: '${name}' } to the options of tilemaps(). To delete it, add removed: ['${name}']`
+    );
+  }
+  if (heir.isInstanced !== isInstanced) {
+    return (
+      `the map "${name}" can't ${isInstanced ? 'stop being' : 'become'} instanced, because its rows would be deleted. ` +
+      `To delete them, give the map a new name, and add removed: ['${name}'] to the options of tilemaps()`
+    );
+  }
+  if (heir.name === name || !before.blueprints.has(heir.name) || before.renamed.get(name) === heir.name)
+    return undefined;
+  return `the map "${name}" can't be renamed to "${heir.name}", because the world has both: choose another name`;
+}
