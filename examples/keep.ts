@@ -22,7 +22,9 @@ export const keep = feature('regional', {
   doors: table({ id: t.int.key, place: t.place, isClosed: t.flag.blocks }),
   monsters: table({ id: t.int.key, place: t.place, kind: t.text(32).seen }),
 })
-  .opened(({ doors, monsters }, map) => {
+  .opened(({ maps, doors, monsters }, map) => {
+    // Delete the rows of objects that you have removed from a map.
+    for (const rows of [doors, monsters]) for (const { id } of rows.all()) if (!maps.object(id)) rows.delete(id);
     for (const { id, place } of map.objects('door')) doors.put({ id, place, isClosed: true });
     for (const { id, place, name } of map.objects('mob')) monsters.put({ id, place, kind: name });
   })

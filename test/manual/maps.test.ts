@@ -3,6 +3,9 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import type { Pending } from '../../src/client/world-calls.ts';
 import { type Position, simulate } from '../../src/sim/simulate/index.ts';
+import type { Plots } from '../../src/world/maps/plots.ts';
+import { PLOTS } from '../../src/world/maps/terrain.ts';
+import { ChangingLog } from '../support/changing-log.ts';
 import { listedFeatures } from '../support/listed-features.ts';
 
 interface Player {
@@ -30,4 +33,19 @@ test('a player unlocks a door, and descends into a vault of their own', async (t
   await unlock();
   assert.equal(bob.position.map?.isClosed(door), false);
   game.check();
+});
+
+test('a door that is drawn anew elsewhere no longer blocks its former tile', async (t) => {
+  const keep = async (door: string) => {
+    const edit = (source: string) => source.replace("type: 'door', x: 4.5", door);
+    const features = await listedFeatures(t, 'build/maps.md', 'keep.ts', edit);
+    return features.filter(({ promise }) => promise === 'regional');
+  };
+  const region = new ChangingLog(await keep("type: 'door', x: 4.5"), []);
+  const doors = () => [...(region.stateOf(PLOTS) as Plots).register.start.doors];
+  region.pass(1);
+  assert.deepEqual(doors(), [2 * 8 + 4]);
+  assert.equal(region.publish(await keep("id: 9, type: 'door', x: 5.5")), undefined);
+  region.pass(1);
+  assert.deepEqual(doors(), [2 * 8 + 5]);
 });

@@ -353,6 +353,19 @@ test('a name under formerly or removed must be one that no map has', () => {
   assert.throws(() => fileWith(MAPS, { formerly: { den: 'cave' } }), /write { newName: 'oldName' }/);
 });
 
+test("new code alone opens no map again, and an object's new property does so without moving players", () => {
+  const region = new Region();
+  region.ask(ANN, 'field.go', { map: 'town', x: 3 });
+  const { moves } = region.plots.stayOf(ANN);
+  region.publish(fileWith());
+  region.pass(1);
+  assert.deepEqual(region.ask(ANN, 'field.openings'), [1, 1]);
+  const objects = TOWN.objects.map((each) => ({ ...each, properties: { version: 2 } }));
+  region.publish(fileWith({ ...MAPS, town: { ...TOWN, objects } }));
+  region.pass(1);
+  assert.deepEqual([region.ask(ANN, 'field.openings'), region.plots.stayOf(ANN).moves], [[1, 2], moves]);
+});
+
 test('a rule of opened that throws changes nothing, and runs again after a correction', () => {
   const region = new Region(fileWith(MAPS, { isOpenedBroken: true }));
   region.pass(1);
