@@ -8,6 +8,7 @@
 import { InvalidInputError } from '../base/errors.ts';
 import { RELEASE_GOODS } from '../wire/held-goods.ts';
 import type { Feature, NeededStates } from './feature.ts';
+import { mustKeepMaps } from './maps/maps-change.ts';
 import { changedColumns } from './tables/changed-columns.ts';
 import { type MatchedTables, matchTables, type NamedTables } from './tables/matched-tables.ts';
 import type { LostValues } from './tables/renaming.ts';
@@ -42,6 +43,7 @@ export function handedOver(
   const matched = match({ feature, state }, handOver);
   if (matched.faults.length > 0) throw new InvalidInputError(matched.faults.join('. '));
   for (const { table, source, columns } of matched.pairs) table.takeOver(source, columns);
+  mustKeepMaps(former.feature, state);
   const left = matched.left.filter(({ size }) => size > 0);
   for (const { name: full, size } of left) {
     const name = partOf(former.feature, full);

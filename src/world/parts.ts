@@ -22,9 +22,6 @@ import { EVENTS, type EventState, eventsFeature } from './events.ts';
 import type { Command, Feature, NeededStates, Query } from './feature.ts';
 import { handedOver, isHandedOver, preparations, renewals } from './handed-over.ts';
 import { catalogueRefusal, recordCatalogue } from './ledger/catalogue-change.ts';
-import { mapsRefusal } from './maps/maps-change.ts';
-import type { Plots } from './maps/plots.ts';
-import { PLOTS } from './maps/terrain.ts';
 import { SagaStates } from './sagas/saga-states.ts';
 import { DisabledFeature } from './disabled-feature.ts';
 import { callName } from './named-calls.ts';
@@ -334,8 +331,6 @@ export class Parts {
       const state = 'bytes' in former ? former.wake(before, own) : former.state;
       const handOver = { needed, former: { feature: before, state }, followsRenames: o.followsRenames };
       const next = refusing(() => handedOver(feature, handOver));
-      const refusal = feature.name === PLOTS ? mapsRefusal(before, next.state as Plots) : undefined;
-      if (refusal !== undefined) throw new RulesRefused(refusal);
       o.rules.loses?.(next.lost);
       return next.state;
     }

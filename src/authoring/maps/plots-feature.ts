@@ -42,7 +42,7 @@ export function plotsFeature(maps: WorldMaps, hearers: readonly OpenedRules[]): 
     instances.review(stays.of(player).map.id, nowMs);
     return done(null);
   });
-  return vouched<PlotsFeature>({
+  return vouched<PlotsFeature<Plots>>({
     ...ofTables<Plots>((needed) => new Plots(maps, needed.get(REGION_VISITS) as Visitors)),
     name: PLOTS,
     atlas: maps.atlas,

@@ -1,22 +1,32 @@
 // Checks new code against the maps that a region has stored.
 //
-// `parts.ts` asks in the entry that changes the log's rules, so `publish`, `dev` and `up` all refuse the same files.
+// `handed-over.ts` asks in the entry that changes the log's rules, so `publish`, `dev` and `up` all refuse the same files.
 // 1. A change deletes a map's rows only if the code lists the map under `removed`.
 // 2. A change never shifts a stored place to another tile.
+import { InvalidInputError } from '../../base/errors.ts';
 import type { Feature } from '../feature.ts';
 import { type Atlas, blueprintFor } from './atlas.ts';
-import type { Plots } from './plots.ts';
+import type { PlotRegister } from './plot-register.ts';
+import { PLOTS } from './terrain.ts';
 
 /** A refusal names at most this many faults, so that it fits into an answer. */
 const NAMED_MAX = 3;
 
 /** The feature `$plots` shows its maps, because it has no state to ask while it's disabled. */
-export interface PlotsFeature extends Feature<Plots> {
+export interface PlotsFeature<State = unknown> extends Feature<State> {
   readonly atlas: Atlas;
 }
 
-/** Returns why `$plots` can't change from the code `former` to the state `next`, or `undefined` if it can. */
-export function mapsRefusal(former: Feature, next: Plots): string | undefined {
+/** The check reads these parts of `Plots`. */
+interface NextPlots {
+  readonly maps: { readonly atlas: Atlas };
+  readonly register: PlotRegister;
+}
+
+/** Throws `InvalidInputError` if `former` is `$plots`, and its next state would lose or shift rows. */
+export function mustKeepMaps(former: Feature, state: unknown): void {
+  if (former.name !== PLOTS) return;
+  const next = state as NextPlots;
   const [before, after] = [(former as PlotsFeature).atlas, next.maps.atlas];
   // An instanced map counts even without instances, so that all regions decide alike.
   const stored = new Map([...before.blueprints.values()].map(({ name, isInstanced }) => [name, isInstanced]));
@@ -29,7 +39,7 @@ export function mapsRefusal(former: Feature, next: Plots): string | undefined {
         `write metresPerTile: ${before.metresPerTile} in tilemaps()`,
     );
   }
-  return faults.length === 0 ? undefined : faults.slice(0, NAMED_MAX).join('. ');
+  if (faults.length > 0) throw new InvalidInputError(faults.slice(0, NAMED_MAX).join('. '));
 }
 
 function mapFault(name: string, isInstanced: boolean, before: Atlas, after: Atlas): string | undefined {
