@@ -88,7 +88,8 @@ test('a request is done once while primaries, gateways and leaders die, and wait
   await game.heal();
   for (let killed = 0; killed < 3; killed++) {
     game.kill('leader of economy');
-    await game.pass('3 s');
+    // The region still has its lease, so it takes the request.
+    await game.pass('500 ms');
   }
   assert.equal(said(await ann.field.buy({ price: 8 })), 'uncertain');
   await game.heal();
