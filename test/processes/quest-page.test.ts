@@ -119,9 +119,11 @@ async function surviveTheGateway(page: Page, world: Up): Promise<void> {
   await page.locator('#connection:empty').waitFor({ state: 'attached' });
   await page.keyboard.press('Escape');
   await press(page, 'Vendor');
-  await press(page, 'Tunic');
+  // The loot differs from run to run, but the hero always wears something.
+  await press(page, /, worn$/);
+  await press(page, 'Take off');
   await press(page, 'Sell');
-  await page.getByRole('button', { name: 'Tunic', exact: true }).waitFor({ state: 'detached' });
+  await sees(page, 'chosen', 'Click an item to see what it does.');
 }
 
 test(
