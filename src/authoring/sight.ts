@@ -112,7 +112,7 @@ const NO_SIGHT: Omit<OwnSight, 'standsAt' | 'placeOf'> = {
   isNear: withoutCaller,
 };
 
-/** What a feature's rules can ask about places: everything, only where the caller stands, or nothing. */
+/** A feature's rules can ask about all places, only about the caller's, or about none. */
 export type Reach = 'all' | 'caller' | 'none';
 
 /** Returns the methods for a feature's rules. Those beyond its reach throw. `entry`: that of the rule under way. */

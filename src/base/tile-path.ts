@@ -10,7 +10,7 @@ import type { ClosedTiles, TileMap } from './tile-map.ts';
 /** No search visits more tiles, so that an entry of its queue fits into one number. */
 export const VISITS_MAX = 65_536;
 
-/** What a search must avoid, and when it gives up. */
+/** A search avoids these tiles, and gives up at this limit. */
 export interface PathLimits {
   readonly closed: ClosedTiles;
   /** The search gives up after visiting this many tiles. */

@@ -23,7 +23,7 @@ export type MapMotion =
   | { readonly kind: 'map'; readonly map: PlayerMap }
   | { readonly kind: 'correction'; readonly correction: Correction; readonly point?: Point };
 
-/** What the stay needs of its connection. */
+/** The stay uses its connection through these members. */
 export interface StayLink extends Sight {
   readonly lane: MotionLane;
   isReady(): boolean;

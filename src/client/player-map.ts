@@ -67,7 +67,7 @@ export interface PlayerMap {
   placeOf(point: Point): Place;
 }
 
-/** What the client sees by now, on whichever map. */
+/** Lists the players and things in sight, on any map. */
 export interface Sight {
   others(): ReadonlyMap<number, Seen>;
   things(): ReadonlyMap<number, SeenThing>;

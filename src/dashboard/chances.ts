@@ -5,7 +5,7 @@ import type { Client } from '../client/index.ts';
 
 const LOTS_MAX = 2;
 
-/** What waits for the player's word: an offer, an invitation to a guild, a lot. */
+/** An offer, a guild's invitation or a lot waits for the player's answer. */
 export interface Chance {
   /** The player who wants it of them; 0 for nobody. */
   readonly by: number;

@@ -5,7 +5,7 @@ import { InvalidInputError } from '../../base/errors.ts';
 
 export type DecimalMark = '.' | ',';
 
-/** What is known of a file's decimal mark. */
+/** Describes a file's decimal mark, as far as its cells show it. */
 export interface Notation {
   readonly mark: DecimalMark | undefined;
   /** Whether the author gave the mark. Otherwise the file's numbers showed it. */

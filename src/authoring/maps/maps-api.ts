@@ -43,7 +43,7 @@ export interface GameMap<Name extends string = string> {
   placeOf(point: Point): Place;
 }
 
-/** What a rule gets for the part that `tilemaps` returns. Queries have `get`, `at`, `of`, `object` and `distance`. */
+/** Rules use the maps of `tilemaps` through these methods. Queries have `get`, `at`, `of`, `object` and `distance`. */
 export interface Maps<Name extends string = string, Instanced extends string = string> {
   /** Returns the map with this name. Throws for an unknown name, and for a map that is instanced. */
   get(name: Name | (string & Record<never, never>)): GameMap<Name>;

@@ -1,4 +1,4 @@
-// What a mirror needs from its source: where the rows are, when they change, and how a rule reads them.
+// A source tells a mirror where the rows are, when they change, and how a rule reads them.
 //
 // `mirrored-table.ts` and `mirrored-goods.ts` are sources. Any other part becomes one by the field `~mirror`.
 import type { NeededStates, Surroundings } from '../../world/feature.ts';
