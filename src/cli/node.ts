@@ -9,7 +9,7 @@ import { openIssuers } from '../adapters/issuers/open-issuers.ts';
 import { openAuditLog } from '../adapters/node/audit-log-file.ts';
 import { openParentLink, type ParentLink } from '../adapters/node/children.ts';
 import { systemClock } from '../adapters/node/clock.ts';
-import { claimDataFolder, incarnationFile } from '../adapters/node/data-folder.ts';
+import { claimDataFolder, incarnationFile, keepMap } from '../adapters/node/data-folder.ts';
 import { diskRoom, lookInto, openDisk, openFolder, setAside } from '../adapters/node/disk.ts';
 import { openSecrets, systemEntropy } from '../adapters/node/secrets.ts';
 import { FaultGate } from '../adapters/node/fault-gate.ts';
@@ -39,7 +39,7 @@ import {
   takePublished,
 } from '../host/code/kept-code.ts';
 import { forSupervisors, routesOf } from '../host/ask-node.ts';
-import { readTopology } from '../host/topology-file.ts';
+import { readTopology, withKeptMap } from '../host/topology-file.ts';
 import { readAsDigest, readAsKept } from '../host/code/code-levels.ts';
 import { Checkpoints } from '../runtime/checkpoints.ts';
 import {
@@ -54,6 +54,7 @@ import { watchHeap } from '../adapters/node/heap.ts';
 import { Journal } from '../runtime/journal.ts';
 import type { LogStep } from '../services/calls/operation.ts';
 import type { NodeDoors, Storage } from '../services/node-role.ts';
+import { hasMap } from '../services/topology/growth.ts';
 import { Incarnations } from '../services/topology/incarnations.ts';
 import { lostSentence } from '../services/topology/lineage.ts';
 import { startWorldNode, type WorldNode } from '../services/node.ts';
@@ -134,7 +135,8 @@ type FolderDoors =
   | 'setCopyAside';
 
 async function start(options: NodeOptions, parent: ParentLink | undefined): Promise<void> {
-  const { topology, live, ...code } = await readWorld(options);
+  const { topology: written, live, ...code } = await readWorld(options);
+  const topology = withKeptMap(written, options.data);
   const plan = planOf(topology, options);
   const folder = claimDataFolder({ folder: options.data, world: topology.world, node: plan.id });
   const logger = openLogger({ file: join(options.data, 'log.jsonl'), name: plan.name });
@@ -142,12 +144,8 @@ async function start(options: NodeOptions, parent: ParentLink | undefined): Prom
   const proofs = await proofsOf(topology, plan, { ...options, isSupervised: parent !== undefined });
   const gate = new FaultGate(logger);
   parent?.listen({ message: (message) => gate.command(message), closed: () => undefined });
-  const incarnations = new Incarnations({
-    topology,
-    self: plan.id,
-    store: incarnationFile(options.data),
-    entropy: systemEntropy,
-  });
+  const store = incarnationFile(options.data);
+  const incarnations = new Incarnations({ topology, self: plan.id, store, entropy: systemEntropy });
   const peers = await openLinks({ topology, plan, proofs, logger, gate, incarnations });
   const doors: NodeDoors = {
     clock: systemClock,
@@ -162,6 +160,7 @@ async function start(options: NodeOptions, parent: ParentLink | undefined): Prom
     ...(await enginesOf({ topology, stock: setupOf(code.features)?.stock }, options, logger)),
     parcelOf: (place) => cellOf(place, PARCEL_RESOLUTION),
     loadLand: landWhenAsked,
+    adopted: (later) => adopted(later, options.data, peers),
     fail,
     tap: openTap(options.tap, plan.name),
   };
@@ -169,7 +168,7 @@ async function start(options: NodeOptions, parent: ParentLink | undefined): Prom
   const node = startWorldNode(setting, version());
   const closed = (): unknown => options.isApart || node.worldEnds();
   const published = { folder: dirname(resolve(options.topologyFile)), live, node };
-  parent?.listen({ message: (message) => heard(node, { parent, peers, published }, message), closed });
+  parent?.listen({ message: (message) => heard(node, { parent, published }, message), closed });
   const playersPort = node.players === undefined ? undefined : options.playersPort;
   const served = {
     host: plan.host,
@@ -192,6 +191,12 @@ async function start(options: NodeOptions, parent: ParentLink | undefined): Prom
   await node.whenReady();
   logger.log('info', 'ready', { pid: process.pid });
   parent?.report({ kind: 'ready', pid: process.pid });
+}
+
+/** A node that restarts must know every log that its folder may hold, so the map goes to disk first. */
+function adopted(later: Topology, folder: string, peers: OpenedPeers): void {
+  if (hasMap(later)) keepMap(folder, later);
+  peers.adopt(plansOf(later));
 }
 
 /** What comes by HTTP besides players. */
@@ -318,10 +323,10 @@ async function readWorld({
 /** What the supervisor says: that the world ends, which its own end means too, or what an operator wants. */
 function heard(
   node: WorldNode,
-  o: { readonly parent: ParentLink; readonly peers: OpenedPeers; readonly published: PublishedTo },
+  o: { readonly parent: ParentLink; readonly published: PublishedTo },
   message: unknown,
 ): void {
-  const { parent, peers, published } = o;
+  const { parent, published } = o;
   if (typeof message !== 'object' || message === null || !('kind' in message)) return;
   if (message.kind === 'publish') {
     const step = message as PublishStep & { readonly number: number };
@@ -329,17 +334,11 @@ function heard(
       parent.report({ kind: 'answer', number: step.number, answer: answer ?? null }),
     );
   }
-  if (message.kind === 'topology' && 'topology' in message) return adopt(node, peers, message.topology);
+  if (message.kind === 'topology' && 'topology' in message) return void node.adopt(message.topology);
   if (message.kind === 'log-step') return void stepLog(node, parent, message as LogStep & { readonly number: number });
   if (message.kind !== 'world-ends') return node.operate(message);
   node.worldEnds();
   parent.report({ kind: 'forewarned' });
-}
-
-/** Other nodes were replaced. */
-function adopt(node: WorldNode, peers: OpenedPeers, later: unknown): void {
-  const adopted = node.adopt(later);
-  if (adopted !== undefined) peers.adopt(plansOf(adopted));
 }
 
 async function stepLog(

@@ -2,6 +2,7 @@
 //
 // `cli/node` reads the one that it is given, `up.ts` one for `bluemarble up --topology`, and `bluemarble topology` prints that of
 // the default world to start from.
+import { keptMapIn } from '../adapters/node/data-folder.ts';
 import { StartError } from '../adapters/node/start-error.ts';
 import { readTopologyFile } from '../adapters/node/process-files.ts';
 import { InvalidInputError } from '../base/errors.ts';
@@ -31,6 +32,22 @@ export function readTopology(file: string, own: NamedFeatures | undefined): Topo
     refuseLost({ folder: file, topology: parseTopology(json) }, own);
     return soundTopology(json, worldFeatures(own?.features ?? []));
   });
+}
+
+/** Returns the map that the node in this folder has kept, if that is later than `topology`. Otherwise returns `topology`. */
+export function withKeptMap(topology: Topology, nodeFolder: string): Topology {
+  const json = keptMapIn(nodeFolder);
+  if (json === undefined) return topology;
+  const kept = orRefuse(
+    () => parseTopology(json),
+    (why) => `The map in ${nodeFolder} is damaged (${why}). Delete its map.json, and the node fetches the map again.`,
+  );
+  const isLater = kept.world === topology.world && (kept.revision ?? 0) > (topology.revision ?? 0);
+  if (!isLater) return topology;
+  // The map doesn't hold these, so the topology file decides.
+  const { engines, operatorPort, lost } = topology;
+  const hasMoreLost = (lost?.length ?? 0) > (kept.lost?.length ?? 0);
+  return parseTopology({ ...withHistory(kept, topology), engines, operatorPort, lost: hasMoreLost ? lost : kept.lost });
 }
 
 /** As `readTopology`, for a whole world: features that the file does not name are put in their places. */

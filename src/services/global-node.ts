@@ -53,9 +53,8 @@ const NO_REGIONS = {
 } as const;
 
 export function openGlobalNode(setting: NodeSetting, probe: GlobalProbe = {}): NodeRole {
-  const { doors } = setting;
-  const { clock, peers } = doors;
-  const storage = doors.openStorage();
+  const { clock, peers } = setting.doors;
+  const storage = setting.doors.openStorage();
   const groupLoop = openGroupLoop(setting, storage, {
     requestServer: () => requestServer,
     turned: () => dispatcher.turned(),
@@ -77,6 +76,7 @@ export function openGlobalNode(setting: NodeSetting, probe: GlobalProbe = {}): N
   probe.opened?.({ groups, groupLoop });
   return {
     ...NO_REGIONS,
+    route,
     start() {
       clusterJoin.start(() => [groupLoop, logged].forEach((part) => part.start()));
       for (const part of [dispatcher, witness]) part.start();

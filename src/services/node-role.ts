@@ -42,6 +42,8 @@ import type {
   StoreStatus,
 } from '../wire/status.ts';
 import type { Fault } from '../world/entry-work.ts';
+import type { AskingRoute } from './calls/group-calls.ts';
+import type { WorldMap } from './map/world-map.ts';
 import type { LogStep, LogStepDone } from './calls/operation.ts';
 import type { OutcomeChecks } from './outcome-checks.ts';
 import type { PlayerRoom } from './player-room.ts';
@@ -131,6 +133,11 @@ export interface NodeDoors {
   loadLand(): (place: Place) => boolean;
   /** Returns the ID of the parcel that contains a place. */
   parcelOf?(place: Place): string;
+  /**
+   * Called with each later topology, before any part of the node acts on it. It must be on disk when this returns,
+   * and the links must know its nodes.
+   */
+  adopted?(topology: Topology): void;
   /** Called when the node can't keep its guarantees any more. It must end the process. */
   fail(cause: unknown): void;
   /** Observes each log entry. Only fault tests set it. */
@@ -161,6 +168,8 @@ export interface NodeSetting extends GivenSetting {
   readonly outcomeChecks?: OutcomeChecks | undefined;
   /** Says when the world has no room for new players. It's absent only in tests of single parts. */
   readonly playerRoom?: PlayerRoom | undefined;
+  /** Changes the world's map, and says when it has changed. It's absent only in tests of single parts. */
+  readonly map?: Pick<WorldMap, 'change' | 'watch'> | undefined;
   /** See `NodeProbe.threw`. */
   readonly threw?: ((fault: Fault) => void) | undefined;
   /** Where anything of this node tells the operator what is wrong. */
@@ -170,11 +179,13 @@ export interface NodeSetting extends GivenSetting {
 export interface NodeRole {
   /** Where players come in; `undefined` on global nodes. */
   readonly players: PlayerListener | undefined;
+  /** The way to all logs. */
+  readonly route: AskingRoute;
   start(): void;
   received(from: NodeId, message: PeerMessage): void;
   up(node: NodeId): void;
   lost(node: NodeId): void;
-  /** Other nodes were replaced: the topology of the setting is a later one now. */
+  /** Nodes or logs have changed: the topology of the setting is a later one now. */
   adopt(): void;
   /** Nobody listens any more where the node was linked. */
   refused?(node: NodeId): void;

@@ -12,6 +12,7 @@ import { decodePeerMessage } from '../wire/peer.ts';
 import type { ArchivedStatus, NodeAudit, NodeStatus } from '../wire/status.ts';
 import { CommonClock, type CommonClockOptions } from './common-clock.ts';
 import { openGlobalNode } from './global-node.ts';
+import { type MapEdit, type MapResult, WorldMap } from './map/world-map.ts';
 import { metricsText } from './metrics.ts';
 import { describedWorld, type DescribedWorld } from './calls/described-world.ts';
 import { AuditRoom } from './audit-room.ts';
@@ -29,6 +30,7 @@ import { openRegionNode } from './region-node.ts';
 import { KnownTopology, lostSentence } from './topology/lineage.ts';
 import { featuresNow } from './topology/log-rules.ts';
 import { ageOf, lostIn, nodePlan, regionNodesOf, type Topology } from './topology/topology.ts';
+import { validateTopology } from './topology/topology-rules.ts';
 import { watchEngine } from './watch-engine.ts';
 
 const READY_POLL_MS = 10;
@@ -63,10 +65,14 @@ export interface WorldNode {
    */
   audit(fresh: boolean): Promise<NodeAudit>;
   /**
-   * Switches to a later topology of this world, in which failed nodes were replaced. Returns the topology that the node
-   * now uses. If `later` is no such topology, it returns `undefined` and changes nothing.
+   * Switches to a later topology of this world. Returns the topology that the node now uses. If `later` is no such
+   * topology, it returns `undefined` and changes nothing.
    */
   adopt(later: unknown): Topology | undefined;
+  /** Returns the topology that the node uses now. */
+  topology(): Topology;
+  /** Changes the world's map through its log, for all nodes. The first change creates the map. */
+  changeMap(edit: MapEdit): Promise<MapResult>;
   /** Announces that the whole world is stopping, so that nodes which leave don't count as failed. Call `stop` next. */
   worldEnds(): void;
   /** Performs one step of moving a group's log to or from an external service. Only global nodes have it. */
@@ -107,19 +113,26 @@ export interface WorldNode {
  * have no faults. `version` is the release that the node reports. Only BlueMarble's simulator passes `probe`.
  */
 export function startWorldNode(given: GivenSetting, version: string, probe: NodeProbe = {}): WorldNode {
-  const { setting, known, common, preparations, outcomeChecks, playerRoom } = sharedParts(given, version, probe);
-  const { node, doors, troubles, releases } = setting;
+  const parts: SharedParts = sharedParts(given, version, probe, {
+    route: () => role.route,
+    adopt: (later) => adopt(later),
+  });
+  const { setting, known, common, preparations, outcomeChecks, playerRoom, map } = parts;
+  const { node, doors, troubles } = setting;
   const { clock } = doors;
   const { name, kind } = nodePlan(known.now, node);
-  const role = kind === 'global' ? openGlobalNode(setting, probe.global) : openRegionNode(setting, probe.region);
+  const role: NodeRole =
+    kind === 'global' ? openGlobalNode(setting, probe.global) : openRegionNode(setting, probe.region);
   const { share, maps, read, moveLog, call, logInPages, hold, become } = role;
   const startedAtMs = clock.monotonicMs();
   const lateness = watchLateness(setting);
   const archive = watchArchive(setting, role);
   const audit = doors.machine.disk && new AuditRoom({ clock, troubles, look: doors.machine.disk });
-  listenToPeers(setting, role, common, probe);
+  const adopt = (later: unknown): Topology | undefined => adoptIn(parts, role, later);
+  listenToPeers(parts, role, probe);
   common.start();
   role.start();
+  map.start();
   outcomeChecks.start();
   playerRoom.start(() => nodeSizes(setting, role));
   audit?.start();
@@ -136,25 +149,12 @@ export function startWorldNode(given: GivenSetting, version: string, probe: Node
     describedCalls: () =>
       role.players === undefined ? undefined : describedWorld({ topology: known.now, ...codeNow(given) }),
     worldEnds: () => role.worldEnds?.(),
-    adopt(later) {
-      const gone = known.learn(later);
-      if (gone === undefined) return undefined;
-      for (const id of [...gone, ...(known.now.lost ?? [])]) troubles.end(`link ${id}`);
-      for (const id of gone) outcomeChecks.forget(id);
-      if (lostIn(known.now).some(({ id }) => id === node)) doors.fail(new CorruptionError(lostSentence(name)));
-      doors.incarnations.adopt(known.now);
-      role.adopt();
-      releases?.adopt();
-      return known.now;
-    },
+    adopt,
+    topology: () => known.now,
+    changeMap: (edit) => map.change(edit),
     audit: async (fresh) => ({ name, world: given.topology.world, groups: await role.audit(fresh) }),
     async stop() {
-      lateness.stop();
-      archive?.stop();
-      audit?.stop();
-      playerRoom.stop();
-      preparations.stop();
-      common.stop();
+      for (const part of [map, lateness, archive, audit, playerRoom, preparations, common]) part?.stop();
       await role.stop();
       outcomeChecks.stop();
       await doors.peers.close();
@@ -162,7 +162,35 @@ export function startWorldNode(given: GivenSetting, version: string, probe: Node
   };
 }
 
+/** Gives a later topology to every part of the node, in one step of the event loop. */
+function adoptIn(
+  { setting, known, outcomeChecks, map }: SharedParts,
+  role: NodeRole,
+  later: unknown,
+): Topology | undefined {
+  const { node, doors, troubles, releases } = setting;
+  const gone = known.learn(later);
+  if (gone === undefined) return undefined;
+  for (const id of [...gone, ...(known.now.lost ?? [])]) troubles.end(`link ${id}`);
+  for (const id of gone) outcomeChecks.forget(id);
+  const lost = lostIn(known.now).find(({ id }) => id === node);
+  if (lost !== undefined) doors.fail(new CorruptionError(lostSentence(lost.name)));
+  doors.incarnations.adopt(known.now);
+  doors.adopted?.(known.now);
+  role.adopt();
+  releases?.adopt();
+  map.adopted();
+  return known.now;
+}
+
+/** The parts of a node that exist only after the shared ones. */
+interface LaterParts {
+  route(): NodeRole['route'];
+  adopt(later: Topology): Topology | undefined;
+}
+
 interface SharedParts {
+  readonly map: WorldMap;
   readonly setting: NodeSetting;
   readonly known: KnownTopology;
   readonly common: CommonClock;
@@ -172,7 +200,12 @@ interface SharedParts {
 }
 
 /** Makes the parts that every kind of node has, and that its role needs. */
-function sharedParts(given: GivenSetting, version: string, { trustsOwnClock, threw }: NodeProbe): SharedParts {
+function sharedParts(
+  given: GivenSetting,
+  version: string,
+  { trustsOwnClock, threw }: NodeProbe,
+  later: LaterParts,
+): SharedParts {
   const { node } = given;
   const own = given.doors.clock;
   const known = new KnownTopology(given.topology, node);
@@ -187,9 +220,18 @@ function sharedParts(given: GivenSetting, version: string, { trustsOwnClock, thr
   const preparations = preparationsFor(doors, { self: node, known, releases });
   const outcomeChecks = outcomeChecksFor(doors, { self: node, known, troubles, releases });
   const playerRoom = new PlayerRoom({ ...doors, troubles, gateways: () => gatewaysToTell(known.now, node) });
-  const parts = { doors, troubles, releases, preparations, outcomeChecks, playerRoom, threw };
+  const map = new WorldMap({
+    ...doors,
+    self: node,
+    route: () => later.route(),
+    topology: () => known.now,
+    adopt: (topology) => later.adopt(topology) !== undefined,
+    faultsOf: (topology) => validateTopology(topology, featuresNow(given)),
+    awaited: () => releases?.awaited ?? '',
+  });
+  const parts = { map, doors, troubles, releases, preparations, outcomeChecks, playerRoom, threw };
   const setting = settingOf({ ...given, ...parts }, known);
-  return { setting, known, common, preparations, outcomeChecks, playerRoom };
+  return { setting, known, common, preparations, outcomeChecks, playerRoom, map };
 }
 
 /** What players call now, and what is known of its code. */
@@ -234,6 +276,7 @@ function statusOf(
     loopLateMsMax: o.lateness.read(),
     peersConnected: others.filter((other) => peers.connected(other)),
     replaced: ageOf(now),
+    revision: now.revision,
     staleLogIns: role.staleLogIns?.() ?? 0,
     groups: role.groups(),
     gateway: role.gateway(),
@@ -325,7 +368,7 @@ function troublesOf({ trouble }: NodeSetting['doors']['machine']): NodeStatus['t
   return text === undefined ? [] : [{ about: 'machine', text, times: 1, lastsMs: 0 }];
 }
 
-function listenToPeers(setting: NodeSetting, role: NodeRole, common: CommonClock, probe: NodeProbe): void {
+function listenToPeers({ setting, common, map }: SharedParts, role: NodeRole, probe: NodeProbe): void {
   const { doors, troubles } = setting;
   const { peers, logger } = doors;
   peers.listen({
@@ -338,6 +381,7 @@ function listenToPeers(setting: NodeSetting, role: NodeRole, common: CommonClock
         else if (message.kind === 'prepared') setting.preparations?.received(from, message);
         else if (message.kind === 'outcomes') setting.outcomeChecks?.received(from, message);
         else if (message.kind === 'full') setting.playerRoom?.heardFull();
+        else if (message.kind === 'map') map.hinted(message.revision);
         else role.received(from, message);
       } catch (cause) {
         if (!(cause instanceof InvalidInputError)) throw cause;
@@ -350,6 +394,7 @@ function listenToPeers(setting: NodeSetting, role: NodeRole, common: CommonClock
       setting.releases?.up(node);
       setting.outcomeChecks?.forget(node);
       role.up(node);
+      map.up(node);
     },
     lost(node) {
       setting.releases?.lost(node);

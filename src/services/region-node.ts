@@ -62,6 +62,7 @@ export function openRegionNode(setting: NodeSetting, probe: RegionProbe = {}): N
   const watches = [watchCache(setting), watchLogIns(setting, gateway), watchIdentities(setting, identities)];
   return {
     ...playedAt(setting, gateway, spaces),
+    route,
     start() {
       for (const part of [copies, events, store, spaces, gateway, appointments, reach, ...watches]) part.start();
     },

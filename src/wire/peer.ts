@@ -90,6 +90,8 @@ export type PeerMessage =
   | { readonly kind: 'prepared'; readonly log: number }
   /** The sender has no room for more players: see `services/player-room.ts`. Earlier releases can't read it. */
   | { readonly kind: 'full' }
+  /** The sender has this revision of the world's map. Only worlds with a map send it. */
+  | { readonly kind: 'map'; readonly revision: number }
   /** Carries the checksums of a log's newest outcomes: see `services/outcome-checks.ts`. */
   | { readonly kind: 'outcomes'; readonly format: number; readonly log: number; readonly run: OutcomeRun };
 
@@ -115,6 +117,7 @@ const RELEASE = 42;
 const PREPARED = 43;
 const OUTCOMES = 60;
 const FULL = 61;
+const MAP = 62;
 
 /** Throws for something to tell a player that could not be carried, or would be read as another thing. */
 export function mustBeNotice(o: { readonly player: number; readonly push: string; readonly value: unknown }): void {
@@ -167,6 +170,8 @@ export function encodePeerMessage(message: PeerMessage): Uint8Array {
       return writer.u8(RELEASE).text(message.release).text(message.rules).finish();
     case 'prepared':
       return writer.u8(PREPARED).varint(message.log).finish();
+    case 'map':
+      return writer.u8(MAP).varint(message.revision).finish();
     case 'full':
       return writer.u8(FULL).finish();
     case 'outcomes':
@@ -308,6 +313,8 @@ function decodeBody(reader: ByteReader): PeerMessage {
       return { kind: 'release', release: reader.text(RELEASE_MAX), rules: reader.text(RULES_BYTES_MAX) };
     case PREPARED:
       return { kind: 'prepared', log: reader.varint() };
+    case MAP:
+      return { kind: 'map', revision: reader.varint() };
     case FULL:
       return { kind: 'full' };
     case OUTCOMES:

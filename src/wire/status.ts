@@ -249,6 +249,8 @@ export interface NodeStatus {
    * How many replaced or lost nodes this node knows of. It's absent in releases that learn of them only at a restart.
    */
   readonly replaced?: number | undefined;
+  /** The revision of the world's map that this node has. It's absent if the world has no map. */
+  readonly revision?: number | undefined;
   /**
    * How many log-ins from before an accepted loss are still waiting. It's absent in releases whose sessions outlive a
    * loss.

@@ -7,6 +7,8 @@ import { ByteWriter } from '../base/bytes.ts';
 import { crc32c } from '../base/crc32c.ts';
 import { type Shape, shape } from '../wire/call-shape.ts';
 import { boolean, integer, isWrittenAlike, list, object, type Schema, text } from '../wire/schema.ts';
+import { MAP } from '../wire/world-map.ts';
+import { ZONES } from '../wire/zones.ts';
 import type { Command, Feature } from './feature.ts';
 import type { LostValues } from './tables/renaming.ts';
 
@@ -46,6 +48,9 @@ export const LOG_RULES: readonly string[] = [
   EVENTS_ARE_KEPT,
   STOCK_IS_CHECKED,
 ];
+
+/** The features that join a log on demand (`joined-features.ts`). Like the rules above, they stay for good. */
+const JOINED_NAMES: readonly string[] = [MAP, ZONES];
 
 /** Whether this feature makes its log keep skipped events. No earlier release runs such a log. */
 export function keepsSkippedEvents({ name, renaming }: Feature): boolean {
@@ -113,7 +118,7 @@ export function wantedOf(
   inForce: FeatureVersions,
 ): FeatureVersions {
   const stays = (name: string): boolean => wanted.some((each) => each.name === name) || formerly.has(name);
-  const own = inForce.filter(({ name }) => LOG_RULES.includes(name));
+  const own = inForce.filter(({ name }) => LOG_RULES.includes(name) || JOINED_NAMES.includes(name));
   const others = inForce.filter((featureVersion) => !stays(featureVersion.name) && !own.includes(featureVersion));
   return [...wanted, ...own, ...others.map((featureVersion) => ({ ...featureVersion, isAsleep: true }))];
 }

@@ -28,6 +28,7 @@ import type { Renaming } from './tables/renaming.ts';
 import type { Table } from './tables/table.ts';
 import type { UndoLog } from './tables/undo-log.ts';
 import type { StockTraits } from './stock-traits.ts';
+import type { Zoning } from './zones/zoning.ts';
 import type { isIdle } from './idle-promise.ts';
 
 /**
@@ -63,6 +64,8 @@ export interface Surroundings {
   regionAt?(place: LatLon): number | undefined;
   /** Returns whether a place is in this region. Only regions have this method. */
   holds?(place: LatLon): boolean;
+  /** The number of the region that this log is a zone of. Only zones have it. */
+  readonly zoneOf?: number;
   /** The index of this log among the economy's shards, from 0. Only shards have it. */
   readonly shard?: number;
   /** The log number of the first shard, which knows the shard of every player. Only shards have it. */
@@ -300,6 +303,8 @@ export interface Feature<State = unknown> {
   readonly seesPlaces?: boolean;
   /** Whether the feature reads positions, but has no rows with a place. The demo's `wilds` then still fills the world. */
   readonly placesNothing?: boolean;
+  /** Divides the rows among the zones of a region. BlueMarble fills it in for features with tables. */
+  readonly zoning?: Zoning<State>;
   /** The rules that need to know which players are near their rows. */
   readonly looking?: LookingRules<State>;
   /**

@@ -49,6 +49,7 @@ import { Faults, throwIfStock } from './faults.ts';
 import { FeatureReads } from './feature-reads.ts';
 import type { Feature, Surroundings } from './feature.ts';
 import { type LogSecret, NEW_SECRET, newSecret, SecretOffer } from './chance.ts';
+import { RULES_JOIN, rulesAskedBy } from './joined-features.ts';
 import { headOf, savedHead } from './log-head.ts';
 import { withParts } from './log-parts.ts';
 import { LogScopes } from './log-scopes.ts';
@@ -404,7 +405,8 @@ class FeatureMachine implements StateMachine {
   #answerItself(command: CommandEnvelope | undefined, { order, atMs }: Pick<AuditLine, 'order' | 'atMs'>): Uint8Array {
     if (command === undefined) return refusal('unreadable-command', order);
     if (command.call === NEW_SECRET) return this.#takeSecret(command, { order, atMs });
-    return command.call === RULES_CHANGE ? this.#change(command, order) : refusal('unknown-call', order);
+    const isChange = command.call === RULES_CHANGE || command.call === RULES_JOIN;
+    return isChange ? this.#change(command, order) : refusal('unknown-call', order);
   }
 
   /** Refused where nothing is drawn, as by releases that know no secrets. */
@@ -421,7 +423,7 @@ class FeatureMachine implements StateMachine {
   /** What stands before this entry stays decided as it was; refused rules leave those that are in force. */
   #change(command: CommandEnvelope, order: number): Uint8Array {
     if (!mayCommand('service', command)) return refusal('not-allowed', order);
-    const to = argsOf(changeRules.args, command.args);
+    const to = rulesAskedBy(command, this.featureVersions);
     if (to instanceof InvalidInputError) return refusal('invalid-input', order, to.message);
     if (areSameVersions(to, this.featureVersions))
       return valueReply(changeRules.value, done({ isChanged: false }), order);

@@ -16,6 +16,7 @@ import {
   versionOfFeature,
 } from './feature-versions.ts';
 import type { Feature } from './feature.ts';
+import { joinedFeatures } from './joined-features.ts';
 import type { Part } from './parts.ts';
 import { isSagaFeature } from './sagas/feature.ts';
 import { isIdle } from './idle-promise.ts';
@@ -38,7 +39,7 @@ const logRules = LOG_RULES.map((name): Feature => ({
 /** The rules of a log with these. */
 export function withSessionRule(rules: FeatureRegistry): FeatureRegistry {
   const find: FeatureRegistry['find'] = (featureVersion) => {
-    const own = logRules.find(
+    const own = [...logRules, ...joinedFeatures].find(
       ({ name, version }) => featureVersion.name === name && featureVersion.version === version,
     );
     return own ?? rules.find(featureVersion);

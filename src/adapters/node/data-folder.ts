@@ -17,6 +17,7 @@ import { formerIncarnations } from '../../wire/incarnation.ts';
 
 const FILE = 'incarnations.json';
 /** Of a world that began from a backup: the folders of the time before. */
+const MAP_FILE = 'map.json';
 const FORMER_FILE = 'incarnations-before.json';
 const FORMAT = 1;
 const MARKER = 'node.json';
@@ -146,9 +147,7 @@ function checkMarker(claim: DataFolderClaim): void {
   }
   const marker = readMarker(file);
   if (typeof marker['format'] !== 'number') {
-    throw new StartError(
-      `The marker ${file} can't be read: restore it, or choose another folder with --data.`,
-    );
+    throw new StartError(`The marker ${file} can't be read: restore it, or choose another folder with --data.`);
   }
   if (marker['format'] > FORMAT) {
     throw new StartError(
@@ -190,6 +189,16 @@ export function incarnationFile(folder: string): {
   };
 }
 
+/** Returns the JSON of the last map that a node has kept, or `undefined` if it has none. */
+export function keptMapIn(folder: string): unknown {
+  return jsonIn(folder, MAP_FILE);
+}
+
+/** The map is durable when this returns. */
+export function keepMap(folder: string, topology: object): void {
+  publishJson(folder, MAP_FILE, topology);
+}
+
 export function formerIn(folder: string): readonly string[] {
   const found = jsonIn(folder, FORMER_FILE);
   try {
@@ -212,5 +221,7 @@ function jsonIn(folder: string, name: string): unknown {
 }
 
 function unreadable(folder: string, name: string, cause: string): StartError {
-  return new StartError(`${name} in ${folder} can't be read (${cause}): see "A folder is damaged" in docs/operate/runbook.md.`);
+  return new StartError(
+    `${name} in ${folder} can't be read (${cause}): see "A folder is damaged" in docs/operate/runbook.md.`,
+  );
 }

@@ -13,14 +13,13 @@
 import { ByteReader } from '../../base/bytes.ts';
 import { invariant } from '../../base/errors.ts';
 import type { NodeId } from '../../base/id.ts';
-import type { Clock, Peers } from '../../runtime/ports.ts';
+import type { Clock, Entropy, Peers } from '../../runtime/ports.ts';
 import { type AckLevel, type ReadBound, STORE } from '../../wire/levels.ts';
 import { encodePeerMessage, type GroupAnswer, type PeerMessage } from '../../wire/peer.ts';
 import { isFromPlayer } from '../../wire/senders.ts';
 import { AskWindow, type Turn } from './ask-window.ts';
 import type { BatchedSender } from './batched-sender.ts';
 import { LogMembers } from './log-members.ts';
-import type { NodeSetting } from '../node-role.ts';
 import { STORE_NAME, storeCopies } from '../store/store-plan.ts';
 import type { GroupPlan, Topology } from '../topology/topology.ts';
 
@@ -104,6 +103,10 @@ export interface RouteOptions {
    * fit an ask of today.
    */
   readonly firstNumber: number;
+}
+
+interface RouteDoors extends Pick<RouteOptions, 'clock' | 'peers'> {
+  readonly entropy: Entropy;
 }
 
 export class Route {
@@ -395,7 +398,7 @@ function isHopeless({ target, unsettled, leaderlessSinceMs }: OpenAsk, nowMs: nu
 
 /** The way from a node to every log of the world; both roles of nodes open one. */
 export function openRoute(
-  { topology, doors }: NodeSetting,
+  { topology, doors }: { readonly topology: Topology; readonly doors: RouteDoors },
   sender: BatchedSender,
   isDoubted?: (node: NodeId) => boolean,
 ): Route {

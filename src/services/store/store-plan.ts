@@ -9,9 +9,9 @@ import type { Topology } from '../topology/topology.ts';
 
 export const STORE_NAME = 'store';
 
-/** All who hold a copy of a region: so every region has one near. In the order of their ids. */
-export function storeCopies({ regions }: Pick<Topology, 'regions'>): readonly NodeId[] {
-  return [...new Set(regions.flatMap(({ copies }) => copies))].sort((a, b) => a - b);
+/** Returns the nodes with a copy of a region, by ID, so that each region has a copy nearby. A map names the nodes itself. */
+export function storeCopies({ regions, store }: Pick<Topology, 'regions' | 'store'>): readonly NodeId[] {
+  return store ?? [...new Set(regions.flatMap(({ copies }) => copies))].sort((a, b) => a - b);
 }
 
 export function storeFeatures(features: readonly Feature[]): readonly ConvergentFeature[] {

@@ -5,6 +5,7 @@
 // each studio's file put into the logs is no matter of this: machines are upgraded one after the other.
 import { InvalidInputError } from '../../base/errors.ts';
 import type { NodeId } from '../../base/id.ts';
+import { hasMap } from './growth.ts';
 import { laterRewind } from './rewind.ts';
 import {
   type GroupPlan,
@@ -27,6 +28,8 @@ export function lineageOf(one: Topology, other: Topology): Lineage {
   const more = { retired: moreIn(one.retired, other.retired), lost: moreIn(one.lost, other.lost) };
   for (const at of ['retired', 'lost'] as const) if (more[at] === undefined) return { kind: 'other', at };
   const { retired = 0, lost = 0 } = more;
+  if (hasMap(one) || hasMap(other))
+    return mappedLineage((one.revision ?? 0) - (other.revision ?? 0), { retired, lost });
   if (retired * lost < 0) return { kind: 'other', at: 'lost' };
   if (retired !== 0 || lost !== 0) return { kind: retired + lost > 0 ? 'later' : 'earlier' };
   const [added, missing] = [addedTo(other, one), addedTo(one, other)];
@@ -37,8 +40,22 @@ export function lineageOf(one: Topology, other: Topology): Lineage {
   return { kind: added.length > 0 ? 'later' : 'earlier' };
 }
 
-/** The topology with what the logs of the same world have in `before`, and began with. It keeps the later rewind. */
-export function withHistory(topology: Topology, before: Topology): Topology {
+/** Members are given up without the map's log, so a topology may be ahead in one of the two and behind in the other. */
+function mappedLineage(revisions: number, more: { readonly retired: number; readonly lost: number }): Lineage {
+  if (revisions * more.retired < 0) return { kind: 'other', at: 'retired' };
+  const ahead = more.lost || revisions || more.retired;
+  if (ahead === 0) return { kind: 'same' };
+  return { kind: ahead > 0 ? 'later' : 'earlier' };
+}
+
+/**
+ * The topology with what the logs of the same world have in `before`, and began with. It keeps the later rewind, and the
+ * later map.
+ */
+export function withHistory(given: Topology, before: Topology): Topology {
+  const isMapOlder = (given.revision ?? 0) < (before.revision ?? 0);
+  const { lost, rewind: rewound } = given;
+  const topology = isMapOlder ? { ...before, ...(lost && { lost }), ...(rewound && { rewind: rewound }) } : given;
   const known = [...before.groups, ...before.regions];
   const old = <Plan extends GroupPlan | RegionPlan>(plan: Plan): Plan => {
     const { began: _, ...rest } = plan;
@@ -52,9 +69,11 @@ export function withHistory(topology: Topology, before: Topology): Topology {
   return { ...rest, ...logs, ...(rewind === undefined ? {} : { rewind }), ...(removed && { removed }) };
 }
 
-/** The nodes of the earlier one whose ids are retired in the later one. */
+/** The nodes of the earlier one that were replaced or drained in the later one. */
 export function goneSince(earlier: Topology, later: Topology): readonly Pick<NodePlan, 'id' | 'name'>[] {
-  return earlier.nodes.filter(({ id }) => later.retired?.includes(id)).map(({ id, name }) => ({ id, name }));
+  const kept = new Set(later.nodes.map(({ id }) => id));
+  const isGone = (id: NodeId): boolean => later.retired?.includes(id) === true || (hasMap(later) && !kept.has(id));
+  return earlier.nodes.filter(({ id }) => isGone(id)).map(({ id, name }) => ({ id, name }));
 }
 
 /** By how many the one list of ids goes on where the other ends; `undefined` where they have not begun alike. */
@@ -95,9 +114,9 @@ function isObject(value: unknown): value is Readonly<Record<string, unknown>> {
 }
 
 /**
- * The topology that a running node goes by: a later one, in which nodes were replaced, takes its place without a restart.
- * `node.ts` has one and notifies everything that names nodes by their ids. Replaced nodes are the only difference that is taken
- * over: which features the logs have changes where code is published (`live-features.ts`).
+ * The topology that a running node goes by: a later one takes its place without a restart.
+ * `node.ts` has one, and notifies everything that names nodes or logs. The features of known logs aren't taken over,
+ * because they change where code is published (`live-features.ts`).
  */
 export class KnownTopology {
   readonly #self: NodeId;
@@ -125,11 +144,12 @@ export class KnownTopology {
 
   /** The ids that are gone by it; `undefined`, with nothing changed, for what is no later topology with this node in it. */
   learn(reported: unknown): readonly NodeId[] | undefined {
-    const later = parsed(reported);
-    if (later === undefined || lineageOf(this.#now, later).kind !== 'earlier') return undefined;
+    const given = parsed(reported);
+    if (given === undefined || lineageOf(this.#now, given).kind !== 'earlier') return undefined;
+    const later = withHistory(given, this.#now);
     if (!later.nodes.some(({ id }) => id === this.#self)) return undefined;
     const gone = goneSince(this.#now, later).map(({ id }) => id);
-    this.#now = withHistory(later, this.#now);
+    this.#now = later;
     return gone;
   }
 }

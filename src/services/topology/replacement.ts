@@ -5,7 +5,8 @@
 // group forget it too. Founders stay on record: a node that starts with an empty log must not take
 // today's members for the first ones.
 import { invariant } from '../../base/errors.ts';
-import { type NodeId, nodeId } from '../../base/id.ts';
+import type { NodeId } from '../../base/id.ts';
+import { nextNodeId } from './growth.ts';
 import type { Topology } from './topology.ts';
 
 /**
@@ -22,7 +23,7 @@ export function replaceNode(
     topology.nodes.some((node) => node.id === id),
     `node ${id} is in the topology`,
   );
-  const fresh = nodeId(Math.max(...retired, ...topology.nodes.map((node) => node.id)) + 1);
+  const fresh = nextNodeId(topology);
   const exchanged = (node: NodeId): NodeId => (node === id ? fresh : node);
   return {
     id: fresh,

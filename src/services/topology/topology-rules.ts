@@ -8,11 +8,13 @@ import type { NodeId } from '../../base/id.ts';
 import { VOTERS_MAX } from '../../protocols/raft/messages.ts';
 import type { PromiseKind } from '../../wire/feature-calls.ts';
 import { SHARDS_MAX } from '../../wire/journeys.ts';
+import { STORE } from '../../wire/levels.ts';
 import type { Feature } from '../../world/feature.ts';
 import { MAPS_SIGHT_METRES_MAX, PLOTS_EAST_LON } from '../../world/maps/plot-grid.ts';
 import { hasMaps } from '../../world/maps/plots.ts';
 import { MAPS_ORIGIN } from '../../world/maps/terrain.ts';
 import { regionAt } from '../../world/space/region-map.ts';
+import { namedRegions } from './growth.ts';
 import { mayBeLeftOut } from './own-features.ts';
 import { type GroupPlan, parseTopology, type RegionPlan, type Topology } from './topology.ts';
 
@@ -52,7 +54,7 @@ export function validateTopology(topology: Topology, features: readonly Feature[
     ...topology.regions.flatMap(({ name, features: held }) =>
       togetherFaults(`region ${name}`, held, { topology, features: promising('regional') }),
     ),
-    ...coverFaults(topology.regions),
+    ...coverFaults(namedRegions(topology)),
     ...(hasMaps(features) ? mapFaults(topology.regions) : []),
   ];
 }
@@ -124,6 +126,9 @@ function numberFaults(topology: Topology): string[] {
   const retired = topology.nodes.filter(({ id }) => topology.retired?.includes(id));
   return [
     ...retired.map(({ id, name }) => `Node ${name} has the retired id ${id}: give it a new one.`),
+    ...[...topology.groups, ...topology.regions]
+      .filter(({ number }) => number === STORE)
+      .map(({ name }) => `${name} has the number ${STORE}, which is the store's: give it another one.`),
     ...ids.map((id) => `Two nodes have the id ${id}: give each an id of its own.`),
     ...numbers.map((number) => `Two groups or regions have the number ${number}: give each one of its own.`),
   ];
@@ -282,7 +287,7 @@ function regionalFeatureFaults(topology: Topology, features: readonly Feature[])
   const promising = features.filter(({ promise, isEverywhere }) => promise === 'regional' || isEverywhere === true);
   const regional = promising.map(({ name }) => name);
   const needed = promising.filter((feature) => !mayBeLeftOut(feature)).map(({ name }) => name);
-  return topology.regions.flatMap(({ name, features: held }) => [
+  return topology.regions.flatMap(({ name, features: held, zoneOf }) => [
     ...held
       .filter((feature) => !regional.includes(feature))
       .map((feature) => {
@@ -291,7 +296,7 @@ function regionalFeatureFaults(topology: Topology, features: readonly Feature[])
         return `Region ${name} holds "${feature}", ${what}`;
       }),
     ...needed
-      .filter((feature) => !held.includes(feature))
+      .filter((feature) => !held.includes(feature) && zoneOf === undefined)
       .map((feature) => `Feature "${feature}" is not in region ${name}: every region needs it.`),
   ]);
 }

@@ -7,18 +7,21 @@ import { invariant } from '../../base/errors.ts';
 import { type NodeId, nodeId } from '../../base/id.ts';
 import { stated } from '../../base/json-text.ts';
 import { COPY_DEFAULTS } from '../../protocols/primary/state.ts';
+import type { TileOwner, ZoneTile } from '../../base/zone-tiles.ts';
 import type { Foundation } from '../../wire/placement.ts';
 import { integer, list, nullable, object, oneOf, type Schema, text } from '../../wire/schema.ts';
+import { LOG_NUMBER_MAX, LOGS_MAX, NODES_MAX } from '../../wire/world-map.ts';
 import { type FeatureVersions, featureVersions } from '../../world/feature-versions.ts';
 import { type Engines, engines } from './engines.ts';
+import { withGrowthFields } from './growth-fields.ts';
 import { type Rewind, rewind } from './rewind.ts';
 import { SIGHT_METRES_MAX, SIGHT_METRES_MIN } from '../../world/space/cells.ts';
 import { DEFAULT_SIGHT_METRES, DEFAULT_TICK_MS } from '../../world/space/region.ts';
 
 const DEGREE = 10_000_000;
 const HALF_GLOBE: number = 180 * DEGREE;
-/** Of nodes, groups, regions and of each list in them. */
-const NODES_MAX = 64;
+/** Of each list in a group or region. */
+const LIST_MAX = 64;
 const RETIRED_MAX = 10_000;
 /** Shorter ticks than 50 a second, or longer ones than a second, serve nobody. */
 const TICK_MS_MIN = 20;
@@ -59,6 +62,10 @@ export interface NodePlan {
   readonly peerPort: number;
   /** The port for players (`/v1/ws`) and operators (`/healthz`, `/readyz`, `/v1/status`, `/metrics`). */
   readonly httpPort: number;
+  /** The site of the node: data centres within 2 ms of each other. */
+  readonly site?: string;
+  /** Whether `node drain` is taking this node out of the world. */
+  readonly isDraining?: boolean;
 }
 
 /** The description of one group in a topology: its members and its features. */
@@ -87,6 +94,10 @@ export interface GroupPlan {
   readonly leaseDriftPerMille?: number;
   /** Where the log is stored: on the members (`embedded`, the default), or in the `etcd` that `engines.log` names. */
   readonly log?: 'embedded' | 'etcd';
+  /** The members that the group is changing to. Only commands write it. */
+  readonly wanted?: readonly NodeId[];
+  /** The site whose primaries this group appoints. */
+  readonly site?: string;
 }
 
 /** The description of one region in a topology. A region is a strip from pole to pole between two meridians. */
@@ -120,6 +131,25 @@ export interface RegionPlan {
    * map.
    */
   readonly ground?: 'land' | 'everywhere';
+  /** The copies that the region is changing to. Only commands write it. */
+  readonly wanted?: readonly NodeId[];
+  /** The site that appoints this region's primary. Without it, the group `world` does. */
+  readonly site?: string;
+  /** The number of the region that this log is a zone of. Only `zone split` writes it. */
+  readonly zoneOf?: number;
+  /** Whether `zone merge` is closing this zone. */
+  readonly isMerging?: boolean;
+}
+
+/** Names the log that got a tile of a region. */
+export interface MappedTile extends TileOwner {
+  readonly region: number;
+}
+
+/** Names a tile of a region that has yet to move to the log `to`. */
+export interface WantedMove extends ZoneTile {
+  readonly region: number;
+  readonly to: number;
 }
 
 /** The layout of a world: all its nodes, groups and regions. Every node gets the same topology. */
@@ -154,6 +184,16 @@ export interface Topology {
   readonly engines?: Engines;
   /** The port at which the supervisors of several machines reach each other. The default is 7399. */
   readonly operatorPort?: number;
+  /** Counts the changes of the world's map. It's absent until a command such as `node add` first changes the world. */
+  readonly revision?: number;
+  /** The highest node ID and log number that the world ever had. Neither is used twice. */
+  readonly highest?: { readonly node: number; readonly log: number };
+  /** The nodes with a copy of the CRDT store, once the world has a map. */
+  readonly store?: readonly NodeId[];
+  /** The owners of tiles, as zones have published them. The logs themselves may know later ones. */
+  readonly tiles?: readonly MappedTile[];
+  /** The moves of tiles that aren't finished. */
+  readonly moves?: readonly WantedMove[];
 }
 
 /** The options of `seedTopology`. */
@@ -253,32 +293,32 @@ const topology: Schema<Omit<Topology, 'rewind'> & { readonly rewind: Rewind | nu
   ),
   groups: list(
     object({
-      number: integer(1, 1_000),
+      number: integer(1, LOG_NUMBER_MAX),
       name,
-      members: list(node, NODES_MAX),
-      founders: list(node, NODES_MAX),
-      features: list(text(1, 32), NODES_MAX),
+      members: list(node, LIST_MAX),
+      founders: list(node, LIST_MAX),
+      features: list(text(1, 32), LIST_MAX),
       began: featureVersions,
       reads,
       leaseDriftPerMille: integer(0, LEASE_DRIFT_PER_MILLE_MAX),
       log: keptBy,
     }),
-    NODES_MAX,
+    LOGS_MAX,
   ),
   regions: list(
     object({
-      number: integer(1, 1_000),
+      number: integer(1, LOG_NUMBER_MAX),
       name,
       westLon: meridian,
       eastLon: meridian,
-      copies: list(node, NODES_MAX),
-      features: list(text(1, 32), NODES_MAX),
+      copies: list(node, LIST_MAX),
+      features: list(text(1, 32), LIST_MAX),
       began: featureVersions,
       tickMs: integer(TICK_MS_MIN, TICK_MS_MAX),
       sightMetres: integer(SIGHT_METRES_MIN, SIGHT_METRES_MAX),
       ground,
     }),
-    NODES_MAX,
+    LOGS_MAX,
   ),
   homeAfterMs: integer(HOME_AFTER_MS_MIN, HOME_AFTER_MS_MAX),
   lagEntriesMax: integer(LAG_ENTRIES_MIN, LAG_ENTRIES_MAX),
@@ -295,6 +335,10 @@ const topology: Schema<Omit<Topology, 'rewind'> & { readonly rewind: Rewind | nu
  * field. It checks only the form, so call `validateTopology` next.
  */
 export function parseTopology(input: unknown): Topology {
+  return withGrowthFields(input, parseFounded);
+}
+
+function parseFounded(input: unknown): Topology {
   const {
     engines: named,
     operatorPort,

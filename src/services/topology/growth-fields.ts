@@ -1,0 +1,66 @@
+// Reads the fields that a topology gets when its world grows.
+//
+// `parseTopology` calls it. A topology that lacks such a field doesn't get it, so an older release can still read it.
+import type { NodeId } from '../../base/id.ts';
+import { stated } from '../../base/json-text.ts';
+import { TILE_SHIFT_MAX, TILE_SHIFT_MIN } from '../../base/zone-tiles.ts';
+import { LOG_NUMBER_MAX, NODES_MAX } from '../../wire/world-map.ts';
+import { boolean, integer, list, object, type Schema, text } from '../../wire/schema.ts';
+
+/** A city of 30 km needs 2,500 of the usual tiles. */
+export const TILES_MAX = 100_000;
+export const MOVES_MAX = 512;
+
+const count = integer(0, Number.MAX_SAFE_INTEGER);
+const log = integer(1, LOG_NUMBER_MAX);
+const nodes = list(integer(1, 65_535) as Schema<NodeId>, NODES_MAX);
+const site = text(1, 32, /^[a-z0-9-]+$/, 'a-z, 0-9 and -');
+const coordinate = integer(-(2 ** 20), 2 ** 20);
+const tile = { region: log, shift: integer(TILE_SHIFT_MIN, TILE_SHIFT_MAX), x: coordinate, y: coordinate };
+
+type Fields = Readonly<Record<string, unknown>>;
+type Schemas = Readonly<Record<string, Pick<Schema<unknown>, 'parse'>>>;
+
+const OF_WORLD: Schemas = {
+  revision: count,
+  highest: object({ node: count, log: count }),
+  store: nodes,
+  tiles: list(object({ ...tile, log, generation: count }), TILES_MAX),
+  moves: list(object({ ...tile, to: log }), MOVES_MAX),
+};
+const OF_LISTS: Readonly<Record<string, Schemas>> = {
+  nodes: { site, isDraining: boolean() },
+  groups: { wanted: nodes, site },
+  regions: { wanted: nodes, site, zoneOf: log, isMerging: boolean() },
+};
+
+/** Gives `parse` the input without these fields, and adds them to its result. Throws `InvalidInputError`. */
+export function withGrowthFields<Parsed extends object>(input: unknown, parse: (input: unknown) => Parsed): Parsed {
+  if (!isFields(input)) return parse(input);
+  const plain: Record<string, unknown> = without(input, OF_WORLD);
+  for (const [name, schemas] of Object.entries(OF_LISTS)) {
+    const items = input[name];
+    if (Array.isArray(items)) plain[name] = items.map((item) => (isFields(item) ? without(item, schemas) : item));
+  }
+  const parsed = parse(plain);
+  const lists = Object.entries(OF_LISTS).map(([name, schemas]) => {
+    const given = input[name] as readonly Fields[];
+    const items = (parsed as Fields)[name] as readonly Fields[];
+    return [name, items.map((item, at) => ({ ...item, ...read(given[at] ?? {}, schemas, `topology.${name}[${at}]`) }))];
+  });
+  return { ...parsed, ...Object.fromEntries(lists), ...read(input, OF_WORLD, 'topology') };
+}
+
+function without(fields: Fields, schemas: Schemas): Record<string, unknown> {
+  return Object.fromEntries(Object.entries(fields).filter(([name]) => !Object.hasOwn(schemas, name)));
+}
+
+function read(fields: Fields, schemas: Schemas, path: string): Fields {
+  const given = stated(fields);
+  const found = Object.entries(schemas).filter(([name]) => given[name] !== undefined);
+  return Object.fromEntries(found.map(([name, schema]) => [name, schema.parse(given[name], `${path}.${name}`)]));
+}
+
+function isFields(value: unknown): value is Fields {
+  return typeof value === 'object' && value !== null && !Array.isArray(value);
+}

@@ -1,0 +1,55 @@
+// Answers questions about a topology that grows: which nodes hold a log, which logs are zones, and which numbers are free.
+import { type NodeId, nodeId } from '../../base/id.ts';
+import { TileOwners } from '../../base/zone-tiles.ts';
+import { STORE } from '../../wire/levels.ts';
+import type { GroupPlan, RegionPlan, Topology } from './topology.ts';
+
+/** Whether the world keeps its map in a log. All its nodes then run this release or a later one. */
+export function hasMap({ revision }: Pick<Topology, 'revision'>): boolean {
+  return revision !== undefined;
+}
+
+/** Returns the nodes that run a log now: its members or copies, and those that it's changing to. */
+export function holdersOf(plan: GroupPlan | RegionPlan): readonly NodeId[] {
+  const now = 'members' in plan ? plan.members : plan.copies;
+  return plan.wanted === undefined ? now : [...new Set([...now, ...plan.wanted])];
+}
+
+export function isZone({ zoneOf }: Pick<RegionPlan, 'zoneOf'>): boolean {
+  return zoneOf !== undefined;
+}
+
+/** Returns the regions that players know by name. `topology.regions` also lists their zones, after them. */
+export function namedRegions({ regions }: Pick<Topology, 'regions'>): readonly RegionPlan[] {
+  return regions.filter((plan) => !isZone(plan));
+}
+
+export function zonesOf({ regions }: Pick<Topology, 'regions'>, region: number): readonly RegionPlan[] {
+  return regions.filter(({ zoneOf }) => zoneOf === region);
+}
+
+/** Returns the owners of a region's tiles, as far as the map knows them. */
+export function tileOwnersOf({ tiles = [] }: Pick<Topology, 'tiles'>, region: number): TileOwners {
+  return new TileOwners(
+    region,
+    tiles.filter((tile) => tile.region === region),
+  );
+}
+
+/** Returns the highest node ID and log number that the world ever had. */
+export function highestOf(topology: Topology): NonNullable<Topology['highest']> {
+  const { nodes, groups, regions, retired = [], highest = { node: 0, log: 0 } } = topology;
+  return {
+    node: Math.max(highest.node, ...retired, ...nodes.map(({ id }) => id)),
+    log: Math.max(highest.log, ...[...groups, ...regions].map(({ number }) => number)),
+  };
+}
+
+export function nextNodeId(topology: Topology): NodeId {
+  return nodeId(highestOf(topology).node + 1);
+}
+
+export function nextLogNumber(topology: Topology): number {
+  const next = highestOf(topology).log + 1;
+  return next === STORE ? next + 1 : next;
+}

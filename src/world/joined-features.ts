@@ -1,0 +1,51 @@
+// Lists the engine's features that join a running log on demand, and then stay in it for good.
+//
+// A service sends `rules.join` once all nodes run this release. No topology and no world file names these features, so
+// worlds that don't need them keep their bytes. An older release refuses a log that has one, and names the feature.
+import { InvalidInputError } from '../base/errors.ts';
+import { type Shape, shape } from '../wire/call-shape.ts';
+import type { CommandEnvelope } from '../wire/command.ts';
+import { boolean, object, text } from '../wire/schema.ts';
+import { changeRules, type FeatureVersions, versionOfFeature } from './feature-versions.ts';
+import type { Feature } from './feature.ts';
+import { mapFeature } from './map-feature.ts';
+import { argsOf } from './replies.ts';
+
+export const RULES_JOIN = 'rules.join';
+
+/** Adds the named feature to the log. Asking twice changes nothing. */
+export const joinRules: Shape<string, { readonly isChanged: boolean }, 'rules-refused'> = shape(
+  text(1, 64),
+  object({ isChanged: boolean() }),
+  ['rules-refused'],
+);
+
+/** `JOINED_NAMES` in `feature-versions.ts` has the same names. */
+export const joinedFeatures: readonly Feature[] = [mapFeature as Feature];
+
+/** Returns the rules that a `rules.change` or a `rules.join` asks for. */
+export function rulesAskedBy(command: CommandEnvelope, inForce: FeatureVersions): FeatureVersions | InvalidInputError {
+  if (command.call !== RULES_JOIN) {
+    const asked = argsOf(changeRules.args, command.args);
+    if (asked instanceof InvalidInputError) return asked;
+    // The leader may have written this change before a feature joined, and that feature must stay.
+    return joinedFeatures.filter((feature) => isIn(inForce, feature)).reduce(withFeature, asked);
+  }
+  const name = argsOf(joinRules.args, command.args);
+  if (name instanceof InvalidInputError) return name;
+  const feature = joinedFeatures.find((each) => each.name === name);
+  return feature === undefined
+    ? new InvalidInputError(`no feature ${name} can join a log`)
+    : withFeature(inForce, feature);
+}
+
+function isIn(rules: FeatureVersions, feature: Feature): boolean {
+  return rules.some(({ name }) => name === feature.name);
+}
+
+/** Disabled features stay last. */
+function withFeature(rules: FeatureVersions, feature: Feature): FeatureVersions {
+  if (isIn(rules, feature)) return rules;
+  const [awake, disabled] = [rules.filter(({ isAsleep }) => !isAsleep), rules.filter(({ isAsleep }) => isAsleep)];
+  return [...awake, versionOfFeature(feature), ...disabled];
+}

@@ -1,0 +1,47 @@
+// Says how the rows of a feature are divided into slots, and how its rules learn whether a slot is in their log.
+//
+// A slot is the smallest thing that changes logs: a tile, a player, or one row that has left its tile. Features
+// implement `Zoning`, and `$zones` implements `ZoneGuard`.
+import type { LatLon } from '../../base/earth.ts';
+import type { ZoneTile } from '../../base/zone-tiles.ts';
+
+export type Slot =
+  | { readonly kind: 'tile'; readonly tile: ZoneTile }
+  | { readonly kind: 'player'; readonly player: number }
+  | { readonly kind: 'row'; readonly table: string; readonly key: string };
+
+/** One row between two logs. The receiver may run other code, so `bytes` must name their columns. */
+export interface CarriedRow {
+  readonly table: string;
+  /** The row's key as text, the same that `ZoneGuard.missed` gets. */
+  readonly key: string;
+  /** The key of the row with a place that decides where this row lives. It's absent for a player's row. */
+  readonly anchor?: { readonly table: string; readonly key: string };
+  readonly bytes: Uint8Array;
+}
+
+/** What a zoned feature offers to `$zones`. Every change goes through the feature's undo log. */
+export interface Zoning<State = unknown> {
+  /** Has one sentence for each table that can't be zoned. No tile moves unless it's empty. */
+  readonly faults: readonly string[];
+  /** Deletes the rows of a slot and returns them, with the rows that belong to them. No rule runs. */
+  take(state: State, slot: Slot): readonly CarriedRow[];
+  /** Inserts a row as it was. Returns a sentence instead, and changes nothing, if its key is taken or it doesn't fit. */
+  put(state: State, row: CarriedRow): string | undefined;
+  /** Returns the rows with a place that the current entry has written. `$zones` sends on those outside its tiles. */
+  placed(state: State): readonly { readonly table: string; readonly key: string; readonly place: LatLon }[];
+}
+
+/** Watches what a rule touches in a zoned log. The rule runs on, and is undone afterwards if something was absent. */
+export interface ZoneGuard {
+  /** The rule reads or writes a row of this player. */
+  touches(player: number): void;
+  /** The rule looked in vain for a row with a place, or for a row that belongs to one. */
+  missed(table: string, key: string): void;
+  /**
+   * Returns whether the rules since the last call needed something that another log has. Timers and turns ask after each
+   * row. They then undo that row's rule and run it again later, when the players' rows have come.
+   */
+  wasAbsent(): boolean;
+  serves(place: LatLon): boolean;
+}
