@@ -18,6 +18,8 @@ export interface ShownRow {
   readonly place: Spot | number | null;
   /** The columns that players see. */
   readonly row: Readonly<Record<string, unknown>>;
+  /** The row is gone because it moved to this other log of the region, which shows it soon. */
+  readonly movedTo?: number;
 }
 
 /** `isAll`: those are all rows that the log shows. */

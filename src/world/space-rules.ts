@@ -2,7 +2,9 @@
 //
 // `group-machine.ts` has one for all features of its log.
 import { InvalidInputError } from '../base/errors.ts';
+import type { TileOwners } from '../base/zone-tiles.ts';
 import { type CommandEnvelope, decodeCommand } from '../wire/command.ts';
+import { ZONES } from '../wire/zones.ts';
 import type { LookingRules, WantedLook, WantedPlayers } from './looking.ts';
 import { terrainOf } from './maps/plots.ts';
 import type { Terrain } from './maps/terrain.ts';
@@ -43,6 +45,12 @@ export class SpaceRules {
   /** It's `undefined` in a world without maps. */
   get terrain(): Terrain | undefined {
     return terrainOf((name) => this.#parts().all.find(({ feature }) => feature.name === name)?.state);
+  }
+
+  /** What the log knows of its region's tiles at its last entry. It's `undefined` in a log without `$zones`. */
+  get tileOwners(): TileOwners | undefined {
+    const zones = this.#parts().all.find(({ feature }) => feature.name === ZONES);
+    return (zones?.state as { readonly owners: TileOwners } | undefined)?.owners;
   }
 
   /** The command, if its rules ask where the player stands. */
