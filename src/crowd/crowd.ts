@@ -4,6 +4,7 @@
 // lets players in at a bounded pace, steps them over the land, keeps the books, and at the end has
 // everybody settle and count, and compares.
 import { Random } from '../base/random.ts';
+import { namedRegions } from '../services/topology/growth.ts';
 import type { Topology } from '../services/topology/topology.ts';
 import type { HoldingsView, Place } from '../wire/calls.ts';
 import { birth, type City } from './birth.ts';
@@ -163,7 +164,7 @@ function makePlayer(
 ): TestPlayer {
   const { topology, seed, number, company, random } = o;
   const { cities, isLand } = o;
-  const born = birth(random.split('birth'), { cities, regions: topology.regions, isLand });
+  const born = birth(random.split('birth'), { cities, regions: namedRegions(topology), isLand });
   if (born === undefined) throw new RangeError('no city lies in any region of this world');
   return new TestPlayer({
     account: accountOf({ world: topology.world, seed, number }),

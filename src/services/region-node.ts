@@ -34,6 +34,7 @@ import { type Ask, ASK_DEADLINE_MS, openRoute, type Route, routedLogs } from './
 import { Sharing } from './sharing.ts';
 import { ShardCalls } from './calls/shard-calls.ts';
 import { Spaces, type SpacesOptions } from './space/spaces.ts';
+import { namedRegions } from './topology/growth.ts';
 import { Store } from './store/store.ts';
 import { featuresNow, openLogIns } from './topology/log-rules.ts';
 import { mapsRegionOf } from './topology/maps-region.ts';
@@ -81,7 +82,7 @@ export function openRegionNode(setting: NodeSetting, probe: RegionProbe = {}): N
     lost: (node) => [copies, store, appointments, route].forEach((part) => part.lost(node)),
     adopt() {
       route.adopt(routedLogs(setting.topology));
-      for (const part of [copies, store, appointments, gateway]) part.adopt(setting.topology);
+      for (const part of [copies, store, spaces, appointments, gateway]) part.adopt(setting.topology);
     },
     operated: (message) => copies.operated(message),
     isReady: () => reach.isDone && copies.areRestored,
@@ -246,7 +247,7 @@ function openGateway(
   const { topology, node: self, doors } = setting;
   const { logger, secrets } = doors;
   const clock = probe.gatewayClock ?? doors.clock;
-  const { regions } = topology;
+  const regions = namedRegions(topology);
   const home = (regions.find(({ copies }) => copies[0] === self) ?? regions[0])?.name ?? '';
   const shards = ShardCalls.open({ route: asked, logger, topology });
   const cache = doors.cache ?? new MemoryCache(clock);
@@ -260,7 +261,11 @@ function openGateway(
   const visits = new Visits({ clock, node: self, calls });
   const live = openLiveQueries(setting, { calls, regional, presences, survey });
   const rows = new RowCalls({ topology, features: () => featuresNow(setting), clock });
-  const sanctions = new Sanctions({ clock, calls, logs: [...topology.groups, ...regions].map(({ number }) => number) });
+  const sanctions = new Sanctions({
+    clock,
+    calls,
+    logs: [...topology.groups, ...topology.regions].map(({ number }) => number),
+  });
   const { guard } = accounts;
   const outside = new OutsideCalls({ calls, guard, regions, secrets, clock, logger, survey, shards, profiles, rows });
   const gateway = new Gateway({
@@ -287,9 +292,10 @@ function openGateway(
 }
 
 function openLiveQueries(
-  { topology: { regions }, doors: { clock }, releases }: NodeSetting,
+  { topology, doors: { clock }, releases }: NodeSetting,
   { calls, regional, presences, survey }: Pick<Gateway['parts'], 'calls' | 'regional' | 'presences' | 'survey'>,
 ): LiveQueries {
+  const regions = namedRegions(topology);
   const regionFor = (player: PlayerId, name: string | null): number | undefined =>
     name === null ? regional.hears(player) : regions.find((region) => region.name === name)?.number;
   const isBetweenRegions = (player: PlayerId): boolean => presences.isBetweenRegions(player);

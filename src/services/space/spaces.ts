@@ -25,7 +25,8 @@ import { instancesIn, mapViewsOf } from './map-views.ts';
 import { Presences } from './presences.ts';
 import { Sights } from './sights.ts';
 import { Space } from './space.ts';
-import type { RegionPlan } from '../topology/topology.ts';
+import { holdersOf, namedRegions } from '../topology/growth.ts';
+import type { RegionPlan, Topology } from '../topology/topology.ts';
 
 /** What a space hears; everything else is for the gateway that keeps the player's presence. */
 const TO_SPACE: ReadonlySet<SpaceMessage['kind']> = new Set([
@@ -62,15 +63,22 @@ export class Spaces {
   readonly sights: Sights;
   readonly connections: Connections;
   readonly #options: SpacesOptions;
-  readonly #spaces: ReadonlyMap<number, Space>;
+  readonly #spaces = new Map<number, Space>();
   readonly #primaries = new Map<number, NodeId>();
+  /** The regions, and after them their zones. */
+  #regions: readonly RegionPlan[];
+  #isStarted = false;
 
   constructor(options: SpacesOptions) {
     this.#options = options;
-    const { clock, logger, regions, self } = options;
+    this.#regions = options.regions;
+    const { clock } = options;
+    const regionsNow = (): readonly RegionPlan[] => this.#regions;
     this.presences = new Presences({
       clock,
-      regions,
+      get regions() {
+        return regionsNow();
+      },
       send: (region, message) => this.#toPrimary(region, message),
       settled: (player) => this.connections.settled(player),
       leaving: (player) => this.connections.leaving(player),
@@ -79,7 +87,7 @@ export class Spaces {
     this.connections = new Connections(options, this);
     this.sights = new Sights({
       clock,
-      regions,
+      regions: namedRegions(options),
       toRegion: (region, message) => {
         const primary = this.#primaries.get(region);
         if (primary !== undefined) this.#toAlike(primary, region, message);
@@ -92,24 +100,21 @@ export class Spaces {
       playersIn: (region) => this.#spaces.get(region)?.region?.standing() ?? [],
       placeOf: (player) => this.presences.placeOf(player),
     });
-    const held = regions.filter(({ copies }) => copies.includes(self));
-    this.#spaces = new Map(
-      held.map((plan) => [
-        plan.number,
-        new Space({
-          plan,
-          others: regions.filter((other) => other !== plan),
-          clock,
-          logger,
-          isLand: (place) => options.isLand(place),
-          spawnFor: (place) => options.spawnFor?.(plan.number, place),
-          keptAt: (player, place) => options.keptAt?.(plan.number, player, place),
-          mapLog: () => (this.presences.mapsRegion === plan ? options.mapLog?.(plan.number) : undefined),
-          toGateway: (gateway, message) => this.#send(gateway, plan.number, message),
-          toRegion: (region, message) => this.#toPrimary(region, message),
-        }),
-      ]),
-    );
+    this.#holdSpaces();
+  }
+
+  /** The world has another map. Spaces come and go with this node's copies, and the gateway learns of new logs. */
+  adopt({ regions }: Pick<Topology, 'regions'>): void {
+    const gone = this.#regions.filter(({ number }) => !regions.some((plan) => plan.number === number));
+    this.#regions = regions;
+    // A plan is another object now, but players on maps need not enter again.
+    this.presences.mapsRegion &&= regionAt(regions, MAPS_ORIGIN);
+    this.#holdSpaces();
+    if (this.#isStarted) this.#appointFounders();
+    for (const { number } of gone) {
+      this.#primaries.delete(number);
+      this.presences.regionLost(number);
+    }
   }
 
   /** The node that is believed to have the region. */
@@ -145,12 +150,10 @@ export class Spaces {
     return true;
   }
 
-  /** Until placement says otherwise, the first copy of each region is where it was founded. */
   start(): void {
     this.presences.start();
-    for (const { number, copies } of this.#options.regions) {
-      if (copies[0] !== undefined) this.appointed(number, copies[0]);
-    }
+    this.#isStarted = true;
+    this.#appointFounders();
   }
 
   /** Who stands in a region that this node has; `undefined` where another one has it. */
@@ -181,7 +184,7 @@ export class Spaces {
 
   /** The regions that this node has, by their places in the topology. */
   *open(): Iterable<{ readonly at: number; readonly plan: RegionPlan; readonly region: Region | MapRegion }> {
-    for (const [at, plan] of this.#options.regions.entries()) {
+    for (const [at, plan] of this.#regions.entries()) {
       const region = this.#spaces.get(plan.number)?.region;
       if (region !== undefined) yield { at, plan, region };
     }
@@ -216,7 +219,7 @@ export class Spaces {
   }
 
   status(): readonly SpaceStatus[] {
-    const { regions } = this.#options;
+    const regions = this.#regions;
     return [...this.#spaces]
       .filter(([, space]) => space.isOpen)
       .map(([number, space]) => {
@@ -226,12 +229,54 @@ export class Spaces {
       });
   }
 
+  /** Until placement says otherwise, the first copy of each log is where it was founded. */
+  #appointFounders(): void {
+    for (const { number, copies } of this.#regions) {
+      if (copies[0] !== undefined && !this.#primaries.has(number)) this.appointed(number, copies[0]);
+    }
+  }
+
+  /** Keeps one space for each log with a copy here. */
+  #holdSpaces(): void {
+    const { self } = this.#options;
+    const held = this.#regions.filter((plan) => holdersOf(plan).includes(self));
+    for (const [number, space] of this.#spaces) {
+      if (held.some((plan) => plan.number === number)) continue;
+      space.close();
+      this.sights.closed(number);
+      this.#spaces.delete(number);
+    }
+    for (const plan of held.filter(({ number }) => !this.#spaces.has(number))) {
+      const space = this.#newSpace(plan);
+      this.#spaces.set(plan.number, space);
+      // News of placement may come before the map.
+      if (this.#primaries.get(plan.number) === self) space.open();
+    }
+  }
+
+  #newSpace(plan: RegionPlan): Space {
+    const options = this.#options;
+    const { number } = plan;
+    return new Space({
+      plan,
+      others: namedRegions({ regions: this.#regions }).filter((other) => other.number !== number),
+      clock: options.clock,
+      logger: options.logger,
+      isLand: (place) => options.isLand(place),
+      spawnFor: (place) => options.spawnFor?.(number, place),
+      keptAt: (player, place) => options.keptAt?.(number, player, place),
+      mapLog: () => (this.presences.mapsRegion?.number === number ? options.mapLog?.(number) : undefined),
+      toGateway: (gateway, message) => this.#send(gateway, number, message),
+      toRegion: (region, message) => this.#toPrimary(region, message),
+    });
+  }
+
   #terrainOf(region: number): Terrain | undefined {
     return this.#spaces.get(region)?.hasMaps === true ? this.#options.mapLog?.(region)?.terrain() : undefined;
   }
 
   get #mapsRegion(): RegionPlan | undefined {
-    return this.#options.hasMaps?.() === true ? regionAt(this.#options.regions, MAPS_ORIGIN) : undefined;
+    return this.#options.hasMaps?.() === true ? regionAt(this.#regions, MAPS_ORIGIN) : undefined;
   }
 
   #hear(from: NodeId, region: number, message: SpaceMessage): void {

@@ -5,13 +5,14 @@ import type { NodeId } from '../../base/id.ts';
 import { type ConvergentFeature, isConvergent } from '../../world/convergent/feature.ts';
 import type { Feature } from '../../world/feature.ts';
 import { setupOf } from '../../world/world-setup.ts';
+import { namedRegions } from '../topology/growth.ts';
 import type { Topology } from '../topology/topology.ts';
 
 export const STORE_NAME = 'store';
 
 /** Returns the nodes with a copy of a region, by ID, so that each region has a copy nearby. A map names the nodes itself. */
 export function storeCopies({ regions, store }: Pick<Topology, 'regions' | 'store'>): readonly NodeId[] {
-  return store ?? [...new Set(regions.flatMap(({ copies }) => copies))].sort((a, b) => a - b);
+  return store ?? [...new Set(namedRegions({ regions }).flatMap(({ copies }) => copies))].sort((a, b) => a - b);
 }
 
 export function storeFeatures(features: readonly Feature[]): readonly ConvergentFeature[] {

@@ -21,6 +21,7 @@ import type { NodeSetting } from '../node-role.ts';
 import { openWhole } from '../region-copies.ts';
 import { featuresNow } from '../topology/log-rules.ts';
 import { homeIn } from '../topology/surroundings.ts';
+import { namedRegions } from '../topology/growth.ts';
 import { regionNodesOf, type Topology } from '../topology/topology.ts';
 import { Dispatcher } from '../dispatcher.ts';
 import { StoreOutbox } from './store-outbox.ts';
@@ -198,7 +199,7 @@ function openFolder(
   const here = {
     number: STORE,
     name: STORE_NAME,
-    otherRegions: topology.regions.map(({ number }) => number),
+    otherRegions: namedRegions(topology).map(({ number }) => number),
     homeOf: (feature: string) => homeIn(setting.topology, feature),
   };
   const areNodesAlike = (): boolean => setting.releases?.areAlike !== false;
