@@ -2,6 +2,8 @@
 //
 // `session.ts` owns one and reports to it how links ended. A link that held for a while was a good one: its
 // gateway is tried once more first, and soon. Pure.
+import type { GatewayList } from '../wire/gateway-list.ts';
+import { usableGateways } from './named-gateways.ts';
 
 /**
  * For DNS, TCP, TLS and the upgrade together. The first try is short, since another gateway may be quicker. Each try that
@@ -23,8 +25,14 @@ const FRUITLESS_MS_MAX = 4_000;
 const PAUSE_MS_MIN = 8_000;
 const PAUSE_MS_MAX = 120_000;
 
+/** A client follows a full gateway's advice at most this often, so that gateways can't pass it round in circles. */
+const MOVE_EVERY_MS = 10_000;
+
 export class Dialer {
-  readonly #urls: readonly string[];
+  /** The game's own addresses, which the client never forgets. */
+  readonly #given: readonly string[];
+  #urls: readonly string[];
+  #movedAtMs = -Infinity;
   readonly #random: () => number;
   #at = 0;
   #failures = 0;
@@ -35,12 +43,27 @@ export class Dialer {
 
   /** At least one address. */
   constructor(urls: readonly string[], random: () => number) {
+    this.#given = urls;
     this.#urls = urls;
     this.#random = random;
   }
 
   get url(): string {
     return this.#urls[this.#at % this.#urls.length] ?? '';
+  }
+
+  get hasOthers(): boolean {
+    return this.#urls.length > 1;
+  }
+
+  /** The gateway in use has named others, which come next. Returns true if a newcomer should go there now. */
+  learn(list: GatewayList, nowMs: number): boolean {
+    const named = usableGateways(list, this.url);
+    this.#urls = [...new Set([this.url, ...named, ...this.#given])];
+    this.#at = 0;
+    if (!list.isFull || named.length === 0 || nowMs - this.#movedAtMs < MOVE_EVERY_MS) return false;
+    this.#movedAtMs = nowMs;
+    return true;
   }
 
   /** Not before this time. */

@@ -65,6 +65,11 @@ export interface LinkOptions {
   readonly deadlineMs?: number;
   /** How long the client retries a call that is answered `unavailable`. The default is 5,000 ms. */
   readonly unavailableMs?: number;
+  /**
+   * Lets the world name further gateways, so that one address is enough. The default is `true` for `connect(address)`,
+   * and `false` for `connect({ urls })`.
+   */
+  readonly findGateways?: boolean;
   /** How many calls may be in flight at once. The default and the maximum are 64. */
   readonly outstandingMax?: number;
   /** How many further calls may wait to be sent. Any more are `unavailable` immediately. The default is 1,024. */
@@ -112,12 +117,13 @@ export function connect(
   const urls = where === undefined ? localAddresses() : [where].flat().map(gatewayAddress);
   if (urls.length === 0) throw new InvalidInputError("name at least one gateway, such as 'wss://play.example.com'");
   const Socket = options.WebSocket ?? globalSocket();
+  const { findGateways = true } = options;
   const make = (stored?: StoredSession): FreshClient => {
     const calls = new HeardCalls();
     return {
       calls,
       client: new Client(
-        sessionOptions({ ...options, urls, stored, heardCalls: calls, reachMs: REACH_MS }),
+        sessionOptions({ ...options, urls, stored, findGateways, heardCalls: calls, reachMs: REACH_MS }),
         calls,
         Socket,
       ),
@@ -152,6 +158,7 @@ function sessionOptions(
     stored: o.stored === undefined ? undefined : withFreshNumbers(o.stored),
     ...(o.heardCalls === undefined ? {} : { heardCalls: o.heardCalls }),
     ...(o.reachMs === undefined ? {} : { reachMs: o.reachMs }),
+    findsGateways: o.findGateways === true,
     keepCredentials: o.keepCredentials ?? true,
     limits: {
       deadlineMs: o.deadlineMs ?? DEADLINE_MS,

@@ -27,6 +27,13 @@ export interface AskedLogin {
   readonly waits: boolean;
 }
 
+interface Attempt {
+  readonly nowMs: number;
+  readonly slip: string | undefined;
+  readonly calls: string | undefined;
+  readonly gateways?: boolean | undefined;
+}
+
 export class Login {
   readonly account: Proof;
   /** `undefined` when nobody waits for it. */
@@ -79,14 +86,7 @@ export class Login {
    * The frame to send, as text. `slip` is the latest that a gateway gave out, `calls` the description of the world's calls
    * that is known.
    */
-  attempt(
-    frame: number,
-    {
-      nowMs,
-      slip,
-      calls,
-    }: { readonly nowMs: number; readonly slip: string | undefined; readonly calls: string | undefined },
-  ): string {
+  attempt(frame: number, { nowMs, slip, calls, gateways }: Attempt): string {
     this.#frame = frame;
     this.#sentAtMs = nowMs;
     const { account } = this;
@@ -98,6 +98,7 @@ export class Login {
       answeredBelow: 0,
       slip: account.call === 'account.resume' ? undefined : slip,
       calls,
+      gateways: gateways === true ? true : undefined,
       device: account.device,
     });
   }

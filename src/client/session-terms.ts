@@ -44,6 +44,8 @@ export interface SessionOptions {
   readonly limits: BookLimits;
   /** Where gateways shall describe the world's calls. */
   readonly heardCalls?: HeardCalls;
+  /** Whether the client asks gateways to name others. */
+  readonly findsGateways?: boolean;
   /** A log-in for which no gateway could be reached in this time ends, once all were tried. */
   readonly reachMs?: number;
   /** From 0 to 1, for jitter. */

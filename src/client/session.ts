@@ -16,6 +16,7 @@ import type { ClientState, Renewed, SessionEffect, SessionOptions, StoredSession
 import { InvalidInputError, type Outcome, rejected } from '../base/errors.ts';
 import type { LoggedIn } from '../wire/calls.ts';
 import { CALLS_PUSH } from '../wire/described-calls.ts';
+import { gatewayList, GATEWAYS_PUSH } from '../wire/gateway-list.ts';
 import {
   closings,
   type CommonRefusal,
@@ -232,6 +233,7 @@ export class ClientSession {
     this.#told.heard(frame);
     switch (frame.kind) {
       case 'push':
+        if (frame.push === GATEWAYS_PUSH) return this.#heardOfGateways(frame.value, nowMs);
         if (frame.push === CALLS_PUSH) this.#options.heardCalls?.heard(frame.value);
         if (frame.push === LONG_ANSWER_PUSH)
           this.#link?.announced(knownFields(longAnswer, frame.value, frame.push).bytes, nowMs);
@@ -255,12 +257,17 @@ export class ClientSession {
     }
   }
 
+  #heardOfGateways(value: unknown, nowMs: number): void {
+    const isSentOn = this.#dialer.learn(knownFields(gatewayList, value, GATEWAYS_PUSH), nowMs);
+    if (isSentOn && this.#link?.stage === 'open') this.#dropLink(nowMs);
+  }
+
   /** Leaves a gateway for another one when it has long got nothing decided. */
   #weighGateway(outcome: Outcome<unknown>, askedAtMs: number, nowMs: number): void {
     // It lets players in, one after the other.
     if (outcome.kind === 'unavailable' && outcome.place !== undefined) return;
     if (outcome.kind === 'unavailable' || outcome.kind === 'uncertain') {
-      if (this.#options.urls.length > 1 && this.#patience.undecided(askedAtMs, nowMs)) this.#dropLink(nowMs);
+      if (this.#dialer.hasOthers && this.#patience.undecided(askedAtMs, nowMs)) this.#dropLink(nowMs);
     } else if (outcome.kind === 'done' || outcome.order !== undefined) {
       this.#patience.decided();
     }
@@ -340,7 +347,8 @@ export class ClientSession {
     if (link.stage === 'open') {
       const login = this.#login;
       if (login === undefined || login.awaiting || login.retryAtMs > nowMs) return;
-      const text = login.attempt(++this.#frame, { nowMs, slip: this.#slip, calls: this.#options.heardCalls?.version });
+      const { heardCalls, findsGateways: gateways } = this.#options;
+      const text = login.attempt(++this.#frame, { nowMs, slip: this.#slip, calls: heardCalls?.version, gateways });
       this.#effects.add({ kind: 'send', link: link.number, text });
     } else if (link.stage === 'proven' && !this.#over) {
       for (const text of this.#book.take(nowMs)) {

@@ -14,6 +14,7 @@ import { BrowserLogIns } from './gateway/browser-log-ins.ts';
 import { Appointments, type AppointmentsOptions } from './placement/appointments.ts';
 import { MemoryCache } from './cache/memory-cache.ts';
 import { Gateway } from './gateway/gateway.ts';
+import { openFinder } from './gateway/gateway-finder.ts';
 import { Identities } from './gateway/identities.ts';
 import { LiveQueries } from './gateway/live-queries.ts';
 import { Profiles } from './gateway/profiles.ts';
@@ -72,6 +73,7 @@ export function openRegionNode(setting: NodeSetting, probe: RegionProbe = {}): N
       if (message.kind === 'answer' && route.answered(from, message)) return;
       if (message.kind === 'leads') route.led(from, message);
       else if (message.kind === 'beat-heard') appointments.heard(from, message);
+      else if (message.kind === 'room' || message.kind === 'room-asked') gateway.parts.finder?.received(from, message);
       else if (message.kind === 'incarnations') hearRefusal(setting, from, message);
       else if (message.kind === 'space') spaces.received(from, message.region, message.body);
       else if (message.kind !== 'notice') void (store.received(from, message) || copies.received(from, message));
@@ -268,7 +270,8 @@ function openGateway(
   });
   const { guard } = accounts;
   const outside = new OutsideCalls({ calls, guard, regions, secrets, clock, logger, survey, shards, profiles, rows });
-  const gateway = new Gateway({
+  const gateway: Gateway = new Gateway({
+    finder: openFinder(setting, () => gateway.links),
     clock,
     logger,
     calls,

@@ -92,6 +92,9 @@ export type PeerMessage =
   | { readonly kind: 'full' }
   /** The sender has this revision of the world's map. Only worlds with a map send it. */
   | { readonly kind: 'map'; readonly revision: number }
+  /** One gateway asks another how many more players it takes. `askedMs` is the asker's own time. */
+  | { readonly kind: 'room-asked'; readonly askedMs: number }
+  | { readonly kind: 'room'; readonly askedMs: number; readonly room: number }
   /** Carries the checksums of a log's newest outcomes: see `services/outcome-checks.ts`. */
   | { readonly kind: 'outcomes'; readonly format: number; readonly log: number; readonly run: OutcomeRun };
 
@@ -118,6 +121,8 @@ const PREPARED = 43;
 const OUTCOMES = 60;
 const FULL = 61;
 const MAP = 62;
+const ROOM_ASKED = 90;
+const ROOM = 91;
 
 /** Throws for something to tell a player that could not be carried, or would be read as another thing. */
 export function mustBeNotice(o: { readonly player: number; readonly push: string; readonly value: unknown }): void {
@@ -170,6 +175,10 @@ export function encodePeerMessage(message: PeerMessage): Uint8Array {
       return writer.u8(RELEASE).text(message.release).text(message.rules).finish();
     case 'prepared':
       return writer.u8(PREPARED).varint(message.log).finish();
+    case 'room-asked':
+      return writer.u8(ROOM_ASKED).varint(message.askedMs).finish();
+    case 'room':
+      return writer.u8(ROOM).varint(message.askedMs).varint(message.room).finish();
     case 'map':
       return writer.u8(MAP).varint(message.revision).finish();
     case 'full':
@@ -300,6 +309,14 @@ function decodeBody(reader: ByteReader): PeerMessage {
       return { kind: 'leads', group: reader.varint(), term: reader.varint() };
     case NOTICE:
       return readNotice(reader);
+    default:
+      return decodeAboutNode(tag, reader);
+  }
+}
+
+/** Reads the messages that concern a node itself, and not the calls of a log. */
+function decodeAboutNode(tag: number, reader: ByteReader): PeerMessage {
+  switch (tag) {
     case INCARNATIONS:
     case INCARNATIONS_ASKED: {
       const known = knownNodes.decode(reader);
@@ -313,6 +330,10 @@ function decodeBody(reader: ByteReader): PeerMessage {
       return { kind: 'release', release: reader.text(RELEASE_MAX), rules: reader.text(RULES_BYTES_MAX) };
     case PREPARED:
       return { kind: 'prepared', log: reader.varint() };
+    case ROOM_ASKED:
+      return { kind: 'room-asked', askedMs: reader.varint() };
+    case ROOM:
+      return { kind: 'room', askedMs: reader.varint(), room: reader.varint() };
     case MAP:
       return { kind: 'map', revision: reader.varint() };
     case FULL:

@@ -142,6 +142,8 @@ export interface PlayerFrame {
   readonly slip?: string | undefined;
   /** Of any call that logs in: which description of the world's calls the client has, empty for none. */
   readonly calls?: string | undefined;
+  /** Of any call that logs in: whether the client wants to hear of other gateways. */
+  readonly gateways?: true | undefined;
   /** Of any call that logs in: the device that the world shall know from then on. Unchecked, as `args` are. */
   readonly device?: unknown;
 }
@@ -219,6 +221,7 @@ export function playerFrameOf(given: unknown): PlayerFrame {
   addWishes(frame, fields);
   if (isSlip(slip)) frame.slip = slip;
   if (typeof calls === 'string') frame.calls = calls;
+  if (fields['gateways'] === true) frame.gateways = true;
   if (device !== undefined) frame.device = device;
   return frame;
 }

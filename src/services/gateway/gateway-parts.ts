@@ -6,6 +6,7 @@ import type { ShardCalls } from '../calls/shard-calls.ts';
 import type { Presences } from '../space/presences.ts';
 import type { Sights } from '../space/sights.ts';
 import type { Accounts } from './accounts.ts';
+import type { GatewayFinder } from './gateway-finder.ts';
 import type { LiveQueries } from './live-queries.ts';
 import type { Profiles } from './profiles.ts';
 import type { Sanctions } from './sanctions.ts';
@@ -24,6 +25,8 @@ export interface GatewayParts {
   /** Things that players see. */
   readonly sights: Pick<Sights, 'watch' | 'unwatch'>;
   readonly profiles: Profiles;
+  /** Names other gateways to clients. It's absent only in tests of single parts. */
+  readonly finder?: GatewayFinder | undefined;
   /** Queries that players watch. */
   readonly live: LiveQueries;
   readonly sanctions: Sanctions;

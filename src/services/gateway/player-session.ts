@@ -11,6 +11,7 @@ import { type LoggedIn, type OpenedSession, resume } from '../../wire/calls.ts';
 import type { Entered } from '../../wire/position-calls.ts';
 import { encodeQuery, type GroupRefusal } from '../../wire/command.ts';
 import { CALLS_PUSH } from '../../wire/described-calls.ts';
+import { GATEWAYS_PUSH } from '../../wire/gateway-list.ts';
 import { CARRY } from '../../wire/journeys.ts';
 import {
   type CloseName,
@@ -76,6 +77,7 @@ export class PlayerSession implements Viewer {
   /** Of its place in the line of log-ins: a wrong password does not cost the place. */
   #slip: string | undefined;
   #failedLogIns = 0;
+  #wantsGateways = false;
   /** Calls under way about the player's own account. */
   #ownCalls = 0;
   #outstanding = 0;
@@ -177,6 +179,7 @@ export class PlayerSession implements Viewer {
   close(why: CloseName): void {
     if (this.#isEnded) return;
     const { code, reason } = closings[why];
+    if (why === 'node-leaving' && this.#wantsGateways) this.#nameGateways();
     this.ended();
     this.#link.close(code, reason);
   }
@@ -192,6 +195,7 @@ export class PlayerSession implements Viewer {
 
   #call(frame: PlayerFrame): void {
     const { accounts } = this.#gateway.parts;
+    if (frame.gateways === true && this.#identity === undefined) this.#nameGateways();
     if (frame.call === RESUME || accounts.ways.has(frame.call)) return this.#account(frame);
     const own = accounts.own.calls.get(frame.call);
     if (own !== undefined) return this.#ownAccount(frame, own);
@@ -423,6 +427,12 @@ export class PlayerSession implements Viewer {
     if (outcome.kind !== 'rejected') return;
     this.#failedLogIns += 1;
     if (this.#failedLogIns >= FAILED_LOG_INS_MAX) this.close('too-many-log-ins');
+  }
+
+  #nameGateways(): void {
+    this.#wantsGateways = true;
+    const list = this.#gateway.parts.finder?.list();
+    if (list !== undefined) this.#link.sendText(formatPush(GATEWAYS_PUSH, JSON.stringify(list)));
   }
 
   /** Only to a client that asks for it, and before the answer that it waits for. */

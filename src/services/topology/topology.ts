@@ -64,6 +64,10 @@ export interface NodePlan {
   readonly httpPort: number;
   /** The site of the node: data centres within 2 ms of each other. */
   readonly site?: string;
+  /** The address at which players reach this gateway, such as `wss://eu1.example.com`. Gateways name it to clients. */
+  readonly url?: string;
+  /** With more players than this, the gateway sends new ones to others that have room. The default is 4,000. */
+  readonly playersMax?: number;
   /** Whether `node drain` is taking this node out of the world. */
   readonly isDraining?: boolean;
 }

@@ -314,6 +314,7 @@ class Game {
       keepCredentials: true,
       limits,
       heardCalls: this.#calls,
+      findsGateways: true,
       reachMs: 1_000,
       random: Math.random,
     };
@@ -323,7 +324,13 @@ class Game {
   #resumed(): Client {
     const calls = { 'auction.bid': { kind: 'command', promise: 'linearizable', isRegional: false } } as const;
     return this.#listened(
-      connect({ urls: this.#urls, session: this.#stored as StoredSession, calls, WebSocket: this.#socketClass() }),
+      connect({
+        urls: this.#urls,
+        findGateways: true,
+        session: this.#stored as StoredSession,
+        calls,
+        WebSocket: this.#socketClass(),
+      }),
     );
   }
 

@@ -13,6 +13,9 @@ namespace BlueMarble
         /// <summary>Keeps name and password in memory, to log in again when the session ends after 24 hours.</summary>
         public bool KeepCredentials { get; set; } = true;
 
+        /// <summary>Lets the world name further gateways, so that one address is enough.</summary>
+        public bool FindGateways { get; set; } = true;
+
         /// <summary>A call that is undecided for this long ends as unavailable or uncertain.</summary>
         public int DeadlineMs { get; set; } = 15000;
 

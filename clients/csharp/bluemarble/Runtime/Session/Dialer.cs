@@ -3,6 +3,7 @@
 // `Session` reports how each connection ended. A gateway whose connection held for a while is tried once more first.
 using System;
 using System.Collections.Generic;
+using System.Linq;
 
 namespace BlueMarble
 {
@@ -56,7 +57,13 @@ namespace BlueMarble
         // runs out of time gives the next one more, since the player's network may be slow.
         private static readonly int[] OpeningsMs = { 3000, 10000, 20000 };
 
-        private readonly IReadOnlyList<Uri> _gateways;
+        // The client follows a full gateway's advice at most this often, so that gateways can't pass it round in circles.
+        private const int MoveEveryMs = 10000;
+
+        // The game's own addresses, which the client never forgets.
+        private readonly IReadOnlyList<Uri> _given;
+        private IReadOnlyList<Uri> _gateways;
+        private double _movedAtMs = double.NegativeInfinity;
         private readonly Func<double> _jitter;
         private int _at;
         private int _failures;
@@ -68,7 +75,7 @@ namespace BlueMarble
 
         public Dialer(IReadOnlyList<Uri> gateways, Func<double> jitter)
         {
-            _gateways = gateways;
+            _gateways = _given = gateways;
             _jitter = jitter;
         }
 
@@ -102,6 +109,17 @@ namespace BlueMarble
         {
             DialAtMs = nowMs;
             _unopened = _refused = 0;
+        }
+
+        /// <summary>The gateway in use has named others, which come next. True if a newcomer should go there now.</summary>
+        public bool Learn(JsonValue list, double nowMs)
+        {
+            List<Uri> named = NamedGateways.Usable(list, Gateway);
+            _gateways = new[] { Gateway }.Concat(named).Concat(_given).Distinct().ToList();
+            _at = 0;
+            if (!list["isFull"].AsBool || named.Count == 0 || nowMs - _movedAtMs < MoveEveryMs) return false;
+            _movedAtMs = nowMs;
+            return true;
         }
 
         public void Reached()

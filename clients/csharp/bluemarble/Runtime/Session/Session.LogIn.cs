@@ -83,7 +83,8 @@ namespace BlueMarble
             if (_login == null || _login.IsAwaiting || _login.RetryAtMs > nowMs) return;
             try
             {
-                link.SendNow(_login.Attempt(++_frame, nowMs, _slip, Calls.Version));
+                JsonValue attempt = _login.Attempt(++_frame, nowMs, _slip, Calls.Version);
+                link.SendNow(_findsGateways ? attempt.With(NamedGateways.Push, true) : attempt);
             }
             catch (DeviceStoreException error)
             {

@@ -32,6 +32,7 @@ namespace BlueMarble
         private readonly Limits _limits;
         private readonly CallBook _book;
         private readonly Dialer _dialer;
+        private readonly bool _findsGateways;
         private readonly Patience _patience = new Patience();
         // Callbacks run once the session is in order again, since they may make calls.
         private readonly Queue<Action> _callbacks = new Queue<Action>();
@@ -54,6 +55,7 @@ namespace BlueMarble
             _clock = options.Clock ?? (() => watch.Elapsed.TotalMilliseconds);
             _jitter = options.Jitter ?? random.NextDouble;
             _openSocket = options.OpenSocket ?? (gateway => Platform.OpenSocket(gateway, checkCertificate));
+            _findsGateways = options.FindGateways;
             _keepsCredentials = options.KeepCredentials;
             _limits = new Limits { DeadlineMs = options.DeadlineMs, UnavailableMs = options.UnavailableMs, WaitingMax = options.WaitingMax };
             _book = new CallBook(_limits, () => ++_frame, _jitter, Settle);
@@ -221,6 +223,11 @@ namespace BlueMarble
 
         private void ReceivePush(Link link, string push, JsonValue value)
         {
+            if (push == NamedGateways.Push)
+            {
+                if (_dialer.Learn(value, NowMs) && link.Stage == LinkStage.Open) DropLink();
+                return;
+            }
             if (push == KnownCalls.Push) Calls.Read(value);
             if (push == RegionLost.Push) _atOne.Forget(new RegionLost(value));
             if (push == "long-answer") link.Announced(value["bytes"].AsLong, NowMs);
