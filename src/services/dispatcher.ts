@@ -30,18 +30,18 @@ export interface LedLog {
   propose(command: Uint8Array, answer: (answer: GroupAnswer) => void, level?: AckLevel): void;
 }
 
-/** Of a group, which `groups` has for as long as this node runs. */
+/** Returns the log of a group. Once `groups` no longer has it, this node doesn't lead it. */
 export function ledGroup(number: number, groups: ReadonlyMap<number, OperatedGroup>): LedLog {
   const group = (): OperatedGroup => {
     const found = groups.get(number);
-    invariant(found !== undefined, 'a node keeps its groups');
+    invariant(found !== undefined, 'a node reads only a group that it leads');
     return found;
   };
   return {
     number,
     leadership() {
-      const { role, term, commit: committed } = group().status();
-      return role === 'leader' ? { term, committed } : undefined;
+      const status = groups.get(number)?.status();
+      return status?.role === 'leader' ? { term: status.term, committed: status.commit } : undefined;
     },
     read: (request) => group().read(request),
     propose: (command, answer) => group().propose(command, answer),
@@ -96,22 +96,42 @@ interface WatchedOutbox {
   readonly outbox: LogOutbox;
   term: LeaderTerm | undefined;
   isDue: boolean;
+  isRemoved: boolean;
 }
 
 export class Dispatcher {
   readonly #clock: Clock;
   readonly #timers: Timers;
-  readonly #watched: readonly WatchedOutbox[];
+  #watched: readonly WatchedOutbox[] = [];
+  #isStarted = false;
   /** When a log first failed to answer, by its number. */
   readonly #silentSinceMs = new Map<number, number>();
 
   constructor(clock: Clock, outboxes: readonly LogOutbox[]) {
     this.#clock = clock;
     this.#timers = new Timers(clock);
-    this.#watched = outboxes.map((outbox) => ({ outbox, term: undefined, isDue: false }));
+    this.add(outboxes);
+  }
+
+  /** Serves the outboxes of a log that the node has opened. */
+  add(outboxes: readonly LogOutbox[]): void {
+    const added = outboxes.map((outbox) => ({ outbox, term: undefined, isDue: false, isRemoved: false }));
+    this.#watched = [...this.#watched, ...added];
+    if (this.#isStarted) for (const watched of added) this.#readRegularly(watched);
+  }
+
+  /** Ends the outboxes of a log that the node closes. Answers that are under way are dropped. */
+  remove(log: number): void {
+    for (const watched of this.#watched) {
+      if (watched.outbox.log.number !== log) continue;
+      watched.isRemoved = true;
+      termOf(watched, undefined);
+    }
+    this.#watched = this.#watched.filter(({ isRemoved }) => !isRemoved);
   }
 
   start(): void {
+    this.#isStarted = true;
     for (const watched of this.#watched) this.#readRegularly(watched);
   }
 
@@ -130,6 +150,7 @@ export class Dispatcher {
   }
 
   #readRegularly(watched: WatchedOutbox): void {
+    if (watched.isRemoved) return;
     this.#read(watched);
     this.#timers.atNextTick(watched.outbox.pace.everyMs, () => this.#readRegularly(watched));
   }
@@ -141,7 +162,7 @@ export class Dispatcher {
   }
 
   #readIfDue(watched: WatchedOutbox): void {
-    if (!watched.isDue || this.#timers.isStopped) return;
+    if (!watched.isDue || watched.isRemoved || this.#timers.isStopped) return;
     watched.isDue = false;
     this.#read(watched);
   }

@@ -5,25 +5,16 @@
 import type { NodeId } from '../base/id.ts';
 import { hasQuorum } from '../base/quorum.ts';
 import { Random } from '../base/random.ts';
-import type { OperatedGroup } from '../runtime/group.ts';
 import { GroupLoop, type NewGroup } from '../runtime/group-loop.ts';
 import { type AuditLine, RESUMED } from '../wire/audit-log.ts';
-import { STORE } from '../wire/levels.ts';
 import type { PeerMessage } from '../wire/peer.ts';
 import type { GroupStatus } from '../wire/status.ts';
-import type { Feature } from '../world/feature.ts';
 import type { FeatureRegistry } from '../world/feature-versions.ts';
 import { createVersionedMachine, type VersionedMachine } from '../world/group-machine.ts';
-import { isSagaFeature } from '../world/sagas/feature.ts';
 import { Auditor } from './auditor.ts';
 import { failedFeatures } from './failed-features.ts';
+import { GroupOutboxes } from './group-outboxes.ts';
 import { GroupRequestServer, type GroupRequestServerOptions } from './group-request-server.ts';
-import { Dispatcher, ledGroup, type LedLog } from './dispatcher.ts';
-import { EventOutbox, PeerEvents, toLogs, toShards } from './events/event-outbox.ts';
-import { openEvents } from './events/stream-events.ts';
-import { type AskOutside, openOutside } from './sagas/outside.ts';
-import { askingAmong, SagaOutbox, type SagaOutboxOptions } from './sagas/saga-outbox.ts';
-import { featuresNow } from './topology/log-rules.ts';
 import { ClusterJoin } from './cluster-join.ts';
 import { ExternalLogGroups } from './external-log-groups.ts';
 import { MovingLogs, type MovingLogsOptions } from './moving-logs.ts';
@@ -31,15 +22,12 @@ import type { GlobalProbe } from './node-probe.ts';
 import type { NodeRole, NodeSetting, Storage } from './node-role.ts';
 import { operate } from './calls/operation.ts';
 import { LateAnswers } from './calls/late-answers.ts';
-import { openRoute, type Route, routedLogs } from './calls/route.ts';
+import { openRoute, routedLogs } from './calls/route.ts';
 import { BatchedSender } from './calls/batched-sender.ts';
 import { openRules } from './open-rules.ts';
-import { ErasureOutbox } from './erasures/erasure-outbox.ts';
-import { SanctionsOutbox } from './sanctions-outbox.ts';
-import { homeIn, shardsOf, surroundingsOf } from './topology/surroundings.ts';
+import { surroundingsOf } from './topology/surroundings.ts';
 import { foundationOf, readAnywhere, regionNodesOf } from './topology/topology.ts';
 import { openWitness } from './placement/witness.ts';
-import { erasures } from '../system/erasures.ts';
 
 const SEED_BYTES = 16;
 /** What a node says of players and regions that has neither. */
@@ -57,7 +45,7 @@ export function openGlobalNode(setting: NodeSetting, probe: GlobalProbe = {}): N
   const storage = setting.doors.openStorage();
   const groupLoop = openGroupLoop(setting, storage, {
     requestServer: () => requestServer,
-    turned: () => dispatcher.turned(),
+    turned: (): void => dispatcher.turned(),
     tuning: probe.tuning,
   });
   const auditor = new Auditor(clock);
@@ -66,7 +54,8 @@ export function openGlobalNode(setting: NodeSetting, probe: GlobalProbe = {}): N
   const { groups } = moving;
   const sender = new BatchedSender(clock, peers);
   const route = openRoute(setting, sender);
-  const dispatcher = openGroupOutboxes(setting, groups, route, probe.outside);
+  const outboxes = new GroupOutboxes(setting, { groups, route, outside: probe.outside });
+  const { dispatcher } = outboxes;
   const requestServer = openGlobal(setting, { groups, sender, changed: (group) => dispatcher.changed(group) });
   const clusterJoin = new ClusterJoin(setting, sender);
   const witness = openWitness(setting, { groups, sender, route });
@@ -93,6 +82,7 @@ export function openGlobalNode(setting: NodeSetting, probe: GlobalProbe = {}): N
     },
     adopt() {
       route.adopt(routedLogs(setting.topology));
+      outboxes.adopt();
       witness.adopt();
       requestServer.adopt(regionNodesOf(setting.topology));
     },
@@ -185,67 +175,6 @@ function openGroupLoop(
     tap: doors.tap,
     troubles,
   });
-}
-
-/**
- * What the groups here have for other logs: events, the steps of sagas, and sanctions. `outside`: who answers in the place of a studio's
- * functions; they themselves unless said.
- */
-function openGroupOutboxes(
-  setting: NodeSetting,
-  groups: ReadonlyMap<number, OperatedGroup>,
-  route: Route,
-  outside: AskOutside = openOutside(setting.doors.clock),
-): Dispatcher {
-  const { topology, doors } = setting;
-  const shards = shardsOf(topology);
-  const logs = [STORE, ...[...topology.groups, ...topology.regions].map(({ number }) => number)];
-  const { events } = openEvents(setting, route);
-  const [toAll, toOthers] = [toLogs(events), toLogs(events, shards)];
-  const amongShards = toShards(
-    new PeerEvents(route),
-    logs.filter((number) => !shards.includes(number)),
-  );
-  const former: SagaOutboxOptions['former'] = (began) => {
-    const feature = setting.studio?.former({ ...began, isAsleep: false });
-    return feature !== undefined && isSagaFeature(feature) ? feature : undefined;
-  };
-  const outboxes = Array.from(groups.keys(), (number) => {
-    const log = ledGroup(number, groups);
-    const isHere = ({ name }: Feature): boolean => homeIn(setting.topology, name) === number;
-    const features = () => askingAmong(featuresNow(setting)).filter(isHere);
-    const sagas = new SagaOutbox(log, { route, outside, features, former });
-    const ways = shards.includes(number) ? [toOthers, amongShards] : [toAll];
-    const sanctions = new SanctionsOutbox(log, {
-      clock: doors.clock,
-      route,
-      troubles: setting.troubles,
-      logs: [...topology.groups, ...topology.regions],
-    });
-    return [sagas, sanctions, ...erasuresOf(setting, log, route), ...ways.map((way) => new EventOutbox(log, way))];
-  });
-  return new Dispatcher(doors.clock, outboxes.flat());
-}
-
-/** In the log that keeps them. */
-function erasuresOf(setting: NodeSetting, log: LedLog, route: Route): readonly ErasureOutbox[] {
-  const {
-    topology: { groups, regions },
-    doors: { clock },
-    releases,
-  } = setting;
-  if (homeIn(setting.topology, erasures.name) !== log.number) return [];
-  const numbers = (logs: readonly { readonly number: number }[]): readonly number[] => logs.map(({ number }) => number);
-  return [
-    new ErasureOutbox(log, {
-      clock,
-      route,
-      groups: numbers(groups),
-      regions: numbers(regions),
-      features: () => featuresNow(setting),
-      areNodesAlike: () => releases?.areAlike !== false,
-    }),
-  ];
 }
 
 /** The groups that this node is a member of, by number. */

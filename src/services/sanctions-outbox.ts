@@ -1,6 +1,6 @@
 // Brings the list of sanctions from the log that decides them to all logs of the world.
 //
-// `global-node.ts` opens one for each group, and only that of `moderation` has something to send. No queue can be full, and nothing is
+// `group-outboxes.ts` opens one for each group, and only that of `moderation` has something to send. No queue can be full, and nothing is
 // written down here: each log says itself how far it knows the list, and gets what it lacks, however long it was away.
 // 1. A page follows when the log has taken the one before. One that comes twice changes nothing.
 // 2. Logs are asked again now and then, since one may have been put back to an older checkpoint.
@@ -19,7 +19,7 @@ export interface SanctionsOutboxOptions {
   readonly clock: Clock;
   readonly route: Pick<Route, 'ask'>;
   readonly troubles: Pick<Troubles, 'report' | 'end'>;
-  /** All logs of the world. */
+  /** All logs of the world. The outbox reads it again at each look, and notices another list. */
   readonly logs: readonly { readonly number: number; readonly name: string }[];
 }
 
@@ -47,6 +47,8 @@ export class SanctionsOutbox implements LogOutbox<Delivery, number> {
   isIdle = false;
   readonly #o: SanctionsOutboxOptions;
   #readers: ReadonlyMap<number, Reader> = new Map();
+  /** The list that the readers were made for. */
+  #logs: SanctionsOutboxOptions['logs'] = [];
 
   constructor(log: LedLog, options: SanctionsOutboxOptions) {
     this.log = log;
@@ -54,12 +56,22 @@ export class SanctionsOutbox implements LogOutbox<Delivery, number> {
   }
 
   begin(): void {
+    for (const { name } of this.#readers.values()) this.#o.troubles.end(aboutOf(name));
+    this.#readers = new Map();
+    this.#followLogs();
+  }
+
+  /** A new log gets a reader, and a closed one is forgotten. */
+  #followLogs(): void {
     const { logs, troubles } = this.#o;
-    for (const { name } of logs) troubles.end(aboutOf(name));
-    this.#readers = new Map(logs.map(({ number, name }) => [number, { name, known: undefined, askedAtMs: -Infinity, isUnderWay: false, behindSinceMs: undefined }]));
+    const before = this.#readers;
+    this.#logs = logs;
+    this.#readers = new Map(logs.map(({ number, name }) => [number, before.get(number) ?? newReader(name)]));
+    for (const [number, { name }] of before) if (!this.#readers.has(number)) troubles.end(aboutOf(name));
   }
 
   next(): readonly Delivery[] {
+    if (this.#logs !== this.#o.logs) this.#followLogs();
     const pages = new Map<number, readonly Sanction[] | undefined>();
     const after = (change: number): readonly Sanction[] | undefined => {
       if (!pages.has(change)) pages.set(change, this.#changesAfter(change));
@@ -99,7 +111,11 @@ export class SanctionsOutbox implements LogOutbox<Delivery, number> {
     return [];
   }
 
-  #deliveryFor(to: number, reader: Reader, after: (change: number) => readonly Sanction[] | undefined): Delivery | undefined {
+  #deliveryFor(
+    to: number,
+    reader: Reader,
+    after: (change: number) => readonly Sanction[] | undefined,
+  ): Delivery | undefined {
     const nowMs = this.#o.clock.monotonicMs();
     const list = reader.known === undefined ? undefined : after(reader.known);
     this.#judge(reader, list?.length === 0, nowMs);
@@ -117,14 +133,22 @@ export class SanctionsOutbox implements LogOutbox<Delivery, number> {
     }
     reader.behindSinceMs ??= nowMs;
     if (nowMs - reader.behindSinceMs < LATE_MS) return;
-    this.#o.troubles.report(aboutOf(name), `${name} hasn't got the latest bans and closed calls, because it doesn't answer. They apply there as soon as it does`);
+    this.#o.troubles.report(
+      aboutOf(name),
+      `${name} hasn't got the latest bans and closed calls, because it doesn't answer. They apply there as soon as it does`,
+    );
   }
 
   #changesAfter(after: number): readonly Sanction[] | undefined {
     return serviceValue(decidedSanctions, this.log.read(serviceRequest('query', decidedSanctions, { after })))?.list;
   }
 
-  #ask<Args, Value>(mode: 'command' | 'query', call: ServiceCall<Args, Value>, { to, args }: { readonly to: number; readonly args: Args }, notify: (value: Value | undefined) => void): void {
+  #ask<Args, Value>(
+    mode: 'command' | 'query',
+    call: ServiceCall<Args, Value>,
+    { to, args }: { readonly to: number; readonly args: Args },
+    notify: (value: Value | undefined) => void,
+  ): void {
     this.#o.route.ask({
       group: to,
       mode,
@@ -134,6 +158,10 @@ export class SanctionsOutbox implements LogOutbox<Delivery, number> {
       answer: (said) => notify(said.kind === 'answered' ? serviceValue(call, said.reply) : undefined),
     });
   }
+}
+
+function newReader(name: string): Reader {
+  return { name, known: undefined, askedAtMs: -Infinity, isUnderWay: false, behindSinceMs: undefined };
 }
 
 function aboutOf(log: string): string {

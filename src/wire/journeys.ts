@@ -119,6 +119,7 @@ interface LogPlace {
   readonly number: number;
   readonly name: string;
   readonly shard?: number;
+  readonly zoneOf?: number;
   regionNamed?(name: string): number | undefined;
 }
 
@@ -127,9 +128,10 @@ const SPAN: number = 2 ** 40;
 
 /**
  * The number of the row that is the `counter`th of its table in this log, from 1; no other log of the world gives it. A log that
- * has a feature for itself counts 1, 2, 3. Regions and shards count in a span each, so that a row can be sent to another log.
+ * has a feature for itself counts 1, 2, 3. Regions, zones and shards count in a span each, so that a row can be sent
+ * to another log.
  */
-export function idIn({ number, name, shard = 0, regionNamed }: LogPlace, counter: number): number {
-  const isRegion = regionNamed?.(name) === number;
+export function idIn({ number, name, shard = 0, zoneOf, regionNamed }: LogPlace, counter: number): number {
+  const isRegion = zoneOf !== undefined || regionNamed?.(name) === number;
   return isRegion ? SPAN * number + counter : numberOf(shard, counter, 0);
 }

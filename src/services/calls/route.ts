@@ -8,10 +8,10 @@
 //    comes later counts too.
 // 3. Queries that any member answers go to the members in turn. Such an answer doesn't tell who leads.
 // 4. Commands of players wait here while their log is overloaded (`ask-window.ts`).
+// 5. A log that the node's map doesn't list has no members, so an ask to it ends as `unavailable`.
 // Invariant: `unavailable` means that the receiver of every attempt has refused it. An attempt without an answer may have
 // happened, and then the ask ends as `uncertain`.
 import { ByteReader } from '../../base/bytes.ts';
-import { invariant } from '../../base/errors.ts';
 import type { NodeId } from '../../base/id.ts';
 import type { Clock, Entropy, Peers } from '../../runtime/ports.ts';
 import { type AckLevel, type ReadBound, STORE } from '../../wire/levels.ts';
@@ -21,6 +21,7 @@ import { AskWindow, type Turn } from './ask-window.ts';
 import type { BatchedSender } from './batched-sender.ts';
 import { LogMembers } from './log-members.ts';
 import { STORE_NAME, storeCopies } from '../store/store-plan.ts';
+import { holdersOf } from '../topology/growth.ts';
 import type { GroupPlan, Topology } from '../topology/topology.ts';
 
 /** How long a player's call may take before it ends without a decision. */
@@ -111,10 +112,12 @@ interface RouteDoors extends Pick<RouteOptions, 'clock' | 'peers'> {
 
 export class Route {
   readonly #o: RouteOptions;
-  readonly #homes: ReadonlyMap<number, LogMembers>;
+  readonly #homes = new Map<number, LogMembers>();
   /** The same as a list: each answer walks it, and a map's iterator would be garbage. */
-  readonly #homeList: readonly LogMembers[];
-  readonly #windows: ReadonlyMap<number, AskWindow<Ask>>;
+  #homeList: readonly LogMembers[] = [];
+  /** Stands for every log that the node doesn't know. */
+  readonly #unknown: LogMembers;
+  readonly #windows = new Map<number, AskWindow<Ask>>();
   readonly #open = new Map<number, OpenAsk>();
   #nextNumber: number;
   #sweeping = false;
@@ -123,16 +126,33 @@ export class Route {
   constructor(options: RouteOptions) {
     this.#o = options;
     this.#nextNumber = options.firstNumber;
-    const known = { ...options, isDoubted: options.isDoubted ?? (() => false) };
-    this.#homes = new Map(options.groups.map((plan) => [plan.number, new LogMembers(plan, known)]));
-    this.#homeList = [...this.#homes.values()];
-    const begin = (turn: Turn<Ask>, nowMs: number): void => this.#begin(turn.ask, turn, nowMs);
-    this.#windows = new Map(options.groups.map(({ number }) => [number, new AskWindow(options.clock, begin)]));
+    this.#unknown = this.#membersOf({ members: [] });
+    this.adopt(options.groups);
   }
 
-  /** Nodes were replaced: these are the members now. */
-  adopt(groups: readonly Pick<GroupPlan, 'number' | 'members'>[]): void {
-    for (const { number, members } of groups) this.#homes.get(number)?.adopt(members);
+  /** Takes all logs of a later topology, with their members. It learns new logs and forgets closed ones. */
+  adopt(logs: readonly Pick<GroupPlan, 'number' | 'members' | 'reads'>[]): void {
+    const listed = new Set(logs.map(({ number }) => number));
+    for (const [number, home] of this.#homes) {
+      if (listed.has(number)) continue;
+      home.adopt([]);
+      this.#homes.delete(number);
+      this.#windows.delete(number);
+    }
+    const begin = (turn: Turn<Ask>, nowMs: number): void => this.#begin(turn.ask, turn, nowMs);
+    for (const plan of logs) {
+      const home = this.#homes.get(plan.number);
+      home?.adopt(plan.members);
+      if (home !== undefined) continue;
+      this.#homes.set(plan.number, this.#membersOf(plan));
+      this.#windows.set(plan.number, new AskWindow(this.#o.clock, begin));
+    }
+    this.#homeList = [...this.#homes.values()];
+  }
+
+  #membersOf(plan: Pick<GroupPlan, 'members' | 'reads'>): LogMembers {
+    const { clock, peers, isDoubted = () => false } = this.#o;
+    return new LogMembers(plan, { clock, peers, isDoubted });
   }
 
   /** The node ends: nothing is asked any more, and what is open has no answer. Some would ask again for ever. */
@@ -153,8 +173,7 @@ export class Route {
   #begin(ask: Ask, turn: OpenAsk['turn'], nowMs: number): void {
     if (this.#isOver) return;
     const { group, mode, body, level, bound } = ask;
-    const home = this.#homes.get(group);
-    invariant(home !== undefined, 'a group that is asked is in the topology');
+    const home = this.#homes.get(group) ?? this.#unknown;
     const endsAtMs = (turn?.sinceMs ?? nowMs) + ask.deadlineMs;
     if (this.#open.size >= OPEN_ASKS_MAX || endsAtMs < nowMs) {
       return handBack(ask, turn, { kind: 'unavailable', retryAfterMs: BUSY_RETRY_MS });
@@ -416,8 +435,7 @@ export function openRoute(
 /** All that can be asked, with those who hold it. */
 export function routedLogs(topology: Topology): readonly GroupPlan[] {
   return [
-    ...topology.groups,
-    ...topology.regions.map(({ copies: members, ...region }) => ({ ...region, members })),
+    ...[...topology.groups, ...topology.regions].map((plan) => ({ ...plan, members: holdersOf(plan) })),
     { number: STORE, name: STORE_NAME, members: storeCopies(topology), features: [] },
   ];
 }

@@ -1,6 +1,6 @@
 // Has every log of the world blank what erased players wrote, in the order of the erasures.
 //
-// `global-node.ts` opens one at the members of the log that keeps the erasures; its leader works. Groups have no way back, so that log
+// `group-outboxes.ts` opens one at the members of the log that keeps the erasures; its leader works. Groups have no way back, so that log
 // remembers how far they are. A region says so itself: one that was restored to an earlier state is asked again. All are gone through again for a
 // week: copies of features without one order may still bring something, and a node that was given its state hasn't heard of the erasure.
 // Invariant: whoever dies, a log that isn't through is begun again, and rows that are blank stay as they are.

@@ -1,10 +1,17 @@
 // The events that a log has for others, and their way over the links between nodes.
 //
-// `global-node.ts` and `region-copies.ts` open them for the dispatcher. Several batches may be under way to a log, each
+// `group-outboxes.ts` and `region-copies.ts` open them for the dispatcher. Several batches may be under way to a log, each
 // behind the one before. After a loss, the next batch begins behind the last event that the log is known to have.
 import { InvalidInputError } from '../../base/errors.ts';
 import type { Events, Published } from '../../runtime/ports.ts';
-import { deliverAfter, deliverEvents, type EventBatch, pendingEvents, type Taken, trimEvents } from '../../wire/events.ts';
+import {
+  deliverAfter,
+  deliverEvents,
+  type EventBatch,
+  pendingEvents,
+  type Taken,
+  trimEvents,
+} from '../../wire/events.ts';
 import { ASK_DEADLINE_MS, type Route, type RouteAnswer } from '../calls/route.ts';
 import { serviceCommand, serviceQuery, serviceValue } from '../../wire/command.ts';
 import type { LedLog, LogOutbox, Pace, Recording } from '../dispatcher.ts';
@@ -53,13 +60,16 @@ export class EventOutbox implements LogOutbox<EventBatch, Taken> {
   readonly log: LedLog;
   readonly pace: Pace;
   readonly #way: EventWay;
+  readonly #except: () => readonly number[];
   /** By the number of the log that they are for. */
   #windows = new Map<number, SendWindow>();
 
-  constructor(log: LedLog, way: EventWay) {
+  /** `except` returns the logs to which events travel in another way, if they change while the node runs. */
+  constructor(log: LedLog, way: EventWay, except = (): readonly number[] => way.except ?? []) {
     this.log = log;
     this.pace = way.pace;
     this.#way = way;
+    this.#except = except;
   }
 
   begin(): void {
@@ -67,11 +77,11 @@ export class EventOutbox implements LogOutbox<EventBatch, Taken> {
   }
 
   next(committed: number): readonly EventBatch[] {
-    const { batchesMax, except = [] } = this.#way;
+    const { batchesMax } = this.#way;
     const windows = [...this.#windows];
     const full = windows.filter(([, { batches, isBroken }]) => isBroken || batches >= batchesMax).map(([to]) => to);
     const taken = windows.map(([to, { sent }]) => ({ to, upTo: sent }));
-    const wanted = { committed, busy: [...except, ...full], taken };
+    const wanted = { committed, busy: [...this.#except(), ...full], taken };
     // A log whose features have no events refuses.
     return serviceValue(PENDING, this.log.read(serviceQuery(PENDING, wanted))) ?? [];
   }
@@ -84,14 +94,18 @@ export class EventOutbox implements LogOutbox<EventBatch, Taken> {
     this.#windows.set(to, window);
     window.batches += 1;
     window.sent = last;
-    this.#way.publish(batch, (published) => {
-      if (published.kind === 'taken') window.taken = published.upTo;
-      window.isBroken ||= published.kind === 'unknown' || published.upTo < last;
-      // A log takes no event while its own outbox has no room for answers: it is asked again.
-      if (published.kind === 'unknown' || published.upTo < first) return answered(undefined);
-      ended(window);
-      answered({ to, upTo: published.upTo });
-    }, after);
+    this.#way.publish(
+      batch,
+      (published) => {
+        if (published.kind === 'taken') window.taken = published.upTo;
+        window.isBroken ||= published.kind === 'unknown' || published.upTo < last;
+        // A log takes no event while its own outbox has no room for answers: it is asked again.
+        if (published.kind === 'unknown' || published.upTo < first) return answered(undefined);
+        ended(window);
+        answered({ to, upTo: published.upTo });
+      },
+      after,
+    );
   }
 
   failed({ to }: EventBatch): void {

@@ -9,26 +9,29 @@ import { isSystemName, systemFeatures } from '../../system/system-features.ts';
 import type { Feature, Surroundings } from '../../world/feature.ts';
 import { regionAt, within } from '../../world/space/region-map.ts';
 import { isSetup } from '../../world/world-setup.ts';
+import { namedRegions } from './growth.ts';
 import { withOwnFeatures } from './own-features.ts';
 import type { Topology } from './topology.ts';
 
 const NO_FEATURES: readonly Feature[] = [];
 
-/** Returns the surroundings of the group or region with this number. */
+/** Returns the surroundings of the log with this number. To rules, a zone is its region, and they see no other zones. */
 export function surroundingsOf(topology: Topology, number: number): Surroundings {
-  const { groups, regions } = topology;
-  const log = [...groups, ...regions].find((each) => each.number === number);
+  const regions = namedRegions(topology);
+  const log = [...topology.groups, ...topology.regions].find((each) => each.number === number);
   invariant(log !== undefined, `log ${number} is in the topology`);
   const shards = shardsOf(topology);
   const shard = shards.indexOf(number);
+  const zoneOf = 'copies' in log ? log.zoneOf : undefined;
   return {
     number,
-    name: log.name,
-    otherRegions: regions.map((region) => region.number).filter((other) => other !== number),
+    name: regions.find((region) => region.number === zoneOf)?.name ?? log.name,
+    otherRegions: regions.map((region) => region.number).filter((other) => other !== (zoneOf ?? number)),
     homeOf: homesIn(topology),
     regionNamed: (name) => regions.find((region) => region.name === name)?.number,
     regionAt: (place) => regionAt(regions, place)?.number,
     ...('westLon' in log ? { holds: ({ lon }) => within(log, lon) } : {}),
+    ...(zoneOf === undefined ? {} : { zoneOf }),
     ...(shard < 0 ? {} : { shard, hub: shards[0] ?? number }),
   };
 }

@@ -327,7 +327,7 @@ const topology: Schema<Omit<Topology, 'rewind'> & { readonly rewind: Rewind | nu
   homeAfterMs: integer(HOME_AFTER_MS_MIN, HOME_AFTER_MS_MAX),
   lagEntriesMax: integer(LAG_ENTRIES_MIN, LAG_ENTRIES_MAX),
   retired: list(node, RETIRED_MAX),
-  removed: list(object({ name, group: integer(0, 1_000) }), REMOVED_MAX),
+  removed: list(object({ name, group: integer(0, LOG_NUMBER_MAX) }), REMOVED_MAX),
   lost: list(node, RETIRED_MAX),
   rewind: nullable(rewind),
   engines,
