@@ -23,6 +23,7 @@ import {
 import { shape } from '../wire/call-shape.ts';
 import { schemaOf } from '../wire/columns.ts';
 import { staffName } from '../wire/staff-calls.ts';
+import { LOG_NUMBER_MAX } from '../wire/world-map.ts';
 import { charactersOf, refusalOfCharacter } from './account-characters.ts';
 
 const DAY_MS = 86_400_000;
@@ -31,7 +32,6 @@ export const WAIT_DAYS = 3;
 const WAIT_DAYS_MAX = 30;
 const LISTED_MAX = 100;
 export const REPEATED_MAX = 1_000;
-const LOGS_MAX = 256;
 /** Erasures repeat in the CRDT store for this long, because an isolated replica may still bring data back. */
 const RECENT_MS: number = 7 * DAY_MS;
 const RECENT_MAX = 10_000;
@@ -42,7 +42,7 @@ const erasure = { ...player, askedAtMs: t.int, dueAtMs: t.int, by: t.text(64), n
 /** The log has applied all erasures up to the number `upTo`. */
 const progress = { log: t.int(1), upTo: t.int, atMs: t.int };
 /** All erasures with numbers above `recent` were due within the last week. */
-const standing = { last: t.int, recent: t.int, logs: t.list(t.object(progress), LOGS_MAX) };
+const standing = { last: t.int, recent: t.int, logs: t.list(t.object(progress), LOG_NUMBER_MAX) };
 const next = { number: t.int(1), ...player };
 
 /** The erasure service calls with these shapes. */
@@ -119,7 +119,7 @@ const calls = office
           max: LISTED_MAX - waiting.length,
           ...(before === null ? {} : { below: before }),
         });
-        return { erasures: [...waiting, ...begun], logs: logs.all(undefined, LOGS_MAX) };
+        return { erasures: [...waiting, ...begun], logs: logs.all(undefined, LOG_NUMBER_MAX) };
       },
     ),
   })
@@ -129,7 +129,7 @@ const calls = office
       const recent =
         newest.find(({ dueAtMs }) => dueAtMs < now - RECENT_MS)?.number ??
         Math.max(0, (newest.at(-1)?.number ?? 1) - 1);
-      return { last: newest[0]?.number ?? 0, recent, logs: logs.all(undefined, LOGS_MAX) };
+      return { last: newest[0]?.number ?? 0, recent, logs: logs.all(undefined, LOG_NUMBER_MAX) };
     }),
     after: call({ takes: { after: t.int }, returns: t.object(next).optional }, ({ erasures }, { after }) => {
       const [found] = erasures.range('number', { from: after + 1, max: 1 });
