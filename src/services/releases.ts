@@ -5,25 +5,15 @@
 // not know. Until the last node is linked and says the same, whoever leads a log leaves its rules as they are, and every copy
 // decides by them. Nothing that was said over a link before counts: a node may come back as an older one. Where code is published,
 // each node says so as soon as it has taken it.
-import { InvalidInputError } from '../base/errors.ts';
 import type { NodeId } from '../base/id.ts';
 import type { Peers } from '../runtime/ports.ts';
 import { encodePeerMessage, type PeerMessage } from '../wire/peer.ts';
 import { STORE } from '../wire/levels.ts';
 import { sameCallsAs } from '../system/released-features.ts';
-import { isOwnFeature } from '../world/stock-mark.ts';
-import {
-  areSameVersions,
-  type FeatureRegistry,
-  type FeatureVersions,
-  featureVersions,
-  isAskedAlike,
-  LOG_RULES,
-  versionOfFeature,
-} from '../world/feature-versions.ts';
-import { storeFeatures } from './store/store-plan.ts';
-import { featuresNow, logRules, type WorldCode } from './topology/log-rules.ts';
-import type { GroupPlan, NodePlan, Topology } from './topology/topology.ts';
+import { type FeatureRegistry, type FeatureVersions, isAskedAlike } from '../world/feature-versions.ts';
+import { AnnouncedRules, listedLogFor } from './announced-rules.ts';
+import { logRules, type WorldCode } from './topology/log-rules.ts';
+import type { NodePlan, Topology } from './topology/topology.ts';
 
 export interface ReleasesOptions extends WorldCode {
   /** Of this program. */
@@ -34,24 +24,22 @@ export interface ReleasesOptions extends WorldCode {
   readonly peers: Pick<Peers, 'send' | 'flush' | 'connected'>;
 }
 
-interface AnnouncedRules {
+interface Announcement {
   readonly release: string;
-  readonly rules: string;
-  /** By the number of the log; empty where they can't be read. */
-  readonly versionsByLog: ReadonlyMap<number, FeatureVersions>;
+  readonly rules: AnnouncedRules;
 }
 
 export class Releases {
   readonly #o: ReleasesOptions;
-  #rules: string;
-  readonly #said = new Map<NodeId, AnnouncedRules>();
+  #rules: AnnouncedRules;
+  readonly #said = new Map<NodeId, Announcement>();
   readonly #changed: (() => void)[] = [];
   /** By call, since somebody last came, went or spoke. */
   readonly #misread = new Map<string, boolean>();
 
   constructor(options: ReleasesOptions) {
     this.#o = options;
-    this.#rules = rulesOf(options);
+    this.#rules = AnnouncedRules.of(options);
     options.studio?.live?.watch(() => this.#renew());
   }
 
@@ -86,9 +74,10 @@ export class Releases {
     this.#notify();
   }
 
-  /** Nodes were replaced: others are waited for. */
+  /** The world has other nodes or logs. */
   adopt(): void {
-    this.#notify();
+    if (AnnouncedRules.of(this.#o).text === this.#rules.text) this.#notify();
+    else this.#renew();
   }
 
   lost(node: NodeId): void {
@@ -97,7 +86,7 @@ export class Releases {
   }
 
   received(from: NodeId, { release, rules }: Extract<PeerMessage, { kind: 'release' }>): void {
-    this.#said.set(from, { release, rules, versionsByLog: versionsIn(rules) });
+    this.#said.set(from, { release, rules: new AnnouncedRules(rules) });
     this.#notify();
   }
 
@@ -108,31 +97,31 @@ export class Releases {
   isMisread(call: string, log: number): boolean {
     const known = this.#misread.get(call);
     if (known !== undefined) return known;
-    const plan = holdersOf(this.#o).find(({ number }) => number === log);
-    const others = [...this.#said.values()].filter(({ rules }) => rules !== this.#rules);
-    const isMisread =
-      plan !== undefined &&
-      others.some(({ versionsByLog }) => {
-        // Former releases say nothing of the store.
-        if (log === STORE && !versionsByLog.has(STORE)) return false;
-        const { find, wanted = [] } = logRules(plan, this.#o);
-        const theirs = versionsByLog.get(-log) ?? versionsByLog.get(log) ?? [];
-        return !isKeptCall(call, theirs, { find }) && !isAskedAlike(call, [wanted, theirs], { find });
-      });
+    const isMisread = [...this.#said.values()].some(({ rules }) => this.#readsOtherwise(rules, call, log));
     this.#misread.set(call, isMisread);
     return isMisread;
   }
 
+  #readsOtherwise(rules: AnnouncedRules, call: string, log: number): boolean {
+    const plan = rules.isLike(this.#rules) ? undefined : listedLogFor(log, this.#o);
+    if (plan === undefined) return false;
+    const theirs = rules.versionsOf(plan.number);
+    // Former releases say nothing of the store, and a node with an older map says nothing of a new log.
+    if (theirs === undefined && (log === STORE || rules.isShortened)) return false;
+    const { find, wanted = [] } = logRules(plan, this.#o);
+    return !isKeptCall(call, theirs ?? [], { find }) && !isAskedAlike(call, [wanted, theirs ?? []], { find });
+  }
+
   /** The logs are to have other rules from now on. */
   #renew(): void {
-    this.#rules = rulesOf(this.#o);
+    this.#rules = AnnouncedRules.of(this.#o);
     this.#sayTo(this.#others.map(({ id }) => id).filter((id) => this.#o.peers.connected(id)));
     this.#notify();
   }
 
   #sayTo(nodes: readonly NodeId[]): void {
     const { peers, release } = this.#o;
-    const said = encodePeerMessage({ kind: 'release', release, rules: this.#rules });
+    const said = encodePeerMessage({ kind: 'release', release, rules: this.#rules.text });
     for (const node of nodes) peers.send(node, said);
     peers.flush();
   }
@@ -141,7 +130,7 @@ export class Releases {
     const said = this.#said.get(id);
     if (!this.#o.peers.connected(id)) return `${name} (unreachable)`;
     if (said === undefined) return `${name} (older release)`;
-    if (said.rules === this.#rules) return undefined;
+    if (said.rules.isLike(this.#rules)) return undefined;
     return said.release === this.#o.release ? `${name} (other features)` : `${name} (release ${said.release})`;
   }
 
@@ -162,56 +151,4 @@ function isKeptCall(call: string, theirs: FeatureVersions, { find }: Pick<Featur
   );
   const former = rule && find(rule);
   return former !== undefined && (Object.hasOwn(former.commands, name) || Object.hasOwn(former.queries, name));
-}
-
-/** What a log may ask for by itself. Under a number that no log has, where the former release reads it and passes it over. */
-const OF_ANY_LOG: readonly [number, FeatureVersions] = [
-  0,
-  LOG_RULES.map((name) => versionOfFeature({ name, version: 1 })),
-];
-
-/** All logs, and the store, of which a studio's features are told: no copy of it can be asked what only others know. */
-function holdersOf({
-  topology: { groups, regions },
-  ...code
-}: ReleasesOptions): readonly Pick<GroupPlan, 'number' | 'features'>[] {
-  const inStore = storeFeatures(featuresNow(code))
-    .filter(isOwnFeature)
-    .map(({ name }) => name);
-  return [...groups, ...regions, ...(inStore.length === 0 ? [] : [{ number: STORE, features: inStore }])];
-}
-
-/** The same text wherever the same logs are to have the same rules. */
-function rulesOf(options: ReleasesOptions): string {
-  const holders = holdersOf(options).toSorted((a, b) => a.number - b.number);
-  const versionsByLog = holders.flatMap((plan) => announced(plan.number, logRules(plan, options).wanted ?? []));
-  return JSON.stringify([...versionsByLog, OF_ANY_LOG]);
-}
-
-/**
- * An earlier release refuses all calls of a feature whose version it doesn't know, log-ins too. So it hears the version that
- * has the same calls. The true versions follow under the log's negative number, which that release passes over.
- */
-function announced(log: number, wanted: FeatureVersions): readonly (readonly [number, FeatureVersions])[] {
-  const known = wanted.map((rule) =>
-    rule.code === '' ? { ...rule, version: sameCallsAs[rule.name] ?? rule.version } : rule,
-  );
-  return areSameVersions(known, wanted)
-    ? [[log, wanted]]
-    : [
-        [log, known],
-        [-log, wanted],
-      ];
-}
-
-function versionsIn(rules: string): ReadonlyMap<number, FeatureVersions> {
-  try {
-    const logs = JSON.parse(rules) as readonly (readonly [number, unknown])[];
-    return new Map(logs.map(([number, each]) => [number, featureVersions.parse(each, 'edition')]));
-  } catch (cause) {
-    // A later release may say it otherwise: it is not ours then, and all that counts.
-    if (!(cause instanceof InvalidInputError || cause instanceof SyntaxError || cause instanceof TypeError))
-      throw cause;
-    return new Map();
-  }
 }

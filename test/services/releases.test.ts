@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import type { NodeId } from '../../src/base/id.ts';
+import { AnnouncedRules } from '../../src/services/announced-rules.ts';
 import { Releases } from '../../src/services/releases.ts';
 import { LiveFeatures } from '../../src/services/topology/live-features.ts';
 import { featureVersionsOf } from '../../src/services/topology/log-rules.ts';
@@ -109,4 +110,20 @@ test('during an upgrade, a new gateway makes each stock call that the earlier re
     if (former !== undefined)
       assert.deepEqual([former.args, former.value].map(formOf), [args, value].map(formOf), name);
   }
+});
+
+test('nodes that know different logs of a growing world are alike, unless a log that both know has other rules', () => {
+  const founded = seedTopology({ world: 'mine' });
+  const [region] = founded.regions;
+  assert.ok(region !== undefined);
+  const zones = Array.from({ length: 5_000 }, (_, at) => ({ ...region, number: 2_000 + at, features: ['chat'] }));
+  const mapped = { ...founded, revision: 1 };
+  const grown = { ...founded, revision: 2, regions: [...founded.regions, ...zones] };
+  const rules = [founded, mapped, grown].map((topology) => AnnouncedRules.of({ topology, features: stockFeatures }));
+  for (const one of rules) for (const other of rules) assert.ok(one.isLike(other));
+  assert.ok(rules.every(({ text }) => text.length < 10_000));
+
+  const features = stockFeatures.map((each) => (each.name === 'crafting' ? { ...each, version: 99 } : each));
+  const changed = AnnouncedRules.of({ topology: grown, features });
+  assert.ok(rules.every((each) => !each.isLike(changed) && !changed.isLike(each)));
 });

@@ -9,6 +9,14 @@ export function hasMap({ revision }: Pick<Topology, 'revision'>): boolean {
   return revision !== undefined;
 }
 
+/** Release 418a08b can't read a topology with more nodes. */
+const MESH_NODES_MAX = 64;
+
+/** Whether the world's nodes link on demand, and not each to all others. No node of 418a08b runs in such a world. */
+export function isSparse(topology: Pick<Topology, 'revision' | 'nodes'>): boolean {
+  return hasMap(topology) || topology.nodes.length > MESH_NODES_MAX;
+}
+
 /** Returns the nodes that run a log now: its members or copies, and those that it's changing to. */
 export function holdersOf(plan: GroupPlan | RegionPlan): readonly NodeId[] {
   const now = 'members' in plan ? plan.members : plan.copies;
