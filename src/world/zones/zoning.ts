@@ -38,6 +38,10 @@ export interface ZoneGuard {
   touches(player: number): void;
   /** The rule looked in vain for a row with a place, or for a row that belongs to one. */
   missed(table: string, key: string): void;
+  /** The rule found such a row by its key. It's then about a thing of this log, wherever its caller stands. */
+  found(): void;
+  /** The rule asks for the rows around a place. Unless it finds a row by its key, the first such place decides its log. */
+  looked(place: LatLon): void;
   /**
    * Returns whether the rules since the last call needed something that another log has. Timers and turns ask after each
    * row. They then undo that row's rule and run it again later, when the players' rows have come.
