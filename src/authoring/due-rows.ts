@@ -6,6 +6,8 @@
 import { InvalidInputError } from '../base/errors.ts';
 import type { Value } from '../world/tables/slots.ts';
 import type { Table } from '../world/tables/table.ts';
+import type { CarriedTimers } from '../world/zones/carried-values.ts';
+import type { MovingTimers } from '../world/zones/table-zoning.ts';
 import type { Row } from './rows.ts';
 
 /** A column that a rule waits for. */
@@ -49,7 +51,7 @@ interface Next {
   readonly atMs: number;
 }
 
-export class DueRows implements DueWork {
+export class DueRows implements DueWork, MovingTimers {
   readonly #columns: readonly DueColumn[];
   readonly #reached: Reached;
   readonly #again: Table<AgainRow>;
@@ -100,6 +102,35 @@ export class DueRows implements DueWork {
     }
   }
 
+  leave(table: Table<Row>, row: Row): CarriedTimers | undefined {
+    const key = table.keyOf(row);
+    const timers = this.#columns.flatMap(({ names, table: own, column }) => {
+      if (own !== table) return [];
+      const forMs = row[column] as number | null;
+      const keys = names.map((at) => this.#again.keyOf({ at, key: JSON.stringify(key), atMs: 0, forMs: 0 }));
+      const again = keys.map((each) => this.#again.get(each)).find((each) => each?.forMs === forMs);
+      for (const each of keys) this.#again.delete(each);
+      return forMs !== null && this.#reached.isPast(names, forMs, key) ? [[column, again?.atMs ?? null] as const] : [];
+    });
+    return timers.length === 0 ? undefined : Object.fromEntries(timers);
+  }
+
+  arrive(table: Table<Row>, row: Row, timers: CarriedTimers): void {
+    const key = table.keyOf(row);
+    for (const [place, { names, table: own, column }] of this.#columns.entries()) {
+      const forMs = row[column] as number | null;
+      if (own !== table || forMs === null) continue;
+      const atMs = timers[column];
+      // The other log has come past this row. This log must do so too, or the rule would run twice for one time.
+      while (atMs !== undefined && !this.#reached.isPast(names, forMs, key)) {
+        const passed = this.#takeFirst(place);
+        if (passed.key !== key) this.postpone(passed, passed.forMs);
+      }
+      if (atMs !== null && this.#reached.isPast(names, forMs, key))
+        this.postpone({ at: names[0] as string, key, row, forMs }, atMs ?? forMs);
+    }
+  }
+
   /** Of those that are seen to in their order. */
   #first(): Next | undefined {
     let first: Next | undefined;
@@ -122,7 +153,7 @@ export class DueRows implements DueWork {
     return row;
   }
 
-  #takeFirst(place: number): Due | undefined {
+  #takeFirst(place: number): Due {
     const each = this.#columns[place] as DueColumn;
     const row = this.#nextRow(each) as Row;
     const [at = ''] = each.names;

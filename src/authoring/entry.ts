@@ -17,6 +17,7 @@ import { picked, type SentEvents, type SentPushes } from './push.ts';
 import { isRejection, TOO_BUSY } from './reject.ts';
 import { decide } from './rule.ts';
 import { type Reach, type Seen, sightWithin } from './sight.ts';
+import type { ZonedRules } from './zones/zoned-rules.ts';
 
 export interface RuleOptions {
   /** `feature.call`, for messages. */
@@ -26,6 +27,8 @@ export interface RuleOptions {
   readonly isStock: boolean;
   /** Whether the rule is rejected if it takes the goods of a restricted owner. */
   readonly heedsOwners: boolean;
+  /** Whether the rule must run in this log, though a row that it looks for has gone to another zone. */
+  readonly staysHere?: true;
   /** Of a call whose author has described the answer. */
   readonly answered?: Answered | undefined;
 }
@@ -82,6 +85,8 @@ export class Call implements CallUnderWay {
   isCrowded = false;
   /** In a world with maps, it corrects the places of players whom an earlier entry has moved to another map. */
   placed: ((entry: Entry) => Entry) | undefined;
+  /** Only a regional feature has it. */
+  zoned: ZonedRules | undefined;
   #entry: Entry | undefined;
   #hasMovedCaller = false;
   #o: RuleOptions | undefined;
@@ -118,6 +123,7 @@ export class Call implements CallUnderWay {
     const entry = this.placed === undefined ? given : this.placed(given);
     this.#entry = entry;
     this.#o = o;
+    this.zoned?.follow(entry, o.staysHere);
     this.refused = undefined;
     this.restricted = undefined;
     this.isCrowded = false;

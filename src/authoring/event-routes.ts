@@ -34,7 +34,9 @@ export function routeTo(
   const allRegions = (here: Surroundings): readonly number[] => {
     const only = mapsRegion(here);
     if (only !== undefined) return [only];
-    return reachesRegions && guarantee === 'regional' ? [here.number, ...here.otherRegions] : here.otherRegions;
+    // A region takes each event in its own log, whichever of its zones has sent it.
+    const own = here.zoneOf ?? here.number;
+    return reachesRegions && guarantee === 'regional' ? [own, ...here.otherRegions] : here.otherRegions;
   };
   return {
     to: (here) => logs(here, allRegions(here)),

@@ -23,6 +23,7 @@ import { createTable, type TablesState } from '../world/tables/of-tables.ts';
 import type { Fields, InnerFields, Plan } from '../world/tables/plan.ts';
 import type { Table as Stored } from '../world/tables/table.ts';
 import { UndoLog } from '../world/tables/undo-log.ts';
+import type { MovingTimers } from '../world/zones/table-zoning.ts';
 import { mustAllowIndexes } from './compound-indexes.ts';
 import {
   type AgainRow,
@@ -49,6 +50,7 @@ import { ranksOf } from './row-ranks.ts';
 import type { Table } from './table.ts';
 import { reachOf } from './shown-parts.ts';
 import { PartChanges } from './watched.ts';
+import { FeatureZoning } from './zones/feature-zoning.ts';
 
 type Context = Readonly<Record<string, unknown>>;
 
@@ -56,6 +58,8 @@ export interface FeatureState extends TablesState, Waiting {
   readonly tables: readonly Stored[];
   readonly call: Call;
   readonly due: DueWork;
+  /** The progress of `due`, for rows that change zones. It's absent if the rows hold all of it. */
+  readonly timers: MovingTimers | undefined;
   /** Rows whose rules look around first. */
   readonly turns: TimedRows;
   /** What commands get. */
@@ -84,6 +88,8 @@ const MAX: number = Number.MAX_SAFE_INTEGER;
 
 /** The plans of a feature's tables: those of its author by part, then its own. */
 export class TablePlans {
+  /** Only a regional feature has it. */
+  readonly zoning: FeatureZoning | undefined;
   readonly #of: readonly { readonly part: string; readonly table: Table; readonly plan: Plan<Fields> }[];
   readonly #reached: Plan<Fields>;
   readonly #again: Plan<Fields>;
@@ -127,6 +133,7 @@ export class TablePlans {
     this.#reached = { ...own('$reached'), columns: { name: text(0, NAME_MAX), count: time, key }, key: 'name' };
     const again = { at: text(0, NAME_MAX), key, atMs: time, forMs: time };
     this.#again = { ...own('$again'), columns: again, key: ['at', 'key'], by: ['at'], ordered: ['atMs'] };
+    this.zoning = plan.guarantee === 'regional' ? new FeatureZoning(name, plan, this.#of) : undefined;
   }
 
   /** Another number for other bytes, and for nothing else. */
@@ -194,6 +201,7 @@ export class TablePlans {
       });
     }
     this.#addNeeded({ parts: parts as Context, reading: reading as Context, call, held }, needed, undoLogs);
+    call.zoned = this.zoning?.rulesOf(tables, [parts, reading, beside] as readonly Context[], needed);
     const all = [held ?? [], tables.map(({ stored }) => stored), own].flat() as unknown as readonly Stored[];
     const visitors = needed.get(REGION_VISITS) as Visitors | undefined;
     const changes = new PartChanges(visitors === undefined ? undoLogs : undoLogs.set(REGION_VISITS, visitors.undoLog));
@@ -204,6 +212,7 @@ export class TablePlans {
       tables: all,
       call,
       due,
+      timers: due instanceof DueRows ? due : undefined,
       turns,
       parts: parts as Context,
       reading: reading as Context,

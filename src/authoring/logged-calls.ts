@@ -19,6 +19,7 @@ import { bookedAs } from '../world/ledger/booked.ts';
 import { callName } from '../world/named-calls.ts';
 import { nestedContextOf } from '../world/nested-context.ts';
 import { waitsForSpending } from '../world/shards/event-spending.ts';
+import { ABSENT_MS } from '../world/zones/zone-guard.ts';
 import { answerOf, asDescribed, shapeOf } from './arguments.ts';
 import { applyAsking } from './ask.ts';
 import type { Due, DueWork } from './due-rows.ts';
@@ -90,8 +91,12 @@ export function queryOf({ name: feature, plan }: Described, call: string, run: R
   const name = `${feature}.${call}`;
   const by = plan.callers[call] ?? 'player';
   const isOutside = by === 'player' ? outsideTest(feature, plan) : undefined;
-  const read = (state: FeatureState, args: unknown, { player, nowMs, here }: QueryContext): Decision<unknown> => {
+  const read = (state: FeatureState, args: unknown, asked: QueryContext): Decision<unknown> => {
+    const { player, nowMs, here } = asked;
     const { reading } = state;
+    const guard = state.call.zoned?.follow(asked);
+    // Only the log with the player's slot knows whether they have joined.
+    if (isOutside !== undefined) guard?.touches(player);
     // Only stock features get `here`, for `partsOf`.
     const context =
       plan.isStock === true ? { here, ...reading, player, now: nowMs } : { ...reading, player, now: nowMs };
@@ -141,26 +146,40 @@ interface DueRule extends DueRun {
 /** By the column or place that they wait for. Of two for the same one, the first runs: logs are replayed by it. */
 export function dueRules(o: Described): ReadonlyMap<string, DueRule> {
   return new Map(
-    o.plan.due.toReversed().map((rule) => [rule.at, { ...rule, options: optionsOf(o, `${o.name}.${rule.at}`) }]),
+    o.plan.due
+      .toReversed()
+      .map((rule) => [rule.at, { ...rule, options: { ...optionsOf(o, `${o.name}.${rule.at}`), staysHere: true } }]),
   );
 }
 
-/** Runs a rule with its row. Afterwards the row has another time: that of the rule, or a later one where it failed. */
+/**
+ * Runs a rule with its row. Afterwards the row has another time: that of the rule, or a later one where it failed.
+ * Returns `false` if the rule was undone, because another zone has rows of a player that it needs.
+ */
 export function seeTo(
   state: FeatureState,
   entry: Entry,
   { due, rule, work }: { readonly due: Due; readonly rule: DueRule; readonly work: Pick<DueWork, 'done' | 'postpone'> },
-): void {
+): boolean {
   const againMs = entry.nowMs + AGAIN_MS;
   const within = nestedContextOf(entry);
   const takeBack = within.mark();
+  const guard = state.call.zoned?.follow(entry, true);
+  const waitForRows = (): false => {
+    takeBack();
+    work.postpone(due, entry.nowMs + ABSENT_MS);
+    return false;
+  };
   try {
     const decision = runRule(state, entry, rule.options, (context) => rule.run(context, due.row));
+    if (guard?.wasAbsent() === true) return waitForRows();
     if (decision.kind === 'rejected') work.postpone(due, againMs);
     else work.done(due);
   } catch (cause) {
+    if (guard?.wasAbsent() === true) return waitForRows();
     takeBack();
     within.failed(rule.options.at, cause);
     work.postpone(due, againMs);
   }
+  return true;
 }

@@ -43,6 +43,7 @@ export function loggedFeature(o: Described): Feature<FeatureState> & Correctable
     ...placesSeen(plan),
     ...(shown.isEmpty ? {} : showing(shown)),
     ...(looking === undefined ? {} : { looking }),
+    ...(tables.zoning === undefined ? {} : { zoning: tables.zoning }),
     needs: needsOf(o),
     commands: {
       ...writtenCommands(o),
@@ -90,6 +91,7 @@ function watchingQueries({ name, plan }: Described): Feature<FeatureState>['quer
     reading: (state) => state.reading,
     changes: (state, order) => state.changes.upTo(order),
     undoLog: (state) => state.undoLog,
+    guardOf: (state, context) => state.call.zoned?.follow(context),
     isOutside: outsideTest(name, plan),
   });
 }

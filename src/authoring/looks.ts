@@ -7,6 +7,7 @@ import { InvalidInputError } from '../base/errors.ts';
 import { LOCATED_MAX, NEAR_MAX, WIDE_NEAR_MAX } from '../wire/turns.ts';
 import type { Command } from '../world/feature.ts';
 import type { WantedPlayers } from '../world/looking.ts';
+import type { Call } from './entry.ts';
 import { decide } from './rule.ts';
 
 /** Farther than players see things on most maps. */
@@ -84,7 +85,7 @@ function refuseOptions(at: string, { sees, max, locates }: LookOptions): void {
 }
 
 /** Returns the command with the look that its options ask for. `at` is its name. */
-export function lookingCommand<State extends { readonly reading: object }>(
+export function lookingCommand<State extends { readonly reading: object; readonly call: Pick<Call, 'zoned'> }>(
   at: string,
   { apiLevel }: LookingPlan,
   rule: LookOptions,
@@ -96,6 +97,7 @@ export function lookingCommand<State extends { readonly reading: object }>(
     wants: ({ reading }, args, { player, nowMs }) => wantedBy(at, rule, { ...reading, player, now: nowMs }, args),
     apply(state, args, context) {
       const { others: { near = [], located = [] } = {}, player, nowMs } = context;
+      state.call.zoned?.follow(context);
       // The primary finds nobody if `locates` throws. So it runs again here, where the log reports the error.
       if (located.length === 0) mustLocate(at, rule, { ...state.reading, player, now: nowMs }, args);
       const looking = { ...context, look: { near, located, metres: rule.sees ?? 0 } };

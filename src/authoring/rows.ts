@@ -14,6 +14,7 @@ import type { PartOfRows, Table } from '../world/tables/table.ts';
 import { rowsNear } from './near-rows.ts';
 import { needsRanking, type RangeOptions, Ranking, type RankOptions } from './ranking.ts';
 import { nullKeyError } from './table.ts';
+import type { RowWatch } from './zones/row-watch.ts';
 
 export type Row = Readonly<Record<string, unknown>>;
 /** Of one column, or of several. */
@@ -29,6 +30,8 @@ interface TopOptions extends Omit<RangeOptions, 'from' | 'below' | 'around'> {
 }
 
 export class ReadRows {
+  /** Only a log with zones sets it. */
+  declare watch: RowWatch | undefined;
   protected readonly table: Table<Row>;
   protected readonly keys: readonly string[];
   /** What an author reads who writes all the same. */
@@ -54,22 +57,26 @@ export class ReadRows {
 
   all(after?: Key, max?: number): readonly Row[] {
     if (after === undefined) return this.read(undefined, { max });
-    const from = this.keyOf(after);
+    const from = this.keyOf(after, false);
     return this.read(undefined, { from, afterKey: from, max });
   }
 
   by(column: string, value: Value, part?: PartOfRows<Row>): readonly Row[] {
+    this.watch?.searches(column, value);
     if (this.table.plan.compound?.has(column) !== true) return this.table.by(column, value, part);
     throw new InvalidInputError(`${this.table.name}.${column} is a compound index: use range('${column}', { where })`);
   }
 
   countBy(column: string, value: Value | Row): number {
+    this.watch?.searches(column, value);
+    this.watch?.ranges(value);
     if (this.table.plan.compound?.has(column) === true) return new Ranking(this.table, column).count(value as Row);
     return this.table.count(column, value as Value);
   }
 
   range(column: string, options: RangeOptions = {}): readonly Row[] {
     const { from, below, max, descending } = options;
+    this.watch?.ranges(options.where);
     if (this.#canRank && (this.table.plan.compound?.has(column) === true || needsRanking(options))) {
       const ranking = new Ranking(this.table, column);
       return this.read(ranking.index, ranking.bounds(options));
@@ -78,11 +85,13 @@ export class ReadRows {
   }
 
   rank(index: string, row: Row, options: RankOptions = {}): number {
+    this.watch?.ranges(options.where ?? row);
     return new Ranking(this.table, index).rank(row, options);
   }
 
   top(index: string, options: TopOptions = {}): readonly Row[] {
     const { where, offset, max = TOP_ROWS, descending = true } = options;
+    this.watch?.ranges(where);
     if (Object.hasOwn(this.table.plan.columns, 'rank'))
       throw new InvalidInputError(`top would hide the column ${this.table.name}.rank: use range and rank instead`);
     const ranking = new Ranking(this.table, index);
@@ -137,7 +146,9 @@ export class ReadRows {
     return longList(ANSWER_ROWS_MAX, (first = max) => this.table.inOrder(column, { ...bounds, max: first }));
   }
 
-  protected keyOf(key: Key): Value {
+  /** `isNeeded` is false for a key that only marks a place in the order. */
+  protected keyOf(key: Key, isNeeded = true): Value {
+    if (isNeeded) this.watch?.finds(key);
     const isObject = typeof key === 'object' && key !== null;
     if (this.keys.length === 1 && !isObject) return key;
     if (isObject && hasAll(key, this.keys)) {
@@ -218,7 +229,9 @@ export class WrittenRows extends ReadRows {
   }
 
   override insert(row: Row): Row {
-    return this.#written(undefined, this.table.insert(this.#whole(row, this.#id)));
+    const whole = this.#whole(row, this.#id);
+    this.watch?.writes(whole);
+    return this.#written(undefined, this.table.insert(whole));
   }
 
   override update(key: Key, changes: Row): Row {
@@ -226,6 +239,7 @@ export class WrittenRows extends ReadRows {
   }
 
   #update(found: Value, changes: Row): Row {
+    this.watch?.writes(changes);
     if (this.#following.written === undefined) return this.table.update(found, changes);
     const former = this.table.get(found);
     const row = this.table.update(found, changes);
@@ -242,6 +256,7 @@ export class WrittenRows extends ReadRows {
     }
     const whole = this.#whole(row, row[id ?? ''] === undefined ? id : undefined);
     if (this.#following.needsWholeKey === true && !hasAll(whole, this.keys)) throw this.noKey(whole);
+    this.watch?.writes(whole);
     const former = this.#following.written === undefined ? undefined : this.get(whole);
     return this.#written(former, this.table.put(whole));
   }

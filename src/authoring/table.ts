@@ -31,6 +31,8 @@ export interface Table<Row = unknown, Key = unknown, Free = unknown, Found = unk
   readonly compound: CompoundIndexes;
   /** The check for corrections by staff, which `checkedBy` sets. */
   readonly check: Check | undefined;
+  /** The column that decides which zone has a row, which `zonedBy` sets. */
+  readonly zoned?: { readonly column: string; readonly of: string | undefined };
   readonly [SHAPE]?: [Row, Key, Free, Found, Marks];
   /** Names the table's former name in its feature. The table keeps its rows. */
   was(name: string): Table<Row, Key, Free, Found, Marks>;
@@ -56,6 +58,12 @@ export interface Table<Row = unknown, Key = unknown, Free = unknown, Found = unk
   checkedBy(
     check: (before: Readonly<Row>, after: Readonly<Row> | undefined) => string | void,
   ): Table<Row, Key, Free, Found, Marks>;
+  /**
+   * Says which zone has a row once its region is split. Name a `t.place` column if rows live where they stand, and each
+   * key is used once in a region. Name a `t.player` column if rows follow that player. With `of`, the column has the key
+   * of a row in that table, and both rows stay together: `.zonedBy('beast', { of: 'beasts' })`.
+   */
+  zonedBy(column: Extract<keyof Row, string>, options?: { readonly of: string }): Table<Row, Key, Free, Found, Marks>;
 }
 /** Returns why staff may not change a row in this way, or nothing if they may. */
 export type Check = (before: never, after: never) => string | void;
@@ -83,7 +91,7 @@ export function table<C extends Columns>(
 }
 
 function described(
-  facts: Pick<Table, 'columns' | 'formerly' | 'found' | 'compound' | 'check'>,
+  facts: Pick<Table, 'columns' | 'formerly' | 'found' | 'compound' | 'check' | 'zoned'>,
 ): Table<never, never, never, never, never> {
   return {
     kind: 'table',
@@ -92,6 +100,7 @@ function described(
     index: (more) => described({ ...facts, compound: { ...facts.compound, ...mustBeIndexes(more, facts.columns) } }),
     foundBy: (found) => described({ ...facts, found }),
     checkedBy: (check) => described({ ...facts, check }),
+    zonedBy: (column, options) => described({ ...facts, zoned: { column, of: options?.of } }),
   };
 }
 

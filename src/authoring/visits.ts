@@ -88,8 +88,8 @@ export function hearing(
   optionsOf: (at: string) => RuleOptions,
 ): Readonly<Record<string, Command<FeatureState>>> {
   return {
-    ...(joined.length === 0 ? {} : { [JOINED]: heard(joined, optionsOf('joined')) }),
-    ...(left.length === 0 ? {} : { [LEFT]: heard(left, optionsOf('left')) }),
+    ...(joined.length === 0 ? {} : { [JOINED]: heard(joined, { ...optionsOf('joined'), staysHere: true }) }),
+    ...(left.length === 0 ? {} : { [LEFT]: heard(left, { ...optionsOf('left'), staysHere: true }) }),
   };
 }
 

@@ -23,6 +23,7 @@ import { decodeWith, encodeExactly, encodeWith } from '../wire/schema.ts';
 import { type Query, query, type QueryContext } from '../world/feature.ts';
 import type { UndoLog } from '../world/tables/undo-log.ts';
 import { touchedAfter } from '../world/touched-players.ts';
+import type { ZoneGuard } from '../world/zones/zoning.ts';
 import { answerOf, shapeOf } from './arguments.ts';
 import { runForOutsider } from './outsider-query.ts';
 import type { FeaturePlan } from './plan.ts';
@@ -39,6 +40,8 @@ export interface WatchedOptions<State> {
   reading(state: State): Context;
   /** When each part of that has last changed, up to the entry `order`. */
   changes(state: State, order: number): readonly PartChange[];
+  /** Returns the guard that hears what a query touches, if the feature is zoned. */
+  readonly guardOf?: (state: State, context: QueryContext) => ZoneGuard | undefined;
   /** Only a regional feature with `joined` has it. */
   readonly isOutside?: ((state: State, player: number) => boolean) | undefined;
 }
@@ -51,9 +54,13 @@ export function watchedQueries<State>(o: WatchedOptions<State>): Readonly<Record
   if (!Object.values(callers).includes('player')) return {};
   if (watchedByPlayer !== undefined && undoLog !== undefined) return queriesByPlayer(o, watchedByPlayer, undoLog);
   return {
-    [LOOK]: query('service', look, (state: State, looking, { nowMs }) =>
-      lookAt(o, state, { ...looking, nowMs }),
-    ) as Query<State>,
+    [LOOK]: query('service', look, (state: State, looking, context) => {
+      const guard = o.guardOf?.(state, context);
+      const looked = lookAt(o, state, { ...looking, nowMs: context.nowMs });
+      // Only the log with the player's slot knows whether they have joined.
+      if (o.isOutside !== undefined && looked.kind === 'done' && looked.value.isOwn) guard?.touches(looking.player);
+      return looked;
+    }) as Query<State>,
     [CHANGES]: query('service', changes, (state: State, _args, { order = 0 }) =>
       done([...o.changes(state, order), rulesChange(o, state as object, order)]),
     ) as Query<State>,

@@ -89,12 +89,12 @@ const region = feature('regional', {
     until: t.time,
   }),
   /** Holds the damage that each player has done to a living beast. */
-  wounds: table({ beast: t.int.key.index, player: t.player.key, damage: t.int }),
+  wounds: table({ beast: t.int.key.index, player: t.player.key, damage: t.int }).zonedBy('beast', { of: 'beasts' }),
   /** `health` is the player's health at `atMs`. */
   players: table({ player: t.player.key, health: t.int, atMs: t.int, strikesAtMs: t.int }),
   lairs: table({ id: t.id, place: t.place, bear: t.int, until: t.time }),
   /** `lair` is 0 once the player has left. */
-  guests: table({ player: t.player.key, lair: t.int.index, back: t.place }),
+  guests: table({ player: t.player.key, lair: t.int.index, back: t.place }).zonedBy('player'),
   /** Counts the kills of each kind that a player took part in. */
   felled: table({ player: t.player.key, kind: t.word(...beastKinds).key, count: t.int }),
   bitten: push({ beast: t.int, by: t.word(...beastKinds), health: t.int }),
@@ -120,7 +120,7 @@ const calls = region
         if (!isNear(find.place, REACH_METRES)) return reject('too-far');
         if (healthOf({ players, now }, player) === 0) return reject('down');
         finds.delete(asked);
-        send('picked', { player, kind: find.kind, lat: find.place.lat, lon: find.place.lon, log: here.number });
+        send('picked', { player, kind: find.kind, lat: find.place.lat, lon: find.place.lon, log: regionOf(here) });
         return { kind: find.kind };
       },
     ),
@@ -161,11 +161,12 @@ const calls = region
         pace: { everyMs: 1_000, burst: 10 },
       },
       (state, { lair: joined }) => {
-        const { lairs, guests, player, standsAt, move } = state;
+        const { lairs, guests, player, standsAt, move, here } = state;
         const guest = guests.get(player);
         const inside = guest?.lair === 0 ? undefined : guest?.lair;
         if (inside !== undefined && joined !== null && joined !== inside) return reject('inside');
-        if (standsAt === undefined) return reject('not-here');
+        // Only the region's own log knows which plots are free.
+        if (standsAt === undefined || here.zoneOf !== undefined) return reject('not-here');
         if (healthOf(state, player) === 0) return reject('down');
         const asked = joined ?? inside;
         if (asked === undefined && lairs.count >= LAIRS_MAX) return reject('too-many');
@@ -339,7 +340,7 @@ function fell(state: Wilds, beast: Beast): void {
     countsFelled(state, player, beast.kind);
     const isGiven =
       beast.kind === 'bear' &&
-      trySend('picked', { player, kind: leaves, lat: place.lat, lon: place.lon, log: here.number });
+      trySend('picked', { player, kind: leaves, lat: place.lat, lon: place.lon, log: regionOf(here) });
     if (beast.kind === 'bear' && !isGiven) finds.insert({ place, kind: leaves, until: now + FINDS_LIE_MS });
   }
   if (beast.kind !== 'bear') finds.insert({ place, kind: leaves, until: now + FINDS_LIE_MS });
@@ -359,6 +360,11 @@ function returnGuest({ guests, move }: Pick<Wilds, 'guests' | 'move'>, player: n
   if (guest === undefined) return;
   guests.put({ ...guest, lair: 0 });
   move(player, guest.back);
+}
+
+/** A thing without room returns to the region's log, which outlasts its zones and passes the thing on. */
+function regionOf({ zoneOf, number }: Wilds['here']): number {
+  return zoneOf ?? number;
 }
 
 /** Returns whether the place is in the far south, which only lairs use. */

@@ -13,4 +13,7 @@ const calls = feature('regional', { last: table({ row: t.int.default(0).key, ...
   .commandsBy('service', { note: call({ takes: upTo, returns: upTo }, ({ last }, { upTo }) => last.put({ upTo })) })
   .queriesBy('service', { upTo: call({ takes: {}, returns: upTo }, ({ last }) => ({ upTo: last.get(0)?.upTo ?? 0 })) });
 
-export const erased: StockFeature<typeof calls> = stockFeature('erased', calls);
+export const erased: StockFeature<typeof calls> = {
+  ...stockFeature('erased', calls),
+  stockTraits: { inZones: 'each' },
+};

@@ -35,4 +35,8 @@ const calls = feature('regional', { points: table({ ...point, name: name.key }) 
     }),
   });
 
-export const spawns: StockFeature<typeof calls> = stockFeature('spawns', calls);
+/** The nearest point may lie in any zone, so the region's own log keeps all of them. */
+export const spawns: StockFeature<typeof calls> = {
+  ...stockFeature('spawns', calls),
+  stockTraits: { inZones: 'none' },
+};

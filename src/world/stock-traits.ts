@@ -26,6 +26,8 @@ export interface StockTraits<State = unknown> {
    * even in the sea. `null` allows any place.
    */
   readonly keptAt?: string;
+  /** Keeps a regional feature's rows from being zoned. `each` zone has a state of its own, or `none` has the feature. */
+  readonly inZones?: 'each' | 'none';
   /** Lists the staff roles that may make the feature's calls for operators. */
   readonly staffRights?: readonly StaffRight[];
 }

@@ -8,6 +8,7 @@ import { HashedIndex } from './hashed-index.ts';
 import { OrderedIndex } from './ordered-index.ts';
 import { compoundsOf, type Fields, keyName, keysOf, ordersOf, type Plan } from './plan.ts';
 import { RingIndex } from './ring-index.ts';
+import type { RowGroups } from './row-groups.ts';
 import type { Value } from './slots.ts';
 import { ManyIndex, type TurnOf, UniqueIndex, type ValueIndex } from './value-index.ts';
 
@@ -56,6 +57,8 @@ export class TableIndexes {
   readonly #turnOf: TurnOf;
   /** Hears of each change, and answers nobody yet. */
   coming: ComingIndexes | undefined;
+  /** Only tables of a zoned log have them. */
+  groups: RowGroups | undefined;
   /** Whether the indexes of `many` are still empty, because a new function threw while they were prepared. */
   isManyNew = false;
 
@@ -107,6 +110,7 @@ export class TableIndexes {
     }
     if (many !== NONE) this.#changeMany(slot, NONE, many);
     this.coming?.add(slot, row);
+    this.groups?.add(slot, row);
   }
 
   remove(slot: number, row: Row, many: ManyValues): void {
@@ -120,6 +124,7 @@ export class TableIndexes {
     }
     if (many !== NONE) this.#changeMany(slot, many, NONE);
     this.coming?.remove(slot, row);
+    this.groups?.remove(slot, row);
   }
 
   /** The row in the slot is another one from now on. */
@@ -241,6 +246,7 @@ export class TableIndexes {
   clear(): void {
     for (const { index } of [...this.#columns, ...this.#ordered, ...this.#many]) index.clear();
     this.coming?.clear();
+    this.groups = undefined;
   }
 
   refilled(): void {

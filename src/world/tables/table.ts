@@ -17,6 +17,7 @@ import { RowKey } from './compound-key.ts';
 import type { Bounds } from './ordered-index.ts';
 import { type Fields, keyName, keysOf, type Plan } from './plan.ts';
 import { type AnyRow, RowForm, shown } from './row-form.ts';
+import { type GroupOf, RowGroups } from './row-groups.ts';
 import { RowOrder, type RowPlace } from './row-order.ts';
 import { packingOf } from './row-packing.ts';
 import { RowPages } from './row-pages.ts';
@@ -216,6 +217,11 @@ export class Table<Row extends object = object, Key extends Value = Value> {
   /** Counts the rows that `inOrder` returns before this value and key. Without a value it counts all. */
   countBefore(column: string, value: Value | undefined, key?: Value): number {
     return this.#indexes.ordered(column).countBefore(value, key);
+  }
+
+  /** The first call reads all rows. The table then keeps the groups up to date, and must always get the same function. */
+  groupedBy(groupOf: GroupOf): RowGroups {
+    return (this.#indexes.groups ??= new RowGroups(groupOf, this.#order.turnOf, this.#rowIn, this.#order));
   }
 
   /** The first row by an ordered column. */
@@ -432,6 +438,7 @@ export class Table<Row extends object = object, Key extends Value = Value> {
 
   #replace(slot: number, before: AnyRow, row: AnyRow, concerns: number): void {
     this.#pages.setRow(slot, row as Row);
+    this.#indexes.groups?.change(slot, before, row);
     if (concerns & INDEXED || this.#indexes.coming !== undefined)
       this.#indexes.change(slot, before as never, row as never);
   }

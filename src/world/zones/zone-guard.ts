@@ -4,6 +4,9 @@
 import type { Surroundings } from '../feature.ts';
 import type { ZoneGuard } from './zoning.ts';
 
+/** A timer that needed an absent player runs again after this time. A claim usually takes less. */
+export const ABSENT_MS = 100;
+
 /** A symbol keeps the guard out of the type that studios see. */
 const HOLDER: unique symbol = Symbol('zone guard');
 

@@ -8,14 +8,16 @@ import type { ZoneTile } from '../../base/zone-tiles.ts';
 export type Slot =
   | { readonly kind: 'tile'; readonly tile: ZoneTile }
   | { readonly kind: 'player'; readonly player: number }
-  | { readonly kind: 'row'; readonly table: string; readonly key: string };
+  | { readonly kind: 'row'; readonly table: string; readonly key: string }
+  /** Rows that belong to a row which a rule has deleted. A zone that closes sends them to its region. */
+  | { readonly kind: 'orphans' };
 
 /** One row between two logs. The receiver may run other code, so `bytes` must name their columns. */
 export interface CarriedRow {
   readonly table: string;
   /** The row's key as text, the same that `ZoneGuard.missed` gets. */
   readonly key: string;
-  /** The key of the row with a place that decides where this row lives. It's absent for a player's row. */
+  /** The key of the row with a place that decides where this row lives. That may be the row itself. It's absent for a player's row. */
   readonly anchor?: { readonly table: string; readonly key: string };
   readonly bytes: Uint8Array;
 }
@@ -28,6 +30,10 @@ export interface Zoning<State = unknown> {
   take(state: State, slot: Slot): readonly CarriedRow[];
   /** Inserts a row as it was. Returns a sentence instead, and changes nothing, if its key is taken or it doesn't fit. */
   put(state: State, row: CarriedRow): string | undefined;
+  /** Whether this code has the row's table with exactly its columns. Otherwise `put` converts the row, as a publish does. */
+  understands(row: CarriedRow): boolean;
+  /** Whether the log has nothing of this feature that a closing zone would lose. */
+  isEmpty(state: State): boolean;
   /** Returns the rows with a place that the current entry has written. `$zones` sends on those outside its tiles. */
   placed(state: State): readonly { readonly table: string; readonly key: string; readonly place: LatLon }[];
 }

@@ -1,0 +1,71 @@
+// Connects the tables of a regional feature's state with the guard of its log, before each rule.
+//
+// Each such state has one. In a log without zones it only finds that there is no guard, and tables watch nothing.
+import type { Surroundings } from '../../world/feature.ts';
+import { partsOf } from '../../world/log-parts.ts';
+import type { Part } from '../../world/parts.ts';
+import { zoneGuardOf } from '../../world/zones/zone-guard.ts';
+import { zonedFeatures } from '../../world/zones/zoned-features.ts';
+import type { ZoneGuard } from '../../world/zones/zoning.ts';
+import type { ReadRows } from '../rows.ts';
+import { type Guarded, RowWatch, type WatchedTable } from './row-watch.ts';
+
+export interface ViewedTable extends WatchedTable {
+  /** The objects by which rules reach the table. */
+  readonly views: readonly ReadRows[];
+}
+
+interface RuleContext {
+  readonly here?: Surroundings | undefined;
+}
+
+export class ZonedRules implements Guarded {
+  guard: Guarded['guard'];
+  readonly #feature: string;
+  readonly #tables: readonly ViewedTable[];
+  /** The rules also reach the tables of these states. */
+  readonly #needed: readonly ZonedRules[];
+  #isWatching = false;
+  /** A publish replaces the log's parts, and may change which features are zoned. */
+  #parts: readonly Part[] | undefined;
+  #isZoned = false;
+
+  constructor(feature: string, tables: readonly ViewedTable[] = [], needed: readonly ZonedRules[] = []) {
+    this.#feature = feature;
+    this.#tables = tables;
+    this.#needed = needed;
+  }
+
+  /**
+   * Reports what the next rule touches, and returns the guard. Returns `undefined` unless the feature is zoned here.
+   * `staysHere` marks a rule that can't go to another log, such as a timer. Rows that have left are simply gone for it.
+   */
+  follow(context: RuleContext, staysHere?: boolean): ZoneGuard | undefined {
+    const found = zoneGuardOf(context);
+    if (found === undefined && this.guard === undefined) return undefined;
+    const guard = found !== undefined && this.#isZonedIn(context) ? found : undefined;
+    const heard = guard && staysHere === true ? { touches: guard.touches.bind(guard), missed() {} } : guard;
+    this.#tell(heard);
+    for (const other of this.#needed) other.#tell(heard);
+    return guard;
+  }
+
+  #isZonedIn(context: RuleContext): boolean {
+    const parts = partsOf(context as Parameters<typeof partsOf>[0]);
+    if (parts !== this.#parts) {
+      const { zoned } = zonedFeatures(parts.map(({ feature }) => feature));
+      [this.#parts, this.#isZoned] = [parts, zoned.some(({ name }) => name === this.#feature)];
+    }
+    return this.#isZoned;
+  }
+
+  #tell(guard: Guarded['guard']): void {
+    this.guard = guard;
+    if (guard === undefined || this.#isWatching) return;
+    this.#isWatching = true;
+    for (const table of this.#tables) {
+      const watch = new RowWatch(table, this);
+      for (const view of table.views) view.watch = watch;
+    }
+  }
+}

@@ -1,0 +1,202 @@
+// Takes the rows of a slot out of a feature's tables, and puts them into those of another log.
+//
+// `authoring/zones` builds the `Zoning` of features with it, and so do the engine's regional features. It changes tables
+// directly, so no rule runs and no counter of `t.id` moves.
+// Invariant: every copy takes the same rows in the same order. A row with a place precedes the rows that belong to it.
+import type { LatLon } from '../../base/earth.ts';
+import { isInside, TILE_SHIFT_MIN, tileAt, type ZoneTile } from '../../base/zone-tiles.ts';
+import { type Fields, type InnerFields, keyName, type Plan } from '../tables/plan.ts';
+import type { AnyRow } from '../tables/row-form.ts';
+import type { GroupOf, RowGroups } from '../tables/row-groups.ts';
+import type { Value } from '../tables/slots.ts';
+import type { Table } from '../tables/table.ts';
+import type { UndoLog } from '../tables/undo-log.ts';
+import {
+  type CarriedTimers,
+  type CarriedValues,
+  converted,
+  decodeCarried,
+  encodeCarried,
+  fieldsOf,
+  hasSameFields,
+  renamesIn,
+} from './carried-values.ts';
+import type { CarriedRow, Slot, Zoning } from './zoning.ts';
+
+/** Says which column decides a row's slot. With `row`, the column has the key of a row in the table `of`. */
+export type Home =
+  | { readonly kind: 'place' | 'player'; readonly column: string }
+  | { readonly kind: 'row'; readonly column: string; readonly of: string };
+
+export interface ZonedTable {
+  /** The name under which its rows travel, such as `wilds.beasts`. */
+  readonly name: string;
+  readonly plan: Plan<Fields>;
+  readonly home: Home;
+}
+
+/** Timers whose progress is kept outside the rows. */
+export interface MovingTimers {
+  /** Forgets the timers of a row that leaves, and returns them. */
+  leave(table: Table<AnyRow>, row: AnyRow): CarriedTimers | undefined;
+  arrive(table: Table<AnyRow>, row: AnyRow, timers: CarriedTimers): void;
+}
+
+export interface ZonedState {
+  readonly undoLog: UndoLog;
+  readonly tables: readonly Table[];
+  readonly timers?: MovingTimers | undefined;
+}
+
+interface KnownTable extends ZonedTable {
+  readonly fields: InnerFields;
+  readonly names: Pick<CarriedValues, 'renames' | 'was'>;
+  readonly groupOf: GroupOf;
+}
+
+type Anchor = Required<CarriedRow>['anchor'];
+
+/** No tile of the smallest size is this far from 0. */
+const TILES_PER_SIDE: number = 2 ** 18;
+
+/** Returns a key as pointers and carried rows have it. */
+export function keyText(key: Value): string {
+  return JSON.stringify(key);
+}
+
+export class TableZoning<State extends ZonedState> implements Zoning<State> {
+  readonly faults: readonly string[];
+  readonly #tables: readonly KnownTable[];
+
+  constructor(tables: readonly ZonedTable[], faults: readonly string[] = []) {
+    this.faults = faults;
+    this.#tables = tables.map((table) => {
+      const { plan, home } = table;
+      const fields = fieldsOf(plan);
+      const groupOf: GroupOf =
+        home.kind === 'place'
+          ? (row) => numberOf(tileAt(row[home.column] as LatLon, TILE_SHIFT_MIN))
+          : (row) => row[home.column] as Value;
+      return { ...table, fields, groupOf, names: { renames: renamesIn(fields), was: plan.wasNamed } };
+    });
+  }
+
+  take(state: State, slot: Slot): readonly CarriedRow[] {
+    return this.#tables.flatMap((table) => {
+      const rows = this.#rowsIn(state, table, slot);
+      if (table.home.kind === 'place') return rows.flatMap((row) => this.#takeWithOthers(state, table, row));
+      return rows.map((row) => takeRow(state, table, row));
+    });
+  }
+
+  put(state: State, { table: name, key, bytes }: CarriedRow): string | undefined {
+    const values = decodeCarried(bytes);
+    const table = values && this.#tableFor(name, values.was);
+    if (values === undefined || table === undefined) return `the row ${key} of ${name} fits no table of this code`;
+    const { row, timers } = converted(values, table.fields);
+    const stored = storedIn(state, table);
+    let inserted: AnyRow;
+    try {
+      inserted = stored.insert(row);
+    } catch (cause) {
+      // A table checks a row before it changes. A studio's `foundBy` may throw anything meanwhile.
+      if (state.undoLog.isTorn) throw cause;
+      return `the row ${key} of ${name} doesn't fit: ${cause instanceof Error ? cause.message : String(cause)}`;
+    }
+    state.timers?.arrive(stored, inserted, timers);
+    return undefined;
+  }
+
+  understands({ table: name, bytes }: CarriedRow): boolean {
+    const table = this.#tables.find((each) => each.name === name);
+    return table !== undefined && hasSameFields(decodeCarried(bytes)?.row, table.fields);
+  }
+
+  placed({ undoLog }: State): ReturnType<Zoning['placed']> {
+    return undoLog.changed().flatMap(({ table: name, key, row }) => {
+      const table = this.#tables.find(({ plan }) => plan.name === name);
+      if (row === undefined || table?.home.kind !== 'place') return [];
+      const { lat, lon } = (row as AnyRow)[table.home.column] as LatLon;
+      return [{ table: table.name, key: keyText(key), place: { lat, lon } }];
+    });
+  }
+
+  isEmpty(state: State): boolean {
+    return this.#tables.every((table) => storedIn(state, table).size === 0);
+  }
+
+  #rowsIn(state: State, table: KnownTable, slot: Slot): readonly AnyRow[] {
+    const { home, name } = table;
+    const stored = storedIn(state, table);
+    if (stored.size === 0) return [];
+    switch (slot.kind) {
+      case 'player':
+        return home.kind === 'player' ? rowsWith(stored, table, slot.player) : [];
+      case 'tile':
+        return home.kind === 'place' ? rowsInTile(stored.groupedBy(table.groupOf), slot.tile) : [];
+      case 'row': {
+        const row = home.kind === 'place' && name === slot.table && stored.get(JSON.parse(slot.key) as Value);
+        return row ? [row] : [];
+      }
+      case 'orphans': {
+        const anchors = home.kind === 'row' ? this.#tables.find((each) => each.name === home.of) : undefined;
+        if (anchors === undefined) return [];
+        return [...stored].filter((row) => !storedIn(state, anchors).has(row[home.column] as Value));
+      }
+    }
+  }
+
+  #takeWithOthers(state: State, table: KnownTable, row: AnyRow): readonly CarriedRow[] {
+    const key = storedIn(state, table).keyOf(row);
+    const anchor = { table: table.name, key: keyText(key) };
+    const others = this.#tables
+      .filter(({ home }) => home.kind === 'row' && home.of === table.name)
+      .flatMap((other) => rowsWith(storedIn(state, other), other, key).map((each) => [other, each] as const));
+    return [[table, row] as const, ...others].map(([of, each]) => takeRow(state, of, each, anchor));
+  }
+
+  /** Either log may have the code in which the table, or its feature, was renamed. */
+  #tableFor(name: string, was: string | undefined): KnownTable | undefined {
+    const named = (wanted: string | undefined): KnownTable | undefined =>
+      this.#tables.find((each) => each.name === wanted);
+    return named(name) ?? this.#tables.find(({ plan }) => plan.wasNamed === name) ?? named(was);
+  }
+}
+
+function takeRow(state: ZonedState, table: KnownTable, row: AnyRow, anchor?: Anchor): CarriedRow {
+  const stored = storedIn(state, table);
+  const key = stored.keyOf(row);
+  const bytes = encodeCarried({ row, timers: state.timers?.leave(stored, row), ...table.names });
+  stored.delete(key);
+  return { table: table.name, key: keyText(key), ...(anchor === undefined ? {} : { anchor }), bytes };
+}
+
+function storedIn({ tables }: ZonedState, { plan }: ZonedTable): Table<AnyRow> {
+  return tables.find(({ name }) => name === plan.name) as unknown as Table<AnyRow>;
+}
+
+/** Returns the rows with this value in the column that decides their slot. */
+function rowsWith(stored: Table<AnyRow>, { plan, home, groupOf }: KnownTable, value: Value): readonly AnyRow[] {
+  if (keyName(plan) === home.column) return [stored.get(value) ?? []].flat();
+  if (plan.by?.includes(home.column) === true) return stored.by(home.column, value);
+  return stored.groupedBy(groupOf).rowsOf([value]);
+}
+
+/** Visits the tile's smallest tiles, or all that have rows, whichever are fewer. */
+function rowsInTile(groups: RowGroups, tile: ZoneTile): readonly AnyRow[] {
+  const side = 2 ** (tile.shift - TILE_SHIFT_MIN);
+  if (side * side > groups.size)
+    return groups.rowsOf([...groups.names()].filter((number) => isInside(tileOf(number as number), tile)));
+  const numberAt = (at: number): number =>
+    numberOf({ x: tile.x * side + (at % side), y: tile.y * side + Math.floor(at / side) });
+  return groups.rowsOf(Array.from({ length: side * side }, (_, at) => numberAt(at)));
+}
+
+function numberOf({ x, y }: Pick<ZoneTile, 'x' | 'y'>): number {
+  return (x + TILES_PER_SIDE) * 2 * TILES_PER_SIDE + y + TILES_PER_SIDE;
+}
+
+function tileOf(number: number): ZoneTile {
+  const [x, y] = [Math.floor(number / (2 * TILES_PER_SIDE)), number % (2 * TILES_PER_SIDE)];
+  return { shift: TILE_SHIFT_MIN, x: x - TILES_PER_SIDE, y: y - TILES_PER_SIDE };
+}
