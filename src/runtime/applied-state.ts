@@ -161,6 +161,11 @@ export class AppliedState {
     return this.#checkpoint?.index ?? 0;
   }
 
+  /** Whether a checkpoint is being written. */
+  get isWriting(): boolean {
+    return this.#isSaving || this.#isInstalling;
+  }
+
   /** The size of the state when it was last saved, loaded or hashed. */
   get stateBytes(): number {
     return this.#stateBytes;

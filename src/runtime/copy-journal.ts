@@ -14,7 +14,7 @@ import { cut } from './checkpoint-walk.ts';
 import { type Checkpoints, startingPoint } from './checkpoints.ts';
 import type { Journal } from './journal.ts';
 import { MARK_NONE } from './journal-group.ts';
-import type { Disk } from './ports.ts';
+import type { Clock, Disk } from './ports.ts';
 import type { StateLog } from './state-log.ts';
 import { understood } from '../base/errors.ts';
 import { crc32c } from '../base/crc32c.ts';
@@ -31,6 +31,7 @@ export const COPY_SEGMENT_BYTES: number = 1024 * 1024;
 export const COPY_CHECKPOINTS_KEPT = 10;
 /** Any place will do: what a blank copy must have again, its primary tells. */
 const BLANK_UNTIL = 1;
+const CLOSING_POLL_MS = 20;
 const NO_MEMBERS = MARK_NONE.membership;
 
 /** The opened storage of one copy of a region, or of the CRDT store. */
@@ -186,4 +187,17 @@ function rangeOf(name: string): LostRange | undefined {
   if (found === undefined) return undefined;
   const [fromEpoch = 0, fromSequence = 0, toEpoch = 0, toSequence = 0] = found;
   return { fromEpoch, fromSequence, toEpoch, toSequence };
+}
+
+/** Closes the files of a copy that has stopped, once its last writes have ended. Its folder may move in `closed`. */
+export function closeStorage(
+  { clock, storage }: { readonly clock: Clock; readonly storage: CopyStorage },
+  state: { readonly isWriting: boolean },
+  closed: () => void,
+): void {
+  clock.wakeAt(clock.monotonicMs() + CLOSING_POLL_MS, () => {
+    if (state.isWriting || storage.journal.isBusy) return closeStorage({ clock, storage }, state, closed);
+    storage.journal.close();
+    closed();
+  });
 }

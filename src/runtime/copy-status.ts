@@ -3,6 +3,7 @@
 // `replica-set.ts` calls it.
 import type { NodeId } from '../base/id.ts';
 import type { RegionCopyStatus } from '../protocols/primary/copy.ts';
+import type { CopyLag } from '../protocols/primary/lag.ts';
 import type { CopyPlace, CopyStatus } from '../wire/status.ts';
 
 /** The driver adds these facts to the core's status. */
@@ -10,20 +11,8 @@ type Driven = Pick<CopyStatus, 'region' | 'waiting' | 'stateHash' | 'hashedSeque
 
 /** Describes a copy and its peers in the words of the status that operators read. */
 export function copyStatus(self: NodeId, copy: RegionCopyStatus, driven: Driven): CopyStatus {
-  const copies = copy.copies.map((lag): CopyPlace => {
-    const { node, at, entries, isHealthy } = lag;
-    return {
-      node,
-      last: at?.last.sequence,
-      applied: at?.applied,
-      // JSON knows no infinity: what can't be told is left out.
-      lagEntries: entries === Number.POSITIVE_INFINITY ? undefined : entries,
-      lagMs: at === undefined || at.lagMs < 0 ? undefined : at.lagMs,
-      isHealthy,
-      isBlank: at?.isBlank ?? true,
-    };
-  });
-  const own = copies.find(({ node }) => node === self);
+  const [copies, learners] = [copy.copies.map(placeOf), copy.learners.map(placeOf)];
+  const own = [...copies, ...learners].find(({ node }) => node === self);
   return {
     ...driven,
     role: copy.role,
@@ -40,5 +29,19 @@ export function copyStatus(self: NodeId, copy: RegionCopyStatus, driven: Driven)
     lagEntries: own?.lagEntries,
     lagMs: own?.lagMs,
     copies,
+    ...(learners.length === 0 ? {} : { learners }),
+  };
+}
+
+function placeOf({ node, at, entries, isHealthy }: CopyLag): CopyPlace {
+  return {
+    node,
+    last: at?.last.sequence,
+    applied: at?.applied,
+    // JSON knows no infinity: what can't be told is left out.
+    lagEntries: entries === Number.POSITIVE_INFINITY ? undefined : entries,
+    lagMs: at === undefined || at.lagMs < 0 ? undefined : at.lagMs,
+    isHealthy,
+    isBlank: at?.isBlank ?? true,
   };
 }

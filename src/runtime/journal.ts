@@ -125,6 +125,11 @@ export class Journal {
     this.#pump();
   }
 
+  /** Whether the journal waits for the disk. Don't close its file or move its folder meanwhile. */
+  get isBusy(): boolean {
+    return this.#syncing || this.#following === 'preparing';
+  }
+
   /** Closes the current segment's file. It doesn't flush. */
   close(): void {
     this.#file.close();

@@ -19,7 +19,15 @@ import type { CopyStatus } from '../wire/status.ts';
 import { Admission, type AdmissionLimits } from './admission.ts';
 import { AfterFlush } from './journal.ts';
 import { AppliedState, type AppliedStateOptions, COPY_LIMITS, type StateLimits, TIME_ENTRY } from './applied-state.ts';
-import { type CopyStorage, logOfCopy, LostTails, startOfCopy, toJournalMark, toLogWrite } from './copy-journal.ts';
+import {
+  closeStorage,
+  type CopyStorage,
+  logOfCopy,
+  LostTails,
+  startOfCopy,
+  toJournalMark,
+  toLogWrite,
+} from './copy-journal.ts';
 import { copyStatus } from './copy-status.ts';
 import { HeldNotices } from './held-notices.ts';
 import type { Group, Inspection, ReadPlace, RuledLog } from './group.ts';
@@ -174,6 +182,15 @@ export class ReplicaSet implements Group, RuledLog {
     this.#loop.stop();
   }
 
+  /** Stops for good while the node goes on. Callers that wait get an answer, and `closed` follows the last write. */
+  close(closed: () => void): void {
+    this.stop();
+    this.#deposed();
+    this.#rulesBarrier.refuseAll();
+    for (const ticket of this.#reads.keys()) this.#answerRead(ticket, false);
+    closeStorage(this.#options, this.#state, closed);
+  }
+
   propose(command: Uint8Array, answer: Answer, level: AckLevel = 'quorum'): void {
     const { bytes, size } = this.#proposals;
     const isFull = size >= WAITING_MAX || bytes + command.length > WAITING_BYTES_MAX;
@@ -219,9 +236,9 @@ export class ReplicaSet implements Group, RuledLog {
     this.#loop.wake();
   }
 
-  /** A copy was replaced: these are all now, in the order of the topology. */
-  adopt(copies: readonly NodeId[]): void {
-    this.#copy.adopt(copies, this.#options.clock.monotonicMs());
+  /** Majorities count `copies` from now on. The other `holders` get the log too, and count for nothing. */
+  adopt(copies: readonly NodeId[], holders: readonly NodeId[] = copies): void {
+    this.#copy.adopt(copies, this.#options.clock.monotonicMs(), holders);
     this.#loop.wake();
   }
 
@@ -264,7 +281,7 @@ export class ReplicaSet implements Group, RuledLog {
 
   /** Takes a checkpoint now; false when one is under way, or there is nothing to save. */
   takeCheckpoint(): boolean {
-    return this.#state.takeCheckpoint();
+    return !this.#loop.isStopped && this.#state.takeCheckpoint();
   }
 
   /** False while this copy's folder, which went back in time, is not level yet. */

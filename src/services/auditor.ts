@@ -29,16 +29,18 @@ const WAITING_MAX = 256;
 
 export class Auditor {
   readonly #clock: Clock;
-  readonly #counters: CopyCounter[] = [];
+  #counters: readonly CopyCounter[] = [];
   #waiting = 0;
 
   constructor(clock: Clock) {
     this.#clock = clock;
   }
 
-  /** `parts`: the features that decide in this copy at the moment, with their states. */
-  add(group: () => Group, parts: () => readonly AuditedPart[]): void {
-    this.#counters.push(new CopyCounter(this.#clock, group, parts));
+  /** `parts`: the features that decide in this copy at the moment, with their states. Returns a function that removes the copy. */
+  add(group: () => Group, parts: () => readonly AuditedPart[]): () => void {
+    const added = new CopyCounter(this.#clock, group, parts);
+    this.#counters = [...this.#counters, added];
+    return () => void (this.#counters = this.#counters.filter((counter) => counter !== added));
   }
 
   /**

@@ -23,7 +23,7 @@ import type {
   Streams,
   Tap,
 } from '../runtime/ports.ts';
-import type { AuditLine } from '../wire/audit-log.ts';
+import type { AuditLogWriter } from '../wire/audit-log.ts';
 import type { Place } from '../wire/calls.ts';
 import type { BrowserAnswer, BrowserRequest } from '../wire/log-ins.ts';
 import type { OutsideCall, StaffAnswer } from '../wire/outside-call.ts';
@@ -108,12 +108,12 @@ export interface NodeDoors {
   openCopy(region: string): CopyStorage;
   /** Opens the node's copy of the CRDT store. Without this method, the node has no such copy. */
   openStore?(): CopyStorage;
-  /** Moves a damaged copy of the CRDT store aside. The next `openStore` returns an empty one. */
+  /** Moves a damaged or closed copy of the CRDT store aside. The next `openStore` returns an empty one. */
   setStoreAside?(): void;
-  /** Moves a damaged copy's folder aside, where an operator can find it. The next `openCopy` returns an empty one. */
+  /** Moves a damaged or closed copy's folder aside, where an operator can find it. The next `openCopy` returns an empty one. */
   setCopyAside(region: string): void;
   /** Opens the audit log of a group or region. Without this method, the node keeps no audit log. */
-  openBooks?(log: string): (line: AuditLine) => void;
+  openBooks?(log: string): AuditLogWriter;
   /** Opens the folder for the checksums of outcomes. Without it, replays aren't checked. */
   openOutcomes?(): Disk;
   /** Opens a group's log in an external service. Global nodes call it if the topology puts the log there. */

@@ -7,6 +7,7 @@ import type { FeatureRegistry } from '../world/feature-versions.ts';
 import { holdersIn } from '../world/removed-stock.ts';
 import { forgetFailures } from './failed-features.ts';
 import type { NodeSetting } from './node-role.ts';
+import { Opening } from './opening.ts';
 import { logRules } from './topology/log-rules.ts';
 import type { GroupPlan, RegionPlan } from './topology/topology.ts';
 
@@ -25,7 +26,12 @@ export function isRefusedRules(trouble: { readonly about: string; readonly text:
   return isOfRules(trouble) && trouble.text.includes(REFUSED);
 }
 
-export function openRules(setting: NodeSetting, plan: GroupPlan | RegionPlan): FeatureRegistry {
+/** `opening.close` ends the troubles of these rules, and their interest in published code. */
+export function openRules(
+  setting: NodeSetting,
+  plan: GroupPlan | RegionPlan,
+  opening: Opening = new Opening(),
+): FeatureRegistry {
   const { doors, troubles, releases } = setting;
   const preparation = setting.preparations?.of(plan.number);
   const { name } = plan;
@@ -51,9 +57,12 @@ export function openRules(setting: NodeSetting, plan: GroupPlan | RegionPlan): F
     }
     return !isAwaited;
   };
-  releases?.watch(notify);
+  releases?.watch(opening.whileOpen(notify));
+  opening.atClose(() => troubles.end(about));
+  opening.atClose(() => forgetFailures(troubles, name));
   return logRules(plan, setting, {
     mayChange,
+    watch: (changed) => setting.studio?.live?.watch(opening.whileOpen(changed)),
     entropy: (count) => doors.entropy.bytes(count),
     settled(isSettled) {
       preparation?.settled(isSettled);
@@ -61,7 +70,7 @@ export function openRules(setting: NodeSetting, plan: GroupPlan | RegionPlan): F
       if (isSettled) troubles.end(about);
       else notify();
     },
-    crowded: toldOfRoom(setting, name),
+    crowded: toldOfRoom(setting, name, opening),
     changed(since) {
       doors.logger.log('info', 'rules-changed', { log: name, since });
       // A replay reports old failures again, and then passes this entry again too.
@@ -86,7 +95,11 @@ function wayBackAfter(refusal: string): string {
 }
 
 /** Told whether a log would get room for more sessions if all nodes ran this release. */
-function toldOfRoom({ releases, troubles }: NodeSetting, name: string): (isHeldBack: boolean) => void {
+function toldOfRoom(
+  { releases, troubles }: NodeSetting,
+  name: string,
+  opening: Opening,
+): (isHeldBack: boolean) => void {
   const room = `sessions of ${name}`;
   let isHeldBack = false;
   const notify = (): void => {
@@ -99,7 +112,8 @@ function toldOfRoom({ releases, troubles }: NodeSetting, name: string): (isHeldB
         `There is room for more once all nodes run this release. Waiting for ${awaited}`,
     );
   };
-  releases?.watch(notify);
+  releases?.watch(opening.whileOpen(notify));
+  opening.atClose(() => troubles.end(room));
   return (isSo) => {
     if (isSo === isHeldBack) return;
     isHeldBack = isSo;

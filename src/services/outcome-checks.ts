@@ -68,6 +68,15 @@ export class OutcomeChecks {
     return checked;
   }
 
+  /** The node has closed its copy of this log. */
+  close(number: number): void {
+    const log = this.#logs.get(number);
+    if (log === undefined) return;
+    for (const node of log.others.keys()) this.#o.troubles.end(troubleOf(log, node));
+    log.checked.close();
+    this.#logs.delete(number);
+  }
+
   start(): void {
     const { clock, peers } = this.#o;
     for (const log of this.#logs.values()) this.#exchange(log);

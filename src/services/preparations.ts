@@ -46,6 +46,12 @@ export class Preparations {
     return known;
   }
 
+  /** The node has closed its copy of this log. */
+  close(log: number): void {
+    this.#logs.get(log)?.close();
+    this.#logs.delete(log);
+  }
+
   received(from: NodeId, { log }: Extract<PeerMessage, { kind: 'prepared' }>): void {
     this.#logs.get(log)?.heard(from);
   }
@@ -101,7 +107,8 @@ export class Preparation {
     this.#turn += 1;
     if (isSettled) this.#sinceMs = undefined;
     const turn = this.#turn;
-    if (this.#machine !== undefined) this.#o.clock.defer(() => this.#guarded(() => turn === this.#turn && this.#start()));
+    if (this.#machine !== undefined)
+      this.#o.clock.defer(() => this.#guarded(() => turn === this.#turn && this.#start()));
   }
 
   /** Begins with what the machine has to do by now; resolves when that is done. What was built before stays. */
@@ -143,6 +150,14 @@ export class Preparation {
 
   stop(): void {
     this.#turn += 1;
+  }
+
+  /** The copy is gone, so nobody waits for it. */
+  close(): void {
+    this.stop();
+    this.#machine = undefined;
+    this.#ready = () => {};
+    for (const notify of this.#whenDone.splice(0)) notify();
   }
 
   #start(): void {

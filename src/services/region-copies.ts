@@ -13,10 +13,11 @@ import type { Notice, StateMachine } from '../protocols/state-machine.ts';
 import type { StateLimits } from '../runtime/applied-state.ts';
 import type { Clock, Events, Logger } from '../runtime/ports.ts';
 import { ReplicaSet, type ReplicaSetOptions } from '../runtime/replica-set.ts';
-import { type AuditLine, markOf, RESUMED } from '../wire/audit-log.ts';
+import { type AuditLine, type AuditLogWriter, markOf, RESUMED } from '../wire/audit-log.ts';
 import type { Place } from '../wire/calls.ts';
 import { encodeCommand, serviceQuery, serviceValue } from '../wire/command.ts';
 import type { PeerMessage } from '../wire/peer.ts';
+import type { PlacedRegion } from '../wire/placement.ts';
 import type { CopyStatus } from '../wire/status.ts';
 import type { Fault } from '../world/entry-work.ts';
 import type { Feature } from '../world/feature.ts';
@@ -37,12 +38,14 @@ import type { NodeSetting } from './node-role.ts';
 import { readCheckpointWish } from './calls/operation.ts';
 import { BatchedSender } from './calls/batched-sender.ts';
 import { openRules } from './open-rules.ts';
+import { Opening } from './opening.ts';
 import { Arrivals } from './space/arrivals.ts';
 import { withPlaces } from './space/find-players.ts';
 import { mapLogOf } from './space/map-log.ts';
 import type { MapLog } from './space/map-space.ts';
 import { RegionTasks, type TaskSpace } from './space/region-tasks.ts';
 import { type SeenSpace, Turns } from './space/turns.ts';
+import { hasMap, holdersOf } from './topology/growth.ts';
 import { surroundingsOf } from './topology/surroundings.ts';
 import { type RegionPlan, regionNodesOf, type Topology } from './topology/topology.ts';
 
@@ -64,10 +67,22 @@ export interface CopiedSpace extends SeenSpace, Pick<TaskSpace, 'isLand'> {
 }
 
 export class RegionCopies {
-  readonly sets: ReadonlyMap<number, ReplicaSet>;
   readonly auditor: Auditor;
   /** By the region's number. */
   readonly mapLogs: Map<number, MapLog> = new Map();
+  /** Called when a copy has closed, and may have opened again. */
+  onChanged: () => void = () => {};
+  readonly #setting: NodeSetting;
+  readonly #sets = new Map<number, ReplicaSet>();
+  readonly #openings = new Map<number, Opening>();
+  /** The copies that have stopped, and whose folders aren't set aside yet. */
+  readonly #closing = new Set<number>();
+  /** The copies that placement counts, by region. */
+  readonly #counted = new Map<number, readonly NodeId[]>();
+  /** A region that returns to this node continues its audit log. */
+  readonly #auditLogs = new Map<string, AuditLogWriter | undefined>();
+  readonly #way: ReturnType<typeof toLogs>;
+  #stage: 'new' | 'started' | 'stopped' = 'new';
   readonly #tuning: CopyTuning;
   readonly #clock: Clock;
   readonly #space: CopiedSpace | undefined;
@@ -83,35 +98,24 @@ export class RegionCopies {
 
   /** The doors' peers must lead to this node too (`withOwnLink`). `events` carries what is emitted. */
   constructor(setting: NodeSetting, events: Events, tuning: CopyTuning = {}, space?: CopiedSpace) {
+    this.#setting = setting;
     this.#tuning = tuning;
     this.#clock = setting.doors.clock;
     this.#space = space;
     this.#turns = space && new Turns(setting.doors.clock, space);
     this.#tasks = space && new RegionTasks(setting.doors, space);
     this.#failed = failedFeatures(setting);
-    const { topology, node: self, doors } = setting;
+    const { topology, doors } = setting;
     const { clock, entropy, peers } = doors;
     const sender = new BatchedSender(clock, peers);
-    const sets = new Map<number, ReplicaSet>();
     this.auditor = new Auditor(clock);
-    for (const plan of topology.regions.filter(({ copies }) => copies.includes(self))) {
-      const { name } = plan;
-      const setAside = (): void => doors.setCopyAside(name);
-      sets.set(
-        plan.number,
-        openWhole({ logger: doors.logger, name, setAside }, () => this.#openFolder(setting, plan)),
-      );
-    }
-    this.sets = sets;
-    const way = toLogs(events);
-    this.#dispatcher = new Dispatcher(
-      clock,
-      Array.from(sets.values(), (set) => new EventOutbox(ledRegion(set), way)),
-    );
+    this.#way = toLogs(events);
+    this.#dispatcher = new Dispatcher(clock, []);
+    this.#holdCopies();
     const firstNumber = new ByteReader(entropy.bytes(4)).u32() * 2 ** 20;
     this.#forwarding = new Forwarding({ clock, sender, firstNumber });
     this.#asked = new GroupRequestServer({
-      groups: sets,
+      groups: this.#sets,
       sender,
       regionNodes: regionNodesOf(topology),
       forwarding: this.#forwarding,
@@ -119,7 +123,13 @@ export class RegionCopies {
     });
   }
 
+  /** The open copies, by their regions' numbers. */
+  get sets(): ReadonlyMap<number, ReplicaSet> {
+    return this.#sets;
+  }
+
   start(): void {
+    this.#stage = 'started';
     for (const set of this.sets.values()) set.start();
     this.#dispatcher.start();
     this.#turns?.start();
@@ -146,10 +156,20 @@ export class RegionCopies {
     return undefined;
   }
 
-  /** Nodes were replaced: their places in the regions' copies are those of others now. */
+  /** Opens and closes copies for a later topology, and tells the others who holds their logs now. */
   adopt(topology: Topology): void {
-    for (const { number, copies } of topology.regions) this.sets.get(number)?.adopt(copies);
+    this.#holdCopies();
+    for (const plan of topology.regions) this.#adoptCopies(plan);
     this.#asked.adopt(regionNodesOf(topology));
+  }
+
+  /** Majorities count the copies that placement names. The map may be older or newer than the primary's epoch. */
+  described({ number, copies }: Pick<PlacedRegion, 'number' | 'copies'>): void {
+    if (this.#counted.get(number)?.join() === copies.join()) return;
+    this.#counted.set(number, copies);
+    const plan = this.#setting.topology.regions.find((region) => region.number === number);
+    if (plan !== undefined && (hasMap(this.#setting.topology) || copies.join() !== plan.copies.join()))
+      this.#adoptCopies(plan);
   }
 
   /** False while a copy is not level whose folder had gone back in time. */
@@ -186,11 +206,65 @@ export class RegionCopies {
   }
 
   stop(): void {
+    this.#stage = 'stopped';
     this.#dispatcher.stop();
     this.#turns?.stop();
     this.#tasks?.stop();
     for (const arrivals of this.#arrivals.values()) arrivals.stop();
     for (const set of this.sets.values()) set.stop();
+  }
+
+  #adoptCopies(plan: RegionPlan): void {
+    const { topology } = this.#setting;
+    const counted = this.#counted.get(plan.number) ?? plan.copies;
+    // Without a map, only `replace` changes the copies, and placement learns of that after this node.
+    const isOutdated = !hasMap(topology) && counted.some((node) => topology.retired?.includes(node));
+    this.#sets.get(plan.number)?.adopt(isOutdated ? plan.copies : counted, holdersOf(plan));
+  }
+
+  #holdCopies(): void {
+    if (this.#stage === 'stopped') return;
+    const { topology, node: self } = this.#setting;
+    const held = topology.regions.filter((plan) => holdersOf(plan).includes(self));
+    for (const set of this.#sets.values()) if (!held.some(({ number }) => number === set.number)) this.#close(set);
+    for (const plan of held) if (!this.#sets.has(plan.number) && !this.#closing.has(plan.number)) this.#open(plan);
+  }
+
+  #open(plan: RegionPlan): void {
+    const { doors } = this.#setting;
+    const { name, number } = plan;
+    const setAside = (): void => doors.setCopyAside(name);
+    const set = openWhole({ logger: doors.logger, name, setAside }, () => this.#openFolder(this.#setting, plan));
+    this.#sets.set(number, set);
+    if (holdersOf(plan) !== plan.copies) this.#adoptCopies(plan);
+    this.#dispatcher.add([new EventOutbox(ledRegion(set), this.#way)]);
+    if (this.#stage !== 'started') return;
+    doors.logger.log('info', 'copy-opened', { region: name });
+    set.start();
+    this.#arrivals.get(number)?.start();
+  }
+
+  #close(set: ReplicaSet): void {
+    const { doors, outcomeChecks, preparations, troubles } = this.#setting;
+    const { name, number } = set;
+    this.#arrivals.get(number)?.stop();
+    this.#openings.get(number)?.close();
+    for (const part of [this.#dispatcher, this.#turns, this.#tasks]) part?.remove(number);
+    for (const part of [preparations, outcomeChecks]) part?.close(number);
+    for (const known of [this.#sets, this.#openings, this.#counted, this.#arrivals, this.#features, this.mapLogs])
+      known.delete(number);
+    troubles.end(`region ${name}`);
+    this.#closing.add(number);
+    set.close(() => {
+      if (this.#stage === 'stopped') return;
+      this.#auditLogs.get(name)?.close?.();
+      doors.setCopyAside(name);
+      doors.logger.log('info', 'copy-closed', { region: name });
+      this.#closing.delete(number);
+      // The map may want this copy again by now.
+      this.#holdCopies();
+      this.onChanged();
+    });
   }
 
   /** Returns the command as the log gets it. A newcomer asks again until the feature has had `joined`. */
@@ -208,8 +282,11 @@ export class RegionCopies {
     const { clock, entropy, logger, peers } = doors;
     const { number, name, copies } = plan;
     const { limits, watched } = this.#tuning;
-    const rules = openRules(setting, plan);
-    const write = doors.openBooks?.(name);
+    const opening = this.#openings.get(number) ?? new Opening();
+    this.#openings.set(number, opening);
+    const rules = openRules(setting, plan, opening);
+    const write = this.#auditLogs.get(name) ?? doors.openBooks?.(name);
+    this.#auditLogs.set(name, write);
     const held = write === undefined ? undefined : new HeldLines(write);
     const hold = held === undefined ? undefined : (line: AuditLine): void => held.hold(line);
     const checked = setting.outcomeChecks?.of(plan);
@@ -248,10 +325,8 @@ export class RegionCopies {
       troubles: setting.troubles,
     });
     setting.preparations?.of(number).begin(versionedMachine, () => set.changeRules());
-    this.auditor.add(
-      () => set,
-      () => versionedMachine.parts(),
-    );
+    const parts = (): ReturnType<VersionedMachine['parts']> => versionedMachine.parts();
+    opening.atClose(this.auditor.add(() => set, parts));
     this.#showSpace(set, versionedMachine, clock);
     return set;
   }

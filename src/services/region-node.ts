@@ -12,24 +12,22 @@ import { regionAt } from '../world/space/region-map.ts';
 import { Accounts, type AccountsOptions } from './gateway/accounts.ts';
 import { BrowserLogIns } from './gateway/browser-log-ins.ts';
 import { Appointments, type AppointmentsOptions } from './placement/appointments.ts';
+import { CopyChanges } from './placement/copy-changes.ts';
 import { MemoryCache } from './cache/memory-cache.ts';
 import { Gateway } from './gateway/gateway.ts';
 import { openFinder } from './gateway/gateway-finder.ts';
 import { Identities } from './gateway/identities.ts';
 import { LiveQueries } from './gateway/live-queries.ts';
 import { Profiles } from './gateway/profiles.ts';
-import { Sanctions } from './gateway/sanctions.ts';
+import { openOutsideCalls, openRegionCalls, openSanctions } from './gateway/log-lists.ts';
 import { openSurvey } from './gateway/survey.ts';
 import { Visits } from './gateway/visits.ts';
 import { type AskingRoute, GroupCalls } from './calls/group-calls.ts';
 import { hearRefusal } from './cluster-join.ts';
 import type { ProbedRegionParts, RegionProbe } from './node-probe.ts';
 import type { NodeRole, NodeSetting } from './node-role.ts';
-import { OutsideCalls } from './outside/outside-calls.ts';
-import { RowCalls } from './outside/row-calls.ts';
 import { BatchedSender } from './calls/batched-sender.ts';
 import { openEvents } from './events/stream-events.ts';
-import { RegionCalls } from './calls/region-calls.ts';
 import { type CopiedSpace, RegionCopies } from './region-copies.ts';
 import { type Ask, ASK_DEADLINE_MS, openRoute, type Route, routedLogs } from './calls/route.ts';
 import { Sharing } from './sharing.ts';
@@ -44,7 +42,6 @@ import {
   foundationOf,
   type GroupPlan,
   regionNodesOf,
-  type RegionPlan,
   type Topology,
   withLogFeatures,
 } from './topology/topology.ts';
@@ -56,7 +53,7 @@ export function openRegionNode(setting: NodeSetting, probe: RegionProbe = {}): N
   const { topology } = setting;
   const { clock } = setting.doors;
   const parts = openParts(setting, probe);
-  const { route, events, copies, store, spaces, gateway, fromOutside, identities, appointments } = parts;
+  const { route, events, copies, store, spaces, gateway, fromOutside, identities, appointments, changes } = parts;
   probe.opened?.(parts);
   /** Since a supervisor has asked. */
   let sharing: Sharing | undefined;
@@ -84,7 +81,10 @@ export function openRegionNode(setting: NodeSetting, probe: RegionProbe = {}): N
     lost: (node) => [copies, store, appointments, route].forEach((part) => part.lost(node)),
     adopt() {
       route.adopt(routedLogs(setting.topology));
-      for (const part of [copies, store, spaces, appointments, gateway]) part.adopt(setting.topology);
+      for (const part of [copies, events, store, spaces, appointments, gateway]) part.adopt(setting.topology);
+      appointments.keepOnly(setting.topology.regions);
+      appointments.copiesChanged();
+      changes.look();
     },
     operated: (message) => copies.operated(message),
     isReady: () => reach.isDone && copies.areRestored,
@@ -102,13 +102,15 @@ export function openRegionNode(setting: NodeSetting, probe: RegionProbe = {}): N
     worldEnds: () => appointments.worldEnds(),
     async stop() {
       await appointments.leave();
-      for (const part of [appointments, gateway, spaces, events, copies, store, ...watches, route]) part.stop();
+      for (const part of [changes, appointments, gateway, spaces, events, copies, store, ...watches, route])
+        part.stop();
     },
   };
 }
 
 interface RegionParts extends ReturnType<typeof openGateway>, ProbedRegionParts {
   readonly events: ReturnType<typeof openEvents>;
+  readonly changes: CopyChanges;
 }
 
 function openParts(setting: NodeSetting, probe: RegionProbe): RegionParts {
@@ -132,9 +134,19 @@ function openParts(setting: NodeSetting, probe: RegionProbe): RegionParts {
     sender,
     calls,
     copies,
-    placed: placedFor(topology.regions, { route, spaces, gateway }),
+    placed: placedFor(setting, { route, spaces, gateway }),
+    described(region) {
+      copies.described(region);
+      changes.look();
+    },
   });
-  return { route, events, copies, store, spaces, gateway, fromOutside, identities, appointments };
+  const changes = new CopyChanges(setting, {
+    calls,
+    sets: copies.sets,
+    placed: (region) => appointments.region(region),
+  });
+  copies.onChanged = () => appointments.copiesChanged();
+  return { route, events, copies, store, spaces, gateway, fromOutside, identities, appointments, changes };
 }
 
 function overheard(route: AskingRoute, { answered }: RegionProbe): AskingRoute {
@@ -247,7 +259,7 @@ function openGateway(
     store,
   } = o;
   const { topology, node: self, doors } = setting;
-  const { logger, secrets } = doors;
+  const { logger } = doors;
   const clock = probe.gatewayClock ?? doors.clock;
   const regions = namedRegions(topology);
   const home = (regions.find(({ copies }) => copies[0] === self) ?? regions[0])?.name ?? '';
@@ -257,19 +269,13 @@ function openGateway(
   const { identities, browser } = openIdentities(setting, cache);
   const accounts = openAccounts(setting, { cache, calls, region: home, shards, identities });
   const standsIn = (player: PlayerId): string | undefined => (presences.mapsRegion ?? presences.regionOf(player))?.name;
-  const regional = new RegionCalls({ calls, self, regions, home, standsIn: probe.standsIn ?? standsIn });
+  const regional = openRegionCalls(setting, { calls, self, home, standsIn: probe.standsIn ?? standsIn });
   const arrive: Store['arrive'] = (session, welcome) => store.arrive(session, welcome);
   const survey = openSurvey({ cellOf: doors.parcelOf, isLand });
   const visits = new Visits({ clock, node: self, calls });
   const live = openLiveQueries(setting, { calls, regional, presences, survey });
-  const rows = new RowCalls({ topology, features: () => featuresNow(setting), clock });
-  const sanctions = new Sanctions({
-    clock,
-    calls,
-    logs: [...topology.groups, ...topology.regions].map(({ number }) => number),
-  });
-  const { guard } = accounts;
-  const outside = new OutsideCalls({ calls, guard, regions, secrets, clock, logger, survey, shards, profiles, rows });
+  const sanctions = openSanctions(setting, { clock, calls });
+  const outside = openOutsideCalls(setting, { calls, guard: accounts.guard, clock, survey, shards, profiles });
   const gateway: Gateway = new Gateway({
     finder: openFinder(setting, () => gateway.links),
     clock,
@@ -370,7 +376,10 @@ function watchIdentities({ doors: { clock }, troubles }: NodeSetting, identities
 /** The node's side of placement: its copies, the way to the witnesses and to `placement`. */
 function openAppointments(
   setting: NodeSetting,
-  o: { readonly calls: GroupCalls; readonly copies: RegionCopies } & Pick<AppointmentsOptions, 'sender' | 'placed'>,
+  o: { readonly calls: GroupCalls; readonly copies: RegionCopies } & Pick<
+    AppointmentsOptions,
+    'sender' | 'placed' | 'described'
+  >,
 ): Appointments {
   const {
     topology,
@@ -385,7 +394,9 @@ function openAppointments(
     get witnesses() {
       return foundationOf(setting.topology).witnesses;
     },
-    copies: [...o.copies.sets.values()],
+    get copies() {
+      return [...o.copies.sets.values()];
+    },
     isLinked: (node) => peers.connected(node),
     homeAfterMs: topology.homeAfterMs ?? DEFAULT_HOME_AFTER_MS,
   });
@@ -393,13 +404,13 @@ function openAppointments(
 
 /** Who has to know that a region has another primary, or is being sought one. */
 function placedFor(
-  regions: readonly RegionPlan[],
+  setting: NodeSetting,
   o: { readonly route: Route; readonly spaces: Spaces; readonly gateway: Gateway },
 ): AppointmentsOptions['placed'] {
   return ({ number, primary, epoch, fence, appointments }) => {
     o.route.appointed(number, primary, epoch);
     o.spaces.appointed(number, primary);
-    const name = regions.find((region) => region.number === number)?.name;
+    const name = setting.topology.regions.find((region) => region.number === number)?.name;
     if (fence !== null || name === undefined) return;
     o.gateway.regionAppointed({ name, appointments });
   };

@@ -10,11 +10,14 @@ import { type NodeId, playerId } from '../base/id.ts';
 import { majority } from '../base/quorum.ts';
 import type { Shape } from '../wire/call-shape.ts';
 import {
+  changeCopies,
   COPIES_MAX,
   type CopyReport,
+  followMap,
   type FoundedRegion,
   foundRegions,
   leaveRegion,
+  type MapFacts,
   movePrimary,
   observe,
   PLACEMENT_PUSH,
@@ -28,6 +31,7 @@ import {
   type SoughtRegion,
 } from '../wire/placement.ts';
 import { type Caller, type Command, command, type CommandContext, type Feature, query } from '../world/feature.ts';
+import { isCopyStep, promisersOf, stepBetween } from '../world/placement/copy-steps.ts';
 import { placedRegion, Placement } from '../world/placement/state.ts';
 import { promised, search, succeeded } from '../world/placement/succession.ts';
 
@@ -64,7 +68,7 @@ export const placement: Feature<Placement> = {
       return done({ latest });
     }),
     promise: regionCommand('service', promiseEpoch, (region, promise, state, context) => {
-      if (!region.copies.includes(promise.node)) return rejected('not-a-copy');
+      if (!promisersOf(region.copies, region.search).includes(promise.node)) return rejected('not-a-copy');
       if (region.search?.epoch !== promise.epoch) return rejected('not-being-fenced');
       change(state, promised(region, promise), context);
       settle(state, context);
@@ -130,6 +134,41 @@ export const placement: Feature<Placement> = {
         ? electSuccessor(state, region, { cause: 'deserted', to }, context)
         : rejected('not-primary'),
     ),
+    /** Takes the place of `found` once the world has a map. The copies in the map only found a region. */
+    follow: command('service', followMap, (state: Placement, { version, witnesses, regions, map }, context) => {
+      if (state.witnesses.length === 0 || version > state.version) {
+        state.version = version;
+        state.setWitnesses(witnesses);
+      }
+      const listed = new Set(regions.map(({ number }) => number));
+      for (const known of state.regions.values()) {
+        if (!listed.has(known.number) && known.number <= map.highestLog) state.regions.delete(known.number);
+        else exchangeReplaced(state, known, map, context);
+      }
+      // An older map may still list a zone that has closed.
+      const unknown = version < state.version ? [] : regions.filter(({ number }) => !state.regions.has(number));
+      for (const founded of unknown) addRegion(state, founded, context);
+      settle(state, context);
+      return done(null);
+    }),
+    /** Any copy may repeat it during the election. That ends an election which has waited too long for a promise. */
+    changeCopies: regionCommand('service', changeCopies, (region, { copies, ...report }, state, context) => {
+      if (region.search !== null) {
+        if (isCopyStep(region.search)) settle(state, context);
+        return rejected('being-fenced');
+      }
+      if (!isOfPrimary(report, region)) return rejected('not-primary');
+      if (!copies.includes(region.primary)) return rejected('is-primary');
+      if (copies.length === region.copies.length && copies.every((node) => region.copies.includes(node))) {
+        change(state, { ...region, copies }, context);
+        return done({ epoch: region.epoch });
+      }
+      const step = stepBetween(region.copies, copies);
+      if (step === undefined) return rejected('not-one-step');
+      if (copies.filter((node) => !state.hasFailed(node)).length < majority(copies.length))
+        return rejected('has-failed');
+      return handOver(state, search(region, step, context.nowMs), context);
+    }),
   },
   queries: {
     map: query('service', readMap, (state: Placement) => done(state.map())),
@@ -173,6 +212,21 @@ function addRegion(state: Placement, { number, copies }: FoundedRegion, { nowMs 
   if (primary === undefined) return;
   const none = { number, copies, epoch: 1, primary, search: null, start: NOWHERE, isBegun: false, appointments: [] };
   state.regions.set(number, search(none, { cause: 'founded', to: primary }, nowMs));
+}
+
+/** Puts each new node in the place of the one that it has replaced. Its disk is empty, so it can't vouch for anything yet. */
+function exchangeReplaced(
+  state: Placement,
+  region: SoughtRegion,
+  { replaced }: MapFacts,
+  context: CommandContext,
+): void {
+  const copies = region.copies.map((node) => replaced.find(({ from }) => from === node)?.to ?? node);
+  if (copies.every((node, at) => node === region.copies[at])) return;
+  const exchanged = { ...region, copies: [...new Set(copies)] };
+  // A step under way began from other copies, so it becomes a plain election.
+  const isStep = region.search !== null && isCopyStep(region.search);
+  change(state, isStep ? search(exchanged, { cause: 'failed', to: null }, context.nowMs) : exchanged, context);
 }
 
 /** Starts an election for this replica, unless another election is running. */

@@ -191,3 +191,10 @@ export function linesByCause({ shares, ...line }: AuditLine): readonly AuditLine
   }
   return [...lines.values()];
 }
+
+/** Appends a line to the audit log of one group or region. */
+export interface AuditLogWriter {
+  (line: AuditLine): void;
+  /** Closes the file. The next line opens it again. */
+  close?(): void;
+}

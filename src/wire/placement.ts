@@ -4,11 +4,25 @@
 // map that they answer with is also what nodes are told when it changes.
 import type { NodeId } from '../base/id.ts';
 import { shape } from './call-shape.ts';
-import { boolean, distinct, type Infer, integer, list, nothing, nullable, object, oneOf, type Schema } from './schema.ts';
+import {
+  boolean,
+  distinct,
+  type Infer,
+  integer,
+  list,
+  nothing,
+  nullable,
+  object,
+  oneOf,
+  type Schema,
+} from './schema.ts';
+import { LOG_NUMBER_MAX, LOGS_MAX, NODES_MAX } from './world-map.ts';
 
 /** The name under which a changed map is told to every region node. */
 export const PLACEMENT_PUSH = 'placement';
-const PLACED_REGIONS_MAX = 64;
+const PLACED_REGIONS_MAX = LOGS_MAX;
+/** A node's plan remembers so many of the IDs that it has replaced. */
+export const REPLACED_IDS_MAX = 16;
 export const COPIES_MAX = 9;
 const WITNESSES_MAX = 64;
 const BEATING_NODES_MAX = 256;
@@ -17,7 +31,7 @@ export const APPOINTMENTS_MAX = 8;
 
 const count = integer(0, Number.MAX_SAFE_INTEGER);
 const node = integer(1, 65_535) as Schema<NodeId>;
-const number = integer(1, 1_000);
+const number = integer(1, LOG_NUMBER_MAX);
 const nodes = (max: number): Schema<readonly NodeId[]> => distinct(list(node, max));
 
 /** A place in a region's log. */
@@ -28,13 +42,22 @@ export type Position = Infer<typeof position>;
 const foundedRegion = object({ number, copies: nodes(COPIES_MAX) });
 export type FoundedRegion = Infer<typeof foundedRegion>;
 
-const foundation = object({
-  /** Grows with each change of the topology: how many nodes were ever replaced. */
+const founded = {
+  /** Grows with each change of the topology. It counts replaced nodes, lost nodes and the revisions of the map. */
   version: count,
   witnesses: nodes(WITNESSES_MAX),
   regions: list(foundedRegion, PLACED_REGIONS_MAX),
+};
+const foundation = object(founded);
+
+const mapFacts = object({
+  /** A region up to this number that isn't listed is closed for good. */
+  highestLog: count,
+  replaced: list(object({ from: node, to: node }), NODES_MAX * REPLACED_IDS_MAX),
 });
-export type Foundation = Infer<typeof foundation>;
+export type MapFacts = Infer<typeof mapFacts>;
+/** Only a world with a map has `map`. */
+export type Foundation = Infer<typeof foundation> & { readonly map?: MapFacts };
 
 const opinionOf = object({
   node,
@@ -88,8 +111,19 @@ export type Leave = Infer<typeof leave>;
 /**
  * `moved` and `forced` are an operator's; `returned` to the first copy, which is a region's home; `left` by a
  * primary that ended in order; `deserted`: witnesses heard the primary, and a majority of the copies did not.
+ * `copy-added` and `copy-removed` change the copies by one node, which the fence names in `to`.
  */
-const cause = oneOf(['founded', 'failed', 'moved', 'forced', 'returned', 'left', 'deserted']);
+const cause = oneOf([
+  'founded',
+  'failed',
+  'moved',
+  'forced',
+  'returned',
+  'left',
+  'deserted',
+  'copy-added',
+  'copy-removed',
+]);
 
 const appointment = object({
   epoch: count,
@@ -156,6 +190,15 @@ const stays = ['is-primary', 'has-failed', 'being-fenced'] as const;
 
 /** Makes regions known that are not yet, and exchanges replaced nodes; else it changes nothing. */
 export const foundRegions = shape(foundation, nothing, []);
+/** The same for a world with a map. It also forgets closed zones, and changes known copies only for replaced nodes. */
+export const followMap = shape(object({ ...founded, map: mapFacts }), nothing, []);
+/** The primary asks for its copies in another order, with one node more, or with one node fewer. */
+export const changeCopies = shape(object({ ...ofCopy, copies: nodes(COPIES_MAX) }), begunEpoch, [
+  'no-such-region',
+  'not-primary',
+  'not-one-step',
+  ...stays,
+]);
 /** `latest` is the highest number of a statement by this witness: the next must be above it. */
 export const observe = shape(statement, object({ latest: count }), ['no-such-witness']);
 export const promiseEpoch = shape(copyPromise, nothing, ['no-such-region', 'not-a-copy', 'not-being-fenced']);

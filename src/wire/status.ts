@@ -102,6 +102,8 @@ export interface CopyStatus {
   /** The log's time of the oldest state on this disk. It's absent if there is none, and in earlier releases. */
   readonly oldestMs?: number | undefined;
   readonly copies: readonly CopyPlace[];
+  /** The copies that are joining or leaving. They get the log, but don't count for a majority. */
+  readonly learners?: readonly CopyPlace[];
   /** The entries that this copy had, and that the region lost in a failover. The oldest come first. */
   readonly lostTails: readonly LostRange[];
 }

@@ -17,6 +17,7 @@ import {
 import { join } from 'node:path';
 import {
   type AuditLine,
+  type AuditLogWriter,
   COVERED,
   decodeLines,
   encodeLine,
@@ -42,14 +43,14 @@ const FILE_BYTES_MAX: number = 64 * 1024 * 1024;
 const ERASED_MS = 86_400_000;
 
 /** Writes lines in the order of the log; one that is there already is left out. `failed`: some may be missing. */
-export function openAuditLog(
-  folder: string,
-  group: string,
-  failed: (cause: unknown) => void,
-): (line: AuditLine) => void {
+export function openAuditLog(folder: string, group: string, failed: (cause: unknown) => void): AuditLogWriter {
   let { last, file, bytes, endsAtMs } = lastOf(folder, group);
   let out: AuditLogAppender | undefined;
-  return (line) => {
+  const close = (): void => {
+    out?.end();
+    out = undefined;
+  };
+  const write = (line: AuditLine): void => {
     if (line.order <= last) return;
     // How all was then matters where the books begin: later on others have the lines.
     const written = line.call === RESUMED && last > 0 ? markOf(RESUMED, line.order, line.atMs) : line;
@@ -66,6 +67,7 @@ export function openAuditLog(
     bytes += out.append(written);
     if (endsAtMs === Infinity && line.facts?.some(isErasure) === true) endsAtMs = line.atMs + ERASED_MS;
   };
+  return Object.assign(write, { close });
 }
 
 function isErasure({ of }: Fact): boolean {

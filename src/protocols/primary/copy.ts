@@ -51,14 +51,7 @@ import { adopt, advance, greet, onAppendReply, onLevel, sendAppends, sendHeartbe
 import { type Bound, READ_WAIT_MS, READS_WAITING_MAX, type ResolvedRead } from './reads.ts';
 import { onAppend } from './replica.ts';
 import { type CopyOptions, CopyState, emptyOutbox, type PendingEffects } from './state.ts';
-import {
-  isStateWanted,
-  neededByTransfers,
-  onInstalled,
-  onState,
-  onStateReply,
-  provideState,
-} from './transfer.ts';
+import { isStateWanted, neededByTransfers, onInstalled, onState, onStateReply, provideState } from './transfer.ts';
 
 /** What the driver must do because of the steps since the last `collect`. */
 export interface Effects {
@@ -189,9 +182,9 @@ export class RegionCopy {
     this.#s.leaseUntilMs = untilMs;
   }
 
-  /** A copy was replaced: these are all now, in the order of the topology. */
-  adopt(copies: readonly NodeId[], nowMs: number): void {
-    adopt(this.#at(nowMs), copies);
+  /** Majorities count `copies` from now on. The other `holders` are learners, which get the log and count for nothing. */
+  adopt(copies: readonly NodeId[], nowMs: number, holders: readonly NodeId[] = copies): void {
+    adopt(this.#at(nowMs), copies, holders);
   }
 
   peerUp(node: NodeId, nowMs: number): void {
@@ -306,7 +299,8 @@ export class RegionCopy {
       isBlank: s.isBlank,
       isDeserted: isDeserted(s),
       own: ownStatusReport(s),
-      copies: lags(s),
+      copies: lags(s, s.copies),
+      learners: lags(s, s.learners),
       waitingReads: s.reads.waiting.length,
     };
   }
@@ -354,6 +348,7 @@ export interface RegionCopyStatus extends CopySummary {
   readonly isDeserted: boolean;
   readonly own: StatusReport;
   readonly copies: readonly CopyLag[];
+  readonly learners: readonly CopyLag[];
   readonly waitingReads: number;
 }
 

@@ -48,9 +48,9 @@ export function onStatusReport(s: CopyState, from: NodeId, message: Of<'status-r
   if (message.wantsReply) sendStatusReport(s, from, false);
 }
 
-/** Of all copies, in the order of the topology. */
-export function lags(s: CopyState): readonly CopyLag[] {
-  return s.copies.map((node) => {
+/** Returns how far each of these copies trails. */
+export function lags(s: CopyState, nodes: readonly NodeId[]): readonly CopyLag[] {
+  return nodes.map((node) => {
     const at = node === s.self ? ownStatusReport(s) : reportOf(s, node);
     const isTold = at !== undefined && !at.isBlank && at.silentMs < SILENT_MS_MAX;
     const entries = isTold ? entriesBehind(s, at) : Number.POSITIVE_INFINITY;
@@ -63,10 +63,11 @@ export function lags(s: CopyState): readonly CopyLag[] {
  * commit nothing, and one of them could. A copy that is not level is no witness of that.
  */
 export function isDeserted(s: CopyState): boolean {
-  if (s.primary === undefined || s.isPrimary) return false;
+  if (s.primary === undefined || s.isPrimary || !s.copies.includes(s.self)) return false;
   const isSilent = (at: StatusReport): boolean =>
     !at.isBlank && at.promised === s.promised && at.silentMs >= SILENT_MS_MAX;
-  const others = s.others.filter((node) => {
+  // This copy has no report of itself, so it isn't among them.
+  const others = s.copies.filter((node) => {
     const report = s.statusReports.get(node);
     return node !== s.primary && report !== undefined && s.nowMs - report.heardMs < REPORT_MS_MAX && isSilent(report);
   });

@@ -33,9 +33,9 @@ export function becomePrimary(s: CopyState, wallMs: number): void {
   s.heartbeatDueMs = s.nowMs;
 }
 
-/** A copy was replaced: the new one is sent the log, or the state, as any that trails. */
-export function adopt(s: CopyState, copies: readonly NodeId[]): void {
-  s.adopt(copies);
+/** The copies have changed. A new one is sent the log, or the state, like any that trails. */
+export function adopt(s: CopyState, copies: readonly NodeId[], holders: readonly NodeId[]): void {
+  s.adopt(copies, holders);
   if (!s.isPrimary) return;
   for (const node of s.others) {
     if (!s.progress.has(node)) s.progress.set(node, new Progress(s.durability.index + 1, s.nowMs));

@@ -71,8 +71,11 @@ export interface PendingEffects {
 export class CopyState {
   readonly options: CopyOptions;
   readonly self: NodeId;
-  /** All copies, in the order of the topology. */
+  /** The copies that count for a majority, the preferred primary first. */
   copies: readonly NodeId[];
+  /** The copies that get the log and count for nothing, because they are joining or leaving. */
+  learners: readonly NodeId[] = [];
+  /** Both kinds, without this one. */
   others: readonly NodeId[];
   readonly log: RegionLog;
   readonly durability: Durability;
@@ -169,7 +172,7 @@ export class CopyState {
   get isAwaitingPeers(): boolean {
     if (this.isBlank || this.nowMs >= this.awaitsPeersUntilMs) return false;
     // With a majority of those who are silent it may have decided what nobody else knows.
-    const silent = this.others.length - this.statusReports.size;
+    const silent = this.copies.filter((node) => node !== this.self && !this.statusReports.has(node)).length;
     return silent > 0 && silent + 1 >= majority(this.copies.length);
   }
 
@@ -186,13 +189,15 @@ export class CopyState {
     this.primary = undefined;
   }
 
-  /** A copy was replaced: what was known of the one before goes with it. */
-  adopt(copies: readonly NodeId[]): void {
-    for (const gone of this.others.filter((node) => !copies.includes(node))) {
+  /** Forgets all about the copies that are gone. */
+  adopt(copies: readonly NodeId[], holders: readonly NodeId[]): void {
+    this.learners = holders.filter((node) => !copies.includes(node));
+    const all = [...copies, ...this.learners];
+    for (const gone of this.others.filter((node) => !all.includes(node))) {
       for (const known of [this.statusReports, this.durablePositions, this.progress]) known.delete(gone);
     }
     this.copies = copies;
-    this.others = copies.filter((node) => node !== this.self);
+    this.others = all.filter((node) => node !== this.self);
   }
 
   /** From now on nothing of an earlier epoch is heard. A primary of one is deposed by it. */

@@ -12,9 +12,17 @@ import { InvalidInputError } from '../../base/errors.ts';
 import { inBatches } from '../../base/in-batches.ts';
 import { pauseFor } from '../../runtime/in-pieces.ts';
 import type { Clock, Events, Published, StreamRecord, Streams } from '../../runtime/ports.ts';
-import { BATCH_BYTES_MAX, type EventBatch, EVENTS_PER_BATCH_MAX, type EventShape, type NumberedEvent, openEvent } from '../../wire/events.ts';
+import {
+  BATCH_BYTES_MAX,
+  type EventBatch,
+  EVENTS_PER_BATCH_MAX,
+  type EventShape,
+  type NumberedEvent,
+  openEvent,
+} from '../../wire/events.ts';
 import type { Route } from '../calls/route.ts';
 import type { NodeSetting } from '../node-role.ts';
+import { holdersOf, namedRegions } from '../topology/growth.ts';
 import { featuresNow } from '../topology/log-rules.ts';
 import { watchEngine } from '../watch-engine.ts';
 import { PeerEvents } from './event-outbox.ts';
@@ -33,7 +41,7 @@ export interface StreamEventsOptions {
   readonly streams: Streams;
   /** The way to any log of the world. */
   readonly links: Events;
-  /** All regions, by number. */
+  /** The named regions, by number. Events from or to a zone take the links. */
   readonly regions: ReadonlyMap<number, string>;
   /** Of which regions there are copies here: they are read for. */
   readonly here: readonly number[];
@@ -43,27 +51,32 @@ export interface StreamEventsOptions {
 
 export class StreamEvents implements Events {
   readonly #o: StreamEventsOptions;
-  #readers: readonly { stop(): Promise<void> }[] = [];
+  /** By the region that they read for. */
+  readonly #readers = new Map<number, { stop(): Promise<void> }>();
   #isStopped = false;
 
   constructor(options: StreamEventsOptions) {
     this.#o = options;
   }
 
+  /** Reads for the regions that have a copy here. Call it again when they change. */
   start(): void {
+    if (this.#isStopped) return;
     const { here, regions, streams } = this.#o;
-    this.#readers = here.map((to) => {
+    for (const [to, reader] of this.#readers) if (!here.includes(to) && this.#readers.delete(to)) void reader.stop();
+    for (const to of here.filter((region) => !this.#readers.has(region))) {
       const origins = [...regions].filter(([number]) => number !== to);
       const numbers = new Map(origins.map(([number, name]) => [name, number]));
-      return streams.follow(this.#nameOf(to), [...numbers.keys()], (name, bodies) =>
+      const reader = streams.follow(this.#nameOf(to), [...numbers.keys()], (name, bodies) =>
         this.#bring({ origin: numbers.get(name) ?? 0, to }, bodies),
       );
-    });
+      this.#readers.set(to, reader);
+    }
   }
 
   stop(): void {
     this.#isStopped = true;
-    for (const reader of this.#readers) void reader.stop();
+    for (const reader of this.#readers.values()) void reader.stop();
   }
 
   publish(batch: EventBatch, notify: (published: Published) => void): void {
@@ -163,6 +176,8 @@ function readEvent(bytes: Uint8Array, to: number): NumberedEvent | undefined {
 export interface OpenedEvents {
   readonly events: Events;
   start(): void;
+  /** The node may hold other regions now. */
+  adopt(): void;
   stop(): void;
 }
 
@@ -170,17 +185,23 @@ export function openEvents(setting: NodeSetting, route: Pick<Route, 'ask'>): Ope
   const { doors, node, topology } = setting;
   const links = new PeerEvents(route);
   const { clock, streams } = doors;
-  if (streams === undefined) return { events: links, start() {}, stop() {} };
+  if (streams === undefined) return { events: links, start() {}, adopt() {}, stop() {} };
   const events = new StreamEvents({
     clock,
     streams,
     links,
-    regions: new Map(topology.regions.map(({ number, name }) => [number, name])),
-    here: topology.regions.flatMap(({ number, copies }) => (copies.includes(node) ? [number] : [])),
-    shapeOf: (name) => featuresNow(setting).flatMap(({ events = [] }) => events).find(({ event }) => event.name === name)?.event,
+    regions: new Map(namedRegions(topology).map(({ number, name }) => [number, name])),
+    get here() {
+      return namedRegions(setting.topology).flatMap((plan) => (holdersOf(plan).includes(node) ? [plan.number] : []));
+    },
+    shapeOf: (name) =>
+      featuresNow(setting)
+        .flatMap(({ events = [] }) => events)
+        .find(({ event }) => event.name === name)?.event,
   });
   const trouble = (): string | undefined =>
-    streams.trouble && `can't send events to Kafka: ${streams.trouble}. Events between regions wait, and other programs may miss some`;
+    streams.trouble &&
+    `can't send events to Kafka: ${streams.trouble}. Events between regions wait, and other programs may miss some`;
   const watch = watchEngine({ clock, troubles: setting.troubles, about: 'streams', trouble });
   return {
     events,
@@ -188,6 +209,7 @@ export function openEvents(setting: NodeSetting, route: Pick<Route, 'ask'>): Ope
       events.start();
       watch.start();
     },
+    adopt: () => events.start(),
     stop() {
       watch.stop();
       events.stop();

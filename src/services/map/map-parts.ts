@@ -35,13 +35,16 @@ export function withParts(now: Topology, changed: readonly MapPart[], revision: 
   const itemsOf = (list: List): readonly Fields[] =>
     [...parts].filter(([key]) => key.startsWith(`${list} `)).map(([, part]) => part);
   const lists = Object.fromEntries(LISTS.map((list) => [list, itemsOf(list)]));
-  return parseTopology({ ...now, ...parts.get(WORLD), ...lists, revision });
+  // The part lacks these fields once the store has arrived.
+  const { storeWanted: _wanted, storeChange: _change, ...lasting } = now;
+  return parseTopology({ ...lasting, ...parts.get(WORLD), ...lists, revision });
 }
 
 function partsOf(topology: Topology): Map<string, Fields> {
-  const { nodes, groups, regions, tiles = [], moves = [], retired = [], highest, store } = topology;
+  const { nodes, groups, regions, tiles = [], moves = [], retired = [], highest } = topology;
+  const { store, storeWanted, storeChange } = topology;
   return new Map<string, Fields>([
-    [WORLD, { retired, highest, store }],
+    [WORLD, { retired, highest, store, storeWanted, storeChange }],
     ...nodes.map((node) => [`nodes ${node.id}`, { ...node }] as const),
     ...groups.map((group) => [`groups ${group.number}`, { ...group }] as const),
     ...regions.map((region) => [`regions ${region.number}`, { ...region }] as const),

@@ -41,6 +41,7 @@ export interface AppointmentsOptions {
   readonly sender: BatchedSender;
   readonly calls: Pick<GroupCalls, 'serve'>;
   readonly witnesses: readonly NodeId[];
+  /** The copies at this node, as they are at each moment. */
   readonly copies: readonly PlacedCopy[];
   /** Whether a link to the node stands. */
   readonly isLinked: (node: NodeId) => boolean;
@@ -48,6 +49,8 @@ export interface AppointmentsOptions {
   readonly homeAfterMs: number;
   /** A region has another primary, or is being sought one: also for regions without a copy here. */
   readonly placed: (region: PlacedRegion) => void;
+  /** Called each time placement describes a region with a copy here, before the copy acts on it. */
+  readonly described?: (region: PlacedRegion) => void;
 }
 
 export class Appointments {
@@ -55,7 +58,7 @@ export class Appointments {
   readonly #lease: Lease;
   readonly #handOvers: HandOvers;
   readonly #unreachablePrimaries: UnreachablePrimaries;
-  readonly #copies: ReadonlyMap<number, PlacedCopy>;
+  readonly #copies = new Map<number, PlacedCopy>();
   readonly #regions = new Map<number, PlacedRegion>();
   #nodes: readonly NodeStanding[] = [];
   /** The epoch that each copy has promised in this life with an empty log. */
@@ -74,7 +77,7 @@ export class Appointments {
   constructor(options: AppointmentsOptions) {
     this.#o = options;
     this.#lease = new Lease(options.witnesses, options.clock.wallMs());
-    this.#copies = new Map(options.copies.map((copy) => [copy.number, copy]));
+    this.copiesChanged();
     const known = { ...options, copies: this.#copies, region: (number: number) => this.region(number) };
     this.#unreachablePrimaries = new UnreachablePrimaries(known);
     this.#handOvers = new HandOvers({
@@ -98,6 +101,25 @@ export class Appointments {
     this.#lease.adopt(witnesses);
     this.#beat(witnesses);
     this.#ask();
+  }
+
+  /** The node has opened or closed copies. */
+  copiesChanged(): void {
+    const { copies } = this.#o;
+    for (const [number, copy] of this.#copies) {
+      if (copies.includes(copy)) continue;
+      for (const known of [this.#copies, this.#begunBlank, this.#promised, this.#wipedMs, this.#heldUpMs])
+        known.delete(number);
+    }
+    const opened = copies.filter(({ number }) => !this.#copies.has(number));
+    for (const copy of opened) this.#copies.set(copy.number, copy);
+    for (const region of opened.flatMap(({ number }) => this.#regions.get(number) ?? [])) this.#learn(region);
+  }
+
+  /** Forgets the regions that aren't listed, because they have closed. */
+  keepOnly(regions: readonly { readonly number: number }[]): void {
+    const listed = new Set(regions.map(({ number }) => number));
+    for (const number of this.#regions.keys()) if (!listed.has(number)) this.#regions.delete(number);
   }
 
   /** All nodes end, and come back to what they have now: no region is handed over by `leave`. */
@@ -216,6 +238,7 @@ export class Appointments {
     }
     const copy = this.#copies.get(region.number);
     if (copy === undefined) return;
+    this.#o.described?.(region);
     if (region.fence === null) this.#serve(copy, region);
     else this.#promise(copy, region, region.fence);
   }

@@ -18,13 +18,15 @@ export interface PlacedCopy {
     readonly primary: NodeId | undefined;
     /** A majority of the copies, this one among them, hears each other and not the primary. */
     readonly isDeserted: boolean;
-    readonly copies: readonly {
-      readonly node: NodeId;
-      readonly last?: number | undefined;
-      readonly isHealthy: boolean;
-    }[];
+    readonly copies: readonly CopyProgress[];
     readonly lostTails: readonly TailRange[];
   };
+}
+
+export interface CopyProgress {
+  readonly node: NodeId;
+  readonly last?: number | undefined;
+  readonly isHealthy: boolean;
 }
 
 /** All entries between these places, both included. */
@@ -56,9 +58,7 @@ export function lostEntries(losses: readonly Loss[]): number {
 
 /** Copies that return tell of the same tail, each as far as it had come: the longest is all of it. */
 function lossOf({ epoch, start, mayLose, lost }: Appointment): Loss | undefined {
-  const tails = lost.map(
-    ({ from, to }): Loss => ({ epoch, from: from.sequence, to: to.sequence, isTold: true }),
-  );
+  const tails = lost.map(({ from, to }): Loss => ({ epoch, from: from.sequence, to: to.sequence, isTold: true }));
   const [first, ...others] = tails;
   if (first !== undefined) {
     return others.reduce((most, tail) => (sizeOf(tail) > sizeOf(most) ? tail : most), first);

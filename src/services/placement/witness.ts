@@ -11,7 +11,7 @@ import { Detector, DETECTOR_TICK_MS, type NodeOpinion } from '../../protocols/li
 import type { Group } from '../../runtime/group.ts';
 import type { Clock, Logger } from '../../runtime/ports.ts';
 import { encodePeerMessage, type PeerMessage } from '../../wire/peer.ts';
-import { type Foundation, foundRegions, movePrimary, observe } from '../../wire/placement.ts';
+import { followMap, type Foundation, foundRegions, movePrimary, observe } from '../../wire/placement.ts';
 import type { Operation } from '../calls/operation.ts';
 import type { BatchedSender } from '../calls/batched-sender.ts';
 import { type AskingRoute, GroupCalls } from '../calls/group-calls.ts';
@@ -40,7 +40,9 @@ export function openWitness(
     get foundation() {
       return foundationOf(setting.topology);
     },
-    regions: topology.regions,
+    get regions() {
+      return setting.topology.regions;
+    },
     get nodes() {
       return regionNodesOf(setting.topology);
     },
@@ -182,12 +184,16 @@ export class Witness {
 
   #found(): void {
     const { calls, foundation } = this.#o;
-    calls.serve('placement.found', foundRegions, foundation, ({ kind }) => {
-      if (kind !== 'done') return;
+    const founded = ({ kind }: { readonly kind: string }): void => {
+      // The topology may have changed meanwhile.
+      if (kind !== 'done' || foundation.version !== this.#o.foundation.version) return;
       this.#isFounded = true;
       this.#stated = [];
       this.#speak();
-    });
+    };
+    const { map } = foundation;
+    if (map === undefined) calls.serve('placement.found', foundRegions, foundation, founded);
+    else calls.serve('placement.follow', followMap, { ...foundation, map }, founded);
   }
 
   #state(opinions: readonly NodeOpinion[]): void {

@@ -30,7 +30,7 @@ export class RegionTasks {
   readonly #clock: Clock;
   readonly #space: TaskSpace;
   readonly #random: Random;
-  readonly #logs: TaskLog[] = [];
+  #logs: TaskLog[] = [];
   #cancel: () => void = () => {};
 
   constructor({ clock, entropy }: { readonly clock: Clock; readonly entropy: Entropy }, space: TaskSpace) {
@@ -42,6 +42,10 @@ export class RegionTasks {
 
   add(set: TaskLog['set'], features: TaskLog['features']): void {
     this.#logs.push({ set, features, lastEntries: new Map() });
+  }
+
+  remove(region: number): void {
+    this.#logs = this.#logs.filter(({ set }) => set.number !== region);
   }
 
   start(): void {

@@ -65,7 +65,7 @@ interface Round extends Pick<Looking, 'wants'> {
 export class Turns {
   readonly #clock: Clock;
   readonly #space: SeenSpace;
-  readonly #logs: TurningLog[] = [];
+  #logs: TurningLog[] = [];
   #cancel: () => void = () => {};
 
   constructor(clock: Clock, space: SeenSpace) {
@@ -75,6 +75,10 @@ export class Turns {
 
   add(set: TurningLog['set'], machine: TurningLog['machine']): void {
     this.#logs.push({ set, machine, turning: new Map() });
+  }
+
+  remove(region: number): void {
+    this.#logs = this.#logs.filter(({ set }) => set.number !== region);
   }
 
   start(): void {

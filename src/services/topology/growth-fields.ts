@@ -5,6 +5,7 @@ import type { NodeId } from '../../base/id.ts';
 import { stated } from '../../base/json-text.ts';
 import { TILE_SHIFT_MAX, TILE_SHIFT_MIN } from '../../base/zone-tiles.ts';
 import { ADDRESS_MAX } from '../../wire/gateway-list.ts';
+import { REPLACED_IDS_MAX } from '../../wire/placement.ts';
 import { LOG_NUMBER_MAX, NODES_MAX } from '../../wire/world-map.ts';
 import { boolean, integer, list, object, type Schema, text } from '../../wire/schema.ts';
 
@@ -14,7 +15,8 @@ export const MOVES_MAX = 512;
 
 const count = integer(0, Number.MAX_SAFE_INTEGER);
 const log = integer(1, LOG_NUMBER_MAX);
-const nodes = list(integer(1, 65_535) as Schema<NodeId>, NODES_MAX);
+const node = integer(1, 65_535) as Schema<NodeId>;
+const nodes = list(node, NODES_MAX);
 const site = text(1, 32, /^[a-z0-9-]+$/, 'a-z, 0-9 and -');
 const url = text(1, ADDRESS_MAX, /^wss?:\/\/[\w.:[\]-]+(\/[\w./~-]*)?$/, 'an address such as wss://eu1.example.com');
 const coordinate = integer(-(2 ** 20), 2 ** 20);
@@ -27,13 +29,21 @@ const OF_WORLD: Schemas = {
   revision: count,
   highest: object({ node: count, log: count }),
   store: nodes,
+  storeWanted: nodes,
+  storeChange: object({ node, awaited: nodes }),
   tiles: list(object({ ...tile, log, generation: count }), TILES_MAX),
   moves: list(object({ ...tile, to: log }), MOVES_MAX),
 };
 const OF_LISTS: Readonly<Record<string, Schemas>> = {
-  nodes: { site, url, playersMax: integer(1, 1_000_000), isDraining: boolean() },
+  nodes: {
+    site,
+    url,
+    playersMax: integer(1, 1_000_000),
+    isDraining: boolean(),
+    replaces: list(node, REPLACED_IDS_MAX),
+  },
   groups: { wanted: nodes, site },
-  regions: { wanted: nodes, site, zoneOf: log, isMerging: boolean() },
+  regions: { wanted: nodes, admitted: nodes, site, zoneOf: log, isMerging: boolean() },
 };
 
 /** Gives `parse` the input without these fields, and adds them to its result. Throws `InvalidInputError`. */

@@ -4,6 +4,8 @@ import { TileOwners } from '../../base/zone-tiles.ts';
 import { STORE } from '../../wire/levels.ts';
 import type { GroupPlan, RegionPlan, Topology } from './topology.ts';
 
+const LOG_NAME_MAX = 32;
+
 /** Whether the world keeps its map in a log. All its nodes then run this release or a later one. */
 export function hasMap({ revision }: Pick<Topology, 'revision'>): boolean {
   return revision !== undefined;
@@ -20,11 +22,19 @@ export function isSparse(topology: Pick<Topology, 'revision' | 'nodes'>): boolea
 /** Returns the nodes that run a log now: its members or copies, and those that it's changing to. */
 export function holdersOf(plan: GroupPlan | RegionPlan): readonly NodeId[] {
   const now = 'members' in plan ? plan.members : plan.copies;
-  return plan.wanted === undefined ? now : [...new Set([...now, ...plan.wanted])];
+  const admitted = 'members' in plan ? undefined : plan.admitted;
+  if (plan.wanted === undefined && admitted === undefined) return now;
+  return [...new Set([...now, ...(plan.wanted ?? []), ...(admitted ?? [])])];
 }
 
 export function isZone({ zoneOf }: Pick<RegionPlan, 'zoneOf'>): boolean {
   return zoneOf !== undefined;
+}
+
+/** Returns the name of a new zone. It ends in the log's number, so no later zone meets the files of this one. */
+export function zoneName(region: string, number: number): string {
+  const end = `-${number}`;
+  return region.slice(0, LOG_NAME_MAX - end.length) + end;
 }
 
 /** Returns the regions that players know by name. `topology.regions` also lists their zones, after them. */

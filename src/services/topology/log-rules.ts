@@ -99,7 +99,7 @@ function logInsBy(digest: string, studio: StudioCode | undefined): KnownLogIns {
 /** Who hears how a log comes to its rules. */
 export type RulesListener = Pick<
   FeatureRegistry,
-  'mayChange' | 'entropy' | 'refused' | 'settled' | 'crowded' | 'changed'
+  'mayChange' | 'entropy' | 'refused' | 'settled' | 'crowded' | 'changed' | 'watch'
 >;
 
 /** Returns the rules of a group or region. */

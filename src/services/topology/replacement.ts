@@ -6,8 +6,9 @@
 // today's members for the first ones.
 import { invariant } from '../../base/errors.ts';
 import type { NodeId } from '../../base/id.ts';
-import { nextNodeId } from './growth.ts';
-import type { Topology } from './topology.ts';
+import { REPLACED_IDS_MAX } from '../../wire/placement.ts';
+import { hasMap, nextNodeId } from './growth.ts';
+import type { NodePlan, Topology } from './topology.ts';
 
 /**
  * `id` must be a node of this topology. Returns the new topology and the id in it. `host`: where the new one runs, if
@@ -25,23 +26,30 @@ export function replaceNode(
   );
   const fresh = nextNodeId(topology);
   const exchanged = (node: NodeId): NodeId => (node === id ? fresh : node);
+  const listsOf = <Plan extends object>(plan: Plan, names: readonly (keyof Plan)[]): Plan => {
+    const given = names.filter((name) => plan[name] !== undefined);
+    return { ...plan, ...Object.fromEntries(given.map((name) => [name, (plan[name] as NodeId[]).map(exchanged)])) };
+  };
+  const successorOf = (node: NodePlan): NodePlan => ({
+    ...node,
+    id: fresh,
+    ...(host === undefined ? {} : { host }),
+    ...(hasMap(topology) ? { replaces: [...(node.replaces ?? []), id].slice(-REPLACED_IDS_MAX) } : {}),
+  });
+  const { highest, storeChange } = topology;
   return {
     id: fresh,
     topology: {
-      ...topology,
-      nodes: topology.nodes.map((node) => {
-        return node.id === id ? { ...node, id: fresh, ...(host === undefined ? {} : { host }) } : node;
-      }),
+      ...listsOf(topology, ['store', 'storeWanted']),
+      nodes: topology.nodes.map((node) => (node.id === id ? successorOf(node) : node)),
       groups: topology.groups.map((group) => {
-        if (!group.members.includes(id)) return group;
-        const founders = group.founders ?? group.members;
-        return { ...group, members: group.members.map(exchanged), founders };
+        const founders = group.members.includes(id) ? { founders: group.founders ?? group.members } : {};
+        return { ...listsOf(group, ['members', 'wanted']), ...founders };
       }),
-      regions: topology.regions.map((region) => ({
-        ...region,
-        copies: region.copies.map(exchanged),
-      })),
+      regions: topology.regions.map((region) => listsOf(region, ['copies', 'wanted', 'admitted'])),
       retired,
+      ...(highest && { highest: { ...highest, node: fresh } }),
+      ...(storeChange && { storeChange: { ...listsOf(storeChange, ['awaited']), node: exchanged(storeChange.node) } }),
     },
   };
 }

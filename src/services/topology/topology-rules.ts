@@ -14,6 +14,7 @@ import { MAPS_SIGHT_METRES_MAX, PLOTS_EAST_LON } from '../../world/maps/plot-gri
 import { hasMaps } from '../../world/maps/plots.ts';
 import { MAPS_ORIGIN } from '../../world/maps/terrain.ts';
 import { regionAt } from '../../world/space/region-map.ts';
+import { copyChangeFaults } from './copy-change-faults.ts';
 import { namedRegions } from './growth.ts';
 import { mayBeLeftOut } from './own-features.ts';
 import { type GroupPlan, parseTopology, type RegionPlan, type Topology } from './topology.ts';
@@ -50,6 +51,10 @@ export function validateTopology(topology: Topology, features: readonly Feature[
       togetherFaults(`group ${name}`, held, { topology, features: promising('linearizable') }),
     ),
     ...topology.regions.flatMap((region) => copyFaults(topology, region)),
+    ...topology.regions.flatMap(({ wanted, ...plan }) =>
+      wanted ? copyFaults(topology, { ...plan, copies: wanted }) : [],
+    ),
+    ...copyChangeFaults(topology),
     ...regionalFeatureFaults(topology, features),
     ...topology.regions.flatMap(({ name, features: held }) =>
       togetherFaults(`region ${name}`, held, { topology, features: promising('regional') }),

@@ -70,6 +70,8 @@ export interface NodePlan {
   readonly playersMax?: number;
   /** Whether `node drain` is taking this node out of the world. */
   readonly isDraining?: boolean;
+  /** The last IDs that this node had before `replace`, once the world has a map. */
+  readonly replaces?: readonly NodeId[];
 }
 
 /** The description of one group in a topology: its members and its features. */
@@ -137,6 +139,8 @@ export interface RegionPlan {
   readonly ground?: 'land' | 'everywhere';
   /** The copies that the region is changing to. Only commands write it. */
   readonly wanted?: readonly NodeId[];
+  /** The new copies that are filled, and may count already. They stay until the change ends. Only nodes write it. */
+  readonly admitted?: readonly NodeId[];
   /** The site that appoints this region's primary. Without it, the group `world` does. */
   readonly site?: string;
   /** The number of the region that this log is a zone of. Only `zone split` writes it. */
@@ -194,6 +198,10 @@ export interface Topology {
   readonly highest?: { readonly node: number; readonly log: number };
   /** The nodes with a copy of the CRDT store, once the world has a map. */
   readonly store?: readonly NodeId[];
+  /** The nodes that the CRDT store is changing to. Only commands write it. */
+  readonly storeWanted?: readonly NodeId[];
+  /** The last node that joined or left `store`, and the copies that have yet to confirm that. Only nodes write it. */
+  readonly storeChange?: { readonly node: NodeId; readonly awaited: readonly NodeId[] };
   /** The owners of tiles, as zones have published them. The logs themselves may know later ones. */
   readonly tiles?: readonly MappedTile[];
   /** The moves of tiles that aren't finished. */
@@ -452,11 +460,13 @@ export function withoutLost(topology: Topology): Topology {
 
 /** What `placement` knows of a world: every global node that is not lost is a witness. */
 export function foundationOf(topology: Topology): Foundation {
-  const { lost = [], nodes } = topology;
+  const { lost = [], nodes, revision, highest } = topology;
+  const replaced = nodes.flatMap(({ id: to, replaces = [] }) => replaces.map((from) => ({ from, to })));
   return {
-    version: ageOf(topology),
+    version: ageOf(topology) + (revision ?? 0),
     witnesses: nodes.filter(({ id, kind }) => kind === 'global' && !lost.includes(id)).map(({ id }) => id),
     regions: topology.regions.map(({ number, copies }) => ({ number, copies })),
+    ...(revision === undefined ? {} : { map: { highestLog: highest?.log ?? 0, replaced } }),
   };
 }
 

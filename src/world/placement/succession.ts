@@ -27,16 +27,13 @@ import {
   type Search,
   type SoughtRegion,
 } from '../../wire/placement.ts';
+import { copiesAgreed, isCopyStep, promisersOf } from './copy-steps.ts';
 
 /** After so long a region that was meant for one copy goes to the freshest, whoever that is. */
 const PATIENCE_MS_MAX = 3_000;
 
 /** Begins a search, or turns the one under way into this one: its epoch and its promises stay good. */
-export function search(
-  region: SoughtRegion,
-  o: Pick<Search, 'cause' | 'to'>,
-  nowMs: number,
-): SoughtRegion {
+export function search(region: SoughtRegion, o: Pick<Search, 'cause' | 'to'>, nowMs: number): SoughtRegion {
   const { epoch, promises } = region.search ?? { epoch: region.epoch + 1, promises: [] };
   return { ...region, search: { ...o, epoch, promises, sinceMs: nowMs } };
 }
@@ -54,7 +51,7 @@ export function promised(region: SoughtRegion, promise: CopyPromise): SoughtRegi
   }
   if (before !== undefined && (before.isBlank || !promise.isBlank)) return region;
   const others = sought.promises.filter(({ node }) => {
-    return node !== promise.node && region.copies.includes(node);
+    return node !== promise.node && promisersOf(region.copies, sought).includes(node);
   });
   return { ...region, search: { ...sought, promises: [...others, promise] } };
 }
@@ -67,10 +64,13 @@ export function succeeded(
 ): SoughtRegion | undefined {
   const sought = region.search;
   if (sought === null) return undefined;
-  const chosen = choose(region, sought, hasFailed, nowMs);
+  // In a step of the copies, `to` names the node that joins or leaves, and not a primary.
+  const chosen = choose(region, isCopyStep(sought) ? { ...sought, to: null } : sought, hasFailed, nowMs);
   if (chosen === undefined) return undefined;
   invariant(sought.epoch > region.epoch, 'an epoch is given to one primary');
   const { node: primary, last: start } = chosen;
+  const copies = copiesAgreed(region.copies, sought, { primary, hasFailed, isPatient: isPatientAt(sought, nowMs) });
+  if (copies === undefined) return undefined;
   const appointment: Appointment = {
     epoch: sought.epoch,
     primary,
@@ -83,6 +83,7 @@ export function succeeded(
   };
   return {
     ...region,
+    copies,
     epoch: sought.epoch,
     primary,
     start,
@@ -113,7 +114,7 @@ function choose(
   const mayBeBlank = isNew || present.some(isComplete);
   const sound = present.filter(({ node, isBlank }) => (mayBeBlank || !isBlank) && !hasFailed(node));
   if (sound.length < majority(copies.length)) return undefined;
-  const isPatient = nowMs - sinceMs < PATIENCE_MS_MAX;
+  const isPatient = isPatientAt({ sinceMs }, nowMs);
   if (to !== null && !isThere(to) && !hasFailed(to) && isPatient) return undefined;
   // What the deserted primary alone holds is lost with it, as if it had failed; else it would stay.
   const others = sound.filter(({ node, isBlank }) => node !== primary && !isBlank);
@@ -122,6 +123,10 @@ function choose(
   const counted = cause === 'deserted' && isMajority ? others : sound;
   const preferred = to === null ? [primary] : [to, primary];
   return counted.reduce((best, other) => (isBetter(other, best, preferred) ? other : best));
+}
+
+function isPatientAt({ sinceMs }: Pick<Search, 'sinceMs'>, nowMs: number): boolean {
+  return nowMs - sinceMs < PATIENCE_MS_MAX;
 }
 
 /** Who can vouch for its log; then the farther log; then the first preferred node's; then the lower id's. */

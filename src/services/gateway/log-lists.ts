@@ -1,0 +1,56 @@
+// Opens the parts of a gateway that list the world's logs, so that their lists follow the map.
+//
+// `region-node.ts` calls it. Staff reach zones by name, but players know only the named regions.
+import { RegionCalls, type RegionCallsOptions } from '../calls/region-calls.ts';
+import type { NodeSetting } from '../node-role.ts';
+import { OutsideCalls, type OutsideCallsOptions } from '../outside/outside-calls.ts';
+import { RowCalls } from '../outside/row-calls.ts';
+import { namedRegions } from '../topology/growth.ts';
+import { featuresNow } from '../topology/log-rules.ts';
+import { Sanctions, type SanctionsOptions } from './sanctions.ts';
+
+export function openRegionCalls(setting: NodeSetting, options: Omit<RegionCallsOptions, 'regions'>): RegionCalls {
+  let { topology } = setting;
+  let regions = namedRegions(topology);
+  return new RegionCalls({
+    ...options,
+    // Each regional call reads this, so the list is made only once for each topology.
+    get regions() {
+      if (topology !== setting.topology) [topology, regions] = [setting.topology, namedRegions(setting.topology)];
+      return regions;
+    },
+  });
+}
+
+export function openSanctions(setting: NodeSetting, options: Omit<SanctionsOptions, 'logs'>): Sanctions {
+  return new Sanctions({
+    ...options,
+    get logs() {
+      const { groups, regions } = setting.topology;
+      return [...groups, ...regions].map(({ number }) => number);
+    },
+  });
+}
+
+export function openOutsideCalls(
+  setting: NodeSetting,
+  options: Omit<OutsideCallsOptions, 'regions' | 'rows' | 'secrets' | 'logger'>,
+): OutsideCalls {
+  const { secrets, logger } = setting.doors;
+  const rows = new RowCalls({
+    get topology() {
+      return setting.topology;
+    },
+    features: () => featuresNow(setting),
+    clock: options.clock,
+  });
+  return new OutsideCalls({
+    ...options,
+    secrets,
+    logger,
+    rows,
+    get regions() {
+      return setting.topology.regions;
+    },
+  });
+}

@@ -1,0 +1,51 @@
+// Reports a change of copies as a trouble once it has waited too long for other nodes.
+import type { NodeId } from '../../base/id.ts';
+import type { NodeSetting } from '../node-role.ts';
+
+/** A new node usually starts and is filled within this time. */
+export const STUCK_AFTER_MS = 30_000;
+
+export interface WaitingStep {
+  /** Names the region or the store. */
+  readonly name: string;
+  readonly awaited: readonly NodeId[];
+}
+
+export class StuckSteps {
+  readonly #setting: NodeSetting;
+  readonly #prefix: string;
+  readonly #sinceMs = new Map<string, number>();
+
+  /** Each trouble is about `prefix` and a name. */
+  constructor(setting: NodeSetting, prefix: string) {
+    this.#setting = setting;
+    this.#prefix = prefix;
+  }
+
+  /** Takes all steps that wait at this moment. The troubles of all others end. */
+  report(waiting: readonly WaitingStep[]): void {
+    const { doors, troubles } = this.#setting;
+    const nowMs = doors.clock.monotonicMs();
+    for (const name of this.#sinceMs.keys()) {
+      if (waiting.some((step) => step.name === name)) continue;
+      this.#sinceMs.delete(name);
+      troubles.end(this.#prefix + name);
+    }
+    for (const step of waiting) {
+      const sinceMs = this.#sinceMs.get(step.name) ?? nowMs;
+      this.#sinceMs.set(step.name, sinceMs);
+      const isStuck = nowMs - sinceMs >= STUCK_AFTER_MS && step.awaited.length > 0;
+      if (isStuck) troubles.report(this.#prefix + step.name, this.#textOf(step));
+    }
+  }
+
+  #textOf({ name, awaited }: WaitingStep): string {
+    const names = awaited.map(
+      (id) => this.#setting.topology.nodes.find((node) => node.id === id)?.name ?? `node ${id}`,
+    );
+    return (
+      `${name}: the change of copies waits for ${names.join(', ')} to catch up. The other copies go on. ` +
+      `Start ${names[0]}, or run \`bluemarble replace ${names[0]}\` if it's gone for good`
+    );
+  }
+}
