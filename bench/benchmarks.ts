@@ -13,6 +13,7 @@ import { benchElections } from './elections.ts';
 import { benchFailover } from './failover.ts';
 import { benchFanOut } from './fan-out.ts';
 import { benchGift } from './gift.ts';
+import { benchGrowth } from './growth.ts';
 import { benchIdle } from './idle.ts';
 import { benchInstances } from './instances.ts';
 import { benchItems } from './items.ts';
@@ -116,6 +117,13 @@ export const BENCHMARKS: ReadonlyMap<string, Benchmark> = new Map(
       run: benchFanOut,
     },
     gift: { measures: 'a gift to many players', rounds: 5, words: 'numbers of players', run: asNode(benchGift) },
+    growth: {
+      measures: 'the messages of idle nodes while a world grows and shrinks',
+      rounds: 200,
+      unit: 'nodes',
+      words: 'founded, for a world that begins with that many',
+      run: benchGrowth,
+    },
     idle: {
       measures: 'the processor time of a world without players',
       rounds: 3,

@@ -37,12 +37,34 @@ export interface Peers {
   send(to: NodeId, frame: Uint8Array): void;
   /** Sends all queued frames. */
   flush(): void;
-  /** Returns whether the node is connected and has recently sent something. */
+  /**
+   * Returns whether the node is connected and has recently sent something. Where connections open on demand, a node that
+   * hasn't been dialled yet counts as connected too, and `send` dials it.
+   */
   connected(to: NodeId): boolean;
+  /** Returns whether a connection stands and works. A port without this method has none that open on demand. */
+  linked?(to: NodeId): boolean;
+  /** Lets the node choose its connections. A port without it connects to all nodes, however many there are. */
+  readonly dialler?: Dialler;
   /** Sets the listener that receives frames and changes of connections. */
   listen(listener: PeerListener): void;
   /** Closes all connections. */
   close(): Promise<void>;
+}
+
+/** Opens and closes single connections of a `Peers` port. */
+export interface Dialler {
+  /** From now on the port dials only the nodes that `dial` names. Its connections stay, and it still accepts others. */
+  dialOnDemand(): void;
+  /** Connects to the node, and again after each failure, until `hangUp`. Returns false if it can't even try now. */
+  dial(to: NodeId): boolean;
+  /** Closes the connection, and stops dialling the node. */
+  hangUp(to: NodeId): void;
+}
+
+/** Returns whether a frame reaches the node without a new connection. */
+export function isLinked(peers: Pick<Peers, 'connected' | 'linked'>, node: NodeId): boolean {
+  return peers.linked?.(node) ?? peers.connected(node);
 }
 
 /** Receives frames from other nodes, and learns when their connections change. */
@@ -53,6 +75,8 @@ export interface PeerListener {
   up(node: NodeId): void;
   /** Called when a connection breaks. The node's process may have died, but this is no proof. */
   lost(node: NodeId): void;
+  /** Called after each failed attempt to connect to a node that `Dialler.dial` has named. */
+  missed?(node: NodeId): void;
   /**
    * Called once after `lost` if the node's machine refuses connections to its port. This means that the process has
    * ended, unless a proxy or firewall answered for the machine.

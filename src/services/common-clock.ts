@@ -17,7 +17,7 @@ export interface CommonClockOptions {
   /** The machine's clock. */
   readonly own: Clock;
   readonly peers: Peers;
-  /** The other nodes of the world, as they are at each moment. */
+  /** The nodes to ask, as they are at each moment. A sparse world asks only a few. */
   readonly others: readonly NodeId[];
   readonly troubles: Troubles;
 }

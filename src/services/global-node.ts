@@ -52,7 +52,7 @@ export function openGlobalNode(setting: NodeSetting, probe: GlobalProbe = {}): N
   const logged = new ExternalLogGroups(setting, storage.checkpoints, () => requestServer);
   const moving = openGroups(setting, { storage, groupLoop, logged, auditor, probe });
   const { groups } = moving;
-  const sender = new BatchedSender(clock, peers);
+  const sender = new BatchedSender(clock, peers, setting.links?.pushes);
   const route = openRoute(setting, sender);
   const outboxes = new GroupOutboxes(setting, { groups, route, outside: probe.outside });
   const { dispatcher } = outboxes;

@@ -122,7 +122,7 @@ export class GroupOutboxes {
         return to().regions;
       },
       features: () => featuresNow(setting),
-      areNodesAlike: () => setting.releases?.areAlike !== false,
+      areNodesAlike: () => setting.releases?.areRecent !== false,
     });
   }
 }

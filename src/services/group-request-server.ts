@@ -1,7 +1,7 @@
 // Serves requests of gateways to the groups and copies at this node, and sends the answers back.
 //
-// The roles of `node.ts` hand in the `ask` messages. Pushes of groups and regions go to every region node, since only
-// gateways know which players are connected. So does the notice that this node was elected.
+// The roles of `node.ts` hand in the `ask` messages. It also sends the pushes of groups and regions on their way, and
+// tells the linked gateways when this node was elected.
 import { rejected } from '../base/errors.ts';
 import type { NodeId } from '../base/id.ts';
 import type { Notice } from '../protocols/state-machine.ts';
@@ -90,7 +90,7 @@ export class GroupRequestServer {
     notifyPlayers(others, sender, this.#regionNodes);
   }
 
-  /** Tells every gateway, so that what it asks of another is asked here at once. */
+  /** Tells every linked gateway, so that what it asks of another is asked here at once. */
   elected(group: number, term: number): void {
     for (const node of this.#regionNodes) this.#announceLeads(node, group, term);
   }
@@ -105,7 +105,7 @@ export class GroupRequestServer {
   }
 
   #announceLeads(node: NodeId, group: number, term: number): void {
-    this.#o.sender.send(node, encodePeerMessage({ kind: 'leads', group, term }));
+    this.#o.sender.sendIfLinked(node, encodePeerMessage({ kind: 'leads', group, term }));
   }
 
   #handOn(to: NodeId | undefined, ask: AskMessage, answer: (answer: GroupAnswer) => void): boolean {

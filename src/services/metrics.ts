@@ -24,7 +24,7 @@ import {
 import type { NodeStanding, PlacedRegion } from '../wire/placement.ts';
 import { EDGES_MS } from './gateway/answer-times.ts';
 import { lossesOf, lostEntries } from './placement/placed-copy.ts';
-import type { Topology } from './topology/topology.ts';
+import { findNode, type Topology } from './topology/topology.ts';
 
 type Value = number | boolean | undefined;
 type Row<Subject> = readonly [name: string, help: string, read: (subject: Subject) => Value];
@@ -37,7 +37,7 @@ interface Labelled<Subject> {
 
 export function metricsText(status: NodeStatus, topology: Topology): string {
   const { groups, copies, spaces, store, placement, gateway, outcomes, archive = [] } = status;
-  const name = (id: NodeId): string => topology.nodes.find((node) => node.id === id)?.name ?? `node-${id}`;
+  const name = (id: NodeId): string => findNode(topology, id)?.name ?? `node-${id}`;
   const regionName = (number: number): string =>
     topology.regions.find((region) => region.number === number)?.name ?? `region-${number}`;
   const placed = (placement?.regions ?? []).map((region) => ({
@@ -59,7 +59,11 @@ export function metricsText(status: NodeStatus, topology: Topology): string {
     ...families('gauge', REGION_GAUGES, placed),
     primaries(placed, name),
     ...families('gauge', STANDING_GAUGES, standings),
-    ...families('gauge', ARCHIVE_GAUGES, archive.map((subject) => ({ labels: { log: subject.log }, subject }))),
+    ...families(
+      'gauge',
+      ARCHIVE_GAUGES,
+      archive.map((subject) => ({ labels: { log: subject.log }, subject })),
+    ),
   ]);
 }
 
@@ -81,16 +85,8 @@ const ARCHIVE_GAUGES: readonly Row<ArchivedStatus>[] = [
 
 const NODE_GAUGES: readonly Row<NodeStatus>[] = [
   ['bluemarble_ready', '1 while the node can take players and work.', ({ ready }) => ready],
-  [
-    'bluemarble_sees_majority',
-    '1 while the node reaches most global nodes.',
-    ({ seesMajority }) => seesMajority,
-  ],
-  [
-    'bluemarble_uptime_milliseconds',
-    'How long the process has been running.',
-    ({ uptimeMs }) => uptimeMs,
-  ],
+  ['bluemarble_sees_majority', '1 while the node reaches most global nodes.', ({ seesMajority }) => seesMajority],
+  ['bluemarble_uptime_milliseconds', 'How long the process has been running.', ({ uptimeMs }) => uptimeMs],
   ['bluemarble_resident_bytes', 'Memory that the process occupies.', ({ residentBytes }) => residentBytes],
   ['bluemarble_audit_log_bytes', "Size of the node's audit log.", ({ auditLogBytes }) => auditLogBytes],
   ['bluemarble_disk_free_bytes', "Free space on the disk of the node's data.", ({ diskFreeBytes }) => diskFreeBytes],
@@ -106,10 +102,7 @@ const NODE_GAUGES: readonly Row<NodeStatus>[] = [
   ],
 ];
 
-function groupFamilies(
-  groups: readonly GroupStatus[],
-  name: (id: NodeId) => string,
-): readonly MetricFamily[] {
+function groupFamilies(groups: readonly GroupStatus[], name: (id: NodeId) => string): readonly MetricFamily[] {
   const each = groups.map((subject) => ({ labels: { group: subject.group }, subject }));
   const members = groups
     .filter(({ role }) => role === 'leader')
@@ -136,11 +129,7 @@ const GROUP_GAUGES: readonly Row<GroupStatus>[] = [
   ],
   ['bluemarble_group_term', 'Number of the latest election.', ({ term }) => term],
   ['bluemarble_group_last_index', "The last entry of the node's log.", ({ last }) => last],
-  [
-    'bluemarble_group_commit_index',
-    'The last entry known to be on a majority of disks.',
-    ({ commit }) => commit,
-  ],
+  ['bluemarble_group_commit_index', 'The last entry known to be on a majority of disks.', ({ commit }) => commit],
   ['bluemarble_group_applied_index', 'The last entry that the state holds.', ({ applied }) => applied],
   ['bluemarble_group_snapshot_index', 'The last entry in the latest checkpoint.', ({ snapshot }) => snapshot],
   ['bluemarble_group_waiting_calls', 'Calls that wait at the member.', ({ waiting }) => waiting],
@@ -151,17 +140,10 @@ const GROUP_COUNTERS: readonly Row<GroupStatus>[] = [
 ];
 
 const MEMBER_GAUGES: readonly Row<MemberStatus>[] = [
-  [
-    'bluemarble_group_member_lag_entries',
-    'Entries that the member lacks, as its leader knows.',
-    ({ lag }) => lag,
-  ],
+  ['bluemarble_group_member_lag_entries', 'Entries that the member lacks, as its leader knows.', ({ lag }) => lag],
 ];
 
-function copyFamilies(
-  copies: readonly CopyStatus[],
-  name: (id: NodeId) => string,
-): readonly MetricFamily[] {
+function copyFamilies(copies: readonly CopyStatus[], name: (id: NodeId) => string): readonly MetricFamily[] {
   const each = inRegions(copies);
   const others = copies
     .filter(({ role }) => role === 'primary')
@@ -178,11 +160,7 @@ function copyFamilies(
 const COPY_ROLE = ['bluemarble_copy_role', '1 for the role that the copy at this node plays.'] as const;
 const COPY_GAUGES: readonly Row<CopyStatus>[] = [
   ['bluemarble_copy_epoch', 'The highest epoch that the copy has accepted.', ({ epoch }) => epoch],
-  [
-    'bluemarble_copy_serving',
-    '1 while the copy is the primary and decides.',
-    ({ isServing }) => isServing,
-  ],
+  ['bluemarble_copy_serving', '1 while the copy is the primary and decides.', ({ isServing }) => isServing],
   [
     'bluemarble_copy_healthy',
     '1 while the copy is behind by fewer entries than the limit.',
@@ -196,21 +174,9 @@ const COPY_GAUGES: readonly Row<CopyStatus>[] = [
     ({ committed }) => committed,
   ],
   ['bluemarble_copy_applied_sequence', 'The last entry that the state holds.', ({ applied }) => applied],
-  [
-    'bluemarble_copy_checkpoint_sequence',
-    'The last entry in the latest checkpoint.',
-    ({ checkpoint }) => checkpoint,
-  ],
-  [
-    'bluemarble_copy_lag_entries',
-    'Entries that the copy lacks.',
-    ({ lagEntries }) => lagEntries,
-  ],
-  [
-    'bluemarble_copy_lag_milliseconds',
-    "Greatest age of the copy's state.",
-    ({ lagMs }) => lagMs,
-  ],
+  ['bluemarble_copy_checkpoint_sequence', 'The last entry in the latest checkpoint.', ({ checkpoint }) => checkpoint],
+  ['bluemarble_copy_lag_entries', 'Entries that the copy lacks.', ({ lagEntries }) => lagEntries],
+  ['bluemarble_copy_lag_milliseconds', "Greatest age of the copy's state.", ({ lagMs }) => lagMs],
   ['bluemarble_copy_waiting_calls', 'Calls that wait at the copy.', ({ waiting }) => waiting],
   [
     'bluemarble_copy_lost_tails',
@@ -263,11 +229,7 @@ const STORE_COPY_GAUGES: readonly Row<StoreStatus['copies'][number]>[] = [
 
 const SPACE_GAUGES: readonly Row<SpaceStatus>[] = [
   ['bluemarble_space_players', 'Players in the region.', ({ players }) => players],
-  [
-    'bluemarble_space_tick_max_milliseconds',
-    'The longest tick of the last ten seconds.',
-    ({ tickMsMax }) => tickMsMax,
-  ],
+  ['bluemarble_space_tick_max_milliseconds', 'The longest tick of the last ten seconds.', ({ tickMsMax }) => tickMsMax],
 ];
 
 const SPACE_COUNTERS: readonly Row<SpaceStatus>[] = [
@@ -285,7 +247,10 @@ function gatewayFamilies(gateway: GatewayStatus, outcomes: OutcomeCounts): reado
   ];
 }
 
-const ANSWER_TIMES = ['bluemarble_gateway_answer_milliseconds', "How long players' calls took at the gateway."] as const;
+const ANSWER_TIMES = [
+  'bluemarble_gateway_answer_milliseconds',
+  "How long players' calls took at the gateway.",
+] as const;
 
 /** Each bucket has those below it, too. */
 function answerTimes({ counts, sumMs }: AnswerCounts): MetricFamily {
@@ -335,10 +300,7 @@ const REGION_GAUGES: readonly Row<PlacedRegion>[] = [
 
 const PRIMARY = ['bluemarble_region_primary_info', "Always 1; the labels name the region's primary."] as const;
 
-function primaries(
-  placed: readonly Labelled<PlacedRegion>[],
-  nameOf: (id: NodeId) => string,
-): MetricFamily {
+function primaries(placed: readonly Labelled<PlacedRegion>[], nameOf: (id: NodeId) => string): MetricFamily {
   const [name, help] = PRIMARY;
   return {
     name,
@@ -357,11 +319,7 @@ const STANDING_GAUGES: readonly Row<NodeStanding>[] = [
     'Global nodes that doubt that this node runs.',
     ({ suspectedBy }) => suspectedBy,
   ],
-  [
-    'bluemarble_node_failed_by_witnesses',
-    'Global nodes that consider this node failed.',
-    ({ failedBy }) => failedBy,
-  ],
+  ['bluemarble_node_failed_by_witnesses', 'Global nodes that consider this node failed.', ({ failedBy }) => failedBy],
 ];
 
 function inRegions<Subject extends { readonly region: string }>(
@@ -424,5 +382,9 @@ export const METRICS: readonly ListedMetrics[] = [
   { reportedBy: 'region nodes', labels: ['region'], metrics: REGION_GAUGES },
   { reportedBy: 'region nodes', labels: ['region', 'node'], metrics: [PRIMARY] },
   { reportedBy: 'region nodes', labels: ['node'], metrics: STANDING_GAUGES },
-  { reportedBy: 'the leader or primary of a log, if the world has an archive', labels: ['log'], metrics: ARCHIVE_GAUGES },
+  {
+    reportedBy: 'the leader or primary of a log, if the world has an archive',
+    labels: ['log'],
+    metrics: ARCHIVE_GAUGES,
+  },
 ];

@@ -43,6 +43,7 @@ import type {
 } from '../wire/status.ts';
 import type { Fault } from '../world/entry-work.ts';
 import type { AskingRoute } from './calls/group-calls.ts';
+import type { NodeLinks } from './links/node-links.ts';
 import type { WorldMap } from './map/world-map.ts';
 import type { LogStep, LogStepDone } from './calls/operation.ts';
 import type { OutcomeChecks } from './outcome-checks.ts';
@@ -170,6 +171,8 @@ export interface NodeSetting extends GivenSetting {
   readonly playerRoom?: PlayerRoom | undefined;
   /** Changes the world's map, and says when it has changed. It's absent only in tests of single parts. */
   readonly map?: Pick<WorldMap, 'change' | 'watch'> | undefined;
+  /** Carries pushes and finds players in a sparse world. It's absent only in tests of single parts. */
+  readonly links?: Pick<NodeLinks, 'pushes' | 'subscriptions' | 'search'> | undefined;
   /** See `NodeProbe.threw`. */
   readonly threw?: ((fault: Fault) => void) | undefined;
   /** Where anything of this node tells the operator what is wrong. */

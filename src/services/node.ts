@@ -2,13 +2,10 @@
 //
 // `cli/node` opens the doors and calls `startWorldNode`; tests hand in doors of their own. What is
 // peculiar to a kind of node is in its role; links, readiness, status and the end are here.
-// Invariant: nothing that another node sends can break this one; bytes that make no sense are logged
-// and dropped, and the link goes on.
-import { CorruptionError, InvalidInputError } from '../base/errors.ts';
+import { CorruptionError } from '../base/errors.ts';
 import type { NodeId } from '../base/id.ts';
 import type { Peers, PlayerListener } from '../runtime/ports.ts';
 import { Troubles } from '../runtime/troubles.ts';
-import { decodePeerMessage } from '../wire/peer.ts';
 import type { ArchivedStatus, NodeAudit, NodeStatus } from '../wire/status.ts';
 import { CommonClock, type CommonClockOptions } from './common-clock.ts';
 import { openGlobalNode } from './global-node.ts';
@@ -18,18 +15,20 @@ import { describedWorld, type DescribedWorld } from './calls/described-world.ts'
 import { AuditRoom } from './audit-room.ts';
 import { OutcomeChecks } from './outcome-checks.ts';
 import { nodeSizes } from './node-sizes.ts';
+import { listenToPeers } from './peer-listener.ts';
 import { PlayerRoom } from './player-room.ts';
 import { Preparations } from './preparations.ts';
 import { Releases } from './releases.ts';
 import type { NodeProbe } from './node-probe.ts';
 import type { GivenSetting, NodeRole, NodeSetting } from './node-role.ts';
-import { withOwnLink } from './calls/batched-sender.ts';
+import { NodeLinks } from './links/node-links.ts';
 import { RecentMax } from '../base/recent-max.ts';
 import { nextTickMs } from '../base/ticks.ts';
 import { openRegionNode } from './region-node.ts';
+import { isSparse } from './topology/growth.ts';
 import { KnownTopology, lostSentence } from './topology/lineage.ts';
 import { featuresNow } from './topology/log-rules.ts';
-import { ageOf, lostIn, nodePlan, regionNodesOf, type Topology } from './topology/topology.ts';
+import { ageOf, lostIn, nodePlan, type Topology } from './topology/topology.ts';
 import { validateTopology } from './topology/topology-rules.ts';
 import { watchEngine } from './watch-engine.ts';
 
@@ -117,7 +116,7 @@ export function startWorldNode(given: GivenSetting, version: string, probe: Node
     route: () => role.route,
     adopt: (later) => adopt(later),
   });
-  const { setting, known, common, preparations, outcomeChecks, playerRoom, map } = parts;
+  const { setting, known, common, preparations, outcomeChecks, playerRoom, map, links } = parts;
   const { node, doors, troubles } = setting;
   const { clock } = doors;
   const { name, kind } = nodePlan(known.now, node);
@@ -136,7 +135,7 @@ export function startWorldNode(given: GivenSetting, version: string, probe: Node
   outcomeChecks.start();
   playerRoom.start(() => nodeSizes(setting, role));
   audit?.start();
-  const status = (): NodeStatus => statusOf(setting, role, { known, lateness, archive, audit, version, startedAtMs });
+  const status = (): NodeStatus => statusOf(parts, role, { lateness, archive, audit, version, startedAtMs });
   return {
     players: role.players,
     isReady: () => role.isReady(),
@@ -156,7 +155,7 @@ export function startWorldNode(given: GivenSetting, version: string, probe: Node
     async stop() {
       for (const part of [map, lateness, archive, audit, playerRoom, preparations, common]) part?.stop();
       await role.stop();
-      outcomeChecks.stop();
+      for (const part of [outcomeChecks, links, setting.releases]) part?.stop();
       await doors.peers.close();
     },
   };
@@ -164,7 +163,7 @@ export function startWorldNode(given: GivenSetting, version: string, probe: Node
 
 /** Gives a later topology to every part of the node, in one step of the event loop. */
 function adoptIn(
-  { setting, known, outcomeChecks, map }: SharedParts,
+  { setting, known, outcomeChecks, map, links }: SharedParts,
   role: NodeRole,
   later: unknown,
 ): Topology | undefined {
@@ -177,6 +176,7 @@ function adoptIn(
   if (lost !== undefined) doors.fail(new CorruptionError(lostSentence(lost.name)));
   doors.incarnations.adopt(known.now);
   doors.adopted?.(known.now);
+  links.adopt();
   role.adopt();
   releases?.adopt();
   map.adopted();
@@ -191,6 +191,7 @@ interface LaterParts {
 
 interface SharedParts {
   readonly map: WorldMap;
+  readonly links: NodeLinks;
   readonly setting: NodeSetting;
   readonly known: KnownTopology;
   readonly common: CommonClock;
@@ -212,14 +213,21 @@ function sharedParts(
   const live = given.studio?.live;
   // Before all else that follows it: they read the topology.
   live?.watch(() => known.hold(live.logs));
-  const peers = withOwnLink({ self: node, ...given.doors });
   const troubles = new Troubles(own);
-  const common = commonClock({ own, peers, troubles }, known);
+  const closed = (other: NodeId): void => {
+    troubles.end(`link ${other}`);
+    releases?.lost(other);
+  };
+  const links = new NodeLinks({ ...given.doors, self: node, known, closed, adopt: (next) => later.adopt(next) });
+  const { peers } = links;
+  const common = commonClock({ own, peers, troubles }, links);
   const doors = { ...given.doors, peers, clock: trustsOwnClock === true ? own : common.clock };
   const releases = releasesFor(given, { peers, known, release: version });
   const preparations = preparationsFor(doors, { self: node, known, releases });
   const outcomeChecks = outcomeChecksFor(doors, { self: node, known, troubles, releases });
-  const playerRoom = new PlayerRoom({ ...doors, troubles, gateways: () => gatewaysToTell(known.now, node) });
+  // Only global nodes hold what every new player adds to.
+  const toGateways = nodePlan(known.now, node).kind === 'global' ? links.toGateways.bind(links) : undefined;
+  const playerRoom = new PlayerRoom({ ...doors, troubles, toGateways });
   const map = new WorldMap({
     ...doors,
     self: node,
@@ -227,11 +235,11 @@ function sharedParts(
     topology: () => known.now,
     adopt: (topology) => later.adopt(topology) !== undefined,
     faultsOf: (topology) => validateTopology(topology, featuresNow(given)),
-    awaited: () => releases?.awaited ?? '',
+    awaited: () => (isSparse(known.now) ? '' : (releases?.awaited ?? '')),
   });
-  const parts = { map, doors, troubles, releases, preparations, outcomeChecks, playerRoom, threw };
+  const parts = { map, links, doors, troubles, releases, preparations, outcomeChecks, playerRoom, threw };
   const setting = settingOf({ ...given, ...parts }, known);
-  return { setting, known, common, preparations, outcomeChecks, playerRoom, map };
+  return { setting, known, common, preparations, outcomeChecks, playerRoom, map, links };
 }
 
 /** What players call now, and what is known of its code. */
@@ -245,10 +253,9 @@ function codeNow(given: GivenSetting): Omit<DescribedWorld, 'topology'> {
 }
 
 function statusOf(
-  { doors: { clock, machine, peers }, node, troubles }: NodeSetting,
+  { setting, known: { now }, links }: SharedParts,
   role: NodeRole,
   o: {
-    readonly known: KnownTopology;
     readonly lateness: { read(): number };
     readonly archive: ReturnType<typeof watchArchive>;
     readonly audit: AuditRoom | undefined;
@@ -256,7 +263,8 @@ function statusOf(
     readonly startedAtMs: number;
   },
 ): NodeStatus {
-  const { now, others } = o.known;
+  const { doors, node, troubles } = setting;
+  const { clock, machine } = doors;
   const heap = machine.heap?.();
   const { name, kind } = nodePlan(now, node);
   return {
@@ -274,7 +282,7 @@ function statusOf(
     auditLogBytes: o.audit?.room?.auditLogBytes,
     diskFreeBytes: o.audit?.room?.freeBytes,
     loopLateMsMax: o.lateness.read(),
-    peersConnected: others.filter((other) => peers.connected(other)),
+    ...links.status(),
     replaced: ageOf(now),
     revision: now.revision,
     staleLogIns: role.staleLogIns?.() ?? 0,
@@ -291,11 +299,11 @@ function statusOf(
   };
 }
 
-function commonClock(o: Omit<CommonClockOptions, 'others'>, known: KnownTopology): CommonClock {
+function commonClock(o: Omit<CommonClockOptions, 'others'>, links: NodeLinks): CommonClock {
   return new CommonClock({
     ...o,
     get others() {
-      return known.others;
+      return links.clocks;
     },
   });
 }
@@ -321,6 +329,7 @@ function releasesFor(
       return known.now;
     },
     self: given.node,
+    clock: given.doors.clock,
     release,
     peers,
   });
@@ -352,11 +361,6 @@ function outcomeChecksFor(
   return new OutcomeChecks({ canRead, self, clock, fail, logger, openDisk, peers, troubles, holders, nameOf });
 }
 
-/** Only global nodes hold what every new player adds to. */
-function gatewaysToTell(topology: Topology, self: NodeId): readonly NodeId[] {
-  return nodePlan(topology, self).kind === 'global' ? regionNodesOf(topology) : [];
-}
-
 function holdersOf({ groups, regions }: Topology, log: number): readonly NodeId[] {
   return (
     groups.find(({ number }) => number === log)?.members ?? regions.find(({ number }) => number === log)?.copies ?? []
@@ -366,46 +370,6 @@ function holdersOf({ groups, regions }: Topology, log: number): readonly NodeId[
 function troublesOf({ trouble }: NodeSetting['doors']['machine']): NodeStatus['troubles'] {
   const text = trouble?.();
   return text === undefined ? [] : [{ about: 'machine', text, times: 1, lastsMs: 0 }];
-}
-
-function listenToPeers({ setting, common, map }: SharedParts, role: NodeRole, probe: NodeProbe): void {
-  const { doors, troubles } = setting;
-  const { peers, logger } = doors;
-  peers.listen({
-    received(from, frame) {
-      try {
-        const message = decodePeerMessage(frame);
-        probe.received?.(from, message);
-        if (message.kind === 'clock' || message.kind === 'clock-asked') common.received(from, message);
-        else if (message.kind === 'release') setting.releases?.received(from, message);
-        else if (message.kind === 'prepared') setting.preparations?.received(from, message);
-        else if (message.kind === 'outcomes') setting.outcomeChecks?.received(from, message);
-        else if (message.kind === 'full') setting.playerRoom?.heardFull();
-        else if (message.kind === 'map') map.hinted(message.revision);
-        else role.received(from, message);
-      } catch (cause) {
-        if (!(cause instanceof InvalidInputError)) throw cause;
-        logger.log('warn', 'unreadable-peer-message', { from, cause: cause.message });
-      }
-    },
-    up(node) {
-      troubles.end(`link ${node}`);
-      common.up(node);
-      setting.releases?.up(node);
-      setting.outcomeChecks?.forget(node);
-      role.up(node);
-      map.up(node);
-    },
-    lost(node) {
-      setting.releases?.lost(node);
-      setting.preparations?.lost(node);
-      role.lost(node);
-    },
-    refused: (node) => role.refused?.(node),
-    unreachable(node, why) {
-      troubles.report(`link ${node}`, `no link with ${nodePlan(setting.topology, node).name}: ${why}`);
-    },
-  });
 }
 
 function pollUntilReady({ doors: { clock } }: NodeSetting, role: NodeRole): Promise<void> {

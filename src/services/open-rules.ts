@@ -40,8 +40,8 @@ export function openRules(
   let isWaiting = false;
   let isPreparing = false;
   const notify = (): void => {
-    const awaited = releases?.awaited ?? '';
     if (!isWaiting) return;
+    const awaited = releases?.awaited ?? '';
     if (awaited !== '')
       troubles.report(about, `${name}: upgrade in progress, old rules still apply. Waiting for ${awaited}`);
     else if (isPreparing)
@@ -103,8 +103,8 @@ function toldOfRoom(
   const room = `sessions of ${name}`;
   let isHeldBack = false;
   const notify = (): void => {
-    const awaited = releases?.awaited ?? '';
-    if (!isHeldBack || awaited === '') return troubles.end(room);
+    const awaited = isHeldBack ? (releases?.awaited ?? '') : '';
+    if (awaited === '') return troubles.end(room);
     const { sessionsMax } = FIRST_LIMITS;
     troubles.report(
       room,

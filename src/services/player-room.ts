@@ -2,9 +2,8 @@
 //
 // `node.ts` has one. Each node checks its own limits. A global node that is nearly full tells all others, and gateways then
 // refuse to make accounts. That happens outside the logs, so replays don't change. Players with an account still get in.
-import type { NodeId } from '../base/id.ts';
 import { SNAPSHOT_BYTES_MAX } from '../protocols/raft/messages.ts';
-import type { Clock, HeapUse, Peers } from '../runtime/ports.ts';
+import type { Clock, HeapUse } from '../runtime/ports.ts';
 import type { Troubles } from '../runtime/troubles.ts';
 import { encodePeerMessage } from '../wire/peer.ts';
 
@@ -29,10 +28,9 @@ export interface NodeSizes {
 
 export interface PlayerRoomOptions {
   readonly clock: Clock;
-  readonly peers: Pick<Peers, 'send' | 'flush'>;
   readonly troubles: Pick<Troubles, 'report' | 'end'>;
-  /** The nodes to tell when this one is full. A node whose size doesn't depend on the accounts tells none. */
-  readonly gateways: () => readonly NodeId[];
+  /** Sends a frame to all gateways. It's absent on a node whose size doesn't depend on the accounts. */
+  readonly toGateways?: ((frame: Uint8Array) => void) | undefined;
 }
 
 interface Use {
@@ -73,13 +71,12 @@ export class PlayerRoom {
   }
 
   #look(sizes: NodeSizes): void {
-    const { troubles, peers, gateways } = this.#o;
+    const { troubles, toGateways } = this.#o;
     const high = usesOf(sizes).filter(({ percent }) => percent >= WARN_PERCENT);
     if (high.length === 0) return troubles.end(ABOUT);
-    const told = high.some(({ isFull }) => isFull) ? gateways() : [];
-    for (const node of told) peers.send(node, encodePeerMessage({ kind: 'full' }));
-    peers.flush();
-    const effect = told.length > 0 ? 'New players are refused as world-full' : 'Players notice nothing yet';
+    const closes = toGateways !== undefined && high.some(({ isFull }) => isFull);
+    if (closes) toGateways(encodePeerMessage({ kind: 'full' }));
+    const effect = closes ? 'New players are refused as world-full' : 'Players notice nothing yet';
     troubles.report(ABOUT, [...high.map(({ text }) => text), effect, RUNBOOK].join('. '));
   }
 }

@@ -107,7 +107,7 @@ export class RegionCopies {
     this.#failed = failedFeatures(setting);
     const { topology, doors } = setting;
     const { clock, entropy, peers } = doors;
-    const sender = new BatchedSender(clock, peers);
+    const sender = new BatchedSender(clock, peers, setting.links?.pushes);
     this.auditor = new Auditor(clock);
     this.#way = toLogs(events);
     this.#dispatcher = new Dispatcher(clock, []);

@@ -33,7 +33,7 @@ import { type Ask, ASK_DEADLINE_MS, openRoute, type Route, routedLogs } from './
 import { Sharing } from './sharing.ts';
 import { ShardCalls } from './calls/shard-calls.ts';
 import { Spaces, type SpacesOptions } from './space/spaces.ts';
-import { namedRegions } from './topology/growth.ts';
+import { isSparse, namedRegions } from './topology/growth.ts';
 import { Store } from './store/store.ts';
 import { featuresNow, openLogIns } from './topology/log-rules.ts';
 import { mapsRegionOf } from './topology/maps-region.ts';
@@ -116,7 +116,7 @@ interface RegionParts extends ReturnType<typeof openGateway>, ProbedRegionParts 
 function openParts(setting: NodeSetting, probe: RegionProbe): RegionParts {
   const { topology, features, doors } = setting;
   const { clock, logger, peers } = doors;
-  const sender = new BatchedSender(clock, peers);
+  const sender = new BatchedSender(clock, peers, setting.links?.pushes);
   const route = openRoute(setting, sender, (node) => appointments.isDoubted(node));
   const events = openEvents(setting, route);
   const space = spaceOf(
@@ -233,6 +233,7 @@ function openSpaces(
     isAlike: (node) => node === self || releases?.isLike(node) !== false,
     // A single region settles by itself which connection has a player.
     gateways: () => (topology.regions.length > 1 ? regionNodesOf(setting.topology) : []),
+    search: setting.links?.search,
     seesQuitters() {
       const features = featuresNow(setting);
       // On a map, the primary itself keeps a player who has quit.
@@ -272,7 +273,7 @@ function openGateway(
   const regional = openRegionCalls(setting, { calls, self, home, standsIn: probe.standsIn ?? standsIn });
   const arrive: Store['arrive'] = (session, welcome) => store.arrive(session, welcome);
   const survey = openSurvey({ cellOf: doors.parcelOf, isLand });
-  const visits = new Visits({ clock, node: self, calls });
+  const visits = new Visits({ clock, node: self, calls, mayRest: () => isSparse(setting.topology) });
   const live = openLiveQueries(setting, { calls, regional, presences, survey });
   const sanctions = openSanctions(setting, { clock, calls });
   const outside = openOutsideCalls(setting, { calls, guard: accounts.guard, clock, survey, shards, profiles });
@@ -291,6 +292,7 @@ function openGateway(
     survey,
     live,
     visits,
+    subscriptions: setting.links?.subscriptions,
     sanctions,
   });
   return {

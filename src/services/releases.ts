@@ -4,16 +4,24 @@
 // each new link a node says what every log is to have here. One of an earlier release says nothing, and drops what it does
 // not know. Until the last node is linked and says the same, whoever leads a log leaves its rules as they are, and every copy
 // decides by them. Nothing that was said over a link before counts: a node may come back as an older one. Where code is published,
-// each node says so as soon as it has taken it.
+// each node says so as soon as it has taken it. In a sparse world, `release-survey.ts` speaks for the unlinked nodes.
 import type { NodeId } from '../base/id.ts';
-import type { Peers } from '../runtime/ports.ts';
+import { type Clock, isLinked, type Peers } from '../runtime/ports.ts';
+import { decodeCommand, decodeQuery } from '../wire/command.ts';
+import type { LinkNews } from '../wire/link-news.ts';
 import { encodePeerMessage, type PeerMessage } from '../wire/peer.ts';
 import { STORE } from '../wire/levels.ts';
 import { sameCallsAs } from '../system/released-features.ts';
 import { type FeatureRegistry, type FeatureVersions, isAskedAlike } from '../world/feature-versions.ts';
 import { AnnouncedRules, listedLogFor } from './announced-rules.ts';
+import { ReleaseSurvey } from './release-survey.ts';
+import { isSparse } from './topology/growth.ts';
 import { logRules, type WorldCode } from './topology/log-rules.ts';
-import type { NodePlan, Topology } from './topology/topology.ts';
+import { findNode, type NodePlan, type Topology } from './topology/topology.ts';
+
+/** A sparse world names this many of the nodes that it waits for. */
+const NAMED_MAX = 12;
+const UPGRADING_RETRY_MS = 1_000;
 
 export interface ReleasesOptions extends WorldCode {
   /** Of this program. */
@@ -21,7 +29,8 @@ export interface ReleasesOptions extends WorldCode {
   /** As it is at each moment. */
   readonly topology: Topology;
   readonly self: NodeId;
-  readonly peers: Pick<Peers, 'send' | 'flush' | 'connected'>;
+  readonly clock: Clock;
+  readonly peers: Pick<Peers, 'send' | 'flush' | 'connected' | 'linked'>;
 }
 
 interface Announcement {
@@ -33,6 +42,7 @@ export class Releases {
   readonly #o: ReleasesOptions;
   #rules: AnnouncedRules;
   readonly #said = new Map<NodeId, Announcement>();
+  readonly #survey: ReleaseSurvey;
   readonly #changed: (() => void)[] = [];
   /** By call, since somebody last came, went or spoke. */
   readonly #misread = new Map<string, boolean>();
@@ -40,6 +50,13 @@ export class Releases {
   constructor(options: ReleasesOptions) {
     this.#o = options;
     this.#rules = AnnouncedRules.of(options);
+    this.#survey = new ReleaseSurvey({
+      ...options,
+      topology: () => options.topology,
+      awaitedHere: () => shortened(this.#differences),
+      differenceOf: (node) => this.#differenceOf(node),
+      changed: () => this.#notify(),
+    });
     options.studio?.live?.watch(() => this.#renew());
   }
 
@@ -47,20 +64,34 @@ export class Releases {
     return this.#o.topology.nodes.filter(({ id }) => id !== this.#o.self);
   }
 
-  /** Whether a node is linked and decides by the same rules. */
-  isLike(node: NodeId): boolean {
-    const plan = this.#others.find(({ id }) => id === node);
-    return plan !== undefined && this.#difference(plan) === undefined;
+  get #isSparse(): boolean {
+    return isSparse(this.#o.topology);
   }
 
-  /** Whether all nodes are linked and decide alike. */
+  get #differences(): readonly string[] {
+    return this.#others.flatMap((node) => this.#difference(node) ?? []);
+  }
+
+  /** Whether a node is linked and decides by the same rules. In a sparse world, an unlinked node is taken to. */
+  isLike(node: NodeId): boolean {
+    if (this.#isSparse) return this.#said.get(node)?.rules.isLike(this.#rules) !== false;
+    return this.#differenceOf(node) === undefined;
+  }
+
+  /** Whether all nodes can be reached and decide alike. In a sparse world this starts a survey, so ask only at need. */
   get areAlike(): boolean {
+    if (this.#isSparse) return this.#survey.awaited === '';
     return this.#others.every((node) => this.#difference(node) === undefined);
   }
 
-  /** The clause that says who is waited for, and why; empty where nobody is. */
+  /** Whether no node can be of release 418a08b or an earlier one. */
+  get areRecent(): boolean {
+    return this.#isSparse || this.areAlike;
+  }
+
+  /** The clause that says who is waited for, and why; empty where nobody is. It starts a survey like `areAlike`. */
   get awaited(): string {
-    return this.#others.flatMap((node) => this.#difference(node) ?? []).join(', ');
+    return this.#isSparse ? this.#survey.awaited : this.#differences.join(', ');
   }
 
   /** `changed` is called whenever `awaited` may have. */
@@ -69,25 +100,50 @@ export class Releases {
   }
 
   up(node: NodeId): void {
-    this.#said.delete(node);
     this.#sayTo([node]);
-    this.#notify();
+    this.#note(node, undefined);
   }
 
   /** The world has other nodes or logs. */
   adopt(): void {
+    this.#survey.forget(this.#o.self);
     if (AnnouncedRules.of(this.#o).text === this.#rules.text) this.#notify();
     else this.#renew();
   }
 
   lost(node: NodeId): void {
-    this.#said.delete(node);
-    this.#notify();
+    this.#note(node, undefined);
   }
 
   received(from: NodeId, { release, rules }: Extract<PeerMessage, { kind: 'release' }>): void {
-    this.#said.set(from, { release, rules: new AnnouncedRules(rules) });
-    this.#notify();
+    this.#note(from, { release, rules: rules === this.#rules.text ? this.#rules : new AnnouncedRules(rules) });
+  }
+
+  heard(from: NodeId, news: LinkNews): void {
+    this.#survey.received(from, news);
+  }
+
+  /**
+   * Answers a call that this node would misread, and returns whether it did. In a sparse world, a gateway sends its
+   * first calls before it has heard this node's rules.
+   */
+  refuses(from: NodeId, { number, group, mode, body }: Extract<PeerMessage, { kind: 'ask' }>): boolean {
+    const theirs = this.#said.get(from)?.rules;
+    if (theirs === undefined || !this.#isSparse || theirs.isLike(this.#rules)) return false;
+    const { call } = mode === 'command' ? decodeCommand(body) : decodeQuery(body);
+    const listed = listedLogFor(group, this.#o)?.number ?? 0;
+    const features = [theirs, this.#rules].flatMap((rules) => rules.versionsOf(listed) ?? []);
+    // The engine's own calls belong to no feature.
+    if (!features.some(({ name }) => call.startsWith(`${name}.`))) return false;
+    if (!this.#readsOtherwise(theirs, call, group)) return false;
+    const answer = { kind: 'unavailable', retryAfterMs: UPGRADING_RETRY_MS } as const;
+    this.#o.peers.send(from, encodePeerMessage({ kind: 'answer', number, answer }));
+    this.#o.peers.flush();
+    return true;
+  }
+
+  stop(): void {
+    this.#survey.stop();
   }
 
   /**
@@ -115,7 +171,8 @@ export class Releases {
   /** The logs are to have other rules from now on. */
   #renew(): void {
     this.#rules = AnnouncedRules.of(this.#o);
-    this.#sayTo(this.#others.map(({ id }) => id).filter((id) => this.#o.peers.connected(id)));
+    this.#survey.forget(this.#o.self);
+    this.#sayTo(this.#others.map(({ id }) => id).filter((id) => isLinked(this.#o.peers, id)));
     this.#notify();
   }
 
@@ -126,9 +183,23 @@ export class Releases {
     peers.flush();
   }
 
+  #note(node: NodeId, said: Announcement | undefined): void {
+    const isUnlike = [this.#said.get(node), said].some((each) => each?.rules.isLike(this.#rules) === false);
+    if (said === undefined) this.#said.delete(node);
+    else this.#said.set(node, said);
+    this.#survey.forget(node);
+    // Links come and go all the time in a sparse world.
+    if (isUnlike || !this.#isSparse) this.#notify();
+  }
+
+  #differenceOf(node: NodeId): string | undefined {
+    const plan = findNode(this.#o.topology, node);
+    return plan === undefined || node === this.#o.self ? `node ${node} (unknown)` : this.#difference(plan);
+  }
+
   #difference({ id, name }: NodePlan): string | undefined {
     const said = this.#said.get(id);
-    if (!this.#o.peers.connected(id)) return `${name} (unreachable)`;
+    if (!isLinked(this.#o.peers, id) || (said === undefined && this.#isSparse)) return `${name} (unreachable)`;
     if (said === undefined) return `${name} (older release)`;
     if (said.rules.isLike(this.#rules)) return undefined;
     return said.release === this.#o.release ? `${name} (other features)` : `${name} (release ${said.release})`;
@@ -138,6 +209,11 @@ export class Releases {
     this.#misread.clear();
     for (const changed of this.#changed) changed();
   }
+}
+
+function shortened(names: readonly string[]): string {
+  const more = names.length > NAMED_MAX ? ` and ${names.length - NAMED_MAX} more` : '';
+  return names.slice(0, NAMED_MAX).join(', ') + more;
 }
 
 /**

@@ -34,7 +34,7 @@ export class Sharing {
     this.#options = options;
   }
 
-  /** Every region node hears every notice: this one tells of those that are for its own players and regions. */
+  /** Keeps the notices for this node's own players and regions. It may hear others too. */
   heard({ player, region, push, value }: Notice): void {
     if (this.#options.clock.monotonicMs() - this.#askedAtMs > WATCHED_MS) return;
     if (value.length > VALUE_LENGTH_MAX || push.length > PUSH_LENGTH_MAX) return;
@@ -54,13 +54,17 @@ export class Sharing {
     const missed = after > this.#newest ? this.#notices.length : this.#newest - after;
     return {
       regions: wantsCrowd ? open.map(({ at }) => at) : [],
-      dots: wantsCrowd ? open.flatMap(({ at, region }) => Array.from(region.people(), (person) => dotOf(person, at))) : [],
+      dots: wantsCrowd
+        ? open.flatMap(({ at, region }) => Array.from(region.people(), (person) => dotOf(person, at)))
+        : [],
       streets: players.map((player) => {
         const seen = open.flatMap(({ region }) => region.around(playerId(player), nowMs) ?? []);
         return seen[0] ?? new Uint8Array(0);
       }),
       things: (wantsThings ? players : []).map((player) => {
-        const [seen] = open.flatMap(({ region, plan }) => (region.placeOf(playerId(player)) === undefined ? [] : spaces.sights.lookAt(plan.number, playerId(player))));
+        const [seen] = open.flatMap(({ region, plan }) =>
+          region.placeOf(playerId(player)) === undefined ? [] : spaces.sights.lookAt(plan.number, playerId(player)),
+        );
         return seen ?? new Uint8Array(0);
       }),
       newest: this.#newest,

@@ -5,9 +5,9 @@
 // node keeps it.
 import type { NodeId } from '../base/id.ts';
 import { boolean, type Infer, integer, list, object, type Schema, text } from './schema.ts';
+import { NODES_MAX } from './world-map.ts';
 
 export const INCARNATION_BYTES = 16;
-const NODES_MAX = 64;
 /** Of the last 16 times that the largest world began from a backup. */
 export const FORMER_MAX: number = 16 * NODES_MAX;
 

@@ -12,6 +12,7 @@ import { InvalidInputError } from '../base/errors.ts';
 import { type NodeId, nodeId } from '../base/id.ts';
 import { type KnownNode, knownNodes } from './incarnation.ts';
 import { type AckLevel, type ReadBound, readBound, readLevel, writeBound, writeLevel } from './levels.ts';
+import { type LinkNews, readLinkNews, writeLinkNews } from './link-news.ts';
 import { type OutcomeRun, readRun, writeRun } from './outcomes.ts';
 
 const NOTICE_BYTES_MAX: number = 64 * 1024;
@@ -90,6 +91,8 @@ export type PeerMessage =
   | { readonly kind: 'prepared'; readonly log: number }
   /** The sender has no room for more players: see `services/player-room.ts`. Earlier releases can't read it. */
   | { readonly kind: 'full' }
+  /** Only worlds whose links open on demand send it. */
+  | { readonly kind: 'link'; readonly news: LinkNews }
   /** The sender has this revision of the world's map. Only worlds with a map send it. */
   | { readonly kind: 'map'; readonly revision: number }
   /** One gateway asks another how many more players it takes. `askedMs` is the asker's own time. */
@@ -121,6 +124,7 @@ const PREPARED = 43;
 const OUTCOMES = 60;
 const FULL = 61;
 const MAP = 62;
+const LINK = 70;
 const ROOM_ASKED = 90;
 const ROOM = 91;
 
@@ -181,6 +185,8 @@ export function encodePeerMessage(message: PeerMessage): Uint8Array {
       return writer.u8(ROOM).varint(message.askedMs).varint(message.room).finish();
     case 'map':
       return writer.u8(MAP).varint(message.revision).finish();
+    case 'link':
+      return writeLinkNews(writer.u8(LINK), message.news).finish();
     case 'full':
       return writer.u8(FULL).finish();
     case 'outcomes':
@@ -197,6 +203,10 @@ export function decodePeerMessage(bytes: Uint8Array): PeerMessage {
   const message = decodeBody(reader);
   reader.end();
   return message;
+}
+
+export function linkFrame(news: LinkNews): Uint8Array {
+  return encodePeerMessage({ kind: 'link', news });
 }
 
 type AskMessage = Extract<PeerMessage, { kind: 'ask' }>;
@@ -336,6 +346,8 @@ function decodeAboutNode(tag: number, reader: ByteReader): PeerMessage {
       return { kind: 'room', askedMs: reader.varint(), room: reader.varint() };
     case MAP:
       return { kind: 'map', revision: reader.varint() };
+    case LINK:
+      return { kind: 'link', news: readLinkNews(reader) };
     case FULL:
       return { kind: 'full' };
     case OUTCOMES:

@@ -247,6 +247,8 @@ export interface NodeStatus {
   readonly loopLateMsMax: number;
   /** The other nodes that this node is connected to. */
   readonly peersConnected: readonly NodeId[];
+  /** The nodes that this one has tried and can't reach. It's present only if links open on demand. */
+  readonly peersDown?: readonly NodeId[];
   /**
    * How many replaced or lost nodes this node knows of. It's absent in releases that learn of them only at a restart.
    */

@@ -126,7 +126,7 @@ export function createVersionedMachine(
     outstandingMax: (session) => (session < SERVICE_SESSIONS ? OUTSTANDING_MAX : SERVICE_OUTSTANDING_MAX),
     limits: () => inner.sessionLimits,
     widening() {
-      rules.crowded?.(rules.mayChange?.() === false && inner.sessionLimits !== WIDE_LIMITS);
+      rules.crowded?.(inner.sessionLimits !== WIDE_LIMITS && rules.mayChange?.() === false);
       return inner.changeTo(withWideLimits(inner.featureVersions));
     },
   });

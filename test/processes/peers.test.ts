@@ -11,7 +11,9 @@ import { type OpenedPeers, openPeers, type PeerFolders } from '../../src/adapter
 import { StartError } from '../../src/adapters/node/start-error.ts';
 import { type NodeId, nodeId } from '../../src/base/id.ts';
 import type { Logger } from '../../src/runtime/ports.ts';
+import { OnDemandLinks, UNUSED_MS } from '../../src/services/links/on-demand-links.ts';
 import { encodeFrames } from '../../src/wire/frame.ts';
+import { VirtualClock } from '../support/virtual-clock.ts';
 import { until } from '../support/wait-until.ts';
 
 const HOST = '127.0.0.1';
@@ -438,4 +440,40 @@ test('a port in use stops the start and names the port and the setting', async (
     assert.match(error.message, new RegExp(`${port}.*peerPort`));
     return true;
   });
+});
+
+test('a link on demand opens for a frame once the other node knows this one, and closes without a loss', async (t) => {
+  const clock = new VirtualClock();
+  const ports = [await freePort(), await freePort()] as const;
+  const plans = [at(ONE, ports[0]), at(TWO, ports[1])];
+  const open = async (self: NodeId, port: number, nodes: typeof plans) => {
+    const listen = { host: HOST, port };
+    const peers = await openPeers({ self, world: 'earth', key: KEY, listen, nodes, dial: [], logger: quiet });
+    const events: string[] = [];
+    const links = new OnDemandLinks({ clock, peers, closed: () => events.push('closed') });
+    t.after(() => links.close());
+    links.keep(new Set());
+    links.listen({
+      received: (_from, frame) => events.push(`frame ${frame[0]}`),
+      up: () => events.push('up'),
+      lost: () => events.push('lost'),
+      refused: () => events.push('refused'),
+    });
+    return { peers, links, events };
+  };
+  const [first, second] = [await open(ONE, ports[0], plans), await open(TWO, ports[1], [])];
+  first.links.send(TWO, Uint8Array.of(1));
+  await until(() => !first.links.connected(TWO));
+  second.peers.adopt(plans);
+  await until(() => first.links.linked(TWO) && second.links.linked(ONE));
+
+  // Both ends begin to close the link, and one has something to say before they are done.
+  clock.advance(UNUSED_MS + 1_000);
+  second.links.send(ONE, Uint8Array.of(2));
+  await until(() => first.events.includes('frame 2'));
+  assert.deepEqual(first.events, ['lost', 'up', 'closed', 'up', 'frame 2']);
+  assert.deepEqual(second.events, ['up', 'closed', 'up']);
+  await second.links.close();
+  await until(() => first.events.includes('refused'));
+  assert.equal(first.links.connected(TWO), false);
 });

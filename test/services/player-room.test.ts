@@ -16,11 +16,10 @@ const SMALL: NodeSizes = { heap: { liveBytes: 50 * MIB, limitBytes: 1_000 * MIB 
 function world() {
   const clock = new VirtualClock();
   const troubles = new Troubles(clock);
-  const silent = { send() {}, flush() {} };
-  const gateway = new PlayerRoom({ clock, troubles: new Troubles(clock), peers: silent, gateways: () => [] });
-  const send = (_to: number, frame: Uint8Array) => decodePeerMessage(frame).kind === 'full' && gateway.heardFull();
+  const gateway = new PlayerRoom({ clock, troubles: new Troubles(clock) });
+  const toGateways = (frame: Uint8Array) => decodePeerMessage(frame).kind === 'full' && gateway.heardFull();
   let sizes = SMALL;
-  new PlayerRoom({ clock, troubles, peers: { ...silent, send }, gateways: () => [nodeId(6)] }).start(() => sizes);
+  new PlayerRoom({ clock, troubles, toGateways }).start(() => sizes);
   return (changed: Partial<NodeSizes>, forMs = LOOK_EVERY_MS) => {
     sizes = { ...SMALL, ...changed };
     clock.advance(forMs);

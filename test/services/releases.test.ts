@@ -1,7 +1,7 @@
 // Whether nodes of two releases know of each other what their logs may ask for.
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import type { NodeId } from '../../src/base/id.ts';
+import { type NodeId, nodeId } from '../../src/base/id.ts';
 import { AnnouncedRules } from '../../src/services/announced-rules.ts';
 import { Releases } from '../../src/services/releases.ts';
 import { LiveFeatures } from '../../src/services/topology/live-features.ts';
@@ -9,11 +9,13 @@ import { featureVersionsOf } from '../../src/services/topology/log-rules.ts';
 import { featuresNamed } from '../../src/services/topology/surroundings.ts';
 import { withAllFeatures } from '../../src/presets/world-topology.ts';
 import { seedTopology } from '../../src/services/topology/topology.ts';
+import { encodeQuery } from '../../src/wire/command.ts';
 import { decodePeerMessage } from '../../src/wire/peer.ts';
 import { formOf } from '../../src/wire/schema.ts';
 import { formerFeatures, sameCallsAs } from '../../src/system/released-features.ts';
 import { stockFeatures } from '../../src/presets/catalogue.ts';
 import { asOwn } from '../../src/world/stock-mark.ts';
+import { VirtualClock } from '../support/virtual-clock.ts';
 import { namedCalls } from '../../src/world/named-calls.ts';
 
 test('a node with the same features that does not know how a log gets room for more sessions is of another release', () => {
@@ -30,7 +32,14 @@ test('a node with the same features that does not know how a log gets room for m
       return true;
     },
   };
-  const releases = new Releases({ topology, self, features: stockFeatures, release: '0.2.0', peers });
+  const releases = new Releases({
+    clock: new VirtualClock(),
+    topology,
+    self,
+    features: stockFeatures,
+    release: '0.2.0',
+    peers,
+  });
   for (const node of others) releases.up(node);
   const [rules = ''] = sent;
   for (const node of others) releases.received(node, { kind: 'release', release: '0.2.0', rules });
@@ -65,6 +74,7 @@ test('nodes say anew what their logs are to have when code is published, and no 
   const features = [...stockFeatures.filter((feature) => feature !== names), asOwn({ ...names })];
   const live = new LiveFeatures(features, 'former');
   const releases = new Releases({
+    clock: new VirtualClock(),
     topology,
     self,
     features,
@@ -97,7 +107,14 @@ test('during an upgrade, a new gateway makes each stock call that the earlier re
   const topology = withAllFeatures(seedTopology({ world: 'mine' }), []);
   const [self = assert.fail(), old = assert.fail()] = topology.nodes.map(({ id }) => id);
   const peers = { connected: () => true, flush() {}, send: () => true };
-  const releases = new Releases({ topology, self, features: stockFeatures, release: '0.2.0', peers });
+  const releases = new Releases({
+    clock: new VirtualClock(),
+    topology,
+    self,
+    features: stockFeatures,
+    release: '0.2.0',
+    peers,
+  });
   const earlier = formerFeatures.filter(({ name, version }) => sameCallsAs[name] === version);
   const auth = topology.groups.find(({ features }) => features.includes('staff')) ?? assert.fail();
   const rules = JSON.stringify([[auth.number, featureVersionsOf(earlier)]]);
@@ -126,4 +143,25 @@ test('nodes that know different logs of a growing world are alike, unless a log 
   const features = stockFeatures.map((each) => (each.name === 'crafting' ? { ...each, version: 99 } : each));
   const changed = AnnouncedRules.of({ topology: grown, features });
   assert.ok(rules.every((each) => !each.isLike(changed) && !changed.isLike(each)));
+});
+
+test('a node refuses the first call of an unlinked gateway if it would read that call as another one', () => {
+  const topology = { ...seedTopology({ world: 'mine' }), revision: 1 };
+  const [self, gateway] = [nodeId(1), nodeId(8)];
+  const answers: string[] = [];
+  const send = (_node: NodeId, frame: Uint8Array): void => {
+    const message = decodePeerMessage(frame);
+    if (message.kind === 'answer') answers.push(message.answer.kind);
+  };
+  const peers = { connected: () => true, flush() {}, send };
+  const clock = new VirtualClock();
+  const releases = new Releases({ clock, topology, self, features: stockFeatures, release: '0.2.0', peers });
+  const features = stockFeatures.map((each) => (each.name === 'trade' ? { ...each, version: 99 } : each));
+  const rules = AnnouncedRules.of({ topology, features }).text;
+  releases.received(gateway, { kind: 'release', release: '0.3.0', rules });
+  const refused = ['trade.offers', 'holdings.mine', 'reachable'].filter((call) => {
+    const body = encodeQuery({ player: 1, call, args: new Uint8Array(0) });
+    return releases.refuses(gateway, { kind: 'ask', number: 1, group: 2, mode: 'query', body });
+  });
+  assert.deepEqual([refused, answers], [['trade.offers'], ['unavailable']]);
 });

@@ -5,15 +5,16 @@
 import type { Clock } from '../../src/runtime/ports.ts';
 
 interface Timer {
-  readonly atMs: number;
   readonly wake: () => void;
 }
 
 export class VirtualClock implements Clock {
   #nowMs = 0;
   readonly #wallOffsetMs: number;
-  /** The earliest comes first. Timers of one time keep the order in which they were set. */
-  readonly #timers: Timer[] = [];
+  /** By their time, each in the order in which they were set. Thousands of nodes share few times. */
+  readonly #due = new Map<number, Set<Timer>>();
+  /** The keys of `#due`. The earliest comes last. */
+  readonly #times: number[] = [];
   #deferred: (() => void)[] = [];
 
   constructor(wallStartMs: number = 1_700_000_000_000) {
@@ -29,16 +30,12 @@ export class VirtualClock implements Clock {
   }
 
   wakeAt(atMs: number, wake: () => void): () => void {
-    const timer = { atMs, wake };
-    let place = this.#timers.push(timer) - 1;
-    for (; place > 0 && (this.#timers[place - 1] as Timer).atMs > atMs; place--) {
-      this.#timers[place] = this.#timers[place - 1] as Timer;
-    }
-    this.#timers[place] = timer;
-    return () => {
-      const at = this.#timers.indexOf(timer);
-      if (at >= 0) this.#timers.splice(at, 1);
-    };
+    const known = this.#due.get(atMs);
+    const timers = known ?? new Set();
+    const timer = { wake };
+    this.#due.set(atMs, timers.add(timer));
+    if (known === undefined) this.#times.splice(this.#times.findLastIndex((time) => time > atMs) + 1, 0, atMs);
+    return () => void timers.delete(timer);
   }
 
   defer(run: () => void): void {
@@ -47,7 +44,7 @@ export class VirtualClock implements Clock {
 
   /** How many timers wait: an idle service should have none. */
   get timers(): number {
-    return this.#timers.length;
+    return [...this.#due.values()].reduce((sum, { size }) => sum + size, 0);
   }
 
   /** Work takes so long: time passes, and nothing else runs meanwhile. */
@@ -75,10 +72,17 @@ export class VirtualClock implements Clock {
     const untilMs = this.#nowMs + ms;
     for (;;) {
       this.settle();
-      const next = this.#timers[0];
-      if (next === undefined || next.atMs > untilMs) break;
-      this.#timers.shift();
-      this.#nowMs = Math.max(this.#nowMs, next.atMs);
+      const atMs = this.#times.at(-1);
+      if (atMs === undefined || atMs > untilMs) break;
+      const timers = this.#due.get(atMs);
+      const next = timers?.values().next().value;
+      if (next === undefined) {
+        this.#due.delete(atMs);
+        this.#times.pop();
+        continue;
+      }
+      timers?.delete(next);
+      this.#nowMs = Math.max(this.#nowMs, atMs);
       next.wake();
     }
     this.#nowMs = Math.max(this.#nowMs, untilMs);

@@ -10,27 +10,19 @@ import { createServer, type Server, type Socket } from 'node:net';
 
 import type { NodeId } from '../../base/id.ts';
 import { nextTickMs } from '../../base/ticks.ts';
-import type { Logger, PeerListener, Peers } from '../../runtime/ports.ts';
+import type { Dialler, Logger, PeerListener, Peers } from '../../runtime/ports.ts';
 import { encodeFrames, FrameWriter } from '../../wire/frame.ts';
 import type { Claim } from '../../wire/incarnation.ts';
 import { systemClock } from './clock.ts';
 import type { FaultGate } from './fault-gate.ts';
 import { listen } from './listen.ts';
-import {
-  addressTowards,
-  Handshake,
-  type HandshakeRefusal,
-  type HandshakeStep,
-  type Obstacle,
-  obstacleTo,
-} from './peer-handshake.ts';
+import { addressTowards, Handshake, type Obstacle, obstacleTo } from './peer-handshake.ts';
+import { codesOf, dismiss, introduce, type Introduction } from './peer-introduction.ts';
 import { PeerLink } from './peer-link.ts';
 import { PLAIN, type Wire } from './peer-wire.ts';
 import { rareLogger } from './log.ts';
 
-/** From connecting to proved: a stranger that says nothing is not kept longer. */
-const HANDSHAKE_MS_MAX = 2_000;
-/** Accepted connections that are not proved; beyond it the oldest makes room for the newest. */
+/** Accepted connections that are not proved; beyond it the oldest makes room. A larger world allows one for each node. */
 const UNPROVED_MAX = 64;
 /** Each side says so often that it lives, with an empty frame, unless it has just said something else. */
 const ALIVE_EVERY_MS = 100;
@@ -45,8 +37,6 @@ const SILENT_MS_MAX = 350;
 const GIVEN_UP_MS = 1_000;
 /** Half way round the planet and back is a third of it. A lost first packet is sent again after a second. */
 const CONNECT_MS_MAX = 700;
-/** For whoever is turned away to read why. */
-const LAST_WORDS_MS_MAX = 1_000;
 const ALIVE: Uint8Array = new Uint8Array(0);
 const REDIAL_MS_MIN = 20;
 const REDIAL_MS_MAX = 500;
@@ -101,7 +91,7 @@ export async function openPeers(options: PeersOptions): Promise<OpenedPeers> {
 
 export interface OpenedPeers extends Peers {
   readonly port: number;
-  /** Nodes were replaced: links to whoever is not among `nodes` end, and whoever is new is dialled. */
+  /** Nodes were replaced: links to whoever is not among `nodes` end, and new ones are let in. */
   adopt(nodes: readonly PeerPlan[]): void;
 }
 
@@ -111,7 +101,7 @@ interface Peer {
   readonly name: string;
   readonly host: string;
   readonly port: number;
-  readonly dialled: boolean;
+  dialled: boolean;
   link: PeerLink | undefined;
   /** A connection that we dialled and that is not yet proved. */
   attempt: Socket | undefined;
@@ -124,14 +114,6 @@ interface Peer {
   /** Since when there is no link. */
   soughtSinceMs: number;
 }
-
-type Introduction =
-  | Extract<HandshakeStep, { kind: 'proved' }>
-  | {
-      readonly kind: 'refused';
-      readonly cause: HandshakeRefusal | 'too-slow' | 'closed';
-      readonly reply: Uint8Array | undefined;
-    };
 
 class TcpPeers implements Peers {
   readonly #options: PeersOptions;
@@ -147,6 +129,15 @@ class TcpPeers implements Peers {
   #cancelAlive: (() => void) | undefined;
   #saidAliveMs = 0;
   #closed = false;
+  #isOnDemand = false;
+  readonly dialler: Dialler = {
+    dialOnDemand: () => {
+      this.#isOnDemand = true;
+      for (const peer of this.#peers.values()) peer.dialled = false;
+    },
+    dial: (to) => this.#want(this.#peers.get(to)),
+    hangUp: (to) => this.#hangUp(this.#peers.get(to)),
+  };
 
   constructor(options: PeersOptions) {
     this.#options = options;
@@ -178,7 +169,8 @@ class TcpPeers implements Peers {
   }
 
   adopt(nodes: readonly PeerPlan[]): void {
-    const gone = [...this.#peers.values()].filter((peer) => !nodes.some(({ id }) => id === peer.id));
+    const kept = new Set(nodes.map(({ id }) => id));
+    const gone = [...this.#peers.values()].filter(({ id }) => !kept.has(id));
     for (const peer of gone) {
       this.#peers.delete(peer.id);
       clearTimeout(peer.redial);
@@ -186,7 +178,8 @@ class TcpPeers implements Peers {
       peer.link?.close('replaced-for-good');
     }
     // Its machine may be started much later: the supervisors tell what is awaited.
-    for (const plan of nodes) if (!this.#peers.has(plan.id)) this.#know(plan, { dialled: true, wasThere: true });
+    const dialled = !this.#isOnDemand;
+    for (const plan of nodes) if (!this.#peers.has(plan.id)) this.#know(plan, { dialled, wasThere: true });
     this.#dialAll();
   }
 
@@ -237,6 +230,26 @@ class TcpPeers implements Peers {
     this.#peers.set(id, { id, name, host, port, soughtSinceMs: performance.now(), ...fresh, ...o });
   }
 
+  #want(peer: Peer | undefined): boolean {
+    if (peer === undefined) return false;
+    if (!peer.dialled) {
+      peer.dialled = true;
+      peer.failures = 0;
+      peer.soughtSinceMs = performance.now();
+    }
+    if (this.#listener !== undefined) this.#dial(peer);
+    return !this.#isBarred(peer.id);
+  }
+
+  /** An attempt that is under way goes on. If it succeeds, the link is closed as unused later. */
+  #hangUp(peer: Peer | undefined): void {
+    if (peer === undefined) return;
+    peer.dialled = false;
+    peer.stood = false;
+    clearTimeout(peer.redial);
+    peer.link?.close('unused');
+  }
+
   #sayAliveLater(): void {
     this.#cancelAlive = systemClock.wakeAt(nextTickMs(systemClock.monotonicMs(), ALIVE_EVERY_MS), () => {
       this.#sayAliveLater();
@@ -278,7 +291,7 @@ class TcpPeers implements Peers {
       return;
     }
     for (const oldest of this.#unproved) {
-      if (this.#unproved.size < UNPROVED_MAX) break;
+      if (this.#unproved.size < Math.max(UNPROVED_MAX, this.#peers.size)) break;
       oldest.destroy();
       this.#unproved.delete(oldest);
     }
@@ -326,7 +339,9 @@ class TcpPeers implements Peers {
         this.#join(socket, introduction, true);
         return;
       }
+      if (!peer.dialled) return;
       peer.failures += 1;
+      if (this.#isOnDemand && !this.#closed) this.#listener?.missed?.(peer.id);
       this.#missed(peer, obstacleTo(peer, { cause: introduction.cause, errors, isConnected }));
       this.#redialLater(peer, performance.now() - begunMs);
     });
@@ -402,7 +417,7 @@ class TcpPeers implements Peers {
     peer.wasThere = true;
     peer.failures = 0;
     clearTimeout(peer.redial);
-    this.#options.logger.log('info', 'peer-up', { peer: peer.id, dialled });
+    this.#options.logger.log(this.#isOnDemand ? 'debug' : 'info', 'peer-up', { peer: peer.id, dialled });
     this.#listener?.up(peer.id);
     link.read(proved.rest);
   }
@@ -431,51 +446,10 @@ class TcpPeers implements Peers {
     peer.link = undefined;
     peer.soughtSinceMs = performance.now();
     if (this.#closed) return;
-    this.#options.logger.log('info', 'peer-lost', { peer: peer.id, cause });
     this.#redialLater(peer);
     this.#listener?.lost(peer.id);
+    // The listener has hung up by now if the link was only unused.
+    const isUnused = this.#isOnDemand && !peer.dialled;
+    this.#options.logger.log(isUnused ? 'debug' : 'info', 'peer-lost', { peer: peer.id, cause });
   }
-}
-
-/** Ends a connection, after words that say why if there are any. */
-function dismiss(socket: Socket, lastWords: Uint8Array | undefined): void {
-  if (lastWords === undefined) {
-    socket.destroy();
-    return;
-  }
-  socket.end(lastWords);
-  setTimeout(() => socket.destroy(), LAST_WORDS_MS_MAX).unref();
-}
-
-/** What was wrong with each address that was tried. */
-function codesOf(cause: Error): readonly string[] {
-  const errors: readonly unknown[] = cause instanceof AggregateError ? cause.errors : [cause];
-  return errors.map((error) => String((error as NodeJS.ErrnoException).code));
-}
-
-/** Runs a handshake to its end on a fresh connection; a connection that fails it is ended. */
-function introduce(socket: Socket, handshake: Handshake, ended: (introduction: Introduction) => void): void {
-  const end = (introduction: Introduction): void => {
-    clearTimeout(deadline);
-    socket.off('data', read);
-    socket.off('close', closed);
-    if (introduction.kind === 'refused') dismiss(socket, introduction.reply);
-    ended(introduction);
-  };
-  const read = (chunk: Uint8Array): void => {
-    const step = handshake.receive(chunk);
-    if (step.kind === 'refused') {
-      end(step);
-      return;
-    }
-    if (step.reply !== undefined) socket.write(step.reply);
-    if (step.kind === 'proved') end(step);
-  };
-  const closed = (): void => end({ kind: 'refused', cause: 'closed', reply: undefined });
-  const tooSlow = (): void => end({ kind: 'refused', cause: 'too-slow', reply: undefined });
-  const deadline = setTimeout(tooSlow, HANDSHAKE_MS_MAX);
-  socket.on('data', read);
-  socket.on('close', closed);
-  // The close that follows says it all.
-  socket.on('error', () => undefined);
 }

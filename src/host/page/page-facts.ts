@@ -124,7 +124,10 @@ interface Reach {
 function reachIn(topology: Topology, { statuses }: Pick<Sample, 'statuses'>): Reach {
   const one: Reach['one'] = (from, to) => {
     const id = topology.nodes.find(({ name }) => name === to)?.id;
-    return from === to || (id !== undefined && statuses.get(from)?.peersConnected.includes(id) === true);
+    const status = statuses.get(from);
+    if (from === to || id === undefined || status === undefined) return from === to;
+    if (status.peersDown === undefined) return status.peersConnected.includes(id);
+    return statuses.has(to) && !status.peersDown.includes(id);
   };
   const most: Reach['most'] = (from, nodes) =>
     2 * nodes.filter((id) => one(from, nameOf(topology, id))).length > nodes.length;

@@ -4,15 +4,23 @@
 // per link instead of one per message, and an idle node loses no time by it.
 import type { NodeId } from '../../base/id.ts';
 import type { Notice } from '../../protocols/state-machine.ts';
-import type { Clock, PeerListener, Peers } from '../../runtime/ports.ts';
+import { type Clock, isLinked, type PeerListener, type Peers } from '../../runtime/ports.ts';
 import { encodePeerMessage } from '../../wire/peer.ts';
 
+/** The way to players by relays: see `links/pushes.ts`. */
+export interface RelayedPushes {
+  readonly areRelayed: boolean;
+  notify(notice: Notice): void;
+}
+
 export class BatchedSender {
+  readonly pushes: RelayedPushes | undefined;
   readonly #clock: Clock;
   readonly #peers: Peers;
   #flushDue = false;
 
-  constructor(clock: Clock, peers: Peers) {
+  constructor(clock: Clock, peers: Peers, pushes?: RelayedPushes) {
+    this.pushes = pushes;
     this.#clock = clock;
     this.#peers = peers;
   }
@@ -28,6 +36,11 @@ export class BatchedSender {
     return true;
   }
 
+  /** Sends a frame that isn't worth a new link. */
+  sendIfLinked(to: NodeId, frame: Uint8Array): void {
+    if (isLinked(this.#peers, to)) this.send(to, frame);
+  }
+
   readonly #flush = (): void => {
     this.#flushDue = false;
     this.#peers.flush();
@@ -36,19 +49,28 @@ export class BatchedSender {
 
 /**
  * Sends what logs and stores push to players to every region node, since only gateways know who is connected. A region node
- * without a link misses it.
+ * without a link misses it. In a sparse world, relays know which gateways need it.
  */
 export function notifyPlayers(notices: readonly Notice[], sender: BatchedSender, regionNodes: readonly NodeId[]): void {
-  for (const { player, region, push, value } of notices) {
-    const frame = encodePeerMessage({
-      kind: 'notice',
-      player,
-      ...(region === undefined ? {} : { region }),
-      push,
-      value: JSON.stringify(value) ?? 'null',
-    });
+  const { pushes } = sender;
+  for (const notice of notices) {
+    if (pushes?.areRelayed === true) {
+      pushes.notify(notice);
+      continue;
+    }
+    const frame = noticeFrame(notice);
     for (const node of regionNodes) sender.send(node, frame);
   }
+}
+
+export function noticeFrame({ player, region, push, value }: Notice): Uint8Array {
+  return encodePeerMessage({
+    kind: 'notice',
+    player,
+    ...(region === undefined ? {} : { region }),
+    push,
+    value: JSON.stringify(value) ?? 'null',
+  });
 }
 
 /**
@@ -65,6 +87,7 @@ export function withOwnLink(o: { self: NodeId; clock: Clock; peers: Peers }): Pe
     },
     flush: () => peers.flush(),
     connected: (to) => to === self || peers.connected(to),
+    linked: (to) => to === self || isLinked(peers, to),
     listen(listening) {
       listener = listening;
       peers.listen(listening);

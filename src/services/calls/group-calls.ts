@@ -16,7 +16,6 @@ import { decodeWith, isWrittenAlike, type Schema } from '../../wire/schema.ts';
 import { isOwnFeature } from '../../world/stock-mark.ts';
 import type { Feature } from '../../world/feature.ts';
 import { isForClients, type NamedCall, namedCalls } from '../../world/named-calls.ts';
-import type { Releases } from '../releases.ts';
 import { ASK_DEADLINE_MS, type Route, type RouteAnswer } from './route.ts';
 import type { Topology } from '../topology/topology.ts';
 
@@ -129,7 +128,7 @@ export interface GroupCallsOptions {
   readonly logger: Logger;
   readonly topology: Topology;
   readonly features: readonly Feature[];
-  readonly releases?: Pick<Releases, 'isMisread'> | undefined;
+  readonly releases?: { isMisread(call: string, log: number): boolean } | undefined;
 }
 
 export interface CallAsk<Value> {

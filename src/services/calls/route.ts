@@ -366,8 +366,11 @@ export class Route {
   }
 
   #again(open: OpenAsk, nowMs: number): void {
-    const { home, target, sentAtMs } = open;
+    const { home, target } = open;
     if (target !== undefined) {
+      // A member's time begins once its link stands. A dial that fails is reported as a broken link.
+      if (this.#o.peers.linked?.(target) === false && this.#o.peers.connected(target)) open.sentAtMs = nowMs;
+      const { sentAtMs } = open;
       const leftMs = sentAtMs + home.patienceMs(target) - nowMs;
       if (leftMs > 0 && this.#o.peers.connected(target)) {
         open.againAtMs = nowMs + Math.min(leftMs, LOOK_MS);

@@ -15,6 +15,7 @@ import { SANCTIONS_PUSH } from '../../wire/sanction-calls.ts';
 import { EVERYBODY } from '../../world/sanctions.ts';
 import { MOVED_PUSH } from '../../world/shown-rows.ts';
 import type { GatewayStatus, OutcomeCounts } from '../../wire/status.ts';
+import type { Subscriptions } from '../links/subscriptions.ts';
 import { AnswerTimes } from './answer-times.ts';
 import type { AppointedRegion } from './lost-notices.ts';
 import { type GatewayParts, PlayerSession } from './player-session.ts';
@@ -28,6 +29,8 @@ const INTERNAL_ERROR_CODE = 1011;
 export interface GatewayOptions extends GatewayParts {
   /** Where features hear of players who come and go. */
   readonly visits?: Visits | undefined;
+  /** Tells relays whose pushes this gateway wants. */
+  readonly subscriptions?: Subscriptions | undefined;
 }
 
 export class Gateway implements PlayerListener, SessionGateway<PlayerSession> {
@@ -47,6 +50,10 @@ export class Gateway implements PlayerListener, SessionGateway<PlayerSession> {
     this.parts = parts;
     this.#rewind = parts.accounts.guard.rewind?.id;
     this.motionLimits = motionLimits(parts.presences.tickMsMin);
+    if (parts.subscriptions !== undefined) {
+      parts.subscriptions.regionOf = (player) => parts.regional.hears(player);
+      parts.subscriptions.onMissed = () => parts.sanctions.missed();
+    }
     parts.sanctions.onChanged = (players) => {
       if (players.has(EVERYBODY)) for (const session of this.#players.values()) session.sanctioned();
       for (const player of players) {
@@ -152,6 +159,7 @@ export class Gateway implements PlayerListener, SessionGateway<PlayerSession> {
   admitted(player: PlayerId, session: PlayerSession): void {
     this.#players.get(player)?.close('replaced');
     this.#players.set(player, session);
+    this.parts.subscriptions?.entered(player);
     this.#visited(player);
   }
 
@@ -162,6 +170,7 @@ export class Gateway implements PlayerListener, SessionGateway<PlayerSession> {
 
   ended(session: PlayerSession): void {
     this.#players.delete(session.player);
+    this.parts.subscriptions?.left(session.player);
     this.parts.presences.leave(session.player);
     this.parts.live.ended(session);
     this.parts.visits?.left(session.player);

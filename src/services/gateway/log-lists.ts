@@ -5,7 +5,7 @@ import { RegionCalls, type RegionCallsOptions } from '../calls/region-calls.ts';
 import type { NodeSetting } from '../node-role.ts';
 import { OutsideCalls, type OutsideCallsOptions } from '../outside/outside-calls.ts';
 import { RowCalls } from '../outside/row-calls.ts';
-import { namedRegions } from '../topology/growth.ts';
+import { namedRegions, spreadPollMs } from '../topology/growth.ts';
 import { featuresNow } from '../topology/log-rules.ts';
 import { Sanctions, type SanctionsOptions } from './sanctions.ts';
 
@@ -25,6 +25,7 @@ export function openRegionCalls(setting: NodeSetting, options: Omit<RegionCallsO
 export function openSanctions(setting: NodeSetting, options: Omit<SanctionsOptions, 'logs'>): Sanctions {
   return new Sanctions({
     ...options,
+    spread: (everyMs) => spreadPollMs(everyMs, setting.topology),
     get logs() {
       const { groups, regions } = setting.topology;
       return [...groups, ...regions].map(({ number }) => number);

@@ -26,7 +26,7 @@ const LOOK_UPS_MAX = 20;
 /** Calls that give a player another name, or none. */
 export const NAMING_CALLS: ReadonlySet<string> = new Set(['names.claim', 'names.release']);
 /** What a player is told whose name staff have changed. Every gateway hears it. */
-const NAME_CHANGED = 'names.changed';
+export const NAME_CHANGED = 'names.changed';
 const change = keptSchema(nameChange);
 /** A player without a name. */
 const NAMELESS = '';

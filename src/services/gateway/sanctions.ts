@@ -23,6 +23,8 @@ import type { GroupCall, GroupCalls } from '../calls/group-calls.ts';
 import { Timers } from '../timers.ts';
 
 const ASK_EVERY_MS = 1_000;
+/** The links to all relays often change together, and one question covers them. */
+const MISSED_MS = 250;
 /** So old may be what a region's copy says: the log that decides doesn't answer then. */
 const BOUND = { kind: 'atMostMsOld', ms: 5_000 } as const;
 const NONE: readonly Sanction[] = [];
@@ -31,6 +33,8 @@ const page = schemaOf(sanctionsPage);
 export interface SanctionsOptions {
   readonly clock: Clock;
   readonly calls: Pick<GroupCalls, 'find' | 'ask'>;
+  /** Stretches the time between two questions in a large world. */
+  readonly spread?: (everyMs: number) => number;
   /** The numbers of all logs. */
   readonly logs: readonly number[];
 }
@@ -44,6 +48,7 @@ export class Sanctions {
   /** All changes up to this one are known here. */
   #upTo = 0;
   #turn = 0;
+  #isMissing = false;
   /** Told of the players who are banned or signed out since. */
   onChanged: (players: ReadonlySet<number>) => void = () => {};
 
@@ -64,6 +69,16 @@ export class Sanctions {
 
   stop(): void {
     this.#timers.stop();
+  }
+
+  /** A push may have been lost, so the gateway asks soon, and until the log that decides has answered. */
+  missed(afterMs: number = MISSED_MS): void {
+    if (this.#isMissing) return;
+    this.#isMissing = true;
+    this.#timers.after(afterMs, () => {
+      this.#isMissing = false;
+      this.#catchUp(() => this.missed(ASK_EVERY_MS));
+    });
   }
 
   /** What a log has pushed, as JSON. */
@@ -113,9 +128,18 @@ export class Sanctions {
 
   #look(): void {
     this.#known.forget(this.#o.clock.wallMs());
+    this.#catchUp(() => {});
+    this.#timers.after(this.#o.spread?.(ASK_EVERY_MS) ?? ASK_EVERY_MS, () => this.#look());
+  }
+
+  /** `unanswered` is called if the log that decides has given no answer. */
+  #catchUp(unanswered: () => void): void {
     const home = this.#o.calls.find(`${MODERATION}.mine`)?.group;
-    if (home !== undefined) this.#ask(home, () => this.#ask(this.#next(home), () => {}));
-    this.#timers.after(ASK_EVERY_MS, () => this.#look());
+    if (home === undefined) return;
+    this.#ask(home, () => {
+      this.#ask(this.#next(home), () => {});
+      unanswered();
+    });
   }
 
   #next(home: number): number {

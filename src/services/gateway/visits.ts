@@ -22,6 +22,8 @@ const AGAIN_MS = 250;
 export interface VisitsOptions {
   readonly clock: Clock;
   readonly node: number;
+  /** Whether a gateway without players may fall silent. The log then forgets it until its next player. */
+  readonly mayRest?: () => boolean;
   readonly calls: Pick<GroupCalls, 'find' | 'isInForce' | 'serve'>;
 }
 
@@ -103,7 +105,8 @@ export class Visits {
       this.#here.delete(player);
       this.#note(player);
     }
-    if (nowMs - this.#reportedAtMs >= ALIVE_EVERY_MS) this.#notify();
+    const rests = this.#here.size + this.#reported.size === 0 && this.#o.mayRest?.() === true;
+    if (!rests && nowMs - this.#reportedAtMs >= ALIVE_EVERY_MS) this.#notify();
     this.#timers.after(LOOK_EVERY_MS, () => this.#look());
   }
 

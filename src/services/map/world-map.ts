@@ -7,7 +7,7 @@
 import { InvalidInputError, type Outcome } from '../../base/errors.ts';
 import type { NodeId } from '../../base/id.ts';
 import { nextTickMs } from '../../base/ticks.ts';
-import type { Clock, Logger, Peers } from '../../runtime/ports.ts';
+import { type Clock, isLinked, type Logger, type Peers } from '../../runtime/ports.ts';
 import { type ServiceCall, serviceRequest } from '../../wire/command.ts';
 import { encodePeerMessage } from '../../wire/peer.ts';
 import { firstPage, MAP, type MapPart, mapSince, type MapWrite, writeMap } from '../../wire/world-map.ts';
@@ -15,7 +15,7 @@ import { joinRules, RULES_JOIN } from '../../world/joined-features.ts';
 import { type AskingRoute, outcomeOf } from '../calls/group-calls.ts';
 import { ASK_DEADLINE_MS } from '../calls/route.ts';
 import { storeCopies } from '../store/store-plan.ts';
-import { hasMap, highestOf } from '../topology/growth.ts';
+import { hasMap, highestOf, spreadPollMs } from '../topology/growth.ts';
 import { type GroupPlan, parseTopology, type Topology } from '../topology/topology.ts';
 import { changedParts, withParts } from './map-parts.ts';
 
@@ -45,7 +45,7 @@ export interface WorldMapOptions {
   readonly self: NodeId;
   readonly clock: Clock;
   readonly logger: Logger;
-  readonly peers: Pick<Peers, 'send' | 'flush' | 'connected'>;
+  readonly peers: Pick<Peers, 'send' | 'flush' | 'connected' | 'linked'>;
   route(): AskingRoute;
   topology(): Topology;
   /** Switches the node to a later topology. Returns false if the node refuses it. */
@@ -88,8 +88,10 @@ export class WorldMap {
   /** The node has a later topology now, from the log or from its supervisor. */
   adopted(): void {
     const topology = this.#o.topology();
-    if (hasMap(topology) && this.#cancelPoll === undefined) this.#pollLater();
-    if (mapGroupOf(topology)?.members.includes(this.#o.self) === true) this.#hintAll();
+    if (hasMap(topology) && this.#cancelPoll === undefined) this.#pollLater(POLL_MS);
+    // Every node is linked to the members of its placement group, and those hear from the group `world`.
+    const placers = topology.groups.filter(({ features }) => features.includes('placement'));
+    if (placers.some(({ members }) => members.includes(this.#o.self))) this.#hintAll();
     for (const changed of this.#watchers) changed();
   }
 
@@ -250,8 +252,11 @@ export class WorldMap {
 
   #hintAll(): void {
     const { self, peers } = this.#o;
-    const others = this.#o.topology().nodes.map(({ id }) => id);
-    this.#hint(others.filter((id) => id !== self && peers.connected(id)));
+    const topology = this.#o.topology();
+    const isInWorld = mapGroupOf(topology)?.members.includes(self) === true;
+    const inSites = new Set(topology.groups.flatMap(({ site, members }) => (isInWorld && site ? members : [])));
+    const others = topology.nodes.map(({ id }) => id);
+    this.#hint(others.filter((id) => id !== self && (isLinked(peers, id) || inSites.has(id))));
   }
 
   #hint(nodes: readonly NodeId[]): void {
@@ -262,8 +267,8 @@ export class WorldMap {
     this.#o.peers.flush();
   }
 
-  #pollLater(): void {
-    this.#pollAt(nextTickMs(this.#o.clock.monotonicMs(), POLL_MS));
+  #pollLater(everyMs: number = spreadPollMs(POLL_MS, this.#o.topology())): void {
+    this.#pollAt(nextTickMs(this.#o.clock.monotonicMs(), everyMs));
   }
 
   #pollAt(atMs: number): void {

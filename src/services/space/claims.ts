@@ -2,6 +2,7 @@
 //
 // `connections.ts` has one. When a region admits a player, their gateway sends a claim to all other gateways, and repeats
 // it until each has heard it. Like a region, a gateway lets the higher epoch win, so the two never close both connections.
+// In a sparse world it sends the claim only to the gateways that have the player too, which relays name.
 // 1. Once two gateways reach each other, at most one of them has the player in the world.
 // 2. A connection yields only to a higher epoch, or to the same epoch at a gateway with a higher ID.
 // 3. A connection that enters after its gateway heard a claim begins above that claim, whatever the clocks say.
@@ -9,6 +10,7 @@ import { type NodeId, type PlayerId, playerId } from '../../base/id.ts';
 import { nextTickMs } from '../../base/ticks.ts';
 import type { Clock } from '../../runtime/ports.ts';
 import { PRESENT_MAX, type StayMark } from '../../wire/space.ts';
+import type { GatewaySearch } from '../links/gateway-search.ts';
 import type { Presences } from './presences.ts';
 
 /** A gateway repeats unheard claims this often. */
@@ -20,6 +22,7 @@ export interface ClaimsOptions {
   readonly presences: Pick<Presences, 'admittedEpoch' | 'beginAbove' | 'supersede'>;
   /** Returns the world's gateways, with this one. */
   gateways(): readonly NodeId[];
+  readonly search?: Pick<GatewaySearch, 'seek' | 'onFound'> | undefined;
   send(to: NodeId, kind: 'claim' | 'heard', stays: readonly StayMark[]): void;
 }
 
@@ -31,13 +34,14 @@ export class Claims {
 
   constructor(options: ClaimsOptions) {
     this.#o = options;
+    if (options.search !== undefined) options.search.onFound = (player, found) => this.#claimAmong(found, player);
   }
 
   /** Tells the other gateways that the player is in the world through this one. */
   claim(player: PlayerId): void {
-    const epoch = this.#o.presences.admittedEpoch(player);
-    if (epoch === undefined) return;
-    for (const gateway of this.#o.gateways()) if (gateway !== this.#o.self) this.#claimAt(gateway, player, epoch);
+    const { presences, search } = this.#o;
+    if (presences.admittedEpoch(player) === undefined || search?.seek(player) === true) return;
+    this.#claimAmong(this.#o.gateways(), player);
   }
 
   /** The player has left the world through this gateway. */
@@ -72,6 +76,12 @@ export class Claims {
     this.#cancelRepeat?.();
   }
 
+  #claimAmong(gateways: readonly NodeId[], player: PlayerId): void {
+    const epoch = this.#o.presences.admittedEpoch(player);
+    if (epoch === undefined) return;
+    for (const gateway of gateways) if (gateway !== this.#o.self) this.#claimAt(gateway, player, epoch);
+  }
+
   #claimAt(gateway: NodeId, player: PlayerId, epoch: number): void {
     const epochs = this.#unheard.get(gateway) ?? new Map<PlayerId, number>();
     this.#unheard.set(gateway, epochs.set(player, epoch));
@@ -88,9 +98,10 @@ export class Claims {
   }
 
   #repeat(): void {
+    const gateways = new Set(this.#o.gateways());
     for (const [gateway, epochs] of this.#unheard) {
       // A gateway that was replaced never answers.
-      if (epochs.size === 0 || !this.#o.gateways().includes(gateway)) {
+      if (epochs.size === 0 || !gateways.has(gateway)) {
         this.#unheard.delete(gateway);
         continue;
       }

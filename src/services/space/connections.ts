@@ -12,7 +12,7 @@ import { NEAR_MAX, type NearPlayer } from '../../wire/turns.ts';
 import { Quitters } from '../../world/space/quitters.ts';
 import type { Residents } from '../../world/space/residents.ts';
 import type { BatchedSender } from '../calls/batched-sender.ts';
-import { Claims } from './claims.ts';
+import { Claims, type ClaimsOptions } from './claims.ts';
 import type { PlayerPlaces } from './find-players.ts';
 import type { Presences } from './presences.ts';
 
@@ -24,6 +24,8 @@ export interface ConnectionsOptions {
   isAlike?(node: NodeId): boolean;
   /** Returns the gateways that must hear of each player who enters. Without it, none does. */
   gateways?(): readonly NodeId[];
+  /** Finds the few gateways that have a player, in a sparse world. */
+  readonly search?: ClaimsOptions['search'];
   /** Whether the world's rules go on seeing players who quit. */
   seesQuitters?(): boolean;
 }
@@ -49,6 +51,7 @@ export class Connections {
       clock: options.clock,
       presences: spaces.presences,
       gateways: () => options.gateways?.() ?? [],
+      search: options.search,
       send: (to, kind, stays) => this.#send(to, { kind, region: NO_REGION, stays }),
     });
   }

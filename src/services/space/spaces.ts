@@ -39,7 +39,7 @@ const TO_SPACE: ReadonlySet<SpaceMessage['kind']> = new Set([
   'want-tiles',
 ]);
 
-export interface SpacesOptions extends Pick<ConnectionsOptions, 'gateways' | 'seesQuitters'> {
+export interface SpacesOptions extends Pick<ConnectionsOptions, 'gateways' | 'search' | 'seesQuitters'> {
   readonly self: NodeId;
   readonly clock: Clock;
   readonly logger: Logger;

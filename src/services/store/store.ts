@@ -202,7 +202,7 @@ function openFolder(
     otherRegions: namedRegions(topology).map(({ number }) => number),
     homeOf: (feature: string) => homeIn(setting.topology, feature),
   };
-  const areNodesAlike = (): boolean => setting.releases?.areAlike !== false;
+  const areNodesAlike = (): boolean => setting.releases?.areRecent !== false;
   const secret = (): Uint8Array => entropy.bytes(KEY_BYTES);
   const states = new ConvergentStates({
     features: storeFeatures(featuresNow(setting)),

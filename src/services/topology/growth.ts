@@ -19,6 +19,11 @@ export function isSparse(topology: Pick<Topology, 'revision' | 'nodes'>): boolea
   return hasMap(topology) || topology.nodes.length > MESH_NODES_MAX;
 }
 
+/** Stretches the period of a poll that every node makes, so that its log gets no more of them than from 64 nodes. */
+export function spreadPollMs(everyMs: number, { nodes }: Pick<Topology, 'nodes'>): number {
+  return everyMs * Math.ceil(nodes.length / MESH_NODES_MAX);
+}
+
 /** Returns the nodes that run a log now: its members or copies, and those that it's changing to. */
 export function holdersOf(plan: GroupPlan | RegionPlan): readonly NodeId[] {
   const now = 'members' in plan ? plan.members : plan.copies;

@@ -56,10 +56,10 @@ export function withHistory(given: Topology, before: Topology): Topology {
   const isMapOlder = (given.revision ?? 0) < (before.revision ?? 0);
   const { lost, rewind: rewound } = given;
   const topology = isMapOlder ? { ...before, ...(lost && { lost }), ...(rewound && { rewind: rewound }) } : given;
-  const known = [...before.groups, ...before.regions];
+  const known = new Map([...before.groups, ...before.regions].map((plan) => [plan.number, plan]));
   const old = <Plan extends GroupPlan | RegionPlan>(plan: Plan): Plan => {
     const { began: _, ...rest } = plan;
-    const { features = plan.features, began } = known.find(({ number }) => number === plan.number) ?? plan;
+    const { features = plan.features, began } = known.get(plan.number) ?? plan;
     return { ...rest, features, ...(began === undefined ? {} : { began }) } as Plan;
   };
   const rewind = laterRewind(before, topology);
@@ -84,10 +84,8 @@ function moreIn(one: readonly NodeId[] = [], other: readonly NodeId[] = []): num
 
 /** The gateways that the later one has besides. */
 function addedTo(earlier: Topology, later: Topology): readonly NodePlan[] {
-  return later.nodes.filter(({ id, kind }) => {
-    const isGateway = kind === 'region' && later.regions.every(({ copies }) => !copies.includes(id));
-    return isGateway && earlier.nodes.every((node) => node.id !== id);
-  });
+  const others = new Set([...later.regions.flatMap(({ copies }) => copies), ...earlier.nodes.map(({ id }) => id)]);
+  return later.nodes.filter(({ id, kind }) => kind === 'region' && !others.has(id));
 }
 
 /** What never changes but by a replacement, in one order. */

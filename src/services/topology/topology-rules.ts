@@ -17,7 +17,7 @@ import { regionAt } from '../../world/space/region-map.ts';
 import { copyChangeFaults } from './copy-change-faults.ts';
 import { namedRegions } from './growth.ts';
 import { mayBeLeftOut } from './own-features.ts';
-import { type GroupPlan, parseTopology, type RegionPlan, type Topology } from './topology.ts';
+import { findNode, type GroupPlan, parseTopology, type RegionPlan, type Topology } from './topology.ts';
 
 /** Two copies can't outvote a dead third: fewer than three keep no `linearizable` promise. */
 const REPLICAS_MIN = 3;
@@ -128,7 +128,8 @@ function nameFaults(topology: Topology): string[] {
 function numberFaults(topology: Topology): string[] {
   const ids = repeated(topology.nodes.map((node) => node.id));
   const numbers = repeated([...topology.groups, ...topology.regions].map(({ number }) => number));
-  const retired = topology.nodes.filter(({ id }) => topology.retired?.includes(id));
+  const retiredIds = new Set(topology.retired);
+  const retired = topology.nodes.filter(({ id }) => retiredIds.has(id));
   return [
     ...retired.map(({ id, name }) => `Node ${name} has the retired id ${id}: give it a new one.`),
     ...[...topology.groups, ...topology.regions]
@@ -363,10 +364,11 @@ function degrees(lon: number): string {
 }
 
 function kindOf(topology: Topology, id: NodeId): 'global' | 'region' | undefined {
-  return topology.nodes.find((node) => node.id === id)?.kind;
+  return findNode(topology, id)?.kind;
 }
 
 function repeated<Value>(values: readonly Value[]): readonly Value[] {
-  const twice = values.filter((value, place) => values.indexOf(value) !== place);
+  const seen = new Set<Value>();
+  const twice = values.filter((value) => seen.size === seen.add(value).size);
   return [...new Set(twice)];
 }

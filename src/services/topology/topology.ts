@@ -470,9 +470,18 @@ export function foundationOf(topology: Topology): Foundation {
   };
 }
 
+/** Looking a node up happens often, and must not walk 2,048 nodes. A list of nodes never changes. */
+const PLANS_BY_ID = new WeakMap<Topology['nodes'], ReadonlyMap<NodeId, NodePlan>>();
+
+export function findNode({ nodes }: Pick<Topology, 'nodes'>, id: NodeId): NodePlan | undefined {
+  const byId = PLANS_BY_ID.get(nodes) ?? new Map(nodes.toReversed().map((plan) => [plan.id, plan]));
+  PLANS_BY_ID.set(nodes, byId);
+  return byId.get(id);
+}
+
 /** The plan of a node by its id. Throws `InvariantError` for an id outside a validated topology. */
 export function nodePlan(of: Topology, id: NodeId): NodePlan {
-  const found = of.nodes.find((plan) => plan.id === id);
+  const found = findNode(of, id);
   invariant(found !== undefined, `node ${id} is in the topology`);
   return found;
 }

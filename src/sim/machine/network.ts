@@ -7,7 +7,7 @@
 // Invariant: at each end, `up` and `lost` take turns; frames of a broken link never arrive.
 import type { NodeId } from '../../base/id.ts';
 import type { Random } from '../../base/random.ts';
-import type { PeerListener, Peers } from '../../runtime/ports.ts';
+import type { Dialler, PeerListener, Peers } from '../../runtime/ports.ts';
 import type { VirtualProcess } from './process.ts';
 import type { EventQueue } from './queue.ts';
 
@@ -17,6 +17,8 @@ const RECONNECT_US_MIN = 2_000;
 const RECONNECT_US_MAX = 120_000;
 /** After a link is lost it is dialled anew. */
 const REDIAL_US = 2_000;
+/** A node that is dialled on demand has answered after this long, or the attempt has failed. */
+const DIAL_US_MAX = 700_000;
 const RETRANSMIT_US_MIN = 30_000;
 const RETRANSMIT_US_MAX = 250_000;
 
@@ -43,6 +45,8 @@ interface End {
   listener: PeerListener | undefined;
   /** Frames that wait for `flush`, by receiver: a few lists, in the order in which they began. */
   queued: Queued[];
+  /** The nodes that this end dials. It's absent while it dials all. */
+  wanted?: Set<NodeId>;
 }
 
 interface Queued {
@@ -114,6 +118,7 @@ export class Network {
       send: (to, frame) => this.#send(end, to, frame),
       flush: () => this.#flush(end),
       connected: (to) => this.#direction(to, life.node).standing,
+      dialler: this.#diallerOf(end),
       listen: (listener) => {
         life.touch();
         end.listener = listener;
@@ -195,6 +200,35 @@ export class Network {
       for (const { held } of directions) for (const frames of held) count += frames.length;
     }
     return count;
+  }
+
+  #diallerOf(end: End): Dialler {
+    const { node } = end.life;
+    return {
+      dialOnDemand: () => void (end.wanted = new Set()),
+      dial: (to) => {
+        if (end.wanted?.has(to) === false) this.#dial(end, to);
+        return true;
+      },
+      hangUp: (to) => {
+        end.wanted?.delete(to);
+        this.#direction(to, node).standing = false;
+        this.break(node, to);
+      },
+    };
+  }
+
+  #dial(end: End, to: NodeId): void {
+    const { node } = end.life;
+    end.wanted?.add(to);
+    this.#connectSoon(node, to);
+    this.#o.queue.after(DIAL_US_MAX, () =>
+      end.life.take('lost', () => {
+        if (end.wanted?.has(to) !== true || this.#link(node, to).joined) return;
+        this.#dial(end, to);
+        end.listener?.missed?.(to);
+      }),
+    );
   }
 
   #send(end: End, to: NodeId, frame: Uint8Array): void {
@@ -283,6 +317,7 @@ export class Network {
     const other = this.#ends.get(there.to);
     if (link.joined || one?.listener === undefined || other?.listener === undefined) return;
     if (!one.admits(there.to) || !other.admits(there.from)) return;
+    if (one.wanted?.has(there.to) === false && other.wanted?.has(there.from) === false) return;
     // A cut that ends tries again.
     if (there.blocks > 0 || back.blocks > 0) return;
     link.joined = true;

@@ -1,0 +1,62 @@
+// Runs the handshake of two nodes over a fresh connection, and ends a connection that fails it.
+//
+// `peers.ts` calls it for each connection that it dials or accepts.
+import type { Socket } from 'node:net';
+
+import type { Handshake, HandshakeRefusal, HandshakeStep } from './peer-handshake.ts';
+
+/** From connecting to proved: a stranger that says nothing is not kept longer. */
+const HANDSHAKE_MS_MAX = 2_000;
+/** For whoever is turned away to read why. */
+const LAST_WORDS_MS_MAX = 1_000;
+
+export type Introduction =
+  | Extract<HandshakeStep, { kind: 'proved' }>
+  | {
+      readonly kind: 'refused';
+      readonly cause: HandshakeRefusal | 'too-slow' | 'closed';
+      readonly reply: Uint8Array | undefined;
+    };
+
+/** Ends a connection, after words that say why if there are any. */
+export function dismiss(socket: Socket, lastWords: Uint8Array | undefined): void {
+  if (lastWords === undefined) {
+    socket.destroy();
+    return;
+  }
+  socket.end(lastWords);
+  setTimeout(() => socket.destroy(), LAST_WORDS_MS_MAX).unref();
+}
+
+/** What was wrong with each address that was tried. */
+export function codesOf(cause: Error): readonly string[] {
+  const errors: readonly unknown[] = cause instanceof AggregateError ? cause.errors : [cause];
+  return errors.map((error) => String((error as NodeJS.ErrnoException).code));
+}
+
+/** Runs a handshake to its end on a fresh connection; a connection that fails it is ended. */
+export function introduce(socket: Socket, handshake: Handshake, ended: (introduction: Introduction) => void): void {
+  const end = (introduction: Introduction): void => {
+    clearTimeout(deadline);
+    socket.off('data', read);
+    socket.off('close', closed);
+    if (introduction.kind === 'refused') dismiss(socket, introduction.reply);
+    ended(introduction);
+  };
+  const read = (chunk: Uint8Array): void => {
+    const step = handshake.receive(chunk);
+    if (step.kind === 'refused') {
+      end(step);
+      return;
+    }
+    if (step.reply !== undefined) socket.write(step.reply);
+    if (step.kind === 'proved') end(step);
+  };
+  const closed = (): void => end({ kind: 'refused', cause: 'closed', reply: undefined });
+  const tooSlow = (): void => end({ kind: 'refused', cause: 'too-slow', reply: undefined });
+  const deadline = setTimeout(tooSlow, HANDSHAKE_MS_MAX);
+  socket.on('data', read);
+  socket.on('close', closed);
+  // The close that follows says it all.
+  socket.on('error', () => undefined);
+}

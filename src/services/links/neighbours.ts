@@ -1,0 +1,63 @@
+// Works out from a topology which nodes one node stays linked to, and which relays serve which gateways.
+//
+// A gateway's relays are the members of the placement group of its site. It sends them heartbeats anyway, so its pushes
+// need no further link, and a site that is cut off keeps its own pushes.
+import type { NodeId } from '../../base/id.ts';
+import { mapGroupOf } from '../map/world-map.ts';
+import { storeCopies } from '../store/store-plan.ts';
+import { holdersOf } from '../topology/growth.ts';
+import type { GroupPlan, Topology } from '../topology/topology.ts';
+
+/** Beside its relays, a node compares its clock with this many of the nodes that share its logs. */
+const CLOCK_COMPANIONS_MAX = 4;
+
+/** A placement group, as far as it carries pushes. */
+export interface RelayGroup {
+  readonly number: number;
+  readonly relays: readonly NodeId[];
+  readonly gateways: ReadonlySet<NodeId>;
+}
+
+export interface Neighbours {
+  /** By number. Only groups with gateways are listed. */
+  readonly groups: ReadonlyMap<number, RelayGroup>;
+  /** The relays of this node's own site. */
+  readonly relays: readonly NodeId[];
+  /** The nodes to which this one keeps a link, even if neither has anything to say. */
+  readonly lasting: ReadonlySet<NodeId>;
+  readonly clocks: readonly NodeId[];
+  /** The regions of which this node has a copy, or a copy of a zone. */
+  readonly heldRegions: readonly number[];
+  /** The region of each zone. */
+  readonly zoneRegions: ReadonlyMap<number, number>;
+}
+
+export function neighboursIn(topology: Topology, self: NodeId): Neighbours {
+  const { groups, nodes, regions, lost = [] } = topology;
+  const world = mapGroupOf(topology);
+  const bySite = new Map(groups.flatMap((group) => (group.site === undefined ? [] : [[group.site, group] as const])));
+  const groupAt = (site: string | undefined): GroupPlan | undefined => bySite.get(site ?? '') ?? world;
+  const relaysOf = (group: GroupPlan | undefined): readonly NodeId[] =>
+    group?.members.filter((node) => !lost.includes(node)) ?? [];
+  const gateways = nodes.filter(({ kind }) => kind === 'region');
+  const relayGroups = Array.from(
+    Map.groupBy(gateways, ({ site }) => groupAt(site)),
+    ([group, served]): RelayGroup => ({
+      number: group?.number ?? 0,
+      relays: relaysOf(group),
+      gateways: new Set(served.map(({ id }) => id)),
+    }),
+  );
+  const relays = relaysOf(groupAt(nodes.find(({ id }) => id === self)?.site));
+  const shared = [...[...groups, ...regions].map(holdersOf), storeCopies(topology)].filter((all) => all.includes(self));
+  const lasting = new Set([...relays, ...shared.flat()].filter((node) => node !== self && !lost.includes(node)));
+  const held = regions.filter((plan) => holdersOf(plan).includes(self));
+  return {
+    groups: new Map(relayGroups.map((group) => [group.number, group])),
+    relays,
+    lasting,
+    clocks: [...lasting].slice(0, relays.length + CLOCK_COMPANIONS_MAX),
+    heldRegions: held.map(({ number, zoneOf }) => zoneOf ?? number),
+    zoneRegions: new Map(regions.flatMap(({ number, zoneOf }) => (zoneOf === undefined ? [] : [[number, zoneOf]]))),
+  };
+}

@@ -1,0 +1,124 @@
+// Puts together a node's links, and all that replaces the links to every other node in a world that grows.
+//
+// `node.ts` has one, and hands in `link` messages and the changes of links. In a world that isn't sparse, its parts
+// send nothing and set no timer.
+import type { NodeId } from '../../base/id.ts';
+import type { Clock, Peers } from '../../runtime/ports.ts';
+import type { LinkNews } from '../../wire/link-news.ts';
+import { linkFrame } from '../../wire/peer.ts';
+import type { NodeStatus } from '../../wire/status.ts';
+import { BatchedSender, withOwnLink } from '../calls/batched-sender.ts';
+import { MapCopies } from '../map/map-copies.ts';
+import { isSparse } from '../topology/growth.ts';
+import type { KnownTopology } from '../topology/lineage.ts';
+import { nodePlan, regionNodesOf, type Topology } from '../topology/topology.ts';
+import { GatewaySearch } from './gateway-search.ts';
+import { type Neighbours, neighboursIn } from './neighbours.ts';
+import { OnDemandLinks } from './on-demand-links.ts';
+import { Pushes } from './pushes.ts';
+import { Relay } from './relay.ts';
+import { Subscriptions } from './subscriptions.ts';
+
+export interface NodeLinksOptions {
+  readonly self: NodeId;
+  readonly clock: Clock;
+  readonly peers: Peers;
+  readonly known: Pick<KnownTopology, 'now' | 'others'>;
+  adopt(later: Topology): void;
+  /** Called when an unused link has closed. That is no failure. */
+  closed(node: NodeId): void;
+}
+
+export class NodeLinks {
+  /** All parts of the node send through this. */
+  readonly peers: Peers;
+  readonly pushes: Pushes;
+  readonly subscriptions: Subscriptions;
+  readonly search: GatewaySearch;
+  readonly mapCopies: MapCopies;
+  readonly #o: NodeLinksOptions;
+  readonly #links: OnDemandLinks;
+  readonly #sender: BatchedSender;
+  readonly #relay: Relay;
+  #neighbours: Neighbours | undefined;
+
+  constructor(options: NodeLinksOptions) {
+    this.#o = options;
+    const { self, clock, known } = options;
+    this.#links = new OnDemandLinks({ clock, peers: options.peers, closed: (node) => this.#closed(node) });
+    const peers = withOwnLink({ self, clock, peers: this.#links });
+    const sender = new BatchedSender(clock, peers);
+    const relay = new Relay({ clock, sender });
+    [this.peers, this.#sender, this.#relay] = [peers, sender, relay];
+    const shared = { self, clock, peers, sender, relay };
+    this.pushes = new Pushes(shared);
+    this.subscriptions = new Subscriptions({ ...shared, confirmed: () => this.search.askConfirmed() });
+    this.search = new GatewaySearch({ ...shared, subscriptions: this.subscriptions });
+    this.mapCopies = new MapCopies({ ...shared, topology: () => known.now, adopt: (later) => options.adopt(later) });
+    this.adopt();
+  }
+
+  /** The nodes with which this one compares its clock. */
+  get clocks(): readonly NodeId[] {
+    return this.#neighbours?.clocks ?? this.#o.known.others;
+  }
+
+  comparesClockWith(node: NodeId): boolean {
+    return this.#neighbours?.clocks.includes(node) ?? true;
+  }
+
+  /** The topology is a later one. */
+  adopt(): void {
+    const { known, self } = this.#o;
+    if (!isSparse(known.now)) return;
+    const neighbours = neighboursIn(known.now, self);
+    this.#neighbours = neighbours;
+    this.#links.keep(neighbours.lasting);
+    for (const part of [this.#relay, this.pushes, this.search, this.mapCopies]) part.adopt(neighbours);
+    if (nodePlan(known.now, self).kind === 'region') this.subscriptions.adopt(neighbours);
+  }
+
+  /** Sends a frame to every gateway. */
+  toGateways(frame: Uint8Array): void {
+    if (this.pushes.areRelayed) return this.pushes.toAll(frame);
+    for (const node of regionNodesOf(this.#o.known.now)) this.peers.send(node, frame);
+    this.peers.flush();
+  }
+
+  status(): Pick<NodeStatus, 'peersConnected' | 'peersDown'> {
+    const { others } = this.#o.known;
+    const peersConnected = others.filter((node) => this.#links.linked(node));
+    if (this.#neighbours === undefined) return { peersConnected };
+    return { peersConnected, peersDown: others.filter((node) => !this.#links.connected(node)) };
+  }
+
+  heard(from: NodeId, news: LinkNews): void {
+    if (news.kind === 'relay') this.#relay.forward(news);
+    else if (news.kind === 'subscribe') this.#relay.subscribe(from, news);
+    else if (news.kind === 'subscribed') this.subscriptions.heard(from, news.number);
+    else if (news.kind === 'seek') this.#sender.send(from, linkFrame(this.#relay.find(news)));
+    else if (news.kind === 'found') this.search.found(news);
+    else if (news.kind === 'map-asked') this.mapCopies.asked(from);
+    else if (news.kind === 'map-piece') this.mapCopies.received(from, news);
+  }
+
+  up(node: NodeId): void {
+    this.pushes.up(node);
+    this.subscriptions.up(node);
+  }
+
+  lost(node: NodeId): void {
+    this.#relay.forget(node);
+    this.pushes.lost(node);
+    this.subscriptions.lost(node);
+  }
+
+  stop(): void {
+    for (const part of [this.subscriptions, this.search, this.mapCopies]) part.stop();
+  }
+
+  #closed(node: NodeId): void {
+    this.#relay.forget(node);
+    this.#o.closed(node);
+  }
+}

@@ -1,0 +1,96 @@
+// Sends each push to one relay of each site, which passes it on to the gateways that need it.
+//
+// `BatchedSender` hands it the notices of this node's logs. So a log's leader knows no gateway, and a new leader has
+// nothing to learn. If it reaches no relay of a site, it sends the push to all gateways of that site itself.
+import type { NodeId } from '../../base/id.ts';
+import type { Notice } from '../../protocols/state-machine.ts';
+import { isLinked, type Peers } from '../../runtime/ports.ts';
+import type { NewsOf } from '../../wire/link-news.ts';
+import { linkFrame } from '../../wire/peer.ts';
+import { type BatchedSender, noticeFrame } from '../calls/batched-sender.ts';
+import { NAME_CHANGED } from '../gateway/profiles.ts';
+import type { Neighbours, RelayGroup } from './neighbours.ts';
+import type { Relay } from './relay.ts';
+
+/** This many pushes go to another relay if the dial fails. Further ones are lost then. */
+const UNSENT_MAX = 10_000;
+
+export interface PushesOptions {
+  readonly self: NodeId;
+  readonly peers: Pick<Peers, 'connected' | 'linked'>;
+  readonly sender: Pick<BatchedSender, 'send'>;
+  readonly relay: Pick<Relay, 'forward'>;
+}
+
+export class Pushes {
+  readonly #o: PushesOptions;
+  #neighbours: Pick<Neighbours, 'groups' | 'zoneRegions'> | undefined;
+  /** By the relay whose link is still being dialled. */
+  readonly #unsent = new Map<NodeId, NewsOf<'relay'>[]>();
+
+  constructor(options: PushesOptions) {
+    this.#o = options;
+  }
+
+  /** Whether pushes go by way of relays. Otherwise their sender sends them to every gateway. */
+  get areRelayed(): boolean {
+    return this.#neighbours !== undefined;
+  }
+
+  adopt(neighbours: Pick<Neighbours, 'groups' | 'zoneRegions'>): void {
+    this.#neighbours = neighbours;
+  }
+
+  notify(notice: Notice): void {
+    // To its players, a zone is its region.
+    const region = this.#neighbours?.zoneRegions.get(notice.region ?? 0) ?? notice.region;
+    const frame = noticeFrame(region === undefined ? notice : { ...notice, region });
+    // Every gateway keeps the names of players that it has shown.
+    if (notice.push === NAME_CHANGED) return this.toAll(frame);
+    this.#publish({ player: notice.player, region: notice.player > 0 ? 0 : (region ?? 0), frame });
+  }
+
+  /** Sends a frame to every gateway. The same frame arrives at most once a second. */
+  toAll(frame: Uint8Array): void {
+    this.#publish({ player: 0, region: 0, frame });
+  }
+
+  up(node: NodeId): void {
+    this.#unsent.delete(node);
+  }
+
+  lost(node: NodeId): void {
+    const unsent = this.#unsent.get(node) ?? [];
+    this.#unsent.delete(node);
+    for (const push of unsent) this.#send(push);
+  }
+
+  #publish(push: Pick<NewsOf<'relay'>, 'player' | 'region' | 'frame'>): void {
+    for (const group of this.#neighbours?.groups.keys() ?? []) this.#send({ kind: 'relay', group, ...push });
+  }
+
+  #send(push: NewsOf<'relay'>): void {
+    const { peers, relay, self, sender } = this.#o;
+    const to = relayFor(this.#neighbours?.groups.get(push.group), self, this.#o);
+    if (to === self) return relay.forward(push);
+    sender.send(to, linkFrame(push));
+    if (isLinked(peers, to)) return;
+    // The port has refused to dial, and reports no loss then.
+    if (!peers.connected(to)) return this.#send(push);
+    const unsent = this.#unsent.get(to) ?? [];
+    if (unsent.length < UNSENT_MAX) unsent.push(push);
+    this.#unsent.set(to, unsent);
+  }
+}
+
+/** Returns the same relay for the same key while that relay is up. So the pushes of one node keep their order. */
+export function relayFor(
+  group: RelayGroup | undefined,
+  key: number,
+  { self, peers }: Pick<PushesOptions, 'self' | 'peers'>,
+): NodeId {
+  const relays = group?.relays ?? [];
+  if (relays.includes(self)) return self;
+  const first = key % relays.length;
+  return [...relays.slice(first), ...relays.slice(0, first)].find((relay) => peers.connected(relay)) ?? self;
+}

@@ -1,0 +1,170 @@
+// Passes pushes on to the gateways that have subscribed to their player or region.
+//
+// `node-links.ts` has one at every node. Nothing here is stored: gateways subscribe again over each new link.
+// 1. A gateway without a subscription here gets every push. So a relay that has just started loses none.
+// 2. A push that overtakes a subscription by less than `KEPT_MS` is sent when the subscription arrives.
+// 3. No gateway gets a push twice.
+import type { NodeId } from '../../base/id.ts';
+import type { Clock } from '../../runtime/ports.ts';
+import type { NewsOf, Topics } from '../../wire/link-news.ts';
+import { linkFrame } from '../../wire/peer.ts';
+import type { BatchedSender } from '../calls/batched-sender.ts';
+import type { Neighbours } from './neighbours.ts';
+
+export const KEPT_MS = 1_000;
+/** Beyond these bytes the oldest push makes room. */
+const KEPT_BYTES_MAX: number = 4 * 1024 * 1024;
+/** Every log reports the same ban, so a relay remembers this many reports for all gateways, and drops repeats. */
+const REPORTS_MAX = 64;
+const NOBODY: ReadonlySet<NodeId> = new Set();
+
+export interface RelayOptions {
+  readonly clock: Clock;
+  readonly sender: Pick<BatchedSender, 'send'>;
+}
+
+/** A player's number, or the negative number of a region. */
+type Topic = number;
+
+interface Subscription {
+  number: number;
+  readonly topics: Set<Topic>;
+}
+
+interface Kept {
+  readonly topic: Topic;
+  readonly group: number;
+  readonly frame: Uint8Array;
+  readonly atMs: number;
+}
+
+export class Relay {
+  readonly #o: RelayOptions;
+  readonly #subscriptions = new Map<NodeId, Subscription>();
+  readonly #subscribers = new Map<Topic, Set<NodeId>>();
+  #groups: Neighbours['groups'] = new Map();
+  /** By group. It's worked out when it's needed. */
+  readonly #unsubscribed = new Map<number, readonly NodeId[]>();
+  /** The oldest comes first. */
+  readonly #kept = new Set<Kept>();
+  #keptBytes = 0;
+  readonly #reportedAtMs = new Map<string, number>();
+
+  constructor(options: RelayOptions) {
+    this.#o = options;
+  }
+
+  adopt({ groups }: Pick<Neighbours, 'groups'>): void {
+    this.#groups = groups;
+    this.#unsubscribed.clear();
+  }
+
+  forward({ group, player, region, frame }: Omit<NewsOf<'relay'>, 'kind'>): void {
+    const topic = player > 0 ? player : -region;
+    if (topic === 0) return this.#report(group, frame);
+    let isSent = false;
+    for (const gateway of [...this.#subscribersIn(group, topic), ...this.#unsubscribedIn(group)]) {
+      isSent = this.#o.sender.send(gateway, frame) || isSent;
+    }
+    if (region > 0 || !isSent) this.#keep({ topic, group, frame, atMs: this.#o.clock.monotonicMs() });
+  }
+
+  subscribe(gateway: NodeId, { number, isWhole, added, removed }: NewsOf<'subscribe'>): void {
+    const follows = !isWhole && this.#subscriptions.get(gateway)?.number === number - 1;
+    if (!follows) this.forget(gateway);
+    // A change got lost. Without an answer, the gateway sends everything again.
+    if (!follows && !isWhole) return;
+    const subscription = this.#subscriptions.get(gateway) ?? { number, topics: new Set() };
+    subscription.number = number;
+    this.#subscriptions.set(gateway, subscription);
+    if (isWhole) this.#unsubscribed.clear();
+    for (const topic of topicsIn(removed)) if (subscription.topics.delete(topic)) this.#remove(gateway, topic);
+    const news = new Set(topicsIn(added).filter((topic) => !subscription.topics.has(topic)));
+    for (const topic of news) {
+      subscription.topics.add(topic);
+      this.#subscribers.set(topic, (this.#subscribers.get(topic) ?? new Set()).add(gateway));
+    }
+    if (!isWhole) this.#sendKept(gateway, news);
+    this.#o.sender.send(gateway, linkFrame({ kind: 'subscribed', number }));
+  }
+
+  /** Returns the gateways that may have these players. */
+  find({ number, group, players }: NewsOf<'seek'>): NewsOf<'found'> {
+    const holders = players.map((player) => this.#subscribersIn(group, player));
+    return { kind: 'found', number, holders, unknown: this.#unsubscribedIn(group) };
+  }
+
+  /** The gateway's link has ended. */
+  forget(gateway: NodeId): void {
+    const subscription = this.#subscriptions.get(gateway);
+    if (subscription === undefined) return;
+    for (const topic of subscription.topics) this.#remove(gateway, topic);
+    this.#subscriptions.delete(gateway);
+    this.#unsubscribed.clear();
+  }
+
+  #remove(gateway: NodeId, topic: Topic): void {
+    const subscribers = this.#subscribers.get(topic);
+    if (subscribers?.delete(gateway) === true && subscribers.size === 0) this.#subscribers.delete(topic);
+  }
+
+  #gatewaysOf(group: number): ReadonlySet<NodeId> {
+    return this.#groups.get(group)?.gateways ?? NOBODY;
+  }
+
+  #subscribersIn(group: number, topic: Topic): readonly NodeId[] {
+    const gateways = this.#gatewaysOf(group);
+    return [...(this.#subscribers.get(topic) ?? NOBODY)].filter((gateway) => gateways.has(gateway));
+  }
+
+  #unsubscribedIn(group: number): readonly NodeId[] {
+    const gateways =
+      this.#unsubscribed.get(group) ?? [...this.#gatewaysOf(group)].filter((node) => !this.#subscriptions.has(node));
+    this.#unsubscribed.set(group, gateways);
+    return gateways;
+  }
+
+  #report(group: number, frame: Uint8Array): void {
+    const [key, nowMs] = [`${group} ${frame.join()}`, this.#o.clock.monotonicMs()];
+    if (nowMs - (this.#reportedAtMs.get(key) ?? -Infinity) < KEPT_MS) return;
+    this.#reportedAtMs.delete(key);
+    this.#reportedAtMs.set(key, nowMs);
+    const [oldest = ''] = this.#reportedAtMs.keys();
+    if (this.#reportedAtMs.size > REPORTS_MAX) this.#reportedAtMs.delete(oldest);
+    for (const gateway of this.#gatewaysOf(group)) this.#o.sender.send(gateway, frame);
+  }
+
+  #keep(push: Kept): void {
+    // The frame may be a view of a much larger buffer.
+    this.#kept.add({ ...push, frame: Uint8Array.from(push.frame) });
+    this.#keptBytes += push.frame.length;
+    this.#dropOld();
+  }
+
+  #sendKept(gateway: NodeId, topics: ReadonlySet<Topic>): void {
+    this.#dropOld();
+    for (const push of this.#kept) {
+      if (!topics.has(push.topic) || !this.#gatewaysOf(push.group).has(gateway)) continue;
+      this.#o.sender.send(gateway, push.frame);
+      // The player may log in at yet another gateway.
+      if (push.topic > 0) this.#drop(push);
+    }
+  }
+
+  #dropOld(): void {
+    const nowMs = this.#o.clock.monotonicMs();
+    for (const push of this.#kept) {
+      if (nowMs - push.atMs < KEPT_MS && this.#keptBytes <= KEPT_BYTES_MAX) return;
+      this.#drop(push);
+    }
+  }
+
+  #drop(push: Kept): void {
+    this.#kept.delete(push);
+    this.#keptBytes -= push.frame.length;
+  }
+}
+
+function topicsIn({ players, regions }: Topics): readonly Topic[] {
+  return [...players, ...regions.map((region) => -region)];
+}

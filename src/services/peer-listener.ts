@@ -1,0 +1,66 @@
+// Hands each message of another node, and each change of a link, to the parts of this node that need it.
+//
+// `node.ts` calls it once. Invariant: nothing that another node sends can break this one. Bytes that make no sense are
+// logged and dropped, and the link goes on.
+import { InvalidInputError } from '../base/errors.ts';
+import { decodePeerMessage } from '../wire/peer.ts';
+import type { CommonClock } from './common-clock.ts';
+import type { NodeLinks } from './links/node-links.ts';
+import type { WorldMap } from './map/world-map.ts';
+import type { NodeProbe } from './node-probe.ts';
+import type { NodeRole, NodeSetting } from './node-role.ts';
+import { nodePlan } from './topology/topology.ts';
+
+interface ListeningParts {
+  readonly setting: NodeSetting;
+  readonly common: CommonClock;
+  readonly map: WorldMap;
+  readonly links: NodeLinks;
+}
+
+export function listenToPeers(parts: ListeningParts, role: NodeRole, probe: NodeProbe): void {
+  const { setting, common, map, links } = parts;
+  const { doors, troubles } = setting;
+  const { peers, logger } = doors;
+  peers.listen({
+    received(from, frame) {
+      try {
+        const message = decodePeerMessage(frame);
+        probe.received?.(from, message);
+        if (message.kind === 'clock' || message.kind === 'clock-asked') common.received(from, message);
+        else if (message.kind === 'release') setting.releases?.received(from, message);
+        else if (message.kind === 'prepared') setting.preparations?.received(from, message);
+        else if (message.kind === 'outcomes') setting.outcomeChecks?.received(from, message);
+        else if (message.kind === 'full') setting.playerRoom?.heardFull();
+        else if (message.kind === 'link') for (const part of [links, setting.releases]) part?.heard(from, message.news);
+        else if (message.kind === 'map') {
+          map.hinted(message.revision);
+          links.mapCopies.hinted(from, message.revision);
+        } else if (message.kind !== 'ask' || setting.releases?.refuses(from, message) !== true)
+          role.received(from, message);
+      } catch (cause) {
+        if (!(cause instanceof InvalidInputError)) throw cause;
+        logger.log('warn', 'unreadable-peer-message', { from, cause: cause.message });
+      }
+    },
+    up(node) {
+      troubles.end(`link ${node}`);
+      if (links.comparesClockWith(node)) common.up(node);
+      setting.releases?.up(node);
+      setting.outcomeChecks?.forget(node);
+      links.up(node);
+      role.up(node);
+      map.up(node);
+    },
+    lost(node) {
+      setting.releases?.lost(node);
+      setting.preparations?.lost(node);
+      links.lost(node);
+      role.lost(node);
+    },
+    refused: (node) => role.refused?.(node),
+    unreachable(node, why) {
+      troubles.report(`link ${node}`, `no link with ${nodePlan(setting.topology, node).name}: ${why}`);
+    },
+  });
+}
