@@ -6,6 +6,8 @@
 // 3. A request never times out, because the other log may have done it.
 // 4. A restore may lose replies. So the requests that were open then no longer count toward the limit, and are
 //    forgotten after some days. No rule runs for them without a reply, because an undo could double goods.
+// 5. With zones, a request stays open in the log that asked, which fetches the player's rows for the reply. If the rules
+//    need a row that has left, the request joins the player's slot, and the reply follows that row.
 import { type Decision, done, InvalidInputError, invariant, rejected } from '../base/errors.ts';
 import { playerId } from '../base/id.ts';
 import { decodeReply, encodeReply } from '../wire/command.ts';
@@ -15,6 +17,7 @@ import {
   OPEN_REQUESTS,
   regionRestored,
   REPLIES,
+  replyPassed,
   REQUEST_BYTES_MAX,
   requested,
 } from '../wire/requests.ts';
@@ -30,12 +33,15 @@ import { createTable, ofTables } from '../world/tables/of-tables.ts';
 import type { RowOf } from '../world/tables/plan.ts';
 import type { Table } from '../world/tables/table.ts';
 import { UndoLog } from '../world/tables/undo-log.ts';
+import { playerTable, TableZoning } from '../world/zones/table-zoning.ts';
 import { anything } from './answer.ts';
 import { type RuleOptions, runRule } from './entry.ts';
 import type { FeatureState } from './feature-state.ts';
 import type { RepliedRun } from './plan.ts';
 import { TOO_BUSY } from './reject.ts';
 import { type KnownRequest, readArgs, type Requests } from './requests.ts';
+import { isSlotHere, runsHere } from './zones/tried-here.ts';
+import { ZonedRules } from './zones/zoned-rules.ts';
 
 /** This covers a full outbox, and as many requests that wait for a shard. Further commands that ask are `unavailable`. */
 const OPEN_REQUESTS_MAX: number = ANSWERED_EVENTS_MAX;
@@ -60,11 +66,21 @@ type OpenRequest = RowOf<typeof columns>;
 /** An erasure leaves this in place of a request's arguments. No JSON is empty. */
 const ERASED_ARGS = '';
 
+/** Begins the ID of a request whose reply is on its way to another zone. */
+const PASSED = '>';
+
+/** With this mark, support and exports find a player's open requests. */
+const personal = { player: { kind: 'player' } } as const;
+const openPlan = { name: OPEN_REQUESTS, columns, key: 'id', told: [], isFrozen: false, personal } as const;
+const zoning = new TableZoning([
+  { ...playerTable(OPEN_REQUESTS, openPlan), travels: ({ id }) => String(id).startsWith(PASSED) },
+]);
+
+type Reply = Pick<Answer, 'session' | 'number' | 'reply' | 'isUndone'>;
+
 function create() {
   const undoLog = new UndoLog();
-  // With this mark, support and exports find a player's open requests.
-  const personal = { player: { kind: 'player' } } as const;
-  const open = createTable({ name: OPEN_REQUESTS, columns, key: 'id', told: [], isFrozen: false, personal }, undoLog);
+  const open = createTable(openPlan, undoLog);
   /** These requests were open when the region was restored. */
   const doubtful = createTable(
     {
@@ -79,7 +95,8 @@ function create() {
     },
     undoLog,
   );
-  return { undoLog, tables: [open, doubtful] as readonly unknown[] as readonly Table[], open, doubtful };
+  const zoned = new ZonedRules(REPLIES);
+  return { undoLog, tables: [open, doubtful] as readonly unknown[] as readonly Table[], open, doubtful, zoned };
 }
 type State = ReturnType<typeof create>;
 
@@ -97,12 +114,8 @@ export function repliesFeature(
   askers: readonly string[],
   rules: readonly ReplyRule[],
 ): Feature<State> {
-  const take = (state: State, answer: Answer, context: EventContext): void => {
-    const open = state.open.get(idOf(answer)) ?? state.doubtful.get(idOf(answer));
-    // A region that went back to an older checkpoint doesn't know the request.
-    if (open === undefined) return;
-    if (state.doubtful.has(open.id)) state.doubtful.delete(open.id);
-    else state.open.delete(open.id);
+  const finish = (state: State, open: OpenRequest, answer: Reply, context: EventContext): void => {
+    close(state, open);
     const outcome = outcomeOf(answer);
     const asker = partNamed(open.feature, context);
     const request = requests.find(open.call);
@@ -113,19 +126,53 @@ export function repliesFeature(
     const reply = replyTo(open, outcome, context);
     nestedContextOf(context).answerLate({ session: answer.session, number: answer.number, reply, isUndone: false });
   };
+  const take = (state: State, answer: Answer, context: EventContext): void => {
+    const open = openWith(state, idOf(answer));
+    // A region that went back to an older checkpoint doesn't know the request.
+    if (open === undefined) return;
+    const guard = state.zoned.follow(context);
+    if (guard === undefined) return finish(state, open, answer, context);
+    if (!isSlotHere(guard, open.player)) return;
+    if (!runsHere(guard, context, () => finish(state, open, answer, context))) passOn(state, open, answer, context);
+  };
+  const takePassed = (state: State, answer: Reply & { readonly player: number }, context: EventContext): void => {
+    state.zoned.follow(context)?.touches(answer.player);
+    const open = openWith(state, PASSED + idOf(answer));
+    if (open !== undefined) finish(state, open, answer, context);
+  };
   return vouched<Feature<State>>({
     ...ofTables<State>(create),
     name: REPLIES,
     promise: 'regional',
     version: 1,
     needs: askers,
+    zoning,
     tables: ({ tables }) => tables,
     commands: { restored: commandBy('service', regionRestored.shape, doubtOpenRequests) },
     queries: {},
-    events: [taker(answered, take)],
+    events: [taker(answered, take), taker(replyPassed, takePassed)],
     advance: countDays,
     [isIdle]: () => true,
   });
+}
+
+function openWith({ open, doubtful }: State, id: string): OpenRequest | undefined {
+  return open.get(id) ?? doubtful.get(id);
+}
+
+function close({ open, doubtful }: State, { id }: OpenRequest): void {
+  if (doubtful.has(id)) doubtful.delete(id);
+  else open.delete(id);
+}
+
+/** Sends the reply to this log again, in a form that any log of the region can take. */
+function passOn(state: State, request: OpenRequest, answer: Reply, { here, emit }: EventContext): void {
+  const { id, player, feature, command, call, args } = request;
+  const { session, number, reply, isUndone } = answer;
+  close(state, request);
+  state.open.put({ id: PASSED + id, player, feature, command, call, args });
+  if (!emit(replyPassed, { session, number, player, reply, isUndone }, { to: here.number, keep: 'always' }))
+    throw new InvalidInputError('the reply found no room on its way to another zone, because too many events wait');
 }
 
 function doubtOpenRequests({ open, doubtful }: State, _none: null, { nowMs }: CommandContext): Decision<number, never> {
@@ -161,7 +208,7 @@ export function openRequest({ feature, command, request, args }: NewRequest, con
   return emit(requested, { session, number, player, call, args }, { to, keep: 'always' });
 }
 
-function outcomeOf({ reply: bytes, isUndone }: Answer): Decision<unknown> {
+function outcomeOf({ reply: bytes, isUndone }: Reply): Decision<unknown> {
   // A shard had no room for the request. The command can't be repeated under its number, because its changes stay.
   if (isUndone) return rejected(TOO_BUSY);
   const reply = decodeReply(bytes);

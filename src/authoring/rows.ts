@@ -5,7 +5,7 @@
 import { API_LEVEL, CORRECTED_TABLES } from '../base/api-level.ts';
 import { InvalidInputError } from '../base/errors.ts';
 import type { Columns, Trait } from '../wire/columns.ts';
-import type { Spot } from '../wire/spot.ts';
+import { placeAt, type Spot } from '../wire/spot.ts';
 import { compoundKey } from '../world/tables/compound-key.ts';
 import type { Bounds as FoundBounds } from '../world/tables/ordered-index.ts';
 import { keysOf } from '../world/tables/plan.ts';
@@ -48,6 +48,7 @@ export class ReadRows {
   }
 
   get count(): number {
+    this.watch?.scans('by count');
     return this.table.size;
   }
 
@@ -56,6 +57,7 @@ export class ReadRows {
   }
 
   all(after?: Key, max?: number): readonly Row[] {
+    this.watch?.scans('as a whole');
     if (after === undefined) return this.read(undefined, { max });
     const from = this.keyOf(after, false);
     return this.read(undefined, { from, afterKey: from, max });
@@ -69,14 +71,13 @@ export class ReadRows {
 
   countBy(column: string, value: Value | Row): number {
     this.watch?.searches(column, value);
-    this.watch?.ranges(value);
     if (this.table.plan.compound?.has(column) === true) return new Ranking(this.table, column).count(value as Row);
     return this.table.count(column, value as Value);
   }
 
   range(column: string, options: RangeOptions = {}): readonly Row[] {
     const { from, below, max, descending } = options;
-    this.watch?.ranges(options.where);
+    this.watch?.searches(column, options.where);
     if (this.#canRank && (this.table.plan.compound?.has(column) === true || needsRanking(options))) {
       const ranking = new Ranking(this.table, column);
       return this.read(ranking.index, ranking.bounds(options));
@@ -85,13 +86,13 @@ export class ReadRows {
   }
 
   rank(index: string, row: Row, options: RankOptions = {}): number {
-    this.watch?.ranges(options.where ?? row);
+    this.watch?.searches(index, options.where ?? row);
     return new Ranking(this.table, index).rank(row, options);
   }
 
   top(index: string, options: TopOptions = {}): readonly Row[] {
     const { where, offset, max = TOP_ROWS, descending = true } = options;
-    this.watch?.ranges(where);
+    this.watch?.searches(index, where);
     if (Object.hasOwn(this.table.plan.columns, 'rank'))
       throw new InvalidInputError(`top would hide the column ${this.table.name}.rank: use range and rank instead`);
     const ranking = new Ranking(this.table, index);
@@ -104,10 +105,12 @@ export class ReadRows {
   }
 
   newest(max: number): readonly Row[] {
+    this.watch?.scans('by age');
     return this.table.newest(max);
   }
 
   oldest(max: number): readonly Row[] {
+    this.watch?.scans('by age');
     const rows: Row[] = [];
     for (const row of this.table) {
       if (rows.length >= max) break;
@@ -220,6 +223,7 @@ export class WrittenRows extends ReadRows {
   near(place: Spot, metres: number): readonly Row[] {
     if (this.#place === undefined)
       throw new InvalidInputError(`rows of ${this.table.name} stand nowhere: add a column t.place`);
+    this.watch?.looksAround(placeAt(place, this.#following.nowMs()));
     return rowsNear(this.table, this.#place, { place, metres, nowMs: this.#following.nowMs() });
   }
 

@@ -3,9 +3,9 @@
 // Their rows wait until the region's primary has looked: `services/space/turns.ts`. It then makes the command here, which runs
 // each rule with its look. A row whose time has passed meanwhile, or that is gone, is passed over.
 import { SEES_QUITTERS } from '../base/api-level.ts';
-import { done, InvalidInputError } from '../base/errors.ts';
+import { done, InvalidInputError, rejected } from '../base/errors.ts';
 import type { Shape } from '../wire/call-shape.ts';
-import { NEAR_MAX, turn, TURN, type Turns, WIDE_TURN, wideTurn } from '../wire/turns.ts';
+import { NEAR_MAX, turn, TURN, type Turns, TURNS_WAIT, WIDE_TURN, wideTurn } from '../wire/turns.ts';
 import { type Command, command, type CommandContext } from '../world/feature.ts';
 import type { LookingRules, WantedLook } from '../world/looking.ts';
 import type { Value } from '../world/tables/slots.ts';
@@ -31,10 +31,12 @@ function isWide({ plan }: Described): boolean {
   return plan.due.some(({ locates, max }) => locates !== undefined || max !== undefined);
 }
 
-function turnCommand(o: Described, shape: Shape<Turns, null, never>): Command<FeatureState> {
+function turnCommand(o: Described, shape: Shape<Turns, null, string>): Command<FeatureState> {
   const rules = dueRules(o);
   return command('service', shape, (state: FeatureState, { rules: names, people, turns }, context: CommandContext) => {
-    for (const { rule: place, key, near: places, located: named } of turns) {
+    let waiting: Set<unknown> | undefined;
+    for (const given of turns) {
+      const { rule: place, key, near: places, located: named } = given;
       const rule = rules.get(names[place] ?? '');
       const near = places.flatMap((each) => people[each] ?? []);
       const due = rule && dueRow(state, rule, JSON.parse(key) as Value, context.nowMs);
@@ -43,9 +45,11 @@ function turnCommand(o: Described, shape: Shape<Turns, null, never>): Command<Fe
       const located = named?.flatMap((each) => people[each] ?? []);
       const checked =
         rule.locates === undefined || located?.length ? rule : withLocatesChecked(state, rule, context.nowMs);
-      seeTo(state, { ...context, look: { near, located, metres: rule.sees } }, { due, rule: checked, work });
+      const looking = { ...context, look: { near, located, metres: rule.sees } };
+      if (!seeTo(state, looking, { due, rule: checked, work }) && work === UNTIMED) (waiting ??= new Set()).add(given);
     }
-    return done(null);
+    if (waiting === undefined) return done(null);
+    return rejected(TURNS_WAIT, turns.map((each) => Number(waiting.has(each))).join(''));
   });
 }
 

@@ -3,7 +3,7 @@
 // `world()` adds it together with `region-visits.ts`, whose events it takes. News of two regions can arrive in any order.
 // So a row keeps one stay for each region that has the player. If none has, it keeps the stay that ended last.
 import { boolean, integer, list, object, type Infer } from '../wire/schema.ts';
-import { visitsChanged, WHEREABOUTS } from '../wire/region-visits.ts';
+import { visitsChanged, WHEREABOUTS, zoneVisitsChanged } from '../wire/region-visits.ts';
 import { type Feature, type Surroundings, taker } from '../world/feature.ts';
 import { isIdle, vouched } from '../world/idle-promise.ts';
 import { partsOf } from '../world/log-parts.ts';
@@ -45,10 +45,13 @@ export const whereabouts: Feature<Whereabouts> = vouched<Feature<Whereabouts>>({
   commands: {},
   queries: {},
   events: [
-    taker(visitsChanged, ({ players }: Whereabouts, { atMs, changes }, { origin: region }) => {
+    taker(visitsChanged, (state: Whereabouts, { atMs, changes }, { origin: region }) => {
+      for (const { player, isHere } of changes) note(state, player, { region, isHere, atMs });
+    }),
+    taker(zoneVisitsChanged, (state: Whereabouts, { region, atMs, changes }) => {
       for (const { player, isHere } of changes) {
-        const stays = withStay(players.get(player)?.stays ?? [], { region, isHere, atMs });
-        players.put({ player, stays, isHere: stays.some((each) => each.isHere) });
+        const known = state.players.get(player)?.stays.find((each) => each.region === region);
+        if (atMs >= (known?.atMs ?? 0)) note(state, player, { region, isHere, atMs });
       }
     }),
   ],
@@ -56,6 +59,11 @@ export const whereabouts: Feature<Whereabouts> = vouched<Feature<Whereabouts>>({
   advance() {},
   [isIdle]: () => true,
 });
+
+function note({ players }: Whereabouts, player: number, next: Stay): void {
+  const stays = withStay(players.get(player)?.stays ?? [], next);
+  players.put({ player, stays, isHere: stays.some((each) => each.isHere) });
+}
 
 /** Returns the stays that count, the newest first. */
 function withStay(stays: readonly Stay[], next: Stay): Stay[] {

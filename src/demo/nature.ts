@@ -60,11 +60,11 @@ function placesNear(region: TaskRegion, player: Place, count: number): readonly 
   return Array.from({ length: Math.max(0, Math.ceil(count)) }, () => placeNear(region, player) ?? []).flat();
 }
 
-function placeNear({ random, isLand }: TaskRegion, player: Place): Place | undefined {
+function placeNear({ random, isLand, serves }: TaskRegion, player: Place): Place | undefined {
   const reach = Math.round(FAR_METRES * UNITS_PER_METRE);
   const [north, east] = [random.integer(-reach, reach), random.integer(-reach, reach)];
   const place = normalPlace({ lat: Math.max(-LAT_MAX, Math.min(LAT_MAX, player.lat + north)), lon: player.lon + east });
-  return distanceMm(player, place) >= NEAR_METRES * 1_000 && isLand(place) ? place : undefined;
+  return distanceMm(player, place) >= NEAR_METRES * 1_000 && isLand(place) && serves(place) ? place : undefined;
 }
 
 function drawFind(random: Random): FindKind {

@@ -7,7 +7,7 @@
 import type { Standing } from '../world/region-visits.ts';
 import { ByteReader } from '../base/bytes.ts';
 import { CorruptionError } from '../base/errors.ts';
-import { type NodeId, type PlayerId } from '../base/id.ts';
+import { type NodeId, type PlayerId, playerId } from '../base/id.ts';
 import type { CopySummary } from '../protocols/primary/copy.ts';
 import type { Notice, StateMachine } from '../protocols/state-machine.ts';
 import type { StateLimits } from '../runtime/applied-state.ts';
@@ -25,6 +25,7 @@ import { createVersionedMachine, type VersionedMachine } from '../world/group-ma
 import { spawns } from '../system/spawns.ts';
 import { callOf } from '../world/named-calls.ts';
 import { shownNotice } from '../world/shown-rows.ts';
+import { within } from '../world/space/region-map.ts';
 import type { SpaceRules } from '../world/space-rules.ts';
 import { traitsOf } from '../world/stock-mark.ts';
 import { Auditor } from './auditor.ts';
@@ -327,17 +328,17 @@ export class RegionCopies {
     setting.preparations?.of(number).begin(versionedMachine, () => set.changeRules());
     const parts = (): ReturnType<VersionedMachine['parts']> => versionedMachine.parts();
     opening.atClose(this.auditor.add(() => set, parts));
-    this.#showSpace(set, versionedMachine, clock);
+    this.#showSpace(plan, set, versionedMachine, clock);
     return set;
   }
 
   /** Starts the work by which a copy's log learns of the players in its region. */
-  #showSpace(set: ReplicaSet, machine: VersionedMachine, clock: Clock): void {
+  #showSpace(plan: RegionPlan, set: ReplicaSet, machine: VersionedMachine, clock: Clock): void {
     const { number } = set;
     this.#turns?.add(set, machine);
     const features = (): readonly Feature[] => machine.features();
     this.#features.set(number, features);
-    this.#tasks?.add(set, features);
+    this.#tasks?.add(set, features, () => machine.space.tileOwners);
     this.mapLogs.set(
       number,
       mapLogOf(set, () => machine.parts()),
@@ -347,8 +348,15 @@ export class RegionCopies {
       propose: (...words) => set.propose(...words),
       parts: () => machine.parts(),
       standing: () => (set.standing.role === 'primary' ? this.#space?.standing(number) : undefined),
+      isNextDoor: (player) => machine.space.tileOwners !== undefined && this.#isSeenIn(plan, player),
     });
     this.#arrivals.set(number, arrivals);
+  }
+
+  /** Whether this log sees the player, perhaps as a ghost, between the meridians of its region. */
+  #isSeenIn(plan: RegionPlan, player: number): boolean {
+    const place = this.#space?.seenAt(plan.number, playerId(player));
+    return place !== undefined && !('inMs' in place) && within(plan, place.lon);
   }
 }
 

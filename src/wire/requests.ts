@@ -5,8 +5,8 @@ import { type Decision, rejected } from '../base/errors.ts';
 import { shape } from './call-shape.ts';
 import { decodeReply, type ServiceCall } from './command.ts';
 import type { EventShape } from './events.ts';
-import { LATER } from './journeys.ts';
-import { type Infer, integer, nothing, object, text } from './schema.ts';
+import { CARRIED_BYTES_MAX, LATER } from './journeys.ts';
+import { boolean, type Infer, integer, nothing, object, octets, text } from './schema.ts';
 
 /** This feature decides requests. Only worlds with requests have it. */
 export const REQUESTS = '$requests';
@@ -30,6 +30,16 @@ const request = object({
 });
 export type Request = Infer<typeof request>;
 export const requested: EventShape<Request> = { name: `${REQUESTS}.asked`, args: request };
+
+const passed = object({
+  session: count,
+  number: count,
+  player: count,
+  reply: octets(CARRIED_BYTES_MAX),
+  isUndone: boolean(),
+});
+/** Carries a reply on to the zone that has a row which its rules need. */
+export const replyPassed: EventShape<Infer<typeof passed>> = { name: `${REPLIES}.passed`, args: passed };
 
 /** A restore makes this call in the region's first new entry. It returns how many requests were open. */
 export const regionRestored: ServiceCall<null, number> = {

@@ -10,6 +10,11 @@ import { formOf, integer, layoutOf, list, nothing, object, type Schema, text } f
 export const TURN = '$turn';
 /** Takes the place of `TURN` in a feature whose rules set `locates` or `max`. */
 export const WIDE_TURN = '$wideTurn';
+/**
+ * A zoned log answers so if it has undone rules of `.met`, because another zone had a player's rows. All other turns
+ * count. The `detail` has one digit for each turn, which is 1 for those that the primary must give again.
+ */
+export const TURNS_WAIT = 'turns-wait';
 /** Rows that one entry sees to; the next entry goes on. */
 export const TURNS_MAX = 256;
 /** Players that one look shows, the nearest ones. */

@@ -17,6 +17,8 @@ export interface TaskRegion {
   /** Returns the things in sight of a place. */
   thingsNear(place: Place): readonly Thing[];
   isLand(place: Place): boolean;
+  /** Returns `false` for a place in the tiles of another log of this region. That log runs the task for it. */
+  serves(place: Place): boolean;
   /** Returns whether the region's log runs the stock feature of this name. */
   hasStock(feature: string): boolean;
   /** Returns whether a studio's feature in the region's log places things. */

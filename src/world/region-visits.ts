@@ -6,15 +6,18 @@
 // 2. A player who is back within `RETURN_MS` never left.
 // 3. A feature can delay its `joined`. The primary reports the player again once the feature is ready.
 // 4. The economy learns each player's latest state, however long it was unreachable.
-import { done } from '../base/errors.ts';
+// 5. In a region with zones, a player's rows belong to their slot. So `joined` and `left` don't notice an edge.
+import { done, rejected } from '../base/errors.ts';
 import { firstOf } from '../base/slices.ts';
 import {
   REGION_VISITS,
   REPORTED_MAX,
   reportVisits,
+  ROWS_ABSENT,
   type VisitChanges,
   visitsChanged,
   WHEREABOUTS,
+  zoneVisitsChanged,
 } from '../wire/region-visits.ts';
 import { integer, list, nullable, text } from '../wire/schema.ts';
 import { JOINED, LEFT } from '../wire/visit-calls.ts';
@@ -28,6 +31,8 @@ import { createTable, ofTables } from './tables/of-tables.ts';
 import type { Table } from './tables/table.ts';
 import { UndoLog } from './tables/undo-log.ts';
 import { callHandler } from './visit-handler.ts';
+import { playerTable, TableZoning } from './zones/table-zoning.ts';
+import { ABSENT_MS, zoneGuardOf } from './zones/zone-guard.ts';
 
 /** A player may be missing for this long before they count as gone. */
 export const RETURN_MS = 5_000;
@@ -38,32 +43,29 @@ const HEARERS_MAX = 256;
 
 const count = integer(0, Number.MAX_SAFE_INTEGER);
 
+const playersPlan = {
+  name: 'visitors',
+  // `told` names the features that have had `joined`. `leavesAtMs` is set while the player is missing.
+  columns: { player: count, told: list(text(1, 64), HEARERS_MAX), leavesAtMs: nullable(count) },
+  key: 'player',
+  timer: { column: 'leavesAtMs', of: 'player', isInRow: true },
+  told: [],
+  isFrozen: false,
+} as const;
+/** The economy has yet to hear of these players. */
+const unsentPlan = {
+  name: 'unsent',
+  columns: { player: count, atMs: count },
+  key: 'player',
+  timer: { column: 'atMs', of: 'player', isInRow: true },
+  told: [],
+  isFrozen: false,
+} as const;
+
 function create() {
   const undoLog = new UndoLog();
-  const players = createTable(
-    {
-      name: 'visitors',
-      // `told` names the features that have had `joined`. `leavesAtMs` is set while the player is missing.
-      columns: { player: count, told: list(text(1, 64), HEARERS_MAX), leavesAtMs: nullable(count) },
-      key: 'player',
-      timer: { column: 'leavesAtMs', of: 'player', isInRow: true },
-      told: [],
-      isFrozen: false,
-    },
-    undoLog,
-  );
-  /** The economy has yet to hear of these players. */
-  const unsent = createTable(
-    {
-      name: 'unsent',
-      columns: { player: count, atMs: count },
-      key: 'player',
-      timer: { column: 'atMs', of: 'player', isInRow: true },
-      told: [],
-      isFrozen: false,
-    },
-    undoLog,
-  );
+  const players = createTable(playersPlan, undoLog);
+  const unsent = createTable(unsentPlan, undoLog);
   return { undoLog, tables: [players, unsent] as readonly unknown[] as readonly Table[], players, unsent };
 }
 export type Visitors = ReturnType<typeof create>;
@@ -82,16 +84,20 @@ export const regionVisits: Feature<Visitors> = vouched<Feature<Visitors>>({
   promise: 'regional',
   version: 1,
   needs: [],
+  zoning: new TableZoning([playersPlan, unsentPlan].map((plan) => playerTable(`${REGION_VISITS}.${plan.name}`, plan))),
   commands: {
     report: command('service', reportVisits.shape, (state: Visitors, changes, context) => {
       const hearers = hearersIn(partsOf(context));
       // The primary reports the rest again.
-      for (const { player, isHere } of changes.slice(0, playersPerEntry(hearers))) {
-        if (isHere) arrive(state, player, hearers, context);
-        else miss(state, player, context.nowMs);
+      let [room, absent] = [playersPerEntry(hearers), 0];
+      for (const { player, isHere } of changes) {
+        if (room === 0) break;
+        if (!isHere) miss(state, player, context);
+        if (!isHere || orNothing(player, context, () => arrive(state, player, hearers, context))) room -= 1;
+        else absent += 1;
       }
       sendNews(state, context);
-      return done(null);
+      return absent > 0 && absent === changes.length ? rejected(ROWS_ABSENT) : done(null);
     }),
   },
   queries: {},
@@ -168,8 +174,28 @@ function isAmong(told: readonly string[], { name, formerly }: Named): boolean {
   return told.includes(name) || (formerly !== undefined && told.includes(formerly));
 }
 
+/**
+ * Runs `work` for a player. Returns `false`, and leaves nothing of it, if another zone has rows that it needs. The log
+ * then fetches them.
+ */
+function orNothing(player: number, context: EntryContext, work: () => boolean): boolean {
+  const guard = zoneGuardOf(context);
+  if (guard === undefined) return work();
+  guard.touches(player);
+  if (guard.wasAbsent()) return false;
+  const takeBack = nestedContextOf(context).mark();
+  if (work()) return true;
+  takeBack();
+  return false;
+}
+
 /** A feature that was published while the player stood here gets its `joined` now, too. */
-function arrive({ players, unsent }: Visitors, player: number, hearers: readonly Part[], context: EntryContext): void {
+function arrive(
+  { players, unsent }: Visitors,
+  player: number,
+  hearers: readonly Part[],
+  context: EntryContext,
+): boolean {
   const known = players.get(player);
   if (known?.leavesAtMs !== null) unsent.put({ player, atMs: context.nowMs });
   const ready = hearers.filter(
@@ -177,28 +203,37 @@ function arrive({ players, unsent }: Visitors, player: number, hearers: readonly
   );
   const untold = ready.filter(({ feature }) => !isAmong(known?.told ?? [], feature));
   players.put({ player, told: ready.map(({ feature }) => feature.name), leavesAtMs: null });
-  for (const { feature } of untold) notify(feature, JOINED, player, context);
+  return untold.every(({ feature }) => notify(feature, JOINED, player, context));
 }
 
-function miss({ players, unsent }: Visitors, player: number, nowMs: number): void {
+function miss({ players, unsent }: Visitors, player: number, context: EntryContext): void {
+  const { nowMs } = context;
   if (players.get(player)?.leavesAtMs !== null) return;
   players.update(player, { leavesAtMs: nowMs + RETURN_MS });
-  unsent.put({ player, atMs: nowMs });
+  // The player may stand in another zone, which soon fetches this row. So the economy hears nothing until `left`.
+  if (zoneGuardOf(context) === undefined) unsent.put({ player, atMs: nowMs });
 }
 
 /** Calls `left` for as many overdue players as one entry allows. */
-function letGo({ players }: Visitors, context: EntryContext): void {
+function letGo({ players, unsent }: Visitors, context: EntryContext): void {
+  const { nowMs } = context;
   const hearers = hearersIn(partsOf(context));
   for (let room = playersPerEntry(hearers); room > 0; room--) {
     const row = players.first('leavesAtMs');
-    if (row === undefined || (row.leavesAtMs ?? Infinity) > context.nowMs) return;
-    players.delete(row.player);
-    for (const { feature } of hearers) if (isAmong(row.told, feature)) notify(feature, LEFT, row.player, context);
+    if (row === undefined || (row.leavesAtMs ?? Infinity) > nowMs) return;
+    const { player, told } = row;
+    const leave = (): boolean => {
+      players.delete(player);
+      if (zoneGuardOf(context) !== undefined) unsent.put({ player, atMs: nowMs });
+      return hearers.every(({ feature }) => !isAmong(told, feature) || notify(feature, LEFT, player, context));
+    };
+    if (!orNothing(player, context, leave)) players.update(player, { leavesAtMs: nowMs + ABSENT_MS });
   }
 }
 
-function notify({ name, commands }: Feature, call: string, player: number, context: EntryContext): void {
-  if (Object.hasOwn(commands, call)) callHandler(nestedContextOf(context), `${name}.${call}`, player);
+function notify({ name, commands }: Feature, call: string, player: number, context: EntryContext): boolean {
+  if (!Object.hasOwn(commands, call)) return true;
+  return callHandler(nestedContextOf(context), `${name}.${call}`, player, zoneGuardOf(context));
 }
 
 /** Sends one event to the economy. If the outbox has no room, the players wait in `unsent`. */
@@ -214,6 +249,8 @@ function sendNews({ players, unsent }: Visitors, context: EntryContext): void {
     player,
     isHere: players.get(player)?.leavesAtMs === null,
   }));
-  emit(visitsChanged, { atMs: nowMs, changes }, { to, keep: 'always' });
+  const [news, how] = [{ atMs: nowMs, changes }, { to, keep: 'always' } as const];
+  if (zoneGuardOf(context) === undefined) emit(visitsChanged, news, how);
+  else emit(zoneVisitsChanged, { ...news, region: here.zoneOf ?? here.number }, how);
   for (const { player } of changes) unsent.delete(player);
 }

@@ -23,6 +23,7 @@ import { command, type EntryContext, type Feature, taker } from '../../world/fea
 import type { Visitors } from '../../world/region-visits.ts';
 import { hasSpareRoom } from '../../world/spare-room.ts';
 import { ofTables } from '../../world/tables/of-tables.ts';
+import { CopiesZoning } from './copies-zoning.ts';
 import { Copies } from './copies.ts';
 import type { MirrorSource } from './mirror-source.ts';
 
@@ -55,6 +56,7 @@ export function copiesFeature(senderNames: ReadonlyMap<MirrorSource, string>): F
     version: 1,
     isCache: true,
     needs: [REGION_VISITS],
+    zoning: new CopiesZoning(),
     commands: {
       [JOINED]: command('service', heard, (state: Copies, { player }, { nowMs }) => {
         welcome(state, player, senders, nowMs);

@@ -2,7 +2,7 @@
 //
 // `copies-feature.ts` changes the tables. A copy stays the JSON that its sender wrote, so a publish converts nothing.
 import { invariant } from '../../base/errors.ts';
-import { contentFields } from '../../wire/mirrors.ts';
+import { contentFields, MIRRORS } from '../../wire/mirrors.ts';
 import type { PersonalMarks } from '../../wire/personal-marks.ts';
 import { type Infer, integer, list, nullable, object, text } from '../../wire/schema.ts';
 import type { Visitors } from '../../world/region-visits.ts';
@@ -11,6 +11,8 @@ import type { RowOf } from '../../world/tables/plan.ts';
 import { deepFrozen } from '../../world/tables/row-form.ts';
 import type { Table } from '../../world/tables/table.ts';
 import { UndoLog } from '../../world/tables/undo-log.ts';
+import { touch } from '../zones/row-watch.ts';
+import { ZonedRules } from '../zones/zoned-rules.ts';
 import type { MirrorSource } from './mirror-source.ts';
 
 /** A world can mirror this many sources. */
@@ -37,6 +39,13 @@ const personal: PersonalMarks = {
   copies: { kind: 'list', of: { kind: 'fields', of: { json: { kind: 'text', blank: '' } } }, isUnexported: true },
 };
 const OWN = { key: 'player', told: [], isFrozen: false } as const;
+export const playersPlan = {
+  ...OWN,
+  name: 'mirrors',
+  columns: playerColumns,
+  ordered: ['forgetsAtMs'],
+  personal,
+} as const;
 
 export class Copies {
   readonly undoLog: UndoLog = new UndoLog();
@@ -46,16 +55,15 @@ export class Copies {
   readonly asks: Table<{ readonly player: number; readonly atMs: number }, number>;
   readonly tables: readonly Table[];
   readonly visitors: Visitors;
+  /** A rule that reads a player's copies needs that player's slot. */
+  readonly zoned: ZonedRules = new ZonedRules(MIRRORS);
   readonly #senders: ReadonlyMap<MirrorSource, string>;
 
   /** `senders` has the name of each source's sender. */
   constructor(senders: ReadonlyMap<MirrorSource, string>, visitors: Visitors) {
     this.#senders = senders;
     this.visitors = visitors;
-    this.players = createTable(
-      { ...OWN, name: 'mirrors', columns: playerColumns, ordered: ['forgetsAtMs'], personal },
-      this.undoLog,
-    );
+    this.players = createTable(playersPlan, this.undoLog);
     this.asks = createTable(
       { ...OWN, name: 'mirror-asks', columns: { player: count, atMs: count }, ordered: ['atMs'] },
       this.undoLog,
@@ -78,12 +86,14 @@ export class Copies {
     // Each copy is parsed once. Values are frozen, so no rule can tell whether it got a remembered one.
     const values = new WeakMap<Copy, unknown>();
     const valueOf = (player: number): unknown => {
+      if (this.zoned.guard !== undefined) touch(this.zoned, player);
       const found = this.copyOf(player, this.#senderOf(source));
       if (found === undefined || found.json === '') return undefined;
       if (!values.has(found)) values.set(found, deepFrozen(source.read(JSON.parse(found.json))));
       return values.get(found);
     };
     const status = (player: number): 'ready' | 'missing' | 'too-large' => {
+      if (this.zoned.guard !== undefined) touch(this.zoned, player);
       const found = this.copyOf(player, this.#senderOf(source));
       if (found === undefined) return 'missing';
       return found.isTooLarge ? 'too-large' : 'ready';

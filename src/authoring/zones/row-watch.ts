@@ -1,7 +1,8 @@
 // Tells the guard of a zoned log which slots a rule needs from one table.
 //
 // `rows.ts` calls it before each access, but only in a log with zones: `zoned-rules.ts` attaches it there.
-// It reports keys and written values. Scans report nothing, and see only the rows of their own log.
+// It reports keys and written values. A scan tells the guard nothing, and sees only the rows of its own log.
+import type { LatLon } from '../../base/earth.ts';
 import { compoundKey } from '../../world/tables/compound-key.ts';
 import { keysOf } from '../../world/tables/plan.ts';
 import type { AnyRow } from '../../world/tables/row-form.ts';
@@ -12,7 +13,9 @@ import type { ZoneGuard } from '../../world/zones/zoning.ts';
 
 /** Holds the guard of the rule under way. */
 export interface Guarded {
-  guard: Pick<ZoneGuard, 'touches' | 'missed'> | undefined;
+  guard: Pick<ZoneGuard, 'touches' | 'missed' | 'found' | 'looked'> | undefined;
+  /** Only a studio's test sets it. */
+  readonly onScan: ((table: string, how: string) => void) | undefined;
 }
 
 export interface WatchedTable extends ZonedTable {
@@ -38,8 +41,9 @@ export class RowWatch {
   finds(key: Value | AnyRow): void {
     const values = typeof key === 'object' && key !== null ? key : { [this.#keys[0] as string]: key };
     const { kind, column } = this.#table.home;
-    if (kind !== 'place' && this.#keys.includes(column)) this.searches(column, values[column]);
-    else if (kind !== 'player') this.#needsRow(values);
+    if (kind !== 'place' && this.#keys.includes(column)) this.#needsSlot(values[column]);
+    else if (kind === 'player') this.scans('by a key without its player');
+    else this.#needsRow(values);
   }
 
   /** The rule writes these columns of a row. */
@@ -47,30 +51,51 @@ export class RowWatch {
     const { home, hasId } = this.#table;
     // Another log may have a row with this key already.
     if (home.kind === 'place' && !hasId) this.#needsRow(values);
-    else this.searches(home.column, values[home.column]);
+    else this.#needsSlot(values[home.column]);
   }
 
-  /** The rule asks for the rows with this value in a column. */
-  searches(column: string | undefined, value: unknown): void {
-    const { home, anchors } = this.#table;
-    if (column !== home.column || value === undefined || value === null) return;
-    if (home.kind === 'row' && anchors?.has(value as Value) === false)
-      this.#rule.guard?.missed(home.of, keyText(value as Value));
-    // Arguments may hold any number, and nobody has one below 1.
-    if (home.kind === 'player' && Number.isSafeInteger(value) && (value as number) > 0)
-      this.#rule.guard?.touches(value as number);
-  }
-
-  /** The rule reads a part of an index. `where` has the values of a compound index's first columns. */
-  ranges(where: unknown): void {
+  /** The rule asks for the rows with this value in an index. For a compound index, it has the first columns' values. */
+  searches(index: string, value: unknown): void {
     const { column } = this.#table.home;
-    if (typeof where === 'object' && where !== null) this.searches(column, (where as AnyRow)[column]);
+    const wanted = typeof value === 'object' && value !== null ? (value as AnyRow)[column] : undefined;
+    if (index === column && typeof value !== 'object' && value !== undefined) this.#needsSlot(value);
+    else if (wanted !== undefined && this.#table.plan.compound?.has(index) === true) this.#needsSlot(wanted);
+    else this.scans(`by "${index}"`);
+  }
+
+  /** The rule reads rows of any slot. `how` ends a sentence for the author. */
+  scans(how: string): void {
+    this.#rule.onScan?.(this.#table.name, how);
+  }
+
+  /** The rule asks for the rows around a place. */
+  looksAround(place: LatLon): void {
+    if (this.#table.home.kind === 'place') this.#rule.guard?.looked(place);
+    else this.scans('by place');
+  }
+
+  /** `value` is that of the column which decides the slot. */
+  #needsSlot(value: unknown): void {
+    const { home, anchors } = this.#table;
+    if (value === undefined || value === null) return;
+    if (home.kind === 'player') touch(this.#rule, value);
+    else if (home.kind === 'row') this.#looksUp(home.of, anchors, value as Value);
   }
 
   #needsRow(values: AnyRow): void {
     const keys = this.#keys;
     if (keys.some((name) => values[name] === undefined)) return;
     const key = keys.length === 1 ? (values[keys[0] as string] as Value) : compoundKey(values, keys);
-    if (!this.#table.stored.has(key)) this.#rule.guard?.missed(this.#table.name, keyText(key));
+    this.#looksUp(this.#table.name, this.#table.stored, key);
   }
+
+  #looksUp(name: string, table: Table<AnyRow> | undefined, key: Value): void {
+    if (table?.has(key) === true) this.#rule.guard?.found();
+    else this.#rule.guard?.missed(name, keyText(key));
+  }
+}
+
+/** Reports that a rule needs a player's rows. Arguments may hold any value, and no player has a number below 1. */
+export function touch({ guard }: Guarded, player: unknown): void {
+  if (Number.isSafeInteger(player) && (player as number) > 0) guard?.touches(player as number);
 }

@@ -19,8 +19,13 @@ interface RuleContext {
   readonly here?: Surroundings | undefined;
 }
 
+function playersOnly(guard: ZoneGuard): Guarded['guard'] {
+  return { touches: (player) => guard.touches(player), missed() {}, found() {}, looked() {} };
+}
+
 export class ZonedRules implements Guarded {
   guard: Guarded['guard'];
+  onScan: Guarded['onScan'];
   readonly #feature: string;
   readonly #tables: readonly ViewedTable[];
   /** The rules also reach the tables of these states. */
@@ -44,10 +49,16 @@ export class ZonedRules implements Guarded {
     const found = zoneGuardOf(context);
     if (found === undefined && this.guard === undefined) return undefined;
     const guard = found !== undefined && this.#isZonedIn(context) ? found : undefined;
-    const heard = guard && staysHere === true ? { touches: guard.touches.bind(guard), missed() {} } : guard;
+    const heard = guard && staysHere === true ? playersOnly(guard) : guard;
     this.#tell(heard);
     for (const other of this.#needed) other.#tell(heard);
     return guard;
+  }
+
+  /** Reports each scan of the feature's tables from now on, also in a log without zones. */
+  reportScans(onScan: NonNullable<Guarded['onScan']>): void {
+    this.onScan = onScan;
+    this.#watch();
   }
 
   #isZonedIn(context: RuleContext): boolean {
@@ -61,7 +72,11 @@ export class ZonedRules implements Guarded {
 
   #tell(guard: Guarded['guard']): void {
     this.guard = guard;
-    if (guard === undefined || this.#isWatching) return;
+    if (guard !== undefined) this.#watch();
+  }
+
+  #watch(): void {
+    if (this.#isWatching) return;
     this.#isWatching = true;
     for (const table of this.#tables) {
       const watch = new RowWatch(table, this);

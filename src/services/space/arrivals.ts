@@ -15,7 +15,7 @@ import type { Clock } from '../../runtime/ports.ts';
 import type { QueryHold, ReplicaSet } from '../../runtime/replica-set.ts';
 import { decodeCommand, decodeQuery, decodeReply, serviceCommand } from '../../wire/command.ts';
 import { LOOK, look } from '../../wire/live-queries.ts';
-import { reportVisits } from '../../wire/region-visits.ts';
+import { REPORTED_MAX, reportVisits } from '../../wire/region-visits.ts';
 import { decodeWith } from '../../wire/schema.ts';
 import type { Part } from '../../world/parts.ts';
 import { readable } from '../../world/replies.ts';
@@ -32,6 +32,8 @@ export interface ArrivalsOptions {
   readonly parts: () => readonly Part[];
   /** Returns `undefined` unless this node is the primary. */
   readonly standing: () => Standing | undefined;
+  /** Whether the region has zones, and this log sees the player in any of them. */
+  readonly isNextDoor?: (player: number) => boolean;
 }
 
 export class Arrivals {
@@ -41,6 +43,8 @@ export class Arrivals {
   #isStarted = false;
   #isReporting = false;
   #isDeferred = false;
+  /** These players may stand in another zone, and have sent a command to this log. The next report fetches their rows. */
+  readonly #callers = new Set<number>();
   #cancel: (() => void) | undefined;
 
   constructor(options: ArrivalsOptions) {
@@ -66,7 +70,11 @@ export class Arrivals {
   delayMs(bytes: Uint8Array): number | undefined {
     if (!this.#hasVisits) return undefined;
     const { player = 0, call = '' } = readable(bytes, decodeCommand) ?? {};
-    return this.#lacksJoined(player, call) ? this.#joinMs(player) : undefined;
+    if (!this.#lacksJoined(player, call)) return undefined;
+    if (this.#o.isNextDoor?.(player) !== true) return this.#joinMs(player);
+    if (this.#callers.size < REPORTED_MAX) this.#callers.add(player);
+    this.#reportSoon();
+    return JOIN_MS;
   }
 
   /** The same for a query or a watch. Other copies can't tell a newcomer from an outsider, so they hand it on. */
@@ -120,9 +128,20 @@ export class Arrivals {
     });
   }
 
+  /** A ghost from another zone counts as present. But only its own command makes this log fetch its rows. */
+  #withGhosts({ players, has, isComplete }: Standing): Standing {
+    const callers = [...this.#callers];
+    this.#callers.clear();
+    return {
+      players: callers.length === 0 ? players : new Set([...callers, ...players]),
+      has: (player) => has(player) || this.#o.isNextDoor?.(player) === true,
+      isComplete,
+    };
+  }
+
   #report(): void {
     const standing = this.#isStarted && !this.#isReporting ? this.#o.standing() : undefined;
-    const changes = standing === undefined ? [] : changesToReport(this.#o.parts(), standing);
+    const changes = standing === undefined ? [] : changesToReport(this.#o.parts(), this.#withGhosts(standing));
     if (changes.length === 0) return;
     this.#isReporting = true;
     const answered: Parameters<ArrivalsOptions['propose']>[1] = (answer) => {

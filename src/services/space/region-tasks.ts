@@ -4,6 +4,7 @@
 // nothing to do.
 import { invariant } from '../../base/errors.ts';
 import { Random } from '../../base/random.ts';
+import type { TileOwners } from '../../base/zone-tiles.ts';
 import type { Clock, Entropy } from '../../runtime/ports.ts';
 import type { ReplicaSet } from '../../runtime/replica-set.ts';
 import type { Place } from '../../wire/calls.ts';
@@ -22,6 +23,8 @@ export interface TaskSpace extends Pick<SeenSpace, 'people' | 'thingsNear'> {
 interface TaskLog {
   readonly set: Pick<ReplicaSet, 'number' | 'propose'> & { readonly standing: { readonly committed: number } };
   readonly features: () => readonly Feature[];
+  /** Returns `undefined` in a region without zones. */
+  readonly owners: () => TileOwners | undefined;
   /** Maps a feature to its task's last entry. The task waits until that commits, or it would repeat the work. */
   readonly lastEntries: Map<string, number>;
 }
@@ -40,8 +43,8 @@ export class RegionTasks {
     this.#random = new Random(`nature ${entropy.bytes(8).join()}`);
   }
 
-  add(set: TaskLog['set'], features: TaskLog['features']): void {
-    this.#logs.push({ set, features, lastEntries: new Map() });
+  add(set: TaskLog['set'], features: TaskLog['features'], owners: TaskLog['owners'] = () => undefined): void {
+    this.#logs.push({ set, features, owners, lastEntries: new Map() });
   }
 
   remove(region: number): void {
@@ -74,7 +77,7 @@ export class RegionTasks {
     );
   }
 
-  #regionOf({ set: { number }, features }: TaskLog): TaskRegion {
+  #regionOf({ set: { number }, features, owners }: TaskLog): TaskRegion {
     const space = this.#space;
     return {
       random: this.#random,
@@ -82,6 +85,7 @@ export class RegionTasks {
       people: () => space.people(number).filter(({ isBeyond }: SeenPerson) => isBeyond !== true),
       thingsNear: (place) => space.thingsNear(number, place),
       isLand: (place) => space.isLand(place),
+      serves: (place) => (owners()?.logAt(place) ?? number) === number,
       hasStock: (name) => features().some((each) => each.name === name && !isOwnFeature(each)),
       hasOwnThings: () =>
         features().some((each) => isOwnFeature(each) && each.seesPlaces === true && each.placesNothing !== true),

@@ -7,10 +7,20 @@ import { nextTickMs } from '../../base/ticks.ts';
 import type { Clock } from '../../runtime/ports.ts';
 import type { ReplicaSet } from '../../runtime/replica-set.ts';
 import type { Place } from '../../wire/calls.ts';
-import { COMMAND_BYTES_MAX, serviceCommand } from '../../wire/command.ts';
+import { COMMAND_BYTES_MAX, decodeReply, serviceCommand } from '../../wire/command.ts';
 import { placeAt } from '../../wire/spot.ts';
 import { type Thing, thingId } from '../../wire/things.ts';
-import { type LookedRow, NEAR_MAX, turn, TURN, TURNS_MAX, turnsOf, WIDE_TURN, wideTurn } from '../../wire/turns.ts';
+import {
+  type LookedRow,
+  NEAR_MAX,
+  turn,
+  TURN,
+  TURNS_MAX,
+  TURNS_WAIT,
+  turnsOf,
+  WIDE_TURN,
+  wideTurn,
+} from '../../wire/turns.ts';
 import type { VersionedMachine } from '../../world/group-machine.ts';
 import type { MetRule, WantedLook } from '../../world/looking.ts';
 import type { Looking } from '../../world/space-rules.ts';
@@ -136,8 +146,9 @@ export class Turns {
     const { command, count } = fitting(turning.feature, looked);
     log.set.propose(
       command,
-      ({ kind }) => {
-        if (kind === 'answered') for (const row of rows.slice(0, count)) if ('id' in row) turning.met.add(row.id);
+      (answer) => {
+        const { kind } = answer;
+        if (kind === 'answered') noteMet(turning, rows.slice(0, count), answer.reply);
         const left = rows.slice(count);
         turning.isUnderWay = kind === 'answered' && left.length > 0 && this.#nowMs < untilMs;
         if (turning.isUnderWay) this.#clock.defer(() => this.#turn(log, turning, { rows: left, untilMs, wants }));
@@ -167,6 +178,13 @@ export class Turns {
     turning.lookedForMeetingsAtMs = this.#nowMs;
     return meetings;
   }
+}
+
+/** A rule that a zoned log has undone doesn't count, so the next look finds its row again. */
+function noteMet({ met }: Turning, rows: Round['rows'], bytes: Uint8Array): void {
+  const reply = decodeReply(bytes);
+  const undone = reply.kind === 'rejected' && reply.reason === TURNS_WAIT ? (reply.detail ?? '') : '';
+  for (const [at, row] of rows.entries()) if ('id' in row && undone[at] !== '1') met.add(row.id);
 }
 
 /** Neighbours one after the other, from the first row on: an entry then has the players near them once. */

@@ -33,6 +33,8 @@ export interface ZonedTable {
   readonly name: string;
   readonly plan: Plan<Fields>;
   readonly home: Home;
+  /** Selects the rows that move with their slot. Without it, all do. */
+  readonly travels?: (row: AnyRow) => boolean;
 }
 
 /** Timers whose progress is kept outside the rows. */
@@ -64,6 +66,11 @@ export function keyText(key: Value): string {
   return JSON.stringify(key);
 }
 
+/** Describes a table of the engine whose rows belong to the player in the column `player`. */
+export function playerTable(name: string, plan: object): ZonedTable {
+  return { name, plan: plan as Plan<Fields>, home: { kind: 'player', column: 'player' } };
+}
+
 export class TableZoning<State extends ZonedState> implements Zoning<State> {
   readonly faults: readonly string[];
   readonly #tables: readonly KnownTable[];
@@ -83,7 +90,7 @@ export class TableZoning<State extends ZonedState> implements Zoning<State> {
 
   take(state: State, slot: Slot): readonly CarriedRow[] {
     return this.#tables.flatMap((table) => {
-      const rows = this.#rowsIn(state, table, slot);
+      const rows = this.#rowsIn(state, table, slot).filter((row) => table.travels?.(row) !== false);
       if (table.home.kind === 'place') return rows.flatMap((row) => this.#takeWithOthers(state, table, row));
       return rows.map((row) => takeRow(state, table, row));
     });

@@ -32,7 +32,7 @@ const field = feature('regional', {
     }),
     near: takes({ place: t.place }, ({ beasts }, { place }) => beasts.near(place, 5).map(({ id }) => id)),
   })
-  .at('beasts.roarsAt', ({ beasts }, { id, roarsAt }) => void beasts.add(id, { roars: 1, roarsAt }));
+  .at('beasts.roarsAt', ({ beasts }, { id, place, roarsAt }) => void beasts.add(id, { roars: 1, place, roarsAt }));
 
 /** One state of the feature, without a log around it. */
 class Side {

@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { distanceMm } from '../../../src/base/earth.ts';
 import { Random } from '../../../src/base/random.ts';
+import { tileAt, TileOwners } from '../../../src/base/zone-tiles.ts';
 import { RegionTasks } from '../../../src/services/space/region-tasks.ts';
 import type { Place } from '../../../src/wire/calls.ts';
 import { decodeCommand, encodeReply } from '../../../src/wire/command.ts';
@@ -41,6 +42,29 @@ test('things grow around a player anywhere on Earth, and only where there is lan
       JSON.stringify(player),
     );
   }
+});
+
+test('a zone grows things only in its own tiles', () => {
+  const clock = new VirtualClock();
+  const tile = tileAt(degrees(48, 2), 14);
+  const owners = new TileOwners(103, [{ ...tile, log: 105, generation: 1 }]);
+  const atTheEdge = { lat: tile.y * 2 ** 14, lon: tile.x * 2 ** 14 };
+  const space = { people: () => [atTheEdge], thingsNear: () => [], isLand: () => true };
+  const nature = new RegionTasks({ clock, entropy: { bytes: () => Uint8Array.of(7) } }, space);
+  const logs = new Set<number>();
+  const propose = (command: Uint8Array): void => {
+    const { finds, beasts } = decodeWith(wilds.commands['grow']?.args as never, decodeCommand(command).args) as Grown;
+    for (const { place } of [...finds, ...beasts]) logs.add(owners.logAt(place));
+  };
+  nature.add(
+    { number: 105, propose, standing: { committed: 0 } },
+    () => [wilds],
+    () => owners,
+  );
+  nature.start();
+  clock.advance(300_000);
+  nature.stop();
+  assert.deepEqual([...logs], [105]);
 });
 
 test('nothing more grows until a majority of the copies has what grew last', () => {

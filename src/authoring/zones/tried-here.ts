@@ -1,0 +1,28 @@
+// Tries a rule in a zoned log, for an event that must first be changed before it can go to another log.
+//
+// `replies-feature.ts` uses it. Other events leave all this to `$zones`.
+import type { EntryContext } from '../../world/feature.ts';
+import { nestedContextOf } from '../../world/nested-context.ts';
+import type { ZoneGuard } from '../../world/zones/zoning.ts';
+
+/** If this returns `false`, `$zones` fetches the slot and then delivers the event again. */
+export function isSlotHere(guard: ZoneGuard, player: number): boolean {
+  guard.touches(player);
+  if (!guard.wasAbsent()) return true;
+  // The question has cleared the guard, and `$zones` asks it too.
+  guard.touches(player);
+  return false;
+}
+
+/** Returns `false`, and leaves nothing of the work, if it needed something that another log has. */
+export function runsHere(guard: ZoneGuard, context: EntryContext, work: () => void): boolean {
+  const takeBack = nestedContextOf(context).mark();
+  try {
+    work();
+    if (!guard.wasAbsent()) return true;
+  } catch (cause) {
+    if (!guard.wasAbsent()) throw cause;
+  }
+  takeBack();
+  return false;
+}
