@@ -49,6 +49,11 @@ export function duringRule<Result, Given = undefined>(
   }
 }
 
+/** Returns the name of the rule that runs. It's empty between rules. */
+export function ruleUnderWay(): string {
+  return underWay;
+}
+
 /** Between rules each guard does what it stands for. */
 export function guardsOf(machine: Machine): readonly Guard[] {
   const { Math: chance, Date: date, performance, crypto } = machine;

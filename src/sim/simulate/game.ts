@@ -48,6 +48,7 @@ import { TestPlayer } from './player.ts';
 import { SanctionWatch } from './sanction-watch.ts';
 import { describeOutcome, describeViolation, Story } from './story.ts';
 import { WatchedRules } from './watched-rules.ts';
+import { ZoneCheck, type ZoningReport } from './zone-check.ts';
 
 /** Long after even a region has its first primary. */
 const SERVE_MS_MAX = 30_000;
@@ -88,6 +89,7 @@ export class SimulatedGame {
   readonly #erasures: ErasureWatch;
   readonly #story: Story;
   readonly #rules: WatchedRules;
+  readonly #zones = new ZoneCheck();
   /** Of a copied world. */
   readonly #code = new SavedCode();
   readonly #random: Random;
@@ -341,6 +343,11 @@ export class SimulatedGame {
     this.#throwUnasked();
   }
 
+  zoning(): ZoningReport {
+    const { features, topology } = this.#judged.cluster.world;
+    return this.#zones.report(features, topology.regions[0]?.features ?? []);
+  }
+
   async #askFromOutside(asked: OutsideCall): Promise<Outcome<unknown>> {
     this.#mustLive();
     this.#mustBeServed(asked.name);
@@ -427,7 +434,7 @@ export class SimulatedGame {
     if (cause !== undefined) throw this.#story.addTo(cause);
   }
 
-  readonly #made = (feature: Feature): Feature => this.#rules.watch(patient(feature));
+  readonly #made = (feature: Feature): Feature => this.#rules.watch(this.#zones.watch(patient(feature)));
 
   #codeOf({ digest, earlier }: CopiedWorld, features: readonly Feature[]): StudioCode {
     for (const [code, former] of earlier) this.#code.keep(code, former.map(this.#made));

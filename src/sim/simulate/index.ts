@@ -11,10 +11,12 @@ import type { Region, Victim } from './places.ts';
 import type { Position } from './position.ts';
 import type { Span } from './virtual-time.ts';
 import { atTestEnd } from './this-process.ts';
+import type { ZoningReport } from './zone-check.ts';
 
 export type { Group, Region, Victim } from './places.ts';
 export type { Position, SeenMap, SeenThing } from './position.ts';
 export type { Span } from './virtual-time.ts';
+export type { ZoningReport } from './zone-check.ts';
 
 /** An untyped call or push, for a feature that wasn't made with `feature()`. */
 export interface AnyCall {
@@ -66,6 +68,8 @@ export interface Game<World> {
   pass(span: Span): Promise<void>;
   /** Throws if a guarantee has been broken, or if copies of the world differ. */
   check(): void;
+  /** Returns what keeps the world's regions from being split into zones, and the scans of this test's rules so far. */
+  zoning(): ZoningReport;
   /** The events of the run so far, as the error of a failed test shows them. */
   readonly timeline: string;
 }
