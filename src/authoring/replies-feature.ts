@@ -40,7 +40,7 @@ import type { FeatureState } from './feature-state.ts';
 import type { RepliedRun } from './plan.ts';
 import { TOO_BUSY } from './reject.ts';
 import { type KnownRequest, readArgs, type Requests } from './requests.ts';
-import { isSlotHere, runsHere } from './zones/tried-here.ts';
+import { runsHere } from './zones/runs-here.ts';
 import { ZonedRules } from './zones/zoned-rules.ts';
 
 /** This covers a full outbox, and as many requests that wait for a shard. Further commands that ask are `unavailable`. */
@@ -132,8 +132,10 @@ export function repliesFeature(
     if (open === undefined) return;
     const guard = state.zoned.follow(context);
     if (guard === undefined) return finish(state, open, answer, context);
-    if (!isSlotHere(guard, open.player)) return;
+    guard.touches(open.player);
     if (!runsHere(guard, context, () => finish(state, open, answer, context))) passOn(state, open, answer, context);
+    // The trial has cleared the guard. If the slot is absent, `$zones` undoes all this, and the reply waits for the slot.
+    guard.touches(open.player);
   };
   const takePassed = (state: State, answer: Reply & { readonly player: number }, context: EventContext): void => {
     state.zoned.follow(context)?.touches(answer.player);

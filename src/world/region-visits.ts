@@ -183,6 +183,8 @@ function orNothing(player: number, context: EntryContext, work: () => boolean): 
   if (guard === undefined) return work();
   guard.touches(player);
   if (guard.wasAbsent()) return false;
+  // A handler may need other players too, and the log must fetch them together with this one.
+  guard.touches(player);
   const takeBack = nestedContextOf(context).mark();
   if (work()) return true;
   takeBack();

@@ -5,15 +5,6 @@ import type { EntryContext } from '../../world/feature.ts';
 import { nestedContextOf } from '../../world/nested-context.ts';
 import type { ZoneGuard } from '../../world/zones/zoning.ts';
 
-/** If this returns `false`, `$zones` fetches the slot and then delivers the event again. */
-export function isSlotHere(guard: ZoneGuard, player: number): boolean {
-  guard.touches(player);
-  if (!guard.wasAbsent()) return true;
-  // The question has cleared the guard, and `$zones` asks it too.
-  guard.touches(player);
-  return false;
-}
-
 /** Returns `false`, and leaves nothing of the work, if it needed something that another log has. */
 export function runsHere(guard: ZoneGuard, context: EntryContext, work: () => void): boolean {
   const takeBack = nestedContextOf(context).mark();
