@@ -24,6 +24,7 @@ import {
 import type { NodeStanding, PlacedRegion } from '../wire/placement.ts';
 import { EDGES_MS } from './gateway/answer-times.ts';
 import { lossesOf, lostEntries } from './placement/placed-copy.ts';
+import { findRegion } from './topology/growth.ts';
 import { findNode, type Topology } from './topology/topology.ts';
 
 type Value = number | boolean | undefined;
@@ -38,8 +39,7 @@ interface Labelled<Subject> {
 export function metricsText(status: NodeStatus, topology: Topology): string {
   const { groups, copies, spaces, store, placement, gateway, outcomes, archive = [] } = status;
   const name = (id: NodeId): string => findNode(topology, id)?.name ?? `node-${id}`;
-  const regionName = (number: number): string =>
-    topology.regions.find((region) => region.number === number)?.name ?? `region-${number}`;
+  const regionName = (number: number): string => findRegion(topology, number)?.name ?? `region-${number}`;
   const placed = (placement?.regions ?? []).map((region) => ({
     labels: { region: regionName(region.number) },
     subject: region,

@@ -33,7 +33,7 @@ import { type Ask, ASK_DEADLINE_MS, openRoute, type Route, routedLogs } from './
 import { Sharing } from './sharing.ts';
 import { ShardCalls } from './calls/shard-calls.ts';
 import { Spaces, type SpacesOptions } from './space/spaces.ts';
-import { isSparse, namedRegions } from './topology/growth.ts';
+import { findRegion, isSparse, namedRegions } from './topology/growth.ts';
 import { Store } from './store/store.ts';
 import { featuresNow, openLogIns } from './topology/log-rules.ts';
 import { mapsRegionOf } from './topology/maps-region.ts';
@@ -412,7 +412,7 @@ function placedFor(
   return ({ number, primary, epoch, fence, appointments }) => {
     o.route.appointed(number, primary, epoch);
     o.spaces.appointed(number, primary);
-    const name = setting.topology.regions.find((region) => region.number === number)?.name;
+    const name = findRegion(setting.topology, number)?.name;
     if (fence !== null || name === undefined) return;
     o.gateway.regionAppointed({ name, appointments });
   };

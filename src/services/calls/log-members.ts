@@ -85,9 +85,10 @@ export class LogMembers {
     return !isSilent && peers.connected(member);
   }
 
-  /** It has spoken. */
-  heard(from: NodeId): void {
+  /** It has spoken. Returns whether another member still counts as silent. */
+  heard(from: NodeId): boolean {
     if (this.#silent?.node === from) this.#silent = undefined;
+    return this.#silent !== undefined;
   }
 
   /** Others hear it: it may be slower than we thought, unless it had all the time that there is. */

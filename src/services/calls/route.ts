@@ -113,8 +113,8 @@ interface RouteDoors extends Pick<RouteOptions, 'clock' | 'peers'> {
 export class Route {
   readonly #o: RouteOptions;
   readonly #homes = new Map<number, LogMembers>();
-  /** The same as a list: each answer walks it, and a map's iterator would be garbage. */
-  #homeList: readonly LogMembers[] = [];
+  /** The logs with a silent member. Each answer walks these, and not thousands of others. */
+  readonly #withSilent = new Set<LogMembers>();
   /** Stands for every log that the node doesn't know. */
   readonly #unknown: LogMembers;
   readonly #windows = new Map<number, AskWindow<Ask>>();
@@ -147,7 +147,6 @@ export class Route {
       this.#homes.set(plan.number, this.#membersOf(plan));
       this.#windows.set(plan.number, new AskWindow(this.#o.clock, begin));
     }
-    this.#homeList = [...this.#homes.values()];
   }
 
   #membersOf(plan: Pick<GroupPlan, 'members' | 'reads'>): LogMembers {
@@ -315,7 +314,8 @@ export class Route {
   }
 
   #spoke(from: NodeId): void {
-    for (let at = 0; at < this.#homeList.length; at++) this.#homeList[at]?.heard(from);
+    if (this.#withSilent.size === 0) return;
+    for (const home of this.#withSilent) if (!home.heard(from)) this.#withSilent.delete(home);
   }
 
   #pause(open: OpenAsk, from: NodeId, pauseMs: number): void {
@@ -378,6 +378,7 @@ export class Route {
       }
       if (open.overdue?.node !== target) open.overdue = { node: target, sentAtMs };
       home.isSilent(target);
+      this.#withSilent.add(home);
     }
     open.hops = 0;
     this.#attempt(open, nowMs);

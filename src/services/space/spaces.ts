@@ -25,7 +25,7 @@ import { instancesIn, mapViewsOf } from './map-views.ts';
 import { Presences } from './presences.ts';
 import { Sights } from './sights.ts';
 import { Space } from './space.ts';
-import { holdersOf, namedRegions } from '../topology/growth.ts';
+import { findRegion, holdersOf, namedRegions } from '../topology/growth.ts';
 import type { RegionPlan, Topology } from '../topology/topology.ts';
 
 /** What a space hears; everything else is for the gateway that keeps the player's presence. */
@@ -105,7 +105,7 @@ export class Spaces {
 
   /** The world has another map. Spaces come and go with this node's copies, and the gateway learns of new logs. */
   adopt({ regions }: Pick<Topology, 'regions'>): void {
-    const gone = this.#regions.filter(({ number }) => !regions.some((plan) => plan.number === number));
+    const gone = this.#regions.filter(({ number }) => findRegion({ regions }, number) === undefined);
     this.#regions = regions;
     // A plan is another object now, but players on maps need not enter again.
     this.presences.mapsRegion &&= regionAt(regions, MAPS_ORIGIN);

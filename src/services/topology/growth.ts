@@ -76,3 +76,13 @@ export function nextLogNumber(topology: Topology): number {
   const next = highestOf(topology).log + 1;
   return next === STORE ? next + 1 : next;
 }
+
+/** A list of regions never changes, so its index is made once. */
+const REGIONS_BY_NUMBER = new WeakMap<Topology['regions'], ReadonlyMap<number, RegionPlan>>();
+
+/** Finds a region or a zone without walking thousands of them. */
+export function findRegion({ regions }: Pick<Topology, 'regions'>, number: number): RegionPlan | undefined {
+  const byNumber = REGIONS_BY_NUMBER.get(regions) ?? new Map(regions.map((plan) => [plan.number, plan]));
+  REGIONS_BY_NUMBER.set(regions, byNumber);
+  return byNumber.get(number);
+}

@@ -14,8 +14,10 @@ class Pair {
   readonly network: Network;
   readonly heard: string[] = [];
   readonly peers = new Map<number, Peers>();
+  readonly #isOnDemand: boolean;
 
-  constructor(o: { isDatagram?: boolean; lost?: number; doubled?: number } = {}) {
+  constructor(o: { isDatagram?: boolean; lost?: number; doubled?: number; isOnDemand?: boolean } = {}) {
+    this.#isOnDemand = o.isOnDemand === true;
     this.network = new Network({
       queue: this.queue,
       random: new Random('network'),
@@ -43,10 +45,12 @@ class Pair {
     });
     const peers = this.network.join(process);
     this.peers.set(id, peers);
+    if (this.#isOnDemand) peers.dialler?.dialOnDemand();
     peers.listen({
       received: (from, frame) => this.heard.push(`${id} hears ${frame[0]} from ${from}`),
       up: (node) => this.heard.push(`${id} up ${node}`),
       lost: (node) => this.heard.push(`${id} lost ${node}`),
+      missed: (node) => this.heard.push(`${id} missed ${node}`),
     });
   }
 
@@ -75,7 +79,10 @@ test('a link comes up at both ends, and keeps the order of what is sent', () => 
   assert.equal(pair.peers.get(1)?.connected(B), true);
   pair.send(1, 2, 3, 4, 5, 6);
   pair.run(100);
-  assert.deepEqual(pair.take(), [1, 2, 3, 4, 5, 6].map((n) => `2 hears ${n} from 1`));
+  assert.deepEqual(
+    pair.take(),
+    [1, 2, 3, 4, 5, 6].map((n) => `2 hears ${n} from 1`),
+  );
 });
 
 test('a lost packet of a stream only delays what follows it', () => {
@@ -84,7 +91,10 @@ test('a lost packet of a stream only delays what follows it', () => {
   const numbers = Array.from({ length: 50 }, (_, i) => i);
   pair.send(...numbers);
   pair.run(20_000);
-  assert.deepEqual(pair.take(), numbers.map((n) => `2 hears ${n} from 1`));
+  assert.deepEqual(
+    pair.take(),
+    numbers.map((n) => `2 hears ${n} from 1`),
+  );
 });
 
 test('datagrams are lost, doubled and mixed up one by one', () => {
@@ -97,7 +107,10 @@ test('datagrams are lost, doubled and mixed up one by one', () => {
   const different = new Set(heard);
   assert.ok(different.size < 200, 'some are lost');
   assert.ok(heard.length > different.size, 'some are doubled');
-  assert.notDeepEqual(heard, [...heard].sort((a, b) => a - b));
+  assert.notDeepEqual(
+    heard,
+    [...heard].sort((a, b) => a - b),
+  );
 });
 
 test('what is sent into a cut arrives when it heals, unless the connection broke meanwhile', () => {
@@ -149,4 +162,19 @@ test('a dead process is noticed soon, a dead machine late, and its return replac
   pair.run(300);
   const seenByOne = pair.take().filter((line) => line.startsWith('1'));
   assert.deepEqual(seenByOne, ['1 lost 2', '1 up 2']);
+});
+
+test('a link on demand stands only while one end dials, and an attempt that fails is reported and repeated', () => {
+  const pair = new Pair({ isOnDemand: true });
+  const dialler = pair.peers.get(1)?.dialler;
+  pair.network.block(A, B, Infinity);
+  dialler?.dial(B);
+  pair.run(1_000);
+  assert.deepEqual(pair.heard.splice(0), ['1 missed 2']);
+  pair.network.unblock(A, B);
+  pair.run(1_000);
+  assert.deepEqual(pair.heard.splice(0).toSorted(), ['1 up 2', '2 up 1']);
+  dialler?.hangUp(B);
+  pair.run(2_000);
+  assert.deepEqual(pair.heard, ['2 lost 1']);
 });
