@@ -7,7 +7,7 @@
 // while another one decides a command of theirs (`transfers.ts`).
 import { inAnswers } from './answers.ts';
 import { inCharacters } from './characters.ts';
-import { inClaims } from './claims.ts';
+import { inClaims, inRelays } from './claims.ts';
 import { inCopies, inStream } from './copies.ts';
 import type { PlantedFault, SoughtFault, Worlds } from './fault.ts';
 import { inItems } from './items.ts';
@@ -77,6 +77,7 @@ export const plantedFaults: readonly SoughtFault[] = [
     inWalls,
     inStays,
     inClaims,
+    inRelays,
   ),
 ];
 

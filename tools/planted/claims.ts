@@ -13,3 +13,22 @@ export const inClaims: readonly PlantedFault[] = [
     changes: [{ file: 'services/space/claims.ts', from: `stay.epoch > own ||`, to: `stay.epoch !== own ||` }],
   },
 ];
+
+export const inRelays: readonly PlantedFault[] = [
+  {
+    name: 'search-not-repeated',
+    what: "a gateway doesn't ask a relay again who else has its player, so the player stands in two regions",
+    changes: [
+      {
+        file: 'services/links/gateway-search.ts',
+        from: `this.#o.subscriptions.has(player))) this.#ask(number, question);`,
+        to: `this.#o.subscriptions.has(player))) continue;`,
+      },
+    ],
+  },
+  {
+    name: 'relay-forgets-gateways',
+    what: "a relay that has restarted doesn't name the gateways that have yet to subscribe",
+    changes: [{ file: 'services/links/relay.ts', from: `unknown: this.#unsubscribedIn(group)`, to: `unknown: []` }],
+  },
+];

@@ -6,7 +6,7 @@ import { DECLINED_CENTS, NAMELESS, UNKNOWN_CENTS } from '../play/shop.ts';
 import { abuseScenario } from './abuse-scenario.ts';
 import { banScenario } from './ban-scenario.ts';
 import { characterScenario } from './character-scenario.ts';
-import { connectionScenario } from './connection-scenario.ts';
+import { connectionScenario, relayedConnectionScenario } from './connection-scenario.ts';
 import { itemScenario } from './item-scenario.ts';
 import { itemShardScenarios } from './item-shard-scenario.ts';
 import { lockScenario } from './lock-scenario.ts';
@@ -64,6 +64,7 @@ export const scenarios: readonly Scenario[] = [
   portalScenario,
   stayScenario,
   connectionScenario,
+  relayedConnectionScenario,
 ];
 
 /**
