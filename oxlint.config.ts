@@ -48,6 +48,7 @@ export const HOST_FOLDERS: readonly string[] = [
   'repair',
   'publish',
   'joining',
+  'growth',
   'staff',
   'staff/gift',
   'staff/undo',

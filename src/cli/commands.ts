@@ -11,6 +11,7 @@ import { erasureCommands } from './erasure-commands.ts';
 import { archiveCommand, enginesCommand, moveLogCommand } from './engines.ts';
 import { describeCommand, publishCommand, runCommand, testCommand } from './feature-commands.ts';
 import { giftCommand } from './gift-command.ts';
+import { membersCommand } from './growth-commands.ts';
 import { keysCommand } from './key-commands.ts';
 import { guestCommand } from './guest-command.ts';
 import { leakCommands } from './leak-commands.ts';
@@ -74,6 +75,7 @@ export function makeProgram(script: string, first?: string): Command {
   moveLogCommand(program);
   enginesCommand(program);
   nodeCommand(program);
+  membersCommand(program);
   staffCommands(program);
   program.commandsGroup('To repair a world:');
   nodeActions(program);

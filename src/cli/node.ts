@@ -39,6 +39,7 @@ import {
   takePublished,
 } from '../host/code/kept-code.ts';
 import { forSupervisors, routesOf } from '../host/ask-node.ts';
+import type { WishMessage } from '../host/growth/wish-desk.ts';
 import { readTopology, withKeptMap } from '../host/topology-file.ts';
 import { readAsDigest, readAsKept } from '../host/code/code-levels.ts';
 import { Checkpoints } from '../runtime/checkpoints.ts';
@@ -54,6 +55,8 @@ import { watchHeap } from '../adapters/node/heap.ts';
 import { Journal } from '../runtime/journal.ts';
 import type { LogStep } from '../services/calls/operation.ts';
 import type { NodeDoors, Storage } from '../services/node-role.ts';
+import { isDrained } from '../services/map/unfinished-changes.ts';
+import { withWish } from '../services/map/wishes.ts';
 import { hasMap } from '../services/topology/growth.ts';
 import { Incarnations } from '../services/topology/incarnations.ts';
 import { lostSentence } from '../services/topology/lineage.ts';
@@ -160,7 +163,7 @@ async function start(options: NodeOptions, parent: ParentLink | undefined): Prom
     ...(await enginesOf({ topology, stock: setupOf(code.features)?.stock }, options, logger)),
     parcelOf: (place) => cellOf(place, PARCEL_RESOLUTION),
     loadLand: landWhenAsked,
-    adopted: (later) => adopted(later, options.data, peers),
+    adopted: (later) => adopted(later, { ...options, peers, isSupervised: parent !== undefined }),
     fail,
     tap: openTap(options.tap, plan.name),
   };
@@ -194,9 +197,15 @@ async function start(options: NodeOptions, parent: ParentLink | undefined): Prom
 }
 
 /** A node that restarts must know every log that its folder may hold, so the map goes to disk first. */
-function adopted(later: Topology, folder: string, peers: OpenedPeers): void {
-  if (hasMap(later)) keepMap(folder, later);
-  peers.adopt(plansOf(later));
+function adopted(
+  later: Topology,
+  o: NodeOptions & { readonly peers: OpenedPeers; readonly isSupervised: boolean },
+): void {
+  if (hasMap(later)) keepMap(o.data, later);
+  o.peers.adopt(plansOf(later));
+  // A supervisor stops a drained node. Without one, the node stops by itself.
+  const isOver = later.nodes.some((node) => node.name === o.name && isDrained(later, node));
+  if (isOver && !o.isSupervised) process.kill(process.pid, 'SIGTERM');
 }
 
 /** What comes by HTTP besides players. */
@@ -335,10 +344,21 @@ function heard(
     );
   }
   if (message.kind === 'topology' && 'topology' in message) return void node.adopt(message.topology);
+  if (message.kind === 'wish')
+    return void changeMap(node, parent, message as WishMessage & { readonly number: number });
   if (message.kind === 'log-step') return void stepLog(node, parent, message as LogStep & { readonly number: number });
   if (message.kind !== 'world-ends') return node.operate(message);
   node.worldEnds();
   parent.report({ kind: 'forewarned' });
+}
+
+async function changeMap(
+  node: WorldNode,
+  parent: ParentLink,
+  asked: WishMessage & { readonly number: number },
+): Promise<void> {
+  const answer = await node.changeMap((now) => withWish(now, asked.wish, asked));
+  parent.report({ kind: 'answer', number: asked.number, answer });
 }
 
 async function stepLog(
@@ -352,6 +372,8 @@ async function stepLog(
 function planOf(topology: Topology, { name, topologyFile }: NodeOptions): NodePlan {
   const plan = topology.nodes.find((node) => node.name === name);
   if (plan !== undefined && topology.lost?.includes(plan.id) === true) throw new StartError(lostSentence(name));
+  if (plan !== undefined && isDrained(topology, plan))
+    throw new StartError(`${name} was drained, and has left the world.`);
   if (plan !== undefined) return plan;
   const names = topology.nodes.map((node) => node.name).join(', ');
   throw new StartError(`${topologyFile} has no node "${name}": name one of ${names}.`);

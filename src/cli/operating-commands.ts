@@ -1,7 +1,19 @@
 // `bluemarble topology`, `certs`, `backup`, `shards`, `move` and `node`: how a world is laid out, and kept.
 import { type Command, InvalidArgumentError, Option } from 'commander';
 import { openTerminal } from '../adapters/node/terminal.ts';
-import { type AskOptions, askWorld, EXIT_HELP, folder, wholeNumber, withData, withJson } from './options.ts';
+import { nodeSubcommands } from './growth-commands.ts';
+import {
+  type AskOptions,
+  askWorld,
+  EXIT_HELP,
+  folder,
+  names,
+  type NodeAtHost,
+  nodeAtHost,
+  wholeNumber,
+  withData,
+  withJson,
+} from './options.ts';
 import { BASE_PORT_MAX, withLinkOptions } from './world-commands.ts';
 
 /** Browsers and operating systems distrust longer ones; ours are renewed by a command. */
@@ -52,6 +64,7 @@ interface CertsOptions {
   readonly out: string;
   readonly days: number;
   readonly all: boolean;
+  readonly add?: readonly NodeAtHost[];
   readonly json: boolean;
 }
 
@@ -65,6 +78,9 @@ export function certsCommand(program: Command): void {
     .requiredOption('--topology <file>', 'the topology file of the world')
     .option('--out <folder>', 'where to write them, with the key that signs them', folder, folder('keys'))
     .option('--days <n>', 'how many days they are valid', wholeNumber(1, CERTIFICATE_DAYS_MAX), 365)
+    .option('--add <nodes>', "also for nodes that the world doesn't have yet: gate-1@10.0.0.4", (text) =>
+      names(text).map(nodeAtHost),
+    )
     .option('--all', 'renew all, also those that are valid for long enough', false);
   withJson(command)
     .addHelpText(
@@ -75,12 +91,13 @@ certificates for their next connections, without a restart.
 
 Examples:
   bluemarble certs --topology my.json
+  bluemarble certs --topology my.json --add global-6@10.0.0.4,eu-2@10.0.0.4
   rsync -a keys/10.0.0.1/ 10.0.0.1:/var/lib/bluemarble/
 ${EXIT_HELP}`,
     )
-    .action(async ({ topology: topologyFile, out, days, all: renewsAll, json: isJson }: CertsOptions) => {
+    .action(async ({ topology: topologyFile, out, days, all: renewsAll, json: isJson, add: added }: CertsOptions) => {
       const { makeCertificates } = await import('../host/machines/certs.ts');
-      await makeCertificates({ topologyFile, out, days, renewsAll, isJson }, openTerminal());
+      await makeCertificates({ topologyFile, out, days, renewsAll, isJson, added }, openTerminal());
     });
 }
 
@@ -117,9 +134,7 @@ ${EXIT_HELP}`,
 export function shardCommands(program: Command): void {
   withJson(withData(program.command('shards')), 'print one line of JSON')
     .summary('list the shards of the economy')
-    .description(
-      'Lists the shards of the economy with their players, gold and items. To add shards, use `up --shards`.',
-    )
+    .description('Lists the shards of the economy with their players, gold and items. To add shards, use `shard add`.')
     .addHelpText('after', `\nExample:\n  bluemarble shards\n${EXIT_HELP}`)
     .action((options: AskOptions) => askWorld({ kind: 'shards' }, options));
   withJson(withData(program.command('move')), 'print one line of JSON')
@@ -157,16 +172,26 @@ interface NodeOptions {
   readonly apart: boolean;
 }
 
+/** Commander would demand a required option of the subcommands, too. */
+function requireOptions(command: Command, required: readonly string[]): void {
+  const missing = command.options.find((option) => {
+    return required.includes(option.name()) && command.getOptionValue(option.name()) === undefined;
+  });
+  if (missing !== undefined) command.error(`error: required option '${missing.flags}' not specified`);
+}
+
 /** Started by the supervisor, or by a service manager that does its work. */
 export function nodeCommand(program: Command): void {
   const node = program
     .command('node')
-    .summary('run one node without a supervisor')
+    .summary('add or drain nodes, or run one without a supervisor')
     .description('Runs one node of a world, for a service manager that looks after each node by itself.')
-    .requiredOption('--topology <file>', 'the topology file, in the same folder as world.key')
-    .requiredOption('--name <name>', "the node's name in that file")
-    .requiredOption('--data <folder>', 'where the node stores its data', folder)
+    .enablePositionalOptions()
+    .option('--topology <file>', 'the topology file, in the same folder as world.key')
+    .option('--name <name>', "the node's name in that file")
+    .option('--data <folder>', 'where the node stores its data', folder)
     .option('--world <file>', 'the module with your features', folder);
+  nodeSubcommands(node);
   withLinkOptions(node)
     .addOption(new Option('--code <digest>', 'what that module and all that it imports must be').hideHelp())
     .addOption(new Option('--apart', 'other supervisors keep the rest of the world').default(false).hideHelp())
@@ -189,6 +214,7 @@ message says; 70 a failed disk or a bug: restart it.`,
         world: worldFile,
         ...rest
       }: NodeOptions) => {
+        requireOptions(node, ['topology', 'name', 'data']);
         const { runNode } = await import('./node.ts');
         await runNode({ ...rest, topologyFile, worldFile, isApart, letsOpenLinks: openLinks || allowPlaintext });
       },

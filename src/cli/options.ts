@@ -70,6 +70,18 @@ export function host(text: string): string {
   throw new InvalidArgumentError(`${fault.replace(/^which/, 'It')}.`);
 }
 
+export interface NodeAtHost {
+  readonly name: string;
+  readonly host: string;
+}
+
+/** A node's name and its machine, as in `gate-1@10.0.0.4`. */
+export function nodeAtHost(text: string): NodeAtHost {
+  const [, name, at] = /^([a-z0-9-]{1,32})@(.+)$/.exec(text) ?? [];
+  if (name !== undefined && at !== undefined) return { name, host: host(at) };
+  throw new InvalidArgumentError("Write a node's name and its machine: gate-1@10.0.0.4.");
+}
+
 /** An absolute path. */
 export function folder(text: string): string {
   return resolve(text);

@@ -4,7 +4,9 @@ import { type Command, Option } from 'commander';
 import type { GamePage } from '../adapters/node/game-page.ts';
 import { StartError } from '../adapters/node/start-error.ts';
 import { openTerminal } from '../adapters/node/terminal.ts';
+import type { JoinOptions } from '../host/growth/join-world.ts';
 import type { ServePage } from '../host/up.ts';
+import type { AddNodes } from '../services/map/added-nodes.ts';
 import { enginesOf } from './engines.ts';
 import { gatewaysOf } from './feature-commands.ts';
 import {
@@ -15,6 +17,8 @@ import {
   EXIT_HELP,
   folder,
   names,
+  type NodeAtHost,
+  nodeAtHost,
   PORT,
   SHARDS_MAX,
   wholeNumber,
@@ -40,6 +44,11 @@ interface UpOptions extends AskOptions {
   readonly backup?: string;
   readonly topology?: string;
   readonly only?: readonly string[];
+  readonly join?: readonly string[];
+  readonly gateway?: NodeAtHost;
+  readonly site?: string;
+  readonly url?: string;
+  readonly playersMax?: number;
   readonly openLinks: boolean;
   readonly allowPlaintext: boolean;
   readonly playersPort?: number;
@@ -87,7 +96,7 @@ export function upCommand(program: Command, script: string): void {
     .option('--port <n>', 'the first of the 100 ports that the world uses', wholeNumber(PORT_MIN, BASE_PORT_MAX))
     .option('--topology <file>', 'create the world from your own file: see `bluemarble topology`')
     .option('--only <nodes>', 'the nodes that run on this machine, if there are several machines: global-1,eu', names);
-  withLinkOptions(up, 'with --only: ')
+  withLinkOptions(withJoinOptions(up), 'with --only: ')
     .option('--world <file>', 'your features: a module whose default export lists them', folder)
     // `npm start` in a clone names the demo this way.
     .addOption(new Option('--default-world <file>').argParser(folder).hideHelp())
@@ -115,6 +124,7 @@ Examples:
   bluemarble up --topology my.json --data mine a new world with your own nodes and regions
   bluemarble up --world my-world.ts --data mine  a new world with your own features: docs/build/features.md
   bluemarble up --topology my.json --only global-1,eu  this machine's nodes of a world on several machines
+  bluemarble up --join 10.0.0.1 --data mine    a further machine of a running world: docs/operate/grow.md
   bluemarble up --backup /backups/monday --data mine  a new world from Monday's backup
   bluemarble up --dry-run                      what a changed file or a new release would change
 ${EXIT_HELP}`,
@@ -150,6 +160,7 @@ async function start(options: UpOptions, script: string): Promise<void> {
     basePort: options.port,
     shards: options.shards,
     only,
+    ...joinOptionsOf(options),
     isJson,
     trialMs: options.trialLimit,
     engines: enginesOf([...options.engine, ...options.service]),
@@ -167,7 +178,6 @@ async function start(options: UpOptions, script: string): Promise<void> {
     const warning = await beginFromBackup({ backup, folder: data, only });
     if (warning !== undefined) doors.terminal.note(`${warning}\n`);
   }
-  const letsOpenLinks = options.openLinks || options.allowPlaintext;
   const run = {
     ...wish,
     bots,
@@ -175,12 +185,45 @@ async function start(options: UpOptions, script: string): Promise<void> {
     seed,
     forMs,
     isWan,
-    letsOpenLinks,
+    letsOpenLinks: options.openLinks || options.allowPlaintext,
     playersPort,
     trustProxy,
     acceptsLossOf: acceptLoss,
   };
   process.exitCode = await besidePage(options, (servePage) => runUp({ ...run, servePage }, doors));
+}
+
+function withJoinOptions(up: Command): Command {
+  return up
+    .option('--join <machines>', 'join a running world: ask these machines which nodes run here', names)
+    .option('--gateway <name@host>', 'with --join: add this gateway at the start, and drain it at the end', nodeAtHost)
+    .option('--site <name>', 'with --gateway: its site')
+    .option('--url <address>', 'with --gateway: the address at which players reach it')
+    .option(
+      '--players-max <n>',
+      'with --gateway: above this, it sends new players elsewhere',
+      wholeNumber(1, 1_000_000),
+    );
+}
+
+/** Throws `StartError` for options that don't go together. */
+function joinOptionsOf(options: UpOptions): Omit<JoinOptions, 'folder'> {
+  const { join, gateway, site, url, playersMax, topology, only, backup, dryRun } = options;
+  if (gateway === undefined && (site ?? url ?? playersMax) !== undefined)
+    throw new StartError('--site, --url and --players-max describe a gateway. Add --gateway, or leave them out.');
+  if (gateway !== undefined && join === undefined) throw new StartError('--gateway needs a world. Add --join MACHINE.');
+  if (join !== undefined && (dryRun || (topology ?? only ?? backup) !== undefined))
+    throw new StartError(
+      '--join gets everything from the world. Leave --topology, --only, --backup and --dry-run out.',
+    );
+  return { join, gateway: gatewayOf(options) };
+}
+
+function gatewayOf({ gateway, site, url, playersMax }: UpOptions): AddNodes | undefined {
+  if (gateway === undefined) return undefined;
+  const settings = { site: site ?? null, url: url ?? null, playersMax: playersMax ?? null };
+  const place = { host: gateway.host, httpPort: null, peerPort: null };
+  return { kind: 'add-nodes', nodes: [gateway.name], role: 'gateway', joins: [], ...place, ...settings };
 }
 
 /** Gives `run` a function that serves the game's page, and closes the page when the run ends. */

@@ -12,6 +12,7 @@ import { StartError } from '../adapters/node/start-error.ts';
 import { loadOrCreateWorldKey, loadWorldKey } from '../adapters/node/world-key.ts';
 import { atHost } from '../base/host.ts';
 import type { Clock } from '../runtime/ports.ts';
+import { isSpare } from '../services/map/unfinished-changes.ts';
 import { settleRestores } from './checkpoints/restoring.ts';
 import { toType } from './refusals.ts';
 import { pauseUntil } from './waits.ts';
@@ -80,7 +81,8 @@ async function waitForLeftovers(world: World, clock: Clock): Promise<void> {
 }
 
 async function checkPorts({ topology, basePort, here }: World): Promise<void> {
-  for (const { name, host, peerPort, httpPort } of topology.nodes) {
+  // A spare node reports a taken port by itself, and the world starts without it.
+  for (const { name, host, peerPort, httpPort } of topology.nodes.filter((node) => !isSpare(topology, node))) {
     // Those of a node on another machine are none of ours.
     if (!isHere({ here }, name)) continue;
     const taken = await takenPort(host, [peerPort, httpPort]);

@@ -6,18 +6,20 @@
 import { type Child, type ChildListener, startChild } from '../adapters/node/children.ts';
 import { StartError } from '../adapters/node/start-error.ts';
 import { API_LEVEL } from '../base/api-level.ts';
-import type { CrowdResult } from '../crowd/messages.ts';
 import type { Entropy } from '../runtime/ports.ts';
+import { isDrained } from '../services/map/unfinished-changes.ts';
 import { isOfRules } from '../services/open-rules.ts';
+import { hasMap } from '../services/topology/growth.ts';
 import { lostIn, type Topology, withoutLost } from '../services/topology/topology.ts';
 import type { HappeningKind } from '../wire/watch.ts';
 import { MultiMachineSupervisor } from './machines/machines.ts';
 import type { CommandPorts } from './ask.ts';
 import { type BotsOptions, startBots } from './bots.ts';
 import { BackupPart } from './backup/part.ts';
-import { catchUp, keepUp, TopologyAdopter, takeOver } from './joining/catching-up.ts';
-import { OperationLock, type WorldHome } from './repair/changeable-world.ts';
-import { CrowdProcess, describeCrowdEnd } from './crowd-process.ts';
+import { catchUp, keepUp, takeOver } from './joining/catching-up.ts';
+import { OperationLock } from './repair/changeable-world.ts';
+import type { CrowdProcess } from './crowd-process.ts';
+import { endCrowd, letCrowdIn } from './test-crowd.ts';
 import { formatDuration } from './duration.ts';
 import { type FinishableWorld, ReplacementDriver } from './repair/finishing.ts';
 import type { NodeControl } from './node-process.ts';
@@ -37,18 +39,16 @@ import { Supervisor } from './supervisor.ts';
 import type { NodeFacts, WorldView } from './status/view.ts';
 import { pauseUntil, repeat, waitFor } from './waits.ts';
 import { wanDelays } from './faults/wan.ts';
-import { Watch } from './status/watch.ts';
-import {
-  adoptReplaced,
-  isHere,
-  nodeCommand,
-  type NodeWishes,
-  publishWorld,
-  type RetiredNode,
-  type World,
-} from './world-folder.ts';
+import { RATE_MS_MIN, Watch } from './status/watch.ts';
+import { isHere, nodeCommand, type NodeWishes, type RetiredNode, type World } from './world-folder.ts';
+import type { JoinOptions } from './growth/join-world.ts';
+import { ALL_DRAINED, LocalWorld } from './growth/local-world.ts';
+import { NearWatch } from './growth/near-watch.ts';
+import { PlayersPorts } from './growth/players-ports.ts';
+import { answerWish, askOwnNode, isWishQuestion, type WishedWorld } from './growth/wish-desk.ts';
 
 const LOOK_EVERY_MS = 1_000;
+const STALE_MS = 5_000;
 /** Followers learn of the last commit with the next heartbeat. */
 const LEVEL_MS_MAX = 5_000;
 
@@ -57,7 +57,7 @@ const EXIT_BROKEN = 1;
 /** As a shell reports a process that Ctrl-C ended. */
 const EXIT_AT_ONCE = 130;
 
-export interface RunOptions extends ShowOptions, NodeWishes, BotsOptions {
+export interface RunOptions extends ShowOptions, NodeWishes, BotsOptions, Pick<JoinOptions, 'gateway'> {
   /** Test players; 0 for none. */
   readonly players: number;
   readonly seed: number;
@@ -76,7 +76,7 @@ export interface RunDoors extends CommandPorts {
 }
 
 export class Run {
-  #world: World;
+  readonly #local: LocalWorld;
   readonly #options: RunOptions;
   readonly #doors: RunDoors;
   readonly #show: Show;
@@ -93,16 +93,18 @@ export class Run {
   #page: OpenedPage | undefined;
   readonly #inHand: OperationLock = new OperationLock();
   readonly #backup: BackupPart;
-  readonly #learner: TopologyAdopter = new TopologyAdopter({
-    topology: () => this.#world.topology,
-    adopt: (topology, gone) => this.#adoptFromOthers(topology, gone),
-  });
+  readonly #playersPorts = new PlayersPorts();
   #finishing: ReplacementDriver | undefined;
   #isEnding = false;
   #isChanging: boolean;
 
   constructor(world: World, options: RunOptions, doors: RunDoors) {
-    this.#world = world;
+    this.#local = new LocalWorld(world, {
+      supervisor: () => this.#supervisor,
+      event: (text) => this.#show.event(text),
+      changed: () => this.#network.retell(),
+      emptied: () => this.#endEmptied(),
+    });
     this.#options = options;
     this.#isChanging = options.isChanging === true;
     this.#doors = doors;
@@ -130,6 +132,10 @@ export class Run {
       ...(here === undefined ? { giveUp: (names) => this.#giveUp(names) } : {}),
     });
     this.#backup = new BackupPart({ folder, clock: doors.clock, facts: () => this.#supervisor.facts });
+  }
+
+  get #world(): World {
+    return this.#local.now;
   }
 
   /** Resolves at the first wish to stop. */
@@ -175,12 +181,14 @@ export class Run {
     if (relayed !== undefined) return relayed;
     const watch = this.#watch;
     if (watch === undefined) {
-      return { kind: 'refused', sentence: 'The world is still starting: try again in a second.' };
+      const kind = isWishQuestion(question) ? 'later' : 'refused';
+      return { kind, sentence: 'The world is still starting: try again in a second.' };
     }
+    if (isWishQuestion(question)) return answerWish(this.#changeable(watch), question);
     const answer = await answerOperator(
       {
         clock: this.#doors.clock,
-        view: () => this.#look(watch),
+        view: () => this.#lookAfresh(watch),
         counted: () => watch.count(),
         copies: openCopies(() => this.#world),
         hasStock: (feature) => hasStockFeature(this.#world, feature),
@@ -199,7 +207,7 @@ export class Run {
     return answer;
   }
 
-  #changeable(watch: Watch): FinishableWorld {
+  #changeable(watch: Watch): FinishableWorld & WishedWorld {
     return {
       clock: this.#doors.clock,
       topology: () => this.#world.topology,
@@ -208,10 +216,12 @@ export class Run {
       membersOf: (group) => watch.membersOf(group),
       nodeControl: (name) => this.#nodeControl(name),
       adopt: (topology, retired) => {
-        this.#adopt(topology, [retired]);
+        this.#local.adoptReplaced(topology, [retired]);
         return this.#announceReplaced(topology, retired);
       },
-      home: this.#home(),
+      learn: (topology) => this.#local.learner.learn(topology),
+      wish: (wish) => askOwnNode(this.#changeable(watch), wish, watch.view),
+      home: this.#local.home,
       machines: this.#apart?.machines,
       inHandElsewhere: () => this.#apart?.machines.inHand ?? this.#apart?.machines.ahead,
       isFirst: () => this.#apart?.machines.isFirst !== false,
@@ -221,25 +231,12 @@ export class Run {
     };
   }
 
-  #home(): WorldHome {
-    return {
-      folder: this.#world.folder,
-      nodeControl: (name) => this.#supervisor.nodeControl(name),
-      world: () => this.#world,
-      publish: (topology, code) => {
-        const world = { ...this.#world, ...code, topology };
-        publishWorld(world);
-        this.#world = world;
-      },
-    };
-  }
-
   /** `finishing.ts` then has a survivor take over. */
   #giveUp(names: readonly string[]): boolean {
     const { acceptsLossOf = [] } = this.#options;
     if (!names.every((name) => acceptsLossOf.includes(name))) return false;
     const lost = this.#world.topology.nodes.filter(({ name }) => names.includes(name));
-    this.#home().publish(
+    this.#local.home.publish(
       withLost(
         this.#world.topology,
         lost.map(({ id }) => id),
@@ -250,23 +247,26 @@ export class Run {
     return true;
   }
 
-  #adopt(topology: Topology, gone: readonly RetiredNode[]): void {
-    this.#world = adoptReplaced(this.#world, topology, gone);
-    this.#network.retell();
-  }
-
   async #announceReplaced(topology: Topology, { id: retired, name }: RetiredNode): Promise<void> {
     const silent = await this.#apart?.machines.notifyAll({ kind: 'adopt', topology, name, retired });
     if (silent === undefined || silent.length === 0) return;
     this.#show.event(`${silent.join(', ')} can't be reached, and will learn later that ${name} was replaced`);
   }
 
-  /** What still runs here under a retired identity is heard by nobody; its successor starts where the place is still here. */
-  async #adoptFromOthers(topology: Topology, gone: readonly RetiredNode[]): Promise<void> {
-    const nodeControls = gone.flatMap(({ name }) => this.#supervisor.nodeControl(name) ?? []);
-    await Promise.all(nodeControls.map((nodeControl) => nodeControl.kill()));
-    this.#adopt(topology, gone);
-    for (const nodeControl of nodeControls) if (isHere(this.#world, nodeControl.name)) nodeControl.start();
+  /** If the world doesn't take the wish, the gateway stays in the map, and its next start finds it there. */
+  async #drainGateway(watch: Watch): Promise<void> {
+    const { gateway } = this.#options;
+    if (gateway === undefined || this.#world.here?.length === 0) return;
+    const wish = { kind: 'drain-nodes', nodes: gateway.nodes } as const;
+    const answer = await answerWish(this.#changeable(watch), { kind: 'wish', wish });
+    this.#show.event('sentence' in answer ? `the gateway isn't drained. ${answer.sentence}` : 'the gateway is drained');
+  }
+
+  #endEmptied(): void {
+    if (this.#stops.isStopping) return;
+    this.#show.leaveScreen();
+    this.#show.progress(ALL_DRAINED);
+    this.#stops.stop();
   }
 
   /** What another machine asked, or lacks, ends no node here. */
@@ -288,7 +288,9 @@ export class Run {
     if (this.#apart === undefined) return facts;
     // The place of a node that ran here may be on another machine by now.
     const all = [...facts.filter(({ name }) => isHere(this.#world, name)), ...this.#apart.machines.facts];
-    return this.#world.topology.nodes.flatMap(({ name }) => all.find((each) => each.name === name) ?? []);
+    const { topology } = this.#world;
+    const named = new Map(all.toReversed().map((each) => [each.name, each]));
+    return topology.nodes.flatMap((node) => (isDrained(topology, node) ? [] : (named.get(node.name) ?? [])));
   }
 
   #asked({ keyMark }: MultiMachineSupervisor): AskedMachine {
@@ -314,7 +316,7 @@ export class Run {
       },
       nodeControl: (name) => this.#supervisor.nodeControl(name),
       network: this.#network,
-      adopt: ({ topology }) => this.#learner.learn(topology),
+      adopt: ({ topology }) => this.#local.learner.learn(topology),
       takeOver: async (host, step, digest) =>
         this.#watch !== undefined && takeOver(this.#changeable(this.#watch), host, { step, digest }),
       worldEnds: async (isOver) => {
@@ -342,18 +344,28 @@ export class Run {
     await this.#openPage();
     if (this.#options.forMs === undefined) this.#show.event('Ctrl-C stops the world');
     const watch = early ?? this.#openEyes();
-    const crowd = this.#letCrowdIn();
+    const crowd = letCrowdIn(
+      { ...this.#options, folder },
+      {
+        clock,
+        show: this.#show,
+        isEnding: () => this.#isEnding,
+        start: (words, listener) => this.#startChild('players', words, listener),
+      },
+    );
+    this.#crowd = crowd;
     this.#stopBots = startBots(this.#options, { folder, script: this.#doors.script, show: this.#show });
     // Or a short run would show log-ins and little else.
     if (this.#options.forMs !== undefined) await Promise.race([crowd?.gathered, this.#stops.first]);
     const end = waitFor(clock, this.#options.forMs);
     await Promise.race([end.over, this.#stops.first]);
     end.cut();
+    await this.#drainGateway(watch);
     this.#isEnding = true;
     this.#stopBots?.();
     // A part of a world that goes on elsewhere has nothing to report, unless it was to be tried.
     if (this.#apart !== undefined && crowd === undefined && this.#options.forMs === undefined) return undefined;
-    const result = await this.#endCrowd(crowd);
+    const result = crowd && (await endCrowd(crowd, this.#show));
     await this.#looks?.stop();
     await pauseUntil(clock, LEVEL_MS_MAX, () => this.#areReplicasLevel(watch));
     const report = this.#report(watch, { startMs, readyAtMs, crowd: result });
@@ -378,38 +390,13 @@ export class Run {
     });
     this.#watch = watch;
     this.#finishing = new ReplacementDriver(this.#changeable(watch));
-    this.#looks = repeat(this.#doors.clock, LOOK_EVERY_MS, async () => this.#show.view(await this.#look(watch)));
+    const near = new NearWatch({ watch, local: this.#local, machines: this.#apart?.machines });
+    this.#looks = repeat(this.#doors.clock, LOOK_EVERY_MS, async () => {
+      const isWatched = this.#show.isLive || this.#page?.broadcaster.isWatched === true || this.#crowd !== undefined;
+      if (!isWatched && (await near.isEnough())) this.#show.ownNodes(this.#supervisor.facts, watch.upMs);
+      else this.#show.view(await this.#look(watch));
+    });
     return watch;
-  }
-
-  #letCrowdIn(): CrowdProcess | undefined {
-    const { players, seed } = this.#options;
-    if (players === 0) return undefined;
-    const { folder } = this.#world;
-    const words = ['--data', folder, '--players', String(players), '--seed', String(seed)];
-    this.#crowd = new CrowdProcess(this.#doors.clock, (listener) =>
-      this.#startChild('players', ['players', ...words], listener),
-    );
-    this.#show.event(`${players} test players are logging in`);
-    void this.#crowd.gathered.then((isDone) => {
-      if (!isDone || this.#isEnding) return;
-      const { forMs } = this.#options;
-      this.#show.event(`all test players are in${forMs === undefined ? '' : `: ${formatDuration(forMs)} begin now`}`);
-    });
-    // A world does not end with those who test it.
-    void this.#crowd.ended.then((how) => {
-      if (!this.#isEnding) this.#show.event(`${describeCrowdEnd(how)}. The world continues without them`);
-    });
-    return this.#crowd;
-  }
-
-  async #endCrowd(crowd: CrowdProcess | undefined): Promise<CrowdResult | undefined> {
-    if (crowd === undefined) return undefined;
-    this.#show.progress('the test players finish their trades and count what they own');
-    const result = await crowd.finish();
-    if (result !== undefined) return result;
-    this.#show.progress(describeCrowdEnd(await crowd.ended));
-    return undefined;
   }
 
   async #look(watch: Watch, recount: boolean = false): Promise<WorldView> {
@@ -418,8 +405,18 @@ export class Run {
     this.#reportChange(watch.view);
     this.#finishing?.goOn();
     const world = this.#changeable(watch);
-    Promise.all([catchUp(world, this.#learner), keepUp(world)]).catch((cause: unknown) => this.#failed(cause));
+    const steps = [this.#local.learnFromNodes(watch.statuses), catchUp(world, this.#local.learner), keepUp(world)];
+    Promise.all(steps).catch((cause: unknown) => this.#failed(cause));
     return watch.view;
+  }
+
+  /** Rates need a recent poll of all nodes to compare with. */
+  async #lookAfresh(watch: Watch): Promise<WorldView> {
+    if (hasMap(this.#world.topology) && watch.upMs - watch.view.upMs > STALE_MS) {
+      await this.#look(watch);
+      await waitFor(this.#doors.clock, RATE_MS_MIN).over;
+    }
+    return this.#look(watch);
   }
 
   /** Once, of a world that was started with a change. */
@@ -481,7 +478,8 @@ export class Run {
   }
 
   #startNode(name: string, listener: ChildListener): Child {
-    const child = this.#startChild(name, nodeCommand(this.#world, name, this.#options), listener);
+    const words = nodeCommand(this.#world, name, this.#options, this.#playersPorts.placeOf(this.#world, name));
+    const child = this.#startChild(name, words, listener);
     const faults = this.#network.reportedAtStart(name);
     if (faults !== undefined) child.notify(faults);
     return child;

@@ -7,6 +7,7 @@ import type { Child, ChildListener } from '../adapters/node/children.ts';
 import { StartError } from '../adapters/node/start-error.ts';
 import { REPLAY_ADVICE } from '../runtime/outcomes/checked-log.ts';
 import type { Clock } from '../runtime/ports.ts';
+import { isDrained, isSpare } from '../services/map/unfinished-changes.ts';
 import type { NodePlan, Topology } from '../services/topology/topology.ts';
 import { NodeProcess, type ProcessEvent } from './node-process.ts';
 import type { NodeFacts } from './status/view.ts';
@@ -30,26 +31,18 @@ export interface SupervisorOptions {
 
 export class Supervisor {
   readonly #options: SupervisorOptions;
-  readonly #nodeControls: ReadonlyMap<string, NodeProcess>;
+  readonly #nodeControls = new Map<string, NodeProcess>();
+  /** The node that each process runs. A successor has the same name and another ID. */
+  readonly #plans = new Map<string, NodePlan>();
+  #isStopped = false;
   #checkStart: () => void = () => {};
   #cancelStart: () => void = () => {};
 
   constructor(options: SupervisorOptions) {
     this.#options = options;
     const { topology, here } = options;
-    const plans = topology.nodes.filter(({ name }) => here === undefined || here.includes(name));
-    const nodeControls = plans.map((plan) => {
-      return new NodeProcess({
-        name: plan.name,
-        clock: options.clock,
-        start: (listener) => options.start(plan, listener),
-        notify: (event) => {
-          options.notify(event);
-          this.#checkStart();
-        },
-      });
-    });
-    this.#nodeControls = new Map(nodeControls.map((nodeControl) => [nodeControl.name, nodeControl]));
+    const plans = topology.nodes.filter((node) => (here?.includes(node.name) ?? true) && !isDrained(topology, node));
+    for (const plan of plans) this.#keep(plan);
   }
 
   get facts(): readonly NodeFacts[] {
@@ -87,6 +80,26 @@ export class Supervisor {
     });
   }
 
+  /** Stops and forgets every node that isn't among these. Resolves when they are gone. */
+  async keepOnly(plans: readonly NodePlan[]): Promise<void> {
+    const ids = new Set(plans.map(({ id }) => id));
+    const leaving = [...this.#plans.values()].filter(({ id }) => !ids.has(id));
+    await Promise.all(leaving.map(({ name }) => this.#nodeControls.get(name)?.stop()));
+    for (const { name } of leaving) {
+      // An operator may have restarted it meanwhile.
+      this.#nodeControls.get(name)?.abort();
+      this.#nodeControls.delete(name);
+      this.#plans.delete(name);
+    }
+    this.#checkStart();
+  }
+
+  /** Starts those of these nodes that it doesn't have yet. */
+  add(plans: readonly NodePlan[]): void {
+    if (this.#isStopped) return;
+    for (const plan of plans) if (!this.#plans.has(plan.name)) this.#keep(plan).start();
+  }
+
   /** Lets all nodes know that the whole world ends. */
   async forewarn(): Promise<void> {
     await Promise.all([...this.#nodeControls.values()].map((nodeControl) => nodeControl.forewarn()));
@@ -97,17 +110,41 @@ export class Supervisor {
    * other machines it goes on there, and is left in their hands.
    */
   async stop(): Promise<void> {
+    this.#isStopped = true;
     this.#endStart();
     if (this.#options.here === undefined) await this.forewarn();
     for (const kind of ['region', 'global'] as const) {
-      const plans = this.#options.topology.nodes.filter((plan) => plan.kind === kind);
+      const plans = [...this.#plans.values()].filter((plan) => plan.kind === kind);
       await Promise.all(plans.map(({ name }) => this.#nodeControls.get(name)?.stop()));
     }
   }
 
   /** Ends all nodes at once. */
   abort(): void {
+    this.#isStopped = true;
     for (const nodeControl of this.#nodeControls.values()) nodeControl.abort();
+  }
+
+  #keep(plan: NodePlan): NodeProcess {
+    const options = this.#options;
+    const nodeControl = new NodeProcess({
+      name: plan.name,
+      clock: options.clock,
+      start: (listener) => options.start(plan, listener),
+      notify: (event) => {
+        options.notify(event);
+        this.#checkStart();
+      },
+    });
+    this.#nodeControls.set(plan.name, nodeControl);
+    this.#plans.set(plan.name, plan);
+    return nodeControl;
+  }
+
+  /** A start doesn't fail for a spare node, because only a running world can drain it. */
+  #isSpare(name: string): boolean {
+    const plan = this.#plans.get(name);
+    return plan !== undefined && isSpare(this.#options.topology, plan);
   }
 
   #endStart(): void {
@@ -118,6 +155,7 @@ export class Supervisor {
   #startFault(): string | undefined {
     for (const nodeControl of this.#nodeControls.values()) {
       const { name, condition, cause } = nodeControl.facts;
+      if (this.#isSpare(name)) continue;
       if (condition === 'failed' && !this.#canDoWithout(name) && !this.#isGivenUp(name)) {
         return `${name} can't run: ${cause}${cause?.endsWith(REPLAY_ADVICE) === true ? '' : this.#wayOn()}`;
       }
@@ -130,7 +168,9 @@ export class Supervisor {
   }
 
   #areOthersUp(): boolean {
-    return this.facts.every(({ condition }) => condition === 'up' || condition === 'failed');
+    return this.facts.every(({ name, condition }) => {
+      return condition === 'up' || condition === 'failed' || (condition === 'restarting' && this.#isSpare(name));
+    });
   }
 
   #canDoWithout(name: string): boolean {

@@ -213,6 +213,13 @@ export function asGrown(before: { folder: string; topology: Topology }, own: Own
   const kept = movedBy({ ...own.topology, nodes: known }, by);
   const isSame = JSON.stringify(unread(kept)) === JSON.stringify(unread(before.topology));
   if (isSame && added.every(({ kind }) => kind === 'region')) return withHistory(own.topology, before.topology);
+  const lacking = before.topology.nodes.find(({ name }) => own.topology.nodes.every((node) => node.name !== name));
+  if (lacking !== undefined && own.topology.world === before.topology.world) {
+    throw new StartError(
+      `${own.file} lacks ${lacking.name}, but a file can't remove a node. Start the world without --topology, ` +
+        `and run \`bluemarble node drain ${lacking.name}\`.`,
+    );
+  }
   throw new StartError(
     `The world in ${before.folder} has another topology than ${own.file}, and a world takes nothing from a ` +
       "file but further gateways (nodes of kind region in no region's copies), and reads and " +

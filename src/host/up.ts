@@ -4,9 +4,12 @@
 // try what changes in the world (`change-trial.ts`), start the nodes, let the crowd in, watch, and end everything the
 // other way round (`run.ts`).
 import { supervisorOf } from '../adapters/node/control.ts';
+import { hasFile } from '../adapters/node/process-files.ts';
 import { StartError } from '../adapters/node/start-error.ts';
 import type { NodeId } from '../base/id.ts';
 import type { Entropy } from '../runtime/ports.ts';
+import { hasMap } from '../services/topology/growth.ts';
+import { withHistory } from '../services/topology/lineage.ts';
 import type { Topology } from '../services/topology/topology.ts';
 import type { Feature } from '../world/feature.ts';
 import { EXIT_USAGE } from './ask.ts';
@@ -31,6 +34,9 @@ import {
 import { fileForStart, isSameFiles, readAsInWorld } from './code/code-levels.ts';
 import { defaultFileFor, type DefaultWorldWish } from './code/default-world.ts';
 import { isCodeKept, keptFile, remembered, todaysStock } from './code/kept-code.ts';
+import { type Joined, type JoinOptions, joinWorld } from './growth/join-world.ts';
+import { ALL_DRAINED } from './growth/local-world.ts';
+import { editedOffline, hereAtStart, ignoredFileNotes, namedHere, withKeptMaps } from './mapped-world.ts';
 import { printResult } from './lines.ts';
 import { toType, unknownName } from './refusals.ts';
 import { rememberedFile } from './code/remembered-code.ts';
@@ -47,7 +53,7 @@ import { findWorld, livingNodes, planWorld, withFolder, type World } from './wor
  */
 export type ServePage = (basePort: number | undefined) => Promise<string>;
 
-export interface UpOptions extends Omit<RunOptions, 'gameAddress'>, UpWish {
+export interface UpOptions extends Omit<RunOptions, 'gameAddress'>, UpWish, JoinOptions {
   readonly servePage?: ServePage | undefined;
   /** How long a change of the world may make no headway while it is tried. */
   readonly trialMs: number | undefined;
@@ -58,11 +64,31 @@ export interface UpOptions extends Omit<RunOptions, 'gameAddress'>, UpWish {
  * then, and a new folder holds nothing that would hinder another try.
  */
 export async function runUp(options: UpOptions, doors: RunDoors): Promise<number> {
+  const booting = { clock: doors.clock, note: doors.terminal.note };
+  const joined = options.join && (await onceBooted(() => joinWorld(options, doors), booting));
+  if (joined === undefined && findWorld(options.folder, options.only)?.here?.length === 0) return sayDrained(doors);
+  return runPlanned({ ...options, joined }, doors);
+}
+
+function sayDrained({ terminal }: RunDoors): number {
+  terminal.note(`${ALL_DRAINED} To use it again, start it with --join.\n`);
+  return 0;
+}
+
+/** The machine was away while its nodes were drained. It records that, and sets their folders aside. */
+async function endDrained(world: World, doors: RunDoors): Promise<number> {
+  const answer = async (): Promise<object> => ({ kind: 'refused', sentence: ALL_DRAINED });
+  await (await claimWorld(world, { clock: doors.clock, answer })).release();
+  return sayDrained(doors);
+}
+
+async function runPlanned(options: UpOptions, doors: RunDoors): Promise<number> {
   const { clock, entropy, terminal } = doors;
   const booting = { clock, note: terminal.note };
   const {
     changes,
     former,
+    notes: fileNotes,
     passedOver,
     toTry,
     world: planned,
@@ -72,12 +98,13 @@ export async function runUp(options: UpOptions, doors: RunDoors): Promise<number
     if (here !== undefined) await requireHosts(topology.nodes.filter(({ name }) => here.includes(name)));
     return plan;
   }, booting);
+  if (planned.here?.length === 0) return endDrained(planned, doors);
   refuseLoss(planned, options.acceptsLossOf);
   const gameAddress = await options.servePage?.(planned.here === undefined ? planned.basePort : undefined);
   const world = withFolder(planned);
   for (const line of changes) terminal.note(`This world changes: ${line}.\n`);
   const notes = world.file === undefined ? [] : [...unkeptNotes(world.file), ...retiredNotes(former, world.file)];
-  for (const line of notes) terminal.note(`${line}\n`);
+  for (const line of [...fileNotes, ...notes]) terminal.note(`${line}\n`);
   if (passedOver !== undefined) {
     terminal.note(
       `${passedOver} is older than the published features, so this machine uses those. To go back, publish the file.\n`,
@@ -170,6 +197,8 @@ export interface UpWish extends DefaultWorldWish {
   readonly shards?: number | undefined;
   /** The nodes of this machine, where the world has others; `undefined`: as before, or all. */
   readonly only?: readonly string[] | undefined;
+  /** What `--join` has found out. */
+  readonly joined?: Joined | undefined;
 }
 
 export interface PlannedWorld {
@@ -182,23 +211,29 @@ export interface PlannedWorld {
   readonly toTry: ChangeToTry | undefined;
   /** The file that was named, where something newer was published. */
   readonly passedOver: string | undefined;
+  /** Says what the topology file doesn't change. */
+  readonly notes: readonly string[];
 }
 
 /** What a start makes of the world in a folder: it writes nothing. Throws `StartError` for what can't be started. */
 export async function planUp(wish: UpWish, entropy: Entropy, askOthers: AskOthers): Promise<PlannedWorld> {
-  const { folder, topologyFile, only } = wish;
-  const found = spread(findWorld(folder, only), wish);
+  const { folder, topologyFile } = wish;
+  const found = foundWorld(wish);
   const worldFile = wish.worldFile ?? (await defaultFileFor(found, wish));
-  const here = only ?? found?.here;
+  const asking = wish.joined?.here ?? namedHere(found, wish.only);
   const named = worldFile === undefined ? undefined : await readAsInWorld(found, worldFile);
   const topologyWith = (features: readonly Feature[] = []): OwnTopology | undefined =>
-    topologyFile === undefined ? undefined : readOwnTopology(topologyFile, features, here);
-  const first = found === undefined ? topologyWith(named?.features)?.topology : undefined;
-  refuseHere(here, found?.topology ?? first, wish);
-  const reported: KnownWorld | undefined = here === undefined ? found : await askOthers({ found, given: first, here });
+    topologyFile === undefined ? undefined : readOwnTopology(topologyFile, features, asking);
+  const first = found === undefined ? (wish.joined?.topology ?? topologyWith(named?.features)?.topology) : undefined;
+  refuseHere(asking, found?.topology ?? first, wish);
+  const reported: KnownWorld | undefined =
+    asking === undefined ? found : await askOthers({ found, given: first, here: asking });
+  if (wish.joined !== undefined && reported === undefined)
+    throw new StartError('The world stopped answering while this machine joined. Start it again.', { mayPass: true });
+  const here = asking && reported ? hereAtStart(found, asking, reported.topology) : asking;
   const published =
     reported?.published && isSaidBefore(reported, named) ? keptFile(folder, reported.published.own) : undefined;
-  const read = published ?? named ?? (await rememberedFile(found));
+  const read = published ?? named ?? keptInstead(reported, found) ?? (await rememberedFile(found));
   const file = read && (await fileForStart(reported, read, here === undefined));
   if (file !== undefined && !isCodeKept(folder, file.digest)) await proveKept(file);
   const given = topologyWith(file?.features);
@@ -206,8 +241,8 @@ export async function planUp(wish: UpWish, entropy: Entropy, askOthers: AskOther
   const former = isTaken
     ? reported
     : withFormerCode(reported, { own: file && remembered(file), stock: todaysStock(file?.features) });
-  // On several machines the same words start a world for years.
-  const isOld = here !== undefined && former !== undefined && given !== undefined && isKnown(given.topology, former);
+  const isOld = former !== undefined && given !== undefined && isFounding(given.topology, former, here);
+  const notes = isOld ? ignoredFileNotes(given.file, given.topology, former.topology) : [];
   const world = planWorld({ ...wish, here, former, own: isOld ? undefined : given, file, entropy });
   refuseFewerShards(world.topology, reported?.others);
   const { lines, logs } = former === undefined ? { lines: [], logs: [] } : planChange(former, file);
@@ -217,13 +252,36 @@ export async function planUp(wish: UpWish, entropy: Entropy, askOthers: AskOther
   const further = former === undefined ? [] : world.topology.groups.filter(({ name }) => !known.has(name));
   const changes = [...lines, ...further.map(({ name }) => `${name} is new, and takes new players`)];
   const passedOver = published === undefined ? undefined : named?.file;
-  return { former, world, changes, toTry: logs.length === 0 ? undefined : toTry, passedOver };
+  return { former, world, changes, toTry: logs.length === 0 ? undefined : toTry, passedOver, notes };
+}
+
+/** Returns the world in the folder, with the latest map that this machine knows. */
+function foundWorld(wish: UpWish): World | undefined {
+  const { folder, only, joined } = wish;
+  const stored = findWorld(folder, only);
+  const found = stored && withKeptMaps(stored);
+  if (found === undefined || joined === undefined) return spread(found, wish);
+  return { ...found, topology: withHistory(joined.topology, found.topology), here: joined.here };
+}
+
+/** On several machines, and once a world has a map, the same words start it for years. */
+function isFounding(given: Topology, former: World, here: World['here']): boolean {
+  if (hasMap(former.topology)) return given.world === former.topology.world;
+  return here !== undefined && isKnown(given, former);
+}
+
+/** A machine that has joined never had the studio's file. It runs the code that it got from the others. */
+function keptInstead(reported: World | undefined, found: World | undefined): WorldFile | undefined {
+  if (reported?.own === undefined || !hasMap(reported.topology)) return undefined;
+  const { folder, own } = reported;
+  const isAtHand = found !== undefined && hasFile(own.file);
+  return isAtHand || !isCodeKept(folder, own.digest) ? undefined : keptFile(folder, own);
 }
 
 /** A world that has run on one machine so far is taken apart by the first start that names the nodes of this one. */
 function spread(found: World | undefined, { only, topologyFile }: UpWish): World | undefined {
   if (found === undefined || found.here !== undefined || only === undefined || topologyFile === undefined) return found;
-  return { ...found, topology: spreadBy(readPlaces(topologyFile), found.topology) };
+  return { ...found, topology: editedOffline(found.topology, spreadBy(readPlaces(topologyFile), found.topology)) };
 }
 
 /** Whether a start goes by what was published: it names no file, or an old one. A new one is a wish for a change. */

@@ -11,7 +11,9 @@ import { InvalidInputError } from '../base/errors.ts';
 import type { Entropy } from '../runtime/ports.ts';
 import { withAllFeatures } from '../presets/world-topology.ts';
 import { type NodePlan, parseTopology, seedTopology, type Topology } from '../services/topology/topology.ts';
-import { withShards } from '../services/topology/shards.ts';
+import { hasMap } from '../services/topology/growth.ts';
+import { editedOffline } from './mapped-world.ts';
+import { shardsOf, withShards } from '../services/topology/shards.ts';
 import { validateTopology } from '../services/topology/topology-rules.ts';
 import { worldFeatures } from '../presets/catalogue.ts';
 import { asGrown, asNew, movedBy, type OwnTopology } from './topology-file.ts';
@@ -150,17 +152,16 @@ export interface NodeWishes {
   readonly trustProxy?: readonly string[] | undefined;
 }
 
-/** The words of the command that runs a node of the world. */
+/** The words of the command that runs a node of the world. `place` counts its port for players from the first one. */
 export function nodeCommand(
   world: World,
   name: string,
   { letsOpenLinks, playersPort, trustProxy = [] }: NodeWishes = {},
+  place: number = gatewaysHere(world).indexOf(name),
 ): readonly string[] {
   const { folder, own, here } = world;
   const words = ['--topology', `${folder}/${TOPOLOGY_FILE}`, '--name', name, '--data', `${folder}/${name}`];
   const apart = here === undefined ? [] : ['--apart'];
-  const gateways = world.topology.nodes.filter((node) => node.kind === 'region' && isHere(world, node.name));
-  const place = gateways.findIndex((node) => node.name === name);
   return [
     'node',
     ...words,
@@ -170,6 +171,13 @@ export function nodeCommand(
     ...(playersPort === undefined || place < 0 ? [] : ['--players-port', String(playersPort + place)]),
     ...(trustProxy.length === 0 || place < 0 ? [] : ['--trust-proxy', trustProxy.join()]),
   ];
+}
+
+/** Returns the names of the local nodes that players connect to. */
+export function gatewaysHere(world: World): readonly string[] {
+  return world.topology.nodes
+    .filter(({ kind, name }) => kind === 'region' && isHere(world, name))
+    .map(({ name }) => name);
 }
 
 /** Whether the node runs on this machine. */
@@ -194,11 +202,16 @@ export function adoptReplaced(world: World, topology: Topology, gone: readonly R
   return adopted;
 }
 
-/** Retired nodes whose folders still lie where their successors' belong: a replacement was cut off. */
-export function leftInPlace({ folder, topology: { nodes, retired } }: World): readonly RetiredNode[] {
-  return nodes.flatMap(({ name }) => {
+/** Returns the replaced or drained nodes whose folders still have their names. */
+export function leftInPlace({ folder, topology }: World): readonly RetiredNode[] {
+  const { nodes, retired, highest } = topology;
+  const isDrained = (id: number): boolean => id <= (highest?.node ?? 0) && nodes.every((node) => node.id !== id);
+  const names = hasMap(topology)
+    ? namesIn(folder).filter((name) => !name.includes('.'))
+    : nodes.map(({ name }) => name);
+  return names.flatMap((name) => {
     const id = ownerOf(`${folder}/${name}`);
-    return id !== undefined && retired?.includes(id) === true ? [{ id, name }] : [];
+    return id !== undefined && (retired?.includes(id) === true || isDrained(id)) ? [{ id, name }] : [];
   });
 }
 
@@ -236,7 +249,10 @@ export function findWorld(folder: string, nodes: readonly string[] = []): World 
 /** The folders of nodes on this machine, which keep the audit log; those of replaced nodes too. */
 export function booksIn({ folder, topology }: World): readonly string[] {
   const isOf = (name: string, node: string): boolean => name === node || name.startsWith(`${node}.retired-`);
-  const names = namesIn(folder).filter((name) => topology.nodes.some((node) => isOf(name, node.name)));
+  const isOfDrained = (name: string): boolean => hasMap(topology) && /\.retired-\d+$/.test(name);
+  const names = namesIn(folder).filter(
+    (name) => isOfDrained(name) || topology.nodes.some((node) => isOf(name, node.name)),
+  );
   return names.filter((name) => !name.endsWith('.stderr')).map((name) => `${folder}/${name}`);
 }
 
@@ -307,6 +323,11 @@ function grownWorld(former: World, own: OwnTopology | undefined): World {
 
 function sharded(world: World, count: number | undefined): World {
   if (count === undefined) return world;
+  if (hasMap(world.topology)) {
+    // A service file may keep its --shards after `shard add`.
+    if (count <= Math.max(1, shardsOf(world.topology).length)) return world;
+    throw new StartError('This world adds shards while it runs. Start it without --shards, and run `shard add`.');
+  }
   return {
     ...world,
     topology: orRefuse(
@@ -317,7 +338,11 @@ function sharded(world: World, count: number | undefined): World {
 }
 
 function moved(world: World, basePort: number): World {
-  return { ...world, basePort, topology: movedBy(world.topology, basePort - world.basePort) };
+  return {
+    ...world,
+    basePort,
+    topology: editedOffline(world.topology, movedBy(world.topology, basePort - world.basePort)),
+  };
 }
 
 /** Throws `StartError` for an address that is none. */

@@ -9,6 +9,7 @@ import { Troubles } from '../runtime/troubles.ts';
 import type { ArchivedStatus, NodeAudit, NodeStatus } from '../wire/status.ts';
 import { CommonClock, type CommonClockOptions } from './common-clock.ts';
 import { openGlobalNode } from './global-node.ts';
+import { DrainFinisher } from './map/drain-finisher.ts';
 import { type MapEdit, type MapResult, WorldMap } from './map/world-map.ts';
 import { metricsText } from './metrics.ts';
 import { describedWorld, type DescribedWorld } from './calls/described-world.ts';
@@ -132,6 +133,7 @@ export function startWorldNode(given: GivenSetting, version: string, probe: Node
   common.start();
   role.start();
   map.start();
+  const drains = finishDrains(setting, role, map);
   outcomeChecks.start();
   playerRoom.start(() => nodeSizes(setting, role));
   audit?.start();
@@ -153,12 +155,24 @@ export function startWorldNode(given: GivenSetting, version: string, probe: Node
     changeMap: (edit) => map.change(edit),
     audit: async (fresh) => ({ name, world: given.topology.world, groups: await role.audit(fresh) }),
     async stop() {
-      for (const part of [map, lateness, archive, audit, playerRoom, preparations, common]) part?.stop();
+      for (const part of [drains, map, lateness, archive, audit, playerRoom, preparations, common]) part?.stop();
       await role.stop();
       for (const part of [outcomeChecks, links, setting.releases]) part?.stop();
       await doors.peers.close();
     },
   };
+}
+
+function finishDrains(setting: NodeSetting, role: NodeRole, map: WorldMap): DrainFinisher {
+  const drains = new DrainFinisher({
+    self: setting.node,
+    clock: setting.doors.clock,
+    map,
+    topology: () => setting.topology,
+    leads: (name) => role.groups().some((status) => status.group === name && status.role === 'leader'),
+  });
+  drains.start();
+  return drains;
 }
 
 /** Gives a later topology to every part of the node, in one step of the event loop. */

@@ -8,6 +8,8 @@ type TroubleSources = Pick<WorldView, 'nodes' | 'troubles'> &
 
 /** A slow machine needs so long to start a whole world. */
 const START_MS_MAX = 60_000;
+/** A problem that more nodes share only counts the rest. */
+const NAMES_MAX = 12;
 
 export interface Problem {
   readonly text: string;
@@ -96,8 +98,13 @@ export function problemsOf({
   }
   return [
     ...(holdings === undefined || isBalanced(holdings) ? [] : [{ text: unbalanced(holdings), entry: DATA_ERROR }]),
-    ...[...found].map(([text, { names, entry }]) => ({ text: `${[...names].join(', ')}: ${text}`, entry })),
+    ...[...found].map(([text, { names, entry }]) => ({ text: `${someOf([...names])}: ${text}`, entry })),
   ];
+}
+
+function someOf(names: readonly string[]): string {
+  const more = names.length - NAMES_MAX;
+  return names.slice(0, NAMES_MAX).join(', ') + (more > 0 ? ` and ${more} more` : '');
 }
 
 export function troublesOf(watched: TroubleSources): readonly string[] {

@@ -8,9 +8,11 @@ import { readTree } from '../../tools/tree.ts';
 
 const ROOT = join(import.meta.dirname, '../..');
 /** In the records of decisions commands are those of then. */
-const MANUAL = /^(?:README|CHANGELOG|CONTRIBUTING|ARCHITECTURE)\.md$|^docs\/(?!decisions\/).*\.md$|^bin\/new-game\/.*\.md$|^llms\.txt$/;
+const MANUAL =
+  /^(?:README|CHANGELOG|CONTRIBUTING|ARCHITECTURE)\.md$|^docs\/(?!decisions\/).*\.md$|^bin\/new-game\/.*\.md$|^llms\.txt$/;
 /** What a shell runs as one of our commands, up to whatever ends it there. */
-const IN_SHELL = /(?:^|[|;&] *|\$\()(?:sudo )?(?:(?:npx |npm run (?:-s )?)?bluemarble(?: --)?|npm start --|npm run (?=sim))((?: (?:[^ '"#|;&>)\n]+|'[^']*'|"[^"]*"))*)/gm;
+const IN_SHELL =
+  /(?:^|[|;&] *|\$\()(?:sudo )?(?:(?:npx |npm run (?:-s )?)?bluemarble(?: --)?|npm start --|npm run (?=sim))((?: (?:[^ '"#|;&>)\n]+|'[^']*'|"[^"]*"))*)/gm;
 const IN_TEXT = /\\?`(?:npx |npm run )?bluemarble(?: --)? ([a-z-]+[^`\\&]*)&?\\?`/g;
 
 interface Named {
@@ -23,12 +25,19 @@ function wordsOf(line: string): readonly string[] {
 }
 
 function namedIn(path: string, text: string): readonly Named[] {
-  const blocks = [...text.matchAll(/^ *```sh\n([^]*?)^ *```$/gm)].map(([, block = '']) => block.replaceAll('\\\n', ' '));
+  const blocks = [...text.matchAll(/^ *```sh\n([^]*?)^ *```$/gm)].map(([, block = '']) =>
+    block.replaceAll('\\\n', ' '),
+  );
   const typed = blocks.flatMap((block) =>
-    [...block.replace(/^ +/gm, '').matchAll(IN_SHELL)].map(([whole, words = '']) => (/npm start/.test(whole) ? `up${words}` : /npm run sim/.test(whole) ? words.trim() : words)),
+    [...block.replace(/^ +/gm, '').matchAll(IN_SHELL)].map(([whole, words = '']) =>
+      /npm start/.test(whole) ? `up${words}` : /npm run sim/.test(whole) ? words.trim() : words,
+    ),
   );
   const mentioned = [...text.replace(/^ *```[^]*?^ *```$/gm, '').matchAll(IN_TEXT)].map(([, words = '']) => words);
-  return [...typed, ...mentioned].map(wordsOf).filter((words) => words.length > 0).map((words) => ({ where: path, words }));
+  return [...typed, ...mentioned]
+    .map(wordsOf)
+    .filter((words) => words.length > 0)
+    .map((words) => ({ where: path, words }));
 }
 
 /** What is wrong with it; `undefined` where the program takes it. */
@@ -36,12 +45,15 @@ function faultOf(program: Command, [name = '', ...words]: readonly string[]): st
   if (name.startsWith('-')) return undefined;
   const command = program.commands.find((each) => each.name() === name);
   if (command === undefined) return `there is no command ${name}`;
+  if (command.commands.some((each) => each.name() === words[0])) return faultOf(command, words);
   // What follows these belongs to another program.
   if (['run', 'test'].includes(name)) return undefined;
   try {
     const { operands, unknown } = command.parseOptions([...words]);
     if (unknown.length > 0) return `${name} has no option ${unknown[0]}`;
-    const most = command.registeredArguments.some(({ variadic }) => variadic) ? Infinity : command.registeredArguments.length;
+    const most = command.registeredArguments.some(({ variadic }) => variadic)
+      ? Infinity
+      : command.registeredArguments.length;
     return operands.length > most ? `${name} takes ${most} arguments` : undefined;
   } catch (cause) {
     // A sentence may name an option without a value.
@@ -54,7 +66,10 @@ test('each command of the manual and of messages is one that the program takes',
   const named = [...readTree(ROOT)].flatMap(([path, text]) => {
     if (MANUAL.test(path)) return namedIn(path, text);
     if (!/^src\/.*\.tsx?$/.test(path)) return [];
-    return [...text.matchAll(IN_TEXT)].map(([, words = '']) => ({ where: path, words: wordsOf(words.replace('${option}', '').replaceAll(/\$\{[^}]*\}/g, '1')) }));
+    return [...text.matchAll(IN_TEXT)].map(([, words = '']) => ({
+      where: path,
+      words: wordsOf(words.replace('${option}', '').replaceAll(/\$\{[^}]*\}/g, '1')),
+    }));
   });
   assert.ok(named.length > 200, `${named.length} commands are named`);
   const faults = named.flatMap(({ where, words }) => {
@@ -68,11 +83,21 @@ test('messages that the runbook quotes are what the program says', () => {
   const tree = readTree(ROOT);
   const sources = [...tree].filter(([path]) => /^src\/.*\.tsx?$/.test(path)).map(([, text]) => text);
   // A sentence may go on in the next line of the source.
-  const said = sources.join('\n').replaceAll(/['"`] \+\n\s*['"`]/g, '').replaceAll(/\$\{(?:[^{}]|\{[^}]*\})*\}/g, '\0').replaceAll('\\', '');
-  const quoted = [...(tree.get('docs/operate/runbook.md') ?? '').replaceAll(/^```[^]*?^```$/gm, '').matchAll(/`([^`]+)`/g)].map(([, text = '']) => text);
+  const said = sources
+    .join('\n')
+    .replaceAll(/['"`] \+\n\s*['"`]/g, '')
+    .replaceAll(/\$\{(?:[^{}]|\{[^}]*\})*\}/g, '\0')
+    .replaceAll('\\', '');
+  const quoted = [
+    ...(tree.get('docs/operate/runbook.md') ?? '').replaceAll(/^```[^]*?^```$/gm, '').matchAll(/`([^`]+)`/g),
+  ].map(([, text = '']) => text);
   // Names and numbers are examples.
-  const phrases = quoted.filter((text) => / \w+ /.test(text) && !/^(?:npx )?(?:bluemarble|promote|rate|sum|max|delta|changes|up|--)\b/.test(text));
-  const parts = phrases.flatMap((text) => text.split(/\.{3}|\b\d[\d.:]*\b(?: s ahead)?|global-\d|\beu\b|nodes\.\S+|[\w./]+\.(?:key|crt)/)).map((part) => part.trim());
+  const phrases = quoted.filter(
+    (text) => / \w+ /.test(text) && !/^(?:npx )?(?:bluemarble|promote|rate|sum|max|delta|changes|up|--)\b/.test(text),
+  );
+  const parts = phrases
+    .flatMap((text) => text.split(/\.{3}|\b\d[\d.:]*\b(?: s ahead)?|global-\d|\beu\b|nodes\.\S+|[\w./]+\.(?:key|crt)/))
+    .map((part) => part.trim());
   const gone = parts.filter((part) => / /.test(part) && !said.includes(part));
   assert.ok(phrases.length > 10, `${phrases.length} messages are quoted`);
   assert.deepEqual(gone, []);

@@ -49,7 +49,6 @@ test('a world takes nothing else from a file, and is told what to do', () => {
   const { nodes, groups, regions } = small(1);
   const others: readonly Topology[] = [
     { ...small(1), world: 'other' },
-    { ...small(1), nodes: nodes.filter(({ name }) => name !== 'gate-1') },
     { ...small(1), nodes: nodes.map((node) => ({ ...node, httpPort: node.httpPort + node.id })) },
     { ...small(1), groups: groups.slice(1) },
     { ...small(1), regions: regions.map((region) => ({ ...region, tickMs: 50 })) },
@@ -61,6 +60,8 @@ test('a world takes nothing else from a file, and is told what to do', () => {
       (cause) => cause instanceof StartError && /^The world in .*my\.json.*--data\.$/.test(cause.message),
     );
   }
+  const without = own({ ...small(1), nodes: nodes.filter(({ name }) => name !== 'gate-1') });
+  assert.throws(() => asGrown(world(small(1)), without), /run `bluemarble node drain gate-1`/);
 });
 
 test('a world that ran on one machine takes from a file where its nodes run, and nothing else', () => {

@@ -38,6 +38,18 @@ export function certifiedName(name: string, world: string): string {
   return `${name}.${world}.bluemarble`;
 }
 
+/** Reads the node and the world from a certificate's alternative name. Returns `undefined` for any other name. */
+export function holderOf(altName: string | undefined): Pick<CertificatesOf, 'name' | 'world'> | undefined {
+  const [, name, world] = /^DNS:([a-z0-9-]+)\.([a-z0-9-]+)\.bluemarble$/.exec(altName ?? '') ?? [];
+  return name === undefined || world === undefined ? undefined : { name, world };
+}
+
+/** Returns the world that issued the certificate of this name. Throws `StartError` if the file can't be read. */
+export function certifiedWorld(folder: string, name: string): string | undefined {
+  const file = join(folder, CERTS_FOLDER, `${name}.crt`);
+  return holderOf(certificatesIn(readPemText(file, COPY), file)[0]?.subjectAltName)?.world;
+}
+
 /** Whether the node of this name is to prove itself by a certificate: what else lies in the folder says nothing of that. */
 export function hasCertificates(folder: string, name: string): boolean {
   return [AUTHORITY_FILE, `${name}.crt`, `${name}.key`].some((file) => existsSync(join(folder, CERTS_FOLDER, file)));
@@ -109,7 +121,10 @@ export class Certificates {
     if (fault !== undefined) throw new StartError(`The certificate ${certFile} ${fault[1]}.`, { mayPass: true });
     if (Date.parse(certificate.validFrom) > Date.now()) {
       const cause = Object.assign(new Error('not yet valid'), { code: 'CERT_NOT_YET_VALID' });
-      throw new StartError(`The certificate ${certFile} begins on ${certificate.validFrom}: set this machine's clock.`, { cause });
+      throw new StartError(
+        `The certificate ${certFile} begins on ${certificate.validFrom}: set this machine's clock.`,
+        { cause },
+      );
     }
     // TLS judges the key of the authority, too, and only when a connection is made.
     ownCertificates({ file: caFile, text: `${cert}\n${String(issuer)}` }, { file: keyFile, text: key });

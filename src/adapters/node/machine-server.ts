@@ -6,7 +6,7 @@ import type { IncomingMessage, ServerResponse } from 'node:http';
 import { Agent, createServer, request, type Server } from 'node:https';
 import { checkServerIdentity, type PeerCertificate } from 'node:tls';
 
-import { type Certificates, certifiedName } from './certificates.ts';
+import { type Certificates, certifiedName, holderOf, OPERATOR } from './certificates.ts';
 import type { ControlAnswer } from './control.ts';
 import { listen } from './listen.ts';
 
@@ -18,11 +18,13 @@ const CONNECTIONS_MAX = 256;
 const IDLE_MS_MAX = 30_000;
 const JSON_TYPE = 'application/json';
 
+type Shown = Pick<Certificates, 'credentials'>;
+
 export interface MachineServerPlan {
   /** The addresses of this machine at which others know nodes of it. */
   readonly hosts: readonly string[];
   readonly port: number;
-  readonly certificates: Certificates;
+  readonly certificates: Shown;
 }
 
 export interface MachineServer {
@@ -54,7 +56,7 @@ export async function openMachineServer(
   return { close };
 }
 
-function serverWith(certificates: Certificates, answer: (question: unknown) => Promise<unknown>): Server {
+function serverWith(certificates: Shown, answer: (question: unknown) => Promise<unknown>): Server {
   let shown = certificates.credentials;
   const strict = { minVersion: VERSION, requestCert: true, rejectUnauthorized: true } as const;
   const server = createServer({ ...shown, ...strict, keepAliveTimeout: IDLE_MS_MAX }, (question, response) => {
@@ -88,15 +90,17 @@ export interface MachineAddress {
   readonly world: string;
   /** Whose certificates may be shown there: those of the nodes of that machine. */
   readonly names: readonly string[];
+  /** The machine may have other nodes by now, so the certificate of any node of the world counts. */
+  readonly mayHaveOthers?: boolean;
 }
 
 /** Asks other machines in the name of whoever the certificates are of. */
 export class MachineCaller {
-  readonly #certificates: Certificates;
+  readonly #certificates: Shown;
   /** One for each machine, by whom it may be: where each request judges by itself, Node keeps no connection. */
   readonly #agents = new Map<string, Agent>();
 
-  constructor(certificates: Certificates) {
+  constructor(certificates: Shown) {
     this.#certificates = certificates;
   }
 
@@ -133,7 +137,7 @@ export class MachineCaller {
   }
 
   #agentOf(to: MachineAddress): Agent {
-    const key = JSON.stringify([to.host, to.port, to.world, to.names]);
+    const key = JSON.stringify([to.host, to.port, to.world, to.mayHaveOthers ?? to.names]);
     const known = this.#agents.get(key);
     if (known !== undefined) return known;
     const checkServerIdentity = (_name: string, certificate: PeerCertificate): Error | undefined =>
@@ -145,7 +149,9 @@ export class MachineCaller {
 }
 
 /** Any of the machine's certificates will do: it can't know whom we think of. */
-function judged({ names, world }: MachineAddress, certificate: PeerCertificate): Error | undefined {
+function judged({ names, world, mayHaveOthers }: MachineAddress, certificate: PeerCertificate): Error | undefined {
+  const holder = mayHaveOthers === true ? holderOf(certificate.subjectaltname) : undefined;
+  if (holder?.world === world && holder.name !== OPERATOR) return undefined;
   const faults = names.map((name) => checkServerIdentity(certifiedName(name, world), certificate));
   return faults.includes(undefined) ? undefined : faults[0];
 }

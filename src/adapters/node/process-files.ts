@@ -38,6 +38,10 @@ export function isOfVolume(name: string): boolean {
   return /^(?:lost\+found|a?quota\.(?:user|group)|System Volume Information|\$RECYCLE\.BIN)$/.test(name);
 }
 
+export function hasFile(path: string): boolean {
+  return existsSync(path);
+}
+
 /** The names in a folder, without those that its file system put there; none when there is no such folder. */
 export function namesIn(folder: string): readonly string[] {
   try {

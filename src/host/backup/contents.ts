@@ -17,6 +17,8 @@ import { majority } from '../../base/quorum.ts';
 import type { Topology } from '../../services/topology/topology.ts';
 import { FORMER_MAX, INCARNATION_BYTES, type KnownNode, knownNodes } from '../../wire/incarnation.ts';
 import { integer, list, object, type Schema, text } from '../../wire/schema.ts';
+import { NODES_MAX } from '../../wire/world-map.ts';
+import { namedHere } from '../mapped-world.ts';
 import { noteRewind } from './backup-rewind.ts';
 import { orRefuse } from '../refusals.ts';
 import { findWorld } from '../world-folder.ts';
@@ -24,7 +26,6 @@ import { findWorld } from '../world-folder.ts';
 export const CONTENTS_FILE = 'backup.json';
 const FORMAT = 1;
 const FILES_MAX = 100_000;
-const NAMES_MAX = 64;
 
 export interface BackupContents {
   readonly format: number;
@@ -46,8 +47,8 @@ const contents: Schema<BackupContents> = object({
   world: name,
   takenAtMs: integer(0, Number.MAX_SAFE_INTEGER),
   heldMs: integer(0, Number.MAX_SAFE_INTEGER),
-  nodes: list(name, NAMES_MAX),
-  away: list(name, NAMES_MAX),
+  nodes: list(name, NODES_MAX),
+  away: list(name, NODES_MAX),
   files: list(
     object({ path: text(1, 1_024), bytes: integer(0, Number.MAX_SAFE_INTEGER), sha256: text(64, 64, /^[0-9a-f]+$/) }),
     FILES_MAX,
@@ -145,7 +146,8 @@ export async function beginFromBackup({ backup, folder, only }: BeginWish): Prom
     if (faults.length > 0) throw new StartError(`${backup} is damaged, so no world was started: ${faults.join('; ')}.`);
     makeFolder(folder);
     removeFolder(`${folder}/${DRAFT}`);
-    const others = only === undefined ? [] : contents.nodes.filter((name) => !only.includes(name));
+    const here = only && namedHere(findWorld(backup), only);
+    const others = here === undefined ? [] : contents.nodes.filter((name) => !here.includes(name));
     const wanted = contents.files.filter(({ path }) => !others.includes(path.split('/')[0] ?? ''));
     for (const file of wanted) await copySummed(backup, `${folder}/${DRAFT}`, file);
     const former = contents.nodes.flatMap((name) => knownIn(`${backup}/${name}`)).map(({ incarnation }) => incarnation);

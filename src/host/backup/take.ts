@@ -17,10 +17,12 @@ import { makeFolder, namesIn, publishJson, removeFile, removeFolder } from '../.
 import { StartError } from '../../adapters/node/start-error.ts';
 import type { Terminal } from '../../adapters/node/terminal.ts';
 import type { Clock } from '../../runtime/ports.ts';
+import { unfinishedChanges } from '../../services/map/unfinished-changes.ts';
 import { replaceNode } from '../../services/topology/replacement.ts';
 import type { Topology } from '../../services/topology/topology.ts';
 import type { CommandPorts } from '../ask.ts';
 import { printResult } from '../lines.ts';
+import { editedOffline, withKeptMaps } from '../mapped-world.ts';
 import type { WorldView } from '../status/view.ts';
 import { pauseUntil, repeat, waitFor } from '../waits.ts';
 import { KEY_FILE, publishWorld } from '../world-folder.ts';
@@ -140,6 +142,8 @@ async function calm({ view }: Parts, { clock, stopped }: StoppableDoors): Promis
 function hindranceIn(view: WorldView | undefined): string | undefined {
   if (view === undefined) return undefined;
   if (view.inHand !== undefined) return `${view.inHand}: take the backup when that is done.`;
+  const [change] = view.unfinished ?? [];
+  if (change !== undefined) return `${change}: take the backup when that is done.`;
   const away = view.nodes.filter(({ condition }) => condition === 'away').map(({ name }) => name);
   const led = view.groups.find(({ leader }) => leader === undefined);
   if (led !== undefined) return `${led.group} has no leader: \`bluemarble status\` says which nodes are missing.`;
@@ -220,8 +224,18 @@ async function fetchAll(
 }
 
 /** What the world is, and its keys where it has one machine. */
-async function describe({ world, isApart }: Parts, { away }: Moment, draft: string): Promise<readonly SummedFile[]> {
-  const topology = away.reduce(withAnother, world.topology);
+async function describe(
+  { world, isApart, isRunning }: Parts,
+  { away }: Moment,
+  draft: string,
+): Promise<readonly SummedFile[]> {
+  const { topology: latest } = withKeptMaps({ folder: draft, topology: world.topology });
+  const [change] = isRunning ? unfinishedChanges(latest) : [];
+  if (change !== undefined || latest.nodes.some(({ id }) => world.topology.nodes.every((node) => node.id !== id)))
+    throw new StartError(
+      `No backup was made, because ${change ?? 'a node was added'}. Take it again when that is done.`,
+    );
+  const topology = editedOffline(latest, away.reduce(withAnother, latest));
   const { own, stock, basePort, inForce } = world;
   publishWorld({ folder: draft, basePort, topology, own, stock, inForce });
   const described = ['world.json', 'topology.json'].map((path) => summed(draft, path));

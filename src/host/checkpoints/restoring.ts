@@ -33,6 +33,8 @@ import { callOf } from '../../world/named-calls.ts';
 import type { Part } from '../../world/parts.ts';
 import { codeOf } from '../code/remembered-code.ts';
 import type { NodeControl } from '../node-process.ts';
+import { changeOf } from '../../services/map/unfinished-changes.ts';
+import { withKeptMaps } from '../mapped-world.ts';
 import { notThere } from '../refusals.ts';
 import type { WorldView } from '../status/view.ts';
 import { pauseUntil } from '../waits.ts';
@@ -169,6 +171,11 @@ export function restoreRegion(folder: string, region: string, wanted: RestoreOpt
 }
 
 function findIn(world: World, plan: RegionPlan, { target, code, beyond }: RestoreOptions): Restorable {
+  const change = changeOf(world.topology, plan);
+  if (change !== undefined) {
+    const cure = `Let that finish in the running world, or cancel it with \`bluemarble members ${plan.name} --cancel\`.`;
+    return { kind: 'refused', sentence: `Nothing was restored, because ${change}. ${cure}` };
+  }
   const { topology } = world;
   const name = { number: plan.number, name: plan.name, world: topology.world };
   const { machine, parts } = createVersionedMachine(logRules(plan, code), surroundingsOf(topology, plan.number));
@@ -266,7 +273,7 @@ function worldIn(folder: string): World {
   if (world === undefined) {
     throw new StartError(`There is no world in ${folder}: name its folder with --data.`);
   }
-  return world;
+  return withKeptMaps(world);
 }
 
 function regionIn({ topology }: World, name: string): RegionPlan {

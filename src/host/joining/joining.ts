@@ -5,6 +5,7 @@
 // that the others know. At the first start, or after a full stop, no machine answers. This machine then uses its own
 // data, and later machines compare theirs with it.
 import { StartError } from '../../adapters/node/start-error.ts';
+import { hasMap } from '../../services/topology/growth.ts';
 import { goneSince, lineageOf, withHistory } from '../../services/topology/lineage.ts';
 import { shardsOf, withShardsOf } from '../../services/topology/shards.ts';
 import type { Topology } from '../../services/topology/topology.ts';
@@ -50,14 +51,16 @@ export function knownWorld({ folder, keyMark, here, found, given, heard }: Joini
         `The world.key in ${folder} is not that of ${host}: all machines of a world have the same one, so copy it from there.`,
       );
     }
-    if (known !== undefined) {
+    if (known !== undefined && !hasMap(known.topology) && !hasMap(report.topology)) {
       refuseFewerShards(known.topology, [report]);
       const topology = withShardsOf(known.topology, report.topology);
       if (topology !== known.topology) known = { ...known, topology };
     }
     known = laterOf(known, report, { folder, host, given: given && withShardsOf(given, report.topology) });
   }
-  const moved = here.find((name) => found !== undefined && hostOf(found, name) !== hostOf(known, name));
+  // A map says by itself which nodes run here.
+  const isMapped = known !== undefined && hasMap(known.topology);
+  const moved = here.find((name) => !isMapped && found !== undefined && hostOf(found, name) !== hostOf(known, name));
   if (moved === undefined)
     return known === undefined || heard.size === 0 ? known : { ...known, others: [...heard.values()] };
   throw new StartError(
@@ -82,6 +85,7 @@ export function withFormerCode(known: KnownWorld, wanted: Pick<SharedWorld, 'own
  * with different shards would route players' gold differently.
  */
 export function refuseFewerShards(topology: Topology, others: readonly SharedWorld[] = []): void {
+  if (hasMap(topology)) return;
   const countOf = (each: Topology): number => Math.max(1, shardsOf(each).length);
   const count = countOf(topology);
   const fewer = others.find((other) => countOf(other.topology) < count);

@@ -15,12 +15,12 @@ import { StartError } from '../../adapters/node/start-error.ts';
 import type { Terminal } from '../../adapters/node/terminal.ts';
 import { copyWorldKey, loadOrCreateWorldKey } from '../../adapters/node/world-key.ts';
 import { createAuthority, issue, type Issued } from '../../adapters/pki/authority.ts';
+import { hasMap } from '../../services/topology/growth.ts';
 import { lineageOf } from '../../services/topology/lineage.ts';
 import { addressFaults } from '../../services/topology/topology-rules.ts';
-import { parseTopology, type Topology } from '../../services/topology/topology.ts';
+import { type NodePlan, parseTopology, type Topology } from '../../services/topology/topology.ts';
 import { openOthers } from './far-world.ts';
 import { printResult } from '../lines.ts';
-import { addressesOf } from './machines.ts';
 import { orRefuse } from '../refusals.ts';
 import { KEY_FILE, TOPOLOGY_FILE } from '../world-folder.ts';
 
@@ -40,6 +40,8 @@ export interface CertsOptions {
   /** Also renews certificates that don't expire soon. */
   readonly renewsAll: boolean;
   readonly isJson: boolean;
+  /** Nodes that are about to be added to the world. */
+  readonly added?: readonly Pick<NodePlan, 'name' | 'host'>[] | undefined;
 }
 
 interface Certified {
@@ -56,20 +58,34 @@ export async function makeCertificates(wish: CertsOptions, terminal: Terminal): 
   const [fault] = addressFaults(given);
   if (fault !== undefined) throw new StartError(`${wish.topologyFile} names no machines that others reach: ${fault}`);
   const topology = await latestOf(given, { ...wish, out }, terminal);
-  const hosts = addressesOf(topology).map(({ host }) => folderOf(out, host).slice(out.length + 1));
+  const machines = machinesOf(topology, wish.added ?? []);
+  const hosts = [...machines.keys()].map((host) => folderOf(out, host).slice(out.length + 1));
   keepOutOfGit(out, [KEY_FILE, AUTHORITY_FILE, AUTHORITY_KEY_FILE, OPERATOR, ...hosts]);
   const authority = await authorityIn(out, topology.world);
   loadOrCreateWorldKey(`${out}/${KEY_FILE}`);
   const made: Certified[] = [];
-  for (const { host, names } of addressesOf(topology)) {
+  for (const [host, nodes] of machines) {
     const folder = makeFolder(folderOf(out, host));
     copyWorldKey(`${out}/${KEY_FILE}`, `${folder}/${KEY_FILE}`);
-    for (const name of names) made.push(await certify(authority, name, { ...wish, folder, topology }));
+    for (const { name } of nodes) made.push(await certify(authority, name, { ...wish, folder, topology }));
   }
   const folder = makeFolder(`${out}/${OPERATOR}`);
   made.push(await certify(authority, OPERATOR, { ...wish, folder, topology }));
   publishJson(folder, TOPOLOGY_FILE, topology);
   printResult(terminal, wish.isJson, made, linesOf(made));
+}
+
+/** Returns the present and future nodes by host. Throws `StartError` if a name would belong to two machines. */
+function machinesOf({ nodes }: Topology, added: NonNullable<CertsOptions['added']>): ReadonlyMap<string, typeof added> {
+  const all = new Map<string, (typeof added)[number]>();
+  for (const node of [...nodes, ...added]) {
+    const { host = node.host } = all.get(node.name) ?? {};
+    if (host !== node.host) throw new StartError(`${node.name} is a node at ${host} already. Choose another name.`);
+    all.set(node.name, node);
+  }
+  if (added.some(({ name }) => [OPERATOR, 'authority', 'players'].includes(name)))
+    throw new StartError("A node can't be called operator, authority or players. Choose another name.");
+  return Map.groupBy(all.values(), ({ host }) => host);
 }
 
 /**
@@ -95,6 +111,8 @@ async function latestOf(given: Topology, { out, topologyFile }: CertsOptions, te
   if (readJson(folder, TOPOLOGY_FILE).kind !== 'json') return given;
   const known = (await askWorld(folder)) ?? topologyIn(`${folder}/${TOPOLOGY_FILE}`);
   if (lineageOf(given, known).kind !== 'earlier') return given;
+  // The file only founds a world with a map, so nobody needs to update it.
+  if (hasMap(known)) return known;
   const moved = known.nodes.filter(({ host, name }) =>
     given.nodes.some((node) => node.name === name && node.host !== host),
   );

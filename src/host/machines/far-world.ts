@@ -34,7 +34,10 @@ export async function askRemoteSupervisor(folder: string, question: object): Pro
   if (others === undefined) return { kind: 'no-part' };
   const { machines, topology, caller } = others;
   const all = addressesOf(topology);
-  const there = all.find(({ host }) => machines.reports.has(host));
+  // A machine that is cut off from the others has an older map.
+  const answering = all.filter(({ host }) => machines.reports.has(host));
+  const there =
+    answering.find(({ host }) => machines.reports.get(host)?.topology.revision === topology.revision) ?? answering[0];
   const tried = all.map(({ host, port }) => `${atHost(host, port)} (${machines.whySilent(host)})`);
   const reply = there && (await caller.ask(there, question, ANSWER_MS_MAX));
   caller.close();
@@ -54,15 +57,19 @@ export interface Others {
 
 /** Returns `undefined` for a world on one machine. `here` lists the local nodes. Throws like `askRemoteSupervisor`. */
 export async function openOthers(folder: string, here?: readonly string[]): Promise<Others | undefined> {
-  const [name] = certifiedIn(folder);
+  const certified = certifiedIn(folder);
   const world = findWorld(folder);
+  // Nobody renews the certificate of a drained node.
+  const name = certified.find((each) => world?.here?.includes(each)) ?? certified[0];
   if (name === undefined || (world !== undefined && world.here === undefined)) return undefined;
   let topology = world?.topology ?? parseTopology(readTopologyFile(`${folder}/${TOPOLOGY_FILE}`));
   const caller = new MachineCaller(new Certificates({ folder, name, world: topology.world }));
   const own = here ?? world?.here ?? [];
   const machines = new Machines({ caller, topology: () => topology, here: () => own });
   await machines.look(LOOK_MS_MAX);
-  const heard = [...machines.reports.values()].map((report) => report.topology);
+  const heard = [...machines.reports.values()]
+    .map((report) => report.topology)
+    .toSorted((a, b) => (b.revision ?? 0) - (a.revision ?? 0));
   const later = heard.find((each) => relationOf(topology, each) === 'earlier');
   // An operator's folder begins with the topology file, which lacks the features, shards and history of the logs.
   const fuller = world === undefined ? heard.find((each) => relationOf(topology, each) === 'same') : undefined;

@@ -3,7 +3,6 @@
 // `up.ts` creates one if a world runs on several machines. Commands act on any node through `nodeControl`. For a remote
 // node, that forwards each action to the supervisor there.
 // Invariant: facts about remote nodes date from the latest `look`. A machine that doesn't answer has no report.
-import { Certificates } from '../../adapters/node/certificates.ts';
 import type { ControlAnswer } from '../../adapters/node/control.ts';
 import {
   type MachineAddress,
@@ -13,10 +12,12 @@ import {
 } from '../../adapters/node/machine-server.ts';
 import { loadWorldKey, markOfKey } from '../../adapters/node/world-key.ts';
 import { atHost } from '../../base/host.ts';
+import { hasMap } from '../../services/topology/growth.ts';
 import { lineageOf } from '../../services/topology/lineage.ts';
 import { ageOf, OPERATOR_PORT, type Topology } from '../../services/topology/topology.ts';
 import { commonLevel } from '../code/code-levels.ts';
 import { isLater, type PublishedCode } from '../code/kept-code.ts';
+import { MachineCertificate } from './machine-certificate.ts';
 import type { MachineAck, MachineQuestion, MachineReport } from './machine-questions.ts';
 import type { NodeAction, NodeControl } from '../node-process.ts';
 import type { NodeFacts } from '../status/view.ts';
@@ -134,6 +135,15 @@ export class Machines {
     this.#silences = silences;
   }
 
+  /** Asks only one machine, a different one for each `turn`. It doesn't change `reports`. */
+  async reportInTurn(turn: number): Promise<MachineReport | undefined> {
+    const others = this.#others();
+    const machine = others[turn % others.length];
+    const answer =
+      machine && ((await this.#ask(machine, { kind: 'machine' }, LOOK_MS_MAX)) as MachineReport | undefined);
+    return answer?.kind === 'machine' ? answer : undefined;
+  }
+
   /** Returns `undefined` for a local or unknown node. */
   nodeControl(name: string): NodeControl | undefined {
     const machine = this.#others().find(({ names }) => names.includes(name));
@@ -183,8 +193,8 @@ export class Machines {
   }
 
   #factsOf(name: string): NodeFacts {
-    const { host = '', port = 0 } =
-      addressesOf(this.#options.topology()).find(({ names }) => names.includes(name)) ?? {};
+    const { nodes, operatorPort: port = OPERATOR_PORT } = this.#options.topology();
+    const host = nodes.find((node) => node.name === name)?.host ?? '';
     const reported = this.#reports.get(host)?.nodes.find((node) => node.name === name);
     if (reported !== undefined) return reported;
     const at = atHost(host, port);
@@ -228,7 +238,7 @@ export class MultiMachineSupervisor {
   readonly machines: Machines;
   readonly keyMark: string;
   readonly #options: ApartOptions;
-  readonly #certificates: Certificates;
+  readonly #certificates: MachineCertificate;
   readonly #caller: MachineCaller;
   #server: MachineServer | undefined;
 
@@ -236,10 +246,9 @@ export class MultiMachineSupervisor {
   constructor(options: ApartOptions) {
     const { folder } = options;
     const { world } = options.topology();
-    const [name = ''] = options.here();
     this.#options = options;
     this.keyMark = markOfKey(loadWorldKey(`${folder}/${KEY_FILE}`));
-    this.#certificates = new Certificates({ folder, name, world });
+    this.#certificates = new MachineCertificate({ folder, world, here: options.here });
     this.#caller = new MachineCaller(this.#certificates);
     this.machines = new Machines({ ...options, caller: this.#caller });
   }
@@ -261,9 +270,11 @@ export class MultiMachineSupervisor {
 }
 
 /** Returns the addresses of a world's supervisors, in the order of their first nodes. Each host is one machine. */
-export function addressesOf({ nodes, operatorPort: port = OPERATOR_PORT, world }: Topology): readonly MachineAddress[] {
-  const hosts = new Set(nodes.map(({ host }) => host));
-  return Array.from(hosts, (host) => {
-    return { host, port, world, names: nodes.filter((node) => node.host === host).map(({ name }) => name) };
-  });
+export function addressesOf(topology: Topology): readonly MachineAddress[] {
+  const { nodes, operatorPort: port = OPERATOR_PORT, world } = topology;
+  const changing = hasMap(topology) ? { mayHaveOthers: true } : {};
+  return Array.from(
+    Map.groupBy(nodes, ({ host }) => host),
+    ([host, plans]) => ({ host, port, world, names: plans.map(({ name }) => name), ...changing }),
+  );
 }

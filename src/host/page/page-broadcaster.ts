@@ -97,6 +97,11 @@ export class PageBroadcaster implements PlayerListener {
     this.#happenings.add(kind, text, this.#options.clock.wallMs());
   }
 
+  /** Whether a browser shows the dashboard. */
+  get isWatched(): boolean {
+    return this.#pages.size > 0;
+  }
+
   /** After each look of the supervisor's, however it came about. */
   looked(watch: Watch): void {
     const topology = this.#options.topology();

@@ -8,6 +8,7 @@
 // (`releases.ts`).
 import { isOfRules, isRefusedRules } from '../../services/open-rules.ts';
 import { groupCalls, misreadCalls } from '../../services/calls/group-calls.ts';
+import { changeOf, logsOf } from '../../services/map/unfinished-changes.ts';
 import { logFeaturesOf, type Topology } from '../../services/topology/topology.ts';
 import { worldFeatures } from '../../presets/catalogue.ts';
 import type { Feature } from '../../world/feature.ts';
@@ -94,6 +95,10 @@ export async function publishCode(
   }
   const starting = startingAt(world, home);
   if (starting.length > 0) return { kind: 'later', text: `Not published: ${starting.join(', ')} is starting.` };
+  // A node that is joining a log must find the rules that the log has.
+  const [change] = logsOf(world.topology()).flatMap((log) => changeOf(world.topology(), log) ?? []);
+  if (change !== undefined)
+    return { kind: 'later', text: `Not published: ${change}. Publish again when that is done.` };
   const published = await inHand.during('a changed file is published', async (): Promise<Published> => {
     const current = home.world().own?.digest ?? '';
     if (over !== undefined && ![over, digest].includes(current)) {

@@ -65,6 +65,8 @@ export class ReplacementDriver {
       return role === undefined ? [] : [{ name, node, role, isAware: !unaware.includes(name) }];
     });
     const leader = members.find(({ role }) => role === 'leader');
+    // A leader with another map may have changed its members on purpose.
+    if (leader !== undefined && statuses.get(leader.name)?.revision !== world.topology().revision) return;
     if (leader?.isAware === true) return notify(world, leader.name, { kind: 'reconfigure', group, nodes: next });
     const heir = members.find(({ isAware, role }) => isAware && role === 'follower');
     if (leader !== undefined && heir !== undefined)

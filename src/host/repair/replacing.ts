@@ -6,6 +6,7 @@
 // Invariant: only one replacement starts at a time, because each derives its topology from the previous one.
 import { invariant } from '../../base/errors.ts';
 import type { NodeId } from '../../base/id.ts';
+import { hasMap } from '../../services/topology/growth.ts';
 import { replaceNode } from '../../services/topology/replacement.ts';
 import type { NodePlan, Topology } from '../../services/topology/topology.ts';
 import { placement } from '../../system/placement.ts';
@@ -34,7 +35,9 @@ export async function beginReplacement(
   }
   let begun: Replacement | string;
   try {
-    begun = (await replacementHindrance(world, name)) ?? adoptSuccessor(world, name, host);
+    begun =
+      (await replacementHindrance(world, name)) ??
+      (await (hasMap(world.topology()) ? wishSuccessor : adoptSuccessor)(world, name, host));
   } catch (cause) {
     inHand.release();
     throw cause;
@@ -74,6 +77,24 @@ function adoptSuccessor(world: ChangeableWorld, name: string, host: string | und
   }
 }
 
+/** Writes the replacement into the world's map, from which all machines learn it. */
+async function wishSuccessor(
+  world: ChangeableWorld,
+  name: string,
+  host: string | undefined,
+): Promise<Replacement | string> {
+  const old = world.topology().nodes.find((node) => node.name === name);
+  if (old === undefined) return `There is no node ${name}.`;
+  const result = await world.wish?.({ kind: 'replace-node', id: old.id, host: host ?? null });
+  if (result === undefined) return 'No node of this machine runs. Run the command on another machine.';
+  if (result.kind === 'refused') return result.sentence;
+  if (result.kind === 'unavailable')
+    return `The group that keeps the map doesn't answer. \`bluemarble status\` shows whether ${name} was replaced.`;
+  const { topology } = result;
+  const { id } = topology.nodes.find((node) => node.name === name) ?? old;
+  return { old, id, topology, reported: Promise.resolve() };
+}
+
 /** Follows the replacement to its end. Reports its progress and any unfinished steps as events. */
 async function followReplacement(world: ChangeableWorld, { id, old, reported, topology }: Replacement): Promise<void> {
   const { name } = old;
@@ -81,7 +102,8 @@ async function followReplacement(world: ChangeableWorld, { id, old, reported, to
   // The supervisor of another machine may have started it already.
   await world.view();
   const condition = world.nodeControl(name)?.facts.condition;
-  if (condition === 'down' || condition === 'failed') await world.nodeControl(name)?.restart();
+  // In a world with a map, each supervisor starts its new nodes by itself.
+  if (!hasMap(topology) && (condition === 'down' || condition === 'failed')) await world.nodeControl(name)?.restart();
   if (isAway(world, id)) {
     const { host: at } = topology.nodes.find((node) => node.id === id) ?? old;
     const how = `start it with \`bluemarble up --only ${name}\`, and it takes its place`;

@@ -27,7 +27,9 @@ export interface Membership {
 
 /** Returns an exchange for each group that still includes a replaced node, or still lacks its successor. */
 export function exchangesIn(topology: Topology, known: Membership): readonly Exchange[] {
-  return topology.groups.flatMap((plan) => exchangeIn(topology, plan, known) ?? []);
+  // The leader of a group with `wanted` changes its members by itself.
+  const steady = topology.groups.filter(({ wanted }) => wanted === undefined);
+  return steady.flatMap((plan) => exchangeIn(topology, plan, known) ?? []);
 }
 
 function exchangeIn(
@@ -58,7 +60,10 @@ export type Statuses = ReadonlyMap<string, NodeStatus>;
 /** Returns the nodes that have an older topology, and need the current one. */
 export function nodesWithOldTopology(topology: Topology, statuses: Statuses): readonly string[] {
   const age = ageOf(topology);
-  return [...statuses].flatMap(([name, { replaced = age }]) => (replaced < age ? [name] : []));
+  const { revision: latest = 0 } = topology;
+  return [...statuses].flatMap(([name, { replaced = age, revision = 0 }]) => {
+    return replaced < age || revision < latest ? [name] : [];
+  });
 }
 
 /**

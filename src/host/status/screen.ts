@@ -20,6 +20,14 @@ import {
   rowWidth,
   shortened,
 } from '../lines.ts';
+import {
+  busiestGateways,
+  firstAddresses,
+  notableNodes,
+  otherAddressLines,
+  otherGatewayLines,
+  otherNodeLines,
+} from './many-nodes.ts';
 import { gatewayLines, instanceLines, lossLines, regionLines, storeLines } from './region-lines.ts';
 import { type GroupView, type NodeCondition, type NodeView, type WorldView } from './view.ts';
 import type { HoldingsTotals } from '../../wire/world-view.ts';
@@ -60,16 +68,20 @@ export function renderScreen(view: WorldView, events: readonly string[], size: S
     ...regions.lines,
     ...instanceLines(view.regions),
     ...storeLines(view.store ?? []),
-    ...gatewayLines(view.gateways),
-    ...nodeLines(view.nodes, size.columns),
+    ...gatewayLines(busiestGateways(view.gateways)),
+    ...otherGatewayLines(view.gateways),
+    ...nodeLines(notableNodes(view.nodes), size.columns),
+    ...otherNodeLines(view.nodes),
     ...lossLines(view.regions),
     ...troubleLines(view, size),
+    ...unfinishedLines(view, size),
     ...archiveLines(view),
     ...view.linkFaults.map((fault): Line => [piece('LINKS  ', 'faint'), piece(fault, 'bad')]),
     ...(view.inHand === undefined ? [] : [[piece('IN HAND  ', 'faint'), piece(view.inHand, 'warning')]]),
     ...outcomeLines(view),
     ...regions.further,
-    ...addressLines(view.nodes, size.columns),
+    ...addressLines(firstAddresses(view.nodes), size.columns),
+    ...otherAddressLines(view.nodes),
   ];
   const latest = events.slice(-2).map((event): Line => [piece(event, 'faint')]);
   const room = Math.max(1, size.rows - 1 - latest.length);
@@ -90,6 +102,8 @@ export function renderPlain(view: WorldView): string {
   ];
   const trouble = troubleWords(view);
   if (trouble !== undefined) parts.push(trouble);
+  const [change, ...further] = view.unfinished ?? [];
+  if (change !== undefined) parts.push(further.length === 0 ? change : `${change} (and ${further.length} more)`);
   if (view.crowd !== undefined) parts.push(renderCrowd(view.crowd));
   return parts.join(' | ');
 }
@@ -118,7 +132,8 @@ function titleLine(view: WorldView): Line {
   const players = view.regions.reduce((sum, region) => sum + region.players, 0);
   const problems = problemsOf(view).length;
   const isStarting = view.nodes.some(({ condition }) => condition === 'starting');
-  const health = isStarting ? piece('Starting', 'warning') : piece('All is well', 'good');
+  const calm = (view.unfinished?.length ?? 0) === 0 ? piece('All is well', 'good') : piece('Changing', 'warning');
+  const health = isStarting ? piece('Starting', 'warning') : calm;
   return [
     problems === 0 ? health : piece(`${problems} PROBLEM${problems === 1 ? '' : 'S'}`, 'bad'),
     piece('  '),
@@ -326,6 +341,7 @@ function shortName(name: string): string {
 }
 
 const HEAD = 'TROUBLE  ';
+const CHANGE = 'CHANGE   ';
 const HELP = 'HELP     ';
 const RUNBOOK = 'docs/operate/runbook.md';
 /** Limits the trouble lines on a live screen. `bluemarble status` shows them all. */
@@ -349,7 +365,20 @@ function troubleLines(view: WorldView, size: { columns: number; rows: number }):
       piece(part),
     ]),
   ];
-  if (size.rows === Infinity || lines.length <= SCREEN_LINES_MAX) return lines;
+  return firstLines(lines, size);
+}
+
+/** Lists the changes of the map that aren't finished. A live screen shows only the first ones. */
+function unfinishedLines({ unfinished = [] }: WorldView, size: ScreenSize): readonly Line[] {
+  const width = Math.max(TEXT_WIDTH_MIN, size.columns - HEAD.length);
+  const lines = unfinished.flatMap((text) =>
+    wrapped(text, width).map((part, at): Line => [piece(at === 0 ? CHANGE : blank, 'warning'), piece(part)]),
+  );
+  return firstLines(lines, size);
+}
+
+function firstLines(lines: readonly Line[], { rows }: ScreenSize): readonly Line[] {
+  if (rows === Infinity || lines.length <= SCREEN_LINES_MAX) return lines;
   const more: Line = [piece(blank), piece('... and more: see `bluemarble status`', 'faint')];
   return [...lines.slice(0, SCREEN_LINES_MAX - 1), more];
 }

@@ -4,10 +4,11 @@
 // event, and one every second, or every five in a long run. With `--json`, all of that goes to standard error, and
 // standard output has only the report.
 import type { Terminal } from '../../adapters/node/terminal.ts';
+import { formatDuration } from '../duration.ts';
 import { fit, paintLine, piece, printResult } from '../lines.ts';
 import { describeReport, type Report } from './report.ts';
 import { renderPlain, renderScreen } from './screen.ts';
-import type { WorldView } from './view.ts';
+import type { NodeFacts, WorldView } from './view.ts';
 
 const EVENTS_KEPT_MAX = 8;
 const LONG_RUN_MS = 60_000;
@@ -84,6 +85,19 @@ export class Show {
       this.#lineAtMs = view.upMs + this.#lineEveryMs - LINE_EVERY_MS / 2;
       this.#line(renderPlain(view));
     }
+  }
+
+  /** Whether a person sees the whole world on this terminal. */
+  get isLive(): boolean {
+    return this.#isLive;
+  }
+
+  /** Prints the regular line of a supervisor that has only polled its own nodes. */
+  ownNodes(facts: readonly NodeFacts[], upMs: number): void {
+    if (upMs < this.#lineAtMs) return;
+    this.#lineAtMs = upMs + this.#lineEveryMs - LINE_EVERY_MS / 2;
+    const up = facts.filter(({ condition }) => condition === 'up').length;
+    this.#line(`${formatDuration(upMs)} | ${up}/${facts.length} nodes of this machine up`);
   }
 
   /** Leaves the live screen. Later output is plain lines. */

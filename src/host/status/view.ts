@@ -5,6 +5,8 @@
 import { playersAddress } from '../../crowd/gateways.ts';
 import { EDGES_MS, quantileMs } from '../../services/gateway/answer-times.ts';
 import { lossesOf, lostEntries } from '../../services/placement/placed-copy.ts';
+import { unfinishedChanges } from '../../services/map/unfinished-changes.ts';
+import { storeCopies } from '../../services/store/store-plan.ts';
 import type { RegionPlan, Topology } from '../../services/topology/topology.ts';
 import type { PlacedRegion } from '../../wire/placement.ts';
 import type { GroupStatus, NodeAudit, NodeStatus, OutcomeCounts, SpaceStatus } from '../../wire/status.ts';
@@ -60,6 +62,7 @@ export function viewOf(
   before: Sample | undefined,
   around: SupervisorFacts,
 ): WorldView {
+  const { revision } = topology;
   const audited = [...now.audits.values()].flatMap(({ groups }) => groups);
   const nodes = around.nodes.map((facts) => nodeView(topology, facts, now));
   const regions = topology.regions.map((plan) => {
@@ -94,6 +97,7 @@ export function viewOf(
     archive: [...now.statuses.values()].flatMap(({ archive }) => archive ?? []),
     linkFaults: around.linkFaults,
     inHand: around.inHand,
+    ...(revision === undefined ? {} : { revision, unfinished: unfinishedChanges(topology) }),
     crowd: around.crowd,
     holdings: holdingsTotals(now),
   };
@@ -238,13 +242,14 @@ function rate(node: string, counter: (status: NodeStatus) => number, now: Sample
 // It's pure.
 
 /** A copy's lag is the largest backlog that any other copy reports for it. */
-export function storeView({ nodes, regions }: Topology, statuses: Statuses): readonly StoreCopyView[] {
+export function storeView(topology: Topology, statuses: Statuses): readonly StoreCopyView[] {
   const stores = [...statuses.values()].flatMap(({ store }) => store ?? []);
   if (stores.length === 0) return [];
-  const holders = nodes.filter(({ id }) => regions.some(({ copies }) => copies.includes(id)));
+  const copies = storeCopies(topology);
+  const holders = topology.nodes.filter(({ id }) => copies.includes(id));
   return holders.map(({ id, name }) => {
     const own = statuses.get(name)?.store;
-    const lacks = stores.flatMap(({ copies }) => copies.filter(({ node }) => node === id).map(({ behind }) => behind));
+    const lacks = stores.flatMap((store) => store.copies.filter(({ node }) => node === id).map(({ behind }) => behind));
     return {
       name,
       lag: own === undefined ? undefined : Math.max(0, ...lacks),

@@ -21,7 +21,7 @@ const RECOUNT_MS_MAX = 5_000;
 /** A large state gets more time, because a node finishes its current count before it starts another. */
 const RECOUNT_TIMES = 3;
 /** Rates over shorter spans would be noise. A poll that comes sooner keeps the previous baseline. */
-const RATE_MS_MIN = 500;
+export const RATE_MS_MIN = 500;
 
 export interface WatchOptions {
   /** The current topology. It changes when nodes are replaced in a running world. */
@@ -117,6 +117,16 @@ export class Watch {
     for (const group of groups) this.#members.set(group, this.membersOf(group) ?? this.#members.get(group) ?? []);
     this.#view = this.#viewNow();
     return [...elections, ...differences, ...noticed('promotion', this.#primaries.note(this.#view.regions))];
+  }
+
+  /** How long the world has been ready. */
+  get upMs(): number {
+    return this.#options.clock.monotonicMs() - this.#readyAtMs;
+  }
+
+  /** Asks only these nodes for their status. It doesn't change the view. */
+  statusesOf(nodes: readonly NodePlan[]): Promise<Sample['statuses']> {
+    return askAll<NodeStatus>(this.#options.topology.world, nodes, { path: '/v1/status', answerMs: ANSWER_MS_MAX });
   }
 
   /** Returns a fresh audit of each copy. This is slow for a large state. */

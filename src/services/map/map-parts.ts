@@ -41,10 +41,10 @@ export function withParts(now: Topology, changed: readonly MapPart[], revision: 
 }
 
 function partsOf(topology: Topology): Map<string, Fields> {
-  const { nodes, groups, regions, tiles = [], moves = [], retired = [], highest } = topology;
+  const { nodes, groups, regions, tiles = [], moves = [], retired = [], highest, drained } = topology;
   const { store, storeWanted, storeChange } = topology;
   return new Map<string, Fields>([
-    [WORLD, { retired, highest, store, storeWanted, storeChange }],
+    [WORLD, { retired, highest, drained, store, storeWanted, storeChange }],
     ...nodes.map((node) => [`nodes ${node.id}`, { ...node }] as const),
     ...groups.map((group) => [`groups ${group.number}`, { ...group }] as const),
     ...regions.map((region) => [`regions ${region.number}`, { ...region }] as const),

@@ -12,6 +12,8 @@ import { boolean, integer, list, object, type Schema, text } from '../../wire/sc
 /** A city of 30 km needs 2,500 of the usual tiles. */
 export const TILES_MAX = 100_000;
 export const MOVES_MAX = 512;
+/** A map remembers the names of this many drained nodes, and forgets the oldest. */
+export const DRAINED_MAX = 256;
 
 const count = integer(0, Number.MAX_SAFE_INTEGER);
 const log = integer(1, LOG_NUMBER_MAX);
@@ -28,6 +30,7 @@ type Schemas = Readonly<Record<string, Pick<Schema<unknown>, 'parse'>>>;
 const OF_WORLD: Schemas = {
   revision: count,
   highest: object({ node: count, log: count }),
+  drained: list(text(1, 32), DRAINED_MAX),
   store: nodes,
   storeWanted: nodes,
   storeChange: object({ node, awaited: nodes }),
@@ -39,6 +42,7 @@ const OF_LISTS: Readonly<Record<string, Schemas>> = {
     site,
     url,
     playersMax: integer(1, 1_000_000),
+    isGateway: boolean(),
     isDraining: boolean(),
     replaces: list(node, REPLACED_IDS_MAX),
   },

@@ -22,8 +22,8 @@ import { findNode, type GroupPlan, parseTopology, type RegionPlan, type Topology
 /** Two copies can't outvote a dead third: fewer than three keep no `linearizable` promise. */
 const REPLICAS_MIN = 3;
 /** A majority of fewer copies can't lose one of them; more than seven slow every quorum down. */
-const COPIES_MIN = 3;
-const COPIES_MAX = 7;
+export const COPIES_MIN = 3;
+export const COPIES_MAX = 7;
 const PORT_MAX = 65_535;
 const NAME = /^[a-z0-9-]{1,32}$/;
 /** Words of an operator's commands, and the process of the test players. */

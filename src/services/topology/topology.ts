@@ -68,6 +68,8 @@ export interface NodePlan {
   readonly url?: string;
   /** With more players than this, the gateway sends new ones to others that have room. The default is 4,000. */
   readonly playersMax?: number;
+  /** Whether the node was added as a gateway. It then never gets a copy of a region. */
+  readonly isGateway?: boolean;
   /** Whether `node drain` is taking this node out of the world. */
   readonly isDraining?: boolean;
   /** The last IDs that this node had before `replace`, once the world has a map. */
@@ -196,6 +198,8 @@ export interface Topology {
   readonly revision?: number;
   /** The highest node ID and log number that the world ever had. Neither is used twice. */
   readonly highest?: { readonly node: number; readonly log: number };
+  /** The names of the nodes that were drained last. */
+  readonly drained?: readonly string[];
   /** The nodes with a copy of the CRDT store, once the world has a map. */
   readonly store?: readonly NodeId[];
   /** The nodes that the CRDT store is changing to. Only commands write it. */

@@ -1,0 +1,168 @@
+// `bluemarble node add`, `node set`, `node drain`, and `members`: a running world gets other nodes and logs.
+//
+// Each command sends one wish (`services/map/wishes.ts`), and waits until the nodes have carried it out.
+import { type Command, Option } from 'commander';
+import { openTerminal } from '../adapters/node/terminal.ts';
+import type { AddNodes } from '../services/map/added-nodes.ts';
+import type { MapWish } from '../services/map/wishes.ts';
+import { type AskOptions, duration, host, names, wholeNumber, withData, withJson } from './options.ts';
+import { PORT_MAX } from './world-commands.ts';
+
+const WAIT_MS = 600_000;
+/** One change of the map must fit into one entry of its log. */
+const COUNT_MAX = 200;
+const PLAYERS_MAX = 1_000_000;
+
+export const WISH_HELP = `
+The nodes do the work, so it goes on if you stop this command. It's safe to run the command again.
+
+Exit codes: 0 finished, or begun with --no-wait; 1 refused, or not finished in time; 2 wrong usage.`;
+
+export interface WishCommandOptions extends AskOptions {
+  readonly wait: boolean;
+  readonly timeout?: number;
+}
+
+/** Adds the options that every command has that changes the map. */
+export function withWishOptions(command: Command): Command {
+  return withJson(withData(command))
+    .option('--no-wait', 'return as soon as the change has begun')
+    .option('--timeout <span>', 'stop waiting after this time (default: 10m)', duration);
+}
+
+/** Sends the wish, waits as the options say, and sets the exit code. `finished` is the sentence for its end. */
+export async function sendWish(wish: MapWish, options: WishCommandOptions, finished: string): Promise<void> {
+  const { runWish } = await import('../host/growth/wish-command.ts');
+  const { systemClock: clock } = await import('../adapters/node/clock.ts');
+  const { data: folder, json: isJson, wait, timeout = WAIT_MS } = options;
+  const waitMs = wait ? timeout : 0;
+  process.exitCode = await runWish(wish, { folder, isJson, waitMs, finished }, { terminal: openTerminal(), clock });
+}
+
+interface GatewayOptions extends WishCommandOptions {
+  readonly url?: string;
+  readonly playersMax?: number;
+}
+
+interface AddOptions extends GatewayOptions {
+  readonly kind: AddNodes['role'];
+  readonly host?: string;
+  readonly site?: string;
+  readonly httpPort?: number;
+  readonly peerPort?: number;
+  readonly join?: readonly string[];
+  readonly count?: number;
+}
+
+/** Adds the subcommands of `bluemarble node`. */
+export function nodeSubcommands(node: Command): void {
+  addCommand(node);
+  drainCommand(node);
+  withWishOptions(withGatewayOptions(node.command('set')))
+    .summary("change a gateway's public address or its limit")
+    .description('Changes what a region node or a gateway tells clients. The node keeps running.')
+    .argument('<name>', 'the node')
+    .addHelpText('after', `\nExample:\n  bluemarble node set eu --url wss://eu.example.com\n${WISH_HELP}`)
+    .action((name: string, options: GatewayOptions, command: Command) => {
+      const { url = null, playersMax = null } = options;
+      if (url === null && playersMax === null) command.error('error: give --url or --players-max');
+      return sendWish({ kind: 'set-node', node: name, url, playersMax }, options, `${name} has its new settings.`);
+    });
+}
+
+function withGatewayOptions(command: Command): Command {
+  return command
+    .option('--url <address>', 'the address at which players reach it: wss://eu1.example.com')
+    .option('--players-max <n>', 'above this number, it sends new players elsewhere', wholeNumber(1, PLAYERS_MAX));
+}
+
+function addCommand(node: Command): void {
+  const kind = new Option('--kind <kind>', 'a gateway only serves players, the others can also hold logs');
+  const add = node
+    .command('add')
+    .summary('add nodes while players play')
+    .description("Adds a node to the running world. The supervisor of the node's machine starts it.")
+    .argument('<name>', 'the name of the new node')
+    .addOption(kind.choices(['gateway', 'region', 'global']).makeOptionMandatory())
+    .option('--host <address>', 'its machine, if the world has several', host)
+    .option('--site <name>', "its site (default: that of the machine's other nodes)")
+    .option('--join <logs>', 'groups or regions that get it as a further member: auth,guild', names)
+    .option('--count <n>', 'add so many nodes, called NAME-1, NAME-2 and so on', wholeNumber(1, COUNT_MAX))
+    .option('--http-port <n>', 'its port for players and operators (default: a free one)', wholeNumber(1, PORT_MAX))
+    .option('--peer-port <n>', 'its port for other nodes (default: a free one)', wholeNumber(1, PORT_MAX));
+  withWishOptions(withGatewayOptions(add))
+    .addHelpText(
+      'after',
+      `
+On several machines, the node needs a certificate: see docs/operate/grow.md.
+
+Examples:
+  bluemarble node add gate --kind gateway --count 3
+  bluemarble node add global-6 --kind global --host 10.0.0.4 --join auth,guild
+${WISH_HELP}`,
+    )
+    .action((name: string, options: AddOptions) => {
+      const { kind: role, count, join: joins = [], site = null, url = null, playersMax = null } = options;
+      const { host: at = null, httpPort = null, peerPort = null } = options;
+      const nodes = count === undefined ? [name] : Array.from({ length: count }, (_, place) => `${name}-${place + 1}`);
+      const who = nodes.length === 1 ? `${nodes[0]} runs` : `${nodes[0]} to ${nodes.at(-1)} run`;
+      const wish = { nodes, role, host: at, site, httpPort, peerPort, joins, url, playersMax };
+      const finished = joins.length === 0 ? `${who}.` : `${who}, and joined ${joins.join(', ')}.`;
+      return sendWish({ kind: 'add-nodes', ...wish }, options, finished);
+    });
+}
+
+function drainCommand(node: Command): void {
+  withWishOptions(node.command('drain').option('--cancel', 'keep the nodes. Logs that have moved stay moved', false))
+    .summary('remove nodes while players play')
+    .description('Moves the logs and players of nodes to other nodes, and then removes the nodes from the world.')
+    .argument('<name...>', 'the nodes')
+    .addHelpText(
+      'after',
+      `
+Each log gets a free running node instead. If there is none, a log with more than three nodes shrinks.
+Otherwise the command refuses, and nothing changes. The node's folder is renamed, and never deleted.
+
+Examples:
+  bluemarble node drain gate-3
+  bluemarble node drain global-2 eu
+${WISH_HELP}`,
+    )
+    .action((named: readonly string[], options: WishCommandOptions & { readonly cancel: boolean }) => {
+      const nodes = [...new Set(named)];
+      const [who, isOne] = [nodes.join(', '), nodes.length === 1];
+      return options.cancel
+        ? sendWish({ kind: 'cancel-drain', nodes }, options, `${who} ${isOne ? 'stays' : 'stay'} in the world.`)
+        : sendWish({ kind: 'drain-nodes', nodes }, options, `${who} ${isOne ? 'has' : 'have'} left the world.`);
+    });
+}
+
+export function membersCommand(program: Command): void {
+  withWishOptions(program.command('members').option('--cancel', "undo the log's unfinished change instead", false))
+    .summary('choose the nodes of a group or a region')
+    .description("Changes a group's members or a region's copies while players play.")
+    .argument('<log>', 'the group, region or zone')
+    .argument('[nodes]', "all its nodes from now on. A region's first node is its preferred primary", names)
+    .addHelpText(
+      'after',
+      `
+Examples:
+  bluemarble members auth global-1,global-2,global-3,global-4,global-5
+  bluemarble members eu eu,asia,na-west
+  bluemarble members eu --cancel
+${WISH_HELP}`,
+    )
+    .action(
+      (
+        log: string,
+        nodes: readonly string[] | undefined,
+        options: WishCommandOptions & { readonly cancel: boolean },
+        command: Command,
+      ) => {
+        if (options.cancel === (nodes !== undefined)) command.error('error: either name the nodes, or give --cancel');
+        const finished =
+          nodes === undefined ? `${log} has no unfinished change.` : `${log} runs on ${nodes.join(', ')}.`;
+        return sendWish({ kind: 'set-members', log, nodes: nodes ?? null }, options, finished);
+      },
+    );
+}

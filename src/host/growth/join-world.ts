@@ -1,0 +1,111 @@
+// `bluemarble up --join`: a machine without a topology file asks a running world which nodes are its own.
+//
+// `up.ts` calls it before it plans the start, and then fetches the code as any returning machine does. The machine's
+// nodes are those that the map puts at one of its addresses, and for which its folder has a certificate.
+// It writes nothing, and waits for as long as the operator needs to add a node.
+import { Certificates, certifiedIn, certifiedWorld, OPERATOR } from '../../adapters/node/certificates.ts';
+import { whyNotListen } from '../../adapters/node/listen.ts';
+import { type MachineAddress, MachineCaller } from '../../adapters/node/machine-server.ts';
+import { StartError } from '../../adapters/node/start-error.ts';
+import type { AddNodes } from '../../services/map/added-nodes.ts';
+import { isDrained, listed } from '../../services/map/unfinished-changes.ts';
+import { OPERATOR_PORT, type Topology } from '../../services/topology/topology.ts';
+import type { CommandPorts } from '../ask.ts';
+import type { MachineReport } from '../machines/machine-questions.ts';
+import { withNeighbours } from '../mapped-world.ts';
+import { waitFor } from '../waits.ts';
+import { findWorld } from '../world-folder.ts';
+import type { WishAnswer } from './wish-desk.ts';
+
+const AGAIN_MS = 1_000;
+const REPORT_MS_MAX = 2_000;
+const WISH_MS_MAX = 15_000;
+
+export interface JoinOptions {
+  readonly folder: string;
+  /** Machines of the world, each as `HOST` or `HOST:PORT`. */
+  readonly join?: readonly string[] | undefined;
+  /** A gateway that adds itself at the start, and drains itself at the end. */
+  readonly gateway?: AddNodes | undefined;
+}
+
+export interface Joined {
+  readonly topology: Topology;
+  readonly here: readonly string[];
+}
+
+/** Returns `undefined` for a machine that has joined before. Throws `StartError` for what an operator must change. */
+export async function joinWorld(options: JoinOptions, { clock, terminal }: CommandPorts): Promise<Joined | undefined> {
+  const { folder, gateway } = options;
+  const found = findWorld(folder);
+  if (found !== undefined && found.here === undefined)
+    throw new StartError(`${folder} has a whole world. To join another one, choose a new folder with --data.`);
+  if (gateway === undefined && (found?.here?.length ?? 0) > 0) return undefined;
+  let noted = '';
+  for (;;) {
+    const joined = await askToJoin(options);
+    if (typeof joined !== 'string') return joined;
+    if (joined !== noted) terminal.note(`${joined} This machine keeps asking.\n`);
+    noted = joined;
+    await waitFor(clock, AGAIN_MS).over;
+  }
+}
+
+/** Returns a sentence that says what is missing, if a later attempt may succeed. */
+async function askToJoin({ folder, join = [], gateway }: JoinOptions): Promise<Joined | string> {
+  const certified = gateway?.nodes ?? certifiedIn(folder).filter((name) => name !== OPERATOR);
+  const [name] = certified;
+  const world = name && certifiedWorld(folder, name);
+  if (name === undefined || world === undefined) {
+    throw new StartError(
+      `${folder} has no certificate of a node. Make this machine's folder with \`bluemarble certs --add\`, and copy it here.`,
+    );
+  }
+  const caller = new MachineCaller(new Certificates({ folder, name, world }));
+  try {
+    const tried: string[] = [];
+    for (const address of join) {
+      const machine = { ...addressOf(address), world, names: [name], mayHaveOthers: true };
+      const reply = await caller.ask(machine, { kind: 'machine' }, REPORT_MS_MAX);
+      const report = reply.kind === 'answered' ? (reply.answer as MachineReport | null) : null;
+      if (report?.kind === 'machine') return await joinAt(caller, machine, { report, certified, gateway });
+      tried.push(`${address} (${reply.why ?? 'no answer'})`);
+    }
+    return `No supervisor answers at ${tried.join(', ')}.`;
+  } finally {
+    caller.close();
+  }
+}
+
+interface Applicant extends Pick<JoinOptions, 'gateway'> {
+  readonly report: MachineReport;
+  readonly certified: readonly string[];
+}
+
+async function joinAt(caller: MachineCaller, machine: MachineAddress, o: Applicant): Promise<Joined | string> {
+  const { certified, gateway } = o;
+  let { topology } = o.report;
+  if (gateway !== undefined) {
+    const reply = await caller.ask(machine, { kind: 'wish', wish: gateway }, WISH_MS_MAX);
+    const answer = reply.kind === 'answered' ? (reply.answer as WishAnswer | null) : null;
+    if (answer?.kind === 'refused' && answer.isUsage === true) throw new StartError(answer.sentence);
+    if (answer?.kind !== 'wished') return answer !== null && 'sentence' in answer ? answer.sentence : 'No answer came.';
+    const after = await caller.ask(machine, { kind: 'machine' }, REPORT_MS_MAX);
+    if (after.kind === 'answered') topology = (after.answer as MachineReport | null)?.topology ?? topology;
+    if ((topology.revision ?? 0) < answer.revision) return `${machine.host} doesn't have the new map yet.`;
+  }
+  const own: string[] = [];
+  for (const node of topology.nodes.filter((each) => certified.includes(each.name) && !isDrained(topology, each))) {
+    if ((await whyNotListen(node.host, 0)) === undefined) own.push(node.name);
+  }
+  if (own.length > 0) return { topology, here: [...new Set([...own, ...withNeighbours(topology, own)])] };
+  return `The world has no node ${listed(certified)} at an address of this machine yet. Add it with \`bluemarble node add\`.`;
+}
+
+/** An IPv6 address with a port stands in brackets. */
+function addressOf(address: string): Pick<MachineAddress, 'host' | 'port'> {
+  const [, bracketed, plain, port] = /^(?:\[(.+)\]|([^:]+))(?::(\d{1,5}))?$/.exec(address) ?? [];
+  const number = port === undefined ? OPERATOR_PORT : Number(port);
+  if (number < 1 || number > 65_535) throw new StartError(`The port of ${address} must be from 1 to 65535.`);
+  return { host: bracketed ?? plain ?? address, port: number };
+}

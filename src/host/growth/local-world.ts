@@ -1,0 +1,139 @@
+// Holds the world as this machine knows it, saves each change, and keeps the local processes in step with the map.
+//
+// `run.ts` has one. Maps arrive from local nodes, from other machines and with the answers to wishes.
+// 1. A map is on disk before any process starts or stops for it. The next start finishes what was cut off.
+// 2. The saved revision never falls.
+// 3. The folder of a node that has left is renamed, and never deleted.
+import { isDrained } from '../../services/map/unfinished-changes.ts';
+import { hasMap } from '../../services/topology/growth.ts';
+import { withHistory } from '../../services/topology/lineage.ts';
+import type { Topology } from '../../services/topology/topology.ts';
+import { TopologyAdopter } from '../joining/catching-up.ts';
+import { nodesHere, withKeptMaps } from '../mapped-world.ts';
+import type { WorldHome } from '../repair/changeable-world.ts';
+import type { Statuses } from '../status/awaited-members.ts';
+import type { Supervisor } from '../supervisor.ts';
+import {
+  adoptReplaced,
+  isHere,
+  leftInPlace,
+  publishWorld,
+  retiredFolder,
+  type RetiredNode,
+  setNodeAside,
+  type World,
+} from '../world-folder.ts';
+
+export const ALL_DRAINED =
+  'All nodes of this machine have left the world, which runs on without it. You can switch the machine off.';
+
+export interface LocalWorldOptions {
+  supervisor(): Supervisor;
+  event(text: string): void;
+  /** The world has other nodes now. */
+  changed(): void;
+  /** The map has no node on this machine any more. */
+  emptied(): void;
+}
+
+export class LocalWorld {
+  readonly learner: TopologyAdopter = new TopologyAdopter({
+    topology: () => this.#world.topology,
+    adopt: (topology, gone) => this.#adoptFromOthers(topology, gone),
+  });
+  readonly #o: LocalWorldOptions;
+  #world: World;
+  #following: Promise<void> = Promise.resolve();
+  /** Whether the processes still have to follow the saved map. */
+  #isBehind = false;
+
+  constructor(world: World, options: LocalWorldOptions) {
+    this.#world = world;
+    this.#o = options;
+  }
+
+  get now(): World {
+    return this.#world;
+  }
+
+  get home(): WorldHome {
+    return {
+      folder: this.#world.folder,
+      nodeControl: (name) => this.#o.supervisor().nodeControl(name),
+      world: () => this.#world,
+      publish: (topology, code) => this.#save(topology, code),
+    };
+  }
+
+  /** Records a replacement in a world without a map. */
+  adoptReplaced(topology: Topology, gone: readonly RetiredNode[]): void {
+    this.#world = adoptReplaced(this.#world, topology, gone);
+    this.#o.changed();
+  }
+
+  /** Takes over the map of a local node that reports a later one. */
+  async learnFromNodes(statuses: Statuses): Promise<void> {
+    if (this.#isBehind) this.#followLater();
+    const { revision = 0 } = this.#world.topology;
+    const isAhead = [...statuses].some(
+      ([name, status]) => isHere(this.#world, name) && (status.revision ?? 0) > revision,
+    );
+    if (isAhead) await this.learner.learn(withKeptMaps(this.#world).topology);
+  }
+
+  #save(given: Topology, code?: Parameters<WorldHome['publish']>[1]): void {
+    const before = this.#world;
+    const topology = withLatestMap(given, before.topology);
+    const isNewMap = topology.revision !== before.topology.revision;
+    const world = { ...before, ...code, topology, here: isNewMap ? nodesHere(before, topology) : before.here };
+    publishWorld(world);
+    this.#world = world;
+    if (!isNewMap) return;
+    this.#o.changed();
+    this.#followLater();
+  }
+
+  /** Nobody hears what still runs here under a retired identity. Its successor starts if its place is still here. */
+  async #adoptFromOthers(topology: Topology, gone: readonly RetiredNode[]): Promise<void> {
+    if (hasMap(topology)) return this.#save(topology);
+    const nodeControls = gone.flatMap(({ name }) => this.#o.supervisor().nodeControl(name) ?? []);
+    await Promise.all(nodeControls.map((nodeControl) => nodeControl.kill()));
+    this.adoptReplaced(topology, gone);
+    for (const nodeControl of nodeControls) if (isHere(this.#world, nodeControl.name)) nodeControl.start();
+  }
+
+  #followLater(): void {
+    this.#isBehind = false;
+    this.#following = this.#following
+      .then(() => this.#follow())
+      .catch((cause: unknown) => {
+        this.#isBehind = true;
+        this.#o.event(`this machine can't follow the map, and tries again: ${String(cause)}`);
+      });
+  }
+
+  async #follow(): Promise<void> {
+    const supervisor = this.#o.supervisor();
+    const world = this.#world;
+    const { topology } = world;
+    const plans = topology.nodes.filter((node) => isHere(world, node.name) && !isDrained(topology, node));
+    await supervisor.keepOnly(plans);
+    // The step for a later map waits behind this one.
+    if (this.#world.topology.revision !== topology.revision) return;
+    for (const node of leftInPlace(world)) {
+      setNodeAside(world, node);
+      this.#o.event(
+        `${node.name} (ID ${node.id}) has left the world. Its data is kept in ${retiredFolder(world, node)}`,
+      );
+    }
+    supervisor.add(plans);
+    if (world.here?.length === 0) this.#o.emptied();
+  }
+}
+
+/** A publish plans its features on one map, and may save them after a later map has arrived. */
+function withLatestMap(given: Topology, saved: Topology): Topology {
+  const { revision } = saved;
+  if (revision === undefined || (given.revision ?? 0) >= revision) return given;
+  return { ...withHistory(saved, given), revision };
+}

@@ -1,0 +1,63 @@
+// Keeps an idle supervisor's cost flat in a world with a map: it polls its own nodes, and one other machine.
+//
+// `run.ts` asks it each second while nobody watches. If it finds anything to do, `run.ts` polls the whole world, as it
+// does for every command. All catching up and repairing starts from such a full poll.
+import { hasMap } from '../../services/topology/growth.ts';
+import { lineageOf } from '../../services/topology/lineage.ts';
+import { ageOf, lostIn } from '../../services/topology/topology.ts';
+import { isLater } from '../code/kept-code.ts';
+import type { Machines } from '../machines/machines.ts';
+import { nodesWithOldTopology } from '../status/awaited-members.ts';
+import type { Watch } from '../status/watch.ts';
+import { isHere } from '../world-folder.ts';
+import type { LocalWorld } from './local-world.ts';
+
+/** After a replacement or a loss, the groups' leaders need some full polls to show what is left to do. */
+const FULL_POLLS = 10;
+
+export interface NearWatchOptions {
+  readonly watch: Pick<Watch, 'view' | 'statusesOf'>;
+  readonly local: Pick<LocalWorld, 'now' | 'learnFromNodes'>;
+  /** It's absent in a world on one machine, where all nodes are near. */
+  readonly machines: Pick<Machines, 'reportInTurn'> | undefined;
+}
+
+export class NearWatch {
+  readonly #o: NearWatchOptions;
+  #turn = 0;
+  #age = 0;
+  #fullPollsLeft = 0;
+
+  constructor(options: NearWatchOptions) {
+    this.#o = options;
+  }
+
+  /** Polls, and takes over a later map. Returns false if the whole world must be polled. */
+  async isEnough(): Promise<boolean> {
+    const { watch, local, machines } = this.#o;
+    if (machines === undefined || !hasMap(local.now.topology) || this.#isRepairing()) return false;
+    const own = local.now.topology.nodes.filter(({ name }) => isHere(local.now, name));
+    const [statuses, report] = await Promise.all([watch.statusesOf(own), machines.reportInTurn(this.#turn++)]);
+    // A full poll learns of a later map too, and reports it if the disk refuses that map.
+    const isSaved = await local.learnFromNodes(statuses).then(
+      () => true,
+      () => false,
+    );
+    const { topology, published, own: code } = local.now;
+    const isMachineBehind =
+      report !== undefined &&
+      (lineageOf(topology, report.topology).kind === 'earlier' || isLater(report.published, published));
+    const hasOtherCode =
+      code !== undefined && [...statuses.values()].some((status) => (status.code ?? code.digest) !== code.digest);
+    return isSaved && !isMachineBehind && !hasOtherCode && nodesWithOldTopology(topology, statuses).length === 0;
+  }
+
+  #isRepairing(): boolean {
+    const { topology } = this.#o.local.now;
+    const isAwaited = this.#o.watch.view.troubles.some(({ about }) => about === 'replacement');
+    if (ageOf(topology) !== this.#age || isAwaited || lostIn(topology).length > 0) this.#fullPollsLeft = FULL_POLLS;
+    else this.#fullPollsLeft = Math.max(0, this.#fullPollsLeft - 1);
+    this.#age = ageOf(topology);
+    return this.#fullPollsLeft > 0;
+  }
+}

@@ -1,0 +1,117 @@
+// Answers operators who change the world's map: it hands a wish to a local node, and reports how far the change is.
+//
+// `run.ts` passes each question here before `operator.ts`. The desk keeps nothing, so any supervisor can answer the
+// next question about the same wish.
+import { InvalidInputError } from '../../base/errors.ts';
+import { isOfRules } from '../../services/open-rules.ts';
+import type { WishFacts } from '../../services/map/wish-kind.ts';
+import { awaitedBy, type MapWish, parseWish } from '../../services/map/wishes.ts';
+import type { MapResult } from '../../services/map/world-map.ts';
+import type { Topology } from '../../services/topology/topology.ts';
+import { problemsOf } from '../../wire/troubles.ts';
+import type { ChangeableWorld } from '../repair/changeable-world.ts';
+import type { WorldView } from '../status/view.ts';
+import { waitFor } from '../waits.ts';
+
+/** An operator's question times out after 15 s. */
+const NODE_MS_MAX = 8_000;
+const FORWARD_MS_MAX = 12_000;
+
+export type WishQuestion =
+  /** `isForwarded`: another supervisor asks, because none of its own nodes runs. */
+  | { readonly kind: 'wish'; readonly wish: MapWish; readonly isForwarded?: boolean }
+  /** `revision` is the first one that has the wish. */
+  | { readonly kind: 'wish-progress'; readonly wish: MapWish; readonly revision: number };
+
+export type WishAnswer =
+  /** The wish is durable in the map. `awaited` has a clause for each unfinished step. */
+  | { readonly kind: 'wished'; readonly isChanged: boolean; readonly revision: number }
+  | { readonly kind: 'wish-progress'; readonly awaited: readonly string[]; readonly problems: readonly string[] }
+  /** The wish may be in the map or not. Asking again is safe. */
+  | { readonly kind: 'later'; readonly sentence: string }
+  | { readonly kind: 'refused'; readonly sentence: string; readonly isUsage?: boolean };
+
+/** What a supervisor sends its node. The node answers with a `MapResult`. */
+export interface WishMessage extends WishFacts {
+  readonly kind: 'wish';
+  readonly wish: MapWish;
+}
+
+export interface WishedWorld extends ChangeableWorld {
+  /** Resolves when this machine has saved the topology, or has a later one. */
+  learn(topology: Topology): Promise<unknown>;
+}
+
+export function isWishQuestion(question: unknown): question is WishQuestion {
+  const kind = typeof question === 'object' && question !== null && 'kind' in question ? question.kind : undefined;
+  return kind === 'wish' || kind === 'wish-progress';
+}
+
+export async function answerWish(world: WishedWorld, question: WishQuestion): Promise<WishAnswer> {
+  let wish: MapWish;
+  try {
+    wish = parseWish(question.wish);
+  } catch (cause) {
+    if (!(cause instanceof InvalidInputError)) throw cause;
+    return { kind: 'refused', sentence: `Nothing was changed: ${cause.message}.`, isUsage: true };
+  }
+  const view = await world.view();
+  if (question.kind === 'wish-progress') return progressOf(world.topology(), { ...question, wish }, view);
+  const busy = hindranceOf(world, wish, view);
+  if (busy !== undefined) return { kind: 'refused', sentence: `Nothing was changed, because ${busy}.` };
+  const result = await askOwnNode(world, wish, view);
+  if (result === undefined) return forwarded(world, question);
+  if (result.kind === 'refused') return result;
+  if (result.kind === 'unavailable') return { kind: 'later', sentence: "The group that keeps the map doesn't answer." };
+  return { kind: 'wished', isChanged: result.isChanged, revision: result.topology.revision ?? 0 };
+}
+
+/** Has a local node change the map, and saves the result here. Returns `undefined` if no local node runs. */
+export async function askOwnNode(world: WishedWorld, wish: MapWish, view: WorldView): Promise<MapResult | undefined> {
+  const facts = factsOf(view);
+  const [node] = world
+    .topology()
+    .nodes.toSorted((a, b) => Number(a.isDraining === true) - Number(b.isDraining === true))
+    .flatMap(({ name }) => (facts.running.includes(name) ? (world.home?.nodeControl(name) ?? []) : []));
+  if (node === undefined) return undefined;
+  const limit = waitFor(world.clock, NODE_MS_MAX);
+  const message: WishMessage = { kind: 'wish', wish, ...facts };
+  const result = (await Promise.race([node.ask(message), limit.over])) as MapResult | undefined;
+  limit.cut();
+  if (result?.kind === 'done') await world.learn(result.topology);
+  return result ?? { kind: 'unavailable' };
+}
+
+function factsOf({ nodes }: WorldView): WishFacts {
+  return { running: nodes.filter(({ condition }) => condition === 'up').map(({ name }) => name) };
+}
+
+/** A publish or a repair has planned its steps on the present map. Gateways may come and go all the same. */
+function hindranceOf(world: WishedWorld, wish: MapWish, { inHand, troubles }: WorldView): string | undefined {
+  const { nodes } = world.topology();
+  const isGateway = (name: string): boolean => nodes.some((node) => node.name === name && node.isGateway === true);
+  if (wish.kind === 'add-nodes' && wish.role === 'gateway') return undefined;
+  if (wish.kind === 'drain-nodes' && wish.nodes.every(isGateway)) return undefined;
+  if (inHand !== undefined) return `${inHand}. Try again when that is done`;
+  // Draining a dead node is one way to let the rules change.
+  if (wish.kind === 'drain-nodes' || !troubles.some(isOfRules)) return undefined;
+  return "an upgrade or a publish isn't finished. See `bluemarble status`";
+}
+
+async function forwarded({ machines }: WishedWorld, question: WishQuestion): Promise<WishAnswer> {
+  const reports = 'isForwarded' in question ? [] : [...(machines?.reports ?? [])];
+  const [host] = reports.find(([, { nodes }]) => nodes.some(({ condition }) => condition === 'up')) ?? [];
+  const answer = host && (await machines?.askOne(host, { ...question, isForwarded: true }, FORWARD_MS_MAX));
+  return (answer as WishAnswer | undefined) ?? { kind: 'later', sentence: 'No node runs that could change the map.' };
+}
+
+function progressOf(
+  topology: Topology,
+  { wish, revision }: Extract<WishQuestion, { kind: 'wish-progress' }>,
+  view: WorldView,
+): WishAnswer {
+  if ((topology.revision ?? 0) < revision) return { kind: 'later', sentence: "This machine doesn't have the map yet." };
+  const awaited = awaitedBy(topology, wish, factsOf(view));
+  if (typeof awaited === 'string') return { kind: 'refused', sentence: awaited };
+  return { kind: 'wish-progress', awaited, problems: problemsOf(view).map(({ text }) => text) };
+}

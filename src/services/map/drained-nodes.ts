@@ -1,0 +1,189 @@
+// Takes nodes out of a map: `bluemarble node drain`.
+//
+// The wish marks the nodes, and gives each of their logs a goal without them. `drain-finisher.ts` removes a marked node
+// once nothing needs it.
+// Invariant: a replacement never puts more members of a log on one machine than the drained node's machine had.
+import type { NodeId } from '../../base/id.ts';
+import { object, oneOf } from '../../wire/schema.ts';
+import { holdersOf } from '../topology/growth.ts';
+import { DRAINED_MAX } from '../topology/growth-fields.ts';
+import { type NodePlan, nodePlan, type Topology } from '../topology/topology.ts';
+import { COPIES_MIN } from '../topology/topology-rules.ts';
+import { busySentence, goalOf, membersFault, nodeKindOf, plainNames, withWanted } from './log-members.ts';
+import {
+  changeOf,
+  confirmedOf,
+  drainClauses,
+  isDrained,
+  type LogPlan,
+  logsOf,
+  noSuchNode,
+} from './unfinished-changes.ts';
+import type { WishFacts, WishKind } from './wish-kind.ts';
+
+export interface DrainNodes {
+  readonly kind: 'drain-nodes';
+  readonly nodes: readonly string[];
+}
+
+export interface CancelDrain {
+  readonly kind: 'cancel-drain';
+  readonly nodes: readonly string[];
+}
+
+export const drainNodes: WishKind<DrainNodes> = {
+  schema: object({ kind: oneOf(['drain-nodes']), nodes: plainNames }),
+  edit(now, { nodes }, facts) {
+    const isKnown = (name: string): boolean => now.nodes.some((node) => node.name === name);
+    const unknown = nodes.find((name) => !isKnown(name) && now.drained?.includes(name) !== true);
+    if (unknown !== undefined) return noSuchNode(now, unknown);
+    const marked = now.nodes.map((node) => (nodes.includes(node.name) ? { ...node, isDraining: true } : node));
+    const next = withoutDraining({ ...now, nodes: marked }, facts);
+    return typeof next === 'string' ? next : (majorityFault(now, next, facts) ?? next);
+  },
+  awaited(now, { nodes }) {
+    const left = now.nodes.filter(({ name }) => nodes.includes(name));
+    const stays = left.find(({ isDraining }) => isDraining !== true);
+    if (stays !== undefined) return `Another command has cancelled the drain of ${stays.name}, or added it again.`;
+    return drainClauses(now, left);
+  },
+};
+
+export const cancelDrain: WishKind<CancelDrain> = {
+  schema: object({ kind: oneOf(['cancel-drain']), nodes: plainNames }),
+  edit(now, { nodes }, facts) {
+    for (const name of nodes) {
+      const plan = now.nodes.find((node) => node.name === name);
+      if (plan === undefined && now.drained?.includes(name) !== true) return noSuchNode(now, name);
+      if (plan === undefined || isDrained(now, plan))
+        return `It's too late: ${name} holds nothing any more. When it has left, add it again with \`bluemarble node add\`.`;
+    }
+    const staying = now.nodes.filter(({ name, isDraining }) => isDraining === true && nodes.includes(name));
+    let next: Topology = { ...now, nodes: now.nodes.map((node) => (staying.includes(node) ? unmarked(node) : node)) };
+    for (const log of logsOf(now)) {
+      const confirmed = confirmedOf(log);
+      if (staying.some(({ id }) => confirmed.includes(id))) next = withWanted(next, log, confirmed);
+    }
+    const { store = [] } = now;
+    if (staying.some(({ id }) => store.includes(id))) next = { ...next, storeWanted: store };
+    return withoutDraining(next, facts);
+  },
+  awaited(now, { nodes }) {
+    const ids = now.nodes.filter(({ name }) => nodes.includes(name)).map(({ id }) => id);
+    const logs = logsOf(now).filter((log) => holdersOf(log).some((id) => ids.includes(id)));
+    return logs.flatMap((log) => changeOf(now, log) ?? []);
+  },
+};
+
+/** Removes those of these nodes that hold nothing any more. It remembers their names, so a repeated drain succeeds. */
+export function withoutDrained(now: Topology, ids: readonly NodeId[]): Topology {
+  const gone = now.nodes.filter((node) => ids.includes(node.id) && isDrained(now, node));
+  if (gone.length === 0) return now;
+  const names = gone.map(({ name }) => name);
+  const drained = [...(now.drained ?? []).filter((name) => !names.includes(name)), ...names].slice(-DRAINED_MAX);
+  return { ...now, nodes: now.nodes.filter((node) => !gone.includes(node)), drained };
+}
+
+function unmarked({ isDraining: _, ...node }: NodePlan): NodePlan {
+  return node;
+}
+
+/** Gives every log a goal without draining nodes. */
+function withoutDraining(now: Topology, facts: WishFacts): Topology | string {
+  const draining = now.nodes.filter(({ isDraining }) => isDraining === true);
+  let next = now;
+  for (const log of logsOf(now)) {
+    const leaving = draining.filter(({ id }) => goalOf(log).includes(id));
+    if (leaving.length === 0) continue;
+    const goal = goalWithout(next, log, leaving, facts);
+    if (typeof goal === 'string') return goal;
+    const fault = membersFault(next, log, goal);
+    if (fault !== undefined) return fault;
+    next = withWanted(next, log, goal);
+  }
+  return withStoreGoal(next);
+}
+
+/** The CRDT store follows the regions. Every region has three nodes that stay, so the store keeps three, too. */
+function withStoreGoal(now: Topology): Topology {
+  const before = now.storeWanted ?? now.store ?? [];
+  let goal = before;
+  for (const node of now.nodes.filter(({ id, isDraining }) => isDraining === true && before.includes(id))) {
+    const others = goal.filter((id) => id !== node.id);
+    const hosts = others.map((id) => nodePlan(now, id).host);
+    const free = now.regions.flatMap(goalOf).filter((id) => !others.includes(id));
+    const heir = free.find((id) => !hosts.includes(nodePlan(now, id).host)) ?? free[0];
+    goal = heir === undefined ? others : [...others, heir];
+  }
+  return goal === before ? now : { ...now, storeWanted: goal };
+}
+
+function goalWithout(
+  now: Topology,
+  log: LogPlan,
+  leaving: readonly NodePlan[],
+  facts: WishFacts,
+): readonly NodeId[] | string {
+  const confirmed = confirmedOf(log);
+  let goal = goalOf(log);
+  // A node that has yet to join may be drained at any time. That is the way out if it never starts.
+  const isChanging = goal.join() !== confirmed.join();
+  const busy = isChanging && leaving.some(({ id }) => confirmed.includes(id)) ? busySentence(now, log) : undefined;
+  if (busy !== undefined) return busy;
+  for (const node of leaving) {
+    const isExtra = !confirmed.includes(node.id) && goal.length > confirmed.length;
+    const heir = isExtra ? undefined : heirOf(now, { log, goal, node }, facts);
+    if (heir === undefined && goal.length <= COPIES_MIN) {
+      const kind = nodeKindOf(log);
+      return (
+        `Nothing was changed, because ${log.name} needs ${node.name}: no free ${kind} node runs on a suitable machine. ` +
+        `Add one with \`bluemarble node add\`, and drain again.`
+      );
+    }
+    goal = goal.flatMap((id) => (id === node.id ? (heir?.id ?? []) : id));
+  }
+  return goal;
+}
+
+interface Vacancy {
+  readonly log: LogPlan;
+  readonly goal: readonly NodeId[];
+  /** The node that leaves. */
+  readonly node: NodePlan;
+}
+
+/** Prefers the same site, then a machine without a member, then another machine, then the node with the fewest logs. */
+function heirOf(now: Topology, { log, goal, node }: Vacancy, { running }: WishFacts): NodePlan | undefined {
+  const others = goal.filter((id) => id !== node.id).map((id) => nodePlan(now, id));
+  const sharing = ({ host }: NodePlan): number => others.filter((other) => other.host === host).length;
+  const isOfSite = log.site !== undefined || 'wantedSite' in log;
+  const isFree = (each: NodePlan): boolean =>
+    each.kind === node.kind &&
+    each.isGateway !== true &&
+    each.isDraining !== true &&
+    running.includes(each.name) &&
+    !goal.includes(each.id) &&
+    sharing(each) <= sharing(node) &&
+    (!isOfSite || each.site === node.site);
+  const ranks: readonly ((each: NodePlan) => number)[] = [
+    (each) => Number(each.site !== node.site),
+    sharing,
+    (each) => Number(each.host === node.host),
+    (each) => logsOf(now).filter((other) => goalOf(other).includes(each.id)).length,
+  ];
+  const byRank = (a: NodePlan, b: NodePlan): number => ranks.map((rank) => rank(a) - rank(b)).find(Boolean) ?? 0;
+  return now.nodes.filter(isFree).toSorted(byRank)[0];
+}
+
+/** A drain must not leave a log with nodes of which most don't run. */
+function majorityFault(before: Topology, next: Topology, { running }: WishFacts): string | undefined {
+  const former = new Map(logsOf(before).map((log) => [log.number, goalOf(log).join()]));
+  for (const log of logsOf(next).filter((each) => goalOf(each).join() !== former.get(each.number))) {
+    const down = goalOf(log)
+      .map((id) => nodePlan(next, id).name)
+      .filter((name) => !running.includes(name));
+    if (2 * down.length < goalOf(log).length) continue;
+    return `Nothing was changed, because ${log.name} would have no running majority. First start ${down.join(' or ')}.`;
+  }
+  return undefined;
+}

@@ -1,0 +1,31 @@
+// Gives a node a new identity in a world with a map: `bluemarble replace`.
+//
+// The wish names the old ID, which is never used again. So a second wish for the same ID changes nothing.
+import { nodeId } from '../../base/id.ts';
+import { integer, nullable, object, oneOf, text } from '../../wire/schema.ts';
+import { replaceNode } from '../topology/replacement.ts';
+import { busySentence } from './log-members.ts';
+import { holdersOf } from '../topology/growth.ts';
+import { logsOf } from './unfinished-changes.ts';
+import type { WishKind } from './wish-kind.ts';
+
+export interface ReplaceNode {
+  readonly kind: 'replace-node';
+  readonly id: number;
+  /** `null` keeps the host. */
+  readonly host: string | null;
+}
+
+export const replaceInMap: WishKind<ReplaceNode> = {
+  schema: object({ kind: oneOf(['replace-node']), id: integer(1, 65_535), host: nullable(text(1, 255)) }),
+  edit(now, { id, host }) {
+    const old = now.nodes.find((node) => node.id === id);
+    if (old === undefined) return now.retired?.includes(nodeId(id)) === true ? now : 'That node has left the world.';
+    // A lost member blocks its log's change, so the change can't be asked to finish first.
+    const isLost = now.lost?.includes(old.id) === true;
+    const changing = logsOf(now).find((log) => log.wanted !== undefined && holdersOf(log).includes(old.id));
+    const busy = changing === undefined || isLost ? undefined : busySentence(now, changing);
+    return busy ?? replaceNode(now, old.id, host ?? undefined).topology;
+  },
+  awaited: () => [],
+};

@@ -1,0 +1,93 @@
+// Reads from a map which changes aren't finished, and names nodes and logs for operators.
+//
+// `status` shows these clauses, and commands wait until theirs are gone.
+import type { NodeId } from '../../base/id.ts';
+import { hasMap, holdersOf } from '../topology/growth.ts';
+import type { GroupPlan, NodePlan, RegionPlan, Topology } from '../topology/topology.ts';
+
+export type LogPlan = GroupPlan | RegionPlan;
+
+/** A sentence names this many nodes, and counts the rest. */
+const NAMED_MAX = 12;
+const STORE = 'the store';
+
+/** Returns a clause for each change that isn't finished. */
+export function unfinishedChanges(topology: Topology): readonly string[] {
+  const { nodes, regions, moves = [], store = [], storeWanted } = topology;
+  const draining = nodes.filter(({ isDraining }) => isDraining === true);
+  const moving = regions.flatMap(({ name, number }) => {
+    const count = moves.filter(({ to }) => to === number).length;
+    return count === 0 ? [] : [`${count} ${count === 1 ? 'tile moves' : 'tiles move'} to ${name}`];
+  });
+  return [
+    ...logsOf(topology).flatMap((log) => changeOf(topology, log) ?? []),
+    ...(storeWanted === undefined ? [] : [`${STORE} is ${stepsOf(topology, store, storeWanted)}`]),
+    ...drainClauses(topology, draining),
+    ...moving,
+    ...regions.filter(({ isMerging }) => isMerging === true).map(({ name }) => `the zone ${name} is being merged`),
+  ];
+}
+
+/** Returns a clause for a log whose nodes are changing. */
+export function changeOf(topology: Topology, log: LogPlan): string | undefined {
+  return log.wanted && `${log.name} is ${stepsOf(topology, confirmedOf(log), log.wanted)}`;
+}
+
+function stepsOf(topology: Topology, now: readonly NodeId[], wanted: readonly NodeId[]): string {
+  const come = wanted.filter((id) => !now.includes(id));
+  const go = now.filter((id) => !wanted.includes(id));
+  const steps = [
+    ...(come.length === 0 ? [] : [`adding ${namesOf(topology, come)}`]),
+    ...(go.length === 0 ? [] : [`removing ${namesOf(topology, go)}`]),
+  ];
+  return steps.join(' and ') || `settling on ${namesOf(topology, wanted)}`;
+}
+
+/** Says what these draining nodes wait for. Nodes that wait for the same share a clause. */
+export function drainClauses(topology: Topology, draining: readonly NodePlan[]): readonly string[] {
+  const byNeed = Map.groupBy(draining, ({ id }) => logsNeeding(topology, id).join(', '));
+  return [...byNeed].map(([logs, nodes]) => {
+    const who = `${listed(nodes.map(({ name }) => name))} ${nodes.length === 1 ? 'is' : 'are'}`;
+    return logs === '' ? `${who} leaving the world` : `${who} draining, and still in ${logs}`;
+  });
+}
+
+/** Returns the names of the logs that a node holds or is about to hold. The CRDT store counts as one. */
+export function logsNeeding(topology: Topology, id: NodeId): readonly string[] {
+  const logs = logsOf(topology).filter((log) => holdersOf(log).includes(id));
+  const { store = [], storeWanted = [], storeChange } = topology;
+  const hasStore = store.includes(id) || storeWanted.includes(id) || storeChange?.node === id;
+  return [...logs.map(({ name }) => name), ...(hasStore ? [STORE] : [])];
+}
+
+/** Whether a draining node holds nothing any more. It stops then, and its drain can't be cancelled. */
+export function isDrained(topology: Topology, { id, isDraining }: NodePlan): boolean {
+  return isDraining === true && logsNeeding(topology, id).length === 0;
+}
+
+/** Whether no log of a world with a map counts on this node yet. */
+export function isSpare(topology: Topology, { id }: NodePlan): boolean {
+  return hasMap(topology) && logsOf(topology).every((log) => !confirmedOf(log).includes(id));
+}
+
+export function logsOf({ groups, regions }: Topology): readonly LogPlan[] {
+  return [...groups, ...regions];
+}
+
+/** Returns a group's members or a region's copies, without those that are only wanted. */
+export function confirmedOf(log: LogPlan): readonly NodeId[] {
+  return 'members' in log ? log.members : log.copies;
+}
+
+export function namesOf({ nodes }: Topology, ids: readonly NodeId[]): string {
+  return listed(ids.map((id) => nodes.find((node) => node.id === id)?.name ?? `node ${id}`));
+}
+
+export function listed(names: readonly string[]): string {
+  const more = names.length - NAMED_MAX;
+  return names.slice(0, NAMED_MAX).join(', ') + (more > 0 ? ` and ${more} more` : '');
+}
+
+export function noSuchNode({ nodes }: Topology, name: string): string {
+  return `There is no node "${name}": name one of ${listed(nodes.map((node) => node.name))}.`;
+}

@@ -1,0 +1,19 @@
+// Defines what each kind of wish must provide. A wish is an operator's request to change the world's map.
+//
+// `wishes.ts` lists the kinds. All functions of a kind are pure.
+import type { Schema } from '../../wire/schema.ts';
+import type { Topology } from '../topology/topology.ts';
+
+/** What a supervisor knows beyond the map. */
+export interface WishFacts {
+  /** The names of the nodes that run and answer. */
+  readonly running: readonly string[];
+}
+
+export interface WishKind<Wish> {
+  readonly schema: Schema<Wish>;
+  /** Returns the map with the wish as its goal, or a sentence that refuses it. A second call changes nothing more. */
+  edit(now: Topology, wish: Wish, facts: WishFacts): Topology | string;
+  /** Returns a clause for each unfinished step. Returns a sentence instead if another change has undone the wish. */
+  awaited(now: Topology, wish: Wish, facts: WishFacts): readonly string[] | string;
+}
