@@ -221,6 +221,10 @@ function machineOf({ data }: NodeOptions, proofs: NodeCredentials): NodeDoors['m
   return {
     pid: process.pid,
     residentBytes: () => process.memoryUsage.rss(),
+    processorMs() {
+      const { user, system } = process.cpuUsage();
+      return Math.round((user + system) / 1_000);
+    },
     heap: watchHeap(),
     disk: () => diskRoom(data),
     trouble: () => proofs.trouble(),

@@ -6,6 +6,7 @@ import { supervisorWord } from '../adapters/node/world-key.ts';
 import type { ForSupervisors, HttpRoutes, ToldAnswer } from '../adapters/node/http.ts';
 import { atHost } from '../base/host.ts';
 import type { Clock } from '../runtime/ports.ts';
+import { scrapeTargets } from '../services/topology/scrape-targets.ts';
 import type { WorldNode } from '../services/node.ts';
 import type { NodePlan, Topology } from '../services/topology/topology.ts';
 import type { Shape } from '../wire/call-shape.ts';
@@ -54,6 +55,7 @@ export function routesOf(node: WorldNode): HttpRoutes {
     ready: () => node.isReady(),
     status: () => node.status(),
     metrics: () => node.metrics(),
+    targets: () => scrapeTargets(node.topology()),
     audit: (fresh) => node.audit(fresh),
     calls: () => node.describedCalls(),
   };

@@ -75,6 +75,7 @@ function nodeFamilies(status: NodeStatus): readonly MetricFamily[] {
   return [
     ...families('gauge', [INFO], [{ labels, subject: status }]),
     ...families('gauge', NODE_GAUGES, [{ labels: {}, subject: status }]),
+    ...families('counter', NODE_COUNTERS, [{ labels: {}, subject: status }]),
   ];
 }
 
@@ -83,7 +84,21 @@ const ARCHIVE_GAUGES: readonly Row<ArchivedStatus>[] = [
   ['bluemarble_archive_lag_milliseconds', 'Age of the oldest line that the archive lacks.', ({ lagMs }) => lagMs],
 ];
 
+const NODE_COUNTERS: readonly Row<NodeStatus>[] = [
+  [
+    'bluemarble_processor_seconds_total',
+    'Processor time that the process has used.',
+    ({ processorMs }) => processorMs && processorMs / 1_000,
+  ],
+];
+
 const NODE_GAUGES: readonly Row<NodeStatus>[] = [
+  ['bluemarble_troubles', 'Troubles that the node reports to `status`.', ({ troubles }) => troubles.length],
+  [
+    'bluemarble_map_revision',
+    "The revision of the world's map at this node, or 0 without a map.",
+    ({ revision = 0 }) => revision,
+  ],
   ['bluemarble_ready', '1 while the node can take players and work.', ({ ready }) => ready],
   ['bluemarble_sees_majority', '1 while the node reaches most global nodes.', ({ seesMajority }) => seesMajority],
   ['bluemarble_uptime_milliseconds', 'How long the process has been running.', ({ uptimeMs }) => uptimeMs],
@@ -365,7 +380,7 @@ export interface ListedMetrics {
 }
 export const METRICS: readonly ListedMetrics[] = [
   { reportedBy: 'every node', labels: ['node', 'kind', 'world', 'version'], metrics: [INFO] },
-  { reportedBy: 'every node', labels: [], metrics: NODE_GAUGES },
+  { reportedBy: 'every node', labels: [], metrics: [...NODE_GAUGES, ...NODE_COUNTERS] },
   { reportedBy: 'each member of a group', labels: ['group', 'role'], metrics: [GROUP_ROLE] },
   { reportedBy: 'each member of a group', labels: ['group'], metrics: [...GROUP_GAUGES, ...GROUP_COUNTERS] },
   { reportedBy: 'the leader of a group', labels: ['group', 'member'], metrics: MEMBER_GAUGES },

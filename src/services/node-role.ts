@@ -94,6 +94,8 @@ export interface NodeDoors {
   readonly machine: {
     readonly pid: number;
     residentBytes(): number;
+    /** Returns the processor time of all threads so far. It's absent if several nodes share a process. */
+    readonly processorMs?: () => number;
     /** Returns the use of the JavaScript heap. It's absent if several nodes share a process. */
     readonly heap?: () => HeapUse;
     /** Returns the use of the disk, or `undefined` if the disk doesn't report it. It's absent if there is no disk. */

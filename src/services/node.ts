@@ -291,6 +291,7 @@ function statusOf(
     uptimeMs: clock.monotonicMs() - o.startedAtMs,
     ready: role.isReady(),
     residentBytes: machine.residentBytes(),
+    processorMs: machine.processorMs?.(),
     heapBytes: heap?.liveBytes,
     heapBytesMax: heap?.limitBytes,
     auditLogBytes: o.audit?.room?.auditLogBytes,

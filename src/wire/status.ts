@@ -235,6 +235,8 @@ export interface NodeStatus {
   readonly ready: boolean;
   /** The resident memory of the node's process. */
   readonly residentBytes: number;
+  /** The processor time that the process has used. It's absent if several nodes share a process. */
+  readonly processorMs?: number | undefined;
   /** The size of the JavaScript heap without garbage. Earlier releases don't report it. */
   readonly heapBytes?: number | undefined;
   /** The limit of the JavaScript heap. Earlier releases don't report it. */

@@ -1,8 +1,8 @@
 // A node's HTTP server: health and status for operators, and the way in for players.
 //
 // Every node opens one; only those with a gateway hand in a listener for players. It answers GET and HEAD
-// of `/healthz`, `/readyz`, `/v1/status`, `/v1/audit` and `/v1/calls` in JSON, of `/metrics` in the text that Prometheus
-// reads, and tells the world's own supervisors more. It holds no session. Calls from outside come with a key.
+// of `/healthz`, `/readyz`, `/v1/status`, `/v1/audit`, `/v1/calls` and `/v1/targets` in JSON, and of `/metrics` in
+// Prometheus' text. It tells the world's own supervisors more. It holds no session. Calls from outside come with a key.
 // Connections that ask nothing are bounded and closed within seconds.
 import type { IncomingMessage, Server, ServerResponse } from 'node:http';
 import type { BlockList, Socket } from 'node:net';
@@ -37,6 +37,8 @@ export interface HttpRoutes {
   status(): unknown;
   /** The same in Prometheus' text format. */
   metrics(): string;
+  /** The world's nodes, as JSON values for Prometheus' service discovery. */
+  targets?(): unknown;
   /** All that is held here, counted through: now (`?fresh`), or the latest count. May be a promise. */
   audit(fresh: boolean): unknown;
   /** What players may call, as JSON; `undefined` where that is not described. */
@@ -196,6 +198,7 @@ const PAGES: ReadonlyMap<string, Page> = new Map<string, Page>([
   ['/v1/status', (routes) => json(200, routes.status())],
   ['/v1/audit', async (routes, query) => json(200, await routes.audit(query === 'fresh'))],
   ['/v1/calls', (routes) => described(routes.calls?.())],
+  ['/v1/targets', (routes) => json(200, routes.targets?.() ?? [])],
   ['/metrics', (routes) => ({ code: 200, body: routes.metrics(), type: EXPOSITION_TYPE })],
 ]);
 /** All that players, load balancers and makers of clients need. */
