@@ -34,6 +34,14 @@ test('the default world and the demo can be zoned, and keep chat, crafting and s
   }
 });
 
+test('each example with places, visits or mirrors on the Earth can be zoned', async () => {
+  for (const name of ['arena', 'boss', 'healers', 'potions', 'stalls', 'wolves', 'woods']) {
+    const { default: own } = (await import(`../../examples/${name}.ts`)) as { default: readonly Feature[] };
+    const { zoned, faults } = zonesOf(own);
+    assert.deepEqual([zoned.length > 0, faults], [true, []], name);
+  }
+});
+
 test('a world with maps is named as not zonable', () => {
   assert.match(zonesOf(keep).faults.join(), /^the world has maps/);
 });
