@@ -4,7 +4,7 @@
 // send nothing and set no timer.
 import type { NodeId } from '../../base/id.ts';
 import type { Clock, Peers } from '../../runtime/ports.ts';
-import type { LinkNews } from '../../wire/link-news.ts';
+import type { LinkNews, NewsOf } from '../../wire/link-news.ts';
 import { linkFrame } from '../../wire/peer.ts';
 import type { NodeStatus } from '../../wire/status.ts';
 import { BatchedSender, withOwnLink } from '../calls/batched-sender.ts';
@@ -93,10 +93,14 @@ export class NodeLinks {
   }
 
   heard(from: NodeId, news: LinkNews): void {
+    // The sender has got the world's first map a moment before this node.
+    if (this.#neighbours === undefined && news.kind === 'relay') {
+      this.#relay.adopt(neighboursIn(this.#o.known.now, this.#o.self));
+    }
     if (news.kind === 'relay') this.#relay.forward(news);
     else if (news.kind === 'subscribe') this.#relay.subscribe(from, news);
     else if (news.kind === 'subscribed') this.subscriptions.heard(from, news.number);
-    else if (news.kind === 'seek') this.#sender.send(from, linkFrame(this.#relay.find(news)));
+    else if (news.kind === 'seek') this.#answer(from, news);
     else if (news.kind === 'found') this.search.found(news);
     else if (news.kind === 'map-asked') this.mapCopies.asked(from);
     else if (news.kind === 'map-piece') this.mapCopies.received(from, news);
@@ -115,6 +119,12 @@ export class NodeLinks {
 
   stop(): void {
     for (const part of [this.subscriptions, this.search, this.mapCopies]) part.stop();
+  }
+
+  /** A relay whose map lacks the group stays silent, and the question is repeated. */
+  #answer(to: NodeId, question: NewsOf<'seek'>): void {
+    if (this.#neighbours?.groups.has(question.group) !== true) return;
+    this.#sender.send(to, linkFrame(this.#relay.find(question)));
   }
 
   #closed(node: NodeId): void {

@@ -97,6 +97,15 @@ test('pushes reach only the gateways of their players, also after a relay has re
   assert.deepEqual(world.failures, []);
 });
 
+test('a push arrives while only its sender has the first map', async () => {
+  const world = new SeedWorld();
+  await world.ready();
+  const { link, session } = await world.player('ada');
+  world.node(REGION).adopt({ ...world.topology, revision: 1 });
+  await link.call('chat.say', { channel: 'region', text: 'hello' }, `${session}.1`);
+  assert.deepEqual([pushesOf(link, 'chat'), world.node(nodeId(4)).status().revision], [1, undefined]);
+});
+
 test('a later connection in another region ends the earlier one, and other gateways hear nothing of it', async () => {
   const world = await withGateways();
   const first = await world.player('ada', A);
