@@ -78,6 +78,7 @@ export type {
   Cache,
   Clock,
   CommandLog,
+  Dialler,
   Disk,
   DiskFile,
   Entropy,
