@@ -94,6 +94,7 @@ export function lookingCommand<State extends { readonly reading: object; readonl
   if (apiLevel < OTHER_PLAYERS || !asksForPlayers(rule)) return call;
   return {
     ...call,
+    lookMetres: rule.sees ?? 0,
     wants: ({ reading }, args, { player, nowMs }) => wantedBy(at, rule, { ...reading, player, now: nowMs }, args),
     apply(state, args, context) {
       const { others: { near = [], located = [] } = {}, player, nowMs } = context;

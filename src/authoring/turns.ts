@@ -104,6 +104,7 @@ export function lookingRules(o: Described): LookingRules<FeatureState> | undefin
   });
   return {
     met,
+    lookMetres: Math.max(...looking.map(({ metres = 0, sees = 0 }) => Math.max(metres, sees))),
     seesQuitters: plan.apiLevel >= SEES_QUITTERS,
     ...(isWide(o) ? { wants: wantsOf(o) } : {}),
     nextMs: (state) => state.turns.nextMs,

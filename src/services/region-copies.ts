@@ -28,6 +28,7 @@ import { shownNotice } from '../world/shown-rows.ts';
 import { within } from '../world/space/region-map.ts';
 import type { SpaceRules } from '../world/space-rules.ts';
 import { traitsOf } from '../world/stock-mark.ts';
+import { ownersNotice } from '../world/zones/owner-notices.ts';
 import { Auditor } from './auditor.ts';
 import { Dispatcher, type LedLog } from './dispatcher.ts';
 import { EventOutbox, toLogs } from './events/event-outbox.ts';
@@ -312,7 +313,8 @@ export class RegionCopies {
       onNotices: (notices) => this.#asked.notify(this.#space?.ofLog(number, notices) ?? notices),
       shown: () => {
         const rows = this.#space === undefined ? undefined : versionedMachine.space.shown();
-        return rows === undefined ? [] : [shownNotice(rows, true)];
+        const owners = versionedMachine.space.tileOwners;
+        return [...(rows === undefined ? [] : [shownNotice(rows, true)]), ...(owners ? [ownersNotice(owners)] : [])];
       },
       look: (command) => this.#look(number, versionedMachine.space, command),
       holdQuery: (request) => this.#arrivals.get(number)?.holdQuery(request),

@@ -7,6 +7,7 @@ import type { Cache } from '../runtime/ports.ts';
 import { encodeQuery } from '../wire/command.ts';
 import { PLACEMENT_PUSH } from '../wire/placement.ts';
 import { STORE } from '../wire/levels.ts';
+import { lookMetresOf } from '../world/space-rules.ts';
 import { hasMaps } from '../world/maps/plots.ts';
 import { regionAt } from '../world/space/region-map.ts';
 import { Accounts, type AccountsOptions } from './gateway/accounts.ts';
@@ -32,6 +33,7 @@ import { type CopiedSpace, RegionCopies } from './region-copies.ts';
 import { type Ask, ASK_DEADLINE_MS, openRoute, type Route, routedLogs } from './calls/route.ts';
 import { Sharing } from './sharing.ts';
 import { ShardCalls } from './calls/shard-calls.ts';
+import { claimIn } from './space/newcomer-claims.ts';
 import { Spaces, type SpacesOptions } from './space/spaces.ts';
 import { findRegion, isSparse, namedRegions } from './topology/growth.ts';
 import { Store } from './store/store.ts';
@@ -177,10 +179,10 @@ function groundOf({ regions }: Topology, onEarth: IsLand): IsLand {
 /** What copies of regions ask of space. `spaces` are there once the node has started. */
 function spaceOf(spaces: () => Spaces, isLand: CopiedSpace['isLand']): CopiedSpace {
   return {
-    ofLog: (region, notices) => spaces().sights.ofLog(region, notices),
+    ofLog: (region, notices) => spaces().ofLog(region, notices),
     seenAt: (region, player) => spaces().seenAt(region, player),
     near: (region, place, metres, max) => spaces().near(region, place, metres, max),
-    quitAt: (region, player) => spaces().connections.quitAt(region, player),
+    quitAt: (region, player) => spaces().quitAt(region, player),
     people: (region) => spaces().people(region),
     standing: (region) => spaces().standing(region),
     isLand,
@@ -225,14 +227,20 @@ function openSpaces(
     logger,
     sender,
     regions: topology.regions,
+    tiles: topology.tiles,
+    lookMetres: () => lookMetresOf(featuresNow(setting)),
     isLand,
     spawnFor: (region, place) => copies.spawnFor(region, place),
     keptAt: (region, player, place) => copies.keptAt(region, player, place),
+    claim(log, players, done) {
+      const set = copies.sets.get(log);
+      return set === undefined ? done(false) : claimIn(set)(players, done);
+    },
     hasMaps: () => hasMaps(featuresNow(setting)),
     mapLog: (region) => copies.mapLogs.get(region),
     isAlike: (node) => node === self || releases?.isLike(node) !== false,
     // A single region settles by itself which connection has a player.
-    gateways: () => (topology.regions.length > 1 ? regionNodesOf(setting.topology) : []),
+    gateways: () => (setting.topology.regions.length > 1 ? regionNodesOf(setting.topology) : []),
     search: setting.links?.search,
     seesQuitters() {
       const features = featuresNow(setting);

@@ -14,6 +14,8 @@ const WATCHED_MS = 10_000;
 /** Longer ones are no deed that a page shows. */
 const VALUE_LENGTH_MAX = 4_096;
 const PUSH_LENGTH_MAX = 32;
+/** A dot has six bits for its region or zone. The page doesn't draw the players of later zones. */
+const DRAWN_LOGS_MAX = 64;
 
 type Notice = Extract<PeerMessage, { kind: 'notice' }>;
 
@@ -50,13 +52,12 @@ export class Sharing {
     const nowMs = clock.monotonicMs();
     this.#askedAtMs = nowMs;
     const open = [...spaces.open()];
+    const drawn = wantsCrowd ? open.filter(({ at }) => at < DRAWN_LOGS_MAX) : [];
     // Of a process before this one the number says nothing.
     const missed = after > this.#newest ? this.#notices.length : this.#newest - after;
     return {
-      regions: wantsCrowd ? open.map(({ at }) => at) : [],
-      dots: wantsCrowd
-        ? open.flatMap(({ at, region }) => Array.from(region.people(), (person) => dotOf(person, at)))
-        : [],
+      regions: drawn.map(({ at }) => at),
+      dots: drawn.flatMap(({ at, region }) => Array.from(region.people(), (person) => dotOf(person, at))),
       streets: players.map((player) => {
         const seen = open.flatMap(({ region }) => region.around(playerId(player), nowMs) ?? []);
         return seen[0] ?? new Uint8Array(0);

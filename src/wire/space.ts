@@ -9,6 +9,7 @@ import { LAT_MAX, LON_HALF_TURN } from '../base/earth.ts';
 import { InvalidInputError } from '../base/errors.ts';
 import type { Place } from './calls.ts';
 import { type CellNews, readCells, readNews, type Thing, type WatchedCell, writeCells, writeNews } from './things.ts';
+import { isZoneMessage, layoutOfKind, ZONE_KINDS, type ZoneMessage } from './zone-space.ts';
 
 /** Of one `present` message: a gateway with more players sends several. */
 export const PRESENT_MAX = 2_000;
@@ -21,6 +22,14 @@ const REFUSALS = ['not-on-land', 'region-full'] as const;
 export interface StayMark {
   readonly player: number;
   readonly epoch: number;
+}
+
+/** What a gateway knows of a player who changes logs inside a region with zones. */
+export interface InRegion {
+  /** Rules see the player after this time. */
+  readonly unseenMs: number;
+  /** The player only crosses an edge, and keeps walking. */
+  readonly isHandedOver: boolean;
 }
 
 /** Bytes that several viewers of one gateway are to be sent. */
@@ -62,6 +71,7 @@ type MapMessage =
 
 export type SpaceMessage =
   | MapMessage
+  | ZoneMessage
   // From a gateway.
   | (StayMark & {
       readonly kind: 'enter';
@@ -70,6 +80,8 @@ export type SpaceMessage =
       readonly allowedMm: number | undefined;
       /** In a world with maps: the player has walked to `place` since this move of the log. */
       readonly moves?: number;
+      /** The player comes on foot from another log of this region, or comes back after a failover. */
+      readonly inRegion?: InRegion;
     })
   | (StayMark & { readonly kind: 'move'; readonly update: Uint8Array })
   | (StayMark & { readonly kind: 'leave' })
@@ -78,7 +90,13 @@ export type SpaceMessage =
   /** Cells whose things players of this gateway see: to be named again each second. */
   | { readonly kind: 'watch-things'; readonly cells: readonly WatchedCell[] }
   // From a region.
-  | (StayMark & { readonly kind: 'entered'; readonly tickMs: number; readonly sightMetres: number })
+  | (StayMark & {
+      readonly kind: 'entered';
+      readonly tickMs: number;
+      readonly sightMetres: number;
+      /** Rules see the player after this time. Only a region with zones says so. */
+      readonly unseenMs?: number;
+    })
   | (StayMark & { readonly kind: 'refused'; readonly reason: (typeof REFUSALS)[number] })
   /** No such stay here. `newest`: the highest epoch under which the player is, or lately was, here; 0 for none. */
   | (StayMark & { readonly kind: 'unknown'; readonly newest: number; readonly isHere: boolean })
@@ -149,17 +167,23 @@ const KINDS = [
   'heard',
   'want-tiles',
   'tiles',
+  'zone-in',
+  'zone-entered',
 ] as const;
+/** The tag of the first of `ZONE_KINDS`. */
+const FIRST_ZONE_TAG = 64;
 
 export function encodeSpaceMessage(message: SpaceMessage): Uint8Array {
   const writer = new ByteWriter(64);
-  writer.u8(KINDS.indexOf(message.kind === 'enter' ? entryKindOf(message) : message.kind));
+  if (isZoneMessage(message)) {
+    layoutOfKind(message.kind).encode(writer.u8(FIRST_ZONE_TAG + ZONE_KINDS.indexOf(message.kind)), message);
+    return writer.finish();
+  }
+  writer.u8(KINDS.indexOf(taggedKindOf(message)));
   if ('player' in message) writer.varint(message.player).varint(message.epoch);
   switch (message.kind) {
     case 'enter':
-      writePlace(writer, message.place);
-      if (message.moves !== undefined) writer.varint(message.moves);
-      else if (message.allowedMm !== undefined) writer.varint(message.allowedMm);
+      writeEntry(writer, message);
       break;
     case 'move':
       writer.bytes(message.update);
@@ -172,6 +196,7 @@ export function encodeSpaceMessage(message: SpaceMessage): Uint8Array {
       break;
     case 'entered':
       writer.varint(message.tickMs).varint(message.sightMetres);
+      if (message.unseenMs !== undefined) writer.varint(message.unseenMs);
       break;
     case 'refused':
       writer.u8(REFUSALS.indexOf(message.reason));
@@ -207,9 +232,22 @@ export function encodeSpaceMessage(message: SpaceMessage): Uint8Array {
   return writer.finish();
 }
 
-function entryKindOf({ moves, allowedMm }: Extract<SpaceMessage, { kind: 'enter' }>): (typeof KINDS)[number] {
-  if (moves !== undefined) return 'come-back';
-  return allowedMm === undefined ? 'enter' : 'walk-in';
+/** A message with optional fields has one tag for each of its layouts. */
+function taggedKindOf(message: Exclude<SpaceMessage, ZoneMessage>): (typeof KINDS)[number] {
+  if (message.kind === 'entered' && message.unseenMs !== undefined) return 'zone-entered';
+  if (message.kind !== 'enter') return message.kind;
+  if (message.moves !== undefined) return 'come-back';
+  if (message.allowedMm === undefined) return 'enter';
+  return message.inRegion === undefined ? 'walk-in' : 'zone-in';
+}
+
+function writeEntry(writer: ByteWriter, entry: Extract<SpaceMessage, { kind: 'enter' }>): void {
+  const { place, moves, allowedMm, inRegion } = entry;
+  writePlace(writer, place);
+  if (moves !== undefined) return void writer.varint(moves);
+  if (allowedMm === undefined) return;
+  writer.varint(allowedMm);
+  if (inRegion !== undefined) writer.varint(inRegion.unseenMs).u8(Number(inRegion.isHandedOver));
 }
 
 function writeOfMaps(writer: ByteWriter, message: MapMessage): void {
@@ -231,10 +269,15 @@ export function decodeSpaceMessage(bytes: Uint8Array): SpaceMessage {
   const reader = new ByteReader(bytes);
   const tag = reader.u8();
   const kind = KINDS[tag];
-  if (kind === undefined) throw new InvalidInputError(`space message ${tag}`);
-  const message = readBody(reader, kind);
+  const message = kind === undefined ? readOfZones(reader, tag) : readBody(reader, kind);
   reader.end();
   return message;
+}
+
+function readOfZones(reader: ByteReader, tag: number): ZoneMessage {
+  const kind = ZONE_KINDS[tag - FIRST_ZONE_TAG];
+  if (kind === undefined) throw new InvalidInputError(`space message ${tag}`);
+  return { kind, ...layoutOfKind(kind).decode(reader) } as ZoneMessage;
 }
 
 function readBody(reader: ByteReader, kind: (typeof KINDS)[number]): SpaceMessage {
@@ -277,6 +320,14 @@ function readOfStay(
       return { kind, ...stay, place: readPlace(reader), allowedMm: undefined };
     case 'walk-in':
       return { kind: 'enter', ...stay, place: readPlace(reader), allowedMm: reader.varint() };
+    case 'zone-in': {
+      const entry = { kind: 'enter', ...stay, place: readPlace(reader), allowedMm: reader.varint() } as const;
+      return { ...entry, inRegion: { unseenMs: reader.varint(), isHandedOver: reader.u8() === 1 } };
+    }
+    case 'zone-entered': {
+      const [tickMs, sightMetres, unseenMs] = [reader.varint(), reader.varint(), reader.varint()];
+      return { kind: 'entered', ...stay, tickMs, sightMetres, unseenMs };
+    }
     case 'come-back':
       return { kind: 'enter', ...stay, place: readPlace(reader), allowedMm: undefined, moves: reader.varint() };
     case 'placed': {

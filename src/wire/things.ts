@@ -27,7 +27,7 @@ export interface CellNews {
   readonly from: number | undefined;
   readonly version: number;
   readonly put: readonly Thing[];
-  /** `thingId` of those that are not in the cell any more. */
+  /** `thingId` of those that are not in the cell any more, perhaps behind `MOVING`. */
   readonly gone: readonly string[];
 }
 
@@ -45,6 +45,9 @@ export const CELL_THINGS_MAX = 400;
 export const SEEN_ROW_MAX = 2_048;
 const NAME_BYTES_MAX = 256;
 const KEY_BYTES_MAX: number = 64 * 1024;
+
+/** Stands before the id of a thing that is gone because another log of its region will show it. */
+export const MOVING = '>';
 
 /** No other thing of the region has this id. */
 export function thingId({ of, key }: Pick<Thing, 'of' | 'key'>): string {

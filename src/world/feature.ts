@@ -207,6 +207,8 @@ export interface Command<State = unknown, Args = unknown, Value = unknown> {
   travels?(args: Args, state?: State): Travel;
   /** Returns the players whose places the region's primary adds to the entry. The feature must set `seesPlaces`. */
   wants?(state: State, args: Args, caller: { readonly player: number; readonly nowMs: number }): WantedPlayers;
+  /** How far `wants` looks around the caller. Zones show each other their players that far. */
+  readonly lookMetres?: number;
   /** Runs the command on the state. It must be deterministic, because every copy runs it. */
   apply(state: State, args: Args, context: CommandContext): Decision<Value>;
 }

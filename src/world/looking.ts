@@ -37,6 +37,8 @@ export interface LookingRules<State> {
   readonly met: readonly MetRule[];
   /** The world's rules go on seeing players who have quit: `space/quitters.ts`. Released code doesn't ask for that. */
   readonly seesQuitters?: boolean;
+  /** No rule looks farther. */
+  readonly lookMetres?: number;
   /** The earliest time of any row, which may have passed. */
   nextMs(state: State): number | undefined;
   /** The rows whose time has come, the first ones first. */

@@ -5,6 +5,7 @@ import { InvalidInputError } from '../base/errors.ts';
 import type { TileOwners } from '../base/zone-tiles.ts';
 import { type CommandEnvelope, decodeCommand } from '../wire/command.ts';
 import { ZONES } from '../wire/zones.ts';
+import type { Feature } from './feature.ts';
 import type { LookingRules, WantedLook, WantedPlayers } from './looking.ts';
 import { terrainOf } from './maps/plots.ts';
 import type { Terrain } from './maps/terrain.ts';
@@ -19,6 +20,12 @@ export interface Looking {
   readonly due: readonly WantedLook[];
   /** See `LookingRules.wants`. */
   readonly wants: ((row: WantedLook) => WantedPlayers) | undefined;
+}
+
+/** Returns how far any rule of these features looks for players. */
+export function lookMetresOf(features: readonly Feature[]): number {
+  const rules = features.flatMap(({ looking, commands }) => [looking, ...Object.values(commands)]);
+  return rules.reduce((farthest, rule) => Math.max(farthest, rule?.lookMetres ?? 0), 0);
 }
 
 export class SpaceRules {

@@ -6,7 +6,7 @@ import type { Peers } from '../../src/runtime/ports.ts';
 import { BatchedSender } from '../../src/services/calls/batched-sender.ts';
 import type { EnterOutcome, Viewer } from '../../src/services/space/presences.ts';
 import type { MapLog } from '../../src/services/space/map-space.ts';
-import { Spaces } from '../../src/services/space/spaces.ts';
+import { Spaces, type SpacesOptions } from '../../src/services/space/spaces.ts';
 import { type RegionPlan, seedTopology } from '../../src/services/topology/topology.ts';
 import type { Place } from '../../src/wire/calls.ts';
 import type { Entered } from '../../src/wire/position-calls.ts';
@@ -42,9 +42,11 @@ export class Planet {
   readonly #network: MemoryNetwork = new MemoryNetwork(this.clock);
   readonly #ends = new Map<NodeId, Peers>();
   readonly #random: Random;
+  readonly #tuned: (options: SpacesOptions) => SpacesOptions;
 
-  /** With `mapLog`, the world has maps. */
-  constructor(seed: number = 1, mapLog?: MapLog) {
+  /** With `mapLog`, the world has maps. `tuned` changes the options of each node. */
+  constructor(seed: number = 1, mapLog?: MapLog, tuned = (options: SpacesOptions): SpacesOptions => options) {
+    this.#tuned = tuned;
     this.mapLog = mapLog;
     this.#random = new Random(`planet ${seed}`);
     for (const { number, copies } of this.regions) this.primaries.set(number, copies[0] as NodeId);
@@ -61,7 +63,9 @@ export class Planet {
     const gateways = (): readonly NodeId[] => (this.oldNodes.has(self) ? [] : NODES);
     const isAlike = (node: NodeId): boolean => !this.oldNodes.has(node);
     const connections = { gateways, isAlike, seesQuitters: () => !maps.hasMaps() };
-    const spaces = new Spaces({ self, clock, logger, sender, regions, isLand: () => true, ...maps, ...connections });
+    const spaces = new Spaces(
+      this.#tuned({ self, clock, logger, sender, regions, isLand: () => true, ...maps, ...connections }),
+    );
     real.listen({
       received: (from, frame) => {
         const message = decodePeerMessage(frame);

@@ -10,13 +10,14 @@ import type { Clock } from '../../runtime/ports.ts';
 import type { Place } from '../../wire/calls.ts';
 import type { Entered } from '../../wire/position-calls.ts';
 import { decodeServerMotion, decodeUpdate, encodeCorrection, encodeUpdate } from '../../wire/motion.ts';
-import { PRESENT_MAX, type SpaceMessage, type StayMark } from '../../wire/space.ts';
+import { type InRegion, PRESENT_MAX, type SpaceMessage, type StayMark } from '../../wire/space.ts';
 import { MAPS_ORIGIN } from '../../world/maps/terrain.ts';
 import { type EnterRefusal, Presence, type PresenceEffect, type Unavailable } from '../../world/space/presence.ts';
-import { regionAt } from '../../world/space/region-map.ts';
-import { DEFAULT_TICK_MS } from '../../world/space/region.ts';
+import { DEFAULT_TICK_MS, UNSEEN_MS } from '../../world/space/region.ts';
+import { Territory } from '../../world/space/territory.ts';
 import type { RegionPlan } from '../topology/topology.ts';
 import { MapLink, type MapViewer } from './map-link.ts';
+import { TickStamps } from './tick-stamps.ts';
 import { TilePages } from './tile-pages.ts';
 
 /** How often each region is told whom this gateway has there; `UNNAMED_MS_MAX` is three of them. */
@@ -41,6 +42,8 @@ export interface Viewer {
 export interface PresencesOptions {
   readonly clock: Clock;
   readonly regions: readonly RegionPlan[];
+  /** Without it, the world has `regions` for good. */
+  readonly territory?: Territory<RegionPlan>;
   /** Carries a message to the primary of a region, as far as one is known; it may be lost. */
   send(region: number, message: SpaceMessage): void;
   /** The player's call to enter has its answer. */
@@ -61,6 +64,8 @@ interface Player {
   sequence: number;
   /** 0: gets every frame; else so many frames of everybody more until they do. */
   slow: number;
+  /** The region that took the player last, and from when its rules see them. A zone believes this without a ghost. */
+  last: { readonly region: number | undefined; readonly seenFromMs: number } | undefined;
 }
 
 export class Presences {
@@ -68,7 +73,10 @@ export class Presences {
   mapsRegion: RegionPlan | undefined;
   readonly tilePages: TilePages;
   readonly #options: PresencesOptions;
-  readonly #regionOf = (place: Place): number => regionAt(this.#options.regions, place)?.number ?? 0;
+  readonly #territory: Territory<RegionPlan>;
+  readonly #regionOf = (place: Place, holder?: number): number =>
+    this.#territory.logAt(place, this.mapsRegion?.number ?? holder);
+  readonly #stamps = new TickStamps();
   readonly #players = new Map<PlayerId, Player>();
   /** Those whose entry waits for an answer. */
   readonly #waiting = new Set<PlayerId>();
@@ -80,6 +88,7 @@ export class Presences {
 
   constructor(options: PresencesOptions) {
     this.#options = options;
+    this.#territory = options.territory ?? new Territory(options.regions);
     this.tilePages = new TilePages(options.clock, (message) => options.send(this.#regionOf(MAPS_ORIGIN), message));
   }
 
@@ -104,7 +113,7 @@ export class Presences {
 
   /** The shortest tick of all regions: nobody has reason to report more often than that. */
   get tickMsMin(): number {
-    return Math.min(...this.#options.regions.map(({ tickMs }) => tickMs ?? DEFAULT_TICK_MS));
+    return Math.min(...this.#territory.regions.map(({ tickMs }) => tickMs ?? DEFAULT_TICK_MS));
   }
 
   get framesSkipped(): number {
@@ -130,7 +139,14 @@ export class Presences {
   /** The region in which the player stands; `undefined` while none has them. */
   regionOf(player: PlayerId): RegionPlan | undefined {
     const number = this.presenceOf(player)?.region;
-    return this.#options.regions.find((region) => region.number === number);
+    return number === undefined ? undefined : this.#territory.regionOf(number);
+  }
+
+  /** Returns the log in which the player stands, a zone or a region's own. During a hand-over that is the next log. */
+  logOf(player: PlayerId): number | undefined {
+    const { region, nextRegion } = this.presenceOf(player) ?? {};
+    if (region === undefined || nextRegion === undefined) return region ?? nextRegion;
+    return this.#territory.regionOf(region) === this.#territory.regionOf(nextRegion) ? nextRegion : region;
   }
 
   /** Whether no region has the player now, but one is about to: they are entering, or their region has failed. */
@@ -232,7 +248,7 @@ export class Presences {
 
   /** What a region says. */
   received(region: number, message: SpaceMessage): void {
-    if (message.kind === 'frames') return this.#show(message.frames);
+    if (message.kind === 'frames') return this.#show(region, message.frames);
     if (message.kind === 'tiles') return this.tilePages.received(message);
     if (!('player' in message)) return;
     const player = playerId(message.player);
@@ -241,7 +257,8 @@ export class Presences {
     if (known === undefined) {
       // Nobody wants to be there any more, and the region shall not keep them.
       const { epoch } = stay;
-      if (message.kind === 'entered') this.#options.send(region, { kind: 'leave', player, epoch });
+      if (message.kind === 'entered' || message.kind === 'hand-over')
+        this.#options.send(region, { kind: 'leave', player, epoch });
       return;
     }
     this.#do(player, this.#effectsOf(known, stay, message));
@@ -249,6 +266,7 @@ export class Presences {
 
   /** The region has another primary: players who are there enter again by themselves. */
   regionLost(region: number): void {
+    this.#stamps.forget(region);
     for (const [player, { presence }] of this.#players) {
       this.#do(player, presence.regionLost(region, this.#nowMs));
     }
@@ -263,7 +281,9 @@ export class Presences {
     if (onMap !== undefined && this.#takesOnMap(known, onMap, stay.region, message)) return [];
     switch (message.kind) {
       case 'entered':
-        return presence.entered(stay, this.#described(stay.region, message), this.#nowMs);
+        return this.#entered(known, stay, message);
+      case 'hand-over':
+        return presence.handOver(stay, message.back, this.#nowMs);
       case 'refused':
         return presence.refused(stay, message.reason, this.#nowMs);
       case 'walked-out':
@@ -284,6 +304,30 @@ export class Presences {
       default:
         return [];
     }
+  }
+
+  #entered(
+    known: Player,
+    stay: { readonly region: number; readonly epoch: number },
+    { tickMs, sightMetres, unseenMs = UNSEEN_MS }: Extract<SpaceMessage, { kind: 'entered' }>,
+  ): readonly PresenceEffect[] {
+    const { presence } = known;
+    const region = this.#territory.regionOf(stay.region);
+    const effects = presence.entered(stay, { region: region?.name ?? '', tickMs, sightMetres }, this.#nowMs);
+    if (presence.settledStay?.epoch === stay.epoch)
+      known.last = { region: region?.number, seenFromMs: this.#nowMs + unseenMs };
+    return effects;
+  }
+
+  /** Returns `undefined` unless the player was last in the same region, and that has zones. */
+  #inRegion({ last, onMap }: Player, log: number, isHandedOver: boolean): InRegion | undefined {
+    const region = this.#territory.regionOf(log)?.number;
+    if (last === undefined || last.region !== region || onMap !== undefined || !this.#isZoned(log)) return undefined;
+    return { unseenMs: Math.max(0, Math.ceil(last.seenFromMs - this.#nowMs)), isHandedOver };
+  }
+
+  #isZoned(log: number): boolean {
+    return this.#territory.tilesOf(this.#territory.regionOf(log)?.number ?? 0) !== undefined;
   }
 
   /** Returns true if the message needs nothing else. */
@@ -326,12 +370,16 @@ export class Presences {
     const { send } = this.#options;
     const known = this.#players.get(player);
     switch (effect.kind) {
-      case 'enter':
+      case 'enter': {
+        const { region, isHandedOver = false, ...message } = effect;
+        if (known === undefined || effect.allowedMm === undefined) return send(region, { player, ...message });
+        const inRegion = this.#inRegion(known, region, isHandedOver);
+        return send(region, { player, ...message, ...known.onMap?.presence.claim, ...(inRegion && { inRegion }) });
+      }
       case 'move':
       case 'leave': {
         const { region, ...message } = effect;
-        const comesBack = effect.kind === 'enter' && effect.allowedMm !== undefined;
-        return send(region, { player, ...message, ...(comesBack && known?.onMap?.presence.claim) });
+        return send(region, { player, ...message });
       }
       case 'settle': {
         const settle = known?.settle;
@@ -361,8 +409,10 @@ export class Presences {
     }
   }
 
-  #show(frames: Extract<SpaceMessage, { kind: 'frames' }>['frames']): void {
-    for (const { bytes, isWhole, players } of frames) {
+  #show(log: number, frames: Extract<SpaceMessage, { kind: 'frames' }>['frames']): void {
+    const isZoned = this.#isZoned(log);
+    for (const { bytes: sent, isWhole, players } of frames) {
+      const bytes = isZoned ? this.#stamps.restamped(log, sent, this.#nowMs) : sent;
       for (const player of players) {
         const known = this.#players.get(playerId(player));
         if (known !== undefined) this.#showTo(known, bytes, isWhole);
@@ -381,21 +431,22 @@ export class Presences {
     if (isMeant) known.slow = SLOW_FRAMES;
   }
 
-  #described(
-    region: number,
-    { tickMs, sightMetres }: { readonly tickMs: number; readonly sightMetres: number },
-  ): Entered {
-    const name = this.#options.regions.find(({ number }) => number === region)?.name ?? '';
-    return { region: name, tickMs, sightMetres };
-  }
-
   #newPlayer(player: PlayerId, viewer: Viewer): Player {
     // A later link of the same player, at whatever gateway, begins above this one; and this one above the
     // former ones here, which may be ahead of the clock: what was sent under theirs may come at any time.
     const epoch = Math.max(this.#options.clock.wallMs(), this.#endedEpoch);
     const presence = new Presence(this.#regionOf, epoch);
     const onMap = this.mapsRegion && new MapLink(viewer, this.tilePages, this.#nowMs);
-    const known: Player = { presence, viewer, onMap, settle: undefined, isAdmitted: false, sequence: 0, slow: 0 };
+    const known: Player = {
+      presence,
+      viewer,
+      onMap,
+      settle: undefined,
+      isAdmitted: false,
+      sequence: 0,
+      slow: 0,
+      last: undefined,
+    };
     this.#players.set(player, known);
     return known;
   }

@@ -12,6 +12,7 @@ import { encodeThings, type Thing, thingId } from '../../wire/things.ts';
 import { type ShownRow, SHOWN_PUSH } from '../../world/shown-rows.ts';
 import { Scenes } from '../../world/space/scenes.ts';
 import { DEFAULT_SIGHT_METRES } from '../../world/space/region.ts';
+import type { Territory } from '../../world/space/territory.ts';
 import { Things } from '../../world/space/things.ts';
 import { PlacedThings } from './placed-things.ts';
 import type { RegionPlan } from '../topology/topology.ts';
@@ -37,13 +38,16 @@ export interface SceneViewer {
 
 export interface SightsOptions {
   readonly clock: Clock;
+  /** The regions that players know by name. */
   readonly regions: readonly RegionPlan[];
+  /** Without it, no region has zones. */
+  readonly territory?: Territory;
   /** Carries a message to the primary of a region, if that can read it. It may be lost. */
   toRegion(region: number, message: SpaceMessage): void;
   toGateway(gateway: NodeId, region: number, message: SpaceMessage): void;
-  /** Where a player stands in a region of this node; `undefined` if that is elsewhere. */
+  /** Where a player stands in a log of this node, or in a zone next to it; `undefined` if that is elsewhere. */
   standsIn(region: number, player: PlayerId): Place | undefined;
-  /** Who stands in a region of this node. */
+  /** Names at least the players for whom `standsIn` has a place. */
   playersIn(region: number): Iterable<PlayerId>;
   /** Where a player of this gateway stands; `undefined` while in no region. */
   placeOf(player: PlayerId): Place | undefined;
@@ -71,11 +75,26 @@ export class Sights {
   readonly #own = new Map<number, OwnRegion>();
   readonly #gathering = new Map<number, () => void>();
   #askedAllAtMs = Number.NEGATIVE_INFINITY;
+  #haveTilesMoved = false;
   #cancelShow: (() => void) | undefined;
 
   constructor(options: SightsOptions) {
     this.#o = options;
-    this.#scenes = new Scenes(options.regions);
+    this.#scenes = new Scenes(options.regions, options.territory);
+  }
+
+  /** Tiles have other owners. Views follow when they are shown next. */
+  tilesMoved(): void {
+    this.#haveTilesMoved = true;
+  }
+
+  /**
+   * Returns the log of a thing near a player of this gateway, or `undefined` if no player here sees such a thing.
+   * `of` is its table, as `feature.table`. Without it, the nearest thing with that key counts.
+   */
+  logOfThing(player: PlayerId, key: unknown, of?: string): number | undefined {
+    const place = this.#o.placeOf(player);
+    return place && this.#scenes.logOf(place, { of, key: JSON.stringify(key) }, this.#nowMs);
   }
 
   /** The player is sent frames of things from now on. */
@@ -149,8 +168,9 @@ export class Sights {
   }
 
   #begun(number: number): OwnRegion {
-    const { clock, regions } = this.#o;
-    const { sightMetres = DEFAULT_SIGHT_METRES } = regions.find((region) => region.number === number) ?? {};
+    const { clock, regions, territory } = this.#o;
+    const named = territory?.regionOf(number)?.number ?? number;
+    const { sightMetres = DEFAULT_SIGHT_METRES } = regions.find((region) => region.number === named) ?? {};
     // No former primary had as many changes in a millisecond.
     return {
       region: number,
@@ -165,11 +185,11 @@ export class Sights {
   #takeRows(region: number): void {
     const own = this.#own.get(region);
     if (own === undefined) return;
-    for (const { of, key, place: at, row } of own.rows.splice(0, ROWS_AT_ONCE)) {
+    for (const { of, key, place: at, row, movedTo } of own.rows.splice(0, ROWS_AT_ONCE)) {
       const thing = { of, key: JSON.stringify(key) };
       const place = typeof at === 'number' ? this.#with(own, { ...thing, row: JSON.stringify(row) }, playerId(at)) : at;
       if (at === null) this.#forget(own, thing, key);
-      if (place === null) own.things.remove(thingId(thing));
+      if (place === null) own.things.remove(thingId(thing), movedTo !== undefined);
       else own.things.put({ ...thing, place, row: JSON.stringify(row) }, this.#o.clock.wallMs());
     }
     if (own.rows.length > 0) return this.#o.clock.defer(() => this.#takeRows(region));
@@ -237,6 +257,8 @@ export class Sights {
   }
 
   #show(): void {
+    if (this.#haveTilesMoved) this.#scenes.tilesMoved(this.#nowMs);
+    this.#haveTilesMoved = false;
     for (const player of this.#viewers.keys()) {
       const place = this.#o.placeOf(player);
       if (place === undefined) this.#leaves(player);

@@ -9,22 +9,29 @@
 import type { Standing } from '../../world/region-visits.ts';
 import { normalLon } from '../../base/earth.ts';
 import { InvalidInputError } from '../../base/errors.ts';
-import { type NodeId, type PlayerId, playerId } from '../../base/id.ts';
+import { type NodeId, nodeId, type PlayerId, playerId } from '../../base/id.ts';
+import type { TileOwner } from '../../base/zone-tiles.ts';
 import type { Clock, Logger } from '../../runtime/ports.ts';
 import type { Place } from '../../wire/calls.ts';
 import { encodeCorrection } from '../../wire/motion.ts';
-import type { NearPlayer } from '../../wire/turns.ts';
+import { NEAR_MAX, type NearPlayer } from '../../wire/turns.ts';
 import { FRAMES_MAX, type SharedFrame, type SpaceMessage } from '../../wire/space.ts';
-import { PHASES, Region, type SeenPerson, type TickFrame } from '../../world/space/region.ts';
+import type { ZoneMessageOf } from '../../wire/zone-space.ts';
+import { type Found, PHASES, Region, type SeenPerson, type TickFrame } from '../../world/space/region.ts';
 import { Residents, UNNAMED_MS_MAX } from '../../world/space/residents.ts';
+import type { Territory } from '../../world/space/territory.ts';
 import type { MapRegion } from '../../world/space/walking/map-region.ts';
+import { ZoneEdges } from '../../world/space/zone-edges.ts';
 import { type MapLog, MapSpace } from './map-space.ts';
+import { type Claim, NewcomerClaims } from './newcomer-claims.ts';
 import { RecentMax } from '../../base/recent-max.ts';
 import { nextTickMs } from '../../base/ticks.ts';
 import type { RegionPlan } from '../topology/topology.ts';
 
 /** Gateways bring their players to a new primary about so soon. */
 const RETURN_MS = 200;
+/** The former owner of a tile shows its players about so soon. */
+const SHOWN_MS = 50;
 /** By then they have brought them. */
 const GATHERED_MS = 1_500;
 /** How often an empty region turns. Its node wakes so often anyway. */
@@ -34,6 +41,14 @@ export interface SpaceOptions {
   readonly plan: RegionPlan;
   /** The other regions of the world: some of them look over the edge. */
   readonly others: readonly RegionPlan[];
+  /** Without it, no region has zones. */
+  readonly territory?: Territory;
+  /** Returns how far the world's rules look. Zones show each other their players so far. */
+  lookMetres?(): number;
+  /** Returns where rules still see a player who has quit this log. */
+  quitAt?(player: PlayerId): Place | undefined;
+  /** Fetches the rows of players who stand in this log's tiles. */
+  readonly claim?: Claim;
   readonly clock: Clock;
   readonly logger: Logger;
   isLand(place: Place): boolean;
@@ -45,7 +60,7 @@ export interface SpaceOptions {
   mapLog?(): MapLog | undefined;
   /** Carries a message to a gateway; it may be lost. */
   toGateway(gateway: NodeId, message: SpaceMessage): void;
-  /** Carries ghosts to the primary of another region; they may be lost. */
+  /** Carries a message to the primary of another region or zone; it may be lost. */
   toRegion(region: number, message: SpaceMessage): void;
 }
 
@@ -55,6 +70,9 @@ export class Space {
   #region: Region | MapRegion;
   #maps: MapSpace | undefined;
   #residents: Residents;
+  /** It's `undefined` unless the space is open, on the Earth, and in a region with zones. */
+  #edges: ZoneEdges | undefined;
+  readonly #claims: NewcomerClaims;
   #phases = 0;
   #openedAtMs = 0;
   /** While the region rests: when its next phase was due. */
@@ -63,6 +81,7 @@ export class Space {
 
   constructor(options: SpaceOptions) {
     this.#options = options;
+    this.#claims = new NewcomerClaims(options.claim ?? ((_, done) => done(true)));
     this.#region = this.#newRegion();
     this.#residents = new Residents(this.#region);
   }
@@ -88,10 +107,48 @@ export class Space {
   seenAt(player: PlayerId): Place | { readonly inMs: number } | undefined {
     const openMs = this.#nowMs - this.#openedAtMs;
     if (!this.isOpen) return { inMs: RETURN_MS };
-    return this.#region.seenAt(player, this.#nowMs) ?? (openMs < UNNAMED_MS_MAX ? { inMs: RETURN_MS } : undefined);
+    const seen = this.#region.seenAt(player, this.#nowMs);
+    if (seen === undefined && this.#edges?.gains.isWaiting === true) return { inMs: SHOWN_MS };
+    return seen ?? (openMs < UNNAMED_MS_MAX ? { inMs: RETURN_MS } : undefined);
   }
 
-  /** Returns the players who stand in the region, or `undefined` while it's closed. */
+  /** Returns where a player stands who is here, or nearby in another log of this region. */
+  placeOf(player: PlayerId): Place | undefined {
+    return (this.#edges ?? this.region)?.placeOf(player);
+  }
+
+  /** Names at least the players for whom `placeOf` has a place. */
+  placed(): Iterable<PlayerId> {
+    const region = this.region;
+    if (this.#edges === undefined || !(region instanceof Region)) return region?.standing() ?? [];
+    return [...region.standing(), ...region.ghostsHere().keys()];
+  }
+
+  /** Returns where rules still see a player who has quit beyond the edge of a zone. */
+  quitBeyond(player: PlayerId): Place | undefined {
+    return this.#edges?.quitters.placeOf(player, this.#nowMs);
+  }
+
+  /** Zones or tiles have changed, or the world's rules. `news` go on to the gateways. */
+  territoryChanged(news: readonly TileOwner[] = []): void {
+    const region = this.region;
+    if (!(region instanceof Region)) return;
+    const { plan, territory, toGateway, toRegion, lookMetres = () => 0, quitAt = () => undefined } = this.#options;
+    const [log, regionLog] = [plan.number, plan.zoneOf ?? plan.number];
+    const tiles = territory?.tilesOf(regionLog);
+    region.tilesMoved(false, this.#nowMs);
+    if (territory === undefined || tiles === undefined) {
+      this.#edges = undefined;
+      return;
+    }
+    const wantsRows = (player: PlayerId): void => this.#claims.add(player);
+    const parts = { log, regionLog, region, residents: this.#residents, territory, wantsRows };
+    this.#edges ??= new ZoneEdges({ ...parts, lookMetres, quitAt, toGateway, toLog: toRegion }, tiles, this.#nowMs);
+    this.#edges.adopt(tiles, this.#nowMs);
+    if (news.length > 0) this.#edges.tellGateways(news);
+  }
+
+  /** Returns the players who stand here, or `undefined` while closed. */
   standing(): Standing | undefined {
     if (!this.isOpen) return undefined;
     const residents = this.#residents;
@@ -113,10 +170,12 @@ export class Space {
    * a creature would forget whom it hunts.
    */
   near(place: Place, metres: number, max?: number): readonly NearPlayer[] | undefined {
-    const nowMs = this.#nowMs;
-    return this.isOpen && nowMs - this.#openedAtMs >= GATHERED_MS
-      ? this.#region.near(place, metres, nowMs, max)
-      : undefined;
+    const [nowMs, edges] = [this.#nowMs, this.#edges];
+    if (!this.isOpen || !this.#isGathered(nowMs)) return undefined;
+    // A look of no metres asks whether everybody is known.
+    if (edges?.gains.isWaiting === true && (metres === 0 || edges.gains.isWaitingNear(place, metres))) return undefined;
+    const near = this.#region.near(place, metres, nowMs, max);
+    return edges?.quitters.among(near, place, metres, nowMs).slice(0, max ?? NEAR_MAX) ?? near;
   }
 
   /** Who is here as a viewer from outside sees it; `undefined` while closed. */
@@ -134,6 +193,7 @@ export class Space {
     this.#region = this.#maps?.region ?? this.#newRegion();
     this.#residents = this.#maps?.residents ?? new Residents(this.#region);
     this.#turnAt(this.#nowMs + this.#phaseMs);
+    this.territoryChanged();
   }
 
   /** Another node has the region now: whoever was here is entered there. */
@@ -142,6 +202,7 @@ export class Space {
     this.#cancelTurn = undefined;
     this.#maps?.close();
     this.#maps = undefined;
+    this.#edges = undefined;
     this.#region = this.#newRegion();
     this.#residents = new Residents(this.#region);
   }
@@ -172,13 +233,15 @@ export class Space {
     const { toGateway } = this.#options;
     switch (message.kind) {
       case 'enter':
-        return this.#enter(from, message);
+        return this.#admit(from, message);
       case 'move': {
+        const before = this.#edges && this.#region.placeOf(playerId(message.player));
         const reply = residents.move(from, message, nowMs);
+        this.#edges?.stepped(playerId(message.player), before, nowMs);
         return reply === undefined ? undefined : toGateway(from, reply);
       }
       case 'leave':
-        return residents.leave(from, message, nowMs);
+        return (this.#edges ?? residents).leave(from, message, nowMs);
       case 'present':
         for (const reply of residents.present(from, message.stays, nowMs)) toGateway(from, reply);
         return;
@@ -188,23 +251,65 @@ export class Space {
         return this.#maps?.heard(message, nowMs);
       case 'want-tiles':
         return this.#maps?.sendTiles(from, message);
+      case 'sightings':
+      case 'owners':
+      case 'owners-heard':
+        return this.#edges?.received(from, message, nowMs);
+      case 'roll-call':
+        return this.#edges?.roll.named(message.from, message.stays, nowMs);
+      case 'ask-place':
+        return this.#findPlace(message);
+      case 'place-found': {
+        const { gateway, player, epoch, place, allowedMm, lastLog } = message;
+        const entry = { kind: 'enter', player, epoch, place, allowedMm: allowedMm ?? undefined } as const;
+        return this.#enter(nodeId(gateway), entry, { ...message, wasHere: lastLog === this.#options.plan.number });
+      }
       default:
         return;
     }
   }
 
+  /** In a region with zones, the region's own log says where a player from outside may appear. */
+  #admit(gateway: NodeId, message: Extract<SpaceMessage, { kind: 'enter' }>): void {
+    const { plan, toRegion } = this.#options;
+    if (this.#edges === undefined || message.inRegion !== undefined || this.#residents.isUnder(message))
+      return this.#enter(gateway, message);
+    const { player, epoch, place, allowedMm = null } = message;
+    toRegion(plan.zoneOf ?? plan.number, {
+      kind: 'ask-place',
+      from: plan.number,
+      gateway,
+      player,
+      epoch,
+      place,
+      allowedMm,
+    });
+  }
+
+  #findPlace({ from, ...entry }: ZoneMessageOf<'ask-place'>): void {
+    const { keptAt, spawnFor, toRegion } = this.#options;
+    const { player, place } = entry;
+    const [kept, spawn] = [keptAt?.(playerId(player), place) ?? null, spawnFor?.(place) ?? null];
+    const lastLog = this.#edges?.roll.lastLogOf(player) ?? null;
+    toRegion(from, { ...entry, kind: 'place-found', kept, spawn, lastLog });
+  }
+
   /** Players who appear elsewhere than they wanted, such as at a spawn point, are told that they stand there. */
-  #enter(gateway: NodeId, message: Extract<SpaceMessage, { kind: 'enter' }>): void {
+  #enter(gateway: NodeId, message: Extract<SpaceMessage, { kind: 'enter' }>, found?: Found): void {
     const { player, epoch, place } = message;
     // An entry that is repeated says nothing new, and the player may have walked on.
     const isRepeated = this.#residents.isUnder(message);
-    const reply = this.#residents.enter(gateway, message, this.#nowMs);
+    const reply = this.#residents.enter(gateway, message, this.#nowMs, found);
     // A client learns its map before its call is answered.
     if (reply.kind === 'entered') this.#maps?.tell(playerId(player), this.#nowMs);
-    this.#options.toGateway(gateway, reply);
+    if (reply.kind === 'entered' && !isRepeated)
+      this.#edges?.entered(message, message.inRegion?.isHandedOver === true, this.#nowMs);
+    // A gateway on this node passes the player's next step on before `toGateway` returns.
+    const entersAt = this.#edges && this.#region.placeOf(playerId(player));
+    this.#options.toGateway(gateway, reply.kind === 'entered' ? this.#withUnseen(reply) : reply);
     // Whoever is not let in by it may be here by another one.
     if (isRepeated || reply.kind !== 'entered' || this.#maps !== undefined) return;
-    const at = this.#region.placeOf(playerId(player));
+    const at = entersAt ?? this.#region.placeOf(playerId(player));
     if (at === undefined || (at.lat === place.lat && at.lon === normalLon(place.lon))) return;
     this.#options.toGateway(gateway, {
       kind: 'answer',
@@ -212,6 +317,16 @@ export class Space {
       epoch,
       bytes: encodeCorrection({ sequence: 0, reason: 'too-fast', ...at }),
     });
+  }
+
+  #withUnseen(reply: Extract<SpaceMessage, { kind: 'entered' }>): SpaceMessage {
+    if (this.#edges === undefined) return reply;
+    const seen = this.#region.seenAt(playerId(reply.player), this.#nowMs);
+    return { ...reply, unseenMs: seen !== undefined && 'inMs' in seen ? Math.ceil(seen.inMs) : 0 };
+  }
+
+  #isGathered(nowMs: number): boolean {
+    return nowMs - this.#openedAtMs >= GATHERED_MS;
   }
 
   /** An empty region has nothing to show, so it rests and turns all phases of a tick at once. */
@@ -240,6 +355,8 @@ export class Space {
     for (let turn = 0; turn < due; turn++) this.#region.turn(startMs, (frame) => frames.push(frame));
     this.#show(frames);
     this.#showGhosts();
+    this.#edges?.turn(this.#isGathered(startMs), startMs);
+    this.#claims.turn((player) => this.#residents.has(player), startMs);
     this.#maps?.turned(startMs);
     // Gateways can bring their players only once the log has caught up.
     if (this.#maps?.isReady === false) this.#openedAtMs = startMs;
@@ -287,13 +404,14 @@ export class Space {
   }
 
   #newRegion(): Region {
-    const { plan, others, isLand, spawnFor, keptAt } = this.#options;
+    const { plan, others, territory, isLand, spawnFor, keptAt } = this.#options;
     return new Region({
       ...plan,
       others,
       isLand,
-      ...(spawnFor && { spawnFor }),
-      ...(keptAt && { keptAt }),
+      ...(territory && { territory }),
+      ...(spawnFor && plan.zoneOf === undefined && { spawnFor }),
+      ...(keptAt && plan.zoneOf === undefined && { keptAt }),
       openedAtMs: this.#openedAtMs,
     });
   }

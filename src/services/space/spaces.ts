@@ -5,7 +5,9 @@
 // goes to the space of this node or to its presences. Where this node is the primary itself, messages
 // are handed over as they are, without a detour over bytes.
 // Invariant: a space is open exactly while this node is the appointed primary of its region.
-import type { NodeId, PlayerId } from '../../base/id.ts';
+import { type NodeId, type PlayerId, playerId } from '../../base/id.ts';
+import { isInside, tileAt, tileName, type TileOwner, type ZoneTile } from '../../base/zone-tiles.ts';
+import type { Notice } from '../../protocols/state-machine.ts';
 import type { Clock, Logger } from '../../runtime/ports.ts';
 import type { Place } from '../../wire/calls.ts';
 import type { MapsQuestion, MapViews } from '../../wire/map-views.ts';
@@ -15,17 +17,20 @@ import { decodeSpaceMessage, encodeSpaceMessage, type SpaceMessage, thingsMessag
 import type { SpaceStatus } from '../../wire/status.ts';
 import { MAPS_ORIGIN, type Terrain } from '../../world/maps/terrain.ts';
 import { regionAt } from '../../world/space/region-map.ts';
-import type { Region } from '../../world/space/region.ts';
-import type { Residents } from '../../world/space/residents.ts';
+import { Region } from '../../world/space/region.ts';
+import type { Residents, ResidentStay } from '../../world/space/residents.ts';
+import { Territory } from '../../world/space/territory.ts';
 import type { MapRegion } from '../../world/space/walking/map-region.ts';
+import { OWNERS_PUSH, ownersIn } from '../../world/zones/owner-notices.ts';
 import type { BatchedSender } from '../calls/batched-sender.ts';
 import { Connections, type ConnectionsOptions } from './connections.ts';
 import type { MapLog } from './map-space.ts';
 import { instancesIn, mapViewsOf } from './map-views.ts';
+import type { Claim } from './newcomer-claims.ts';
 import { Presences } from './presences.ts';
 import { Sights } from './sights.ts';
 import { Space } from './space.ts';
-import { findRegion, holdersOf, namedRegions } from '../topology/growth.ts';
+import { findRegion, holdersOf } from '../topology/growth.ts';
 import type { RegionPlan, Topology } from '../topology/topology.ts';
 
 /** What a space hears; everything else is for the gateway that keeps the player's presence. */
@@ -37,6 +42,11 @@ const TO_SPACE: ReadonlySet<SpaceMessage['kind']> = new Set([
   'ghosts',
   'heard',
   'want-tiles',
+  'sightings',
+  'owners-heard',
+  'roll-call',
+  'ask-place',
+  'place-found',
 ]);
 
 export interface SpacesOptions extends Pick<ConnectionsOptions, 'gateways' | 'search' | 'seesQuitters'> {
@@ -44,7 +54,13 @@ export interface SpacesOptions extends Pick<ConnectionsOptions, 'gateways' | 'se
   readonly clock: Clock;
   readonly logger: Logger;
   readonly sender: BatchedSender;
+  /** The regions, and after them their zones. */
   readonly regions: readonly RegionPlan[];
+  readonly tiles?: Topology['tiles'];
+  /** See `SpaceOptions.lookMetres`. Call `codeChanged` when the answer may differ. */
+  lookMetres?(): number;
+  /** See `SpaceOptions.claim`. */
+  claim?(log: number, ...words: Parameters<Claim>): void;
   isLand(place: Place): boolean;
   /** See `SpaceOptions.spawnFor`. */
   spawnFor?(region: number, place: Place): Place | undefined;
@@ -67,18 +83,21 @@ export class Spaces {
   readonly #primaries = new Map<number, NodeId>();
   /** The regions, and after them their zones. */
   #regions: readonly RegionPlan[];
+  readonly #territory: Territory<RegionPlan>;
+  /** The tiles that each log here has reported as its own. They count once the map has the region's zones. */
+  readonly #served = new Map<number, readonly TileOwner[]>();
   #isStarted = false;
 
   constructor(options: SpacesOptions) {
     this.#options = options;
     this.#regions = options.regions;
-    const { clock } = options;
-    const regionsNow = (): readonly RegionPlan[] => this.#regions;
+    const { clock, regions, tiles } = options;
+    const territory = new Territory(regions, tiles);
+    this.#territory = territory;
     this.presences = new Presences({
       clock,
-      get regions() {
-        return regionsNow();
-      },
+      regions,
+      territory,
       send: (region, message) => this.#toPrimary(region, message),
       settled: (player) => this.connections.settled(player),
       leaving: (player) => this.connections.leaving(player),
@@ -87,7 +106,8 @@ export class Spaces {
     this.connections = new Connections(options, this);
     this.sights = new Sights({
       clock,
-      regions: namedRegions(options),
+      regions: territory.regions,
+      territory,
       toRegion: (region, message) => {
         const primary = this.#primaries.get(region);
         if (primary !== undefined) this.#toAlike(primary, region, message);
@@ -96,25 +116,72 @@ export class Spaces {
         for (const part of message.kind === 'things' ? thingsMessages(message.cells) : [message])
           this.#toAlike(gateway, region, part);
       },
-      standsIn: (region, player) => this.#spaces.get(region)?.region?.placeOf(player),
-      playersIn: (region) => this.#spaces.get(region)?.region?.standing() ?? [],
+      standsIn: (region, player) => this.#spaces.get(region)?.placeOf(player),
+      playersIn: (region) => this.#spaces.get(region)?.placed() ?? [],
       placeOf: (player) => this.presences.placeOf(player),
     });
     this.#holdSpaces();
   }
 
   /** The world has another map. Spaces come and go with this node's copies, and the gateway learns of new logs. */
-  adopt({ regions }: Pick<Topology, 'regions'>): void {
+  adopt({ regions, tiles }: Pick<Topology, 'regions' | 'tiles'>): void {
     const gone = this.#regions.filter(({ number }) => findRegion({ regions }, number) === undefined);
     this.#regions = regions;
+    this.#territory.adopt(regions, tiles);
     // A plan is another object now, but players on maps need not enter again.
     this.presences.mapsRegion &&= regionAt(regions, MAPS_ORIGIN);
     this.#holdSpaces();
     if (this.#isStarted) this.#appointFounders();
     for (const { number } of gone) {
       this.#primaries.delete(number);
+      this.#served.delete(number);
       this.presences.regionLost(number);
     }
+    this.#territoryChanged(this.#territory.learn([...this.#served.values()].flat()));
+  }
+
+  /** Takes out of a log's notices what they say of tiles and things. Returns the others, which players are sent. */
+  ofLog(log: number, notices: readonly Notice[]): readonly Notice[] {
+    const notice = notices.findLast(({ push }) => push === OWNERS_PUSH);
+    const owners = notice && ownersIn(notice);
+    const rest = this.sights.ofLog(log, notices);
+    if (owners === undefined) return rest;
+    // What a log says of other logs may be ahead of them: it has sealed a tile that they have yet to open.
+    const served = owners.all.filter((owner) => owner.log === log);
+    this.#served.set(log, served);
+    this.#learn(served);
+    return rest.filter(({ push }) => push !== OWNERS_PUSH);
+  }
+
+  /** Returns the players of a log here who stand in a tile. */
+  playersIn(log: number, tile: ZoneTile): readonly PlayerId[] {
+    return this.#staysIn(log).flatMap(({ player, place }) =>
+      isInside(tileAt(place, tile.shift), tile) ? [playerId(player)] : [],
+    );
+  }
+
+  /** Counts the players of a log here by tiles of one size. The fullest tile comes first. */
+  countByTile(log: number, shift: number): readonly (ZoneTile & { readonly players: number })[] {
+    const counts = new Map<string, ZoneTile & { players: number }>();
+    for (const { place } of this.#staysIn(log)) {
+      const tile = tileAt(place, shift);
+      const count = counts.get(tileName(tile)) ?? { ...tile, players: 0 };
+      counts.set(tileName(tile), count);
+      count.players += 1;
+    }
+    return [...counts.values()].sort((a, b) => b.players - a.players);
+  }
+
+  /** Returns `undefined` unless this node is the log's primary. `ghosts` counts the players that other logs show it. */
+  loadOf(log: number): (ReturnType<Space['status']> & { readonly ghosts: number }) | undefined {
+    const space = this.#spaces.get(log);
+    if (space?.region === undefined) return undefined;
+    return { ...space.status(), ghosts: space.region instanceof Region ? space.region.ghostsHere().size : 0 };
+  }
+
+  /** Returns where rules still see a player who has quit this log, or a zone next to it. */
+  quitAt(log: number, player: PlayerId): Place | undefined {
+    return this.connections.quitAt(log, player) ?? this.#spaces.get(log)?.quitBeyond(player);
   }
 
   /** The node that is believed to have the region. */
@@ -139,6 +206,7 @@ export class Spaces {
 
   /** Returns true if the world has gained or lost its maps. Then all players must enter again. */
   codeChanged(): boolean {
+    this.#territoryChanged([]);
     const region = this.#mapsRegion;
     if (region === this.presences.mapsRegion) return false;
     this.presences.mapsRegion = region;
@@ -229,6 +297,20 @@ export class Spaces {
       });
   }
 
+  #staysIn(log: number): readonly ResidentStay[] {
+    return [...(this.residentsOf(log)?.standing() ?? [])];
+  }
+
+  #learn(owners: readonly TileOwner[]): void {
+    const news = this.#territory.learn(owners);
+    if (news.length > 0) this.#territoryChanged(news);
+  }
+
+  #territoryChanged(news: readonly TileOwner[]): void {
+    this.sights.tilesMoved();
+    for (const space of this.#spaces.values()) space.territoryChanged(news);
+  }
+
   /** Until placement says otherwise, the first copy of each log is where it was founded. */
   #appointFounders(): void {
     for (const { number, copies } of this.#regions) {
@@ -257,9 +339,15 @@ export class Spaces {
   #newSpace(plan: RegionPlan): Space {
     const options = this.#options;
     const { number } = plan;
+    const region = this.#territory.regionOf(number) ?? plan;
     return new Space({
-      plan,
-      others: namedRegions({ regions: this.#regions }).filter((other) => other.number !== number),
+      // A zone has its region's name, sight and tick.
+      plan: region === plan ? plan : { ...region, number, zoneOf: region.number },
+      others: this.#territory.regions.filter((other) => other !== region),
+      territory: this.#territory,
+      lookMetres: () => options.lookMetres?.() ?? 0,
+      claim: (players, done) => (options.claim === undefined ? done(true) : options.claim(number, players, done)),
+      quitAt: (player) => this.connections.quitAt(number, player),
       clock: options.clock,
       logger: options.logger,
       isLand: (place) => options.isLand(place),
@@ -281,8 +369,14 @@ export class Spaces {
 
   #hear(from: NodeId, region: number, message: SpaceMessage): void {
     if (TO_SPACE.has(message.kind)) return this.#spaces.get(region)?.received(from, message);
+    if (message.kind === 'owners') {
+      this.#learn(message.owners);
+      const wantsAnswer = message.serial > 0 && this.#territory.regionOf(message.from) !== undefined;
+      return wantsAnswer ? this.#spaces.get(region)?.received(from, message) : undefined;
+    }
     if (message.kind === 'watch-things') return this.sights.received(from, region, message);
     if (this.#primaries.get(region) !== from) return;
+    if (message.kind === 'hand-over' && message.owner !== null) this.#learn([message.owner]);
     if (message.kind === 'things') this.sights.received(from, region, message);
     else this.presences.received(region, message);
   }

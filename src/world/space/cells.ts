@@ -33,6 +33,26 @@ const SLACK = 1.000_001;
 /** The columns of so many rows are remembered: the same ones are asked for again and again. */
 const ROWS_KNOWN_MAX = 16_384;
 
+/** The places between two parallels and two meridians, all included. Longitudes may reach beyond the antimeridian. */
+export interface Box {
+  readonly south: number;
+  readonly north: number;
+  readonly west: number;
+  readonly east: number;
+}
+
+/** Returns a box that holds all places within so many metres of this box. */
+export function widened({ south, north, west, east }: Box, metres: number): Box {
+  const units = unitsOf(metres);
+  const [low, high] = [Math.max(-LAT_MAX, south - units), Math.min(LAT_MAX, north + units)];
+  const reach = reachUnits(units, Math.min(cosine(low), cosine(high)));
+  return { south: low, north: high, west: west - reach, east: east + reach };
+}
+
+export function boxAt({ lat, lon }: Place): Box {
+  return { south: lat, north: lat, west: lon, east: lon };
+}
+
 export class Cells {
   /** Height of a row in units; the northernmost takes the rest and is up to twice as high. */
   readonly #rowUnits: number;
@@ -105,6 +125,12 @@ export class Cells {
     };
   }
 
+  box(key: number): Box {
+    const [row, column] = [Math.floor(key / COLUMNS_MAX), key % COLUMNS_MAX];
+    const lon = (at: number): number => firstUnit(at, this.#columns(row)) - LON_HALF_TURN;
+    return { south: this.#south(row), north: this.#south(row + 1), west: lon(column), east: lon(column + 1) };
+  }
+
   /** The middle of a cell; of the one cell around a pole it is on its middle parallel all the same. */
   centre(key: number): Place {
     const row = Math.floor(key / COLUMNS_MAX);
@@ -126,7 +152,11 @@ export class Cells {
     this.#collect(row, { west, east, isAll: reach >= ANYWHERE }, keys);
   }
 
-  #collect(row: number, { west, east, isAll }: { readonly west: number; readonly east: number; readonly isAll: boolean }, keys: number[]): void {
+  #collect(
+    row: number,
+    { west, east, isAll }: { readonly west: number; readonly east: number; readonly isAll: boolean },
+    keys: number[],
+  ): void {
     const columns = this.#columns(row);
     const first = isAll ? 0 : columnOf(wrapped(west), columns);
     const last = isAll ? columns - 1 : columnOf(wrapped(east), columns);

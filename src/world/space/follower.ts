@@ -21,10 +21,11 @@ export class Follower {
   #place: Place;
   #atMs: number;
 
-  constructor(track: Track, nowMs: number, seenFromMs: number = nowMs) {
+  /** `place` is where another primary's follower has got to. */
+  constructor(track: Track, nowMs: number, seenFromMs: number = nowMs, place: Place = track) {
     this.seenFromMs = seenFromMs;
     this.#track = track;
-    this.#place = { lat: track.lat, lon: track.lon };
+    this.#place = { lat: place.lat, lon: place.lon };
     this.#atMs = nowMs;
   }
 
@@ -32,6 +33,16 @@ export class Follower {
   turns(track: Track, nowMs: number): void {
     this.at(nowMs);
     this.#track = track;
+  }
+
+  /** Returns what another primary needs to follow alike. A player who has long been silent stands. */
+  stateAt(nowMs: number): { readonly track: Track; readonly place: Place } {
+    this.at(nowMs);
+    const track = this.#track;
+    const endMs = track.atMs + SILENT_MS;
+    if (nowMs < endMs) return { track, place: this.#place };
+    const stands = { lat: latAt(track, endMs), lon: lonAt(track, endMs), north: 0, east: 0, atMs: nowMs };
+    return { track: stands, place: this.#place };
   }
 
   /** Where rules see the player; `inMs`: they will in so long. */

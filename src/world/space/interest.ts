@@ -85,7 +85,7 @@ interface Cell {
   /** How many of the avatars are no ghosts. */
   people: number;
   /** The regions that look in from beyond an edge, and what each of them was told. */
-  readonly lookers: readonly { readonly region: number; readonly reported: CellFeed }[];
+  lookers: readonly { readonly region: number; readonly reported: CellFeed }[];
   /** The latest of its avatars' rounds: nothing newer is in it. */
   changedIn: number;
   /** When everybody in sight was told of last. */
@@ -213,6 +213,11 @@ export class Interest {
     const departed = this.#departed.get(known.cell.key) ?? [];
     if (departed.length < TICK_AVATARS_MAX) departed.push(known);
     this.#departed.set(known.cell.key, departed);
+  }
+
+  /** Tiles have other owners, so other logs may look over the region's border now. */
+  renewLookers(): void {
+    for (const cell of this.#cells.values()) if (cell.lookers.length > 0) cell.lookers = this.#lookersOf(cell.key);
   }
 
   /** Everybody but ghosts, by the way that the viewers were told. */
@@ -378,7 +383,7 @@ export class Interest {
       reported: new Array<CellFeed | undefined>(around.length),
       avatars: [],
       people: 0,
-      lookers: this.#lookersInto(key, this.#grid).map((region) => ({ region, reported: unreported() })),
+      lookers: this.#lookersOf(key),
       changedIn: this.#round,
       wholeAtMs: -HEARTBEAT_MS,
       turns: 0,
@@ -386,6 +391,10 @@ export class Interest {
     this.#cells.set(key, cell);
     this.#phases[phase]?.add(cell);
     return cell;
+  }
+
+  #lookersOf(key: number): Cell['lookers'] {
+    return this.#lookersInto(key, this.#grid).map((region) => ({ region, reported: unreported() }));
   }
 
   /** The last avatar of the cell moves into the gap; an empty cell is dropped. */

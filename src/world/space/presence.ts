@@ -13,6 +13,7 @@
 //  P3 an epoch is entered at one region only, whichever of his links at this gateway it was issued to;
 //  P4 no region hears of a place that he can't have reached since he last leapt: his footing stands in
 //     the region that has him, and that of an entry in the region that is asked.
+// A zone counts as a region here. A player who is handed from zone to zone walks on in the first until the next has them.
 // A crash of either side at any point needs no case of its own: who does not answer is asked again, who
 // has forgotten him says so, and what nobody claims any more a region lets go (`residents.ts`).
 import { type Decision, done, rejected } from '../../base/errors.ts';
@@ -37,6 +38,8 @@ export type PresenceEffect =
       readonly epoch: number;
       readonly place: Place;
       readonly allowedMm: number | undefined;
+      /** It's absent unless the player goes from one zone to the next. */
+      readonly isHandedOver?: true;
     }
   | { readonly kind: 'move'; readonly region: number; readonly epoch: number; readonly update: Uint8Array }
   | { readonly kind: 'leave'; readonly region: number; readonly epoch: number }
@@ -73,6 +76,8 @@ interface Entry extends Stay {
   readonly isAsked: boolean;
   readonly beganAtMs: number;
   askedAtMs: number;
+  /** The player goes to another log of the same region. If that log is full, they go `back`. */
+  readonly handOver?: { readonly back: Place | null };
 }
 
 interface Report {
@@ -81,7 +86,7 @@ interface Report {
 }
 
 export class Presence {
-  readonly #regionOf: (place: Place) => number;
+  readonly #regionOf: (place: Place, holder?: number) => number;
   #epoch: number;
   /** The region that has accepted him last. */
   #stay: Stay | undefined;
@@ -101,10 +106,11 @@ export class Presence {
   #effects: PresenceEffect[] = [];
 
   /**
-   * `regionOf` gives the number of the region that holds a place: every place is in one. Epochs count up
+   * `regionOf` gives the number of the region that holds a place: every place is in one. If `holder` is a
+   * zone of that region, it gives `holder`, because a zone takes steps beyond its tiles. Epochs count up
    * from `epoch`; one that is taken from the clock at admission lets the later of two links win.
    */
-  constructor(regionOf: (place: Place) => number, epoch: number) {
+  constructor(regionOf: (place: Place, holder?: number) => number, epoch: number) {
     this.#regionOf = regionOf;
     this.#epoch = epoch;
   }
@@ -134,6 +140,11 @@ export class Presence {
     return this.#entry === undefined ? this.#stay : undefined;
   }
 
+  /** The log that is asked to take a player who comes on foot. */
+  get nextRegion(): number | undefined {
+    return this.#entry?.isAsked === false ? this.#entry.region : undefined;
+  }
+
   /** Whether he is in the world or on his way into it. */
   get isWanted(): boolean {
     return this.#stay !== undefined || this.#entry !== undefined;
@@ -143,7 +154,7 @@ export class Presence {
   get wakeAtMs(): number {
     const entry = this.#entry;
     if (entry === undefined) return Infinity;
-    const deadlineMs = entry.isAsked ? entry.beganAtMs + ENTER_DEADLINE_MS : Infinity;
+    const deadlineMs = this.#hasDeadline(entry) ? entry.beganAtMs + ENTER_DEADLINE_MS : Infinity;
     return Math.min(entry.askedAtMs + ENTER_REPEAT_MS, deadlineMs);
   }
 
@@ -172,7 +183,8 @@ export class Presence {
   /** The client reports where he is; the newest report is kept while no region can take it. */
   moved(place: Place, update: Uint8Array, nowMs: number): readonly PresenceEffect[] {
     const report = { place, update };
-    if (this.#entry !== undefined) this.#keep(this.#entry, report, nowMs);
+    if (this.#entry?.handOver !== undefined && this.#stay !== undefined) this.#handOnTwice(report, nowMs);
+    else if (this.#entry !== undefined) this.#keep(this.#entry, report, nowMs);
     else this.#handOn(report, nowMs);
     return this.#take();
   }
@@ -210,7 +222,7 @@ export class Presence {
     this.#unsent = undefined;
     if (behind !== undefined) this.#effects.push({ kind: 'leave', ...behind });
     if (entry.isAsked) this.#settle(done(entered));
-    else this.#effects.push({ kind: 'crossed', entered });
+    else if (entry.handOver === undefined) this.#effects.push({ kind: 'crossed', entered });
     if (unsent !== undefined) this.#handOn(unsent, nowMs);
     return this.#take();
   }
@@ -223,6 +235,8 @@ export class Presence {
     this.#unsent = undefined;
     if (entry.isAsked) {
       this.#settle(rejected(reason));
+    } else if (entry.handOver !== undefined && this.#stay !== undefined) {
+      this.#turnBack(entry, nowMs);
     } else {
       const { place } = this.#footing ?? entry.footing;
       this.#effects.push({ kind: 'put-back', place });
@@ -242,6 +256,19 @@ export class Presence {
     if (!isSame(this.#stay, from) || this.#entry !== undefined || footing === undefined) return [];
     this.#footing?.putBack(back);
     this.#ask({ footing, isAsked: false, beganAtMs: nowMs }, nowMs);
+    return this.#take();
+  }
+
+  /** The log that has the player says that another log of its region owns their place. */
+  handOver(from: Stay, back: Place | null, nowMs: number): readonly PresenceEffect[] {
+    const footing = this.#footing;
+    if (this.#behind?.region !== from.region && this.#entry?.region !== from.region) {
+      // The log has missed the end of this stay.
+      this.#effects.push({ kind: 'leave', ...from });
+    } else if (isSame(this.#stay, from) && this.#entry === undefined && footing !== undefined) {
+      const isOver = this.#regionOf(footing.place) !== from.region;
+      if (isOver) this.#ask({ footing, isAsked: false, beganAtMs: nowMs, handOver: { back } }, nowMs);
+    }
     return this.#take();
   }
 
@@ -280,8 +307,8 @@ export class Presence {
   time(nowMs: number): readonly PresenceEffect[] {
     const entry = this.#entry;
     if (entry === undefined || nowMs < this.wakeAtMs) return [];
-    if (entry.isAsked && nowMs >= entry.beganAtMs + ENTER_DEADLINE_MS) {
-      this.#settle(unavailable());
+    if (this.#hasDeadline(entry) && nowMs >= entry.beganAtMs + ENTER_DEADLINE_MS) {
+      if (entry.isAsked) this.#settle(unavailable());
       this.#abandonEntry();
       this.#unsent = undefined;
       this.#stayOn(nowMs);
@@ -299,10 +326,30 @@ export class Presence {
       this.#effects.push({ kind: 'hold', ...stay, place: footing.place, update });
       return;
     }
-    const isInside = this.#regionOf(place) === stay.region;
+    const isInside = this.#regionOf(place, stay.region) === stay.region;
     this.#over = isInside ? undefined : footing.after(place, nowMs);
     if (isInside) footing.go(place, nowMs);
     this.#effects.push({ kind: 'move', ...stay, update });
+  }
+
+  /** The zone that has the player takes the step now, and the next zone takes it again when it has them. */
+  #handOnTwice(report: Report, nowMs: number): void {
+    this.#unsent = this.#footing?.reaches(report.place, nowMs) === true ? report : undefined;
+    this.#handOn(report, nowMs);
+  }
+
+  /** The next zone is full. A player whose tile has moved there stays with the log that has them. */
+  #turnBack({ footing, handOver }: Entry, nowMs: number): void {
+    const place = handOver?.back ?? null;
+    if (place === null) return;
+    footing.putBack(place);
+    this.#effects.push({ kind: 'put-back', place });
+    this.#ask({ footing, isAsked: false, beganAtMs: nowMs }, nowMs);
+  }
+
+  /** A hand-over may be given up while the first zone still has the player. That zone asks again if it must. */
+  #hasDeadline({ isAsked, handOver }: Entry): boolean {
+    return isAsked || (handOver !== undefined && this.#stay !== undefined);
   }
 
   /** While he is on his way into a region he walks on; who can't be there is judged when he is in. */
@@ -311,7 +358,8 @@ export class Presence {
     const { footing, isAsked, region } = entry;
     // Whether he leaps is not yet known, and so neither from where he walks.
     if (isAsked || !footing.reaches(report.place, nowMs)) return;
-    const at = this.#regionOf(report.place);
+    const isThere = this.#regionOf(report.place, region) === region;
+    const at = isThere ? region : this.#regionOf(report.place, this.#stay?.region);
     if (at !== region && at !== this.#stay?.region) return;
     footing.go(report.place, nowMs);
     // He turned back before the next region had him: the one that still has him takes him anew. Once is
@@ -329,15 +377,12 @@ export class Presence {
 
   /** Asks anew what was being asked, or to have him again where he stands. */
   #again(entry: Entry | undefined, nowMs: number): void {
-    const { footing, isAsked, beganAtMs } = entry ?? {
-      footing: this.#footing,
-      isAsked: false,
-      beganAtMs: nowMs,
-    };
-    if (footing !== undefined) this.#ask({ footing, isAsked, beganAtMs }, nowMs);
+    if (entry !== undefined) return this.#ask(entry, nowMs);
+    const footing = this.#footing;
+    if (footing !== undefined) this.#ask({ footing, isAsked: false, beganAtMs: nowMs }, nowMs);
   }
 
-  #ask(what: Pick<Entry, 'footing' | 'isAsked' | 'beganAtMs'>, nowMs: number): void {
+  #ask(what: Pick<Entry, 'footing' | 'isAsked' | 'beganAtMs' | 'handOver'>, nowMs: number): void {
     this.#epoch += 1;
     this.#over = undefined;
     const region = this.#regionOf(what.footing.place);
@@ -349,7 +394,8 @@ export class Presence {
     entry.askedAtMs = nowMs;
     const { region, epoch, footing, isAsked } = entry;
     const allowedMm = isAsked ? undefined : Math.floor(footing.allowedMm(nowMs));
-    this.#effects.push({ kind: 'enter', region, epoch, place: footing.place, allowedMm });
+    const handedOver = entry.handOver && ({ isHandedOver: true } as const);
+    this.#effects.push({ kind: 'enter', region, epoch, place: footing.place, allowedMm, ...handedOver });
   }
 
   /**

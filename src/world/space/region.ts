@@ -4,6 +4,7 @@
 // to send. Who stands within sight of an edge is shown to the regions beyond it, as a ghost there. The
 // newest value seen wins and older ones are dropped, never queued (promise `ephemeral`); nothing here
 // is replicated or stored. Time is the driver's monotonic clock in milliseconds.
+// In a region with zones each log has one, and `zone-edges.ts` shows its players to the others.
 // Invariants: (1) every player stands inside the region; (2) over any stretch of time a player moves at
 // most `BURST_METRES` plus `SPEED_METRES_PER_SECOND` times that stretch, and is never predicted to be
 // much faster; (3) at most `REGION_PLAYERS_MAX` players are in it.
@@ -20,11 +21,15 @@ import {
   MOTION_PLAYER_MAX,
   type MotionUpdate,
 } from '../../wire/motion.ts';
+import type { InRegion } from '../../wire/space.ts';
 import { NEAR_MAX, type NearPlayer } from '../../wire/turns.ts';
+import type { Sighting } from '../../wire/zone-space.ts';
+import { widened } from './cells.ts';
 import { BURST_METRES, Footing, SPEED_METRES_PER_SECOND } from './footing.ts';
 import { Follower } from './follower.ts';
 import { Interest, PHASES, type TickFrame } from './interest.ts';
 import { lookersInto, type Meridians, type Neighbour, within } from './region-map.ts';
+import type { Territory } from './territory.ts';
 
 export { PHASES, type TickFrame } from './interest.ts';
 export { lookersInto } from './region-map.ts';
@@ -38,7 +43,7 @@ export const DEFAULT_SIGHT_METRES = 200;
 /** Players who appear from elsewhere are seen by rules after so long: nobody leaps from one thing to the next. */
 export const UNSEEN_MS = 10_000;
 /** Players who come back within this time go on as if they had stayed, if they can have walked to where they appear. */
-const REMEMBERED_MS = 60_000;
+export const REMEMBERED_MS = 60_000;
 /** Somebody beyond an edge who is suddenly so far from where rules saw them has leapt. */
 const LEAP_MM: number = 2 * BURST_METRES * 1_000;
 
@@ -60,10 +65,45 @@ export interface RegionOptions extends Meridians {
   keptAt?(player: PlayerId, place: Place): Place | undefined;
   /** Those that may look over the edge. */
   readonly others?: readonly Neighbour[];
+  /** Says which logs of `others` look over the edge. Without it, they have no zones. */
+  readonly territory?: Pick<Territory, 'logsIn'>;
   readonly tickMs?: number;
   readonly sightMetres?: number;
   /** When the region got this primary: whoever comes back soon after that has not leapt. */
   readonly openedAtMs?: number;
+}
+
+/** How a player comes into a log. Without any field, they leap into a region without zones. */
+export interface Arrival {
+  /** How far they may go at once, if they come on foot. */
+  readonly allowedMm?: number | undefined;
+  readonly inRegion?: InRegion | undefined;
+  /** What the region's own log says of a player who comes from outside. */
+  readonly found?: Found | undefined;
+}
+
+export interface Found {
+  readonly kept: Place | null;
+  readonly spawn: Place | null;
+  /** The log that had the player last, within a minute. */
+  readonly lastLog: number | null;
+  /** Whether that is this log. */
+  readonly wasHere: boolean;
+}
+
+/** Names the primary that sent a sighting, and when: by that primary's clock, and by the one here. */
+export interface SightingSource {
+  readonly from: number;
+  readonly timeMs: number;
+  readonly sentAtMs: number;
+}
+
+/** What is known of a player at `atMs`. `from` names the log of this region that had them, unless this one did. */
+interface Trace {
+  readonly footing: Footing;
+  readonly follower: Follower;
+  readonly atMs: number;
+  readonly from?: number;
 }
 
 interface Mover {
@@ -77,7 +117,7 @@ interface Mover {
 
 /** A player whom rules see. */
 export interface SeenPerson extends Place {
-  /** In another region. */
+  /** In another region or zone. */
   readonly isBeyond?: boolean;
 }
 
@@ -85,6 +125,8 @@ export interface SeenPerson extends Place {
 interface Ghost {
   readonly follower: Follower;
   readonly shownAtMs: number;
+  /** It's absent unless another log of this region has the player. */
+  readonly sighted?: Trace & Pick<SightingSource, 'timeMs'> & { readonly epoch: number };
 }
 
 export class Region {
@@ -93,17 +135,20 @@ export class Region {
   readonly #interest: Interest;
   readonly #movers = new Map<PlayerId, Mover>();
   /** Players who left of late, and when, in the order in which they left. */
-  readonly #left = new Map<PlayerId, Pick<Mover, 'footing' | 'follower'> & { readonly atMs: number }>();
+  readonly #left = new Map<PlayerId, Trace>();
   readonly #ghosts = new Map<PlayerId, Ghost>();
   readonly #clocks = new Map<number, RemoteClock>();
   #phase = 0;
+  #gainedAtMs = Number.NEGATIVE_INFINITY;
 
   constructor(options: RegionOptions) {
     this.#options = options;
     this.#entered = enteredOf(options);
-    const { others = [] } = options;
-    this.#interest = new Interest(this.#entered.sightMetres, (key, cells) => {
-      return lookersInto(key, cells, others);
+    const { others = [], territory } = options;
+    const { sightMetres } = this.#entered;
+    this.#interest = new Interest(sightMetres, (key, cells) => {
+      const box = (): ReturnType<typeof widened> => widened(cells.box(key), 2 * sightMetres);
+      return lookersInto(key, cells, others).flatMap((region) => territory?.logsIn(region, box) ?? region);
     });
   }
 
@@ -179,23 +224,34 @@ export class Region {
     nowMs: number,
     allowedMm?: number,
   ): Decision<Entered, 'not-on-land' | 'region-full'> {
+    return this.arrive(player, at, nowMs, { allowedMm });
+  }
+
+  /** Does what `enter` does, with all that a region with zones knows of the player. */
+  arrive(player: PlayerId, at: Place, nowMs: number, arrival: Arrival): ReturnType<Region['enter']> {
     if (player <= 0 || player > MOTION_PLAYER_MAX) throw new InvalidInputError(`player ${player}`);
     if (!within(this.#options, at.lon)) throw new InvalidInputError('a place in another region');
-    const kept = this.#options.keptAt?.(player, at);
+    const { allowedMm, inRegion, found } = arrival;
+    const isHandedOver = inRegion?.isHandedOver === true;
+    const kept = isHandedOver ? undefined : (this.#options.keptAt?.(player, at) ?? found?.kept ?? undefined);
     const here = this.#movers.get(player);
-    const last = here === undefined ? this.#left.get(player) : { ...here, atMs: nowMs };
+    const last = here === undefined ? this.#traceOf(player, arrival) : { ...here, atMs: nowMs };
     // How much farther they can have walked since then: negative if not even so far.
     const spareMm = last === undefined ? -1 : walkedMm(last, nowMs) - distanceMm(last.footing.place, kept ?? at);
     const isLeap = kept === undefined && allowedMm === undefined && spareMm < 0;
-    const spawn = isLeap && !this.#isNew(nowMs) ? this.#options.spawnFor?.(at) : undefined;
+    const spawn = isLeap && !this.#isNew(nowMs) ? (found?.spawn ?? this.#options.spawnFor?.(at)) : undefined;
     const place = normalPlace(spawn ?? kept ?? at);
     if (isLeap && spawn === undefined && !this.#options.isLand(place)) return rejected('not-on-land');
     if (this.#movers.size >= REGION_PLAYERS_MAX && here === undefined) return rejected('region-full');
-    const stands = standing(place, nowMs);
-    const isSeen = this.#isNew(nowMs) || kept !== undefined || (spawn !== undefined && last === undefined);
+    const goesOn = isHandedOver && spareMm >= 0;
+    const stands = (goesOn ? last?.follower.stateAt(nowMs).track : undefined) ?? standing(place, nowMs);
+    const isStranger = last === undefined && (found?.lastLog ?? null) === null;
+    const isSeen = this.#isNew(nowMs) || kept !== undefined || (spawn !== undefined && isStranger);
     // Players who are here and come on foot from afar were moved by a rule.
-    const unseenMs = isSeen ? 0 : !isLeap && here !== undefined ? here.follower.seenFromMs - nowMs : UNSEEN_MS;
-    const known = spareMm >= 0 ? last : isLeap || kept !== undefined ? undefined : this.#ghosts.get(player);
+    const ownMs = isSeen ? 0 : !isLeap && here !== undefined ? here.follower.seenFromMs - nowMs : UNSEEN_MS;
+    const unseenMs = kept === undefined && here === undefined ? (inRegion?.unseenMs ?? ownMs) : ownMs;
+    const isFromBeyond = !isLeap && kept === undefined && inRegion === undefined;
+    const known = spareMm >= 0 ? last : isFromBeyond ? this.#ghosts.get(player) : undefined;
     const follower = known?.follower ?? new Follower(stands, nowMs, nowMs + unseenMs);
     follower.turns(stands, spareMm >= 0 ? (last?.atMs ?? nowMs) : nowMs);
     const footing = new Footing(place, nowMs, allowedMm ?? (spareMm >= 0 ? spareMm : undefined));
@@ -207,7 +263,8 @@ export class Region {
 
   /** False when he was not here. Others forget him when they have not heard of him for a while. */
   leave(player: PlayerId, nowMs: number = 0): boolean {
-    this.#interest.remove(player);
+    // The end of a stay may come twice, and another zone shows the player by then.
+    if (this.sightedAt(player) === undefined) this.#interest.remove(player);
     const mover = this.#movers.get(player);
     if (mover !== undefined) {
       this.#left.delete(player);
@@ -269,6 +326,71 @@ export class Region {
     }
   }
 
+  /** Returns all that another log of this region needs to see a player who is here. */
+  sightingOf(player: PlayerId, epoch: number, nowMs: number): Sighting | undefined {
+    const mover = this.#movers.get(player);
+    if (mover === undefined) return undefined;
+    const { track, place: followed } = mover.follower.stateAt(nowMs);
+    const { lat, lon, north, east } = track;
+    const ageMs = Math.floor(nowMs - track.atMs);
+    const unseenMs = Math.max(0, Math.ceil(mover.follower.seenFromMs - nowMs));
+    // A ghost's footing begins where its way began.
+    const allowedMm = Math.floor(mover.footing.allowedMm(track.atMs));
+    return { player, epoch, lat, lon, north, east, ageMs, followed, unseenMs, allowedMm };
+  }
+
+  /** Another log of this region has the player. A sighting that is older than the last one changes nothing. */
+  sighted(sighting: Sighting, { from, timeMs, sentAtMs }: SightingSource, nowMs: number): void {
+    const { epoch, lat, lon, north, east, ageMs, followed, unseenMs, allowedMm } = sighting;
+    const player = playerId(sighting.player);
+    const known = this.#ghosts.get(player);
+    const before = known?.sighted;
+    if (before !== undefined && (epoch < before.epoch || (epoch === before.epoch && timeMs < before.timeMs))) return;
+    if (this.#movers.has(player) || (known === undefined && this.#ghosts.size >= REGION_PLAYERS_MAX)) return;
+    const track = { lat, lon, north, east, atMs: sentAtMs - ageMs };
+    const follower = new Follower(track, sentAtMs, sentAtMs + unseenMs, followed);
+    const footing = new Footing(track, track.atMs, allowedMm);
+    const sighted = { footing, follower, atMs: sentAtMs, from, epoch, timeMs };
+    this.#left.delete(player);
+    this.#ghosts.set(player, { follower, shownAtMs: nowMs, sighted });
+    this.#interest.place(player, track, nowMs, true);
+  }
+
+  /** The former log got a step that was under way during the hand-over. It counts until a step comes here. */
+  caughtUp({ player: number, lat, lon, north, east, ageMs }: Sighting, sentAtMs: number, nowMs: number): void {
+    const player = playerId(number);
+    const mover = this.#movers.get(player);
+    const track = { lat, lon, north, east, atMs: sentAtMs - ageMs };
+    if (mover === undefined || mover.sequence !== undefined || !mover.footing.reaches(track, nowMs)) return;
+    mover.follower.turns(track, nowMs);
+    this.#interest.place(player, track, nowMs);
+  }
+
+  /** The player has left another log of this region, where they were under this epoch. */
+  vanished(player: PlayerId, epoch: number, nowMs: number): void {
+    const sighted = this.#ghosts.get(player)?.sighted;
+    if (sighted === undefined || sighted.epoch > epoch) return;
+    this.#ghosts.delete(player);
+    this.#interest.remove(player);
+    this.#left.set(player, { ...sighted, atMs: nowMs });
+  }
+
+  /** Returns where a player is whom another log of this region shows. */
+  sightedAt(player: PlayerId): Place | undefined {
+    return this.#ghosts.get(player)?.sighted?.footing.place;
+  }
+
+  /** Returns the players whom other logs show here. */
+  ghostsHere(): ReadonlyMap<PlayerId, unknown> {
+    return this.#ghosts;
+  }
+
+  /** Tiles have other owners. If this log has gained one, the ghosts that come with it have not leapt. */
+  tilesMoved(hasGained: boolean, nowMs: number): void {
+    if (hasGained) this.#gainedAtMs = nowMs;
+    this.#interest.renewLookers();
+  }
+
   /** What the turns since the last call show to other regions. */
   takeGhosts(): readonly { readonly to: number; readonly bytes: Uint8Array }[] {
     return this.#interest.takeGhosts();
@@ -278,11 +400,21 @@ export class Region {
   #showGhost(player: PlayerId, track: Track, nowMs: number): void {
     let follower = (this.#ghosts.get(player) ?? this.#left.get(player))?.follower;
     if (follower === undefined || distanceMm(follower.at(nowMs), track) > LEAP_MM) {
-      follower = new Follower(track, nowMs, this.#isNew(nowMs) ? nowMs : nowMs + UNSEEN_MS);
+      const isSeen = this.#isNew(nowMs) || nowMs - this.#gainedAtMs < FORGET_AFTER_MS;
+      follower = new Follower(track, nowMs, isSeen ? nowMs : nowMs + UNSEEN_MS);
       this.#left.delete(player);
     }
     follower.turns(track, nowMs);
     this.#ghosts.set(player, { follower, shownAtMs: nowMs });
+  }
+
+  /** Returns the last that this log knows of a player who isn't here, unless another log has had them since. */
+  #traceOf(player: PlayerId, { inRegion, found }: Arrival): Trace | undefined {
+    const sighted = this.#ghosts.get(player)?.sighted;
+    if (inRegion !== undefined) return sighted;
+    const trace = sighted ?? this.#left.get(player);
+    if (found === undefined || found.lastLog === null) return trace;
+    return (trace?.from === undefined ? found.wasHere : trace.from === found.lastLog) ? trace : undefined;
   }
 
   /** Whoever comes now may have been here all the time: the region has just got this primary. */

@@ -15,7 +15,7 @@ import { playerId } from '../../base/id.ts';
 import type { Place } from '../../wire/calls.ts';
 import { decodeUpdate, encodeCorrection } from '../../wire/motion.ts';
 import type { SpaceMessage, StayMark } from '../../wire/space.ts';
-import { Region } from './region.ts';
+import { type Found, Region } from './region.ts';
 import type { MapRegion } from './walking/map-region.ts';
 
 /** Gateways name their players each second; after so long without that a player is let go. */
@@ -62,6 +62,11 @@ export class Residents {
     return this.#residents.has(player);
   }
 
+  /** Returns the gateways that have players here. */
+  gateways(): ReadonlySet<NodeId> {
+    return new Set(Array.from(this.#residents.values(), ({ gateway }) => gateway));
+  }
+
   /** Whether the player is here under that very epoch. */
   isUnder({ player, epoch }: StayMark): boolean {
     return this.#residents.get(playerId(player))?.epoch === epoch;
@@ -76,14 +81,17 @@ export class Residents {
   }
 
   /** Lets the player in, again if he is here under this epoch or a lower one. */
-  enter(gateway: NodeId, message: SpaceMessageOf<'enter'>, nowMs: number): SpaceReply {
+  enter(gateway: NodeId, message: SpaceMessageOf<'enter'>, nowMs: number, found?: Found): SpaceReply {
     const player = playerId(message.player);
-    const { epoch, place, allowedMm, moves } = message;
+    const { epoch, place, allowedMm, moves, inRegion } = message;
     const mark: StayMark = { player, epoch };
     if (epoch < this.#newest(player) || epoch <= this.#lastEnded(player)) return this.#unknown(mark);
     if (this.#isAnothers(gateway, mark)) return this.#unknown(mark);
     if (this.#residents.get(player)?.epoch !== epoch) {
-      const decision = this.#region.enter(player, place, nowMs, this.#region instanceof Region ? allowedMm : moves);
+      const decision =
+        this.#region instanceof Region
+          ? this.#region.arrive(player, place, nowMs, { allowedMm, inRegion, found })
+          : this.#region.enter(player, place, nowMs, moves);
       if (decision.kind === 'rejected') return { kind: 'refused', ...mark, reason: decision.reason };
     }
     this.#residents.set(player, { gateway, epoch, namedAtMs: nowMs });

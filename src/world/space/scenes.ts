@@ -6,17 +6,32 @@
 // 1. A player has been sent exactly the things in the cells around them, or is sent all of them anew.
 // 2. A change that does not follow what is here is not taken: the region is asked for the whole cell. Messages may come late,
 //    and what is older than what is here changes nothing.
+// 3. A thing is shown once and keeps its number, whichever logs of its region show it.
+import { distanceMm } from '../../base/earth.ts';
 import type { PlayerId } from '../../base/id.ts';
 import type { Place } from '../../wire/calls.ts';
-import { spotFrom } from '../../wire/spot.ts';
-import { type CellNews, encodeThings, type NumberedThing, type Thing, thingId, type ThingsShown, WATCHED_CELLS_MAX, type WatchedCell } from '../../wire/things.ts';
-import { Cells } from './cells.ts';
+import { placeAt, spotFrom, WAY_METRES_MAX } from '../../wire/spot.ts';
+import {
+  type CellNews,
+  encodeThings,
+  MOVING,
+  type NumberedThing,
+  type Thing,
+  thingId,
+  type ThingsShown,
+  WATCHED_CELLS_MAX,
+  type WatchedCell,
+} from '../../wire/things.ts';
+import { type Box, Cells, widened } from './cells.ts';
 import { lookersInto, DEFAULT_SIGHT_METRES } from './region.ts';
 import { type Meridians, regionAt } from './region-map.ts';
+import type { Territory } from './territory.ts';
 
 const NUMBER_MAX = 0xffff_ffff;
 /** Above all keys of cells, so that one number names a cell of a region. */
 const CELLS = 2 ** 42;
+/** A thing that has left a log for another is shown for at most this long, until the other log shows it. */
+export const LINGER_MS = 1_000;
 
 export interface SceneRegion extends Meridians {
   readonly number: number;
@@ -33,6 +48,8 @@ export interface SceneFrames {
 /** A cell that somebody here sees. */
 interface SeenCell {
   readonly region: SceneRegion;
+  /** The region's own log, or one of its zones. Each has its own things in the cell. */
+  readonly log: number;
   readonly key: number;
   version: number;
   readonly things: Set<Shown>;
@@ -50,7 +67,15 @@ interface Shown extends NumberedThing {
 /** What all players see who stand in one cell. */
 interface View {
   readonly key: number;
-  readonly cells: ReadonlySet<SeenCell>;
+  /** The regions in sight, each with the keys of its cells, and the logs that may have things there. */
+  readonly parts: readonly {
+    readonly region: SceneRegion;
+    readonly keys: readonly number[];
+    logs: readonly number[];
+  }[];
+  /** Holds the places from which a thing can walk into sight. */
+  readonly box: () => Box;
+  readonly cells: Set<SeenCell>;
   /** Those who have been sent all that is here. */
   readonly settled: Set<PlayerId>;
   /** Those who have to be. */
@@ -65,22 +90,68 @@ export class Scenes {
   readonly #grids = new Map<number, Cells>();
   readonly #views = new Map<number, View>();
   readonly #viewOf = new Map<PlayerId, View>();
-  readonly #cells = new Map<number, SeenCell>();
+  /** By log and key. */
+  readonly #cells = new Map<string, SeenCell>();
   /** By region and `thingId`, and by number. */
   readonly #known = new Map<string, Shown>();
   readonly #numbered = new Map<number, Shown>();
   readonly #dirty = new Set<View>();
+  readonly #territory: Pick<Territory, 'logsIn' | 'tilesOf'> | undefined;
+  /** The tables of all things so far. */
+  readonly #tables = new Set<string>();
+  /** For a thing that several logs show, what the others say. The log that said something last counts. */
+  readonly #doubles = new Map<Shown, readonly Pick<Shown, 'cell' | 'thing'>[]>();
+  /** When each thing goes that no log shows now. */
+  readonly #lingering = new Map<Shown, number>();
+  /** When each view drops the cells of logs that have lost their tiles. */
+  readonly #shrinking = new Map<View, number>();
   #number = 0;
 
-  constructor(regions: readonly SceneRegion[]) {
+  /** Without `territory`, no region has zones. */
+  constructor(regions: readonly SceneRegion[], territory?: Pick<Territory, 'logsIn' | 'tilesOf'>) {
     this.#regions = regions;
+    this.#territory = territory;
+  }
+
+  /** Tiles have other owners. Views look at the new logs at once, and at the former ones for a moment longer. */
+  tilesMoved(nowMs: number): void {
+    for (const view of this.#views.values()) {
+      for (const part of view.parts) {
+        const logs = this.#logsIn(part.region, view.box);
+        if (logs.join() === part.logs.join()) continue;
+        part.logs = logs;
+        this.#shrinking.set(view, nowMs + LINGER_MS);
+        for (const cell of this.#cellsOf(part)) if (!view.cells.has(cell)) this.#widen(view, cell);
+      }
+    }
+  }
+
+  /**
+   * Returns the log of the nearest thing with this key in sight of a place. `key` is JSON, and `of` names its table.
+   * Only things that a player of this gateway is shown count.
+   */
+  logOf(
+    place: Place,
+    { of, key }: { readonly of?: string | undefined; readonly key: string },
+    nowMs: number,
+  ): number | undefined {
+    const region = regionAt(this.#regions, place);
+    if (region === undefined) return undefined;
+    const sightMm = 1_000 * (region.sightMetres ?? DEFAULT_SIGHT_METRES);
+    let nearest: { readonly mm: number; readonly log?: number | undefined } = { mm: 2 * sightMm };
+    for (const table of of === undefined ? this.#tables : [of]) {
+      const shown = this.#known.get(`${region.number} ${thingId({ of: table, key })}`);
+      const mm = shown === undefined ? Infinity : distanceMm(place, placeAt(shown.thing.place, nowMs));
+      if (mm < nearest.mm) nearest = { mm, log: shown?.cell.log };
+    }
+    return nearest.log;
   }
 
   /** The player stands there: whoever comes into another cell is sent all that is around it. */
   stands(player: PlayerId, place: Place): void {
     const region = regionAt(this.#regions, place);
     if (region === undefined) return this.leaves(player);
-    const key = cellKey(region, this.#gridOf(region).at(place));
+    const key = this.#regions.indexOf(region) * CELLS + this.#gridOf(region).at(place);
     const former = this.#viewOf.get(player);
     if (former?.key === key) return;
     const view = this.#viewFor(key, region);
@@ -106,33 +177,37 @@ export class Scenes {
     this.#dirty.add(view);
   }
 
-  /** What a region sends of its cells. */
-  received(region: number, news: readonly CellNews[], nowMs: number): void {
+  /** What a log sends of its cells. */
+  received(log: number, news: readonly CellNews[], nowMs: number): void {
     const next: (readonly [SeenCell, CellNews])[] = [];
     for (const each of news) {
-      const cell = this.#cells.get(region * CELLS + each.cell);
+      const cell = this.#cells.get(cellKey(log, each.cell));
       if (cell === undefined) continue;
       const isNext = each.from === undefined ? each.version >= cell.version : each.from === cell.version;
       if (isNext) next.push([cell, each]);
       else if (each.version > cell.version) cell.isAsked = false;
     }
     // A thing that went from one cell into another keeps its number.
-    const here = new Set(next.flatMap(([cell, { put }]) => put.map((thing) => this.#put(cell, { ...thing, place: spotFrom(thing.place, 0, nowMs) }))));
+    const here = new Set(
+      next.flatMap(([cell, { put }]) =>
+        put.map((thing) => this.#put(cell, { ...thing, place: spotFrom(thing.place, 0, nowMs) })),
+      ),
+    );
     for (const [cell, { from, version, gone }] of next) {
       cell.version = version;
-      const left = from === undefined ? [...cell.things] : gone.flatMap((id) => this.#known.get(`${region} ${id}`) ?? []);
-      for (const shown of left) if (shown.cell === cell && !here.has(shown)) this.#forget(shown);
+      if (from === undefined) this.#keepOnly(cell, here, nowMs);
+      else for (const id of gone) this.#gone(cell, id, here, nowMs);
     }
   }
 
-  /** The cells that each region has to be asked for: all of them, or only those that were not asked for yet. */
+  /** The cells that each log has to be asked for: all of them, or only those that were not asked for yet. */
   asks(isAll: boolean): ReadonlyMap<number, readonly (readonly WatchedCell[])[]> {
     const asked = new Map<number, WatchedCell[][]>();
     for (const cell of this.#cells.values()) {
       if (!isAll && cell.isAsked) continue;
       cell.isAsked = true;
-      const messages = asked.get(cell.region.number) ?? [[]];
-      asked.set(cell.region.number, messages);
+      const messages = asked.get(cell.log) ?? [[]];
+      asked.set(cell.log, messages);
       const last = messages.at(-1);
       const watched = { cell: cell.key, version: cell.version };
       if (last === undefined || last.length >= WATCHED_CELLS_MAX) messages.push([watched]);
@@ -143,6 +218,7 @@ export class Scenes {
 
   /** What players have to be sent since the last call. */
   *take(nowMs: number): Iterable<SceneFrames> {
+    this.#expire(nowMs);
     const dirty = [...this.#dirty];
     this.#dirty.clear();
     for (const view of dirty) {
@@ -179,11 +255,21 @@ export class Scenes {
       this.#number = (this.#number % NUMBER_MAX) + 1;
       const shown: Shown = { number: this.#number, region: cell.region.name, thing, cell };
       this.#known.set(id, shown);
+      this.#tables.add(thing.of);
       this.#numbered.set(shown.number, shown);
       cell.things.add(shown);
       this.#changed(cell, shown);
       return shown;
     }
+    const isClaimed = !this.#lingering.delete(known);
+    if (known.cell.log !== cell.log) {
+      const others = this.#doublesOf(known).filter((other) => other.cell.log !== cell.log);
+      this.#setDoubles(known, isClaimed ? [...others, { cell: known.cell, thing: known.thing }] : others);
+    }
+    return this.#change(known, cell, thing);
+  }
+
+  #change(known: Shown, cell: SeenCell, thing: Thing): Shown {
     const isWhole = known.cell !== cell || known.thing.row !== thing.row;
     const isNews = isWhole || !isSame(known.thing, thing);
     known.thing = thing;
@@ -197,8 +283,56 @@ export class Scenes {
     return known;
   }
 
+  /** A whole cell doesn't say why a thing is missing. In a region with zones, it may be on its way to another log. */
+  #keepOnly(cell: SeenCell, here: ReadonlySet<Shown>, nowMs: number): void {
+    const untilMs = this.#territory?.tilesOf(cell.region.number) && nowMs + LINGER_MS;
+    for (const shown of [...cell.things, ...this.#doubles.keys()])
+      if (!here.has(shown)) this.#withdraw(shown, cell, untilMs);
+  }
+
+  #gone(cell: SeenCell, id: string, here: ReadonlySet<Shown>, nowMs: number): void {
+    const isMoving = id.startsWith(MOVING);
+    const shown = this.#known.get(`${cell.region.number} ${isMoving ? id.slice(MOVING.length) : id}`);
+    if (shown !== undefined && !here.has(shown)) this.#withdraw(shown, cell, isMoving ? nowMs + LINGER_MS : undefined);
+  }
+
+  /** The cell doesn't have the thing any more. Unless another log shows it, it goes at `untilMs`, or at once. */
+  #withdraw(shown: Shown, cell: SeenCell, untilMs: number | undefined): void {
+    const others = this.#doublesOf(shown).filter((other) => other.cell !== cell);
+    const next = shown.cell === cell ? others.pop() : undefined;
+    this.#setDoubles(shown, others);
+    if (next !== undefined) this.#change(shown, next.cell, next.thing);
+    else if (shown.cell !== cell) return;
+    else if (untilMs === undefined) this.#forget(shown);
+    else if (!this.#lingering.has(shown)) this.#lingering.set(shown, untilMs);
+  }
+
+  #doublesOf(shown: Shown): readonly Pick<Shown, 'cell' | 'thing'>[] {
+    return this.#doubles.get(shown) ?? [];
+  }
+
+  #setDoubles(shown: Shown, others: readonly Pick<Shown, 'cell' | 'thing'>[]): void {
+    if (others.length > 0) this.#doubles.set(shown, others);
+    else this.#doubles.delete(shown);
+  }
+
+  #expire(nowMs: number): void {
+    for (const [shown, untilMs] of this.#lingering) if (nowMs >= untilMs) this.#forget(shown);
+    for (const [view, atMs] of this.#shrinking) {
+      if (nowMs < atMs) continue;
+      this.#shrinking.delete(view);
+      for (const cell of view.cells) {
+        if (view.parts.some(({ logs }) => logs.includes(cell.log))) continue;
+        view.cells.delete(cell);
+        this.#renew(view, cell);
+        this.#lookAway(view, cell);
+      }
+    }
+  }
+
   #forget(shown: Shown): void {
     const { cell, number, thing } = shown;
+    this.#lingering.delete(shown);
     cell.things.delete(shown);
     this.#known.delete(`${cell.region.number} ${thingId(thing)}`);
     this.#numbered.delete(number);
@@ -218,41 +352,66 @@ export class Scenes {
     if (view.settled.size + view.fresh.size > 0) return;
     this.#views.delete(view.key);
     this.#dirty.delete(view);
-    for (const cell of view.cells) {
-      cell.views.delete(view);
-      if (cell.views.size > 0) continue;
-      for (const shown of [...cell.things]) this.#forget(shown);
-      this.#cells.delete(cellKey(cell.region, cell.key));
-    }
+    this.#shrinking.delete(view);
+    for (const cell of view.cells) this.#lookAway(view, cell);
+  }
+
+  #lookAway(view: View, cell: SeenCell): void {
+    cell.views.delete(view);
+    if (cell.views.size > 0) return;
+    for (const shown of [...cell.things, ...this.#doubles.keys()]) this.#withdraw(shown, cell, undefined);
+    this.#cells.delete(cellKey(cell.log, cell.key));
+  }
+
+  #widen(view: View, cell: SeenCell): void {
+    view.cells.add(cell);
+    cell.views.add(view);
+    this.#renew(view, cell);
+  }
+
+  /** The view has gained or lost a cell, so its players get that cell's things, or hear that they are gone. */
+  #renew(view: View, { things }: SeenCell): void {
+    for (const { number } of things) view.changed.set(number, true);
+    this.#dirty.add(view);
   }
 
   #viewFor(key: number, region: SceneRegion): View {
     const known = this.#views.get(key);
     if (known !== undefined) return known;
-    const cells = new Set(this.#cellsAround(key - region.number * CELLS, region));
-    const view: View = { key, cells, settled: new Set(), fresh: new Set(), changed: new Map() };
+    const [grid, own] = [this.#gridOf(region), key % CELLS];
+    const box = (): Box => widened(grid.box(own), (region.sightMetres ?? DEFAULT_SIGHT_METRES) + WAY_METRES_MAX);
+    const parts = this.#partsAround(own, region).map((part) => ({ ...part, logs: this.#logsIn(part.region, box) }));
+    const cells = new Set(parts.flatMap((part) => this.#cellsOf(part)));
+    const view: View = { key, parts, box, cells, settled: new Set(), fresh: new Set(), changed: new Map() };
     for (const cell of cells) cell.views.add(view);
     this.#views.set(key, view);
     return view;
   }
 
   /** Also those beyond an edge, by the grid of the region that has them. */
-  #cellsAround(key: number, region: SceneRegion): readonly SeenCell[] {
+  #partsAround(key: number, region: SceneRegion): readonly Omit<View['parts'][number], 'logs'>[] {
     const grid = this.#gridOf(region);
     const others = this.#regions.filter((other) => other !== region);
     const beyond = new Set(lookersInto(key, grid, others));
-    return [region, ...others.filter(({ number }) => beyond.has(number))].flatMap((near) => {
+    return [region, ...others.filter(({ number }) => beyond.has(number))].map((near) => {
       const own = this.#gridOf(near);
-      const keys = own === grid ? grid.around(key) : own.around(own.at(grid.centre(key)));
-      return keys.map((each) => this.#cellFor(near, each));
+      return { region: near, keys: own === grid ? grid.around(key) : own.around(own.at(grid.centre(key))) };
     });
   }
 
-  #cellFor(region: SceneRegion, key: number): SeenCell {
-    const known = this.#cells.get(cellKey(region, key));
+  #logsIn({ number }: SceneRegion, box: () => Box): readonly number[] {
+    return this.#territory?.logsIn(number, box) ?? [number];
+  }
+
+  #cellsOf({ region, keys, logs }: View['parts'][number]): readonly SeenCell[] {
+    return logs.flatMap((log) => keys.map((key) => this.#cellFor(region, log, key)));
+  }
+
+  #cellFor(region: SceneRegion, log: number, key: number): SeenCell {
+    const known = this.#cells.get(cellKey(log, key));
     if (known !== undefined) return known;
-    const cell: SeenCell = { region, key, version: 0, things: new Set(), views: new Set(), isAsked: false };
-    this.#cells.set(cellKey(region, key), cell);
+    const cell: SeenCell = { region, log, key, version: 0, things: new Set(), views: new Set(), isAsked: false };
+    this.#cells.set(cellKey(log, key), cell);
     return cell;
   }
 
@@ -263,8 +422,8 @@ export class Scenes {
   }
 }
 
-function cellKey({ number }: SceneRegion, key: number): number {
-  return number * CELLS + key;
+function cellKey(log: number, key: number): string {
+  return `${log} ${key}`;
 }
 
 function isSame(one: Thing, other: Thing): boolean {

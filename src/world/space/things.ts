@@ -7,7 +7,7 @@
 import type { NodeId } from '../../base/id.ts';
 import type { Place } from '../../wire/calls.ts';
 import { placeAt, spotFrom } from '../../wire/spot.ts';
-import { CELL_THINGS_MAX, type CellNews, type Thing, thingId, type WatchedCell } from '../../wire/things.ts';
+import { CELL_THINGS_MAX, type CellNews, MOVING, type Thing, thingId, type WatchedCell } from '../../wire/things.ts';
 import { Cells } from './cells.ts';
 
 /** More rows are in the log all the same, and shown to nobody. */
@@ -41,6 +41,8 @@ export class Things {
   readonly #news = new Set<Cell>();
   /** What `around` has found by cell since the last change. */
   readonly #around = new Map<number, readonly Thing[]>();
+  /** The things that have left for another log since the last `take`. */
+  readonly #moving = new Set<string>();
   #version: number;
 
   /** Versions count up from `version`, which is above those of all former primaries. */
@@ -98,9 +100,11 @@ export class Things {
     return this.#allIn(this.#grid.within(place, metres));
   }
 
-  remove(id: string): void {
+  /** `isMoving` says that another log of the region will show the thing. */
+  remove(id: string, isMoving: boolean = false): void {
     const cell = this.#cellOf.get(id);
     if (cell === undefined) return;
+    if (isMoving && cell.gateways.size > 0) this.#moving.add(id);
     this.#cellOf.delete(id);
     this.#walking.delete(id);
     this.#takeOut(id, cell);
@@ -133,7 +137,7 @@ export class Things {
         const isBehind = cell.behind.has(gateway);
         // Others have nothing to hear then, and what they lack themselves they have to ask for.
         if (!isBehind && cell.changed.size === 0) continue;
-        const news = isBehind ? (whole ??= wholeOf(cell, nowMs)) : (changes ??= changesOf(cell, nowMs));
+        const news = isBehind ? (whole ??= wholeOf(cell, nowMs)) : (changes ??= changesOf(cell, this.#moving, nowMs));
         const mine = all.get(gateway);
         if (mine === undefined) all.set(gateway, [news]);
         else mine.push(news);
@@ -142,6 +146,7 @@ export class Things {
       cell.behind.clear();
     }
     this.#news.clear();
+    if (this.#moving.size > 0) this.#moving.clear();
     return all;
   }
 
@@ -244,10 +249,12 @@ function wholeOf({ key: cell, version, things }: Cell, nowMs: number): CellNews 
   };
 }
 
-function changesOf({ key: cell, changedFrom: from, version, things, changed }: Cell, nowMs: number): CellNews {
+function changesOf(of: Cell, moving: ReadonlySet<string>, nowMs: number): CellNews {
+  const { key: cell, changedFrom: from, version, things, changed } = of;
   const ids = [...changed];
   const put = ids.flatMap((id) => things.get(id) ?? []).map((thing) => sentAt(thing, nowMs));
-  return { cell, from, version, put, gone: ids.filter((id) => !things.has(id)) };
+  const gone = ids.filter((id) => !things.has(id)).map((id) => (moving.has(id) ? MOVING + id : id));
+  return { cell, from, version, put, gone };
 }
 
 function sentAt(thing: Thing, nowMs: number): Thing {

@@ -1,0 +1,57 @@
+// Has a log fetch the rows of the players who have come to stand in its tiles.
+//
+// `space.ts` has one. Rules would fetch these rows on demand anyway. But a player's first command would then wait, and
+// nobody would see the rows that move with the player.
+import type { PlayerId } from '../../base/id.ts';
+import type { ReplicaSet } from '../../runtime/replica-set.ts';
+import { decodeReply, serviceCommand } from '../../wire/command.ts';
+import { claimPlayers, ZONES } from '../../wire/zones.ts';
+
+/** One entry claims at most this many players. */
+const CLAIMED_MAX = 512;
+/** Newcomers wait this long for each other, and a claim that has failed waits as long. */
+const GATHER_MS = 100;
+
+/** Proposes `$zones.claim`, and calls `done` once. */
+export type Claim = (players: readonly PlayerId[], done: (isApplied: boolean) => void) => void;
+
+export class NewcomerClaims {
+  readonly #claim: Claim;
+  /** It never has more players than the log, apart from those who have left since the last turn. */
+  readonly #waiting = new Set<PlayerId>();
+  #isUnderWay = false;
+  #nextAtMs = 0;
+
+  constructor(claim: Claim) {
+    this.#claim = claim;
+  }
+
+  add(player: PlayerId): void {
+    this.#waiting.add(player);
+  }
+
+  /** Call it after each phase of a tick. */
+  turn(isHere: (player: PlayerId) => boolean, nowMs: number): void {
+    if (this.#waiting.size === 0 || nowMs < this.#nextAtMs) return;
+    this.#nextAtMs = nowMs + GATHER_MS;
+    for (const player of this.#waiting) if (!isHere(player)) this.#waiting.delete(player);
+    if (this.#isUnderWay || this.#waiting.size === 0) return;
+    const players = [...this.#waiting].slice(0, CLAIMED_MAX);
+    for (const player of players) this.#waiting.delete(player);
+    this.#isUnderWay = true;
+    this.#claim(players, (isApplied) => {
+      this.#isUnderWay = false;
+      if (!isApplied) for (const player of players) this.#waiting.add(player);
+    });
+  }
+}
+
+/** A failover loses the claim together with the players, who then come again. So one copy is enough. */
+export function claimIn(set: Pick<ReplicaSet, 'propose'>): Claim {
+  return (players, done) =>
+    set.propose(
+      serviceCommand({ name: `${ZONES}.claim`, shape: claimPlayers }, players),
+      (answer) => done(answer.kind === 'answered' && decodeReply(answer.reply).kind === 'done'),
+      'one',
+    );
+}
