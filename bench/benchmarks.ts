@@ -46,6 +46,7 @@ import { benchUndo } from './undo.ts';
 import { benchVerify } from './verify.ts';
 import { benchWalls } from './walls.ts';
 import { benchWatchers } from './watchers.ts';
+import { benchZones } from './zones.ts';
 
 export interface Benchmark {
   readonly measures: string;
@@ -243,6 +244,12 @@ export const BENCHMARKS: ReadonlyMap<string, Benchmark> = new Map(
       rounds: 5,
       words: 'servers and numbers of players, such as colyseus 1000',
       run: benchWatchers,
+    },
+    zones: {
+      measures: "each zone's processor time while players walk in one city",
+      rounds: 3,
+      words: "numbers of players and zones, the seconds of a round, and the city's width in metres",
+      run: asNode(benchZones),
     },
   }),
 );

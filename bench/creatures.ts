@@ -6,7 +6,7 @@
 // plays on a map with walls. With the word `delay` it measures a real world: `sight-delay.ts`.
 import { type NodeId, nodeId, playerId } from '../src/base/id.ts';
 import { Random } from '../src/base/random.ts';
-import type { Clock, Peers } from '../src/runtime/ports.ts';
+import type { Peers } from '../src/runtime/ports.ts';
 import { BatchedSender } from '../src/services/calls/batched-sender.ts';
 import { Spaces } from '../src/services/space/spaces.ts';
 import { Turns } from '../src/services/space/turns.ts';
@@ -23,6 +23,7 @@ import { hasMaps, terrainOf } from '../src/world/maps/plots.ts';
 import { PLOTS, saveStays, type Terrain } from '../src/world/maps/terrain.ts';
 import { shownNotice } from '../src/world/shown-rows.ts';
 import { VirtualClock } from '../test/support/virtual-clock.ts';
+import { Meter } from './meter.ts';
 import { earth, type HuntingGround, walledMap } from './hunting-grounds.ts';
 import { benchSightDelay } from './sight-delay.ts';
 import { mustBeDone, mustEqual, prove } from './proof.ts';
@@ -90,44 +91,9 @@ export async function benchCreatures(rounds: number, words: readonly string[]): 
   );
 }
 
-/** Processor time of several nodes in one process: each part is charged for its own work alone, also within another's. */
-class Meter {
-  readonly spent: Record<Part, number> = { creatures: 0, players: 0, replica: 0, gateway: 0, rest: 0 };
-  #part: Part = 'rest';
-  #sinceUs = 0;
-
-  run<Result>(part: Part, work: () => Result): Result {
-    const former = this.#part;
-    this.#goOn(part);
-    try {
-      return work();
-    } finally {
-      this.#goOn(former);
-    }
-  }
-
-  /** The clock of a part. */
-  clock(clock: Clock, part: Part): Clock {
-    return {
-      monotonicMs: () => clock.monotonicMs(),
-      wallMs: () => clock.wallMs(),
-      wakeAt: (atMs, wake) => clock.wakeAt(atMs, () => this.run(part, wake)),
-      defer: (run) => clock.defer(() => this.run(part, run)),
-    };
-  }
-
-  #goOn(part: Part): void {
-    if (part === this.#part) return;
-    const { user, system } = process.cpuUsage();
-    this.spent[this.#part] += user + system - this.#sinceUs;
-    this.#sinceUs = user + system;
-    this.#part = part;
-  }
-}
-
 class Wilderness {
   readonly #clock = new VirtualClock();
-  readonly #meter = new Meter();
+  readonly #meter = new Meter<Part>('rest', { creatures: 0, players: 0, replica: 0, gateway: 0, rest: 0 });
   readonly #random: Random;
   readonly #machines: readonly VersionedMachine[];
   readonly #hasMaps: boolean;
