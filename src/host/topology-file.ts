@@ -13,6 +13,7 @@ import { addressFaults, soundTopology, validateTopology } from '../services/topo
 import {
   type GroupPlan,
   type NodePlan,
+  OPERATOR_PORT,
   parseTopology,
   type RegionPlan,
   seedTopology,
@@ -45,9 +46,9 @@ export function withKeptMap(topology: Topology, nodeFolder: string): Topology {
   const isLater = kept.world === topology.world && (kept.revision ?? 0) > (topology.revision ?? 0);
   if (!isLater) return topology;
   // The map doesn't hold these, so the topology file decides.
-  const { engines, operatorPort, lost } = topology;
-  const hasMoreLost = (lost?.length ?? 0) > (kept.lost?.length ?? 0);
-  return parseTopology({ ...withHistory(kept, topology), engines, operatorPort, lost: hasMoreLost ? lost : kept.lost });
+  const { engines = {}, operatorPort = OPERATOR_PORT, lost = [] } = topology;
+  const hasMoreLost = lost.length > (kept.lost?.length ?? 0);
+  return parseTopology({ ...withHistory(kept, topology), engines, operatorPort, lost: hasMoreLost ? lost : (kept.lost ?? []) });
 }
 
 /** As `readTopology`, for a whole world: features that the file does not name are put in their places. */
