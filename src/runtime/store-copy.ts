@@ -19,7 +19,7 @@ import { encodePeerMessage, type GroupAnswer } from '../wire/peer.ts';
 import type { StoreStatus } from '../wire/status.ts';
 import { AfterFlush } from './journal.ts';
 import { AppliedState, COPY_LIMITS, type StateLimits } from './applied-state.ts';
-import type { CopyStorage } from './copy-journal.ts';
+import { closeStorage, type CopyStorage } from './copy-journal.ts';
 import type { Group, Inspection, ReadPlace } from './group.ts';
 import { startingPoint } from './checkpoints.ts';
 import type { Clock, Logger, Peers, Tap } from './ports.ts';
@@ -176,9 +176,10 @@ export class StoreCopy implements Group {
     this.#stage(states.did({ kind: 'level', isLevel: false }));
   }
 
-  /** A copy was replaced: these are all now. */
-  adopt(copies: readonly NodeId[]): void {
-    this.#gossip.adopt(copies.filter((node) => node !== this.#o.self));
+  /** Levels count `copies` from now on. The `learners` get all changes too. */
+  adopt(copies: readonly NodeId[], learners: readonly NodeId[] = []): void {
+    const isOther = (node: NodeId): boolean => node !== this.#o.self;
+    this.#gossip.adopt(copies.filter(isOther), learners.filter(isOther));
     this.#loop.wake();
   }
 
@@ -190,6 +191,22 @@ export class StoreCopy implements Group {
 
   stop(): void {
     this.#loop.stop();
+  }
+
+  /** Stops for good while the node goes on. Callers that wait get an answer, and `closed` follows the last write. */
+  close(closed: () => void): void {
+    this.stop();
+    for (const { answer } of Object.values(this.#waiting).flat()) answer({ kind: 'uncertain' });
+    for (const ticket of this.#reading.keys()) this.#answerRead(ticket, false);
+    for (const welcome of this.#arriving.values()) welcome();
+    closeStorage(this.#o, this.#state, closed);
+  }
+
+  /** Brings all that this copy has to the disks of all copies, and theirs to this one. `done` learns whether it has. */
+  exchangeWithAll(done: (isExchanged: boolean) => void): void {
+    if (this.#refuses('all')) return done(false);
+    this.#ask({ request: undefined, answer: ({ kind }) => done(kind === 'answered'), reply: NONE }, { level: 'all' });
+    this.#loop.wake();
   }
 
   /** Whether it answers calls. */

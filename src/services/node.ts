@@ -223,8 +223,8 @@ function sharedParts(
 ): SharedParts {
   const { node } = given;
   const own = given.doors.clock;
-  const known = new KnownTopology(given.topology, node);
   const live = given.studio?.live;
+  const known = new KnownTopology(given.topology, node, live);
   // Before all else that follows it: they read the topology.
   live?.watch(() => known.hold(live.logs));
   const troubles = new Troubles(own);

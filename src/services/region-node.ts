@@ -287,6 +287,7 @@ function openGateway(
   const outside = openOutsideCalls(setting, { calls, guard: accounts.guard, clock, survey, shards, profiles });
   const gateway: Gateway = new Gateway({
     finder: openFinder(setting, () => gateway.links),
+    isDraining: () => setting.topology.nodes.some(({ id, isDraining }) => id === self && isDraining === true),
     clock,
     logger,
     calls,

@@ -171,6 +171,8 @@ export interface GatewayStatus {
   readonly answers?: AnswerCounts;
   /** How many players are waiting in the log-in queue. Earlier releases don't report it. */
   readonly logInsWaiting?: number;
+  /** Whether all players have left, and the features know it. Only a draining node reports it. */
+  readonly isDrained?: boolean;
 }
 
 /**

@@ -58,6 +58,8 @@ export class Member {
   }
 }
 
+export type ClusterPlacement = Pick<RegionPlacement, keyof RegionPlacement>;
+
 export interface ClusterOptions {
   readonly size: number;
   readonly seed: string | number;
@@ -68,6 +70,8 @@ export interface ClusterOptions {
   /** Of 1,000 messages. */
   readonly lost: number;
   readonly doubled: number;
+  /** Takes the place of the usual placement. Then no copy begins the log by itself. */
+  readonly placement?: (cluster: RegionCluster) => ClusterPlacement;
 }
 
 interface InFlight {
@@ -92,7 +96,7 @@ export class RegionCluster {
   #order = 0;
   #life = 0;
   #ticket = 1;
-  readonly placement: RegionPlacement;
+  readonly placement: ClusterPlacement;
 
   constructor(options: ClusterOptions) {
     this.#options = options;
@@ -100,7 +104,7 @@ export class RegionCluster {
     this.lost = options.lost;
     this.doubled = options.doubled;
     this.#ids = Array.from({ length: options.size }, (_, i) => nodeId(i + 1));
-    this.placement = new RegionPlacement(this, options.size);
+    this.placement = options.placement?.(this) ?? new RegionPlacement(this, options.size);
     this.rules = new RegionRules(options.size);
     for (const id of this.#ids) {
       const stored: Stored = { promised: 0, isBlank: true, state: undefined, entries: [] };
@@ -195,7 +199,8 @@ export class RegionCluster {
     const { promised, isBlank } = stored;
     const isNext = stored.entries[0] === undefined || stored.entries[0].index === mark.sequence + 1;
     assert.ok(isNext, 'the disk has no gap');
-    const options = { ...COPY_DEFAULTS, self: id, copies: this.#ids, life: ++this.#life };
+    const foundsItself = this.#options.placement === undefined;
+    const options = { ...COPY_DEFAULTS, foundsItself, self: id, copies: this.#ids, life: ++this.#life };
     const copy = new RegionCopy(
       options,
       { promised, isBlank, mark, entries: stored.entries },
@@ -210,9 +215,7 @@ export class RegionCluster {
     const due: { readonly atMs: number; readonly act: () => void }[] = [];
     const flying = this.#network.reduce<InFlight | undefined>(
       (first, next) =>
-        first === undefined ||
-        next.atMs < first.atMs ||
-        (next.atMs === first.atMs && next.order < first.order)
+        first === undefined || next.atMs < first.atMs || (next.atMs === first.atMs && next.order < first.order)
           ? next
           : first,
       undefined,

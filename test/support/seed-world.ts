@@ -98,6 +98,7 @@ export class SeedWorld {
           openCopy: (region) => this.#openCopy(`${id}/${region}`),
           ...(this.#hasStore ? { openStore: () => this.#openCopy(`${id}/store`) } : {}),
           setCopyAside: (region) => this.copyDisks.delete(`${id}/${region}`),
+          setStoreAside: () => this.copyDisks.delete(`${id}/store`),
           loadLand: () => () => true,
           parcelOf: () => '8a2a1072b59ffff',
           fail: (cause) => this.failures.push(cause),

@@ -164,8 +164,8 @@ export const inMemberships: readonly PlantedFault[] = [
     changes: [
       {
         file: 'services/topology/replacement.ts',
-        from: `  const fresh = nodeId(Math.max(...retired, ...topology.nodes.map((node) => node.id)) + 1);`,
-        to: `  const fresh = nodeId(Math.min(id, Math.max(...retired)));`,
+        from: `  const fresh = nextNodeId(topology);`,
+        to: `  const fresh = id;`,
       },
     ],
   },

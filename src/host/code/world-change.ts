@@ -5,6 +5,7 @@
 // any process starts.
 import { StartError } from '../../adapters/node/start-error.ts';
 import { withOwnFeatures } from '../../services/topology/own-features.ts';
+import { withZoneFeatures } from '../../services/topology/zone-features.ts';
 import type { GroupPlan, RegionPlan, Topology } from '../../services/topology/topology.ts';
 import {
   findFeature,
@@ -134,10 +135,8 @@ class Change {
     });
     const logs = { groups: topology.groups.map(kept).map(refilled), regions: topology.regions.map(kept) };
     const moved = { ...rest, ...logs, ...(removed.length === 0 ? {} : { removed }) };
-    return withOwnFeatures(
-      moved,
-      this.#today.filter((feature) => this.#isIn(feature)),
-    );
+    const placed = this.#today.filter((feature) => this.#isIn(feature));
+    return withZoneFeatures(withOwnFeatures(moved, placed), this.#today);
   }
 
   /** Returns the logs whose features, or versions of features, differ in the new topology. */

@@ -110,6 +110,8 @@ export interface Effects {
 export class Gossip {
   readonly #replica: ReplicaContents;
   readonly #peers: Map<NodeId, Peer>;
+  /** The peers that count for a level. The others are learners, which are only kept up to date. */
+  #voters: ReadonlyMap<NodeId, Peer>;
   readonly #gatherings = new Map<number, Gathering>();
   #stream: number;
   /** 1: all that was here when this began. */
@@ -129,12 +131,19 @@ export class Gossip {
     this.#replica = o.replica;
     this.#stream = o.firstStream;
     this.#peers = new Map(o.others.map((node) => [node, unheard()]));
+    this.#voters = this.#peers;
   }
 
-  /** A copy was replaced: the new one has heard nothing yet. */
-  adopt(others: readonly NodeId[]): void {
-    for (const node of this.#peers.keys()) if (!others.includes(node)) this.#peers.delete(node);
-    for (const node of others) if (!this.#peers.has(node)) this.#peers.set(node, unheard());
+  /** The copies have changed. A new one has heard nothing yet. `learners` get all changes, and count for no level. */
+  adopt(others: readonly NodeId[], learners: readonly NodeId[] = []): void {
+    const all = [...others, ...learners];
+    for (const node of this.#peers.keys()) if (!all.includes(node)) this.#peers.delete(node);
+    for (const node of all) if (!this.#peers.has(node)) this.#peers.set(node, unheard());
+    this.#voters = new Map([...this.#peers].filter(([node]) => others.includes(node)));
+    // The answers of a copy that has left would stand in for those of one that stays.
+    for (const { answered, holding } of this.#gatherings.values()) {
+      for (const node of answered.keys()) if (!others.includes(node) && answered.delete(node)) holding.delete(node);
+    }
   }
 
   /** Of the last change. */
@@ -144,30 +153,30 @@ export class Gossip {
 
   /** The copies with this one. */
   get size(): number {
-    return this.#peers.size + 1;
+    return this.#voters.size + 1;
   }
 
   /** How many of the others have told this copy all that it lacked, since they were last met. */
   get levelled(): number {
-    return [...this.#peers.values()].filter(({ hasLevelled }) => hasLevelled).length;
+    return [...this.#voters.values()].filter(({ hasLevelled }) => hasLevelled).length;
   }
 
   /** Whether they have told a copy that has lost its disk whatever it was counted for, unless a majority has lost it. */
   get isLevelled(): boolean {
-    const heard = [...this.#peers.values()].filter(({ hasLevelled }) => hasLevelled);
+    const heard = [...this.#voters.values()].filter(({ hasLevelled }) => hasLevelled);
     // Of so many whole ones one has it. Who is blank may have been counted for it too: then only all will do.
     const whole = heard.filter(({ isBlank }) => !isBlank).length;
-    return heard.length === this.#peers.size || whole > this.size - this.needed('quorum');
+    return heard.length === this.#voters.size || whole > this.size - this.needed('quorum');
   }
 
   /** How many copies can be counted on now, with this one. */
   get reachable(): number {
-    return 1 + [...this.#peers.values()].filter(isCounted).length;
+    return 1 + [...this.#voters.values()].filter(isCounted).length;
   }
 
   /** How many copies can answer a read now, with this one. A copy that feeds this one may be too far ahead. */
   get readable(): number {
-    return 1 + [...this.#peers.values()].filter((peer) => isCounted(peer) && !peer.isFeeding).length;
+    return 1 + [...this.#voters.values()].filter((peer) => isCounted(peer) && !peer.isFeeding).length;
   }
 
   /** Whether `work` has something to do. */
@@ -178,7 +187,7 @@ export class Gossip {
 
   /** How far each of the others holds what was changed here. */
   standing(): readonly { readonly node: NodeId; readonly isUp: boolean; readonly behind: number }[] {
-    return [...this.#peers].map(([node, { isUp, holds }]) => ({ node, isUp, behind: this.#mark - holds }));
+    return [...this.#voters].map(([node, { isUp, holds }]) => ({ node, isUp, behind: this.#mark - holds }));
   }
 
   needed(level: Level): number {
@@ -208,7 +217,7 @@ export class Gossip {
   reached(level: Level): number {
     const needs = this.needed(level) - 1;
     if (needs === 0) return this.#mark;
-    const held = [...this.#peers.values()].map(({ holds }) => holds).sort((a, b) => b - a);
+    const held = [...this.#voters.values()].map(({ holds }) => holds).sort((a, b) => b - a);
     return held[needs - 1] ?? 0;
   }
 
@@ -372,7 +381,7 @@ export class Gossip {
     };
     this.#gatherings.set(ticket, gathering);
     let seen: Uint8Array | undefined;
-    for (const [node, peer] of this.#peers) {
+    for (const [node, peer] of this.#voters) {
       if (!isCounted(peer) || (peer.isFeeding && asked.isRead)) continue;
       // Its feed brings the updates, so it's asked only for the session.
       const known = peer.isFeeding ? this.#replica.seen(NO_PART) : (seen ??= this.#replica.seen(part));

@@ -50,7 +50,9 @@ export function provideState(s: CopyState, outgoing: NonNullable<CopyState['outg
 
 /** Not before something of the own epoch is in it: it then says how far all older logs go. */
 export function isStateWanted(s: CopyState): boolean {
-  if (!s.isPrimary || s.outgoing !== undefined || s.applied <= s.start) return false;
+  if (!s.isPrimary || s.outgoing !== undefined || s.applied < s.start) return false;
+  // After a restart within its epoch, the primary has such an entry already, and an idle region writes no other.
+  if (s.log.epochAt(s.applied) !== s.promised) return false;
   return [...s.progress.values()].some(({ mode }) => mode === 'state');
 }
 
@@ -58,9 +60,7 @@ export function isStateWanted(s: CopyState): boolean {
 export function neededByTransfers(s: CopyState): number {
   if (s.outgoing === undefined) return Number.POSITIVE_INFINITY;
   const sinceMs = s.nowMs - SILENT_HEARTBEATS_MAX * s.options.heartbeatMs;
-  const isTaken = [...s.progress.values()].some(
-    ({ mode, heardMs }) => mode === 'state' && heardMs >= sinceMs,
-  );
+  const isTaken = [...s.progress.values()].some(({ mode, heardMs }) => mode === 'state' && heardMs >= sinceMs);
   if (isTaken) return s.outgoing.mark.sequence;
   s.outgoing = undefined;
   return Number.POSITIVE_INFINITY;
@@ -134,10 +134,7 @@ export function onInstalled(s: CopyState): void {
   if (s.primary === from) reply(s, { to: from, mark, nextPart: Number.MAX_SAFE_INTEGER });
 }
 
-function reply(
-  s: CopyState,
-  o: { readonly to: NodeId; readonly mark: Mark; readonly nextPart: number },
-): void {
+function reply(s: CopyState, o: { readonly to: NodeId; readonly mark: Mark; readonly nextPart: number }): void {
   const { promised: epoch, stamp } = s;
   const { sequence } = o.mark;
   const { nextPart } = o;

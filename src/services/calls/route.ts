@@ -20,7 +20,7 @@ import { isFromPlayer } from '../../wire/senders.ts';
 import { AskWindow, type Turn } from './ask-window.ts';
 import type { BatchedSender } from './batched-sender.ts';
 import { LogMembers } from './log-members.ts';
-import { STORE_NAME, storeCopies } from '../store/store-plan.ts';
+import { servingCopies, STORE_NAME } from '../store/store-plan.ts';
 import { holdersOf } from '../topology/growth.ts';
 import type { GroupPlan, Topology } from '../topology/topology.ts';
 
@@ -440,7 +440,7 @@ export function openRoute(
 export function routedLogs(topology: Topology): readonly GroupPlan[] {
   return [
     ...[...topology.groups, ...topology.regions].map((plan) => ({ ...plan, members: holdersOf(plan) })),
-    { number: STORE, name: STORE_NAME, members: storeCopies(topology), features: [] },
+    { number: STORE, name: STORE_NAME, members: servingCopies(topology), features: [] },
   ];
 }
 

@@ -31,11 +31,14 @@ export interface GatewayOptions extends GatewayParts {
   readonly visits?: Visits | undefined;
   /** Tells relays whose pushes this gateway wants. */
   readonly subscriptions?: Subscriptions | undefined;
+  /** Whether the map says that this node is leaving the world. */
+  readonly isDraining?: () => boolean;
 }
 
 export class Gateway implements PlayerListener, SessionGateway<PlayerSession> {
   readonly parts: GatewayOptions;
   readonly motionLimits: BucketLimits;
+  isDraining: boolean;
   readonly #sessions = new Map<PlayerLink, PlayerSession>();
   readonly #players = new Map<PlayerId, PlayerSession>();
   readonly #appointed = new Map<string, AppointedRegion>();
@@ -48,6 +51,7 @@ export class Gateway implements PlayerListener, SessionGateway<PlayerSession> {
 
   constructor(parts: GatewayOptions) {
     this.parts = parts;
+    this.isDraining = parts.isDraining?.() === true;
     this.#rewind = parts.accounts.guard.rewind?.id;
     this.motionLimits = motionLimits(parts.presences.tickMsMin);
     if (parts.subscriptions !== undefined) {
@@ -131,8 +135,10 @@ export class Gateway implements PlayerListener, SessionGateway<PlayerSession> {
     this.parts.accounts.guard.start();
   }
 
-  /** The topology is a later one. If the world has accepted a loss, all sessions end. */
+  /** The topology is a later one. If this node is draining, or the world has accepted a loss, all sessions end. */
   adopt(): void {
+    this.isDraining = this.parts.isDraining?.() === true;
+    if (this.isDraining) this.reconnectAll();
     const { guard } = this.parts.accounts;
     if (guard.rewind?.id === this.#rewind) return;
     this.#rewind = guard.rewind?.id;
@@ -204,6 +210,7 @@ export class Gateway implements PlayerListener, SessionGateway<PlayerSession> {
       framesSkipped: this.parts.presences.framesSkipped,
       answers: this.#answers.status(),
       logInsWaiting: this.parts.accounts.waiting(),
+      ...(this.isDraining ? { isDrained: this.#players.size === 0 && this.parts.visits?.isEmpty !== false } : {}),
     };
   }
 

@@ -196,6 +196,7 @@ export class PlayerSession implements Viewer {
   #call(frame: PlayerFrame): void {
     const { accounts } = this.#gateway.parts;
     if (frame.gateways === true && this.#identity === undefined) this.#nameGateways();
+    if (this.#gateway.isDraining === true) return this.close('node-leaving');
     if (frame.call === RESUME || accounts.ways.has(frame.call)) return this.#account(frame);
     const own = accounts.own.calls.get(frame.call);
     if (own !== undefined) return this.#ownAccount(frame, own);

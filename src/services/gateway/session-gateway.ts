@@ -10,6 +10,8 @@ import type { BucketLimits } from './token-bucket.ts';
 export interface SessionGateway<Session> {
   readonly parts: GatewayParts;
   readonly motionLimits: BucketLimits;
+  /** A draining gateway closes each link at its first call. */
+  readonly isDraining?: boolean;
   /** Returns the region's latest known appointment, or `undefined` if the gateway has heard of none. */
   appointed(region: string): AppointedRegion | undefined;
   /** Makes this the player's only link here. */

@@ -69,6 +69,11 @@ export class Visits {
     this.#timers.stop();
   }
 
+  /** Whether the log has heard that all players of this gateway have left it. */
+  get isEmpty(): boolean {
+    return this.#here.size + this.#reported.size === 0;
+  }
+
   /** The player has a link here. */
   entered(player: PlayerId): void {
     this.#leaving.delete(player);

@@ -4,7 +4,7 @@
 // need no further link, and a site that is cut off keeps its own pushes.
 import type { NodeId } from '../../base/id.ts';
 import { mapGroupOf } from '../map/world-map.ts';
-import { storeCopies } from '../store/store-plan.ts';
+import { storeHolders } from '../store/store-plan.ts';
 import { holdersOf } from '../topology/growth.ts';
 import type { GroupPlan, Topology } from '../topology/topology.ts';
 
@@ -49,7 +49,9 @@ export function neighboursIn(topology: Topology, self: NodeId): Neighbours {
     }),
   );
   const relays = relaysOf(groupAt(nodes.find(({ id }) => id === self)?.site));
-  const shared = [...[...groups, ...regions].map(holdersOf), storeCopies(topology)].filter((all) => all.includes(self));
+  const shared = [...[...groups, ...regions].map(holdersOf), storeHolders(topology)].filter((all) =>
+    all.includes(self),
+  );
   const lasting = new Set([...relays, ...shared.flat()].filter((node) => node !== self && !lost.includes(node)));
   const held = regions.filter((plan) => holdersOf(plan).includes(self));
   return {

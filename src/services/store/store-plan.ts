@@ -26,3 +26,21 @@ export function storeFeatures(features: readonly Feature[]): readonly Convergent
 export function hasStore(features: readonly Feature[]): boolean {
   return features.some(isConvergent) || setupOf(features) !== undefined;
 }
+
+type StorePlan = Pick<Topology, 'regions' | 'store' | 'storeWanted' | 'storeChange'>;
+
+/** Returns the nodes that run a copy of the store: its copies, and those that it's changing to. */
+export function storeHolders(plan: StorePlan): readonly NodeId[] {
+  return [...new Set([...storeCopies(plan), ...(plan.storeWanted ?? [])])];
+}
+
+/** Returns the copy that leaves next. None leaves before another has taken its place. */
+export function leavingCopy({ store = [], storeWanted = store }: StorePlan): NodeId | undefined {
+  return store.length > storeWanted.length ? store.find((node) => !storeWanted.includes(node)) : undefined;
+}
+
+/** Returns the copies that take calls. A new one takes none until all count it, and a leaving one takes no more. */
+export function servingCopies(plan: StorePlan): readonly NodeId[] {
+  const resting = [leavingCopy(plan), plan.storeChange?.node];
+  return storeCopies(plan).filter((node) => !resting.includes(node));
+}

@@ -1,6 +1,6 @@
 // A region node's way to the features without one order: its own copy, or that of a node which has one.
 //
-// `region-node.ts` owns one. A gateway in no region's copies asks the first copy that it has a link to.
+// `region-node.ts` owns one. A gateway whose node has no copy that takes calls asks the first such copy it can reach.
 import { ByteReader } from '../../base/bytes.ts';
 import { KEY_BYTES } from '../../base/keyed-hash.ts';
 import type { NodeId } from '../../base/id.ts';
@@ -18,14 +18,16 @@ import { type BatchedSender, notifyPlayers } from '../calls/batched-sender.ts';
 import { type Ask, randomNumber, type Route } from '../calls/route.ts';
 import { failedFeatures } from '../failed-features.ts';
 import type { NodeSetting } from '../node-role.ts';
+import { Opening } from '../opening.ts';
 import { openWhole } from '../region-copies.ts';
 import { featuresNow } from '../topology/log-rules.ts';
 import { homeIn } from '../topology/surroundings.ts';
-import { namedRegions } from '../topology/growth.ts';
+import { hasMap, namedRegions } from '../topology/growth.ts';
 import { regionNodesOf, type Topology } from '../topology/topology.ts';
 import { Dispatcher } from '../dispatcher.ts';
+import { StoreChanges } from './store-changes.ts';
 import { StoreOutbox } from './store-outbox.ts';
-import { hasStore, STORE_NAME, storeCopies, storeFeatures } from './store-plan.ts';
+import { hasStore, servingCopies, STORE_NAME, storeCopies, storeFeatures, storeHolders } from './store-plan.ts';
 import { TaskTargets } from './task-targets.ts';
 
 /** So many numbers there are for the copies of one node, one of which is drawn at a time. */
@@ -50,11 +52,22 @@ type AskMessage = Extract<PeerMessage, { kind: 'ask' }>;
 type StoreCall = Pick<Ask, 'mode' | 'body' | 'level' | 'bound'>;
 
 export class Store {
-  readonly copy: StoreCopy | undefined;
-  #copies: readonly NodeId[];
+  copy: StoreCopy | undefined;
+  readonly #setting: NodeSetting;
+  readonly #options: CopyOptions;
+  readonly #route: Pick<Route, 'ask'>;
+  readonly #changes: StoreChanges;
+  #opening = new Opening();
+  /** The nodes whose copies take calls. */
+  #serving: readonly NodeId[];
+  /** The nodes that the copy here knows of. */
+  #known: readonly NodeId[] = [];
+  #stage: 'new' | 'started' | 'stopped' = 'new';
+  /** Whether the copy has stopped, and its folder isn't set aside yet. */
+  #isClosing = false;
   readonly #sender: BatchedSender;
   readonly #forwarding: Forwarding;
-  readonly #tasks: StoreOutbox | undefined;
+  #tasks: StoreOutbox | undefined;
   readonly #dispatcher: Dispatcher;
   /** The copy decides a call as it arrives, so calls of players wait in front of it. */
   readonly #playerCalls: WorkLine;
@@ -72,53 +85,51 @@ export class Store {
     },
     tuning: StoreTuning = {},
   ) {
-    const { node: self, doors } = setting;
-    this.#copies = storeCopies(setting.topology);
+    const { doors } = setting;
+    this.#setting = setting;
+    this.#route = route;
+    this.#serving = servingCopies(setting.topology);
     this.#sender = sender;
     this.#playerCalls = new WorkLine(doors.clock, (work) => work());
     const firstNumber = randomNumber(doors.entropy.bytes(6));
     this.#forwarding = new Forwarding({ clock: doors.clock, sender, firstNumber });
     const onChanged = (): void => this.#dispatcher.changed(STORE);
     const targets = new TaskTargets({ topology: () => setting.topology, features: () => featuresNow(setting) });
-    const options = { sender, tuning, sanctions, targets, onChanged };
-    this.copy = this.#copies.includes(self) ? openCopy(setting, options) : undefined;
-    this.#tasks =
-      this.copy &&
-      new StoreOutbox({
-        clock: doors.clock,
-        copy: this.copy,
-        route,
-        targets,
-        unknown: (call) => doors.logger.log('error', 'errand-dropped', { call }),
-      });
-    this.#dispatcher = new Dispatcher(doors.clock, this.#tasks === undefined ? [] : [this.#tasks]);
+    this.#options = { sender, tuning, sanctions, targets, onChanged };
+    this.#dispatcher = new Dispatcher(doors.clock, []);
+    this.#changes = new StoreChanges(setting, { exchange: (done) => this.#exchange(done) });
+    this.#holdCopy();
   }
 
   start(): void {
+    this.#stage = 'started';
     this.copy?.start();
     this.#dispatcher.start();
+    this.#changes.look();
   }
 
-  /** Nodes were replaced. */
+  /** Opens or closes this node's copy for a later topology, and tells it who the other copies are. */
   adopt(topology: Topology): void {
-    this.#copies = storeCopies(topology);
-    this.copy?.adopt(this.#copies);
+    this.#serving = servingCopies(topology);
+    this.#holdCopy();
+    this.#adoptCopies();
+    this.#changes.look();
   }
 
   /** As a route does, for what is asked of `STORE`. */
   ask(ask: Ask): void {
     const { mode, body, level, bound, answer } = ask;
-    if (this.copy !== undefined) return this.#answerInTurn(this.copy, ask, answer);
+    if (this.#servingCopy !== undefined) return this.#answerInTurn(ask, answer);
     const asked: AskMessage = { kind: 'ask', number: 0, group: STORE, mode, body, level, bound };
     const notify = (said: GroupAnswer): void => answer(said.kind === 'moved' ? UNAVAILABLE : said);
-    if (this.#copies.some((node) => this.#forwarding.forward(node, asked, notify))) return;
+    if (this.#serving.some((node) => this.#forwarding.forward(node, asked, notify))) return;
     answer(UNAVAILABLE);
   }
 
   /** A session goes on at this node: what others know of it is known here when `welcome` is called. */
   arrive(session: number, welcome: () => void): void {
-    if (this.copy === undefined) welcome();
-    else this.copy.arrive(session, welcome);
+    if (this.#servingCopy === undefined) welcome();
+    else this.#servingCopy.arrive(session, welcome);
   }
 
   /** True when the message was for the store. */
@@ -147,6 +158,8 @@ export class Store {
   }
 
   stop(): void {
+    this.#stage = 'stopped';
+    this.#changes.stop();
     this.#dispatcher.stop();
     this.copy?.stop();
   }
@@ -155,12 +168,75 @@ export class Store {
     const answer = (said: GroupAnswer): void => {
       this.#sender.send(from, encodePeerMessage({ kind: 'answer', number: ask.number, answer: said }));
     };
-    if (this.copy === undefined) answer(UNAVAILABLE);
-    else this.#answerInTurn(this.copy, ask, answer);
+    this.#answerInTurn(ask, answer);
   }
 
-  #answerInTurn(copy: StoreCopy, call: StoreCall, answer: Ask['answer']): void {
-    const run = (): void => answerHere(copy, call, answer);
+  get #servingCopy(): StoreCopy | undefined {
+    return this.#serving.includes(this.#setting.node) ? this.copy : undefined;
+  }
+
+  /** A world without a store has nothing to exchange. */
+  #exchange(done: (isExchanged: boolean) => void): void {
+    if (this.copy === undefined) done(!this.#isClosing);
+    else this.copy.exchangeWithAll(done);
+  }
+
+  #holdCopy(): void {
+    const { doors, node: self, topology } = this.#setting;
+    if (this.#stage === 'stopped' || this.#isClosing) return;
+    if (!storeHolders(topology).includes(self)) return this.#close();
+    const copy = this.copy === undefined ? openCopy(this.#setting, this.#options, this.#opening) : undefined;
+    if (copy === undefined) return;
+    const unknown = (call: string): void => doors.logger.log('error', 'errand-dropped', { call });
+    this.copy = copy;
+    this.#tasks = new StoreOutbox({
+      clock: doors.clock,
+      copy,
+      route: this.#route,
+      targets: this.#options.targets,
+      unknown,
+    });
+    this.#dispatcher.add([this.#tasks]);
+    if (this.#stage === 'started') copy.start();
+    if (hasMap(topology)) this.#adoptCopies();
+    else this.#known = storeCopies(topology);
+  }
+
+  #adoptCopies(): void {
+    const { doors, topology } = this.#setting;
+    if (this.copy === undefined) return;
+    const [copies, holders] = [storeCopies(topology), storeHolders(topology)];
+    const learners = holders.filter((node) => !copies.includes(node));
+    this.copy.adopt(copies, learners);
+    // The link to a new copy may stand already, and then nobody reports it.
+    const added =
+      this.#stage === 'started' && hasMap(topology) ? holders.filter((node) => !this.#known.includes(node)) : [];
+    for (const node of added) if (doors.peers.connected(node)) this.copy.up(node);
+    this.#known = holders;
+  }
+
+  #close(): void {
+    const { copy } = this;
+    const { doors, troubles } = this.#setting;
+    if (copy === undefined) return;
+    [this.copy, this.#tasks, this.#known, this.#isClosing] = [undefined, undefined, [], true];
+    this.#dispatcher.remove(STORE);
+    this.#opening.close();
+    this.#opening = new Opening();
+    troubles.endAll((about) => about === STORE_NAME || about.startsWith(`${STORE_NAME} of node `));
+    copy.close(() => {
+      if (this.#stage === 'stopped') return;
+      doors.setStoreAside?.();
+      doors.logger.log('info', 'copy-closed', { region: STORE_NAME });
+      this.#isClosing = false;
+      // The map may want this copy again by now.
+      this.#holdCopy();
+    });
+  }
+
+  #answerInTurn(call: StoreCall, answer: Ask['answer']): void {
+    // The copy may have begun to leave while the call waited.
+    const run = (): void => (this.#servingCopy ? answerHere(this.#servingCopy, call, answer) : answer(UNAVAILABLE));
     if (!isFromPlayer(call.mode, call.body)) return run();
     this.#playerCalls.offer(run, (retryAfterMs) => answer({ kind: 'unavailable', retryAfterMs }));
   }
@@ -179,18 +255,19 @@ function answerHere(
 }
 
 /** `undefined` where the world has no such feature, or the node no place for them. */
-function openCopy(setting: NodeSetting, o: CopyOptions): StoreCopy | undefined {
+function openCopy(setting: NodeSetting, o: CopyOptions, opening: Opening): StoreCopy | undefined {
   const { doors } = setting;
   // A running world may get its first one.
   const mayBeAsked = setting.studio?.live !== undefined || hasStore(setting.features);
   if (!mayBeAsked || doors.openStore === undefined) return undefined;
   const setAside = doors.setStoreAside?.bind(doors);
-  return openWhole({ logger: doors.logger, name: STORE_NAME, setAside }, () => openFolder(setting, o));
+  return openWhole({ logger: doors.logger, name: STORE_NAME, setAside }, () => openFolder(setting, o, opening));
 }
 
 function openFolder(
   setting: NodeSetting,
   { sender, tuning, sanctions, targets, onChanged }: CopyOptions,
+  opening: Opening,
 ): StoreCopy | undefined {
   const { topology, node: self, doors, studio } = setting;
   const { clock, entropy, logger, peers } = doors;
@@ -214,7 +291,7 @@ function openFolder(
     sanctions,
     unlisted: (call) => targets.unlisted(call),
   });
-  studio?.live?.watch(() => states.become(storeFeatures(featuresNow(setting))));
+  studio?.live?.watch(opening.whileOpen(() => states.become(storeFeatures(featuresNow(setting)))));
   tuning.watched?.(states);
   return new StoreCopy({
     number: STORE,
@@ -233,6 +310,11 @@ function openFolder(
     onNotices: (notices) => notifyPlayers(notices, sender, regionNodesOf(setting.topology)),
     fail: (cause) => doors.fail(cause),
     tap: doors.tap,
-    troubles: setting.troubles,
+    troubles: {
+      // A learner is blank because it's new, which is no trouble.
+      report: (about, text) =>
+        void (storeCopies(setting.topology).includes(self) && setting.troubles.report(about, text)),
+      end: (about) => setting.troubles.end(about),
+    },
   });
 }

@@ -6,6 +6,7 @@
 import { InvalidInputError } from '../../base/errors.ts';
 import type { NodeId } from '../../base/id.ts';
 import { hasMap } from './growth.ts';
+import type { LiveCode } from './log-rules.ts';
 import { laterRewind } from './rewind.ts';
 import {
   type GroupPlan,
@@ -16,6 +17,7 @@ import {
   type Topology,
   withLogFeatures,
 } from './topology.ts';
+import { withZoneFeatures } from './zone-features.ts';
 
 export type Lineage =
   | { readonly kind: 'same' | 'earlier' | 'later' }
@@ -118,10 +120,13 @@ function isObject(value: unknown): value is Readonly<Record<string, unknown>> {
  */
 export class KnownTopology {
   readonly #self: NodeId;
+  readonly #completed: (topology: Topology) => Topology;
   #now: Topology;
 
-  constructor(first: Topology, self: NodeId) {
-    this.#now = first;
+  /** `live` has the world's features at each moment, if its code can change. */
+  constructor(first: Topology, self: NodeId, live?: Pick<LiveCode, 'features'>) {
+    this.#completed = (topology) => (live === undefined ? topology : withZoneFeatures(topology, live.features));
+    this.#now = this.#completed(first);
     this.#self = self;
   }
 
@@ -137,7 +142,7 @@ export class KnownTopology {
 
   /** The logs have these features from now on. */
   hold(logs: LogFeatures): void {
-    this.#now = withLogFeatures(this.#now, logs);
+    this.#now = this.#completed(withLogFeatures(this.#now, logs));
   }
 
   /** The ids that are gone by it; `undefined`, with nothing changed, for what is no later topology with this node in it. */
@@ -147,7 +152,7 @@ export class KnownTopology {
     const later = withHistory(given, this.#now);
     if (!later.nodes.some(({ id }) => id === this.#self)) return undefined;
     const gone = goneSince(this.#now, later).map(({ id }) => id);
-    this.#now = later;
+    this.#now = this.#completed(later);
     return gone;
   }
 }

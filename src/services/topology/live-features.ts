@@ -3,9 +3,10 @@
 // Nodes of `bluemarble up` have one for what an operator publishes, and `bluemarble dev` for saved files.
 import type { FeatureVersions } from '../../world/feature-versions.ts';
 import type { Feature } from '../../world/feature.ts';
-import { featureVersionsOf, type LiveCode } from './log-rules.ts';
+import { featureVersionsOf, type LiveCode, type PlannedLog } from './log-rules.ts';
 import { featuresNamed } from './surroundings.ts';
-import type { GroupPlan, LogFeatures } from './topology.ts';
+import type { LogFeatures } from './topology.ts';
+import { zoneFeatureNames } from './zone-features.ts';
 
 /** All that a world has by one code of its studio's. */
 export interface CodedFeatures {
@@ -69,13 +70,13 @@ export class LiveFeatures implements LiveCode {
     return this.#now.logs;
   }
 
-  wanted(log: Pick<GroupPlan, 'number' | 'features'>): FeatureVersions {
+  wanted(log: PlannedLog): FeatureVersions {
     const featureVersions = this.#versionsByLog.get(log.number) ?? versionsIn(this.#now, log);
     this.#versionsByLog.set(log.number, featureVersions);
     return featureVersions;
   }
 
-  coming(log: Pick<GroupPlan, 'number' | 'features'>): FeatureVersions | undefined {
+  coming(log: PlannedLog): FeatureVersions | undefined {
     return this.#coming && versionsIn(this.#coming, log);
   }
 
@@ -95,6 +96,11 @@ export class LiveFeatures implements LiveCode {
   }
 }
 
-function versionsIn({ features, digest, logs }: CodedFeatures, { number, features: planned }: Pick<GroupPlan, 'number' | 'features'>): FeatureVersions {
-  return featureVersionsOf(featuresNamed(logs.get(number) ?? planned, features), digest);
+function versionsIn(
+  { features, digest, logs }: CodedFeatures,
+  { number, zoneOf, features: planned }: PlannedLog,
+): FeatureVersions {
+  const ofRegion = zoneOf === undefined ? undefined : logs.get(zoneOf);
+  const names = ofRegion === undefined ? (logs.get(number) ?? planned) : zoneFeatureNames(ofRegion, features);
+  return featureVersionsOf(featuresNamed(names, features), digest);
 }

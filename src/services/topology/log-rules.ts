@@ -17,7 +17,7 @@ import {
 import type { Feature } from '../../world/feature.ts';
 import { isSetup, unlistedIn } from '../../world/world-setup.ts';
 import { featuresNamed } from './surroundings.ts';
-import type { GroupPlan, LogFeatures } from './topology.ts';
+import type { GroupPlan, LogFeatures, RegionPlan } from './topology.ts';
 
 /** The code of a studio's features, as the world's logs name it. */
 export interface StudioCode {
@@ -37,7 +37,7 @@ export interface StudioCode {
   readonly live?: LiveCode;
 }
 
-type PlannedLog = Pick<GroupPlan, 'number' | 'features'>;
+export type PlannedLog = Pick<RegionPlan, 'number' | 'features' | 'zoneOf'>;
 
 /** Code that changes while nodes run with it. */
 export interface LiveCode {

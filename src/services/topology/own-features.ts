@@ -15,7 +15,8 @@ const HOME = 'economy';
 
 /**
  * Adds the features that the topology doesn't name yet. A linearizable feature joins the group of the features that it
- * needs, or else `economy`. A regional feature joins every region. `validateTopology` says whether the result can run.
+ * needs, or else `economy`. A regional feature joins every region, and `withZoneFeatures` passes it on to zones.
+ * `validateTopology` says whether the result can run.
  */
 export function withOwnFeatures(topology: Topology, features: readonly Feature[]): Topology {
   const { ordered, circular } = inOrderOfNeeds(features);
@@ -30,10 +31,12 @@ export function withOwnFeatures(topology: Topology, features: readonly Feature[]
     ...topology,
     groups: grouped.reduce<readonly GroupPlan[]>((all, feature) => withFeature(all, feature, features), groups),
     regions: topology.regions.map((region) =>
-      generated.reduceRight(
-        (plan, name) => withFirst(plan, name, features),
-        withFeatures(region, [...everywhere, ...regional]),
-      ),
+      region.zoneOf === undefined
+        ? generated.reduceRight(
+            (plan, name) => withFirst(plan, name, features),
+            withFeatures(region, [...everywhere, ...regional]),
+          )
+        : region,
     ),
   };
 }

@@ -2,14 +2,51 @@
 // promotions, then heals.
 import assert from 'node:assert/strict';
 import test from 'node:test';
+import { nodeId } from '../../../src/base/id.ts';
 import { Random } from '../../../src/base/random.ts';
-import { type Member, RegionCluster } from '../../support/region-cluster.ts';
+import { ChangingPlacement } from '../../support/changing-placement.ts';
+import { untilNight } from '../../support/nightly.ts';
+import { type ClusterOptions, type Member, RegionCluster } from '../../support/region-cluster.ts';
 
 const SEEDS = Number(process.env['REGION_SEEDS'] ?? 60);
 const FIRST = Number(process.env['REGION_FIRST_SEED'] ?? 1);
 const ROUNDS = 100;
+/** Each of these seeds runs six nodes. */
+const CHANGING_SEEDS = Number(process.env['REGION_SEEDS'] ?? (untilNight === false ? 100 : 4));
 
-function runRandomFaults(seed: number): RegionCluster {
+/** Changes the wanted copies during a run. */
+interface Changing {
+  readonly options: Partial<ClusterOptions>;
+  disturb(random: Random): void;
+  readonly hasArrived: () => boolean;
+  steps(): number;
+}
+
+function changingCopies(): Changing {
+  const nodes = [1, 2, 3, 4, 5, 6].map(nodeId);
+  let made: { readonly cluster: RegionCluster; readonly placement: ChangingPlacement } | undefined;
+  const placement = (cluster: RegionCluster): ChangingPlacement =>
+    (made = { cluster, placement: new ChangingPlacement(cluster, nodes.slice(0, 3)) }).placement;
+  return {
+    options: { size: nodes.length, placement },
+    disturb(random) {
+      if (made === undefined || !random.chance(1, 8)) return;
+      const drawn = nodes.map((node) => ({ node, lot: random.integer(0, 1_000) })).toSorted((a, b) => a.lot - b.lot);
+      made.placement.wanted = drawn.slice(0, random.integer(3, 5)).map(({ node }) => node);
+    },
+    hasArrived() {
+      const { region, wanted } = made?.placement ?? assert.fail();
+      return (
+        region.search === null &&
+        region.copies.join() === wanted.join() &&
+        made?.cluster.serving?.copy.promised === region.epoch
+      );
+    },
+    steps: () => made?.placement.steps ?? 0,
+  };
+}
+
+function runRandomFaults(seed: number, changing?: Changing): RegionCluster {
   const random = new Random(`region ${seed}`);
   const cluster = new RegionCluster({
     size: random.chance(3, 4) ? 3 : 5,
@@ -19,6 +56,7 @@ function runRandomFaults(seed: number): RegionCluster {
     installMsMax: random.pick([0, 50, 1_000]) ?? 0,
     lost: random.pick([0, 20, 150]) ?? 0,
     doubled: random.pick([0, 50]) ?? 0,
+    ...changing?.options,
   });
   cluster.run(500);
   for (let round = 0; round < ROUNDS; round++) {
@@ -27,9 +65,10 @@ function runRandomFaults(seed: number): RegionCluster {
       if (random.chance(1, 3)) read(cluster, member, random);
     }
     disturb(cluster, random);
+    changing?.disturb(random);
     cluster.run(random.integer(1, 200));
   }
-  heal(cluster);
+  heal(cluster, changing?.hasArrived);
   return cluster;
 }
 
@@ -82,7 +121,7 @@ function isolate(cluster: RegionCluster, primary: Member): void {
   cluster.placement.failOver();
 }
 
-function heal(cluster: RegionCluster): void {
+function heal(cluster: RegionCluster, hasArrived: () => boolean = () => true): void {
   cluster.cut = () => false;
   cluster.lost = 0;
   cluster.doubled = 0;
@@ -92,6 +131,7 @@ function heal(cluster: RegionCluster): void {
   // A primary whose disk is gone does not serve: whoever watches it has another appointed.
   if (cluster.serving === undefined) cluster.placement.failOver();
   cluster.run(3_000);
+  cluster.until(hasArrived, 30_000, 'the region is on the wanted copies');
   const primary = cluster.serving;
   assert.ok(primary, `a primary serves after healing\n${cluster.picture()}`);
   cluster.propose(primary, 'last');
@@ -119,4 +159,18 @@ test('no mix of faults, new disks and promotions breaks a rule or keeps healed c
     }
   }
   assert.ok(acknowledged > 0 && lost > 0, `${acknowledged} acknowledged, ${lost} lost entries`);
+});
+
+test('no mix of faults loses an acknowledged entry while the copies change', () => {
+  let steps = 0;
+  for (let seed = FIRST; seed < FIRST + CHANGING_SEEDS; seed++) {
+    const changing = changingCopies();
+    try {
+      runRandomFaults(seed, changing);
+    } catch (cause) {
+      throw new Error(`seed ${seed} (REGION_FIRST_SEED=${seed} REGION_SEEDS=1)`, { cause });
+    }
+    steps += changing.steps();
+  }
+  assert.ok(steps > CHANGING_SEEDS, `the copies changed in ${steps} steps`);
 });

@@ -1,0 +1,116 @@
+// Brings the CRDT store to the nodes that the map wants, one node at a time.
+//
+// `store.ts` has one. The store has no leader, so each copy takes its own steps and records them in the map.
+// 1. A new copy is a learner until it has exchanged its state with all copies. Then it adds itself to `store`.
+// 2. A leaving copy takes no more calls, exchanges its state with all copies, and then removes itself.
+// 3. After either step, every copy exchanges its state with all again, and confirms that. Only then comes the next step.
+// Invariant: two copies never count by lists that differ in more than one node, so their majorities overlap.
+import type { NodeId } from '../../base/id.ts';
+import { StuckSteps } from '../map/stuck-steps.ts';
+import type { NodeSetting } from '../node-role.ts';
+import { Timers } from '../timers.ts';
+import type { Topology } from '../topology/topology.ts';
+import { leavingCopy, STORE_NAME } from './store-plan.ts';
+
+const LOOK_MS = 250;
+
+/** `undo` takes back a new copy that isn't wanted any more. It has taken no call yet, so it may be dead. */
+type StoreStep = 'join' | 'leave' | 'confirm' | 'undo' | 'finish';
+
+export interface StoreChangesOptions {
+  /** Exchanges the state of this node's copy with all copies. */
+  exchange(done: (isExchanged: boolean) => void): void;
+}
+
+export class StoreChanges {
+  readonly #setting: NodeSetting;
+  readonly #o: StoreChangesOptions;
+  readonly #timers: Timers;
+  readonly #stuck: StuckSteps;
+  /** Describes the step that is due. An exchange counts only while this object is the same. */
+  #due = { text: '' };
+  #isLooking = false;
+  #isBusy = false;
+
+  constructor(setting: NodeSetting, options: StoreChangesOptions) {
+    this.#setting = setting;
+    this.#o = options;
+    this.#timers = new Timers(setting.doors.clock);
+    this.#stuck = new StuckSteps(setting, 'copies of ');
+  }
+
+  /** Call this with each later topology. No timer runs while the store is where the map wants it. */
+  look(): void {
+    const { topology, node: self } = this.#setting;
+    const { store = [], storeWanted, storeChange } = topology;
+    const text = `${stepOf(topology, self)} ${store.join()}`;
+    if (text !== this.#due.text) this.#due = { text };
+    const isChanging = (storeWanted ?? storeChange) !== undefined;
+    this.#stuck.report(isChanging && store.includes(self) ? [{ name: STORE_NAME, awaited: this.#awaited() }] : []);
+    if (!isChanging || this.#isLooking) return;
+    this.#isLooking = true;
+    this.#timers.atNextTick(LOOK_MS, () => {
+      this.#isLooking = false;
+      this.#advance();
+      this.look();
+    });
+  }
+
+  stop(): void {
+    this.#timers.stop();
+  }
+
+  #advance(): void {
+    const { map, node: self, topology } = this.#setting;
+    const [step, due] = [stepOf(topology, self), this.#due];
+    if (step === undefined || this.#isBusy || map === undefined) return;
+    this.#isBusy = true;
+    const ended = (): void => void (this.#isBusy = false);
+    const record = (): void =>
+      void map.change((now) => (this.#due === due ? after(step, now, self) : now)).finally(ended);
+    if (step === 'undo' || step === 'finish') record();
+    else this.#o.exchange((isExchanged) => (isExchanged ? record() : ended()));
+  }
+
+  /** Every step needs all copies, so one that is unreachable comes first. */
+  #awaited(): readonly NodeId[] {
+    const { doors, node: self, topology } = this.#setting;
+    const { store = [], storeWanted = store, storeChange } = topology;
+    const away = store.filter((node) => node !== self && !doors.peers.connected(node));
+    if (away.length > 0) return away;
+    const leaving = leavingCopy(topology);
+    return (
+      storeChange?.awaited ?? (leaving === undefined ? storeWanted.filter((node) => !store.includes(node)) : [leaving])
+    );
+  }
+}
+
+function stepOf(topology: Topology, self: NodeId): StoreStep | undefined {
+  const { store = [], storeWanted, storeChange } = topology;
+  const goal = storeWanted ?? store;
+  if (!store.includes(self)) return goal.includes(self) && storeChange === undefined ? 'join' : undefined;
+  if (storeChange !== undefined) {
+    if (store.includes(storeChange.node) && !goal.includes(storeChange.node)) return 'undo';
+    return storeChange.awaited.includes(self) ? 'confirm' : undefined;
+  }
+  if (leavingCopy(topology) === self) return 'leave';
+  const hasArrived = storeWanted?.length === store.length && store.every((node) => goal.includes(node));
+  return hasArrived ? 'finish' : undefined;
+}
+
+/** Returns the map with the step recorded. */
+function after(step: StoreStep, now: Topology, self: NodeId): Topology {
+  const { storeChange, ...settled } = now;
+  const { storeWanted: _, ...arrived } = settled;
+  const { store = [] } = now;
+  if (step === 'finish') return arrived;
+  const node = step === 'undo' ? (storeChange?.node ?? self) : self;
+  if (step !== 'confirm') {
+    const next = step === 'join' ? [...store, node] : store.filter((other) => other !== node);
+    return { ...now, store: next, storeChange: { node, awaited: next } };
+  }
+  const awaited = storeChange?.awaited.filter((other) => other !== self) ?? [];
+  return storeChange === undefined || awaited.length === 0
+    ? settled
+    : { ...now, storeChange: { ...storeChange, awaited } };
+}

@@ -1,0 +1,24 @@
+// Gives each zone the features that follow from those of its region.
+//
+// A publish doesn't change the map, and its host may not know every zone. So nodes never trust a zone's stored list.
+import type { Feature } from '../../world/feature.ts';
+import { zonedFeatures } from '../../world/zones/zoned-features.ts';
+import type { RegionPlan, Topology } from './topology.ts';
+
+/** `features` has all features of the world. */
+export function zoneFeatureNames(ofRegion: readonly string[], features: readonly Feature[]): readonly string[] {
+  return zonedFeatures(features, ofRegion).features.map(({ name }) => name);
+}
+
+/** Returns the same object if the world has no zones. */
+export function withZoneFeatures(topology: Topology, features: readonly Feature[]): Topology {
+  const zoned = new Set(topology.regions.flatMap(({ zoneOf }) => zoneOf ?? []));
+  if (zoned.size === 0) return topology;
+  const regions = topology.regions.filter(({ number }) => zoned.has(number));
+  const lists = new Map(regions.map((region) => [region.number, zoneFeatureNames(region.features, features)]));
+  const renewed = (plan: RegionPlan): RegionPlan => ({
+    ...plan,
+    features: lists.get(plan.zoneOf ?? 0) ?? plan.features,
+  });
+  return { ...topology, regions: topology.regions.map(renewed) };
+}
