@@ -10,6 +10,7 @@ import { inCharacters } from './characters.ts';
 import { inClaims, inRelays } from './claims.ts';
 import { inCopies, inStream } from './copies.ts';
 import type { PlantedFault, SoughtFault, Worlds } from './fault.ts';
+import { inHandOvers } from './hand-overs.ts';
 import { inItems } from './items.ts';
 import { inLogs } from './logs.ts';
 import { inMemberships } from './members.ts';
@@ -78,6 +79,7 @@ export const plantedFaults: readonly SoughtFault[] = [
     inStays,
     inClaims,
     inRelays,
+    inHandOvers,
   ),
 ];
 

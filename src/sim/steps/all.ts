@@ -7,6 +7,7 @@ import { abuseScenario } from './abuse-scenario.ts';
 import { banScenario } from './ban-scenario.ts';
 import { characterScenario } from './character-scenario.ts';
 import { connectionScenario, relayedConnectionScenario } from './connection-scenario.ts';
+import { handOverScenario } from './hand-over-scenario.ts';
 import { itemScenario } from './item-scenario.ts';
 import { itemShardScenarios } from './item-shard-scenario.ts';
 import { lockScenario } from './lock-scenario.ts';
@@ -65,6 +66,7 @@ export const scenarios: readonly Scenario[] = [
   stayScenario,
   connectionScenario,
   relayedConnectionScenario,
+  handOverScenario,
 ];
 
 /**

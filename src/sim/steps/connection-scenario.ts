@@ -11,9 +11,9 @@ import { NodeLinks } from '../../services/links/node-links.ts';
 import { Spaces } from '../../services/space/spaces.ts';
 import { KnownTopology } from '../../services/topology/lineage.ts';
 import { seedTopology, type Topology } from '../../services/topology/topology.ts';
-import { decodePeerMessage } from '../../wire/peer.ts';
 import type { VirtualProcess } from '../machine/process.ts';
 import { Harness } from './harness.ts';
+import { nameOf, peersIn } from './peer-steps.ts';
 import type { InjectedFault, Played, Scenario } from './scenario.ts';
 
 const PLAYER = playerId(1);
@@ -109,16 +109,9 @@ class TwoConnections {
   }
 
   #peersOf(self: NodeId): Peers {
-    const send: Peers['send'] = (to, frame) =>
-      this.#harness.send(nameOf(to), () => {
-        const message = decodePeerMessage(frame);
-        if (message.kind === 'space') this.#nodes.get(to)?.received(self, message.region, message.body);
-        else if (message.kind === 'link') this.#links.get(to)?.heard(self, message.news);
-      });
-    return { send, flush() {}, connected: () => true, listen() {}, close: () => Promise.resolve() };
+    return peersIn(this.#harness, (to, message) => {
+      if (message.kind === 'space') this.#nodes.get(to)?.received(self, message.region, message.body);
+      else if (message.kind === 'link') this.#links.get(to)?.heard(self, message.news);
+    });
   }
-}
-
-function nameOf(node: NodeId): string {
-  return `node ${node}`;
 }

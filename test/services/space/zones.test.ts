@@ -7,7 +7,7 @@ import { tileAt } from '../../../src/base/zone-tiles.ts';
 import type { SpacesOptions } from '../../../src/services/space/spaces.ts';
 import type { Place } from '../../../src/wire/calls.ts';
 import { decodeServerMotion } from '../../../src/wire/motion.ts';
-import { UNSEEN_MS } from '../../../src/world/space/region.ts';
+import { REGION_PLAYERS_MAX, UNSEEN_MS } from '../../../src/world/space/region.ts';
 import { STRAY_MS } from '../../../src/world/space/strays.ts';
 import { ASIA, EU, NA_EAST, NA_WEST, type Traveller } from '../../support/planet.ts';
 import { east, METRE, OTHER_ZONE, TILE, ZONE, ZonedPlanet } from '../../support/zoned-planet.ts';
@@ -70,6 +70,14 @@ test('a player walks on while the next zone does not answer, and goes over once 
   planet.walk(ann, 20);
   assert.deepEqual([planet.logsOf(ANN), ann.corrections], [[ZONE], []]);
   assertSeenNear(planet, ZONE, ann);
+});
+
+test('a full zone puts a player back to their last place outside it', () => {
+  const { planet, ann } = split(-5, 20);
+  const { region } = [...planet.primary(ZONE).open()].find(({ plan }) => plan.number === ZONE) ?? assert.fail();
+  for (let player = 100; region.players < REGION_PLAYERS_MAX; player++) region.enter(playerId(player), east(1_500), 0);
+  planet.walk(ann, 14);
+  assert.deepEqual([planet.logsOf(ANN), ann.corrections[0]?.lon], [[planet.eu], east(-1).lon]);
 });
 
 test('frames of two zones bear the time of one clock', () => {
