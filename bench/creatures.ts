@@ -121,8 +121,7 @@ class Wilderness {
     const propose = (command: Uint8Array, answer: (said: never) => void): void => {
       const { call, args } = decodeCommand(command);
       this.#counts.turns += decodeWith((call.endsWith(WIDE_TURN) ? wideTurn : turn).args, args).turns.length;
-      this.#apply(command);
-      answer({ kind: 'answered' } as never);
+      answer({ kind: 'answered', reply: this.#apply(command) } as never);
     };
     if (primary !== undefined) this.#turns.add({ number: 1, propose }, primary);
     this.#places = ground.fill({ apply: (command) => this.#apply(command), terrain: () => this.#terrain });
@@ -185,7 +184,8 @@ class Wilderness {
     }
   }
 
-  #apply(command: Uint8Array): void {
+  /** Returns the primary's reply. */
+  #apply(command: Uint8Array): Uint8Array {
     this.#index += 1;
     this.#counts.entries += 1;
     this.#counts.logBytes += command.length;
@@ -196,6 +196,7 @@ class Wilderness {
     mustBeDone('a command of the region', decodeReply(reply));
     this.#meter.run('replica', () => replica?.machine.apply(entry));
     this.#meter.run('creatures', () => this.#at(PRIMARY).sights.ofLog(1, notices));
+    return reply;
   }
 
   get #terrain(): Terrain | undefined {
