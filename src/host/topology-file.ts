@@ -48,7 +48,12 @@ export function withKeptMap(topology: Topology, nodeFolder: string): Topology {
   // The map doesn't hold these, so the topology file decides.
   const { engines = {}, operatorPort = OPERATOR_PORT, lost = [] } = topology;
   const hasMoreLost = lost.length > (kept.lost?.length ?? 0);
-  return parseTopology({ ...withHistory(kept, topology), engines, operatorPort, lost: hasMoreLost ? lost : (kept.lost ?? []) });
+  return parseTopology({
+    ...withHistory(kept, topology),
+    engines,
+    operatorPort,
+    lost: hasMoreLost ? lost : (kept.lost ?? []),
+  });
 }
 
 /** As `readTopology`, for a whole world: features that the file does not name are put in their places. */

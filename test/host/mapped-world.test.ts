@@ -16,7 +16,10 @@ import { type NodePlan, parseTopology, type Topology } from '../../src/services/
 import { smallTopology } from '../support/small-topology.ts';
 
 const small = smallTopology({ basePort: 7_400, gateways: 0 });
-const FOUNDED = parseTopology({ ...small, nodes: small.nodes.map((node, at) => ({ ...node, host: `m${1 + (at % 3)}` })) });
+const FOUNDED = parseTopology({
+  ...small,
+  nodes: small.nodes.map((node, at) => ({ ...node, host: `m${1 + (at % 3)}` })),
+});
 const ONLY = ['global-1', 'west'];
 
 function gateway(id: number, name: string, host: string): NodePlan {

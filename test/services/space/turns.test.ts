@@ -62,8 +62,7 @@ class Region {
       {
         number: 1,
         propose: (command, answer) => {
-          this.#apply(command);
-          answer({ kind: 'answered', reply: new Uint8Array() });
+          answer({ kind: 'answered', reply: this.#apply(command) });
         },
       },
       this.#log,
