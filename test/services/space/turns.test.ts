@@ -86,9 +86,9 @@ class Region {
     }
   }
 
-  #apply(command: Uint8Array): void {
+  #apply(command: Uint8Array): Uint8Array {
     this.#index += 1;
-    this.#log.machine.apply({ index: this.#index, timeMs: this.clock.wallMs(), command });
+    return this.#log.machine.apply({ index: this.#index, timeMs: this.clock.wallMs(), command }).reply;
   }
 }
 
