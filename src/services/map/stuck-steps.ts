@@ -3,7 +3,12 @@ import type { NodeId } from '../../base/id.ts';
 import type { NodeSetting } from '../node-role.ts';
 
 /** A new node usually starts and is filled within this time. */
-export const STUCK_AFTER_MS = 30_000;
+const STUCK_AFTER_MS = 30_000;
+/** A trouble is about this and a name. */
+const ABOUT = 'copies of ';
+
+/** Returns the command that helps a step whose node is gone for good. */
+type Remedy = (name: string, node: string) => string;
 
 export interface WaitingStep {
   /** Names the region or the store. */
@@ -13,13 +18,12 @@ export interface WaitingStep {
 
 export class StuckSteps {
   readonly #setting: NodeSetting;
-  readonly #prefix: string;
+  readonly #remedy: Remedy;
   readonly #sinceMs = new Map<string, number>();
 
-  /** Each trouble is about `prefix` and a name. */
-  constructor(setting: NodeSetting, prefix: string) {
+  constructor(setting: NodeSetting, remedy: Remedy) {
     this.#setting = setting;
-    this.#prefix = prefix;
+    this.#remedy = remedy;
   }
 
   /** Takes all steps that wait at this moment. The troubles of all others end. */
@@ -29,13 +33,13 @@ export class StuckSteps {
     for (const name of this.#sinceMs.keys()) {
       if (waiting.some((step) => step.name === name)) continue;
       this.#sinceMs.delete(name);
-      troubles.end(this.#prefix + name);
+      troubles.end(ABOUT + name);
     }
     for (const step of waiting) {
       const sinceMs = this.#sinceMs.get(step.name) ?? nowMs;
       this.#sinceMs.set(step.name, sinceMs);
       const isStuck = nowMs - sinceMs >= STUCK_AFTER_MS && step.awaited.length > 0;
-      if (isStuck) troubles.report(this.#prefix + step.name, this.#textOf(step));
+      if (isStuck) troubles.report(ABOUT + step.name, this.#textOf(step));
     }
   }
 
@@ -43,9 +47,10 @@ export class StuckSteps {
     const names = awaited.map(
       (id) => this.#setting.topology.nodes.find((node) => node.id === id)?.name ?? `node ${id}`,
     );
+    const [first = ''] = names;
     return (
       `${name}: the change of copies waits for ${names.join(', ')} to catch up. The other copies go on. ` +
-      `Start ${names[0]}, or run \`bluemarble replace ${names[0]}\` if it's gone for good`
+      `Start ${first}. If it's gone for good, run \`bluemarble ${this.#remedy(name, first)}\``
     );
   }
 }

@@ -79,7 +79,7 @@ export class CopyChanges {
     this.#setting = setting;
     this.#o = options;
     this.#timers = new Timers(setting.doors.clock);
-    this.#stuck = new StuckSteps(setting, 'copies of ');
+    this.#stuck = new StuckSteps(setting, (region) => `members ${region} --cancel`);
   }
 
   /** Call this when the map has changed, or placement has described a region. No timer runs while nothing is to do. */

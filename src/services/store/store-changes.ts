@@ -36,7 +36,7 @@ export class StoreChanges {
     this.#setting = setting;
     this.#o = options;
     this.#timers = new Timers(setting.doors.clock);
-    this.#stuck = new StuckSteps(setting, 'copies of ');
+    this.#stuck = new StuckSteps(setting, (_store, node) => `replace ${node}`);
   }
 
   /** Call this with each later topology. No timer runs while the store is where the map wants it. */

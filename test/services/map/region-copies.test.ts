@@ -79,7 +79,7 @@ test(
         .status()
         .troubles.find(({ about }) => about === 'copies of eu')?.text;
     await world.until('the primary reports it', () => trouble() !== undefined, 1_000);
-    assert.match(trouble() ?? '', /waits for new-10/);
+    assert.match(trouble() ?? '', /waits for new-10.*members eu --cancel/);
     assert.ok(player.done > 400);
     await world.want('eu', [8, 9, 6]);
     await arrives(world, [8, 9, 6]);
