@@ -156,6 +156,11 @@ export class AppliedState {
     return this.#appliedTerm;
   }
 
+  /** Whether a checkpoint is under way: of this state, or of one that the leader has sent. */
+  get isSaving(): boolean {
+    return this.#isSaving || this.#isInstalling;
+  }
+
   /** The place of the newest checkpoint, which `stateHash` is of. */
   get hashedIndex(): number {
     return this.#checkpoint?.index ?? 0;

@@ -143,6 +143,18 @@ export class Checkpoints {
     this.#oldest.delete(group);
   }
 
+  /** Deletes the checkpoints of all groups but these. */
+  removeExcept(groups: readonly string[]): void {
+    for (const name of this.#disk.names()) {
+      const group = CHECKPOINT_NAME.exec(name)?.[1];
+      if (group === undefined || groups.includes(group)) continue;
+      this.#disk.remove(name);
+      this.#damagedNames.delete(name);
+      this.#times.delete(name);
+      this.#oldest.delete(group);
+    }
+  }
+
   /** Returns the log's time of the group's oldest checkpoint in Unix milliseconds, or `undefined` if there is none. */
   oldestMs(group: string): number | undefined {
     if (!this.#oldest.has(group)) {

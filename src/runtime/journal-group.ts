@@ -102,7 +102,9 @@ export class JournalGroup {
     }
     // A region's log may be replaced by a shorter one of a later epoch; a group's never gets shorter.
     const isEarlier = reset !== undefined && reset.index < this.#mark.index;
-    if (isEarlier && reset.term <= this.#mark.term) {
+    // A member that leaves its group may drop the whole log, if it notes how much it had.
+    const isForgotten = reset?.index === 0 && (write.healUntil ?? 0) >= this.#last;
+    if (isEarlier && !isForgotten && reset.term <= this.#mark.term) {
       return `a reset to ${reset.index}, behind the snapshot at ${this.#mark.index}`;
     }
     const start = reset ?? this.#mark;

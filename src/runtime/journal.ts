@@ -117,6 +117,17 @@ export class Journal {
   }
 
   /**
+   * Empties the log of a group that this node has left, with the next flush. All its writes must be flushed before. It
+   * keeps the term, the vote and the log's former length, and returns them as a start would find them.
+   */
+  forget(group: number): Recovered {
+    const { hardState, last, healUntil: lost } = this.#groups.get(group) ?? new JournalGroup();
+    const healUntil = Math.max(last, lost);
+    if (last > 0) this.stage(group, { reset: MARK_NONE, healUntil, entries: [] });
+    return { ...emptyRecovered(), hardState, healUntil };
+  }
+
+  /**
    * Makes all staged writes durable, then calls `durable`, possibly before it returns. Callbacks run in the order of
    * the flushes.
    */

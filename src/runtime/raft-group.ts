@@ -88,6 +88,11 @@ export class RaftGroup implements OperatedGroup, RuledLog {
     return this.node.role === 'leader';
   }
 
+  /** Whether a checkpoint is still being written. */
+  get isSaving(): boolean {
+    return this.#state.isSaving;
+  }
+
   propose(command: Uint8Array, answer: Answer): void {
     if (!this.isLeader) return answer(this.#moved());
     if (this.#rulesBarrier.holdsBack(command, 'command')) {

@@ -2,17 +2,30 @@
 //
 // `global-node.ts` owns one, and `region-node.ts` reads refusals with it. A new node sends the others the nodes that it
 // knows, itself included, and repeats that until enough of them have answered. After that, and after every restart, it takes
-// part at once. A node answers only if `asks` says so, so two nodes never answer each other for ever.
+// part at once. It asks again for each group that it gets later. A node answers only if `asks` says so, so two nodes never answer each other for ever.
 import { CorruptionError } from '../base/errors.ts';
 import type { NodeId } from '../base/id.ts';
 import { encodePeerMessage, type PeerMessage } from '../wire/peer.ts';
 import type { NodeDoors, NodeSetting } from './node-role.ts';
 import type { BatchedSender } from './calls/batched-sender.ts';
+import { hasMap } from './topology/growth.ts';
 import { nodePlan } from './topology/topology.ts';
 
 const ASK_EVERY_MS = 250;
 
+/** The groups that a node opens only after their members have confirmed it. */
+export interface AwaitedGroups {
+  readonly awaited: readonly unknown[];
+  /** Opens those that are confirmed by now. */
+  adopt(): void;
+}
+
 export class ClusterJoin {
+  readonly #setting: NodeSetting;
+  readonly #groups: AwaitedGroups;
+  /** The nodes that this one has shared a group with, as of the last map. */
+  #others: readonly NodeId[];
+  #isAsking = false;
   readonly #doors: NodeDoors;
   readonly #sender: BatchedSender;
   /** For the operator who reads why this node must not go on. */
@@ -20,7 +33,11 @@ export class ClusterJoin {
   #whenSettled: (() => void) | undefined;
   #isOver = false;
 
-  constructor({ topology, node, doors }: NodeSetting, sender: BatchedSender) {
+  constructor(setting: NodeSetting, sender: BatchedSender, groups: AwaitedGroups) {
+    const { topology, node, doors } = setting;
+    this.#setting = setting;
+    this.#groups = groups;
+    this.#others = doors.incarnations.others;
     this.#doors = doors;
     this.#sender = sender;
     this.#name = nodePlan(topology, node).name;
@@ -28,12 +45,22 @@ export class ClusterJoin {
 
   /** Calls `speak` once, as soon as this node may take part: at once unless it is new. */
   start(speak: () => void): void {
-    if (this.#doors.incarnations.own.isSettled) {
-      speak();
-      return;
-    }
-    this.#whenSettled = speak;
+    if (this.#doors.incarnations.own.isSettled) speak();
+    else this.#whenSettled = speak;
     this.#ask();
+  }
+
+  /** The node has a later topology. It swaps what it knows with each new fellow member. */
+  adopt(): void {
+    if (!hasMap(this.#setting.topology)) return;
+    const { others } = this.#doors.incarnations;
+    for (const other of others) if (!this.#others.includes(other)) this.#notify(other, true);
+    this.#others = others;
+    if (!this.#isAsking) this.#ask();
+  }
+
+  get #isWaiting(): boolean {
+    return this.#whenSettled !== undefined || this.#groups.awaited.length > 0;
   }
 
   stop(): void {
@@ -42,7 +69,7 @@ export class ClusterJoin {
   }
 
   up(node: NodeId): void {
-    this.#notify(node, this.#whenSettled !== undefined);
+    this.#notify(node, this.#isWaiting);
   }
 
   received(from: NodeId, { asks, known }: Extract<PeerMessage, { kind: 'incarnations' }>): void {
@@ -54,6 +81,7 @@ export class ClusterJoin {
       return;
     }
     if (asks) this.#notify(from, false);
+    this.#groups.adopt();
     if (heard !== 'settled') return;
     this.#whenSettled?.();
     this.#whenSettled = undefined;
@@ -61,7 +89,8 @@ export class ClusterJoin {
   }
 
   #ask(): void {
-    if (this.#isOver || this.#whenSettled === undefined) return;
+    this.#isAsking = !this.#isOver && this.#isWaiting;
+    if (!this.#isAsking) return;
     const { clock, incarnations } = this.#doors;
     for (const other of incarnations.others) this.#notify(other, true);
     clock.wakeAt(clock.monotonicMs() + ASK_EVERY_MS, () => this.#ask());

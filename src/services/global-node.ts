@@ -5,27 +5,24 @@
 import type { NodeId } from '../base/id.ts';
 import { hasQuorum } from '../base/quorum.ts';
 import { Random } from '../base/random.ts';
-import { GroupLoop, type NewGroup } from '../runtime/group-loop.ts';
-import { type AuditLine, RESUMED } from '../wire/audit-log.ts';
+import { GroupLoop } from '../runtime/group-loop.ts';
 import type { PeerMessage } from '../wire/peer.ts';
 import type { GroupStatus } from '../wire/status.ts';
-import type { FeatureRegistry } from '../world/feature-versions.ts';
-import { createVersionedMachine, type VersionedMachine } from '../world/group-machine.ts';
 import { Auditor } from './auditor.ts';
-import { failedFeatures } from './failed-features.ts';
 import { GroupOutboxes } from './group-outboxes.ts';
 import { GroupRequestServer, type GroupRequestServerOptions } from './group-request-server.ts';
 import { ClusterJoin } from './cluster-join.ts';
 import { ExternalLogGroups } from './external-log-groups.ts';
-import { MovingLogs, type MovingLogsOptions } from './moving-logs.ts';
 import type { GlobalProbe } from './node-probe.ts';
 import type { NodeRole, NodeSetting, Storage } from './node-role.ts';
 import { operate } from './calls/operation.ts';
 import { LateAnswers } from './calls/late-answers.ts';
 import { openRoute, routedLogs } from './calls/route.ts';
 import { BatchedSender } from './calls/batched-sender.ts';
-import { openRules } from './open-rules.ts';
-import { surroundingsOf } from './topology/surroundings.ts';
+import { GroupChanges } from './groups/group-changes.ts';
+import { HeldGroups } from './groups/held-groups.ts';
+import { hasMap } from './topology/growth.ts';
+import { shardsOf } from './topology/surroundings.ts';
 import { foundationOf, readAnywhere, regionNodesOf } from './topology/topology.ts';
 import { openWitness } from './placement/witness.ts';
 
@@ -41,25 +38,10 @@ const NO_REGIONS = {
 } as const;
 
 export function openGlobalNode(setting: NodeSetting, probe: GlobalProbe = {}): NodeRole {
-  const { clock, peers } = setting.doors;
   const storage = setting.doors.openStorage();
-  const groupLoop = openGroupLoop(setting, storage, {
-    requestServer: () => requestServer,
-    turned: (): void => dispatcher.turned(),
-    tuning: probe.tuning,
-  });
-  const auditor = new Auditor(clock);
-  const logged = new ExternalLogGroups(setting, storage.checkpoints, () => requestServer);
-  const moving = openGroups(setting, { storage, groupLoop, logged, auditor, probe });
-  const { groups } = moving;
-  const sender = new BatchedSender(clock, peers, setting.links?.pushes);
-  const route = openRoute(setting, sender);
-  const outboxes = new GroupOutboxes(setting, { groups, route, outside: probe.outside });
-  const { dispatcher } = outboxes;
-  const requestServer = openGlobal(setting, { groups, sender, changed: (group) => dispatcher.changed(group) });
-  const clusterJoin = new ClusterJoin(setting, sender);
-  const witness = openWitness(setting, { groups, sender, route });
-  const receivers = { groupLoop, logged, requestServer, route, witness, clusterJoin };
+  const parts = openParts(setting, storage, probe);
+  const { groupLoop, logged, auditor, held, route, outboxes, requestServer, clusterJoin, witness, changes } = parts;
+  const { groups } = held;
   const readiness = new Readiness();
   const statuses = (): GroupStatus[] => Array.from(groups.values(), (group) => group.status());
   probe.opened?.({ groups, groupLoop });
@@ -68,9 +50,10 @@ export function openGlobalNode(setting: NodeSetting, probe: GlobalProbe = {}): N
     route,
     start() {
       clusterJoin.start(() => [groupLoop, logged].forEach((part) => part.start()));
-      for (const part of [dispatcher, witness]) part.start();
+      for (const part of [outboxes.dispatcher, witness]) part.start();
+      held.adopt();
     },
-    received: (from, message) => deliver(from, message, receivers),
+    received: (from, message) => deliver(from, message, parts),
     up(node) {
       clusterJoin.up(node);
       groupLoop.peerUp(node);
@@ -82,38 +65,74 @@ export function openGlobalNode(setting: NodeSetting, probe: GlobalProbe = {}): N
     },
     adopt() {
       route.adopt(routedLogs(setting.topology));
-      outboxes.adopt();
-      witness.adopt();
+      held.adopt();
+      for (const part of [clusterJoin, outboxes, witness]) part.adopt();
+      changes.look();
       requestServer.adopt(regionNodesOf(setting.topology));
     },
     refused: (node) => witness.gone(node),
     operated: (message) => operate(message, { topology: setting.topology, groups, witness }),
-    moveLog: (step) => moving.do(step),
-    isReady: () => readiness.judge(statuses()),
+    moveLog: (step) => held.moving.do(step),
+    isReady: () => isReady(setting, held, readiness),
     groups: statuses,
     audit: (fresh) => auditor.audit(fresh),
     read: (log, query) => [...groups.values()].find(({ name }) => name === log)?.read(query),
     seesMajority: () => seesMajority(setting),
     worldEnds: () => witness.stop(),
     async stop() {
-      for (const part of [clusterJoin, dispatcher, witness, route]) part.stop();
+      for (const part of [clusterJoin, held, changes, outboxes.dispatcher, witness, route]) part.stop();
       await Promise.all([groupLoop.leave(), logged.leave()]);
       storage.journal.close();
     },
   };
 }
 
-interface Receivers {
+interface GlobalParts {
   readonly groupLoop: GroupLoop;
   readonly logged: ExternalLogGroups;
   readonly requestServer: GroupRequestServer;
   readonly route: ReturnType<typeof openRoute>;
   readonly witness: ReturnType<typeof openWitness>;
   readonly clusterJoin: ClusterJoin;
+  readonly auditor: Auditor;
+  readonly held: HeldGroups;
+  readonly outboxes: GroupOutboxes;
+  readonly changes: GroupChanges;
+}
+
+function openParts(setting: NodeSetting, storage: Storage, probe: GlobalProbe): GlobalParts {
+  const { clock, peers } = setting.doors;
+  const groupLoop = openGroupLoop(setting, storage, {
+    requestServer: () => requestServer,
+    turned: (): void => dispatcher.turned(),
+    elected: (): void => changes.look(),
+    tuning: probe.tuning,
+  });
+  const auditor = new Auditor(clock);
+  const logged = new ExternalLogGroups(setting, storage.checkpoints, () => requestServer);
+  const changed = (): void => outboxes.adopt();
+  const held = new HeldGroups(setting, { storage, groupLoop, logged, auditor, probe, changed });
+  const { groups } = held;
+  const sender = new BatchedSender(clock, peers, setting.links?.pushes);
+  const route = openRoute(setting, sender);
+  const outboxes = new GroupOutboxes(setting, { groups, route, outside: probe.outside });
+  const { dispatcher } = outboxes;
+  const requestServer = openGlobal(setting, { groups, sender, changed: (group) => dispatcher.changed(group) });
+  const clusterJoin = new ClusterJoin(setting, sender, held);
+  const witness = openWitness(setting, { groups, sender, route });
+  const changes = new GroupChanges(setting, groupLoop, route);
+  return { groupLoop, logged, auditor, held, route, outboxes, requestServer, clusterJoin, witness, changes };
+}
+
+/** A group counts once the map has confirmed this node as a member. Until then nobody relies on its copy. */
+function isReady({ topology, node }: NodeSetting, { groups }: HeldGroups, readiness: Readiness): boolean {
+  const own = topology.groups.filter(({ members }) => members.includes(node));
+  const statuses = own.flatMap(({ number }) => groups.get(number)?.status() ?? []);
+  return readiness.judge(statuses) && statuses.length === own.length;
 }
 
 /** Hands another node's message to the part that it is for. */
-function deliver(from: NodeId, message: PeerMessage, to: Receivers): void {
+function deliver(from: NodeId, message: PeerMessage, to: GlobalParts): void {
   if (message.kind === 'raft') {
     const groups = to.groupLoop.get(message.group) === undefined ? to.logged : to.groupLoop;
     groups.receive(message.group, from, message.body);
@@ -133,15 +152,27 @@ function openGlobal(
   setting: NodeSetting,
   o: Pick<GroupRequestServerOptions, 'groups' | 'sender' | 'changed'>,
 ): GroupRequestServer {
-  const {
-    doors: { clock },
-    topology,
-  } = setting;
+  const { clock, peers } = setting.doors;
+  let [readHere, late] = [readAnywhere(setting.topology), LateAnswers.open(clock, setting.topology)];
+  setting.map?.watch(() => {
+    readHere = readAnywhere(setting.topology);
+    late ??= LateAnswers.open(clock, setting.topology);
+    late?.adopt(shardsOf(setting.topology));
+  });
   return new GroupRequestServer({
     ...o,
-    regionNodes: regionNodesOf(topology),
-    readHere: readAnywhere(topology),
-    late: LateAnswers.open(clock, topology),
+    regionNodes: regionNodesOf(setting.topology),
+    get readHere() {
+      return readHere;
+    },
+    get late() {
+      return late;
+    },
+    memberOf(group) {
+      const { topology, node } = setting;
+      const plan = hasMap(topology) ? topology.groups.find(({ number }) => number === group) : undefined;
+      return plan?.members.find((member) => member !== node && peers.connected(member));
+    },
   });
 }
 
@@ -151,10 +182,12 @@ function openGroupLoop(
   {
     requestServer,
     turned,
+    elected,
     tuning,
   }: {
     readonly requestServer: () => GroupRequestServer;
     readonly turned: () => void;
+    readonly elected: () => void;
     readonly tuning: GlobalProbe['tuning'];
   },
 ): GroupLoop {
@@ -169,84 +202,15 @@ function openGroupLoop(
     logger,
     random: new Random(doors.entropy.bytes(SEED_BYTES).join('.')),
     onNotices: (notices) => requestServer().notify(notices),
-    onElected: (group, term) => requestServer().elected(group, term),
+    onElected(group, term) {
+      requestServer().elected(group, term);
+      elected();
+    },
     onTurned: turned,
     fail: (cause) => doors.fail(cause),
     tap: doors.tap,
     troubles,
   });
-}
-
-/** The groups that this node is a member of, by number. */
-function openGroups(
-  setting: NodeSetting,
-  o: {
-    readonly storage: Storage;
-    readonly groupLoop: GroupLoop;
-    readonly logged: ExternalLogGroups;
-    readonly auditor: Auditor;
-    readonly probe: GlobalProbe;
-  },
-): MovingLogs {
-  const { topology, node, doors } = setting;
-  const machines = new Map<number, VersionedMachine>();
-  const moving = new MovingLogs({
-    ...o,
-    clock: doors.clock,
-    openLog: doors.openLog,
-    open: opener(setting, { ...o, machines }),
-  });
-  for (const plan of topology.groups.filter(({ members }) => members.includes(node))) {
-    moving.add(plan);
-    o.auditor.add(
-      () => moving.groupOf(plan),
-      () => machines.get(plan.number)?.parts() ?? [],
-    );
-  }
-  return moving;
-}
-
-/** Makes a group of what is on disk, wherever its log is: at the start, and when that has moved. */
-function opener(
-  setting: NodeSetting,
-  {
-    groupLoop,
-    logged,
-    machines,
-    probe,
-  }: {
-    readonly groupLoop: GroupLoop;
-    readonly logged: ExternalLogGroups;
-    readonly machines: Map<number, VersionedMachine>;
-    readonly probe: GlobalProbe;
-  },
-): MovingLogsOptions['open'] {
-  const { topology, doors } = setting;
-  const failed = failedFeatures(setting);
-  const kept = new Map<number, Pick<NewGroup, 'auditLog'> & { readonly rules: FeatureRegistry }>();
-  return (plan, home, recovered) => {
-    const { number, name, founders: members = plan.members, leaseDriftPerMille = 0 } = plan;
-    const checked = setting.outcomeChecks?.of(plan);
-    const { rules, auditLog: write } = kept.get(number) ?? {
-      rules: openRules(setting, plan),
-      auditLog: doors.openBooks?.(name),
-    };
-    kept.set(number, { rules, auditLog: write });
-    const auditLog = checked?.listener(write) ?? write;
-    const versionedMachine = createVersionedMachine(rules, surroundingsOf(topology, number), failed, auditLog);
-    const guarded = checked?.guard(versionedMachine.machine) ?? versionedMachine.machine;
-    const machine = probe.watched?.(plan, guarded) ?? guarded;
-    machines.set(number, versionedMachine);
-    const raft = leaseDriftPerMille === 0 ? {} : { leaseDriftPerMille };
-    const { begun, notify } = lateAuditLog(auditLog, versionedMachine);
-    const isOutside = home === 'etcd';
-    const group = isOutside
-      ? logged.add(plan, machine, notify)
-      : groupLoop.add({ number, name, members, machine, auditLog: notify, raft }, recovered);
-    setting.preparations?.of(number).begin(versionedMachine, () => group.changeRules());
-    begun();
-    return group;
-  };
 }
 
 /**
@@ -268,36 +232,4 @@ export class Readiness {
     }
     return isReady;
   }
-}
-
-type WriteAuditLine = (line: AuditLine) => void;
-
-interface LateAuditLog {
-  readonly notify: WriteAuditLine | undefined;
-  /** The group is restored. */
-  begun(): void;
-}
-
-/**
- * For a log that is older than its audit log: the first line holds the whole state, since no other line does.
- * `global-node` opens groups with them. Only a group that is restored at a start tells it; one that is given a state
- * while it serves would hold everybody up, and others have what it lacks.
- */
-export function lateAuditLog(
-  auditLog: WriteAuditLine | undefined,
-  { facts }: Pick<VersionedMachine, 'facts'>,
-): LateAuditLog {
-  let hasBegun = false;
-  const notify: WriteAuditLine = (line) => {
-    if (hasBegun || line.call !== RESUMED) return auditLog?.(line);
-    // Counted only where it is written.
-    const { order, atMs, call, player, commandId, moves } = line;
-    auditLog?.({
-      ...{ order, atMs, call, player, commandId, moves },
-      get facts() {
-        return facts();
-      },
-    });
-  };
-  return { notify: auditLog && notify, begun: () => void (hasBegun = true) };
 }

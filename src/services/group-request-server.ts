@@ -8,6 +8,7 @@ import type { Notice } from '../protocols/state-machine.ts';
 import type { Group } from '../runtime/group.ts';
 import { decodeReply, encodeReply } from '../wire/command.ts';
 import { FRAME_BYTES_MAX } from '../wire/frame.ts';
+import { LATE_PUSH } from '../wire/journeys.ts';
 import { encodePeerMessage, type GroupAnswer, type PeerMessage } from '../wire/peer.ts';
 import type { Forwarding } from './calls/forwarding.ts';
 import type { LateAnswers } from './calls/late-answers.ts';
@@ -32,6 +33,8 @@ export interface GroupRequestServerOptions {
   readonly forwarding?: Forwarding;
   /** A command of the group was answered here. */
   readonly changed?: (group: number) => void;
+  /** Names a member of a group that isn't here. A node whose map has only former members finds the group that way. */
+  readonly memberOf?: (group: number) => NodeId | undefined;
   /** Where several shards share the economy. */
   readonly late?: LateAnswers | undefined;
   /** Where the groups are copies of regions, whose commands may ask another log. */
@@ -59,7 +62,8 @@ export class GroupRequestServer {
     const { number, group: asked, mode, body } = message;
     const group = groups.get(asked);
     const inWork = this.#inWork.get(from) ?? 0;
-    if (group === undefined) return this.#answer(from, number, { kind: 'moved', leader: undefined, term: 0 });
+    if (group === undefined)
+      return this.#answer(from, number, { kind: 'moved', leader: this.#o.memberOf?.(asked), term: 0 });
     if (inWork >= ASKS_PER_NODE_MAX)
       return this.#answer(from, number, { kind: 'unavailable', retryAfterMs: BUSY_RETRY_MS });
     this.#inWork.set(from, inWork + 1);
@@ -86,7 +90,8 @@ export class GroupRequestServer {
 
   notify(notices: readonly Notice[]): void {
     const { replies, late = replies, sender } = this.#o;
-    const others = late === undefined ? notices : notices.filter((notice) => !late.heard(notice));
+    // A node may lead the hub before its map has the other shards. No player may hear the answers from them.
+    const others = notices.filter((notice) => !(late?.heard(notice) ?? notice.push === LATE_PUSH));
     notifyPlayers(others, sender, this.#regionNodes);
   }
 

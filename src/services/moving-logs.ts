@@ -1,6 +1,6 @@
 // Moves the log of a group to another home while its nodes run: the group closes, and opens again where its log is then.
 //
-// `global-node` has one for its groups. `host/repair/move-log` leads all members through the steps of `calls/operation`.
+// `held-groups.ts` has one for a node's groups. `host/repair/move-log` leads all members through the steps of `calls/operation`.
 // While all are closed nothing can be committed, so what the longest log has is all there is. A member that ends meanwhile
 // comes back as the topology says.
 import { CorruptionError, invariant } from '../base/errors.ts';
@@ -67,6 +67,12 @@ export class MovingLogs {
     const home = plan.log ?? 'embedded';
     this.#groups.set(plan.number, this.#o.open(plan, home));
     this.#seats.set(plan.name, { plan, home, closed: undefined, taken: undefined });
+  }
+
+  /** The node has left the group. */
+  remove({ number, name }: Pick<GroupPlan, 'number' | 'name'>): void {
+    this.#groups.delete(number);
+    this.#seats.delete(name);
   }
 
   groupOf({ number }: GroupPlan): OperatedGroup {

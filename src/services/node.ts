@@ -26,7 +26,7 @@ import { NodeLinks } from './links/node-links.ts';
 import { RecentMax } from '../base/recent-max.ts';
 import { nextTickMs } from '../base/ticks.ts';
 import { openRegionNode } from './region-node.ts';
-import { isSparse } from './topology/growth.ts';
+import { holdersOf, isSparse } from './topology/growth.ts';
 import { KnownTopology, lostSentence } from './topology/lineage.ts';
 import { featuresNow } from './topology/log-rules.ts';
 import { ageOf, lostIn, nodePlan, type Topology } from './topology/topology.ts';
@@ -358,7 +358,7 @@ function preparationsFor(
     releases,
   }: { readonly self: NodeId; readonly known: KnownTopology; readonly releases: Releases | undefined },
 ): Preparations {
-  return new Preparations({ self, clock, fail, peers, releases, holders: (log) => holdersOf(known.now, log) });
+  return new Preparations({ self, clock, fail, peers, releases, holders: (log) => holdersIn(known.now, log) });
 }
 
 function outcomeChecksFor(
@@ -370,16 +370,15 @@ function outcomeChecksFor(
     releases,
   }: Pick<NodeSetting, 'troubles' | 'releases'> & { readonly self: NodeId; readonly known: KnownTopology },
 ): OutcomeChecks {
-  const holders = (log: number): readonly NodeId[] => holdersOf(known.now, log);
+  const holders = (log: number): readonly NodeId[] => holdersIn(known.now, log);
   const nameOf = (id: NodeId): string => nodePlan(known.now, id).name;
   const canRead = (id: NodeId): boolean => releases?.isLike(id) ?? true;
   return new OutcomeChecks({ canRead, self, clock, fail, logger, openDisk, peers, troubles, holders, nameOf });
 }
 
-function holdersOf({ groups, regions }: Topology, log: number): readonly NodeId[] {
-  return (
-    groups.find(({ number }) => number === log)?.members ?? regions.find(({ number }) => number === log)?.copies ?? []
-  );
+function holdersIn({ groups, regions }: Topology, log: number): readonly NodeId[] {
+  const plan = groups.find(({ number }) => number === log) ?? regions.find(({ number }) => number === log);
+  return plan === undefined ? [] : holdersOf(plan);
 }
 
 function troublesOf({ trouble }: NodeSetting['doors']['machine']): NodeStatus['troubles'] {

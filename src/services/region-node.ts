@@ -32,8 +32,8 @@ import { openEvents } from './events/stream-events.ts';
 import { type CopiedSpace, RegionCopies } from './region-copies.ts';
 import { type Ask, ASK_DEADLINE_MS, openRoute, type Route, routedLogs } from './calls/route.ts';
 import { Sharing } from './sharing.ts';
-import { ShardCalls } from './calls/shard-calls.ts';
 import { claimIn } from './space/newcomer-claims.ts';
+import { KnownShards } from './calls/shard-calls.ts';
 import { Spaces, type SpacesOptions } from './space/spaces.ts';
 import { findRegion, isSparse, namedRegions } from './topology/growth.ts';
 import { Store } from './store/store.ts';
@@ -272,7 +272,7 @@ function openGateway(
   const clock = probe.gatewayClock ?? doors.clock;
   const regions = namedRegions(topology);
   const home = (regions.find(({ copies }) => copies[0] === self) ?? regions[0])?.name ?? '';
-  const shards = ShardCalls.open({ route: asked, logger, topology });
+  const shards = knownShards(setting, asked);
   const cache = doors.cache ?? new MemoryCache(clock);
   const profiles = new Profiles({ cache, clock, calls, presences });
   const { identities, browser } = openIdentities(setting, cache);
@@ -309,6 +309,16 @@ function openGateway(
     identities,
     fromOutside: { call: (asked) => outside.ask(asked), logInPages: (request) => browser.answer(request) },
   };
+}
+
+function knownShards(setting: NodeSetting, route: AskingRoute): KnownShards {
+  return new KnownShards({
+    route,
+    logger: setting.doors.logger,
+    get topology() {
+      return setting.topology;
+    },
+  });
 }
 
 function openLiveQueries(

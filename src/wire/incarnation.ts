@@ -8,6 +8,8 @@ import { boolean, type Infer, integer, list, object, type Schema, text } from '.
 import { NODES_MAX } from './world-map.ts';
 
 export const INCARNATION_BYTES = 16;
+/** Former members are remembered too, so a world that grows may come to use every ID. */
+const KNOWN_MAX = 65_535;
 /** Of the last 16 times that the largest world began from a backup. */
 export const FORMER_MAX: number = 16 * NODES_MAX;
 
@@ -26,4 +28,4 @@ const knownNode = object({
 });
 export type KnownNode = Infer<typeof knownNode>;
 export type Claim = Omit<KnownNode, 'node'>;
-export const knownNodes = list(knownNode, NODES_MAX);
+export const knownNodes = list(knownNode, KNOWN_MAX);

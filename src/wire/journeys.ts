@@ -38,6 +38,8 @@ export const ELSEWHERE = 'lives-elsewhere';
 /** What a log tells the node that leads it: the answer to a command that was to come later. No player hears it. */
 export const LATE_PUSH = 'shards.late';
 export const SHARDS = 'shards';
+/** The feature that tells the economy's first log of added shards. */
+export const HUB_MARK = '$hub';
 export const CARRY = 'shards.carry';
 export const carriedFields = {
   /** The log that decides it; 0: where the partner lives. */

@@ -7,6 +7,7 @@ import { ByteWriter } from '../base/bytes.ts';
 import { crc32c } from '../base/crc32c.ts';
 import { type Shape, shape } from '../wire/call-shape.ts';
 import { boolean, integer, isWrittenAlike, list, object, type Schema, text } from '../wire/schema.ts';
+import { HUB_MARK } from '../wire/journeys.ts';
 import { MAP } from '../wire/world-map.ts';
 import { ZONES } from '../wire/zones.ts';
 import type { Command, Feature } from './feature.ts';
@@ -50,7 +51,7 @@ export const LOG_RULES: readonly string[] = [
 ];
 
 /** The features that join a log on demand (`joined-features.ts`). Like the rules above, they stay for good. */
-const JOINED_NAMES: readonly string[] = [MAP, ZONES];
+const JOINED_NAMES: readonly string[] = [MAP, ZONES, HUB_MARK];
 
 /** Whether this feature makes its log keep skipped events. No earlier release runs such a log. */
 export function keepsSkippedEvents({ name, renaming }: Feature): boolean {

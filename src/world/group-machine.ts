@@ -61,6 +61,7 @@ import { checkStockChange, takenOverBy, withStockRule } from './removed-stock.ts
 import { SagaStates } from './sagas/saga-states.ts';
 import type { SanctionList } from './sanctions.ts';
 import { argsOf, mayCommand, readable, refusal, valueReply } from './replies.ts';
+import { followHubMark } from './shards/hub-mark.ts';
 import { SpaceRules } from './space-rules.ts';
 import { shownNotice } from './shown-rows.ts';
 import { statesOf, type Step } from './rollback-scope.ts';
@@ -182,13 +183,13 @@ class FeatureMachine implements StateMachine {
   #read: { readonly bytes: Uint8Array; readonly command: CommandEnvelope | undefined } | undefined;
 
   constructor({ rules, here, failed, auditLog }: FeatureMachineOptions) {
-    this.#here = here;
     this.#auditLog = auditLog;
     const [events, faults] = [() => this.#parts.events, () => this.#faults];
     const command: EntryWorkOptions['command'] = (name) => this.#parts.command(name);
     // What the world has by now, copies learn at different entries.
     const homeOf: Surroundings['homeOf'] = (feature, own = this.#own) => here.homeOf(feature, own);
     const decided = withParts({ ...here, homeOf }, () => this.#parts.all);
+    this.#here = decided;
     this.#work = new EntryWork({
       here: decided,
       command,
@@ -468,6 +469,7 @@ class FeatureMachine implements StateMachine {
     this.#sanctions = this.#parts.all.find(({ feature }) => feature.name === SANCTIONS && !isOwnFeature(feature));
     this.#drawsChance = this.#parts.all.some(({ feature }) => feature.drawsChance === true);
     this.space.settle();
+    followHubMark(this.#here, this.features);
     const code = this.featureVersions.find(
       (featureVersion) => featureVersion.code !== '' && !featureVersion.isAsleep,
     )?.code;

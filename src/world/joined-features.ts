@@ -10,6 +10,7 @@ import { changeRules, type FeatureVersions, versionOfFeature } from './feature-v
 import type { Feature } from './feature.ts';
 import { mapFeature } from './map-feature.ts';
 import { argsOf } from './replies.ts';
+import { hubMark } from './shards/hub-mark.ts';
 
 export const RULES_JOIN = 'rules.join';
 
@@ -21,7 +22,7 @@ export const joinRules: Shape<string, { readonly isChanged: boolean }, 'rules-re
 );
 
 /** `JOINED_NAMES` in `feature-versions.ts` has the same names. */
-export const joinedFeatures: readonly Feature[] = [mapFeature as Feature];
+export const joinedFeatures: readonly Feature[] = [hubMark, mapFeature as Feature];
 
 /** Returns the rules that a `rules.change` or a `rules.join` asks for. */
 export function rulesAskedBy(command: CommandEnvelope, inForce: FeatureVersions): FeatureVersions | InvalidInputError {

@@ -8,7 +8,7 @@ import test from 'node:test';
 import { openSqliteArchive } from '../../src/adapters/archive/sqlite.ts';
 import { AuditLogReader, openAuditLog } from '../../src/adapters/node/audit-log-file.ts';
 import { Projector } from '../../src/host/archive/projector.ts';
-import { lateAuditLog } from '../../src/services/global-node.ts';
+import { lateAuditLog } from '../../src/services/groups/group-opener.ts';
 import { markOf, RESUMED } from '../../src/wire/audit-log.ts';
 import { onlyThese } from '../../src/world/feature-versions.ts';
 import { guilds } from '../../src/stock/guilds.ts';

@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { type NodeId, nodeId } from '../../src/base/id.ts';
 import type { MapEdit } from '../../src/services/map/world-map.ts';
 import { nextNodeId } from '../../src/services/topology/growth.ts';
-import type { RegionPlan, Topology } from '../../src/services/topology/topology.ts';
+import type { NodePlan, RegionPlan, Topology } from '../../src/services/topology/topology.ts';
 import type { CopyStatus } from '../../src/wire/status.ts';
 import { SeedWorld } from './seed-world.ts';
 
@@ -49,12 +49,12 @@ export class ChangingWorld extends SeedWorld {
     assert.equal(kind, 'done');
   }
 
-  /** Adds region nodes to the map, and starts none of them. */
-  async addNodes(count: number): Promise<readonly NodeId[]> {
+  /** Adds nodes to the map, and starts none of them. */
+  async addNodes(count: number, kind: NodePlan['kind'] = 'region'): Promise<readonly NodeId[]> {
     const first = nextNodeId(this.map);
     const ids = Array.from({ length: count }, (_, at) => nodeId(first + at));
     const plans = ids.map((id) => {
-      return { id, name: `new-${id}`, kind: 'region', host: 'new', peerPort: 2 * id, httpPort: 2 * id + 1 } as const;
+      return { id, name: `new-${id}`, kind, host: 'new', peerPort: 2 * id, httpPort: 2 * id + 1 } as const;
     });
     await this.change((now) => (nextNodeId(now) > first ? now : { ...now, nodes: [...now.nodes, ...plans] }));
     return ids;

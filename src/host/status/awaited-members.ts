@@ -34,11 +34,13 @@ export function exchangesIn(topology: Topology, known: Membership): readonly Exc
 
 function exchangeIn(
   { nodes, retired = [] }: Topology,
-  { name: group, members: wanted, founders = wanted }: GroupPlan,
+  { name: group, members: wanted, founders = wanted, wanted: goal, admitted }: GroupPlan,
   { isUp, membersOf }: Membership,
 ): Exchange | undefined {
   const present = membersOf(group);
   if (present === undefined) return undefined;
+  // The group's leader is changing its members by the map, and reports itself if that is stuck.
+  if (goal !== undefined || admitted !== undefined) return undefined;
   const others = present.filter((node) => !wanted.includes(node));
   // This topology never had that member. Other machines know a newer topology, and act on it.
   if (others.some((node) => !retired.includes(node))) return undefined;

@@ -25,7 +25,7 @@ type Answer = (answer: GroupAnswer) => void;
 
 export class LateAnswers {
   readonly #clock: Clock;
-  readonly #shards: ReadonlySet<number>;
+  #shards: ReadonlySet<number>;
   readonly #waiting = new Map<string, Answer[]>();
   readonly #held: (() => void)[] = [];
   #cancelHold: (() => void) | undefined;
@@ -44,6 +44,11 @@ export class LateAnswers {
   /** For the copies of regions, whose commands wait for the replies to their requests. */
   static ofRegions(clock: Clock): LateAnswers {
     return new LateAnswers(clock, []);
+  }
+
+  /** The economy has these shards now. */
+  adopt(shards: readonly number[]): void {
+    this.#shards = new Set(shards);
   }
 
   /** Returns `false` unless a region's command has asked another log. `answer` then gets the reply, or `uncertain`. */

@@ -10,6 +10,7 @@ import { serviceCommand } from '../../wire/command.ts';
 import { REASON_MAX, skipUndo } from '../../wire/saga-calls.ts';
 import { type Infer, integer, list, object, oneOf, type Schema, text } from '../../wire/schema.ts';
 import { MOVED_AT_ONCE, movePlayers } from '../../wire/shard-calls.ts';
+import { hasMap } from '../topology/growth.ts';
 import { homeIn, shardsOf } from '../topology/surroundings.ts';
 import type { Topology } from '../topology/topology.ts';
 
@@ -83,6 +84,8 @@ function change(wanted: Operation, { groups, witness, topology }: Operated): voi
   if (kind === 'promote' || kind === 'force') return witness.promote(wanted);
   const group = [...groups.values()].find((each) => each.name === wanted.group);
   const [first] = nodes;
+  // In a world with a map, the leader changes its members itself. The supervisor's topology may be outdated.
+  if (kind === 'reconfigure' && hasMap(topology)) return;
   if (kind === 'reconfigure') group?.reconfigure(nodes);
   // The node that takes over must be the last to hear of the loss: it answers players a moment later.
   else if (kind === 'take-over') group?.takeOver(goneOf(nodes, topology));
@@ -97,7 +100,7 @@ function goneOf(named: readonly NodeId[], { lost = [], retired = [] }: Topology)
 /** The hub is asked, some players at a time. */
 function movePlayersTo({ from: first, upTo: last, shard }: MoveWish, { groups, topology }: Operated): void {
   const [hub = 0] = shardsOf(topology);
-  const to = topology.groups.find((group) => group.name === shard)?.number;
+  const to = topology.groups.find((group) => group.name === shard && group.isOpening !== true)?.number;
   if (to === undefined) return;
   const next = (from: number): void => {
     if (from > last) return;

@@ -275,7 +275,8 @@ export class Route {
     const { leader, term } = moved;
     const isDeposed = term > home.term && leader !== home.leader;
     if (isDeposed || (term === home.term && home.leader === from)) home.leader = undefined;
-    if (term >= home.term && leader !== undefined && leader !== from) {
+    // A node that has left the group knows no term, and names a member.
+    if ((term >= home.term || term === 0) && leader !== undefined && leader !== from) {
       this.#hint(open, leader, term);
     }
     home.term = Math.max(home.term, term);

@@ -3,14 +3,15 @@
 //
 // `player-session.ts` asks through it. Commands always go to the shard that the token names, so that a repeat finds
 // its answer at any gateway; queries go after a player who has moved.
-import { done, type Outcome } from '../../base/errors.ts';
+import { done, InvalidInputError, type Outcome } from '../../base/errors.ts';
 import type { Logger } from '../../runtime/ports.ts';
 import type { Shape } from '../../wire/call-shape.ts';
 import { decodeReply, type Reply, serviceRequest } from '../../wire/command.ts';
 import { stacksToBring } from '../../wire/goods.ts';
-import { askedInstead, carriedReply, carry, firstHomeOf, shardOf } from '../../wire/journeys.ts';
-import { encodeWith } from '../../wire/schema.ts';
+import { askedInstead, carriedReply, carry, firstHomeOf, LATER, shardOf } from '../../wire/journeys.ts';
+import { decodeWith, encodeWith } from '../../wire/schema.ts';
 import { settlePlayer, whereLives } from '../../wire/shard-calls.ts';
+import { highestOf } from '../topology/growth.ts';
 import { shardsOf } from '../topology/surroundings.ts';
 import type { Topology } from '../topology/topology.ts';
 import { type AskingRoute, type GroupCall, outcomeOf } from './group-calls.ts';
@@ -21,6 +22,9 @@ const FOLLOWED_MAX = 8;
 const MOVING_RETRY_MS = 20;
 /** Log-in waits no longer to know the best shard: any will do. */
 const SETTLE_MS_MAX = 500;
+
+/** The answer to a call that waits for the gateway's map. */
+export const SHARD_UNKNOWN: Outcome<never> = { kind: 'unavailable', retryAfterMs: 100 };
 
 export interface ShardAsk {
   readonly call: GroupCall;
@@ -39,10 +43,14 @@ export interface ShardCallsOptions {
 export class ShardCalls {
   readonly #o: ShardCallsOptions;
   readonly #logs: readonly [number, ...number[]];
+  /** The shards that run. Only they get new players. */
+  readonly #opened: readonly number[];
 
   private constructor(options: ShardCallsOptions, logs: readonly [number, ...number[]]) {
     this.#o = options;
     this.#logs = logs;
+    const opening = options.topology.groups.filter(({ isOpening }) => isOpening === true).map(({ number }) => number);
+    this.#opened = logs.filter((log) => !opening.includes(log));
   }
 
   /** `undefined` where the economy is one log. */
@@ -57,15 +65,15 @@ export class ShardCalls {
   }
 
   /** Whether it matters to a call where its player lives. */
-  concerns({ travels, isAtHome, isGathered }: GroupCall): boolean {
-    return travels !== undefined || isAtHome === true || isGathered === true;
+  concerns(call: GroupCall): boolean {
+    return concernsShards(call);
   }
 
   /** The arguments of `shards.carry` for a command. */
   carried({ name, group = 0, travels }: GroupCall, value: unknown, args: Uint8Array): Uint8Array {
     const { to = 0, made, isFirst = false, gold = 0, isAtMost = false, items = [], stacks } = travels?.(value) ?? {};
     const log = made === undefined ? (to === 0 ? group : 0) : (this.#logs[shardOf(made)] ?? group);
-    const likely = to === 0 ? 0 : (firstHomeOf(to, this.#logs) ?? 0);
+    const likely = to === 0 ? 0 : (firstHomeOf(to, this.#opened) ?? 0);
     const goods = { gold, isAtMost, items, stacks: stacksToBring(stacks) };
     return encodeWith(carry.args, { log, partner: to, likely, isFirst, ...goods, call: name, args });
   }
@@ -73,7 +81,7 @@ export class ShardCalls {
   ask({ call, body, shard, settle }: ShardAsk): void {
     const [hub] = this.#logs;
     const first = this.#logs.includes(shard) ? shard : hub;
-    if (call.mode === 'command') this.#ask(call, { log: first, body, read: carriedReply }, settle);
+    if (call.mode === 'command') this.#ask(call, { log: first, body, read: (reply) => replyTo(call, reply) }, settle);
     else if (call.isGathered === true) this.#gather(call, { body, first }, settle);
     else this.#follow(call, { body, log: first, left: FOLLOWED_MAX }, settle);
   }
@@ -83,7 +91,7 @@ export class ShardCalls {
     const known = await this.#serve('query', 'shards.where', whereLives, { player });
     if (known.kind !== 'done') return 0;
     if (known.value.isKnown) return known.value.log;
-    const settled = await this.#serve('command', 'shards.settle', settlePlayer, { player, among: this.#logs });
+    const settled = await this.#serve('command', 'shards.settle', settlePlayer, { player, among: this.#opened });
     return settled.kind === 'done' ? settled.value.log : 0;
   }
 
@@ -126,7 +134,7 @@ export class ShardCalls {
     { body, first }: { readonly body: Uint8Array; readonly first: number },
     settle: (outcome: Outcome<unknown>) => void,
   ): void {
-    const logs = [first, ...this.#logs.filter((log) => log !== first)];
+    const logs = [first, ...this.#opened.filter((log) => log !== first)];
     const outcomes = new Map<number, Outcome<unknown>>();
     for (const log of logs) {
       this.#ask(call, { log, body, read: decodeReply }, (outcome) => {
@@ -159,10 +167,59 @@ export class ShardCalls {
   }
 }
 
+/** Follows a gateway's topology, so that it uses a new shard without a restart. */
+export class KnownShards {
+  readonly #o: ShardCallsOptions;
+  #known: { readonly topology: Topology; readonly calls: ShardCalls | undefined } | undefined;
+
+  /** `options.topology` is read again at each use. */
+  constructor(options: ShardCallsOptions) {
+    this.#o = options;
+  }
+
+  /** It's `undefined` while the economy is one log. */
+  get calls(): ShardCalls | undefined {
+    const { topology } = this.#o;
+    if (this.#known?.topology !== topology)
+      this.#known = { topology, calls: ShardCalls.open({ ...this.#o, topology }) };
+    return this.#known.calls;
+  }
+
+  /**
+   * Whether the call must wait, because its session's shard is newer than this gateway's map. No other shard may get
+   * it, or a repeat would be decided twice.
+   */
+  isAhead(shard: number, call: GroupCall): boolean {
+    if (shard === 0 || this.calls?.logs.includes(shard) === true) return false;
+    return concernsShards(call) && shard > highestOf(this.#o.topology).log;
+  }
+}
+
+function concernsShards({ travels, isAtHome, isGathered }: GroupCall): boolean {
+  return travels !== undefined || isAtHome === true || isGathered === true;
+}
+
+/**
+ * Reads the reply to a carried command. The first attempt may have been a plain command, from before the second shard.
+ * The session has then remembered a plain reply.
+ */
+function replyTo({ value }: GroupCall, bytes: Uint8Array): Reply {
+  try {
+    const reply = carriedReply(bytes);
+    if (reply.kind === 'done') decodeWith(value, reply.value);
+    return reply;
+  } catch (cause) {
+    if (!(cause instanceof InvalidInputError)) throw cause;
+    return decodeReply(bytes);
+  }
+}
+
 /** Places of several logs say nothing about what came first. */
 function withoutPlace(outcome: Outcome<unknown>): Outcome<unknown> {
   if (outcome.kind === 'done') return { kind: 'done', value: outcome.value };
   if (outcome.kind !== 'rejected') return outcome;
+  // A leader whose map lacks the other shards doesn't wait for their answers.
+  if (outcome.reason === LATER) return { kind: 'uncertain' };
   const { kind, reason, detail } = outcome;
   return detail === undefined ? { kind, reason } : { kind, reason, detail };
 }

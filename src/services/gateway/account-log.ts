@@ -10,7 +10,7 @@ import type { CommonRefusal } from '../../wire/player.ts';
 import { NOTE_SESSION, noteSession } from '../../wire/restriction-calls.ts';
 import { openSession } from '../../system/accounts.ts';
 import { openWithDevice } from '../../system/proofs.ts';
-import type { ShardCalls } from '../calls/shard-calls.ts';
+import type { KnownShards } from '../calls/shard-calls.ts';
 import { RewindGuard, type RewindGuardOptions } from './rewind-guard.ts';
 import { issueToken, readTokenSince, signingAfter, type TokenFacts } from './token.ts';
 
@@ -22,7 +22,7 @@ export interface AccountLogOptions extends RewindGuardOptions {
   readonly secrets: Secrets;
   /** The gateway's own. */
   readonly region: string;
-  readonly shards?: Pick<ShardCalls, 'homeOf'> | undefined;
+  readonly shards?: Pick<KnownShards, 'calls'> | undefined;
 }
 
 /** Finds out who a player is at another service, such as Google or Steam. */
@@ -82,7 +82,7 @@ export class AccountLog {
     if (isBoundSession(session)) this.tellEconomy(opened);
     // The world may accept a loss while the shard is looked up.
     const secrets = signingAfter(this.#o.secrets, this.guard.rewind?.id);
-    const shard = (await this.#o.shards?.homeOf(player)) ?? 0;
+    const shard = (await this.#o.shards?.calls?.homeOf(player)) ?? 0;
     const token = issueToken(secrets, { player, session, expiresAtMs, shard, isGuest });
     return { ...opened, value: { player, session, expiresAtMs, token, region: this.#o.region, isGuest, isRemembered } };
   }

@@ -147,11 +147,6 @@ export class Accounts {
     return session.expiresAtMs <= this.#o.clock.wallMs() ? rejected('token-expired') : { kind: 'done', value: session };
   }
 
-  /** Where the session's commands about gold and items go; 0 for the log that has all or knows where the others are. */
-  shardIn(token: string): number {
-    return this.#log.factsIn(token)?.shard ?? 0;
-  }
-
   async #register(who: LogIn, { nonce, caller, device, address }: Known): Promise<Outcome<LoggedIn>> {
     const missing: CommonRefusal = 'command-id-missing';
     if (nonce.length < NONCE_LENGTH_MIN)

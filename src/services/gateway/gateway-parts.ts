@@ -2,7 +2,7 @@
 import type { Clock, Logger } from '../../runtime/ports.ts';
 import type { GroupCalls } from '../calls/group-calls.ts';
 import type { RegionCalls } from '../calls/region-calls.ts';
-import type { ShardCalls } from '../calls/shard-calls.ts';
+import type { KnownShards } from '../calls/shard-calls.ts';
 import type { Presences } from '../space/presences.ts';
 import type { Sights } from '../space/sights.ts';
 import type { Accounts } from './accounts.ts';
@@ -19,8 +19,7 @@ export interface GatewayParts {
   readonly calls: GroupCalls;
   readonly regional: RegionCalls;
   readonly accounts: Accounts;
-  /** Where several shards share the economy. */
-  readonly shards?: ShardCalls | undefined;
+  readonly shards?: KnownShards | undefined;
   readonly presences: Presences;
   /** Things that players see. */
   readonly sights: Pick<Sights, 'watch' | 'unwatch'>;

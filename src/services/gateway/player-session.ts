@@ -43,6 +43,7 @@ import {
   UNREAD_BYTES_MAX,
 } from './link-limits.ts';
 import type { SessionGateway } from './session-gateway.ts';
+import { shardIn } from './token.ts';
 import { CallPaces, TokenBucket } from './token-bucket.ts';
 import { commandBody, type GroupCall, isOfStore, misplacedIn, refusedToPlayers } from '../calls/group-calls.ts';
 import { type AppointedRegion, LostNotices } from './lost-notices.ts';
@@ -51,6 +52,7 @@ import type { OwnCall } from './own-account.ts';
 import { answerPositionCall } from './position-calls.ts';
 import { NAMING_CALLS } from './profiles.ts';
 import { SeenPlaces } from '../calls/region-calls.ts';
+import { SHARD_UNKNOWN } from '../calls/shard-calls.ts';
 
 const RESUME = 'account.resume';
 
@@ -233,7 +235,9 @@ export class PlayerSession implements Viewer {
     if (args === undefined) return;
     const barred = call.mode === 'query' ? this.#gateway.parts.sanctions.refusalOf(identity, call) : undefined;
     if (barred !== undefined) return this.#answer(frame.id, barred);
-    const shards = this.#gateway.parts.shards?.concerns(call) === true ? this.#gateway.parts.shards : undefined;
+    const known = this.#gateway.parts.shards;
+    if (known?.isAhead(this.#shard, call) === true) return this.#answer(frame.id, SHARD_UNKNOWN);
+    const shards = known?.calls?.concerns(call) === true ? known.calls : undefined;
     const bytes = encodeWith(call.args, args.value);
     const asked =
       call.mode === 'query'
@@ -413,8 +417,7 @@ export class PlayerSession implements Viewer {
       const { player, session, expiresAtMs } = outcome.value;
       this.#identity = { player, session, expiresAtMs };
       this.#slip = undefined;
-      if (this.#gateway.parts.shards !== undefined)
-        this.#shard = this.#gateway.parts.accounts.shardIn(outcome.value.token);
+      this.#shard = shardIn(outcome.value.token);
       this.#cancelDeadline?.();
       this.#cancelDeadline = undefined;
       this.#gateway.admitted(this.player, this);

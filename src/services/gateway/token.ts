@@ -82,6 +82,11 @@ export function unseal(secrets: Signer, text: string, bytesMax: number = FACTS_B
   }
 }
 
+/** Returns the shard that a token names, or 0. It checks no signature, so pass only a token that was just issued or read. */
+export function shardIn(token: string): number {
+  return readToken({ sign: (facts) => facts, verify: () => true }, token)?.shard ?? 0;
+}
+
 function readFacts(bytes: Uint8Array): TokenFacts | undefined {
   const reader = new ByteReader(bytes);
   const version = reader.u8();

@@ -12,7 +12,7 @@ import type { OutsideCall, OutsideRefusal, StaffAnswer } from '../../wire/outsid
 import { encodeWith, formOf } from '../../wire/schema.ts';
 import { whereabouts } from '../../wire/position-calls.ts';
 import { type GroupCall, type GroupCalls, isOfStore } from '../calls/group-calls.ts';
-import type { ShardCalls } from '../calls/shard-calls.ts';
+import type { KnownShards } from '../calls/shard-calls.ts';
 import type { Pace } from '../../base/pace.ts';
 import { CallPaces } from '../gateway/token-bucket.ts';
 import { FIND_PERSONAL } from '../../wire/personal.ts';
@@ -58,8 +58,7 @@ export interface OutsideCallsOptions {
   readonly clock: Clock;
   readonly logger: Logger;
   readonly survey: GatewayParts['survey'];
-  /** Where several shards share the economy. */
-  readonly shards?: ShardCalls | undefined;
+  readonly shards?: KnownShards | undefined;
   readonly profiles?: Pick<GatewayParts['profiles'], 'of'>;
   /** Calls that logs answer by themselves. */
   readonly rows?: RowCalls;
@@ -266,7 +265,7 @@ export class OutsideCalls {
     const unnoted = await this.#unnoted([player], asked, by);
     if (unnoted !== undefined) return unnoted;
     const body = encodeQuery({ player, call: call.name, args: prepared.args });
-    const { shards } = this.#o;
+    const shards = this.#o.shards?.calls;
     if (shards?.concerns(call) !== true) return this.#send(call, prepared.log, body);
     return new Promise((settle) => shards.ask({ call, body, shard: 0, settle }));
   }

@@ -46,7 +46,7 @@ const OF_LISTS: Readonly<Record<string, Schemas>> = {
     isDraining: boolean(),
     replaces: list(node, REPLACED_IDS_MAX),
   },
-  groups: { wanted: nodes, site },
+  groups: { wanted: nodes, admitted: nodes, isAdded: boolean(), isOpening: boolean(), site },
   regions: { wanted: nodes, admitted: nodes, site, zoneOf: log, isMerging: boolean() },
 };
 

@@ -27,7 +27,7 @@ export function spreadPollMs(everyMs: number, { nodes }: Pick<Topology, 'nodes'>
 /** Returns the nodes that run a log now: its members or copies, and those that it's changing to. */
 export function holdersOf(plan: GroupPlan | RegionPlan): readonly NodeId[] {
   const now = 'members' in plan ? plan.members : plan.copies;
-  const admitted = 'members' in plan ? undefined : plan.admitted;
+  const { admitted } = plan;
   if (plan.wanted === undefined && admitted === undefined) return now;
   return [...new Set([...now, ...(plan.wanted ?? []), ...(admitted ?? [])])];
 }

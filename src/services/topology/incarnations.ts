@@ -10,8 +10,10 @@
 // 2. What is written down never changes, save that a settled incarnation takes the place of one that is not.
 // 3. Whoever is confirmed by others has heard by the same words whom they know: the memory outlives those who
 //    are replaced.
+// 4. In a world with a map, any global node may become a member, so all are remembered. A node that is settled asks again
+//    before it opens a group of which it has no entry.
 // Limit: an old copy of the same folder that is put back has its incarnation, and is not told apart.
-// Nodes without a group are not remembered: a copy of a region that lost its disk says so itself, and
+// Other nodes without a group are not remembered: a copy of a region that lost its disk says so itself, and
 // `docs/internals/regions.md` tells why that is enough there. But a world that began from a backup lists the folders of the
 // time before, and none of them is let in: their copies have the same places of the logs with other entries.
 import { CorruptionError, InvalidInputError, invariant } from '../../base/errors.ts';
@@ -19,7 +21,8 @@ import type { NodeId } from '../../base/id.ts';
 import type { Entropy } from '../../runtime/ports.ts';
 import { type Claim, INCARNATION_BYTES, type KnownNode, knownNodes } from '../../wire/incarnation.ts';
 import { encodePeerMessage } from '../../wire/peer.ts';
-import type { Topology } from './topology.ts';
+import { hasMap, holdersOf } from './growth.ts';
+import type { GroupPlan, Topology } from './topology.ts';
 
 /** As whom a node without a group is known that comes with a folder of the time before: nobody is born so. */
 const NOBODY = '0'.repeat(2 * INCARNATION_BYTES);
@@ -54,8 +57,13 @@ export class Incarnations {
   readonly #store: IncarnationStore;
   /** Other members of each group that this node is a member of. */
   #companies: readonly (readonly NodeId[])[] = [];
-  /** Who keeps promises: nobody else is remembered. */
+  /** The members of all groups. */
   #members: ReadonlySet<NodeId> = new Set();
+  /** The nodes that keep promises, or may come to. */
+  #remembered: ReadonlySet<NodeId> = new Set();
+  #others: readonly NodeId[] = [];
+  #lost: readonly NodeId[] = [];
+  #hasMap = false;
   readonly #known: Map<NodeId, KnownNode>;
   readonly #confirmed = new Set<NodeId>();
   readonly #former: ReadonlySet<string>;
@@ -79,13 +87,22 @@ export class Incarnations {
     this.#keep();
   }
 
-  /** Updates the members after nodes were replaced. It still remembers former members. */
-  adopt({ groups, lost = [] }: Topology): void {
-    const self = this.#self;
+  /** Updates the members from a later topology. It still remembers former members. */
+  adopt(topology: Topology): void {
+    const { groups, nodes, lost = [] } = topology;
+    const held = groups.filter((plan) => holdersOf(plan).includes(this.#self));
+    const globals = nodes.filter(({ kind }) => kind === 'global').map(({ id }) => id);
+    this.#lost = lost;
+    this.#hasMap = hasMap(topology);
     this.#members = new Set(groups.flatMap(({ members }) => members));
-    this.#companies = groups
-      .filter(({ members }) => members.includes(self))
-      .map(({ members }) => members.filter((node) => node !== self && !lost.includes(node)));
+    this.#remembered = this.#hasMap ? new Set(globals) : this.#members;
+    this.#companies = held.map(({ members }) => this.#othersAmong(members));
+    this.#others = this.#othersAmong([...new Set(held.flatMap(holdersOf))]);
+  }
+
+  /** Whether most other members of a group have written this node's folder ID down, and said so since it started. */
+  isConfirmedIn({ members }: Pick<GroupPlan, 'members'>): boolean {
+    return this.#isConfirmedBy(this.#othersAmong(members));
   }
 
   /** This node's folder ID, and whether a majority of the others has confirmed it. */
@@ -97,12 +114,13 @@ export class Incarnations {
 
   /** The other members of this node's groups, which must confirm its folder ID. */
   get others(): readonly NodeId[] {
-    return [...new Set(this.#companies.flat())];
+    return this.#others;
   }
 
   /** Returns whether an authenticated node may connect. It may not if it was known with another data folder. */
   admits(node: NodeId, claim: Claim): boolean {
-    if (!this.#members.has(node)) return !this.#former.has(claim.incarnation);
+    if (!this.#members.has(node) && this.#former.has(claim.incarnation)) return false;
+    if (!this.#remembered.has(node)) return true;
     return this.#learn({ node, incarnation: claim.incarnation, isSettled: claim.isSettled });
   }
 
@@ -117,7 +135,7 @@ export class Incarnations {
    */
   refusal(node?: NodeId): Uint8Array {
     const known =
-      node === undefined || this.#members.has(node)
+      node === undefined || this.#remembered.has(node)
         ? this.describe()
         : [{ node, incarnation: NOBODY, isSettled: true }];
     return encodePeerMessage({ kind: 'incarnations', asks: false, known });
@@ -142,8 +160,10 @@ export class Incarnations {
    */
   hear(from: NodeId, reported: readonly KnownNode[]): 'stranger' | 'settled' | 'heard' {
     for (const known of reported) {
-      if (known.node !== this.#self && this.#members.has(known.node)) this.#learn(known);
+      if (known.node !== this.#self && this.#remembered.has(known.node)) this.#learn(known);
     }
+    // Members come and go, so this node may soon be one of the few that remember.
+    if (this.#hasMap) this.#keep();
     const { incarnation, isSettled } = this.own;
     const me = reported.find(({ node }) => node === this.#self);
     if (me === undefined) return 'heard';
@@ -155,11 +175,17 @@ export class Incarnations {
   }
 
   #settleIfConfirmed(): boolean {
-    const isKnown = this.#companies.every((others) => {
-      return 2 * others.filter((node) => this.#confirmed.has(node)).length > others.length;
-    });
+    const isKnown = this.#companies.every((others) => this.#isConfirmedBy(others));
     if (isKnown) this.#learn({ ...this.own, node: this.#self, isSettled: true });
     return isKnown;
+  }
+
+  #othersAmong(nodes: readonly NodeId[]): readonly NodeId[] {
+    return nodes.filter((node) => node !== this.#self && !this.#lost.includes(node));
+  }
+
+  #isConfirmedBy(others: readonly NodeId[]): boolean {
+    return 2 * others.filter((node) => this.#confirmed.has(node)).length > others.length;
   }
 
   /** False when the node is known with another folder. */

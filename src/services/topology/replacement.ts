@@ -44,7 +44,7 @@ export function replaceNode(
       nodes: topology.nodes.map((node) => (node.id === id ? successorOf(node) : node)),
       groups: topology.groups.map((group) => {
         const founders = group.members.includes(id) ? { founders: group.founders ?? group.members } : {};
-        return { ...listsOf(group, ['members', 'wanted']), ...founders };
+        return { ...listsOf(group, ['members', 'wanted', 'admitted']), ...founders };
       }),
       regions: topology.regions.map((region) => listsOf(region, ['copies', 'wanted', 'admitted'])),
       retired,

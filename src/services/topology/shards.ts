@@ -1,17 +1,59 @@
 // Adds shards to a topology. Shards are the groups that share the economy's players and their holdings.
 //
-// `up --shards` calls it for a new world, or for one that grows. The first shard, the hub, has all features that use
-// holdings. The others have only holdings, trade and the features that every log has.
+// `up --shards` calls it for a new or stopped world, and `shard add` for a running one. The first shard, the hub, has all
+// features that use holdings. The others have only holdings, trade and the features that every log has.
 import { InvalidInputError, invariant } from '../../base/errors.ts';
+import type { NodeId } from '../../base/id.ts';
 import { SHARDS, SHARDS_MAX } from '../../wire/journeys.ts';
 import { GOODS_SENDER } from '../../wire/mirrors.ts';
 import { systemFeatures } from '../../system/system-features.ts';
 import type { Feature } from '../../world/feature.ts';
 import { SETUP } from '../../world/world-setup.ts';
+import { hasMap, highestOf, nextLogNumber } from './growth.ts';
+import { logRules, type WorldCode } from './log-rules.ts';
 import type { GroupPlan, Topology } from './topology.ts';
+
+const NOT_IN_ETCD =
+  "This world can't add a shard while the economy's log is in etcd. Move the log to its members first.";
 
 /** Returns the topology with `count` shards. A world can get more shards, but never fewer. Throws `InvalidInputError`. */
 export function withShards(topology: Topology, count: number): Topology {
+  const further = furtherShards(topology, count);
+  if (!hasMap(topology) || further.length === 0) return { ...topology, groups: [...topology.groups, ...further] };
+  if (further.some(({ log }) => log === 'etcd')) throw new InvalidInputError(NOT_IN_ETCD);
+  return { ...further.reduce(withOpeningShard, topology), revision: (topology.revision ?? 0) + 1 };
+}
+
+export interface AddedShards {
+  /** How many shards the economy is to have, the hub included. */
+  readonly count: number;
+  /** The members of each new shard. The default is those that the hub has, or is changing to. */
+  readonly members?: readonly NodeId[] | undefined;
+  /** The code that the world runs. With it, all members found a shard alike even if code is published meanwhile. */
+  readonly code?: WorldCode | undefined;
+}
+
+/** The edit of the map that adds shards to a running world. It changes nothing if the world has `count` shards already. */
+export function withShardAdded(topology: Topology, { count, members, code }: AddedShards): Topology | string {
+  try {
+    const further = furtherShards(topology, count, members);
+    if (further.some(({ log }) => log === 'etcd')) return NOT_IN_ETCD;
+    const begun = further.map((shard) => (code ? { ...shard, began: logRules(shard, code).founding } : shard));
+    return begun.reduce(withOpeningShard, topology);
+  } catch (cause) {
+    if (!(cause instanceof InvalidInputError)) throw cause;
+    return cause.message;
+  }
+}
+
+/** Its number is above all others, so every node lists the shards in the same order. */
+function withOpeningShard(topology: Topology, shard: GroupPlan): Topology {
+  const added = { ...shard, number: nextLogNumber(topology), isAdded: true, isOpening: true };
+  const grown = { ...topology, groups: [...topology.groups, added] };
+  return { ...grown, highest: highestOf(grown) };
+}
+
+function furtherShards(topology: Topology, count: number, given?: readonly NodeId[]): readonly GroupPlan[] {
   const { groups, regions } = topology;
   const shards = shardsOf(topology);
   const [hub] = shards;
@@ -35,7 +77,8 @@ export function withShards(topology: Topology, count: number): Topology {
     const name = `${hub.name}-${place}`;
     if (names.has(name))
       throw new InvalidInputError(`There is a group ${name} that is no shard: give it another name.`);
-    const { members, reads, leaseDriftPerMille, log } = hub;
+    const { reads, leaseDriftPerMille, log } = hub;
+    const members = given ?? hub.wanted ?? hub.members;
     const number = firstFree(taken);
     taken.add(number);
     further.push({
@@ -49,7 +92,7 @@ export function withShards(topology: Topology, count: number): Topology {
       ...(log === undefined ? {} : { log }),
     });
   }
-  return { ...topology, groups: [...groups, ...further] };
+  return further;
 }
 
 /** The groups that share the economy, the hub first. A world from before shards existed has none. */

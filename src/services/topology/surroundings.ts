@@ -21,7 +21,9 @@ export function surroundingsOf(topology: Topology, number: number): Surroundings
   const log = [...topology.groups, ...topology.regions].find((each) => each.number === number);
   invariant(log !== undefined, `log ${number} is in the topology`);
   const shards = shardsOf(topology);
-  const shard = shards.indexOf(number);
+  // A hub whose other shards were all added while the world ran learns of them by an entry (`hub-mark.ts`).
+  const wasAlone = topology.groups.every((plan) => plan.isAdded === true || shards.indexOf(plan.number) < 1);
+  const shard = wasAlone && number === shards[0] ? -1 : shards.indexOf(number);
   const zoneOf = 'copies' in log ? log.zoneOf : undefined;
   return {
     number,

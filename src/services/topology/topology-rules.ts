@@ -45,6 +45,7 @@ export function validateTopology(topology: Topology, features: readonly Feature[
     ...numberFaults(topology),
     ...portFaults(topology),
     ...topology.groups.flatMap((group) => memberFaults(topology, group)),
+    ...topology.groups.flatMap((group) => wantedMemberFaults(topology, group)),
     ...logFaults(topology),
     ...featureFaults(topology, features),
     ...topology.groups.flatMap(({ name, features: held }) =>
@@ -181,6 +182,12 @@ function memberFaults(topology: Topology, group: GroupPlan): string[] {
     faults.push(`Group ${group.name} names node ${member}, ${what}: name a global node instead.`);
   }
   return faults;
+}
+
+function wantedMemberFaults(topology: Topology, { wanted, ...group }: GroupPlan): string[] {
+  if (wanted === undefined) return [];
+  if (group.log !== 'etcd') return memberFaults(topology, { ...group, members: wanted });
+  return [`Group ${group.name} can't change its members while its log is in etcd. Move the log to its members first.`];
 }
 
 function featureFaults(topology: Topology, features: readonly Feature[]): string[] {

@@ -104,6 +104,12 @@ export interface GroupPlan {
   readonly log?: 'embedded' | 'etcd';
   /** The members that the group is changing to. Only commands write it. */
   readonly wanted?: readonly NodeId[];
+  /** The nodes besides `members` that the group's log may name during a change. Only the group's leader writes it. */
+  readonly admitted?: readonly NodeId[];
+  /** Whether this shard came after the world got its map. The hub then learns of it by an entry. */
+  readonly isAdded?: boolean;
+  /** Whether this shard has yet to start. It gets no players until then. */
+  readonly isOpening?: boolean;
   /** The site whose primaries this group appoints. */
   readonly site?: string;
 }

@@ -1,0 +1,169 @@
+// Finishes what the map wants of the groups that this node leads: other members, and the opening of a new shard.
+//
+// `global-node.ts` has one. It does nothing in a world without a map, and has no timer while nothing is unfinished.
+// 1. A leader reads the latest map before each step, so an outdated map never changes a group.
+// 2. A leader proves that it still leads before it records anything, and records it only if the group's plan is unchanged.
+// 3. Each step is safe to do twice, so the next leader goes on from wherever the last one stopped.
+import type { NodeId } from '../../base/id.ts';
+import type { GroupLoop } from '../../runtime/group-loop.ts';
+import type { RaftGroup } from '../../runtime/raft-group.ts';
+import { encodeQuery, serviceCommand } from '../../wire/command.ts';
+import { HUB_MARK } from '../../wire/journeys.ts';
+import { joinRules, RULES_JOIN } from '../../world/joined-features.ts';
+import { type AskingRoute, outcomeOf } from '../calls/group-calls.ts';
+import { ASK_DEADLINE_MS } from '../calls/route.ts';
+import type { NodeSetting } from '../node-role.ts';
+import { Timers } from '../timers.ts';
+import { hasMap } from '../topology/growth.ts';
+import { shardsOf } from '../topology/shards.ts';
+import type { GroupPlan } from '../topology/topology.ts';
+import { arrived, type MemberStep, nextMemberStep } from './member-steps.ts';
+
+const LOOK_MS = 100;
+/** Elections and the first entries of a small group take less. */
+const STUCK_MS = 10_000;
+/** No feature has this query. Only a leader that a majority still follows refuses it. */
+const PROOF = encodeQuery({ player: 0, call: 'leads', args: new Uint8Array(0) });
+
+/** The hub's leader awaits a new shard only to report it, because a shard that doesn't run has no leader to do so. */
+type Step = MemberStep | { readonly kind: 'open-shard' } | { readonly kind: 'await-shard'; readonly shard: GroupPlan };
+
+export class GroupChanges {
+  readonly #setting: NodeSetting;
+  readonly #groupLoop: GroupLoop;
+  readonly #route: AskingRoute;
+  readonly #timers: Timers;
+  /** The groups that are being driven, by number. */
+  readonly #driven = new Set<number>();
+
+  constructor(setting: NodeSetting, groupLoop: GroupLoop, route: AskingRoute) {
+    this.#setting = setting;
+    this.#groupLoop = groupLoop;
+    this.#route = route;
+    this.#timers = new Timers(setting.doors.clock);
+  }
+
+  /** The map has changed, or this node was elected. */
+  look(): void {
+    const { topology, doors } = this.#setting;
+    if (!hasMap(topology)) return;
+    for (const { number, name } of topology.groups) {
+      const group = this.#groupLoop.get(number);
+      if (group?.isLeader !== true || this.#driven.has(number)) continue;
+      this.#driven.add(number);
+      this.#drive(group, name).catch((cause: unknown) => doors.fail(cause));
+    }
+  }
+
+  stop(): void {
+    this.#timers.stop();
+  }
+
+  async #drive(group: RaftGroup, name: string): Promise<void> {
+    const { doors, troubles } = this.#setting;
+    const about = `change of ${name}`;
+    let [{ membership }, sinceMs] = [group.node, doors.clock.monotonicMs()];
+    for (let step = this.#stepOf(group); step.kind !== 'none'; step = this.#stepOf(group)) {
+      await new Promise<void>((resolve) => this.#timers.after(LOOK_MS, resolve));
+      if (membership !== group.node.membership) [{ membership }, sinceMs] = [group.node, doors.clock.monotonicMs()];
+      if (doors.clock.monotonicMs() - sinceMs < STUCK_MS) troubles.end(about);
+      else troubles.report(about, this.#stuckSentence(name, step));
+      if (step.kind !== 'wait' && step.kind !== 'await-shard') await this.#takeStep(group);
+    }
+    troubles.end(about);
+    this.#driven.delete(group.number);
+  }
+
+  #planOf({ number }: RaftGroup): GroupPlan | undefined {
+    return this.#setting.topology.groups.find((plan) => plan.number === number);
+  }
+
+  #stepOf(group: RaftGroup): Step {
+    const plan = this.#planOf(group);
+    if (plan === undefined || !group.isLeader || this.#groupLoop.get(group.number) !== group) return { kind: 'none' };
+    // Shards open in order, because a shard's place in the list is part of the numbers that it gives.
+    const shards = shardsOf(this.#setting.topology);
+    const shard = shards.find(({ isOpening }) => isOpening === true);
+    if (plan === shard) return { kind: 'open-shard' };
+    const step = this.#memberStepOf(group, plan);
+    return step.kind === 'none' && shard !== undefined && plan === shards[0] ? { kind: 'await-shard', shard } : step;
+  }
+
+  #memberStepOf(group: RaftGroup, plan: GroupPlan): MemberStep {
+    const { node: self, doors } = this.#setting;
+    const { membership, members, commit } = group.node.status;
+    const isLinked = (node: NodeId): boolean => doors.peers.connected(node);
+    return nextMemberStep(plan, {
+      self,
+      membership,
+      isCommitted: JSON.stringify(group.node.membershipAt(commit)) === JSON.stringify(membership),
+      isLinked,
+      isFollowing: (node) => isLinked(node) && members.some((each) => each.node === node && each.state === 'replicate'),
+    });
+  }
+
+  async #takeStep(group: RaftGroup): Promise<void> {
+    const { term } = group.node;
+    const latest = await this.#setting.map?.change((now) => now);
+    const plan = this.#planOf(group);
+    if (latest?.kind !== 'done' || plan === undefined || !(await isLeading(group)) || group.node.term !== term) return;
+    if (!isSamePlan(plan, this.#planOf(group)) || this.#timers.isStopped) return;
+    const step = this.#stepOf(group);
+    if (step.kind === 'reconfigure') group.reconfigure(step.voters);
+    else if (step.kind === 'confirm') await this.#record(plan, arrived);
+    else if (step.kind === 'admit')
+      await this.#record(plan, (now) => ({ ...now, admitted: [...(now.admitted ?? []), step.node] }));
+    else if (step.kind === 'open-shard' && (await this.#markHub()))
+      await this.#record(plan, ({ isOpening: _, ...now }) => now);
+  }
+
+  async #record(plan: GroupPlan, next: (now: GroupPlan) => GroupPlan): Promise<void> {
+    const { map, doors } = this.#setting;
+    const result = await map?.change((now) => ({
+      ...now,
+      groups: now.groups.map((each) => (isSamePlan(plan, each) ? next(each) : each)),
+    }));
+    if (result?.kind === 'refused')
+      doors.logger.log('warn', 'step-not-recorded', { group: plan.name, why: result.sentence });
+  }
+
+  /** Tells the hub's rules by an entry that there are other shards. Returns whether that entry is committed. */
+  #markHub(): Promise<boolean> {
+    const [hub] = shardsOf(this.#setting.topology);
+    return new Promise((resolve) => {
+      this.#route.ask({
+        group: hub?.number ?? 0,
+        mode: 'command',
+        body: serviceCommand({ name: RULES_JOIN, shape: joinRules }, HUB_MARK),
+        deadlineMs: ASK_DEADLINE_MS,
+        answer: (answer) => resolve(outcomeOf(answer, joinRules.value).kind === 'done'),
+      });
+    });
+  }
+
+  #stuckSentence(group: string, step: Step): string {
+    const namesOf = (ids: readonly NodeId[]): readonly string[] =>
+      this.#setting.topology.nodes.filter(({ id }) => ids.includes(id)).map(({ name }) => name);
+    if (step.kind === 'await-shard') {
+      const { name, members } = step.shard;
+      return `${name} hasn't opened, so it gets no players. It needs ${namesOf(members).join(', ')}. See which of them is down with \`bluemarble status\``;
+    }
+    const names = namesOf(step.kind === 'wait' ? step.nodes : []);
+    if (names.length === 0)
+      return `${group} can't finish its change, because a group that it needs doesn't answer. Find it with \`bluemarble status\``;
+    return (
+      `${group} can't change its members until ${names.join(', ')} has started and caught up. Players are not affected. ` +
+      `If it's down, start it with \`bluemarble restart ${names[0]}\``
+    );
+  }
+}
+
+function isLeading(group: RaftGroup): Promise<boolean> {
+  return new Promise((resolve) => group.query(PROOF, ({ kind }) => resolve(kind === 'answered')));
+}
+
+function isSamePlan(one: GroupPlan, other: GroupPlan | undefined): boolean {
+  const facts = (plan?: GroupPlan): string =>
+    JSON.stringify([plan?.number, plan?.members, plan?.wanted, plan?.admitted, plan?.isOpening]);
+  return facts(one) === facts(other);
+}

@@ -1,0 +1,174 @@
+// Opens the groups that the map gives to this node, and closes those that it takes away.
+//
+// `global-node.ts` has one. In a world without a map, it opens the node's groups at the start and does nothing else.
+// 1. A node opens a group of which it has no entry only after most other members have written its folder down.
+// 2. A node deletes a group's data only after the latest map has confirmed that the node has left.
+// 3. It keeps its term, its vote and the length that its log had. If it returns, it doesn't vote before it has as much again.
+import type { Recovered } from '../../protocols/raft/messages.ts';
+import type { OperatedGroup } from '../../runtime/group.ts';
+import type { GroupLoop } from '../../runtime/group-loop.ts';
+import type { Auditor } from '../auditor.ts';
+import type { ExternalLogGroups } from '../external-log-groups.ts';
+import { MovingLogs } from '../moving-logs.ts';
+import type { GlobalProbe } from '../node-probe.ts';
+import type { NodeSetting, Storage } from '../node-role.ts';
+import { Timers } from '../timers.ts';
+import { hasMap, holdersOf } from '../topology/growth.ts';
+import type { GroupPlan } from '../topology/topology.ts';
+import { GroupOpener } from './group-opener.ts';
+
+const AGAIN_MS = 1_000;
+const POLL_MS = 10;
+
+export interface HeldGroupsOptions {
+  readonly storage: Storage;
+  readonly groupLoop: GroupLoop;
+  readonly logged: ExternalLogGroups;
+  readonly auditor: Auditor;
+  readonly probe: GlobalProbe;
+  /** A group was opened or closed after the start. */
+  changed(): void;
+}
+
+export class HeldGroups {
+  readonly moving: MovingLogs;
+  readonly #setting: NodeSetting;
+  readonly #o: HeldGroupsOptions;
+  readonly #opener: GroupOpener;
+  readonly #timers: Timers;
+  /** What the journal had of each group at the start, or when the node left it. */
+  readonly #stored: Map<number, Recovered>;
+  /** Ends the counting of each open group. */
+  readonly #uncount = new Map<number, () => void>();
+  /** Groups whose data is being deleted. They can't open meanwhile. */
+  #leaving: readonly number[] = [];
+  #isSweeping = false;
+  /** A process may have ended between deleting a group's entries and deleting its checkpoints. */
+  #mayHaveLeftovers: boolean;
+
+  constructor(setting: NodeSetting, options: HeldGroupsOptions) {
+    const { clock, openLog } = setting.doors;
+    this.#setting = setting;
+    this.#o = options;
+    this.#timers = new Timers(clock);
+    this.#stored = new Map(options.storage.recovered);
+    this.#opener = new GroupOpener(setting, options);
+    this.moving = new MovingLogs({
+      ...options,
+      clock,
+      openLog,
+      open: (plan, home, recovered = this.#stored) => this.#opener.open(plan, home, recovered),
+    });
+    this.#mayHaveLeftovers = [...this.#stored.keys()].some((number) => !this.#holds(number));
+    this.#openNew();
+  }
+
+  get groups(): ReadonlyMap<number, OperatedGroup> {
+    return this.moving.groups;
+  }
+
+  /** The groups that this node is to hold, and hasn't opened yet. */
+  get awaited(): readonly GroupPlan[] {
+    return this.#setting.topology.groups.filter(({ number }) => !this.groups.has(number) && this.#holds(number));
+  }
+
+  /** The node has started, its map has changed, or another node has confirmed its folder. */
+  adopt(): void {
+    if (this.#timers.isStopped) return;
+    if (this.#openNew()) this.#o.changed();
+    if (this.#isSweeping || !this.#hasLeftovers) return;
+    this.#isSweeping = true;
+    this.#sweep().catch((cause: unknown) => this.#setting.doors.fail(cause));
+  }
+
+  stop(): void {
+    this.#timers.stop();
+  }
+
+  #holds(number: number): boolean {
+    const { topology, node } = this.#setting;
+    return topology.groups.some((plan) => plan.number === number && holdersOf(plan).includes(node));
+  }
+
+  /** Returns whether it opened any. */
+  #openNew(): boolean {
+    const due = this.awaited.filter((plan) => !this.#leaving.includes(plan.number) && this.#mayOpen(plan));
+    for (const plan of due) {
+      this.moving.add(plan);
+      const first = this.moving.groupOf(plan);
+      const group = (): OperatedGroup => this.groups.get(plan.number) ?? first;
+      this.#uncount.set(
+        plan.number,
+        this.#o.auditor.add(group, () => this.#opener.partsOf(plan.number)),
+      );
+    }
+    return due.length > 0;
+  }
+
+  #mayOpen(plan: GroupPlan): boolean {
+    const { topology, doors } = this.#setting;
+    if (!hasMap(topology) || plan.log === 'etcd') return true;
+    return this.#isStored(plan.number) || doors.incarnations.isConfirmedIn(plan);
+  }
+
+  #isStored(number: number): boolean {
+    const recovered = this.#stored.get(number);
+    return recovered !== undefined && (recovered.entries.length > 0 || recovered.snapshot.index > 0);
+  }
+
+  /** The groups that this node has left, and still has open or on its disk. */
+  get #left(): readonly number[] {
+    const stored = [...this.#stored.keys()].filter((number) => !this.groups.has(number) && this.#isStored(number));
+    const open = [...this.groups.keys()].filter((number) => this.#o.groupLoop.get(number) !== undefined);
+    return [...open, ...stored].filter((number) => !this.#holds(number));
+  }
+
+  get #hasLeftovers(): boolean {
+    return hasMap(this.#setting.topology) && (this.#mayHaveLeftovers || this.#left.length > 0);
+  }
+
+  async #sweep(): Promise<void> {
+    await this.#pause(POLL_MS);
+    while (this.#hasLeftovers) {
+      const latest = await this.#setting.map?.change((now) => now);
+      if (latest?.kind === 'done' && !this.#timers.isStopped) await this.#deleteLeft();
+      else await this.#pause(AGAIN_MS);
+    }
+    this.#isSweeping = false;
+  }
+
+  /** The journal goes first, because it can't be read without the checkpoint at which it begins. */
+  async #deleteLeft(): Promise<void> {
+    const { journal, checkpoints } = this.#o.storage;
+    this.#leaving = this.#left;
+    await Promise.all(this.#leaving.map((number) => this.#close(number)));
+    // A stopped node's pause never ends, so nothing is written to a journal that is closed.
+    await this.#pause(POLL_MS);
+    for (const number of this.#leaving) this.#stored.set(number, journal.forget(number));
+    await new Promise<void>((resolve) => journal.flush(resolve));
+    await this.#pause(POLL_MS);
+    const isKept = ({ number, log }: GroupPlan): boolean =>
+      log === 'etcd' || this.groups.has(number) || this.#isStored(number);
+    checkpoints.removeExcept(this.#setting.topology.groups.filter(isKept).map(({ name }) => name));
+    [this.#leaving, this.#mayHaveLeftovers] = [[], false];
+    if (this.#openNew()) this.#o.changed();
+  }
+
+  async #close(number: number): Promise<void> {
+    const { groupLoop } = this.#o;
+    const group = groupLoop.get(number);
+    if (group === undefined) return;
+    this.#uncount.get(number)?.();
+    this.#uncount.delete(number);
+    this.moving.remove(group);
+    this.#o.changed();
+    await groupLoop.remove(group);
+    while (group.isSaving) await this.#pause(POLL_MS);
+    this.#opener.close(number);
+    this.#setting.doors.logger.log('info', 'group-closed', { group: group.name });
+  }
+
+  #pause(ms: number): Promise<void> {
+    return new Promise((resolve) => this.#timers.after(ms, resolve));
+  }
+}
