@@ -12,6 +12,7 @@ import {
   DETECTOR_TICK_MS,
   type DetectorLimits,
 } from '../src/protocols/liveness/detector.ts';
+import { SITE_TIMING } from '../src/protocols/liveness/timing.ts';
 import { EventQueue } from '../src/sim/machine/queue.ts';
 import { Placement } from '../src/world/placement/state.ts';
 
@@ -24,6 +25,10 @@ const DELAY_US: readonly (readonly number[])[] = [
 ];
 /** Two witnesses in one region, one in each other. */
 const WITNESS_REGIONS = [0, 0, 1, 2, 3];
+/** One way between two processes of a site. */
+const SITE_DELAY_US = 1_000;
+/** Stands for the one site that all processes are in. */
+const SITE = -1;
 /** After so long another witness leads the log in place of one that stalls. */
 const ELECTION_US = 1_000_000;
 const CRASH_WATCH_MS = 15_000;
@@ -41,11 +46,13 @@ export interface Rule {
   readonly limits: DetectorLimits;
   /** How many witnesses must call a node failed. */
   readonly votes: number;
+  /** How many witnesses a site has, if all processes are in one. */
+  readonly siteWitnesses?: number;
 }
 
 export interface Observed {
   hours: number;
-  /** From the crash to three witnesses' suspicion, and to the decision. */
+  /** From the crash to a majority's suspicion, and to the decision. */
   readonly suspectedMs: number[];
   readonly failedMs: number[];
   /** Words of single witnesses against nodes that did not crash. */
@@ -105,8 +112,12 @@ class World {
     const process = (region: number): Process => {
       return { region, stalledUntilUs: 0, stalledAtUs: -1e12, isCrashed: false };
     };
-    this.#nodes = Array.from({ length: o.nodes }, (_, place) => process(place % DELAY_US.length));
-    this.#witnesses = WITNESS_REGIONS.map(process);
+    const { siteWitnesses = 0 } = o.rule;
+    const isSite = siteWitnesses > 0;
+    this.#nodes = Array.from({ length: o.nodes }, (_, place) => process(isSite ? SITE : place % DELAY_US.length));
+    this.#witnesses = isSite
+      ? Array.from({ length: siteWitnesses }, () => process(SITE))
+      : WITNESS_REGIONS.map(process);
     const ids = this.#nodes.map((_, place) => idOf(place));
     this.#detectors = this.#witnesses.map(() => new Detector(ids, 0, o.rule.limits));
     this.#said = this.#witnesses.map(() => '');
@@ -116,9 +127,10 @@ class World {
   }
 
   run(): void {
-    const { minutes, into } = this.#o;
+    const { minutes, into, rule } = this.#o;
+    const beatMs = rule.siteWitnesses === undefined ? BEAT_MS : SITE_TIMING.beatMs;
     for (const [place, node] of this.#nodes.entries()) {
-      this.#every(node, BEAT_MS, this.#random.integer(0, BEAT_MS), () => this.#beat(place));
+      this.#every(node, beatMs, this.#random.integer(0, beatMs), () => this.#beat(place));
     }
     for (const [place, witness] of this.#witnesses.entries()) {
       this.#every(witness, DETECTOR_TICK_MS, place, () => this.#tick(place));
@@ -201,7 +213,7 @@ class World {
     // Links carry these in order and repeat what is lost; a majority is as far as the third nearest.
     const arrivedUs = this.#queue.nowUs + delayUs(witness, leader);
     const heldUpUs = Math.min(Math.max(0, leader.stalledUntilUs - arrivedUs), ELECTION_US);
-    const majorityUs = 2 * (DELAY_US[0]?.[1] ?? 0);
+    const majorityUs = 2 * (leader.region === SITE ? SITE_DELAY_US : (DELAY_US[0]?.[1] ?? 0));
     this.#queue.at(arrivedUs + heldUpUs + majorityUs, () => {
       this.#placement.hear({ witness: witnessId(place), number, opinions });
       this.#decide();
@@ -214,7 +226,7 @@ class World {
       const node = idOf(place);
       const { failedBy, suspectedBy } = this.#placement.standingOf(node);
       const sinceMs = (this.#queue.nowUs - this.#crashedAtUs) / 1_000;
-      if (node === this.#victim && suspectedBy >= 3 && !this.#isSuspected) {
+      if (node === this.#victim && suspectedBy > this.#witnesses.length / 2 && !this.#isSuspected) {
         this.#isSuspected = true;
         into.suspectedMs.push(sinceMs);
       }
@@ -262,7 +274,18 @@ export const SHIPPED: Rule = {
   votes: 3,
 };
 
+export const IN_SITES: readonly Rule[] = [3, 5].map((siteWitnesses) => {
+  const votes = (siteWitnesses + 1) / 2;
+  return {
+    name: `in a site: 0.875 s, 1.125 s, ${votes} of ${siteWitnesses}`,
+    limits: SITE_TIMING.detector,
+    votes,
+    siteWitnesses,
+  };
+});
+
 function delayUs(from: Process, to: Process): number {
+  if (from.region === SITE) return SITE_DELAY_US;
   return DELAY_US[from.region]?.[to.region] ?? 0;
 }
 

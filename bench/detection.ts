@@ -1,10 +1,18 @@
 // How soon a dead node is noticed, and how often a living one is blamed: the whole of it, in virtual time.
 //
-// Twenty nodes and five witnesses in four regions of the planet, for hours of virtual time per line.
+// Twenty nodes and five witnesses in four regions of the planet, or in one site, for hours of virtual time per line.
 // Beside the shipped rule stand twins of it from which one part was taken: they show what the part is for,
 // and that this measurement can come out badly.
 import { BEAT_MS, DETECTOR_LIMITS } from '../src/protocols/liveness/detector.ts';
-import { nothingObserved, type Observed, observeRun, type Rule, SHIPPED, type Weather } from './detection-model.ts';
+import {
+  IN_SITES,
+  nothingObserved,
+  type Observed,
+  observeRun,
+  type Rule,
+  SHIPPED,
+  type Weather,
+} from './detection-model.ts';
 import { prove } from './proof.ts';
 import { type Row, spread, table } from './spread.ts';
 
@@ -15,11 +23,13 @@ const CALM: Weather = { name: 'calm', lost: 0, stallsPerHour: 0, stallMs: [0, 0]
 const WEATHERS: readonly Weather[] = [
   CALM,
   { name: '5 % lost', lost: 50, stallsPerHour: 0, stallMs: [0, 0] },
+  { name: 'stalls of 0.1-0.7 s, 120 an hour', lost: 0, stallsPerHour: 120, stallMs: [100, 700] },
   { name: 'stalls of 0.5-2.5 s, 30 an hour', lost: 0, stallsPerHour: 30, stallMs: [500, 2_500] },
   { name: 'stalls of 2-8 s, 10 an hour, 1 % lost', lost: 10, stallsPerHour: 10, stallMs: [2_000, 8_000] },
 ];
 const RULES: readonly Rule[] = [
   SHIPPED,
+  ...IN_SITES,
   { name: 'without stall credit', limits: { ...DETECTOR_LIMITS, stallMs: 1e9 }, votes: 3 },
   { name: 'one word is enough', limits: DETECTOR_LIMITS, votes: 1 },
   {

@@ -7,9 +7,10 @@
 // (SIGKILL), `stop` (SIGSTOP), `cut` (no frame passes to or from the primary, connections stand), `move` (it
 // hands its region over in order, as it does for an operator and when a region goes home). What a majority
 // acknowledged within the last second before the event is looked for in the history afterwards.
+// With the word `site`, the region lies in a site with three witnesses, and the gateway is outside of it.
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -18,7 +19,7 @@ import { type Client, connect } from '../src/client/index.ts';
 import { HEALTHY } from '../src/host/faults/network.ts';
 import type { Answer, Question } from '../src/host/operator.ts';
 import type { NodeView, RegionView, WorldView } from '../src/host/status/view.ts';
-import { seedTopology } from '../src/services/topology/topology.ts';
+import { seedTopology, type Topology } from '../src/services/topology/topology.ts';
 import { SAY_PACE } from '../src/stock/chat.ts';
 import { playerCalls } from '../src/world/named-calls.ts';
 import { type Flow, flowing, gapAround, Kept, readWords } from './gaps.ts';
@@ -32,6 +33,7 @@ const REGION = 'eu';
 const GATEWAY = 'na-west';
 /** To and fro between them when it is moved. */
 const HEIRS = ['eu', 'asia'];
+const SITE = 'site';
 const CHATTERS = 8;
 const RECENT_MS = 1_000;
 const STEP_MS = 50;
@@ -93,16 +95,21 @@ interface Seen {
  * was seen: the table then also counts the events that it held before.
  */
 export async function benchPromotion(events: number, words: readonly string[]): Promise<void> {
-  const { chosen, file } = readWords(words, CAUSES);
+  const { chosen, file } = readWords(
+    words.filter((word) => word !== SITE),
+    CAUSES,
+  );
+  const isInSite = words.includes(SITE);
   const rows: Row[] = [];
   for (const cause of chosen) {
-    const kept = new Kept(file, cause.name);
-    await measure(cause, events, kept);
+    const name = isInSite ? `${cause.name} in a site` : cause.name;
+    const kept = new Kept(file, isInSite ? `${SITE}-${cause.name}` : cause.name);
+    await measure(cause, { events, isInSite }, kept);
     const all = kept.all();
     const column = (place: number): number[] => all.map((figures) => figures[place] ?? Number.NaN);
     const sum = (figures: readonly number[]): string => String(figures.reduce((a, b) => a + b, 0));
     rows.push({
-      cause: cause.name,
+      cause: name,
       events: String(all.length),
       'commands: gap ms, min / median / p99 / max': tail(column(0)),
       'motion: gap ms, min / median / p99 / max': tail(column(1)),
@@ -114,11 +121,18 @@ export async function benchPromotion(events: number, words: readonly string[]): 
 }
 
 /** Keeps of each event: the gaps of chat and motion in ms, messages missing, entries that it cost. */
-async function measure(cause: Cause, events: number, kept: Kept): Promise<void> {
+async function measure(
+  cause: Cause,
+  { events, isInSite }: { readonly events: number; readonly isInSite: boolean },
+  kept: Kept,
+): Promise<void> {
   const folder = mkdtempSync(join(tmpdir(), 'bluemarble-bench-'));
   const data = join(folder, 'world');
   const main = join(import.meta.dirname, '../src/cli/main.ts');
-  const args = ['up', '--port', String(BASE_PORT), '--data', data, '--world', join(import.meta.dirname, 'tally.ts')];
+  const topology = join(folder, 'site.json');
+  if (isInSite) writeFileSync(topology, JSON.stringify(withSite()));
+  const places = isInSite ? ['--topology', topology] : ['--port', String(BASE_PORT)];
+  const args = ['up', ...places, '--data', data, '--world', join(import.meta.dirname, 'tally.ts')];
   const supervisor = spawn(process.execPath, [...process.execArgv, main, ...args], { stdio: 'ignore' });
   const world: World = {
     ask: async (question) => {
@@ -146,6 +160,19 @@ async function measure(cause: Cause, events: number, kept: Kept): Promise<void> 
     await once(supervisor, 'exit');
     rmSync(folder, { recursive: true, force: true });
   }
+}
+
+/** The default world, with the copies of the region and three global nodes in a site. */
+function withSite(): Topology {
+  const seed = seedTopology({ world: 'site', basePort: BASE_PORT });
+  const members = seed.nodes.slice(0, 3).map(({ id }) => id);
+  const inSite = [...members, ...(seed.regions.find(({ name }) => name === REGION)?.copies ?? [])];
+  return {
+    ...seed,
+    nodes: seed.nodes.map((node) => (inSite.includes(node.id) ? { ...node, site: SITE } : node)),
+    groups: [...seed.groups, { number: 5, name: SITE, members, features: ['placement'], site: SITE }],
+    regions: seed.regions.map((plan) => (plan.name === REGION ? { ...plan, site: SITE } : plan)),
+  };
 }
 
 async function strike(

@@ -12,6 +12,7 @@ import { archiveCommand, enginesCommand, moveLogCommand } from './engines.ts';
 import { describeCommand, publishCommand, runCommand, testCommand } from './feature-commands.ts';
 import { giftCommand } from './gift-command.ts';
 import { membersCommand } from './growth-commands.ts';
+import { siteCommand } from './site-commands.ts';
 import { keysCommand } from './key-commands.ts';
 import { guestCommand } from './guest-command.ts';
 import { leakCommands } from './leak-commands.ts';
@@ -76,6 +77,7 @@ export function makeProgram(script: string, first?: string): Command {
   enginesCommand(program);
   nodeCommand(program);
   membersCommand(program);
+  siteCommand(program);
   staffCommands(program);
   program.commandsGroup('To repair a world:');
   nodeActions(program);

@@ -3,7 +3,6 @@
 // `node.ts` starts it. Game state lives here and nowhere else; players never connect here, so that
 // their traffic and its garbage delay no consensus.
 import type { NodeId } from '../base/id.ts';
-import { hasQuorum } from '../base/quorum.ts';
 import { Random } from '../base/random.ts';
 import { GroupLoop } from '../runtime/group-loop.ts';
 import type { PeerMessage } from '../wire/peer.ts';
@@ -23,8 +22,8 @@ import { GroupChanges } from './groups/group-changes.ts';
 import { HeldGroups } from './groups/held-groups.ts';
 import { hasMap } from './topology/growth.ts';
 import { shardsOf } from './topology/surroundings.ts';
-import { foundationOf, readAnywhere, regionNodesOf } from './topology/topology.ts';
-import { openWitness } from './placement/witness.ts';
+import { readAnywhere, regionNodesOf } from './topology/topology.ts';
+import { Witnesses } from './placement/witnesses.ts';
 
 const SEED_BYTES = 16;
 /** What a node says of players and regions that has neither. */
@@ -77,7 +76,7 @@ export function openGlobalNode(setting: NodeSetting, probe: GlobalProbe = {}): N
     groups: statuses,
     audit: (fresh) => auditor.audit(fresh),
     read: (log, query) => [...groups.values()].find(({ name }) => name === log)?.read(query),
-    seesMajority: () => seesMajority(setting),
+    seesMajority: () => witness.seesMajority,
     worldEnds: () => witness.stop(),
     async stop() {
       for (const part of [clusterJoin, held, changes, outboxes.dispatcher, witness, route]) part.stop();
@@ -92,7 +91,7 @@ interface GlobalParts {
   readonly logged: ExternalLogGroups;
   readonly requestServer: GroupRequestServer;
   readonly route: ReturnType<typeof openRoute>;
-  readonly witness: ReturnType<typeof openWitness>;
+  readonly witness: Witnesses;
   readonly clusterJoin: ClusterJoin;
   readonly auditor: Auditor;
   readonly held: HeldGroups;
@@ -119,7 +118,7 @@ function openParts(setting: NodeSetting, storage: Storage, probe: GlobalProbe): 
   const { dispatcher } = outboxes;
   const requestServer = openGlobal(setting, { groups, sender, changed: (group) => dispatcher.changed(group) });
   const clusterJoin = new ClusterJoin(setting, sender, held);
-  const witness = openWitness(setting, { groups, sender, route });
+  const witness = new Witnesses(setting, { groups, sender, route });
   const changes = new GroupChanges(setting, groupLoop, route);
   return { groupLoop, logged, auditor, held, route, outboxes, requestServer, clusterJoin, witness, changes };
 }
@@ -141,11 +140,6 @@ function deliver(from: NodeId, message: PeerMessage, to: GlobalParts): void {
   else if (message.kind === 'leads') to.route.led(from, message);
   else if (message.kind === 'beat') to.witness.heard(from, message);
   else if (message.kind === 'incarnations') to.clusterJoin.received(from, message);
-}
-
-/** By the links to the other witnesses; the groups judge for themselves, by what is answered. */
-function seesMajority({ topology, doors: { peers } }: NodeSetting): boolean {
-  return hasQuorum({ incoming: foundationOf(topology).witnesses, outgoing: [] }, (witness) => peers.connected(witness));
 }
 
 function openGlobal(

@@ -4,7 +4,6 @@
 // resume at another one with their token, and repeat calls without an answer under the same command ids.
 import type { PlayerId } from '../base/id.ts';
 import type { Cache } from '../runtime/ports.ts';
-import { encodeQuery } from '../wire/command.ts';
 import { PLACEMENT_PUSH } from '../wire/placement.ts';
 import { STORE } from '../wire/levels.ts';
 import { lookMetresOf } from '../world/space-rules.ts';
@@ -14,6 +13,8 @@ import { Accounts, type AccountsOptions } from './gateway/accounts.ts';
 import { BrowserLogIns } from './gateway/browser-log-ins.ts';
 import { Appointments, type AppointmentsOptions } from './placement/appointments.ts';
 import { CopyChanges } from './placement/copy-changes.ts';
+import { callsTo } from './placement/calls-to.ts';
+import { Reach } from './calls/reach.ts';
 import { MemoryCache } from './cache/memory-cache.ts';
 import { Gateway } from './gateway/gateway.ts';
 import { openFinder } from './gateway/gateway-finder.ts';
@@ -30,7 +31,7 @@ import type { NodeRole, NodeSetting } from './node-role.ts';
 import { BatchedSender } from './calls/batched-sender.ts';
 import { openEvents } from './events/stream-events.ts';
 import { type CopiedSpace, RegionCopies } from './region-copies.ts';
-import { type Ask, ASK_DEADLINE_MS, openRoute, type Route, routedLogs } from './calls/route.ts';
+import { type Ask, openRoute, type Route, routedLogs } from './calls/route.ts';
 import { Sharing } from './sharing.ts';
 import { claimIn } from './space/newcomer-claims.ts';
 import { KnownShards } from './calls/shard-calls.ts';
@@ -42,7 +43,6 @@ import { mapsRegionOf } from './topology/maps-region.ts';
 import {
   DEFAULT_HOME_AFTER_MS,
   foundationOf,
-  type GroupPlan,
   regionNodesOf,
   type Topology,
   withLogFeatures,
@@ -52,14 +52,13 @@ import { type EngineWatch, watchEngine } from './watch-engine.ts';
 type IsLand = ReturnType<NodeSetting['doors']['loadLand']>;
 
 export function openRegionNode(setting: NodeSetting, probe: RegionProbe = {}): NodeRole {
-  const { topology } = setting;
   const { clock } = setting.doors;
   const parts = openParts(setting, probe);
   const { route, events, copies, store, spaces, gateway, fromOutside, identities, appointments, changes } = parts;
   probe.opened?.(parts);
   /** Since a supervisor has asked. */
   let sharing: Sharing | undefined;
-  const reach = new Reach(route, topology.groups);
+  const reach = new Reach(route, setting);
   const watches = [watchCache(setting), watchLogIns(setting, gateway), watchIdentities(setting, identities)];
   return {
     ...playedAt(setting, gateway, spaces),
@@ -143,7 +142,7 @@ function openParts(setting: NodeSetting, probe: RegionProbe): RegionParts {
     },
   });
   const changes = new CopyChanges(setting, {
-    calls,
+    calls: appointments.calls,
     sets: copies.sets,
     placed: (region) => appointments.region(region),
   });
@@ -418,6 +417,7 @@ function openAppointments(
     get copies() {
       return [...o.copies.sets.values()];
     },
+    groups: { topology: () => setting.topology, callsTo: (group) => callsTo(o.calls, group) },
     isLinked: (node) => peers.connected(node),
     homeAfterMs: topology.homeAfterMs ?? DEFAULT_HOME_AFTER_MS,
   });
@@ -435,42 +435,4 @@ function placedFor(
     if (fence !== null || name === undefined) return;
     o.gateway.regionAppointed({ name, appointments });
   };
-}
-
-/** No feature has such a call: a group refuses it, and whoever refuses can be reached. */
-const REACHABLE: Uint8Array = encodeQuery({ player: 0, call: 'reachable', args: new Uint8Array(0) });
-
-/**
- * Whether a gateway has reached the leader of every group once: then it can serve players.
- * It then stays ready, since positions need no group.
- */
-export class Reach {
-  readonly #route: Route;
-  readonly #unreached: Set<number>;
-
-  constructor(route: Route, groups: readonly GroupPlan[]) {
-    this.#route = route;
-    this.#unreached = new Set(groups.map(({ number }) => number));
-  }
-
-  get isDone(): boolean {
-    return this.#unreached.size === 0;
-  }
-
-  start(): void {
-    for (const group of this.#unreached) this.#ask(group);
-  }
-
-  #ask(group: number): void {
-    this.#route.ask({
-      group,
-      mode: 'query',
-      body: REACHABLE,
-      deadlineMs: ASK_DEADLINE_MS,
-      answer: ({ kind }) => {
-        if (kind === 'answered') this.#unreached.delete(group);
-        else this.#ask(group);
-      },
-    });
-  }
 }

@@ -13,11 +13,11 @@ import {
   changeCopies,
   COPIES_MAX,
   type CopyReport,
+  type FollowedPage,
   followMap,
   type FoundedRegion,
   foundRegions,
   leaveRegion,
-  type MapFacts,
   movePrimary,
   observe,
   PLACEMENT_PUSH,
@@ -29,9 +29,21 @@ import {
   reportWiped,
   returnHome,
   type SoughtRegion,
+  type Statement,
 } from '../wire/placement.ts';
+import {
+  dismissPanels,
+  enlist,
+  handRegion,
+  type PushedChanges,
+  readChanges,
+  readPanels,
+  takeRegion,
+  testify,
+} from '../wire/placement-groups.ts';
 import { type Caller, type Command, command, type CommandContext, type Feature, query } from '../world/feature.ts';
 import { isCopyStep, promisersOf, stepBetween } from '../world/placement/copy-steps.ts';
+import { dismissFormerPanels, enlistWitness } from '../world/placement/panels.ts';
 import { placedRegion, Placement } from '../world/placement/state.ts';
 import { promised, search, succeeded } from '../world/placement/succession.ts';
 
@@ -48,6 +60,7 @@ export const placement: Feature<Placement> = {
   commands: {
     /** A topology that is older than the known one changes nothing. Its nodes will restart soon. */
     found: command('service', foundRegions, (state: Placement, { version, witnesses, regions }, context) => {
+      if (state.hasEnlisted) return done(null);
       const isNewer = state.witnesses.length === 0 || version > state.version;
       if (isNewer) {
         state.version = version;
@@ -62,10 +75,42 @@ export const placement: Feature<Placement> = {
       return done(null);
     }),
     observe: command('service', observe, (state: Placement, statement, context) => {
-      if (!state.witnesses.includes(statement.witness)) return rejected('no-such-witness');
-      const latest = state.hear(statement);
+      // A witness that has lost its map would acknowledge heartbeats without a mandate.
+      const { number, enlisted } = state.panels;
+      if (number > 0 || enlisted.includes(statement.witness)) return rejected('no-such-witness');
+      return hear(state, statement, context);
+    }),
+    testify: command('service', testify, hear),
+    enlist: command('service', enlist, (state: Placement, enlistment, context) => {
+      if (enlistWitness(state, enlistment)) push(context, []);
+      return done(state.allPanels());
+    }),
+    dismiss: command('service', dismissPanels, (state: Placement, { below }, context) => {
+      dismissFormerPanels(state, below);
       settle(state, context);
-      return done({ latest });
+      return done(null);
+    }),
+    /** Appoints the region once more, which ends all leases of this group. The site gives the leases of that epoch. */
+    hand: command('service', handRegion, (state: Placement, { region: number, to }, context) => {
+      if (!state.hasEnlisted) return rejected('not-enlisted');
+      const region = state.regions.get(number);
+      if (region !== undefined && !state.handed.has(number)) {
+        state.handed.set(number, { number, to, region: null });
+        const isByHand = ['moved', 'forced'].includes(
+          region.appointments.findLast((each) => !isCopyStep(each))?.cause ?? '',
+        );
+        const stay = { cause: isByHand ? 'moved' : 'returned', to: region.primary } as const;
+        if (region.search === null) handOver(state, search(region, stay, context.nowMs), context);
+      }
+      const handed = state.handed.get(number);
+      return handed === undefined ? rejected('no-such-region') : done(handed.region);
+    }),
+    take: command('service', takeRegion, (state: Placement, region, context) => {
+      if (state.regions.has(region.number)) return done(null);
+      if (!state.hasEnlisted) return rejected('not-enlisted');
+      change(state, region, context);
+      settle(state, context);
+      return done(null);
     }),
     promise: regionCommand('service', promiseEpoch, (region, promise, state, context) => {
       if (!promisersOf(region.copies, region.search).includes(promise.node)) return rejected('not-a-copy');
@@ -135,18 +180,18 @@ export const placement: Feature<Placement> = {
         : rejected('not-primary'),
     ),
     /** Takes the place of `found` once the world has a map. The copies in the map only found a region. */
-    follow: command('service', followMap, (state: Placement, { version, witnesses, regions, map }, context) => {
-      if (state.witnesses.length === 0 || version > state.version) {
-        state.version = version;
-        state.setWitnesses(witnesses);
-      }
-      const listed = new Set(regions.map(({ number }) => number));
+    follow: command('service', followMap, (state: Placement, page, context) => {
+      const { version, above, upTo, regions, kept } = page;
+      state.version = Math.max(state.version, version);
+      const listed = new Set([...regions.map(({ number }) => number), ...kept]);
       for (const known of state.regions.values()) {
-        if (!listed.has(known.number) && known.number <= map.highestLog) state.regions.delete(known.number);
-        else exchangeReplaced(state, known, map, context);
+        if (known.number <= above || known.number > upTo) continue;
+        if (listed.has(known.number)) exchangeReplaced(state, known, page, context);
+        else state.regions.delete(known.number);
       }
       // An older map may still list a zone that has closed.
-      const unknown = version < state.version ? [] : regions.filter(({ number }) => !state.regions.has(number));
+      const isUnknown = ({ number }: FoundedRegion): boolean => !state.regions.has(number) && !state.handed.has(number);
+      const unknown = version < state.version ? [] : regions.filter(isUnknown);
       for (const founded of unknown) addRegion(state, founded, context);
       settle(state, context);
       return done(null);
@@ -172,6 +217,10 @@ export const placement: Feature<Placement> = {
   },
   queries: {
     map: query('service', readMap, (state: Placement) => done(state.map())),
+    panels: query('service', readPanels, (state: Placement) => done(state.allPanels())),
+    since: query('service', readChanges, (state: Placement, { after }) =>
+      state.hasEnlisted ? done(state.changesAfter(after)) : rejected('not-enlisted'),
+    ),
   },
   create: () => new Placement(),
   advance() {},
@@ -198,6 +247,17 @@ function regionCommand<Args extends { readonly region: number }, Value, Refusal 
   });
 }
 
+function hear(
+  state: Placement,
+  statement: Statement,
+  context: CommandContext,
+): Decision<{ readonly latest: number }, 'no-such-witness'> {
+  if (!state.isWitness(statement.witness)) return rejected('no-such-witness');
+  const latest = state.hear(statement);
+  settle(state, context);
+  return done({ latest });
+}
+
 /** Returns whether the reporting node is the region's primary in the current epoch. */
 function isOfPrimary({ epoch, node }: CopyReport, region: SoughtRegion): boolean {
   return region.primary === node && region.epoch === epoch;
@@ -218,7 +278,7 @@ function addRegion(state: Placement, { number, copies }: FoundedRegion, { nowMs 
 function exchangeReplaced(
   state: Placement,
   region: SoughtRegion,
-  { replaced }: MapFacts,
+  { replaced }: FollowedPage,
   context: CommandContext,
 ): void {
   const copies = region.copies.map((node) => replaced.find(({ from }) => from === node)?.to ?? node);
@@ -267,7 +327,19 @@ function settle(state: Placement, context: CommandContext): void {
   }
 }
 
-function change(state: Placement, region: SoughtRegion, { tell }: CommandContext): void {
-  state.regions.set(region.number, region);
-  tell(NODES, PLACEMENT_PUSH, [placedRegion(region)]);
+function change(state: Placement, region: SoughtRegion, context: CommandContext): void {
+  const { number } = region;
+  const handed = state.handed.get(number);
+  if (handed !== undefined && region.search === null) {
+    state.handed.set(number, { ...handed, region });
+    state.regions.delete(number);
+    state.regions.stamp(number);
+  } else state.regions.set(number, region);
+  const stamped = state.hasEnlisted ? state.stamped(number) : undefined;
+  if (stamped === undefined) context.tell(NODES, PLACEMENT_PUSH, [placedRegion(region)]);
+  else push(context, [stamped]);
+}
+
+function push({ tell, here }: CommandContext, regions: PushedChanges['regions']): void {
+  tell(NODES, PLACEMENT_PUSH, { group: here.number, regions });
 }

@@ -367,6 +367,8 @@ type LivenessMessage =
       /** Of the process that beats; a later start has a higher one. */
       readonly incarnation: number;
       readonly sequence: number;
+      /** The placement group, and the panel by which the node counts its lease. It's absent without a map or sites. */
+      readonly to?: { readonly group: number; readonly panel: number };
     }
   | {
       readonly kind: 'beat-heard';
@@ -376,12 +378,17 @@ type LivenessMessage =
       readonly known: number;
       /** False while the witness's word that the asker failed stands. */
       readonly counts: boolean;
+      /** The placement group, if the beat named one. */
+      readonly group?: number;
     };
 
 function writeLiveness(writer: ByteWriter, message: LivenessMessage): ByteWriter {
   writer.varint(message.incarnation).varint(message.sequence);
-  if (message.kind === 'beat') return writer;
-  return writer.varint(message.known).u8(message.counts ? 1 : 0);
+  if (message.kind === 'beat') {
+    return message.to === undefined ? writer : writer.varint(message.to.group).varint(message.to.panel);
+  }
+  writer.varint(message.known).u8(message.counts ? 1 : 0);
+  return message.group === undefined ? writer : writer.varint(message.group);
 }
 
 /**
@@ -389,7 +396,8 @@ function writeLiveness(writer: ByteWriter, message: LivenessMessage): ByteWriter
  * `peer.ts` puts them into frames. They are small and many: five a second from each region node.
  */
 function readBeat(reader: ByteReader): LivenessMessage {
-  return { kind: 'beat', incarnation: reader.varint(), sequence: reader.varint() };
+  const beat = { kind: 'beat', incarnation: reader.varint(), sequence: reader.varint() } as const;
+  return reader.remaining === 0 ? beat : { ...beat, to: { group: reader.varint(), panel: reader.varint() } };
 }
 
 function readBeatHeard(reader: ByteReader): LivenessMessage {
@@ -399,5 +407,6 @@ function readBeatHeard(reader: ByteReader): LivenessMessage {
     sequence: reader.varint(),
     known: reader.varint(),
     counts: reader.u8() === 1,
+    ...(reader.remaining === 0 ? {} : { group: reader.varint() }),
   };
 }

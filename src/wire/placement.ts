@@ -24,8 +24,10 @@ const PLACED_REGIONS_MAX = LOGS_MAX;
 /** A node's plan remembers so many of the IDs that it has replaced. */
 export const REPLACED_IDS_MAX = 16;
 export const COPIES_MAX = 9;
-const WITNESSES_MAX = 64;
-const BEATING_NODES_MAX = 256;
+/** Only a world without a map has more witnesses than a group has members. */
+const WITNESSES_MAX: number = NODES_MAX;
+/** A statement about so many nodes takes 23 KiB. */
+const BEATING_NODES_MAX: number = NODES_MAX;
 /** Appointments that are remembered of each region; older ones are told by the logs of the nodes. */
 export const APPOINTMENTS_MAX = 8;
 
@@ -33,6 +35,8 @@ const count = integer(0, Number.MAX_SAFE_INTEGER);
 const node = integer(1, 65_535) as Schema<NodeId>;
 const number = integer(1, LOG_NUMBER_MAX);
 const nodes = (max: number): Schema<readonly NodeId[]> => distinct(list(node, max));
+export const witnessList = nodes(WITNESSES_MAX);
+export { node as nodeId, number as regionNumber };
 
 /** A place in a region's log. */
 const position = object({ epoch: count, sequence: count });
@@ -42,22 +46,24 @@ export type Position = Infer<typeof position>;
 const foundedRegion = object({ number, copies: nodes(COPIES_MAX) });
 export type FoundedRegion = Infer<typeof foundedRegion>;
 
-const founded = {
+const foundation = object({
   /** Grows with each change of the topology. It counts replaced nodes, lost nodes and the revisions of the map. */
   version: count,
   witnesses: nodes(WITNESSES_MAX),
   regions: list(foundedRegion, PLACED_REGIONS_MAX),
-};
-const foundation = object(founded);
+});
+export type Foundation = Infer<typeof foundation>;
 
-const mapFacts = object({
-  /** A region up to this number that isn't listed is closed for good. */
-  highestLog: count,
+/** Describes the logs with numbers `above` one and `upTo` another. A region that isn't listed or `kept` is forgotten. */
+const followedPage = object({
+  version: count,
+  above: count,
+  upTo: count,
+  regions: list(foundedRegion, PLACED_REGIONS_MAX),
+  kept: list(number, PLACED_REGIONS_MAX),
   replaced: list(object({ from: node, to: node }), NODES_MAX * REPLACED_IDS_MAX),
 });
-export type MapFacts = Infer<typeof mapFacts>;
-/** Only a world with a map has `map`. */
-export type Foundation = Infer<typeof foundation> & { readonly map?: MapFacts };
+export type FollowedPage = Infer<typeof followedPage>;
 
 const opinionOf = object({
   node,
@@ -68,7 +74,7 @@ const opinionOf = object({
 export type OpinionOf = Infer<typeof opinionOf>;
 
 /** All that one witness thinks at one moment. */
-const statement = object({
+export const statement = object({
   witness: node,
   /** Of the statement: a later one has a higher number, across restarts too. */
   number: count,
@@ -155,13 +161,13 @@ const current = {
 };
 /** What copies are asked to promise while a new primary is sought. `to`: whom an operator wants, else the freshest copy. */
 const fence = { epoch: count, cause, to: nullable(node) };
-const placedRegion = object({ ...current, fence: nullable(object({ ...fence, promised: nodes(COPIES_MAX) })) });
+export const placedRegion = object({ ...current, fence: nullable(object({ ...fence, promised: nodes(COPIES_MAX) })) });
 export type PlacedRegion = Infer<typeof placedRegion>;
 
 /** A fence as `placement` itself remembers it, with one promise of each copy that answered. */
 const search = object({ ...fence, sinceMs: count, promises: list(copyPromise, COPIES_MAX) });
 export type Search = Infer<typeof search>;
-const soughtRegion = object({ ...current, search: nullable(search) });
+export const soughtRegion = object({ ...current, search: nullable(search) });
 export type SoughtRegion = Infer<typeof soughtRegion>;
 
 /** The whole of what `placement` remembers, in its snapshot. */
@@ -177,9 +183,10 @@ export const placedRegions = list(placedRegion, PLACED_REGIONS_MAX);
 /** What the witnesses together think of a node's newest process: how many doubt it, those that call it failed included. */
 const nodeStanding = object({ node, incarnation: count, suspectedBy: count, failedBy: count });
 export type NodeStanding = Infer<typeof nodeStanding>;
+export const nodeStandings = list(nodeStanding, BEATING_NODES_MAX);
 const placementMap = object({
   witnesses: nodes(WITNESSES_MAX),
-  nodes: list(nodeStanding, BEATING_NODES_MAX),
+  nodes: nodeStandings,
   regions: placedRegions,
 });
 export type PlacementMap = Infer<typeof placementMap>;
@@ -190,8 +197,8 @@ const stays = ['is-primary', 'has-failed', 'being-fenced'] as const;
 
 /** Makes regions known that are not yet, and exchanges replaced nodes; else it changes nothing. */
 export const foundRegions = shape(foundation, nothing, []);
-/** The same for a world with a map. It also forgets closed zones, and changes known copies only for replaced nodes. */
-export const followMap = shape(object({ ...founded, map: mapFacts }), nothing, []);
+/** The same with a map or sites. It forgets closed zones, and changes known copies only for replaced nodes. */
+export const followMap = shape(followedPage, nothing, []);
 /** The primary asks for its copies in another order, with one node more, or with one node fewer. */
 export const changeCopies = shape(object({ ...ofCopy, copies: nodes(COPIES_MAX) }), begunEpoch, [
   'no-such-region',

@@ -195,7 +195,13 @@ export interface OutcomeCounts {
 /** What a region node knows about primaries and live nodes. */
 export interface PlacementStatus {
   readonly regions: readonly PlacedRegion[];
-  readonly nodes: readonly NodeStanding[];
+  readonly nodes: readonly WitnessedNode[];
+}
+
+/** What the witnesses of one placement group think of a node. */
+export interface WitnessedNode extends NodeStanding {
+  /** How many witnesses the group has. It's absent if all global nodes are witnesses. */
+  readonly witnesses?: number;
 }
 
 /** The archive's progress in a log that this node leads. */

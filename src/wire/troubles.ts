@@ -25,7 +25,7 @@ const NO_PRIMARY = 'A region has no primary';
 const ENTRIES: readonly (readonly [about: RegExp, entry: string])[] = [
   // A studio may name its feature as it likes: `stores.buy in economy`.
   [/ in /, 'A feature has an error'],
-  [/^(link|sanctions of) /, 'A machine is cut off'],
+  [/^(link |sanctions of |site$)/, 'A machine is cut off'],
   [/^(rules|sessions) of /, "An upgrade or a publish isn't finished"],
   [/^audit log$/, 'A disk is filling up'],
   [/^(clock$|store of )/, 'The clock is wrong'],

@@ -80,6 +80,10 @@ export class ChangingWorld extends SeedWorld {
     this.nodes.delete(id);
     this.network.kill(id);
     node.worldEnds();
-    await node.stop();
+    if (node.players !== undefined) return node.stop();
+    // A group's leader first waits for a successor.
+    let isStopped = false;
+    void node.stop().then(() => (isStopped = true));
+    await this.until('the node has stopped', () => isStopped, 5);
   }
 }

@@ -120,7 +120,6 @@ export class PlacedWorld {
       sender: new BatchedSender(clock, peers),
       calls: this.#calls(),
       foundation: foundationOf(this.topology),
-      regions: this.topology.regions,
       nodes: this.topology.nodes.filter(({ kind }) => kind === 'region').map((node) => node.id),
     });
     this.witnesses.set(id, witness);

@@ -2,13 +2,13 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 
-import { at, EU, headed, Placed, REGIONS, WITNESSES } from '../support/asked-placement.ts';
+import { at, EU, headed, Placed, REGIONS } from '../support/asked-placement.ts';
 
 const ofPrimary = { region: EU, epoch: 2, node: 8 };
 
 function follow(placed: Placed, version: number, more: object = {}, map: object = {}): void {
-  const facts = { highestLog: 104, replaced: [], ...map };
-  assert.equal(placed.ask('follow', { version, witnesses: WITNESSES, regions: REGIONS, ...more, map: facts }), 'done');
+  const facts = { above: 0, upTo: 104, kept: [], replaced: [], ...map };
+  assert.equal(placed.ask('follow', { version, regions: REGIONS, ...more, ...facts }), 'done');
 }
 
 test('a copy is added once majorities of the old and the new copies have promised', () => {
@@ -52,10 +52,10 @@ test('the map exchanges replaced nodes in the copies, and changes them in no oth
 test('an older map neither closes a new zone nor founds a closed one again', () => {
   const placed = new Placed();
   const zoned = { regions: [...REGIONS, { number: 105, copies: [6, 7, 8] }] };
-  follow(placed, 2, zoned, { highestLog: 105 });
+  follow(placed, 2, zoned, { upTo: 105 });
   follow(placed, 1);
   assert.equal(placed.region(105).fence?.cause, 'founded');
-  follow(placed, 3, {}, { highestLog: 105 });
-  follow(placed, 2, zoned, { highestLog: 105 });
+  follow(placed, 3, {}, { upTo: 105 });
+  follow(placed, 2, zoned, { upTo: 105 });
   assert.equal(placed.ask('begun', { region: 105, epoch: 2, node: 6 }), 'no-such-region');
 });

@@ -32,7 +32,7 @@ export async function promoteCopy(world: ChangeableWorld, promotion: Promotion):
   const view = await world.view();
   const placed = view.regions.find((each) => each.region === region);
   const target = world.topology().nodes.find(({ name }) => name === node);
-  const witness = view.nodes.find(({ kind, condition }) => kind === 'global' && condition === 'up');
+  const witness = witnessFor(world.topology(), view, region);
   invariant(placed !== undefined && target !== undefined, 'the region and the node are there');
   const hindrance = hindranceOf(view, placed, promotion);
   if (hindrance !== undefined) return refused(hindrance);
@@ -49,6 +49,14 @@ export async function promoteCopy(world: ChangeableWorld, promotion: Promotion):
     return { done: true, text: `${node} is primary of ${region}${loss}` };
   }
   return refused(`${node} didn't become primary of ${region}. It is too far behind, or doesn't answer.`);
+}
+
+/** Prefers a global node of the region's site, because the others may be cut off from it. */
+function witnessFor({ nodes, regions }: Topology, view: WorldView, region: string): NodeView | undefined {
+  const site = regions.find(({ name }) => name === region)?.site;
+  const running = view.nodes.filter(({ kind, condition }) => kind === 'global' && condition === 'up');
+  const isInSite = ({ name }: NodeView): boolean => nodes.some((node) => node.name === name && node.site === site);
+  return (site === undefined ? undefined : running.find(isInSite)) ?? running[0];
 }
 
 function hindranceOf(

@@ -205,8 +205,9 @@ function copyHindrance(
 }
 
 /** Returns the groups that must decide the replacement. For a region node, that's the group that appoints primaries. */
-function concerned({ groups }: Topology, { id, kind }: NodePlan): readonly string[] {
+function concerned({ groups }: Topology, { id, kind, site }: NodePlan): readonly string[] {
   return groups
+    .filter((group) => group.site === undefined || group.site === site)
     .filter(({ members, features }) => (kind === 'region' ? features.includes(placement.name) : members.includes(id)))
     .map(({ name }) => name);
 }

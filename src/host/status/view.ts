@@ -7,6 +7,8 @@ import { EDGES_MS, quantileMs } from '../../services/gateway/answer-times.ts';
 import { lossesOf, lostEntries } from '../../services/placement/placed-copy.ts';
 import { unfinishedChanges } from '../../services/map/unfinished-changes.ts';
 import { storeCopies } from '../../services/store/store-plan.ts';
+import { holdersOf } from '../../services/topology/growth.ts';
+import { hasPanels } from '../../services/topology/sites.ts';
 import type { RegionPlan, Topology } from '../../services/topology/topology.ts';
 import type { PlacedRegion } from '../../wire/placement.ts';
 import type { GroupStatus, NodeAudit, NodeStatus, OutcomeCounts, SpaceStatus } from '../../wire/status.ts';
@@ -289,14 +291,19 @@ function placedView(topology: Topology, plan: RegionPlan, statuses: Statuses): P
   };
 }
 
-/** Returns the worst standing in any node's placement map. A verdict needs a majority of the global nodes. */
+/** Returns the worst standing in any node's placement map. A verdict needs a majority of the witnesses. */
 function standingOf(topology: Topology, name: string, statuses: Statuses): TrustState | undefined {
-  const id = topology.nodes.find((node) => node.name === name)?.id;
-  const majority = topology.nodes.filter(({ kind }) => kind === 'global').length / 2;
+  const { id, kind } = topology.nodes.find((node) => node.name === name) ?? {};
+  const globals = topology.nodes.filter((node) => node.kind === 'global').length;
+  // No witness watches a gateway without copies, so its own answer counts.
+  const isUnwatched =
+    hasPanels(topology) && topology.regions.every((plan) => holdersOf(plan).every((node) => node !== id));
+  if (kind === 'region' && isUnwatched) return statuses.has(name) ? 'trusted' : undefined;
   let standing: TrustState | undefined;
   for (const { placement } of statuses.values()) {
     const known = placement?.nodes.find(({ node }) => node === id);
     if (known === undefined) continue;
+    const majority = (known.witnesses ?? globals) / 2;
     if (known.failedBy > majority) return 'failed';
     if (known.suspectedBy > majority) standing = 'suspected';
     else standing ??= 'trusted';

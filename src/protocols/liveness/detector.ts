@@ -83,7 +83,8 @@ export class Detector {
 
   /** These ought to beat from now on; of those that did before, what is known stays. */
   watch(nodes: readonly NodeId[], nowMs: number): void {
-    for (const node of this.#watched.keys()) if (!nodes.includes(node)) this.#watched.delete(node);
+    const staying = new Set(nodes);
+    for (const node of this.#watched.keys()) if (!staying.has(node)) this.#watched.delete(node);
     for (const node of nodes) {
       if (this.#watched.has(node)) continue;
       this.#watched.set(node, {

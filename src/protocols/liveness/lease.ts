@@ -17,7 +17,6 @@ import type { Beat } from './detector.ts';
 export const LEASE_MS = 2_500;
 /** How much faster a witness's clock may run than ours, in thousandths. */
 export const DRIFT_PER_MILLE = 10;
-const LEASE_MS_SURE: number = (LEASE_MS * (1_000 - DRIFT_PER_MILLE)) / 1_000;
 /** Beats whose sending is remembered: none older than a lease can still extend one. */
 const SENT_MAX = 64;
 const NEVER = Number.MIN_SAFE_INTEGER;
@@ -32,6 +31,7 @@ export interface Heard extends Beat {
 
 export class Lease {
   #witnesses: readonly NodeId[];
+  readonly #sureMs: number;
   readonly #sentMs = new Map<number, number>();
   /** When the latest beat that a witness acknowledged was sent. */
   readonly #acknowledgedMs = new Map<NodeId, number>();
@@ -41,20 +41,29 @@ export class Lease {
   #sequence = 0;
   /** Its end as it was last looked at. */
   #endMs = NEVER;
+  /** The end of the lease that the former witnesses gave. */
+  #formerEndMs = NEVER;
   /** Questions to placement that were begun; from which one on an answer counts; the newest answered one. */
   #asked = 0;
   #needed = 0;
   #answered = 0;
 
   /** `incarnation` should be higher than that of any process before; a clock that was set back is mended. */
-  constructor(witnesses: readonly NodeId[], incarnation: number) {
+  constructor(witnesses: readonly NodeId[], incarnation: number, leaseMs: number = LEASE_MS) {
     this.#witnesses = witnesses;
+    this.#sureMs = (leaseMs * (1_000 - DRIFT_PER_MILLE)) / 1_000;
     this.#incarnation = incarnation;
   }
 
   /** A witness was replaced: these are all now. */
   adopt(witnesses: readonly NodeId[]): void {
     this.#witnesses = witnesses;
+  }
+
+  /** Placement has named other witnesses. The lease that the former ones gave runs to its end. */
+  succeed(witnesses: readonly NodeId[]): void {
+    this.#formerEndMs = this.#grantedUntilMs();
+    this.adopt(witnesses);
   }
 
   /** The next beat, sent now to one witness or to all. */
@@ -88,6 +97,7 @@ export class Lease {
   /** The link to a witness broke: what it said before counts no more. */
   lost(witness: NodeId): void {
     this.#acknowledgedMs.delete(witness);
+    this.#formerEndMs = NEVER;
     this.#lostAt.set(witness, this.#sequence);
   }
 
@@ -96,7 +106,7 @@ export class Lease {
    * to ask placement first.
    */
   untilMs(nowMs: number): number {
-    const endMs = this.#reachedByMajority() + LEASE_MS_SURE;
+    const endMs = this.#grantedUntilMs();
     if (endMs > nowMs && this.#endMs <= nowMs) this.#needed = this.#asked + 1;
     this.#endMs = endMs;
     return this.isUnconfirmed ? NEVER : endMs;
@@ -123,9 +133,11 @@ export class Lease {
     return hasQuorum(voters, (witness) => nowMs - this.#acknowledgedOf(witness) < withinMs);
   }
 
-  #reachedByMajority(): number {
+  #grantedUntilMs(): number {
+    if (this.#witnesses.length === 0) return NEVER;
     const voters = { incoming: this.#witnesses, outgoing: [] };
-    return committedIndex(voters, (witness) => this.#acknowledgedOf(witness));
+    const reachedMs = committedIndex(voters, (witness) => this.#acknowledgedOf(witness));
+    return Math.max(reachedMs + this.#sureMs, this.#formerEndMs);
   }
 
   #acknowledgedOf(witness: NodeId): number {

@@ -28,8 +28,9 @@ export function unfinishedChanges(topology: Topology): readonly string[] {
   ];
 }
 
-/** Returns a clause for a log whose nodes are changing. */
+/** Returns a clause for a log whose nodes are changing, or that goes to a site. */
 export function changeOf(topology: Topology, log: LogPlan): string | undefined {
+  if ('wantedSite' in log) return `${log.name} is being handed to site ${log.wantedSite}`;
   return log.wanted && `${log.name} is ${stepsOf(topology, confirmedOf(log), log.wanted)}`;
 }
 

@@ -5,12 +5,13 @@
 import { InvalidInputError } from '../../base/errors.ts';
 import type { Topology } from '../topology/topology.ts';
 import { type AddNodes, addNodes, type SetNode, setNode } from './added-nodes.ts';
+import { type AddSite, addSite } from './added-site.ts';
 import { type CancelDrain, cancelDrain, type DrainNodes, drainNodes } from './drained-nodes.ts';
 import { type SetMembers, setMembers } from './log-members.ts';
 import { type ReplaceNode, replaceInMap } from './replaced-nodes.ts';
 import type { WishFacts, WishKind } from './wish-kind.ts';
 
-export type MapWish = AddNodes | SetNode | DrainNodes | CancelDrain | SetMembers | ReplaceNode;
+export type MapWish = AddNodes | SetNode | DrainNodes | CancelDrain | SetMembers | ReplaceNode | AddSite;
 
 const KINDS: { readonly [Kind in MapWish['kind']]: WishKind<Extract<MapWish, { kind: Kind }>> } = {
   'add-nodes': addNodes,
@@ -19,6 +20,7 @@ const KINDS: { readonly [Kind in MapWish['kind']]: WishKind<Extract<MapWish, { k
   'cancel-drain': cancelDrain,
   'set-members': setMembers,
   'replace-node': replaceInMap,
+  'add-site': addSite,
 };
 
 /** Throws `InvalidInputError` for anything that this release doesn't know as a wish. */

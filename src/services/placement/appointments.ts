@@ -1,46 +1,34 @@
-// A region node's side of placement: beats to the witnesses, its lease, and what its copies must do.
+// A region node's side of placement: what its copies must do, and what it reports about them.
 //
-// `region-node.ts` owns one. It learns appointments by a push and, each second and when in doubt, by
-// asking; what it learns it hands to the copies that this node holds and to the route to all regions.
+// `region-node.ts` owns one. It learns appointments and leases from `appointers.ts`, and hands
+// them to the copies that this node holds and to the route to all regions.
 // Invariants: a copy is given a lease only for the epoch for which this node is appointed, never beyond
 // what the witnesses acknowledged, and never before placement knows that the region's log is begun: what
 // nobody has then, no empty log takes the place of. What is older than what is known changes nothing.
-import { InvalidInputError } from '../../base/errors.ts';
 import type { NodeId } from '../../base/id.ts';
-import { majority } from '../../base/quorum.ts';
 import { nextTickMs } from '../../base/ticks.ts';
 import { BEAT_MS } from '../../protocols/liveness/detector.ts';
-import { Lease } from '../../protocols/liveness/lease.ts';
-import type { Clock, Logger } from '../../runtime/ports.ts';
-import { encodePeerMessage, type PeerMessage } from '../../wire/peer.ts';
+import type { Logger } from '../../runtime/ports.ts';
+import type { PeerMessage } from '../../wire/peer.ts';
 import {
-  type NodeStanding,
   type PlacedRegion,
-  placedRegions,
   promiseEpoch,
-  readMap,
   reportBegun,
   reportDesertion,
   reportTail,
   reportWiped,
 } from '../../wire/placement.ts';
-import type { BatchedSender } from '../calls/batched-sender.ts';
+import type { WitnessedNode } from '../../wire/status.ts';
 import type { GroupCalls } from '../calls/group-calls.ts';
+import { Appointers, type AppointersOptions, isOlder } from './appointers.ts';
+import type { PlacementCalls } from './calls-to.ts';
 import { HandOvers } from './hand-overs.ts';
 import type { PlacedCopy } from './placed-copy.ts';
 
-/** A node that no majority of witnesses answered for so long says that it sees none. */
-const SIGHT_MS = 3_500;
 /** How long a planned hand-over may be held up for what the old primary has sent to arrive. */
 const HEIR_MS_MAX = 1_000;
 
-export interface AppointmentsOptions {
-  readonly self: NodeId;
-  readonly clock: Clock;
-  readonly logger: Logger;
-  readonly sender: BatchedSender;
-  readonly calls: Pick<GroupCalls, 'serve'>;
-  readonly witnesses: readonly NodeId[];
+export interface AppointmentsOptions extends AppointersOptions {
   /** The copies at this node, as they are at each moment. */
   readonly copies: readonly PlacedCopy[];
   /** Whether a link to the node stands. */
@@ -55,12 +43,11 @@ export interface AppointmentsOptions {
 
 export class Appointments {
   readonly #o: AppointmentsOptions;
-  readonly #lease: Lease;
+  readonly #appointers: Appointers;
   readonly #handOvers: HandOvers;
   readonly #unreachablePrimaries: UnreachablePrimaries;
   readonly #copies = new Map<number, PlacedCopy>();
   readonly #regions = new Map<number, PlacedRegion>();
-  #nodes: readonly NodeStanding[] = [];
   /** The epoch that each copy has promised in this life with an empty log. */
   readonly #begunBlank = new Map<number, number>();
   /** The epoch of which placement knows each copy's promise of this life. */
@@ -70,19 +57,28 @@ export class Appointments {
   readonly #wipedMs = new Map<number, number>();
   /** Since when a planned hand-over is held up here. */
   readonly #heldUpMs = new Map<number, number>();
-  #isAsking = false;
   #worldEnds = false;
   #cancel: () => void = () => {};
 
   constructor(options: AppointmentsOptions) {
     this.#o = options;
-    this.#lease = new Lease(options.witnesses, options.clock.wallMs());
+    this.#appointers = new Appointers(options, {
+      region: (number) => this.region(number),
+      held: () => this.#copies.keys(),
+      learn: (region) => this.#learn(region),
+      extend: () => this.#extend(),
+    });
     this.copiesChanged();
-    const known = { ...options, copies: this.#copies, region: (number: number) => this.region(number) };
+    const known = {
+      ...options,
+      calls: this.calls,
+      copies: this.#copies,
+      region: (number: number) => this.region(number),
+    };
     this.#unreachablePrimaries = new UnreachablePrimaries(known);
     this.#handOvers = new HandOvers({
       ...known,
-      isTrusted: (node) => this.#nodes.some((each) => each.node === node) && !this.isDoubted(node),
+      isTrusted: (node) => this.#appointers.isTrusted(node),
       asked: () => this.#ask(),
     });
   }
@@ -93,14 +89,12 @@ export class Appointments {
 
   stop(): void {
     this.#cancel();
+    this.#appointers.stop();
   }
 
-  /** Nodes were replaced: `witnesses` are others now. */
+  /** The node has a later topology. */
   adopt(): void {
-    const { witnesses } = this.#o;
-    this.#lease.adopt(witnesses);
-    this.#beat(witnesses);
-    this.#ask();
+    this.#appointers.adopt();
   }
 
   /** The node has opened or closed copies. */
@@ -136,7 +130,7 @@ export class Appointments {
   }
 
   get seesMajority(): boolean {
-    return this.#lease.seesMajority(this.#o.clock.monotonicMs(), SIGHT_MS);
+    return this.#appointers.seesMajority;
   }
 
   /** What placement said last about a region; `undefined` before it said anything. */
@@ -149,55 +143,41 @@ export class Appointments {
   }
 
   /** What the witnesses think of the region nodes, as of the last time this node asked. */
-  get nodes(): readonly NodeStanding[] {
-    return this.#nodes;
+  get nodes(): readonly WitnessedNode[] {
+    return this.#appointers.nodes;
+  }
+
+  /** Sends each call of `placement` to the group that appoints the region in its arguments. */
+  get calls(): PlacementCalls {
+    return this.#appointers.calls;
   }
 
   /** Whether a majority of the witnesses doubts the node, as of the last time this node asked. */
   isDoubted(node: NodeId): boolean {
-    const standing = this.#nodes.find((each) => each.node === node);
-    return standing !== undefined && standing.suspectedBy >= majority(this.#o.witnesses.length);
+    return this.#appointers.isDoubted(node);
   }
 
   heard(from: NodeId, message: Extract<PeerMessage, { kind: 'beat-heard' }>): void {
-    const isCurrent = this.#lease.heard(from, message);
-    if (!isCurrent) this.#beat(this.#o.witnesses);
-    this.#extend();
+    this.#appointers.heard(from, message);
   }
 
-  /** A link stands: its witness is told at once, so that a lease need not wait for the next beat. */
   up(node: NodeId): void {
-    if (!this.#o.witnesses.includes(node)) return;
-    this.#beat([node]);
-    this.#ask();
+    this.#appointers.up(node);
   }
 
   lost(node: NodeId): void {
-    if (!this.#o.witnesses.includes(node)) return;
-    this.#lease.lost(node);
-    this.#extend();
+    this.#appointers.lost(node);
   }
 
   /** What placement pushed: JSON of the regions that changed. */
   notify(json: string): void {
-    try {
-      const value: unknown = JSON.parse(json);
-      for (const region of placedRegions.parse(value, 'placement')) {
-        // A new leader tells the past once more, which only those can tell apart who know of later.
-        if (this.#regions.has(region.number)) this.#learn(region);
-        else this.#ask();
-      }
-    } catch (cause) {
-      if (!(cause instanceof InvalidInputError) && !(cause instanceof SyntaxError)) throw cause;
-      this.#o.logger.log('warn', 'unreadable-placement', { cause: cause.message });
-    }
+    this.#appointers.notify(json);
   }
 
   #beatAt(atMs: number): void {
     const { clock } = this.#o;
     this.#cancel = clock.wakeAt(atMs, () => {
-      this.#beat(this.#o.witnesses);
-      this.#ask();
+      this.#appointers.tick();
       this.#reportTails();
       this.#handOvers.home();
       this.#unreachablePrimaries.report();
@@ -205,25 +185,8 @@ export class Appointments {
     });
   }
 
-  #beat(witnesses: readonly NodeId[]): void {
-    const { clock, sender } = this.#o;
-    const frame = encodePeerMessage({ kind: 'beat', ...this.#lease.beat(clock.monotonicMs()) });
-    for (const witness of witnesses) sender.send(witness, frame);
-  }
-
   #ask(): void {
-    if (this.#isAsking) return;
-    this.#isAsking = true;
-    const question = this.#lease.asks();
-    this.#o.calls.serve('placement.map', readMap, null, (outcome) => {
-      if (outcome.kind === 'done') {
-        this.#nodes = outcome.value.nodes;
-        for (const region of outcome.value.regions) this.#learn(region);
-        this.#lease.answered(question);
-      }
-      this.#isAsking = false;
-      if (outcome.kind === 'done') this.#extend();
-    });
+    this.#appointers.ask();
   }
 
   #learn(region: PlacedRegion): void {
@@ -245,7 +208,7 @@ export class Appointments {
 
   /** Asks the copy to promise, and tells placement when it has; again with each look at the map. */
   #promise(copy: PlacedCopy, region: PlacedRegion, fence: NonNullable<PlacedRegion['fence']>): void {
-    const { self, calls } = this.#o;
+    const { self } = this.#o;
     const { number, primary } = region;
     // The promise of an earlier life says nothing of the disk of this one: it may be lost since, or back.
     const isKnown = fence.promised.includes(self) && this.#promised.get(number) === fence.epoch;
@@ -262,7 +225,7 @@ export class Appointments {
         isBlank,
         heard: { epoch: lastEpoch, sequence: heard },
       };
-      calls.serve('placement.promise', promiseEpoch, promise, ({ kind }) => {
+      this.calls.serve('placement.promise', promiseEpoch, promise, ({ kind }) => {
         if (kind === 'done') this.#promised.set(number, epoch);
         if (kind === 'done' || primary === self) this.#ask();
       });
@@ -302,39 +265,38 @@ export class Appointments {
 
   /** Nobody is served before placement knows that the log is begun, and it is told once the disk has it. */
   #begin(copy: PlacedCopy, number: number, epoch: number): void {
-    const { self, calls } = this.#o;
+    const { self } = this.#o;
     copy.promise(epoch, (promised) => {
       if (promised.epoch !== epoch || promised.isBlank) return;
-      calls.serve('placement.begun', reportBegun, { region: number, epoch, node: self }, ({ kind }) => {
+      this.calls.serve('placement.begun', reportBegun, { region: number, epoch, node: self }, ({ kind }) => {
         if (kind === 'done') this.#ask();
       });
     });
   }
 
   #wiped(region: number, epoch: number): void {
-    const { calls, clock, self, logger } = this.#o;
+    const { clock, self, logger } = this.#o;
     const nowMs = clock.monotonicMs();
     // What is found at once again was not mended by it: searches must not chase each other.
     if (nowMs - (this.#wipedMs.get(region) ?? Number.NEGATIVE_INFINITY) < BEAT_MS) return;
     this.#wipedMs.set(region, nowMs);
     logger.log('error', 'primary-lost-its-log', { region, epoch });
-    calls.serve('placement.wiped', reportWiped, { region, epoch, node: self }, () => this.#ask());
+    this.calls.serve('placement.wiped', reportWiped, { region, epoch, node: self }, () => this.#ask());
   }
 
   /** Gives each copy that is primary here the lease that this node has now. */
   #extend(): void {
-    const untilMs = this.#lease.untilMs(this.#o.clock.monotonicMs());
-    if (this.#lease.isUnconfirmed) this.#ask();
+    const leaseOf = this.#appointers.leases();
     for (const [number, copy] of this.#copies) {
       const region = this.#regions.get(number);
       if (region?.fence !== null || region.primary !== this.#o.self || !region.isBegun) continue;
-      copy.lease(region.epoch, untilMs);
+      copy.lease(region.epoch, leaseOf(number));
     }
   }
 
   /** What a copy set aside is told once, to the appointment that cost it. */
   #reportTails(): void {
-    const { calls, self } = this.#o;
+    const { self } = this.#o;
     for (const [number, copy] of this.#copies) {
       for (const { fromEpoch, fromSequence, toEpoch, toSequence } of copy.status().lostTails) {
         const key = `${number} ${fromEpoch} ${fromSequence} ${toEpoch} ${toSequence}`;
@@ -344,18 +306,12 @@ export class Appointments {
         const from = { epoch: fromEpoch, sequence: fromSequence };
         const to = { epoch: toEpoch, sequence: toSequence };
         const tail = { region: number, epoch, node: self, from, to };
-        calls.serve('placement.lost', reportTail, tail, ({ kind }) => {
+        this.calls.serve('placement.lost', reportTail, tail, ({ kind }) => {
           if (kind === 'done' || kind === 'rejected') this.#reported.add(key);
         });
       }
     }
   }
-}
-
-/** By epoch, and within it by the epoch that copies are asked to promise. */
-function isOlder(one: PlacedRegion, other: PlacedRegion): boolean {
-  if (one.epoch !== other.epoch) return one.epoch < other.epoch;
-  return (one.fence?.epoch ?? 0) < (other.fence?.epoch ?? 0);
 }
 
 function isSameTerm(one: PlacedRegion, other: PlacedRegion): boolean {

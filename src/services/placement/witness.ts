@@ -1,69 +1,25 @@
 // A witness: receives the heartbeats of the region nodes, and reports to `placement` which nodes it suspects.
 //
-// Each global node has one. `global-node.ts` hands in beats and hints; `protocols/liveness` judges. What
+// `witnesses.ts` has one for each placement group, and hands in beats and hints; `protocols/liveness` judges. What
 // changed is stated as a whole under a number that only grows, again and again until it is recorded.
 // Invariant: a beat is acknowledged only while no word of this witness that its sender failed stands in
 // `placement`, nor is on its way there. A process that has just started does not know what the one before
 // said: its first statement must be recorded before it acknowledges anything.
 import type { NodeId } from '../../base/id.ts';
 import { nextTickMs } from '../../base/ticks.ts';
-import { Detector, DETECTOR_TICK_MS, type NodeOpinion } from '../../protocols/liveness/detector.ts';
-import type { Group } from '../../runtime/group.ts';
+import {
+  Detector,
+  DETECTOR_TICK_MS,
+  type DetectorLimits,
+  type NodeOpinion,
+} from '../../protocols/liveness/detector.ts';
 import type { Clock, Logger } from '../../runtime/ports.ts';
 import { encodePeerMessage, type PeerMessage } from '../../wire/peer.ts';
-import { followMap, type Foundation, foundRegions, movePrimary, observe } from '../../wire/placement.ts';
-import type { Operation } from '../calls/operation.ts';
+import { type FollowedPage, followMap, type Foundation, foundRegions, observe } from '../../wire/placement.ts';
+import { testify } from '../../wire/placement-groups.ts';
 import type { BatchedSender } from '../calls/batched-sender.ts';
-import { type AskingRoute, GroupCalls } from '../calls/group-calls.ts';
-import type { Route } from '../calls/route.ts';
-import type { NodeSetting } from '../node-role.ts';
-import { foundationOf, regionNodesOf } from '../topology/topology.ts';
-
-/** The witness of a global node. It reports to the node's own member of `placement` first, else by the route. */
-export function openWitness(
-  setting: NodeSetting,
-  o: { readonly groups: ReadonlyMap<number, Group>; readonly sender: BatchedSender; readonly route: Route },
-): Witness {
-  const {
-    topology,
-    node: self,
-    features,
-    doors: { clock, logger },
-  } = setting;
-  const calls = new GroupCalls({ route: localFirst(o.groups, o.route), logger, topology, features });
-  return new Witness({
-    self,
-    clock,
-    logger,
-    sender: o.sender,
-    calls,
-    get foundation() {
-      return foundationOf(setting.topology);
-    },
-    get regions() {
-      return setting.topology.regions;
-    },
-    get nodes() {
-      return regionNodesOf(setting.topology);
-    },
-  });
-}
-
-/** Asks the member that is here first; one that does not lead leaves it to the route. */
-function localFirst(groups: ReadonlyMap<number, Group>, route: AskingRoute): AskingRoute {
-  return {
-    ask(ask) {
-      const local = groups.get(ask.group);
-      if (local === undefined) return route.ask(ask);
-      const settle: Parameters<Group['propose']>[1] = (answer) => {
-        if (answer.kind === 'moved') route.ask(ask);
-        else ask.answer(answer);
-      };
-      if (ask.mode === 'command') local.propose(ask.body, settle);
-      else local.query(ask.body, settle);
-    },
-  };
-}
+import type { GroupCalls } from '../calls/group-calls.ts';
+import type { Mandate } from './mandate.ts';
 
 /** A statement that is not recorded by then is made anew. */
 const RESTATE_MS = 500;
@@ -76,9 +32,13 @@ export interface WitnessOptions {
   readonly calls: Pick<GroupCalls, 'serve'>;
   /** What the topology says of witnesses and regions. */
   readonly foundation: Foundation;
-  readonly regions: readonly { readonly number: number; readonly name: string }[];
+  /** They take the place of `foundation` once the world has a map or sites. */
+  readonly pages?: readonly FollowedPage[] | undefined;
   /** Who ought to beat. */
   readonly nodes: readonly NodeId[];
+  readonly limits?: DetectorLimits;
+  /** It's `undefined` until the world has a map or sites. */
+  readonly mandate?: Pick<Mandate, 'covers'> | undefined;
 }
 
 export class Witness {
@@ -93,16 +53,15 @@ export class Witness {
   #sameSince = 0;
   /** Holds the opinions that placement has recorded. It's `undefined` while a different statement may still arrive. */
   #recorded: readonly NodeOpinion[] | undefined;
-  /** Nodes that this witness, or the process before it, may be on record to call failed. */
-  #condemned: Set<NodeId>;
+  /** Nodes that this witness, or the process before it, may be on record to call failed. At first, that's all. */
+  #condemned: Set<NodeId> | undefined;
   #isSilent = false;
   #cancel: () => void = () => {};
 
   constructor(options: WitnessOptions) {
     this.#o = options;
-    this.#detector = new Detector(options.nodes, options.clock.monotonicMs());
+    this.#detector = new Detector(options.nodes, options.clock.monotonicMs(), options.limits);
     this.#number = options.clock.wallMs();
-    this.#condemned = new Set(options.nodes);
   }
 
   start(): void {
@@ -120,13 +79,14 @@ export class Witness {
     return this.#detector.opinions();
   }
 
-  heard(from: NodeId, { incarnation, sequence }: Extract<PeerMessage, { kind: 'beat' }>): void {
-    const { clock, sender } = this.#o;
+  heard(from: NodeId, { incarnation, sequence, to }: Extract<PeerMessage, { kind: 'beat' }>): void {
+    const { clock, mandate, sender } = this.#o;
     const isNews = this.#detector.beat(from, { incarnation, sequence }, clock.monotonicMs());
-    const counts = isNews && !this.#condemned.has(from);
+    const panel = to?.panel ?? 0;
+    const counts = isNews && this.#condemned?.has(from) === false && (mandate?.covers(panel) ?? panel === 0);
     const known = this.#detector.incarnationOf(from);
     const answer = { kind: 'beat-heard', incarnation, sequence, known, counts } as const;
-    sender.send(from, encodePeerMessage(answer));
+    sender.send(from, encodePeerMessage(to === undefined ? answer : { ...answer, group: to.group }));
   }
 
   /** Nodes were replaced: `foundation` and `nodes` are others now, and `placement` learns it. */
@@ -142,18 +102,6 @@ export class Witness {
   gone(node: NodeId): void {
     this.#detector.gone(node);
     this.#speak();
-  }
-
-  /** An operator's wish for a region's primary; what comes of it is in the map. */
-  promote({ kind, group, nodes }: Operation): void {
-    const { calls, logger, regions } = this.#o;
-    const region = regions.find(({ name }) => name === group)?.number;
-    const [to] = nodes;
-    if (region === undefined || to === undefined) return;
-    const move = { region, to, acceptLoss: kind === 'force' };
-    calls.serve('placement.move', movePrimary, move, (outcome) => {
-      logger.log('warn', 'operator-moves-primary', { ...move, outcome });
-    });
   }
 
   #tickAt(atMs: number): void {
@@ -182,27 +130,33 @@ export class Witness {
     else this.#found();
   }
 
+  /** Sends the pages one after the other. */
   #found(): void {
-    const { calls, foundation } = this.#o;
-    const founded = ({ kind }: { readonly kind: string }): void => {
-      // The topology may have changed meanwhile.
-      if (kind !== 'done' || foundation.version !== this.#o.foundation.version) return;
-      this.#isFounded = true;
-      this.#stated = [];
-      this.#speak();
+    const { calls, foundation, pages } = this.#o;
+    const send = (at: number): void => {
+      const answered = ({ kind }: { readonly kind: string }): void => {
+        // The topology may have changed meanwhile.
+        if (kind !== 'done' || foundation.version !== this.#o.foundation.version) return;
+        if (at + 1 < (pages?.length ?? 0)) return send(at + 1);
+        this.#isFounded = true;
+        this.#stated = [];
+        this.#speak();
+      };
+      const page = pages?.[at];
+      if (page === undefined) calls.serve('placement.found', foundRegions, foundation, answered);
+      else calls.serve('placement.follow', followMap, page, answered);
     };
-    const { map } = foundation;
-    if (map === undefined) calls.serve('placement.found', foundRegions, foundation, founded);
-    else calls.serve('placement.follow', followMap, { ...foundation, map }, founded);
+    send(0);
   }
 
   #state(opinions: readonly NodeOpinion[]): void {
-    const { calls, self, logger } = this.#o;
+    const { calls, mandate, self, logger } = this.#o;
     const number = ++this.#number;
     const failed = failedIn(opinions);
-    for (const node of failed) this.#condemned.add(node);
+    for (const node of failed) this.#condemned?.add(node);
     logger.log('info', 'witness-states', { number, opinions: worthTelling(opinions) });
-    calls.serve('placement.observe', observe, { witness: self, number, opinions }, (outcome) => {
+    const [call, shape] = mandate === undefined ? ['placement.observe', observe] : ['placement.testify', testify];
+    calls.serve(call, shape, { witness: self, number, opinions }, (outcome) => {
       if (outcome.kind === 'rejected') this.#isFounded = false;
       if (outcome.kind !== 'done') return;
       const { latest } = outcome.value;

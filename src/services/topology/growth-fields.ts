@@ -47,7 +47,7 @@ const OF_LISTS: Readonly<Record<string, Schemas>> = {
     replaces: list(node, REPLACED_IDS_MAX),
   },
   groups: { wanted: nodes, admitted: nodes, isAdded: boolean(), isOpening: boolean(), site },
-  regions: { wanted: nodes, admitted: nodes, site, zoneOf: log, isMerging: boolean() },
+  regions: { wanted: nodes, admitted: nodes, site, wantedSite: site, zoneOf: log, isMerging: boolean() },
 };
 
 /** Gives `parse` the input without these fields, and adds them to its result. Throws `InvalidInputError`. */

@@ -7,7 +7,8 @@
 import { invariant } from '../../base/errors.ts';
 import type { NodeId } from '../../base/id.ts';
 import { REPLACED_IDS_MAX } from '../../wire/placement.ts';
-import { hasMap, nextNodeId } from './growth.ts';
+import { nextNodeId } from './growth.ts';
+import { hasPanels } from './sites.ts';
 import type { NodePlan, Topology } from './topology.ts';
 
 /**
@@ -34,7 +35,7 @@ export function replaceNode(
     ...node,
     id: fresh,
     ...(host === undefined ? {} : { host }),
-    ...(hasMap(topology) ? { replaces: [...(node.replaces ?? []), id].slice(-REPLACED_IDS_MAX) } : {}),
+    ...(hasPanels(topology) ? { replaces: [...(node.replaces ?? []), id].slice(-REPLACED_IDS_MAX) } : {}),
   });
   const { highest, storeChange } = topology;
   return {

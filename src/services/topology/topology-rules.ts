@@ -17,6 +17,7 @@ import { regionAt } from '../../world/space/region-map.ts';
 import { copyChangeFaults } from './copy-change-faults.ts';
 import { namedRegions } from './growth.ts';
 import { mayBeLeftOut } from './own-features.ts';
+import { siteFaults } from './site-faults.ts';
 import { findNode, type GroupPlan, parseTopology, type RegionPlan, type Topology } from './topology.ts';
 
 /** Two copies can't outvote a dead third: fewer than three keep no `linearizable` promise. */
@@ -47,6 +48,7 @@ export function validateTopology(topology: Topology, features: readonly Feature[
     ...topology.groups.flatMap((group) => memberFaults(topology, group)),
     ...topology.groups.flatMap((group) => wantedMemberFaults(topology, group)),
     ...logFaults(topology),
+    ...siteFaults(topology, features),
     ...featureFaults(topology, features),
     ...topology.groups.flatMap(({ name, features: held }) =>
       togetherFaults(`group ${name}`, held, { topology, features: promising('linearizable') }),
@@ -206,6 +208,8 @@ function featureFaults(topology: Topology, features: readonly Feature[]): string
             'carries linearizable features only, remove it.',
         );
       }
+      // `siteFaults` checks what a site's group holds.
+      if (group.site !== undefined) continue;
       if (home !== undefined && feature?.isSharded !== true && feature?.isEverywhere !== true) {
         faults.push(`Feature "${name}" is in group ${home} and in ${group.name}: leave it in one.`);
       }

@@ -151,6 +151,8 @@ export interface RegionPlan {
   readonly admitted?: readonly NodeId[];
   /** The site that appoints this region's primary. Without it, the group `world` does. */
   readonly site?: string;
+  /** The site that is taking this region over from the group `world`. Only `site add` writes it. */
+  readonly wantedSite?: string;
   /** The number of the region that this log is a zone of. Only `zone split` writes it. */
   readonly zoneOf?: number;
   /** Whether `zone merge` is closing this zone. */
@@ -468,15 +470,13 @@ export function withoutLost(topology: Topology): Topology {
   return { ...topology, groups: rest.filter(({ members }) => members.length > 0) };
 }
 
-/** What `placement` knows of a world: every global node that is not lost is a witness. */
+/** What `placement` knows of a world without a map or sites: every global node that is not lost is a witness. */
 export function foundationOf(topology: Topology): Foundation {
-  const { lost = [], nodes, revision, highest } = topology;
-  const replaced = nodes.flatMap(({ id: to, replaces = [] }) => replaces.map((from) => ({ from, to })));
+  const { lost = [], nodes, revision = 0 } = topology;
   return {
-    version: ageOf(topology) + (revision ?? 0),
+    version: ageOf(topology) + revision,
     witnesses: nodes.filter(({ id, kind }) => kind === 'global' && !lost.includes(id)).map(({ id }) => id),
     regions: topology.regions.map(({ number, copies }) => ({ number, copies })),
-    ...(revision === undefined ? {} : { map: { highestLog: highest?.log ?? 0, replaced } }),
   };
 }
 

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 
 import type { NodeId } from '../../../src/base/id.ts';
-import { Reach } from '../../../src/services/region-node.ts';
+import { Reach } from '../../../src/services/calls/reach.ts';
 import { answeredBy, GROUP, MEMBERS, RouteWorld } from '../../support/route-world.ts';
 
 const [ONE, TWO, THREE] = MEMBERS as [NodeId, NodeId, NodeId];
@@ -32,7 +32,7 @@ test('the first call ever is answered, whoever of the members leads', () => {
 test('whoever leads, a gateway comes to reach the group with its first question', () => {
   for (const leader of MEMBERS) {
     const world = widen(new RouteWorld(), leader);
-    const reach = new Reach(world.route, [GROUP]);
+    const reach = new Reach(world.route, { topology: { groups: [GROUP], nodes: [] }, node: ONE, doors: world });
     reach.start();
     world.clock.advance(1_500);
     assert.ok(reach.isDone, `${leader} leads`);
@@ -66,7 +66,10 @@ test('where leadership goes from near to far no call fails, and then each is ask
     world.clock.advance(1_500);
     return answered;
   });
-  assert.deepEqual(answers, [0, 1, 2].map(() => [answeredBy(THREE)]));
+  assert.deepEqual(
+    answers,
+    [0, 1, 2].map(() => [answeredBy(THREE)]),
+  );
   world.asked.length = 0;
   world.ask(3_000, 'query');
   world.clock.advance(700);
@@ -94,7 +97,10 @@ test('a leader that never answers although his link speaks is given up, whatever
   world.clock.advance(3_000);
   const answers = world.ask(3_000, 'query');
   world.clock.advance(1_500);
-  assert.deepEqual(answers.map(({ kind }) => kind), ['unavailable']);
+  assert.deepEqual(
+    answers.map(({ kind }) => kind),
+    ['unavailable'],
+  );
 });
 
 test('a far leader whose link falls silent is not waited for', () => {
@@ -121,5 +127,8 @@ test('a smaller side that is cut off from a leader it was measured at hears with
   world.network.silence(ONE);
   world.network.silence(THREE);
   world.clock.advance(200);
-  assert.deepEqual(answers.map(({ kind }) => kind), ['unavailable']);
+  assert.deepEqual(
+    answers.map(({ kind }) => kind),
+    ['unavailable'],
+  );
 });

@@ -1,0 +1,29 @@
+// `bluemarble site add`: a site appoints the primaries of its own regions.
+import type { Command } from 'commander';
+import { sendWish, WISH_HELP, type WishCommandOptions, withWishOptions } from './growth-commands.ts';
+import { names } from './options.ts';
+
+export function siteCommand(program: Command): void {
+  const site = program
+    .command('site')
+    .summary('let a site keep its regions running when it is cut off')
+    .description('A site is a few data centres within 2 ms of each other.');
+  withWishOptions(site.command('add'))
+    .summary('give a site its own witnesses while players play')
+    .description('Gives a site its own witnesses, and hands it each region whose copies all lie in the site.')
+    .argument('<name>', 'the name of the site')
+    .argument('[nodes]', 'the nodes that join it. Nodes added with --site belong to it already', names)
+    .addHelpText(
+      'after',
+      `
+The site needs three running global nodes. A region can't leave its site again.
+
+Example:
+  bluemarble site add europe global-6,global-7,global-8,eu,eu-2,eu-3
+${WISH_HELP}`,
+    )
+    .action((name: string, nodes: readonly string[] | undefined, options: WishCommandOptions) => {
+      const finished = `Site ${name} appoints the primaries of all regions whose copies lie in it.`;
+      return sendWish({ kind: 'add-site', name, nodes: [...new Set(nodes)] }, options, finished);
+    });
+}

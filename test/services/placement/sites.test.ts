@@ -1,0 +1,115 @@
+// Sites that appoint their own primaries, with shipped nodes in memory.
+import assert from 'node:assert/strict';
+import test from 'node:test';
+
+import { type NodeId, nodeId } from '../../../src/base/id.ts';
+import { withWish } from '../../../src/services/map/wishes.ts';
+import { untilNight } from '../../support/nightly.ts';
+import { beforeSite, EU_COPIES, EU_NODES, EU_WITNESSES, PARIS, SiteWorld, withSite } from '../../support/site-world.ts';
+
+const [EU, SECOND, THIRD] = EU_COPIES as [NodeId, NodeId, NodeId];
+const FAR = nodeId(7);
+
+async function started(topology: ReturnType<typeof withSite>): Promise<SiteWorld> {
+  const world = new SiteWorld(topology);
+  await world.until('eu has a primary', () => world.primaryOf('eu') === EU);
+  await world.until('all are ready', () => [...world.nodes.values()].every((node) => node.isReady()));
+  await world.level();
+  return world;
+}
+
+function addSite(world: SiteWorld): Promise<void> {
+  const nodes = world.map.nodes.filter(({ id }) => EU_NODES.includes(id)).map(({ name }) => name);
+  return world.change((now) => withWish(now, { kind: 'add-site', name: 'europe', nodes }, { running: nodes }));
+}
+
+test('a site replaces a silent primary within 1.5 s, also for a gateway elsewhere', async () => {
+  const world = await started(withSite());
+  const far = await world.player('far', FAR);
+  await world.say(far, 1);
+  world.isolate([EU]);
+  const waitedMs = await world.say(far, 2);
+  assert.ok(waitedMs > 750 && waitedMs <= 1_500, `the player waited ${waitedMs} ms of virtual time`);
+  assert.deepEqual(await world.history(far.link), ['line 1', 'line 2']);
+});
+
+test('a site that is cut off keeps its region through a dead primary and restarts', { skip: untilNight }, async () => {
+  const world = await started(withSite());
+  const first = world.link(THIRD);
+  const who = { name: 'ada', password: 'long enough' };
+  const { value } = await first.call('account.register', who, 'sixteen or more characters');
+  const { session, token } = value as { session: number; token: string };
+  await world.say({ link: first, session }, 1);
+
+  world.isolate(EU_NODES);
+  await world.kill(EU);
+  await world.say({ link: first, session }, 2);
+  world.join(EU, world.topology);
+  for (const id of [...EU_WITNESSES, SECOND, THIRD]) await world.kill(id);
+  for (const id of [...EU_WITNESSES, SECOND, THIRD]) world.join(id, world.topology);
+  await world.until('the site is ready again', () => EU_NODES.every((id) => world.node(id).isReady()));
+
+  const link = world.link(SECOND);
+  assert.equal((await link.call('account.resume', { token }))['kind'], 'done');
+  const entered = link.send({ call: 'position.enter', args: PARIS });
+  await world.until('the player has entered', () => link.outcome(entered) !== undefined);
+  assert.equal(link.outcome(entered)?.['kind'], 'done');
+  const cutUntilMs = world.clock.monotonicMs() + 12_000;
+  await world.until('the cut has outlasted a mandate', () => world.clock.monotonicMs() > cutUntilMs, 200);
+  assert.ok((await world.say({ link, session }, 3)) < 100);
+
+  world.isolate([]);
+  const far = await world.player('far', FAR);
+  await world.say(far, 4);
+  assert.deepEqual(await world.history(far.link), ['line 1', 'line 2', 'line 3', 'line 4']);
+});
+
+test('a running world hands a region to a new site, which then goes on without the world', async () => {
+  const world = await started(beforeSite());
+  const player = await world.player('ada', THIRD);
+  await world.say(player, 1);
+  await addSite(world);
+  await world.until('the site has eu', () => world.planOf('eu')?.site === 'europe');
+  const { revision } = world.map;
+  await addSite(world);
+  assert.equal(world.map.revision, revision, 'adding the site again changes nothing');
+  assert.equal(world.planOf('asia')?.site, undefined);
+
+  world.isolate(EU_NODES);
+  await world.kill(EU);
+  await world.say(player, 2);
+  assert.deepEqual(await world.history(player.link), ['line 1', 'line 2']);
+});
+
+const VICTIMS: Readonly<Record<string, (world: SiteWorld) => NodeId | undefined>> = {
+  'the primary': () => EU,
+  'the leader of world': (world) => world.leaderOf('world'),
+  'the leader of the site': (world) => world.leaderOf('site-europe') ?? EU_WITNESSES[0],
+};
+
+for (const [victim, find] of Object.entries(VICTIMS)) {
+  test(`a hand-over loses nothing, whenever ${victim} falls silent`, { skip: untilNight }, async () => {
+    for (const afterMs of [0, 4, 10, 200]) {
+      const world = await started(beforeSite());
+      const player = await world.player('ada', THIRD);
+      await world.say(player, 1);
+      await addSite(world);
+      const isElecting = (): boolean =>
+        world
+          .node(EU)
+          .status()
+          .placement?.regions.some(({ fence }) => fence !== null) === true;
+      await world.until('the hand-over begins', isElecting, 1);
+      await world.clock.live(afterMs);
+      const silent = find(world);
+      assert.ok(silent !== undefined);
+      world.isolate([silent]);
+      await world.say(player, 2);
+      await world.until('the site has eu', () => world.node(THIRD).topology().regions[2]?.site === 'europe');
+      world.isolate([]);
+      await world.say(player, 3);
+      await world.level();
+      assert.deepEqual(await world.history(player.link), ['line 1', 'line 2', 'line 3'], `after ${afterMs} ms`);
+    }
+  });
+}
