@@ -1,7 +1,7 @@
 // Works out from a topology which nodes one node stays linked to, and which relays serve which gateways.
 //
-// A gateway's relays are the members of the placement group of its site. It sends them heartbeats anyway, so its pushes
-// need no further link, and a site that is cut off keeps its own pushes.
+// A gateway's relays are the members of the placement group of its site. So a site that is cut off keeps its own
+// pushes.
 import type { NodeId } from '../../base/id.ts';
 import { mapGroupOf } from '../map/world-map.ts';
 import { storeHolders } from '../store/store-plan.ts';

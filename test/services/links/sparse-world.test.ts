@@ -48,12 +48,13 @@ test('a world grows to 30 nodes and back without a lost gift, and an idle gatewa
   const givers = new Givers(world);
   await givers.add(REGION);
   await givers.add(nodeId(6));
-  const small = (await countTraffic(world, 1)).get(A);
+  const small = (await countTraffic(world, 5)).get(A);
   const added = await addGateways(world, 20);
   await givers.add(B);
-  world.clock.advance(UNUSED_MS + 1_000);
-  const large = (await countTraffic(world, 1)).get(A);
-  assert.ok(small !== undefined && large !== undefined && large.messages <= 2 * small.messages + 20);
+  world.clock.advance(UNUSED_MS - 4_000);
+  const large = (await countTraffic(world, 5)).get(A);
+  assert.ok(small !== undefined && large !== undefined && large.messages <= 2 * small.messages);
+  assert.ok(large.bytes <= 2 * small.bytes);
   assert.deepEqual(world.network.linksOf(A), RELAYS);
   assert.deepEqual(world.node(A).status().peersDown, []);
   await givers.rest((at) => at === B);
