@@ -11,7 +11,7 @@ import { erasureCommands } from './erasure-commands.ts';
 import { archiveCommand, enginesCommand, moveLogCommand } from './engines.ts';
 import { describeCommand, publishCommand, runCommand, testCommand } from './feature-commands.ts';
 import { giftCommand } from './gift-command.ts';
-import { membersCommand } from './growth-commands.ts';
+import { membersCommand, shardCommand } from './growth-commands.ts';
 import { siteCommand } from './site-commands.ts';
 import { keysCommand } from './key-commands.ts';
 import { guestCommand } from './guest-command.ts';
@@ -73,6 +73,7 @@ export function makeProgram(script: string, first?: string): Command {
   backupCommand(program);
   archiveCommand(program);
   shardCommands(program);
+  shardCommand(program);
   moveLogCommand(program);
   enginesCommand(program);
   nodeCommand(program);

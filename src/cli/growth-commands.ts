@@ -1,4 +1,4 @@
-// `bluemarble node add`, `node set`, `node drain`, and `members`: a running world gets other nodes and logs.
+// `bluemarble node add`, `node set`, `node drain`, `members` and `shard add`: a running world gets other nodes and logs.
 //
 // Each command sends one wish (`services/map/wishes.ts`), and waits until the nodes have carried it out.
 import { type Command, Option } from 'commander';
@@ -163,6 +163,44 @@ ${WISH_HELP}`,
         const finished =
           nodes === undefined ? `${log} has no unfinished change.` : `${log} runs on ${nodes.join(', ')}.`;
         return sendWish({ kind: 'set-members', log, nodes: nodes ?? null }, options, finished);
+      },
+    );
+}
+
+export function shardCommand(program: Command): void {
+  const shard = program
+    .command('shard')
+    .summary('add a shard to the economy')
+    .description('Changes the shards of the economy while players play. `bluemarble shards` lists them.')
+    .addHelpText('after', `\nExample:\n  bluemarble shard add economy-2\n${WISH_HELP}`);
+  withWishOptions(
+    shard.command('add').option('--members <nodes>', "its global nodes (default: the first shard's)", names),
+  )
+    .summary('add a shard while players play')
+    .description('Adds a shard to the economy. It takes new players, and `bluemarble move` gives it others.')
+    .argument('[name]', 'the name of the next shard: economy-2, economy-3 and so on')
+    .addHelpText(
+      'after',
+      `
+A shard can't be removed. Without a name, the command adds none while the newest one has no players.
+In scripts, give the name: a second run then never adds a second shard.
+
+Examples:
+  bluemarble shard add
+  bluemarble shard add economy-3 --members global-6,global-7,global-8
+${WISH_HELP}`,
+    )
+    .action(
+      async (given: string | undefined, options: WishCommandOptions & { readonly members?: readonly string[] }) => {
+        const { nextShardName } = await import('../host/growth/wish-command.ts');
+        const name = given ?? (await nextShardName({ folder: options.data, isJson: options.json }, openTerminal()));
+        if (name === undefined) process.exitCode = 1;
+        else
+          await sendWish(
+            { kind: 'add-shard', shard: name, nodes: options.members ?? null },
+            options,
+            `${name} takes players.`,
+          );
       },
     );
 }

@@ -171,7 +171,7 @@ async function start(options: NodeOptions, parent: ParentLink | undefined): Prom
   const node = startWorldNode(setting, version());
   const closed = (): unknown => options.isApart || node.worldEnds();
   const published = { folder: dirname(resolve(options.topologyFile)), live, node };
-  parent?.listen({ message: (message) => heard(node, { parent, published }, message), closed });
+  parent?.listen({ message: (message) => heard(node, { parent, published, code }, message), closed });
   const playersPort = node.players === undefined ? undefined : options.playersPort;
   const served = {
     host: plan.host,
@@ -336,7 +336,7 @@ async function readWorld({
 /** What the supervisor says: that the world ends, which its own end means too, or what an operator wants. */
 function heard(
   node: WorldNode,
-  o: { readonly parent: ParentLink; readonly published: PublishedTo },
+  o: { readonly parent: ParentLink; readonly published: PublishedTo; readonly code: WorldCode },
   message: unknown,
 ): void {
   const { parent, published } = o;
@@ -348,8 +348,7 @@ function heard(
     );
   }
   if (message.kind === 'topology' && 'topology' in message) return void node.adopt(message.topology);
-  if (message.kind === 'wish')
-    return void changeMap(node, parent, message as WishMessage & { readonly number: number });
+  if (message.kind === 'wish') return void changeMap(node, o, message as WishMessage & { readonly number: number });
   if (message.kind === 'log-step') return void stepLog(node, parent, message as LogStep & { readonly number: number });
   if (message.kind !== 'world-ends') return node.operate(message);
   node.worldEnds();
@@ -358,10 +357,10 @@ function heard(
 
 async function changeMap(
   node: WorldNode,
-  parent: ParentLink,
+  { parent, code }: { readonly parent: ParentLink; readonly code: WorldCode },
   asked: WishMessage & { readonly number: number },
 ): Promise<void> {
-  const answer = await node.changeMap((now) => withWish(now, asked.wish, asked));
+  const answer = await node.changeMap((now) => withWish(now, asked.wish, { running: asked.running, code }));
   parent.report({ kind: 'answer', number: asked.number, answer });
 }
 

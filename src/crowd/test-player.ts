@@ -283,7 +283,8 @@ export class TestPlayer {
 
   #enterMoves(moves: readonly Move[], outcome: Outcome<unknown>): void {
     const { ledger } = this.#options.company;
-    if (outcome.kind === 'done') ledger.done(moves, outcome.order ?? 0);
+    // Shards have no common order. An answer without one is later than all from before the first added shard.
+    if (outcome.kind === 'done') ledger.done(moves, outcome.order ?? Infinity);
     else if (outcome.kind === 'uncertain') ledger.uncertain(moves);
   }
 

@@ -237,7 +237,9 @@ async function move(world: Operated, { from, upTo, shard }: Asked): Promise<Answ
   const look = async (): Promise<readonly ShardView[]> => shardsIn(await world.counted());
   const before = await look();
   if (before.length === 0)
-    return refused('No shards answer: `bluemarble status` says why. An economy of one log gets more by `up --shards`.');
+    return refused(
+      'No shards answer: `bluemarble status` says why. An economy of one log gets more by `bluemarble shard add`.',
+    );
   if (!before.some((each) => each.shard === shard)) {
     return misused(`There is no shard ${shard}: there are ${before.map((each) => each.shard).join(', ')}.`);
   }

@@ -243,7 +243,8 @@ export async function planUp(wish: UpWish, entropy: Entropy, askOthers: AskOther
     : withFormerCode(reported, { own: file && remembered(file), stock: todaysStock(file?.features) });
   const isOld = former !== undefined && given !== undefined && isFounding(given.topology, former, here);
   const notes = isOld ? ignoredFileNotes(given.file, given.topology, former.topology) : [];
-  const world = planWorld({ ...wish, here, former, own: isOld ? undefined : given, file, entropy });
+  const engines = isOld && here === undefined ? { ...given.topology.engines, ...wish.engines } : wish.engines;
+  const world = planWorld({ ...wish, here, engines, former, own: isOld ? undefined : given, file, entropy });
   refuseFewerShards(world.topology, reported?.others);
   const { lines, logs } = former === undefined ? { lines: [], logs: [] } : planChange(former, file);
   const code = file === undefined ? undefined : { file: file.file, digest: file.digest };

@@ -324,7 +324,7 @@ function grownWorld(former: World, own: OwnTopology | undefined): World {
 function sharded(world: World, count: number | undefined): World {
   if (count === undefined) return world;
   if (hasMap(world.topology)) {
-    // A service file may keep its --shards after `shard add`.
+    // A service file may keep its --shards after `bluemarble shard add`.
     if (count <= Math.max(1, shardsOf(world.topology).length)) return world;
     throw new StartError('This world adds shards while it runs. Start it without --shards, and run `shard add`.');
   }

@@ -3,8 +3,9 @@
 // The nodes do the work, so the change goes on if this process or any supervisor dies. Each question may go to
 // another supervisor.
 import { askControl } from '../../adapters/node/control.ts';
+import type { Terminal } from '../../adapters/node/terminal.ts';
 import type { MapWish } from '../../services/map/wishes.ts';
-import { type AskOptions, type CommandPorts, EXIT_NOT_DONE, EXIT_USAGE, noWorld } from '../ask.ts';
+import { ask, type AskOptions, type CommandPorts, EXIT_NOT_DONE, EXIT_USAGE, noWorld, refuse } from '../ask.ts';
 import { printResult } from '../lines.ts';
 import { askRemoteSupervisor } from '../machines/far-world.ts';
 import { waitFor } from '../waits.ts';
@@ -62,6 +63,19 @@ export async function runWish(wish: MapWish, options: WishOptions, ports: Comman
   const { state, awaited, text } = await follow({ kind: 'wish-progress', wish, revision }, options, ports);
   const isDone = state === 'finished' || (state === 'unfinished' && waitMs === 0);
   return end({ state, isChanged, revision, awaited, text }, isDone ? 0 : EXIT_NOT_DONE);
+}
+
+/**
+ * Returns the name that `shard add` means if it's given none. That is the newest shard while it has no players, because
+ * the command may have been cut off. Prints why, and returns `undefined`, if the world doesn't say.
+ */
+export async function nextShardName(options: AskOptions, terminal: Terminal): Promise<string | undefined> {
+  const answer = await ask(options, { kind: 'shards' }, terminal);
+  if (answer?.kind !== 'shards') return void refuse(answer, terminal);
+  const { shards } = answer;
+  const [hub, ...further] = shards.toSorted((a, b) => a.shard.localeCompare(b.shard, 'en', { numeric: true }));
+  const newest = further.at(-1);
+  return newest?.players === 0 ? newest.shard : `${hub?.shard ?? 'economy'}-${Math.max(1, shards.length) + 1}`;
 }
 
 async function sendWish(wish: MapWish, folder: string, { clock }: CommandPorts): Promise<Heard> {

@@ -24,15 +24,16 @@ export type WishQuestion =
   | { readonly kind: 'wish-progress'; readonly wish: MapWish; readonly revision: number };
 
 export type WishAnswer =
-  /** The wish is durable in the map. `awaited` has a clause for each unfinished step. */
+  /** The wish is durable in the map. */
   | { readonly kind: 'wished'; readonly isChanged: boolean; readonly revision: number }
+  /** `awaited` has a clause for each unfinished step, and `problems` has those of the whole world. */
   | { readonly kind: 'wish-progress'; readonly awaited: readonly string[]; readonly problems: readonly string[] }
   /** The wish may be in the map or not. Asking again is safe. */
   | { readonly kind: 'later'; readonly sentence: string }
   | { readonly kind: 'refused'; readonly sentence: string; readonly isUsage?: boolean };
 
 /** What a supervisor sends its node. The node answers with a `MapResult`. */
-export interface WishMessage extends WishFacts {
+export interface WishMessage extends Pick<WishFacts, 'running'> {
   readonly kind: 'wish';
   readonly wish: MapWish;
 }

@@ -6,6 +6,7 @@
 // spare them.
 import type { NodeId } from '../../base/id.ts';
 import { majority } from '../../base/quorum.ts';
+import { hasMap } from '../../services/topology/growth.ts';
 import { ageOf } from '../../services/topology/topology.ts';
 import {
   exchangesIn,
@@ -51,7 +52,9 @@ export class ReplacementDriver {
       membersOf: (group) => world.membersOf(group),
       isUp: (node) => running.includes(node),
     });
-    for (const { group, next } of exchanges) if (next !== undefined) this.#exchange(group, next);
+    // In a world with a map, each leader exchanges its members by itself.
+    for (const { group, next } of hasMap(topology) ? [] : exchanges)
+      if (next !== undefined) this.#exchange(group, next);
     void this.#restartOne();
   }
 
@@ -65,8 +68,6 @@ export class ReplacementDriver {
       return role === undefined ? [] : [{ name, node, role, isAware: !unaware.includes(name) }];
     });
     const leader = members.find(({ role }) => role === 'leader');
-    // A leader with another map may have changed its members on purpose.
-    if (leader !== undefined && statuses.get(leader.name)?.revision !== world.topology().revision) return;
     if (leader?.isAware === true) return notify(world, leader.name, { kind: 'reconfigure', group, nodes: next });
     const heir = members.find(({ isAware, role }) => isAware && role === 'follower');
     if (leader !== undefined && heir !== undefined)

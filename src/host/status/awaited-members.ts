@@ -5,6 +5,7 @@
 // are pure.
 import type { NodeId } from '../../base/id.ts';
 import { majority } from '../../base/quorum.ts';
+import { holdersOf } from '../../services/topology/growth.ts';
 import { ageOf, type GroupPlan, lostIn, type NodePlan, type Topology } from '../../services/topology/topology.ts';
 import type { GroupStatus, NodeStatus } from '../../wire/status.ts';
 import type { TroubleView } from '../../wire/world-view.ts';
@@ -142,7 +143,7 @@ export function groupsWithoutMajority({ groups, nodes }: Topology, statuses: Sta
     const voters = survivors.filter(({ status }) => status.role !== 'learner');
     if (plan.log === 'etcd' || isLed || voters.length >= majority(plan.members.length)) return [];
     const silent = nodes.filter(
-      ({ id, name }) => plan.members.includes(id) && !answering.some(({ node }) => node === name),
+      ({ id, name }) => holdersOf(plan).includes(id) && !answering.some(({ node }) => node === name),
     );
     if (silent.length === 0) return [];
     const decided = Math.max(0, ...survivors.map(({ status }) => status.decided));
@@ -197,10 +198,10 @@ export function keepingSessionsIn(statuses: Statuses): readonly string[] {
  * Returns the answering members, best log first. Ties go to the lowest node ID, because every supervisor must choose
  * the same node. `isBlank` marks a replacement node that hasn't joined the group yet.
  */
-function answeringOf(
-  { founders, members, name }: GroupPlan,
-  statuses: Statuses,
-): readonly (Survivor & { readonly isBlank: boolean })[] {
+function answeringOf(plan: GroupPlan, statuses: Statuses): readonly (Survivor & { readonly isBlank: boolean })[] {
+  const { founders, name } = plan;
+  // A node that is joining may vote already, and have the longest log.
+  const members = holdersOf(plan);
   const answering = [...statuses].flatMap(([node, { groups, node: id }]) => {
     const status = members.includes(id) ? groups.find(({ group }) => group === name) : undefined;
     if (status === undefined) return [];

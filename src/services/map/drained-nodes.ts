@@ -127,7 +127,7 @@ function goalWithout(
   const confirmed = confirmedOf(log);
   let goal = goalOf(log);
   // A node that has yet to join may be drained at any time. That is the way out if it never starts.
-  const isChanging = goal.join() !== confirmed.join();
+  const isChanging = goal.join() !== confirmed.join() || 'isOpening' in log;
   const busy = isChanging && leaving.some(({ id }) => confirmed.includes(id)) ? busySentence(now, log) : undefined;
   if (busy !== undefined) return busy;
   for (const node of leaving) {

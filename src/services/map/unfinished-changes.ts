@@ -2,6 +2,7 @@
 //
 // `status` shows these clauses, and commands wait until theirs are gone.
 import type { NodeId } from '../../base/id.ts';
+import { storeHolders } from '../store/store-plan.ts';
 import { hasMap, holdersOf } from '../topology/growth.ts';
 import type { GroupPlan, NodePlan, RegionPlan, Topology } from '../topology/topology.ts';
 
@@ -28,8 +29,9 @@ export function unfinishedChanges(topology: Topology): readonly string[] {
   ];
 }
 
-/** Returns a clause for a log whose nodes are changing, or that goes to a site. */
+/** Returns a clause for a log that is opening, changes its nodes, or goes to a site. */
 export function changeOf(topology: Topology, log: LogPlan): string | undefined {
+  if ('isOpening' in log && log.isOpening === true) return `${log.name} is opening as a shard`;
   if ('wantedSite' in log) return `${log.name} is being handed to site ${log.wantedSite}`;
   return log.wanted && `${log.name} is ${stepsOf(topology, confirmedOf(log), log.wanted)}`;
 }
@@ -56,8 +58,7 @@ export function drainClauses(topology: Topology, draining: readonly NodePlan[]):
 /** Returns the names of the logs that a node holds or is about to hold. The CRDT store counts as one. */
 export function logsNeeding(topology: Topology, id: NodeId): readonly string[] {
   const logs = logsOf(topology).filter((log) => holdersOf(log).includes(id));
-  const { store = [], storeWanted = [], storeChange } = topology;
-  const hasStore = store.includes(id) || storeWanted.includes(id) || storeChange?.node === id;
+  const hasStore = storeHolders(topology).includes(id) || topology.storeChange?.node === id;
   return [...logs.map(({ name }) => name), ...(hasStore ? [STORE] : [])];
 }
 

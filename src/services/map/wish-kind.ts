@@ -2,12 +2,15 @@
 //
 // `wishes.ts` lists the kinds. All functions of a kind are pure.
 import type { Schema } from '../../wire/schema.ts';
+import type { WorldCode } from '../topology/log-rules.ts';
 import type { Topology } from '../topology/topology.ts';
 
-/** What a supervisor knows beyond the map. */
+/** What a supervisor and its node know beyond the map. */
 export interface WishFacts {
   /** The names of the nodes that run and answer. */
   readonly running: readonly string[];
+  /** The code that the node runs, with which a new log begins. Only `edit` gets it. */
+  readonly code?: WorldCode;
 }
 
 export interface WishKind<Wish> {

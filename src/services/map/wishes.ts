@@ -5,13 +5,14 @@
 import { InvalidInputError } from '../../base/errors.ts';
 import type { Topology } from '../topology/topology.ts';
 import { type AddNodes, addNodes, type SetNode, setNode } from './added-nodes.ts';
+import { type AddShard, addShard } from './added-shards.ts';
 import { type AddSite, addSite } from './added-site.ts';
 import { type CancelDrain, cancelDrain, type DrainNodes, drainNodes } from './drained-nodes.ts';
 import { type SetMembers, setMembers } from './log-members.ts';
 import { type ReplaceNode, replaceInMap } from './replaced-nodes.ts';
 import type { WishFacts, WishKind } from './wish-kind.ts';
 
-export type MapWish = AddNodes | SetNode | DrainNodes | CancelDrain | SetMembers | ReplaceNode | AddSite;
+export type MapWish = AddNodes | SetNode | DrainNodes | CancelDrain | SetMembers | ReplaceNode | AddShard | AddSite;
 
 const KINDS: { readonly [Kind in MapWish['kind']]: WishKind<Extract<MapWish, { kind: Kind }>> } = {
   'add-nodes': addNodes,
@@ -20,6 +21,7 @@ const KINDS: { readonly [Kind in MapWish['kind']]: WishKind<Extract<MapWish, { k
   'cancel-drain': cancelDrain,
   'set-members': setMembers,
   'replace-node': replaceInMap,
+  'add-shard': addShard,
   'add-site': addSite,
 };
 
