@@ -34,6 +34,7 @@ import type { RowOf } from '../world/tables/plan.ts';
 import type { Table } from '../world/tables/table.ts';
 import { UndoLog } from '../world/tables/undo-log.ts';
 import { playerTable, TableZoning } from '../world/zones/table-zoning.ts';
+import { zoneHooksOf } from '../world/zones/zone-guard.ts';
 import { anything } from './answer.ts';
 import { type RuleOptions, runRule } from './entry.ts';
 import type { FeatureState } from './feature-state.ts';
@@ -124,7 +125,9 @@ export function repliesFeature(
         runReplied(rule, asker.state as FeatureState, { open, outcome, context });
     }
     const reply = replyTo(open, outcome, context);
-    nestedContextOf(context).answerLate({ session: answer.session, number: answer.number, reply, isUndone: false });
+    const { session, number } = answer;
+    nestedContextOf(context).answerLate({ session, number, reply, isUndone: false });
+    zoneHooksOf(context)?.answerLate({ feature: REPLIES, player: open.player, session, number, reply });
   };
   const take = (state: State, answer: Answer, context: EventContext): void => {
     const open = openWith(state, idOf(answer));

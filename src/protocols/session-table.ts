@@ -47,6 +47,10 @@ export class SessionTable {
     return this.#byId.get(id);
   }
 
+  all(): Iterable<Session> {
+    return this.#byExpiry.all();
+  }
+
   open(id: number, expiresAtMs: number): Session {
     const session: Session = { id, expiresAtMs, answeredBelow: 1, answers: undefined, highest: 0 };
     this.#byExpiry.add(session);

@@ -84,6 +84,8 @@ export interface SessionMachine extends StateMachine {
   remembered(session: number): Uint8Array | undefined;
   /** Learns what another machine remembers; throws `InvalidInputError` for bytes that are no session. */
   learn(session: Uint8Array): void;
+  /** What is remembered of each session, in the same order on every copy. */
+  all(): Iterable<Uint8Array>;
 }
 
 /** The inner machine, to which each command of a session comes at most once. */
@@ -127,6 +129,10 @@ class ExactlyOnce implements SessionMachine {
     const writer = new ByteWriter();
     saveSession(writer, session);
     return writer.finish();
+  }
+
+  *all(): Iterable<Uint8Array> {
+    for (const { id } of this.#table.all()) yield this.remembered(id) as Uint8Array;
   }
 
   learn(bytes: Uint8Array): void {

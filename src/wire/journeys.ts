@@ -137,3 +137,8 @@ export function idIn({ number, name, shard = 0, zoneOf, regionNamed }: LogPlace,
   const isRegion = zoneOf !== undefined || regionNamed?.(name) === number;
   return isRegion ? SPAN * number + counter : numberOf(shard, counter, 0);
 }
+
+/** Returns the number of the region or zone that gave a row this number. */
+export function logOfId(id: number): number {
+  return Math.floor(id / SPAN);
+}

@@ -8,7 +8,6 @@ import { type Decision, InvalidInputError, invariant, rejected } from '../base/e
 import { playerId } from '../base/id.ts';
 import type { Notice } from '../protocols/state-machine.ts';
 import { type CommandEnvelope, encodeReply } from '../wire/command.ts';
-import type { Fact, Move } from '../wire/audit-log.ts';
 import { encodeEvent, encodeExactEvent, type EventShape } from '../wire/events.ts';
 import { LATER, numberOf, SHARDS } from '../wire/journeys.ts';
 import { mustBeNotice } from '../wire/peer.ts';
@@ -34,10 +33,10 @@ import type { SanctionList } from './sanctions.ts';
 import type { Shards } from './shards/state.ts';
 import { waitsForGoods } from './shards/transfers.ts';
 import { SHOWN_PUSH } from './shown-rows.ts';
-import { factsOf } from './tables/of-tables.ts';
-import type { Table } from './tables/table.ts';
 import { type NestedCommand, type NestedCommandContext, nestedContext } from './nested-context.ts';
 import { type GoodsAsked, mayHaveToStay, refusedAfter, refusedBefore } from './taken-goods.ts';
+import { type TriedCommand, triedInVain, type TriedOut, triedOut, unhindered } from './tried-out.ts';
+import type { ZoneLog } from './zones/zone-log.ts';
 
 /** Names a feature's exception and where it happened, such as `feature.call`, an event or `advance`. */
 export interface Fault {
@@ -57,29 +56,12 @@ export interface EntryWorkOptions {
   readonly failed: (fault: Fault) => void;
   /** The sanctions that the log knows; `undefined` while there are none. */
   readonly sanctions: () => SanctionList | undefined;
+  readonly zones: { readonly hooks: ZoneLog | undefined };
 }
 
 const HOLDINGS = 'holdings';
 const NO_REPLY: Uint8Array = new Uint8Array(0);
 const NO_COMMAND = { player: 0, session: 0, number: 0 } as const;
-
-const NONE: ReadonlySet<never> = new Set<never>();
-const UNHINDERED = {
-  edits: undefined,
-  isFaulty: false,
-  idle: NONE,
-  secret: undefined,
-  lost: NONE,
-  unfinished: undefined,
-};
-const SHOWN_CAUSE_MAX = 400;
-
-/** What a command would have done. */
-export interface TriedOut {
-  readonly reply: Uint8Array;
-  readonly moves: readonly Move[];
-  readonly rows: readonly Fact[];
-}
 
 export class EntryWork {
   readonly #o: EntryWorkOptions;
@@ -91,6 +73,8 @@ export class EntryWork {
   readonly #marks = new EntryMarks(this.effects);
   #step: Step | undefined;
   #scope: RollbackScope | undefined;
+  /** It's set while the scope has `$zones`. */
+  #zones: ZoneLog | undefined;
   #eventsTaken = 0;
   /** Earlier entries are done again: what threw in them was left out then. */
   #isAgain = false;
@@ -121,6 +105,9 @@ export class EntryWork {
     restrictionOf: (owner) => this.#restrictions.of(this.#parts, owner, this.#step?.timeMs ?? 0),
   };
 
+  /** What `$zones` needs of the entry under way. */
+  readonly means = { ...this.#within, context: (): CommandContext => this.#contextOf(this.#step as Step, NO_COMMAND) };
+
   constructor(options: EntryWorkOptions) {
     this.#o = options;
     this.#blame = new Blame({ faults: options.faults, report: (at, cause) => this.#report(at, cause) });
@@ -137,11 +124,11 @@ export class EntryWork {
   }
 
   /** What a command would do now. Nothing of it stays. `undefined` where a state has no undo log. */
-  tryOut(scope: RollbackScope, tried: Pick<Step, 'index' | 'timeMs' | 'asked' | 'command'>): TriedOut | undefined {
+  tryOut(scope: RollbackScope, tried: TriedCommand): TriedOut | undefined {
     const { asked, command } = tried;
     if (asked === undefined || command === undefined || !scope.parts.every(({ feature }) => scope.isUndone(feature)))
       return undefined;
-    const step: Step = { ...tried, ...UNHINDERED };
+    const step = unhindered(tried);
     this.effects.begin();
     this.#scope = scope;
     this.#marks.enter(scope);
@@ -150,19 +137,9 @@ export class EntryWork {
     // What throws here must not count as a fault of the log.
     this.#isAgain = true;
     try {
-      const reply = this.#answer(step, asked, command);
-      const toldOf = ({ feature, state }: Part): readonly Table[] =>
-        feature.tables?.(state).filter(({ plan }) => plan.told?.length !== 0) ?? [];
-      const rows = scope.parts.flatMap((part) =>
-        factsOf(part.feature.undoLog?.(part.state).changed() ?? [], toldOf(part)),
-      );
-      return { reply, rows, moves: scope.parts.flatMap(({ feature, state }) => feature.moves?.(state) ?? []) };
+      return triedOut(scope, this.#answer(step, asked, command));
     } catch (cause) {
-      return {
-        reply: refusal('faulty-call', step.index, String(cause).slice(0, SHOWN_CAUSE_MAX)),
-        rows: [],
-        moves: [],
-      };
+      return triedInVain(step, cause);
     } finally {
       this.#isAgain = false;
       mark.takeBack();
@@ -259,10 +236,13 @@ export class EntryWork {
 
   #attempt(scope: RollbackScope, step: Step): Uint8Array {
     this.#begin(step);
+    this.#zones = this.#o.zones.hooks?.enter(scope, step);
     if (scope.wakeMs <= step.timeMs || scope.changedCount > 0) this.#advanceAll(scope, step);
     const { asked, command } = step;
-    const reply = asked === undefined || command === undefined ? NO_REPLY : this.#answer(step, asked, command);
+    const reply = asked === undefined || command === undefined ? NO_REPLY : this.#reply(step, asked, command);
     if (step.edits !== undefined) this.#edit(step.edits);
+    this.#blame.finishing = this.#zones?.feature;
+    this.#zones?.finish(step);
     for (let at = 0; at < scope.finishing.length; at++) {
       const { part, wakeMs, watched } = scope.finishing[at] as Duties;
       if ((wakeMs > step.timeMs && watched?.changedAt === -1) || step.unfinished?.has(part.feature.name) === true)
@@ -305,7 +285,12 @@ export class EntryWork {
   #advance({ part: { feature, state }, isRolledBack, takesContext }: Duties, step: Step): void {
     if (!isRolledBack) this.#marks.notUndone += 1;
     const context = takesContext ? this.#contextOf(step, NO_COMMAND) : undefined;
-    feature.advance(state, step.timeMs, this.#notify, this.#o.here, context);
+    if (this.#zones === undefined) feature.advance(state, step.timeMs, this.#notify, this.#o.here, context);
+    else
+      this.#zones.advance(
+        feature,
+        feature.advance.bind(feature, state, step.timeMs, this.#notify, this.#o.here, context),
+      );
   }
 
   /** A feature's own code runs next. */
@@ -332,6 +317,8 @@ export class EntryWork {
   }
 
   #leaveOut(mark: Mark | undefined, cause: unknown): void {
+    // The rule lacked rows of another zone. `$zones` undoes it, and it runs again.
+    if (this.#o.zones.hooks?.isLacking === true) return;
     if (this.#step === undefined || mark === undefined || !this.#marks.undo(mark)) throw cause;
     this.#blame.leaveOut(this.#step, cause);
   }
@@ -347,6 +334,11 @@ export class EntryWork {
     let moves = 0;
     for (const { feature, state } of this.#scope?.moving ?? []) moves += feature.moved?.(state) ?? 0;
     return moves;
+  }
+
+  #reply(step: Step, asked: LocatedCall<Command>, command: CommandEnvelope): Uint8Array {
+    if (this.#zones === undefined) return this.#answer(step, asked, command);
+    return this.#zones.answer(asked, command, this.#answer.bind(this, step, asked, command));
   }
 
   #answer(step: Step, asked: LocatedCall<Command>, command: CommandEnvelope): Uint8Array {

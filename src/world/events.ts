@@ -10,6 +10,7 @@
 //    beside `deliver` because entries of older logs must come to what they came to.
 // 5. An event that can't be taken is skipped, and kept for an operator: `skipped-events.ts`.
 // 6. Several features may take one event, in the log's order. Each fails alone, and only those that failed get it again.
+// 7. In a log with zones, a handler may be undone. `zones/waiting-events.ts` then sends the event on, or runs it later.
 import { type Decision, done, InvalidInputError, invariant, rejected } from '../base/errors.ts';
 import {
   addressedEvent,
@@ -24,6 +25,7 @@ import {
 } from '../wire/events.ts';
 import { isMirrorEvent } from '../wire/mirrors.ts';
 import { integer } from '../wire/schema.ts';
+import { isLetterPiece } from '../wire/zone-letters.ts';
 import { dropEvents, retryEvents, skippedEvents } from '../wire/skipped-events.ts';
 import {
   command,
@@ -40,6 +42,7 @@ import { createTable } from './tables/of-tables.ts';
 import type { Table } from './tables/table.ts';
 import { UndoLog } from './tables/undo-log.ts';
 import { nestedContextOf, type Redeliver } from './nested-context.ts';
+import { type ZoneHooks, zoneHooksOf } from './zones/zone-guard.ts';
 
 export const EVENTS = 'events';
 
@@ -88,8 +91,13 @@ interface Takers {
   readonly keepsSkipped: boolean;
 }
 
+export interface EventsFeature extends Feature<EventState> {
+  /** Gives an event to the one feature that still needs it. If that fails, the event is kept as skipped. */
+  takeAgain(state: EventState, event: Addressed & { readonly origin: number }, context: CommandContext): void;
+}
+
 /** Of the log with this number, whose features take these events. */
-export function eventsFeature(number: number, bound: readonly BoundTaker[], keepsSkipped = false): Feature<EventState> {
+export function eventsFeature(number: number, bound: readonly BoundTaker[], keepsSkipped = false): EventsFeature {
   const byName = Map.groupBy(bound, ({ taker }) => taker.event.name);
   for (const { event } of bound.map(({ taker }) => taker))
     invariant(event.isShared === true || byName.get(event.name)?.length === 1, 'an event has one taker in a log');
@@ -106,6 +114,8 @@ export function eventsFeature(number: number, bound: readonly BoundTaker[], keep
       ),
       skipped: query('service', skippedEvents, ({ skipped }: EventState) => done(skipped.counts())),
     },
+    takeAgain: (state, event, context) =>
+      takeAddressed(takers, state, event, takingOf({ takers, state, context }, event.origin)),
     create: emptyState,
     advance() {},
     undoLog: ({ undoLog }) => undoLog,
@@ -131,17 +141,17 @@ function deliveryCommands(takers: Takers): Feature<EventState>['commands'] {
   return {
     deliver: command('service', deliverEvents, (state: EventState, batch, context) => {
       const taking = takingOf({ takers, state, context }, batch.origin, context.emit);
-      return takeAll(state, batch, ALWAYS_EVENTS_MAX, (body) => takeOrKeep(takers, state, body, taking));
+      return takeAll({ takers, state, taking }, batch, ALWAYS_EVENTS_MAX);
     }),
     deliverToFull: command('service', deliverEvents, (state: EventState, batch, context) => {
       const taking = takingOf({ takers, state, context }, batch.origin);
-      return takeAll(state, batch, ANSWERED_EVENTS_MAX, (body) => takeOrKeep(takers, state, body, taking));
+      return takeAll({ takers, state, taking }, batch, ANSWERED_EVENTS_MAX);
     }),
     deliverAfter: command('service', deliverAfter, (state: EventState, batch, context) => {
       const { origin, after } = batch;
       if (cursorOf(state, origin) < after) return done({ upTo: cursorOf(state, origin) });
       const taking = takingOf({ takers, state, context }, origin);
-      return takeAll(state, batch, ANSWERED_EVENTS_MAX, (body) => takeOrKeep(takers, state, body, taking));
+      return takeAll({ takers, state, taking }, batch, ANSWERED_EVENTS_MAX);
     }),
     trim: command('service', trimEvents, (state: EventState, { to, upTo }) => {
       state.outboxes.trim(to, upTo);
@@ -199,16 +209,18 @@ function emptyState(): EventState {
 
 /** Takes what is new, in order, while fewer than `max` events wait for the origin. */
 function takeAll(
-  state: EventState,
+  { takers, state, taking }: { readonly takers: Takers; readonly state: EventState; readonly taking: Taking },
   { origin, events }: Omit<EventBatch, 'to'>,
   max: number,
-  takeOne: (body: Uint8Array) => void,
 ): Decision<UpTo, never> {
+  const zones = zoneHooksOf(taking);
   for (const { number, body } of events) {
     if (number <= cursorOf(state, origin)) continue;
     if (!state.outboxes.hasRoom(origin, max)) break;
+    // A zone may write before its region's log has `$zones`. Its letters must wait, because nobody could repeat them.
+    if (zones === undefined ? isLetterPiece(body) : !zones.takesFrom(origin)) break;
     state.cursors.put({ origin, upTo: number });
-    takeOne(body);
+    takeOrKeep(takers, state, body, taking);
   }
   return done({ upTo: cursorOf(state, origin) });
 }
@@ -272,6 +284,20 @@ function takeAddressed({ byName }: Takers, { skipped }: EventState, { taker, bod
  * read doesn't get here before they apply: see `early-events.ts`. Each taker reads values of its own, which it may change.
  */
 function take(bound: BoundTaker, body: Uint8Array, context: Taking): TakerFailure | 'unread' | undefined {
+  const zones = zoneHooksOf(context);
+  return zones === undefined ? takeHere(bound, body, context) : takeInZone(zones, bound, body, context);
+}
+
+function takeInZone(
+  zones: ZoneHooks,
+  bound: BoundTaker,
+  body: Uint8Array,
+  context: Taking,
+): ReturnType<typeof takeHere> {
+  return zones.take(bound.feature.name, context.origin, body, () => takeHere(bound, body, context));
+}
+
+function takeHere(bound: BoundTaker, body: Uint8Array, context: Taking): TakerFailure | 'unread' | undefined {
   const read = readEvent(body, () => bound.taker.event);
   if (read.kind === 'read') {
     const outcome: unknown = bound.taker.take(bound.state(), read.args, context);

@@ -25,6 +25,7 @@ import { previewOf } from './preview.ts';
 import { goodsOfRemoved } from './removed-goods.ts';
 import { argsOf, mayAsk, readable, refusal, replyOf, valueReply } from './replies.ts';
 import { homeElsewhere, type Shards } from './shards/state.ts';
+import { type ZoneHooks, zoneHooksOf } from './zones/zone-guard.ts';
 
 /** The longest wait for a command, if a feature doesn't say when its next work is due. */
 const UNSAID_DUE_MS = 1_000;
@@ -51,9 +52,21 @@ export class FeatureReads {
   answer(request: Uint8Array, index: number, timeMs: number): Uint8Array {
     const query = readable(request, decodeQuery);
     if (query === undefined) return refusal('unreadable-command', index);
+    const zones = zoneHooksOf(this.#o);
+    return zones === undefined
+      ? this.#readOrRefuse(query, index, timeMs)
+      : this.#readInZone(zones, query, index, timeMs);
+  }
+
+  #readInZone(zones: ZoneHooks, query: QueryEnvelope, index: number, timeMs: number): Uint8Array {
+    return zones.read(query.call, () => this.#readOrRefuse(query, index, timeMs), index);
+  }
+
+  #readOrRefuse(query: QueryEnvelope, index: number, timeMs: number): Uint8Array {
     try {
       return this.#read(query, index, timeMs);
     } catch (cause) {
+      if (zoneHooksOf(this.#o)?.isLacking === true) return refusal('faulty-call', index);
       this.#report(query.call, cause, this.#o.parts().query(query.call)?.part);
       const lacksCode = [FIND_PERSONAL, FIND_PLAYED].includes(query.call) && cause instanceof ForeignDataError;
       return refusal('faulty-call', index, lacksCode ? cause.message : undefined);

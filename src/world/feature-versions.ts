@@ -55,7 +55,7 @@ const JOINED_NAMES: readonly string[] = [MAP, ZONES, HUB_MARK];
 
 /** Whether this feature makes its log keep skipped events. No earlier release runs such a log. */
 export function keepsSkippedEvents({ name, renaming }: Feature): boolean {
-  return name === EVENTS_ARE_KEPT || name === STOCK_IS_CHECKED || renaming?.isCorrected === true;
+  return name === EVENTS_ARE_KEPT || name === STOCK_IS_CHECKED || name === ZONES || renaming?.isCorrected === true;
 }
 
 /** A feature and the rules that it has. */

@@ -66,6 +66,12 @@ import { SpaceRules } from './space-rules.ts';
 import { shownNotice } from './shown-rows.ts';
 import { statesOf, type Step } from './rollback-scope.ts';
 import { limitsBy, withLogRules, withSessionRule, withWideLimits } from './session-limits.ts';
+import type { VersionedMachine } from './versioned-machine.ts';
+import { withGuard } from './zones/zone-guard.ts';
+import { withZonesFounded, ZoneHolder } from './zones/zone-log.ts';
+import { checkZonedChange, type OwnSessions, prepareZones } from './zones/zoned-rule-changes.ts';
+
+export type { VersionedMachine };
 
 const NO_EVENTS: ReadonlySet<number> = new Set();
 const NO_FACTS: readonly Fact[] = [];
@@ -91,27 +97,6 @@ export function createGroupMachine(
   return createVersionedMachine(onlyThese(features), here, failed).machine;
 }
 
-export interface VersionedMachine {
-  readonly machine: StateMachine;
-  /** What is in force at the last entry that was applied. */
-  featureVersions(): FeatureVersions;
-  /** Those that decide at the last entry that was applied. */
-  features(): readonly Feature[];
-  /** The same with their states, for counts that only read them. */
-  parts(): readonly Part[];
-  /** What each feature that is awake would be saved as, by name. */
-  states(): ReadonlyMap<string, Uint8Array>;
-  /** All things that features tell an archive of, as they are now. */
-  facts(): readonly Fact[];
-  /** What its rules see and show of space. */
-  readonly space: SpaceRules;
-  /**
-   * What a change of rules needs beforehand, or has left to do: work that no entry waits for, bit by bit. `undefined` where
-   * there is none. It is over where the state is replaced, or the rules change.
-   */
-  chores(): Chore | undefined;
-}
-
 /** Of a log whose features may change. `auditLog` hears of what changes hands, also when a process replays it. */
 export function createVersionedMachine(
   rules: FeatureRegistry,
@@ -119,7 +104,7 @@ export function createVersionedMachine(
   failed: (fault: Fault) => void = () => {},
   auditLog: (line: AuditLine) => void = () => {},
 ): VersionedMachine {
-  const inner = new FeatureMachine({ rules, here, failed, auditLog });
+  const inner: FeatureMachine = new FeatureMachine({ rules, here, failed, auditLog, sessions: () => machine });
   const machine = exactlyOnce(inner, {
     head: (command) => inner.headOf(command),
     recall: (reply, entry) => inner.recall(reply, entry),
@@ -148,12 +133,15 @@ interface FeatureMachineOptions {
   readonly here: Surroundings;
   readonly failed: (fault: Fault) => void;
   readonly auditLog: (line: AuditLine) => void;
+  readonly sessions: () => OwnSessions;
 }
 
 class FeatureMachine implements StateMachine {
   readonly #here: Surroundings;
   readonly #rules: FeatureRegistry;
   readonly #auditLog: (line: AuditLine) => void;
+  readonly #sessions: () => OwnSessions;
+  readonly #zones = new ZoneHolder();
   readonly #work: EntryWork;
   readonly #reads: FeatureReads;
   #parts: Parts;
@@ -165,7 +153,7 @@ class FeatureMachine implements StateMachine {
   #own: readonly Feature[] | undefined;
   /** Whether any feature does. */
   #drawsChance = false;
-  readonly space: SpaceRules = new SpaceRules(() => this.#parts);
+  readonly space: SpaceRules = new SpaceRules(() => this.#parts, this.#zones);
   sessionLimits: SessionLimits = limitsBy([]);
   /** Whose state has what players may not do; `undefined` in logs without. */
   #sanctions: Part | undefined;
@@ -182,13 +170,14 @@ class FeatureMachine implements StateMachine {
   /** What was read last: its session is asked for first. */
   #read: { readonly bytes: Uint8Array; readonly command: CommandEnvelope | undefined } | undefined;
 
-  constructor({ rules, here, failed, auditLog }: FeatureMachineOptions) {
+  constructor({ rules, here, failed, auditLog, sessions }: FeatureMachineOptions) {
+    this.#sessions = sessions;
     this.#auditLog = auditLog;
     const [events, faults] = [() => this.#parts.events, () => this.#faults];
     const command: EntryWorkOptions['command'] = (name) => this.#parts.command(name);
     // What the world has by now, copies learn at different entries.
     const homeOf: Surroundings['homeOf'] = (feature, own = this.#own) => here.homeOf(feature, own);
-    const decided = withParts({ ...here, homeOf }, () => this.#parts.all);
+    const decided = withParts(withGuard({ ...here, homeOf }, this.#zones), () => this.#parts.all);
     this.#here = decided;
     this.#work = new EntryWork({
       here: decided,
@@ -197,10 +186,11 @@ class FeatureMachine implements StateMachine {
       faults,
       failed,
       sanctions: () => this.#knownSanctions,
+      zones: this.#zones,
     });
     const [parts, scopes] = [() => this.#parts, () => this.#scopes];
     this.#reads = new FeatureReads({ here: decided, work: this.#work, rules, parts, scopes, faults, failed });
-    this.#rules = withSessionRule(this.#work.taking(rules));
+    this.#rules = withZonesFounded(withSessionRule(this.#work.taking(rules)), here);
     this.#offer = new SecretOffer(rules.entropy);
     this.#parts = Parts.founded(this.#rules, here.number);
     this.#scopes = LogScopes.founded(this.#parts.all);
@@ -286,6 +276,7 @@ class FeatureMachine implements StateMachine {
   headOf(bytes: Uint8Array): CommandHead | undefined {
     const command = readable(bytes, decodeCommand);
     this.#read = { bytes, command };
+    if (command !== undefined && this.#zones.hooks?.keepsAnswer(command) === true) return undefined;
     return command ?? readable(bytes, decodeCommandHead);
   }
 
@@ -299,14 +290,21 @@ class FeatureMachine implements StateMachine {
     return kind === 'done' && order < since && !isReadable ? refusal('already-answered', index) : given;
   }
 
-  apply({ index, timeMs, command: bytes }: AppliedEntry): Applied {
+  apply(entry: AppliedEntry): Applied {
+    const applied = this.#apply(entry);
+    return this.#zones.hooks?.completed(applied, entry.index) ?? applied;
+  }
+
+  #apply({ index, timeMs, command: bytes }: AppliedEntry): Applied {
     this.#timeMs = timeMs;
     this.#work.effects.begin();
     this.#faults.expire(timeMs);
     const command = this.#commandIn(bytes);
     const release = command?.call === RELEASE_GOODS ? releaseIn(command, this.#parts, this.#rules) : undefined;
     const asked = release ?? (command && this.#parts.command(command.call));
-    const edits = command && editsIn(command);
+    const wanted = command && editsIn(command);
+    const elsewhere = wanted && this.#zones.hooks?.refusalOf(wanted, index);
+    const edits = elsewhere === undefined ? wanted : undefined;
     const step: Step = {
       index,
       timeMs,
@@ -319,7 +317,7 @@ class FeatureMachine implements StateMachine {
       lost: NO_EVENTS,
       unfinished: undefined,
     };
-    let reply = this.#scopes.apply(this.#work, step, edits);
+    let reply = this.#scopes.apply(this.#work, step, edits) ?? elsewhere;
     if (edits !== undefined) {
       const rest = finishEdits(edits, this.#parts, this.#rules);
       [this.#parts, this.#factsBefore] = [rest.parts, rest.facts];
@@ -432,8 +430,11 @@ class FeatureMachine implements StateMachine {
     this.#factsBefore = before.factsOfRows();
     try {
       checkStockChange(to, before, this.#rules);
-      this.#parts = this.#parts.changed(to, order, { rules: this.#rules, number: this.#here.number });
+      const next = before.changed(to, order, { rules: this.#rules, number: this.#here.number });
+      checkZonedChange(before, next, this.#here);
+      this.#parts = next;
       this.#scopes.close();
+      prepareZones(before, next, { here: this.#here, order, sessions: this.#sessions() });
       this.#scopes = new LogScopes(this.#parts.all);
       this.#scopes.listAll();
       this.#scopes.inheritMoves(before.all);
@@ -470,6 +471,7 @@ class FeatureMachine implements StateMachine {
     this.#drawsChance = this.#parts.all.some(({ feature }) => feature.drawsChance === true);
     this.space.settle();
     followHubMark(this.#here, this.features);
+    this.#zones.settle(this.#here, this.#parts, this.#work.means);
     const code = this.featureVersions.find(
       (featureVersion) => featureVersion.code !== '' && !featureVersion.isAsleep,
     )?.code;

@@ -11,6 +11,7 @@ import type { Feature } from './feature.ts';
 import { mapFeature } from './map-feature.ts';
 import { argsOf } from './replies.ts';
 import { hubMark } from './shards/hub-mark.ts';
+import { zonesFeature } from './zones/zones-feature.ts';
 
 export const RULES_JOIN = 'rules.join';
 
@@ -22,7 +23,7 @@ export const joinRules: Shape<string, { readonly isChanged: boolean }, 'rules-re
 );
 
 /** `JOINED_NAMES` in `feature-versions.ts` has the same names. */
-export const joinedFeatures: readonly Feature[] = [hubMark, mapFeature as Feature];
+export const joinedFeatures: readonly Feature[] = [hubMark, mapFeature as Feature, zonesFeature as Feature];
 
 /** Returns the rules that a `rules.change` or a `rules.join` asks for. */
 export function rulesAskedBy(command: CommandEnvelope, inForce: FeatureVersions): FeatureVersions | InvalidInputError {

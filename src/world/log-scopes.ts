@@ -4,6 +4,7 @@
 // its features, or if one of them has work. Skipping the others changes no reply, push, state or audit line.
 import type { Fact, Move } from '../wire/audit-log.ts';
 import type { RowEdit } from '../wire/personal.ts';
+import { ZONES } from '../wire/zones.ts';
 import { AWAKE, type Duties } from './duties.ts';
 import type { EntryWork } from './entry-work.ts';
 import { EVENTS } from './events.ts';
@@ -13,6 +14,7 @@ import { holderOf } from './personal/edit-rows.ts';
 import { RollbackScope, type ScopeOwner, type Step } from './rollback-scope.ts';
 import { isOwnFeature } from './stock-mark.ts';
 import { catalogueOf } from './world-setup.ts';
+import { zonedFeatures } from './zones/zoned-features.ts';
 
 const NONE: readonly never[] = [];
 
@@ -128,15 +130,25 @@ function stepOf(entry: Step, isAsked: boolean, edits: readonly RowEdit[]): Step 
   };
 }
 
-/** Groups the features that can change each other's states: through `needs`, or through the log's events. */
+/** Groups the features that can change each other's states: through `needs`, the log's events, or `$zones`. */
 function setsOf(parts: readonly Part[]): readonly ReadonlySet<Part>[] {
   const sets: Set<Part>[] = [];
+  const zoned = withZones(parts.map(({ feature }) => feature));
+  const areMoved = (...both: readonly Feature[]): boolean => both.every((feature) => zoned.includes(feature));
   for (const part of parts) {
-    const met = sets.filter((set) => [...set].some((other) => touches(part.feature, other.feature)));
+    const met = sets.filter((set) =>
+      [...set].some((other) => touches(part.feature, other.feature) || areMoved(part.feature, other.feature)),
+    );
     for (const set of met) sets.splice(sets.indexOf(set), 1);
     sets.push(new Set([...met.flatMap((set) => [...set]), part]));
   }
   return sets;
+}
+
+/** Returns `$zones` and the features whose rows it moves. */
+function withZones(features: readonly Feature[]): readonly Feature[] {
+  const zones = features.find(({ name }) => name === ZONES);
+  return zones === undefined ? NONE : [zones, ...zonedFeatures(features).zoned];
 }
 
 function touches(later: Feature, earlier: Feature): boolean {

@@ -4,7 +4,6 @@
 import { InvalidInputError } from '../base/errors.ts';
 import type { TileOwners } from '../base/zone-tiles.ts';
 import { type CommandEnvelope, decodeCommand } from '../wire/command.ts';
-import { ZONES } from '../wire/zones.ts';
 import type { Feature } from './feature.ts';
 import type { LookingRules, WantedLook, WantedPlayers } from './looking.ts';
 import { terrainOf } from './maps/plots.ts';
@@ -12,6 +11,7 @@ import type { Terrain } from './maps/terrain.ts';
 import type { Parts } from './parts.ts';
 import { argsOf, mayCommand, readable } from './replies.ts';
 import type { ShownRow } from './shown-rows.ts';
+import type { GuardHolder } from './zones/zone-guard.ts';
 
 /** A feature with rules that look around, and the rows that wait for a look. */
 export interface Looking {
@@ -30,11 +30,13 @@ export function lookMetresOf(features: readonly Feature[]): number {
 
 export class SpaceRules {
   readonly #parts: () => Parts;
+  readonly #zones: Pick<GuardHolder, 'hooks'>;
   #seesPlaces = false;
   #looksAround = false;
 
-  constructor(parts: () => Parts) {
+  constructor(parts: () => Parts, zones: Pick<GuardHolder, 'hooks'> = {}) {
     this.#parts = parts;
+    this.#zones = zones;
   }
 
   /** Other features decide from now on. */
@@ -56,8 +58,7 @@ export class SpaceRules {
 
   /** What the log knows of its region's tiles at its last entry. It's `undefined` in a log without `$zones`. */
   get tileOwners(): TileOwners | undefined {
-    const zones = this.#parts().all.find(({ feature }) => feature.name === ZONES);
-    return (zones?.state as { readonly owners: TileOwners } | undefined)?.owners;
+    return this.#zones.hooks?.owners;
   }
 
   /** The command, if its rules ask where the player stands. */

@@ -42,6 +42,7 @@ import { inElections } from './votes.ts';
 import { inWalks } from './walks.ts';
 import { inWalls } from './walls.ts';
 import { inLooks, inScenes } from './wilds.ts';
+import { inZones } from './zones.ts';
 
 export const plantedFaults: readonly SoughtFault[] = [
   ...sought('groups', inElections, inLogs, inReads, inJournal, inSnapshots, inStates, inAnswers),
@@ -80,6 +81,7 @@ export const plantedFaults: readonly SoughtFault[] = [
     inClaims,
     inRelays,
     inHandOvers,
+    inZones,
   ),
 ];
 

@@ -32,6 +32,7 @@
  * - `REQUEST` a request is decided twice, has no reply or two, or a player makes it directly.
  * - `MIRROR` a mirror shows a state that was never committed, goes back, or doesn't catch up.
  * - `PARTY` a player has two parties or tickets, or a ticket is matched twice or split.
+ * - `ZONE` a move between zones loses or doubles a row, a command or an event, or never ends; or two logs serve a tile.
  * - `CHARACTER` another account or a banned one opens a character's session, or a character lacks its account's sanction.
  * - `IDENTITY` after a restore or a loss, a number of a player or session is given out again, or an old token works.
  * - `STAY` a player is had by a region under what his gateway did not give it, under less than before, or
@@ -97,6 +98,7 @@ export type Invariant =
   | 'CHARACTER'
   | 'MIRROR'
   | 'PARTY'
+  | 'ZONE'
   | 'IDENTITY'
   | 'LOOK'
   | 'TAKEN'

@@ -7,6 +7,7 @@ import { InvalidInputError } from '../../base/errors.ts';
 import type { CommandEnvelope } from '../../wire/command.ts';
 import type { Fact } from '../../wire/audit-log.ts';
 import { areEdits, EDIT_ROWS, editRows, ERASED, type RowEdit } from '../../wire/personal.ts';
+import { ZONES } from '../../wire/zones.ts';
 import type { Value } from '../tables/slots.ts';
 import { argsOf, mayCommand } from '../replies.ts';
 import { type HeldFeature, personalRulesOf, tablesOf } from './declared-rows.ts';
@@ -35,6 +36,7 @@ export function holderOf<Part extends HeldFeature>(
   { of }: Pick<RowEdit, 'of'>,
 ): Part | undefined {
   if (of === SKIPPED_ROWS) return parts.find(keepsEvents);
+  if (of === ERASED) return parts.find(({ feature }) => feature.name === ZONES);
   return parts.find((part) => part.feature.name === of || tablesOf(part).some(({ name }) => name === of));
 }
 

@@ -37,7 +37,7 @@ export function personalReply(
   return valueReply(findPersonal.value, done(personalPage(parts, args)), index);
 }
 
-function personalPage(
+export function personalPage(
   parts: readonly HeldFeature[],
   { player, from }: { readonly player: number; readonly from: PersonalPlace | null },
 ): PersonalPage {
@@ -86,7 +86,7 @@ function sourceIn(
   const { table, marks } = marked;
   const naming = namingColumns(marks);
   if (naming.length === 0) return [];
-  const told = (row: Row): PersonalRow => adapt(shown(marked, row, player), row);
+  const told = (row: Row): PersonalRow => adapt(personalRow(marked, row, player), row);
   if (isScanned(table.plan, marks))
     return [
       {
@@ -125,7 +125,11 @@ function scanned(table: Table, after: unknown, read: (row: Row) => readonly Pers
   return { rows, next: last === undefined || looked.length < READ_MAX ? null : table.keyOf(last) };
 }
 
-function shown({ table, marks, areDeleted, versionColumn }: MarkedTable, row: Row, player: number): PersonalRow {
+export function personalRow(
+  { table, marks, areDeleted, versionColumn }: MarkedTable,
+  row: Row,
+  player: number,
+): PersonalRow {
   const key = table.keyOf(row);
   const ranks = table.plan.ranksOf?.(table, row as never);
   const told = { of: table.name, key, row: readableBy(marks, row, player), ...(ranks && { ranks }) };

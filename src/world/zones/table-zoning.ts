@@ -88,6 +88,10 @@ export class TableZoning<State extends ZonedState> implements Zoning<State> {
     });
   }
 
+  get homes(): ReadonlyMap<string, string> {
+    return new Map(this.#tables.map(({ name, home }) => [name, JSON.stringify(home)]));
+  }
+
   take(state: State, slot: Slot): readonly CarriedRow[] {
     return this.#tables.flatMap((table) => {
       const rows = this.#rowsIn(state, table, slot).filter((row) => table.travels?.(row) !== false);

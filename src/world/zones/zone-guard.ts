@@ -1,6 +1,7 @@
 // Hands the guard of a zoned log to its tables, timers and turns, by way of the surroundings of each rule.
 //
 // `group-machine.ts` attaches one holder to its surroundings, and fills it while the log has `$zones`.
+import type { TileOwners } from '../../base/zone-tiles.ts';
 import type { Surroundings } from '../feature.ts';
 import type { ZoneGuard } from './zoning.ts';
 
@@ -10,8 +11,35 @@ export const ABSENT_MS = 100;
 /** A symbol keeps the guard out of the type that studios see. */
 const HOLDER: unique symbol = Symbol('zone guard');
 
+/** The reply to a command that has asked another log. `feature` is the one that takes it. */
+export interface LateReply {
+  readonly feature: string;
+  readonly player: number;
+  readonly session: number;
+  readonly number: number;
+  readonly reply: Uint8Array;
+}
+
+/** What `zone-log.ts` offers to the engine's features. */
+export interface ZoneHooks {
+  /** The log's `Zone`. Only `$zones` knows its type, which depends on all of the engine. */
+  readonly zone: unknown;
+  readonly owners: TileOwners;
+  /** Whether the rule under way will be undone. An exception is then no fault of its feature. */
+  readonly isLacking: boolean;
+  /** Returns the reply of `read`, or the refusal that says where to ask. */
+  read(call: string, read: () => Uint8Array, index: number): Uint8Array;
+  /** Whether the log takes the next event of this origin now. */
+  takesFrom(origin: number): boolean;
+  /** Runs a feature's handler. Returns `undefined` if it was undone, and the event goes on or waits. */
+  take<Result>(feature: string, origin: number, body: Uint8Array, run: () => Result): Result | undefined;
+  /** Stores the reply in the player's slot, which the rule under way then needs. */
+  answerLate(late: LateReply): void;
+}
+
 export interface GuardHolder {
-  guard: ZoneGuard | undefined;
+  readonly guard: ZoneGuard | undefined;
+  readonly hooks?: ZoneHooks | undefined;
 }
 
 interface WithGuard {
@@ -27,4 +55,11 @@ export function zoneGuardOf(context: {
   readonly here?: (Surroundings & WithGuard) | undefined;
 }): ZoneGuard | undefined {
   return context.here?.[HOLDER]?.guard;
+}
+
+/** Returns `undefined` in a log without `$zones`. */
+export function zoneHooksOf(context: {
+  readonly here?: (Surroundings & WithGuard) | undefined;
+}): ZoneHooks | undefined {
+  return context.here?.[HOLDER]?.hooks;
 }

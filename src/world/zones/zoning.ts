@@ -9,7 +9,7 @@ export type Slot =
   | { readonly kind: 'tile'; readonly tile: ZoneTile }
   | { readonly kind: 'player'; readonly player: number }
   | { readonly kind: 'row'; readonly table: string; readonly key: string }
-  /** Rows that belong to a row which a rule has deleted. A zone that closes sends them to its region. */
+  /** Rows that belong to a row which a rule has deleted. A zone that is emptied sends them to its region. */
   | { readonly kind: 'orphans' };
 
 /** One row between two logs. The receiver may run other code, so `bytes` must name their columns. */
@@ -26,13 +26,15 @@ export interface CarriedRow {
 export interface Zoning<State = unknown> {
   /** Has one sentence for each table that can't be zoned. No tile moves unless it's empty. */
   readonly faults: readonly string[];
+  /** Says by table which column decides a row's slot. A publish must not change that while the region has zones. */
+  readonly homes?: ReadonlyMap<string, string>;
   /** Deletes the rows of a slot and returns them, with the rows that belong to them. No rule runs. */
   take(state: State, slot: Slot): readonly CarriedRow[];
   /** Inserts a row as it was. Returns a sentence instead, and changes nothing, if its key is taken or it doesn't fit. */
   put(state: State, row: CarriedRow): string | undefined;
   /** Whether this code has the row's table with exactly its columns. Otherwise `put` converts the row, as a publish does. */
   understands(row: CarriedRow): boolean;
-  /** Whether the log has nothing of this feature that a closing zone would lose. */
+  /** Whether the log has nothing of this feature that belongs in another zone once this one is merged. */
   isEmpty(state: State): boolean;
   /** Returns the rows with a place that the current entry has written. `$zones` sends on those outside its tiles. */
   placed(state: State): readonly { readonly table: string; readonly key: string; readonly place: LatLon }[];

@@ -1,0 +1,76 @@
+// Serves the claims for players in a region's own log, which knows where each player's slot is.
+//
+// 1. A claim may move a player only if no older claim names them. So the oldest claim never waits for another, and no
+//    two logs can deadlock or starve each other.
+// 2. A claim is granted once each of its players is here or already with the claimant.
+import type { PlayerSlot } from '../../wire/zone-letters.ts';
+import { post } from './letters.ts';
+import { HOLD_MS, SENT_PER_ENTRY_MAX, takeSlot } from './player-moves.ts';
+import { point } from './pointers.ts';
+import type { Claim } from './zone-state.ts';
+import type { Zone } from './zone.ts';
+
+export function serveClaims(zone: Zone): void {
+  const { claims, held } = zone.state;
+  for (let over = held.first('dueMs'); over && over.dueMs <= zone.nowMs; over = held.first('dueMs')) {
+    held.delete(over.player);
+    if (claims.count('player', over.player) > 0) zone.wake('claimsMs');
+  }
+  if (!zone.takeDue('claimsMs')) return;
+  const ready: Claim[] = [];
+  const recalled: { readonly player: number; readonly at: number }[] = [];
+  const named = new Set<number>();
+  let room = SENT_PER_ENTRY_MAX;
+  for (const claim of claims) {
+    if (room <= 0) break;
+    const own = claim.players.filter((player) => !named.has(player));
+    for (const player of claim.players) named.add(player);
+    const awaited = own.filter((player) => !isReady(zone, player, claim.log));
+    for (const player of awaited) recalled.push(...recall(zone, player));
+    if (awaited.length > 0 || own.length < claim.players.length) continue;
+    ready.push(claim);
+    room -= own.length;
+  }
+  for (const [at, some] of Map.groupBy(recalled, (each) => each.at))
+    post(
+      zone,
+      at,
+      'recalled',
+      some.map(({ player }) => player),
+    );
+  for (const [log, some] of Map.groupBy(ready, (claim) => claim.log)) grant(zone, log, some);
+  // The next claims for these players recall them behind the grant.
+  if (ready.length > 0 && claims.size > 0) zone.wake('claimsMs');
+}
+
+function isReady({ state, number }: Zone, player: number, claimant: number): boolean {
+  const away = state.away.get(player);
+  if (away !== undefined) return away.at === claimant && !away.isRecalled;
+  return claimant === number || !state.held.has(player);
+}
+
+/** Returns the player with their zone, unless they are here or recalled already. */
+function recall(
+  { state: { away } }: Zone,
+  player: number,
+): readonly { readonly player: number; readonly at: number }[] {
+  return away.get(player)?.isRecalled === false ? [away.update(player, { isRecalled: true })] : [];
+}
+
+function grant(zone: Zone, log: number, granted: readonly Claim[]): void {
+  const { claims, away, asked, held } = zone.state;
+  for (const { id } of granted) claims.delete(id);
+  const [keys, players] = [granted.map(({ key }) => key), granted.flatMap((claim) => claim.players)];
+  if (log === zone.number) {
+    const untilMs = zone.nowMs + HOLD_MS;
+    for (const player of players) held.put({ player, untilMs, isLeaving: false, bound: 0, dueMs: untilMs });
+    for (const key of keys) asked.delete(key);
+    return zone.wake('eventsMs');
+  }
+  const slots: readonly PlayerSlot[] = players.filter((each) => !away.has(each)).map((each) => takeSlot(zone, each));
+  const stamp = post(zone, log, 'granted', { keys, held: players, slots });
+  for (const { player, rows } of slots) {
+    away.insert({ player, at: log, stamp, isRecalled: false });
+    point(zone, rows, log, stamp);
+  }
+}

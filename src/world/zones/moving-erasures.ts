@@ -1,0 +1,72 @@
+// Makes erasures and staff's edits reach rows that move between the logs of a region.
+//
+// An erasure visits the logs one by one, so a row could slip from a log that it hasn't visited into one that it has.
+// Each log therefore remembers whom it has erased, and blanks their texts in rows that arrive later.
+import { playersNamedIn } from '../../wire/personal-marks.ts';
+import { ERASED, type PersonalPlace, type PersonalRow, type RowEdit, type RowValues } from '../../wire/personal.ts';
+import { markedTablesOf } from '../personal/declared-rows.ts';
+import { editRow } from '../personal/edit-rows.ts';
+import { personalPage, personalRow } from '../personal/find-rows.ts';
+import type { Part } from '../parts.ts';
+import { rowId } from './pointers.ts';
+import type { Pointer, ZoneState } from './zone-state.ts';
+import type { Zone } from './zone.ts';
+
+/** The log remembers this many erased players, and forgets the oldest beyond that. */
+const ERASED_MAX = 100_000;
+
+/** Takes the edit with which an erasure ends in this log. It changes no row of a player, so it returns `false`. */
+export function noteErased({ erased }: ZoneState, { of, key: player }: RowEdit): boolean {
+  if (of !== ERASED || typeof player !== 'number') return false;
+  erased.put({ player, dueMs: 0 });
+  if (erased.size > ERASED_MAX) erased.delete(erased.oldest?.player ?? player);
+  return false;
+}
+
+/** Blanks the rows that arrived between an erasure's last search and its end. */
+export function finishErasures(zone: Zone): void {
+  const { erased } = zone.state;
+  for (let due = erased.first('dueMs'); due !== undefined; due = erased.first('dueMs')) {
+    const { player } = erased.update(due.player, { dueMs: null });
+    for (const part of zone.zoned) {
+      let from: PersonalPlace | null = null;
+      do {
+        const page = personalPage([part], { player, from });
+        for (const row of page.rows) blank(part, row);
+        from = page.next;
+      } while (from !== null);
+    }
+  }
+}
+
+/** Blanks the texts of erased players in the rows that this entry has written. */
+export function blankArrived(zone: Zone): void {
+  const { erased } = zone.state;
+  for (const part of erased.size === 0 ? [] : zone.zoned) {
+    const tables = markedTablesOf(part);
+    for (const { table, row } of part.feature.undoLog?.(part.state).changed() ?? []) {
+      const marked = tables.find((each) => each.table.name === table);
+      if (marked === undefined || row === undefined) continue;
+      for (const player of playersNamedIn(marked.marks, row as RowValues))
+        if (erased.has(player)) blank(part, personalRow(marked, row as RowValues, player));
+    }
+  }
+}
+
+/** A row that can't be without its text goes as a whole, as in `erase-in-log.ts`. */
+function blank(part: Part, { of, key, erased }: PersonalRow): void {
+  if (erased !== undefined && !editRow(part, { of, key, ...erased }, ''))
+    editRow(part, { of, key, was: {}, set: null }, '');
+}
+
+/** Returns the pointer of the first edited row that has left this log. The log then applies none of the edits. */
+export function pointerOfEdits(zone: Zone, edits: readonly RowEdit[]): Pointer | undefined {
+  const { pointers } = zone.state;
+  for (const { of, key } of edits) {
+    const pointer = pointers.get(rowId(of, JSON.stringify(key)));
+    if (pointer === undefined) continue;
+    const tables = zone.zoned.flatMap(({ feature, state }) => feature.tables?.(state) ?? []);
+    if (tables.find(({ name }) => name === of)?.has(key as never) !== true) return pointer;
+  }
+  return undefined;
+}

@@ -1,0 +1,114 @@
+// Takes rows out of a log's zoned features, puts arriving rows in, and sends on rows that stand outside its tiles.
+//
+// 1. A row is in one log's tables, in one letter, or kept by one log. It is never dropped.
+// 2. A row with a place and the rows that belong to it are put together, or kept together. So are a player's rows.
+// 3. A row of newer code is kept until this log has that code. Converting it back would lose its new columns.
+import { InvalidInputError } from '../../base/errors.ts';
+import type { MovingRow } from '../../wire/zone-letters.ts';
+import { ZONES } from '../../wire/zones.ts';
+import type { Feature } from '../feature.ts';
+import { post } from './letters.ts';
+import { point, rowId, unpoint } from './pointers.ts';
+import type { Zone } from './zone.ts';
+import type { Slot } from './zoning.ts';
+
+/** Rows that fit no table are tried again this often. */
+const KEPT_AGAIN_MS = 1_000;
+const RETRIED_PER_ENTRY_MAX = 256;
+
+export function versionName({ name, version }: Pick<Feature, 'name' | 'version'>): string {
+  return `${name} ${version}`;
+}
+
+export function takeRows(zone: Zone, slot: Slot): readonly MovingRow[] {
+  return zone.zoned.flatMap(({ feature: { name: feature, version, zoning }, state }) =>
+    (zoning?.take(state, slot) ?? []).map(({ table, key, anchor, bytes }) => {
+      return {
+        feature,
+        version,
+        table,
+        key,
+        bytes,
+        anchor: anchor === undefined ? '' : rowId(anchor.table, anchor.key),
+      };
+    }),
+  );
+}
+
+/** Puts rows that belong to no player. */
+export function putPlaced(zone: Zone, rows: readonly MovingRow[]): void {
+  const groups = Map.groupBy(rows, ({ anchor, table, key }) => (anchor === '' ? rowId(table, key) : anchor));
+  for (const group of groups.values()) putOrKeep(zone, group, 0);
+}
+
+/** `player` is 0 unless the rows are a player's. */
+export function putOrKeep(zone: Zone, rows: readonly MovingRow[], player: number): void {
+  const why = putAll(zone, rows);
+  if (why === undefined) return;
+  zone.state.kept.insert({ id: zone.nextId(), player, rows, why, dueMs: zone.nowMs + KEPT_AGAIN_MS });
+  point(zone, rows, zone.number, zone.head.clock);
+  zone.means.failed(ZONES, new InvalidInputError(`${why}. The log keeps the row, and tries again each second`));
+}
+
+/** Returns whether any rows were put. */
+export function retryKept(zone: Zone): boolean {
+  const { kept } = zone.state;
+  let isPut = false;
+  for (let room = RETRIED_PER_ENTRY_MAX; room > 0; room--) {
+    const due = kept.first('dueMs');
+    if (due === undefined || due.dueMs > zone.nowMs) break;
+    const why = putAll(zone, due.rows);
+    if (why === undefined) kept.delete(due.id);
+    else kept.update(due.id, { why, dueMs: zone.nowMs + KEPT_AGAIN_MS });
+    isPut ||= why === undefined;
+  }
+  return isPut;
+}
+
+/** Puts all rows or none. Returns the reason for none. */
+function putAll(zone: Zone, rows: readonly MovingRow[]): string | undefined {
+  const takeBack = zone.means.mark();
+  for (const row of rows) {
+    const why = put(zone, row);
+    if (why === undefined) continue;
+    takeBack();
+    return why;
+  }
+  unpoint(zone, rows);
+  return undefined;
+}
+
+function put(zone: Zone, { feature: name, version, table, key, bytes }: MovingRow): string | undefined {
+  const part = zone.zoned.find(({ feature }) => feature.name === name);
+  const zoning = part?.feature.zoning;
+  const row = { table, key, bytes };
+  const isOlder = zone.head.outdated.includes(versionName({ name, version }));
+  if (part === undefined || zoning === undefined || !(isOlder || zoning.understands(row)))
+    return `the row ${key} of ${table} comes from code that this log doesn't have yet`;
+  try {
+    return zoning.put(part.state, row);
+  } catch (cause) {
+    return `the row ${key} of ${table} can't be stored: ${cause instanceof Error ? cause.message : String(cause)}`;
+  }
+}
+
+/** Sends each row that the entry has written outside this log's tiles to the log that serves its place. */
+export function sendStrays(zone: Zone): void {
+  if (zone.isRegion && zone.head.owners.length === 0) return;
+  let leaving: Map<number, MovingRow[]> | undefined;
+  for (const { feature, state } of zone.zoned) {
+    for (const { table, key, place } of feature.zoning?.placed(state) ?? []) {
+      if (zone.serves(place)) continue;
+      const to = zone.owners.logAt(place);
+      leaving ??= new Map();
+      const rows = leaving.get(to) ?? [];
+      for (const row of takeRows(zone, { kind: 'row', table, key })) rows.push(row);
+      leaving.set(to, rows);
+    }
+  }
+  for (const [to, rows] of leaving ?? []) sendRows(zone, to, rows);
+}
+
+export function sendRows(zone: Zone, to: number, rows: readonly MovingRow[]): void {
+  point(zone, rows, to, post(zone, to, 'rows', rows));
+}

@@ -1,0 +1,134 @@
+// Fetches players' slots to the log whose rules need them, and returns them to the region's log.
+//
+// A slot is a player's rows with their remembered answers. It moves only between a zone and the region's log, whose
+// `directory.ts` therefore always knows where it is.
+// 1. A claim names all players that a rule needs, also those who are here. They are granted together.
+// 2. A log holds a granted player for `HOLD_MS`, so that the rule can run before another log gets them.
+import type { LetterBody, PlayerSlot } from '../../wire/zone-letters.ts';
+import { putSessions, takeSessions } from './answers.ts';
+import { post } from './letters.ts';
+import { putOrKeep, takeRows } from './moving-rows.ts';
+import { point } from './pointers.ts';
+import { firstDueMs } from './zone-state.ts';
+import type { Zone } from './zone.ts';
+
+/** Gateways and timers try again sooner than this. */
+export const HOLD_MS = 200;
+/** A zone returns a player who has made no command for this long, and whom nobody has claimed. */
+export const IDLE_MS = 300_000;
+/** One entry sends about this many players, and the next entry goes on. */
+export const SENT_PER_ENTRY_MAX = 512;
+
+/** Asks for each of these sets of players, in one letter. It leaves out sets that the log has asked for already. */
+export function claim(zone: Zone, sets: readonly (readonly number[])[]): void {
+  const claims = [];
+  for (const set of sets) {
+    const players = set.toSorted((one, other) => one - other);
+    const key = players.join();
+    if (zone.asks(key, players)) claims.push({ key, players });
+  }
+  if (claims.length === 0) return;
+  if (zone.isRegion) queueClaims(zone, claims, zone.number);
+  else post(zone, zone.region, 'claims', claims);
+}
+
+/** Only the region's log has this queue. A claim with an empty key is made for `log` by somebody else. */
+export function queueClaims(zone: Zone, claims: LetterBody<'claims'>, log: number): void {
+  const { claims: queue, away } = zone.state;
+  for (const { key, players } of claims) {
+    const isQueued = queue.by('player', players[0] ?? 0).some((each) => each.log === log && each.key === key);
+    if (!isQueued) queue.insert({ id: zone.nextId(), log, key, players });
+    // The claimant has waited for long, so the recall is sent again.
+    else for (const player of players) if (key !== '' && away.has(player)) away.update(player, { isRecalled: false });
+  }
+  zone.wake('claimsMs');
+}
+
+/** Fetches the players who are absent, one by one. The others stay for longer. */
+export function claimEach(zone: Zone, players: readonly number[]): void {
+  for (const player of players) noteUse(zone, player);
+  claim(
+    zone,
+    players.filter((player) => !zone.has(player)).map((player) => [player]),
+  );
+}
+
+/** Puts off the player's return. Most calls change no row. */
+export function noteUse({ state: { held }, nowMs, isRegion }: Zone, player: number): void {
+  const row = isRegion ? undefined : held.get(player);
+  if (row?.isLeaving === false && row.dueMs < nowMs + IDLE_MS * 0.9) held.update(player, { dueMs: nowMs + IDLE_MS });
+}
+
+/** Makes players follow their tile to the log `to`. */
+export function sendAlong(zone: Zone, players: readonly number[], to: number): void {
+  if (zone.isRegion) queueFor(zone, players, to);
+  else letGo(zone, players, to === zone.region ? 0 : to);
+}
+
+function queueFor(zone: Zone, players: readonly number[], log: number): void {
+  queueClaims(
+    zone,
+    players.map((player) => ({ key: '', players: [player] })),
+    log,
+  );
+}
+
+/** A zone returns these players when their hold ends. `bound` names the zone that they go on to, or is 0. */
+export function letGo({ state: { held } }: Zone, players: readonly number[], bound: number): void {
+  for (const player of players) {
+    const row = held.get(player);
+    if (row !== undefined) held.update(player, { isLeaving: true, bound: bound || row.bound, dueMs: row.untilMs });
+  }
+}
+
+export function takeGranted(zone: Zone, { keys, held: players, slots }: LetterBody<'granted'>): void {
+  const { asked, held } = zone.state;
+  const arrived = new Set(slots.map(({ player }) => player));
+  const untilMs = zone.nowMs + HOLD_MS;
+  for (const player of players) {
+    const row = held.get(player);
+    // This zone has returned the player meanwhile. The rule will claim them again.
+    if (row === undefined && !arrived.has(player)) continue;
+    const isLeaving = zone.head.isSpare || row?.isLeaving === true;
+    held.put({ player, untilMs, isLeaving, bound: row?.bound ?? 0, dueMs: isLeaving ? untilMs : zone.nowMs + IDLE_MS });
+  }
+  for (const slot of slots) putSlot(zone, slot);
+  for (const key of keys) asked.delete(key);
+  zone.wake('eventsMs');
+}
+
+/** A zone sends back the players who are recalled or idle. */
+export function returnPlayers(zone: Zone): void {
+  const { held } = zone.state;
+  if (firstDueMs(held) > zone.nowMs) return;
+  const returned = [];
+  for (let due = held.first('dueMs'); due && due.dueMs <= zone.nowMs; due = held.first('dueMs')) {
+    held.delete(due.player);
+    if (returned.push({ slot: takeSlot(zone, due.player), bound: due.bound }) === SENT_PER_ENTRY_MAX) break;
+  }
+  const stamp = post(zone, zone.region, 'returned', returned);
+  for (const { slot } of returned) point(zone, slot.rows, zone.region, stamp);
+}
+
+export function takeReturned(zone: Zone, returned: LetterBody<'returned'>): void {
+  for (const { slot, bound } of returned) {
+    zone.state.away.delete(slot.player);
+    putSlot(zone, slot);
+    if (bound > 0) queueFor(zone, [slot.player], bound);
+  }
+  zone.wake('claimsMs');
+  zone.wake('eventsMs');
+}
+
+/** Rows that fit no table here travel on as they came. */
+export function takeSlot(zone: Zone, player: number): PlayerSlot {
+  const kept = zone.state.kept.by('player', player);
+  for (const { id } of kept) zone.state.kept.delete(id);
+  const rows = [...kept.flatMap((each) => each.rows), ...takeRows(zone, { kind: 'player', player })];
+  return { player, rows, sessions: takeSessions(zone, player) };
+}
+
+function putSlot(zone: Zone, { player, rows, sessions }: PlayerSlot): void {
+  putSessions(zone, player, sessions);
+  putOrKeep(zone, rows, player);
+}

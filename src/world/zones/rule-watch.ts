@@ -1,0 +1,121 @@
+// Notes what the rule under way touches, and says afterwards whether it needed something of another log.
+//
+// It is the `ZoneGuard` of a log. `zone-log.ts` turns it on around each rule of a zoned feature. It stores nothing.
+import type { LatLon } from '../../base/earth.ts';
+import { isPaused } from './letters.ts';
+import { rowId } from './pointers.ts';
+import type { Pointer } from './zone-state.ts';
+import type { Zone } from './zone.ts';
+import type { ZoneGuard } from './zoning.ts';
+
+/** Says what a rule has needed. */
+export interface Needs {
+  /** All players whose rows it touched. */
+  readonly players: readonly number[];
+  /** Whether the slot of one of them is elsewhere. */
+  readonly lacksPlayers: boolean;
+  /** The first pointer of a row that it looked for. */
+  readonly pointer: Pointer | undefined;
+  /** Whether it also found a thing here. With a `pointer`, it then needs two logs. */
+  readonly hasFound: boolean;
+  readonly hasLooked: boolean;
+  /** The log that serves the place that the rule is about, if that is another log. */
+  readonly placeAt: number | undefined;
+  /** The first key that it looked for in vain, and for which this log has no pointer. */
+  readonly unknownKey: string | undefined;
+}
+
+export function isLacking({ lacksPlayers, pointer, placeAt }: Needs): boolean {
+  return lacksPlayers || pointer !== undefined || placeAt !== undefined;
+}
+
+export class RuleWatch implements ZoneGuard {
+  /** The sets of players that undone timers and turns have needed. The end of the entry claims them. */
+  claims: (readonly number[])[] = [];
+  /** It is set while a rule of a zoned feature runs. */
+  #zone: Zone | undefined;
+  readonly #players = new Set<number>();
+  #lacksPlayers = false;
+  #pointer: Pointer | undefined;
+  #hasFound = false;
+  #place: LatLon | undefined;
+  #unknownKey: string | undefined;
+
+  begin(zone: Zone): void {
+    this.#zone = zone;
+    this.#reset();
+  }
+
+  end(): Needs {
+    const needs = this.#needs;
+    this.stop();
+    return needs;
+  }
+
+  stop(): void {
+    this.#zone = undefined;
+    this.#reset();
+  }
+
+  /** Whether the rule under way will be undone. An exception is then no fault of its feature. */
+  get isLacking(): boolean {
+    return this.#zone !== undefined && isLacking(this.#needs);
+  }
+
+  touches(player: number): void {
+    if (this.#zone === undefined || this.#players.has(player)) return;
+    this.#players.add(player);
+    this.#lacksPlayers ||= !this.#zone.has(player);
+  }
+
+  missed(table: string, key: string): void {
+    const zone = this.#zone;
+    if (zone === undefined || this.#pointer !== undefined) return;
+    this.#pointer = zone.state.pointers.get(rowId(table, key));
+    if (this.#pointer === undefined) this.#unknownKey ??= key;
+  }
+
+  found(): void {
+    this.#hasFound = true;
+  }
+
+  looked(place: LatLon): void {
+    this.#place ??= place;
+  }
+
+  wasAbsent(): boolean {
+    const zone = this.#zone;
+    if (zone === undefined) return false;
+    const isAbsent = this.#lacksPlayers || this.#pointer !== undefined || isPaused(zone);
+    if (this.#lacksPlayers) this.claims.push([...this.#players]);
+    this.#reset();
+    return isAbsent;
+  }
+
+  serves(place: LatLon): boolean {
+    return this.#zone?.serves(place) ?? true;
+  }
+
+  get #needs(): Needs {
+    const place = this.#hasFound ? undefined : this.#place;
+    const owner = place && this.#zone?.owners.logAt(place);
+    return {
+      players: [...this.#players],
+      lacksPlayers: this.#lacksPlayers,
+      pointer: this.#pointer,
+      hasFound: this.#hasFound,
+      hasLooked: this.#place !== undefined,
+      placeAt: owner === this.#zone?.number ? undefined : owner,
+      unknownKey: this.#unknownKey,
+    };
+  }
+
+  #reset(): void {
+    if (this.#players.size > 0) this.#players.clear();
+    this.#lacksPlayers = false;
+    this.#pointer = undefined;
+    this.#hasFound = false;
+    this.#place = undefined;
+    this.#unknownKey = undefined;
+  }
+}

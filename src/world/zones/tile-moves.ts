@@ -1,0 +1,91 @@
+// Moves a tile from one log to another: the source seals it, a letter carries its rows, and the target opens it.
+//
+// 1. At most one log serves a place. The source stops in the entry that sends the rows, and the target starts in the
+//    entry that takes the last of them.
+// 2. A move never times out or turns back. Only a new move brings a tile back.
+// 3. Only its own seals and openings change which tiles a log serves.
+import { type Decision, done, InvalidInputError, rejected } from '../../base/errors.ts';
+import { isInside, quartersOf, type TileOwner, type TileOwners, type ZoneTile } from '../../base/zone-tiles.ts';
+import type { LetterBody, MovingRow } from '../../wire/zone-letters.ts';
+import { isBehind, post } from './letters.ts';
+import { putPlaced, takeRows } from './moving-rows.ts';
+import { sendAlong } from './player-moves.ts';
+import { point } from './pointers.ts';
+import type { Zone } from './zone.ts';
+
+/** The target puts all rows of a tile in one entry, which may change 100,000 rows. */
+export const TILE_ROWS_MAX = 20_000;
+
+type SealRefusal = 'not-served' | 'outbox-full' | 'too-many-rows' | 'no-such-zone';
+
+/** Returns the largest tiles that make up `tile` and have one owner each. Generation 0 is the region's log. */
+export function piecesOf(owners: TileOwners, tile: ZoneTile): readonly TileOwner[] {
+  const around = owners.newestAround(tile);
+  const generation = around?.generation ?? 0;
+  const isDivided = owners.all.some((owner) => owner.generation > generation && isInside(owner, tile));
+  if (isDivided) return quartersOf(tile).flatMap((quarter) => piecesOf(owners, quarter));
+  return [{ shift: tile.shift, x: tile.x, y: tile.y, log: around?.log ?? owners.region, generation }];
+}
+
+/** Returns the tiles that a zone serves, as far as `owners` knows. A merge seals each of them. */
+export function tilesOf(owners: TileOwners, zone: number): readonly TileOwner[] {
+  return owners.all
+    .filter(({ log }) => log === zone)
+    .flatMap((owner) => piecesOf(owners, owner).filter(({ generation }) => generation === owner.generation));
+}
+
+export function seal(
+  zone: Zone,
+  { to, players, ...tile }: ZoneTile & { readonly to: number; readonly players: readonly number[] },
+): Decision<{ readonly generation: number }, SealRefusal> {
+  if (to === zone.number) return rejected('no-such-zone');
+  const pieces = piecesOf(zone.owners, tile);
+  const newest = Math.max(...pieces.map(({ generation }) => generation));
+  // A repeat finds the tile sealed, and gets the same answer.
+  if (pieces.length === 1 && pieces[0]?.log === to) return done({ generation: newest });
+  if (pieces.some(({ log }) => log !== zone.number)) return rejected('not-served');
+  const owner = { ...tile, log: to, generation: newest + 1 };
+  const takeBack = zone.means.mark();
+  const refusal = send(zone, owner);
+  if (refusal !== undefined) {
+    takeBack();
+    return rejected(refusal);
+  }
+  zone.learn(owner);
+  sendAlong(zone, players, to);
+  return done({ generation: owner.generation });
+}
+
+function send(zone: Zone, owner: TileOwner): SealRefusal | undefined {
+  const rows = rowsIn(zone, owner);
+  if (rows === undefined || rows.length > TILE_ROWS_MAX) return 'too-many-rows';
+  const stamp = post(zone, owner.log, 'tile', { owner, rows });
+  zone.setPeer(owner.log, { tile: stamp });
+  point(zone, rows, owner.log, stamp);
+  return isBehind(zone, owner.log) ? 'outbox-full' : undefined;
+}
+
+/** Returns `undefined` if one entry can't change so many rows. */
+function rowsIn(zone: Zone, tile: ZoneTile): readonly MovingRow[] | undefined {
+  try {
+    return takeRows(zone, { kind: 'tile', tile });
+  } catch (cause) {
+    if (cause instanceof InvalidInputError) return undefined;
+    throw cause;
+  }
+}
+
+export function open(zone: Zone, { owner, rows }: LetterBody<'tile'>): void {
+  zone.set({ isSpare: false });
+  zone.learn(owner);
+  putPlaced(zone, rows);
+}
+
+/** Takes news from the map. It passes over news that would give or take a tile here. */
+export function learnOwners(zone: Zone, news: readonly TileOwner[]): void {
+  for (const owner of news.toSorted((one, other) => other.generation - one.generation)) {
+    const isOutdating = ({ log, generation }: TileOwner): boolean =>
+      log === zone.number && generation < owner.generation;
+    if (owner.log !== zone.number && !piecesOf(zone.owners, owner).some(isOutdating)) zone.learn(owner);
+  }
+}

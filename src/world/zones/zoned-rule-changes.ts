@@ -1,0 +1,106 @@
+// Checks a change of rules in a log that has `$zones` or gets it, and prepares `$zones` for the new rules.
+//
+// `group-machine.ts` asks in the entry that changes the rules. So no move can come between the check and the change.
+// 1. All zoned features can be zoned, and their rules can be undone.
+// 2. While a region is divided, no feature with a state becomes zoned or unzoned, and no zoned table changes its slot or name.
+import { TileOwners } from '../../base/zone-tiles.ts';
+import type { SessionMachine } from '../../protocols/sessions.ts';
+import { ZONES } from '../../wire/zones.ts';
+import type { Feature, Surroundings } from '../feature.ts';
+import { type Parts, RulesRefused } from '../parts.ts';
+import { shareAnswers } from './answers.ts';
+import { versionName } from './moving-rows.ts';
+import { tilesOf } from './tile-moves.ts';
+import type { ZoneState } from './zone-state.ts';
+import { zonedFeatures } from './zoned-features.ts';
+
+/** The log remembers this many replaced versions of features. Rows of older ones are long since converted. */
+const OUTDATED_MAX = 256;
+
+export type OwnSessions = Pick<SessionMachine, 'learn' | 'all'>;
+
+const MERGE_FIRST = "while the region has zones, because its rows would be stranded. Merge the region's zones first";
+
+export function zoneStateIn({ all }: Pick<Parts, 'all'>): ZoneState | undefined {
+  return all.find(({ feature }) => feature.name === ZONES)?.state as ZoneState | undefined;
+}
+
+export function withOutdated(known: readonly string[], more: readonly string[]): readonly string[] {
+  return [...new Set([...known, ...more])].slice(-OUTDATED_MAX);
+}
+
+/** Throws `RulesRefused` with all reasons why the log can't change from `before` to `next`. */
+export function checkZonedChange(before: Parts, next: Parts, here: Surroundings): void {
+  if (zoneStateIn(next) === undefined) return;
+  const features = featuresOf(next);
+  const { zoned, faults } = zonedFeatures(features);
+  const state = zoneStateIn(before);
+  const reasons = [
+    ...(here.holds === undefined && here.zoneOf === undefined ? ["only a region's log can have zones"] : faults),
+    ...(faults.length > 0 ? [] : zoned.flatMap((feature) => undoFault(feature, features))),
+    ...(state !== undefined && isDivided(state, here) ? strandings(before, next) : []),
+  ];
+  if (reasons.length > 0) throw new RulesRefused(reasons.join('. '));
+}
+
+/** Runs once the log has changed to `next`. `sessions` are the log's own. */
+export function prepareZones(
+  before: Parts,
+  next: Parts,
+  { here, order, sessions }: { readonly here: Surroundings; readonly order: number; readonly sessions: OwnSessions },
+): void {
+  const state = zoneStateIn(next);
+  if (state === undefined) return;
+  const [was, is] = [zonedFeatures(featuresOf(before)).zoned, zonedFeatures(featuresOf(next)).zoned];
+  const names = (features: readonly Feature[]): string => features.map(({ name }) => name).join();
+  const isRezoned = zoneStateIn(before) === undefined || names(was) !== names(is);
+  if (isRezoned && here.zoneOf === undefined && !isDivided(state, here)) shareAnswers(state, sessions);
+  // The primary learns from this notice that the log has tiles.
+  if (zoneStateIn(before) === undefined) state.head.update({ ownersAt: order });
+  const current = is.map(versionName);
+  const replaced = was.map(versionName).filter((each) => !current.includes(each));
+  if (replaced.length > 0)
+    state.head.update({
+      outdated: withOutdated(state.head.get().outdated, replaced),
+      isOutdatedSent: false,
+      lettersMs: 0,
+    });
+  state.undoLog.commit();
+}
+
+function featuresOf({ all }: Parts): readonly Feature[] {
+  return all.map(({ feature }) => feature);
+}
+
+/** A region's log is divided while a zone has a tile or a player. A zone is divided while it has one. */
+function isDivided({ head, away, held }: ZoneState, { number, zoneOf }: Surroundings): boolean {
+  const owners = new TileOwners(zoneOf ?? number, head.get().owners);
+  if (zoneOf !== undefined) return held.size > 0 || tilesOf(owners, number).length > 0;
+  return away.size > 0 || owners.all.some(({ log }) => log !== number && tilesOf(owners, log).length > 0);
+}
+
+function undoFault(feature: Feature, all: readonly Feature[]): readonly string[] {
+  const isUndone = ({ undoLog, faultUndoLog, needs }: Feature): boolean =>
+    (undoLog ?? faultUndoLog) !== undefined && all.every((other) => !needs.includes(other.name) || isUndone(other));
+  return isUndone(feature) ? [] : [`"${feature.name}" can't be zoned, because it changes a state that has no undo log`];
+}
+
+function strandings(before: Parts, next: Parts): readonly string[] {
+  const [was, is] = [zonedFeatures(featuresOf(before)).zoned, zonedFeatures(featuresOf(next)).zoned];
+  const hadState = [...featuresOf(before), ...before.disabled.map(({ featureVersion }) => featureVersion)];
+  const gone = was.flatMap(({ name, zoning }) => {
+    const successor = is.find((each) => each.name === name);
+    if (successor === undefined) return [`"${name}" can't be removed, renamed or stop using places ${MERGE_FIRST}`];
+    return [...(zoning?.homes ?? [])].flatMap(([table, home]) =>
+      successor.zoning?.homes?.get(table) === home
+        ? []
+        : [`${table} can't be removed, renamed or zoned anew ${MERGE_FIRST}`],
+    );
+  });
+  const come = is.filter(
+    ({ name, formerly }) =>
+      !was.some((each) => each.name === name || each.name === formerly) &&
+      hadState.some((each) => each.name === name || each.name === formerly),
+  );
+  return [...gone, ...come.map(({ name }) => `"${name}" can't become zoned ${MERGE_FIRST}`)];
+}
