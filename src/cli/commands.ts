@@ -13,6 +13,7 @@ import { describeCommand, publishCommand, runCommand, testCommand } from './feat
 import { giftCommand } from './gift-command.ts';
 import { membersCommand, shardCommand } from './growth-commands.ts';
 import { siteCommand } from './site-commands.ts';
+import { zoneCommands } from './zone-commands.ts';
 import { keysCommand } from './key-commands.ts';
 import { guestCommand } from './guest-command.ts';
 import { leakCommands } from './leak-commands.ts';
@@ -79,6 +80,7 @@ export function makeProgram(script: string, first?: string): Command {
   nodeCommand(program);
   membersCommand(program);
   siteCommand(program);
+  zoneCommands(program);
   staffCommands(program);
   program.commandsGroup('To repair a world:');
   nodeActions(program);

@@ -47,6 +47,8 @@ import {
   type Topology,
   withLogFeatures,
 } from './topology/topology.ts';
+import { openTileMover, openZoneRouting } from './zones/open-zones.ts';
+import type { ZoneRouting } from './zones/zone-routing.ts';
 import { type EngineWatch, watchEngine } from './watch-engine.ts';
 
 type IsLand = ReturnType<NodeSetting['doors']['loadLand']>;
@@ -55,6 +57,7 @@ export function openRegionNode(setting: NodeSetting, probe: RegionProbe = {}): N
   const { clock } = setting.doors;
   const parts = openParts(setting, probe);
   const { route, events, copies, store, spaces, gateway, fromOutside, identities, appointments, changes } = parts;
+  const mover = openTileMover(setting, spaces, { route, sets: copies.sets });
   probe.opened?.(parts);
   /** Since a supervisor has asked. */
   let sharing: Sharing | undefined;
@@ -64,7 +67,7 @@ export function openRegionNode(setting: NodeSetting, probe: RegionProbe = {}): N
     ...playedAt(setting, gateway, spaces),
     route,
     start() {
-      for (const part of [copies, events, store, spaces, gateway, appointments, reach, ...watches]) part.start();
+      for (const part of [copies, events, store, spaces, gateway, appointments, reach, mover, ...watches]) part.start();
     },
     received(from, message) {
       // Copies here hand asks on, and get their answers.
@@ -85,7 +88,7 @@ export function openRegionNode(setting: NodeSetting, probe: RegionProbe = {}): N
       for (const part of [copies, events, store, spaces, appointments, gateway]) part.adopt(setting.topology);
       appointments.keepOnly(setting.topology.regions);
       appointments.copiesChanged();
-      changes.look();
+      for (const part of [changes, mover]) part.look();
     },
     operated: (message) => copies.operated(message),
     isReady: () => reach.isDone && copies.areRestored,
@@ -103,7 +106,7 @@ export function openRegionNode(setting: NodeSetting, probe: RegionProbe = {}): N
     worldEnds: () => appointments.worldEnds(),
     async stop() {
       await appointments.leave();
-      for (const part of [changes, appointments, gateway, spaces, events, copies, store, ...watches, route])
+      for (const part of [mover, changes, appointments, gateway, spaces, events, copies, store, ...watches, route])
         part.stop();
     },
   };
@@ -277,13 +280,14 @@ function openGateway(
   const { identities, browser } = openIdentities(setting, cache);
   const accounts = openAccounts(setting, { cache, calls, region: home, shards, identities });
   const standsIn = (player: PlayerId): string | undefined => (presences.mapsRegion ?? presences.regionOf(player))?.name;
-  const regional = openRegionCalls(setting, { calls, self, home, standsIn: probe.standsIn ?? standsIn });
+  const zones = openZoneRouting(setting, o.spaces, asked);
+  const regional = openRegionCalls(setting, { calls, self, home, zones, standsIn: probe.standsIn ?? standsIn });
   const arrive: Store['arrive'] = (session, welcome) => store.arrive(session, welcome);
   const survey = openSurvey({ cellOf: doors.parcelOf, isLand });
   const visits = new Visits({ clock, node: self, calls, mayRest: () => isSparse(setting.topology) });
-  const live = openLiveQueries(setting, { calls, regional, presences, survey });
+  const live = openLiveQueries(setting, { calls, regional, presences, survey }, zones);
   const sanctions = openSanctions(setting, { clock, calls });
-  const outside = openOutsideCalls(setting, { calls, guard: accounts.guard, clock, survey, shards, profiles });
+  const outside = openOutsideCalls(setting, { calls, guard: accounts.guard, clock, survey, shards, profiles, zones });
   const gateway: Gateway = new Gateway({
     finder: openFinder(setting, () => gateway.links),
     isDraining: () => setting.topology.nodes.some(({ id, isDraining }) => id === self && isDraining === true),
@@ -323,12 +327,14 @@ function knownShards(setting: NodeSetting, route: AskingRoute): KnownShards {
 function openLiveQueries(
   { topology, doors: { clock }, releases }: NodeSetting,
   { calls, regional, presences, survey }: Pick<Gateway['parts'], 'calls' | 'regional' | 'presences' | 'survey'>,
+  zones: ZoneRouting,
 ): LiveQueries {
   const regions = namedRegions(topology);
   const regionFor = (player: PlayerId, name: string | null): number | undefined =>
     name === null ? regional.hears(player) : regions.find((region) => region.name === name)?.number;
   const isBetweenRegions = (player: PlayerId): boolean => presences.isBetweenRegions(player);
-  const live = new LiveQueries({ clock, calls, regionFor, isBetweenRegions, survey });
+  const zoneFor: ZoneRouting['firstLog'] = (region, call, player) => zones.firstLog(region, call, player);
+  const live = new LiveQueries({ clock, calls, regionFor, zoneFor, zones, isBetweenRegions, survey });
   // Copies of the store report no change when a node returns with other code.
   releases?.watch(() => live.codeChanged());
   return live;

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { spawn, spawnSync } from 'node:child_process';
 import { cpSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import test from 'node:test';
+import test, { type TestContext } from 'node:test';
 
 import { freeBasePort } from '../support/free-base-port.ts';
 import { alerts, MONITORING, panelQueries } from '../support/monitoring-files.ts';
@@ -16,9 +16,19 @@ const isMissing = spawnSync('prometheus', ['--version']).status !== 0;
 const skip = untilNight || (isMissing && 'Prometheus is not installed: apt-get install prometheus');
 
 /** Without its threshold, an alert's expression has samples in a healthy world too. */
-const measured = (expr) => expr.replace(/ (==|>|<) \S+$/, '');
+const measured = (expr: string) => expr.replace(/ (==|>|<) \S+$/, '');
 
-async function startPrometheus(t, nodePort) {
+interface Reply {
+  readonly status: string;
+  readonly error: string;
+  readonly data: {
+    readonly result: readonly { readonly value: readonly [number, string] }[];
+    readonly groups: readonly { readonly rules: readonly { readonly name: string; readonly health: string }[] }[];
+    readonly alerts: readonly { readonly annotations: { readonly summary: string } }[];
+  };
+}
+
+async function startPrometheus(t: TestContext, nodePort: number) {
   const folder = folderOf(t);
   cpSync(MONITORING, folder, { recursive: true });
   const file = join(folder, 'prometheus.yaml');
@@ -27,11 +37,11 @@ async function startPrometheus(t, nodePort) {
   const words = [`--config.file=${file}`, `--storage.tsdb.path=${folder}/data`, `--web.listen-address=${address}`];
   const server = spawn('prometheus', words, { stdio: 'ignore' });
   t.after(() => server.kill('SIGKILL'));
-  return async (path, query = {}) => {
+  return async (path: string, query = {}) => {
     assert.equal(server.exitCode, null, 'Prometheus has refused its files');
     const reply = await fetch(`http://${address}/api/v1/${path}?${new URLSearchParams(query)}`).catch(() => undefined);
     if (reply === undefined || reply.status === 503) return undefined;
-    const { status, data, error } = await reply.json();
+    const { status, data, error } = (await reply.json()) as Reply;
     assert.equal(status, 'success', error);
     return data;
   };
@@ -41,22 +51,22 @@ test('every shipped query has samples, a new node is found, and a dead one raise
   const { world, basePort } = await upSmall(t, '--players', '10');
   await until(world, allUp);
   const ask = await startPrometheus(t, basePort + 1);
-  const samples = async (query) => (await ask('query', { query }))?.result ?? [];
+  const samples = async (query: string) => (await ask('query', { query }))?.result ?? [];
   const added = await runCommand(['node', 'add', 'gate', '--kind', 'gateway', '--data', world.folder]);
   assert.equal(added.code, 0, added.err);
   await waitUntil('Prometheus reads the new node', async () => (await samples('up{instance="gate"} == 1')).length > 0);
   for (const query of [...panelQueries, ...alerts.map(({ expr }) => measured(expr))]) {
     await waitUntil(`${query} has samples`, async () => (await samples(query)).some(({ value }) => value[1] !== 'NaN'));
   }
-  const { groups } = await ask('rules');
+  const loaded = await ask('rules');
   assert.deepEqual(
-    groups[0].rules.map(({ name, health }) => [name, health]),
+    loaded?.groups[0]?.rules.map(({ name, health }) => [name, health]),
     alerts.map(({ alert }) => [alert, 'ok']),
   );
 
   await order(world, { kind: 'kill', nodes: ['gate'] });
   await waitUntil('NodeDown names the node', async () =>
-    (await ask('alerts')).alerts.some(({ annotations }) => annotations.summary === "gate doesn't answer."),
+    (await ask('alerts'))?.alerts.some(({ annotations }) => annotations.summary === "gate doesn't answer."),
   );
   await end(world, 'SIGINT');
 });

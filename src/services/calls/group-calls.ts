@@ -141,6 +141,8 @@ export interface CallAsk<Value> {
   readonly level?: AckLevel | undefined;
   readonly bound?: ReadBound | undefined;
   readonly prefer?: NodeId | undefined;
+  /** See `Ask.doubted`. */
+  readonly doubted?: (() => void) | undefined;
   settle(outcome: Outcome<Value>, epoch?: number): void;
 }
 
@@ -225,6 +227,7 @@ export class GroupCalls {
       level,
       bound,
       prefer,
+      doubted: o.doubted,
       deadlineMs: ASK_DEADLINE_MS,
       answer: (answer) => this.#settle(o, answer),
     });

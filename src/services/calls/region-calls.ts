@@ -11,10 +11,13 @@
 import type { Outcome } from '../../base/errors.ts';
 import type { NodeId, PlayerId } from '../../base/id.ts';
 import type { PlaceAtOne } from '../../base/acked-at-one.ts';
+import type { Clock } from '../../runtime/ports.ts';
 import type { ReadBound } from '../../wire/levels.ts';
 import type { PlayerFrame } from '../../wire/player.ts';
-import type { GroupCall, GroupCalls } from './group-calls.ts';
+import type { CallAsk, GroupCall, GroupCalls } from './group-calls.ts';
+import { askZones, isRedirect } from './zone-calls.ts';
 import type { RegionPlan } from '../topology/topology.ts';
+import type { ZoneRouting } from '../zones/zone-routing.ts';
 
 /** The region has not come to the place that was stated: perhaps it will, perhaps it never does. */
 const NOT_THAT_FAR = { kind: 'unavailable', retryAfterMs: 100 } as const;
@@ -57,6 +60,8 @@ export interface RegionCallsOptions {
   /** The gateway's own region. */
   readonly home: string;
   readonly standsIn: (player: PlayerId) => string | undefined;
+  /** It's absent only in tests of single parts. */
+  readonly zones?: Pick<ZoneRouting, 'clock' | 'firstLog' | 'gather'>;
 }
 
 export class RegionCalls {
@@ -72,9 +77,35 @@ export class RegionCalls {
   ask(ask: RegionalAsk): boolean {
     const region = this.#regionOf(ask.player, ask.frame.region);
     if (region === undefined) return false;
-    if (ask.call.mode === 'command') this.#command(ask, region);
+    const { zones } = this.#o;
+    const log = zones?.firstLog(region.number, ask.call, ask.player, ask.frame.args);
+    if (zones !== undefined && log !== undefined) this.#askZoned(ask, region, { log, clock: zones.clock });
+    else if (ask.call.mode === 'command') this.#command(ask, region);
     else this.#query(ask, region, boundOf(ask, region, this.#proven));
     return true;
+  }
+
+  /** Rows change logs, so no position of one log bounds a zoned call. The primary answers, and a majority stores. */
+  #askZoned(
+    ask: RegionalAsk,
+    region: RegionPlan,
+    { log, clock }: { readonly log: number; readonly clock: Clock },
+  ): void {
+    const { call, frame, seen, body, settle } = ask;
+    const wished = frame.ack ?? call.ack;
+    const how: Pick<CallAsk<unknown>, 'level' | 'bound'> = call.mode === 'command'
+      ? { level: wished === 'one' ? 'quorum' : wished }
+      : { bound: PRIMARY };
+    askZones(
+      { calls: this.#o.calls, clock, zones: this.#o.zones },
+      {
+        ...{ call, value: call.value, body, log, ...how },
+        settle: (outcome, epoch, answering) => {
+          const place = answering === region.number ? placeOf(outcome, epoch) : undefined;
+          settle(placed(outcome, this.#noted(seen, region.number, place)));
+        },
+      },
+    );
   }
 
   /** The number of the region that a player hears what is said to everybody in it. */
@@ -98,6 +129,8 @@ export class RegionCalls {
       log: number,
       level,
       settle: (outcome, epoch) => {
+        // This gateway hasn't heard of the region's zones yet. The client repeats the command.
+        if (isRedirect(outcome)) return settle({ kind: 'uncertain' });
         const place = this.#noted(seen, number, placeOf(outcome, epoch));
         if (level !== 'one' || place === undefined) return settle(placed(outcome, place));
         const atOne = { region: name, epoch: place.epoch, order: place.sequence };
@@ -117,6 +150,7 @@ export class RegionCalls {
       bound,
       prefer: isHere && bound.kind !== 'primary' ? this.#o.self : undefined,
       settle: (outcome, epoch) => {
+        if (isRedirect(outcome)) return settle(NOT_THAT_FAR);
         const place = placeOf(outcome, epoch);
         const before = seen.of(region.number);
         // New enough by the clock may be older than what the player knows, and must not be shown then.

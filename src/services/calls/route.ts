@@ -60,6 +60,8 @@ export interface Ask {
   readonly prefer?: NodeId | undefined;
   /** After so long the ask ends as `uncertain`, or as `unavailable` when surely nothing happened. */
   readonly deadlineMs: number;
+  /** Called before an answer if another attempt of this command got none, and so may have run. */
+  readonly doubted?: (() => void) | undefined;
   /** Called exactly once, never before `ask` returned unless the route is full. */
   answer(answer: RouteAnswer): void;
 }
@@ -217,6 +219,7 @@ export class Route {
       case 'answered':
         // What an old leader decided long ago may arrive after its successor was heard.
         if (open.target === from && !isForAny(open.ask, home)) home.leader = from;
+        if (open.unsettled > 1) open.ask.doubted?.();
         this.#end(open, answer);
         return;
       case 'moved':

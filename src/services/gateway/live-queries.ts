@@ -26,7 +26,9 @@ import {
 } from '../../wire/live-queries.ts';
 import type { CommonRefusal } from '../../wire/player.ts';
 import { encodeWith, type Infer, type Schema } from '../../wire/schema.ts';
+import { UNDER_WAY } from '../../wire/zones.ts';
 import { type GroupCall, type GroupCalls, isOfStore } from '../calls/group-calls.ts';
+import { type Gathering, isRedirect, type Redirect } from '../calls/zone-calls.ts';
 import { Timers } from '../timers.ts';
 import { longNameOf } from './live-frames.ts';
 import { LiveQuery, type Watch } from './live-query.ts';
@@ -66,6 +68,7 @@ const BAD_ARGUMENTS: CommonRefusal = 'bad-arguments';
 export interface LiveQueriesOptions extends LiveRequestsOptions {
   readonly clock: Clock;
   readonly calls: Pick<GroupCalls, 'find' | 'ask'>;
+  readonly zones?: Gathering;
 }
 
 type Settle = (outcome: Outcome<null>) => void;
@@ -329,6 +332,8 @@ export class LiveQueries {
       if (this.#queries.get(query.key) !== query) return;
       if (outcome.kind === 'rejected' && outcome.reason === ELSEWHERE)
         return this.#follow(query, Number(outcome.detail));
+      if (isRedirect(outcome)) this.#o.zones?.gather(source.log ?? 0, outcome);
+      if (isRedirect(outcome)) return this.#followZone(query, player, outcome);
       const looked = lookedOf(outcome);
       if (looked === undefined) return this.#askLater(query);
       const { isOwn, isTimed, reads } = looked;
@@ -352,6 +357,16 @@ export class LiveQueries {
     query.seen = undefined;
     for (const watch of [...query.watches]) {
       watch.shard = shard;
+      this.#review(watch);
+    }
+  }
+
+  /** Only the player in whose name the query ran goes on to the other log. The next look asks again. */
+  #followZone(query: LiveQuery, player: PlayerId, { reason, detail }: Redirect): void {
+    query.seen = undefined;
+    if (reason === UNDER_WAY) return;
+    for (const watch of [...query.watches].filter(({ watcher }) => watcher.player === player)) {
+      watch.zone = { first: this.#requests.firstLogOf(watch), log: Number(detail) };
       this.#review(watch);
     }
   }

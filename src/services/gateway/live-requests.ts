@@ -57,12 +57,21 @@ interface WatchedBy {
   readonly wish: WatchWish;
   readonly read: ReadWish | RefusedRequest;
   readonly shard?: number;
+  readonly zone?: Detour;
+}
+
+/** A log of a region has sent a watch on to `log`. That holds while the watch would go to `first` by itself. */
+export interface Detour {
+  readonly first: number | undefined;
+  readonly log: number;
 }
 
 export interface LiveRequestsOptions {
   readonly calls: Pick<GroupCalls, 'find'>;
   /** The region of that name, or the one that the player is in; `undefined` if there is none. */
   regionFor(player: PlayerId, name: string | null): number | undefined;
+  /** Returns the log that a query goes to first, if the region has zones and the query's feature is zoned. */
+  zoneFor?(region: number, call: GroupCall, player: PlayerId): number | undefined;
   /** Whether the player is about to enter a region, and none has them yet. */
   isBetweenRegions?(player: PlayerId): boolean;
   /** Puts the parcel into the arguments of a query about a place. */
@@ -109,14 +118,17 @@ export class LiveRequests {
    * Returns `current` if that still holds, so that a gateway checks thousands of watches cheaply. Returns `undefined`
    * if nobody knows yet in which region the player will be.
    */
-  requestFor({ watcher, wish, read, shard }: WatchedBy, current?: QueryRequest): QueryRequest | undefined {
+  requestFor(watch: WatchedBy, current?: QueryRequest): QueryRequest | undefined {
+    const { watcher, wish, read, shard, zone } = watch;
     if ('refused' in read) return read;
     const { call, look, changes } = read;
     const barred = watcher.barredFrom?.(call);
     if (barred !== undefined) return refusedRequest(barred.reason, barred.detail ?? null);
     const isRegional = call.group === undefined;
     if (isRegional && wish.region === null && this.#o.isBetweenRegions?.(watcher.player) === true) return undefined;
-    const log = isRegional ? this.#o.regionFor(watcher.player, wish.region) : shard;
+    const first = isRegional ? this.firstLogOf(watch) : shard;
+    const isDetoured = zone !== undefined && zone.first === first;
+    const log = isDetoured ? zone.log : first;
     if (current !== undefined && 'source' in current && current.args === read.args && current.source.log === log)
       return current;
     const feature = call.feature.name;
@@ -127,6 +139,14 @@ export class LiveRequests {
     // A shard sends each player on to their own home, so two players never share such a request.
     const whose = call.isAtHome === true ? ` ${watcher.player}` : '';
     return { ...read, source, key: `${place}${whose} ${read.key}` };
+  }
+
+  /** Returns the log of a region or zone that a regional watch goes to, unless a log has sent it on. */
+  firstLogOf({ watcher: { player }, wish, read }: WatchedBy): number | undefined {
+    const region = this.#o.regionFor(player, wish.region);
+    return region === undefined || 'refused' in read
+      ? region
+      : (this.#o.zoneFor?.(region, read.call, player) ?? region);
   }
 }
 

@@ -14,19 +14,24 @@ const STORE = 'the store';
 
 /** Returns a clause for each change that isn't finished. */
 export function unfinishedChanges(topology: Topology): readonly string[] {
-  const { nodes, regions, moves = [], store = [], storeWanted } = topology;
+  const { nodes, regions, store = [], storeWanted } = topology;
   const draining = nodes.filter(({ isDraining }) => isDraining === true);
-  const moving = regions.flatMap(({ name, number }) => {
-    const count = moves.filter(({ to }) => to === number).length;
-    return count === 0 ? [] : [`${count} ${count === 1 ? 'tile moves' : 'tiles move'} to ${name}`];
-  });
   return [
     ...logsOf(topology).flatMap((log) => changeOf(topology, log) ?? []),
     ...(storeWanted === undefined ? [] : [`${STORE} is ${stepsOf(topology, store, storeWanted)}`]),
     ...drainClauses(topology, draining),
-    ...moving,
-    ...regions.filter(({ isMerging }) => isMerging === true).map(({ name }) => `the zone ${name} is being merged`),
+    ...tileClauses(topology, regions),
   ];
+}
+
+/** Returns a clause for each of these zones that is getting tiles or giving them back. */
+export function tileClauses({ moves = [] }: Topology, zones: readonly RegionPlan[]): readonly string[] {
+  return zones.flatMap(({ name, number, takes, isMerging }) => {
+    if (isMerging === true) return `the zone ${name} is being merged`;
+    if (takes !== undefined) return `the zone ${name} waits for its tiles to be chosen`;
+    const count = moves.filter(({ to }) => to === number).length;
+    return count === 0 ? [] : `${count} ${count === 1 ? 'tile moves' : 'tiles move'} to ${name}`;
+  });
 }
 
 /** Returns a clause for a log that is opening, changes its nodes, or goes to a site. */

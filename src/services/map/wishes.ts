@@ -11,8 +11,19 @@ import { type CancelDrain, cancelDrain, type DrainNodes, drainNodes } from './dr
 import { type SetMembers, setMembers } from './log-members.ts';
 import { type ReplaceNode, replaceInMap } from './replaced-nodes.ts';
 import type { WishFacts, WishKind } from './wish-kind.ts';
+import { type MergeZone, mergeZone, type SplitZone, splitZone } from './zone-wishes.ts';
 
-export type MapWish = AddNodes | SetNode | DrainNodes | CancelDrain | SetMembers | ReplaceNode | AddShard | AddSite;
+export type MapWish =
+  | AddNodes
+  | SetNode
+  | DrainNodes
+  | CancelDrain
+  | SetMembers
+  | ReplaceNode
+  | AddShard
+  | AddSite
+  | SplitZone
+  | MergeZone;
 
 const KINDS: { readonly [Kind in MapWish['kind']]: WishKind<Extract<MapWish, { kind: Kind }>> } = {
   'add-nodes': addNodes,
@@ -23,6 +34,8 @@ const KINDS: { readonly [Kind in MapWish['kind']]: WishKind<Extract<MapWish, { k
   'replace-node': replaceInMap,
   'add-shard': addShard,
   'add-site': addSite,
+  'split-zone': splitZone,
+  'merge-zone': mergeZone,
 };
 
 /** Throws `InvalidInputError` for anything that this release doesn't know as a wish. */

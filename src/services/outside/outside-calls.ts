@@ -21,6 +21,7 @@ import { ADD_CALLER, PLAYERS_MAX, STAFF_BYTES_MAX } from '../../wire/staff-calls
 import { isOwnFeature, traitsOf } from '../../world/stock-mark.ts';
 import type { GatewayParts } from '../gateway/player-session.ts';
 import type { RewindGuard } from '../gateway/rewind-guard.ts';
+import { askZones, type Gathering, isRedirect } from '../calls/zone-calls.ts';
 import type { RegionPlan } from '../topology/topology.ts';
 import { countedAgainstLimits, playersIn, shownArgsOf } from './amounts.ts';
 import { type CallerKey, readCallerKey } from './caller-key.ts';
@@ -54,6 +55,7 @@ export interface OutsideCallsOptions {
   readonly guard: StaffCallsOptions['guard'] & Pick<RewindGuard, 'awaitsNewRules'>;
   readonly calls: Pick<GroupCalls, 'find' | 'isInForce' | 'ask' | 'serve'>;
   readonly regions: readonly RegionPlan[];
+  readonly zones?: Gathering | undefined;
   readonly secrets: Secrets;
   readonly clock: Clock;
   readonly logger: Logger;
@@ -390,9 +392,20 @@ export class OutsideCalls {
         : call.mode === 'command'
           ? { level: call.ack }
           : { bound: { kind: 'primary' } as const };
-    return new Promise((settle) => {
-      this.#o.calls.ask({ call, value: call.value, body, log, ...how, settle: (outcome) => settle(outcome) });
-    });
+    const asked = { call, value: call.value, body, log, ...how, staysAtLog: call.mode === 'command' };
+    return new Promise((settle) =>
+      askZones(this.#o, { ...asked, settle: (outcome) => settle(this.#inWords(outcome)) }),
+    );
+  }
+
+  #inWords(outcome: Outcome<unknown>): Outcome<unknown> {
+    if (!isRedirect(outcome)) return outcome;
+    const zone = this.#o.regions.find(({ number }) => number === Number(outcome.detail))?.name;
+    if (zone === undefined) return { kind: 'unavailable', retryAfterMs: AGAIN_MS };
+    return refused(
+      'bad-arguments',
+      `what this call needs is in ${zone}, so nothing was done: name ${zone} as its region`,
+    );
   }
 }
 

@@ -11,6 +11,8 @@ import { claimPlayers, ZONES } from '../../wire/zones.ts';
 const CLAIMED_MAX = 512;
 /** Newcomers wait this long for each other, and a claim that has failed waits as long. */
 const GATHER_MS = 100;
+/** A zone sends idle rows back to its region after five minutes, also those of a player who only walks. */
+const RENEW_MS = 60_000;
 
 /** Proposes `$zones.claim`, and calls `done` once. */
 export type Claim = (players: readonly PlayerId[], done: (isApplied: boolean) => void) => void;
@@ -19,6 +21,9 @@ export class NewcomerClaims {
   readonly #claim: Claim;
   /** It never has more players than the log, apart from those who have left since the last turn. */
   readonly #waiting = new Set<PlayerId>();
+  /** These players are claimed again while they stay. */
+  readonly #claimed = new Set<PlayerId>();
+  #renewsAtMs = 0;
   #isUnderWay = false;
   #nextAtMs = 0;
 
@@ -32,6 +37,7 @@ export class NewcomerClaims {
 
   /** Call it after each phase of a tick. */
   turn(isHere: (player: PlayerId) => boolean, nowMs: number): void {
+    if (this.#claimed.size > 0 && nowMs >= this.#renewsAtMs) this.#renew(nowMs);
     if (this.#waiting.size === 0 || nowMs < this.#nextAtMs) return;
     this.#nextAtMs = nowMs + GATHER_MS;
     for (const player of this.#waiting) if (!isHere(player)) this.#waiting.delete(player);
@@ -41,8 +47,16 @@ export class NewcomerClaims {
     this.#isUnderWay = true;
     this.#claim(players, (isApplied) => {
       this.#isUnderWay = false;
-      if (!isApplied) for (const player of players) this.#waiting.add(player);
+      for (const player of players) (isApplied ? this.#claimed : this.#waiting).add(player);
     });
+  }
+
+  #renew(nowMs: number): void {
+    const isFirst = this.#renewsAtMs === 0;
+    this.#renewsAtMs = nowMs + RENEW_MS;
+    if (isFirst) return;
+    for (const player of this.#claimed) this.#waiting.add(player);
+    this.#claimed.clear();
   }
 }
 

@@ -1,16 +1,18 @@
 // Reads the fields that a topology gets when its world grows.
 //
 // `parseTopology` calls it. A topology that lacks such a field doesn't get it, so an older release can still read it.
+import { LAT_MAX, LON_HALF_TURN } from '../../base/earth.ts';
 import type { NodeId } from '../../base/id.ts';
 import { stated } from '../../base/json-text.ts';
 import { TILE_SHIFT_MAX, TILE_SHIFT_MIN } from '../../base/zone-tiles.ts';
 import { ADDRESS_MAX } from '../../wire/gateway-list.ts';
 import { REPLACED_IDS_MAX } from '../../wire/placement.ts';
 import { LOG_NUMBER_MAX, NODES_MAX } from '../../wire/world-map.ts';
-import { boolean, integer, list, object, type Schema, text } from '../../wire/schema.ts';
+import { boolean, integer, list, nullable, object, type Schema, text } from '../../wire/schema.ts';
 
 /** A city of 30 km needs 2,500 of the usual tiles. */
 export const TILES_MAX = 100_000;
+const AROUND_METRES_MAX = 300_000;
 export const MOVES_MAX = 512;
 /** A map remembers the names of this many drained nodes, and forgets the oldest. */
 export const DRAINED_MAX = 256;
@@ -23,6 +25,13 @@ const site = text(1, 32, /^[a-z0-9-]+$/, 'a-z, 0-9 and -');
 const url = text(1, ADDRESS_MAX, /^wss?:\/\/[\w.:[\]-]+(\/[\w./~-]*)?$/, 'an address such as wss://eu1.example.com');
 const coordinate = integer(-(2 ** 20), 2 ** 20);
 const tile = { region: log, shift: integer(TILE_SHIFT_MIN, TILE_SHIFT_MAX), x: coordinate, y: coordinate };
+
+export const takenAround: Schema<{ readonly lat: number; readonly lon: number; readonly metres: number }> = object({
+  lat: integer(-LAT_MAX, LAT_MAX),
+  lon: integer(-LON_HALF_TURN, LON_HALF_TURN),
+  metres: integer(1, AROUND_METRES_MAX),
+});
+const takes = object({ from: log, around: nullable(takenAround) });
 
 type Fields = Readonly<Record<string, unknown>>;
 type Schemas = Readonly<Record<string, Pick<Schema<unknown>, 'parse'>>>;
@@ -47,7 +56,17 @@ const OF_LISTS: Readonly<Record<string, Schemas>> = {
     replaces: list(node, REPLACED_IDS_MAX),
   },
   groups: { wanted: nodes, admitted: nodes, isAdded: boolean(), isOpening: boolean(), site },
-  regions: { wanted: nodes, admitted: nodes, site, wantedSite: site, zoneOf: log, isMerging: boolean() },
+  regions: {
+    wanted: nodes,
+    admitted: nodes,
+    site,
+    wantedSite: site,
+    zoneOf: log,
+    isMerging: boolean(),
+    isSpare: boolean(),
+    takes,
+    nonce: count,
+  },
 };
 
 /** Gives `parse` the input without these fields, and adds them to its result. Throws `InvalidInputError`. */

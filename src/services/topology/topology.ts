@@ -7,13 +7,13 @@ import { invariant } from '../../base/errors.ts';
 import { type NodeId, nodeId } from '../../base/id.ts';
 import { stated } from '../../base/json-text.ts';
 import { COPY_DEFAULTS } from '../../protocols/primary/state.ts';
-import type { TileOwner, ZoneTile } from '../../base/zone-tiles.ts';
 import type { Foundation } from '../../wire/placement.ts';
 import { integer, list, nullable, object, oneOf, type Schema, text } from '../../wire/schema.ts';
 import { LOG_NUMBER_MAX, LOGS_MAX, NODES_MAX } from '../../wire/world-map.ts';
 import { type FeatureVersions, featureVersions } from '../../world/feature-versions.ts';
 import { type Engines, engines } from './engines.ts';
 import { withGrowthFields } from './growth-fields.ts';
+import type { MappedTile, TakenArea, WantedMove } from './tile-plans.ts';
 import { type Rewind, rewind } from './rewind.ts';
 import { SIGHT_METRES_MAX, SIGHT_METRES_MIN } from '../../world/space/cells.ts';
 import { DEFAULT_SIGHT_METRES, DEFAULT_TICK_MS } from '../../world/space/region.ts';
@@ -155,19 +155,14 @@ export interface RegionPlan {
   readonly wantedSite?: string;
   /** The number of the region that this log is a zone of. Only `zone split` writes it. */
   readonly zoneOf?: number;
-  /** Whether `zone merge` is closing this zone. */
+  /** Whether `zone merge` is emptying this zone. */
   readonly isMerging?: boolean;
-}
-
-/** Names the log that got a tile of a region. */
-export interface MappedTile extends TileOwner {
-  readonly region: number;
-}
-
-/** Names a tile of a region that has yet to move to the log `to`. */
-export interface WantedMove extends ZoneTile {
-  readonly region: number;
-  readonly to: number;
+  /** Whether this zone has been merged. It owns no tile, and a later split may use it again. */
+  readonly isSpare?: boolean;
+  /** What a new zone takes, until the other log's primary has chosen the tiles. */
+  readonly takes?: TakenArea;
+  /** Identifies the last `zone split` that has used this zone, so that its repeats make no second one. */
+  readonly nonce?: number;
 }
 
 /** The layout of a world: all its nodes, groups and regions. Every node gets the same topology. */

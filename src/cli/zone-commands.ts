@@ -1,0 +1,60 @@
+// `bluemarble zone split` and `zone merge`: a region hands tiles to another core, or takes them back.
+import { randomInt } from 'node:crypto';
+import { type Command, InvalidArgumentError } from 'commander';
+import { sendWish, WISH_HELP, type WishCommandOptions, withWishOptions } from './growth-commands.ts';
+import { wholeNumber } from './options.ts';
+
+const UNITS_PER_DEGREE = 10_000_000;
+const DEFAULT_KM = 10;
+const KM_MAX = 300;
+const NONCE_MAX: number = 2 ** 47;
+
+interface SplitOptions extends WishCommandOptions {
+  readonly on?: string;
+  readonly at?: { readonly lat: number; readonly lon: number };
+  readonly km?: number;
+}
+
+export function zoneCommands(program: Command): void {
+  const zone = program.command('zone').summary('split a busy region into zones, or merge a zone back');
+  withWishOptions(zone.command('split'))
+    .summary('hand a busy area to another node')
+    .description('Moves tiles, with their players, creatures and things, into a new zone while players play.')
+    .argument('<region>', 'the region or zone that is too busy')
+    .option('--on <node>', 'the node that runs the zone (default: a free one)')
+    .option('--at <lat,lon>', 'move the area around this place, in degrees (default: half of the players)', degrees)
+    .option('--km <n>', `how far that area reaches from the place (default: ${DEFAULT_KM})`, wholeNumber(1, KM_MAX))
+    .addHelpText(
+      'after',
+      `
+A node is free if it's the preferred primary of no region or zone. With --on, a second run changes nothing.
+Without it, a run after the first has finished makes another zone.
+
+Examples:
+  bluemarble zone split eu
+  bluemarble zone split eu --at 48.857,2.352 --km 15 --on eu-2
+${WISH_HELP}`,
+    )
+    .action((from: string, options: SplitOptions, command: Command) => {
+      const { on = null, at, km } = options;
+      if (at === undefined && km !== undefined) command.error('error: --km needs --at');
+      const around = at === undefined ? null : { ...at, metres: (km ?? DEFAULT_KM) * 1_000 };
+      const wish = { kind: 'split-zone', from, on, around, nonce: randomInt(NONCE_MAX) } as const;
+      return sendWish(wish, options, `${from} has handed its tiles to a zone. \`bluemarble status\` shows it.`);
+    });
+  withWishOptions(zone.command('merge'))
+    .summary("give a zone's tiles back to its region")
+    .description("Moves all tiles of a zone back to its region while players play. It also stops the zone's split.")
+    .argument('<zone>', 'the zone, such as eu-105')
+    .addHelpText('after', `\nThe empty zone stays as a spare log, and a later split uses it again.\n${WISH_HELP}`)
+    .action((name: string, options: WishCommandOptions) =>
+      sendWish({ kind: 'merge-zone', zone: name }, options, `${name} has given all its tiles back.`),
+    );
+}
+
+function degrees(text: string): NonNullable<SplitOptions['at']> {
+  const [, lat, lon] = /^\s*(-?\d+(?:\.\d+)?)\s*,\s*(-?\d+(?:\.\d+)?)\s*$/.exec(text)?.map(Number) ?? [];
+  if (lat === undefined || lon === undefined || Math.abs(lat) > 90 || Math.abs(lon) > 180)
+    throw new InvalidArgumentError('Write latitude and longitude in degrees, such as 48.857,2.352.');
+  return { lat: Math.round(lat * UNITS_PER_DEGREE), lon: Math.round(lon * UNITS_PER_DEGREE) };
+}

@@ -1,0 +1,55 @@
+// Splits a region into zones, and merges a zone back: `bluemarble zone split` and `zone merge`.
+//
+// It only writes the goal. The primaries move the tiles (`services/zones/tile-mover.ts`).
+import { integer, nullable, object, oneOf } from '../../wire/schema.ts';
+import { takenAround } from '../topology/growth-fields.ts';
+import type { RegionPlan, Topology } from '../topology/topology.ts';
+import { type SplitWish, withZoneMerged, withZoneSplit, zoneOfSplit } from '../zones/zone-edits.ts';
+import { plainName } from './log-members.ts';
+import { tileClauses } from './unfinished-changes.ts';
+import type { WishKind } from './wish-kind.ts';
+
+export interface SplitZone extends SplitWish {
+  readonly kind: 'split-zone';
+}
+
+export interface MergeZone {
+  readonly kind: 'merge-zone';
+  readonly zone: string;
+}
+
+export const splitZone: WishKind<SplitZone> = {
+  schema: object({
+    kind: oneOf(['split-zone']),
+    from: plainName,
+    on: nullable(plainName),
+    around: nullable(takenAround),
+    nonce: integer(0, Number.MAX_SAFE_INTEGER),
+  }),
+  edit: (now, wish, { code, running }) =>
+    code === undefined ? "Only a node knows the world's features." : withZoneSplit(now, wish, { code, running }),
+  awaited(now, wish) {
+    const zone = zoneOfSplit(now, wish);
+    if (zone === undefined || zone.isMerging === true) return 'Another command has merged the new zone meanwhile.';
+    return zone.isSpare === true ? noTiles(wish) : clausesOf(now, zone);
+  },
+};
+
+export const mergeZone: WishKind<MergeZone> = {
+  schema: object({ kind: oneOf(['merge-zone']), zone: plainName }),
+  edit: (now, { zone }) => withZoneMerged(now, zone),
+  awaited: (now, { zone }) =>
+    now.regions
+      .filter(({ name, isMerging }) => name === zone && isMerging === true)
+      .flatMap((plan) => clausesOf(now, plan)),
+};
+
+function clausesOf(now: Topology, zone: RegionPlan): readonly string[] {
+  return tileClauses(now, [zone]);
+}
+
+function noTiles({ from, around }: SplitWish): string {
+  return around === null
+    ? `No tile has moved, because ${from} has no players outside one smallest tile. Name a place with --at to move it whole.`
+    : `No tile has moved, because ${from} has none at that place. \`bluemarble status\` lists its zones.`;
+}

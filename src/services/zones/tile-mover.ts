@@ -1,0 +1,293 @@
+// Moves tiles between the logs of a region until they are where the map wants them.
+//
+// `region-node.ts` has one. Only a primary acts, and it keeps nothing: a new primary reads its log and the map, and goes on.
+// 1. A log seals a tile only after the map has published its previous move. So one tile pauses at a time.
+// 2. A log seals only for a target that has just committed an entry, because a move never turns back.
+// 3. The map hears of a tile only after a majority of the target's copies has opened it.
+import type { LatLon } from '../../base/earth.ts';
+import type { Outcome } from '../../base/errors.ts';
+import {
+  isInside,
+  quartersOf,
+  TILE_SHIFT_MIN,
+  tileAt,
+  tileName,
+  type TileOwner,
+  TileOwners,
+  type ZoneTile,
+} from '../../base/zone-tiles.ts';
+import type { ReplicaSet } from '../../runtime/replica-set.ts';
+import { type ServiceCall, serviceCommand, serviceQuery, serviceValue } from '../../wire/command.ts';
+import { emptyZone, learnOwners, PLAYERS_PER_CALL_MAX, sealTile, ZONES, zoneStanding } from '../../wire/zones.ts';
+import { joinRules, RULES_JOIN } from '../../world/joined-features.ts';
+import { DEFAULT_SIGHT_METRES } from '../../world/space/region.ts';
+import { type AskingRoute, outcomeOf } from '../calls/group-calls.ts';
+import { ASK_DEADLINE_MS } from '../calls/route.ts';
+import type { MapEdit } from '../map/world-map.ts';
+import type { NodeSetting } from '../node-role.ts';
+import { Timers } from '../timers.ts';
+import { tileOwnersOf, zonesOf } from '../topology/growth.ts';
+import type { RegionPlan } from '../topology/topology.ts';
+import { allTiles, type Ground, halfOfPlayers, shareOf, tilesAround } from './tile-choice.ts';
+import { isFilling, withChosenTiles, withMoveDivided, withOwners, withZoneEmptied } from './zone-edits.ts';
+
+const BUSY_LOOK_MS = 100;
+const IDLE_LOOK_MS = 2_000;
+/** A failover takes less, so a step that waits longer needs an operator. */
+const STUCK_AFTER_MS = 15_000;
+const OWNERS_PER_COMMAND = 256;
+const MOVES_PER_SPLIT_MAX = 256;
+
+const JOIN = { name: RULES_JOIN, shape: joinRules };
+const STANDING = { name: `${ZONES}.standing`, shape: zoneStanding };
+const SEAL = { name: `${ZONES}.seal`, shape: sealTile };
+const LEARN = { name: `${ZONES}.learn`, shape: learnOwners };
+const EMPTY = { name: `${ZONES}.empty`, shape: emptyZone };
+
+type MovingLog = Pick<ReplicaSet, 'standing' | 'read' | 'propose'>;
+
+export interface TileMoverOptions {
+  readonly route: AskingRoute;
+  readonly sets: ReadonlyMap<number, MovingLog>;
+  /** Returns the players who stand in a log's tiles, or `undefined` while they still come back after a failover. */
+  playersIn(log: number): readonly { readonly player: number; readonly place: LatLon }[] | undefined;
+}
+
+/** One log at one look. */
+interface Turn {
+  readonly plan: RegionPlan;
+  readonly region: number;
+  readonly set: MovingLog;
+  readonly owners: TileOwners;
+  readonly isEmpty: boolean;
+}
+
+/** A step returns a sentence if it waits for something that an operator may have to mend. */
+type Waiting = string | undefined;
+
+export class TileMover {
+  readonly #setting: NodeSetting;
+  readonly #o: TileMoverOptions;
+  readonly #timers: Timers;
+  readonly #busy = new Set<number>();
+  readonly #waitingSinceMs = new Map<number, number>();
+  #nextLookMs = Infinity;
+
+  constructor(setting: NodeSetting, options: TileMoverOptions) {
+    this.#setting = setting;
+    this.#o = options;
+    this.#timers = new Timers(setting.doors.clock);
+  }
+
+  start(): void {
+    this.look();
+  }
+
+  stop(): void {
+    this.#timers.stop();
+  }
+
+  /** Takes the steps that are due. A node without a zoned log sets no timer. */
+  look(): void {
+    const { topology } = this.#setting;
+    const zoned = topology.regions.filter(
+      ({ number, zoneOf }) => this.#o.sets.has(number) && zonesOf(topology, zoneOf ?? number).length > 0,
+    );
+    for (const number of this.#waitingSinceMs.keys()) if (!this.#leads(number)) this.#report(number, undefined);
+    for (const plan of zoned) if (!this.#leads(plan.number)) this.#reportKept(plan, undefined);
+    if (zoned.length === 0 || this.#timers.isStopped) return;
+    for (const plan of zoned) if (this.#leads(plan.number) && !this.#busy.has(plan.number)) void this.#run(plan);
+    const isMoving = (zone: RegionPlan): boolean => zone.isMerging === true || isFilling(topology, zone);
+    const isBusy = zoned.some(({ number, zoneOf }) => zonesOf(topology, zoneOf ?? number).some(isMoving));
+    this.#lookIn(isBusy ? BUSY_LOOK_MS : IDLE_LOOK_MS);
+  }
+
+  #lookIn(ms: number): void {
+    const atMs = this.#setting.doors.clock.monotonicMs() + ms;
+    if (this.#nextLookMs <= atMs) return;
+    this.#nextLookMs = atMs;
+    this.#timers.after(ms, () => {
+      if (this.#nextLookMs !== atMs) return;
+      this.#nextLookMs = Infinity;
+      this.look();
+    });
+  }
+
+  #leads(log: number): boolean {
+    const standing = this.#o.sets.get(log)?.standing;
+    return standing?.role === 'primary' && standing.isServing;
+  }
+
+  async #run(plan: RegionPlan): Promise<void> {
+    this.#busy.add(plan.number);
+    try {
+      this.#report(plan.number, await this.#step(plan));
+    } finally {
+      this.#busy.delete(plan.number);
+    }
+  }
+
+  async #step(plan: RegionPlan): Promise<Waiting> {
+    const set = this.#o.sets.get(plan.number);
+    if (set === undefined) return undefined;
+    const region = plan.zoneOf ?? plan.number;
+    const standing = serviceValue(STANDING, set.read(serviceQuery(STANDING, null)));
+    if (standing === undefined) return this.#join(plan, set);
+    const turn = { plan, region, set, owners: new TileOwners(region, standing.owners), isEmpty: standing.isEmpty };
+    const [kept] = standing.kept;
+    this.#reportKept(plan, kept);
+    const published = tileOwnersOf(this.#setting.topology, region);
+    const unpublished = newIn(turn.owners, published);
+    const opened = unpublished.filter(({ log }) => log === plan.number);
+    if (opened.length > 0) return this.#publish(turn, opened);
+    const news = newIn(published, turn.owners).filter(({ log }) => log !== plan.number);
+    if (news.length > 0) return void (await propose(set, LEARN, news.slice(0, OWNERS_PER_COMMAND)));
+    const [sealed] = unpublished;
+    if (sealed !== undefined) return `tile ${tileName(sealed)} is under way, and ${this.#startSentence(sealed.log)}`;
+    return plan.isMerging === true || plan.isSpare === true ? this.#giveBack(turn) : this.#giveAway(turn);
+  }
+
+  async #join({ name }: RegionPlan, set: MovingLog): Promise<Waiting> {
+    const outcome = await propose(set, JOIN, ZONES);
+    if (outcome.kind !== 'rejected') return undefined;
+    return `${name} can't have zones: ${outcome.detail}. Publish code without that, or stop with \`bluemarble zone merge\``;
+  }
+
+  async #publish({ set, region }: Turn, opened: readonly TileOwner[]): Promise<Waiting> {
+    // A primary reads entries that it may still lose. This command commits only after all of them.
+    if ((await propose(set, LEARN, [])).kind !== 'done') return undefined;
+    return this.#change((now) => withOwners(now, region, opened.slice(0, OWNERS_PER_COMMAND)));
+  }
+
+  async #giveAway(turn: Turn): Promise<Waiting> {
+    const { topology } = this.#setting;
+    const { plan, region, owners } = turn;
+    const taker = zonesOf(topology, region).find(({ takes }) => takes?.from === plan.number);
+    if (taker !== undefined) return this.#choose(turn, taker);
+    const moves = (topology.moves ?? []).filter((move) => move.region === region && move.to !== plan.number);
+    const move = moves.find((each) => shareOf(each, { owners, log: plan.number }) !== 'none');
+    if (move === undefined) return undefined;
+    const { shift, x, y, to } = move;
+    const isWhole = shareOf(move, { owners, log: plan.number }) === 'all';
+    const waiting = isWhole ? await this.#seal(turn, { shift, x, y }, to) : TOO_LARGE;
+    if (waiting !== TOO_LARGE) return waiting;
+    if (shift === TILE_SHIFT_MIN) return tooManyRows(move);
+    return this.#change((now) => withMoveDivided(now, move, quartersOf(move)));
+  }
+
+  async #choose(turn: Turn, { number, takes }: RegionPlan): Promise<Waiting> {
+    const ground = this.#groundOf(turn);
+    if (ground === undefined) return undefined;
+    const around = takes?.around ?? null;
+    const tiles = around === null ? halfOfPlayers(ground) : tilesAround(ground, around, around.metres);
+    return this.#change((now) => withChosenTiles(now, number, tiles.slice(0, MOVES_PER_SPLIT_MAX)));
+  }
+
+  async #giveBack(turn: Turn): Promise<Waiting> {
+    const { plan, region, set, isEmpty } = turn;
+    const ground = this.#groundOf(turn);
+    if (ground === undefined) return undefined;
+    let [tile] = allTiles(ground);
+    if (tile === undefined && isEmpty)
+      return plan.isSpare === true ? undefined : this.#change((now) => withZoneEmptied(now, plan.number));
+    // A later split may have filled this zone again, and this node may not have heard of it yet.
+    await this.#change((now) => now);
+    const latest = this.#setting.topology.regions.find(({ number }) => number === plan.number);
+    if (latest?.isMerging !== true && latest?.isSpare !== true) return undefined;
+    if (tile === undefined) return void (await propose(set, EMPTY, null));
+    for (;;) {
+      const waiting = await this.#seal(turn, tile, region);
+      if (waiting !== TOO_LARGE) return waiting;
+      const quarter: ZoneTile | undefined = tile.shift > TILE_SHIFT_MIN ? quartersOf(tile)[0] : undefined;
+      if (quarter === undefined) return tooManyRows(tile);
+      tile = quarter;
+    }
+  }
+
+  async #seal({ plan, region, set }: Turn, tile: ZoneTile, to: number): Promise<Waiting> {
+    if (!(await this.#commits(to, region)))
+      return `tile ${tileName(tile)} stays here for now, and ${this.#startSentence(to)}`;
+    const standing = (this.#o.playersIn(plan.number) ?? []).filter(({ place }) =>
+      isInside(tileAt(place, tile.shift), tile),
+    );
+    const players = standing.slice(0, PLAYERS_PER_CALL_MAX).map(({ player }) => player);
+    const outcome = await propose(set, SEAL, { ...tile, to, players });
+    if (outcome.kind !== 'rejected') return undefined;
+    return outcome.reason === 'too-many-rows'
+      ? TOO_LARGE
+      : `tile ${tileName(tile)} can't leave yet (${outcome.reason})`;
+  }
+
+  /** A new zone survives its primary only once all its copies have an entry. */
+  #commits(log: number, region: number): Promise<boolean> {
+    const isNew = log !== region && this.#setting.topology.tiles?.some((tile) => tile.log === log) !== true;
+    return new Promise((resolve) => {
+      this.#o.route.ask({
+        group: log,
+        mode: 'command',
+        body: serviceCommand(LEARN, []),
+        level: isNew ? 'all' : 'quorum',
+        deadlineMs: ASK_DEADLINE_MS,
+        answer: (answer) => resolve(outcomeOf(answer, learnOwners.value).kind === 'done'),
+      });
+    });
+  }
+
+  #groundOf({ plan, owners }: Turn): Ground | undefined {
+    const places = this.#o.playersIn(plan.number)?.map(({ place }) => place);
+    return places && { log: plan.number, owners, sightMetres: plan.sightMetres ?? DEFAULT_SIGHT_METRES, places };
+  }
+
+  async #change(edit: MapEdit): Promise<Waiting> {
+    const result = await this.#setting.map?.change(edit);
+    if (result?.kind === 'refused') return result.sentence;
+    return result?.kind === 'done'
+      ? undefined
+      : 'the group world has no leader, so the next tile waits. See `bluemarble status`';
+  }
+
+  #startSentence(log: number): string {
+    const name = this.#setting.topology.regions.find(({ number }) => number === log)?.name ?? `log ${log}`;
+    return `${name} hasn't answered. Start its nodes with \`bluemarble restart\``;
+  }
+
+  #reportKept({ number, name }: RegionPlan, why: string | undefined): void {
+    const about = `rows of log ${number}`;
+    if (why === undefined) return this.#setting.troubles.end(about);
+    this.#setting.troubles.report(about, `${name} keeps rows from another log aside, and tries them again: ${why}`);
+  }
+
+  #report(log: number, waiting: Waiting): void {
+    const { troubles, topology, doors } = this.#setting;
+    const about = `tiles of log ${log}`;
+    if (waiting === undefined) {
+      if (this.#waitingSinceMs.delete(log)) troubles.end(about);
+      return;
+    }
+    const sinceMs = this.#waitingSinceMs.get(log) ?? doors.clock.monotonicMs();
+    this.#waitingSinceMs.set(log, sinceMs);
+    const name = topology.regions.find(({ number }) => number === log)?.name;
+    if (doors.clock.monotonicMs() - sinceMs >= STUCK_AFTER_MS) troubles.report(about, `${name}: ${waiting}`);
+  }
+}
+
+const TOO_LARGE = 'too-many-rows';
+
+function tooManyRows(tile: ZoneTile): string {
+  return `tile ${tileName(tile)} has more rows than one move can carry. Remove some, or stop with \`bluemarble zone merge\``;
+}
+
+/** Returns the news in `owners` that `known` lacks. */
+function newIn(owners: TileOwners, known: TileOwners): readonly TileOwner[] {
+  return owners.all
+    .filter((owner) => owner.generation > (known.newestAround(owner)?.generation ?? 0))
+    .map(({ shift, x, y, log, generation }) => ({ shift, x, y, log, generation }));
+}
+
+function propose<Args, Value>(set: MovingLog, call: ServiceCall<Args, Value>, args: Args): Promise<Outcome<Value>> {
+  return new Promise((resolve) => {
+    set.propose(serviceCommand(call, args), (answer) =>
+      resolve(answer.kind === 'moved' ? { kind: 'uncertain' } : outcomeOf(answer, call.shape.value)),
+    );
+  });
+}

@@ -1,0 +1,192 @@
+// Writes the goals and the progress of zones into the world's map.
+//
+// `zone split` and `zone merge` write the goals, and `tile-mover.ts` records each finished step. Each edit may run again
+// after it has been made, and then changes nothing.
+import type { NodeId } from '../../base/id.ts';
+import { isInside, type TileOwner, type ZoneTile } from '../../base/zone-tiles.ts';
+import { zonedFeatures } from '../../world/zones/zoned-features.ts';
+import { holdersOf, nextLogNumber, tileOwnersOf, zoneName, zonesOf } from '../topology/growth.ts';
+import { featuresNow, featureVersionsOf, type WorldCode } from '../topology/log-rules.ts';
+import type { TakenArea } from '../topology/tile-plans.ts';
+import type { NodePlan, RegionPlan, Topology } from '../topology/topology.ts';
+
+const ZONE_COPIES = 3;
+
+export interface SplitWish {
+  /** The name of the region or zone that gives tiles away. */
+  readonly from: string;
+  /** The name of the node that runs the new zone, or `null` for any free one. */
+  readonly on: string | null;
+  /** With `null`, the zone takes half of the players. */
+  readonly around: TakenArea['around'];
+  /** Tells a repeat of this wish from a wish for another zone. */
+  readonly nonce: number;
+}
+
+export interface SplitFacts {
+  /** The world's code at this moment. */
+  readonly code: WorldCode;
+  /** The names of the nodes that run. */
+  readonly running: readonly string[];
+}
+
+/** Returns the zone that this wish has made, or the one that runs on its node already. */
+export function zoneOfSplit(now: Topology, { from, on, nonce }: SplitWish): RegionPlan | undefined {
+  const source = now.regions.find(({ name }) => name === from);
+  const zones =
+    source === undefined ? [] : zonesOf(now, source.zoneOf ?? source.number).filter((zone) => zone !== source);
+  const home = now.nodes.find(({ name }) => name === on)?.id;
+  const isInUse = ({ isSpare, isMerging }: RegionPlan): boolean => isSpare !== true && isMerging !== true;
+  return zones.find((zone) => zone.nonce === nonce) ?? zones.find((zone) => isInUse(zone) && zone.copies[0] === home);
+}
+
+/** Returns the map with a zone that takes tiles, or a sentence that says why there can't be one. */
+export function withZoneSplit(now: Topology, wish: SplitWish, { code, running }: SplitFacts): Topology | string {
+  if (zoneOfSplit(now, wish) !== undefined) return now;
+  const source = now.regions.find(({ name, isSpare }) => name === wish.from && isSpare !== true);
+  const region = source && regionOf(now, source);
+  if (source === undefined || region === undefined) return noSuchLog(now, wish.from);
+  const { features, faults } = zonedFeatures(featuresNow(code), region.features);
+  if (faults.length > 0) return `${region.name} can't have zones: ${faults.join('. ')}.`;
+  const busy = unfinishedIn(now, region);
+  if (busy !== undefined) return busy;
+  const usable = now.nodes.filter((node) => canHold(node, region) && running.includes(node.name));
+  const free = freeAmong(usable, now, region);
+  const home = free.find(({ name }) => name === (wish.on ?? name));
+  if (home === undefined) return noFreeNode(wish.on, free, region);
+  const goal = { takes: { from: source.number, around: wish.around }, nonce: wish.nonce };
+  const spare = zonesOf(now, region.number).find(({ copies, wanted }) => copies[0] === home.id && wanted === undefined);
+  if (spare !== undefined) return withZone(now, spare.number, ({ isSpare: _, ...zone }) => ({ ...zone, ...goal }));
+  const copies = copiesFor(now, usable, home);
+  if (copies.length < ZONE_COPIES)
+    return `A zone needs ${ZONE_COPIES} running region nodes. \`bluemarble status\` shows which are down.`;
+  const number = nextLogNumber(now);
+  const { westLon, eastLon, tickMs, sightMetres, ground, site } = region;
+  const zone = {
+    ...Object.fromEntries(Object.entries({ tickMs, sightMetres, ground, site }).filter(([, set]) => set !== undefined)),
+    ...{ number, name: zoneName(region.name, number), westLon, eastLon, zoneOf: region.number, copies, ...goal },
+    features: features.map(({ name }) => name),
+    began: featureVersionsOf(features, (code.studio?.live ?? code.studio)?.digest),
+  };
+  return { ...now, regions: [...now.regions, zone] };
+}
+
+/** Returns the map in which a zone gives all tiles back to its region. That also stops a split that isn't finished. */
+export function withZoneMerged(now: Topology, name: string): Topology | string {
+  const zone = now.regions.find((plan) => plan.name === name);
+  if (zone === undefined) return noSuchLog(now, name);
+  if (zone.zoneOf === undefined)
+    return `${name} is a region. Name one of its zones, as \`bluemarble status\` shows them.`;
+  if (zone.isSpare === true || zone.isMerging === true) return now;
+  const giving = zonesOf(now, zone.zoneOf).find((other) => other !== zone && isFilling(now, other));
+  if (giving !== undefined) return stillMoving(giving);
+  const moves = (now.moves ?? []).filter(({ to }) => to !== zone.number);
+  return withZone({ ...now, moves }, zone.number, ({ takes: _, ...rest }) => ({ ...rest, isMerging: true }));
+}
+
+/** Records the tiles that a zone takes. A zone that gets none is spare. */
+export function withChosenTiles(now: Topology, number: number, tiles: readonly ZoneTile[]): Topology {
+  const { takes, zoneOf: region } = now.regions.find((plan) => plan.number === number) ?? {};
+  if (takes === undefined || region === undefined) return now;
+  const moves = [...(now.moves ?? []), ...tiles.map((tile) => ({ region, ...tile, to: number }))];
+  const mark = tiles.length === 0 ? { isSpare: true } : {};
+  return withZone({ ...now, moves }, number, ({ takes: _, ...zone }) => ({ ...zone, ...mark }));
+}
+
+/** Records the tiles that a log has opened. The map takes only higher generations. */
+export function withOwners(now: Topology, region: number, opened: readonly TileOwner[]): Topology {
+  const owners = opened.reduce((known, news) => known.with(news), tileOwnersOf(now, region));
+  const others = (now.tiles ?? []).filter((tile) => tile.region !== region);
+  const isDone = (move: ZoneTile & { readonly to: number }): boolean =>
+    opened.some((news) => news.log === move.to && isInside(move, news) && owners.newestAround(move)?.log === move.to);
+  const moves = (now.moves ?? []).filter((move) => move.region !== region || !isDone(move));
+  const tiles = owners.all.map(({ shift, x, y, log, generation }) => ({ region, shift, x, y, log, generation }));
+  return { ...now, tiles: [...others, ...tiles], moves };
+}
+
+/** Replaces a move by those of smaller tiles. */
+export function withMoveDivided(
+  now: Topology,
+  tile: ZoneTile & { readonly region: number },
+  pieces: readonly ZoneTile[],
+): Topology {
+  const moves = (now.moves ?? []).flatMap((move) => {
+    const isSame = move.region === tile.region && move.shift === tile.shift && isInside(move, tile);
+    return isSame ? pieces.map((piece) => ({ ...move, ...piece })) : [move];
+  });
+  return { ...now, moves };
+}
+
+export function withZoneEmptied(now: Topology, number: number): Topology {
+  return withZone(now, number, ({ isMerging, ...zone }) => (isMerging === true ? { ...zone, isSpare: true } : zone));
+}
+
+/** Returns the nodes that can run another zone of this region, the best first. Each is the home of no log in use. */
+function freeAmong(nodes: readonly NodePlan[], { regions }: Topology, region: RegionPlan): readonly NodePlan[] {
+  const homes = new Set(
+    regions.filter(({ isSpare }) => isSpare !== true).flatMap((plan) => [plan.copies[0], plan.wanted?.[0]]),
+  );
+  const hasSpare = ({ id }: NodePlan): number =>
+    Number(regions.some((plan) => plan.zoneOf === region.number && plan.copies[0] === id));
+  return nodes.filter((node) => !homes.has(node.id)).toSorted((one, other) => hasSpare(other) - hasSpare(one));
+}
+
+function noFreeNode(named: string | null, free: readonly NodePlan[], region: RegionPlan): string {
+  const names = free.slice(0, 8).map(({ name }) => name);
+  if (names.length > 0) return `${named} isn't a free region node that runs. Name one of ${names.join(', ')}.`;
+  const site = region.site === undefined ? '' : ` --site ${region.site}`;
+  return `A zone needs a running region node that is the home of no other region or zone. Add one with \`bluemarble node add NAME --kind region${site}\`.`;
+}
+
+/** Whether a zone still waits for tiles. */
+export function isFilling({ moves = [] }: Pick<Topology, 'moves'>, { number, takes }: RegionPlan): boolean {
+  return takes !== undefined || moves.some(({ to }) => to === number);
+}
+
+export function regionOf({ regions }: Pick<Topology, 'regions'>, log: RegionPlan): RegionPlan | undefined {
+  return regions.find(({ number }) => number === (log.zoneOf ?? log.number));
+}
+
+function unfinishedIn(now: Topology, region: RegionPlan): string | undefined {
+  const zone = zonesOf(now, region.number).find((each) => each.isMerging === true || isFilling(now, each));
+  return zone && stillMoving(zone);
+}
+
+function stillMoving({ name, isMerging }: RegionPlan): string {
+  const command = isMerging === true ? 'merge' : 'split';
+  return `The ${command} of ${name} isn't finished, and a region moves one zone at a time. Watch it with \`bluemarble status\`.`;
+}
+
+function noSuchLog({ regions }: Topology, name: string): string {
+  const names = regions.filter(({ isSpare }) => isSpare !== true).map((plan) => plan.name);
+  return `There is no region or zone "${name}": name one of ${names.slice(0, 16).join(', ')}.`;
+}
+
+function canHold({ kind, isGateway, isDraining, site }: NodePlan, region: RegionPlan): boolean {
+  return (
+    kind === 'region' &&
+    isGateway !== true &&
+    isDraining !== true &&
+    (region.site === undefined || site === region.site)
+  );
+}
+
+/** Each further copy goes to another machine if there is one, and then to the node with the fewest copies. */
+function copiesFor({ regions }: Topology, nodes: readonly NodePlan[], home: NodePlan): readonly NodeId[] {
+  const held = Map.groupBy(regions.flatMap(holdersOf), (id) => id);
+  const chosen = [home];
+  // A node without any copy comes last, so that it stays free for a later zone.
+  const cost = (node: NodePlan): number =>
+    (chosen.some(({ host }) => host === node.host) ? 1_000_000 : 0) + (held.get(node.id)?.length ?? 1_000);
+  while (chosen.length < ZONE_COPIES) {
+    const rest = nodes.filter((node) => !chosen.includes(node));
+    const [next] = rest.toSorted((one, other) => cost(one) - cost(other));
+    if (next === undefined) break;
+    chosen.push(next);
+  }
+  return chosen.map(({ id }) => id);
+}
+
+function withZone(now: Topology, number: number, changed: (zone: RegionPlan) => RegionPlan): Topology {
+  return { ...now, regions: now.regions.map((plan) => (plan.number === number ? changed(plan) : plan)) };
+}

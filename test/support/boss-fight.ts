@@ -1,0 +1,182 @@
+// Players of `examples/boss.ts` who strike one boss without a pause, in a world of shipped nodes whose map changes.
+import assert from 'node:assert/strict';
+
+import bossWorld from '../../examples/boss.ts';
+import { type NodeId, nodeId } from '../../src/base/id.ts';
+import { tileAt } from '../../src/base/zone-tiles.ts';
+import { withAllFeatures } from '../../src/presets/world-topology.ts';
+import { type MapWish, withWish } from '../../src/services/map/wishes.ts';
+import { issueKey } from '../../src/services/outside/service-key.ts';
+import { seedTopology } from '../../src/services/topology/topology.ts';
+import type { Place } from '../../src/wire/calls.ts';
+import { ChangingWorld } from './changing-world.ts';
+import { plainSecrets, type TestLink } from './tiny-world.ts';
+import { METRE, PARIS } from './world-walker.ts';
+
+/** It holds no copy of `eu` or of its zone, so no test kills it. */
+const GATEWAY = nodeId(7);
+const SHIFT = 16;
+const FAILOVER_MS = 2_000;
+
+/** The southern edge of a smallest tile in Paris. */
+export const EDGE: Place = {
+  lat: tileAt(PARIS, SHIFT).y * 2 ** SHIFT,
+  lon: (tileAt(PARIS, SHIFT).x + 0.5) * 2 ** SHIFT,
+};
+
+export function northOfEdge(metres: number): Place {
+  return { lat: EDGE.lat + metres * METRE, lon: EDGE.lon };
+}
+
+/** Repeats each strike under its command ID until it's decided, as clients do. */
+export class Fighter {
+  readonly link: TestLink;
+  strikes = 0;
+  longestWaitMs = 0;
+  isDone = false;
+  readonly #session: number;
+  /** The first command opens the holdings. */
+  #number = 2;
+  #asked: { readonly frame: number; readonly sinceMs: number } | undefined;
+
+  constructor({ link, session }: { readonly link: TestLink; readonly session: number }) {
+    this.link = link;
+    this.#session = session;
+  }
+
+  step(boss: number, nowMs: number): void {
+    const outcome = this.#asked && this.link.outcome(this.#asked.frame);
+    if (this.isDone || (this.#asked !== undefined && outcome === undefined)) return;
+    const isDecided = outcome?.['kind'] === 'done' || outcome?.['kind'] === 'rejected';
+    const sinceMs = this.#asked?.sinceMs ?? nowMs;
+    if (isDecided) {
+      this.longestWaitMs = Math.max(this.longestWaitMs, nowMs - sinceMs);
+      this.#number += 1;
+      this.isDone = outcome['kind'] === 'rejected';
+      if (this.isDone) return assert.equal(outcome['reason'], 'gone');
+      this.strikes += 1;
+    }
+    this.link.frames.length = 0;
+    const commandId = `${this.#session}.${this.#number}`;
+    const frame = this.link.send({ call: 'raid.strike', args: { boss }, commandId, answeredBelow: this.#number });
+    this.#asked = { frame, sinceMs: isDecided ? nowMs : sinceMs };
+  }
+}
+
+export class BossFight {
+  readonly world: ChangingWorld = new ChangingWorld(
+    withAllFeatures(seedTopology({ world: 'seed' }), bossWorld),
+    bossWorld,
+  );
+  readonly fighters: Fighter[] = [];
+  #boss = 0;
+  #health = 0;
+
+  /** The boss stands 5 m north of the edge, and the fighters on both sides. The world has one free node. */
+  static async begin(health: number): Promise<BossFight> {
+    const fight = new BossFight();
+    const { world } = fight;
+    await world.ready();
+    for (const id of await world.addNodes(1)) world.join(id);
+    for (const metres of [15, 12, -15, -12]) {
+      const player = await world.player(`fighter${metres + 20}`, GATEWAY);
+      assert.equal((await player.link.call('holdings.open', null, `${player.session}.1`))['kind'], 'done');
+      const fighter = new Fighter(player);
+      for (const [call, args] of [
+        ['position.scene', null],
+        ['position.enter', northOfEdge(metres)],
+      ] as const)
+        assert.equal((await fight.answer(fighter.link, call, args))['kind'], 'done');
+      fight.fighters.push(fighter);
+    }
+    fight.#boss = Number(await fight.operate('raid.summon', { place: northOfEdge(5), health }));
+    fight.#health = health;
+    await fight.until('all have struck', () => fight.fighters.every(({ strikes }) => strikes > 0));
+    for (const fighter of fight.fighters) fighter.longestWaitMs = 0;
+    return fight;
+  }
+
+  until(what: string, isSo: () => boolean): Promise<void> {
+    const strikeThenLook = (): boolean => {
+      for (const fighter of this.fighters) fighter.step(this.#boss, this.world.clock.monotonicMs());
+      return isSo();
+    };
+    return this.world.until(what, strikeThenLook, 20);
+  }
+
+  /** Resolves with the refusal, or with `done`. */
+  async wish(wish: MapWish): Promise<string> {
+    const { world } = this;
+    const running = world.map.nodes.filter(({ id }) => world.nodes.has(id)).map(({ name }) => name);
+    const facts = { running, code: { features: world.features } };
+    let result: string | undefined;
+    void world
+      .node(GATEWAY)
+      .changeMap((now) => withWish(now, wish, facts))
+      .then((found) => (result = found.kind === 'refused' ? found.sentence : found.kind));
+    await this.until(
+      'the map has answered',
+      () => result !== undefined && world.map.revision === world.node(GATEWAY).topology().revision,
+    );
+    return result ?? '';
+  }
+
+  playersIn(log: string): number {
+    const spaces = [...this.world.nodes.values()].flatMap((node) => node.status().spaces);
+    return spaces.find(({ region }) => region === log)?.players ?? 0;
+  }
+
+  /** Kills a log's primary, and starts it again once the log has another. A zone that has only just begun waits for it. */
+  async failOver(log: string): Promise<void> {
+    const { world } = this;
+    await this.until(`${log} has a primary`, () => world.primaryOf(log) !== undefined);
+    const primary = world.primaryOf(log) as NodeId;
+    assert.notEqual(primary, GATEWAY);
+    await world.kill(primary);
+    const isUsed = (): boolean => (world.map.tiles ?? []).length > 0;
+    const untilMs = world.clock.monotonicMs() + FAILOVER_MS;
+    const hasWaited = (): boolean => log !== 'eu' && !isUsed() && world.clock.monotonicMs() >= untilMs;
+    await this.until(`${log} has another primary`, () => world.primaryOf(log) !== undefined || hasWaited());
+    world.join(primary);
+  }
+
+  /** Fights to the end. Each confirmed strike must have cost one point, and each fighter gets one reward. */
+  async finish(): Promise<void> {
+    await this.until('the boss is dead', () => this.fighters.every(({ isDone }) => isDone));
+    assert.equal(
+      this.fighters.reduce((sum, { strikes }) => sum + strikes, 0),
+      this.#health,
+    );
+    await this.world.clock.live(1_000);
+    for (const { link, strikes } of this.fighters) {
+      assert.partialDeepStrictEqual(await this.answer(link, 'raid.me', {}), { value: { strikes } });
+      assert.partialDeepStrictEqual(await this.answer(link, 'prizes.mine', {}), {
+        value: { rewards: 1, damage: strikes },
+      });
+    }
+    assert.deepEqual(this.world.failures, []);
+  }
+
+  async answer(link: TestLink, call: string, args: unknown): Promise<Record<string, unknown>> {
+    const frame = link.send({ call, args });
+    await this.world.until(`${call} is answered`, () => link.outcome(frame) !== undefined, 20);
+    return link.outcome(frame) ?? {};
+  }
+
+  async operate(call: string, args: unknown): Promise<unknown> {
+    const { world } = this;
+    const key = issueKey(plainSecrets(), {
+      name: 'operator',
+      endsAtMs: world.clock.wallMs() + 60_000,
+      calls: undefined,
+    });
+    let answer: { readonly kind: string; readonly value?: unknown } | undefined;
+    void world
+      .node(GATEWAY)
+      .call?.({ call, args, key, id: call, region: 'eu', why: 'a test' })
+      .then((found) => (answer = found));
+    await world.until(`${call} is answered`, () => answer !== undefined);
+    assert.equal(answer?.kind, 'done', JSON.stringify(answer));
+    return answer.value;
+  }
+}
