@@ -4,9 +4,13 @@
 import { StartError } from '../adapters/node/start-error.ts';
 import { InvalidInputError } from '../base/errors.ts';
 import { shellWord } from '../base/shell-word.ts';
+import { listed } from '../services/map/unfinished-changes.ts';
 import type { Topology } from '../services/topology/topology.ts';
 
 const LISTS = { node: 'nodes', group: 'groups', region: 'regions' } as const;
+
+/** A world that has grown may have hundreds of nodes and zones. A sentence then names only the first ones. */
+const NAMED_MAX = 64;
 
 const KINDS = ['group', 'region', 'node'] as const;
 
@@ -37,7 +41,10 @@ function misplacedNode(
 ): string | undefined {
   const members = groups.find(({ name }) => name === group)?.members;
   const copies = regions.find(({ name }) => name === region)?.copies;
-  const parts = [[members, `is no member of ${group}`], [copies, `holds no copy of ${region}`]] as const;
+  const parts = [
+    [members, `is no member of ${group}`],
+    [copies, `holds no copy of ${region}`],
+  ] as const;
   for (const [ids, lack] of parts) {
     const known = nodes.filter(({ id }) => ids?.includes(id)).map(({ name }) => name);
     if (node !== undefined && ids !== undefined && !known.includes(node)) {
@@ -48,7 +55,7 @@ function misplacedNode(
 }
 
 export function notThere(kind: Named, name: string, known: readonly string[]): string {
-  return `There is no ${kind} "${name}": name one of ${known.join(', ')}.`;
+  return `There is no ${kind} "${name}": name one of ${known.length > NAMED_MAX ? listed(known) : known.join(', ')}.`;
 }
 
 /** What `read` returns. Where it refuses its input, throws `StartError` with this sentence. */

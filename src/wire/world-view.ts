@@ -37,6 +37,9 @@ export interface NodeView extends NodeFacts {
   /** Of region nodes, by the witnesses. */
   readonly standing: TrustState | undefined;
   readonly seesMajority: boolean;
+  /** These two are absent unless they're true. A gateway serves players, and never holds a copy. */
+  readonly isGateway?: boolean;
+  readonly isDraining?: boolean;
 }
 
 export interface MemberView {
@@ -54,8 +57,21 @@ export interface GroupView {
   readonly members: readonly MemberView[];
 }
 
+export interface ZoneView {
+  /** The name of the zone's region. */
+  readonly of: string;
+  /** A spare zone has no tile, and a later split uses it again. */
+  readonly isSpare: boolean;
+  readonly tileCount: number;
+  /** The names of its largest tiles, 16 at most. */
+  readonly tiles: readonly string[];
+}
+
+/** A region's own log, or one of its zones. `players` counts those who stand in this log's tiles. */
 export interface RegionView extends PlacedView {
   readonly region: string;
+  /** It's absent unless the log is a zone. */
+  readonly zone?: ZoneView;
   readonly isAnswering: boolean;
   readonly players: number;
   readonly ticksPerSecond: number;

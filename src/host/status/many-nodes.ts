@@ -1,8 +1,9 @@
-// Keeps the screen of a large world short: it lists the nodes that need attention, and sums up the others.
+// Keeps the screen of a large world short: it lists the nodes and zones that need attention, and sums up the others.
 //
 // `screen.ts` calls it. `bluemarble status --json` always has every node.
+import { notableZones } from '../../wire/zone-views.ts';
 import { byteCount, grouped, type Line, piece } from '../lines.ts';
-import type { GatewayView, NodeView } from './view.ts';
+import type { GatewayView, NodeView, RegionView } from './view.ts';
 
 /** A world with more nodes, gateways or addresses than this shows only some of them. */
 const LISTED_MAX = 24;
@@ -21,6 +22,18 @@ export function otherNodeLines(nodes: readonly NodeView[]): readonly Line[] {
   const counts = `${globals} global nodes and ${grouped(well.length - globals)} region nodes are up`;
   const memory = `. ${largest.name} uses the most memory: ${byteCount(largest.residentBytes ?? 0)}`;
   return [[piece('NODES  ', 'faint'), piece(counts, 'good'), piece(memory)]];
+}
+
+/** Returns all regions, and the zones that fit. A live screen has few `rows`, and must keep room for problems. */
+export function notableLogs(logs: readonly RegionView[], rows: number): readonly RegionView[] {
+  if (rows === Infinity) return logs;
+  const zones = logs.filter(({ zone }) => zone !== undefined);
+  return [...logs.filter(({ zone }) => zone === undefined), ...notableZones(zones, SOME)];
+}
+
+export function otherZoneLines(logs: readonly RegionView[], rows: number): readonly Line[] {
+  const more = logs.length - notableLogs(logs, rows).length;
+  return more === 0 ? [] : [[piece(`and ${grouped(more)} more zones: see \`bluemarble status\``, 'faint')]];
 }
 
 export function busiestGateways(gateways: readonly GatewayView[]): readonly GatewayView[] {

@@ -2,6 +2,7 @@
 //
 // `screen.ts` shows them. A narrow terminal splits each region's line. The primary, losses and lags come near the top,
 // and the load near the bottom. It's pure.
+import { regionsWithZones } from '../../wire/zone-views.ts';
 import {
   byteCount,
   columnWidth,
@@ -28,6 +29,10 @@ const NEARLY_FULL = 0.9;
 const SOUGHT = 'no primary';
 /** From this width on, each region has one line. Wider terminals leave more room for names. */
 const WIDE_COLUMNS = 120;
+const ZONE_INDENT = '  ';
+/** Operators type a zone's name into commands, so it may take some of the room for lags. */
+const ZONE_NAME_WIDTH_MAX = 20;
+const TILES_SHOWN_MAX = 3;
 
 /** The longest allowed name, and the resulting widths of the columns that hold names. */
 interface Widths {
@@ -44,7 +49,9 @@ export interface RegionLines {
   readonly further: readonly Line[];
 }
 
-export function regionLines(regions: readonly RegionView[], columns: number): RegionLines {
+/** Lists each region's zones under it. */
+export function regionLines(logs: readonly RegionView[], columns: number): RegionLines {
+  const regions = regionsWithZones(logs).flatMap(({ region, zones }) => [region, ...zones]);
   const isWide = columns >= WIDE_COLUMNS;
   const widths = widthsOf(regions, columns, isWide);
   const busyHead = piece(cells(BUSY_COLUMNS), 'faint');
@@ -52,9 +59,9 @@ export function regionLines(regions: readonly RegionView[], columns: number): Re
   const firstHead = regionHead + 'PRIMARY'.padEnd(widths.primary) + FIGURES_HEAD;
   const copiesHead = COPIES_HEAD.padEnd(widths.copies);
   const head: Line = [piece(firstHead + copiesHead, 'faint'), ...(isWide ? [busyHead] : [])];
-  const lines = regions.map((region): Line => {
+  const lines = regions.flatMap((region): readonly Line[] => {
     const first = [...primaryPieces(region, widths), ...copyPieces(region, widths)];
-    return isWide ? [...first, busyPiece(region)] : first;
+    return [isWide ? [...first, busyPiece(region)] : first, ...tileLines(region)];
   });
   if (isWide) return { lines: [head, ...lines], further: [] };
   const busy = regions.map((region): Line => [namePiece(region, widths), busyPiece(region)]);
@@ -63,7 +70,7 @@ export function regionLines(regions: readonly RegionView[], columns: number): Re
 
 /** Widths depend only on names, so columns don't shift when the figures change. */
 function widthsOf(regions: readonly RegionView[], columns: number, isWide: boolean): Widths {
-  const names = regions.map(({ region }) => region);
+  const names = regions.flatMap(({ region, zone }) => (zone === undefined ? [region] : []));
   const holders = [SOUGHT, ...regions.flatMap(({ copies }) => copies.map(({ name }) => name))];
   const at = (name: number): Widths => {
     const copies = regions.map((region) => {
@@ -85,7 +92,18 @@ function widthsOf(regions: readonly RegionView[], columns: number, isWide: boole
     const { region, primary, copies } = at(max);
     return region + primary + copies;
   });
-  return isWide ? at(name) : { ...at(name), copies: 0 };
+  const zones = regions.filter(({ zone }) => zone !== undefined).map(indented);
+  const region = Math.max(at(name).region, columnWidth('', zones, ZONE_NAME_WIDTH_MAX));
+  return { ...at(name), region, ...(isWide ? {} : { copies: 0 }) };
+}
+
+function tileLines({ zone }: RegionView): readonly Line[] {
+  if (zone === undefined) return [];
+  const { isSpare, tileCount, tiles } = zone;
+  const more = tileCount > TILES_SHOWN_MAX ? ', ...' : '';
+  const named = `${grouped(tileCount)} tile${tileCount === 1 ? '' : 's'}: ${tiles.slice(0, TILES_SHOWN_MAX).join(', ')}${more}`;
+  const none = isSpare ? 'spare: a later split uses it again' : 'no tiles yet';
+  return [[piece(ZONE_INDENT.repeat(2) + (tileCount === 0 ? none : named), 'faint')]];
 }
 
 /** Shows the newest loss of each region that lost entries with a primary. */
@@ -185,8 +203,13 @@ function busyPiece(region: RegionView): Piece {
   );
 }
 
-function namePiece({ region, isAnswering }: RegionView, widths: Widths): Piece {
-  return piece(shortened(region, widths.name).padEnd(widths.region), isAnswering ? 'plain' : 'bad');
+function namePiece(region: RegionView, widths: Widths): Piece {
+  const max = region.zone === undefined ? widths.name : ZONE_NAME_WIDTH_MAX;
+  return piece(shortened(indented(region), max).padEnd(widths.region), region.isAnswering ? 'plain' : 'bad');
+}
+
+function indented({ region, zone }: RegionView): string {
+  return zone === undefined ? region : ZONE_INDENT + region;
 }
 
 function cells(texts: readonly string[]): string {

@@ -23,10 +23,12 @@ import {
 import {
   busiestGateways,
   firstAddresses,
+  notableLogs,
   notableNodes,
   otherAddressLines,
   otherGatewayLines,
   otherNodeLines,
+  otherZoneLines,
 } from './many-nodes.ts';
 import { gatewayLines, instanceLines, lossLines, regionLines, storeLines } from './region-lines.ts';
 import { type GroupView, type NodeCondition, type NodeView, type WorldView } from './view.ts';
@@ -61,11 +63,12 @@ const TONES = {
 
 /** `events` must be sorted oldest first. */
 export function renderScreen(view: WorldView, events: readonly string[], size: ScreenSize): readonly Line[] {
-  const regions = regionLines(view.regions, size.columns);
+  const regions = regionLines(notableLogs(view.regions, size.rows), size.columns);
   const body: Line[] = [
     titleLine(view),
     ...groupLines(view, size.columns),
     ...regions.lines,
+    ...otherZoneLines(view.regions, size.rows),
     ...instanceLines(view.regions),
     ...storeLines(view.store ?? []),
     ...gatewayLines(busiestGateways(view.gateways)),

@@ -34,6 +34,7 @@ import { strandedGoods } from './removed-goods.ts';
 import { keptEvents } from './skipped-events.ts';
 import { waitingErrands } from './waiting-errands.ts';
 import { unfinishedPlans } from './unfinished-plans.ts';
+import { zoneView } from './zone-view.ts';
 
 export type * from '../../wire/world-view.ts';
 
@@ -71,7 +72,7 @@ export function viewOf(
     const [first] = plan.copies;
     const home = first === undefined ? '' : nameOf(topology, first);
     const placed = placedView(topology, plan, now.statuses);
-    return { ...regionView(plan.name, home, now, before), ...placed };
+    return { ...regionView(plan.name, home, now, before), ...placed, ...zoneView(topology, plan) };
   });
   return {
     world: topology.world,
@@ -142,6 +143,8 @@ function nodeView(topology: Topology, facts: NodeFacts, now: Sample): NodeView {
     loopLateMsMax: status?.loopLateMsMax,
     standing: standingOf(topology, facts.name, now.statuses),
     seesMajority: status?.seesMajority ?? true,
+    ...(plan?.isGateway === true && { isGateway: true }),
+    ...(plan?.isDraining === true && { isDraining: true }),
   };
 }
 
