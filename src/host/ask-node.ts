@@ -6,6 +6,7 @@ import { supervisorWord } from '../adapters/node/world-key.ts';
 import type { ForSupervisors, HttpRoutes, ToldAnswer } from '../adapters/node/http.ts';
 import { atHost } from '../base/host.ts';
 import type { Clock } from '../runtime/ports.ts';
+import { holdersOf } from '../services/topology/growth.ts';
 import { scrapeTargets } from '../services/topology/scrape-targets.ts';
 import type { WorldNode } from '../services/node.ts';
 import type { NodePlan, Topology } from '../services/topology/topology.ts';
@@ -52,13 +53,20 @@ export async function askNode(
 export function routesOf(node: WorldNode): HttpRoutes {
   return {
     health: () => true,
-    ready: () => node.isReady(),
+    ready: () => node.isReady() && !isDraining(node),
     status: () => node.status(),
     metrics: () => node.metrics(),
     targets: () => scrapeTargets(node.topology()),
     audit: (fresh) => node.audit(fresh),
     calls: () => node.describedCalls(),
   };
+}
+
+/** A draining node sends new players away, so a load balancer must not send it any. */
+function isDraining(node: WorldNode): boolean {
+  const draining = node.topology().nodes.filter((plan) => plan.isDraining === true);
+  const self = draining.length === 0 ? undefined : node.status().node;
+  return draining.some(({ id }) => id === self);
 }
 
 export function forSupervisors(
@@ -137,6 +145,8 @@ function valuesOf<Value>(readings: Uint8Array, schema: Shape<unknown, Value>['va
 export const SHARE_EVERY_MS = 250;
 /** Every so many times a node is asked for everybody who stands in its regions. */
 const CROWD_EVERY = 4;
+/** A node without a copy only adds trades to the picture, and a page can't show those of more nodes. */
+const GATEWAYS_ASKED_MAX = 64;
 
 export interface SharesOptions {
   readonly clock: Clock;
@@ -152,19 +162,33 @@ export interface SharesOptions {
 
 export class Shares {
   readonly #options: SharesOptions;
-  #rounds: readonly ReturnType<typeof repeat>[] = [];
+  /** By the name of the node. */
+  readonly #rounds = new Map<string, ReturnType<typeof repeat>>();
 
   constructor(options: SharesOptions) {
     this.#options = options;
   }
 
+  /** Asks the region nodes that the topology has now. Call it again after the topology has changed. */
   start(): void {
-    const nodes = this.#options.topology().nodes.filter(({ kind }) => kind === 'region');
-    this.#rounds = nodes.map(({ name }) => this.#ask(name));
+    const { nodes, regions } = this.#options.topology();
+    const holders = new Set(regions.flatMap(holdersOf));
+    const gateways = nodes.filter(({ id, kind }) => kind === 'region' && !holders.has(id));
+    this.#askOnly([...nodes.filter(({ id }) => holders.has(id)), ...gateways.slice(0, GATEWAYS_ASKED_MAX)]);
   }
 
   stop(): void {
-    for (const round of this.#rounds) void round.stop();
+    this.#askOnly([]);
+  }
+
+  #askOnly(nodes: readonly NodePlan[]): void {
+    const names = new Set(nodes.map(({ name }) => name));
+    for (const [name, round] of this.#rounds) {
+      if (names.has(name)) continue;
+      void round.stop();
+      this.#rounds.delete(name);
+    }
+    for (const name of names) if (!this.#rounds.has(name)) this.#rounds.set(name, this.#ask(name));
   }
 
   #ask(name: string): ReturnType<typeof repeat> {

@@ -6,7 +6,7 @@ import { type PlayerId, playerId } from '../base/id.ts';
 import type { Clock } from '../runtime/ports.ts';
 import type { PeerMessage } from '../wire/peer.ts';
 import { NOTICES_MAX, type PlayerNotice, type Share, type ShareQuestion } from '../wire/share.ts';
-import { dotOf } from '../wire/watch.ts';
+import { DOT_REGIONS_MAX, dotOf } from '../wire/watch.ts';
 import type { Spaces } from './space/spaces.ts';
 
 /** Whoever watches asks four times a second. */
@@ -14,8 +14,6 @@ const WATCHED_MS = 10_000;
 /** Longer ones are no deed that a page shows. */
 const VALUE_LENGTH_MAX = 4_096;
 const PUSH_LENGTH_MAX = 32;
-/** A dot has six bits for its region or zone. The page doesn't draw the players of later zones. */
-const DRAWN_LOGS_MAX = 64;
 
 type Notice = Extract<PeerMessage, { kind: 'notice' }>;
 
@@ -52,12 +50,21 @@ export class Sharing {
     const nowMs = clock.monotonicMs();
     this.#askedAtMs = nowMs;
     const open = [...spaces.open()];
-    const drawn = wantsCrowd ? open.filter(({ at }) => at < DRAWN_LOGS_MAX) : [];
+    const drawn = (wantsCrowd ? open : [])
+      .filter(({ regionAt }) => regionAt < DOT_REGIONS_MAX)
+      .map(({ at, regionAt, region }) => ({
+        at,
+        isZone: at !== regionAt,
+        dots: Array.from(region.people(), (person) => dotOf(person, regionAt)),
+      }));
+    const regions = drawn.filter(({ isZone }) => !isZone);
+    const zones = drawn.filter(({ isZone }) => isZone).map(({ at, dots }) => ({ at, dots }));
     // Of a process before this one the number says nothing.
     const missed = after > this.#newest ? this.#notices.length : this.#newest - after;
     return {
-      regions: drawn.map(({ at }) => at),
-      dots: drawn.flatMap(({ at, region }) => Array.from(region.people(), (person) => dotOf(person, at))),
+      regions: regions.map(({ at }) => at),
+      dots: regions.flatMap(({ dots }) => dots),
+      ...(zones.length > 0 && { zones }),
       streets: players.map((player) => {
         const seen = open.flatMap(({ region }) => region.around(playerId(player), nowMs) ?? []);
         return seen[0] ?? new Uint8Array(0);

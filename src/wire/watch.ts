@@ -7,6 +7,7 @@ import { ByteReader, ByteWriter } from '../base/bytes.ts';
 import type { Velocity } from '../base/dead-reckoning.ts';
 import { LAT_MAX, LON_HALF_TURN, LON_TURN } from '../base/earth.ts';
 import { InvalidInputError } from '../base/errors.ts';
+import type { ZoneTile } from '../base/zone-tiles.ts';
 import type { Place } from './calls.ts';
 import type { OwnCall, PromiseKind } from './feature-calls.ts';
 import { type MapList, type MapScene, type MapWish, mapWish } from './map-views.ts';
@@ -20,6 +21,8 @@ export interface WorldFacts {
   readonly world: string;
   /** In the order that the crowd's frames count by. */
   readonly regions: readonly RegionFacts[];
+  /** It's absent in a world without zones. */
+  readonly zones?: readonly ZoneFacts[];
   readonly nodes: readonly NodePlace[];
   readonly features: readonly FeatureFacts[];
   /** What players can ask, a studio's own calls first. */
@@ -37,6 +40,12 @@ export interface RegionFacts {
   readonly name: string;
   readonly westLon: number;
   readonly eastLon: number;
+}
+
+export interface ZoneFacts {
+  readonly name: string;
+  /** The largest first. In a world with very many tiles, the smallest are missing. */
+  readonly tiles: readonly ZoneTile[];
 }
 
 /** The data centre that a node stands in, or stands for where all are on one machine. */

@@ -108,6 +108,7 @@ export class PageBroadcaster implements PlayerListener {
     if (topology !== this.#topology) {
       this.#topology = topology;
       this.#facts = this.#options.factsOf(topology);
+      if (this.isWatched) this.#shares.start();
     }
     const here = this.#options.here?.() ?? topology.nodes.map(({ name }) => name);
     for (const [kind, text] of happenedElsewhere(this.#nodes, watch.view.nodes, here)) this.happened(kind, text);
@@ -174,12 +175,12 @@ export class PageBroadcaster implements PlayerListener {
         statuses,
         [...copies.values()].flatMap(({ groups }) => groups),
       ),
-      crowdAtMs: this.#topology.regions.map((_, at) => this.#crowdAtMs[at] ?? 0),
+      crowdAtMs: this.#facts.regions.map((_, at) => this.#crowdAtMs[at] ?? 0),
     };
   }
 
-  #notify({ regions, dots, streets, things, notices }: Share, players: readonly number[]): void {
-    this.#crowd.notify(regions, dots);
+  #notify({ regions, dots, zones, streets, things, notices }: Share, players: readonly number[]): void {
+    this.#crowd.notify(regions, dots, zones);
     for (const region of regions) this.#crowdAtMs[region] = this.#options.clock.wallMs();
     for (const notice of notices) this.#recentActions.note(notice);
     for (const [at, frame] of [...streets.entries(), ...things.entries()]) {

@@ -3,6 +3,7 @@
 // `page-broadcaster.ts` sends the facts first, and again when the world has another topology; the rest each second. Pure.
 import type { NodeId } from '../../base/id.ts';
 import { type GroupCall, groupCalls } from '../../services/calls/group-calls.ts';
+import { isZone, namedRegions, zonesOf } from '../../services/topology/growth.ts';
 import type { RegionPlan, Topology } from '../../services/topology/topology.ts';
 import { isPlace, placesFor } from '../../wire/parcel-arguments.ts';
 import { formOf } from '../../wire/schema.ts';
@@ -12,10 +13,14 @@ import type { Feature } from '../../world/feature.ts';
 import { hasMaps } from '../../world/maps/plots.ts';
 import { sagasIn } from '../status/audits.ts';
 import { leaderStatus, nameOf, type Sample } from '../status/view.ts';
+import { zoneTiles } from '../status/zone-view.ts';
 import { centresOf } from '../faults/wan.ts';
 
 /** Where players are is no feature of a log, and waits all the same when nobody holds a region. */
 const POSITIONS: FeatureFacts = { name: 'position', promise: 'ephemeral', isOwn: false };
+
+/** So many tiles of all zones together fit into a page's queue, beside a look. */
+const TILES_DRAWN_MAX = 8_192;
 
 export interface WorldFeatures {
   readonly all: readonly Feature[];
@@ -28,7 +33,8 @@ export function factsOf(topology: Topology, features: WorldFeatures, build: stri
     kind: 'world',
     build,
     world: topology.world,
-    regions: topology.regions.map(({ name, westLon, eastLon }) => ({ name, westLon, eastLon })),
+    regions: namedRegions(topology).map(({ name, westLon, eastLon }) => ({ name, westLon, eastLon })),
+    ...zoneFactsOf(topology),
     nodes: [...centresOf(topology)].map(([name, place]) => ({ name, ...place })),
     features: [...featuresOf(topology, features), POSITIONS],
     calls: callsOf(topology, features),
@@ -38,6 +44,13 @@ export function factsOf(topology: Topology, features: WorldFeatures, build: stri
       Object.entries(topology.engines ?? {}).map(([server, address]) => [server, address.split(':')[0] ?? '']),
     ),
   };
+}
+
+function zoneFactsOf(topology: Topology): Pick<WorldFacts, 'zones'> {
+  const zones = topology.regions.filter(isZone);
+  if (zones.length === 0) return {};
+  const each = Math.ceil(TILES_DRAWN_MAX / zones.length);
+  return { zones: zones.map((plan) => ({ name: plan.name, tiles: zoneTiles(topology, plan).slice(0, each) })) };
 }
 
 /** Those that players can ask something, each once. */
@@ -82,6 +95,7 @@ function playerCallsOf(topology: Topology, features: readonly Feature[]): readon
  * 2. `regional`: it reaches the region's primary, which is sure to be the only one and reaches a majority of the copies.
  * 3. `ephemeral`: it reaches the node that holds the region's space.
  * 4. `convergent`, `tunable`: its own copy answers.
+ * A feature also waits if a zone that runs it fails the second or third test.
  */
 export function standingsOf(
   topology: Topology,
@@ -93,10 +107,18 @@ export function standingsOf(
     const leader = leaderStatus(sample, plan.name)?.node;
     return { plan, leader: leader !== undefined && reach.most(leader, plan.members) ? leader : undefined };
   });
-  return topology.regions.map((region) => {
+  return namedRegions(topology).map((region) => {
     const gateway = gatewayOf(topology, region, sample);
     if (gateway === undefined) return { region: region.name, gateway, waiting: features.map(({ name }) => name) };
-    const primary = primaryOf(topology, region, gateway);
+    const zones = zonesOf(topology, region.number).filter(({ isSpare }) => isSpare !== true);
+    const isServed = (log: RegionPlan, promise: FeatureFacts['promise']): boolean => {
+      const primary = primaryOf(topology, log, gateway);
+      if (primary === undefined || !reach.one(gateway.name, primary)) return false;
+      const status = sample.statuses.get(primary);
+      if (promise === 'ephemeral') return status?.spaces.some((space) => space.region === log.name) === true;
+      const copy = status?.copies.find((each) => each.region === log.name);
+      return copy?.isServing === true && reach.most(primary, log.copies);
+    };
     const answersIn = (feature: FeatureFacts): boolean => {
       const { name, promise } = feature;
       if (promise === 'convergent' || promise === 'tunable') return gateway.store !== undefined;
@@ -104,11 +126,8 @@ export function standingsOf(
         const leader = groups.find(({ plan }) => plan.features.includes(name))?.leader;
         return leader !== undefined && reach.one(gateway.name, leader);
       }
-      if (primary === undefined || !reach.one(gateway.name, primary)) return false;
-      const status = sample.statuses.get(primary);
-      if (promise === 'ephemeral') return status?.spaces.some((space) => space.region === region.name) === true;
-      const copy = status?.copies.find((each) => each.region === region.name);
-      return copy?.isServing === true && reach.most(primary, region.copies);
+      const logs = [region, ...zones.filter((zone) => promise === 'ephemeral' || zone.features.includes(name))];
+      return logs.every((log) => isServed(log, promise));
     };
     const waiting = features.filter((feature) => !answersIn(feature)).map(({ name }) => name);
     return { region: region.name, gateway: gateway.name, waiting };

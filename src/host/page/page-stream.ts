@@ -6,6 +6,7 @@
 import { InvalidInputError } from '../../base/errors.ts';
 import type { PlayerLink } from '../../runtime/ports.ts';
 import type { MapWish } from '../../wire/map-views.ts';
+import type { ZoneCrowd } from '../../wire/share.ts';
 import {
   CROWD_DOTS_MAX,
   type Dot,
@@ -127,6 +128,8 @@ const GONE_FOR_VERSIONS = 240;
 interface Known {
   readonly dot: Dot;
   readonly changedIn: number;
+  /** The place in the topology of the region or zone that reported the player last. */
+  readonly log: number | undefined;
 }
 
 export interface News {
@@ -146,20 +149,24 @@ export class CrowdView {
   /** Who left in this version or before is not remembered. */
   #forgottenIn = 1;
 
-  /** Those are all who stand in these regions now. */
-  notify(regions: readonly number[], dots: readonly Dot[]): void {
-    if (regions.length === 0) return;
+  /** Takes all players who stand in these regions' own logs now, and in these zones. */
+  notify(regions: readonly number[], dots: readonly Dot[], zones: readonly ZoneCrowd[] = []): void {
+    const logs = new Set([...regions, ...zones.map(({ at }) => at)]);
+    if (logs.size === 0) return;
     this.#version += 1;
     const here = new Set<number>();
-    for (const dot of dots) {
+    const take = (dot: Dot, log: number | undefined): void => {
+      const known = this.#known.get(dot.player);
       here.add(dot.player);
-      if (!isSame(this.#known.get(dot.player)?.dot, dot)) this.#set(dot);
-    }
-    for (const [player, { dot, changedIn }] of this.#known) {
-      if (dot.region === undefined) {
+      if (known?.log !== log || !isSame(known?.dot, dot)) this.#set(dot, log);
+    };
+    for (const dot of dots) take(dot, dot.region);
+    for (const zone of zones) for (const dot of zone.dots) take(dot, zone.at);
+    for (const [player, { dot, changedIn, log }] of this.#known) {
+      if (log === undefined) {
         if (changedIn + GONE_FOR_VERSIONS < this.#version) this.#forget(player, changedIn);
-      } else if (regions.includes(dot.region) && !here.has(player)) {
-        this.#set({ ...dot, region: undefined, walks: false });
+      } else if (logs.has(log) && !here.has(player)) {
+        this.#set({ ...dot, region: undefined, walks: false }, undefined);
       }
     }
   }
@@ -178,8 +185,8 @@ export class CrowdView {
     return { version: this.#version, frames };
   }
 
-  #set(dot: Dot): void {
-    this.#known.set(dot.player, { dot, changedIn: this.#version });
+  #set(dot: Dot, log: number | undefined): void {
+    this.#known.set(dot.player, { dot, changedIn: this.#version, log });
   }
 
   #forget(player: number, changedIn: number): void {

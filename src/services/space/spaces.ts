@@ -250,11 +250,18 @@ export class Spaces {
     return this.#spaces.get(region)?.people() ?? [];
   }
 
-  /** The regions that this node has, by their places in the topology. */
-  *open(): Iterable<{ readonly at: number; readonly plan: RegionPlan; readonly region: Region | MapRegion }> {
+  /** The logs that this node leads. `at` is a log's place in the topology, and `regionAt` that of its named region. */
+  *open(): Iterable<{
+    readonly at: number;
+    readonly regionAt: number;
+    readonly plan: RegionPlan;
+    readonly region: Region | MapRegion;
+  }> {
     for (const [at, plan] of this.#regions.entries()) {
       const region = this.#spaces.get(plan.number)?.region;
-      if (region !== undefined) yield { at, plan, region };
+      if (region === undefined) continue;
+      const regionAt = this.#regions.findIndex(({ number }) => number === (plan.zoneOf ?? plan.number));
+      yield { at, regionAt, plan, region };
     }
   }
 

@@ -76,8 +76,8 @@ export function lookAt(cluster: Cluster): ClusterLook {
   for (const { id, name, kind } of topology.nodes) {
     if (cluster.life(id) === undefined) continue;
     const region = cluster.regions.get(id);
-    for (const { at, region: space } of region?.spaces?.open() ?? []) {
-      for (const person of space.people()) players.push(dotOf(person, at));
+    for (const { regionAt, region: space } of region?.spaces?.open() ?? []) {
+      for (const person of space.people()) players.push(dotOf(person, regionAt));
     }
     const placed = topology.regions.flatMap(({ number }) => region?.placed(number) ?? []);
     statuses.set(name, {

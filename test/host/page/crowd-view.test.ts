@@ -11,7 +11,11 @@ const dot = (player: number, region: number, east = 1_000 * player): Dot => {
 };
 
 /** A page that was told everything since a version. */
-function reported(book: CrowdView, since: number, page = new CrowdMap()): { page: CrowdMap; version: number; bytes: number } {
+function reported(
+  book: CrowdView,
+  since: number,
+  page = new CrowdMap(),
+): { page: CrowdMap; version: number; bytes: number } {
   const { version, frames } = book.since(since);
   for (const frame of frames) page.take(decodeCrowd(frame));
   return { page, version, bytes: frames.reduce((sum, { length }) => sum + length, 0) };
@@ -31,8 +35,21 @@ test('a new page is told of everybody, a known one of who came, left or strayed'
   assert.deepEqual(book.since(next.version).frames, []);
 });
 
+test("a region and its zones don't remove each other's players", () => {
+  const book = new CrowdView();
+  book.notify([0], [dot(1, 0), dot(2, 0)]);
+  book.notify([], [], [{ at: 70, dots: [dot(2, 0), dot(3, 0)] }]);
+  book.notify([0], [dot(1, 0)]);
+  assert.deepEqual(reported(book, 0).page.countsOf(1), [3]);
+  book.notify([], [], [{ at: 70, dots: [] }]);
+  assert.deepEqual(reported(book, 0).page.countsOf(1), [1]);
+});
+
 test('who walked into another region is there, whichever of the two tells first', () => {
-  for (const order of [[0, 1], [1, 0]]) {
+  for (const order of [
+    [0, 1],
+    [1, 0],
+  ]) {
     const book = new CrowdView();
     book.notify([0, 1], [dot(1, 0)]);
     for (const region of order) book.notify([region], region === 1 ? [dot(1, 1)] : []);
@@ -60,7 +77,10 @@ test('a page that was away for long is told of everybody anew', () => {
 
 test('frames stay below the size of a message, however many players there are', () => {
   const book = new CrowdView();
-  book.notify([0], Array.from({ length: 20_000 }, (_, player) => dot(player + 1, 0, player)));
+  book.notify(
+    [0],
+    Array.from({ length: 20_000 }, (_, player) => dot(player + 1, 0, player)),
+  );
   const { frames } = book.since(0);
   assert.ok(frames.length > 1 && frames.every(({ length }) => length < 65_536));
   assert.equal(reported(book, 0).page.count, 20_000);
@@ -77,7 +97,10 @@ test('whatever comes about, pages that hear all, some or nothing of it end alike
       const page = new CrowdMap();
       let version = 0;
       for (const { region, crowd: people, isHeard } of taken) {
-        book.notify([region], people.map(({ player, east }) => dot(player, region, east * 9_000)));
+        book.notify(
+          [region],
+          people.map(({ player, east }) => dot(player, region, east * 9_000)),
+        );
         if (isHeard) ({ version } = reported(book, version, page));
       }
       reported(book, version, page);
