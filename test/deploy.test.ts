@@ -9,7 +9,9 @@ import { parseAllDocuments } from 'yaml';
 
 import { CERTS_FOLDER } from '../src/adapters/node/certificates.ts';
 import { topologyFaults } from '../src/host/topology-file.ts';
+import { withWish } from '../src/services/map/wishes.ts';
 import { OPERATOR_PORT, parseTopology, seedTopology } from '../src/services/topology/topology.ts';
+import { wordsAfter } from './support/pods.ts';
 
 /** Of containers. */
 const PLAYERS_PORT = 7_480;
@@ -73,8 +75,8 @@ test('Kubernetes has a pod for each node, one of which at most is away at a time
   );
   const headless = ofKind('Service').find(({ spec }) => spec.clusterIP === 'None');
   assert.ok(headless.spec.publishNotReadyAddresses);
-  for (const { metadata, spec } of sets) {
-    const { labels } = spec.template.metadata;
+  for (const { metadata, spec } of sets.filter((set) => set.metadata.name !== 'gateway')) {
+    const labels = { app: spec.template.metadata.labels.app, kind: spec.template.metadata.labels.kind };
     const [container] = spec.template.spec.containers;
     const ports = container.ports.map(({ containerPort }: { containerPort: number }) => containerPort);
     const isRegion = metadata.name === 'region';
@@ -98,6 +100,51 @@ test('Kubernetes has a pod for each node, one of which at most is away at a time
     for (const { matchLabels } of [spec.selector, budget.spec.selector, apart.labelSelector])
       assert.deepEqual(matchLabels, labels);
   }
+});
+
+test('a gateway of Kubernetes has a certificate, joins nodes of the world, and gets the ports that its pod opens', () => {
+  const { spec } = documentsIn('kubernetes.yaml').find(
+    ({ kind, metadata }) => kind === 'StatefulSet' && metadata.name === 'gateway',
+  );
+  assert.equal(spec.replicas, 0, 'the first gateway gives the world a map, so the operator must ask for it');
+  const [{ args, ports }] = spec.template.spec.containers;
+  const option = (flag: string): string => args[args.indexOf(flag) + 1];
+  const added = wordsAfter('bluemarble certs').at(-1)?.split(',') ?? [];
+  const pods = Array.from({ length: 32 }, (_, at) => `gateway-${at}`);
+  assert.deepEqual(
+    added,
+    pods.map((pod) => option('--gateway').replaceAll('$(POD)', pod)),
+  );
+  const hosts = topology.nodes.map(({ host }) => host);
+  for (const host of option('--join').split(',')) assert.ok(hosts.includes(host), host);
+
+  const [name = '', host = ''] = added[0]?.split('@') ?? [];
+  assert.equal(host, `${name}.${spec.serviceName}`);
+  const unset = { site: null, httpPort: null, peerPort: null, url: null, playersMax: null };
+  const wish = { kind: 'add-nodes', nodes: [name], role: 'gateway', host, joins: [], ...unset } as const;
+  const grown = withWish(topology, wish, { running: [] });
+  assert.ok(typeof grown !== 'string', String(grown));
+  const { httpPort, peerPort } = grown.nodes.at(-1) ?? {};
+  assert.deepEqual(ports, [
+    { name: 'http', containerPort: httpPort },
+    { name: 'players', containerPort: Number(option('--players-port')) },
+    { name: 'nodes', containerPort: peerPort },
+    { name: 'operators', containerPort: OPERATOR_PORT },
+  ]);
+});
+
+test('the load balancer picks region nodes and gateways, the headless service all pods, and each budget its own', () => {
+  const documents = documentsIn('kubernetes.yaml');
+  const sets = documents.filter(({ kind }) => kind === 'StatefulSet');
+  const pickedBy = (selector: object): readonly string[] =>
+    sets
+      .filter(({ spec }) => Object.entries(selector).every(([key, is]) => spec.template.metadata.labels[key] === is))
+      .map(({ metadata }) => metadata.name);
+  const [headless, balancer] = documents.filter(({ kind }) => kind === 'Service');
+  assert.deepEqual(pickedBy(headless.spec.selector), ['global', 'region', 'gateway']);
+  assert.deepEqual(pickedBy(balancer.spec.selector), ['region', 'gateway']);
+  for (const { metadata, spec } of documents.filter(({ kind }) => kind !== 'Service'))
+    assert.deepEqual(pickedBy(spec.selector.matchLabels), [metadata.name]);
 });
 
 test('Kubernetes runs the image of this version, which the commands at the top build', () => {

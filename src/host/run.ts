@@ -44,6 +44,7 @@ import { isHere, nodeCommand, type NodeWishes, type RetiredNode, type World } fr
 import type { JoinOptions } from './growth/join-world.ts';
 import { ALL_DRAINED, LocalWorld } from './growth/local-world.ts';
 import { NearWatch } from './growth/near-watch.ts';
+import { drainOwnGateway } from './growth/own-gateway.ts';
 import { PlayersPorts } from './growth/players-ports.ts';
 import { answerWish, askOwnNode, isWishQuestion, type WishedWorld } from './growth/wish-desk.ts';
 
@@ -253,13 +254,10 @@ export class Run {
     this.#show.event(`${silent.join(', ')} can't be reached, and will learn later that ${name} was replaced`);
   }
 
-  /** If the world doesn't take the wish, the gateway stays in the map, and its next start finds it there. */
-  async #drainGateway(watch: Watch): Promise<void> {
+  async #drainGateway(watch: Watch | undefined): Promise<void> {
     const { gateway } = this.#options;
-    if (gateway === undefined || this.#world.here?.length === 0) return;
-    const wish = { kind: 'drain-nodes', nodes: gateway.nodes } as const;
-    const answer = await answerWish(this.#changeable(watch), { kind: 'wish', wish });
-    this.#show.event('sentence' in answer ? `the gateway isn't drained. ${answer.sentence}` : 'the gateway is drained');
+    if (gateway === undefined || watch === undefined || this.#world.here?.length === 0) return;
+    this.#show.event(await drainOwnGateway(this.#changeable(watch), gateway, () => this.#stops.isAtOnce));
   }
 
   #endEmptied(): void {
@@ -337,7 +335,7 @@ export class Run {
     const isRescue = lostIn(topology).length > 0 || this.#options.acceptsLossOf !== undefined;
     const early = this.#apart !== undefined || isRescue ? this.#openEyes() : undefined;
     await Promise.race([starting, this.#stops.first]);
-    if (this.#stops.isStopping) return undefined;
+    if (this.#stops.isStopping) return void (await this.#drainGateway(early));
     const readyAtMs = clock.monotonicMs();
     const startMs = readyAtMs - this.#startedAtMs;
     this.#show.ready(formatDuration(startMs));
