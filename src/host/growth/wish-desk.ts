@@ -9,6 +9,7 @@ import { awaitedBy, type MapWish, parseWish } from '../../services/map/wishes.ts
 import type { MapResult } from '../../services/map/world-map.ts';
 import type { Topology } from '../../services/topology/topology.ts';
 import { problemsOf } from '../../wire/troubles.ts';
+import type { WishAnswer } from '../../wire/wish-answer.ts';
 import type { ChangeableWorld } from '../repair/changeable-world.ts';
 import type { WorldView } from '../status/view.ts';
 import { waitFor } from '../waits.ts';
@@ -23,14 +24,7 @@ export type WishQuestion =
   /** `revision` is the first one that has the wish. */
   | { readonly kind: 'wish-progress'; readonly wish: MapWish; readonly revision: number };
 
-export type WishAnswer =
-  /** The wish is durable in the map. */
-  | { readonly kind: 'wished'; readonly isChanged: boolean; readonly revision: number }
-  /** `awaited` has a clause for each unfinished step, and `problems` has those of the whole world. */
-  | { readonly kind: 'wish-progress'; readonly awaited: readonly string[]; readonly problems: readonly string[] }
-  /** The wish may be in the map or not. Asking again is safe. */
-  | { readonly kind: 'later'; readonly sentence: string }
-  | { readonly kind: 'refused'; readonly sentence: string; readonly isUsage?: boolean };
+export type { WishAnswer };
 
 /** What a supervisor sends its node. The node answers with a `MapResult`. */
 export interface WishMessage extends Pick<WishFacts, 'running'> {

@@ -1,0 +1,12 @@
+// A supervisor's answer to an operator who changes the world's map: types alone.
+//
+// `host/growth/wish-desk.ts` gives it. Commands and the dashboard read it.
+
+export type WishAnswer =
+  /** The wish is durable in the map. */
+  | { readonly kind: 'wished'; readonly isChanged: boolean; readonly revision: number }
+  /** `awaited` has a clause for each unfinished step, and `problems` has those of the whole world. */
+  | { readonly kind: 'wish-progress'; readonly awaited: readonly string[]; readonly problems: readonly string[] }
+  /** The wish may be in the map or not. Asking again is safe. */
+  | { readonly kind: 'later'; readonly sentence: string }
+  | { readonly kind: 'refused'; readonly sentence: string; readonly isUsage?: boolean };
