@@ -27,6 +27,9 @@ import {
 } from '../../wire/placement-groups.ts';
 import { StampedRegions } from './stamps.ts';
 
+/** Added to the saved version if a group's state follows. Other features' bytes may follow too, so the length can't tell. */
+const WITH_GROUP: number = 2 ** 40;
+
 /** `panels.ts` changes it. */
 interface PanelHistory {
   /** The number of the current panel. */
@@ -154,7 +157,7 @@ export class Placement {
 
   save(writer: ByteWriter): void {
     placementState.encode(writer, {
-      version: this.version,
+      version: this.version + (this.hasEnlisted ? WITH_GROUP : 0),
       witnesses: this.#witnesses,
       statements: [...this.#statements.values()],
       regions: [...this.regions.values()],
@@ -165,12 +168,12 @@ export class Placement {
   static load(reader: ByteReader): Placement {
     const saved = placementState.decode(reader);
     const state = new Placement();
-    state.version = saved.version;
+    state.version = saved.version % WITH_GROUP;
     state.#witnesses = saved.witnesses;
     for (const statement of saved.statements) state.#statements.set(statement.witness, statement);
     for (const region of saved.regions) state.regions.set(region.number, region);
     if (state.regions.size !== saved.regions.length) throw new CorruptionError('a region is saved twice');
-    if (reader.remaining > 0) state.#loadGroup(groupState.decode(reader));
+    if (saved.version >= WITH_GROUP) state.#loadGroup(groupState.decode(reader));
     return state;
   }
 
