@@ -7,7 +7,11 @@ export function siteCommand(program: Command): void {
   const site = program
     .command('site')
     .summary('let a site keep its regions running when it is cut off')
-    .description('A site is a few data centres within 2 ms of each other.');
+    .description('A site is a few data centres within 2 ms of each other.')
+    .addHelpText(
+      'after',
+      `\nExample:\n  bluemarble site add europe global-6,global-7,global-8,eu,eu-2,eu-3\n${WISH_HELP}`,
+    );
   withWishOptions(site.command('add'))
     .summary('give a site its own witnesses while players play')
     .description('Gives a site its own witnesses, and hands it each region whose copies all lie in the site.')

@@ -10,6 +10,7 @@ import { codeOf } from '../host/code/remembered-code.ts';
 import type { OwnFeatures } from '../host/code/world-change.ts';
 import type { World } from '../host/world-folder.ts';
 import { endOfState } from '../runtime/stored-log.ts';
+import { hasMap, holdersOf } from '../services/topology/growth.ts';
 import { logRules, type WorldCode } from '../services/topology/log-rules.ts';
 import { surroundingsOf } from '../services/topology/surroundings.ts';
 import type { GroupPlan, RegionPlan, Topology } from '../services/topology/topology.ts';
@@ -57,6 +58,8 @@ export async function copiedWorld(
   const code = await codeOf(world);
   const logs = new Map<number, CopiedLog>();
   for (const log of changedLogs({ ...change, topology: world.topology })) {
+    // This log holds the real world's map and witnesses, which the simulated nodes must not follow.
+    if (hasMap(world.topology) && log.plan.features.includes(placement.name)) continue;
     logs.set(log.number, await copyOf(log, { code, topology: world.topology, alive }));
   }
   const copies = [...logs.values()];
@@ -171,7 +174,16 @@ function asSimulated({ engines: _, ...topology }: Topology, logs: ReadonlyMap<nu
   const groups = topology.groups.map(({ log: _outside, founders: _former, ...group }) => {
     return begun({ ...group, members: group.members.slice(0, MEMBERS) });
   });
-  return { ...topology, groups, regions: topology.regions.map(begun) };
+  return withoutMap({ ...topology, groups, regions: topology.regions.map(begun) });
+}
+
+/** The copy founds a new world, which needs no nodes without logs. Only zones and sites need a map there. */
+function withoutMap(topology: Topology): Topology {
+  const { revision, highest: _highest, store: _store, drained: _drained, ...founded } = topology;
+  const { nodes, groups, regions } = topology;
+  if (revision === undefined || regions.some(({ zoneOf, site }) => (zoneOf ?? site) !== undefined)) return topology;
+  const holders = new Set([...groups, ...regions].flatMap(holdersOf));
+  return { ...founded, nodes: nodes.filter(({ id }) => holders.has(id)) };
 }
 
 function valuesIn(tables: readonly Table[]): KnownValues {
