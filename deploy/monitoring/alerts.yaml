@@ -104,6 +104,20 @@ groups:
         annotations:
           summary: '{{ $labels.instance }} uses over 70 % of a core.'
           runbook: docs/operate/runbook.md#the-world-is-slow
+      - alert: Overloaded
+        expr: bluemarble_space_load_stage > 0
+        for: 1m
+        labels: { severity: warning }
+        annotations:
+          summary: '{{ $labels.region }} is overloaded. `bluemarble status` says what helps.'
+          runbook: docs/operate/runbook.md#a-region-is-overloaded
+      - alert: NewcomersWait
+        expr: bluemarble_space_waiting_players > 0
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: 'Players wait to enter {{ $labels.region }}.'
+          runbook: docs/operate/runbook.md#a-region-is-overloaded
       - alert: CallsFail
         expr: rate(bluemarble_gateway_outcomes_total{outcome=~"unavailable|uncertain"}[1m]) > 0
         for: 2m

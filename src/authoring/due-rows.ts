@@ -239,7 +239,7 @@ export class TimedRows implements DueWork {
     return nextMs;
   }
 
-  /** Rows whose time has come, at most `max`, those of one column after those of another. */
+  /** Rows whose time has come, one column after another. Each gives at most `max`, so none starves the next. */
   all(nowMs: number, max: number): readonly Due[] {
     const due: Due[] = [];
     for (const {
@@ -247,7 +247,7 @@ export class TimedRows implements DueWork {
       table,
       column,
     } of this.#columns) {
-      for (const row of table.inOrder(column, { below: nowMs + 1, max: max - due.length })) {
+      for (const row of table.inOrder(column, { below: nowMs + 1, max })) {
         due.push({ at, key: table.keyOf(row), row, forMs: row[column] as number });
       }
     }

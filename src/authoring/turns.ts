@@ -17,7 +17,7 @@ import type { DueRun } from './plan.ts';
 import type { Row } from './rows.ts';
 import { mustHaveOneKey, partWith } from './shown-parts.ts';
 
-/** Rows that one look finds: more than a tenth of a second suffices for. */
+/** Rows that one look finds for each rule: more than a tenth of a second suffices for. */
 const DUE_MAX = 4_096;
 /** Least reach of `.met`: players who run are looked for once a second. */
 const MET_METRES_MIN = 15;

@@ -10,9 +10,9 @@
  * - `done` and `rejected` are final. `order` is the position in the log of the group or region that decided the call.
  *   In a region, `epoch` is the epoch of the primary that answered. Together they identify a state that includes the
  *   call.
- * - `unavailable` means that the call didn't happen. You can retry it, best after `retryAfterMs`. If a log-in must
- *   wait, `place` is its position in the queue, with 1 for the next. `slip` keeps that position at other gateways. If
- *   an external service is unreachable, `detail` names it.
+ * - `unavailable` means that the call didn't happen. You can retry it, best after `retryAfterMs`. If a log-in or an entry
+ *   must wait, `place` is its position in the queue, with 1 for the next. `slip` keeps a log-in's position at other
+ *   gateways. If an external service is unreachable, `detail` names it.
  * - `uncertain` means that the call may have happened. Send it again with the same command ID to get the first answer.
  */
 export type Outcome<Value, Refusal extends string = string> =

@@ -3,7 +3,7 @@
 // A tile is a square of a quadtree over latitude and longitude. The tree begins at 0°, so each plot of a map is a tile.
 // Logs, gateways and the world's map all keep `TileOwners`.
 // Invariant: of all known tiles that hold a place, the highest generation names its owner. So the order of news doesn't matter.
-import { type LatLon, normalLon } from './earth.ts';
+import { cosine, type LatLon, normalLon, UNITS_PER_METRE } from './earth.ts';
 
 /** A tile of this size is 182 m high. */
 export const TILE_SHIFT_MIN = 14;
@@ -27,6 +27,14 @@ export function tileAt({ lat, lon }: LatLon, shift: number): ZoneTile {
   const side = 2 ** shift;
   // Adding 0 turns -0 into 0.
   return { shift, x: Math.floor(normalLon(lon) / side) + 0, y: Math.floor(lat / side) + 0 };
+}
+
+/** Returns the size of the smallest tile that a zone gets. It's twice as wide as players see, so nobody looks across it. */
+export function smallestShift(lat: number, sightMetres: number): number {
+  const units = (2 * sightMetres * UNITS_PER_METRE) / Math.max(cosine(lat), 0.05);
+  let shift = TILE_SHIFT_MIN;
+  while (2 ** shift < units) shift += 1;
+  return shift;
 }
 
 /** Returns the name that operators see, such as `16/358/7455`. */

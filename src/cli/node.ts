@@ -3,6 +3,7 @@
 // The supervisor starts it, or an operator's own service manager on another machine. It ends in order
 // on SIGTERM and SIGINT, and when whoever started it is gone; docs/reference/monitoring.md lists the exit codes.
 import { dirname, join, resolve } from 'node:path';
+import { performance } from 'node:perf_hooks';
 
 import { cellOf, PARCEL_RESOLUTION } from '../adapters/earth/land.ts';
 import { openIssuers } from '../adapters/issuers/open-issuers.ts';
@@ -221,14 +222,17 @@ function machineOf({ data }: NodeOptions, proofs: NodeCredentials): NodeDoors['m
   return {
     pid: process.pid,
     residentBytes: () => process.memoryUsage.rss(),
-    processorMs() {
-      const { user, system } = process.cpuUsage();
-      return Math.round((user + system) / 1_000);
-    },
+    processorMs,
+    workTimes: () => ({ loopMs: performance.eventLoopUtilization().active, processorMs: processorMs() }),
     heap: watchHeap(),
     disk: () => diskRoom(data),
     trouble: () => proofs.trouble(),
   };
+}
+
+function processorMs(): number {
+  const { user, system } = process.cpuUsage();
+  return Math.round((user + system) / 1_000);
 }
 
 function proofsOf(

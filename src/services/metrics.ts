@@ -17,6 +17,7 @@ import {
   type MemberStatus,
   type NodeStatus,
   type OutcomeCounts,
+  loadStages,
   type SpaceStatus,
   storeRoles,
   type StoreStatus,
@@ -245,6 +246,13 @@ const STORE_COPY_GAUGES: readonly Row<StoreStatus['copies'][number]>[] = [
 const SPACE_GAUGES: readonly Row<SpaceStatus>[] = [
   ['bluemarble_space_players', 'Players in the region.', ({ players }) => players],
   ['bluemarble_space_tick_max_milliseconds', 'The longest tick of the last ten seconds.', ({ tickMsMax }) => tickMsMax],
+  ['bluemarble_space_load_ratio', "The share of a core that the primary's event loop uses.", ({ load }) => load],
+  [
+    'bluemarble_space_load_stage',
+    '0: normal. 1: creatures think less often. 2: ticks are slower, too. 3: newcomers wait, too.',
+    ({ stage }) => stage && loadStages.indexOf(stage),
+  ],
+  ['bluemarble_space_waiting_players', 'Newcomers who wait to join a crowd.', ({ waiting }) => waiting],
 ];
 
 const SPACE_COUNTERS: readonly Row<SpaceStatus>[] = [

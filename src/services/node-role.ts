@@ -50,6 +50,7 @@ import type { OutcomeChecks } from './outcome-checks.ts';
 import type { PlayerRoom } from './player-room.ts';
 import type { Preparations } from './preparations.ts';
 import type { Releases } from './releases.ts';
+import type { WorkTimes } from './space/overload.ts';
 import type { Incarnations } from './topology/incarnations.ts';
 import type { CodedFeatures } from './topology/live-features.ts';
 import type { WorldCode } from './topology/log-rules.ts';
@@ -96,6 +97,8 @@ export interface NodeDoors {
     residentBytes(): number;
     /** Returns the processor time of all threads so far. It's absent if several nodes share a process. */
     readonly processorMs?: () => number;
+    /** Returns how long the process has worked. It's absent if several nodes share a process. */
+    readonly workTimes?: () => WorkTimes;
     /** Returns the use of the JavaScript heap. It's absent if several nodes share a process. */
     readonly heap?: () => HeapUse;
     /** Returns the use of the disk, or `undefined` if the disk doesn't report it. It's absent if there is no disk. */

@@ -34,6 +34,7 @@ import { type CopiedSpace, RegionCopies } from './region-copies.ts';
 import { type Ask, openRoute, type Route, routedLogs } from './calls/route.ts';
 import { Sharing } from './sharing.ts';
 import { claimIn } from './space/newcomer-claims.ts';
+import { zonedFeatures } from '../world/zones/zoned-features.ts';
 import { KnownShards } from './calls/shard-calls.ts';
 import { Spaces, type SpacesOptions } from './space/spaces.ts';
 import { findRegion, isSparse, namedRegions } from './topology/growth.ts';
@@ -187,6 +188,7 @@ function spaceOf(spaces: () => Spaces, isLand: CopiedSpace['isLand']): CopiedSpa
     quitAt: (region, player) => spaces().quitAt(region, player),
     people: (region) => spaces().people(region),
     standing: (region) => spaces().standing(region),
+    isOverloaded: (region) => spaces().isOverloaded(region),
     isLand,
     thingsNear: (region, place) => spaces().sights.around(region, place),
   };
@@ -240,6 +242,8 @@ function openSpaces(
     },
     hasMaps: () => hasMaps(featuresNow(setting)),
     mapLog: (region) => copies.mapLogs.get(region),
+    workTimes: doors.machine.workTimes,
+    zoneFault: ({ features }) => zonedFeatures(featuresNow(setting), features).faults[0],
     isAlike: (node) => node === self || releases?.isLike(node) !== false,
     // A single region settles by itself which connection has a player.
     gateways: () => (setting.topology.regions.length > 1 ? regionNodesOf(setting.topology) : []),

@@ -98,6 +98,8 @@ export type SpaceMessage =
       readonly unseenMs?: number;
     })
   | (StayMark & { readonly kind: 'refused'; readonly reason: (typeof REFUSALS)[number] })
+  /** The player is a newcomer to a crowd, and has this position in its line. Earlier releases can't read it. */
+  | (StayMark & { readonly kind: 'wait'; readonly position: number })
   /** No such stay here. `newest`: the highest epoch under which the player is, or lately was, here; 0 for none. */
   | (StayMark & { readonly kind: 'unknown'; readonly newest: number; readonly isHere: boolean })
   /** The player walked over the edge; here they stand at `back`, where they were before. */
@@ -169,6 +171,7 @@ const KINDS = [
   'tiles',
   'zone-in',
   'zone-entered',
+  'wait',
 ] as const;
 /** The tag of the first of `ZONE_KINDS`. */
 const FIRST_ZONE_TAG = 64;
@@ -200,6 +203,9 @@ export function encodeSpaceMessage(message: SpaceMessage): Uint8Array {
       break;
     case 'refused':
       writer.u8(REFUSALS.indexOf(message.reason));
+      break;
+    case 'wait':
+      writer.varint(message.position);
       break;
     case 'unknown':
       writer.varint(message.newest).u8(Number(message.isHere));
@@ -347,6 +353,8 @@ function readOfStay(
       if (reason === undefined) throw new InvalidInputError('a refusal without a known reason');
       return { kind, ...stay, reason };
     }
+    case 'wait':
+      return { kind, ...stay, position: reader.varint() };
     case 'unknown':
       return { kind, ...stay, newest: reader.varint(), isHere: reader.u8() === 1 };
     case 'walked-out':

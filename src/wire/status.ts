@@ -140,8 +140,37 @@ export interface StoreStatus {
   readonly unlisted?: Readonly<Record<string, number>>;
 }
 
-/** The players and ticks of a region whose primary this node is. */
-export interface SpaceStatus {
+/**
+ * The stages of an overloaded region or zone, in order. Each one includes those before it.
+ *
+ * - `slow-creatures`: creatures think less often.
+ * - `slow-ticks`: a tick takes 250 ms.
+ * - `newcomers-wait`: players who want to join a crowd wait in line.
+ */
+export const loadStages = ['normal', 'slow-creatures', 'slow-ticks', 'newcomers-wait'] as const;
+export type LoadStage = (typeof loadStages)[number];
+
+/** This many players close together are a crowd. */
+export const CROWD_PLAYERS = 50;
+
+/** How busy the primary of a region or zone is. */
+export interface SpaceLoad {
+  /** The share of a core that the node's event loop used in the last second, from 0 to 1. */
+  readonly load: number;
+  readonly stage: LoadStage;
+  /** How many newcomers wait in line. */
+  readonly waiting: number;
+  /** It's present if the log is overloaded, and nearly all its players stand in one smallest tile. */
+  readonly isOneTile?: boolean;
+  /** Why the region's features can't be zoned. It's present only while the log is overloaded. */
+  readonly zoneFault?: string;
+}
+
+/**
+ * The players and ticks of a region whose primary this node is. The load is absent in earlier releases, and if several
+ * nodes share a process.
+ */
+export interface SpaceStatus extends Partial<SpaceLoad> {
   readonly region: string;
   /** How many players are in the region, from all gateways. */
   readonly players: number;

@@ -36,6 +36,7 @@ const ENTRIES: readonly (readonly [about: RegExp, entry: string])[] = [
   [/^lost$/, 'A group lost most of its members'],
   [/^machine$/, 'A certificate is damaged or ends soon'],
   [/^log-ins$/, 'The world is slow'],
+  [/^load of /, 'A region is overloaded'],
   [/^(archive|streams|cache|log |log-in services$)/, 'An external service fails'],
   [/^(group |region |store)/, 'A folder went back in time'],
 ];

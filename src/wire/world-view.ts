@@ -2,7 +2,7 @@
 //
 // `host/status/view.ts` makes it once a second out of what the nodes tell; the live screen, `bluemarble status --json` and
 // the page in the browser read it. All times in milliseconds.
-import type { ArchivedStatus, InstanceCount, NodeStatus, OutcomeCounts, TroubleStatus } from './status.ts';
+import type { ArchivedStatus, InstanceCount, LoadStage, NodeStatus, OutcomeCounts, TroubleStatus } from './status.ts';
 
 /**
  * `silent`: the process is there and does not answer. `restarting`: it ended by itself and is started
@@ -78,6 +78,13 @@ export interface RegionView extends PlacedView {
   readonly tickMsMax: number;
   /** It's absent unless the region holds the world's maps, and its primary answers. */
   readonly instances?: InstanceCount;
+  /** The share of a core that the primary's node uses, from 0 to 1. It's absent unless the primary reports it. */
+  readonly load?: number;
+  readonly stage?: LoadStage;
+  /** How many newcomers wait in line. */
+  readonly waiting?: number;
+  /** What an operator can do, with commands in backticks. It's absent in the stage `normal`. */
+  readonly advice?: string;
   readonly bytesOutPerSecond: number;
   readonly bytesInPerSecond: number;
   readonly framesSkipped: number;

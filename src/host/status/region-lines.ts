@@ -25,6 +25,7 @@ const OLD_MS = 3_500;
 const BUSY_COLUMNS = ['TICKS/S', 'LONGEST', 'OUT/S', 'IN/S', 'SKIPPED'];
 const FIGURES_HEAD = 'EPOCH  LOST PLAYERS ';
 const COPIES_HEAD = ' LAG OF COPIES';
+const LOAD_HEAD = 'LOAD   OF A CORE ';
 const NEARLY_FULL = 0.9;
 const SOUGHT = 'no primary';
 /** From this width on, each region has one line. Wider terminals leave more room for names. */
@@ -127,6 +128,23 @@ export function instanceLines(regions: readonly RegionView[]): readonly Line[] {
       [piece('MAPS   ', 'faint'), piece(`in ${region}, ${grouped(open)} of ${grouped(max)} instances open`, tone)],
     ];
   });
+}
+
+/** Shows the share of a core that each primary uses, and the stage of those that are overloaded. */
+export function loadLines(regions: readonly RegionView[], columns: number): readonly Line[] {
+  const lines: Piece[][] = [];
+  let width = 0;
+  for (const { region, load, stage = 'normal' } of regions) {
+    if (load === undefined) continue;
+    const text = ` ${region}:${Math.round(load * 100)}%${stage === 'normal' ? '' : `/${stage}`}`;
+    if (lines.length === 0 || width + text.length > columns) {
+      lines.push([piece(LOAD_HEAD, 'faint')]);
+      width = LOAD_HEAD.length;
+    }
+    lines.at(-1)?.push(piece(text, stage === 'normal' ? 'plain' : 'bad'));
+    width += text.length;
+  }
+  return lines;
 }
 
 /** Shows the lag of the CRDT store's copies, if there are any. */

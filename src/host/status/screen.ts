@@ -30,7 +30,7 @@ import {
   otherNodeLines,
   otherZoneLines,
 } from './many-nodes.ts';
-import { gatewayLines, instanceLines, lossLines, regionLines, storeLines } from './region-lines.ts';
+import { gatewayLines, instanceLines, loadLines, lossLines, regionLines, storeLines } from './region-lines.ts';
 import { type GroupView, type NodeCondition, type NodeView, type WorldView } from './view.ts';
 import type { HoldingsTotals } from '../../wire/world-view.ts';
 
@@ -83,6 +83,7 @@ export function renderScreen(view: WorldView, events: readonly string[], size: S
     ...(view.inHand === undefined ? [] : [[piece('IN HAND  ', 'faint'), piece(view.inHand, 'warning')]]),
     ...outcomeLines(view),
     ...regions.further,
+    ...loadLines(view.regions, size.columns),
     ...addressLines(firstAddresses(view.nodes), size.columns),
     ...otherAddressLines(view.nodes),
   ];

@@ -29,6 +29,7 @@ import { agedTroubles, holdingsTotals, stuckSagas } from './audits.ts';
 import { waitingGifts } from './waiting-gifts.ts';
 import { pausedKeys } from './key-troubles.ts';
 import { lonePrimaries } from './lone-primaries.ts';
+import { loadView, overloadedRegions } from './overloaded-regions.ts';
 import { slowQueries } from './long-pauses.ts';
 import { strandedGoods } from './removed-goods.ts';
 import { keptEvents } from './skipped-events.ts';
@@ -72,7 +73,8 @@ export function viewOf(
     const [first] = plan.copies;
     const home = first === undefined ? '' : nameOf(topology, first);
     const placed = placedView(topology, plan, now.statuses);
-    return { ...regionView(plan.name, home, now, before), ...placed, ...zoneView(topology, plan) };
+    const load = loadView(topology, plan, now.statuses);
+    return { ...regionView(plan.name, home, now, before), ...placed, ...zoneView(topology, plan), ...load };
   });
   return {
     world: topology.world,
@@ -91,6 +93,7 @@ export function viewOf(
       ...(around.troubles ?? []),
       ...slowQueries(audited),
       ...lonePrimaries(regions, nodes),
+      ...overloadedRegions(regions),
       ...waitingErrands([...now.statuses.values()].flatMap(({ store }) => store ?? [])),
       ...[stuckSagas, unfinishedPlans, waitingGifts, pausedKeys, strandedGoods, keptEvents].flatMap((find) =>
         agedTroubles(audited, find),

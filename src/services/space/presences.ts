@@ -23,6 +23,8 @@ import { TilePages } from './tile-pages.ts';
 /** How often each region is told whom this gateway has there; `UNNAMED_MS_MAX` is three of them. */
 const NAME_EVERY_MS = 1_000;
 const SWEEP_MS = 50;
+/** A line moves once a second. */
+const IN_LINE = { kind: 'unavailable', retryAfterMs: 1_000 } as const;
 
 export type EnterOutcome = Decision<Entered, EnterRefusal> | Unavailable;
 
@@ -286,6 +288,8 @@ export class Presences {
         return presence.handOver(stay, message.back, this.#nowMs);
       case 'refused':
         return presence.refused(stay, message.reason, this.#nowMs);
+      case 'wait':
+        return presence.refused(stay, { ...IN_LINE, place: message.position }, this.#nowMs);
       case 'walked-out':
         return presence.walkedOut(stay, message.back, this.#nowMs);
       case 'answer': {

@@ -16,6 +16,7 @@ import type { Place } from '../../wire/calls.ts';
 import { encodeCorrection } from '../../wire/motion.ts';
 import { NEAR_MAX, type NearPlayer } from '../../wire/turns.ts';
 import { FRAMES_MAX, type SharedFrame, type SpaceMessage } from '../../wire/space.ts';
+import type { SpaceStatus } from '../../wire/status.ts';
 import type { ZoneMessageOf } from '../../wire/zone-space.ts';
 import { type Found, PHASES, Region, type SeenPerson, type TickFrame } from '../../world/space/region.ts';
 import { Residents, UNNAMED_MS_MAX } from '../../world/space/residents.ts';
@@ -24,6 +25,7 @@ import type { MapRegion } from '../../world/space/walking/map-region.ts';
 import { ZoneEdges } from '../../world/space/zone-edges.ts';
 import { type MapLog, MapSpace } from './map-space.ts';
 import { type Claim, NewcomerClaims } from './newcomer-claims.ts';
+import { Overload, type OverloadOptions, SLOW_TICK_MS } from './overload.ts';
 import { RecentMax } from '../../base/recent-max.ts';
 import { nextTickMs } from '../../base/ticks.ts';
 import type { RegionPlan } from '../topology/topology.ts';
@@ -49,6 +51,8 @@ export interface SpaceOptions {
   quitAt?(player: PlayerId): Place | undefined;
   /** Fetches the rows of players who stand in this log's tiles. */
   readonly claim?: Claim;
+  /** Without it, the space doesn't know its load, and never degrades. */
+  readonly meter?: Pick<OverloadOptions, 'name' | 'workTimes'>;
   readonly clock: Clock;
   readonly logger: Logger;
   isLand(place: Place): boolean;
@@ -73,6 +77,7 @@ export class Space {
   /** It's `undefined` unless the space is open, on the Earth, and in a region with zones. */
   #edges: ZoneEdges | undefined;
   readonly #claims: NewcomerClaims;
+  #overload: Overload | undefined;
   #phases = 0;
   #openedAtMs = 0;
   /** While the region rests: when its next phase was due. */
@@ -93,6 +98,10 @@ export class Space {
   /** Whether it holds the world's maps, and its log has caught up. */
   get hasMaps(): boolean {
     return this.#maps?.isReady === true;
+  }
+
+  get isOverloaded(): boolean {
+    return this.#overload?.hasReached('slow-creatures') === true;
   }
 
   /** Who is here, anew with each opening; `undefined` while closed. */
@@ -131,6 +140,7 @@ export class Space {
 
   /** Zones or tiles have changed, or the world's rules. `news` go on to the gateways. */
   territoryChanged(news: readonly TileOwner[] = []): void {
+    if (news.some(({ log }) => log === this.#options.plan.number)) this.#overload?.expectPlayers(this.#nowMs);
     const region = this.region;
     if (!(region instanceof Region)) return;
     const { plan, territory, toGateway, toRegion, lookMetres = () => 0, quitAt = () => undefined } = this.#options;
@@ -187,11 +197,13 @@ export class Space {
   open(): void {
     if (this.isOpen) return;
     this.#openedAtMs = this.#nowMs;
-    const { plan, toGateway } = this.#options;
+    const { plan, toGateway, meter, logger } = this.#options;
     const log = this.#options.mapLog?.();
     this.#maps = log && new MapSpace({ plan, log, toGateway });
     this.#region = this.#maps?.region ?? this.#newRegion();
     this.#residents = this.#maps?.residents ?? new Residents(this.#region);
+    const { sightMetres } = this.#region.described;
+    this.#overload = meter && new Overload({ ...meter, sightMetres, residents: this.#residents, logger }, this.#nowMs);
     this.#turnAt(this.#nowMs + this.#phaseMs);
     this.territoryChanged();
   }
@@ -202,6 +214,7 @@ export class Space {
     this.#cancelTurn = undefined;
     this.#maps?.close();
     this.#maps = undefined;
+    this.#overload = undefined;
     this.#edges = undefined;
     this.#region = this.#newRegion();
     this.#residents = new Residents(this.#region);
@@ -219,11 +232,12 @@ export class Space {
     if (this.#restsSinceMs !== undefined && this.isOpen && !this.#region.isEmpty) this.#endRest(this.#restsSinceMs);
   }
 
-  status(): { readonly players: number; readonly ticks: number; readonly tickMsMax: number } {
+  status(): Omit<SpaceStatus, 'region'> {
     return {
       players: this.#region.players,
       ticks: Math.floor(this.#phases / PHASES),
       tickMsMax: this.#tickMs.read(this.#nowMs),
+      ...this.#overload?.status(),
     };
   }
 
@@ -297,6 +311,8 @@ export class Space {
   /** Players who appear elsewhere than they wanted, such as at a spawn point, are told that they stand there. */
   #enter(gateway: NodeId, message: Extract<SpaceMessage, { kind: 'enter' }>, found?: Found): void {
     const { player, epoch, place } = message;
+    const wait = this.#overload && this.#waitFor(message, found);
+    if (wait !== undefined) return this.#options.toGateway(gateway, wait);
     // An entry that is repeated says nothing new, and the player may have walked on.
     const isRepeated = this.#residents.isUnder(message);
     const reply = this.#residents.enter(gateway, message, this.#nowMs, found);
@@ -317,6 +333,27 @@ export class Space {
       epoch,
       bytes: encodeCorrection({ sequence: 0, reason: 'too-fast', ...at }),
     });
+  }
+
+  /** Returns the answer for a newcomer who must wait. A walker is put back to the edge, as if the log were full. */
+  #waitFor(entry: Extract<SpaceMessage, { kind: 'enter' }>, found: Found | undefined): SpaceMessage | undefined {
+    const { epoch, place, allowedMm, moves, inRegion } = entry;
+    const player = playerId(entry.player);
+    const walksIn = inRegion?.isHandedOver === true && this.#maps === undefined;
+    // Any other entry on foot may follow a failover, or a rule that has moved the player.
+    if (!walksIn && (allowedMm !== undefined || moves !== undefined)) return undefined;
+    const placeOf = (): Place => (walksIn ? place : this.#appearsAt(player, place, found));
+    const position = this.#overload?.positionOf(player, placeOf, this.#nowMs) ?? 0;
+    if (position === 0) return undefined;
+    return walksIn
+      ? { kind: 'refused', player, epoch, reason: 'region-full' }
+      : { kind: 'wait', player, epoch, position };
+  }
+
+  #appearsAt(player: PlayerId, wanted: Place, found: Found | undefined): Place {
+    const { mapLog, keptAt, spawnFor } = this.#options;
+    if (this.#maps !== undefined) return mapLog?.()?.terrain()?.stayOf(player).place ?? wanted;
+    return (found ? (found.kept ?? found.spawn) : (keptAt?.(player, wanted) ?? spawnFor?.(wanted))) ?? wanted;
   }
 
   #withUnseen(reply: Extract<SpaceMessage, { kind: 'entered' }>): SpaceMessage {
@@ -362,10 +399,13 @@ export class Space {
     if (this.#maps?.isReady === false) this.#openedAtMs = startMs;
     // A region that rests is not behind, so its rate of ticks stays the same.
     this.#phases += this.#restsSinceMs === undefined ? due : missed + 1;
+    // From the planned time, so that lateness does not add up.
+    const nextMs = atMs + (missed + 1) * this.#phaseMs;
+    this.#overload?.turn(this.#region.players, this.#nowMs);
+    this.#maps?.region.ticksEvery(this.#phaseMs * PHASES);
     const endMs = this.#nowMs;
     this.#tickMs.record(endMs, endMs - startMs);
-    // From the planned time, so that lateness does not add up.
-    this.#turnAt(atMs + (missed + 1) * this.#phaseMs);
+    this.#turnAt(nextMs);
   }
 
   #show(frames: readonly TickFrame[]): void {
@@ -417,7 +457,8 @@ export class Space {
   }
 
   get #phaseMs(): number {
-    return this.#region.described.tickMs / PHASES;
+    const { tickMs } = this.#region.described;
+    return (this.#overload?.hasReached('slow-ticks') === true ? Math.max(tickMs, SLOW_TICK_MS) : tickMs) / PHASES;
   }
 
   get #nowMs(): number {

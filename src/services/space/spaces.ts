@@ -27,6 +27,7 @@ import { Connections, type ConnectionsOptions } from './connections.ts';
 import type { MapLog } from './map-space.ts';
 import { instancesIn, mapViewsOf } from './map-views.ts';
 import type { Claim } from './newcomer-claims.ts';
+import type { OverloadOptions } from './overload.ts';
 import { Presences } from './presences.ts';
 import { Sights } from './sights.ts';
 import { Space } from './space.ts';
@@ -70,6 +71,10 @@ export interface SpacesOptions extends Pick<ConnectionsOptions, 'gateways' | 'se
   hasMaps?(): boolean;
   /** Returns the log of a region that has a copy here. */
   mapLog?(region: number): MapLog | undefined;
+  /** Without it, no space degrades under load. */
+  readonly workTimes?: OverloadOptions['workTimes'] | undefined;
+  /** Returns why the features of a region can't be zoned, if they can't. */
+  zoneFault?(region: RegionPlan): string | undefined;
   /** Whether that node is of this release: others would not read what is new. */
   isAlike?(node: NodeId): boolean;
 }
@@ -177,6 +182,11 @@ export class Spaces {
     const space = this.#spaces.get(log);
     if (space?.region === undefined) return undefined;
     return { ...space.status(), ghosts: space.region instanceof Region ? space.region.ghostsHere().size : 0 };
+  }
+
+  /** Returns whether this node is the log's primary, and is too busy for it. */
+  isOverloaded(log: number): boolean {
+    return this.#spaces.get(log)?.isOverloaded === true;
   }
 
   /** Returns where rules still see a player who has quit this log, or a zone next to it. */
@@ -300,7 +310,10 @@ export class Spaces {
       .map(([number, space]) => {
         const region = regions.find((plan) => plan.number === number)?.name ?? '';
         const terrain = this.#terrainOf(number);
-        return { region, ...space.status(), ...(terrain && { instances: instancesIn(terrain) }) };
+        const named = space.isOverloaded ? this.#territory.regionOf(number) : undefined;
+        const zoneFault = named && this.#options.zoneFault?.(named);
+        const status = { region, ...space.status(), ...(terrain && { instances: instancesIn(terrain) }) };
+        return zoneFault === undefined ? status : { ...status, zoneFault };
       });
   }
 
@@ -355,13 +368,16 @@ export class Spaces {
       lookMetres: () => options.lookMetres?.() ?? 0,
       claim: (players, done) => (options.claim === undefined ? done(true) : options.claim(number, players, done)),
       quitAt: (player) => this.connections.quitAt(number, player),
+      ...(options.workTimes && { meter: { name: plan.name, workTimes: options.workTimes } }),
       clock: options.clock,
       logger: options.logger,
       isLand: (place) => options.isLand(place),
       spawnFor: (place) => options.spawnFor?.(number, place),
       keptAt: (player, place) => options.keptAt?.(number, player, place),
       mapLog: () => (this.presences.mapsRegion?.number === number ? options.mapLog?.(number) : undefined),
-      toGateway: (gateway, message) => this.#send(gateway, number, message),
+      // A gateway of an earlier release gets no answer for a player who waits, so it asks again.
+      toGateway: (gateway, message) =>
+        message.kind === 'wait' ? this.#toAlike(gateway, number, message) : this.#send(gateway, number, message),
       toRegion: (region, message) => this.#toPrimary(region, message),
     });
   }

@@ -30,6 +30,8 @@ import { findPlayers, type PlayerPlaces } from './find-players.ts';
 const LOOK_MS = 100;
 /** Of these, creatures have so many at most: where they need more, each thinks less often, and players are still answered. */
 const TURNS_MS = 50;
+/** An overloaded primary looks only this often, so creatures get an eighth of its time at most. */
+const OVERLOADED_LOOK_MS = 400;
 const MEET_MS = 1_000;
 /** Of latitude, some 200 metres. */
 const STRIPE_UNITS = 20_000;
@@ -42,6 +44,7 @@ export interface SeenSpace extends PlayerPlaces {
   people(region: number): readonly Place[];
   /** Mostly the same list for players who are close together. */
   thingsNear(region: number, place: Place): readonly Thing[];
+  isOverloaded?(region: number): boolean;
 }
 
 interface TurningLog {
@@ -49,6 +52,8 @@ interface TurningLog {
   readonly machine: Pick<VersionedMachine, 'space'>;
   /** By feature. */
   readonly turning: Map<string, Turning>;
+  /** While the primary is overloaded, it doesn't look before this time. */
+  restsUntilMs: number;
 }
 
 /** How far the creatures of a feature have got. */
@@ -59,6 +64,8 @@ interface Turning {
   met: Set<string>;
   /** By the monotonic clock: the other one may be set back. */
   lookedForMeetingsAtMs: number;
+  /** The first row for which the last round had no time. An overloaded primary goes on there, so no row starves. */
+  skipped: WantedLook | undefined;
 }
 
 /** A thing that somebody has come near. */
@@ -84,7 +91,7 @@ export class Turns {
   }
 
   add(set: TurningLog['set'], machine: TurningLog['machine']): void {
-    this.#logs.push({ set, machine, turning: new Map() });
+    this.#logs.push({ set, machine, turning: new Map(), restsUntilMs: 0 });
   }
 
   remove(region: number): void {
@@ -109,18 +116,23 @@ export class Turns {
   }
 
   #look(log: TurningLog, untilMs: number): void {
+    const isOverloaded = this.#space.isOverloaded?.(log.set.number) === true;
+    if (isOverloaded && this.#nowMs < log.restsUntilMs) return;
+    log.restsUntilMs = nextTickMs(this.#nowMs, OVERLOADED_LOOK_MS);
     for (const { feature, rules, due, wants } of log.machine.space.looking(this.#clock.wallMs())) {
       const turning = log.turning.get(feature) ?? {
         feature,
         isUnderWay: false,
         met: new Set(),
         lookedForMeetingsAtMs: Number.NEGATIVE_INFINITY,
+        skipped: undefined,
       };
       log.turning.set(feature, turning);
       if (turning.isUnderWay) continue;
       turning.isUnderWay = true;
+      const first = isOverloaded ? turning.skipped : undefined;
       this.#turn(log, turning, {
-        rows: [...this.#meetings(log.set.number, turning, rules.met), ...byPlace(due)],
+        rows: [...this.#meetings(log.set.number, turning, rules.met), ...byPlace(due, first)],
         untilMs,
         wants,
       });
@@ -150,6 +162,7 @@ export class Turns {
         const { kind } = answer;
         if (kind === 'answered') noteMet(turning, rows.slice(0, count), answer.reply);
         const left = rows.slice(count);
+        turning.skipped = left.find((row) => !('id' in row));
         turning.isUnderWay = kind === 'answered' && left.length > 0 && this.#nowMs < untilMs;
         if (turning.isUnderWay) this.#clock.defer(() => this.#turn(log, turning, { rows: left, untilMs, wants }));
       },
@@ -187,14 +200,15 @@ function noteMet({ met }: Turning, rows: Round['rows'], bytes: Uint8Array): void
   for (const [at, row] of rows.entries()) if ('id' in row && undone[at] !== '1') met.add(row.id);
 }
 
-/** Neighbours one after the other, from the first row on: an entry then has the players near them once. */
-function byPlace(due: readonly WantedLook[]): readonly WantedLook[] {
+/** Neighbours one after the other, from `from` or else the first row on: an entry then has the players near them once. */
+function byPlace(due: readonly WantedLook[], from: WantedLook | undefined): readonly WantedLook[] {
   const placed = due.map((row) => ({
     row,
     at: row.place === null ? 0 : Math.floor(row.place.lat / STRIPE_UNITS) * LON_TURN + row.place.lon,
   }));
   const sorted = placed.toSorted((a, b) => a.at - b.at).map(({ row }) => row);
-  const first = due[0] === undefined ? 0 : sorted.indexOf(due[0]);
+  const start = due.find(({ at, key }) => at === from?.at && key === from.key) ?? due[0];
+  const first = start === undefined ? 0 : sorted.indexOf(start);
   return [...sorted.slice(first), ...sorted.slice(0, first)];
 }
 

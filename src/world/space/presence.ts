@@ -61,6 +61,8 @@ export type PresenceEffect =
 export interface Unavailable {
   readonly kind: 'unavailable';
   readonly retryAfterMs: number;
+  /** The player's position in the line of a crowded place. */
+  readonly place?: number;
 }
 
 /** Who has him, or is asked to. */
@@ -228,13 +230,13 @@ export class Presence {
   }
 
   /** The region does not let him in: he stays where he was, if he was anywhere. */
-  refused(from: Stay, reason: EnterRefusal, nowMs: number): readonly PresenceEffect[] {
+  refused(from: Stay, reason: EnterRefusal | Unavailable, nowMs: number): readonly PresenceEffect[] {
     const entry = this.#entry;
     if (entry === undefined || !isSame(entry, from)) return [];
     this.#entry = undefined;
     this.#unsent = undefined;
     if (entry.isAsked) {
-      this.#settle(rejected(reason));
+      this.#settle(typeof reason === 'string' ? rejected(reason) : reason);
     } else if (entry.handOver !== undefined && this.#stay !== undefined) {
       this.#turnBack(entry, nowMs);
     } else {

@@ -15,7 +15,7 @@ import { playerId } from '../../base/id.ts';
 import type { Place } from '../../wire/calls.ts';
 import { decodeUpdate, encodeCorrection } from '../../wire/motion.ts';
 import type { SpaceMessage, StayMark } from '../../wire/space.ts';
-import { type Found, Region } from './region.ts';
+import { type Found, Region, REMEMBERED_MS } from './region.ts';
 import type { MapRegion } from './walking/map-region.ts';
 
 /** Gateways name their players each second; after so long without that a player is let go. */
@@ -43,6 +43,8 @@ export class Residents {
   readonly #residents = new Map<PlayerId, Resident>();
   /** The epochs of stays that ended, and when; in the order of their ends. */
   readonly #ended = new Map<PlayerId, { readonly epoch: number; readonly atMs: number }>();
+  /** When each player left who was here of late, in that order. */
+  readonly #leftAtMs = new Map<PlayerId, number>();
 
   constructor(region: Region | MapRegion) {
     this.#region = region;
@@ -60,6 +62,11 @@ export class Residents {
 
   has(player: PlayerId): boolean {
     return this.#residents.has(player);
+  }
+
+  /** Returns whether the player is here, or has left within `REMEMBERED_MS`. */
+  wasHere(player: PlayerId): boolean {
+    return this.has(player) || this.#leftAtMs.has(player);
   }
 
   /** Returns the gateways that have players here. */
@@ -139,6 +146,10 @@ export class Residents {
     for (const [player, { epoch, namedAtMs }] of this.#residents) {
       if (nowMs - namedAtMs >= UNNAMED_MS_MAX) this.#end(player, epoch, nowMs);
     }
+    for (const [player, atMs] of this.#leftAtMs) {
+      if (nowMs - atMs < REMEMBERED_MS) break;
+      this.#leftAtMs.delete(player);
+    }
     for (const [player, { atMs }] of this.#ended) {
       if (nowMs - atMs < ENDED_MS_MAX) return;
       this.#ended.delete(player);
@@ -170,7 +181,10 @@ export class Residents {
 
   #end(player: PlayerId, epoch: number, nowMs: number): void {
     const highest = Math.max(epoch, this.#lastEnded(player));
-    this.#residents.delete(player);
+    if (this.#residents.delete(player)) {
+      this.#leftAtMs.delete(player);
+      this.#leftAtMs.set(player, nowMs);
+    }
     this.#region.leave(player, nowMs);
     // Set anew, so that the map stays in the order of the ends.
     this.#ended.delete(player);

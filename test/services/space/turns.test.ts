@@ -32,6 +32,9 @@ class Region {
   people: readonly Place[] = [];
   /** Whether the players of a former primary are back. */
   isWhole = true;
+  isOverloaded = false;
+  /** How long the log works on each entry. */
+  entryMs = 0;
   readonly #features: readonly Feature[];
   readonly #log;
   #index = 0;
@@ -51,6 +54,7 @@ class Region {
           ? Array.from({ length: 32 }, (_, at) => ({ player: (++this.#players % 20_000) + at + 1, ...PARIS }))
           : undefined,
       seenAt: () => undefined,
+      isOverloaded: () => this.isOverloaded,
       people: () => this.people,
       thingsNear: () =>
         this.shown.flatMap(({ of, key, place }) =>
@@ -62,6 +66,7 @@ class Region {
       {
         number: 1,
         propose: (command, answer) => {
+          this.clock.spend(this.entryMs);
           answer({ kind: 'answered', reply: this.#apply(command) });
         },
       },
@@ -108,6 +113,37 @@ test('a thousand creatures in one place all wake when a player comes, and none o
   region.people = [PARIS];
   await region.clock.live(5_000);
   assert.deepEqual(new Set(region.times), new Set([2]));
+});
+
+test('an overloaded primary gives each creature its turn, whichever rule it waits for', () => {
+  const herd = table({ id: t.id, place: t.place, times: t.int.seen, turnsAt: t.time });
+  const herds = feature('regional', { deer: herd, wolves: herd })
+    .at(
+      'deer.turnsAt',
+      ({ deer, now }, { id, times }) => void deer.update(id, { times: times + 1, turnsAt: now + 50 }),
+      {
+        sees: 20,
+      },
+    )
+    .at(
+      'wolves.turnsAt',
+      ({ wolves, now }, { id, times }) => void wolves.update(id, { times: times + 1, turnsAt: now + 50 }),
+      { sees: 20 },
+    )
+    .commandsBy('service', {
+      appear: takes({ count: t.int }, ({ deer, wolves, now }, { count }) => {
+        for (let each = 0; each < count; each++) {
+          deer.insert({ place: PARIS, times: 0, turnsAt: now });
+          wolves.insert({ place: { lat: PARIS.lat + 900 * METRE, lon: PARIS.lon }, times: 0, turnsAt: now });
+        }
+      }),
+    });
+  const region = new Region(world({ herds }));
+  region.appear(300);
+  [region.isOverloaded, region.entryMs] = [true, 50];
+  region.clock.advance(4_000);
+  const times = region.times as readonly number[];
+  assert.ok(Math.min(...times) >= 1 && Math.max(...times) - Math.min(...times) <= 1, [...new Set(times)].join());
 });
 
 test('creatures of two features in one region wake alike', async () => {

@@ -42,7 +42,7 @@ export class MapRegion {
   readonly described: Entered;
   readonly #terrain: () => Terrain;
   readonly #interest: Interest;
-  readonly #aheadMs: number;
+  #aheadMs = 0;
   readonly #players = new Map<PlayerId, MapPlayer>();
   readonly #rooms = new Rooms();
   /** Connected players whose gateway hasn't confirmed the last news. */
@@ -63,7 +63,7 @@ export class MapRegion {
   constructor(options: MapRegionOptions) {
     this.described = enteredOf(options);
     this.#terrain = options.terrain;
-    this.#aheadMs = Math.ceil(this.described.tickMs * STOP_AHEAD_TICKS);
+    this.ticksEvery(this.described.tickMs);
     this.#interest = new Interest(this.described.sightMetres);
   }
 
@@ -158,6 +158,11 @@ export class MapRegion {
     // A new primary believes no gateway about a rooted player, so the log needs their last steps.
     if (verdict === 'other-room' || stay.speed === 0) this.#toSave.add(player);
     return undefined;
+  }
+
+  /** An overloaded primary has longer ticks than its players were told. */
+  ticksEvery(tickMs: number): void {
+    this.#aheadMs = Math.ceil(tickMs * STOP_AHEAD_TICKS);
   }
 
   /** Turns one of the `PHASES` of a tick. */

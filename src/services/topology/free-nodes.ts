@@ -1,0 +1,27 @@
+// Finds the nodes that can run another zone of a region.
+//
+// `zone split` chooses among them, and `status` suggests `node add` if there is none.
+import type { NodePlan, RegionPlan, Topology } from './topology.ts';
+
+/** Returns the running nodes that may hold a copy of this region or zone. `running` has the names of nodes. */
+export function usableNodes(
+  { nodes }: Topology,
+  { site }: RegionPlan,
+  running: readonly string[],
+): readonly NodePlan[] {
+  return nodes.filter(
+    (node) =>
+      node.kind === 'region' &&
+      node.isGateway !== true &&
+      node.isDraining !== true &&
+      (site === undefined || node.site === site) &&
+      running.includes(node.name),
+  );
+}
+
+/** Returns the usable nodes that are the home of no log in use. */
+export function freeNodes(now: Topology, region: RegionPlan, running: readonly string[]): readonly NodePlan[] {
+  const inUse = now.regions.filter((plan) => !('isSpare' in plan && plan.isSpare === true));
+  const homes = new Set(inUse.flatMap((plan) => [plan.copies[0], plan.wanted?.[0]]));
+  return usableNodes(now, region, running).filter(({ id }) => !homes.has(id));
+}
