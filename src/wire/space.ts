@@ -217,11 +217,7 @@ export function encodeSpaceMessage(message: SpaceMessage): Uint8Array {
       writer.bytes(message.bytes);
       break;
     case 'frames':
-      writer.varint(message.frames.length);
-      for (const { bytes, isWhole, players } of message.frames) {
-        writer.u8(Number(isWhole)).bytes(bytes).varint(players.length);
-        for (const player of players) writer.varint(player);
-      }
+      writeFrames(writer, message.frames);
       break;
     case 'ghosts':
       writer.varint(message.from).bytes(message.bytes);
@@ -254,6 +250,14 @@ function writeEntry(writer: ByteWriter, entry: Extract<SpaceMessage, { kind: 'en
   if (allowedMm === undefined) return;
   writer.varint(allowedMm);
   if (inRegion !== undefined) writer.varint(inRegion.unseenMs).u8(Number(inRegion.isHandedOver));
+}
+
+function writeFrames(writer: ByteWriter, frames: readonly SharedFrame[]): void {
+  writer.varint(frames.length);
+  for (const { bytes, isWhole, players } of frames) {
+    writer.u8(Number(isWhole)).bytes(bytes).varint(players.length);
+    for (const player of players) writer.varint(player);
+  }
 }
 
 function writeOfMaps(writer: ByteWriter, message: MapMessage): void {

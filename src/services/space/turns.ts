@@ -130,9 +130,9 @@ export class Turns {
       log.turning.set(feature, turning);
       if (turning.isUnderWay) continue;
       turning.isUnderWay = true;
-      const first = isOverloaded ? turning.skipped : undefined;
+      const rows = isOverloaded ? inRotation(due, turning.skipped) : byPlace(due, due[0]);
       this.#turn(log, turning, {
-        rows: [...this.#meetings(log.set.number, turning, rules.met), ...byPlace(due, first)],
+        rows: [...this.#meetings(log.set.number, turning, rules.met), ...rows],
         untilMs,
         wants,
       });
@@ -200,15 +200,21 @@ function noteMet({ met }: Turning, rows: Round['rows'], bytes: Uint8Array): void
   for (const [at, row] of rows.entries()) if ('id' in row && undone[at] !== '1') met.add(row.id);
 }
 
-/** Neighbours one after the other, from `from` or else the first row on: an entry then has the players near them once. */
+/** Goes on where the last round stopped. Rows at one place need a fixed order too, or some would come twice. */
+function inRotation(due: readonly WantedLook[], skipped: WantedLook | undefined): readonly WantedLook[] {
+  const compare = (one: string, other: string): number => Number(one > other) - Number(one < other);
+  const fixed = due.toSorted((one, other) => compare(one.at, other.at) || compare(one.key, other.key));
+  return byPlace(fixed, due.find(({ at, key }) => at === skipped?.at && key === skipped.key) ?? due[0]);
+}
+
+/** Neighbours one after the other, from the row `from` on: an entry then has the players near them once. */
 function byPlace(due: readonly WantedLook[], from: WantedLook | undefined): readonly WantedLook[] {
   const placed = due.map((row) => ({
     row,
     at: row.place === null ? 0 : Math.floor(row.place.lat / STRIPE_UNITS) * LON_TURN + row.place.lon,
   }));
   const sorted = placed.toSorted((a, b) => a.at - b.at).map(({ row }) => row);
-  const start = due.find(({ at, key }) => at === from?.at && key === from.key) ?? due[0];
-  const first = start === undefined ? 0 : sorted.indexOf(start);
+  const first = from === undefined ? 0 : sorted.indexOf(from);
   return [...sorted.slice(first), ...sorted.slice(0, first)];
 }
 

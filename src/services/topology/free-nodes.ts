@@ -19,9 +19,13 @@ export function usableNodes(
   );
 }
 
-/** Returns the usable nodes that are the home of no log in use. */
+/** Returns the usable nodes that are the home of no log in use. Those with a spare zone of the region come first. */
 export function freeNodes(now: Topology, region: RegionPlan, running: readonly string[]): readonly NodePlan[] {
-  const inUse = now.regions.filter((plan) => !('isSpare' in plan && plan.isSpare === true));
+  const inUse = now.regions.filter(({ isSpare }) => isSpare !== true);
   const homes = new Set(inUse.flatMap((plan) => [plan.copies[0], plan.wanted?.[0]]));
-  return usableNodes(now, region, running).filter(({ id }) => !homes.has(id));
+  const hasSpare = ({ id }: NodePlan): number =>
+    Number(now.regions.some((plan) => plan.zoneOf === region.number && plan.copies[0] === id));
+  return usableNodes(now, region, running)
+    .filter(({ id }) => !homes.has(id))
+    .toSorted((one, other) => hasSpare(other) - hasSpare(one));
 }

@@ -6,7 +6,7 @@ import { cosine, type LatLon, UNITS_PER_METRE } from '../../base/earth.ts';
 import {
   isInside,
   quartersOf,
-  TILE_SHIFT_MIN,
+  smallestShift,
   tileAt,
   tileName,
   type TileOwners,
@@ -107,10 +107,4 @@ function crowdedIn(tile: ZoneTile, places: readonly LatLon[]): Crowded {
 
 function canDivide({ shift, y }: ZoneTile, { sightMetres }: Ground): boolean {
   return shift > smallestShift((y + 0.5) * 2 ** shift, sightMetres);
-}
-
-/** A tile is at least twice as wide as players see, so that nobody looks across a whole tile. */
-function smallestShift(lat: number, sightMetres: number): number {
-  const units = (2 * sightMetres * UNITS_PER_METRE) / Math.max(cosine(lat), 0.05);
-  return Math.max(TILE_SHIFT_MIN, Math.ceil(Math.log2(units)));
 }

@@ -5,6 +5,7 @@
 import type { NodeId } from '../../base/id.ts';
 import { isInside, type TileOwner, type ZoneTile } from '../../base/zone-tiles.ts';
 import { zonedFeatures } from '../../world/zones/zoned-features.ts';
+import { freeNodes, usableNodes } from '../topology/free-nodes.ts';
 import { holdersOf, nextLogNumber, tileOwnersOf, zoneName, zonesOf } from '../topology/growth.ts';
 import { featuresNow, featureVersionsOf, type WorldCode } from '../topology/log-rules.ts';
 import type { TakenArea } from '../topology/tile-plans.ts';
@@ -50,8 +51,8 @@ export function withZoneSplit(now: Topology, wish: SplitWish, { code, running }:
   if (faults.length > 0) return `${region.name} can't have zones: ${faults.join('. ')}.`;
   const busy = unfinishedIn(now, region);
   if (busy !== undefined) return busy;
-  const usable = now.nodes.filter((node) => canHold(node, region) && running.includes(node.name));
-  const free = freeAmong(usable, now, region);
+  const usable = usableNodes(now, region, running);
+  const free = freeNodes(now, region, running);
   const home = free.find(({ name }) => name === (wish.on ?? name));
   if (home === undefined) return noFreeNode(wish.on, free, region);
   const goal = { takes: { from: source.number, around: wish.around }, nonce: wish.nonce };
@@ -121,16 +122,6 @@ export function withZoneEmptied(now: Topology, number: number): Topology {
   return withZone(now, number, ({ isMerging, ...zone }) => (isMerging === true ? { ...zone, isSpare: true } : zone));
 }
 
-/** Returns the nodes that can run another zone of this region, the best first. Each is the home of no log in use. */
-function freeAmong(nodes: readonly NodePlan[], { regions }: Topology, region: RegionPlan): readonly NodePlan[] {
-  const homes = new Set(
-    regions.filter(({ isSpare }) => isSpare !== true).flatMap((plan) => [plan.copies[0], plan.wanted?.[0]]),
-  );
-  const hasSpare = ({ id }: NodePlan): number =>
-    Number(regions.some((plan) => plan.zoneOf === region.number && plan.copies[0] === id));
-  return nodes.filter((node) => !homes.has(node.id)).toSorted((one, other) => hasSpare(other) - hasSpare(one));
-}
-
 function noFreeNode(named: string | null, free: readonly NodePlan[], region: RegionPlan): string {
   const names = free.slice(0, 8).map(({ name }) => name);
   if (names.length > 0) return `${named} isn't a free region node that runs. Name one of ${names.join(', ')}.`;
@@ -160,15 +151,6 @@ function stillMoving({ name, isMerging }: RegionPlan): string {
 function noSuchLog({ regions }: Topology, name: string): string {
   const names = regions.filter(({ isSpare }) => isSpare !== true).map((plan) => plan.name);
   return `There is no region or zone "${name}": name one of ${names.slice(0, 16).join(', ')}.`;
-}
-
-function canHold({ kind, isGateway, isDraining, site }: NodePlan, region: RegionPlan): boolean {
-  return (
-    kind === 'region' &&
-    isGateway !== true &&
-    isDraining !== true &&
-    (region.site === undefined || site === region.site)
-  );
 }
 
 /** Each further copy goes to another machine if there is one, and then to the node with the fewest copies. */

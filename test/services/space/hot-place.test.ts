@@ -1,7 +1,7 @@
 // One hot place in a world of shipped nodes. The test spends the primary's time on the clock.
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { feature, t, table, takes, world } from '../../../src/index.ts';
+import { feature, t, table, world } from '../../../src/index.ts';
 import { metricsText } from '../../../src/services/metrics.ts';
 import { decodeServerMotion } from '../../../src/wire/motion.ts';
 import { CROWD_PLAYERS, type SpaceStatus } from '../../../src/wire/status.ts';
@@ -11,8 +11,8 @@ import { PARIS, WorldWalker } from '../../support/world-walker.ts';
 
 const owls = feature('regional', { all: table({ id: t.id, place: t.place, turns: t.int, turnsAt: t.time }) })
   .commands({
-    hatch: takes({}, ({ all, now }) => void all.insert({ place: PARIS, turns: 0, turnsAt: now })),
-    look: takes({}, ({ all, now }) => ({ now, turns: all.all()[0]?.turns ?? 0 })),
+    hatch: ({ all, now }) => void all.insert({ place: PARIS, turns: 0, turnsAt: now }),
+    look: ({ all, now }) => ({ now, turns: all.all()[0]?.turns ?? 0 }),
   })
   .at('all.turnsAt', ({ all, now }, { id, turns }) => void all.update(id, { turns: turns + 1, turnsAt: now + 50 }), {
     sees: 20,
@@ -47,7 +47,11 @@ class HotWorld {
 
   /** Returns how often the owl thinks and the region ticks in a second. It also checks the time of the log. */
   async rates(watcher: WorldWalker): Promise<{ turns: number; ticks: number }> {
-    const look = async () => (await watcher.ask('owls.look', {}))['value'] as { now: number; turns: number };
+    const look = async (): Promise<{ now: number; turns: number }> => {
+      const outcome = await watcher.ask('owls.look', null);
+      assert.equal(outcome['kind'], 'done', JSON.stringify(outcome));
+      return outcome['value'] as { now: number; turns: number };
+    };
     const [before, { ticks }] = [await look(), this.status];
     this.pass(1_980);
     const after = await look();
@@ -60,10 +64,10 @@ test('a hot place slows its creatures, then its ticks, then lets newcomers wait,
   const hot = new HotWorld();
   const { seed } = hot;
   await seed.ready();
-  seed.clock.advance(REMEMBERED_MS);
   const ann = await WorldWalker.enter(seed, 'ann', PARIS);
+  seed.clock.advance(REMEMBERED_MS);
   for (let each = 1; each < CROWD_PLAYERS; each++) await WorldWalker.enter(seed, `player${each}`, PARIS);
-  await ann.ask('owls.hatch', {});
+  assert.partialDeepStrictEqual(await ann.ask('owls.hatch', null), { kind: 'done' });
   const { link: late } = await seed.player('late');
   assert.deepEqual(await hot.rates(ann), { turns: 10, ticks: 10 });
 

@@ -29,7 +29,7 @@ test('a primary degrades one stage at a time, and recovers in the reverse order'
 test('bursts of four seconds degrade nothing, and a load between calm and hot changes no stage', () => {
   const stages = new LoadStages();
   assert.deepEqual(
-    changes(stages, 1_000, (_, at) => (at % 10 < 4 ? 1 : 0.7)),
+    changes(stages, 1_000, (_, at) => (at % 10 >= 1 && at % 10 <= 4 ? 1 : 0.7)),
     [],
   );
   assert.deepEqual(
