@@ -34,7 +34,7 @@ test('a boss fight goes on while its tile moves and either primary dies', { skip
   const fighters = await Promise.all(
     [15, 12, -15, -12].map(async (metres) => {
       const me = await connect<typeof bossWorld>(urlOf(port + 8), patient).enter();
-      t.after(() => me.close());
+      t.after(() => me.session.close());
       await me.position.enter(northOfEdge(metres)).orThrow();
       await waitUntil('the fighter sees the boss', () => me.position.things.size > 0);
       return { me, strikes: 0, longestMs: 0 };
