@@ -1,12 +1,14 @@
 // Who waits at an overloaded zone, and who doesn't. The test says how busy the zone's primary is.
 import assert from 'node:assert/strict';
 import test from 'node:test';
+import { playerId } from '../../../src/base/id.ts';
 import { tileAt } from '../../../src/base/zone-tiles.ts';
 import type { SpacesOptions } from '../../../src/services/space/spaces.ts';
+import { drawnMap, DrawnTerrain } from '../../../src/sim/play/drawn-terrain.ts';
 import { CROWD_PLAYERS, type SpaceStatus } from '../../../src/wire/status.ts';
 import { ENTER_DEADLINE_MS } from '../../../src/world/space/presence.ts';
 import { REMEMBERED_MS } from '../../../src/world/space/region.ts';
-import { ASIA, NA_EAST, NA_WEST, Traveller } from '../../support/planet.ts';
+import { ASIA, NA_EAST, NA_WEST, Planet, Traveller } from '../../support/planet.ts';
 import { east, ZONE, ZonedPlanet } from '../../support/zoned-planet.ts';
 
 class City {
@@ -145,4 +147,26 @@ test('players who reconnect, whose tile moves, or who return after a failover ne
   assert.equal(city.status.stage, 'newcomers-wait');
   assert.equal(city.enter(city.newcomer(102)), 'done');
   assert.ok(crowd.slice(2).every(({ player }) => planet.logsOf(player).includes(ZONE)));
+});
+
+test('on a map, a newcomer waits if the world has them in the crowd, and a player who reconnects appears', () => {
+  const terrain = new DrawnTerrain([drawnMap(1, 'town', ['....'])], { x: 0.5, y: 0.5 }, 5);
+  const planet = new Planet(1, { terrain: () => terrain, save: (_, done) => done(true) }, (options) => ({
+    ...options,
+    workTimes: () => ({ loopMs: options.clock.monotonicMs(), processorMs: options.clock.monotonicMs() }),
+  }));
+  const presences = planet.nodes.get(ASIA)?.presences ?? assert.fail();
+  const appear = (player: number): unknown => {
+    let outcome: unknown;
+    const viewer = { offer: () => true, crossed() {}, superseded() {} };
+    presences.appear(playerId(player), { viewer, settle: (got) => (outcome = got.kind === 'done' || got) });
+    planet.clock.advance(20);
+    return outcome;
+  };
+  planet.clock.skip(REMEMBERED_MS);
+  planet.clock.advance(500);
+  for (let player = 1; player <= CROWD_PLAYERS + 1; player++) assert.equal(appear(player), true);
+  presences.leave(playerId(1));
+  planet.clock.advance(17_000);
+  assert.deepEqual([appear(99), appear(1)], [{ kind: 'unavailable', retryAfterMs: 1_000, place: 1 }, true]);
 });
