@@ -54,7 +54,7 @@ function splitAdvice(topology: Topology, plan: RegionPlan, space: SpaceStatus, r
   const split = `\`bluemarble zone split ${plan.name}\``;
   if (freeNodes(topology, plan, running).length > 0) return `Run ${split}`;
   const site = plan.site === undefined ? '' : ` --site ${plan.site}`;
-  return `No node is free. Run \`bluemarble node add NAME --kind region${site}\`, then ${split}`;
+  return `No node is free. Run \`bluemarble node add NAME${site} --kind region\`, then ${split}`;
 }
 
 function gatewayAdvice(node: string, connections: number = 0): string {
