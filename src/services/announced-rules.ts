@@ -5,7 +5,6 @@
 import { InvalidInputError } from '../base/errors.ts';
 import { sameCallsAs } from '../system/released-features.ts';
 import { STORE } from '../wire/levels.ts';
-import { LOG_NUMBER_MAX } from '../wire/world-map.ts';
 import {
   areSameVersions,
   type FeatureVersions,
@@ -25,7 +24,7 @@ type Log = Pick<GroupPlan, 'number' | 'features'>;
 /** What a log may ask for by itself. Under a number that no log has, where the former release reads it and passes it over. */
 const OF_ANY_LOG: Entry = [0, LOG_RULES.map((name) => versionOfFeature({ name, version: 1 }))];
 /** Marks a text that leaves out logs. No log has this number. */
-const SHORTENED: number = LOG_NUMBER_MAX + 1;
+const SHORTENED: number = STORE + 1;
 
 export interface RulesSource extends WorldCode {
   readonly topology: Topology;

@@ -23,7 +23,7 @@ import {
 import { shape } from '../wire/call-shape.ts';
 import { schemaOf } from '../wire/columns.ts';
 import { staffName } from '../wire/staff-calls.ts';
-import { LOG_NUMBER_MAX } from '../wire/world-map.ts';
+import { LOGS_MAX } from '../wire/world-map.ts';
 import { charactersOf, refusalOfCharacter } from './account-characters.ts';
 
 const DAY_MS = 86_400_000;
@@ -42,7 +42,9 @@ const erasure = { ...player, askedAtMs: t.int, dueAtMs: t.int, by: t.text(64), n
 /** The log has applied all erasures up to the number `upTo`. */
 const progress = { log: t.int(1), upTo: t.int, atMs: t.int };
 /** All erasures with numbers above `recent` were due within the last week. */
-const standing = { last: t.int, recent: t.int, logs: t.list(t.object(progress), LOG_NUMBER_MAX) };
+/** Each log has one, and so has the store. */
+const STANDINGS_MAX: number = LOGS_MAX + 1;
+const standing = { last: t.int, recent: t.int, logs: t.list(t.object(progress), STANDINGS_MAX) };
 const next = { number: t.int(1), ...player };
 
 /** The erasure service calls with these shapes. */
@@ -119,7 +121,7 @@ const calls = office
           max: LISTED_MAX - waiting.length,
           ...(before === null ? {} : { below: before }),
         });
-        return { erasures: [...waiting, ...begun], logs: logs.all(undefined, LOG_NUMBER_MAX) };
+        return { erasures: [...waiting, ...begun], logs: logs.all(undefined, STANDINGS_MAX) };
       },
     ),
   })
@@ -129,7 +131,7 @@ const calls = office
       const recent =
         newest.find(({ dueAtMs }) => dueAtMs < now - RECENT_MS)?.number ??
         Math.max(0, (newest.at(-1)?.number ?? 1) - 1);
-      return { last: newest[0]?.number ?? 0, recent, logs: logs.all(undefined, LOG_NUMBER_MAX) };
+      return { last: newest[0]?.number ?? 0, recent, logs: logs.all(undefined, STANDINGS_MAX) };
     }),
     after: call({ takes: { after: t.int }, returns: t.object(next).optional }, ({ erasures }, { after }) => {
       const [found] = erasures.range('number', { from: after + 1, max: 1 });

@@ -6,8 +6,8 @@ import { ByteReader, ByteWriter } from '../base/bytes.ts';
 import { shape } from './call-shape.ts';
 import { COMMAND_BYTES_MAX } from './command.ts';
 import { encodeExactly, type Infer, integer, list, nothing, object, octets, type Schema, text } from './schema.ts';
+import { STORE } from './levels.ts';
 import type { PersonalMarks } from './personal-marks.ts';
-import { LOG_NUMBER_MAX } from './world-map.ts';
 
 /** One event with its name: chat messages are the longest. */
 export const EVENT_BYTES_MAX = 2_048;
@@ -15,6 +15,8 @@ export const EVENTS_PER_BATCH_MAX = 256;
 /** Leaves room for what else stands in the command. */
 export const BATCH_BYTES_MAX: number = COMMAND_BYTES_MAX - 4_096;
 export const EVENT_NAME_MAX = 64;
+/** Groups, regions, and the store. */
+const LOG_NUMBER_MAX: number = STORE;
 
 /** The name and the schema of an event. The sender and the handler both use it. */
 export interface EventShape<Args> {

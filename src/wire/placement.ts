@@ -31,6 +31,11 @@ const BEATING_NODES_MAX: number = NODES_MAX;
 /** Appointments that are remembered of each region; older ones are told by the logs of the nodes. */
 export const APPOINTMENTS_MAX = 8;
 
+/** `found` takes no more regions. */
+export const FOUNDED_REGIONS_MAX = 64;
+/** The calls `found` and `observe` keep their released limits, so that old entries replay as they were decided. */
+const RELEASED = { witnessesMax: 64, regionsMax: FOUNDED_REGIONS_MAX, nodesMax: 256 } as const;
+
 const count = integer(0, Number.MAX_SAFE_INTEGER);
 const node = integer(1, 65_535) as Schema<NodeId>;
 const number = integer(1, LOG_NUMBER_MAX);
@@ -49,8 +54,8 @@ export type FoundedRegion = Infer<typeof foundedRegion>;
 const foundation = object({
   /** Grows with each change of the topology. It counts replaced nodes, lost nodes and the revisions of the map. */
   version: count,
-  witnesses: nodes(WITNESSES_MAX),
-  regions: list(foundedRegion, PLACED_REGIONS_MAX),
+  witnesses: nodes(RELEASED.witnessesMax),
+  regions: list(foundedRegion, RELEASED.regionsMax),
 });
 export type Foundation = Infer<typeof foundation>;
 
@@ -206,8 +211,9 @@ export const changeCopies = shape(object({ ...ofCopy, copies: nodes(COPIES_MAX) 
   'not-one-step',
   ...stays,
 ]);
+const releasedStatement = object({ witness: node, number: count, opinions: list(opinionOf, RELEASED.nodesMax) });
 /** `latest` is the highest number of a statement by this witness: the next must be above it. */
-export const observe = shape(statement, object({ latest: count }), ['no-such-witness']);
+export const observe = shape(releasedStatement, object({ latest: count }), ['no-such-witness']);
 export const promiseEpoch = shape(copyPromise, nothing, ['no-such-region', 'not-a-copy', 'not-being-fenced']);
 /** A primary found its folder empty, and was not appointed with an empty one. */
 export const reportWiped = shape(copyReport, nothing, ['no-such-region', 'not-primary']);

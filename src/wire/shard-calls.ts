@@ -2,7 +2,6 @@
 import { shape } from './call-shape.ts';
 import { CARRIED_ITEMS_MAX, SHARDS_MAX } from './journeys.ts';
 import { boolean, type Form, formOf, type Infer, integer, list, nothing, object, type Schema, text } from './schema.ts';
-import { LOG_NUMBER_MAX } from './world-map.ts';
 
 /** In one entry. */
 export const MOVED_AT_ONCE = 256;
@@ -11,7 +10,7 @@ const UNDER_WAY_MAX = 1_024;
 
 const count = integer(0, Number.MAX_SAFE_INTEGER);
 const player = integer(1, Number.MAX_SAFE_INTEGER);
-const log = integer(1, LOG_NUMBER_MAX);
+const log = integer(1, 1_000);
 
 const shardsAudit = object({
   residents: count,

@@ -6,9 +6,9 @@ import { boolean, type Infer, integer, list, nothing, nullable, object, text } f
 
 export const MAP = '$map';
 export const NODES_MAX = 2_048;
-export const LOGS_MAX = 8_000;
-/** Number 1,001 is the store's. */
-export const LOG_NUMBER_MAX: number = LOGS_MAX + 1;
+/** Released calls refuse higher numbers, and their old entries must replay alike. Number 1,001 is the store's. */
+export const LOG_NUMBER_MAX = 1_000;
+export const LOGS_MAX: number = LOG_NUMBER_MAX;
 /** The parts of one command or one page stay below this, so that a command is under its 64 KiB. */
 export const PAGE_BYTES_MAX = 56_000;
 const PARTS_PER_PAGE_MAX = 4_096;

@@ -24,6 +24,7 @@ import { trade } from '../../src/system/trade.ts';
 import type { Table } from '../../src/world/tables/table.ts';
 import type { Answer } from '../support/asked-group.ts';
 import { refuseGuilds } from '../support/guild-refusals.ts';
+import { refusePlacement } from '../support/placement-refusals.ts';
 import { OF_ALL_TABLES, Seen } from '../support/seen-refusals.ts';
 import { refuseInSpace } from '../support/space-refusals.ts';
 
@@ -394,90 +395,6 @@ function refuseFullness(seen: Seen): void {
     seen.apply(trade, 'offer', { state, args: offer(2, give), player: 1, order });
     seen.apply(trade, 'accept', { state, args: { offer: order }, player: 2 });
   }
-}
-
-function refusePlacement(seen: Seen): void {
-  const none = { epoch: 0, sequence: 0 };
-  const say = (witness: number, number: number, ...failed: readonly number[]): void => {
-    const opinions = failed.map((node) => ({ node, incarnation: 1, opinion: 'failed' }));
-    seen.serve('placement.observe', { witness, number, opinions });
-  };
-  const promise = (node: number, region: number, epoch: number, isBlank: boolean = true): void => {
-    const empty = { last: none, isBlank, heard: none };
-    seen.serve('placement.promise', { region, epoch, node, ...empty });
-  };
-  const move = (to: number, o: { region?: number; acceptLoss?: boolean } = {}): void => {
-    seen.serve('placement.move', { region: 103, to, acceptLoss: false, ...o });
-  };
-  const regions = [{ number: 103, copies: [8, 9, 6] }];
-  seen.serve('placement.found', { version: 0, witnesses: [1, 2, 3], regions });
-  say(4, 1);
-  say(1, 1);
-  promise(8, 109, 2);
-  promise(7, 103, 2);
-  promise(8, 103, 3);
-  promise(8, 103, 2);
-  promise(9, 103, 2);
-  move(8);
-  move(7);
-  move(6, { region: 109 });
-  move(6, { acceptLoss: true });
-  move(6);
-  move(9);
-  for (const witness of [1, 2]) say(witness, 2, 9);
-  move(9);
-  for (const region of [103, 109]) seen.serve('placement.wiped', { region, epoch: 2, node: 8 });
-  seen.serve('placement.wiped', { region: 103, epoch: 2, node: 6 });
-  const tail = { node: 8, from: none, to: none };
-  seen.serve('placement.lost', { region: 103, epoch: 2, ...tail });
-  seen.serve('placement.lost', { region: 103, epoch: 9, ...tail });
-  seen.serve('placement.lost', { region: 109, epoch: 2, ...tail });
-  const goHome = (node: number, epoch: number, region: number = 103): void => {
-    seen.serve('placement.return', { region, epoch, node });
-  };
-  goHome(8, 2, 109);
-  goHome(9, 2);
-  goHome(8, 2);
-  for (const node of [8, 9, 6]) promise(node, 103, 3);
-  goHome(6, 3);
-  goHome(6, 3);
-  for (const witness of [1, 2]) say(witness, 3, 8);
-  goHome(6, 3);
-  for (const node of [8, 9, 6]) promise(node, 103, 4);
-  refuseLeaving(seen);
-  for (const region of [103, 109]) seen.serve('placement.begun', { region, epoch: 4, node: 6 });
-  seen.serve('placement.begun', { region: 103, epoch: 4, node: 8 });
-  for (const node of [9, 6]) promise(node, 103, 5, false);
-  refuseDesertion(seen);
-  seen.query(0, 'placement.map');
-}
-
-/** Node 6 is primary of region 103 in epoch 4, and 8 has failed. */
-function refuseLeaving(seen: Seen): void {
-  const leave = (to: number, node: number = 6, region: number = 103): void => {
-    seen.serve('placement.leave', { region, epoch: 4, node, to });
-  };
-  leave(9, 6, 109);
-  leave(9, 8);
-  leave(7);
-  leave(6);
-  leave(8);
-  leave(9);
-  leave(9);
-}
-
-/** Node 9 is primary of region 103 in epoch 5, and 8 has failed. */
-function refuseDesertion(seen: Seen): void {
-  const desert = (node: number, epoch: number = 5, region: number = 103): void => {
-    seen.serve('placement.deserted', { region, epoch, node });
-  };
-  desert(6, 5, 109);
-  desert(6, 4);
-  desert(7);
-  desert(9);
-  desert(8);
-  desert(6);
-  desert(6);
 }
 
 function refuseChat(seen: Seen): void {

@@ -1,7 +1,6 @@
 // Answers questions about a topology that grows: which nodes hold a log, which logs are zones, and which numbers are free.
 import { type NodeId, nodeId } from '../../base/id.ts';
 import { TileOwners } from '../../base/zone-tiles.ts';
-import { STORE } from '../../wire/levels.ts';
 import type { GroupPlan, RegionPlan, Topology } from './topology.ts';
 
 const LOG_NAME_MAX = 32;
@@ -73,8 +72,7 @@ export function nextNodeId(topology: Topology): NodeId {
 }
 
 export function nextLogNumber(topology: Topology): number {
-  const next = highestOf(topology).log + 1;
-  return next === STORE ? next + 1 : next;
+  return highestOf(topology).log + 1;
 }
 
 /** A list of regions never changes, so its index is made once. */

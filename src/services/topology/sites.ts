@@ -3,6 +3,7 @@
 // The group `world` appoints all regions that have no `site`. A site's own placement group appoints the others.
 import type { NodeId } from '../../base/id.ts';
 import { SITE_TIMING, type Timing, WORLD_TIMING } from '../../protocols/liveness/timing.ts';
+import { FOUNDED_REGIONS_MAX } from '../../wire/placement.ts';
 import { holdersOf, isSparse } from './growth.ts';
 import type { GroupPlan, RegionPlan, Topology } from './topology.ts';
 
@@ -32,7 +33,8 @@ export function homeGroupOf(topology: Pick<Topology, 'groups' | 'nodes'>, node: 
 }
 
 /** Whether each placement group has its members as witnesses. Otherwise, all global nodes are witnesses. */
-export function hasPanels(topology: Pick<Topology, 'revision' | 'nodes' | 'groups'>): boolean {
+export function hasPanels(topology: Pick<Topology, 'revision' | 'nodes' | 'groups' | 'regions'>): boolean {
+  if (topology.regions.length > FOUNDED_REGIONS_MAX) return true;
   return isSparse(topology) || topology.groups.some(({ site }) => site !== undefined);
 }
 

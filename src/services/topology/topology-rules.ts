@@ -8,7 +8,6 @@ import type { NodeId } from '../../base/id.ts';
 import { VOTERS_MAX } from '../../protocols/raft/messages.ts';
 import type { PromiseKind } from '../../wire/feature-calls.ts';
 import { SHARDS_MAX } from '../../wire/journeys.ts';
-import { STORE } from '../../wire/levels.ts';
 import type { Feature } from '../../world/feature.ts';
 import { MAPS_SIGHT_METRES_MAX, PLOTS_EAST_LON } from '../../world/maps/plot-grid.ts';
 import { hasMaps } from '../../world/maps/plots.ts';
@@ -135,9 +134,6 @@ function numberFaults(topology: Topology): string[] {
   const retired = topology.nodes.filter(({ id }) => retiredIds.has(id));
   return [
     ...retired.map(({ id, name }) => `Node ${name} has the retired id ${id}: give it a new one.`),
-    ...[...topology.groups, ...topology.regions]
-      .filter(({ number }) => number === STORE)
-      .map(({ name }) => `${name} has the number ${STORE}, which is the store's: give it another one.`),
     ...ids.map((id) => `Two nodes have the id ${id}: give each an id of its own.`),
     ...numbers.map((number) => `Two groups or regions have the number ${number}: give each one of its own.`),
   ];

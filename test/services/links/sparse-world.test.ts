@@ -164,9 +164,9 @@ test('the largest topology is read, checked and adopted', { skip: untilNight }, 
   const [region] = seed.regions;
   assert.ok(region !== undefined);
   const gateways = gatewayPlans(A, NODES_MAX - seed.nodes.length);
-  const zones = Array.from({ length: LOGS_MAX - 1_001 }, (_, at) => {
+  const zones = Array.from({ length: LOGS_MAX - 104 }, (_, at) => {
     const copies = [0, 1, 2].map((copy) => nodeId(A + ((at + copy) % gateways.length)));
-    const number = 1_002 + at;
+    const number = 105 + at;
     return { ...region, number, name: `${region.name}-${number}`, zoneOf: region.number, copies };
   });
   const given = { ...seed, revision: 1, nodes: [...seed.nodes, ...gateways], regions: [...seed.regions, ...zones] };

@@ -8,7 +8,8 @@ import { withWish } from '../../../src/services/map/wishes.ts';
 import { followedPages } from '../../../src/services/placement/followed-pages.ts';
 import type { GroupPlan, RegionPlan, Topology } from '../../../src/services/topology/topology.ts';
 import { validateTopology } from '../../../src/services/topology/topology-rules.ts';
-import { followMap, observe } from '../../../src/wire/placement.ts';
+import { followMap } from '../../../src/wire/placement.ts';
+import { testify } from '../../../src/wire/placement-groups.ts';
 import { encodeWith } from '../../../src/wire/schema.ts';
 import { LOGS_MAX, NODES_MAX } from '../../../src/wire/world-map.ts';
 import { beforeSite, withSite } from '../../support/site-world.ts';
@@ -59,7 +60,7 @@ test('in the largest world, each command of a witness stays below 64 KiB', () =>
   const opinions = Array.from({ length: NODES_MAX }, (_, at) => {
     return { node: nodeId(60_000 + at), incarnation: 2 ** 42, opinion: 'failed' } as const;
   });
-  const statement = encodeWith(observe.args, { witness: nodeId(1), number: 2 ** 42, opinions });
+  const statement = encodeWith(testify.args, { witness: nodeId(1), number: 2 ** 42, opinions });
   for (const { length } of [statement, ...pages.map((page) => encodeWith(followMap.args, page))])
     assert.ok(length < 60_000);
 });
