@@ -102,8 +102,8 @@ function Key({ onKey }: Pick<DrillProps, 'onKey'>): JSX.Element {
     <form onSubmit={use}>
       <label>
         <p>
-          To break and mend, this page needs the operator's key. <code>npx bluemarble dashboard</code> prints an address
-          that has it. Paste that here:
+          To change the world, this page needs the operator's key. <code>npx bluemarble dashboard</code> prints an
+          address that has it. Paste that here:
         </p>
         <input name="key" type="password" autocomplete="off" required />
       </label>

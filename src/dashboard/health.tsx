@@ -1,18 +1,26 @@
-// Health at a glance: every region and group as a row of its copies, and what each promise does for whom.
+// Health at a glance: every region, zone and group as a row of its copies, and what each promise does for whom.
 //
 // A row opens to its copies by name, where an operator kills, stops and starts them.
 import type { JSX } from 'preact';
+import { useState } from 'preact/hooks';
 import { troublesOf } from '../wire/troubles.ts';
 import type { RegionStanding } from '../wire/watch.ts';
-import type { NodeView, WorldView } from '../wire/world-view.ts';
+import type { NodeView, RegionView, WorldView } from '../wire/world-view.ts';
+import { notableZones, regionsWithZones } from '../wire/zone-views.ts';
+import type { Proposal } from './changes.ts';
 import { SeriesLines } from './series-lines.tsx';
 import type { DrillProps } from './drills.tsx';
+import { counted, loadWords } from './growth-words.ts';
 import { hueOf } from './look.ts';
+import { NodeList } from './node-list.tsx';
 import { brief, cellsOf, conditionOf, deedsOf, listed, meanwhile, PROMISES, shownAs } from './words.ts';
 import { isServed, type Series, type WorldModel } from './world-model.ts';
 
 /** A lag below this many entries is none to speak of. */
 const LAG_TOP = 20;
+/** Each region lists this many zones, until the reader asks for all. */
+const ZONES_LISTED_MAX = 8;
+const SENTENCES_MAX = 8;
 
 interface Copy {
   readonly name: string;
@@ -32,39 +40,43 @@ interface RowOf {
   readonly copies: readonly Copy[];
   readonly hue?: string | undefined;
   readonly isCut: boolean;
+  readonly isZone?: boolean;
+  /** A second line, with the load of a zone or of a busy region. */
+  readonly note?: JSX.Element | undefined;
+  /** The buttons of an open row. */
+  readonly acts?: JSX.Element;
+}
+
+export interface GrowthProps {
+  /** It's `undefined` for a past world, and for one that runs in one process. */
+  readonly onPropose: ((proposal: Proposal) => void) | undefined;
+  /** It's `undefined` without a globe. */
+  readonly onShowZone: ((zone: string) => void) | undefined;
 }
 
 interface HealthProps {
   readonly model: WorldModel;
   readonly drills: DrillProps;
+  readonly growth: GrowthProps;
 }
 
-export function Health({ model, drills }: HealthProps): JSX.Element {
+export function Health({ model, drills, growth }: HealthProps): JSX.Element {
+  const [showsAllZones, setShowsAllZones] = useState(false);
   const { look, facts } = model;
   if (look === undefined || facts === undefined) return <p class="soft">Nothing is known yet.</p>;
-  const regions = look.view.regions.map((view, place): RowOf => {
-    const copies = view.copies.map(({ name, lagEntries: lag }) => {
-      return { name, leads: name === view.primary, lag, lags: model.lagsOf(view.region, name) };
-    });
-    const isCut = !isServed(view);
-    const who = view.players.toLocaleString('en');
-    return { name: view.region, who, reign: `epoch ${view.epoch}`, copies, hue: hueOf(place), isCut };
-  });
+  const regions = regionsWithZones(look.view.regions).flatMap(({ region, zones }) => [
+    regionRow(region, zones, { model, growth }),
+    ...notableZones(zones, showsAllZones ? Infinity : ZONES_LISTED_MAX).map((zone) =>
+      regionRow(zone, [], { model, growth }),
+    ),
+  ]);
+  const hidden = look.view.regions.length - regions.length;
   const groups = look.view.groups.map((group) => groupRow(group, model));
   const waits = meanwhile(facts.features, look.standings);
-  const troubles = troublesOf(look.view);
   return (
     <>
-      {troubles.length > 0 && (
-        <section>
-          <h2>Trouble</h2>
-          <ul class="troubles">
-            {troubles.map((trouble) => (
-              <li key={trouble}>{trouble}</li>
-            ))}
-          </ul>
-        </section>
-      )}
+      <Sentences title="Trouble" kind="troubles" of={troublesOf(look.view)} />
+      <Sentences title="Not finished" kind="unfinished" of={look.view.unfinished ?? []} />
       <section>
         <h2>What players can do</h2>
         <Promises model={model} standings={look.standings} />
@@ -84,6 +96,11 @@ export function Health({ model, drills }: HealthProps): JSX.Element {
         nodes={look.view.nodes}
         drills={drills}
       />
+      {(hidden > 0 || showsAllZones) && (
+        <button type="button" onClick={() => setShowsAllZones(!showsAllZones)}>
+          {showsAllZones ? 'Show fewer zones' : `Show ${counted(hidden, 'more zone')}`}
+        </button>
+      )}
       <Rows
         title="Groups"
         columns={['led by', 'term', 'copies', 'behind']}
@@ -91,7 +108,82 @@ export function Health({ model, drills }: HealthProps): JSX.Element {
         nodes={look.view.nodes}
         drills={drills}
       />
+      <NodeList view={look.view} onPropose={growth.onPropose} />
     </>
+  );
+}
+
+function Sentences(props: {
+  readonly title: string;
+  readonly kind: string;
+  readonly of: readonly string[];
+}): JSX.Element {
+  const { title, kind, of: sentences } = props;
+  if (sentences.length === 0) return <></>;
+  return (
+    <section>
+      <h2>{title}</h2>
+      <ul class={kind}>
+        {sentences.slice(0, SENTENCES_MAX).map((sentence) => (
+          <li key={sentence}>{sentence}</li>
+        ))}
+      </ul>
+      {sentences.length > SENTENCES_MAX && (
+        <p class="soft">
+          and {sentences.length - SENTENCES_MAX} more: see <code>bluemarble status</code>
+        </p>
+      )}
+    </section>
+  );
+}
+
+/** A region's row counts the players of its `zones`, too. */
+function regionRow(
+  view: RegionView,
+  zones: readonly RegionView[],
+  { model, growth }: Pick<HealthProps, 'model' | 'growth'>,
+): RowOf {
+  const { region, zone, primary, players, epoch, stage = 'normal' } = view;
+  const copies = view.copies.map(({ name, lagEntries: lag }) => {
+    return { name, leads: name === primary, lag, lags: model.lagsOf(region, name) };
+  });
+  const own = zones.length === 0 ? [] : [`${counted(players, 'player')} outside its zones`];
+  const inZone = zone?.isSpare === false ? [counted(players, 'player')] : [];
+  const load = [...own, ...inZone, loadWords(view)].filter(Boolean).join(', ');
+  const isNoted = zone !== undefined || zones.length > 0 || stage !== 'normal';
+  return {
+    name: region,
+    who: zones.reduce((sum, each) => sum + each.players, players).toLocaleString('en'),
+    reign: `epoch ${epoch}`,
+    copies,
+    hue: hueOf(model.look?.view.regions.indexOf(view) ?? 0),
+    isCut: !isServed(view),
+    isZone: zone !== undefined,
+    note: isNoted ? <small class={stage === 'normal' ? 'note' : 'note bad'}>{load}</small> : undefined,
+    acts: <ZoneButtons view={view} load={isNoted ? '' : load} growth={growth} />,
+  };
+}
+
+function ZoneButtons(props: {
+  readonly view: RegionView;
+  readonly load: string;
+  readonly growth: GrowthProps;
+}): JSX.Element {
+  const { region: name, zone } = props.view;
+  const { onPropose, onShowZone } = props.growth;
+  if (zone?.isSpare === true) return <></>;
+  const button = (word: string, onClick: () => void): JSX.Element => (
+    <button type="button" onClick={onClick} aria-label={`${word} ${name}`}>
+      {word}
+    </button>
+  );
+  return (
+    <p class="acts">
+      <span class="soft">{props.load}</span>
+      {onShowZone && (zone?.tileCount ?? 0) > 0 && button('Show', () => onShowZone(name))}
+      {onPropose && button('Split', () => onPropose({ kind: 'split', name }))}
+      {onPropose && zone && button('Merge', () => onPropose({ kind: 'merge', name }))}
+    </p>
   );
 }
 
@@ -145,11 +237,11 @@ function Row({
   return (
     <details
       name="row"
-      class={isCut ? 'row cut' : 'row'}
+      class={`row${isCut ? ' cut' : ''}${row.isZone === true ? ' zone' : ''}`}
       style={hue === undefined ? {} : { '--hue': `var(--${isCut ? 'soft' : hue})` }}
     >
       <summary>
-        <b>{name}</b>
+        <b title={name}>{name}</b>
         <span class="who">
           {hue === undefined && <span class="hidden">led by </span>}
           {who}
@@ -169,6 +261,7 @@ function Row({
           <span class="hidden">behind by </span>
           {known.length === 0 ? '–' : brief(Math.max(...known))}
         </span>
+        {row.note}
       </summary>
       <ul>
         {copies.map((copy) => (
@@ -180,6 +273,7 @@ function Row({
           </li>
         ))}
       </ul>
+      {row.acts}
     </details>
   );
 }

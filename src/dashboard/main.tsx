@@ -6,8 +6,11 @@ import type { Topology } from 'topojson-specification';
 import type { Outcome } from '../base/errors.ts';
 import type { SupportAnswer, SupportQuestion } from '../wire/support-questions.ts';
 import { offersStock, type PlayerFound, type WorldFacts } from '../wire/watch.ts';
+import { Changes } from './changes.ts';
 import { centresOf, type Drill, type DrillProps } from './drills.tsx';
 import type { FeaturesProps } from './features.tsx';
+import { nearestGateways } from './gateway-choice.ts';
+import type { GrowthProps } from './health.tsx';
 import { followTheme, switchTheme } from './look.ts';
 import type { MapNotesProps } from './maps/map-notes.tsx';
 import { MapStage } from './maps/map-stage.ts';
@@ -25,6 +28,7 @@ import { nearestTown } from './town-names.ts';
 import { WorldModel } from './world-model.ts';
 
 const ANSWER_MS = 12_000;
+const PROGRESS_EVERY_MS = 1_000;
 const RELOADED = 'reloaded for';
 const UNITS = 1e7;
 
@@ -54,12 +58,19 @@ let chosen = 0;
 /** Whom support looks at: any name of a player. */
 let supported = '';
 let isShowing = false;
+/** The nodes that the world had when this page was loaded. */
+let firstNodes: WorldFacts['nodes'] | undefined;
 
 const names = new Names((who) => stream.ask({ who }));
 const tables = new Tables({
   ask: (question) => operator.ask(question),
   changed: () => show(),
   isSeen: () => !document.hidden,
+});
+const changes = new Changes({
+  ask: (question) => operator.ask(question),
+  pause: () => new Promise((resolve) => setTimeout(resolve, PROGRESS_EVERY_MS)),
+  changed: show,
 });
 const stage = new Stage(model, {
   cut: (nodes) => part(nodes),
@@ -78,7 +89,7 @@ const maps = new MapStage({
   own: () => player.onMap,
 });
 const player: Player = new Player({
-  gatewaysNear: (place) => gatewaysNear(place),
+  gatewaysNear: (place) => nearestGateways(place, model.look?.view.nodes ?? [], firstNodes ?? []),
   calls: () => model.facts?.calls ?? [],
   hasStock,
   hasMaps,
@@ -131,7 +142,10 @@ async function opened(facts: WorldFacts, before: WorldFacts | undefined): Promis
     sessionStorage.setItem(RELOADED, facts.build);
     return location.reload();
   }
-  if (facts.world !== before?.world) maps.forget();
+  if (facts.world !== before?.world) {
+    maps.forget();
+    firstNodes = facts.nodes;
+  }
   if (replay === undefined) await openStage(facts);
   const own = facts.features.filter(({ isOwn }) => isOwn).map(({ name }) => name);
   tables.expect(own);
@@ -163,20 +177,6 @@ async function openGlobe(facts: WorldFacts): Promise<void> {
   } catch (cause) {
     say(`There is no globe: ${cause instanceof Error ? cause.message : String(cause)}`);
   }
-}
-
-/** Those of the place's own region first. */
-function gatewaysNear({ lon }: { readonly lon: number }): readonly string[] {
-  const nodes = model.look?.view.nodes ?? [];
-  const places = model.facts?.nodes ?? [];
-  const away = (name: string): number => {
-    const at = places.find((place) => place.name === name)?.lon ?? 0;
-    return Math.abs((((at - lon) / UNITS + 540) % 360) - 180);
-  };
-  const doors = nodes
-    .filter(({ playersAt }) => playersAt !== undefined)
-    .toSorted((a, b) => away(a.name) - away(b.name));
-  return doors.flatMap(({ playersAt }) => playersAt ?? []);
 }
 
 /** The last minutes, or a file's. */
@@ -253,6 +253,7 @@ async function mend(): Promise<void> {
 
 function choose(next: Drill | undefined): void {
   drill = next;
+  changes.propose(undefined);
   stage.isCutting = next !== undefined && operator.mayOrder;
   show();
 }
@@ -381,6 +382,14 @@ function drillsShown(regions: readonly string[]): DrillProps {
   };
 }
 
+function growthShown(): GrowthProps {
+  const isFixed = replay !== undefined || shown.facts?.isOneProcess === true;
+  return {
+    onPropose: isFixed ? undefined : (proposal) => (operator.mayOrder ? changes.propose(proposal) : choose('cut')),
+    onShowZone: shown.facts?.hasMaps === true ? undefined : (zone) => stage.showZone(zone),
+  };
+}
+
 function mapsShown(): MapNotesProps | undefined {
   if (shown.facts?.hasMaps !== true) return undefined;
   const onSupport = operator.mayOrder ? (whom: number) => find(String(whom)) : undefined;
@@ -420,7 +429,9 @@ function draw(into: Element): void {
       }
       drills={drillsShown(regions)}
       maps={mapsShown()}
-      features={featuresShown(regions)}
+      growth={growthShown()}
+      changes={changes}
+      features={featuresShown([...regions, ...(facts?.zones ?? []).map(({ name }) => name)])}
       support={supportShown()}
       play={playShown()}
       onTab={(next) => {

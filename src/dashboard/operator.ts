@@ -5,6 +5,8 @@
 import type { LinkFault } from '../wire/link-faults.ts';
 import type { SupportAnswer, SupportQuestion } from '../wire/support-questions.ts';
 import type { TablesAnswer, TablesQuestion } from '../wire/table-questions.ts';
+import type { WishAnswer } from '../wire/wish-answer.ts';
+import type { WishQuestion } from './changes.ts';
 
 const STORED = 'operator';
 
@@ -17,7 +19,12 @@ export type Order =
 export const VANISH: LinkFault = { cut: 'silent', delayMs: 0, jitterMs: 0, lossPerMille: 0 };
 export const SLOW: LinkFault = { cut: 'no', delayMs: 300, jitterMs: 50, lossPerMille: 20 };
 
-type AnswerTo<Question> = Question extends SupportQuestion ? SupportAnswer : TablesAnswer;
+type Asked = TablesQuestion | SupportQuestion | WishQuestion;
+type AnswerTo<Question> = Question extends SupportQuestion
+  ? SupportAnswer
+  : Question extends WishQuestion
+    ? WishAnswer
+    : TablesAnswer;
 
 export class Operator {
   #key: string | undefined = keyFromAddress() ?? sessionStorage.getItem(STORED) ?? undefined;
@@ -36,19 +43,19 @@ export class Operator {
 
   /** One sentence: what was done, or why not. */
   async order(order: Order): Promise<string> {
-    if (this.#key === undefined) return 'This needs the operator\'s key.';
+    if (this.#key === undefined) return "This needs the operator's key.";
     const answer = await this.#post(order);
     return answer === undefined ? 'The world does not answer.' : sentenceOf(answer);
   }
 
-  /** What the world's tables have, or a player; `undefined` where it doesn't answer, or the key is wrong. */
-  async ask<Question extends TablesQuestion | SupportQuestion>(question: Question): Promise<AnswerTo<Question> | undefined> {
+  /** Asks about tables, a player or a change. Returns `undefined` if the world doesn't answer, or the key is wrong. */
+  async ask<Question extends Asked>(question: Question): Promise<AnswerTo<Question> | undefined> {
     const answer = this.#key === undefined ? undefined : await this.#post(question);
     // Only the page's own server answers here, of the same build.
     return answer !== undefined && 'kind' in answer ? (answer as AnswerTo<Question>) : undefined;
   }
 
-  async #post(question: Order | TablesQuestion | SupportQuestion): Promise<object | undefined> {
+  async #post(question: Order | Asked): Promise<object | undefined> {
     try {
       const answer = await fetch('/v1/operate', {
         method: 'POST',

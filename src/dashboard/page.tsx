@@ -2,9 +2,11 @@
 //
 // `main.tsx` renders it. Components show what they are given and decide nothing.
 import type { JSX, TargetedEvent, TargetedKeyboardEvent } from 'preact';
+import { ChangeForm } from './change-form.tsx';
+import type { Changes } from './changes.ts';
 import { Drills, type DrillProps } from './drills.tsx';
 import { Features, type FeaturesProps } from './features.tsx';
-import { Health } from './health.tsx';
+import { type GrowthProps, Health } from './health.tsx';
 import { Maps } from './maps/map-list.tsx';
 import { MapNotes, type MapNotesProps } from './maps/map-notes.tsx';
 import { Play, type PlayProps } from './play.tsx';
@@ -23,6 +25,8 @@ export interface PageProps {
   readonly nowMs: number;
   readonly tab: Tab;
   readonly drills: DrillProps;
+  readonly growth: GrowthProps;
+  readonly changes: Changes;
   readonly features: FeaturesProps;
   readonly support: SupportProps;
   readonly play: PlayProps;
@@ -38,7 +42,7 @@ export interface PageProps {
 }
 
 export function Page(props: PageProps): JSX.Element {
-  const { model, nowMs, tab, drills, play, time, replay } = props;
+  const { model, nowMs, tab, drills, changes, play, time, replay } = props;
   const state = stateOf(model, nowMs);
   const then = replay === undefined ? '' : `${clock(nowMs)}: `;
   return (
@@ -59,7 +63,7 @@ export function Page(props: PageProps): JSX.Element {
       <aside>
         <Tabs tab={tab} onTab={props.onTab} />
         <div role="tabpanel" class="panel" aria-label={tab}>
-          {tab === 'Health' && <Health model={model} drills={drills} />}
+          {tab === 'Health' && <Health model={model} drills={drills} growth={props.growth} />}
           {tab === 'Numbers' && <Work model={model} />}
           {tab === 'Features' && <Features {...props.features} />}
           {tab === 'Support' && <Support key={props.support.whom} {...props.support} />}
@@ -68,6 +72,14 @@ export function Page(props: PageProps): JSX.Element {
       </aside>
       <footer>
         <TimeLine {...time} />
+        {changes.proposal !== undefined && (
+          <ChangeForm
+            key={JSON.stringify(changes.proposal)}
+            changes={changes}
+            proposal={changes.proposal}
+            view={model.look?.view}
+          />
+        )}
         {replay === undefined ? <Drills {...drills} /> : <ReplayBar {...replay} />}
       </footer>
     </>

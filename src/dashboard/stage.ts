@@ -12,7 +12,7 @@ import type { Deeds, WorldFacts } from '../wire/watch.ts';
 import { Bubbles } from './bubbles.ts';
 import { degreesBetween, type Town } from './crowd-map.ts';
 import { Gestures, type ViewMove } from './gestures.ts';
-import { Camera, type LatLon, type Point } from './globe/camera.ts';
+import { Camera, type LatLon, type Point, TILES_ZOOM_MAX, ZOOM_MAX } from './globe/camera.ts';
 import { Globe } from './globe/globe.ts';
 import { cornersOf, degreesOf, regionAt, sidesOf } from './land.ts';
 import { type Ground, Lens } from './lens.ts';
@@ -21,6 +21,8 @@ import { partOf } from './part-of.ts';
 import { nearestTown } from './town-names.ts';
 import { span } from './words.ts';
 import type { WorldModel } from './world-model.ts';
+import { drawZones } from './zone-layer.ts';
+import { areasOf, extentOf } from './zone-shapes.ts';
 
 const LENS_EVERY_MS = 66;
 /** Where a frame takes longer, as without a graphics card, the page rests in between. */
@@ -36,6 +38,8 @@ const TOWN_DEGREES = 1;
 const UNITS = 1e7;
 /** Land that is farther north or south is not seen in the magnifier: some 400 metres. */
 const STREETS = 40_000;
+/** Dots stand around their town's middle. From this near, they would seem to stand in certain tiles. */
+const DOTS_ZOOM_MAX = 32;
 
 /** What the page's own player sees, while they are in the world. */
 export interface Eyes {
@@ -86,6 +90,7 @@ export class Stage {
   #isStale = true;
   #isTouched = false;
   #eyes: Eyes | undefined;
+  #areasShown = 0;
 
   constructor(model: WorldModel, listener: StageListener) {
     this.#model = model;
@@ -159,6 +164,8 @@ export class Stage {
       ...degreesOf(parcel),
       region: regionAt(parcel, regions) ?? 0,
     }));
+    this.#camera.zoomMax = this.#model.facts?.zones === undefined ? ZOOM_MAX : TILES_ZOOM_MAX;
+    this.#camera.nearer(1);
     this.#globe?.setDots(this.#model.crowd.dots(estates));
     // Before anything was told nobody is cut off.
     const isKnown = this.#model.look !== undefined;
@@ -211,6 +218,15 @@ export class Stage {
     this.#camera.lookAt(place);
     this.#place();
     return true;
+  }
+
+  /** Turns the Earth to a zone, and zooms in on its tiles. Each call shows the next of its areas. */
+  showZone(zone: string): void {
+    const areas = areasOf(this.#model.facts?.zones?.find(({ name }) => name === zone)?.tiles ?? []);
+    const extent = extentOf(areas[this.#areasShown++ % areas.length] ?? []);
+    if (extent === undefined) return;
+    this.#camera.frame(extent);
+    this.#turn(0, 0);
   }
 
   /** For the keys that walk. */
@@ -268,6 +284,7 @@ export class Stage {
     const isHere = place !== undefined && this.#town !== undefined && degreesBetween(place, this.#town) < TOWN_DEGREES;
     count.textContent = this.#found > 0 ? this.#listener.nameOf(this.#found) : isHere ? playersIn(this.#town) : '';
     this.#label();
+    drawZones(this.#parts.zones, this.#model, this.#camera, this.#nowMs);
   }
 
   /** Once, unless the reader has turned the Earth before anybody was there. */
@@ -303,7 +320,7 @@ export class Stage {
     this.#isDrawn = ms >= this.#restsUntilMs && (this.#isStale || !isCalm);
     if (this.#isDrawn) {
       this.#isStale = false;
-      this.#globe?.draw(isCalm ? 0 : ms / 1_000);
+      this.#globe?.draw(isCalm ? 0 : ms / 1_000, this.#camera.zoom <= DOTS_ZOOM_MAX);
     }
     if (ms - this.#drawnAtMs < (isCalm ? CALM_EVERY_MS : LENS_EVERY_MS) || this.#parts.lens.hidden) return;
     this.#drawnAtMs = ms;
@@ -407,6 +424,7 @@ function partsOf() {
     lensCanvas: partOf<HTMLCanvasElement>('#lens canvas'),
     town: partOf<HTMLElement>('#lens b'),
     count: partOf<HTMLElement>('#lens span'),
+    zones: partOf<SVGGElement>('#zones'),
     thread: partOf<SVGPathElement>('#thread'),
     knife: partOf<SVGPathElement>('#knife'),
     found: partOf<SVGCircleElement>('#found'),

@@ -63,6 +63,8 @@ export function stateOf(model: WorldModel, nowMs: number): Sentence {
   if (parts.length > 0) return { text: parts.join('; '), isBad: true };
   const [trouble] = troublesOf(look.view);
   if (trouble !== undefined) return { text: `Trouble at ${trouble}`, isBad: true };
+  const [change] = look.view.unfinished ?? [];
+  if (change !== undefined) return { text: `Changing: ${change}`, isBad: false };
   return { text: `All ${look.view.nodes.length} nodes are up`, isBad: false };
 }
 

@@ -12,7 +12,10 @@ export interface Point {
 }
 
 const RAD: number = Math.PI / 180;
-const ZOOM_MAX = 8;
+/** The coasts have no more detail. */
+export const ZOOM_MAX = 8;
+/** The smallest tile of a zone is then about 40 pixels high. */
+export const TILES_ZOOM_MAX = 4_096;
 const LAT_SEEN_MAX = 85;
 /** Of the smaller side of the stage; the rest is for the air around it. */
 const RADIUS_SHARE = 0.46;
@@ -23,6 +26,7 @@ export class Camera {
   lat = 24;
   lon = 15;
   zoom = 1;
+  zoomMax: number = ZOOM_MAX;
   #width = 0;
   #height = 0;
 
@@ -54,7 +58,13 @@ export class Camera {
   }
 
   nearer(factor: number): void {
-    this.zoom = Math.max(1, Math.min(ZOOM_MAX, this.zoom * factor));
+    this.zoom = Math.max(1, Math.min(this.zoomMax, this.zoom * factor));
+  }
+
+  /** Looks at a place from so near that this many degrees take about half of the page. */
+  frame({ degrees, ...middle }: LatLon & { readonly degrees: number }): void {
+    this.lookAt(middle);
+    this.nearer(1 / (degrees * RAD) / this.zoom);
   }
 
   /** `undefined` behind the horizon. */

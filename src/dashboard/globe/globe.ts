@@ -117,7 +117,7 @@ export class Globe {
     this.#isArcNew = true;
   }
 
-  draw(seconds: number): void {
+  draw(seconds: number, showsPlayers: boolean): void {
     const held = this.#held;
     if (held === undefined) return;
     const gl = this.#gl;
@@ -142,6 +142,7 @@ export class Globe {
     const filter = this.#isCoarse ? gl.LINEAR : gl.NEAREST;
     gl.blitFramebuffer(0, 0, wide * share, high * share, 0, 0, wide, high, gl.COLOR_BUFFER_BIT, filter);
     gl.viewport(0, 0, wide, high);
+    if (!showsPlayers) return;
     if (this.#isArcNew) this.#upload(held.arcs, this.#arcs);
     this.#isArcNew = false;
     this.#use(held.programs.arcs, { hues, scale, seconds });
