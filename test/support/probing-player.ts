@@ -16,6 +16,7 @@ const client = connect({ urls: [address], deadlineMs: PATIENCE_MS, unavailableMs
 const credentials = { name: 'ann', password: 'long enough' };
 const registered = await client.register(credentials);
 valueOf(registered.kind === 'rejected' ? await client.logIn(credentials) : registered);
-valueOf(await client.call('holdings.open', null));
+if (registered.kind === 'done') valueOf(await client.call('holdings.open', null));
+valueOf(await client.call('holdings.mine', null));
 console.log(client.player);
 process.exit();
