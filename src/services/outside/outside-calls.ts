@@ -22,6 +22,8 @@ import { isOwnFeature, traitsOf } from '../../world/stock-mark.ts';
 import type { GatewayParts } from '../gateway/player-session.ts';
 import type { RewindGuard } from '../gateway/rewind-guard.ts';
 import { askZones, type Gathering, isRedirect } from '../calls/zone-calls.ts';
+import { listed } from '../map/unfinished-changes.ts';
+import { isZone, namedRegions } from '../topology/growth.ts';
 import type { RegionPlan } from '../topology/topology.ts';
 import { countedAgainstLimits, playersIn, shownArgsOf } from './amounts.ts';
 import { type CallerKey, readCallerKey } from './caller-key.ts';
@@ -314,7 +316,9 @@ export class OutsideCalls {
   }
 
   #regionsOf({ region, call }: OutsideCall): string {
-    const names = this.#o.regions.map(({ name }) => name).join(', ');
+    const regions = namedRegions(this.#o).map(({ name }) => name);
+    const zones = this.#o.regions.filter(isZone).map(({ name }) => name);
+    const names = regions.join(', ') + (zones.length === 0 ? '' : `, or a zone: ${listed(zones)}`);
     return `${region === undefined ? `${call} is regional` : `there is no region "${region}"`}: name one of ${names}`;
   }
 
