@@ -57,6 +57,7 @@ export function refusePlacement(seen: Seen): void {
   seen.serve('placement.begun', { region: 103, epoch: 4, node: 8 });
   for (const node of [9, 6]) promise(node, 103, 5, false);
   refuseDesertion(seen);
+  refuseInGrownPlacement(seen);
   seen.query(0, 'placement.map');
 }
 
@@ -72,7 +73,6 @@ function refuseLeaving(seen: Seen): void {
   leave(8);
   leave(9);
   leave(9);
-  refuseInGrownPlacement(seen);
 }
 
 /** Node 9 is primary of region 103 in epoch 5, and 8 has failed. */
