@@ -19,14 +19,14 @@ import { beginReplacement } from '../host/repair/replacing.ts';
 import type { RunDoors } from '../host/run.ts';
 import { selectNodes } from '../host/selectors.ts';
 import { Supervisor } from '../host/supervisor.ts';
-import { nameOf, type WorldView } from '../host/status/view.ts';
+import { type WorldView } from '../host/status/view.ts';
 import { wanDelays } from '../host/faults/wan.ts';
 import { pauseUntil } from '../host/waits.ts';
 import { Watch } from '../host/status/watch.ts';
 import type { WorldFile } from '../host/code/world-file.ts';
 import { nodeCommand, openWorld, publishWorld, retiredFolder, setNodeAside, type World } from '../host/world-folder.ts';
 import type { Operation } from '../services/calls/operation.ts';
-import { seedTopology, type Topology } from '../services/topology/topology.ts';
+import { nodeName, seedTopology, type Topology } from '../services/topology/topology.ts';
 import { apart, buildShims, KernelNetwork, type Shims } from './native-faults.ts';
 import type { DrilledGroup, DrilledRegion } from './schedule.ts';
 
@@ -130,7 +130,7 @@ export class Cluster {
 
   /** Of a node, also of one that was replaced: its successor bears the same. */
   nameOf(node: NodeId): string {
-    return this.#retired.get(node) ?? nameOf(this.world.topology, node);
+    return this.#retired.get(node) ?? nodeName(this.world.topology, node);
   }
 
   /** The data of nodes that were replaced: nobody in the world comes back to it. */
@@ -152,7 +152,7 @@ export class Cluster {
     const { topology } = this.world;
     return topology.groups.map(({ name, members }) => ({
       name,
-      members: members.map((id) => nameOf(topology, id)),
+      members: members.map((id) => nodeName(topology, id)),
     }));
   }
 
@@ -160,7 +160,7 @@ export class Cluster {
     const { topology } = this.world;
     return topology.regions.map(({ name, copies }) => ({
       name,
-      copies: copies.map((id) => nameOf(topology, id)),
+      copies: copies.map((id) => nodeName(topology, id)),
     }));
   }
 
@@ -251,7 +251,7 @@ export class Cluster {
       this.change(
         'reconfigure',
         name,
-        members.map((id) => nameOf(this.world.topology, id)),
+        members.map((id) => nodeName(this.world.topology, id)),
       );
     }
   }

@@ -5,6 +5,7 @@ import { StartError } from '../adapters/node/start-error.ts';
 import { InvalidInputError } from '../base/errors.ts';
 import { shellWord } from '../base/shell-word.ts';
 import { listed } from '../services/map/unfinished-changes.ts';
+import { holdersOf } from '../services/topology/growth.ts';
 import type { Topology } from '../services/topology/topology.ts';
 
 const LISTS = { node: 'nodes', group: 'groups', region: 'regions' } as const;
@@ -39,8 +40,8 @@ function misplacedNode(
   { nodes, groups, regions }: Parameters<typeof unknownName>[0],
   { node, group, region }: Parameters<typeof unknownName>[1],
 ): string | undefined {
-  const members = groups.find(({ name }) => name === group)?.members;
-  const copies = regions.find(({ name }) => name === region)?.copies;
+  const [members] = groups.filter(({ name }) => name === group).map(holdersOf);
+  const [copies] = regions.filter(({ name }) => name === region).map(holdersOf);
   const parts = [
     [members, `is no member of ${group}`],
     [copies, `holds no copy of ${region}`],

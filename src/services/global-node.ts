@@ -4,6 +4,7 @@
 // their traffic and its garbage delay no consensus.
 import type { NodeId } from '../base/id.ts';
 import { Random } from '../base/random.ts';
+import type { OperatedGroup } from '../runtime/group.ts';
 import { GroupLoop } from '../runtime/group-loop.ts';
 import type { PeerMessage } from '../wire/peer.ts';
 import type { GroupStatus } from '../wire/status.ts';
@@ -42,7 +43,7 @@ export function openGlobalNode(setting: NodeSetting, probe: GlobalProbe = {}): N
   const { groupLoop, logged, auditor, held, route, outboxes, requestServer, clusterJoin, witness, changes } = parts;
   const { groups } = held;
   const readiness = new Readiness();
-  const statuses = (): GroupStatus[] => Array.from(groups.values(), (group) => group.status());
+  const statuses = (): GroupStatus[] => Array.from(groups, (entry) => statusOf(entry, setting, groupLoop));
   probe.opened?.({ groups, groupLoop });
   return {
     ...NO_REGIONS,
@@ -121,6 +122,19 @@ function openParts(setting: NodeSetting, storage: Storage, probe: GlobalProbe): 
   const witness = new Witnesses(setting, { groups, sender, route });
   const changes = new GroupChanges(setting, groupLoop, route);
   return { groupLoop, logged, auditor, held, route, outboxes, requestServer, clusterJoin, witness, changes };
+}
+
+/** In the middle of a change, only the log knows who votes. `promote --accept-loss` needs that. */
+function statusOf(
+  [number, group]: [number, OperatedGroup],
+  { topology }: NodeSetting,
+  groupLoop: GroupLoop,
+): GroupStatus {
+  const plan = topology.groups.find((each) => each.number === number);
+  const changing = (plan?.wanted ?? plan?.admitted) === undefined ? undefined : groupLoop.get(number);
+  if (changing === undefined) return group.status();
+  const { incoming, outgoing, learners } = changing.node.membership;
+  return { ...group.status(), membership: { incoming, outgoing, learners } };
 }
 
 /** A group counts once the map has confirmed this node as a member. Until then nobody relies on its copy. */

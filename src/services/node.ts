@@ -29,7 +29,7 @@ import { openRegionNode } from './region-node.ts';
 import { holdersOf, isSparse } from './topology/growth.ts';
 import { KnownTopology, lostSentence } from './topology/lineage.ts';
 import { featuresNow } from './topology/log-rules.ts';
-import { ageOf, lostIn, nodePlan, type Topology } from './topology/topology.ts';
+import { ageOf, lostIn, nodeName, nodePlan, type Topology } from './topology/topology.ts';
 import { validateTopology } from './topology/topology-rules.ts';
 import { watchEngine } from './watch-engine.ts';
 
@@ -371,7 +371,7 @@ function outcomeChecksFor(
   }: Pick<NodeSetting, 'troubles' | 'releases'> & { readonly self: NodeId; readonly known: KnownTopology },
 ): OutcomeChecks {
   const holders = (log: number): readonly NodeId[] => holdersIn(known.now, log);
-  const nameOf = (id: NodeId): string => nodePlan(known.now, id).name;
+  const nameOf = (id: NodeId): string => nodeName(known.now, id);
   const canRead = (id: NodeId): boolean => releases?.isLike(id) ?? true;
   return new OutcomeChecks({ canRead, self, clock, fail, logger, openDisk, peers, troubles, holders, nameOf });
 }

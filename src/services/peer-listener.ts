@@ -9,7 +9,7 @@ import type { NodeLinks } from './links/node-links.ts';
 import type { WorldMap } from './map/world-map.ts';
 import type { NodeProbe } from './node-probe.ts';
 import type { NodeRole, NodeSetting } from './node-role.ts';
-import { nodePlan } from './topology/topology.ts';
+import { nodeName } from './topology/topology.ts';
 
 interface ListeningParts {
   readonly setting: NodeSetting;
@@ -60,7 +60,7 @@ export function listenToPeers(parts: ListeningParts, role: NodeRole, probe: Node
     },
     refused: (node) => role.refused?.(node),
     unreachable(node, why) {
-      troubles.report(`link ${node}`, `no link with ${nodePlan(setting.topology, node).name}: ${why}`);
+      troubles.report(`link ${node}`, `no link with ${nodeName(setting.topology, node)}: ${why}`);
     },
   });
 }

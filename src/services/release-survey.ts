@@ -7,7 +7,7 @@ import type { NodeId } from '../base/id.ts';
 import type { Clock, Peers } from '../runtime/ports.ts';
 import type { LinkNews } from '../wire/link-news.ts';
 import { linkFrame } from '../wire/peer.ts';
-import { mapGroupOf } from './map/world-map.ts';
+import { mapGroupOf } from './topology/sites.ts';
 import { Timers } from './timers.ts';
 import type { Topology } from './topology/topology.ts';
 

@@ -59,6 +59,8 @@ export interface GroupStatus {
   /** How many queries this member has answered. */
   readonly reads: number;
   readonly members: readonly MemberStatus[];
+  /** The nodes that this member's log names. It's present only while the group changes its members by the map. */
+  readonly membership?: Readonly<Record<'incoming' | 'outgoing' | 'learners', readonly NodeId[]>>;
 }
 
 /** The progress of one copy of a region, as another copy knows it. Unknown fields are absent. */

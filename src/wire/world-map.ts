@@ -31,7 +31,8 @@ export const writeMap: Shape<MapWrite, null, 'outdated'> = shape(write, nothing,
 
 /** Asks for the parts that changed after a revision, in the order of their keys, beginning behind `after`. */
 const since = object({ revision, after: key });
-const page = object({ latest: revision, parts, isLast: boolean() });
+/** With `isWhole`, the pages have all parts, and the reader drops its others. The log may never have known those. */
+const page = object({ latest: revision, parts, isWhole: boolean(), isLast: boolean() });
 export type MapPage = Infer<typeof page>;
 export const mapSince: Shape<Infer<typeof since>, MapPage, never> = shape(since, page, []);
 

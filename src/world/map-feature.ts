@@ -26,8 +26,10 @@ interface MapState {
   revision: number;
   /** Removed parts stay, so that a node which returns after a month learns of them. */
   readonly parts: Map<string, StoredPart>;
-  /** The pages of a whole map that wait for the last one. */
-  staged: StoredPart[];
+  /** The revision of the last whole map. */
+  wholeAt: number;
+  /** The parts of whole maps that wait for their last pages. Several nodes may write different revisions at once. */
+  readonly staged: Map<string, StoredPart>;
 }
 
 const count = integer(0, Number.MAX_SAFE_INTEGER);
@@ -47,40 +49,52 @@ export const mapFeature: Feature<MapState> = {
   queries: {
     since: query('service', mapSince, (state: MapState, { revision, after }) => done(pageOf(state, revision, after))),
   },
-  create: () => ({ revision: 0, parts: new Map(), staged: [] }),
+  create: () => ({ revision: 0, wholeAt: 0, parts: new Map(), staged: new Map() }),
   advance() {},
   due: () => undefined,
-  save({ revision, parts, staged }, writer) {
+  save({ revision, wholeAt, parts, staged }, writer) {
     count.encode(writer, revision);
-    for (const all of [[...parts.values()], staged]) {
-      count.encode(writer, all.length);
-      for (const part of all) mapPart.encode(writer.varint(part.revision), part);
+    count.encode(writer, wholeAt);
+    for (const all of [parts, staged]) {
+      count.encode(writer, all.size);
+      for (const part of all.values()) mapPart.encode(writer.varint(part.revision), part);
     }
   },
   *load(reader) {
     const readPart = (): StoredPart => ({ revision: reader.varint(), ...mapPart.decode(reader) });
     const readParts = (): StoredPart[] => Array.from({ length: count.decode(reader) }, readPart);
-    const revision = count.decode(reader);
-    return { revision, parts: new Map(readParts().map((part) => [part.key, part])), staged: readParts() };
+    const [revision, wholeAt] = [count.decode(reader), count.decode(reader)];
+    const parts = new Map(readParts().map((part) => [part.key, part]));
+    return { revision, wholeAt, parts, staged: new Map(readParts().map((part) => [stagedKey(part), part])) };
   },
 };
 
+function stagedKey({ revision, key }: StoredPart): string {
+  return `${revision} ${key}`;
+}
+
 function applyWrite(state: MapState, { to: revision, isWhole, isLast, parts }: MapWrite): void {
-  const earlier = isWhole ? state.staged.filter((part) => part.revision === revision) : [];
-  const written = [...earlier, ...parts.map((part) => ({ ...part, revision }))];
-  state.staged = isLast ? [] : written;
-  if (!isLast) return;
-  if (isWhole) for (const key of state.parts.keys()) state.parts.set(key, { key, json: null, revision });
-  for (const part of written) state.parts.set(part.key, part);
+  const written = parts.map((part) => ({ ...part, revision }));
+  if (!isLast) {
+    for (const part of written) state.staged.set(stagedKey(part), part);
+    return;
+  }
+  const earlier = isWhole ? [...state.staged.values()].filter((part) => part.revision === revision) : [];
+  state.staged.clear();
+  if (isWhole) {
+    state.parts.clear();
+    state.wholeAt = revision;
+  }
+  for (const part of [...earlier, ...written]) state.parts.set(part.key, part);
   state.revision = revision;
 }
 
-function pageOf({ revision: latest, parts }: MapState, known: number, after: string): MapPage {
-  if (known >= latest) return { latest, parts: [], isLast: true };
+function pageOf({ revision: latest, wholeAt, parts }: MapState, known: number, after: string): MapPage {
+  if (known >= latest) return { latest, parts: [], isWhole: false, isLast: true };
   const changed = [...parts.values()]
     .filter(({ key, revision }) => revision > known && key > after)
     .toSorted((one, other) => (one.key < other.key ? -1 : 1))
     .map(({ key, json }) => ({ key, json }));
   const page = firstPage(changed);
-  return { latest, parts: page, isLast: page.length === changed.length };
+  return { latest, parts: page, isWhole: known < wholeAt, isLast: page.length === changed.length };
 }

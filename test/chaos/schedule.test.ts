@@ -10,18 +10,19 @@ import {
   type Strike,
 } from '../../src/chaos/schedule.ts';
 import { parsePartition } from '../../src/host/faults/partition.ts';
-import { nameOf, viewOf, type WorldView } from '../../src/host/status/view.ts';
+import { viewOf, type WorldView } from '../../src/host/status/view.ts';
 import { factsOf, founded, sampleOf, topology } from '../support/world-views.ts';
+import { nodeName } from '../../src/services/topology/topology.ts';
 
 const globals = topology.nodes.filter(({ kind }) => kind === 'global').map(({ name }) => name);
 const gateways = topology.nodes.filter(({ kind }) => kind === 'region').map(({ name }) => name);
 const regions = topology.regions.map(({ name, copies }) => ({
   name,
-  copies: copies.map((id) => nameOf(topology, id)),
+  copies: copies.map((id) => nodeName(topology, id)),
 }));
 const groups = topology.groups.map(({ name, members }) => ({
   name,
-  members: members.map((id) => nameOf(topology, id)),
+  members: members.map((id) => nodeName(topology, id)),
 }));
 
 function draw(seed: number, nemeses: readonly NemesisName[] = NEMESES, forMs = 120_000): readonly Strike[] {

@@ -4,7 +4,7 @@
 import type { NodeId } from '../../base/id.ts';
 import { type GroupCall, groupCalls } from '../../services/calls/group-calls.ts';
 import { isZone, namedRegions, zonesOf } from '../../services/topology/growth.ts';
-import type { RegionPlan, Topology } from '../../services/topology/topology.ts';
+import { nodeName, type RegionPlan, type Topology } from '../../services/topology/topology.ts';
 import { isPlace, placesFor } from '../../wire/parcel-arguments.ts';
 import { formOf } from '../../wire/schema.ts';
 import type { GroupAudit, NodeStatus } from '../../wire/status.ts';
@@ -12,7 +12,7 @@ import type { CallFacts, FeatureFacts, RegionStanding, UnderWay, WorldFacts } fr
 import type { Feature } from '../../world/feature.ts';
 import { hasMaps } from '../../world/maps/plots.ts';
 import { sagasIn } from '../status/audits.ts';
-import { leaderStatus, nameOf, type Sample } from '../status/view.ts';
+import { leaderStatus, type Sample } from '../status/view.ts';
 import { zoneTiles } from '../status/zone-view.ts';
 import { centresOf } from '../faults/wan.ts';
 
@@ -149,7 +149,7 @@ function reachIn(topology: Topology, { statuses }: Pick<Sample, 'statuses'>): Re
     return statuses.has(to) && !status.peersDown.includes(id);
   };
   const most: Reach['most'] = (from, nodes) =>
-    2 * nodes.filter((id) => one(from, nameOf(topology, id))).length > nodes.length;
+    2 * nodes.filter((id) => one(from, nodeName(topology, id))).length > nodes.length;
   return { one, most };
 }
 
@@ -168,7 +168,7 @@ function gatewayOf(
 function primaryOf(topology: Topology, { number, copies }: RegionPlan, { placement }: NodeStatus): string | undefined {
   const placed = placement?.regions.find((region) => region.number === number);
   const primary = placed?.primary ?? copies[0];
-  return primary === undefined ? undefined : nameOf(topology, primary);
+  return primary === undefined ? undefined : nodeName(topology, primary);
 }
 
 /** What is being worked on across a world's logs and copies, in numbers: each comes to 0 by itself in a sound world. */

@@ -6,6 +6,7 @@ import type { NodeId } from '../../base/id.ts';
 import { invariant } from '../../base/errors.ts';
 import { majority } from '../../base/quorum.ts';
 import { rewindByLoss } from '../../services/topology/rewind.ts';
+import { mapGroupOf } from '../../services/topology/sites.ts';
 import type { NodePlan, Topology } from '../../services/topology/topology.ts';
 import {
   type StrandedGroup,
@@ -103,6 +104,12 @@ function lossOf({ region, copies, heard }: RegionView, node: string): string {
  */
 const RESCUE_MS_MAX = 13_000;
 
+/**
+ * Members that are given up may have gone on changing the map, and a node from their side may return. The survivors' map
+ * must outnumber all those revisions.
+ */
+const LOST_REVISIONS = 1_000_000;
+
 /** Entries before a log's first command have no real time. Times below this aren't shown. */
 const FIRST_MS = 1_000_000_000_000;
 
@@ -148,14 +155,16 @@ async function rescue(world: ChangeableWorld, { group, node, acceptLoss }: Rescu
   const concerned = [wanted, ...others];
   const names = lost.map(({ name }) => name);
   if (!acceptLoss) return refused(`${concerned.map(lineOf).join('\n')}\n${adviceOn(names)}`);
+  if ([...statuses.values()].some(({ revision = 0 }) => revision > (topology.revision ?? 0)))
+    return refused('This machine is still catching up with the map: try again in a few seconds.');
   const elsewhere = world.inHandElsewhere?.();
-  return elsewhere === undefined ? goOnWithout(world, lost, concerned) : refused(busyWith(elsewhere));
+  return elsewhere === undefined ? goOnWithout(world, lost, { concerned, stranded }) : refused(busyWith(elsewhere));
 }
 
 async function goOnWithout(
   world: ChangeableWorld,
   gone: readonly NodePlan[],
-  concerned: readonly StrandedGroup[],
+  { concerned, stranded }: Readonly<Record<'concerned' | 'stranded', readonly StrandedGroup[]>>,
 ): Promise<ChangeResult> {
   const topology = world.topology();
   if (world.home === undefined) return refused("Members of this world can't be changed.");
@@ -164,6 +173,7 @@ async function goOnWithout(
       topology,
       gone.map(({ id }) => id),
       world.clock.wallMs(),
+      stranded,
     ),
   );
   const rescued = concerned.filter(({ survivors }) => survivors.length > 0).map(({ group }) => group);
@@ -183,12 +193,21 @@ async function goOnWithout(
   return { done: isDone, text: `${lines.join('\n')}\n${next}` };
 }
 
-/** Returns the topology with these nodes marked as lost. */
-export function withLost(topology: Topology, ids: readonly NodeId[], nowMs: number): Topology {
+/** Returns the topology with these nodes marked as lost. `stranded` has all groups without a majority. */
+export function withLost(
+  topology: Topology,
+  ids: readonly NodeId[],
+  nowMs: number,
+  stranded: readonly StrandedGroup[] = [],
+): Topology {
   const { lost = [] } = topology;
   const more = ids.filter((id) => !lost.includes(id));
   if (more.length === 0) return topology;
-  return { ...topology, lost: [...lost, ...more], rewind: rewindByLoss(topology.rewind, nowMs) };
+  const next = { ...topology, lost: [...lost, ...more], rewind: rewindByLoss(topology.rewind, nowMs) };
+  const { revision } = topology;
+  const keepers = stranded.find(({ group }) => group === mapGroupOf(topology)?.name);
+  const losesMap = revision !== undefined && keepers?.silent.every(({ id }) => next.lost.includes(id)) === true;
+  return losesMap ? { ...next, revision: revision + LOST_REVISIONS } : next;
 }
 
 function rescueHindrance(

@@ -6,9 +6,10 @@
 // Invariant: only one replacement starts at a time, because each derives its topology from the previous one.
 import { invariant } from '../../base/errors.ts';
 import type { NodeId } from '../../base/id.ts';
+import { majority } from '../../base/quorum.ts';
 import { hasMap } from '../../services/topology/growth.ts';
 import { replaceNode } from '../../services/topology/replacement.ts';
-import type { NodePlan, Topology } from '../../services/topology/topology.ts';
+import type { GroupPlan, NodePlan, Topology } from '../../services/topology/topology.ts';
 import { placement } from '../../system/placement.ts';
 import { exchangesIn } from '../status/awaited-members.ts';
 import { type ChangeableWorld, leaderOf, pollUntil } from './changeable-world.ts';
@@ -205,9 +206,15 @@ function copyHindrance(
 }
 
 /** Returns the groups that must decide the replacement. For a region node, that's the group that appoints primaries. */
-function concerned({ groups }: Topology, { id, kind, site }: NodePlan): readonly string[] {
+function concerned({ groups, retired = [] }: Topology, { id, kind, site }: NodePlan): readonly string[] {
   return groups
     .filter((group) => group.site === undefined || group.site === site)
+    .filter((group) => !opensWithout(group, [...retired, id]))
     .filter(({ members, features }) => (kind === 'region' ? features.includes(placement.name) : members.includes(id)))
     .map(({ name }) => name);
+}
+
+/** A new shard may have no leader until a dead founder's successor runs. Most of its founders must stay, though. */
+function opensWithout({ isOpening, members, founders = members }: GroupPlan, gone: readonly NodeId[]): boolean {
+  return isOpening === true && founders.filter((id) => !gone.includes(id)).length >= majority(founders.length);
 }

@@ -3,9 +3,9 @@
 // `watch.ts` feeds it every sample, and the report reads the result at the end. A difference is never forgotten. Two
 // replicas that once differed at the same index broke the guarantee, whatever came later. A copy at another position
 // isn't compared, because lagging breaks nothing.
-import type { Topology } from '../../services/topology/topology.ts';
+import { nodeName, type Topology } from '../../services/topology/topology.ts';
 import type { GroupAudit } from '../../wire/status.ts';
-import { nameOf, type Sample } from './view.ts';
+import type { Sample } from './view.ts';
 
 /** How many log positions to remember for each group. Replicas are at most a few seconds apart. */
 const INDEXES_MAX = 256;
@@ -55,7 +55,7 @@ export class Agreement {
     const regions = topology.regions.map(({ name, copies }) => ({ name, members: copies }));
     return [...topology.groups, ...regions].map(({ name: group, members }) => {
       const copies = members
-        .map((id) => sample.audits.get(nameOf(topology, id)))
+        .map((id) => sample.audits.get(nodeName(topology, id)))
         .flatMap((audit) => audit?.groups.filter((each) => each.group === group) ?? []);
       const alike = largestAlike(copies);
       const [first] = alike;

@@ -4,8 +4,8 @@
 // loss costs. The topology is the only record of a replacement or a loss, so no restart can forget one. These functions
 // are pure.
 import type { NodeId } from '../../base/id.ts';
-import { majority } from '../../base/quorum.ts';
-import { holdersOf } from '../../services/topology/growth.ts';
+import { hasQuorum, majority } from '../../base/quorum.ts';
+import { hasMap, holdersOf } from '../../services/topology/growth.ts';
 import { ageOf, type GroupPlan, lostIn, type NodePlan, type Topology } from '../../services/topology/topology.ts';
 import type { GroupStatus, NodeStatus } from '../../wire/status.ts';
 import type { TroubleView } from '../../wire/world-view.ts';
@@ -28,20 +28,18 @@ export interface Membership {
 
 /** Returns an exchange for each group that still includes a replaced node, or still lacks its successor. */
 export function exchangesIn(topology: Topology, known: Membership): readonly Exchange[] {
-  // The leader of a group with `wanted` changes its members by itself.
-  const steady = topology.groups.filter(({ wanted }) => wanted === undefined);
+  // The leader of the other groups is changing its members by the map, and reports itself if that is stuck.
+  const steady = topology.groups.filter(({ wanted, admitted }) => (wanted ?? admitted) === undefined);
   return steady.flatMap((plan) => exchangeIn(topology, plan, known) ?? []);
 }
 
 function exchangeIn(
   { nodes, retired = [] }: Topology,
-  { name: group, members: wanted, founders = wanted, wanted: goal, admitted }: GroupPlan,
+  { name: group, members: wanted, founders = wanted }: GroupPlan,
   { isUp, membersOf }: Membership,
 ): Exchange | undefined {
   const present = membersOf(group);
   if (present === undefined) return undefined;
-  // The group's leader is changing its members by the map, and reports itself if that is stuck.
-  if (goal !== undefined || admitted !== undefined) return undefined;
   const others = present.filter((node) => !wanted.includes(node));
   // This topology never had that member. Other machines know a newer topology, and act on it.
   if (others.some((node) => !retired.includes(node))) return undefined;
@@ -134,20 +132,29 @@ export interface StrandedGroup {
 }
 
 /** Returns the groups that have no leader and no answering majority. A group with its log in etcd needs no majority. */
-export function groupsWithoutMajority({ groups, nodes }: Topology, statuses: Statuses): readonly StrandedGroup[] {
+export function groupsWithoutMajority(topology: Topology, statuses: Statuses): readonly StrandedGroup[] {
+  const { groups, nodes } = topology;
+  // In a world with a map, a new member runs without the group until most others have confirmed its folder.
+  const runs = ({ id, name }: NodePlan): boolean => hasMap(topology) && statuses.get(name)?.node === id;
   return groups.flatMap((plan) => {
     const answering = answeringOf(plan, statuses);
-    const survivors = answering.filter(({ isBlank }) => !isBlank);
-    const isLed = survivors.some(({ status }) => status.role === 'leader');
+    const survivors = answering.filter(({ isOutside }) => !isOutside);
+    const isLed = answering.some(({ status }) => status.role === 'leader');
+    // In the middle of a change, the longest log says who votes.
+    const logged = answering[0]?.status.membership;
     // A replaced member counts until its successor votes, and will not come back.
     const voters = survivors.filter(({ status }) => status.role !== 'learner');
-    if (plan.log === 'etcd' || isLed || voters.length >= majority(plan.members.length)) return [];
+    const hasMajority =
+      logged === undefined
+        ? voters.length >= majority(plan.members.length)
+        : hasQuorum(logged, (node) => answering.some(({ id }) => id === node));
+    if (plan.log === 'etcd' || isLed || hasMajority) return [];
     const silent = nodes.filter(
-      ({ id, name }) => holdersOf(plan).includes(id) && !answering.some(({ node }) => node === name),
+      (node) => holdersOf(plan).includes(node.id) && !runs(node) && !answering.some(({ id }) => id === node.id),
     );
     if (silent.length === 0) return [];
     const decided = Math.max(0, ...survivors.map(({ status }) => status.decided));
-    return [{ group: plan.name, size: plan.members.length, survivors, silent, decided }];
+    return [{ group: plan.name, size: (logged?.incoming ?? plan.members).length, survivors, silent, decided }];
   });
 }
 
@@ -194,18 +201,26 @@ export function keepingSessionsIn(statuses: Statuses): readonly string[] {
   return [...statuses].flatMap(([name, { staleLogIns }]) => (staleLogIns === undefined ? [name] : []));
 }
 
+interface Answering extends Survivor {
+  readonly id: NodeId;
+  /** Whether the node hasn't joined the group yet, or has left it. It can't take over then. */
+  readonly isOutside: boolean;
+}
+
 /**
  * Returns the answering members, best log first. Ties go to the lowest node ID, because every supervisor must choose
- * the same node. `isBlank` marks a replacement node that hasn't joined the group yet.
+ * the same node.
  */
-function answeringOf(plan: GroupPlan, statuses: Statuses): readonly (Survivor & { readonly isBlank: boolean })[] {
+function answeringOf(plan: GroupPlan, statuses: Statuses): readonly Answering[] {
   const { founders, name } = plan;
   // A node that is joining may vote already, and have the longest log.
   const members = holdersOf(plan);
   const answering = [...statuses].flatMap(([node, { groups, node: id }]) => {
     const status = members.includes(id) ? groups.find(({ group }) => group === name) : undefined;
     if (status === undefined) return [];
-    return [{ node, id, status, isBlank: status.last === 0 && founders?.includes(id) === false }];
+    const isBlank = status.last === 0 && founders?.includes(id) === false;
+    const isUnnamed = status.membership !== undefined && !Object.values(status.membership).flat().includes(id);
+    return [{ node, id, status, isOutside: isBlank || isUnnamed }];
   });
   return answering.sort((a, b) => hasMore(b.status, a.status) || a.id - b.id);
 }

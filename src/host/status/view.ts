@@ -9,7 +9,7 @@ import { unfinishedChanges } from '../../services/map/unfinished-changes.ts';
 import { storeCopies } from '../../services/store/store-plan.ts';
 import { holdersOf } from '../../services/topology/growth.ts';
 import { hasPanels } from '../../services/topology/sites.ts';
-import type { RegionPlan, Topology } from '../../services/topology/topology.ts';
+import { nodeName, type RegionPlan, type Topology } from '../../services/topology/topology.ts';
 import type { PlacedRegion } from '../../wire/placement.ts';
 import type { GroupStatus, NodeAudit, NodeStatus, OutcomeCounts, SpaceStatus } from '../../wire/status.ts';
 import type {
@@ -71,7 +71,7 @@ export function viewOf(
   const nodes = around.nodes.map((facts) => nodeView(topology, facts, now));
   const regions = topology.regions.map((plan) => {
     const [first] = plan.copies;
-    const home = first === undefined ? '' : nameOf(topology, first);
+    const home = first === undefined ? '' : nodeName(topology, first);
     const placed = placedView(topology, plan, now.statuses);
     const load = loadView(topology, plan, now.statuses);
     return { ...regionView(plan.name, home, now, before), ...placed, ...zoneView(topology, plan), ...load };
@@ -123,10 +123,6 @@ export function leaderStatus(
   return best;
 }
 
-export function nameOf(topology: Topology, id: number): string {
-  return topology.nodes.find((node) => node.id === id)?.name ?? `node ${id}`;
-}
-
 function nodeView(topology: Topology, facts: NodeFacts, now: Sample): NodeView {
   const status = now.statuses.get(facts.name);
   const isSilent = facts.condition === 'up' && status === undefined;
@@ -163,7 +159,7 @@ function groupView(topology: Topology, group: string, members: readonly number[]
     commit: leader?.status.commit ?? highest((status) => status.commit),
     waiting: statuses.reduce((sum, status) => sum + status.waiting, 0),
     members: members.map((id) => {
-      const name = nameOf(topology, id);
+      const name = nodeName(topology, id);
       const member = leader?.status.members.find((each) => each.node === id);
       return { name, lag: now.statuses.has(name) ? member?.lag : undefined };
     }),
@@ -275,12 +271,14 @@ export function storeView(topology: Topology, statuses: Statuses): readonly Stor
 function placedView(topology: Topology, plan: RegionPlan, statuses: Statuses): PlacedView {
   const placed = newest(plan.number, statuses);
   const losses = placed === undefined ? [] : lossesOf(placed);
+  // In the middle of a change, placement counts other copies than the map has confirmed.
+  const counted = (plan.wanted === undefined ? undefined : placed?.copies) ?? plan.copies;
   return {
     primary: topology.nodes.find((node) => node.id === placed?.primary)?.name,
     epoch: placed?.epoch ?? 0,
     isSought: placed?.fence !== null,
-    copies: plan.copies.map((id) => {
-      const name = nameOf(topology, id);
+    copies: counted.map((id) => {
+      const name = nodeName(topology, id);
       const copy = statuses.get(name)?.copies.find(({ region }) => region === plan.name);
       // A copy that missed the newest epoch measures its lag against a former primary.
       const isOfOld = copy !== undefined && copy.epoch < (placed?.epoch ?? 0);

@@ -146,7 +146,7 @@ export class GroupChanges {
       this.#setting.topology.nodes.filter(({ id }) => ids.includes(id)).map(({ name }) => name);
     if (step.kind === 'await-shard') {
       const { name, members } = step.shard;
-      return `${name} hasn't opened, so it gets no players. It needs ${namesOf(members).join(', ')}. See which of them is down with \`bluemarble status\``;
+      return `${name} hasn't opened, so it gets no players. It needs ${namesOf(members).join(', ')}. Find the one that is down with \`bluemarble status\`, and start or replace it`;
     }
     const names = namesOf(step.kind === 'wait' ? step.nodes : []);
     if (names.length === 0)

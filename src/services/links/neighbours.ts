@@ -3,9 +3,9 @@
 // A gateway's relays are the members of the placement group of its site. So a site that is cut off keeps its own
 // pushes.
 import type { NodeId } from '../../base/id.ts';
-import { mapGroupOf } from '../map/world-map.ts';
 import { storeHolders } from '../store/store-plan.ts';
 import { holdersOf } from '../topology/growth.ts';
+import { mapGroupOf } from '../topology/sites.ts';
 import type { GroupPlan, Topology } from '../topology/topology.ts';
 
 /** Beside its relays, a node compares its clock with this many of the nodes that share its logs. */

@@ -5,12 +5,13 @@
 import type { NodeId } from '../../base/id.ts';
 import { object, oneOf } from '../../wire/schema.ts';
 import { holdersOf, nextLogNumber } from '../topology/growth.ts';
+import { withFirstRules } from '../topology/log-rules.ts';
 import { SITE_MEMBERS_MAX, SITE_MEMBERS_MIN } from '../topology/site-faults.ts';
 import { groupOfSite, PLACEMENT } from '../topology/sites.ts';
 import type { GroupPlan, RegionPlan, Topology } from '../topology/topology.ts';
 import { plainName, plainNames } from './log-members.ts';
 import { changeOf, noSuchNode } from './unfinished-changes.ts';
-import type { WishKind } from './wish-kind.ts';
+import type { WishFacts, WishKind } from './wish-kind.ts';
 
 /** The group's name has five characters more. */
 const SITE_NAME_MAX = 27;
@@ -24,12 +25,12 @@ export interface AddSite {
 
 export const addSite: WishKind<AddSite> = {
   schema: object({ kind: oneOf(['add-site']), name: plainName, nodes: plainNames }),
-  edit: (now, site, { running }) => withSite(now, site, running),
+  edit: (now, site, facts) => withSite(now, site, facts),
   awaited: (now, { name }) =>
     now.regions.filter(({ wantedSite }) => wantedSite === name).flatMap((plan) => changeOf(now, plan) ?? []),
 };
 
-function withSite(topology: Topology, site: AddSite, running: readonly string[]): Topology | string {
+function withSite(topology: Topology, site: AddSite, { running, code }: WishFacts): Topology | string {
   const { name } = site;
   const refusal = refusalOf(topology, site);
   if (refusal !== undefined) return refusal;
@@ -55,7 +56,7 @@ function withSite(topology: Topology, site: AddSite, running: readonly string[])
   return {
     ...topology,
     nodes,
-    groups: isNew ? [...topology.groups, groupFor(topology, name, globals)] : topology.groups,
+    groups: isNew ? [...topology.groups, withFirstRules(groupFor(topology, name, globals), code)] : topology.groups,
     regions: topology.regions.map((plan) => (arriving.includes(plan) ? { ...plan, wantedSite: name } : plan)),
   };
 }

@@ -5,10 +5,11 @@
 import type { NodeId } from '../../base/id.ts';
 import { nextTickMs } from '../../base/ticks.ts';
 import type { Clock } from '../../runtime/ports.ts';
+import { mapGroupOf } from '../topology/sites.ts';
 import type { Topology } from '../topology/topology.ts';
 import { withoutDrained } from './drained-nodes.ts';
 import { isDrained } from './unfinished-changes.ts';
-import { mapGroupOf, type WorldMap } from './world-map.ts';
+import type { WorldMap } from './world-map.ts';
 
 const LOOK_MS = 500;
 /** The removal closes the node's links. Before that, its supervisor stops it, and it sends its players elsewhere. */

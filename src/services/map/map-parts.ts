@@ -23,6 +23,12 @@ export function changedParts(next: Topology, now?: Topology): readonly MapPart[]
   ];
 }
 
+/** Returns the parts of a whole map, and removes each part of `now` that it lacks. */
+export function withOthersRemoved(whole: readonly MapPart[], now: Topology): readonly MapPart[] {
+  const keys = new Set(whole.map(({ key }) => key));
+  return [...whole, ...[...partsOf(now).keys()].filter((key) => !keys.has(key)).map((key) => ({ key, json: null }))];
+}
+
 /** Known nodes and logs keep their order, and new ones follow by number. Throws `InvalidInputError` or `SyntaxError`. */
 export function withParts(now: Topology, changed: readonly MapPart[], revision: number): Topology {
   const parts = partsOf(now);

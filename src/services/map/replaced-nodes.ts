@@ -1,12 +1,10 @@
 // Gives a node a new identity in a world with a map: `bluemarble replace`.
 //
 // The wish names the old ID, which is never used again. So a second wish for the same ID changes nothing.
+// It never waits for an unfinished change, because that change may need the new node for its majority.
 import { nodeId } from '../../base/id.ts';
 import { integer, nullable, object, oneOf, text } from '../../wire/schema.ts';
 import { replaceNode } from '../topology/replacement.ts';
-import { busySentence } from './log-members.ts';
-import { holdersOf } from '../topology/growth.ts';
-import { logsOf } from './unfinished-changes.ts';
 import type { WishKind } from './wish-kind.ts';
 
 export interface ReplaceNode {
@@ -21,11 +19,7 @@ export const replaceInMap: WishKind<ReplaceNode> = {
   edit(now, { id, host }) {
     const old = now.nodes.find((node) => node.id === id);
     if (old === undefined) return now.retired?.includes(nodeId(id)) === true ? now : 'That node has left the world.';
-    // A lost member blocks its log's change, so the change can't be asked to finish first.
-    const isLost = now.lost?.includes(old.id) === true;
-    const changing = logsOf(now).find((log) => log.wanted !== undefined && holdersOf(log).includes(old.id));
-    const busy = changing === undefined || isLost ? undefined : busySentence(now, changing);
-    return busy ?? replaceNode(now, old.id, host ?? undefined).topology;
+    return replaceNode(now, old.id, host ?? undefined).topology;
   },
   awaited: () => [],
 };

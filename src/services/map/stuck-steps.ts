@@ -1,6 +1,7 @@
 // Reports a change of copies as a trouble once it has waited too long for other nodes.
 import type { NodeId } from '../../base/id.ts';
 import type { NodeSetting } from '../node-role.ts';
+import { nodeName } from '../topology/topology.ts';
 
 /** A new node usually starts and is filled within this time. */
 const STUCK_AFTER_MS = 30_000;
@@ -44,9 +45,7 @@ export class StuckSteps {
   }
 
   #textOf({ name, awaited }: WaitingStep): string {
-    const names = awaited.map(
-      (id) => this.#setting.topology.nodes.find((node) => node.id === id)?.name ?? `node ${id}`,
-    );
+    const names = awaited.map((id) => nodeName(this.#setting.topology, id));
     const [first = ''] = names;
     return (
       `${name}: the change of copies waits for ${names.join(', ')} to catch up. The other copies go on. ` +

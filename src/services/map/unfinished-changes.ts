@@ -4,7 +4,7 @@
 import type { NodeId } from '../../base/id.ts';
 import { storeHolders } from '../store/store-plan.ts';
 import { hasMap, holdersOf } from '../topology/growth.ts';
-import type { GroupPlan, NodePlan, RegionPlan, Topology } from '../topology/topology.ts';
+import { type GroupPlan, nodeName, type NodePlan, type RegionPlan, type Topology } from '../topology/topology.ts';
 
 export type LogPlan = GroupPlan | RegionPlan;
 
@@ -86,8 +86,8 @@ export function confirmedOf(log: LogPlan): readonly NodeId[] {
   return 'members' in log ? log.members : log.copies;
 }
 
-export function namesOf({ nodes }: Topology, ids: readonly NodeId[]): string {
-  return listed(ids.map((id) => nodes.find((node) => node.id === id)?.name ?? `node ${id}`));
+export function namesOf(topology: Topology, ids: readonly NodeId[]): string {
+  return listed(ids.map((id) => nodeName(topology, id)));
 }
 
 export function listed(names: readonly string[]): string {

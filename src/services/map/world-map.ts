@@ -16,8 +16,9 @@ import { type AskingRoute, outcomeOf } from '../calls/group-calls.ts';
 import { ASK_DEADLINE_MS } from '../calls/route.ts';
 import { storeCopies } from '../store/store-plan.ts';
 import { hasMap, highestOf, spreadPollMs } from '../topology/growth.ts';
-import { type GroupPlan, parseTopology, type Topology } from '../topology/topology.ts';
-import { changedParts, withParts } from './map-parts.ts';
+import { mapGroupOf, placementGroups } from '../topology/sites.ts';
+import { parseTopology, type Topology } from '../topology/topology.ts';
+import { changedParts, withOthersRemoved, withParts } from './map-parts.ts';
 
 /** Hints bring a change at once. The poll only makes up for a lost hint. */
 const POLL_MS = 5_000;
@@ -90,8 +91,7 @@ export class WorldMap {
     const topology = this.#o.topology();
     if (hasMap(topology) && this.#cancelPoll === undefined) this.#pollLater(POLL_MS);
     // Every node is linked to the members of its placement group, and those hear from the group `world`.
-    const placers = topology.groups.filter(({ features }) => features.includes('placement'));
-    if (placers.some(({ members }) => members.includes(this.#o.self))) this.#hintAll();
+    if (placementGroups(topology).some(({ members }) => members.includes(this.#o.self))) this.#hintAll();
     for (const changed of this.#watchers) changed();
   }
 
@@ -194,7 +194,9 @@ export class WorldMap {
       const page = outcome.value;
       if (latest !== undefined && latest !== page.latest) return this.#catchUp();
       [latest, parts] = [page.latest, [...parts, ...page.parts]];
-      if (page.isLast) break;
+      if (!page.isLast) continue;
+      if (page.isWhole) parts = withOthersRemoved(parts, now);
+      break;
     }
     // The topology has changed while the answer was under way.
     if ((this.#o.topology().revision ?? 0) > Math.max(latest, revision)) return this.#catchUp();
@@ -219,7 +221,8 @@ export class WorldMap {
   /** Creates the map, or writes it back after the log has lost revisions. */
   async #writeWhole(from: number, topology: Topology): Promise<void> {
     if ((await this.#ask('command', JOIN, MAP)).kind !== 'done') return;
-    const to = Math.max(from, topology.revision ?? 0) + 1;
+    // The map keeps its revision. Another node may have a later map, which must then still be the later one.
+    const to = topology.revision ?? 1;
     let rest = changedParts(withFounding(topology));
     while (rest.length > 0) {
       const parts = firstPage(rest);
@@ -278,11 +281,6 @@ export class WorldMap {
       this.#pollLater();
     });
   }
-}
-
-/** The map lives in the group that appoints the world's primaries. */
-export function mapGroupOf({ groups }: Pick<Topology, 'groups'>): GroupPlan | undefined {
-  return groups.find(({ features, site }) => site === undefined && features.includes('placement'));
 }
 
 /** Adds what a world records when it gets its map. */

@@ -98,6 +98,9 @@ export class Store {
     this.#options = { sender, tuning, sanctions, targets, onChanged };
     this.#dispatcher = new Dispatcher(doors.clock, []);
     this.#changes = new StoreChanges(setting, { exchange: (done) => this.#exchange(done) });
+    const { topology, node } = setting;
+    // The node has left the store while it was down. Erasures have missed that folder, so it must never be opened again.
+    if (hasMap(topology) && !storeHolders(topology).includes(node)) doors.setStoreAside?.();
     this.#holdCopy();
   }
 

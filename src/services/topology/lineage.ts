@@ -5,8 +5,9 @@
 // each studio's file put into the logs is no matter of this: machines are upgraded one after the other.
 import { InvalidInputError } from '../../base/errors.ts';
 import type { NodeId } from '../../base/id.ts';
+import type { FeatureVersions } from '../../world/feature-versions.ts';
 import { hasMap } from './growth.ts';
-import type { LiveCode } from './log-rules.ts';
+import { foundingsIn, type LiveCode, withFoundings } from './log-rules.ts';
 import { laterRewind } from './rewind.ts';
 import {
   type GroupPlan,
@@ -113,6 +114,8 @@ function isObject(value: unknown): value is Readonly<Record<string, unknown>> {
   return typeof value === 'object' && value !== null;
 }
 
+type RunningCode = Pick<LiveCode, 'features' | 'digest'>;
+
 /**
  * The topology that a running node goes by: a later one takes its place without a restart.
  * `node.ts` has one, and notifies everything that names nodes or logs. The features of known logs aren't taken over,
@@ -120,12 +123,17 @@ function isObject(value: unknown): value is Readonly<Record<string, unknown>> {
  */
 export class KnownTopology {
   readonly #self: NodeId;
-  readonly #completed: (topology: Topology) => Topology;
+  readonly #live: RunningCode | undefined;
+  /** The code by which the logs in `#now` have their features. */
+  #code: RunningCode | undefined;
+  /** What the logs began with that named nothing when code was published, by number. */
+  readonly #foundings = new Map<number, FeatureVersions>();
   #now: Topology;
 
   /** `live` has the world's features at each moment, if its code can change. */
-  constructor(first: Topology, self: NodeId, live?: Pick<LiveCode, 'features'>) {
-    this.#completed = (topology) => (live === undefined ? topology : withZoneFeatures(topology, live.features));
+  constructor(first: Topology, self: NodeId, live?: RunningCode) {
+    this.#live = live;
+    this.#code = live && { features: live.features, digest: live.digest };
     this.#now = this.#completed(first);
     this.#self = self;
   }
@@ -142,6 +150,11 @@ export class KnownTopology {
 
   /** The logs have these features from now on. */
   hold(logs: LogFeatures): void {
+    const [before, live] = [this.#code, this.#live];
+    for (const [number, began] of before === undefined ? [] : foundingsIn(this.#now, before)) {
+      if (!this.#foundings.has(number)) this.#foundings.set(number, began);
+    }
+    this.#code = live && { features: live.features, digest: live.digest };
     this.#now = this.#completed(withLogFeatures(this.#now, logs));
   }
 
@@ -154,6 +167,13 @@ export class KnownTopology {
     const gone = goneSince(this.#now, later).map(({ id }) => id);
     this.#now = this.#completed(later);
     return gone;
+  }
+
+  /** Only in a world with a map does a node open a log while it runs. It must replay that log from its first rules. */
+  #completed(topology: Topology): Topology {
+    if (this.#live === undefined) return topology;
+    const begun = hasMap(topology) ? withFoundings(topology, this.#foundings) : topology;
+    return withZoneFeatures(begun, this.#live.features);
   }
 }
 

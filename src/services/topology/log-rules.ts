@@ -17,7 +17,7 @@ import {
 import type { Feature } from '../../world/feature.ts';
 import { isSetup, unlistedIn } from '../../world/world-setup.ts';
 import { featuresNamed } from './surroundings.ts';
-import type { GroupPlan, LogFeatures, RegionPlan } from './topology.ts';
+import type { GroupPlan, LogFeatures, RegionPlan, Topology } from './topology.ts';
 
 /** The code of a studio's features, as the world's logs name it. */
 export interface StudioCode {
@@ -166,6 +166,33 @@ export function foundingOf(wanted: FeatureVersions): FeatureVersions {
       ? { ...featureVersion, version: versions[featureVersion.name] ?? featureVersion.version }
       : featureVersion;
   });
+}
+
+/** Records a new group's first rules, so that all members found it alike even if code is published meanwhile. */
+export function withFirstRules(group: GroupPlan, code: WorldCode | undefined): GroupPlan {
+  return code === undefined ? group : { ...group, began: logRules(group, code).founding };
+}
+
+/** Returns the first rules of the logs that record no change and run by this code, by their numbers. */
+export function foundingsIn(
+  { groups, regions }: Topology,
+  { features, digest }: Pick<LiveCode, 'features' | 'digest'>,
+): ReadonlyMap<number, FeatureVersions> {
+  const isInCode = (name: string): boolean => features.some((feature) => feature.name === name);
+  const unchanged = [...groups, ...regions].filter((log) => log.began === undefined && log.features.every(isInCode));
+  return new Map(
+    unchanged.map((log) => [log.number, foundingOf(featureVersionsOf(featuresNamed(log.features, features), digest))]),
+  );
+}
+
+/** Returns the topology with these first rules for the logs that name none. */
+export function withFoundings(topology: Topology, foundings: ReadonlyMap<number, FeatureVersions>): Topology {
+  if (foundings.size === 0) return topology;
+  const begun = <Plan extends GroupPlan | RegionPlan>(plan: Plan): Plan => {
+    const began = plan.began === undefined ? foundings.get(plan.number) : undefined;
+    return began === undefined ? plan : { ...plan, began };
+  };
+  return { ...topology, groups: topology.groups.map(begun), regions: topology.regions.map(begun) };
 }
 
 /** Returns the names, versions and digests by which logs record these features. */

@@ -1,6 +1,6 @@
 // Adds shards to a topology. Shards are the groups that share the economy's players and their holdings.
 //
-// `up --shards` calls it for a new or stopped world, and `shard add` for a running one. The first shard, the hub, has all
+// `up --shards` calls it for a stopped world without a map, and `shard add` for others. The first shard, the hub, has all
 // features that use holdings. The others have only holdings, trade and the features that every log has.
 import { InvalidInputError, invariant } from '../../base/errors.ts';
 import type { NodeId } from '../../base/id.ts';
@@ -9,8 +9,8 @@ import { GOODS_SENDER } from '../../wire/mirrors.ts';
 import { systemFeatures } from '../../system/system-features.ts';
 import type { Feature } from '../../world/feature.ts';
 import { SETUP } from '../../world/world-setup.ts';
-import { hasMap, highestOf, nextLogNumber } from './growth.ts';
-import { logRules, type WorldCode } from './log-rules.ts';
+import { highestOf, nextLogNumber } from './growth.ts';
+import { withFirstRules, type WorldCode } from './log-rules.ts';
 import type { GroupPlan, Topology } from './topology.ts';
 
 const NOT_IN_ETCD =
@@ -18,10 +18,7 @@ const NOT_IN_ETCD =
 
 /** Returns the topology with `count` shards. A world can get more shards, but never fewer. Throws `InvalidInputError`. */
 export function withShards(topology: Topology, count: number): Topology {
-  const further = furtherShards(topology, count);
-  if (!hasMap(topology) || further.length === 0) return { ...topology, groups: [...topology.groups, ...further] };
-  if (further.some(({ log }) => log === 'etcd')) throw new InvalidInputError(NOT_IN_ETCD);
-  return { ...further.reduce(withOpeningShard, topology), revision: (topology.revision ?? 0) + 1 };
+  return { ...topology, groups: [...topology.groups, ...furtherShards(topology, count)] };
 }
 
 export interface AddedShards {
@@ -38,7 +35,7 @@ export function withShardAdded(topology: Topology, { count, members, code }: Add
   try {
     const further = furtherShards(topology, count, members);
     if (further.some(({ log }) => log === 'etcd')) return NOT_IN_ETCD;
-    const begun = further.map((shard) => (code ? { ...shard, began: logRules(shard, code).founding } : shard));
+    const begun = further.map((shard) => withFirstRules(shard, code));
     return begun.reduce(withOpeningShard, topology);
   } catch (cause) {
     if (!(cause instanceof InvalidInputError)) throw cause;

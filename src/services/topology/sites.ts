@@ -18,6 +18,11 @@ export function groupOfSite(topology: Pick<Topology, 'groups'>, site: string | u
   return topology.groups.find((group) => group.site === site && group.features.includes(PLACEMENT));
 }
 
+/** The map lives in the group that appoints the world's primaries. */
+export function mapGroupOf(topology: Pick<Topology, 'groups'>): GroupPlan | undefined {
+  return groupOfSite(topology, undefined);
+}
+
 /** Returns the group that appoints this region. During `site add`, the site's group may have taken over already. */
 export function placementGroupOf(
   topology: Pick<Topology, 'groups'>,

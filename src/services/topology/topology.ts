@@ -484,6 +484,11 @@ export function findNode({ nodes }: Pick<Topology, 'nodes'>, id: NodeId): NodePl
   return byId.get(id);
 }
 
+/** Names a node for an operator, even one that has left the world. */
+export function nodeName(topology: Pick<Topology, 'nodes'>, id: number): string {
+  return findNode(topology, id as NodeId)?.name ?? `node ${id}`;
+}
+
 /** The plan of a node by its id. Throws `InvariantError` for an id outside a validated topology. */
 export function nodePlan(of: Topology, id: NodeId): NodePlan {
   const found = findNode(of, id);

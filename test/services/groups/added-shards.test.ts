@@ -70,7 +70,6 @@ test('adding shards twice changes nothing, and what is impossible gets a sentenc
   assert.match(String(withShardAdded(three, { count: 2 })), /never fewer/);
   const inEtcd = { ...SEED, groups: SEED.groups.map((plan) => ({ ...plan, log: 'etcd' as const })) };
   assert.match(String(withShardAdded(inEtcd, { count: 2 })), /in etcd/);
-  assert.deepEqual(withShards({ ...SEED, revision: 4 }, 3), { ...three, revision: 5 }, 'a stopped world gets the same');
 });
 
 test("the hub's rules learn of added shards by an entry, also after a restore", () => {

@@ -80,3 +80,19 @@ test('a new copy that dies before all count it can be withdrawn', { skip: untilN
   await arrives(world, [6, 7, 8, 9]);
   await player.finish();
 });
+
+test(
+  'a node that was down when it left the store sets its folder aside at its start',
+  { skip: untilNight },
+  async () => {
+    const world = await withNewNode();
+    world.join(TEN);
+    await want(world, [6, 7, 9, 10]);
+    await world.until('the new copy counts', () => world.map.store?.includes(TEN) === true, 1);
+    await world.kill(TEN);
+    await want(world, [6, 7, 8, 9]);
+    await arrives(world, [6, 7, 8, 9]);
+    world.join(TEN);
+    assert.equal(world.copyDisks.has(`${TEN}/store`), false);
+  },
+);

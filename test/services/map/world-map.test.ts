@@ -6,6 +6,7 @@ import { nodeId } from '../../../src/base/id.ts';
 import type { MapEdit, MapResult } from '../../../src/services/map/world-map.ts';
 import { nextNodeId } from '../../../src/services/topology/growth.ts';
 import type { Topology } from '../../../src/services/topology/topology.ts';
+import { untilNight } from '../../support/nightly.ts';
 import { REGION, SeedWorld } from '../../support/seed-world.ts';
 
 function addGateway(name: string): MapEdit {
@@ -68,8 +69,25 @@ test('a node writes its map back into a log that has lost it, page by page', asy
   world.node(REGION).adopt(large);
   await world.clock.live(6_000);
   for (const node of world.nodes.values()) {
-    assert.equal(node.topology().revision, 8);
+    assert.equal(node.topology().revision, 7);
     assert.deepEqual(node.topology().nodes, large.nodes);
   }
   assert.deepEqual(world.failures, []);
+});
+
+test('a node with a later map wins over one that wrote an earlier map back first', { skip: untilNight }, async () => {
+  const world = new SeedWorld();
+  await world.ready();
+  const earlier = addGateway('a')({ ...world.topology, revision: 6 }) as Topology;
+  const later = addGateway('b')({ ...earlier, revision: 7 }) as Topology;
+  const away = nodeId(6);
+  const others = [...world.nodes.keys()].filter((id) => id !== away);
+  for (const other of others) world.network.cut(away, other);
+  world.node(away).adopt(later);
+  world.node(REGION).adopt(earlier);
+  while (others.some((id) => world.node(id).topology().revision === undefined)) await world.clock.live(1_000);
+  await world.clock.live(5_000);
+  for (const other of others) world.network.mend(away, other);
+  for (let seconds = 0; seconds < 30 && namesAt(world).length > 1; seconds++) await world.clock.live(1_000);
+  assert.deepEqual(namesAt(world), ['10 a,11 b']);
 });

@@ -1,0 +1,127 @@
+// Nodes that are gone for good in the middle of a change, and the commands that repair the world then.
+import assert from 'node:assert/strict';
+import test from 'node:test';
+
+import { type NodeId, nodeId } from '../../../src/base/id.ts';
+import { withLost } from '../../../src/host/repair/promoting.ts';
+import { groupsWithoutMajority, type Statuses, takeOversIn } from '../../../src/host/status/awaited-members.ts';
+import { stockFeatures } from '../../../src/presets/catalogue.ts';
+import { withAllFeatures } from '../../../src/presets/world-topology.ts';
+import { replaceInMap } from '../../../src/services/map/replaced-nodes.ts';
+import { nextNodeId } from '../../../src/services/topology/growth.ts';
+import { withShardAdded } from '../../../src/services/topology/shards.ts';
+import { seedTopology } from '../../../src/services/topology/topology.ts';
+import { untilNight } from '../../support/nightly.ts';
+import { REGION } from '../../support/seed-world.ts';
+import { type TradingWorld, tradingWorld } from '../../support/trading-world.ts';
+
+function statusesOf(world: TradingWorld, away: readonly number[] = []): Statuses {
+  const statuses = [...world.nodes].filter(([id]) => !away.includes(id)).map(([, node]) => node.status());
+  return new Map(statuses.map((status) => [status.name, status]));
+}
+
+async function killAll(world: TradingWorld, ids: readonly number[]): Promise<void> {
+  await world.resolved(Promise.all(ids.map((id) => world.kill(nodeId(id)))));
+}
+
+/** Does what a supervisor does for `promote GROUP --accept-loss`. It can't reach the nodes in `away`. */
+async function acceptLoss(world: TradingWorld, group: string, away: readonly number[] = []): Promise<void> {
+  await world.clock.live(2_000);
+  const stranded = groupsWithoutMajority(world.map, statusesOf(world, away));
+  const { silent } =
+    stranded.find((each) => each.group === group) ?? assert.fail(`${group} is said to have a majority`);
+  const ids = silent.map(({ id }) => id);
+  assert.ok(!ids.some((id) => world.nodes.has(id) && !away.includes(id)), 'no running node is given up');
+  const topology = withLost(world.map, ids, world.clock.wallMs(), stranded);
+  for (const [id, node] of world.nodes) if (!away.includes(id)) node.adopt(topology);
+  await world.until(`${group} has a leader`, () => {
+    for (const { group: name, node, lost } of takeOversIn(topology, statusesOf(world, away))) {
+      const { id } = topology.nodes.find((each) => each.name === node) ?? assert.fail();
+      world.node(id).operate({ kind: 'take-over', group: name, nodes: lost });
+    }
+    return world.leaderOf(group) !== undefined;
+  });
+}
+
+async function replace(world: TradingWorld, id: number): Promise<NodeId> {
+  const successor = nextNodeId(world.map);
+  await world.change((now) => replaceInMap.edit(now, { kind: 'replace-node', id, host: null }, { running: [] }));
+  world.join(successor);
+  return successor;
+}
+
+test('a group that loses its new members halfway goes on with the loss accepted', async () => {
+  const world = await tradingWorld(1);
+  await world.addNodes(1, 'global');
+  await world.wantMembers('auth', [4, 5, 10]);
+  await world.until(
+    'two members are exchanged',
+    () =>
+      world
+        .namedBy('auth')
+        .join()
+        .match(/^\d,4,5$/) !== null,
+  );
+  await world.clock.live(500);
+  await killAll(world, [4, 5]);
+  await acceptLoss(world, 'auth');
+  for (const id of [4, 5, 10]) await replace(world, id);
+  await world.arrives('auth', [11, 12, 13]);
+  await world.logIn('trader0');
+  assert.deepEqual(world.failures, []);
+});
+
+test("a newcomer that hasn't opened the group doesn't hold up an accepted loss", { skip: untilNight }, async () => {
+  const world = await tradingWorld(1);
+  await killAll(world, [1, 2]);
+  for (const id of await world.addNodes(1, 'global')) world.join(id);
+  await world.wantMembers('auth', [1, 2, 3, 10]);
+  await acceptLoss(world, 'auth');
+  for (const id of [1, 2]) await replace(world, id);
+  await world.arrives('auth', [3, 10, 11, 12]);
+  await world.logIn('trader0');
+});
+
+test('a node from the side that was given up does not overwrite the map', { skip: untilNight }, async () => {
+  const world = await tradingWorld(0);
+  await world.addNodes(1);
+  await world.clock.live(500);
+  const [far, gateway] = [[3, 4, 5, 7].map(nodeId), nodeId(7)];
+  const near = [...world.nodes.keys()].filter((id) => !far.includes(id));
+  for (const one of far) for (const other of near) world.network.cut(one, other);
+  await world.clock.live(3_000);
+  for (const id of [21, 22, 23, 24, 25].map(nodeId)) {
+    const plan = { id, name: `far-${id}`, kind: 'region', host: 'far', peerPort: id, httpPort: 100 + id } as const;
+    const added = world.node(gateway).changeMap((now) => ({ ...now, nodes: [...now.nodes, plan] }));
+    assert.equal((await world.resolved(added)).kind, 'done');
+  }
+  await killAll(world, [3, 4, 5]);
+  await acceptLoss(world, 'world', [gateway]);
+  await replace(world, 3);
+  for (const other of near) world.network.mend(gateway, other);
+  await world.until('all have one map', () => world.node(gateway).topology().retired?.length === 1);
+  assert.deepEqual(world.node(gateway).topology().nodes, world.map.nodes);
+  await replace(world, 4);
+});
+
+test('a region that loses two copies while it has four gets new ones', { skip: untilNight }, async () => {
+  const world = await tradingWorld(0);
+  for (const id of await world.addNodes(1)) world.join(id);
+  await world.want('eu', [8, 9, 10]);
+  await world.until('four copies count', () => world.copiesOf('eu').get(REGION)?.copies.length === 4, 1);
+  await killAll(world, [9, 10]);
+  await world.clock.live(6_000);
+  for (const id of [9, 10]) await replace(world, id);
+  await world.until('eu has arrived', () => world.planOf('eu')?.copies.join() === '8,11,12');
+  assert.deepEqual(world.failures, []);
+});
+
+test('a new shard opens after a founder that never came is replaced', { skip: untilNight }, async () => {
+  const world = await tradingWorld(1, withAllFeatures(seedTopology({ world: 'seed' }), []));
+  await killAll(world, [3]);
+  const members = [1, 2, 3].map(nodeId);
+  await world.change((now) => withShardAdded(now, { count: 2, members, code: { features: stockFeatures } }));
+  await replace(world, 3);
+  await world.arrives('economy-2', [1, 2, 10]);
+  assert.equal(world.groupPlan('economy-2').isOpening, undefined);
+});
