@@ -23,7 +23,7 @@ import { createTable, type TablesState } from '../world/tables/of-tables.ts';
 import type { Fields, InnerFields, Plan } from '../world/tables/plan.ts';
 import type { Table as Stored } from '../world/tables/table.ts';
 import { UndoLog } from '../world/tables/undo-log.ts';
-import type { MovingTimers } from '../world/zones/table-zoning.ts';
+import type { MovingTimers, ZonedState } from '../world/zones/table-zoning.ts';
 import { mustAllowIndexes } from './compound-indexes.ts';
 import {
   type AgainRow,
@@ -38,7 +38,7 @@ import { Call } from './entry.ts';
 import { giveBack, lockedAmount } from './held-record.ts';
 import { type HiddenTables, NAME_MAX } from './hidden-names.ts';
 import { holdings } from './holdings.ts';
-import { joinMaps, withPlotIndexes } from './maps/world-maps.ts';
+import { joinMaps, objectPlaces, withPlotIndexes } from './maps/world-maps.ts';
 import type { Copies } from './mirrors/copies.ts';
 import { mirroredIn } from './mirrors/mirror-source.ts';
 import type { Names } from './names.ts';
@@ -60,6 +60,7 @@ export interface FeatureState extends TablesState, Waiting {
   readonly due: DueWork;
   /** The progress of `due`, for rows that change zones. It's absent if the rows hold all of it. */
   readonly timers: MovingTimers | undefined;
+  readonly placeOfObject: ZonedState['placeOfObject'];
   /** Rows whose rules look around first. */
   readonly turns: TimedRows;
   /** What commands get. */
@@ -213,6 +214,7 @@ export class TablePlans {
       call,
       due,
       timers: due instanceof DueRows ? due : undefined,
+      placeOfObject: objectPlaces(needed),
       turns,
       parts: parts as Context,
       reading: reading as Context,

@@ -61,7 +61,8 @@ export interface Table<Row = unknown, Key = unknown, Free = unknown, Found = unk
   /**
    * Says which zone has a row once its region is split. Name a `t.place` column if rows live where they stand, and each
    * key is used once in a region. Name a `t.player` column if rows follow that player. With `of`, the column has the key
-   * of a row in that table, and both rows stay together: `.zonedBy('beast', { of: 'beasts' })`.
+   * of a row in that table, and both rows stay together: `.zonedBy('beast', { of: 'beasts' })`. If `of` names the feature's
+   * maps, the key is the ID of a map's object, and the row stays with that map: `.zonedBy('id', { of: 'maps' })`.
    */
   zonedBy(column: Extract<keyof Row, string>, options?: { readonly of: string }): Table<Row, Key, Free, Found, Marks>;
 }

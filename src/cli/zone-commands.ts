@@ -13,6 +13,7 @@ interface SplitOptions extends WishCommandOptions {
   readonly on?: string;
   readonly at?: { readonly lat: number; readonly lon: number };
   readonly km?: number;
+  readonly map?: string;
 }
 
 export function zoneCommands(program: Command): void {
@@ -24,6 +25,7 @@ export function zoneCommands(program: Command): void {
     .option('--on <node>', 'the node that runs the zone (default: a free one)')
     .option('--at <lat,lon>', 'move the area around this place, in degrees (default: half of the players)', degrees)
     .option('--km <n>', `how far that area reaches from the place (default: ${DEFAULT_KM})`, wholeNumber(1, KM_MAX))
+    .option('--map <name>', 'in a world with maps, move this map, or half of the instances if it is instanced')
     .addHelpText(
       'after',
       `
@@ -33,13 +35,14 @@ Without it, a run after the first has finished makes another zone.
 Examples:
   bluemarble zone split eu
   bluemarble zone split eu --at 48.857,2.352 --km 15 --on eu-2
+  bluemarble zone split eu --map town
 ${WISH_HELP}`,
     )
     .action((from: string, options: SplitOptions, command: Command) => {
-      const { on = null, at, km } = options;
+      const { on = null, map = null, at, km } = options;
       if (at === undefined && km !== undefined) command.error('error: --km needs --at');
       const around = at === undefined ? null : { ...at, metres: (km ?? DEFAULT_KM) * 1_000 };
-      const wish = { kind: 'split-zone', from, on, around, nonce: randomInt(NONCE_MAX) } as const;
+      const wish = { kind: 'split-zone', from, on, around, map, nonce: randomInt(NONCE_MAX) } as const;
       return sendWish(wish, options, `${from} has handed its tiles to a zone. \`bluemarble status\` shows it.`);
     });
   withWishOptions(zone.command('merge'))

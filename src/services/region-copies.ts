@@ -343,7 +343,11 @@ export class RegionCopies {
     this.#tasks?.add(set, features, () => machine.space.tileOwners);
     this.mapLogs.set(
       number,
-      mapLogOf(set, () => machine.parts()),
+      mapLogOf(
+        set,
+        () => machine.parts(),
+        () => machine.space.zone,
+      ),
     );
     const arrivals = new Arrivals({
       clock,

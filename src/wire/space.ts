@@ -80,6 +80,8 @@ export type SpaceMessage =
       readonly allowedMm: number | undefined;
       /** In a world with maps: the player has walked to `place` since this move of the log. */
       readonly moves?: number;
+      /** With `moves`: the last place that another log of this region has accepted. */
+      readonly from?: Place;
       /** The player comes on foot from another log of this region, or comes back after a failover. */
       readonly inRegion?: InRegion;
     })
@@ -172,6 +174,7 @@ const KINDS = [
   'zone-in',
   'zone-entered',
   'wait',
+  'map-in',
 ] as const;
 /** The tag of the first of `ZONE_KINDS`. */
 const FIRST_ZONE_TAG = 64;
@@ -238,16 +241,17 @@ export function encodeSpaceMessage(message: SpaceMessage): Uint8Array {
 function taggedKindOf(message: Exclude<SpaceMessage, ZoneMessage>): (typeof KINDS)[number] {
   if (message.kind === 'entered' && message.unseenMs !== undefined) return 'zone-entered';
   if (message.kind !== 'enter') return message.kind;
-  if (message.moves !== undefined) return 'come-back';
+  if (message.moves !== undefined) return message.from === undefined ? 'come-back' : 'map-in';
   if (message.allowedMm === undefined) return 'enter';
   return message.inRegion === undefined ? 'walk-in' : 'zone-in';
 }
 
 function writeEntry(writer: ByteWriter, entry: Extract<SpaceMessage, { kind: 'enter' }>): void {
-  const { place, moves, allowedMm, inRegion } = entry;
+  const { place, moves, from, allowedMm, inRegion } = entry;
   writePlace(writer, place);
-  if (moves !== undefined) return void writer.varint(moves);
-  if (allowedMm === undefined) return;
+  if (moves !== undefined) writer.varint(moves);
+  if (moves !== undefined && from !== undefined) writePlace(writer, from);
+  if (moves !== undefined || allowedMm === undefined) return;
   writer.varint(allowedMm);
   if (inRegion !== undefined) writer.varint(inRegion.unseenMs).u8(Number(inRegion.isHandedOver));
 }
@@ -339,7 +343,10 @@ function readOfStay(
       return { kind: 'entered', ...stay, tickMs, sightMetres, unseenMs };
     }
     case 'come-back':
-      return { kind: 'enter', ...stay, place: readPlace(reader), allowedMm: undefined, moves: reader.varint() };
+    case 'map-in': {
+      const entry = { ...stay, place: readPlace(reader), allowedMm: undefined, moves: reader.varint() };
+      return { kind: 'enter', ...entry, ...(kind === 'map-in' && { from: readPlace(reader) }) };
+    }
     case 'placed': {
       const [serial, placedIn, moves] = [reader.varint(), reader.varint(), reader.varint()];
       return { kind, ...stay, serial, placedIn, moves, map: reader.text(), place: readPlace(reader) };

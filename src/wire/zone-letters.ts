@@ -81,6 +81,8 @@ const bodies = {
   gone: stamped,
   /** A publish has replaced these versions of the sender's features. */
   outdated: list(anyText, ANY),
+  /** A feature has changed rows of which every log keeps a copy. */
+  news: object({ feature: anyText, news: anyText }),
 };
 
 export type LetterKind = keyof typeof bodies;

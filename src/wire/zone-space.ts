@@ -58,6 +58,8 @@ const SHAPES = {
   'ask-place': object({ from: log, ...entry }),
   /** `lastLog` had the player within the last minute. */
   'place-found': object({ ...entry, kept: nullable(place), spawn: nullable(place), lastLog: nullable(log) }),
+  /** Ends a stay or an entry, because the log `to` has the player's map. `back` is their last accepted place. */
+  'map-elsewhere': object({ ...stay, to: log, back: place }),
 };
 
 type ZoneKind = keyof typeof SHAPES;

@@ -12,6 +12,7 @@ import type { Parts } from './parts.ts';
 import { argsOf, mayCommand, readable } from './replies.ts';
 import type { ShownRow } from './shown-rows.ts';
 import type { GuardHolder } from './zones/zone-guard.ts';
+import type { ZoneLink } from './zones/zoning.ts';
 
 /** A feature with rules that look around, and the rows that wait for a look. */
 export interface Looking {
@@ -59,6 +60,11 @@ export class SpaceRules {
   /** What the log knows of its region's tiles at its last entry. It's `undefined` in a log without `$zones`. */
   get tileOwners(): TileOwners | undefined {
     return this.#zones.hooks?.owners;
+  }
+
+  /** It's `undefined` in a log without `$zones`. */
+  get zone(): ZoneLink | undefined {
+    return this.#zones.hooks?.link;
   }
 
   /** The command, if its rules ask where the player stands. */

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import test from 'node:test';
+import test, { type TestContext } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import { Bot } from '../../examples/quest/bots/bot.ts';
 import { acceptInvitations, clearVault, leadRaid } from '../../examples/quest/bots/raiding.ts';
@@ -19,26 +19,50 @@ const WORLD = fileURLToPath(new URL('../../examples/quest/world.ts', import.meta
 
 const bossOf = (bot: Bot) => bot.things('field.monsters').find(({ row }) => row['kind'] === 'warden')?.row;
 
+/** Three bots buy their equipment, and enter a vault together. */
+async function raid(t: TestContext, basePort: number): Promise<readonly [Bot, Bot, Bot]> {
+  const urls = [4, 5, 6].map((node) => urlOf(basePort + node));
+  const enter = async (name: string): Promise<Bot> => {
+    const me = await connect<typeof quest>(urls).enter({ name, password: 'correct horse' });
+    t.after(() => me.session.close());
+    const bot = await Bot.enter(me, name);
+    acceptInvitations(bot);
+    await waitUntil('the bot knows its goods and the town', () => bot.goods && bot.party && bot.scenery('vendor'));
+    for (const chore of [equipBest, visitVendor, equipBest]) await chore(bot);
+    return bot;
+  };
+  const bots = await Promise.all([enter('ann'), enter('ben'), enter('cyd')]);
+  const [ann] = bots;
+  await leadRaid(ann, bots);
+  await waitUntil('all are in the vault', () => bots.every(({ map }) => map?.name === 'vault'));
+  return bots;
+}
+
+async function assertRewarded(bots: readonly [Bot, Bot, Bot]): Promise<void> {
+  const [ann] = bots;
+  for (const { me, map } of bots) {
+    assert.equal(map?.name, 'town');
+    const { items } = await me.holdings.mine().orThrow();
+    assert.equal(items.filter(({ kind }) => kind === 'crown').length, 1);
+  }
+  // The monsters of the vault give 474 points. Each bot was near for the boss's 300, and none got a kill twice.
+  const { rows } = await ann.me.ladder.best().orThrow();
+  assert.equal(rows.length, 3);
+  assert.ok(rows.every(({ points }) => points >= 100));
+  assert.equal(
+    rows.reduce((sum, { points }) => sum + points, 0),
+    474,
+  );
+}
+
 test(
   'bots beat the boss while the primary and the leader die, and each gets one crown',
   { skip: untilNight },
   async (t) => {
     const { world, basePort } = await upSmall(t, '--world', WORLD, '--json');
     await until(world, allUp);
-    const urls = [4, 5, 6].map((node) => urlOf(basePort + node));
-    const enter = async (name: string): Promise<Bot> => {
-      const me = await connect<typeof quest>(urls).enter({ name, password: 'correct horse' });
-      t.after(() => me.session.close());
-      const bot = await Bot.enter(me, name);
-      acceptInvitations(bot);
-      await waitUntil('the bot knows its goods and the town', () => bot.goods && bot.party && bot.scenery('vendor'));
-      for (const chore of [equipBest, visitVendor, equipBest]) await chore(bot);
-      return bot;
-    };
-    const bots = await Promise.all([enter('ann'), enter('ben'), enter('cyd')]);
+    const bots = await raid(t, basePort);
     const [ann] = bots;
-    await leadRaid(ann, bots);
-    await waitUntil('all are in the vault', () => bots.every(({ map }) => map?.name === 'vault'));
     const runs = Promise.all(bots.map((bot) => clearVault(bot, bots)));
 
     await waitUntil('the boss is wounded', () => Number(bossOf(ann)?.['hp']) < 500);
@@ -52,19 +76,35 @@ test(
     await order(world, { kind: 'kill', nodes: ['leader:economy'] });
     await runs;
 
-    for (const { me, map } of bots) {
-      assert.equal(map?.name, 'town');
-      const { items } = await me.holdings.mine().orThrow();
-      assert.equal(items.filter(({ kind }) => kind === 'crown').length, 1);
+    await assertRewarded(bots);
+  },
+);
+
+test(
+  'bots shop in one zone and fight in another, which is merged during the fight',
+  { skip: untilNight },
+  async (t) => {
+    const { world, basePort } = await upSmall(t, '--world', WORLD, '--json');
+    await until(world, allUp);
+    const operate = async (...words: string[]): Promise<void> => {
+      const { code, err } = await runCommand([...words, '--data', world.folder]);
+      assert.equal(code, 0, err);
+    };
+    for (const map of ['town', 'vault']) {
+      await operate('node', 'add', map, '--kind', 'region');
+      await operate('zone', 'split', 'east', '--map', map, '--on', map);
     }
-    // The monsters of the vault give 474 points. Each bot was near for the boss's 300, and none got a kill twice.
-    const { rows } = await ann.me.ladder.best().orThrow();
-    assert.equal(rows.length, 3);
-    assert.ok(rows.every(({ points }) => points >= 100));
-    assert.equal(
-      rows.reduce((sum, { points }) => sum + points, 0),
-      474,
-    );
+    const bots = await raid(t, basePort);
+    let zone = '';
+    await until(world, ({ regions }) => {
+      zone = regions.find(({ primary, players }) => primary === 'vault' && players === 3)?.region ?? '';
+      return zone !== '';
+    });
+    const runs = Promise.all(bots.map((bot) => clearVault(bot, bots)));
+    await waitUntil('the boss is wounded', () => Number(bossOf(bots[0])?.['hp']) < 700);
+    await operate('zone', 'merge', zone);
+    await runs;
+    await assertRewarded(bots);
   },
 );
 

@@ -156,6 +156,10 @@ export class TestLink implements PlayerLink {
     return id;
   }
 
+  sendMotion(bytes: Uint8Array): void {
+    this.#world.players.binary(this, bytes);
+  }
+
   outcome(id: number): Json | undefined {
     return this.frames.find((frame) => frame['id'] === id)?.['outcome'] as Json | undefined;
   }

@@ -2,7 +2,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import demo from '../../examples/demo.ts';
-import keep from '../../examples/keep.ts';
 import { feature } from '../../src/authoring/feature.ts';
 import { type Table, table } from '../../src/authoring/table.ts';
 import { world } from '../../src/authoring/world.ts';
@@ -34,16 +33,12 @@ test('the default world and the demo can be zoned, and keep chat, crafting and s
   }
 });
 
-test('each example with places, visits or mirrors on the Earth can be zoned', async () => {
-  for (const name of ['arena', 'boss', 'healers', 'potions', 'stalls', 'wolves', 'woods']) {
+test('each example with places, visits or mirrors can be zoned', async () => {
+  for (const name of ['arena', 'boss', 'dungeon', 'healers', 'keep', 'potions', 'stalls', 'wolves', 'woods']) {
     const { default: own } = (await import(`../../examples/${name}.ts`)) as { default: readonly Feature[] };
     const { zoned, faults } = zonesOf(own);
     assert.deepEqual([zoned.length > 0, faults], [true, []], name);
   }
-});
-
-test('a world with maps is named as not zonable', () => {
-  assert.match(zonesOf(keep).faults.join(), /^the world has maps/);
 });
 
 test('each table without a safe slot gets a sentence that says what to write', () => {

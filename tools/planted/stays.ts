@@ -12,7 +12,7 @@ export const inStays: readonly PlantedFault[] = [
   {
     name: 'stays-are-not-saved',
     what: 'a checkpoint lacks the stays, so a failover loses confirmed moves',
-    changes: [{ file: 'world/maps/plots.ts', from: `, this.stays.rows]`, to: `]` }],
+    changes: [{ file: 'world/maps/plots.ts', from: `, this.stays.rows,`, to: `,` }],
   },
   {
     name: 'player-keeps-their-instance',
@@ -24,6 +24,6 @@ export const inStays: readonly PlantedFault[] = [
   {
     name: 'plots-are-in-sight',
     what: 'plots lie so close that players could see into the next one',
-    changes: [{ file: 'world/maps/plot-grid.ts', from: `PLOT_UNITS = 2 ** 20;`, to: `PLOT_UNITS = 2 ** 19;` }],
+    changes: [{ file: 'world/maps/plot-grid.ts', from: `PLOT_SHIFT = 20;`, to: `PLOT_SHIFT = 19;` }],
   },
 ];

@@ -12,15 +12,18 @@ import { isIdle, vouched } from '../../world/idle-promise.ts';
 import { partsOf } from '../../world/log-parts.ts';
 import type { LaidMap } from '../../world/maps/laid-map.ts';
 import type { PlotsFeature } from '../../world/maps/maps-change.ts';
+import { PlotZoning } from '../../world/maps/plot-zoning.ts';
 import { holdsMaps, Plots, type WorldMaps } from '../../world/maps/plots.ts';
+import { savedPlots } from '../../world/maps/saved-plots.ts';
 import { STAYS } from '../../world/maps/stays.ts';
 import { PLOTS, saveStays } from '../../world/maps/terrain.ts';
 import { nestedContextOf } from '../../world/nested-context.ts';
 import type { Visitors } from '../../world/region-visits.ts';
-import { ofTables } from '../../world/tables/of-tables.ts';
+import { ABSENT_MS, zoneGuardOf, zoneHooksOf } from '../../world/zones/zone-guard.ts';
 import { type RuleOptions, runRule } from '../entry.ts';
 import type { FeatureState } from '../feature-state.ts';
 import type { OpenedRun } from '../plan.ts';
+import { ZonedRules } from '../zones/zoned-rules.ts';
 import { gameMapOf } from './game-map.ts';
 
 // Logs are replayed to what they came to, so these figures stay as they are.
@@ -38,21 +41,26 @@ export interface OpenedRules {
 
 export function plotsFeature(maps: WorldMaps, hearers: readonly OpenedRules[]): Feature<Plots> {
   const heard = { args: visitor, value: nothing, refusals: [] };
-  const cameOrWent = command('service', heard, ({ instances, stays }: Plots, { player }, { nowMs }) => {
-    instances.review(stays.of(player).map.id, nowMs);
+  const cameOrWent = command('service', heard, ({ instances, stays, copies }: Plots, { player }, context) => {
+    copies.link = zoneHooksOf(context)?.link;
+    instances.review(stays.of(player).map.id, context.nowMs);
     return done(null);
   });
   return vouched<PlotsFeature<Plots>>({
-    ...ofTables<Plots>((needed) => new Plots(maps, needed.get(REGION_VISITS) as Visitors)),
+    ...savedPlots((needed) => new Plots(maps, needed.get(REGION_VISITS) as Visitors, new ZonedRules(PLOTS))),
     name: PLOTS,
     atlas: maps.atlas,
     promise: 'regional',
     version: 1,
     needs: [REGION_VISITS],
+    zoning: new PlotZoning(),
     stockTraits: { personal: { tables: { [STAYS]: { areDeleted: true } } } },
     commands: {
-      save: command('service', saveStays, ({ stays }: Plots, saved) => {
-        for (const each of saved) if (each.player > 0) stays.save(each);
+      save: command('service', saveStays, ({ stays }: Plots, saved, context) => {
+        for (const each of saved.filter(({ player }) => player > 0)) {
+          zoneGuardOf(context)?.touches(each.player);
+          stays.save(each);
+        }
         return done(null);
       }),
       [JOINED]: cameOrWent,
@@ -63,11 +71,18 @@ export function plotsFeature(maps: WorldMaps, hearers: readonly OpenedRules[]): 
     // oxlint-disable-next-line eslint/max-params -- logs hand the context to those that name it
     advance(plots, nowMs, _tell, _here, context) {
       if (context === undefined) return;
-      if (!plots.register.isSettled) plots.register.settle(nowMs, holdsMaps(context.here) ? nowMs : null);
+      plots.copies.link = zoneHooksOf(context)?.link;
+      if (!plots.register.isSettled) {
+        plots.register.settle(nowMs, holdsMaps(context.here) ? nowMs : null);
+        plots.copies.tellMaps();
+      }
       plots.instances.advance(nowMs);
       openMaps(plots, hearers, context);
     },
-    after: (plots, context) => openMaps(plots, hearers, context),
+    after(plots, context) {
+      // `$zones` has ended its work by now, and would miss what the rules touch. The next entry begins with them.
+      if (zoneHooksOf(context) === undefined) openMaps(plots, hearers, context);
+    },
     due({ register: { isSettled, rows } }) {
       if (!isSettled) return 0;
       const dueMs = Math.min(Number(rows.least('opensAtMs') ?? Infinity), Number(rows.least('dueAtMs') ?? Infinity));
@@ -77,35 +92,47 @@ export function plotsFeature(maps: WorldMaps, hearers: readonly OpenedRules[]): 
   });
 }
 
-function openMaps({ register }: Plots, hearers: readonly OpenedRules[], context: EntryContext): void {
-  for (let room = OPENED_MAX; room > 0; room--) {
+function openMaps({ register, copies }: Plots, hearers: readonly OpenedRules[], context: EntryContext): void {
+  for (let room = OPENED_MAX; room > 0;) {
     const row = register.rows.first('opensAtMs');
-    const map = row && register.withId(row.id);
-    if (row === undefined || map === undefined || (row.opensAtMs ?? Infinity) > context.nowMs) return;
+    if (row === undefined || (row.opensAtMs ?? Infinity) > context.nowMs) return;
+    register.rows.update(row.id, { opensAtMs: null });
+    // Another zone has the map, or has newer code. The move of its plot, or that code, makes it due again.
+    const map = copies.serves(row.plot) ? register.withId(row.id) : undefined;
+    if (map === undefined) continue;
+    room -= 1;
     const wasTold = ({ feature, formerly }: OpenedRules): boolean =>
       row.told.some((name) => name === feature || name === formerly);
-    register.rows.update(row.id, { opensAtMs: null });
-    const told = hearers.filter((each) => wasTold(each) || runOpened(each, map, context));
+    const ends = hearers.map((each) => (wasTold(each) ? 'done' : runOpened(each, map, context)));
+    const told = hearers.filter((_, at) => ends[at] === 'done');
     // A rule may have closed the instance.
     const isOwed = told.length < hearers.length && register.open(row.id) !== undefined;
-    const opensAtMs = isOwed ? context.nowMs + AGAIN_MS : null;
+    const opensAtMs = isOwed ? context.nowMs + (ends.includes('absent') ? ABSENT_MS : AGAIN_MS) : null;
     register.rows.update(row.id, { told: told.map(({ feature }) => feature), opensAtMs });
   }
 }
 
-/** Returns whether all rules of the feature have taken effect. Otherwise none has. */
-function runOpened({ feature, runs, options }: OpenedRules, map: LaidMap, context: EntryContext): boolean {
+/** With `done`, all rules of the feature have taken effect, and otherwise none. `absent` ones needed a player of another zone. */
+function runOpened(
+  { feature, runs, options }: OpenedRules,
+  map: LaidMap,
+  context: EntryContext,
+): 'done' | 'failed' | 'absent' {
   const state = partsOf(context).find((part) => part.feature.name === feature)?.state as FeatureState;
   const within = nestedContextOf(context);
   const takeBack = within.mark();
+  const isAbsent = (): boolean => zoneGuardOf(context)?.wasAbsent() === true;
   try {
     const isDone = (run: OpenedRun): boolean =>
-      runRule(state, context, options, (given) => run(given, gameMapOf(map))).kind === 'done';
-    if (runs.every(isDone)) return true;
-    takeBack();
+      runRule(state, context, { ...options, staysHere: true }, (given) => run(given, gameMapOf(map))).kind === 'done';
+    const end = runs.every(isDone) ? 'done' : 'failed';
+    const checked = isAbsent() ? 'absent' : end;
+    if (checked !== 'done') takeBack();
+    return checked;
   } catch (cause) {
     takeBack();
+    if (isAbsent()) return 'absent';
     within.failed(options.at, cause);
+    return 'failed';
   }
-  return false;
 }

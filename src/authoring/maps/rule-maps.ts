@@ -6,6 +6,7 @@ import { OBJECT_IDS, PLAYER_SPEED_MAX } from '../../world/maps/atlas.ts';
 import { plotAt } from '../../world/maps/plot-grid.ts';
 import { holdsMaps, type Plots } from '../../world/maps/plots.ts';
 import { canSeeOn, walkOn } from '../../world/maps/walks.ts';
+import { zoneHooksOf } from '../../world/zones/zone-guard.ts';
 import type { Call, Entry } from '../entry.ts';
 import { gameMapOf, objectsOf } from './game-map.ts';
 import type { Maps } from './maps-api.ts';
@@ -33,7 +34,7 @@ export function readMaps(plots: Plots, placeNow: (place: Spot) => Place = standi
         `maps.at() got ${JSON.stringify(place)}, which is on no map: pass a place from a map, such as map.spawn`,
       );
     },
-    of: (player) => gameMapOf(plots.stayOf(mustBePlayer(player, 'maps.of')).map),
+    of: (player) => gameMapOf(plots.stayOf(playerOf(plots, player, 'maps.of')).map),
     object(id) {
       const map = register.withId(Math.floor(id / OBJECT_IDS));
       return map && objectsOf(map).get(id);
@@ -57,7 +58,7 @@ export function mapsApi(plots: Plots, call: Call): Maps {
     walk: (from, to, speed) => walkOn(plots, from, to, { speed, nowMs: call.nowMs }),
     canSee: (from, to) => canSeeOn(plots, from, to, call.nowMs),
     open(name, { lastsMs } = {}) {
-      mustHoldMaps(call, 'maps.open');
+      beginChange(plots, call, 'maps.open');
       const blueprint = plots.maps.atlas.blueprints.get(name);
       if (blueprint?.isInstanced !== true)
         throw new InvalidInputError(`"${name}" is no instanced map: list it under instanced in tilemaps()`);
@@ -67,17 +68,18 @@ export function mapsApi(plots: Plots, call: Call): Maps {
       return instance && gameMapOf(instance);
     },
     close(instance, { inMs = 0 } = {}) {
-      mustHoldMaps(call, 'maps.close');
+      beginChange(plots, call, 'maps.close');
       if (typeof instance?.id !== 'number' || register.withId(instance.id)?.isInstance === false)
         throw new InvalidInputError('maps.close() closes only instances: pass a map whose isInstance is true');
       mustBeSpan(inMs, 'inMs', 0);
       instances.closeAt(instance.id, call.nowMs + inMs, call.nowMs);
+      plots.copies.tell({ kind: 'closes', id: instance.id, atMs: call.nowMs + inMs });
     },
     setSpeed(player, metresPerSecond) {
-      mustHoldMaps(call, 'maps.setSpeed');
+      beginChange(plots, call, 'maps.setSpeed');
       if (typeof metresPerSecond !== 'number' || !(metresPerSecond >= 0 && metresPerSecond <= PLAYER_SPEED_MAX))
         throw new InvalidInputError(`${metresPerSecond} is no speed: pass 0 to ${PLAYER_SPEED_MAX} metres per second`);
-      stays.setSpeed(mustBePlayer(player, 'maps.setSpeed'), metresPerSecond);
+      stays.setSpeed(playerOf(plots, player, 'maps.setSpeed'), metresPerSecond);
     },
   };
 }
@@ -86,7 +88,7 @@ export function mapsApi(plots: Plots, call: Call): Maps {
 export function moveOnMaps(plots: Plots, call: Call): (player: number, to: Spot) => void {
   const { register, instances, stays } = plots;
   return (player, to) => {
-    mustHoldMaps(call, 'move');
+    beginChange(plots, call, 'move');
     const place = placeAt(spot.parse(to, 'the place of move()'), call.nowMs);
     const map = register.open(register.at(place)?.id ?? 0);
     if (map === undefined)
@@ -97,7 +99,7 @@ export function moveOnMaps(plots: Plots, call: Call): (player: number, to: Spot)
         `move() can't put a player on tile ${Math.floor(x)}, ${Math.floor(y)} of "${map.name}": choose a tile of ground`,
       );
     }
-    const left = stays.of(mustBePlayer(player, 'move')).map;
+    const left = stays.of(playerOf(plots, player, 'move')).map;
     stays.move(player, { map, place }, call.movesFrom(player));
     if (left === map) return;
     instances.review(left.id, call.nowMs);
@@ -108,10 +110,13 @@ export function moveOnMaps(plots: Plots, call: Call): (player: number, to: Spot)
 /** The primary notes places before earlier entries apply. So an entry behind a portal may have those of the old map. */
 export function onMapOfStay(plots: Plots, entry: Entry): Entry {
   const { at, player, look } = entry;
-  const own = at === undefined || !player ? undefined : placeOnOtherMap(plots, player, at);
+  const zone = zoneHooksOf(entry)?.link;
+  const corrected = (whose: number, seen: Place): Place | undefined =>
+    zone?.has(whose) === false ? undefined : placeOnOtherMap(plots, whose, seen);
+  const own = at === undefined || !player ? undefined : corrected(player, at);
   const placed = own === undefined ? entry : { ...entry, at: own };
-  if (!look?.located?.some((each) => placeOnOtherMap(plots, each.player, each))) return placed;
-  const located = look.located.map((each) => ({ ...each, ...placeOnOtherMap(plots, each.player, each) }));
+  if (!look?.located?.some((each) => corrected(each.player, each))) return placed;
+  const located = look.located.map((each) => ({ ...each, ...corrected(each.player, each) }));
   return { ...placed, look: { ...look, located } };
 }
 
@@ -131,16 +136,21 @@ function listedNames({ maps }: Plots): string {
   return blueprints.map(({ name }) => name).join(', ');
 }
 
-function mustHoldMaps({ here }: Call, method: string): void {
+/** Throws unless this log may change maps. In a region with zones, it lets the other logs hear of the change. */
+function beginChange({ copies }: Plots, { here }: Call, method: string): void {
+  copies.link = zoneHooksOf({ here })?.link;
   if (holdsMaps(here)) return;
   throw new InvalidInputError(
     `${method}() ran in the region ${here.name}, but the maps lie in another: name no region in the call or event`,
   );
 }
 
-function mustBePlayer(player: number, method: string): number {
-  if (Number.isSafeInteger(player) && player > 0) return player;
-  throw new InvalidInputError(`${method}() needs a player's number, and got ${String(player)}`);
+/** Checks the number of a player whose stay the rule needs. In a region with zones, the log then fetches that stay. */
+function playerOf({ zoned }: Plots, player: number, method: string): number {
+  if (!Number.isSafeInteger(player) || player <= 0)
+    throw new InvalidInputError(`${method}() needs a player's number, and got ${String(player)}`);
+  zoned?.guard?.touches(player);
+  return player;
 }
 
 function mustBeSpan(ms: number, option: string, min: number): void {

@@ -2,10 +2,11 @@
 //
 // In a world with maps, every regional feature needs `$plots`, whether it lists the maps or not. Its `move` writes
 // stays, and its rows vanish with their instance.
+import type { LatLon } from '../../base/earth.ts';
 import { InvalidInputError } from '../../base/errors.ts';
 import type { DoorColumn } from '../../wire/map-calls.ts';
 import type { NeededStates } from '../../world/feature.ts';
-import type { Atlas } from '../../world/maps/atlas.ts';
+import { type Atlas, OBJECT_IDS } from '../../world/maps/atlas.ts';
 import { type PlacedColumns, type PlacedTable, plotIndexes } from '../../world/maps/placed-rows.ts';
 import type { Plots, WorldMaps } from '../../world/maps/plots.ts';
 import { PLOTS } from '../../world/maps/terrain.ts';
@@ -62,6 +63,12 @@ export function joinMaps({ maps }: FeaturePlan, needed: NeededStates, state: New
   }
   state.call.placed = (entry) => onMapOfStay(plots, entry);
   return { move: moveOnMaps(plots, state.call) };
+}
+
+/** Returns `undefined` in a world without maps. */
+export function objectPlaces(needed: NeededStates): ((id: number) => LatLon | undefined) | undefined {
+  const plots = needed.get(PLOTS) as Plots | undefined;
+  return plots && ((id) => plots.register.withId(Math.floor(id / OBJECT_IDS))?.spawn);
 }
 
 function refuseMisuse(name: string, { guarantee, parts, '~plan': plan }: SomeFeature, hasMaps: boolean): void {

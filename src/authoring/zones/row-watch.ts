@@ -8,7 +8,7 @@ import { keysOf } from '../../world/tables/plan.ts';
 import type { AnyRow } from '../../world/tables/row-form.ts';
 import type { Value } from '../../world/tables/slots.ts';
 import type { Table } from '../../world/tables/table.ts';
-import { keyText, type ZonedTable } from '../../world/zones/table-zoning.ts';
+import { isPlaced, keyText, type ZonedTable } from '../../world/zones/table-zoning.ts';
 import type { ZoneGuard } from '../../world/zones/zoning.ts';
 
 /** Holds the guard of the rule under way. */
@@ -41,7 +41,7 @@ export class RowWatch {
   finds(key: Value | AnyRow): void {
     const values = typeof key === 'object' && key !== null ? key : { [this.#keys[0] as string]: key };
     const { kind, column } = this.#table.home;
-    if (kind !== 'place' && this.#keys.includes(column)) this.#needsSlot(values[column]);
+    if (!isPlaced(this.#table.home) && this.#keys.includes(column)) this.#needsSlot(values[column]);
     else if (kind === 'player') this.scans('by a key without its player');
     else this.#needsRow(values);
   }
@@ -50,7 +50,7 @@ export class RowWatch {
   writes(values: AnyRow): void {
     const { home, hasId } = this.#table;
     // Another log may have a row with this key already.
-    if (home.kind === 'place' && !hasId) this.#needsRow(values);
+    if (isPlaced(home) && !hasId) this.#needsRow(values);
     else this.#needsSlot(values[home.column]);
   }
 

@@ -22,11 +22,12 @@ export function tableHomes(feature: string, plan: FeaturePlan): TableHomes {
   const homes = new Map<string, Home>();
   const faults: string[] = [];
   for (const [part, table] of tables) {
-    const home = homeOf(table, feature);
+    const isOnMaps = '~atlas' in (plan.parts[table.zoned?.of ?? ''] ?? {});
+    const home = isOnMaps ? objectHome(table) : homeOf(table, feature);
     const fault =
       typeof home === 'string'
         ? home
-        : (anchorFault(table, tables, feature) ??
+        : ((isOnMaps ? undefined : anchorFault(table, tables, feature)) ??
           homeFault(table, home) ??
           savedFault(table, plan.saved?.tables[part]));
     if (fault !== undefined) faults.push(`${feature}.${part} ${fault}`);
@@ -45,6 +46,12 @@ function homeOf(table: Table, feature: string): Home | string {
   if (having(table, 'place').includes(column)) return { kind: 'place', column };
   if (playersOf(table).includes(column)) return { kind: 'player', column };
   return `is zoned by "${column}", which is no t.place and no t.player: name its table, as in .zonedBy('${column}', { of: 'beasts' })`;
+}
+
+function objectHome(table: Table): Home | string {
+  const { column = '', of } = table.zoned ?? {};
+  if (having(table, 'key').join() === column && !hasId(table)) return { kind: 'object', column };
+  return `belongs to an object of "${of}": make "${column}" its only key, and store the object's ID there`;
 }
 
 function inferredHome(table: Table): Home | undefined {

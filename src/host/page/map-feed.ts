@@ -13,7 +13,7 @@ export class MapFeed {
   readonly #ask: (path: string) => Promise<Uint8Array | undefined>;
   #turn = 0;
 
-  /** `ask` asks the primary of the maps' region. It resolves to `undefined` if nobody answers. */
+  /** `ask` asks the primaries of the maps' region and its zones. It resolves to `undefined` if nobody answers. */
   constructor(ask: (path: string) => Promise<Uint8Array | undefined>) {
     this.#ask = ask;
   }

@@ -20,6 +20,7 @@ import {
 } from '../../wire/watch.ts';
 import { NEWEST_PARCELS_MAX, newestParcels } from '../../demo/land.ts';
 import { nameOf, ownerOfName } from '../../system/names.ts';
+import { joinedMapAnswers } from '../../wire/joined-map-views.ts';
 import { MAPS_ORIGIN } from '../../world/maps/terrain.ts';
 import { regionAt } from '../../world/space/region-map.ts';
 import { worldName } from '../../world/names/world-name.ts';
@@ -196,14 +197,18 @@ export class PageBroadcaster implements PlayerListener {
     for (const page of this.#pages.values()) if (text !== undefined) page.offer(text);
   }
 
-  /** Asks the node that the latest look has as the primary. Until placement names one, that is the first copy. */
+  /** Asks the primaries of the maps' region and its zones, by the latest look. Until placement names one, that is the first copy. */
   async #askForMaps(path: string): Promise<Uint8Array | undefined> {
-    const plan = regionAt(this.#topology.regions, MAPS_ORIGIN);
-    const view = this.#latest?.watch.view.regions.find(({ region }) => region === plan?.name);
+    const { regions, nodes } = this.#topology;
+    const own = this.#facts.hasMaps === true ? regionAt(regions, MAPS_ORIGIN)?.number : undefined;
+    const logs = regions.filter(({ number, zoneOf = number, isSpare }) => zoneOf === own && isSpare !== true);
     const isPrimary = ({ id, name }: NodePlan): boolean =>
-      view?.primary === undefined ? id === plan?.copies[0] : name === view.primary;
-    const primary = this.#facts.hasMaps === true ? this.#topology.nodes.find(isPrimary) : undefined;
-    return primary && askNode(primary, path, this.#options.authorization);
+      logs.some((plan) => {
+        const view = this.#latest?.watch.view.regions.find(({ region }) => region === plan.name);
+        return view?.primary === undefined ? id === plan.copies[0] : name === view.primary;
+      });
+    const asked = nodes.filter(isPrimary).map((node) => askNode(node, path, this.#options.authorization));
+    return joinedMapAnswers(await Promise.all(asked));
   }
 
   /** Beyond `NEWEST_PARCELS_MAX` parcels those that were claimed last are shown. */

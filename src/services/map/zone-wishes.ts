@@ -2,7 +2,7 @@
 //
 // It only writes the goal. The primaries move the tiles (`services/zones/tile-mover.ts`).
 import { integer, nullable, object, oneOf } from '../../wire/schema.ts';
-import { takenAround } from '../topology/growth-fields.ts';
+import { takenAround, takenMap } from '../topology/growth-fields.ts';
 import type { RegionPlan, Topology } from '../topology/topology.ts';
 import { type SplitWish, withZoneMerged, withZoneSplit, zoneOfSplit } from '../zones/zone-edits.ts';
 import { plainName } from './log-members.ts';
@@ -24,6 +24,7 @@ export const splitZone: WishKind<SplitZone> = {
     from: plainName,
     on: nullable(plainName),
     around: nullable(takenAround),
+    map: nullable(takenMap),
     nonce: integer(0, Number.MAX_SAFE_INTEGER),
   }),
   edit: (now, wish, { code, running }) =>
@@ -48,8 +49,9 @@ function clausesOf(now: Topology, zone: RegionPlan): readonly string[] {
   return tileClauses(now, [zone]);
 }
 
-function noTiles({ from, around }: SplitWish): string {
+function noTiles({ from, around, map = null }: SplitWish): string {
+  if (map !== null) return `Nothing has moved, because other zones have "${map}". \`bluemarble status\` lists them.`;
   return around === null
-    ? `No tile has moved, because ${from} has no players outside one smallest tile. Name a place with --at to move it whole.`
+    ? `No tile has moved, because ${from} has no players outside one smallest tile or map. To move it whole, name it with --at or --map.`
     : `No tile has moved, because ${from} has none at that place. \`bluemarble status\` lists its zones.`;
 }

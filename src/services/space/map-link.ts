@@ -8,6 +8,7 @@ import { MAP_PUSH, type MapNews } from '../../wire/map-calls.ts';
 import { type Correction, encodeCorrection } from '../../wire/motion.ts';
 import { formatPush } from '../../wire/player.ts';
 import type { Placement } from '../../wire/space.ts';
+import type { ZoneMessageOf } from '../../wire/zone-space.ts';
 import { MapPresence } from '../../world/space/walking/map-presence.ts';
 import type { TilePages } from './tile-pages.ts';
 
@@ -21,6 +22,10 @@ export class MapLink {
   readonly presence: MapPresence;
   /** It's set once the client has called `position.appear`. */
   mapViewer: MapViewer | undefined;
+  /** The log that has the player's map, once a log has named one. */
+  log: number | undefined;
+  /** The last place that the former log has accepted. It's set while the player changes logs. */
+  #from: Place | undefined;
   readonly #viewer: { offer(frame: Uint8Array): boolean };
   readonly #pages: Pick<TilePages, 'named'>;
 
@@ -28,6 +33,22 @@ export class MapLink {
     this.presence = new MapPresence(nowMs);
     this.#viewer = viewer;
     this.#pages = pages;
+  }
+
+  get isChangingLogs(): boolean {
+    return this.#from !== undefined;
+  }
+
+  /** What a primary needs to let the player go on. */
+  get claim(): (MapPresence['claim'] & { readonly from?: Place }) | undefined {
+    const { claim } = this.presence;
+    return claim && this.#from ? { ...claim, from: this.#from } : claim;
+  }
+
+  /** A log that only passes the player on knows an older place than the one that had them. */
+  goesTo({ to, back }: ZoneMessageOf<'map-elsewhere'>): void {
+    this.log = to;
+    this.#from ??= back;
   }
 
   /**
@@ -42,6 +63,7 @@ export class MapLink {
     const isTold = place === null || sequence === undefined || this.correct({ sequence, reason: 'moved', ...place });
     if (!isTold && this.mapViewer === undefined) return false;
     this.presence.passedOn(epoch, placement);
+    this.#from = undefined;
     return true;
   }
 

@@ -10,10 +10,15 @@ import type { MapLog } from './map-space.ts';
 const SAVE = { name: `${PLOTS}.save`, shape: saveStays };
 
 /** `partsNow` returns another list after each restore or change of rules. */
-export function mapLogOf(set: Pick<ReplicaSet, 'propose'>, partsNow: () => readonly Part[]): MapLog {
+export function mapLogOf(
+  set: Pick<ReplicaSet, 'propose'>,
+  partsNow: () => readonly Part[],
+  zone: Required<MapLog>['zone'] = () => undefined,
+): MapLog {
   let parts: readonly Part[] | undefined;
   let plots: Part | undefined;
   return {
+    zone,
     terrain() {
       if (parts !== partsNow()) {
         parts = partsNow();

@@ -8,21 +8,24 @@ import { packTiles } from '../../wire/map-calls.ts';
 import type { SpaceMessage } from '../../wire/space.ts';
 import { SAVED_STAYS_MAX, type SavedStay, type Terrain } from '../../world/maps/terrain.ts';
 import { Residents } from '../../world/space/residents.ts';
-import { MapRegion } from '../../world/space/walking/map-region.ts';
+import { MapRegion, type MapZone } from '../../world/space/walking/map-region.ts';
 import type { RegionPlan } from '../topology/topology.ts';
+import { MapCrossings, type MapCrossingsOptions } from './map-crossings.ts';
 
 /** The primary saves a batch, and repeats unconfirmed news, at most this often. */
 const REPEAT_MS = 200;
 
-/** The log of the region that holds the maps. */
+/** A log of the region that holds the maps. */
 export interface MapLog {
   /** Returns `undefined` while the log has no maps. */
   terrain(): Terrain | undefined;
+  /** Returns `undefined` while the region has no zones. */
+  zone?(): MapZone | undefined;
   /** Proposes `$plots.save`, and calls `done` once. */
   save(stays: readonly SavedStay[], done: (isApplied: boolean) => void): void;
 }
 
-export interface MapSpaceOptions {
+export interface MapSpaceOptions extends Pick<MapCrossingsOptions, 'admit' | 'wantsRows'> {
   readonly plan: RegionPlan;
   readonly log: MapLog;
   toGateway(gateway: NodeId, message: SpaceMessage): void;
@@ -31,6 +34,7 @@ export interface MapSpaceOptions {
 export class MapSpace {
   readonly region: MapRegion;
   readonly residents: Residents;
+  readonly crossings: MapCrossings;
   readonly #o: MapSpaceOptions;
   /** A publish can take the maps away just before the space closes. Until then, the last ones apply. */
   #lastTerrain: Terrain | undefined;
@@ -41,8 +45,10 @@ export class MapSpace {
 
   constructor(options: MapSpaceOptions) {
     this.#o = options;
-    this.region = new MapRegion({ ...options.plan, terrain: () => this.#terrain });
+    const log = { terrain: () => this.#terrain, zone: () => options.log.zone?.() };
+    this.region = new MapRegion({ ...options.plan, ...log });
     this.residents = new Residents(this.region);
+    this.crossings = new MapCrossings({ ...options, ...log, region: this.region, residents: this.residents });
   }
 
   get isReady(): boolean {
@@ -56,6 +62,7 @@ export class MapSpace {
   /** Call it after each phase of a tick. */
   turned(nowMs: number): void {
     if (this.#state === 'behind') this.#catchUp();
+    this.crossings.turn(nowMs);
     if (nowMs >= this.#repeatAtMs) {
       this.#repeatAtMs = nowMs + REPEAT_MS;
       this.#told.clear();
@@ -82,7 +89,9 @@ export class MapSpace {
 
   sendTiles(gateway: NodeId, { hash, from }: Extract<SpaceMessage, { kind: 'want-tiles' }>): void {
     const map = Array.from(this.#terrain.all()).find((each) => each.hash === hash);
-    const tiles = map?.tiles.grid.tiles ?? new Uint8Array(0);
+    // A zone may have opened an instance of which this log has yet to hear.
+    const unheard = this.#o.log.zone?.() && this.#terrain.gridWith?.(hash);
+    const tiles = (map?.tiles.grid ?? unheard)?.tiles ?? new Uint8Array(0);
     this.#o.toGateway(gateway, { kind: 'tiles', hash, from, count: tiles.length, packed: packTiles(tiles, from) });
   }
 

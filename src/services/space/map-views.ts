@@ -64,9 +64,10 @@ export function mapViewsOf(watched: WatchedMaps, { wantsList, wishes }: MapsQues
   return { list: wantsList ? listOf(open, playersOn, watched) : undefined, scenes };
 }
 
-export function instancesIn(terrain: Terrain): InstanceCount {
+/** Counts the instances on the plots that a log serves. */
+export function instancesIn(terrain: Terrain, isServed: (place: Place) => boolean = () => true): InstanceCount {
   let open = 0;
-  for (const { isInstance } of terrain.all()) if (isInstance) open += 1;
+  for (const { isInstance, tiles } of terrain.all()) if (isInstance && isServed(tiles.plot.origin)) open += 1;
   return { open, max: INSTANCES_MAX };
 }
 

@@ -134,13 +134,12 @@ export class Presences {
   /** Returns where the player stands, or `undefined` while no region has them. */
   placeOf(player: PlayerId): Place | undefined {
     const known = this.#players.get(player);
-    const place = known?.presence.place;
-    return place && (known.onMap?.presence.place ?? place);
+    return this.#standsIn(known) === undefined ? undefined : (known?.onMap?.presence.place ?? known?.presence.place);
   }
 
   /** The region in which the player stands; `undefined` while none has them. */
   regionOf(player: PlayerId): RegionPlan | undefined {
-    const number = this.presenceOf(player)?.region;
+    const number = this.#standsIn(this.#players.get(player));
     return number === undefined ? undefined : this.#territory.regionOf(number);
   }
 
@@ -286,6 +285,9 @@ export class Presences {
         return this.#entered(known, stay, message);
       case 'hand-over':
         return presence.handOver(stay, message.back, this.#nowMs);
+      case 'map-elsewhere':
+        if (presence.stays.some(({ epoch }) => epoch === stay.epoch)) onMap?.goesTo(message);
+        return presence.unknown(stay, { newest: 0, isHere: false, nowMs: this.#nowMs }).effects;
       case 'refused':
         return presence.refused(stay, message.reason, this.#nowMs);
       case 'wait':
@@ -328,6 +330,11 @@ export class Presences {
     const region = this.#territory.regionOf(log)?.number;
     if (last === undefined || last.region !== region || onMap !== undefined || !this.#isZoned(log)) return undefined;
     return { unseenMs: Math.max(0, Math.ceil(last.seenFromMs - this.#nowMs)), isHandedOver };
+  }
+
+  /** A player of a map stays in the world while they change logs. */
+  #standsIn(known: Player | undefined): number | undefined {
+    return known?.presence.region ?? (known?.onMap?.isChangingLogs === true ? known.presence.nextRegion : undefined);
   }
 
   #isZoned(log: number): boolean {
@@ -378,7 +385,7 @@ export class Presences {
         const { region, isHandedOver = false, ...message } = effect;
         if (known === undefined || effect.allowedMm === undefined) return send(region, { player, ...message });
         const inRegion = this.#inRegion(known, region, isHandedOver);
-        return send(region, { player, ...message, ...known.onMap?.presence.claim, ...(inRegion && { inRegion }) });
+        return send(region, { player, ...message, ...known.onMap?.claim, ...(inRegion && { inRegion }) });
       }
       case 'move':
       case 'leave': {
@@ -439,8 +446,8 @@ export class Presences {
     // A later link of the same player, at whatever gateway, begins above this one; and this one above the
     // former ones here, which may be ahead of the clock: what was sent under theirs may come at any time.
     const epoch = Math.max(this.#options.clock.wallMs(), this.#endedEpoch);
-    const presence = new Presence(this.#regionOf, epoch);
     const onMap = this.mapsRegion && new MapLink(viewer, this.tilePages, this.#nowMs);
+    const presence = new Presence((place, holder) => onMap?.log ?? this.#regionOf(place, holder), epoch);
     const known: Player = {
       presence,
       viewer,

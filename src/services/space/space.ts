@@ -118,7 +118,8 @@ export class Space {
     if (!this.isOpen) return { inMs: RETURN_MS };
     const seen = this.#region.seenAt(player, this.#nowMs);
     if (seen === undefined && this.#edges?.gains.isWaiting === true) return { inMs: SHOWN_MS };
-    return seen ?? (openMs < UNNAMED_MS_MAX ? { inMs: RETURN_MS } : undefined);
+    const crossing = seen === undefined ? this.#maps?.crossings.seenAt(player, this.#nowMs) : undefined;
+    return seen ?? crossing ?? (openMs < UNNAMED_MS_MAX ? { inMs: RETURN_MS } : undefined);
   }
 
   /** Returns where a player stands who is here, or nearby in another log of this region. */
@@ -184,6 +185,7 @@ export class Space {
     if (!this.isOpen || !this.#isGathered(nowMs)) return undefined;
     // A look of no metres asks whether everybody is known.
     if (edges?.gains.isWaiting === true && (metres === 0 || edges.gains.isWaitingNear(place, metres))) return undefined;
+    if (metres > 0 && this.#maps?.crossings.isGathering(place, nowMs) === true) return undefined;
     const near = this.#region.near(place, metres, nowMs, max);
     return edges?.quitters.among(near, place, metres, nowMs).slice(0, max ?? NEAR_MAX) ?? near;
   }
@@ -199,7 +201,8 @@ export class Space {
     this.#openedAtMs = this.#nowMs;
     const { plan, toGateway, meter, logger } = this.#options;
     const log = this.#options.mapLog?.();
-    this.#maps = log && new MapSpace({ plan, log, toGateway });
+    const [admit, wantsRows] = [this.#enter.bind(this), (player: PlayerId) => this.#claims.add(player)];
+    this.#maps = log && new MapSpace({ plan, log, toGateway, admit, wantsRows });
     this.#region = this.#maps?.region ?? this.#newRegion();
     this.#residents = this.#maps?.residents ?? new Residents(this.#region);
     const { sightMetres } = this.#region.described;
@@ -286,6 +289,7 @@ export class Space {
   /** In a region with zones, the region's own log says where a player from outside may appear. */
   #admit(gateway: NodeId, message: Extract<SpaceMessage, { kind: 'enter' }>): void {
     const { plan, toRegion } = this.#options;
+    if (this.#maps !== undefined) return this.#maps.crossings.enter(gateway, message, this.#nowMs);
     if (this.#edges === undefined || message.inRegion !== undefined || this.#residents.isUnder(message))
       return this.#enter(gateway, message);
     const { player, epoch, place, allowedMm = null } = message;
@@ -393,7 +397,8 @@ export class Space {
     this.#show(frames);
     this.#showGhosts();
     this.#edges?.turn(this.#isGathered(startMs), startMs);
-    this.#claims.turn((player) => this.#residents.has(player), startMs);
+    const isDue = (player: PlayerId): boolean => this.#maps?.crossings.isWaiting(player) === true;
+    this.#claims.turn((player) => this.#residents.has(player) || isDue(player), startMs);
     this.#maps?.turned(startMs);
     // Gateways can bring their players only once the log has caught up.
     if (this.#maps?.isReady === false) this.#openedAtMs = startMs;

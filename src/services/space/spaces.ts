@@ -10,12 +10,13 @@ import { isInside, tileAt, tileName, type TileOwner, type ZoneTile } from '../..
 import type { Notice } from '../../protocols/state-machine.ts';
 import type { Clock, Logger } from '../../runtime/ports.ts';
 import type { Place } from '../../wire/calls.ts';
+import { joinedMapViews } from '../../wire/joined-map-views.ts';
 import type { MapsQuestion, MapViews } from '../../wire/map-views.ts';
 import { NO_REGION } from '../../wire/connections.ts';
 import { encodePeerMessage } from '../../wire/peer.ts';
 import { decodeSpaceMessage, encodeSpaceMessage, type SpaceMessage, thingsMessages } from '../../wire/space.ts';
 import type { SpaceStatus } from '../../wire/status.ts';
-import { MAPS_ORIGIN, type Terrain } from '../../world/maps/terrain.ts';
+import { MAPS_ORIGIN, type OpenMap, type Terrain } from '../../world/maps/terrain.ts';
 import { regionAt } from '../../world/space/region-map.ts';
 import { Region } from '../../world/space/region.ts';
 import type { Residents, ResidentStay } from '../../world/space/residents.ts';
@@ -275,10 +276,12 @@ export class Spaces {
     }
   }
 
-  /** Returns the dashboard's views, if this node is the primary of the maps and lets players in. */
+  /** Returns the dashboard's views, of the logs with maps that this node leads, once they let players in. */
   mapViews(question: MapsQuestion): MapViews | undefined {
-    const number = this.presences.mapsRegion?.number;
-    if (number === undefined) return undefined;
+    return joinedMapViews([...this.#spaces.keys()].flatMap((log) => this.#mapViewsIn(log, question) ?? []));
+  }
+
+  #mapViewsIn(number: number, question: MapsQuestion): MapViews | undefined {
     const terrain = this.#terrainOf(number);
     const space = this.#spaces.get(number);
     if (terrain === undefined || space?.region === undefined) return undefined;
@@ -312,9 +315,15 @@ export class Spaces {
         const terrain = this.#terrainOf(number);
         const named = space.isOverloaded ? this.#territory.regionOf(number) : undefined;
         const zoneFault = named && this.#options.zoneFault?.(named);
-        const status = { region, ...space.status(), ...(terrain && { instances: instancesIn(terrain) }) };
+        const instances = terrain && instancesIn(terrain, (place) => this.#territory.logAt(place) === number);
+        const status = { region, ...space.status(), ...(instances && { instances }) };
         return zoneFault === undefined ? status : { ...status, zoneFault };
       });
+  }
+
+  /** Lists the open maps and instances, if this node is the primary of a log that has maps. */
+  mapsOf(log: number): Iterable<OpenMap> | undefined {
+    return this.#terrainOf(log)?.all();
   }
 
   #staysIn(log: number): readonly ResidentStay[] {
@@ -374,7 +383,7 @@ export class Spaces {
       isLand: (place) => options.isLand(place),
       spawnFor: (place) => options.spawnFor?.(number, place),
       keptAt: (player, place) => options.keptAt?.(number, player, place),
-      mapLog: () => (this.presences.mapsRegion?.number === number ? options.mapLog?.(number) : undefined),
+      mapLog: () => (this.presences.mapsRegion?.number === region.number ? options.mapLog?.(number) : undefined),
       // A gateway of an earlier release gets no answer for a player who waits, so it asks again.
       toGateway: (gateway, message) =>
         message.kind === 'wait' ? this.#toAlike(gateway, number, message) : this.#send(gateway, number, message),

@@ -31,7 +31,8 @@ export const takenAround: Schema<{ readonly lat: number; readonly lon: number; r
   lon: integer(-LON_HALF_TURN, LON_HALF_TURN),
   metres: integer(1, AROUND_METRES_MAX),
 });
-const takes = object({ from: log, around: nullable(takenAround) });
+export const takenMap: Schema<string> = text(1, 64);
+const takes = object({ from: log, around: nullable(takenAround), map: nullable(takenMap) });
 
 type Fields = Readonly<Record<string, unknown>>;
 type Schemas = Readonly<Record<string, Pick<Schema<unknown>, 'parse'>>>;

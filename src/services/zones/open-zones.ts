@@ -26,6 +26,7 @@ export function openTileMover(
 ): TileMover {
   return new TileMover(setting, {
     ...parts,
+    mapsOf: (log) => spaces.mapsOf(log),
     playersIn: (log) =>
       spaces.standing(log)?.isComplete === true ? [...(spaces.residentsOf(log)?.standing() ?? [])] : undefined,
   });

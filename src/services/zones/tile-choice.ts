@@ -26,6 +26,8 @@ export interface Ground {
   readonly log: number;
   readonly owners: TileOwners;
   readonly sightMetres: number;
+  /** No smaller tile moves. A world with maps sets it to a plot's size. */
+  readonly shiftMin?: number;
   /** The places of the players who stand in this log's tiles. */
   readonly places: readonly LatLon[];
 }
@@ -105,6 +107,6 @@ function crowdedIn(tile: ZoneTile, places: readonly LatLon[]): Crowded {
   return { tile, places: places.filter((place) => isInside(tileAt(place, tile.shift), tile)) };
 }
 
-function canDivide({ shift, y }: ZoneTile, { sightMetres }: Ground): boolean {
-  return shift > smallestShift((y + 0.5) * 2 ** shift, sightMetres);
+function canDivide({ shift, y }: ZoneTile, { sightMetres, shiftMin = 0 }: Ground): boolean {
+  return shift > Math.max(shiftMin, smallestShift((y + 0.5) * 2 ** shift, sightMetres));
 }

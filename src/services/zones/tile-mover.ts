@@ -20,6 +20,8 @@ import type { ReplicaSet } from '../../runtime/replica-set.ts';
 import { type ServiceCall, serviceCommand, serviceQuery, serviceValue } from '../../wire/command.ts';
 import { emptyZone, learnOwners, PLAYERS_PER_CALL_MAX, sealTile, ZONES, zoneStanding } from '../../wire/zones.ts';
 import { joinRules, RULES_JOIN } from '../../world/joined-features.ts';
+import { PLOT_SHIFT } from '../../world/maps/plot-grid.ts';
+import type { OpenMap } from '../../world/maps/terrain.ts';
 import { DEFAULT_SIGHT_METRES } from '../../world/space/region.ts';
 import { type AskingRoute, outcomeOf } from '../calls/group-calls.ts';
 import { ASK_DEADLINE_MS } from '../calls/route.ts';
@@ -27,7 +29,9 @@ import type { MapEdit } from '../map/world-map.ts';
 import type { NodeSetting } from '../node-role.ts';
 import { Timers } from '../timers.ts';
 import { tileOwnersOf, zonesOf } from '../topology/growth.ts';
+import { featuresNow } from '../topology/log-rules.ts';
 import type { RegionPlan } from '../topology/topology.ts';
+import { atlasIn, choosePlots } from './plot-choice.ts';
 import { allTiles, type Ground, halfOfPlayers, shareOf, tilesAround } from './tile-choice.ts';
 import { isFilling, withChosenTiles, withMoveDivided, withOwners, withZoneEmptied } from './zone-edits.ts';
 
@@ -51,6 +55,8 @@ export interface TileMoverOptions {
   readonly sets: ReadonlyMap<number, MovingLog>;
   /** Returns the players who stand in a log's tiles, or `undefined` while they still come back after a failover. */
   playersIn(log: number): readonly { readonly player: number; readonly place: LatLon }[] | undefined;
+  /** Lists the open maps and instances, or returns `undefined` while the log has none to show. */
+  mapsOf(log: number): Iterable<OpenMap> | undefined;
 }
 
 /** One log at one look. */
@@ -171,15 +177,21 @@ export class TileMover {
     const isWhole = shareOf(move, { owners, log: plan.number }) === 'all';
     const waiting = isWhole ? await this.#seal(turn, { shift, x, y }, to) : TOO_LARGE;
     if (waiting !== TOO_LARGE) return waiting;
-    if (shift === TILE_SHIFT_MIN) return tooManyRows(move);
+    if (shift <= this.#shiftMin) return tooManyRows(move);
     return this.#change((now) => withMoveDivided(now, move, quartersOf(move)));
   }
 
   async #choose(turn: Turn, { number, takes }: RegionPlan): Promise<Waiting> {
     const ground = this.#groundOf(turn);
     if (ground === undefined) return undefined;
-    const around = takes?.around ?? null;
-    const tiles = around === null ? halfOfPlayers(ground) : tilesAround(ground, around, around.metres);
+    const [around, atlas, open] = [
+      takes?.around ?? null,
+      atlasIn(featuresNow(this.#setting)),
+      this.#o.mapsOf(ground.log),
+    ];
+    if (atlas !== undefined && open === undefined) return undefined;
+    const plots = atlas && open && choosePlots(ground, { atlas, open }, takes?.map ?? null);
+    const tiles = plots ?? (around === null ? halfOfPlayers(ground) : tilesAround(ground, around, around.metres));
     return this.#change((now) => withChosenTiles(now, number, tiles.slice(0, MOVES_PER_SPLIT_MAX)));
   }
 
@@ -198,7 +210,7 @@ export class TileMover {
     for (;;) {
       const waiting = await this.#seal(turn, tile, region);
       if (waiting !== TOO_LARGE) return waiting;
-      const quarter: ZoneTile | undefined = tile.shift > TILE_SHIFT_MIN ? quartersOf(tile)[0] : undefined;
+      const quarter: ZoneTile | undefined = tile.shift > this.#shiftMin ? quartersOf(tile)[0] : undefined;
       if (quarter === undefined) return tooManyRows(tile);
       tile = quarter;
     }
@@ -235,7 +247,12 @@ export class TileMover {
 
   #groundOf({ plan, owners }: Turn): Ground | undefined {
     const places = this.#o.playersIn(plan.number)?.map(({ place }) => place);
-    return places && { log: plan.number, owners, sightMetres: plan.sightMetres ?? DEFAULT_SIGHT_METRES, places };
+    const sightMetres = plan.sightMetres ?? DEFAULT_SIGHT_METRES;
+    return places && { log: plan.number, owners, sightMetres, shiftMin: this.#shiftMin, places };
+  }
+
+  get #shiftMin(): number {
+    return atlasIn(featuresNow(this.#setting)) === undefined ? TILE_SHIFT_MIN : PLOT_SHIFT;
   }
 
   async #change(edit: MapEdit): Promise<Waiting> {

@@ -10,6 +10,7 @@ import { holdersOf, nextLogNumber, tileOwnersOf, zoneName, zonesOf } from '../to
 import { featuresNow, featureVersionsOf, type WorldCode } from '../topology/log-rules.ts';
 import type { TakenArea } from '../topology/tile-plans.ts';
 import type { NodePlan, RegionPlan, Topology } from '../topology/topology.ts';
+import { mapSplitFault } from './plot-choice.ts';
 
 const ZONE_COPIES = 3;
 
@@ -20,6 +21,8 @@ export interface SplitWish {
   readonly on: string | null;
   /** With `null`, the zone takes half of the players. */
   readonly around: TakenArea['around'];
+  /** In a world with maps, it names the map that the zone takes. */
+  readonly map?: string | null;
   /** Tells a repeat of this wish from a wish for another zone. */
   readonly nonce: number;
 }
@@ -49,13 +52,13 @@ export function withZoneSplit(now: Topology, wish: SplitWish, { code, running }:
   if (source === undefined || region === undefined) return noSuchLog(now, wish.from);
   const { features, faults } = zonedFeatures(featuresNow(code), region.features);
   if (faults.length > 0) return `${region.name} can't have zones: ${faults.join('. ')}.`;
-  const busy = unfinishedIn(now, region);
-  if (busy !== undefined) return busy;
+  const obstacle = mapSplitFault(source, wish, featuresNow(code)) ?? unfinishedIn(now, region);
+  if (obstacle !== undefined) return obstacle;
   const usable = usableNodes(now, region, running);
   const free = freeNodes(now, region, running);
   const home = free.find(({ name }) => name === (wish.on ?? name));
   if (home === undefined) return noFreeNode(wish.on, free, region);
-  const goal = { takes: { from: source.number, around: wish.around }, nonce: wish.nonce };
+  const goal = { takes: { from: source.number, around: wish.around, map: wish.map ?? null }, nonce: wish.nonce };
   const spare = zonesOf(now, region.number).find(({ copies, wanted }) => copies[0] === home.id && wanted === undefined);
   if (spare !== undefined) return withZone(now, spare.number, ({ isSpare: _, ...zone }) => ({ ...zone, ...goal }));
   const copies = copiesFor(now, usable, home);

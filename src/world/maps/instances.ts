@@ -1,8 +1,10 @@
 // Opens instances, closes them on time or when they stay empty, and frees the plots of closed maps.
 //
 // An instance is empty while none of its players stands in the region. So a player who is offline doesn't keep it open.
+// In a region with zones, only the log that serves an instance's plot knows whether it's empty, and frees the plot.
 import type { Visitors } from '../region-visits.ts';
 import type { Blueprint } from './atlas.ts';
+import type { PlotCopies } from './plot-copies.ts';
 import type { PlotRegister, PlotRow } from './plot-register.ts';
 import type { Stays } from './stays.ts';
 
@@ -17,8 +19,10 @@ export class Instances {
   readonly #plots: PlotRegister;
   readonly #stays: Stays;
   readonly #visitors: Visitors;
+  readonly #copies: PlotCopies;
 
-  constructor(plots: PlotRegister, stays: Stays, visitors: Visitors) {
+  constructor(plots: PlotRegister, stays: Stays, visitors: Visitors, copies: PlotCopies) {
+    this.#copies = copies;
     this.#plots = plots;
     this.#stays = stays;
     this.#visitors = visitors;
@@ -27,12 +31,19 @@ export class Instances {
   /** Returns the new instance's ID, or `undefined` at the limit. */
   open(blueprint: Blueprint, nowMs: number, lastsMs: number | undefined): number | undefined {
     if (this.#plots.rows.count('isInstance', true) >= INSTANCES_MAX) return undefined;
-    const { id, plot } = this.#plots.addInstance(blueprint, nowMs);
+    const added = this.#copies.addInstance(blueprint, nowMs);
+    if (added === undefined) return undefined;
+    const row = lastsMs === undefined ? added : this.#plots.rows.update(added.id, { closesAtMs: nowMs + lastsMs });
+    this.#copies.tell({ kind: 'opened', rows: [row] });
+    this.begin(row, nowMs);
+    return row.id;
+  }
+
+  /** Call it for each new row of an instance. */
+  begin({ id, plot }: PlotRow, nowMs: number): void {
     // A rule may have put a row here after the last instance had closed.
     this.#plots.placed.clear(plot, SLICE_MAX);
-    if (lastsMs !== undefined) this.#plots.rows.update(id, { closesAtMs: nowMs + lastsMs });
     this.review(id, nowMs);
-    return id;
   }
 
   /** An earlier time of closing stays in force. */
@@ -47,12 +58,13 @@ export class Instances {
   review(id: number, nowMs: number): void {
     const row = this.#plots.rows.get(id);
     if (row === undefined || !row.isInstance || row.isClosing) return;
-    const isEmpty = !this.#stays.playersIn(id).some((player) => this.#visitors.players.has(player));
+    const isServed = this.#copies.serves(row.plot);
+    const isEmpty = isServed && !this.#stays.playersIn(id).some((player) => this.#visitors.players.has(player));
     const emptySinceMs = isEmpty ? (row.emptySinceMs ?? nowMs) : null;
     // An instance with players has a timer too, because an erasure deletes a stay without notice.
-    const dueAtMs = Math.min(row.closesAtMs ?? Infinity, (emptySinceMs ?? nowMs) + EMPTY_MS);
+    const dueAtMs = Math.min(row.closesAtMs ?? Infinity, isServed ? (emptySinceMs ?? nowMs) + EMPTY_MS : Infinity);
     if (dueAtMs <= nowMs) this.#plots.close(id, nowMs, this.#plots.nextStamp());
-    else this.#plots.rows.update(id, { emptySinceMs, dueAtMs });
+    else this.#plots.rows.update(id, { emptySinceMs, dueAtMs: dueAtMs === Infinity ? null : dueAtMs });
   }
 
   /** Does one slice of the work that is due. */
@@ -60,8 +72,9 @@ export class Instances {
     for (let room = SLICE_MAX; room > 0; room--) {
       const row = this.#plots.rows.first('dueAtMs');
       if (row === undefined || (row.dueAtMs ?? Infinity) > nowMs) return;
-      if (row.isClosing) room -= this.#clear(row, room);
-      else this.review(row.id, nowMs);
+      if (!row.isClosing) this.review(row.id, nowMs);
+      else if (!row.isInstance || this.#copies.serves(row.plot)) room -= this.#clear(row, room);
+      else this.#plots.rows.update(row.id, { dueAtMs: null });
     }
   }
 
@@ -69,7 +82,9 @@ export class Instances {
   #clear(row: PlotRow, max: number): number {
     const released = this.#stays.release(row.id, max);
     const handled = released + this.#plots.placed.clear(row.plot, max - released);
-    if (handled < max) this.#plots.free(row);
+    if (handled >= max) return handled;
+    this.#plots.free(row);
+    if (row.isInstance) this.#copies.tell({ kind: 'freed', id: row.id });
     return handled;
   }
 }

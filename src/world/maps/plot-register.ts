@@ -10,14 +10,12 @@ import { createTable } from '../tables/of-tables.ts';
 import type { RowOf } from '../tables/plan.ts';
 import type { Table } from '../tables/table.ts';
 import type { UndoLog } from '../tables/undo-log.ts';
-import { type Atlas, type Blueprint, blueprintFor, MAPS_MAX } from './atlas.ts';
+import { type Atlas, type Blueprint, blueprintFor } from './atlas.ts';
 import { LaidMap } from './laid-map.ts';
 import { PlacedRows } from './placed-rows.ts';
-import { PLOT_COUNT, plotAt } from './plot-grid.ts';
+import { FIRST_INSTANCE_PLOT, PLOT_COUNT, plotAt } from './plot-grid.ts';
 import { PLOTS } from './terrain.ts';
 
-/** Maps get the plots below this one. Removed maps keep theirs until their rows are deleted. */
-const FIRST_INSTANCE_PLOT = 3 * MAPS_MAX;
 /** No log has more features. */
 const FEATURES_MAX = 256;
 
@@ -88,6 +86,11 @@ export class PlotRegister {
 
   get isSettled(): boolean {
     return this.#totals.code === this.#code.digest;
+  }
+
+  /** The highest ID of a map. Instances count too, until the region has zones. */
+  get lastId(): number {
+    return this.#totals.lastId;
   }
 
   /** The stamp of the last publish that concerned maps. */
@@ -163,7 +166,26 @@ export class PlotRegister {
     do plot = plot + 1 === PLOT_COUNT ? FIRST_INSTANCE_PLOT : plot + 1;
     while (this.rows.count('plot', plot) > 0);
     this.totals.put({ ...this.#totals, lastId: lastId + 1, lastPlot: plot });
-    return this.rows.insert({ ...newRow(blueprint, lastId + 1, plot), opensAtMs: nowMs });
+    return this.addReserved(blueprint, { id: lastId + 1, plot }, nowMs);
+  }
+
+  addReserved(blueprint: Blueprint, { id, plot }: Pick<PlotRow, 'id' | 'plot'>, nowMs: number): PlotRow {
+    return this.rows.insert({ ...newRow(blueprint, id, plot), opensAtMs: nowMs });
+  }
+
+  /** Inserts the row of another log, which may run other code. It replaces the rows that are in its way. */
+  addCopy(copied: PlotRow, nowMs: number): void {
+    const blueprint = copied.isClosing ? undefined : this.#blueprintOf(copied);
+    const own = blueprint && { ...namesOf(blueprint), hash: blueprint.hash, edition: blueprint.edition };
+    const row = { ...copied, ...own, changed: 0, told: [], opensAtMs: copied.isClosing ? null : nowMs };
+    const namesakes = row.listedAs === null ? [] : this.rows.by('listedAs', row.listedAs);
+    for (const other of [row, ...this.rows.by('plot', row.plot), ...namesakes]) this.free(other);
+    this.rows.insert(row);
+  }
+
+  /** A zone numbers new maps as its region does. */
+  countFrom(lastId: number): void {
+    this.totals.put({ ...this.#totals, lastId });
   }
 
   close(id: number, nowMs: number, stamp: number): void {

@@ -3,13 +3,16 @@
 // `authoring/maps/plots-feature.ts` makes the feature. Every region has it, but only the one that holds `MAPS_ORIGIN`
 // has players and instances.
 import type { LatLon } from '../../base/earth.ts';
+import type { TileGrid } from '../../base/tile-grid.ts';
 import type { DoorColumn } from '../../wire/map-calls.ts';
 import type { Feature, Surroundings } from '../feature.ts';
 import type { Visitors } from '../region-visits.ts';
 import type { Table } from '../tables/table.ts';
 import { UndoLog } from '../tables/undo-log.ts';
+import type { ZoneGuard } from '../zones/zoning.ts';
 import { Instances } from './instances.ts';
 import type { LaidMap } from './laid-map.ts';
+import { PlotCopies } from './plot-copies.ts';
 import { type MapsCode, PlotRegister } from './plot-register.ts';
 import { type LaidStay, Stays } from './stays.ts';
 import { MAPS_ORIGIN, PLOTS, type Terrain } from './terrain.ts';
@@ -26,13 +29,19 @@ export class Plots implements Terrain {
   readonly register: PlotRegister;
   readonly stays: Stays;
   readonly instances: Instances;
+  readonly copies: PlotCopies;
+  /** In a log with zones, it has the guard of the rule under way. */
+  readonly zoned: { readonly guard: Pick<ZoneGuard, 'touches'> | undefined } | undefined;
 
-  constructor(maps: WorldMaps, visitors: Visitors) {
+  constructor(maps: WorldMaps, visitors: Visitors, zoned?: Plots['zoned']) {
+    this.zoned = zoned;
     this.maps = maps;
     this.register = new PlotRegister(maps, this.undoLog);
     this.stays = new Stays(this.register, maps.atlas.speed, this.undoLog);
-    this.instances = new Instances(this.register, this.stays, visitors);
-    this.tables = [this.register.totals, this.register.rows, this.stays.rows] as readonly unknown[] as readonly Table[];
+    this.copies = new PlotCopies(this.register, this.undoLog);
+    this.instances = new Instances(this.register, this.stays, visitors, this.copies);
+    const tables = [this.register.totals, this.register.rows, this.stays.rows, this.copies.reserved];
+    this.tables = tables as readonly unknown[] as readonly Table[];
   }
 
   get doorColumns(): readonly DoorColumn[] {
@@ -45,6 +54,10 @@ export class Plots implements Terrain {
 
   mapAt(place: LatLon): LaidMap | undefined {
     return this.register.at(place);
+  }
+
+  gridWith(hash: string): TileGrid | undefined {
+    return [...this.maps.atlas.blueprints.values()].find((each) => each.hash === hash)?.grid;
   }
 
   all(): readonly LaidMap[] {

@@ -8,7 +8,7 @@
 import type { LatLon } from '../../base/earth.ts';
 import { integer, nullable } from '../../wire/schema.ts';
 import { createTable } from '../tables/of-tables.ts';
-import type { RowOf } from '../tables/plan.ts';
+import type { Plan, RowOf } from '../tables/plan.ts';
 import type { Table } from '../tables/table.ts';
 import type { UndoLog } from '../tables/undo-log.ts';
 import type { LaidMap } from './laid-map.ts';
@@ -41,6 +41,17 @@ const columns = {
 };
 type StayRow = RowOf<typeof columns>;
 
+const personal = { player: { kind: 'player' } } as const;
+export const staysPlan: Plan<typeof columns, 'player'> = {
+  name: STAYS,
+  columns,
+  key: 'player',
+  by: ['instance'],
+  personal,
+  told: [],
+  isFrozen: false,
+};
+
 export interface LaidStay extends Stay {
   readonly map: LaidMap;
 }
@@ -52,13 +63,9 @@ export class Stays {
 
   /** `speed` is that of players for whom no rule has set one. */
   constructor(plots: PlotRegister, speed: number, undoLog: UndoLog) {
-    const personal = { player: { kind: 'player' } } as const;
     this.#plots = plots;
     this.#speed = speed;
-    this.rows = createTable(
-      { name: STAYS, columns, key: 'player', by: ['instance'], personal, told: [], isFrozen: false },
-      undoLog,
-    );
+    this.rows = createTable(staysPlan, undoLog);
   }
 
   of(player: number): LaidStay {
@@ -83,7 +90,8 @@ export class Stays {
     const stay = this.of(player);
     // This leaves in the row where the player goes back to.
     this.#write(player, from !== undefined && stay.map.isGround(from) ? { ...stay, place: from } : stay);
-    this.#write(player, { ...to, moves: this.#plots.nextStamp() });
+    // A stay from another zone may be ahead of this log's stamps.
+    this.#write(player, { ...to, moves: Math.max(this.#plots.nextStamp(), stay.moves + 1) });
     const entersUnseen = to.map.isInstance && !stay.map.isInstance && from === undefined;
     if (entersUnseen) this.rows.update(player, { movesBefore: stay.moves });
   }
@@ -108,6 +116,13 @@ export class Stays {
     const players = this.playersIn(instance).slice(0, max);
     for (const player of players) this.#write(player, this.of(player));
     return players.length;
+  }
+
+  /** Writes down where a player is whose map has closed. Another log would correct the row with another stamp. */
+  settle(player: number): void {
+    const row = this.rows.get(player);
+    if (row !== undefined && this.#plots.open(row.instance || row.map) === undefined)
+      this.#write(player, this.of(player));
   }
 
   /** The primary learns of a move after the log. It then reports where the player stood before. */

@@ -3,6 +3,7 @@
 // The feature `$plots` keeps the maps, instances, doors and stays. Steps stay outside the log: the primary checks them
 // against this view, and saves where players are from time to time.
 import type { LatLon } from '../../base/earth.ts';
+import type { TileGrid } from '../../base/tile-grid.ts';
 import type { ClosedTiles, TileMap } from '../../base/tile-map.ts';
 import { type Shape, shape } from '../../wire/call-shape.ts';
 import { integer, list, nothing, object } from '../../wire/schema.ts';
@@ -48,6 +49,8 @@ export interface Terrain {
   mapAt(place: LatLon): OpenMap | undefined;
   /** Lists the maps, and then the instances. */
   all(): Iterable<OpenMap>;
+  /** Finds tiles in the world's code, whether or not a map with them is open. */
+  gridWith?(hash: string): TileGrid | undefined;
   readonly doorColumns: readonly DoorColumn[];
 }
 

@@ -90,7 +90,7 @@ export class Residents {
   /** Lets the player in, again if he is here under this epoch or a lower one. */
   enter(gateway: NodeId, message: SpaceMessageOf<'enter'>, nowMs: number, found?: Found): SpaceReply {
     const player = playerId(message.player);
-    const { epoch, place, allowedMm, moves, inRegion } = message;
+    const { epoch, place, allowedMm, inRegion } = message;
     const mark: StayMark = { player, epoch };
     if (epoch < this.#newest(player) || epoch <= this.#lastEnded(player)) return this.#unknown(mark);
     if (this.#isAnothers(gateway, mark)) return this.#unknown(mark);
@@ -98,7 +98,7 @@ export class Residents {
       const decision =
         this.#region instanceof Region
           ? this.#region.arrive(player, place, nowMs, { allowedMm, inRegion, found })
-          : this.#region.enter(player, place, nowMs, moves);
+          : this.#region.enter(player, place, nowMs, message);
       if (decision.kind === 'rejected') return { kind: 'refused', ...mark, reason: decision.reason };
     }
     this.#residents.set(player, { gateway, epoch, namedAtMs: nowMs });

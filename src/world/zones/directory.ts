@@ -4,6 +4,7 @@
 //    two logs can deadlock or starve each other.
 // 2. A claim is granted once each of its players is here or already with the claimant.
 import type { PlayerSlot } from '../../wire/zone-letters.ts';
+import { introduce } from './copied-news.ts';
 import { post } from './letters.ts';
 import { HOLD_MS, SENT_PER_ENTRY_MAX, takeSlot } from './player-moves.ts';
 import { point } from './pointers.ts';
@@ -67,6 +68,7 @@ function grant(zone: Zone, log: number, granted: readonly Claim[]): void {
     for (const key of keys) asked.delete(key);
     return zone.wake('eventsMs');
   }
+  introduce(zone, log);
   const slots: readonly PlayerSlot[] = players.filter((each) => !away.has(each)).map((each) => takeSlot(zone, each));
   const stamp = post(zone, log, 'granted', { keys, held: players, slots });
   for (const { player, rows } of slots) {

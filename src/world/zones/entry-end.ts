@@ -5,6 +5,7 @@
 import { decodeLetter, type LetterBody, type LetterKind } from '../../wire/zone-letters.ts';
 import { ZONES } from '../../wire/zones.ts';
 import { answerAskEarlier, expireSessions, takeEarlier } from './answers.ts';
+import { takeNews } from './copied-news.ts';
 import { serveClaims } from './directory.ts';
 import { carries, post, sendBacklog } from './letters.ts';
 import { blankArrived, finishErasures } from './moving-erasures.ts';
@@ -35,6 +36,7 @@ const READERS: { readonly [Kind in LetterKind]: (zone: Zone, body: LetterBody<Ki
   earlier: takeEarlier,
   askRows: answerAskRows,
   gone: dropGone,
+  news: takeNews,
   outdated: (zone, versions) => zone.set({ outdated: withOutdated(zone.head.outdated, versions) }),
 };
 

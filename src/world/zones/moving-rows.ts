@@ -7,6 +7,7 @@ import { InvalidInputError } from '../../base/errors.ts';
 import type { MovingRow } from '../../wire/zone-letters.ts';
 import { ZONES } from '../../wire/zones.ts';
 import type { Feature } from '../feature.ts';
+import { hasCopies } from './copied-news.ts';
 import { post } from './letters.ts';
 import { point, rowId, unpoint } from './pointers.ts';
 import type { Zone } from './zone.ts';
@@ -99,7 +100,8 @@ export function sendStrays(zone: Zone): void {
   for (const { feature, state } of zone.zoned) {
     for (const { table, key, place } of feature.zoning?.placed(state) ?? []) {
       if (zone.serves(place)) continue;
-      const to = zone.owners.logAt(place);
+      // A row must not overtake the news that it refers to.
+      const to = zone.isRegion || !hasCopies(zone) ? zone.owners.logAt(place) : zone.region;
       leaving ??= new Map();
       const rows = leaving.get(to) ?? [];
       for (const row of takeRows(zone, { kind: 'row', table, key })) rows.push(row);

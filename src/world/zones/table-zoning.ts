@@ -23,9 +23,9 @@ import {
 } from './carried-values.ts';
 import type { CarriedRow, Slot, Zoning } from './zoning.ts';
 
-/** Says which column decides a row's slot. With `row`, the column has the key of a row in the table `of`. */
+/** Says which column decides a row's slot. With `row`, the column has the key of a row in the table `of`. With `object`, it has the ID of an object of a map. */
 export type Home =
-  | { readonly kind: 'place' | 'player'; readonly column: string }
+  | { readonly kind: 'place' | 'player' | 'object'; readonly column: string }
   | { readonly kind: 'row'; readonly column: string; readonly of: string };
 
 export interface ZonedTable {
@@ -48,6 +48,8 @@ export interface ZonedState {
   readonly undoLog: UndoLog;
   readonly tables: readonly Table[];
   readonly timers?: MovingTimers | undefined;
+  /** Returns a place on the map that has this object, or `undefined` if that map is gone. */
+  readonly placeOfObject?: ((id: number) => LatLon | undefined) | undefined;
 }
 
 interface KnownTable extends ZonedTable {
@@ -95,7 +97,7 @@ export class TableZoning<State extends ZonedState> implements Zoning<State> {
   take(state: State, slot: Slot): readonly CarriedRow[] {
     return this.#tables.flatMap((table) => {
       const rows = this.#rowsIn(state, table, slot).filter((row) => table.travels?.(row) !== false);
-      if (table.home.kind === 'place') return rows.flatMap((row) => this.#takeWithOthers(state, table, row));
+      if (isPlaced(table.home)) return rows.flatMap((row) => this.#takeWithOthers(state, table, row));
       return rows.map((row) => takeRow(state, table, row));
     });
   }
@@ -123,11 +125,12 @@ export class TableZoning<State extends ZonedState> implements Zoning<State> {
     return table !== undefined && hasSameFields(decodeCarried(bytes)?.row, table.fields);
   }
 
-  placed({ undoLog }: State): ReturnType<Zoning['placed']> {
-    return undoLog.changed().flatMap(({ table: name, key, row }) => {
+  placed(state: State): ReturnType<Zoning['placed']> {
+    return state.undoLog.changed().flatMap(({ table: name, key, row }) => {
       const table = this.#tables.find(({ plan }) => plan.name === name);
-      if (row === undefined || table?.home.kind !== 'place') return [];
-      const { lat, lon } = (row as AnyRow)[table.home.column] as LatLon;
+      const place = row === undefined || table === undefined ? undefined : placeOf(state, table.home, row as AnyRow);
+      if (table === undefined || place === undefined) return [];
+      const { lat, lon } = place;
       return [{ table: table.name, key: keyText(key), place: { lat, lon } }];
     });
   }
@@ -144,12 +147,14 @@ export class TableZoning<State extends ZonedState> implements Zoning<State> {
       case 'player':
         return home.kind === 'player' ? rowsWith(stored, table, slot.player) : [];
       case 'tile':
+        if (home.kind === 'object') return [...stored].filter((row) => liesIn(placeOf(state, home, row), slot.tile));
         return home.kind === 'place' ? rowsInTile(stored.groupedBy(table.groupOf), slot.tile) : [];
       case 'row': {
-        const row = home.kind === 'place' && name === slot.table && stored.get(JSON.parse(slot.key) as Value);
+        const row = isPlaced(home) && name === slot.table && stored.get(JSON.parse(slot.key) as Value);
         return row ? [row] : [];
       }
       case 'orphans': {
+        if (home.kind === 'object') return [...stored].filter((row) => placeOf(state, home, row) === undefined);
         const anchors = home.kind === 'row' ? this.#tables.find((each) => each.name === home.of) : undefined;
         if (anchors === undefined) return [];
         return [...stored].filter((row) => !storedIn(state, anchors).has(row[home.column] as Value));
@@ -172,6 +177,20 @@ export class TableZoning<State extends ZonedState> implements Zoning<State> {
       this.#tables.find((each) => each.name === wanted);
     return named(name) ?? this.#tables.find(({ plan }) => plan.wasNamed === name) ?? named(was);
   }
+}
+
+/** Whether the rows live in a tile by themselves. */
+export function isPlaced({ kind }: Home): boolean {
+  return kind === 'place' || kind === 'object';
+}
+
+function placeOf(state: ZonedState, { kind, column }: Home, row: AnyRow): LatLon | undefined {
+  if (kind === 'object') return state.placeOfObject?.(row[column] as number);
+  return kind === 'place' ? (row[column] as LatLon) : undefined;
+}
+
+function liesIn(place: LatLon | undefined, tile: ZoneTile): boolean {
+  return place !== undefined && isInside(tileAt(place, tile.shift), tile);
 }
 
 function takeRow(state: ZonedState, table: KnownTable, row: AnyRow, anchor?: Anchor): CarriedRow {

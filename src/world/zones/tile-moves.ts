@@ -7,6 +7,7 @@
 import { type Decision, done, InvalidInputError, rejected } from '../../base/errors.ts';
 import { isInside, quartersOf, type TileOwner, type TileOwners, type ZoneTile } from '../../base/zone-tiles.ts';
 import type { LetterBody, MovingRow } from '../../wire/zone-letters.ts';
+import { afterOpening, beforeSeal } from './copied-news.ts';
 import { isBehind, post } from './letters.ts';
 import { putPlaced, takeRows } from './moving-rows.ts';
 import { sendAlong } from './player-moves.ts';
@@ -59,6 +60,7 @@ export function seal(
 function send(zone: Zone, owner: TileOwner): SealRefusal | undefined {
   const rows = rowsIn(zone, owner);
   if (rows === undefined || rows.length > TILE_ROWS_MAX) return 'too-many-rows';
+  beforeSeal(zone, owner, owner.log);
   const stamp = post(zone, owner.log, 'tile', { owner, rows });
   zone.setPeer(owner.log, { tile: stamp });
   point(zone, rows, owner.log, stamp);
@@ -79,6 +81,7 @@ export function open(zone: Zone, { owner, rows }: LetterBody<'tile'>): void {
   zone.set({ isSpare: false });
   zone.learn(owner);
   putPlaced(zone, rows);
+  afterOpening(zone, owner);
 }
 
 /** Takes news from the map. It passes over news that would give or take a tile here. */

@@ -3,7 +3,7 @@
 // `group-machine.ts` attaches one holder to its surroundings, and fills it while the log has `$zones`.
 import type { TileOwners } from '../../base/zone-tiles.ts';
 import type { Surroundings } from '../feature.ts';
-import type { ZoneGuard } from './zoning.ts';
+import type { ZoneGuard, ZoneLink } from './zoning.ts';
 
 /** A timer that needed an absent player runs again after this time. A claim usually takes less. */
 export const ABSENT_MS = 100;
@@ -25,6 +25,7 @@ export interface ZoneHooks {
   /** The log's `Zone`. Only `$zones` knows its type, which depends on all of the engine. */
   readonly zone: unknown;
   readonly owners: TileOwners;
+  readonly link: ZoneLink;
   /** Whether the rule under way will be undone. An exception is then no fault of its feature. */
   readonly isLacking: boolean;
   /** Returns the reply of `read`, or the refusal that says where to ask. */

@@ -14,6 +14,7 @@ import type { Parts } from '../parts.ts';
 import type { LocatedCall, RollbackScope, Step } from '../rollback-scope.ts';
 import { type ShownRow, SHOWN_PUSH } from '../shown-rows.ts';
 import { answerLate } from './answers.ts';
+import { linkOf } from './copied-news.ts';
 import { endEntry } from './entry-end.ts';
 import { pointerOfEdits } from './moving-erasures.ts';
 import { ownersNotice } from './owner-notices.ts';
@@ -24,6 +25,7 @@ import type { GuardHolder, LateReply, ZoneHooks } from './zone-guard.ts';
 import { type EntryMeans, Zone } from './zone.ts';
 import { isPlayers, replyFor, runCommand, runQuery } from './zoned-calls.ts';
 import { zonesFeature } from './zones-feature.ts';
+import type { ZoneLink } from './zoning.ts';
 
 /** A zone's log begins with `$zones`, though no topology names it. */
 export function withZonesFounded(rules: FeatureRegistry, { zoneOf }: Surroundings): FeatureRegistry {
@@ -47,6 +49,7 @@ export class ZoneHolder implements GuardHolder {
 
 export class ZoneLog implements ZoneHooks {
   readonly zone: Zone;
+  readonly link: ZoneLink;
   readonly #watch: RuleWatch;
   readonly #events: WaitingEvents;
   /** The last entry whose command got `UNDER_WAY`. */
@@ -54,6 +57,7 @@ export class ZoneLog implements ZoneHooks {
 
   constructor(zone: Zone, watch: RuleWatch) {
     this.zone = zone;
+    this.link = linkOf(zone);
     this.#watch = watch;
     this.#events = new WaitingEvents(zone, watch);
   }

@@ -57,7 +57,15 @@ const FIRST_HEAD: RowOf<typeof headColumns> = {
 };
 
 /** `sent`, `confirmed` and `taken` are stamps of letters with rows. `tile` is that of the last tile that was sent. */
-const peer = { log: count, sent: count, confirmed: count, tile: count, taken: count, isOwed: boolean() };
+const peer = {
+  log: count,
+  sent: count,
+  confirmed: count,
+  tile: count,
+  taken: count,
+  isOwed: boolean(),
+  isIntroduced: boolean(),
+};
 export type Peer = RowOf<typeof peer>;
 
 /** `id` names a row that has left. `stamp` is that of the letter that carried it. */

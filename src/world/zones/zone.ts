@@ -117,7 +117,9 @@ export class Zone {
   }
 
   peer(log: number): Peer {
-    return this.state.peers.get(log) ?? { log, sent: 0, confirmed: 0, tile: 0, taken: 0, isOwed: false };
+    return (
+      this.state.peers.get(log) ?? { log, sent: 0, confirmed: 0, tile: 0, taken: 0, isOwed: false, isIntroduced: false }
+    );
   }
 
   setPeer(log: number, changes: Partial<Peer>): void {

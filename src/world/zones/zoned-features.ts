@@ -16,8 +16,6 @@ export interface ZonedFeatures {
   readonly faults: readonly string[];
 }
 
-const HAS_MAPS = "the world has maps, and zones can't divide those yet";
-
 /** `names` lists the features of the region's log, in its order. It defaults to all of `features`. */
 export function zonedFeatures(features: readonly Feature[], names?: readonly string[]): ZonedFeatures {
   const inLog = names?.flatMap((name) => features.find((each) => each.name === name) ?? []) ?? features;
@@ -29,9 +27,7 @@ export function zonedFeatures(features: readonly Feature[], names?: readonly str
       (each) => reasons.has(each) || each.isEverywhere === true || traitsOf(each).inZones === 'each',
     ),
     zoned,
-    faults: zoned.some(({ name }) => name === PLOTS)
-      ? [HAS_MAPS]
-      : zoned.flatMap((each) => faultsOf(each, reasons.get(each))),
+    faults: zoned.flatMap((each) => faultsOf(each, reasons.get(each))),
   };
 }
 
@@ -63,6 +59,7 @@ function faultsOf(feature: Feature, reason: Feature | undefined): readonly strin
 }
 
 function becauseOf({ name }: Feature): string {
+  if (name === PLOTS) return 'the world has maps';
   if (name === REGION_VISITS) return 'it has .joined, .left or a mirror';
   return name.startsWith('$') ? 'the world has requests or mirrors' : `it shares tables with "${name}"`;
 }

@@ -7,6 +7,7 @@ import { TileOwners } from '../../base/zone-tiles.ts';
 import type { SessionMachine } from '../../protocols/sessions.ts';
 import { ZONES } from '../../wire/zones.ts';
 import type { Feature, Surroundings } from '../feature.ts';
+import { hasMaps } from '../maps/plots.ts';
 import { type Parts, RulesRefused } from '../parts.ts';
 import { shareAnswers } from './answers.ts';
 import { versionName } from './moving-rows.ts';
@@ -20,6 +21,8 @@ const OUTDATED_MAX = 256;
 export type OwnSessions = Pick<SessionMachine, 'learn' | 'all'>;
 
 const MERGE_FIRST = "while the region has zones, because its rows would be stranded. Merge the region's zones first";
+const MAPS_COME =
+  "the world can't get maps while zones have tiles, because an edge could cut a map. Run `bluemarble zone merge` first";
 
 export function zoneStateIn({ all }: Pick<Parts, 'all'>): ZoneState | undefined {
   return all.find(({ feature }) => feature.name === ZONES)?.state as ZoneState | undefined;
@@ -102,5 +105,10 @@ function strandings(before: Parts, next: Parts): readonly string[] {
       !was.some((each) => each.name === name || each.name === formerly) &&
       hadState.some((each) => each.name === name || each.name === formerly),
   );
-  return [...gone, ...come.map(({ name }) => `"${name}" can't become zoned ${MERGE_FIRST}`)];
+  const getsMaps = hasMaps(is) && !hasMaps(was);
+  return [
+    ...(getsMaps ? [MAPS_COME] : []),
+    ...gone,
+    ...come.map(({ name }) => `"${name}" can't become zoned ${MERGE_FIRST}`),
+  ];
 }

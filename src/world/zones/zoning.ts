@@ -3,7 +3,7 @@
 // A slot is the smallest thing that changes logs: a tile, a player, or one row that has left its tile. Features
 // implement `Zoning`, and `$zones` implements `ZoneGuard`.
 import type { LatLon } from '../../base/earth.ts';
-import type { ZoneTile } from '../../base/zone-tiles.ts';
+import type { TileOwners, ZoneTile } from '../../base/zone-tiles.ts';
 
 export type Slot =
   | { readonly kind: 'tile'; readonly tile: ZoneTile }
@@ -38,6 +38,33 @@ export interface Zoning<State = unknown> {
   isEmpty(state: State): boolean;
   /** Returns the rows with a place that the current entry has written. `$zones` sends on those outside its tiles. */
   placed(state: State): readonly { readonly table: string; readonly key: string; readonly place: LatLon }[];
+  /** It's set if every log of the region keeps a copy of some of the feature's rows. */
+  readonly copying?: Copying<State>;
+}
+
+/** A log of a region with zones, as a feature with copies sees it. */
+export interface ZoneLink {
+  readonly number: number;
+  /** The number of the region's own log. */
+  readonly region: number;
+  /** The time of the entry under way. */
+  readonly nowMs: number;
+  readonly owners: TileOwners;
+  /** Whether this log has the player's slot. */
+  has(player: number): boolean;
+  /** Sends news to the feature in all other logs. The region's own log may name one zone instead. */
+  tell(feature: string, news: string, to?: number): void;
+}
+
+/** Keeps a feature's copies alike. News arrive once, in order, and before the rows and players that leave after them. */
+export interface Copying<State> {
+  /** The region's own log tells a zone all that it has, before the zone gets its first tile or player. */
+  introduce(state: State, zone: number, link: ZoneLink): void;
+  hear(state: State, news: string, link: ZoneLink): void;
+  /** The log is about to send a tile away. */
+  seals(state: State, tile: ZoneTile, link: ZoneLink): void;
+  /** The log has got a tile with its rows. */
+  opens(state: State, tile: ZoneTile): void;
 }
 
 /** Watches what a rule touches in a zoned log. The rule runs on, and is undone afterwards if something was absent. */

@@ -20,6 +20,8 @@ export const REST_MS = 1_000;
 
 export class MapPlayer {
   walker: Walker;
+  /** As of the last `follow`. It applies while another zone has borrowed the player's rows. */
+  stay: Stay;
   /** Counts the news for the gateway. */
   serial = 0;
   /** The last news that put the player somewhere, or 0. */
@@ -47,6 +49,7 @@ export class MapPlayer {
   constructor(stay: Stay, place: Place, nowMs: number) {
     this.#pace = new Pace(stay.speed, nowMs);
     this.walker = new Walker(stay.map, place, this.#pace, nowMs);
+    this.stay = stay;
     this.#moves = stay.moves;
     this.#speed = stay.speed;
     this.#mapId = stay.map.id;
@@ -84,6 +87,7 @@ export class MapPlayer {
     const { map, speed } = stay;
     const isMoved = this.isMovedBy(stay);
     this.walker.map = map;
+    this.stay = stay;
     if (!isMoved && speed === this.#speed && map.hash === this.#hash) return undefined;
     if (speed !== this.#speed) this.#pace.change(speed, nowMs);
     this.#moves = stay.moves;

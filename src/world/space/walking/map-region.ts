@@ -1,12 +1,13 @@
 // The region of a world with maps, on its primary: where each player stands, and what each tick sends.
 //
 // It takes the place of `region.ts`. `services/space/map-space.ts` hands in the log's terrain, and carries away the
-// news for gateways and the places to save. All maps lie in one region, so it has no edges and no ghosts.
+// news for gateways and the places to save. A map lies in one log whole, so it has no edges and no ghosts.
 // Invariants: (1) a player stands here once, whatever their connections; (2) only a step, the log or a failover changes
 // a player's place; (3) a player who has left stands until `LINGER_MS` is over and the log has their place.
 import type { Track } from '../../../base/dead-reckoning.ts';
 import { type Decision, done, InvalidInputError, rejected } from '../../../base/errors.ts';
 import { type PlayerId, playerId } from '../../../base/id.ts';
+import { NO_DOORS } from '../../../base/tile-map.ts';
 import type { Place } from '../../../wire/calls.ts';
 import type { MapNews } from '../../../wire/map-calls.ts';
 import { MOTION_PLAYER_MAX, type MotionUpdate } from '../../../wire/motion.ts';
@@ -14,6 +15,7 @@ import type { Entered } from '../../../wire/position-calls.ts';
 import type { Placement } from '../../../wire/space.ts';
 import { NEAR_MAX, type NearPlayer } from '../../../wire/turns.ts';
 import { SAVED_STAYS_MAX, type SavedStay, type Stay, type Terrain } from '../../maps/terrain.ts';
+import type { ZoneLink } from '../../zones/zoning.ts';
 import { Interest, PHASES, type TickFrame } from '../interest.ts';
 import { enteredOf, type MoveVerdict, REGION_PLAYERS_MAX, type RegionOptions, type SeenPerson } from '../region.ts';
 import { MapPlayer, REST_MS } from './map-player.ts';
@@ -35,12 +37,27 @@ const STOP_AHEAD_TICKS = 1.5;
 export interface MapRegionOptions extends Pick<RegionOptions, 'name' | 'tickMs' | 'sightMetres'> {
   /** It's called only while players are here. */
   terrain(): Terrain;
+  /** Returns `undefined` unless the region has zones. */
+  zone?(): MapZone | undefined;
+}
+
+/** What a log of a region with zones has at its last entry. */
+export type MapZone = Pick<ZoneLink, 'number' | 'owners' | 'has'>;
+
+/** What a gateway says of a player whom it brings back. */
+interface ComingBack {
+  readonly moves?: number | undefined;
+  /** The last place that another log of this region has accepted. */
+  readonly from?: Place | undefined;
 }
 
 export class MapRegion {
   /** What a player is told who enters. */
   readonly described: Entered;
   readonly #terrain: () => Terrain;
+  readonly #zone: () => MapZone | undefined;
+  /** Players whose stays lie on plots of other logs, with those places. */
+  readonly #leaving = new Map<PlayerId, Place>();
   readonly #interest: Interest;
   #aheadMs = 0;
   readonly #players = new Map<PlayerId, MapPlayer>();
@@ -63,6 +80,7 @@ export class MapRegion {
   constructor(options: MapRegionOptions) {
     this.described = enteredOf(options);
     this.#terrain = options.terrain;
+    this.#zone = options.zone ?? (() => undefined);
     this.ticksEvery(this.described.tickMs);
     this.#interest = new Interest(this.described.sightMetres);
   }
@@ -89,7 +107,7 @@ export class MapRegion {
   seenAt(player: PlayerId, nowMs: number): Place | undefined {
     const here = this.#players.get(player);
     if (here === undefined) return undefined;
-    const stay = this.#terrain().stayOf(player);
+    const stay = this.#stayOf(player, here);
     return here.isMovedBy(stay) ? { lat: stay.place.lat, lon: stay.place.lon } : here.walker.seenAt(nowMs);
   }
 
@@ -118,18 +136,29 @@ export class MapRegion {
    * Puts the player where the world has them. With `moves`, a gateway brings back a player who has walked to `at` since
    * that move. Otherwise `at` doesn't count.
    */
-  enter(player: PlayerId, at: Place, nowMs: number, moves?: number): Decision<Entered, 'region-full'> {
+  enter(
+    player: PlayerId,
+    at: Place,
+    nowMs: number,
+    { moves, from }: ComingBack = {},
+  ): Decision<Entered, 'region-full'> {
     if (player <= 0 || player > MOTION_PLAYER_MAX) throw new InvalidInputError(`player ${player}`);
     const stay = this.#terrain().stayOf(player);
     const known = this.#players.get(player);
     if (known === undefined && this.#players.size >= REGION_PLAYERS_MAX) return rejected('region-full');
-    const isBelieved = known === undefined && moves === stay.moves && this.#believes(stay, at, nowMs);
-    const here = known ?? new MapPlayer(stay, isBelieved ? at : stay.place, nowMs);
+    const isUnmoved = known === undefined && moves === stay.moves;
+    const accepted = isUnmoved && from !== undefined && isOnGround(stay, from) ? from : undefined;
+    const isBelieved = isUnmoved && (accepted ? this.#hasWalked(stay, accepted, at) : this.#believes(stay, at, nowMs));
+    const here = known ?? new MapPlayer(stay, isBelieved ? at : (accepted ?? stay.place), nowMs);
+    if (accepted !== undefined) this.#toSave.add(player);
+    else if (from !== undefined && moves !== undefined && stay.map.isInstance)
+      this.#waysBack.set(player, { player, moves, ...from });
+    this.#leaving.delete(player);
     this.#believesUntilMs ??= nowMs + BELIEVES_MS;
     this.#players.set(player, here);
     here.follow(stay, nowMs);
     here.connect(isBelieved || (known !== undefined && moves === stay.moves));
-    here.isUnsaved ||= isBelieved;
+    here.isUnsaved ||= isBelieved || accepted !== undefined;
     here.restsAtMs = nowMs + REST_MS;
     this.#stop(player, here, nowMs);
     this.#unheard.add(player);
@@ -150,7 +179,9 @@ export class MapRegion {
   move(player: PlayerId, motion: MotionUpdate, nowMs: number): MoveVerdict {
     const here = this.#players.get(player);
     if (here === undefined) return { reason: 'not-in-the-world', back: { lat: motion.lat, lon: motion.lon } };
-    const stay = this.#terrain().stayOf(player);
+    const stay = this.#stayOf(player, here);
+    // The doors may have left with the plot. The next log judges where the player has walked meanwhile.
+    if (this.#leaving.has(player)) return undefined;
     this.#follow(player, here, stay, nowMs);
     const verdict = here.step(motion, nowMs);
     if (verdict !== 'stale') this.#show(player, here, nowMs);
@@ -172,6 +203,22 @@ export class MapRegion {
     this.#interest.turn({ nowMs, phase: this.#phase }, send);
   }
 
+  /** The players who must go to another log, with a place of that log. */
+  get leaving(): ReadonlyMap<PlayerId, Place> {
+    return this.#leaving;
+  }
+
+  /** Drops a player at once who goes to another log. Those who saw them go through a portal get the new place. */
+  release(player: PlayerId, nowMs: number): void {
+    const [here, to] = [this.#players.get(player), this.#leaving.get(player)];
+    if (here !== undefined && to !== undefined && here.walker.map.tiles.tileAt(to) < 0) {
+      this.#interest.depart(player);
+      this.#interest.place(player, { lat: to.lat, lon: to.lon, north: 0, east: 0, atMs: nowMs }, nowMs);
+    }
+    this.#interest.remove(player);
+    for (const each of [this.#players, this.#leaving, this.#unheard, this.#toSave, this.#rested]) each.delete(player);
+  }
+
   /** The players whose gateway must get `placementOf`, until it confirms that with `heard`. */
   get unheard(): ReadonlySet<PlayerId> {
     return this.#unheard;
@@ -181,7 +228,7 @@ export class MapRegion {
     const here = this.#players.get(player);
     if (here === undefined) return undefined;
     const terrain = this.#terrain();
-    const stay = terrain.stayOf(player);
+    const stay = this.#stayOf(player, here);
     this.#follow(player, here, stay, nowMs);
     const { serial, placedIn, moves, walker } = here;
     return { serial, placedIn, moves, place: walker.place, map: JSON.stringify(newsOf(stay, terrain)) };
@@ -197,10 +244,17 @@ export class MapRegion {
   takeSaves(): readonly SavedStay[] {
     if (this.#saving.size + this.#savingWaysBack.length > 0) return [];
     this.#admitRested();
-    this.#savingWaysBack = [...this.#waysBack.values()].slice(0, SAVED_STAYS_MAX);
+    const zone = this.#zone();
+    const isAway = (player: number): boolean => zone?.has(player) === false;
+    for (const player of this.#waysBack.keys())
+      if (isAway(player) && !this.#players.has(player)) this.#waysBack.delete(player);
+    this.#savingWaysBack = [...this.#waysBack.values()]
+      .filter(({ player }) => !isAway(player))
+      .slice(0, SAVED_STAYS_MAX);
     const stays = [...this.#savingWaysBack];
     for (const player of this.#toSave) {
       if (stays.length >= SAVED_STAYS_MAX) break;
+      if (isAway(player) && this.#players.has(player)) continue;
       this.#toSave.delete(player);
       const here = this.#players.get(player);
       if (here?.isUnsaved !== true) continue;
@@ -235,6 +289,21 @@ export class MapRegion {
     }
   }
 
+  /** Returns the last stay of this log if another log has the player's rows, or the plot that they name. */
+  #stayOf(player: PlayerId, here: MapPlayer): Stay {
+    const zone = this.#zone();
+    const stay = zone?.has(player) === false ? here.stay : this.#terrain().stayOf(player);
+    if (zone === undefined) return stay;
+    if (zone.owners.logAt(stay.place) !== zone.number) this.#leaving.set(player, stay.place);
+    return this.#leaving.has(player) ? here.stay : stay;
+  }
+
+  /** Whether a player can have walked on while they changed logs. */
+  #hasWalked({ map, speed }: Stay, from: Place, at: Place): boolean {
+    if (speed === 0) return from.lat === at.lat && from.lon === at.lon;
+    return map.tiles.canStep(from, at, map.closed) || this.#rooms.areJoined(map, from, at);
+  }
+
   #believes(stay: Stay, at: Place, nowMs: number): boolean {
     const isNew = nowMs < (this.#believesUntilMs ?? Infinity);
     return isNew && stay.speed > 0 && this.#rooms.areJoined(stay.map, stay.place, at);
@@ -249,7 +318,7 @@ export class MapRegion {
     if (savesAll) this.#saveAllAtMs = nowMs + SAVE_MS;
     if (nowMs >= (this.#believesUntilMs ?? 0)) this.#rooms.forget();
     for (const [player, here] of this.#players) {
-      this.#follow(player, here, terrain.stayOf(player), nowMs);
+      this.#follow(player, here, this.#stayOf(player, here), nowMs);
       const redirected = here.walker.redirected(nowMs, this.#aheadMs);
       if (redirected !== undefined) this.#interest.redirect(player, redirected);
       if (savesAll && here.isUnsaved) this.#toSave.add(player);
@@ -298,6 +367,10 @@ export class MapRegion {
     const exact = track.north === 0 && track.east === 0 ? track : walker.redirected(nowMs, this.#aheadMs);
     if (exact !== undefined) this.#interest.redirect(player, exact);
   }
+}
+
+function isOnGround({ map: { tiles } }: Stay, place: Place): boolean {
+  return tiles.isFree(tiles.tileAt(place), NO_DOORS);
 }
 
 function newsOf({ map, speed }: Stay, { doorColumns: doors }: Terrain): Omit<MapNews, 'place'> {

@@ -46,7 +46,7 @@ class House {
   /** With `claimed`, a gateway brings Ann back. Returns whether she goes on from there. */
   enter(claimed?: Point): boolean {
     const moves = claimed && this.terrain.stayOf(ANN).moves;
-    this.region.enter(ANN, this.map.tiles.placeOf(claimed ?? { x: 9, y: 2 }), this.nowMs, moves);
+    this.region.enter(ANN, this.map.tiles.placeOf(claimed ?? { x: 9, y: 2 }), this.nowMs, { moves });
     return this.hear()?.placedIn === 0;
   }
 
@@ -360,7 +360,7 @@ test('it does not believe a gateway that has missed a move, even within the room
   const { moves } = house.terrain.stayOf(ANN);
   house.terrain.move(ANN, house.map, { x: 5.5, y: 3.5 });
   house.failOver();
-  house.region.enter(ANN, house.map.tiles.placeOf({ x: 2.5, y: 1.5 }), house.nowMs, moves);
+  house.region.enter(ANN, house.map.tiles.placeOf({ x: 2.5, y: 1.5 }), house.nowMs, { moves });
   assert.notEqual(house.hear()?.placedIn, 0);
   house.pass(SAVE_MS + 200);
   assert.deepEqual([house.stands, house.saved], Array(2).fill({ x: 5.5, y: 3.5 }));

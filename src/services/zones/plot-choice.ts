@@ -1,0 +1,108 @@
+// Chooses the plots that a region with maps hands to a zone, and refuses splits that maps don't allow.
+//
+// `tile-mover.ts` chooses on the primary, and `zone-edits.ts` checks the wish. Instances open all over their plots, so a
+// zone gets new instances in proportion to its share of these plots.
+// Invariant: no chosen tile is smaller than a plot, because a map has no edges.
+import { isInside, quartersOf, tileAround, tileAt, tileName, type ZoneTile } from '../../base/zone-tiles.ts';
+import type { Feature } from '../../world/feature.ts';
+import type { Atlas } from '../../world/maps/atlas.ts';
+import type { PlotsFeature } from '../../world/maps/maps-change.ts';
+import { FIRST_INSTANCE_PLOT, originOf, PLOT_COUNT, PLOT_SHIFT } from '../../world/maps/plot-grid.ts';
+import { MAPS_ORIGIN, type OpenMap, PLOTS } from '../../world/maps/terrain.ts';
+import { within } from '../../world/space/region-map.ts';
+import type { TakenArea } from '../topology/tile-plans.ts';
+import type { RegionPlan } from '../topology/topology.ts';
+import { type Ground, shareOf } from './tile-choice.ts';
+
+/** Sixteen tiles of this size hold all plots of instances. */
+const BLOCK_SHIFT = 24;
+
+/** A map's plot, or a tile with plots for instances. */
+interface Piece {
+  readonly tile: ZoneTile;
+  readonly players: number;
+  readonly instancePlots: number;
+}
+
+export function atlasIn(features: readonly Feature[]): Atlas | undefined {
+  return (features.find(({ name }) => name === PLOTS) as PlotsFeature | undefined)?.atlas;
+}
+
+/** Returns a sentence if the wish doesn't fit the world's maps, or names a map in a world without any. */
+export function mapSplitFault(
+  source: RegionPlan,
+  { around, map = null }: Omit<TakenArea, 'from'>,
+  features: readonly Feature[],
+): string | undefined {
+  const atlas = atlasIn(features);
+  if (atlas === undefined) return map === null ? undefined : 'This world has no maps. Name a place with --at.';
+  if (!within(source, MAPS_ORIGIN.lon))
+    return `${source.name} has none of the world's maps. Split the region that has them.`;
+  if (source.zoneOf !== undefined)
+    return `A zone with maps can't be split. Split its region, after \`bluemarble zone merge ${source.name}\` if you need its maps.`;
+  if (around !== null) return 'A world with maps moves whole maps. Name one with --map.';
+  if (map === null || atlas.blueprints.has(map)) return undefined;
+  return `There is no map "${map}": name one of ${[...atlas.blueprints.keys()].slice(0, 16).join(', ')}.`;
+}
+
+/**
+ * Returns the plot of the named map. For an instanced map, it returns half of the log's plots for instances. Without a
+ * name, it returns those, and maps with about half of the players.
+ */
+export function choosePlots(
+  ground: Ground,
+  world: { readonly atlas: Atlas; readonly open: Iterable<OpenMap> },
+  name: string | null,
+): readonly ZoneTile[] {
+  const maps = [...world.open].filter(({ isInstance }) => !isInstance);
+  const plotOf = ({ tiles }: OpenMap): ZoneTile => tileAt(tiles.plot.origin, PLOT_SHIFT);
+  const isOwn = (tile: ZoneTile): boolean => shareOf(tile, ground) === 'all';
+  if (name !== null && world.atlas.blueprints.get(name)?.isInstanced !== true)
+    return maps
+      .filter((map) => map.name === name)
+      .map(plotOf)
+      .filter(isOwn);
+  const hasInstances = [...world.atlas.blueprints.values()].some(({ isInstanced }) => isInstanced);
+  const ofMaps = name === null ? maps.map(plotOf).filter(isOwn) : [];
+  return half([
+    ...ofMaps.map((tile) => ({ tile, players: playersIn(tile, ground), instancePlots: 0 })),
+    ...(hasInstances ? instancePieces(ground, maps.map(plotOf)) : []),
+  ]);
+}
+
+/** Takes pieces with players while that evens out the players, and then empty ones while that evens out the plots. */
+function half(pieces: readonly Piece[]): readonly ZoneTile[] {
+  const chosen: Piece[] = [];
+  const sum = (some: readonly Piece[], what: 'players' | 'instancePlots'): number =>
+    some.reduce((total, piece) => total + piece[what], 0);
+  for (const what of ['players', 'instancePlots'] as const) {
+    const all = sum(pieces, what);
+    const offered = pieces.filter((piece) => piece[what] > 0 && (what === 'players' || piece.players === 0));
+    for (const piece of offered.toSorted((one, other) => other[what] - one[what]))
+      if (2 * sum(chosen, what) + piece[what] < all) chosen.push(piece);
+  }
+  return chosen.map(({ tile }) => tile);
+}
+
+/** Returns the log's largest tiles that have plots for instances and no map. */
+function instancePieces(ground: Ground, maps: readonly ZoneTile[]): readonly Piece[] {
+  const plots = Array.from({ length: PLOT_COUNT - FIRST_INSTANCE_PLOT }, (_, at) =>
+    tileAt(originOf(FIRST_INSTANCE_PLOT + at), PLOT_SHIFT),
+  );
+  const piecesIn = (tile: ZoneTile, around: readonly ZoneTile[]): readonly Piece[] => {
+    const inside = around.filter((plot) => isInside(plot, tile));
+    const share = inside.length === 0 ? 'none' : shareOf(tile, ground);
+    if (share === 'all' && !maps.some((map) => isInside(map, tile)))
+      return [{ tile, players: playersIn(tile, ground), instancePlots: inside.length }];
+    return share === 'none' || tile.shift === PLOT_SHIFT
+      ? []
+      : quartersOf(tile).flatMap((each) => piecesIn(each, inside));
+  };
+  const blocks = new Map(plots.map((plot) => tileAround(plot, BLOCK_SHIFT)).map((block) => [tileName(block), block]));
+  // Maps fill the north first. So the southern blocks come first, and the region keeps the plots for later maps.
+  return [...blocks.values()].toReversed().flatMap((block) => piecesIn(block, plots));
+}
+
+function playersIn(tile: ZoneTile, { places }: Ground): number {
+  return places.filter((place) => isInside(tileAt(place, tile.shift), tile)).length;
+}

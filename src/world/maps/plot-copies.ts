@@ -1,0 +1,113 @@
+// Tells the other logs of a region what this log does to its register, and reserves plots so that any log can open instances.
+//
+// In a region with zones, each log has a copy of the whole register. `plot-zoning.ts` takes the news.
+// 1. Only the region's own log hands out plots and IDs. A zone opens instances on the plots that are reserved for it.
+// 2. An instance lives in the log that serves its plot, whichever log has opened it.
+import { integer } from '../../wire/schema.ts';
+import { createTable } from '../tables/of-tables.ts';
+import type { RowOf } from '../tables/plan.ts';
+import type { Table } from '../tables/table.ts';
+import type { UndoLog } from '../tables/undo-log.ts';
+import type { ZoneLink } from '../zones/zoning.ts';
+import type { Blueprint } from './atlas.ts';
+import { FIRST_INSTANCE_PLOT, originOf, PLOT_COUNT } from './plot-grid.ts';
+import type { PlotRegister, PlotRow } from './plot-register.ts';
+import { PLOTS } from './terrain.ts';
+
+/** A zone can open this many instances before it needs an answer from its region's log. */
+export const RESERVED_PER_ZONE = 32;
+
+const INSTANCE_PLOTS = PLOT_COUNT - FIRST_INSTANCE_PLOT;
+/** Each instance lies a row and 81 columns from the last, so a few in a row land in all zones. It reaches every plot. */
+const STRIDE = 209;
+/** Instances count apart from maps in a region with zones. So each log gives a newly published map the same ID. */
+const FIRST_TOTALS = { key: 1, code: '', lastId: 2 ** 30, lastPlot: FIRST_INSTANCE_PLOT, stamp: 0, settled: 0 };
+
+const count = integer(0, Number.MAX_SAFE_INTEGER);
+const columns = { plot: count, id: count, log: count };
+export type Reservation = RowOf<typeof columns>;
+
+export type PlotNews =
+  /** Lists the region's maps. `isFirst` marks the first news that a zone gets. */
+  | { readonly kind: 'maps'; readonly rows: readonly PlotRow[]; readonly lastId: number; readonly isFirst: boolean }
+  | { readonly kind: 'opened'; readonly rows: readonly PlotRow[] }
+  | { readonly kind: 'closes'; readonly id: number; readonly atMs: number }
+  | { readonly kind: 'freed'; readonly id: number }
+  /** Says which rules of `.opened` have run on plots that change logs. */
+  | { readonly kind: 'told'; readonly rows: readonly Pick<PlotRow, 'id' | 'edition' | 'told'>[] }
+  | { readonly kind: 'reserved'; readonly rows: readonly Reservation[] };
+
+export class PlotCopies {
+  /** The region's own log lists the reservations of all zones, and a zone its own. */
+  readonly reserved: Table<Reservation, number>;
+  /** Each way into `$plots` sets it first. It's `undefined` in a log without zones. */
+  link: ZoneLink | undefined;
+  readonly #plots: PlotRegister;
+
+  constructor(plots: PlotRegister, undoLog: UndoLog) {
+    this.#plots = plots;
+    this.reserved = createTable(
+      { name: `${PLOTS}.reserved`, columns, key: 'plot', told: [], isFrozen: false },
+      undoLog,
+    );
+  }
+
+  /** Whether this log has ever had a reservation. */
+  get isInUse(): boolean {
+    return this.#plots.totals.has(FIRST_TOTALS.key);
+  }
+
+  serves(plot: number): boolean {
+    return this.link === undefined || this.link.owners.logAt(originOf(plot)) === this.link.number;
+  }
+
+  tell(news: PlotNews, to?: number): void {
+    this.link?.tell(PLOTS, JSON.stringify(news), to);
+  }
+
+  /** The region's own log tells all zones after a publish, and a zone `to` that is new. */
+  tellMaps(to?: number): void {
+    const { link } = this;
+    if (link === undefined || link.number !== link.region) return;
+    const rows = this.#plots.rows.by('isInstance', false).filter(({ isClosing }) => !isClosing);
+    this.tell({ kind: 'maps', rows, lastId: this.#plots.lastId, isFirst: to !== undefined }, to);
+  }
+
+  /** Returns `undefined` if this log has no plot left. */
+  addInstance(blueprint: Blueprint, nowMs: number): PlotRow | undefined {
+    const { link } = this;
+    if (link === undefined) return this.#plots.addInstance(blueprint, nowMs);
+    const free = link.number === link.region ? this.#nextFree() : this.reserved.oldest;
+    if (free === undefined) return undefined;
+    this.reserved.delete(free.plot);
+    return this.#plots.addReserved(blueprint, free, nowMs);
+  }
+
+  /** The region's own log fills up a zone's reservations, as far as plots are free. */
+  reserveFor(log: number): void {
+    const rows: Reservation[] = [];
+    for (let held = [...this.reserved].filter((each) => each.log === log).length; held < RESERVED_PER_ZONE; held++) {
+      const free = this.#nextFree();
+      if (free === undefined) break;
+      rows.push(this.reserved.insert({ ...free, log }));
+    }
+    if (rows.length > 0) this.tell({ kind: 'reserved', rows }, log);
+  }
+
+  /** A zone takes what its region has reserved for it. */
+  take(rows: readonly Reservation[]): void {
+    this.#plots.totals.put(FIRST_TOTALS);
+    for (const row of rows) this.reserved.put(row);
+  }
+
+  #nextFree(): Pick<PlotRow, 'id' | 'plot'> | undefined {
+    const { totals, rows } = this.#plots;
+    const before = totals.get(FIRST_TOTALS.key) ?? FIRST_TOTALS;
+    for (let step = 1; step <= INSTANCE_PLOTS; step++) {
+      const plot = FIRST_INSTANCE_PLOT + ((before.lastPlot - FIRST_INSTANCE_PLOT + step * STRIDE) % INSTANCE_PLOTS);
+      if (rows.count('plot', plot) > 0 || this.reserved.has(plot)) continue;
+      return { id: totals.put({ ...before, lastId: before.lastId + 1, lastPlot: plot }).lastId, plot };
+    }
+    return undefined;
+  }
+}

@@ -1,0 +1,117 @@
+// Spreads `$plots` over the logs of a region: stays travel with their players, and each log copies the register.
+//
+// `$zones` calls it. `plot-copies.ts` sends the news that it takes.
+// Invariant: only the log that serves a plot runs `.opened` there. The next owner hears what has run, before it gets the plot.
+import { decodeCarried } from '../zones/carried-values.ts';
+import { playerTable, TableZoning } from '../zones/table-zoning.ts';
+import type { CarriedRow, Copying, Slot } from '../zones/zoning.ts';
+import type { PlotNews } from './plot-copies.ts';
+import { isPlotIn } from './plot-grid.ts';
+import type { PlotRow } from './plot-register.ts';
+import type { Plots } from './plots.ts';
+import { STAYS, staysPlan } from './stays.ts';
+
+const copying: Copying<Plots> = {
+  introduce({ copies, register }, zone, link) {
+    copies.link = link;
+    copies.tellMaps(zone);
+    copies.tell({ kind: 'opened', rows: register.rows.by('isInstance', true) }, zone);
+    copies.reserveFor(zone);
+  },
+  hear(plots, news, link) {
+    plots.copies.link = link;
+    takeNews(plots, JSON.parse(news) as PlotNews, link.nowMs);
+  },
+  seals({ copies, register }, tile, link) {
+    copies.link = link;
+    const moving = [...register.rows].filter(({ plot }) => isPlotIn(plot, tile));
+    const rows = moving.map(({ id, edition, told }) => ({ id, edition, told }));
+    if (rows.length > 0) copies.tell({ kind: 'told', rows });
+  },
+  opens({ register: { rows } }, tile) {
+    for (const { id, isInstance, isClosing } of [...rows].filter(({ plot }) => isPlotIn(plot, tile))) {
+      const dueAtMs = isInstance || isClosing ? 0 : null;
+      rows.update(id, { opensAtMs: isClosing ? null : 0, emptySinceMs: null, dueAtMs });
+    }
+  },
+};
+
+export class PlotZoning extends TableZoning<Plots> {
+  readonly copying: Copying<Plots> = copying;
+
+  constructor() {
+    super([playerTable(STAYS, staysPlan)]);
+  }
+
+  override take(plots: Plots, slot: Slot): readonly CarriedRow[] {
+    if (slot.kind !== 'player') return [];
+    plots.stays.settle(slot.player);
+    reviewSoon(plots, plots.stays.rows.get(slot.player)?.instance);
+    return super.take(plots, slot);
+  }
+
+  override put(plots: Plots, carried: CarriedRow): string | undefined {
+    const { register } = plots;
+    const stay = decodeCarried(carried.bytes)?.row ?? {};
+    const map = Number(stay['map']);
+    // Otherwise this log would take the map for removed, and send the player to the start.
+    const isUnknown = register.rows.get(map)?.isClosing === false && register.withId(map) === undefined;
+    if (isUnknown || map > register.lastId) return `player ${carried.key} is on a map that this log's code lacks`;
+    reviewSoon(plots, Number(stay['instance']));
+    return super.put(plots, carried);
+  }
+}
+
+/** An instance may have become empty, or may have a player again. */
+function reviewSoon({ register }: Plots, instance = 0): void {
+  if (register.rows.get(instance)?.isClosing === false) register.rows.update(instance, { dueAtMs: 0 });
+}
+
+function takeNews(plots: Plots, news: PlotNews, nowMs: number): void {
+  const { register, instances, copies } = plots;
+  switch (news.kind) {
+    case 'maps':
+      return takeMaps(plots, news, nowMs);
+    case 'opened':
+      for (const row of news.rows) takeInstance(plots, row, nowMs);
+      return;
+    case 'closes':
+      return instances.closeAt(news.id, news.atMs, nowMs);
+    case 'freed':
+      return free(plots, news.id, nowMs);
+    case 'told':
+      for (const { id, edition, told } of news.rows)
+        if (register.rows.get(id)?.edition === edition) register.rows.update(id, { told });
+      return;
+    case 'reserved':
+      return copies.take(news.rows);
+  }
+}
+
+/** A zone has laid out its code's maps by itself. After the first news, it nearly always agrees with its region. */
+function takeMaps({ register }: Plots, { rows, lastId, isFirst }: PlotNews & { kind: 'maps' }, nowMs: number): void {
+  for (const own of register.rows.by('isInstance', false)) {
+    const isRemoved = register.withId(own.id) === undefined && !rows.some(({ id }) => id === own.id);
+    if (isFirst) register.free(own);
+    else if (isRemoved && !own.isClosing) register.close(own.id, nowMs, register.nextStamp());
+  }
+  for (const row of rows) if (register.rows.get(row.id)?.plot !== row.plot) register.addCopy(row, nowMs);
+  register.countFrom(isFirst ? lastId : Math.max(lastId, register.lastId));
+}
+
+function takeInstance({ register, instances, copies }: Plots, row: PlotRow, nowMs: number): void {
+  register.addCopy(row, nowMs);
+  instances.begin(row, nowMs);
+  const opener = copies.reserved.get(row.plot)?.log;
+  if (opener === undefined) return;
+  copies.reserved.delete(row.plot);
+  copies.reserveFor(opener);
+}
+
+function free({ register, stays }: Plots, id: number, nowMs: number): void {
+  const row = register.rows.get(id);
+  if (row === undefined) return;
+  if (!row.isClosing) register.close(id, nowMs, register.nextStamp());
+  stays.release(id, Infinity);
+  register.free(row);
+}
