@@ -6,7 +6,7 @@
 import type { PlayerSlot } from '../../wire/zone-letters.ts';
 import { introduce } from './copied-news.ts';
 import { post } from './letters.ts';
-import { HOLD_MS, SENT_PER_ENTRY_MAX, takeSlot } from './player-moves.ts';
+import { HOLD_MS, SENT_PER_ENTRY_MAX, SENT_ROWS_PER_ENTRY_MAX, takeSlot } from './player-moves.ts';
 import { point } from './pointers.ts';
 import type { Claim } from './zone-state.ts';
 import type { Zone } from './zone.ts';
@@ -39,7 +39,11 @@ export function serveClaims(zone: Zone): void {
       'recalled',
       some.map(({ player }) => player),
     );
-  for (const [log, some] of Map.groupBy(ready, (claim) => claim.log)) grant(zone, log, some);
+  let rows = SENT_ROWS_PER_ENTRY_MAX;
+  for (const [log, some] of Map.groupBy(ready, (claim) => claim.log)) {
+    if (log === zone.number) keep(zone, some);
+    else if (rows > 0) rows -= grant(zone, log, some, rows);
+  }
   // The next claims for these players recall them behind the grant.
   if (ready.length > 0 && claims.size > 0) zone.wake('claimsMs');
 }
@@ -58,21 +62,38 @@ function recall(
   return away.get(player)?.isRecalled === false ? [away.update(player, { isRecalled: true })] : [];
 }
 
-function grant(zone: Zone, log: number, granted: readonly Claim[]): void {
-  const { claims, away, asked, held } = zone.state;
-  for (const { id } of granted) claims.delete(id);
-  const [keys, players] = [granted.map(({ key }) => key), granted.flatMap((claim) => claim.players)];
-  if (log === zone.number) {
-    const untilMs = zone.nowMs + HOLD_MS;
+/** Grants claims of the region's own log. */
+function keep(zone: Zone, granted: readonly Claim[]): void {
+  const { claims, asked, held } = zone.state;
+  const untilMs = zone.nowMs + HOLD_MS;
+  for (const { id, key, players } of granted) {
+    claims.delete(id);
+    asked.delete(key);
     for (const player of players) held.put({ player, untilMs, isLeaving: false, bound: 0, dueMs: untilMs });
-    for (const key of keys) asked.delete(key);
-    return zone.wake('eventsMs');
   }
+  zone.wake('eventsMs');
+}
+
+/** Grants a zone's claims until their rows fill `room`. Returns how many rows it has sent. */
+function grant(zone: Zone, log: number, ready: readonly Claim[], room: number): number {
+  const { claims, away } = zone.state;
   introduce(zone, log);
-  const slots: readonly PlayerSlot[] = players.filter((each) => !away.has(each)).map((each) => takeSlot(zone, each));
+  const granted: Claim[] = [];
+  const slots: PlayerSlot[] = [];
+  let count = 0;
+  for (const claim of ready) {
+    if (count >= room) break;
+    claims.delete(claim.id);
+    granted.push(claim);
+    const taken = claim.players.filter((each) => !away.has(each)).map((each) => takeSlot(zone, each));
+    slots.push(...taken);
+    count += taken.reduce((sum, { rows }) => sum + rows.length, 0);
+  }
+  const [keys, players] = [granted.map(({ key }) => key), granted.flatMap((claim) => claim.players)];
   const stamp = post(zone, log, 'granted', { keys, held: players, slots });
   for (const { player, rows } of slots) {
     away.insert({ player, at: log, stamp, isRecalled: false });
     point(zone, rows, log, stamp);
   }
+  return count;
 }

@@ -18,6 +18,8 @@ export const HOLD_MS = 200;
 export const IDLE_MS = 300_000;
 /** One entry sends about this many players, and the next entry goes on. */
 export const SENT_PER_ENTRY_MAX = 512;
+/** It also stops after this many rows, because an entry that changes too many fails each time. */
+export const SENT_ROWS_PER_ENTRY_MAX = 10_000;
 
 /** Asks for each of these sets of players, in one letter. It leaves out sets that the log has asked for already. */
 export function claim(zone: Zone, sets: readonly (readonly number[])[]): void {
@@ -102,9 +104,12 @@ export function returnPlayers(zone: Zone): void {
   const { held } = zone.state;
   if (firstDueMs(held) > zone.nowMs) return;
   const returned = [];
+  let room = SENT_ROWS_PER_ENTRY_MAX;
   for (let due = held.first('dueMs'); due && due.dueMs <= zone.nowMs; due = held.first('dueMs')) {
     held.delete(due.player);
-    if (returned.push({ slot: takeSlot(zone, due.player), bound: due.bound }) === SENT_PER_ENTRY_MAX) break;
+    const slot = takeSlot(zone, due.player);
+    room -= slot.rows.length;
+    if (returned.push({ slot, bound: due.bound }) === SENT_PER_ENTRY_MAX || room <= 0) break;
   }
   const stamp = post(zone, zone.region, 'returned', returned);
   for (const { slot } of returned) point(zone, slot.rows, zone.region, stamp);

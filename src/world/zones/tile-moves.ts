@@ -16,6 +16,8 @@ import type { Zone } from './zone.ts';
 
 /** The target puts all rows of a tile in one entry, which may change 100,000 rows. */
 export const TILE_ROWS_MAX = 20_000;
+/** About half of an outbox. A larger tile may never find room, however long it waits. */
+const TILE_BYTES_MAX = 4_000_000;
 
 type SealRefusal = 'not-served' | 'outbox-full' | 'too-many-rows' | 'no-such-zone';
 
@@ -59,12 +61,20 @@ export function seal(
 
 function send(zone: Zone, owner: TileOwner): SealRefusal | undefined {
   const rows = rowsIn(zone, owner);
-  if (rows === undefined || rows.length > TILE_ROWS_MAX) return 'too-many-rows';
+  if (rows === undefined || rows.length > TILE_ROWS_MAX || bytesOf(rows) > TILE_BYTES_MAX) return 'too-many-rows';
   beforeSeal(zone, owner, owner.log);
   const stamp = post(zone, owner.log, 'tile', { owner, rows });
   zone.setPeer(owner.log, { tile: stamp });
   point(zone, rows, owner.log, stamp);
   return isBehind(zone, owner.log) ? 'outbox-full' : undefined;
+}
+
+function bytesOf(rows: readonly MovingRow[]): number {
+  return rows.reduce(
+    (sum, { feature, table, key, anchor, bytes }) =>
+      sum + feature.length + table.length + key.length + anchor.length + bytes.length,
+    0,
+  );
 }
 
 /** Returns `undefined` if one entry can't change so many rows. */

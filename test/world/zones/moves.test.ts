@@ -10,7 +10,11 @@ import { EDIT_ROWS, editRows, ERASED } from '../../../src/wire/personal.ts';
 import type { ZoneStanding } from '../../../src/wire/zones.ts';
 import type { Feature } from '../../../src/world/feature.ts';
 import { lostMoves } from '../../../src/world/zones/lost-moves.ts';
-import { IDLE_MS } from '../../../src/world/zones/player-moves.ts';
+import { IDLE_MS, SENT_ROWS_PER_ENTRY_MAX } from '../../../src/world/zones/player-moves.ts';
+import { POINTER_CHECK_MS } from '../../../src/world/zones/pointers.ts';
+import { TILE_ROWS_MAX } from '../../../src/world/zones/tile-moves.ts';
+import { WAITING_MAX } from '../../../src/world/zones/waiting-events.ts';
+import { untilNight } from '../../support/nightly.ts';
 
 const SEAL = { ...QUARTERS[0], to: EAST, players: [] };
 const text = (said: Said): string => (said.kind === 'done' ? 'done' : `${said.reason} ${said.detail ?? ''}`.trim());
@@ -20,21 +24,28 @@ const by = (player: number, number: number) => ({
   session: player,
   sessionExpiresAtMs: START_MS + 1e9,
 });
-const columns = { id: t.int.key, place: t.place.seen, author: t.player, words: t.text(0, 50).personal };
+const columns = { id: t.int.key, place: t.place.seen, author: t.player, words: t.text(0, 4_000).personal };
 
 function signs(more: object = {}): readonly Feature[] {
   const board = feature('regional', {
     signs: table({ ...columns, ...more } as typeof columns).zonedBy('place'),
-  }).commands({
-    write: takes({ id: t.int, quarter: t.int }, (rule, { id, quarter }) => {
-      rule.signs.insert({ id, place: placeIn(quarter), author: rule.player, words: 'hello' });
-    }),
-    remove: takes({ id: t.int }, (rule, { id }) => void rule.signs.delete(id)),
-    compare: takes(
-      { one: t.int, other: t.int },
-      (rule, { one, other }) => rule.signs.get(one) === rule.signs.get(other),
-    ),
-  });
+  })
+    .commandsBy('operator', {
+      fill: takes({ from: t.int, count: t.int, words: t.int }, (rule, { from, count, words }) => {
+        for (let id = from; id < from + count; id++)
+          rule.signs.insert({ id, place: placeIn(0), author: 1, words: 'w'.repeat(words) });
+      }),
+    })
+    .commands({
+      write: takes({ id: t.int, quarter: t.int }, (rule, { id, quarter }) => {
+        rule.signs.insert({ id, place: placeIn(quarter), author: rule.player, words: 'hello' });
+      }),
+      remove: takes({ id: t.int }, (rule, { id }) => void rule.signs.delete(id)),
+      compare: takes(
+        { one: t.int, other: t.int },
+        (rule, { one, other }) => rule.signs.get(one) === rule.signs.get(other),
+      ),
+    });
   return world({ board });
 }
 
@@ -134,3 +145,154 @@ test('a log that has lost a seal finds that out from the other logs', () => {
     /which it had given away.*forgotten that it sent rows/,
   );
 });
+
+test('a new zone runs no rule until its region knows it, so an event finds the first thing that it makes', () => {
+  const { all, east, settle } = zoned(zoneGame);
+  const spawn = (): Said => east.append('field.spawn', { quarter: 0, roams: 0 });
+  assert.equal(text(spawn()), 'rows-under-way');
+  all.region.append('$zones.seal', SEAL);
+  settle();
+  const { value: beast } = spawn() as { value: number };
+  all.group.append('bank.bless', { id: 1, beast, player: 1 });
+  settle();
+  assert.deepEqual([east.rows('field.beasts').map((row) => row['gifts']), all.faults], [[1], []]);
+});
+
+test('a pointer goes once its row is deleted, and the key is free again', () => {
+  const { region, east, settle } = zoned(signs());
+  region.append('board.write', { id: 1, quarter: 0 }, by(1, 1));
+  region.append('$zones.seal', SEAL);
+  east.append('$zones.claim', [2]);
+  settle();
+  const write = (): string => text(region.append('board.write', { id: 1, quarter: 1 }, by(1, 2)));
+  settle(POINTER_CHECK_MS);
+  assert.equal(write(), `in-another-zone ${EAST}`);
+  east.append('$zones.claim', [2]);
+  settle();
+  assert.equal(text(east.append('board.remove', { id: 1 }, by(2, 1))), 'done');
+  settle(POINTER_CHECK_MS);
+  assert.equal(write(), 'done');
+});
+
+test('a row whose key is taken is kept and reported, until a rule deletes the other row', () => {
+  const { region, east, settle, standing } = zoned(signs());
+  region.append('$zones.seal', SEAL);
+  east.append('$zones.claim', [2]);
+  settle();
+  east.append('board.write', { id: 1, quarter: 0 }, by(2, 1));
+  region.append('board.write', { id: 1, quarter: 0 }, by(1, 1));
+  settle();
+  assert.match(standing(EAST).kept.join(), /the row 1 of board.signs doesn't fit/);
+  assert.equal(text(east.append('board.remove', { id: 1 }, by(2, 2))), 'done');
+  settle(1_000);
+  assert.deepEqual([east.rows('board.signs').map((row) => row['author']), standing(EAST).kept], [[1], []]);
+});
+
+test('a query of two players names them, and is answered once they are gathered', () => {
+  const duel = feature('regional', {
+    rings: table({ id: t.id, place: t.place }),
+    scores: table({ player: t.player.key, points: t.int }),
+  }).queries({ both: ({ scores }) => [1, 2].filter((player) => scores.get(player as never)).length });
+  const { east, settle } = zoned(world({ duel }));
+  settle();
+  assert.equal(text(east.query('duel.both', null, 1)), 'rows-under-way 1,2');
+  east.append('$zones.gather', [1, 2]);
+  settle();
+  assert.equal(text(east.query('duel.both', null, 1)), 'done');
+});
+
+test('a session that has ended in one log runs nothing again in a log whose clock is behind', () => {
+  const { region, east, settle } = zoned(signs());
+  const caller = { ...by(1, 1), sessionExpiresAtMs: START_MS + 10_000 };
+  assert.equal(text(region.append('board.remove', { id: 1 }, caller)), 'done');
+  region.skewMs = 20_000;
+  east.append('$zones.claim', [1]);
+  settle();
+  assert.equal(text(east.append('board.remove', { id: 1 }, caller)), 'session-expired');
+});
+
+for (const [what, count, words] of [
+  ['rows', TILE_ROWS_MAX + 1_000, 0],
+  ['bytes', 3_000, 3_000],
+] as const) {
+  test(
+    `a tile with too many ${what} stays whole, with a refusal that makes its mover divide it`,
+    { skip: untilNight },
+    () => {
+      const { region } = zoned(signs());
+      for (let from = 0; from < count; from += 1_000) region.append('board.fill', { from, count: 1_000, words });
+      assert.equal(text(region.append('$zones.seal', SEAL)), 'too-many-rows');
+      assert.equal(region.rows('board.signs').length, count);
+      region.commit();
+      assert.deepEqual([region.pending, region.agrees], [[], true]);
+    },
+  );
+}
+
+test('a tile waits while the outbox is full, and rows in the backlog all arrive', { skip: untilNight }, () => {
+  const { all, region, east, settle } = zoned(signs());
+  region.append('$zones.seal', SEAL);
+  for (let from = 0; from < 3_000; from += 500) region.append('board.fill', { from, count: 500, words: 3_000 });
+  const next = { ...SEAL, ...QUARTERS[1] };
+  assert.equal(text(region.append('$zones.seal', next)), 'outbox-full');
+  for (let rounds = 0; rounds < 200 && east.rows('board.signs').length < 3_000; rounds++) settle(250);
+  assert.deepEqual([east.rows('board.signs').length, all.faults], [3_000, []]);
+  assert.equal(text(region.append('$zones.seal', next)), 'done');
+});
+
+test('more events than may wait for a player stay with their sender, and each runs once', { skip: untilNight }, () => {
+  const { all, region, east, settle, standing } = zoned(zoneGame);
+  const { value: beast } = region.append('field.spawn', { quarter: 1, roams: 0 }) as { value: number };
+  east.append('$zones.claim', [1]);
+  settle();
+  const count = WAITING_MAX + 500;
+  for (let id = 1; id <= count; id++) {
+    all.group.append('bank.bless', { id, beast, player: 1 });
+    if (id % 50 > 0) continue;
+    all.group.commit();
+    for (const batch of all.group.pending) all.deliver(batch);
+    region.commit();
+  }
+  assert.equal(standing(REGION).waiting, WAITING_MAX);
+  const gifts = (): unknown => region.rows('field.beasts')[0]?.['gifts'];
+  for (let rounds = 0; rounds < 50 && gifts() !== count; rounds++) settle(250);
+  assert.deepEqual([gifts(), all.faults], [count, []]);
+});
+
+test(
+  'players with many rows change logs in several entries, so that none changes too many',
+  { skip: untilNight },
+  () => {
+    const [players, rows] = [Array.from({ length: 12 }, (_, at) => at + 1), 1_000];
+    const diary = feature('regional', {
+      desks: table({ id: t.id, place: t.place }),
+      pages: table({ player: t.player.key, page: t.int.key }),
+    }).commands({
+      fill: ({ pages, player }) => {
+        for (let page = 0; page < rows; page++) pages.insert({ player, page });
+      },
+    });
+    const { all, region, east, settle } = zoned(world({ diary }));
+    settle();
+    for (const player of players) region.append('diary.fill', null, by(player, 1));
+    for (const [from, to] of [
+      [region, east],
+      [east, region],
+    ] as const) {
+      const countIn = (log: typeof from): number => log.rows('diary.pages').length;
+      const counts = new Set<number>();
+      to.append('$zones.claim', players);
+      for (let rounds = 0; rounds < 200 && countIn(to) < players.length * rows; rounds++) {
+        all.nowMs += 250;
+        for (const log of [to, from]) {
+          log.commit();
+          for (const batch of log.pending) all.deliver(batch);
+          counts.add(countIn(from));
+        }
+        all.round();
+      }
+      assert.ok(counts.has(players.length * rows - SENT_ROWS_PER_ENTRY_MAX));
+      assert.deepEqual([all.faults, countIn(to)], [[], players.length * rows]);
+    }
+  },
+);
