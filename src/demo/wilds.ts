@@ -269,6 +269,7 @@ const traits: Pick<StockFeature<typeof calls>, 'sendsTo' | 'stockTraits'> = {
   stockTraits: {
     regionTask: growNature,
     keptAt: 'keptAt',
+    isSetAside: isFarSouth,
     staffRights: [{ role: 'operator', does: 'place things in the world', calls: 'wilds.grow', needsNoReason: true }],
   },
 };

@@ -1,6 +1,7 @@
 // Defines what a stock feature can declare beyond its calls and state, so that the engine needs no list of names.
 //
 // Features set `stockTraits`. The state machine and the services read them with `traitsOf` of `stock-mark.ts`.
+import type { LatLon } from '../base/earth.ts';
 import type { StaffRole } from '../wire/staff-calls.ts';
 import type { PersonalRules } from './personal/personal-rules.ts';
 import type { RegionTask } from './region-task.ts';
@@ -26,6 +27,8 @@ export interface StockTraits<State = unknown> {
    * even in the sea. `null` allows any place.
    */
   readonly keptAt?: string;
+  /** Whether the feature needs this place in the region's own log. A split by players leaves out those who stand there. */
+  readonly isSetAside?: (place: LatLon) => boolean;
   /** Keeps a regional feature's rows from being zoned. `each` zone has a state of its own, or `none` has the feature. */
   readonly inZones?: 'each' | 'none';
   /** Lists the staff roles that may make the feature's calls for operators. */

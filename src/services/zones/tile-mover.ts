@@ -23,6 +23,7 @@ import { joinRules, RULES_JOIN } from '../../world/joined-features.ts';
 import { PLOT_SHIFT } from '../../world/maps/plot-grid.ts';
 import type { OpenMap } from '../../world/maps/terrain.ts';
 import { DEFAULT_SIGHT_METRES } from '../../world/space/region.ts';
+import { traitsOf } from '../../world/stock-mark.ts';
 import { type AskingRoute, outcomeOf } from '../calls/group-calls.ts';
 import { ASK_DEADLINE_MS } from '../calls/route.ts';
 import type { MapEdit } from '../map/world-map.ts';
@@ -33,12 +34,14 @@ import { featuresNow } from '../topology/log-rules.ts';
 import type { RegionPlan } from '../topology/topology.ts';
 import { atlasIn, choosePlots } from './plot-choice.ts';
 import { allTiles, type Ground, halfOfPlayers, shareOf, tilesAround } from './tile-choice.ts';
-import { isFilling, withChosenTiles, withMoveDivided, withOwners, withZoneEmptied } from './zone-edits.ts';
+import { movingZones, withChosenTiles, withMoveDivided, withOwners, withZoneEmptied } from './zone-edits.ts';
 
 const BUSY_LOOK_MS = 100;
 const IDLE_LOOK_MS = 2_000;
 /** A failover takes less, so a step that waits longer needs an operator. */
 const STUCK_AFTER_MS = 15_000;
+/** A refused seal has read all rows of its tile on every copy, so the log rests before it tries again. */
+const REFUSED_REST_MS = 5_000;
 const OWNERS_PER_COMMAND = 256;
 const MOVES_PER_SPLIT_MAX = 256;
 
@@ -77,6 +80,7 @@ export class TileMover {
   readonly #timers: Timers;
   readonly #busy = new Set<number>();
   readonly #waitingSinceMs = new Map<number, number>();
+  readonly #restsUntilMs = new Map<number, number>();
   #nextLookMs = Infinity;
 
   constructor(setting: NodeSetting, options: TileMoverOptions) {
@@ -103,8 +107,7 @@ export class TileMover {
     for (const plan of zoned) if (!this.#leads(plan.number)) this.#reportKept(plan, undefined);
     if (zoned.length === 0 || this.#timers.isStopped) return;
     for (const plan of zoned) if (this.#leads(plan.number) && !this.#busy.has(plan.number)) void this.#run(plan);
-    const isMoving = (zone: RegionPlan): boolean => zone.isMerging === true || isFilling(topology, zone);
-    const isBusy = zoned.some(({ number, zoneOf }) => zonesOf(topology, zoneOf ?? number).some(isMoving));
+    const isBusy = zoned.some(({ number, zoneOf }) => movingZones(topology, zoneOf ?? number).length > 0);
     this.#lookIn(isBusy ? BUSY_LOOK_MS : IDLE_LOOK_MS);
   }
 
@@ -125,6 +128,7 @@ export class TileMover {
   }
 
   async #run(plan: RegionPlan): Promise<void> {
+    if (this.#setting.doors.clock.monotonicMs() < (this.#restsUntilMs.get(plan.number) ?? 0)) return;
     this.#busy.add(plan.number);
     try {
       this.#report(plan.number, await this.#step(plan));
@@ -191,8 +195,16 @@ export class TileMover {
     ];
     if (atlas !== undefined && open === undefined) return undefined;
     const plots = atlas && open && choosePlots(ground, { atlas, open }, takes?.map ?? null);
-    const tiles = plots ?? (around === null ? halfOfPlayers(ground) : tilesAround(ground, around, around.metres));
+    const tiles =
+      plots ?? (around === null ? halfOfPlayers(this.#movable(ground)) : tilesAround(ground, around, around.metres));
     return this.#change((now) => withChosenTiles(now, number, tiles.slice(0, MOVES_PER_SPLIT_MAX)));
+  }
+
+  /** Leaves out the players in places that a feature needs in the region's own log. */
+  #movable(ground: Ground): Ground {
+    const traits = featuresNow(this.#setting).map((feature) => traitsOf(feature));
+    const places = ground.places.filter((place) => !traits.some(({ isSetAside }) => isSetAside?.(place) === true));
+    return { ...ground, places };
   }
 
   async #giveBack(turn: Turn): Promise<Waiting> {
@@ -225,9 +237,10 @@ export class TileMover {
     const players = standing.slice(0, PLAYERS_PER_CALL_MAX).map(({ player }) => player);
     const outcome = await propose(set, SEAL, { ...tile, to, players });
     if (outcome.kind !== 'rejected') return undefined;
-    return outcome.reason === 'too-many-rows'
-      ? TOO_LARGE
-      : `tile ${tileName(tile)} can't leave yet (${outcome.reason})`;
+    const isTooLarge = outcome.reason === TOO_LARGE;
+    if (isTooLarge ? tile.shift === TILE_SHIFT_MIN : outcome.reason === 'outbox-full')
+      this.#restsUntilMs.set(plan.number, this.#setting.doors.clock.monotonicMs() + REFUSED_REST_MS);
+    return isTooLarge ? TOO_LARGE : `tile ${tileName(tile)} can't leave yet (${outcome.reason})`;
   }
 
   /** A new zone survives its primary only once all its copies have an entry. */

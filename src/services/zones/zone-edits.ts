@@ -52,8 +52,12 @@ export function withZoneSplit(now: Topology, wish: SplitWish, { code, running }:
   if (source === undefined || region === undefined) return noSuchLog(now, wish.from);
   const { features, faults } = zonedFeatures(featuresNow(code), region.features);
   if (faults.length > 0) return `${region.name} can't have zones: ${faults.join('. ')}.`;
-  const obstacle = mapSplitFault(source, wish, featuresNow(code)) ?? unfinishedIn(now, region);
+  const obstacle = mapSplitFault(source, wish, featuresNow(code));
   if (obstacle !== undefined) return obstacle;
+  const [busy] = movingZones(now, region.number);
+  if (busy !== undefined) return stillMoving(busy);
+  if (region.wantedSite !== undefined)
+    return `${region.name} is being handed to site ${region.wantedSite}. Split it when \`bluemarble status\` shows that this is finished.`;
   const usable = usableNodes(now, region, running);
   const free = freeNodes(now, region, running);
   const home = free.find(({ name }) => name === (wish.on ?? name));
@@ -82,8 +86,8 @@ export function withZoneMerged(now: Topology, name: string): Topology | string {
   if (zone.zoneOf === undefined)
     return `${name} is a region. Name one of its zones, as \`bluemarble status\` shows them.`;
   if (zone.isSpare === true || zone.isMerging === true) return now;
-  const giving = zonesOf(now, zone.zoneOf).find((other) => other !== zone && isFilling(now, other));
-  if (giving !== undefined) return stillMoving(giving);
+  const busy = movingZones(now, zone.zoneOf).find((other) => other !== zone);
+  if (busy !== undefined) return stillMoving(busy);
   const moves = (now.moves ?? []).filter(({ to }) => to !== zone.number);
   return withZone({ ...now, moves }, zone.number, ({ takes: _, ...rest }) => ({ ...rest, isMerging: true }));
 }
@@ -141,9 +145,9 @@ export function regionOf({ regions }: Pick<Topology, 'regions'>, log: RegionPlan
   return regions.find(({ number }) => number === (log.zoneOf ?? log.number));
 }
 
-function unfinishedIn(now: Topology, region: RegionPlan): string | undefined {
-  const zone = zonesOf(now, region.number).find((each) => each.isMerging === true || isFilling(now, each));
-  return zone && stillMoving(zone);
+/** Returns the zones of a region whose split or merge isn't finished. */
+export function movingZones(now: Topology, region: number): readonly RegionPlan[] {
+  return zonesOf(now, region).filter((zone) => zone.isMerging === true || isFilling(now, zone));
 }
 
 function stillMoving({ name, isMerging }: RegionPlan): string {
