@@ -1,10 +1,10 @@
 // Moves between zones under seeded faults. `ZONE_SEEDS=17` repeats a seed, and `ZONE_SEEDS=1-10000` plays a range.
+// `npm run nightly` plays 10,000 other seeds each day.
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { playZones } from '../../../src/sim/steps/zones/zone-play.ts';
-import { untilNight } from '../../support/nightly.ts';
 
-const range = process.env['ZONE_SEEDS'] ?? (untilNight === false ? '1-500' : '1-4');
+const range = process.env['ZONE_SEEDS'] ?? '1-4';
 const [first = 1, last = first] = range.split('-').map(Number);
 
 test('moves between zones lose and double no row, command or event, and all of them end', () => {

@@ -36,7 +36,9 @@ export class TailedLog {
   /** Of the last entry. */
   notices: readonly Notice[] = [];
   readonly #world: ZonedRegion;
-  #tail: { readonly entry: AppliedEntry; readonly heard: () => void }[] = [];
+  #tail: { readonly entry: AppliedEntry; readonly reply: Uint8Array; readonly heard: () => void }[] = [];
+  /** It's `undefined` after each change of the log. */
+  #pending: readonly EventBatch[] | undefined;
   #lastMs = 0;
 
   constructor(world: ZonedRegion, here: Surroundings, features: readonly Feature[]) {
@@ -66,7 +68,8 @@ export class TailedLog {
     const { reply, notices } = this.primary.machine.apply(entry);
     const said = saidBy(shape, reply);
     this.notices = notices;
-    this.#tail.push({ entry, heard: () => heard?.(said) });
+    this.#pending = undefined;
+    this.#tail.push({ entry, reply, heard: () => heard?.(said) });
     return said;
   }
 
@@ -82,9 +85,12 @@ export class TailedLog {
   }
 
   commit(count: number = Infinity): void {
-    for (const { entry, heard } of this.#tail.splice(0, count)) {
-      this.copy.machine.apply(entry);
+    for (const { entry, reply, heard } of this.#tail.splice(0, count)) {
+      // A failover overwrites the primary's state, so a comparison of the last states would miss this difference.
+      if (!isEqual(this.copy.machine.apply(entry).reply, reply))
+        this.#world.faults.push(`that a copy of log ${this.number} answers entry ${entry.index} in another way`);
       this.committed = entry.index;
+      this.#pending = undefined;
       heard();
     }
   }
@@ -92,6 +98,7 @@ export class TailedLog {
   /** The copy becomes primary, and the entries that it lacks are lost. */
   failOver(): void {
     this.#tail = [];
+    this.#pending = undefined;
     this.index = this.committed;
     this.primary.machine.restore(this.copy.machine.snapshot());
   }
@@ -106,20 +113,23 @@ export class TailedLog {
   }
 
   get pending(): readonly EventBatch[] {
+    if (this.#pending !== undefined) return this.#pending;
     const said = this.query('events.pending', { committed: this.committed, busy: [], taken: [] });
-    return said.kind === 'done' ? (said.value as readonly EventBatch[]) : [];
+    this.#pending = said.kind === 'done' ? (said.value as readonly EventBatch[]) : [];
+    return this.#pending;
   }
 
   /** Returns the primary's rows of a table, such as `field.beasts`. */
   rows<Row = Readonly<Record<string, number>>>(table: string): readonly Row[] {
-    const tables = this.primary.parts().flatMap(({ feature, state }) => feature.tables?.(state) ?? []);
-    return [...(tables.find(({ name }) => name === table) ?? [])] as Row[];
+    const part = this.primary.parts().find(({ feature }) => table.startsWith(`${feature.name}.`));
+    return [...(part?.feature.tables?.(part.state).find(({ name }) => name === table) ?? [])] as Row[];
   }
 
   #shapeOf(call: string, kind: 'commands' | 'queries'): Shape<unknown, unknown> {
+    const known = this.#world.shapes.get(call);
+    if (known !== undefined) return known;
     const [feature, name = ''] = call.split('.');
-    const own = this.primary.parts().find((part) => part.feature.name === feature)?.feature[kind][name];
-    const shape = own ?? this.#world.shapes.get(call);
+    const shape = this.primary.parts().find((part) => part.feature.name === feature)?.feature[kind][name];
     invariant(shape !== undefined, `the log has the call ${call}`);
     return shape;
   }
@@ -136,7 +146,7 @@ export class ZonedRegion {
   readonly faults: string[] = [];
   /** All features that a log may run. `publish` adds to them. */
   readonly code: Feature[];
-  /** The calls that no feature has. */
+  /** The calls that need no search among a log's features. */
   readonly shapes = new Map<string, Shape<unknown, unknown>>([
     [RULES_JOIN, joinRules],
     [RULES_CHANGE, changeRules],
