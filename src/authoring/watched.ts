@@ -23,6 +23,7 @@ import { decodeWith, encodeExactly, encodeWith } from '../wire/schema.ts';
 import { type Query, query, type QueryContext } from '../world/feature.ts';
 import type { UndoLog } from '../world/tables/undo-log.ts';
 import { touchedAfter } from '../world/touched-players.ts';
+import { zoneHooksOf } from '../world/zones/zone-guard.ts';
 import type { ZoneGuard } from '../world/zones/zoning.ts';
 import { answerOf, shapeOf } from './arguments.ts';
 import { runForOutsider } from './outsider-query.ts';
@@ -61,9 +62,13 @@ export function watchedQueries<State>(o: WatchedOptions<State>): Readonly<Record
       if (o.isOutside !== undefined && looked.kind === 'done' && looked.value.isOwn) guard?.touches(looking.player);
       return looked;
     }) as Query<State>,
-    [CHANGES]: query('service', changes, (state: State, _args, { order = 0 }) =>
-      done([...o.changes(state, order), rulesChange(o, state as object, order)]),
-    ) as Query<State>,
+    [CHANGES]: query('service', changes, (state: State, _args, context) => {
+      const { order = 0 } = context;
+      const rules = rulesChange(o, state as object, order);
+      // A player or tile without rows may leave, which changes no table. The query must then be sent after them.
+      const movedAt = o.guardOf?.(state, context) === undefined ? 0 : (zoneHooksOf(context)?.movedAt ?? 0);
+      return done([...o.changes(state, order), { ...rules, order: Math.max(rules.order, movedAt) }]);
+    }) as Query<State>,
   };
 }
 

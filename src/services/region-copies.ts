@@ -92,7 +92,7 @@ export class RegionCopies {
   readonly #tasks: RegionTasks | undefined;
   readonly #arrivals = new Map<number, Arrivals>();
   /** Maps a region's number to a function that returns its log's current features. */
-  readonly #features = new Map<number, () => readonly Feature[]>();
+  readonly #machines = new Map<number, Pick<VersionedMachine, 'features' | 'space'>>();
   readonly #dispatcher: Dispatcher;
   readonly #asked: GroupRequestServer;
   readonly #forwarding: Forwarding;
@@ -145,10 +145,14 @@ export class RegionCopies {
     return (set && serviceValue(appearsAt, set.read(serviceQuery(appearsAt, { place })))) ?? undefined;
   }
 
+  lacksRowsOf(log: number, player: PlayerId): boolean {
+    return this.#machines.get(log)?.space.lacksRowsOf(player) === true;
+  }
+
   /** Returns the place where a feature keeps this player, wherever they want to appear. */
   keptAt(region: number, player: PlayerId, place: Place): Place | undefined {
     const set = this.sets.get(region);
-    for (const feature of this.#features.get(region)?.() ?? []) {
+    for (const feature of this.#machines.get(region)?.features() ?? []) {
       const { keptAt } = traitsOf(feature);
       if (keptAt === undefined) continue;
       const query = callOf<{ readonly player: number; readonly place: Place }, Place | null>(feature, keptAt);
@@ -253,7 +257,7 @@ export class RegionCopies {
     this.#openings.get(number)?.close();
     for (const part of [this.#dispatcher, this.#turns, this.#tasks]) part?.remove(number);
     for (const part of [preparations, outcomeChecks]) part?.close(number);
-    for (const known of [this.#sets, this.#openings, this.#counted, this.#arrivals, this.#features, this.mapLogs])
+    for (const known of [this.#sets, this.#openings, this.#counted, this.#arrivals, this.#machines, this.mapLogs])
       known.delete(number);
     troubles.end(`region ${name}`);
     this.#closing.add(number);
@@ -339,7 +343,7 @@ export class RegionCopies {
     const { number } = set;
     this.#turns?.add(set, machine);
     const features = (): readonly Feature[] => machine.features();
-    this.#features.set(number, features);
+    this.#machines.set(number, machine);
     this.#tasks?.add(set, features, () => machine.space.tileOwners);
     this.mapLogs.set(
       number,

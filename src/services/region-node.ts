@@ -236,6 +236,7 @@ function openSpaces(
     isLand,
     spawnFor: (region, place) => copies.spawnFor(region, place),
     keptAt: (region, player, place) => copies.keptAt(region, player, place),
+    lacksRowsOf: (log, player) => copies.lacksRowsOf(log, player),
     claim(log, players, done) {
       const set = copies.sets.get(log);
       return set === undefined ? done(false) : claimIn(set)(players, done);
@@ -337,7 +338,7 @@ function openLiveQueries(
   const regionFor = (player: PlayerId, name: string | null): number | undefined =>
     name === null ? regional.hears(player) : regions.find((region) => region.name === name)?.number;
   const isBetweenRegions = (player: PlayerId): boolean => presences.isBetweenRegions(player);
-  const zoneFor: ZoneRouting['firstLog'] = (region, call, player) => zones.firstLog(region, call, player);
+  const zoneFor: ZoneRouting['firstLog'] = (...words) => zones.firstLog(...words);
   const live = new LiveQueries({ clock, calls, regionFor, zoneFor, zones, isBetweenRegions, survey });
   // Copies of the store report no change when a node returns with other code.
   releases?.watch(() => live.codeChanged());

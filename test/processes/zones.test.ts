@@ -1,11 +1,12 @@
-// Shipped clients fight a boss in a real world, while its tile moves and either primary is killed.
+// Today's and released clients fight a boss in a real world, while its tile moves and either primary is killed.
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import test from 'node:test';
 
 import type bossWorld from '../../examples/boss.ts';
-import { connect } from '../../src/client/index.ts';
-import { northOfEdge } from '../support/boss-fight.ts';
+import * as today from '../../src/client/index.ts';
+import { sourcesOf } from '../released/archive.ts';
+import { northOfEdge } from '../support/edge-world.ts';
 import { freeBasePort } from '../support/free-base-port.ts';
 import { untilNight } from '../support/nightly.ts';
 import { urlOf } from '../support/players.ts';
@@ -30,10 +31,13 @@ test('a boss fight goes on while its tile moves and either primary dies', { skip
   const summoned = JSON.stringify({ place: northOfEdge(5), health: HEALTH });
   const boss = Number(/\d+/.exec(await run('call', 'raid.summon', summoned, '--region', 'eu'))?.[0]);
 
+  const released = (await import(join(sourcesOf('418a08b'), 'src/client/index.ts'))) as typeof today;
   // Each client knows only the gateway of the region's primary, which is killed later.
   const fighters = await Promise.all(
-    [15, 12, -15, -12].map(async (metres) => {
-      const me = await connect<typeof bossWorld>(urlOf(port + 8), patient).enter();
+    [15, 12, -15, -12].map(async (metres, at) => {
+      const { connect } = at % 2 === 0 ? today : released;
+      const who = { name: `fighter${at}`, password: 'long enough' };
+      const me = await connect<typeof bossWorld>(urlOf(port + 8), patient).enter(who);
       t.after(() => me.session.close());
       await me.position.enter(northOfEdge(metres)).orThrow();
       await waitUntil('the fighter sees the boss', () => me.position.things.size > 0);

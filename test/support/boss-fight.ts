@@ -2,31 +2,11 @@
 import assert from 'node:assert/strict';
 
 import bossWorld from '../../examples/boss.ts';
-import { type NodeId, nodeId } from '../../src/base/id.ts';
-import { tileAt } from '../../src/base/zone-tiles.ts';
-import { withAllFeatures } from '../../src/presets/world-topology.ts';
-import { type MapWish, withWish } from '../../src/services/map/wishes.ts';
-import { issueKey } from '../../src/services/outside/service-key.ts';
-import { seedTopology } from '../../src/services/topology/topology.ts';
-import type { Place } from '../../src/wire/calls.ts';
-import { ChangingWorld } from './changing-world.ts';
-import { plainSecrets, type TestLink } from './tiny-world.ts';
-import { METRE, PARIS } from './world-walker.ts';
+import type { NodeId } from '../../src/base/id.ts';
+import { EdgeWorld, GATEWAY, northOfEdge } from './edge-world.ts';
+import type { TestLink } from './tiny-world.ts';
 
-/** It holds no copy of `eu` or of its zone, so no test kills it. */
-const GATEWAY = nodeId(7);
-const SHIFT = 16;
 const FAILOVER_MS = 2_000;
-
-/** The southern edge of a smallest tile in Paris. */
-export const EDGE: Place = {
-  lat: tileAt(PARIS, SHIFT).y * 2 ** SHIFT,
-  lon: (tileAt(PARIS, SHIFT).x + 0.5) * 2 ** SHIFT,
-};
-
-export function northOfEdge(metres: number): Place {
-  return { lat: EDGE.lat + metres * METRE, lon: EDGE.lon };
-}
 
 /** Repeats each strike under its command ID until it's decided, as clients do. */
 export class Fighter {
@@ -63,21 +43,16 @@ export class Fighter {
   }
 }
 
-export class BossFight {
-  readonly world: ChangingWorld = new ChangingWorld(
-    withAllFeatures(seedTopology({ world: 'seed' }), bossWorld),
-    bossWorld,
-  );
+export class BossFight extends EdgeWorld {
   readonly fighters: Fighter[] = [];
   #boss = 0;
   #health = 0;
 
-  /** The boss stands 5 m north of the edge, and the fighters on both sides. The world has one free node. */
+  /** The boss stands 5 m north of the edge, and the fighters on both sides. */
   static async begin(health: number): Promise<BossFight> {
-    const fight = new BossFight();
+    const fight = new BossFight(bossWorld);
     const { world } = fight;
-    await world.ready();
-    for (const id of await world.addNodes(1)) world.join(id);
+    await fight.start();
     for (const metres of [15, 12, -15, -12]) {
       const player = await world.player(`fighter${metres + 20}`, GATEWAY);
       assert.equal((await player.link.call('holdings.open', null, `${player.session}.1`))['kind'], 'done');
@@ -96,34 +71,12 @@ export class BossFight {
     return fight;
   }
 
-  until(what: string, isSo: () => boolean): Promise<void> {
+  override until(what: string, isSo: () => boolean): Promise<void> {
     const strikeThenLook = (): boolean => {
       for (const fighter of this.fighters) fighter.step(this.#boss, this.world.clock.monotonicMs());
       return isSo();
     };
-    return this.world.until(what, strikeThenLook, 20);
-  }
-
-  /** Resolves with the refusal, or with `done`. */
-  async wish(wish: MapWish): Promise<string> {
-    const { world } = this;
-    const running = world.map.nodes.filter(({ id }) => world.nodes.has(id)).map(({ name }) => name);
-    const facts = { running, code: { features: world.features } };
-    let result: string | undefined;
-    void world
-      .node(GATEWAY)
-      .changeMap((now) => withWish(now, wish, facts))
-      .then((found) => (result = found.kind === 'refused' ? found.sentence : found.kind));
-    await this.until(
-      'the map has answered',
-      () => result !== undefined && world.map.revision === world.node(GATEWAY).topology().revision,
-    );
-    return result ?? '';
-  }
-
-  playersIn(log: string): number {
-    const spaces = [...this.world.nodes.values()].flatMap((node) => node.status().spaces);
-    return spaces.find(({ region }) => region === log)?.players ?? 0;
+    return super.until(what, strikeThenLook);
   }
 
   /** Kills a log's primary, and starts it again once the log has another. A zone that has only just begun waits for it. */
@@ -155,28 +108,5 @@ export class BossFight {
       });
     }
     assert.deepEqual(this.world.failures, []);
-  }
-
-  async answer(link: TestLink, call: string, args: unknown): Promise<Record<string, unknown>> {
-    const frame = link.send({ call, args });
-    await this.world.until(`${call} is answered`, () => link.outcome(frame) !== undefined, 20);
-    return link.outcome(frame) ?? {};
-  }
-
-  async operate(call: string, args: unknown): Promise<unknown> {
-    const { world } = this;
-    const key = issueKey(plainSecrets(), {
-      name: 'operator',
-      endsAtMs: world.clock.wallMs() + 60_000,
-      calls: undefined,
-    });
-    let answer: { readonly kind: string; readonly value?: unknown } | undefined;
-    void world
-      .node(GATEWAY)
-      .call?.({ call, args, key, id: call, region: 'eu', why: 'a test' })
-      .then((found) => (answer = found));
-    await world.until(`${call} is answered`, () => answer !== undefined);
-    assert.equal(answer?.kind, 'done', JSON.stringify(answer));
-    return answer.value;
   }
 }

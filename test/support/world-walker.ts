@@ -54,19 +54,23 @@ export class WorldWalker {
     await this.link.call('position.leave', null);
   }
 
-  /** As a client keeps them. */
   get things(): readonly SeenThing[] {
-    const things = new Map<number, SeenThing>();
-    for (const bytes of this.link.motion.filter(([kind]) => kind === THINGS)) {
-      const { isAll, things: put, moved, gone } = decodeThings(bytes, 0);
-      if (isAll) things.clear();
-      for (const number of gone) things.delete(number);
-      for (const thing of put) things.set(thing.thing, thing);
-      for (const { thing, place } of moved) {
-        const known = things.get(thing);
-        if (known !== undefined) things.set(thing, { ...known, place });
-      }
-    }
-    return [...things.values()];
+    return thingsShownTo(this.link);
   }
+}
+
+/** Returns the things in sight, as a client keeps them. */
+export function thingsShownTo(link: TestLink): readonly SeenThing[] {
+  const things = new Map<number, SeenThing>();
+  for (const bytes of link.motion.filter(([kind]) => kind === THINGS)) {
+    const { isAll, things: put, moved, gone } = decodeThings(bytes, 0);
+    if (isAll) things.clear();
+    for (const number of gone) things.delete(number);
+    for (const thing of put) things.set(thing.thing, thing);
+    for (const { thing, place } of moved) {
+      const known = things.get(thing);
+      if (known !== undefined) things.set(thing, { ...known, place });
+    }
+  }
+  return [...things.values()];
 }

@@ -71,7 +71,7 @@ export interface LiveRequestsOptions {
   /** The region of that name, or the one that the player is in; `undefined` if there is none. */
   regionFor(player: PlayerId, name: string | null): number | undefined;
   /** Returns the log that a query goes to first, if the region has zones and the query's feature is zoned. */
-  zoneFor?(region: number, call: GroupCall, player: PlayerId): number | undefined;
+  zoneFor?(region: number, call: GroupCall, player: PlayerId, args: unknown): number | undefined;
   /** Whether the player is about to enter a region, and none has them yet. */
   isBetweenRegions?(player: PlayerId): boolean;
   /** Puts the parcel into the arguments of a query about a place. */
@@ -146,7 +146,7 @@ export class LiveRequests {
     const region = this.#o.regionFor(player, wish.region);
     return region === undefined || 'refused' in read
       ? region
-      : (this.#o.zoneFor?.(region, read.call, player) ?? region);
+      : (this.#o.zoneFor?.(region, read.call, player, wish.args) ?? region);
   }
 }
 

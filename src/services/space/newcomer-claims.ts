@@ -13,22 +13,28 @@ const CLAIMED_MAX = 512;
 const GATHER_MS = 100;
 /** A zone sends idle rows back to its region after five minutes, also those of a player who only walks. */
 const RENEW_MS = 60_000;
+/** A rule may fetch a player's rows into a distant log. The primary looks this often for such players. */
+const RECALL_MS = 1_000;
 
 /** Proposes `$zones.claim`, and calls `done` once. */
 export type Claim = (players: readonly PlayerId[], done: (isApplied: boolean) => void) => void;
 
 export class NewcomerClaims {
   readonly #claim: Claim;
+  readonly #areRowsFar: (player: PlayerId) => boolean;
   /** It never has more players than the log, apart from those who have left since the last turn. */
   readonly #waiting = new Set<PlayerId>();
   /** These players are claimed again while they stay. */
   readonly #claimed = new Set<PlayerId>();
   #renewsAtMs = 0;
+  #recallsAtMs = 0;
   #isUnderWay = false;
   #nextAtMs = 0;
 
-  constructor(claim: Claim) {
+  /** `areRowsFar` says whether the player's rows are in a log that doesn't see the player, and so can't show them. */
+  constructor(claim: Claim, areRowsFar: (player: PlayerId) => boolean) {
     this.#claim = claim;
+    this.#areRowsFar = areRowsFar;
   }
 
   add(player: PlayerId): void {
@@ -38,6 +44,7 @@ export class NewcomerClaims {
   /** Call it after each phase of a tick. */
   turn(isHere: (player: PlayerId) => boolean, nowMs: number): void {
     if (this.#claimed.size > 0 && nowMs >= this.#renewsAtMs) this.#renew(nowMs);
+    if (this.#claimed.size > 0 && nowMs >= this.#recallsAtMs) this.#recall(nowMs);
     if (this.#waiting.size === 0 || nowMs < this.#nextAtMs) return;
     this.#nextAtMs = nowMs + GATHER_MS;
     for (const player of this.#waiting) if (!isHere(player)) this.#waiting.delete(player);
@@ -49,6 +56,15 @@ export class NewcomerClaims {
       this.#isUnderWay = false;
       for (const player of players) (isApplied ? this.#claimed : this.#waiting).add(player);
     });
+  }
+
+  #recall(nowMs: number): void {
+    this.#recallsAtMs = nowMs + RECALL_MS;
+    for (const player of this.#claimed) {
+      if (!this.#areRowsFar(player)) continue;
+      this.#claimed.delete(player);
+      this.#waiting.add(player);
+    }
   }
 
   #renew(nowMs: number): void {

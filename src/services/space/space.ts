@@ -51,6 +51,8 @@ export interface SpaceOptions {
   quitAt?(player: PlayerId): Place | undefined;
   /** Fetches the rows of players who stand in this log's tiles. */
   readonly claim?: Claim;
+  /** Whether another log has this player's rows. */
+  lacksRowsOf?(player: PlayerId): boolean;
   /** Without it, the space doesn't know its load, and never degrades. */
   readonly meter?: Pick<OverloadOptions, 'name' | 'workTimes'>;
   readonly clock: Clock;
@@ -86,7 +88,10 @@ export class Space {
 
   constructor(options: SpaceOptions) {
     this.#options = options;
-    this.#claims = new NewcomerClaims(options.claim ?? ((_, done) => done(true)));
+    this.#claims = new NewcomerClaims(
+      options.claim ?? ((_, done) => done(true)),
+      (player) => options.lacksRowsOf?.(player) === true && this.#edges?.isShownNextDoor(player) === false,
+    );
     this.#region = this.#newRegion();
     this.#residents = new Residents(this.#region);
   }

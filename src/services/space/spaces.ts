@@ -5,8 +5,8 @@
 // goes to the space of this node or to its presences. Where this node is the primary itself, messages
 // are handed over as they are, without a detour over bytes.
 // Invariant: a space is open exactly while this node is the appointed primary of its region.
-import { type NodeId, type PlayerId, playerId } from '../../base/id.ts';
-import { isInside, tileAt, tileName, type TileOwner, type ZoneTile } from '../../base/zone-tiles.ts';
+import type { NodeId, PlayerId } from '../../base/id.ts';
+import type { TileOwner } from '../../base/zone-tiles.ts';
 import type { Notice } from '../../protocols/state-machine.ts';
 import type { Clock, Logger } from '../../runtime/ports.ts';
 import type { Place } from '../../wire/calls.ts';
@@ -19,7 +19,7 @@ import type { SpaceStatus } from '../../wire/status.ts';
 import { MAPS_ORIGIN, type OpenMap, type Terrain } from '../../world/maps/terrain.ts';
 import { regionAt } from '../../world/space/region-map.ts';
 import { Region } from '../../world/space/region.ts';
-import type { Residents, ResidentStay } from '../../world/space/residents.ts';
+import type { Residents } from '../../world/space/residents.ts';
 import { Territory } from '../../world/space/territory.ts';
 import type { MapRegion } from '../../world/space/walking/map-region.ts';
 import { OWNERS_PUSH, ownersIn } from '../../world/zones/owner-notices.ts';
@@ -61,6 +61,7 @@ export interface SpacesOptions extends Pick<ConnectionsOptions, 'gateways' | 'se
   readonly tiles?: Topology['tiles'];
   /** See `SpaceOptions.lookMetres`. Call `codeChanged` when the answer may differ. */
   lookMetres?(): number;
+  lacksRowsOf?(log: number, player: PlayerId): boolean;
   /** See `SpaceOptions.claim`. */
   claim?(log: number, ...words: Parameters<Claim>): void;
   isLand(place: Place): boolean;
@@ -157,25 +158,6 @@ export class Spaces {
     this.#served.set(log, served);
     this.#learn(served);
     return rest.filter(({ push }) => push !== OWNERS_PUSH);
-  }
-
-  /** Returns the players of a log here who stand in a tile. */
-  playersIn(log: number, tile: ZoneTile): readonly PlayerId[] {
-    return this.#staysIn(log).flatMap(({ player, place }) =>
-      isInside(tileAt(place, tile.shift), tile) ? [playerId(player)] : [],
-    );
-  }
-
-  /** Counts the players of a log here by tiles of one size. The fullest tile comes first. */
-  countByTile(log: number, shift: number): readonly (ZoneTile & { readonly players: number })[] {
-    const counts = new Map<string, ZoneTile & { players: number }>();
-    for (const { place } of this.#staysIn(log)) {
-      const tile = tileAt(place, shift);
-      const count = counts.get(tileName(tile)) ?? { ...tile, players: 0 };
-      counts.set(tileName(tile), count);
-      count.players += 1;
-    }
-    return [...counts.values()].sort((a, b) => b.players - a.players);
   }
 
   /** Returns `undefined` unless this node is the log's primary. `ghosts` counts the players that other logs show it. */
@@ -326,10 +308,6 @@ export class Spaces {
     return this.#terrainOf(log)?.all();
   }
 
-  #staysIn(log: number): readonly ResidentStay[] {
-    return [...(this.residentsOf(log)?.standing() ?? [])];
-  }
-
   #learn(owners: readonly TileOwner[]): void {
     const news = this.#territory.learn(owners);
     if (news.length > 0) this.#territoryChanged(news);
@@ -375,6 +353,7 @@ export class Spaces {
       others: this.#territory.regions.filter((other) => other !== region),
       territory: this.#territory,
       lookMetres: () => options.lookMetres?.() ?? 0,
+      lacksRowsOf: (player) => options.lacksRowsOf?.(number, player) === true,
       claim: (players, done) => (options.claim === undefined ? done(true) : options.claim(number, players, done)),
       quitAt: (player) => this.connections.quitAt(number, player),
       ...(options.workTimes && { meter: { name: plan.name, workTimes: options.workTimes } }),

@@ -53,6 +53,10 @@ export class SightingFeed {
     return true;
   }
 
+  isShown(player: PlayerId): boolean {
+    return this.#shown.has(player);
+  }
+
   stands(player: PlayerId, place: Place): void {
     if (this.#lookersAt(place).length > 0 || this.#shown.has(player)) this.#changed.add(player);
   }

@@ -96,6 +96,11 @@ export class ZoneEdges {
     for (const { to, message } of this.gains.take(nowMs)) this.#o.toLog(to, message);
   }
 
+  /** Whether another log sees this player. */
+  isShownNextDoor(player: PlayerId): boolean {
+    return this.#feed.isShown(player);
+  }
+
   /** Passes news on to the gateways of this log's players, so that they ask the new owners for things. */
   tellGateways(news: readonly TileOwner[]): void {
     const { log, residents, toGateway } = this.#o;

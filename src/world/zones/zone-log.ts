@@ -70,6 +70,14 @@ export class ZoneLog implements ZoneHooks {
     return this.zone.owners;
   }
 
+  get movedAt(): number {
+    return this.zone.head.movedAt;
+  }
+
+  has(player: number): boolean {
+    return this.zone.has(player);
+  }
+
   get isLacking(): boolean {
     return this.#watch.isLacking;
   }

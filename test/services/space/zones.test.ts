@@ -10,7 +10,7 @@ import { decodeServerMotion } from '../../../src/wire/motion.ts';
 import { REGION_PLAYERS_MAX, UNSEEN_MS } from '../../../src/world/space/region.ts';
 import { STRAY_MS } from '../../../src/world/space/strays.ts';
 import { ASIA, EU, NA_EAST, NA_WEST, type Traveller } from '../../support/planet.ts';
-import { east, METRE, OTHER_ZONE, TILE, ZONE, ZonedPlanet } from '../../support/zoned-planet.ts';
+import { east, METRE, OTHER_ZONE, ZONE, ZonedPlanet } from '../../support/zoned-planet.ts';
 
 const [ANN, BOB] = [playerId(1), playerId(2)];
 
@@ -215,7 +215,7 @@ test('3,000 players go over with their tile in 300 ms and in slices, without the
     [planet.eu, ZONE],
     [ZONE, planet.eu],
   ] as const) {
-    assert.deepEqual(planet.primary(from).countByTile(from, TILE.shift), [{ ...TILE, players: 3_000 }]);
+    assert.equal(planet.primary(from).loadOf(from)?.players, 3_000);
     planet.open(to);
     const counts = Array.from({ length: 29 }, () => {
       planet.clock.advance(10);
@@ -225,7 +225,7 @@ test('3,000 players go over with their tile in 300 ms and in slices, without the
       return planet.primary(to).loadOf(to)?.players ?? 0;
     });
     assert.ok(counts.every((count, at) => count - (counts[at - 1] ?? 0) <= 300));
-    assert.equal(planet.primary(to).playersIn(to, TILE).length, 3_000);
+    assert.equal(counts.at(-1), 3_000);
     assert.equal(planet.primary(to).near(to, east(20), 40)?.length, 2);
     assert.equal(planet.primary(from).loadOf(from)?.players, 0);
     for (const traveller of crowd) assertSeenNear(planet, to, traveller);

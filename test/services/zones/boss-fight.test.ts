@@ -2,35 +2,27 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 
-import { unfinishedChanges } from '../../../src/services/map/unfinished-changes.ts';
-import { BossFight, northOfEdge } from '../../support/boss-fight.ts';
+import { BossFight } from '../../support/boss-fight.ts';
+import { MERGE, SPLIT, ZONE } from '../../support/edge-world.ts';
 import { untilNight } from '../../support/nightly.ts';
 
-const ZONE = 'eu-105';
-/** Only the tile north of the edge, with the boss and two of the fighters. */
-const around = { ...northOfEdge(300), metres: 100 };
-const split = { kind: 'split-zone', from: 'eu', on: null, around, nonce: 1 } as const;
-const merge = { kind: 'merge-zone', zone: ZONE } as const;
-
-const finished = (fight: BossFight) =>
-  fight.until('the move is finished', () => unfinishedChanges(fight.world.map).length === 0);
 const standIn = (fight: BossFight, count: number) =>
   fight.until(`${count} stand in the zone`, () => fight.playersIn(ZONE) === count);
 
 test('players fight across the edge while the tile goes to a zone and comes back, and nobody waits 300 ms', async () => {
   const fight = await BossFight.begin(1_000);
-  assert.equal(await fight.wish(split), 'done');
-  assert.equal(await fight.wish(split), 'done');
-  assert.match(await fight.wish({ ...split, nonce: 2 }), /isn't finished|needs a running region node/);
-  await finished(fight);
+  assert.equal(await fight.wish(SPLIT), 'done');
+  assert.equal(await fight.wish(SPLIT), 'done');
+  assert.match(await fight.wish({ ...SPLIT, nonce: 2 }), /isn't finished|needs a running region node/);
+  await fight.finished();
   await standIn(fight, 2);
   const before = fight.fighters.map(({ strikes }) => strikes);
   await fight.until('all strike on', () => fight.fighters.every(({ strikes }, at) => strikes > (before[at] ?? 0) + 5));
-  assert.equal(await fight.wish(merge), 'done');
-  await finished(fight);
+  assert.equal(await fight.wish(MERGE), 'done');
+  await fight.finished();
   await standIn(fight, 0);
-  assert.equal(await fight.wish({ ...split, nonce: 3 }), 'done');
-  await finished(fight);
+  assert.equal(await fight.wish({ ...SPLIT, nonce: 3 }), 'done');
+  await fight.finished();
   await standIn(fight, 2);
   assert.deepEqual(
     fight.world.map.regions.slice(4).map(({ name }) => name),
@@ -58,13 +50,13 @@ for (const { log, afterMs } of KILLS) {
         const atMs = world.clock.monotonicMs() + afterMs;
         await fight.until('it is time', () => world.clock.monotonicMs() >= atMs);
         await fight.failOver(log);
-        await finished(fight);
+        await fight.finished();
       };
-      assert.equal(await fight.wish(split), 'done');
+      assert.equal(await fight.wish(SPLIT), 'done');
       await fight.until('the zone runs', () => world.primaryOf(ZONE) !== undefined);
       await dies();
       await standIn(fight, 2);
-      assert.equal(await fight.wish(merge), 'done');
+      assert.equal(await fight.wish(MERGE), 'done');
       await dies();
       await standIn(fight, 0);
       await fight.finish();

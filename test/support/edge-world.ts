@@ -1,0 +1,108 @@
+// A world of shipped nodes with one free node, whose region `eu` can be split along an edge in Paris.
+import assert from 'node:assert/strict';
+
+import { type NodeId, nodeId } from '../../src/base/id.ts';
+import { tileAt } from '../../src/base/zone-tiles.ts';
+import { withAllFeatures } from '../../src/presets/world-topology.ts';
+import { unfinishedChanges } from '../../src/services/map/unfinished-changes.ts';
+import { type MapWish, withWish } from '../../src/services/map/wishes.ts';
+import { issueKey } from '../../src/services/outside/service-key.ts';
+import { seedTopology } from '../../src/services/topology/topology.ts';
+import type { Place } from '../../src/wire/calls.ts';
+import type { Feature } from '../../src/world/feature.ts';
+import { ChangingWorld } from './changing-world.ts';
+import { plainSecrets, type TestLink } from './tiny-world.ts';
+import { METRE, PARIS } from './world-walker.ts';
+
+/** It holds no copy of `eu` or of its zone, so no test kills it. */
+export const GATEWAY: NodeId = nodeId(7);
+const SHIFT = 16;
+
+/** The southern edge of a smallest tile in Paris. */
+export const EDGE: Place = {
+  lat: tileAt(PARIS, SHIFT).y * 2 ** SHIFT,
+  lon: (tileAt(PARIS, SHIFT).x + 0.5) * 2 ** SHIFT,
+};
+
+export function northOfEdge(metres: number): Place {
+  return { lat: EDGE.lat + metres * METRE, lon: EDGE.lon };
+}
+
+export const ZONE = 'eu-105';
+/** Takes only the tile north of the edge. */
+export const SPLIT: Extract<MapWish, { kind: 'split-zone' }> = {
+  kind: 'split-zone',
+  from: 'eu',
+  on: null,
+  around: { ...northOfEdge(300), metres: 100 },
+  nonce: 1,
+};
+export const MERGE: MapWish = { kind: 'merge-zone', zone: ZONE };
+
+export class EdgeWorld {
+  readonly world: ChangingWorld;
+  #calls = 0;
+
+  constructor(features: readonly Feature[]) {
+    this.world = new ChangingWorld(withAllFeatures(seedTopology({ world: 'seed' }), features), features);
+  }
+
+  async start(freeNodes: number = 1): Promise<this> {
+    await this.world.ready();
+    for (const id of await this.world.addNodes(freeNodes)) this.world.join(id);
+    return this;
+  }
+
+  until(what: string, isSo: () => boolean): Promise<void> {
+    return this.world.until(what, isSo, 20);
+  }
+
+  finished(): Promise<void> {
+    return this.until('the move is finished', () => unfinishedChanges(this.world.map).length === 0);
+  }
+
+  /** Resolves with the refusal, or with `done`. */
+  async wish(wish: MapWish): Promise<string> {
+    const { world } = this;
+    const running = world.map.nodes.filter(({ id }) => world.nodes.has(id)).map(({ name }) => name);
+    const facts = { running, code: { features: world.features } };
+    let result: string | undefined;
+    void world
+      .node(GATEWAY)
+      .changeMap((now) => withWish(now, wish, facts))
+      .then((found) => (result = found.kind === 'refused' ? found.sentence : found.kind));
+    await this.until(
+      'the map has answered',
+      () => result !== undefined && world.map.revision === world.node(GATEWAY).topology().revision,
+    );
+    return result ?? '';
+  }
+
+  playersIn(log: string): number {
+    const spaces = [...this.world.nodes.values()].flatMap((node) => node.status().spaces);
+    return spaces.find(({ region }) => region === log)?.players ?? 0;
+  }
+
+  async answer(link: TestLink, call: string, args: unknown): Promise<Record<string, unknown>> {
+    const frame = link.send({ call, args });
+    await this.world.until(`${call} is answered`, () => link.outcome(frame) !== undefined, 20);
+    return link.outcome(frame) ?? {};
+  }
+
+  async operate(call: string, args: unknown): Promise<unknown> {
+    const { world } = this;
+    const key = issueKey(plainSecrets(), {
+      name: 'operator',
+      endsAtMs: world.clock.wallMs() + 60_000,
+      calls: undefined,
+    });
+    let answer: { readonly kind: string; readonly value?: unknown } | undefined;
+    void world
+      .node(GATEWAY)
+      .call?.({ call, args, key, id: `call-${++this.#calls}`, region: 'eu', why: 'a test' })
+      .then((found) => (answer = found));
+    await world.until(`${call} is answered`, () => answer !== undefined);
+    assert.equal(answer?.kind, 'done', JSON.stringify(answer));
+    return answer.value;
+  }
+}
