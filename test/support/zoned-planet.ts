@@ -7,7 +7,7 @@ import type { Place } from '../../src/wire/calls.ts';
 import { ownersNotice } from '../../src/world/zones/owner-notices.ts';
 import { ASIA, EU, NA_EAST, NA_WEST, Planet, Traveller } from './planet.ts';
 
-export const [ZONE, OTHER_ZONE] = [5_001, 5_002];
+export const [ZONE, OTHER_ZONE] = [901, 902];
 /** A tile in Paris. It's 2.9 km high, and 1.9 km wide. */
 export const TILE: ZoneTile = tileAt({ lat: 488_566_000, lon: 23_522_000 }, 18);
 /** Units of longitude in a metre there. */
