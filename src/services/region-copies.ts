@@ -146,7 +146,7 @@ export class RegionCopies {
   }
 
   lacksRowsOf(log: number, player: PlayerId): boolean {
-    return this.#machines.get(log)?.space.lacksRowsOf(player) === true;
+    return this.#machines.get(log)?.space.zone?.has(player) === false;
   }
 
   /** Returns the place where a feature keeps this player, wherever they want to appear. */

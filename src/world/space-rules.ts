@@ -67,11 +67,6 @@ export class SpaceRules {
     return this.#zones.hooks?.link;
   }
 
-  /** Whether another log of the region has this player's rows. */
-  lacksRowsOf(player: number): boolean {
-    return this.#zones.hooks?.has(player) === false;
-  }
-
   /** The command, if its rules ask where the player stands. */
   seeing(bytes: Uint8Array): CommandEnvelope | undefined {
     if (!this.#seesPlaces) return undefined;

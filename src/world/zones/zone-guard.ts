@@ -28,8 +28,6 @@ export interface ZoneHooks {
   readonly link: ZoneLink;
   /** The last entry that sent or read a letter. */
   readonly movedAt: number;
-  /** Whether the log has this player's slot. */
-  has(player: number): boolean;
   /** Whether the rule under way will be undone. An exception is then no fault of its feature. */
   readonly isLacking: boolean;
   /** Returns the reply of `read`, or the refusal that says where to ask. */

@@ -74,10 +74,6 @@ export class ZoneLog implements ZoneHooks {
     return this.zone.head.movedAt;
   }
 
-  has(player: number): boolean {
-    return this.zone.has(player);
-  }
-
   get isLacking(): boolean {
     return this.#watch.isLacking;
   }
