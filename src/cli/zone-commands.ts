@@ -17,7 +17,11 @@ interface SplitOptions extends WishCommandOptions {
 }
 
 export function zoneCommands(program: Command): void {
-  const zone = program.command('zone').summary('split a busy region into zones, or merge a zone back');
+  const zone = program
+    .command('zone')
+    .summary('split a busy region into zones, or merge a zone back')
+    .description("A zone runs some of a region's tiles on another node.")
+    .addHelpText('after', `\nExamples:\n  bluemarble zone split eu\n  bluemarble zone merge eu-105\n${WISH_HELP}`);
   withWishOptions(zone.command('split'))
     .summary('hand a busy area to another node')
     .description('Moves tiles, with their players, creatures and things, into a new zone while players play.')
