@@ -5,16 +5,24 @@
 import type { Clock } from '../../src/runtime/ports.ts';
 
 interface Timer {
-  readonly wake: () => void;
+  /** It's `undefined` once the timer has run or was cancelled. */
+  wake: (() => void) | undefined;
+  next: Timer | undefined;
+}
+
+/** The timers of one time, in the order in which they were set. A linked list adds least to what `npm run costs` counts. */
+interface Moment {
+  readonly atMs: number;
+  first: Timer | undefined;
+  last: Timer | undefined;
 }
 
 export class VirtualClock implements Clock {
   #nowMs = 0;
   readonly #wallOffsetMs: number;
-  /** By their time, each in the order in which they were set. Thousands of nodes share few times. */
-  readonly #due = new Map<number, Set<Timer>>();
-  /** The keys of `#due`. The earliest comes last. */
-  readonly #times: number[] = [];
+  /** The earliest comes last. Thousands of nodes share few times. */
+  readonly #moments: Moment[] = [];
+  #waiting = 0;
   #deferred: (() => void)[] = [];
 
   constructor(wallStartMs: number = 1_700_000_000_000) {
@@ -30,12 +38,13 @@ export class VirtualClock implements Clock {
   }
 
   wakeAt(atMs: number, wake: () => void): () => void {
-    const known = this.#due.get(atMs);
-    const timers = known ?? new Set();
-    const timer = { wake };
-    this.#due.set(atMs, timers.add(timer));
-    if (known === undefined) this.#times.splice(this.#times.findLastIndex((time) => time > atMs) + 1, 0, atMs);
-    return () => void timers.delete(timer);
+    const moment = this.#momentAt(atMs);
+    const timer: Timer = { wake, next: undefined };
+    if (moment.first === undefined || moment.last === undefined) moment.first = timer;
+    else moment.last.next = timer;
+    moment.last = timer;
+    this.#waiting += 1;
+    return () => void this.#take(timer);
   }
 
   defer(run: () => void): void {
@@ -44,7 +53,7 @@ export class VirtualClock implements Clock {
 
   /** How many timers wait: an idle service should have none. */
   get timers(): number {
-    return [...this.#due.values()].reduce((sum, { size }) => sum + size, 0);
+    return this.#waiting;
   }
 
   /** Work takes so long: time passes, and nothing else runs meanwhile. */
@@ -72,18 +81,15 @@ export class VirtualClock implements Clock {
     const untilMs = this.#nowMs + ms;
     for (;;) {
       this.settle();
-      const atMs = this.#times.at(-1);
-      if (atMs === undefined || atMs > untilMs) break;
-      const timers = this.#due.get(atMs);
-      const next = timers?.values().next().value;
-      if (next === undefined) {
-        this.#due.delete(atMs);
-        this.#times.pop();
-        continue;
-      }
-      timers?.delete(next);
-      this.#nowMs = Math.max(this.#nowMs, atMs);
-      next.wake();
+      const moment = this.#moments.at(-1);
+      if (moment === undefined || moment.atMs > untilMs) break;
+      const timer = moment.first;
+      moment.first = timer?.next;
+      if (moment.first === undefined) this.#moments.pop();
+      const wake = timer && this.#take(timer);
+      if (wake === undefined) continue;
+      this.#nowMs = Math.max(this.#nowMs, moment.atMs);
+      wake();
     }
     this.#nowMs = Math.max(this.#nowMs, untilMs);
   }
@@ -101,5 +107,24 @@ export class VirtualClock implements Clock {
       for (let turn = 0; turn < 10; turn++) await Promise.resolve();
     }
     this.settle();
+  }
+
+  #momentAt(atMs: number): Moment {
+    const moments = this.#moments;
+    let place = moments.length;
+    while (place > 0 && (moments[place - 1] as Moment).atMs < atMs) place -= 1;
+    const known = moments[place - 1];
+    if (known?.atMs === atMs) return known;
+    const moment = { atMs, first: undefined, last: undefined };
+    for (let at = moments.length; at > place; at--) moments[at] = moments[at - 1] as Moment;
+    moments[place] = moment;
+    return moment;
+  }
+
+  #take(timer: Timer): Timer['wake'] {
+    const { wake } = timer;
+    timer.wake = undefined;
+    if (wake !== undefined) this.#waiting -= 1;
+    return wake;
   }
 }
