@@ -18,6 +18,11 @@ export function majority(size: number): number {
   return Math.floor(size / 2) + 1;
 }
 
+/** Whether two lists without repeats have the same nodes, in any order. */
+export function areSameNodes(a: readonly NodeId[], b: readonly NodeId[]): boolean {
+  return a.length === b.length && a.every((node) => b.includes(node));
+}
+
 export type VoteResult = 'won' | 'lost' | 'pending';
 
 /** What the votes so far decide; a voter counts once, however often it answered. */

@@ -195,6 +195,10 @@ export class ExternalLogGroup implements OperatedGroup, RuledLog {
     return { kind: 'begun' };
   }
 
+  voters(): readonly NodeId[] {
+    return this.#o.members;
+  }
+
   /** Members only read the log: who they are is the topology's business. */
   reconfigure(): Reconfigured {
     return { kind: 'unchanged' };

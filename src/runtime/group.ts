@@ -42,6 +42,8 @@ export interface Group {
   /** Asks this copy alone: the reply may be old, or never become everybody's. */
   read(request: Uint8Array): Uint8Array;
   status(): GroupStatus | CopyStatus | StoreStatus;
+  /** Returns a group's voters by this member's log, committed or not. It's empty while old and new ones vote together. */
+  voters?(): readonly NodeId[];
 }
 
 /** What an operator may ask of a group besides. */

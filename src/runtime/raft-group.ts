@@ -134,6 +134,11 @@ export class RaftGroup implements OperatedGroup, RuledLog {
     return transferred;
   }
 
+  voters(): readonly NodeId[] {
+    const { incoming, outgoing } = this.node.membership;
+    return outgoing.length === 0 ? incoming : [];
+  }
+
   reconfigure(voters: readonly NodeId[]): Reconfigured {
     const reconfigured = this.node.reconfigure(voters, this.#options.clock.monotonicMs());
     this.#options.wake(this);

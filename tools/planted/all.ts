@@ -42,6 +42,7 @@ import { inElections } from './votes.ts';
 import { inWalks } from './walks.ts';
 import { inWalls } from './walls.ts';
 import { inLooks, inScenes } from './wilds.ts';
+import { inWitnesses } from './witnesses.ts';
 import { inZones } from './zones.ts';
 
 export const plantedFaults: readonly SoughtFault[] = [
@@ -82,6 +83,7 @@ export const plantedFaults: readonly SoughtFault[] = [
     inRelays,
     inHandOvers,
     inZones,
+    inWitnesses,
   ),
 ];
 

@@ -13,9 +13,9 @@ export interface Timing {
 
 export const WORLD_TIMING: Timing = { beatMs: BEAT_MS, leaseMs: LEASE_MS, detector: DETECTOR_LIMITS };
 
-/** A node fails after four missed heartbeats and a half, as in `WORLD_TIMING`. So lost messages do no more harm. */
+/** Heartbeats are so frequent that lost ones raise no alarm, and neither does a pause of less than a second. */
 export const SITE_TIMING: Timing = {
-  beatMs: 250,
+  beatMs: 125,
   leaseMs: 750,
   detector: { ...DETECTOR_LIMITS, suspectMs: 875, failMs: 1_125, gapMs: 625 },
 };

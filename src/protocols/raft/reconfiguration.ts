@@ -8,6 +8,7 @@
 // is no voter any more does not count itself and leaves once that is committed (row 38).
 // Source: Raft (thesis), sections 4.2.1 and 4.3; catalogue rows 35 to 39.
 import type { NodeId } from '../../base/id.ts';
+import { areSameNodes } from '../../base/quorum.ts';
 import { encodeMembership } from './entry-codec.ts';
 import { JOINT_VOTERS_MAX, type Membership, VOTERS_MAX } from './messages.ts';
 import { Progress } from './progress.ts';
@@ -52,7 +53,7 @@ export function beginChange(s: RaftState, wanted: readonly NodeId[]): Reconfigur
   const target = wanted.filter((node) => !lost.includes(node));
   const fault = faultOf(membership, target);
   if (fault !== undefined) return { kind: 'refused', cause: fault };
-  if (areSame(target, goalOf(membership))) return { kind: 'unchanged' };
+  if (areSameNodes(target, goalOf(membership))) return { kind: 'unchanged' };
   const cause = hindrance(s, target);
   if (cause !== undefined) return { kind: 'refused', cause };
   return { kind: 'begun', index: adopt(s, nextTowards(membership, target), lost) };
@@ -97,7 +98,7 @@ function hindrance(s: RaftState, target: readonly NodeId[]): ReconfigurationRefu
   if (s.transfer !== undefined) return 'transferring';
   if (!isTermOpen(s)) return 'term-not-open';
   if (outgoing.length > 0 || s.membershipIndex > s.commit) return 'change-pending';
-  if (learners.length === 0 || areSame(target, incoming)) return undefined;
+  if (learners.length === 0 || areSameNodes(target, incoming)) return undefined;
   // A change that waits for a node that nobody wants any more would wait for ever.
   return learners.every((node) => target.includes(node)) ? 'change-pending' : undefined;
 }
@@ -115,7 +116,7 @@ function nextTowards(now: Membership, target: readonly NodeId[]): Membership {
     return { incoming, outgoing: [], learners, retiring };
   }
   // The voters as they are: learners that did not catch up are let go, which is nobody's majority.
-  if (areSame(target, incoming)) return { incoming, outgoing: [], learners: [], retiring: [] };
+  if (areSameNodes(target, incoming)) return { incoming, outgoing: [], learners: [], retiring: [] };
   return joint(now, target);
 }
 
@@ -153,8 +154,4 @@ function leaveGroup(s: RaftState): void {
   const successor = bestSuccessor(s);
   if (successor === undefined) s.becomeFollower(s.term, undefined);
   else beginTransfer(s, successor);
-}
-
-function areSame(a: readonly NodeId[], b: readonly NodeId[]): boolean {
-  return a.length === b.length && a.every((node) => b.includes(node));
 }

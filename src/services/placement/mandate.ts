@@ -1,4 +1,4 @@
-// A witness's right to acknowledge heartbeats, which ends unless its placement group confirms it.
+// A witness's right to acknowledge heartbeats, which needs its placement group's word while the members change.
 //
 // `witnesses.ts` has one for each placement group of a world with a map or sites. It lets the witnesses change safely,
 // whatever maps the nodes have:
@@ -6,15 +6,18 @@
 // 2. A witness acknowledges a heartbeat only if the log named that panel, or an earlier one, within `MANDATE_MS`.
 // 3. So all leases of a replaced panel end within `MANDATE_MS` and one lease. Until a witness has waited that long on its
 //    own clock, a node fails only if a majority of the former panel says so too.
+// 4. A witness needs no such word while the voters in its own copy of the log are the panel. A majority of them must
+//    store an entry before the voters change, and the next panel is named only after that.
 import type { Outcome } from '../../base/errors.ts';
 import type { NodeId } from '../../base/id.ts';
+import { areSameNodes } from '../../base/quorum.ts';
 import { DRIFT_PER_MILLE, LEASE_MS } from '../../protocols/liveness/lease.ts';
 import type { Clock } from '../../runtime/ports.ts';
 import { dismissPanels, enlist, type Enlistment, type Panels, readPanels } from '../../wire/placement-groups.ts';
 import type { GroupCalls } from '../calls/group-calls.ts';
 
-/** Regions go on for this long while their placement group has no leader. */
-export const MANDATE_MS = 10_000;
+/** Regions go on for this long if their placement group loses its leader while its members change. */
+const MANDATE_MS = 10_000;
 const RENEW_MS = 2_000;
 const RETRY_MS = 200;
 /** Three clocks take part: the old witness's, the primary's and this one. */
@@ -26,6 +29,8 @@ export interface MandateOptions {
   readonly calls: Pick<GroupCalls, 'serve'>;
   /** Returns what this node's topology says now. */
   enlistment(): Enlistment;
+  /** Returns the group's voters by this node's copy of its log. It's empty without a copy, and while they change. */
+  voters(): readonly NodeId[];
   /** The log has named another panel, or has dismissed former ones. */
   changed(isWitness: boolean): void;
 }
@@ -35,6 +40,8 @@ export class Mandate {
   /** When the mandate for each panel ends. */
   readonly #untilMs = new Map<number, number>();
   #panels: Panels | undefined;
+  /** The group's members in this node's topology. */
+  #wanted: readonly NodeId[];
   /** When this witness first heard of the current panel. */
   #heardMs = 0;
   #isAsking = false;
@@ -44,6 +51,7 @@ export class Mandate {
   /** `wasWitness`: this process has been a witness of panel 0 until now. */
   constructor(options: MandateOptions, wasWitness: boolean) {
     this.#o = options;
+    this.#wanted = options.enlistment().wanted;
     if (wasWitness) this.#untilMs.set(0, options.clock.monotonicMs() + MANDATE_MS);
   }
 
@@ -68,6 +76,7 @@ export class Mandate {
 
   /** The node has a later topology. */
   adopt(): void {
+    this.#wanted = this.#o.enlistment().wanted;
     if (this.#isWitness || this.#isWanted) this.renew();
   }
 
@@ -80,7 +89,9 @@ export class Mandate {
   covers(panel: number): boolean {
     const nowMs = this.#o.clock.monotonicMs();
     for (const [number, untilMs] of this.#untilMs) if (number <= panel && nowMs < untilMs) return true;
-    return false;
+    const current = this.#panels?.current;
+    if (current === undefined || current.number === 0 || current.number > panel) return false;
+    return [this.#o.voters(), this.#wanted].every((nodes) => areSameNodes(nodes, current.witnesses));
   }
 
   #confirmed(panels: Panels, askedMs: number): void {
@@ -106,7 +117,7 @@ export class Mandate {
   }
 
   get #isWanted(): boolean {
-    return this.#o.enlistment().wanted.includes(this.#o.self);
+    return this.#wanted.includes(this.#o.self);
   }
 
   get #mustEnlist(): boolean {

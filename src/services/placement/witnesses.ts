@@ -37,6 +37,7 @@ interface WitnessParts {
 
 export class Witnesses {
   readonly #setting: NodeSetting;
+  readonly #groups: WitnessParts['groups'];
   readonly #sender: BatchedSender;
   readonly #calls: GroupCalls;
   readonly #moves: SiteMoves;
@@ -50,6 +51,7 @@ export class Witnesses {
   constructor(setting: NodeSetting, { groups, sender, route }: WitnessParts) {
     const { topology, features, doors } = setting;
     this.#setting = setting;
+    this.#groups = groups;
     this.#sender = sender;
     this.#calls = new GroupCalls({ route: localFirst(groups, route), logger: doors.logger, topology, features });
     this.#moves = new SiteMoves(setting, { groups, calls: this.#calls });
@@ -128,8 +130,10 @@ export class Witnesses {
       return { witness: self, version, wanted: witnessesOf(topology, this.#planNow(plan)), living };
     };
     const changed = (isWitness: boolean): void => this.#seat(plan, isWitness);
-    const options = { self, clock: doors.clock, calls: callsTo(this.#calls, plan.number), enlistment, changed };
-    return new Mandate(options, this.#witnesses.has(plan.number));
+    const voters = (): readonly NodeId[] => this.#groups.get(plan.number)?.voters?.() ?? [];
+    const calls = callsTo(this.#calls, plan.number);
+    const wasWitness = this.#witnesses.has(plan.number);
+    return new Mandate({ self, clock: doors.clock, calls, enlistment, voters, changed }, wasWitness);
   }
 
   #seat(plan: GroupPlan, isWitness: boolean): void {

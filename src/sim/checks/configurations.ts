@@ -4,6 +4,7 @@
 // members hold for their membership is not asked. Majorities are then counted by what is known here.
 // Source: Raft (thesis), sections 4.1 and 4.3; catalogue rows 35 to 38.
 import type { NodeId } from '../../base/id.ts';
+import { areSameNodes } from '../../base/quorum.ts';
 import type { Voters } from '../../base/quorum.ts';
 import { decodeMembership } from '../../protocols/raft/entry-codec.ts';
 import type { Entry, Membership } from '../../protocols/raft/messages.ts';
@@ -107,10 +108,6 @@ export function haveMajorities(
 
 /** From now on either both old and new voters decide, or only those who decided before, or the new ones alone. */
 function isStep(before: Membership, now: Membership): boolean {
-  if (now.outgoing.length === 0) return areSame(now.incoming, before.incoming);
-  return before.outgoing.length === 0 && areSame(now.outgoing, before.incoming);
-}
-
-function areSame(a: readonly NodeId[], b: readonly NodeId[]): boolean {
-  return a.length === b.length && a.every((node) => b.includes(node));
+  if (now.outgoing.length === 0) return areSameNodes(now.incoming, before.incoming);
+  return before.outgoing.length === 0 && areSameNodes(now.outgoing, before.incoming);
 }

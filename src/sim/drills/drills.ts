@@ -4,6 +4,7 @@
 // something did not happen; here nothing does.
 import type { Random } from '../../base/random.ts';
 import { type NodeId, nodeId } from '../../base/id.ts';
+import { areSameNodes } from '../../base/quorum.ts';
 import type { RaftNode } from '../../protocols/raft/node.ts';
 import type { RegionPlan } from '../../services/topology/topology.ts';
 import type { RunProgress } from './run-progress.ts';
@@ -130,7 +131,7 @@ export function exchange(progress: RunProgress, drill: ExchangeDrill, random: Ra
   mark(`group ${group}: ${fresh ?? 'nobody'} comes for ${goes}, and ${strike} strikes ${leader}`);
   const desist = operator.insist(group, target);
   if (strike !== 'none') strikeLeader(progress, { leader, fresh, drill, random });
-  const isDone = (): boolean => areSame(cluster.votersOf(group).incoming, target) && operator.isDone;
+  const isDone = (): boolean => areSameNodes(cluster.votersOf(group).incoming, target) && operator.isDone;
   const limitMs = CHANGE_ELECTIONS_MAX * electionMs;
   if (!progress.until(isDone, limitMs)) {
     const wanted = target.join(', ');
@@ -199,8 +200,4 @@ export function successorOf(progress: RunProgress, leader: number, voters: reado
 
 function strangerTo({ parts: { cluster } }: RunProgress, voters: readonly NodeId[]): number {
   return [...cluster.globals.keys()].find((node) => !voters.includes(nodeId(node))) ?? NOBODY;
-}
-
-function areSame(a: readonly NodeId[], b: readonly NodeId[]): boolean {
-  return a.length === b.length && a.every((node) => b.includes(node));
 }

@@ -28,6 +28,7 @@ import { staffScenario } from './staff-scenario.ts';
 import { stayScenario } from './stay-scenario.ts';
 import { walkScenario } from './walk-scenario.ts';
 import { wallsScenario } from './walls-scenario.ts';
+import { witnessScenario } from './witness-scenario.ts';
 import { zoneScenario } from './zone-scenario.ts';
 
 const FIRST = 60;
@@ -69,6 +70,7 @@ export const scenarios: readonly Scenario[] = [
   relayedConnectionScenario,
   handOverScenario,
   zoneScenario,
+  witnessScenario,
 ];
 
 /**

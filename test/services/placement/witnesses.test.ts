@@ -56,6 +56,16 @@ test('witnesses that never learn of the map keep their say', { skip: untilNight 
   assert.equal(world.primaryOf('eu'), REGION);
 });
 
+test('regions of a world with a map go on while `world` has no leader', { skip: untilNight }, async () => {
+  const world = await smallWorldGroup();
+  await world.addNodes(1);
+  await world.clock.live(3_000);
+  world.network.drops = (from, to) => MEMBERS.includes(from) && MEMBERS.includes(to);
+  const untilMs = world.clock.monotonicMs() + 15_000;
+  await world.until('a mandate has ended', () => world.clock.monotonicMs() > untilMs, 200);
+  assert.deepEqual([world.leaderOf('world'), world.primaryOf('eu')], [undefined, REGION]);
+});
+
 test('a plain gateway sends no heartbeats, and learns of a new primary at once', async () => {
   const world = new ChangingWorld();
   await world.ready();
