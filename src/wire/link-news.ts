@@ -20,6 +20,7 @@ const count = integer(0, Number.MAX_SAFE_INTEGER);
 const log = integer(0, LOG_NUMBER_MAX);
 const nodes = list(integer(1, 65_535) as Schema<NodeId>, NODES_MAX);
 const topics = object({ players: list(count, PLAYERS_MAX), regions: list(log, LOG_NUMBER_MAX) });
+const relayed = { group: log, player: count, region: log, frame: octets(RELAYED_BYTES_MAX) };
 
 /** The position of a kind is its tag, so add new kinds at the end. */
 const BODIES = {
@@ -33,7 +34,7 @@ const BODIES = {
   subscribe: object({ number: count, isWhole: boolean(), added: topics, removed: topics }),
   subscribed: object({ number: count }),
   /** A frame for those gateways of the placement group that have the player or region. With neither, it's for all. */
-  relay: object({ group: log, player: count, region: log, frame: octets(RELAYED_BYTES_MAX) }),
+  relay: object(relayed),
   /** Asks a relay which gateways of the placement group have these players. */
   seek: object({ number: count, group: log, players: list(count, SOUGHT_MAX) }),
   /** `holders` has a list for each player. The gateways in `unknown` may have any of them. */
@@ -50,6 +51,8 @@ const BODIES = {
     isLast: boolean(),
     bytes: octets(MAP_PIECE_BYTES_MAX),
   }),
+  /** As `relay`, from a relay that can't reach these gateways. It's only for them. */
+  detour: object({ ...relayed, gateways: nodes }),
 } as const;
 
 type Kind = keyof typeof BODIES;

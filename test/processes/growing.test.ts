@@ -35,6 +35,22 @@ async function killAndRestart(world: Up, node: string): Promise<void> {
   await order(world, { kind: 'restart', nodes: killed.map(({ name }) => name) });
 }
 
+test('a running world gets a site, which replaces a primary that stands still', { skip: untilNight }, async (t) => {
+  const { world } = await upSharded(t, 1, '--players', '2', '--json');
+  await until(world, traded(0));
+  await refused(world, 'site add here global-1,west', /needs 3 running global nodes/);
+  await done(world, 'site add here global-1,global-2,global-3,west,east,spare');
+  const sited = await until(world, isCalm);
+  assert.equal(membersOf(sited, 'site-here')?.length, 3);
+  await order(world, { kind: 'pause', nodes: ['west'] });
+  await until(world, ({ regions }) => regions.every(({ primary }) => primary !== undefined && primary !== 'west'));
+  await order(world, { kind: 'resume', nodes: ['west'] });
+  await until(world, traded((await until(world, allUp)).crowd?.trades ?? 0));
+  await end(world, 'SIGTERM');
+  const report = await reportOf(world);
+  assert.ok(report.ok, JSON.stringify(report));
+});
+
 test('a world grows and shrinks under players, and starts again by its first file', { skip: untilNight }, async (t) => {
   const { world } = await upSharded(t, 1, '--players', '4', '--json');
   await until(world, traded(0));

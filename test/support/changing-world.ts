@@ -3,10 +3,12 @@ import assert from 'node:assert/strict';
 
 import { type NodeId, nodeId } from '../../src/base/id.ts';
 import type { MapEdit } from '../../src/services/map/world-map.ts';
+import { issueKey } from '../../src/services/outside/service-key.ts';
 import { nextNodeId } from '../../src/services/topology/growth.ts';
 import type { NodePlan, RegionPlan, Topology } from '../../src/services/topology/topology.ts';
 import type { CopyStatus } from '../../src/wire/status.ts';
 import { SeedWorld } from './seed-world.ts';
+import { plainSecrets } from './tiny-world.ts';
 
 /** A global node that no test stops. Its map is the world's. */
 const KEEPER = nodeId(1);
@@ -47,6 +49,18 @@ export class ChangingWorld extends SeedWorld {
       .then((result) => (kind = result.kind === 'refused' ? result.sentence : result.kind));
     await this.until('the map has answered', () => kind !== undefined, 5);
     assert.equal(kind, 'done');
+  }
+
+  /** Makes an operator's call at a gateway, and returns its value. It must be `done`. */
+  async operate(at: NodeId, asked: { call: string; args: unknown; region?: string }): Promise<unknown> {
+    const key = issueKey(plainSecrets(), { name: 'operator', endsAtMs: this.clock.wallMs() + 60_000, calls: undefined });
+    let answer: { readonly kind: string; readonly value?: unknown } | undefined;
+    void this.node(at)
+      .call?.({ ...asked, key, id: asked.call, why: 'a test' })
+      .then((found) => (answer = found));
+    await this.until(`${asked.call} is answered`, () => answer !== undefined);
+    assert.equal(answer?.kind, 'done', JSON.stringify(answer));
+    return answer.value;
   }
 
   /** Adds nodes to the map, and starts none of them. */

@@ -48,7 +48,7 @@ export class NodeLinks {
     this.#links = new OnDemandLinks({ clock, peers: options.peers, closed: (node) => this.#closed(node) });
     const peers = withOwnLink({ self, clock, peers: this.#links });
     const sender = new BatchedSender(clock, peers);
-    const relay = new Relay({ clock, sender });
+    const relay = new Relay({ self, clock, sender });
     [this.peers, this.#sender, this.#relay] = [peers, sender, relay];
     const shared = { self, clock, peers, sender, relay };
     this.pushes = new Pushes(shared);
@@ -98,6 +98,7 @@ export class NodeLinks {
       this.#relay.adopt(neighboursIn(this.#o.known.now, this.#o.self));
     }
     if (news.kind === 'relay') this.#relay.forward(news);
+    else if (news.kind === 'detour') this.#relay.forwardFor(news);
     else if (news.kind === 'subscribe') this.#relay.subscribe(from, news);
     else if (news.kind === 'subscribed') this.subscriptions.heard(from, news.number);
     else if (news.kind === 'seek') this.#answer(from, news);

@@ -4,6 +4,7 @@
 // 1. A gateway without a subscription here gets every push. So a relay that has just started loses none.
 // 2. A push that overtakes a subscription by less than `KEPT_MS` is sent when the subscription arrives.
 // 3. No gateway gets a push twice.
+// 4. A push for a gateway that this relay can't reach takes a detour over the next relay.
 import type { NodeId } from '../../base/id.ts';
 import type { Clock } from '../../runtime/ports.ts';
 import type { NewsOf, Topics } from '../../wire/link-news.ts';
@@ -16,15 +17,20 @@ export const KEPT_MS = 1_000;
 const KEPT_BYTES_MAX: number = 4 * 1024 * 1024;
 /** Every log reports the same ban, so a relay remembers this many reports for all gateways, and drops repeats. */
 const REPORTS_MAX = 64;
+/** A push takes its detour for this many gateways at most. */
+const DETOURED_MAX = 64;
 const NOBODY: ReadonlySet<NodeId> = new Set();
 
 export interface RelayOptions {
+  readonly self: NodeId;
   readonly clock: Clock;
   readonly sender: Pick<BatchedSender, 'send'>;
 }
 
 /** A player's number, or the negative number of a region. */
 type Topic = number;
+
+type Push = Omit<NewsOf<'relay'>, 'kind'>;
 
 interface Subscription {
   number: number;
@@ -59,14 +65,24 @@ export class Relay {
     this.#unsubscribed.clear();
   }
 
-  forward({ group, player, region, frame }: Omit<NewsOf<'relay'>, 'kind'>): void {
-    const topic = player > 0 ? player : -region;
-    if (topic === 0) return this.#report(group, frame);
-    let isSent = false;
-    for (const gateway of [...this.#subscribersIn(group, topic), ...this.#unsubscribedIn(group)]) {
-      isSent = this.#o.sender.send(gateway, frame) || isSent;
+  forward(push: Push): void {
+    const { group, region, frame } = push;
+    const topic = topicOf(push);
+    if (topic === 0 && this.#isRepeat(push)) return;
+    const gateways = this.#gatewaysFor(push);
+    const unreached = gateways.filter((gateway) => !this.#o.sender.send(gateway, frame));
+    if (unreached.length > 0) this.#detour(push, unreached);
+    const isSent = unreached.length < gateways.length;
+    if (region > 0 || (topic > 0 && !isSent)) this.#keep({ topic, group, frame, atMs: this.#o.clock.monotonicMs() });
+  }
+
+  /** Passes a push on to those gateways that another relay can't reach. It takes no further detour. */
+  forwardFor(push: NewsOf<'detour'>): void {
+    const { sender } = this.#o;
+    const topic = topicOf(push);
+    for (const gateway of push.gateways) {
+      if (topic === 0 || this.#subscriptions.get(gateway)?.topics.has(topic) !== false) sender.send(gateway, push.frame);
     }
-    if (region > 0 || !isSent) this.#keep({ topic, group, frame, atMs: this.#o.clock.monotonicMs() });
   }
 
   subscribe(gateway: NodeId, { number, isWhole, added, removed }: NewsOf<'subscribe'>): void {
@@ -124,14 +140,31 @@ export class Relay {
     return gateways;
   }
 
-  #report(group: number, frame: Uint8Array): void {
+  #gatewaysFor(push: Push): readonly NodeId[] {
+    const [{ group }, topic] = [push, topicOf(push)];
+    if (topic === 0) return [...this.#gatewaysOf(group)];
+    return [...this.#subscribersIn(group, topic), ...this.#unsubscribedIn(group)];
+  }
+
+  #detour(push: Push, unreached: readonly NodeId[]): void {
+    const { self, sender } = this.#o;
+    const relays = this.#groups.get(push.group)?.relays ?? [];
+    const at = relays.indexOf(self);
+    const frame = linkFrame({ ...push, kind: 'detour', gateways: unreached.slice(0, DETOURED_MAX) });
+    for (const relay of [...relays.slice(at + 1), ...relays.slice(0, Math.max(at, 0))]) {
+      if (sender.send(relay, frame)) return;
+    }
+  }
+
+  /** Returns whether this push for all gateways has just been sent, and remembers it otherwise. */
+  #isRepeat({ group, frame }: Push): boolean {
     const [key, nowMs] = [`${group} ${frame.join()}`, this.#o.clock.monotonicMs()];
-    if (nowMs - (this.#reportedAtMs.get(key) ?? -Infinity) < KEPT_MS) return;
+    if (nowMs - (this.#reportedAtMs.get(key) ?? -Infinity) < KEPT_MS) return true;
     this.#reportedAtMs.delete(key);
     this.#reportedAtMs.set(key, nowMs);
     const [oldest = ''] = this.#reportedAtMs.keys();
     if (this.#reportedAtMs.size > REPORTS_MAX) this.#reportedAtMs.delete(oldest);
-    for (const gateway of this.#gatewaysOf(group)) this.#o.sender.send(gateway, frame);
+    return false;
   }
 
   #keep(push: Kept): void {
@@ -163,6 +196,11 @@ export class Relay {
     this.#kept.delete(push);
     this.#keptBytes -= push.frame.length;
   }
+}
+
+/** Returns 0 for a push to all gateways. */
+function topicOf({ player, region }: Push): Topic {
+  return player > 0 ? player : 0 - region;
 }
 
 function topicsIn({ players, regions }: Topics): readonly Topic[] {

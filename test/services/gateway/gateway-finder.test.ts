@@ -43,6 +43,16 @@ test('a full gateway names those that have room, and leaves out a full one and a
   assert.equal(listsOf(first).length, 2, 'a gateway that leaves names the others again');
 });
 
+test('a draining gateway names the others to a newcomer before it closes', async () => {
+  const world = await worldOf(() => ({}));
+  const drained = (node: NodePlan): NodePlan => (node.id === REGION ? { ...node, isDraining: true } : node);
+  world.node(REGION).adopt({ ...world.topology, revision: 1, nodes: world.topology.nodes.map(drained) });
+  const link = knock(world);
+  assert.match(link.closing?.reason ?? '', /^node-leaving/);
+  const [list] = listsOf(link);
+  assert.deepEqual([list?.isFull, list && usableGateways(list, 'ws://127.0.0.1:7408/v1/ws').length], [true, 3]);
+});
+
 test('a gateway names no private address, and nothing to a client that has not asked', async () => {
   const world = await worldOf(({ id }) => (id === 9 ? {} : { host: `10.0.0.${id}` }));
   assert.deepEqual(listsOf(knock(world)), [{ here: '', others: ['ws://127.0.0.1:7409/v1/ws'], isFull: false }]);

@@ -13,7 +13,7 @@ function relayOfTwo() {
   const clock = new VirtualClock();
   const got: string[] = [];
   const send = (to: NodeId, frame: Uint8Array): boolean => frame.length > 1 || got.push(`${to}:${frame[0]}`) > 0;
-  const relay = new Relay({ clock, sender: { send } });
+  const relay = new Relay({ self: nodeId(1), clock, sender: { send } });
   relay.adopt({ groups: new Map([[GROUP, { number: GROUP, relays: [], gateways: new Set([A, B]) }]]) });
   const subscribe = (gateway: NodeId, number: number, players: number[] = [], regions: number[] = []): void => {
     const removed = { players: [], regions: [] };

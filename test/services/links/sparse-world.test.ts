@@ -89,6 +89,9 @@ test('pushes reach only the gateways of their players, also after a relay has re
 
   // The region's primary, node 9, sends its pushes to the last relay.
   const relay = nodeId(5);
+  world.network.cut(B, relay);
+  await giveAndSay();
+  world.network.mend(B, relay);
   const topology = world.node(relay).topology();
   await world.stop(relay);
   await giveAndSay();

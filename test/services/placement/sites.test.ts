@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 
 import { type NodeId, nodeId } from '../../../src/base/id.ts';
+import { withAllFeatures } from '../../../src/presets/world-topology.ts';
 import { withWish } from '../../../src/services/map/wishes.ts';
 import { untilNight } from '../../support/nightly.ts';
 import { beforeSite, EU_COPIES, EU_NODES, EU_WITNESSES, PARIS, SiteWorld, withSite } from '../../support/site-world.ts';
@@ -62,6 +63,28 @@ test('a site that is cut off keeps its region through a dead primary and restart
   const far = await world.player('far', FAR);
   await world.say(far, 4);
   assert.deepEqual(await world.history(far.link), ['line 1', 'line 2', 'line 3', 'line 4']);
+});
+
+test('a guest plays on by token in a cut-off site, and keeps the key of the device', { skip: untilNight }, async () => {
+  const world = await started(withAllFeatures(withSite(), []));
+  const device = { device: 'a'.repeat(32), key: 'b'.repeat(64) };
+  const guest = { ...device, name: 'phone', isKept: true };
+  const { value } = await world.link(THIRD).call('account.enterAsGuest', guest, 'sixteen or more characters');
+  const { session, token } = value as { session: number; token: string };
+  world.isolate(EU_NODES);
+  const link = world.link(SECOND);
+  assert.equal((await link.call('account.resume', { token }))['kind'], 'done');
+  await world.say({ link, session }, 1);
+
+  const logIn = async (): Promise<unknown> => {
+    const other = world.link(THIRD);
+    const id = other.send({ call: 'account.logInByDevice', args: { ...device, keyNumber: 1, next: 'c'.repeat(64) } });
+    await world.until('the log-in is answered', () => other.outcome(id) !== undefined, 200);
+    return other.outcome(id)?.['kind'];
+  };
+  assert.match(String(await logIn()), /^(unavailable|uncertain)$/);
+  world.isolate([]);
+  assert.equal(await logIn(), 'done');
 });
 
 test('a running world hands a region to a new site, which then goes on without the world', async () => {
