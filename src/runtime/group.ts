@@ -30,11 +30,7 @@ export interface Group {
    * Unless it is told otherwise, a read that sees every command answered before it was asked. `bound`:
    * of a region, which copies may serve it.
    */
-  query(
-    request: Uint8Array,
-    answer: (answer: GroupAnswer) => void,
-    at?: ReadPlace | ReadBound,
-  ): void;
+  query(request: Uint8Array, answer: (answer: GroupAnswer) => void, at?: ReadPlace | ReadBound): void;
   /** This copy alone, however far behind it is; costs a walk over the whole state. */
   inspect(): Inspection;
   /** The same without holding anyone up. False where that can't begin now: `done` is never called then. */

@@ -5,7 +5,9 @@ export const inWitnesses: readonly PlantedFault[] = [
   {
     name: 'witness-ignores-voters',
     what: "a witness acknowledges without a mandate although its group's voters change, so an old lease never ends",
-    changes: [{ file: 'services/placement/mandate.ts', from: `[this.#o.voters(), this.#wanted]`, to: `[this.#wanted]` }],
+    changes: [
+      { file: 'services/placement/mandate.ts', from: `[this.#o.voters(), this.#wanted]`, to: `[this.#wanted]` },
+    ],
   },
   {
     name: 'panel-dismissed-early',

@@ -82,10 +82,7 @@ export function goalOf({ incoming, outgoing, learners, retiring }: Membership): 
   return [...incoming.filter((node) => !retiring.includes(node)), ...learners];
 }
 
-function faultOf(
-  { incoming }: Membership,
-  target: readonly NodeId[],
-): ReconfigurationRefusal | undefined {
+function faultOf({ incoming }: Membership, target: readonly NodeId[]): ReconfigurationRefusal | undefined {
   if (target.length === 0) return 'no-voters';
   if (new Set(target).size < target.length) return 'voter-twice';
   if (target.length > VOTERS_MAX) return 'too-many-voters';
@@ -129,10 +126,7 @@ function hasCaughtUp(s: RaftState, node: NodeId): boolean {
   if (progress === undefined) return false;
   // That it must be probed now and then means nothing where links break or mix up what they carry.
   const isHeard = s.nowMs - progress.heardMs < s.electionMsMin;
-  const isNear =
-    isHeard &&
-    progress.state !== 'snapshot' &&
-    s.log.lastIndex - progress.match <= PROMOTION_LAG_MAX;
+  const isNear = isHeard && progress.state !== 'snapshot' && s.log.lastIndex - progress.match <= PROMOTION_LAG_MAX;
   progress.nearSinceMs = isNear ? (progress.nearSinceMs ?? s.nowMs) : undefined;
   return isNear && s.nowMs - (progress.nearSinceMs ?? s.nowMs) >= PROMOTION_AFTER_MS;
 }

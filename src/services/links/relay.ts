@@ -81,7 +81,8 @@ export class Relay {
     const { sender } = this.#o;
     const topic = topicOf(push);
     for (const gateway of push.gateways) {
-      if (topic === 0 || this.#subscriptions.get(gateway)?.topics.has(topic) !== false) sender.send(gateway, push.frame);
+      if (topic === 0 || this.#subscriptions.get(gateway)?.topics.has(topic) !== false)
+        sender.send(gateway, push.frame);
     }
   }
 

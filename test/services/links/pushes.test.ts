@@ -29,25 +29,29 @@ function linesOf({ frames }: TestLink): number {
   return frames.filter(({ push }) => push === 'chat').length;
 }
 
-test('a push reaches each site once, also where a gateway has lost the link to one relay', { skip: untilNight }, async () => {
-  const { world, near, far } = await inTwoSites();
-  let lines = 0;
-  const say = async (what: string): Promise<void> => {
+test(
+  'a push reaches each site once, also where a gateway has lost the link to one relay',
+  { skip: untilNight },
+  async () => {
+    const { world, near, far } = await inTwoSites();
+    let lines = 0;
+    const say = async (what: string): Promise<void> => {
+      await world.say(near, ++lines);
+      await world.clock.live(50);
+      assert.deepEqual([linesOf(near.link), linesOf(far.link)], [lines, lines], what);
+    };
+    await say('all links stand');
+    const links = [...EU_WITNESSES.map((id) => [NEAR, id] as const), ...FAR_RELAYS.map((id) => [FAR, id] as const)];
+    for (const [gateway, relay] of links) {
+      world.network.cut(gateway, relay);
+      await say(`gateway ${gateway} is cut off from relay ${relay}`);
+      world.network.mend(gateway, relay);
+    }
+    world.isolate(EU_NODES);
     await world.say(near, ++lines);
-    await world.clock.live(50);
-    assert.deepEqual([linesOf(near.link), linesOf(far.link)], [lines, lines], what);
-  };
-  await say('all links stand');
-  const links = [...EU_WITNESSES.map((id) => [NEAR, id] as const), ...FAR_RELAYS.map((id) => [FAR, id] as const)];
-  for (const [gateway, relay] of links) {
-    world.network.cut(gateway, relay);
-    await say(`gateway ${gateway} is cut off from relay ${relay}`);
-    world.network.mend(gateway, relay);
-  }
-  world.isolate(EU_NODES);
-  await world.say(near, ++lines);
-  await world.until('the site hears its own push', () => linesOf(near.link) === lines);
-});
+    await world.until('the site hears its own push', () => linesOf(near.link) === lines);
+  },
+);
 
 test('a ban ends a connection in another site, although no relay passes it on', { skip: untilNight }, async () => {
   const { world, near } = await inTwoSites();
