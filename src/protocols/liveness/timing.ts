@@ -13,7 +13,7 @@ export interface Timing {
 
 export const WORLD_TIMING: Timing = { beatMs: BEAT_MS, leaseMs: LEASE_MS, detector: DETECTOR_LIMITS };
 
-/** Heartbeats are so frequent that lost ones raise no alarm, and neither does a pause of less than a second. */
+/** Heartbeats are so frequent that lost ones cause no failover, and neither does a pause of less than a second. */
 export const SITE_TIMING: Timing = {
   beatMs: 125,
   leaseMs: 750,
