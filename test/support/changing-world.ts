@@ -16,6 +16,8 @@ const STEP_MS = 50;
 const PATIENCE_MS = 60_000;
 
 export class ChangingWorld extends SeedWorld {
+  #calls = 0;
+
   get map(): Topology {
     return this.node(KEEPER).topology();
   }
@@ -60,7 +62,7 @@ export class ChangingWorld extends SeedWorld {
     });
     let answer: { readonly kind: string; readonly value?: unknown } | undefined;
     void this.node(at)
-      .call?.({ ...asked, key, id: asked.call, why: 'a test' })
+      .call?.({ ...asked, key, id: `call-${++this.#calls}`, why: 'a test' })
       .then((found) => (answer = found));
     await this.until(`${asked.call} is answered`, () => answer !== undefined);
     assert.equal(answer?.kind, 'done', JSON.stringify(answer));

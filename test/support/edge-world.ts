@@ -1,17 +1,14 @@
 // A world of shipped nodes with one free node, whose region `eu` can be split along an edge in Paris.
-import assert from 'node:assert/strict';
-
 import { type NodeId, nodeId } from '../../src/base/id.ts';
 import { tileAt } from '../../src/base/zone-tiles.ts';
 import { withAllFeatures } from '../../src/presets/world-topology.ts';
 import { unfinishedChanges } from '../../src/services/map/unfinished-changes.ts';
 import { type MapWish, withWish } from '../../src/services/map/wishes.ts';
-import { issueKey } from '../../src/services/outside/service-key.ts';
 import { seedTopology } from '../../src/services/topology/topology.ts';
 import type { Place } from '../../src/wire/calls.ts';
 import type { Feature } from '../../src/world/feature.ts';
 import { ChangingWorld } from './changing-world.ts';
-import { plainSecrets, type TestLink } from './tiny-world.ts';
+import type { TestLink } from './tiny-world.ts';
 import { METRE, PARIS } from './world-walker.ts';
 
 /** It holds no copy of `eu` or of its zone, so no test kills it. */
@@ -41,7 +38,6 @@ export const MERGE: MapWish = { kind: 'merge-zone', zone: ZONE };
 
 export class EdgeWorld {
   readonly world: ChangingWorld;
-  #calls = 0;
 
   constructor(features: readonly Feature[]) {
     this.world = new ChangingWorld(withAllFeatures(seedTopology({ world: 'seed' }), features), features);
@@ -89,20 +85,7 @@ export class EdgeWorld {
     return link.outcome(frame) ?? {};
   }
 
-  async operate(call: string, args: unknown): Promise<unknown> {
-    const { world } = this;
-    const key = issueKey(plainSecrets(), {
-      name: 'operator',
-      endsAtMs: world.clock.wallMs() + 60_000,
-      calls: undefined,
-    });
-    let answer: { readonly kind: string; readonly value?: unknown } | undefined;
-    void world
-      .node(GATEWAY)
-      .call?.({ call, args, key, id: `call-${++this.#calls}`, region: 'eu', why: 'a test' })
-      .then((found) => (answer = found));
-    await world.until(`${call} is answered`, () => answer !== undefined);
-    assert.equal(answer?.kind, 'done', JSON.stringify(answer));
-    return answer.value;
+  operate(call: string, args: unknown): Promise<unknown> {
+    return this.world.operate(GATEWAY, { call, args, region: 'eu' });
   }
 }
