@@ -58,8 +58,8 @@ export type Restorable =
       /** Of the newest entry that these copies have: whoever lacks a later one may have what was never everybody's. */
       readonly newestEpoch: number;
     }
-  /** One sentence that says why not. */
-  | { readonly kind: 'refused'; readonly sentence: string };
+  /** `isBinding`: the refusal also holds for copies on other machines, which may know less. */
+  | { readonly kind: 'refused'; readonly sentence: string; readonly isBinding?: true };
 
 /** `machine` is new, of the region's own features; afterwards it holds what was found. */
 export function findState(region: RegionName, wish: RestoreWish): Restorable {
@@ -81,22 +81,39 @@ function findInLog(region: RegionName, { target, machine, ...o }: RestoreWish): 
   }
   const isWanted = ({ index, timeMs }: LogPlace): boolean =>
     target.kind === 'sequence' ? index <= target.sequence : timeMs <= target.ms;
-  const base = log.checkpoints.filter(({ mark }) => isWanted(mark)).at(-1);
-  const entries = following(log, base?.mark.index ?? 0, isWanted);
-  const reached = entries.at(-1) ?? base?.mark;
+  const reached = replay(region, log, machine, isWanted);
   if (reached === undefined) return refused(nothing(region, log));
-  if (base !== undefined) {
-    const { state } = readCheckpoint(base.disk, base.name, region.world);
-    understood(base.name, () => machine.restore(stateWithoutHead(state)));
-  }
-  for (const { index, timeMs, kind, data } of entries) {
-    if (kind === 'command') machine.apply({ index, timeMs, command: data });
-  }
   const mark = nextMark(copies, o.beyond);
   const { index: sequence, timeMs } = reached;
   const place = { index: mark.sequence, timeMs: mark.timeMs };
   const replies = o.afterwards.map((command) => machine.apply({ ...place, command }).reply);
   return { kind: 'found', sequence, timeMs, state: machine.snapshot(), replies, mark, newestEpoch: log.end.term };
+}
+
+/** Gives a new machine the newest state of these copies. Throws `ForeignDataError` for files of another program. */
+export function loadNewest(region: RegionName, disks: readonly ReadDisk[], machine: StateMachine): void {
+  const copies = disks.map((disk) => storedCopy(disk, region));
+  const log = storedLog(copies, region);
+  if (log !== undefined) replay(region, log, machine, () => true);
+}
+
+/** Returns the last wanted place that the machine has reached, if there is one. */
+function replay(
+  { world }: RegionName,
+  log: StoredLog,
+  machine: StateMachine,
+  isWanted: (place: LogPlace) => boolean,
+): LogPlace | undefined {
+  const base = log.checkpoints.filter(({ mark }) => isWanted(mark)).at(-1);
+  const entries = following(log, base?.mark.index ?? 0, isWanted);
+  if (base !== undefined) {
+    const { state } = readCheckpoint(base.disk, base.name, world);
+    understood(base.name, () => machine.restore(stateWithoutHead(state)));
+  }
+  for (const { index, timeMs, kind, data } of entries) {
+    if (kind === 'command') machine.apply({ index, timeMs, command: data });
+  }
+  return entries.at(-1) ?? base?.mark;
 }
 
 /** Writes a copy that has nothing but this state into an empty folder; durable when this returns. */

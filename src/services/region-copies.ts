@@ -28,6 +28,7 @@ import { shownNotice } from '../world/shown-rows.ts';
 import { within } from '../world/space/region-map.ts';
 import type { SpaceRules } from '../world/space-rules.ts';
 import { traitsOf } from '../world/stock-mark.ts';
+import { letterCountsIn } from '../world/zones/lost-moves.ts';
 import { ownersNotice } from '../world/zones/owner-notices.ts';
 import { Auditor } from './auditor.ts';
 import { Dispatcher, type LedLog } from './dispatcher.ts';
@@ -91,8 +92,7 @@ export class RegionCopies {
   readonly #turns: Turns | undefined;
   readonly #tasks: RegionTasks | undefined;
   readonly #arrivals = new Map<number, Arrivals>();
-  /** Maps a region's number to a function that returns its log's current features. */
-  readonly #machines = new Map<number, Pick<VersionedMachine, 'features' | 'space'>>();
+  readonly #machines = new Map<number, VersionedMachine>();
   readonly #dispatcher: Dispatcher;
   readonly #asked: GroupRequestServer;
   readonly #forwarding: Forwarding;
@@ -208,7 +208,10 @@ export class RegionCopies {
   }
 
   statuses(): readonly CopyStatus[] {
-    return [...this.sets.values()].map((set) => set.status());
+    return [...this.sets.values()].map((set) => {
+      const letters = letterCountsIn(this.#machines.get(set.number)?.parts() ?? []);
+      return letters === undefined ? set.status() : { ...set.status(), letters };
+    });
   }
 
   stop(): void {

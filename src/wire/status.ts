@@ -108,6 +108,17 @@ export interface CopyStatus {
   readonly learners?: readonly CopyPlace[];
   /** The entries that this copy had, and that the region lost in a failover. The oldest come first. */
   readonly lostTails: readonly LostRange[];
+  /** It's absent in a region without zones. */
+  readonly letters?: readonly LetterCounts[];
+}
+
+/** Counts the pieces of letters between a copy's log and another `log` of its region. */
+export interface LetterCounts {
+  readonly log: number;
+  readonly sent: number;
+  /** The copy still keeps these of the sent pieces, and would send them again. */
+  readonly waiting: number;
+  readonly taken: number;
 }
 
 /** A range of lost entries, including both ends. */

@@ -47,6 +47,7 @@ export const claimPlayers = shape(players, nothing, []);
 
 /** Fetches the rows of these players together, for a query that reads them all. */
 export const gatherPlayers = shape(players, nothing, []);
+export const GATHER = { name: `${ZONES}.gather`, shape: gatherPlayers };
 
 /** Makes a zone without tiles send all players back to its region. It keeps none for long, until a tile opens there. */
 export const emptyZone = shape(nothing, nothing, ['has-tiles', 'not-a-zone']);
@@ -63,10 +64,6 @@ const standing = object({
   kept: sentences,
   /** How many events wait for the rows of players. */
   waiting: count,
-  /** The last entry that sent or read a letter. The log must never go back behind it. */
-  movedAt: count,
-  /** The stamps of the last rows that the log has sent to each other log, had confirmed by it, and taken from it. */
-  peers: list(object({ log, sent: count, confirmed: count, taken: count }), LOG_NUMBER_MAX),
 });
 export type ZoneStanding = Infer<typeof standing>;
 

@@ -84,6 +84,14 @@ export class Outboxes {
     return box === undefined || box.always.size < max;
   }
 
+  /** Counts those of the events that must arrive which wait for this log and match. */
+  count(to: number, matches: (body: Uint8Array) => boolean): number {
+    const { always } = this.#boxes.get(to) ?? EMPTY;
+    let count = 0;
+    for (let at = 0; at < always.size; at++) count += Number(matches((always.at(at) as Pending).body));
+    return count;
+  }
+
   trim(to: number, upTo: number): void {
     const box = this.#boxes.get(to);
     if (box === undefined) return;

@@ -25,6 +25,12 @@ import { VirtualClock } from './virtual-clock.ts';
 /** The node of region `eu`. */
 export const REGION: NodeId = nodeId(8);
 
+export interface Entered {
+  readonly link: TestLink;
+  readonly session: number;
+  readonly player: number;
+}
+
 export class SeedWorld {
   readonly clock: VirtualClock = new VirtualClock();
   readonly network: MemoryNetwork = new MemoryNetwork(this.clock);
@@ -151,12 +157,12 @@ export class SeedWorld {
     assert.ok([...this.nodes.values()].every((node) => node.isReady()));
   }
 
-  player(name: string, at: NodeId = REGION): Promise<{ link: TestLink; session: number }> {
+  player(name: string, at: NodeId = REGION): Promise<Entered> {
     return this.#enter(at, 'account.register', name);
   }
 
   /** Whoever was a player before has another link. */
-  logIn(name: string, at: NodeId = REGION): Promise<{ link: TestLink; session: number }> {
+  logIn(name: string, at: NodeId = REGION): Promise<Entered> {
     return this.#enter(at, 'account.logIn', name);
   }
 
@@ -169,7 +175,7 @@ export class SeedWorld {
     return link;
   }
 
-  async #enter(at: NodeId, call: string, name: string): Promise<{ link: TestLink; session: number }> {
+  async #enter(at: NodeId, call: string, name: string): Promise<Entered> {
     const link = this.link(at);
     const who = { name, password: 'long enough' };
     const outcome = await link.call(
@@ -178,6 +184,7 @@ export class SeedWorld {
       call === 'account.register' ? `sixteen or more characters: ${name}` : undefined,
     );
     assert.equal(outcome['kind'], 'done');
-    return { link, session: (outcome['value'] as { session: number }).session };
+    const { session, player } = outcome['value'] as Entered;
+    return { link, session, player };
   }
 }

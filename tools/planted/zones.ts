@@ -48,7 +48,7 @@ export const inZones: readonly PlantedFault[] = [
     `    if (this.#pointer && zone.peer(this.#pointer.to).confirmed >= this.#pointer.stamp) this.#pointer = undefined;`,
   ]),
   fault('restored-past-a-move', 'an operator may restore the source to before the seal', 'world/zones/letters.ts', [
-    `{ clock: stamp, movedAt: zone.index }`,
-    `{ clock: stamp }`,
+    `  zone.set({ movedAt: zone.index });`,
+    `  zone.set({});`,
   ]),
 ];

@@ -24,9 +24,11 @@ import {
 import type { Clock } from '../../runtime/ports.ts';
 import { serviceCommand, serviceValue } from '../../wire/command.ts';
 import { regionRestored, REPLIES } from '../../wire/requests.ts';
+import { zonesOf } from '../../services/topology/growth.ts';
 import { logRules, type WorldCode } from '../../services/topology/log-rules.ts';
 import { featuresNamed, surroundingsOf } from '../../services/topology/surroundings.ts';
 import { nodePlan, type NodePlan, type RegionPlan } from '../../services/topology/topology.ts';
+import { withZoneFeatures } from '../../services/topology/zone-features.ts';
 import { isOwnFeature, traitsOf } from '../../world/stock-mark.ts';
 import { createVersionedMachine } from '../../world/group-machine.ts';
 import { callOf } from '../../world/named-calls.ts';
@@ -39,6 +41,7 @@ import { notThere } from '../refusals.ts';
 import type { WorldView } from '../status/view.ts';
 import { pauseUntil } from '../waits.ts';
 import { findWorld, isHere, type World } from '../world-folder.ts';
+import { laterMoves } from './later-moves.ts';
 
 /** The suffix of a folder that may be half written, and is ignored. */
 const DRAFT = '.draft';
@@ -82,7 +85,7 @@ export type Restored =
       /** How many requests waited for a reply at that point. It's absent in a world without requests. */
       readonly requests?: number | undefined;
     }
-  | { readonly kind: 'refused'; readonly sentence: string };
+  | Extract<Restorable, { kind: 'refused' }>;
 
 /** Throws `StartError` if the folder has no world, or the world has no such region. */
 export function checkpointsOf(folder: string, region: string | undefined): readonly CopyCheckpoints[] {
@@ -113,10 +116,7 @@ export function holdersOf(folder: string, region: string): readonly string[] {
  * it's read, that file was obsolete.
  */
 export function findRestorable(folder: string, region: string, wanted: RestoreOptions): Restorable {
-  return retryIfFileVanishes(() => {
-    const world = worldIn(folder);
-    return findIn(world, regionIn(world, region), wanted);
-  });
+  return retryIfFileVanishes(() => findIn(worldIn(folder), region, wanted));
 }
 
 /** Retries `look` if a running node deleted an obsolete file meanwhile. */
@@ -137,16 +137,16 @@ export function retryIfFileVanishes<Found>(look: () => Found): Found {
  */
 export function restoreRegion(folder: string, region: string, wanted: RestoreOptions): Restored {
   const world = worldIn(folder);
-  const plan = regionIn(world, region);
+  const topology = withZoneFeatures(world.topology, wanted.code.features);
+  const plan = regionIn({ topology }, region);
   const copies = copiesOf(world, plan);
-  const { topology } = world;
   const claims: { release(): void }[] = [];
   try {
     for (const { id, data } of copies) {
       claims.push(claimDataFolder({ folder: data, world: topology.world, node: id }));
     }
     settle(copies, plan.name);
-    const found = findIn(world, plan, wanted);
+    const found = findIn(world, region, wanted);
     if (found.kind === 'refused') return found;
     const name = { number: plan.number, name: plan.name, world: topology.world };
     for (const { copy } of copies) writeRestored(openFolder(copy + DRAFT), name, found);
@@ -170,17 +170,20 @@ export function restoreRegion(folder: string, region: string, wanted: RestoreOpt
   }
 }
 
-function findIn(world: World, plan: RegionPlan, { target, code, beyond }: RestoreOptions): Restorable {
-  const change = changeOf(world.topology, plan);
+function findIn(world: World, region: string, { target, code, beyond }: RestoreOptions): Restorable {
+  const topology = withZoneFeatures(world.topology, code.features);
+  const plan = regionIn({ topology }, region);
+  const change = changeOf(topology, plan);
   if (change !== undefined) {
     const cure = `Let that finish in the running world, or cancel it with \`bluemarble members ${plan.name} --cancel\`.`;
     return { kind: 'refused', sentence: `Nothing was restored, because ${change}. ${cure}` };
   }
-  const { topology } = world;
   const name = { number: plan.number, name: plan.name, world: topology.world };
-  const { machine, parts } = createVersionedMachine(logRules(plan, code), surroundingsOf(topology, plan.number));
+  const create = () => createVersionedMachine(logRules(plan, code), surroundingsOf(topology, plan.number));
+  const { machine, parts } = create();
+  const copies = copiesOf(world, plan).map(({ copy }) => lookInto(copy));
   const found = findState(name, {
-    copies: copiesOf(world, plan).map(({ copy }) => lookInto(copy)),
+    copies,
     target,
     beyond,
     machine,
@@ -189,7 +192,11 @@ function findIn(world: World, plan: RegionPlan, { target, code, beyond }: Restor
       ...(plan.features.includes(REPLIES) ? [serviceCommand(regionRestored, null)] : []),
     ],
   });
-  const faults = found.kind === 'found' ? retiredGoodsFaults(plan, parts()) : [];
+  if (found.kind === 'refused') return found;
+  const isZoned = zonesOf(topology, plan.zoneOf ?? plan.number).length > 0;
+  const moved = isZoned ? laterMoves(name, { copies, newest: create(), sequence: found.sequence }) : undefined;
+  if (moved !== undefined) return { kind: 'refused', sentence: moved, isBinding: true };
+  const faults = retiredGoodsFaults(plan, parts());
   return faults.length === 0 ? found : { kind: 'refused', sentence: faults.join(' ') };
 }
 
@@ -276,7 +283,7 @@ function worldIn(folder: string): World {
   return withKeptMaps(world);
 }
 
-function regionIn({ topology }: World, name: string): RegionPlan {
+function regionIn({ topology }: Pick<World, 'topology'>, name: string): RegionPlan {
   const plan = topology.regions.find((region) => region.name === name);
   if (plan !== undefined) return plan;
   const names = topology.regions.map((region) => region.name);

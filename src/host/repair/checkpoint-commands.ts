@@ -6,6 +6,7 @@ import { StartError } from '../../adapters/node/start-error.ts';
 import { systemClock } from '../../adapters/node/clock.ts';
 import type { Terminal } from '../../adapters/node/terminal.ts';
 import type { LogEnd, RestoreTarget } from '../../runtime/copy-restore.ts';
+import { isZone } from '../../services/topology/growth.ts';
 import { nodePlan } from '../../services/topology/topology.ts';
 import { ask, type AskOptions, type CommandPorts, EXIT_NOT_DONE, EXIT_USAGE, refuse } from '../ask.ts';
 import { askFolders, NO_REMOTE_ANSWERS, openOthers, type Others, reportSilentMachines } from '../machines/far-world.ts';
@@ -207,13 +208,18 @@ async function restoreApart(
   }
   const found = hosts.flatMap(({ host }) => [...reported].filter(([each]) => each === host));
   const best = nearest(found.flatMap(([host, each]) => (each?.kind === 'restorable' ? [{ host, ...each }] : [])));
-  if (best === undefined) {
+  if (best === undefined || bindingIn(reported) !== undefined) {
     const sentence = found.flatMap(([, each]) => (each?.kind === 'refused' ? [each.sentence] : []))[0];
-    return untouched(sentence ?? `No data of ${region} can be restored.`);
+    return untouched(bindingIn(reported) ?? sentence ?? `No data of ${region} can be restored.`);
   }
   const killed = await ask(wish, { kind: 'kill', nodes: holders }, terminal);
   if (killed?.kind !== 'acted') return { restored: undefined, code: refuse(killed, terminal) };
   try {
+    // Rows may have moved before the nodes stopped, and the chosen copy may not know of that.
+    const late = topology.regions.some(isZone)
+      ? bindingIn(await askAll({ kind: 'restorable', region, target }))
+      : undefined;
+    if (late !== undefined) return untouched(late);
     const question: FolderQuestion = { kind: 'restore', region, target, beyond: best.beyond };
     const restored = await others.machines.askOne(best.host, question, FOLDER_MS_MAX);
     const done = restored as MachineAnswer | undefined;
@@ -231,6 +237,13 @@ async function restoreApart(
     const node = hosts.find(({ host }) => host === best.host)?.names.find((name) => holders.includes(name)) ?? '';
     await settle(wish, { clock, terminal, node });
   }
+}
+
+/** Returns one machine's refusal that holds for all machines. */
+function bindingIn(answers: ReadonlyMap<string, MachineAnswer | undefined>): string | undefined {
+  return [...answers.values()].flatMap((each) =>
+    each?.kind === 'refused' && each.isBinding ? [each.sentence] : [],
+  )[0];
 }
 
 /**

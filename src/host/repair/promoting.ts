@@ -15,6 +15,7 @@ import {
   withoutLostIn,
 } from '../status/awaited-members.ts';
 import { type ChangeableWorld, type ChangeResult, pollUntil } from './changeable-world.ts';
+import { forgottenMoves } from './forgotten-moves.ts';
 import { failedCopies } from '../status/lone-primaries.ts';
 import type { NodeView, RegionView, WorldView } from '../status/view.ts';
 import { pauseUntil } from '../waits.ts';
@@ -37,6 +38,9 @@ export async function promoteCopy(world: ChangeableWorld, promotion: Promotion):
   invariant(placed !== undefined && target !== undefined, 'the region and the node are there');
   const hindrance = hindranceOf(view, placed, promotion);
   if (hindrance !== undefined) return refused(hindrance);
+  const statuses = world.latest?.().statuses ?? new Map();
+  const forgotten = acceptLoss ? forgottenMoves(world.topology(), statuses, promotion) : undefined;
+  if (forgotten !== undefined) return refused(forgotten);
   if (witness === undefined)
     return refused('No global node runs, so no primary can be chosen. Start the global nodes first.');
   const kind = acceptLoss ? 'force' : 'promote';

@@ -93,7 +93,6 @@ function read(zone: Zone, origin: number, bytes: Uint8Array): void {
     clock: Math.max(clock, said.stamp) + 1,
     othersMs: Math.max(othersMs, said.nowMs),
     earlierUntilMs: Math.max(earlierUntilMs, said.earlierUntilMs),
-    movedAt: zone.index,
   });
   zone.setPeer(origin, carries(said.kind) ? { taken: said.stamp, isOwed: true } : {});
   READERS[said.kind](zone, body as never, origin);

@@ -12,8 +12,9 @@ import {
   letterPiece,
   PIECE_BYTES_MAX,
 } from '../../wire/zone-letters.ts';
+import type { EventContext } from '../feature.ts';
 import { ALWAYS_EVENTS_MAX } from '../outboxes.ts';
-import type { ZoneState } from './zone-state.ts';
+import { peerIn, type ZoneState } from './zone-state.ts';
 import { AGAIN_MS, type Zone } from './zone.ts';
 
 /** About 32 MB. From then on the log's zoned rules pause, so that they add no more. */
@@ -43,7 +44,7 @@ export function isBehind({ state }: Zone, to: number): boolean {
 export function post<Kind extends LetterKind>(zone: Zone, to: number, kind: Kind, body: LetterBody<Kind>): number {
   const { clock, othersMs, earlierUntilMs } = zone.head;
   const stamp = clock + 1;
-  zone.set({ clock: stamp, movedAt: zone.index });
+  zone.set({ clock: stamp });
   zone.setPeer(to, carries(kind) ? { sent: stamp } : {});
   const letter = encodeLetter({ kind, stamp, nowMs: Math.max(zone.nowMs, othersMs), earlierUntilMs }, body);
   for (let from = 0; from < letter.length; from += PIECE_BYTES_MAX) {
@@ -69,18 +70,23 @@ export function sendBacklog(zone: Zone): void {
   if (backlog.size > 0) zone.wake('lettersMs', zone.nowMs + AGAIN_MS);
 }
 
-function emit({ events, index: order, nowMs }: Zone, to: number, piece: Uint8Array): boolean {
-  return events.outboxes.emit(to, piece, { keep: 'always', order, nowMs });
+function emit(zone: Zone, to: number, piece: Uint8Array): boolean {
+  if (!zone.events.outboxes.emit(to, piece, { keep: 'always', order: zone.index, nowMs: zone.nowMs })) return false;
+  zone.set({ movedAt: zone.index });
+  zone.setPeer(to, { piecesSent: zone.peer(to).piecesSent + 1 });
+  return true;
 }
 
 /** With the last piece, the whole letter waits to be read at the end of the entry. */
 export function takePiece(
-  { head, pieces, letters }: ZoneState,
+  { head, peers, pieces, letters }: ZoneState,
   { isLast, bytes }: { readonly isLast: boolean; readonly bytes: Uint8Array },
-  { origin, nowMs }: { readonly origin: number; readonly nowMs: number },
+  { origin, nowMs, order: movedAt }: Pick<EventContext, 'origin' | 'nowMs' | 'order'>,
 ): void {
   const id = head.get().serial + 1;
-  head.update(isLast ? { serial: id, lettersMs: nowMs } : { serial: id });
+  head.update(isLast ? { serial: id, movedAt, lettersMs: nowMs } : { serial: id, movedAt });
+  const peer = peerIn({ peers }, origin);
+  peers.put({ ...peer, piecesTaken: peer.piecesTaken + 1 });
   if (!isLast) return void pieces.insert({ id, origin, bytes });
   const before = pieces.by('origin', origin);
   for (const piece of before) pieces.delete(piece.id);

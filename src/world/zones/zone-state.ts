@@ -21,7 +21,7 @@ const headColumns = {
   clock: count,
   /** Numbers the rows of the queues. */
   serial: count,
-  /** The last entry that sent or read a letter. */
+  /** The last entry that sent or took a piece of a letter. */
   movedAt: count,
   /** The latest time that another log has reported. A session that has ended there has ended here. */
   othersMs: count,
@@ -57,16 +57,16 @@ const FIRST_HEAD: RowOf<typeof headColumns> = {
 };
 
 /** `sent`, `confirmed` and `taken` are stamps of letters with rows. `tile` is that of the last tile that was sent. */
-const peer = {
-  log: count,
-  sent: count,
-  confirmed: count,
-  tile: count,
-  taken: count,
-  isOwed: boolean(),
-  isIntroduced: boolean(),
-};
+const stamps = { sent: count, confirmed: count, tile: count, taken: count };
+/** The counts of pieces show whether one of two logs has lost entries that the other knows of. */
+const counted = { piecesSent: count, piecesTaken: count };
+const peer = { log: count, ...stamps, ...counted, isOwed: boolean(), isIntroduced: boolean() };
 export type Peer = RowOf<typeof peer>;
+const NO_LETTERS = { sent: 0, confirmed: 0, tile: 0, taken: 0, piecesSent: 0, piecesTaken: 0 };
+
+export function peerIn({ peers }: Pick<ZoneState, 'peers'>, log: number): Peer {
+  return peers.get(log) ?? { log, ...NO_LETTERS, isOwed: false, isIntroduced: false };
+}
 
 /** `id` names a row that has left. `stamp` is that of the letter that carried it. */
 const pointer = { id: anyText, anchor: anyText, to: count, stamp: count, dueMs: time };

@@ -6,7 +6,7 @@ import { type TileOwner, TileOwners } from '../../base/zone-tiles.ts';
 import type { EventState } from '../events.ts';
 import type { CommandContext, Surroundings } from '../feature.ts';
 import type { Part, Parts } from '../parts.ts';
-import type { Peer, ZoneHead, ZoneState } from './zone-state.ts';
+import { type Peer, peerIn, type ZoneHead, type ZoneState } from './zone-state.ts';
 import { zonedFeatures } from './zoned-features.ts';
 
 /** Work that found no room, or failed, is tried again after this time. */
@@ -117,9 +117,7 @@ export class Zone {
   }
 
   peer(log: number): Peer {
-    return (
-      this.state.peers.get(log) ?? { log, sent: 0, confirmed: 0, tile: 0, taken: 0, isOwed: false, isIntroduced: false }
-    );
+    return peerIn(this.state, log);
   }
 
   setPeer(log: number, changes: Partial<Peer>): void {

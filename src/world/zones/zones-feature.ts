@@ -77,8 +77,8 @@ function realPlayers(players: readonly number[]): readonly number[] {
 }
 
 function standingOf(zone: Zone): calls.ZoneStanding {
-  const { owners, movedAt } = zone.head;
-  const { kept, waiting, peers } = zone.state;
+  const { owners } = zone.head;
+  const { kept, waiting } = zone.state;
   const left = zone.isRegion ? [] : leftIn(zone);
   return {
     owners,
@@ -86,7 +86,5 @@ function standingOf(zone: Zone): calls.ZoneStanding {
     left: left.slice(0, calls.SENTENCES_MAX),
     kept: kept.newest(calls.SENTENCES_MAX).map(({ why }) => why.slice(0, SENTENCE_MAX).toWellFormed()),
     waiting: waiting.size,
-    movedAt,
-    peers: [...peers],
   };
 }
