@@ -10,13 +10,14 @@ import { codeOf } from '../host/code/remembered-code.ts';
 import type { OwnFeatures } from '../host/code/world-change.ts';
 import type { World } from '../host/world-folder.ts';
 import { endOfState } from '../runtime/stored-log.ts';
-import { hasMap, holdersOf } from '../services/topology/growth.ts';
+import { hasMap, holdersOf, isZone, namedRegions, zonesOf } from '../services/topology/growth.ts';
 import { logRules, type WorldCode } from '../services/topology/log-rules.ts';
 import { surroundingsOf } from '../services/topology/surroundings.ts';
 import type { GroupPlan, RegionPlan, Topology } from '../services/topology/topology.ts';
 import type { CopiedWorld } from '../sim/simulate/game.ts';
 import { accounts } from '../system/accounts.ts';
 import { placement } from '../system/placement.ts';
+import { ZONES } from '../wire/zones.ts';
 import { isOwnFeature } from '../world/stock-mark.ts';
 import type { KnownValues } from '../world/drawn-calls.ts';
 import type { FeatureRegistry, FeatureVersions } from '../world/feature-versions.ts';
@@ -57,10 +58,14 @@ export async function copiedWorld(
 ): Promise<Copy> {
   const code = await codeOf(world);
   const logs = new Map<number, CopiedLog>();
-  for (const log of changedLogs({ ...change, topology: world.topology })) {
+  const { topology } = world;
+  const ofZones = changedLogs({ ...change, topology, logs: topology.regions.filter(isZone).map(({ name }) => name) });
+  const undivided = { ...topology, regions: namedRegions(topology) };
+  for (const log of changedLogs({ ...change, topology: undivided })) {
     // This log holds the real world's map and witnesses, which the simulated nodes must not follow.
     if (hasMap(world.topology) && log.plan.features.includes(placement.name)) continue;
-    logs.set(log.number, await copyOf(log, { code, topology: world.topology, alive }));
+    const zones = ofZones.filter(({ number }) => zonesOf(topology, log.number).some((zone) => zone.number === number));
+    logs.set(log.number, await copyOf(log, zones, { code, topology, alive }));
   }
   const copies = [...logs.values()];
   const { digest } = world.own;
@@ -74,7 +79,7 @@ export async function copiedWorld(
   );
   return {
     world: {
-      topology: asSimulated(world.topology, logs),
+      topology: asSimulated(undivided, logs),
       states: new Map([...logs].map(([number, { state }]) => [number, state])),
       wallMs: Math.max(systemClock.wallMs(), ...copies.map(({ timeMs }) => timeMs)),
       digest,
@@ -86,30 +91,41 @@ export async function copiedWorld(
   };
 }
 
-async function copyOf(
-  log: ChangedLog,
-  { code, topology, alive }: { readonly code: WorldCode; readonly topology: Topology; readonly alive: () => void },
-): Promise<CopiedLog> {
+interface Copying {
+  readonly code: WorldCode;
+  readonly topology: Topology;
+  readonly alive: () => void;
+}
+
+async function opened(log: ChangedLog, { code, topology, alive }: Copying) {
   const { plan, number, isRegion } = log;
   const here = surroundingsOf(topology, number);
   const stored = await log.stored();
   const whole = new OpenMachine(logRules(plan, code), (rules) => createVersionedMachine(rules, here));
   replay(whole.ruled, { stored, isRegion, at: alive });
   alive();
-  const featureVersions = whole.ruled.featureVersions().filter(({ isAsleep }) => !isAsleep);
-  const { timeMs } = stored === undefined ? { timeMs: 0 } : endOfState(stored);
-  const tables = whole.ownTables();
+  return { whole, here, timeMs: stored === undefined ? 0 : endOfState(stored).timeMs };
+}
+
+/** The copy of a region also gets the rows of its `zones`, because the simulator runs it undivided. */
+async function copyOf(log: ChangedLog, zones: readonly ChangedLog[], copying: Copying): Promise<CopiedLog> {
+  const [{ plan }, { code }] = [log, copying];
+  const { whole, here, timeMs } = await opened(log, copying);
+  const featureVersions = whole.ruled.featureVersions().filter(({ name, isAsleep }) => !isAsleep && name !== ZONES);
+  const tables = [...whole.ownTables()];
+  for (const zone of zones) tables.push(...(await opened(zone, copying)).whole.ownTables());
   const bytes = [...whole.ruled.states().values()].reduce((sum, { length }) => sum + length, 0);
   // Simulated players register. Without the real accounts they get the numbers of the first players, and own their rows.
   const hasAccounts = plan.features.includes(accounts.name);
-  if (bytes <= STATE_BYTES_MAX && !hasAccounts)
+  if (bytes <= STATE_BYTES_MAX && !hasAccounts && zones.length === 0)
     return { state: whole.ruled.machine.snapshot(), featureVersions, timeMs, isWhole: true, tables };
   const few = new OpenMachine({ ...logRules(plan, code), founding: featureVersions }, (rules) =>
     createVersionedMachine(rules, here),
   );
   for (const table of few.ownTables()) {
-    const former = tables.find(({ name }) => name === table.name);
-    for (const row of former?.newest(ROWS_MAX) ?? []) table.insert(row);
+    const rows = tables.filter(({ name }) => name === table.name).flatMap((former) => former.newest(ROWS_MAX));
+    // A row may have moved between the reading of two logs.
+    for (const row of rows) if (!table.has(table.keyOf(row))) table.insert(row);
   }
   few.commit();
   return { state: few.ruled.machine.snapshot(), featureVersions, timeMs, isWhole: false, tables };
@@ -166,7 +182,8 @@ function savedEmpty(feature: Feature): Feature {
 }
 
 /** The same places in one process, whose logs begin with what was copied. More members than needed would show nothing more. */
-function asSimulated({ engines: _, ...topology }: Topology, logs: ReadonlyMap<number, CopiedLog>): Topology {
+function asSimulated(real: Topology, logs: ReadonlyMap<number, CopiedLog>): Topology {
+  const { engines: _, tiles: _tiles, moves: _moves, ...topology } = real;
   const begun = <Plan extends GroupPlan | RegionPlan>(plan: Plan): Plan => {
     const featureVersions = logs.get(plan.number)?.featureVersions;
     return featureVersions === undefined ? plan : { ...plan, began: featureVersions };
@@ -177,11 +194,11 @@ function asSimulated({ engines: _, ...topology }: Topology, logs: ReadonlyMap<nu
   return withoutMap({ ...topology, groups, regions: topology.regions.map(begun) });
 }
 
-/** The copy founds a new world, which needs no nodes without logs. Only zones and sites need a map there. */
+/** The copy founds a new world, which needs no nodes without logs. Only sites need a map there. */
 function withoutMap(topology: Topology): Topology {
   const { revision, highest: _highest, store: _store, drained: _drained, ...founded } = topology;
   const { nodes, groups, regions } = topology;
-  if (revision === undefined || regions.some(({ zoneOf, site }) => (zoneOf ?? site) !== undefined)) return topology;
+  if (revision === undefined || regions.some(({ site }) => site !== undefined)) return topology;
   const holders = new Set([...groups, ...regions].flatMap(holdersOf));
   return { ...founded, nodes: nodes.filter(({ id }) => holders.has(id)) };
 }

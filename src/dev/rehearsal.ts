@@ -122,7 +122,7 @@ async function simulateAll(change: ChangeToTry, say: (said: RehearsalMessage) =>
       lines: ['The simulator tried nothing: no call of yours says what its arguments look like.'],
     });
   }
-  const { groups, regions } = world.topology;
+  const { groups, regions } = copy.world.topology;
   const isChanged = ({ name }: { readonly name: string }): boolean => change.logs.includes(name);
   const victims = [
     ...groups.filter(isChanged).map(({ name }) => `leader of ${name}` as Victim),

@@ -54,7 +54,8 @@ export async function answerWish(world: WishedWorld, question: WishQuestion): Pr
   if (question.kind === 'wish-progress') return progressOf(world.topology(), { ...question, wish }, view);
   const busy = hindranceOf(world, wish, view);
   if (busy !== undefined) return { kind: 'refused', sentence: `Nothing was changed, because ${busy}.` };
-  const result = await askOwnNode(world, wish, view);
+  const ask = (): Promise<MapResult | undefined> => askOwnNode(world, wish, view);
+  const result = await (wish.kind === 'split-zone' ? beforeAnyPublish(world, ask) : ask());
   if (result === undefined) return forwarded(world, question);
   if (result.kind === 'refused') return result;
   if (result.kind === 'unavailable') return { kind: 'later', sentence: "The group that keeps the map doesn't answer." };
@@ -75,6 +76,15 @@ export async function askOwnNode(world: WishedWorld, wish: MapWish, view: WorldV
   limit.cut();
   if (result?.kind === 'done') await world.learn(result.topology);
   return result ?? { kind: 'unavailable' };
+}
+
+/** A publish checks its code against the zones in the map, so it must not begin while a split is being written. */
+async function beforeAnyPublish(
+  { inHand }: WishedWorld,
+  ask: () => Promise<MapResult | undefined>,
+): Promise<MapResult | undefined> {
+  const asked = await inHand.during('a region is being split', async () => ({ result: await ask() }));
+  return asked === undefined ? { kind: 'unavailable' } : asked.result;
 }
 
 function factsOf({ nodes }: WorldView): WishFacts {

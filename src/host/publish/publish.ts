@@ -22,6 +22,7 @@ import { StockChange } from '../code/stock-change.ts';
 import { waitFor } from '../waits.ts';
 import { proveKept, unkeptNotes, type WorldFile } from '../code/world-file.ts';
 import { findWorld, type World } from '../world-folder.ts';
+import { zonedChangeFault } from './zoned-change.ts';
 
 /** A log without a majority may need an operator first. */
 const PUBLISH_MS_MAX = 60_000;
@@ -54,6 +55,8 @@ export async function publishFile(options: PublishOptions, { terminal, clock }: 
   const isWayBack = world.inForce?.some((digest) => isSameFiles(folder, read, digest)) === true;
   const { topology, lines: planned, logs: changing } = changeInPlace(world, read, isWayBack);
   const former = formerFeaturesOf(world);
+  const fault = zonedChangeFault({ ...world, features: former }, { topology, features: read.features }, status.view);
+  if (fault !== undefined) throw new StartError(refusalOf(fault));
   const changes = [...planned, ...newPlayersLines(former, read.features), ...catalogueLines(former, read.features)];
   if (isWayBack && changes.length > 0 && !isSameFiles(folder, read, world.own?.digest ?? '')) {
     terminal.note(

@@ -9,6 +9,7 @@
 import { isOfRules, isRefusedRules } from '../../services/open-rules.ts';
 import { groupCalls, misreadCalls } from '../../services/calls/group-calls.ts';
 import { changeOf, logsOf } from '../../services/map/unfinished-changes.ts';
+import { isZone } from '../../services/topology/growth.ts';
 import { logFeaturesOf, type Topology } from '../../services/topology/topology.ts';
 import { worldFeatures } from '../../presets/catalogue.ts';
 import type { Feature } from '../../world/feature.ts';
@@ -38,6 +39,7 @@ import {
   type OwnFeatures,
   type WorldChange,
 } from '../code/world-change.ts';
+import { type HeldCode, zonedChangeFault } from './zoned-change.ts';
 
 /** These limits add up to less than the timeout of an operator's request. */
 const STEP_MS_MAX = 2_000;
@@ -109,6 +111,8 @@ export async function publishCode(
     }
     const next = keptFile(home.folder, { file, digest });
     const { topology } = changeInPlace(home.world(), next, true);
+    const fault = await faultOfZones(world, home, { topology, features: next.features });
+    if (fault !== undefined) return { kind: 'refused', text: `Not published: ${fault}.` };
     const awaited = world.machines && (await whyOtherMachinesBlock(world, home, { topology, features: next.features }));
     if (awaited !== undefined) return { kind: 'later', text: `Not published: ${awaited}.` };
     const unprepared = await prepareAll(world, home, digest);
@@ -126,6 +130,12 @@ export async function publishCode(
     return (await giveToNodes(world, home, digest)) ?? (await inForce(world, home));
   });
   return published ?? { kind: 'refused', text: `Wait until this is done, and publish again: ${inHand.work}.` };
+}
+
+async function faultOfZones(world: ChangeableWorld, home: WorldHome, next: HeldCode): Promise<string | undefined> {
+  const { topology } = home.world();
+  if (!topology.regions.some(isZone)) return undefined;
+  return zonedChangeFault({ topology, features: formerFeaturesOf(home.world()) }, next, await world.view());
 }
 
 /**
@@ -208,12 +218,6 @@ async function refusedRemoval(world: ChangeableWorld, home: WorldHome): Promise<
     return areHeard && view.troubles.filter(isOfRules).every(isRefusedRules);
   });
   return refusals.length === 0 ? undefined : refusals.join('\n');
-}
-
-/** A studio's features, and the logs that have them. */
-interface HeldCode {
-  readonly topology: Topology;
-  readonly features: readonly Feature[];
 }
 
 /** Returns a clause that says why a world on several machines can't publish now, or `undefined` if it can. */

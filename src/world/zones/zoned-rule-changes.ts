@@ -8,7 +8,7 @@ import type { SessionMachine } from '../../protocols/sessions.ts';
 import { ZONES } from '../../wire/zones.ts';
 import type { Feature, Surroundings } from '../feature.ts';
 import { hasMaps } from '../maps/plots.ts';
-import { type Parts, RulesRefused } from '../parts.ts';
+import { type Part, type Parts, RulesRefused } from '../parts.ts';
 import { shareAnswers } from './answers.ts';
 import { versionName } from './moving-rows.ts';
 import { tilesOf } from './tile-moves.ts';
@@ -24,7 +24,11 @@ const MERGE_FIRST = "while the region has zones, because its rows would be stran
 const MAPS_COME =
   "the world can't get maps while zones have tiles, because an edge could cut a map. Run `bluemarble zone merge` first";
 
-export function zoneStateIn({ all }: Pick<Parts, 'all'>): ZoneState | undefined {
+export function zoneStateIn({
+  all,
+}: {
+  readonly all: readonly Pick<Part, 'feature' | 'state'>[];
+}): ZoneState | undefined {
   return all.find(({ feature }) => feature.name === ZONES)?.state as ZoneState | undefined;
 }
 
@@ -36,12 +40,13 @@ export function withOutdated(known: readonly string[], more: readonly string[]):
 export function checkZonedChange(before: Parts, next: Parts, here: Surroundings): void {
   if (zoneStateIn(next) === undefined) return;
   const features = featuresOf(next);
-  const { zoned, faults } = zonedFeatures(features);
   const state = zoneStateIn(before);
+  const hadState = [...featuresOf(before), ...before.disabled.map(({ featureVersion }) => featureVersion)];
   const reasons = [
-    ...(here.holds === undefined && here.zoneOf === undefined ? ["only a region's log can have zones"] : faults),
-    ...(faults.length > 0 ? [] : zoned.flatMap((feature) => undoFault(feature, features))),
-    ...(state !== undefined && isDivided(state, here) ? strandings(before, next) : []),
+    ...(here.holds === undefined && here.zoneOf === undefined
+      ? ["only a region's log can have zones"]
+      : zoningFaults(features)),
+    ...(state !== undefined && isDivided(state, here) ? strandings(featuresOf(before), features, hadState) : []),
   ];
   if (reasons.length > 0) throw new RulesRefused(reasons.join('. '));
 }
@@ -82,15 +87,25 @@ function isDivided({ head, away, held }: ZoneState, { number, zoneOf }: Surround
   return away.size > 0 || owners.all.some(({ log }) => log !== number && tilesOf(owners, log).length > 0);
 }
 
+/** Returns what keeps a region with these features from having zones. */
+export function zoningFaults(features: readonly Feature[]): readonly string[] {
+  const { zoned, faults } = zonedFeatures(features);
+  return faults.length > 0 ? faults : zoned.flatMap((feature) => undoFault(feature, features));
+}
+
 function undoFault(feature: Feature, all: readonly Feature[]): readonly string[] {
   const isUndone = ({ undoLog, faultUndoLog, needs }: Feature): boolean =>
     (undoLog ?? faultUndoLog) !== undefined && all.every((other) => !needs.includes(other.name) || isUndone(other));
   return isUndone(feature) ? [] : [`"${feature.name}" can't be zoned, because it changes a state that has no undo log`];
 }
 
-function strandings(before: Parts, next: Parts): readonly string[] {
-  const [was, is] = [zonedFeatures(featuresOf(before)).zoned, zonedFeatures(featuresOf(next)).zoned];
-  const hadState = [...featuresOf(before), ...before.disabled.map(({ featureVersion }) => featureVersion)];
+/** Returns why a divided region can't change its features. `hadState` also lists removed features whose state is kept. */
+export function strandings(
+  before: readonly Feature[],
+  next: readonly Feature[],
+  hadState: readonly Pick<Feature, 'name'>[],
+): readonly string[] {
+  const [was, is] = [zonedFeatures(before).zoned, zonedFeatures(next).zoned];
   const gone = was.flatMap(({ name, zoning }) => {
     const successor = is.find((each) => each.name === name);
     if (successor === undefined) return [`"${name}" can't be removed, renamed or stop using places ${MERGE_FIRST}`];

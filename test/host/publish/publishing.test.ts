@@ -99,6 +99,39 @@ test('published code is written down once all nodes are prepared, and then these
   assert.equal(changeable.inHand.work, undefined);
 });
 
+const CAMP = (tables: string, more = ''): string => `
+import { feature, t, table, world } from 'bluemarble';
+const camp = feature('regional', { ${tables} });
+const wells = feature('regional', { wells: table({ id: t.id, place: t.place.seen }) });
+export default world({ camp${more} });`;
+const TENTS = 'tents: table({ id: t.id, place: t.place.seen })';
+
+test('code that would strand the rows of a zone is refused before any node hears of it', async (t) => {
+  const { read, world: plain } = await stage(t);
+  const first = await read('camp.ts', CAMP(TENTS));
+  keepCode(plain.folder, first);
+  const seed = withAllFeatures(seedTopology({ world: 'mine' }), first.features);
+  const eu = seed.regions.find(({ name }) => name === 'eu') ?? assert.fail();
+  let files = 0;
+  const publish = async (source: string, zone: object = {}, trouble?: string): Promise<string> => {
+    const regions = [...seed.regions, { ...eu, number: 105, name: 'eu-105', zoneOf: eu.number, ...zone }];
+    const next = await read(`next-${++files}.ts`, source);
+    keepCode(plain.folder, next);
+    const world = { ...plain, own: remembered(first), topology: { ...seed, regions } };
+    const { changeable, asked } = running(world, trouble === undefined ? {} : { trouble });
+    const { text } = await publishCode(changeable, next);
+    return asked.length === 0 ? text : 'given to the nodes';
+  };
+  const unzoned = CAMP('tents: table({ id: t.id, size: t.int })');
+  const unzonable = CAMP(`${TENTS}, prices: table({ name: t.int.key })`);
+  assert.match(await publish(unzoned), /^Not published: eu has zones, and "camp" can't be removed.*Merge/);
+  assert.match(await publish(CAMP(TENTS.replace('tents', 'huts'))), /camp\.tents can't be removed, renamed/);
+  assert.match(await publish(unzonable, { isSpare: true }), /camp\.prices names no slot/);
+  assert.equal(await publish(unzoned, { isSpare: true }), 'given to the nodes');
+  assert.equal(await publish(unzoned, {}, 'the new rules were refused'), 'given to the nodes', 'it is the way back');
+  assert.equal(await publish(CAMP(TENTS, ', wells')), 'given to the nodes');
+});
+
 test('nothing is published while a node starts with the former code, other work is in hand, or the code is not there', async (t) => {
   const { read, world } = await stage(t);
   const second = await read('second.ts', RULES('b'));

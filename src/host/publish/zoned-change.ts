@@ -1,0 +1,41 @@
+// Refuses a publish that the logs of a region with zones would refuse, before any log has the new code.
+//
+// `publish.ts` and `publishing.ts` ask it. A trial reads only this machine's copies, and a split may begin after it.
+// So this goes by the map and the code alone.
+import { worldFeatures } from '../../presets/catalogue.ts';
+import { isOfRules } from '../../services/open-rules.ts';
+import { zonesOf } from '../../services/topology/growth.ts';
+import type { RegionPlan, Topology } from '../../services/topology/topology.ts';
+import type { Feature } from '../../world/feature.ts';
+import { strandings, zoningFaults } from '../../world/zones/zoned-rule-changes.ts';
+import type { WorldView } from '../status/view.ts';
+
+/** A studio's features, and the logs that have them. */
+export interface HeldCode {
+  readonly topology: Topology;
+  readonly features: readonly Feature[];
+}
+
+/** Returns why the world can't change from `former` to `next`, or `undefined`. */
+export function zonedChangeFault(
+  former: HeldCode,
+  next: HeldCode,
+  view: Pick<WorldView, 'troubles'>,
+): string | undefined {
+  for (const region of next.topology.regions) {
+    const zones = zonesOf(former.topology, region.number);
+    if (zones.length === 0) continue;
+    const [before, after] = [featuresIn(former, region), featuresIn(next, region)];
+    // During an unfinished change, the logs don't run the former code. Publishing the file before it is the way back.
+    const isDivided = !view.troubles.some(isOfRules) && zones.some(({ isSpare }) => isSpare !== true);
+    const faults = [...zoningFaults(after), ...(isDivided ? strandings(before, after, before) : [])];
+    if (faults.length > 0) return `${region.name} has zones, and ${faults.join('. ')}`;
+  }
+  return undefined;
+}
+
+function featuresIn({ topology, features }: HeldCode, { number }: RegionPlan): readonly Feature[] {
+  const all = worldFeatures(features);
+  const names = topology.regions.find((plan) => plan.number === number)?.features ?? [];
+  return names.flatMap((name) => all.find((feature) => feature.name === name) ?? []);
+}
