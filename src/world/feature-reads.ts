@@ -59,7 +59,7 @@ export class FeatureReads {
   }
 
   #readInZone(zones: ZoneHooks, query: QueryEnvelope, index: number, timeMs: number): Uint8Array {
-    return zones.read(query.call, () => this.#readOrRefuse(query, index, timeMs), index);
+    return zones.read(query, () => this.#readOrRefuse(query, index, timeMs), index);
   }
 
   #readOrRefuse(query: QueryEnvelope, index: number, timeMs: number): Uint8Array {

@@ -4,6 +4,7 @@ import assert from 'node:assert/strict';
 import bossWorld from '../../examples/boss.ts';
 import type { NodeId } from '../../src/base/id.ts';
 import { EdgeWorld, GATEWAY, northOfEdge } from './edge-world.ts';
+import type { Entered } from './seed-world.ts';
 import type { TestLink } from './tiny-world.ts';
 
 const FAILOVER_MS = 2_000;
@@ -11,6 +12,7 @@ const FAILOVER_MS = 2_000;
 /** Repeats each strike under its command ID until it's decided, as clients do. */
 export class Fighter {
   readonly link: TestLink;
+  readonly player: number;
   strikes = 0;
   longestWaitMs = 0;
   isDone = false;
@@ -19,8 +21,9 @@ export class Fighter {
   #number = 2;
   #asked: { readonly frame: number; readonly sinceMs: number } | undefined;
 
-  constructor({ link, session }: { readonly link: TestLink; readonly session: number }) {
+  constructor({ link, session, player }: Entered) {
     this.link = link;
+    this.player = player;
     this.#session = session;
   }
 

@@ -54,7 +54,7 @@ export class ChangingWorld extends SeedWorld {
   }
 
   /** Makes an operator's call at a gateway, and returns its value. It must be `done`. */
-  async operate(at: NodeId, asked: { call: string; args: unknown; region?: string }): Promise<unknown> {
+  async operate(at: NodeId, asked: { call: string; args: unknown; region?: string; id?: string }): Promise<unknown> {
     const key = issueKey(plainSecrets(), {
       name: 'operator',
       endsAtMs: this.clock.wallMs() + 60_000,
@@ -62,7 +62,7 @@ export class ChangingWorld extends SeedWorld {
     });
     let answer: { readonly kind: string; readonly value?: unknown } | undefined;
     void this.node(at)
-      .call?.({ ...asked, key, id: `call-${++this.#calls}`, why: 'a test' })
+      .call?.({ ...asked, key, id: asked.id ?? `call-${++this.#calls}`, why: 'a test' })
       .then((found) => (answer = found));
     await this.until(`${asked.call} is answered`, () => answer !== undefined);
     assert.equal(answer?.kind, 'done', JSON.stringify(answer));

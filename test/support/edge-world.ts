@@ -85,7 +85,7 @@ export class EdgeWorld {
     return link.outcome(frame) ?? {};
   }
 
-  operate(call: string, args: unknown): Promise<unknown> {
-    return this.world.operate(GATEWAY, { call, args, region: 'eu' });
+  operate(call: string, args: unknown, region: string = 'eu'): Promise<unknown> {
+    return this.world.operate(GATEWAY, { call, args, region });
   }
 }

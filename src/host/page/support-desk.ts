@@ -15,6 +15,7 @@ import { worldFeatures } from '../../presets/catalogue.ts';
 import type { Feature } from '../../world/feature.ts';
 import { studioFeatures } from '../../world/stock-mark.ts';
 import { callAsOperator, changesIn } from '../staff/calls.ts';
+import { nameInRegion } from '../staff/same-rows.ts';
 import { findPlayers } from '../staff/find-player.ts';
 import { lookAt } from '../staff/who.ts';
 import { hasStockFeature } from '../stock-in-world.ts';
@@ -89,9 +90,9 @@ async function rowsAbout(player: number, { world, own, clock }: SupportDesk): Pr
     }),
   );
   // A feature may say the same of a row as its table does.
-  const rows = new Map(
-    found.flatMap((each) => each.rows.map((row) => [JSON.stringify([row.log, row.of, row.key]), row] as const)),
-  );
+  const nameOf = (row: ShownRow): string =>
+    nameInRegion(world().topology, row.log, row) ?? JSON.stringify([row.log, row.of, row.key]);
+  const rows = new Map(found.flatMap((each) => each.rows.map((row) => [nameOf(row), row] as const)));
   return { kind: 'rows-about', rows: [...rows.values()], isWhole: found.every(({ isWhole }) => isWhole) };
 }
 

@@ -161,6 +161,8 @@ const PRIMARY_MS_MAX = 20_000;
 
 type Restorable = Extract<MachineAnswer, { kind: 'restorable' }>;
 
+type Answers = Promise<ReadonlyMap<string, MachineAnswer | undefined>>;
+
 interface RestoredApart {
   /** What was restored and where, or `undefined` if nothing was changed. */
   readonly restored: Extract<Restored, { kind: 'restored' }> | undefined;
@@ -196,9 +198,8 @@ async function restoreApart(
       `Add --force. It restarts ${holders.join(', ')} on ${hosts.length} machines: their players are disconnected, and other regions pause for a few seconds.`,
     );
   }
-  const askAll = async (question: FolderQuestion): Promise<ReadonlyMap<string, MachineAnswer | undefined>> =>
-    (await others.machines.askAll(question, FOLDER_MS_MAX)) as ReadonlyMap<string, MachineAnswer | undefined>;
-  const reported = await askAll({ kind: 'restorable', region, target });
+  const askRestorable = () => others.machines.askAll({ kind: 'restorable', region, target }, FOLDER_MS_MAX) as Answers;
+  const reported = await askRestorable();
   const silent = hosts.filter(({ host }) => reported.get(host) === undefined);
   if (silent.length > 0) {
     const names = silent.map(({ host }) => host).join(', ');
@@ -216,9 +217,7 @@ async function restoreApart(
   if (killed?.kind !== 'acted') return { restored: undefined, code: refuse(killed, terminal) };
   try {
     // Rows may have moved before the nodes stopped, and the chosen copy may not know of that.
-    const late = topology.regions.some(isZone)
-      ? bindingIn(await askAll({ kind: 'restorable', region, target }))
-      : undefined;
+    const late = topology.regions.some(isZone) ? bindingIn(await askRestorable()) : undefined;
     if (late !== undefined) return untouched(late);
     const question: FolderQuestion = { kind: 'restore', region, target, beyond: best.beyond };
     const restored = await others.machines.askOne(best.host, question, FOLDER_MS_MAX);
@@ -240,7 +239,7 @@ async function restoreApart(
 }
 
 /** Returns one machine's refusal that holds for all machines. */
-function bindingIn(answers: ReadonlyMap<string, MachineAnswer | undefined>): string | undefined {
+function bindingIn(answers: Awaited<Answers>): string | undefined {
   return [...answers.values()].flatMap((each) =>
     each?.kind === 'refused' && each.isBinding ? [each.sentence] : [],
   )[0];

@@ -22,6 +22,7 @@ import { wholeWorldIn } from './erasures.ts';
 import { openOthers, reportSilentMachines } from '../machines/far-world.ts';
 import { charactersInWorld, playerMeant } from './find-player.ts';
 import { purposeOf } from './purposes.ts';
+import { nameInRegion } from './same-rows.ts';
 import { shownTo } from '../audit/staff-history.ts';
 import { isHere, type World } from '../world-folder.ts';
 
@@ -134,6 +135,13 @@ async function printRows(
   print: (log: string, rows: readonly PersonalRow[]) => void,
 ): Promise<string | undefined> {
   const { groups, regions } = world.topology;
+  /** The log that first listed each row of a region with zones. */
+  const listed = new Map<string, string>();
+  const isNew = (log: string, row: PersonalRow): boolean => {
+    const name = nameInRegion(world.topology, log, row);
+    if (name !== undefined && !listed.has(name)) listed.set(name, log);
+    return name === undefined || listed.get(name) === log;
+  };
   for (const { name: region } of [...groups, ...regions, { name: STORE_AS_LOG }]) {
     const log = region === STORE_AS_LOG ? STORE_NAME : region;
     let from: PersonalPlace | null = null;
@@ -145,7 +153,10 @@ async function printRows(
       );
       if (outcome.kind !== 'done') return hindranceAt(log, outcome);
       const page = outcome.value as PersonalPage;
-      print(log, page.rows);
+      print(
+        log,
+        page.rows.filter((row) => isNew(log, row)),
+      );
       from = page.next;
     } while (from !== null);
   }

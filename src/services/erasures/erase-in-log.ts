@@ -10,11 +10,13 @@ import {
   ERASED,
   FIND_PERSONAL,
   findPersonal,
+  type PersonalPage,
   type PersonalPlace,
   type PersonalRow,
   type RowEdit,
 } from '../../wire/personal.ts';
-import { COMMAND_BYTES_MAX, serviceCommand, serviceQuery, serviceValue } from '../../wire/command.ts';
+import { COMMAND_BYTES_MAX, decodeReply, serviceCommand, serviceQuery, serviceValue } from '../../wire/command.ts';
+import { ELSEWHERE, GATHER, UNDER_WAY } from '../../wire/zones.ts';
 import type { Feature } from '../../world/feature.ts';
 import { traitsOf } from '../../world/stock-mark.ts';
 
@@ -36,8 +38,7 @@ export async function eraseInLog(player: number, ask: AskLog, features: readonly
     const found = new Set<string>();
     let from: PersonalPlace | null = null;
     do {
-      const reply: Uint8Array | undefined = await ask('query', serviceQuery(FIND, { player, from }));
-      const page = reply && serviceValue(FIND, reply);
+      const page: PersonalPage | undefined = await pageOf(player, from, ask);
       if (page === undefined) return false;
       for (const command of pass === 0 ? commandsBefore(page.rows, player, features) : [])
         if ((await ask('command', command)) === undefined) return false;
@@ -45,8 +46,11 @@ export async function eraseInLog(player: number, ask: AskLog, features: readonly
       for (const edit of wanted) found.add(idOf(edit));
       // A row that can't be without its text goes as a whole.
       const edits = wanted.map((edit) => (stubborn.has(idOf(edit)) ? { ...edit, set: null } : edit));
-      for (const some of inCommands(edits))
-        if ((await ask('command', serviceCommand(EDIT, some))) === undefined) return false;
+      for (const some of inCommands(edits)) {
+        const reply = await ask('command', serviceCommand(EDIT, some));
+        // A log makes none of the edits if one row has left for a zone. The other rows aren't stubborn then.
+        if (reply === undefined || isRefusedAs(reply, [UNDER_WAY, ELSEWHERE])) return false;
+      }
       from = page.next;
     } while (from !== null);
     // Says it to the audit log, and to the archive.
@@ -57,6 +61,18 @@ export async function eraseInLog(player: number, ask: AskLog, features: readonly
     stubborn = found;
   }
   return false;
+}
+
+/** A region with zones first fetches the player's own rows. The next attempt finds them there. */
+async function pageOf(player: number, from: PersonalPlace | null, ask: AskLog): Promise<PersonalPage | undefined> {
+  const reply = await ask('query', serviceQuery(FIND, { player, from }));
+  if (reply !== undefined && isRefusedAs(reply, [UNDER_WAY])) await ask('command', serviceCommand(GATHER, [player]));
+  return reply && serviceValue(FIND, reply);
+}
+
+function isRefusedAs(bytes: Uint8Array, reasons: readonly string[]): boolean {
+  const reply = decodeReply(bytes);
+  return reply.kind === 'rejected' && reasons.includes(reply.reason);
 }
 
 /** Returns the commands that features want to run before these rows are erased. */

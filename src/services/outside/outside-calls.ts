@@ -21,7 +21,7 @@ import { ADD_CALLER, PLAYERS_MAX, STAFF_BYTES_MAX } from '../../wire/staff-calls
 import { isOwnFeature, traitsOf } from '../../world/stock-mark.ts';
 import type { GatewayParts } from '../gateway/player-session.ts';
 import type { RewindGuard } from '../gateway/rewind-guard.ts';
-import { askZones, type Gathering, isRedirect } from '../calls/zone-calls.ts';
+import { askZones, type Gathering } from '../calls/zone-calls.ts';
 import { listed } from '../map/unfinished-changes.ts';
 import { isZone, namedRegions } from '../topology/growth.ts';
 import type { RegionPlan } from '../topology/topology.ts';
@@ -34,6 +34,7 @@ import { explained, faultIn, refused, whyNot } from './refusals.ts';
 import { readKey, type ServiceKey } from './service-key.ts';
 import { StaffCalls, type StaffCallsOptions } from './staff-calls.ts';
 import { APPROVE, WaitingGuard } from './waiting-guard.ts';
+import { followRow, type Hop, withZoneNamed } from './zone-hops.ts';
 
 /** Beside the first bytes of everything else that is signed with the world's key. */
 const COMMAND_ID = 6;
@@ -103,6 +104,10 @@ export class OutsideCalls {
   }
 
   async ask(asked: OutsideCall): Promise<StaffAnswer> {
+    return withZoneNamed(await this.#answer(asked), this.#o.regions);
+  }
+
+  async #answer(asked: OutsideCall): Promise<StaffAnswer> {
     const { clock, secrets } = this.#o;
     if (isTooDeep(asked.args)) return refused('bad-arguments', `args must have at most ${JSON_DEPTH_MAX} levels`);
     const own = readCallerKey(secrets, asked.key);
@@ -160,8 +165,8 @@ export class OutsideCalls {
     if (late !== undefined) return (await this.#barred(caller, asked, call)) ?? late;
     const { scope, keyNumber } = caller;
     const outcome = await (this.#staff.isThere
-      ? this.#recorded(call, asked, { ...prepared, ...caller })
-      : this.#command(call, { log, args, session: this.#sessionOf(scope, asked) }));
+      ? followRow(log, (hop) => this.#recorded(call, asked, { ...prepared, ...caller }, hop))
+      : followRow(log, (hop) => this.#command(call, hop, { args, session: this.#sessionOf(scope, asked) })));
     // People, not services: so few that each can have a line.
     if (keyNumber === 0)
       this.#o.logger.log('info', 'operator-call', { by: scope, call: call.name, id: asked.id, outcome: outcome.kind });
@@ -196,7 +201,8 @@ export class OutsideCalls {
     const { log, args } = prepared;
     if (call.mode === 'query') return this.#send(call, log, encodeQuery({ player: 0, call: call.name, args }));
     if (asked.isPreview === true) return this.#preview(call, log, args);
-    return faultIn(call, asked) ?? this.#command(call, { log, args, session: this.#sessionOf(key.name, asked) });
+    const session = this.#sessionOf(key.name, asked);
+    return faultIn(call, asked) ?? followRow(log, (hop) => this.#command(call, hop, { args, session }));
   }
 
   /** Why somebody may not do what nobody records. Programs see neither previews nor what a player sees. */
@@ -322,7 +328,12 @@ export class OutsideCalls {
     return `${region === undefined ? `${call} is regional` : `there is no region "${region}"`}: name one of ${names}`;
   }
 
-  async #recorded(call: GroupCall, asked: OutsideCall, o: Prepared & StaffCaller): Promise<StaffAnswer> {
+  async #recorded(
+    call: GroupCall,
+    asked: OutsideCall,
+    o: Prepared & StaffCaller,
+    { log, mark }: Hop,
+  ): Promise<StaffAnswer> {
     const { scope, args, ...rest } = o;
     if (args.length > STAFF_BYTES_MAX)
       return refused('bad-arguments', `args have ${args.length} bytes, and ${STAFF_BYTES_MAX} are the most`);
@@ -330,6 +341,7 @@ export class OutsideCalls {
     const needsSecond = call.needsSecond === true || rest.players.length > PLAYERS_MAX;
     const wanted = {
       ...rest,
+      log,
       args,
       shownArgs,
       why: asked.why ?? '',
@@ -339,7 +351,7 @@ export class OutsideCalls {
       players: rest.players.slice(0, PLAYERS_MAX),
     };
     return explained(
-      await this.#staff.make({ ...wanted, key: `${scope}/${call.name}/${asked.id}` }),
+      await this.#staff.make({ ...wanted, key: `${scope}/${call.name}${mark}${asked.id}` }),
       rest.by,
       call.name,
     );
@@ -369,13 +381,13 @@ export class OutsideCalls {
    */
   async #command(
     call: GroupCall,
-    o: { readonly log: number; readonly args: Uint8Array; readonly session: number },
+    { log, number }: Hop,
+    { args, session }: { readonly args: Uint8Array; readonly session: number },
   ): Promise<Outcome<unknown>> {
-    const { log, args, session } = o;
     const endMs = (Math.floor(this.#o.clock.wallMs() / DAY_MS) + 2) * DAY_MS;
     let outcome: Outcome<unknown> = { kind: 'uncertain' };
     for (const sessionExpiresAtMs of [endMs, endMs - DAY_MS, endMs + DAY_MS]) {
-      const head = { session, sessionExpiresAtMs, number: 1, answeredBelow: 1, player: 0 };
+      const head = { session, sessionExpiresAtMs, number, answeredBelow: 1, player: 0 };
       outcome = await this.#send(call, log, encodeCommand({ ...head, call: call.name, args }));
       if (outcome.kind !== 'rejected') return outcome;
       // The log remembers as many commands as it has room for: nothing has happened, and there is room once others end.
@@ -397,19 +409,7 @@ export class OutsideCalls {
           ? { level: call.ack }
           : { bound: { kind: 'primary' } as const };
     const asked = { call, value: call.value, body, log, ...how, staysAtLog: call.mode === 'command' };
-    return new Promise((settle) =>
-      askZones(this.#o, { ...asked, settle: (outcome) => settle(this.#inWords(outcome)) }),
-    );
-  }
-
-  #inWords(outcome: Outcome<unknown>): Outcome<unknown> {
-    if (!isRedirect(outcome)) return outcome;
-    const zone = this.#o.regions.find(({ number }) => number === Number(outcome.detail))?.name;
-    if (zone === undefined) return { kind: 'unavailable', retryAfterMs: AGAIN_MS };
-    return refused(
-      'bad-arguments',
-      `what this call needs is in ${zone}, so nothing was done: name ${zone} as its region`,
-    );
+    return new Promise((settle) => askZones(this.#o, { ...asked, settle }));
   }
 }
 

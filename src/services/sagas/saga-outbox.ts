@@ -23,6 +23,7 @@ import {
   stepsUpTo,
   type StepToDo,
 } from '../../wire/saga-calls.ts';
+import { UNDER_WAY } from '../../wire/zones.ts';
 import type { Feature } from '../../world/feature.ts';
 import { isSagaFeature, type SagaFeature } from '../../world/sagas/feature.ts';
 import { ASK_DEADLINE_MS, type Route } from '../calls/route.ts';
@@ -214,6 +215,6 @@ function answerIn(bytes: Uint8Array, bytesMax: number): Answer | undefined {
   // Done for former code, which alone could read what it said; or its answer has been entered, and this one changes
   // nothing any more.
   if (reason === 'already-answered') return failed(reason);
-  if (isSessionRefusal(reply) || isDeferred(reply)) return undefined;
+  if (isSessionRefusal(reply) || isDeferred(reply) || reason === UNDER_WAY) return undefined;
   return refused(detail === '' ? reason : `${reason}: ${detail}`);
 }

@@ -4,7 +4,7 @@
 import type { PlayerId } from '../../base/id.ts';
 import type { Clock } from '../../runtime/ports.ts';
 import { serviceCommand } from '../../wire/command.ts';
-import { gatherPlayers, UNDER_WAY, ZONES } from '../../wire/zones.ts';
+import { GATHER, UNDER_WAY } from '../../wire/zones.ts';
 import type { Feature } from '../../world/feature.ts';
 import { zonedFeatures } from '../../world/zones/zoned-features.ts';
 import type { AskingRoute, GroupCall } from '../calls/group-calls.ts';
@@ -14,7 +14,6 @@ import type { Topology } from '../topology/topology.ts';
 
 /** A call names its target among its first values, so a long list costs no more. */
 const VALUES_MAX = 16;
-const GATHER = { name: `${ZONES}.gather`, shape: gatherPlayers };
 
 export interface ZoneRoutingOptions {
   readonly clock: Clock;

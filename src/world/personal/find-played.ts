@@ -8,6 +8,7 @@ import type { PersonalPlace, RowValues } from '../../wire/personal.ts';
 import { findPlayed, type PlayedPage } from '../../wire/played.ts';
 import { isOwnFeature } from '../stock-mark.ts';
 import { argsOf, mayAsk, refusal, valueReply } from '../replies.ts';
+import { zoneStateIn } from '../zones/zoned-rule-changes.ts';
 import {
   type HeldFeature,
   type MarkedTable,
@@ -41,7 +42,9 @@ function playedPage(parts: readonly HeldFeature[], guests: readonly number[], fr
     openedSkipped(parts).flatMap(({ opened }) => playersNamedIn(opened.marks, opened.values));
   const places = [...parts.flatMap((part) => placesOf(part, guests)), wholePlace(SKIPPED_ROWS, inEvents)];
   const first = places.findIndex(({ of }) => of === from?.of);
-  const named = new Set<number>();
+  // The rows of a player in a zone may be under way while both logs are searched.
+  const away = zoneStateIn({ all: parts })?.away;
+  const named = new Set(guests.filter((guest) => away?.has(guest) === true));
   const page = (next: PersonalPlace | null): PlayedPage => ({ played: guests.filter((each) => named.has(each)), next });
   for (const place of places.slice(Math.max(0, first))) {
     const found = place.read(place.of === from?.of ? from.after : null);

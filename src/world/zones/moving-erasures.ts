@@ -2,12 +2,21 @@
 //
 // An erasure visits the logs one by one, so a row could slip from a log that it hasn't visited into one that it has.
 // Each log therefore remembers whom it has erased, and blanks their texts in rows that arrive later.
+import { InvalidInputError } from '../../base/errors.ts';
 import { playersNamedIn } from '../../wire/personal-marks.ts';
-import { ERASED, type PersonalPlace, type PersonalRow, type RowEdit, type RowValues } from '../../wire/personal.ts';
+import {
+  ERASED,
+  findPersonal,
+  type PersonalPlace,
+  type PersonalRow,
+  type RowEdit,
+  type RowValues,
+} from '../../wire/personal.ts';
 import { markedTablesOf } from '../personal/declared-rows.ts';
 import { editRow } from '../personal/edit-rows.ts';
 import { personalPage, personalRow } from '../personal/find-rows.ts';
 import type { Part } from '../parts.ts';
+import { argsOf } from '../replies.ts';
 import { rowId } from './pointers.ts';
 import type { Pointer, ZoneState } from './zone-state.ts';
 import type { Zone } from './zone.ts';
@@ -57,6 +66,15 @@ export function blankArrived(zone: Zone): void {
 function blank(part: Part, { of, key, erased }: PersonalRow): void {
   if (erased !== undefined && !editRow(part, { of, key, ...erased }, ''))
     editRow(part, { of, key, was: {}, set: null }, '');
+}
+
+/**
+ * Returns the player whose rows a search of the region's log must wait for. A slot that moves between two searches would
+ * be missed, so the caller gathers it here.
+ */
+export function absentPlayer(zone: Zone, search: Uint8Array): number | undefined {
+  const args = zone.isRegion ? argsOf(findPersonal.args, search) : undefined;
+  return args === undefined || args instanceof InvalidInputError || zone.has(args.player) ? undefined : args.player;
 }
 
 /** Returns the pointer of the first edited row that has left this log. The log then applies none of the edits. */

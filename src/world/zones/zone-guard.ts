@@ -2,6 +2,7 @@
 //
 // `group-machine.ts` attaches one holder to its surroundings, and fills it while the log has `$zones`.
 import type { TileOwners } from '../../base/zone-tiles.ts';
+import type { QueryEnvelope } from '../../wire/command.ts';
 import type { Surroundings } from '../feature.ts';
 import type { ZoneGuard, ZoneLink } from './zoning.ts';
 
@@ -31,7 +32,7 @@ export interface ZoneHooks {
   /** Whether the rule under way will be undone. An exception is then no fault of its feature. */
   readonly isLacking: boolean;
   /** Returns the reply of `read`, or the refusal that says where to ask. */
-  read(call: string, read: () => Uint8Array, index: number): Uint8Array;
+  read(query: QueryEnvelope, read: () => Uint8Array, index: number): Uint8Array;
   /** Whether the log takes the next event of this origin now. */
   takesFrom(origin: number): boolean;
   /** Runs a feature's handler. Returns `undefined` if it was undone, and the event goes on or waits. */

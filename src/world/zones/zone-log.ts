@@ -4,8 +4,8 @@
 // Invariant: all that this file changes happens within a step of the rollback scope, so a reload repeats it.
 import type { TileOwners } from '../../base/zone-tiles.ts';
 import type { Applied, Notice } from '../../protocols/state-machine.ts';
-import type { CommandEnvelope } from '../../wire/command.ts';
-import type { RowEdit } from '../../wire/personal.ts';
+import type { CommandEnvelope, QueryEnvelope } from '../../wire/command.ts';
+import { FIND_PERSONAL, type RowEdit } from '../../wire/personal.ts';
 import { PREVIEW } from '../../wire/preview.ts';
 import { ZONES } from '../../wire/zones.ts';
 import { type FeatureRegistry, versionOfFeature } from '../feature-versions.ts';
@@ -16,7 +16,7 @@ import { type ShownRow, SHOWN_PUSH } from '../shown-rows.ts';
 import { answerLate } from './answers.ts';
 import { linkOf } from './copied-news.ts';
 import { endEntry } from './entry-end.ts';
-import { pointerOfEdits } from './moving-erasures.ts';
+import { absentPlayer, pointerOfEdits } from './moving-erasures.ts';
 import { ownersNotice } from './owner-notices.ts';
 import { isConfirmed, rowId } from './pointers.ts';
 import { isLacking, RuleWatch } from './rule-watch.ts';
@@ -54,6 +54,8 @@ export class ZoneLog implements ZoneHooks {
   readonly #events: WaitingEvents;
   /** The last entry whose command got `UNDER_WAY`. */
   #underWayAt = -1;
+  /** The same for edits, which are judged before their entry begins. */
+  #editsWaitAt = -1;
 
   constructor(zone: Zone, watch: RuleWatch) {
     this.zone = zone;
@@ -142,7 +144,9 @@ export class ZoneLog implements ZoneHooks {
     if (this.zone.has(late.player)) answerLate(this.zone, late);
   }
 
-  read(call: string, read: () => Uint8Array, index: number): Uint8Array {
+  read({ call, args }: QueryEnvelope, read: () => Uint8Array, index: number): Uint8Array {
+    const absent = call === FIND_PERSONAL ? absentPlayer(this.zone, args) : undefined;
+    if (absent !== undefined) return replyFor(undefined, index, String(absent));
     const part = this.zone.parts.query(call)?.part;
     if (call !== PREVIEW && (part === undefined || !this.zone.zoned.includes(part))) return read();
     return runQuery(this.zone, this.#watch, read, index);
@@ -151,12 +155,15 @@ export class ZoneLog implements ZoneHooks {
   /** Returns the reply to edits of a row that has left, which says where to send them. */
   refusalOf(edits: readonly RowEdit[], index: number): Uint8Array | undefined {
     const pointer = pointerOfEdits(this.zone, edits);
-    return pointer && replyFor(isConfirmed(this.zone, pointer) ? pointer.to : undefined, index);
+    if (pointer === undefined) return undefined;
+    if (isConfirmed(this.zone, pointer)) return replyFor(pointer.to, index);
+    this.#editsWaitAt = index;
+    return replyFor(undefined, index);
   }
 
   /** Adds what `$zones` has to say of an entry. */
   completed(applied: Applied, index: number): Applied {
-    const isUndone = this.#underWayAt === index;
+    const isUndone = this.#underWayAt === index || this.#editsWaitAt === index;
     const hasNews = this.zone.head.ownersAt === index;
     if (!isUndone && !hasNews && applied.notices.length === 0) return applied;
     const notices = applied.notices.map((notice) => (notice.push === SHOWN_PUSH ? this.#withMoves(notice) : notice));

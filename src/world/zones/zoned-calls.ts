@@ -67,7 +67,7 @@ export function runCommand(zone: Zone, watch: RuleWatch, asked: ZonedCommand): U
     if (needs.lacksPlayers) claim(zone, [needs.players]);
     else if (session === undefined) askEarlier(zone, command);
     if (session === undefined || needs.lacksPlayers) return undefined;
-    reply = encodeReply({ ...rejected(ACROSS_ZONES, 'it needs things that lie in two zones'), order: zone.index });
+    reply = acrossZones(zone);
   }
   remember(zone, session, command, { reply, value });
   noteUse(zone, command.player);
@@ -82,9 +82,14 @@ function runForService(zone: Zone, watch: RuleWatch, asked: ZonedCommand): Uint8
   const needs = watch.end();
   if (!isLacking(needs)) return reply;
   takeBack();
-  if (needs.pointer !== undefined || needs.placeAt !== undefined) return wayToThing(zone, needs);
-  claim(zone, [needs.players]);
-  return undefined;
+  if (needs.pointer === undefined && needs.placeAt === undefined) return void claim(zone, [needs.players]);
+  // Later calls of staff wait behind one that is repeated for ever.
+  const isGivenUp = asked.command.session > 0 && !mayBounce(zone, asked.command, needs);
+  return isGivenUp ? acrossZones(zone) : wayToThing(zone, needs);
+}
+
+function acrossZones({ index: order }: Zone): Uint8Array {
+  return encodeReply({ ...rejected(ACROSS_ZONES, 'it needs things that lie in two zones'), order });
 }
 
 /** Counts the bounce. Waiting for a row that is under way is none, however long it takes. */

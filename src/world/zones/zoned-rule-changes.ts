@@ -18,17 +18,14 @@ import { zonedFeatures } from './zoned-features.ts';
 /** The log remembers this many replaced versions of features. Rows of older ones are long since converted. */
 const OUTDATED_MAX = 256;
 
+type HeldState = Pick<Part, 'feature' | 'state'>;
 export type OwnSessions = Pick<SessionMachine, 'learn' | 'all'>;
 
 const MERGE_FIRST = "while the region has zones, because its rows would be stranded. Merge the region's zones first";
 const MAPS_COME =
   "the world can't get maps while zones have tiles, because an edge could cut a map. Run `bluemarble zone merge` first";
 
-export function zoneStateIn({
-  all,
-}: {
-  readonly all: readonly Pick<Part, 'feature' | 'state'>[];
-}): ZoneState | undefined {
+export function zoneStateIn({ all }: { readonly all: readonly HeldState[] }): ZoneState | undefined {
   return all.find(({ feature }) => feature.name === ZONES)?.state as ZoneState | undefined;
 }
 

@@ -1,4 +1,4 @@
-// The outbox that sends staff calls to their logs, after a restore.
+// The outbox that sends staff calls to their logs, after a restore and in a region with zones.
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { done } from '../../../src/base/errors.ts';
@@ -10,12 +10,14 @@ import { shape } from '../../../src/wire/call-shape.ts';
 import type { GroupAnswer } from '../../../src/wire/peer.ts';
 import { nothing } from '../../../src/wire/schema.ts';
 import { command, type Feature } from '../../../src/world/feature.ts';
+import { replyFor } from '../../../src/world/zones/zoned-calls.ts';
 import { accounts } from '../../../src/system/accounts.ts';
 import { staff } from '../../../src/system/staff.ts';
 import { AskedGroup, START_MS } from '../../support/asked-group.ts';
 import { VirtualClock } from '../../support/virtual-clock.ts';
 
-test('a call whose number has jumped is done once the older call before it has its answer', () => {
+/** Returns how many of two calls have run. The log first answers `UNDER_WAY` this often. */
+function grantsAfter(waits: number): number {
   let grants = 0;
   const shop: Feature<null> = {
     name: 'shop',
@@ -49,8 +51,22 @@ test('a call whose number has jumped is done once the older call before it has i
     read: (request) => office.machine.query(request, 0, clock.wallMs()),
     propose: (body, answer) => apply(office, body, answer),
   };
-  const route = { ask: ({ body, answer }: Ask) => apply(economy, body, answer as (said: GroupAnswer) => void) };
+  let asks = 0;
+  const route = {
+    ask({ body, answer }: Ask): void {
+      if (asks++ >= waits) return apply(economy, body, answer as (said: GroupAnswer) => void);
+      clock.wakeAt(clock.monotonicMs() + 1, () => answer({ kind: 'answered', reply: replyFor(undefined, 1) }));
+    },
+  };
   new Dispatcher(clock, [new SagaOutbox(log, { route, outside: openOutside(clock), features: () => [staff] })]).start();
   clock.advance(30_000);
-  assert.equal(grants, 2);
+  return grants;
+}
+
+test('a call whose number has jumped is done once the older call before it has its answer', () => {
+  assert.equal(grantsAfter(0), 2);
+});
+
+test('a call whose rows are under way between zones is asked again, and runs once', () => {
+  assert.equal(grantsAfter(5), 2);
 });

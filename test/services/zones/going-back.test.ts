@@ -1,6 +1,5 @@
 // A restore, an accepted loss and a backup neither double nor lose the rows that move between a region and its zone.
 import assert from 'node:assert/strict';
-import { join } from 'node:path';
 import test from 'node:test';
 
 import { openFolder } from '../../../src/adapters/node/disk.ts';
@@ -11,7 +10,8 @@ import { rewindToBackup } from '../../../src/services/topology/rewind.ts';
 import { nodePlan } from '../../../src/services/topology/topology.ts';
 import type { VirtualDisk } from '../../../src/sim/machine/disk.ts';
 import { FIND_PERSONAL, type PersonalPage } from '../../../src/wire/personal.ts';
-import { BossFight, northOfEdge, SPLIT, ZONE } from '../../support/boss-fight.ts';
+import { BossFight } from '../../support/boss-fight.ts';
+import { northOfEdge, SPLIT, ZONE } from '../../support/edge-world.ts';
 import { untilNight } from '../../support/nightly.ts';
 import { studioFolder } from '../../support/studio-folder.ts';
 
@@ -20,7 +20,8 @@ test('neither `restore` nor `promote --accept-loss` takes a log back past a move
   const { world } = fight;
   const lastOf = (log: string): number => Math.max(...[...world.copiesOf(log).values()].map(({ last }) => last));
   const undivided = lastOf('eu');
-  await fight.split();
+  assert.equal(await fight.wish(SPLIT), 'done');
+  await fight.finished();
   const zone = world.planOf(ZONE) ?? assert.fail();
   const [primary, behind] = zone.copies
     .filter((id) => id !== world.primaryOf('eu'))
@@ -39,7 +40,7 @@ test('neither `restore` nor `promote --accept-loss` takes a log back past a move
   assert.match(promote(behind.name) ?? '', /^Refused: .* and eu remember different moves.*up --backup/);
   assert.equal(promote(primary.name), undefined);
 
-  const stored = { folder: join(studioFolder(t), 'world'), basePort: 7_400, topology: world.map };
+  const stored = { folder: studioFolder(t), basePort: 7_400, topology: world.map };
   publishWorld(stored);
   const restore = (log: string, sequence: number): string => {
     for (const { id, copy } of copiesOf(stored, world.planOf(log) ?? assert.fail())) {
@@ -72,7 +73,8 @@ for (const afterMs of [0, 205, 411]) {
     const { world, fighters } = fight;
     assert.equal(await fight.wish(SPLIT), 'done');
     await fight.until('the zone runs', () => world.primaryOf(ZONE) !== undefined);
-    await fight.goOn(afterMs - (afterMs % 20));
+    const atMs = world.clock.monotonicMs() + afterMs - (afterMs % 20);
+    await fight.until('it is time', () => world.clock.monotonicMs() >= atMs);
     await world.clock.live(afterMs % 20);
     const confirmed = fighters.map(({ strikes }) => strikes);
     const topology = { ...world.map, rewind: rewindToBackup(world.clock.wallMs(), world.clock.wallMs() + 1) };

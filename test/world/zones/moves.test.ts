@@ -4,12 +4,22 @@ import test from 'node:test';
 import { feature, t, table } from '../../../src/authoring/index.ts';
 import { takes } from '../../../src/authoring/takes.ts';
 import { world } from '../../../src/authoring/world.ts';
+import { type AskLog, eraseInLog } from '../../../src/services/erasures/erase-in-log.ts';
 import { placeIn, QUARTERS, zoneGame } from '../../../src/sim/steps/zones/zone-game.ts';
-import { EAST, REGION, type Said, START_MS, ZonedRegion } from '../../../src/sim/steps/zones/zoned-region.ts';
-import { EDIT_ROWS, editRows, ERASED } from '../../../src/wire/personal.ts';
+import {
+  EAST,
+  REGION,
+  type Said,
+  START_MS,
+  type TailedLog,
+  ZonedRegion,
+} from '../../../src/sim/steps/zones/zoned-region.ts';
+import { SERVICE_SESSIONS } from '../../../src/wire/command.ts';
+import { EDIT_ROWS, editRows, ERASED, FIND_PERSONAL, findPersonal } from '../../../src/wire/personal.ts';
+import { FIND_PLAYED, findPlayed } from '../../../src/wire/played.ts';
 import type { ZoneStanding } from '../../../src/wire/zones.ts';
 import type { Feature } from '../../../src/world/feature.ts';
-import { lostMoves } from '../../../src/world/zones/lost-moves.ts';
+import { haveSameMoves, letterCountsIn } from '../../../src/world/zones/lost-moves.ts';
 import { IDLE_MS, SENT_ROWS_PER_ENTRY_MAX } from '../../../src/world/zones/player-moves.ts';
 import { POINTER_CHECK_MS } from '../../../src/world/zones/pointers.ts';
 import { TILE_ROWS_MAX } from '../../../src/world/zones/tile-moves.ts';
@@ -35,6 +45,10 @@ function signs(more: object = {}): readonly Feature[] {
         for (let id = from; id < from + count; id++)
           rule.signs.insert({ id, place: placeIn(0), author: 1, words: 'w'.repeat(words) });
       }),
+      weigh: takes(
+        { one: t.int, other: t.int },
+        (rule, { one, other }) => rule.signs.get(one) === rule.signs.get(other),
+      ),
     })
     .commands({
       write: takes({ id: t.int, quarter: t.int }, (rule, { id, quarter }) => {
@@ -123,6 +137,52 @@ test('an erasure blanks a row that arrives later, and an edit of a row that has 
   );
 });
 
+test("a service's session doesn't keep that its row is under way, and its command of two zones is refused in the end", () => {
+  const { region, settle } = zoned(signs());
+  const ofStaff = (number: number) => ({ ...by(SERVICE_SESSIONS, number), player: 0 });
+  for (const id of [0, 1]) region.append('board.write', { id, quarter: id }, by(1, id + 1));
+  region.append('$zones.seal', SEAL);
+  const edit = (): string =>
+    text(region.append(EDIT_ROWS, [{ of: 'board.signs', key: 0, was: {}, set: null }], ofStaff(1)));
+  assert.equal(edit(), 'rows-under-way');
+  settle();
+  assert.equal(edit(), `in-another-zone ${EAST}`);
+  const answers = Array.from({ length: 20 }, () =>
+    text(region.append('board.weigh', { one: 1, other: 0 }, ofStaff(2))),
+  );
+  assert.match(`${answers[0]}, ${answers.at(-1)}`, /^rows-under-way, across-zones/);
+});
+
+test('an erasure keeps the other rows of an edit that a moving row has stopped', async () => {
+  const { region, settle } = zoned(signs());
+  for (const id of [0, 1]) region.append('board.write', { id, quarter: id }, by(1, id + 1));
+  const ask: AskLog = async (mode, body) => {
+    const { machine } = region.primary;
+    if (mode === 'query') return machine.query(body, region.index, region.nowMs);
+    region.append('$zones.seal', SEAL);
+    return machine.apply({ index: ++region.index, timeMs: region.nowMs, command: body }).reply;
+  };
+  while (!(await eraseInLog(1, ask, []))) settle();
+  assert.deepEqual(
+    region.rows('board.signs').map(({ id, words }) => [id, words]),
+    [[1, '']],
+  );
+});
+
+test("a search for a player's rows waits for their slot, and a player in a zone has played", () => {
+  const { all, region, east, settle } = zoned(zoneGame);
+  all.shapes.set(FIND_PERSONAL, findPersonal).set(FIND_PLAYED, findPlayed);
+  region.append('field.open', { player: 1 });
+  east.append('$zones.claim', [1]);
+  settle();
+  assert.equal(text(region.query(FIND_PERSONAL, { player: 1, from: null })), 'rows-under-way 1');
+  assert.partialDeepStrictEqual(region.query(FIND_PLAYED, { guests: [1], from: null }), { value: { played: [1] } });
+  region.append('$zones.gather', [1]);
+  settle();
+  settle(1_000);
+  assert.match(JSON.stringify(region.query(FIND_PERSONAL, { player: 1, from: null })), /field\.purses/);
+});
+
 test('a query follows its player, an idle player returns to the region, and the zone is empty then', () => {
   const { region, east, settle, standing } = zoned(zoneGame);
   region.append('field.open', { player: 1 });
@@ -134,16 +194,20 @@ test('a query follows its player, an idle player returns to the region, and the 
   assert.deepEqual([...answers(), standing(EAST).isEmpty], ['done', `in-another-zone ${REGION}`, true]);
 });
 
-test('a log that has lost a seal finds that out from the other logs', () => {
-  const { region, settle, standing } = zoned(signs());
-  const before = standing(REGION);
-  region.append('$zones.seal', SEAL);
+test('two logs fit together while letters are under way, and no longer once one has lost a letter that counts', () => {
+  const { all, region, east, settle } = zoned(signs());
+  const counted = ({ number, primary }: TailedLog) => ({ log: number, letters: letterCountsIn(primary.parts()) ?? [] });
   settle();
-  assert.deepEqual(lostMoves(standing(REGION), [standing(EAST)], REGION), []);
-  assert.match(
-    lostMoves(before, [standing(EAST)], REGION).join(),
-    /which it had given away.*forgotten that it sent rows/,
-  );
+  const [unsealed, unopened] = [counted(region), counted(east)];
+  region.append('$zones.seal', SEAL);
+  region.commit();
+  assert.ok(haveSameMoves(unsealed, counted(east)), 'the zone has not heard of the seal');
+  for (const batch of region.pending) all.deliver(batch);
+  assert.ok(haveSameMoves(unopened, counted(region)), 'the region would send the tile again');
+  assert.ok(!haveSameMoves(unsealed, counted(east)), 'both would have the tile');
+  east.commit();
+  assert.ok(!haveSameMoves(unopened, counted(region)), 'neither would have the tile');
+  assert.ok(haveSameMoves(counted(region), counted(east)));
 });
 
 test('a new zone runs no rule until its region knows it, so an event finds the first thing that it makes', () => {

@@ -1,0 +1,21 @@
+// Tells when two logs of a region list the same row of a player.
+//
+// `export-player.ts` and the dashboard's support desk use it. The region's log lists a player's own rows, and a zone
+// lists them again if it has fetched them since.
+import { zonesOf } from '../../services/topology/growth.ts';
+import type { Topology } from '../../services/topology/topology.ts';
+import type { PersonalRow } from '../../wire/personal.ts';
+import { SKIPPED_ROWS } from '../../world/personal/skipped-rows.ts';
+
+/** Returns a row's name in all logs of its region, or `undefined` if no other log can list that row. */
+export function nameInRegion(
+  topology: Topology,
+  log: string,
+  { of, key }: Pick<PersonalRow, 'of' | 'key'>,
+): string | undefined {
+  const plan = topology.regions.find(({ name }) => name === log);
+  const region = plan?.zoneOf ?? plan?.number;
+  // Each log numbers its own skipped events.
+  if (region === undefined || of === SKIPPED_ROWS || zonesOf(topology, region).length === 0) return undefined;
+  return JSON.stringify([region, of, key]);
+}
