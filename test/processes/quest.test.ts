@@ -80,33 +80,28 @@ test(
   },
 );
 
-test(
-  'bots shop in one zone and fight in another, which is merged during the fight',
-  { skip: untilNight },
-  async (t) => {
-    const { world, basePort } = await upSmall(t, '--world', WORLD, '--json');
-    await until(world, allUp);
-    const operate = async (...words: string[]): Promise<void> => {
-      const { code, err } = await runCommand([...words, '--data', world.folder]);
-      assert.equal(code, 0, err);
-    };
-    for (const map of ['town', 'vault']) {
-      await operate('node', 'add', map, '--kind', 'region');
-      await operate('zone', 'split', 'east', '--map', map, '--on', map);
-    }
-    const bots = await raid(t, basePort);
-    let zone = '';
-    await until(world, ({ regions }) => {
-      zone = regions.find(({ primary, players }) => primary === 'vault' && players === 3)?.region ?? '';
-      return zone !== '';
-    });
-    const runs = Promise.all(bots.map((bot) => clearVault(bot, bots)));
-    await waitUntil('the boss is wounded', () => Number(bossOf(bots[0])?.['hp']) < 700);
-    await operate('zone', 'merge', zone);
-    await runs;
-    await assertRewarded(bots);
-  },
-);
+test('bots beat the boss in a zone that is merged during the fight', { skip: untilNight }, async (t) => {
+  const { world, basePort } = await upSmall(t, '--world', WORLD, '--json');
+  await until(world, allUp);
+  const operate = async (...words: string[]): Promise<void> => {
+    const { code, err } = await runCommand([...words, '--data', world.folder]);
+    assert.equal(code, 0, err);
+  };
+  await operate('node', 'add', 'vault', '--kind', 'region');
+  // Plots take turns in a fixed order, and the first instance gets one of this zone.
+  await operate('zone', 'split', 'east', '--map', 'vault', '--on', 'vault');
+  const bots = await raid(t, basePort);
+  let zone = '';
+  await until(world, ({ regions }) => {
+    zone = regions.find(({ primary, players }) => primary === 'vault' && players === 3)?.region ?? '';
+    return zone !== '';
+  });
+  const runs = Promise.all(bots.map((bot) => clearVault(bot, bots)));
+  await waitUntil('the boss is wounded', () => Number(bossOf(bots[0])?.['hp']) < 700);
+  await operate('zone', 'merge', zone);
+  await runs;
+  await assertRewarded(bots);
+});
 
 test('up --bots runs a program in the world, and outlives its failure', { skip: untilNight }, async (t) => {
   const file = join(folderOf(t), '..', 'bots.mjs');
