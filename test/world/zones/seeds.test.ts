@@ -1,5 +1,5 @@
 // Moves between zones under seeded faults. `ZONE_SEEDS=17` repeats a seed, and `ZONE_SEEDS=1-10000` plays a range.
-// `npm run nightly` plays 10,000 other seeds each day.
+// `npm run nightly` plays 10,000 other seeds each day, in two runs, because a test file may take only 30 minutes.
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { playZones } from '../../../src/sim/steps/zones/zone-play.ts';
