@@ -32,12 +32,13 @@ test('a boss fight goes on while its tile moves and either primary dies', { skip
   const boss = Number(/\d+/.exec(await run('call', 'raid.summon', summoned, '--region', 'eu'))?.[0]);
 
   const released = (await import(join(sourcesOf('418a08b'), 'src/client/index.ts'))) as typeof today;
-  // Each client knows only the gateway of the region's primary, which is killed later.
+  // Today's clients know only the gateway of the region's primary, which is killed later. Released ones need a list.
   const fighters = await Promise.all(
     [15, 12, -15, -12].map(async (metres, at) => {
       const { connect } = at % 2 === 0 ? today : released;
+      const urls = (at % 2 === 0 ? [8] : [8, 6, 7, 9]).map((offset) => urlOf(port + offset));
       const who = { name: `fighter${at}`, password: 'long enough' };
-      const me = await connect<typeof bossWorld>(urlOf(port + 8), patient).enter(who);
+      const me = await connect<typeof bossWorld>(urls, patient).enter(who);
       t.after(() => me.session.close());
       await me.position.enter(northOfEdge(metres)).orThrow();
       await waitUntil('the fighter sees the boss', () => me.position.things.size > 0);
