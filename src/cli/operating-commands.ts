@@ -186,6 +186,7 @@ export function nodeCommand(program: Command): void {
     .command('node')
     .summary('add or drain nodes, or run one without a supervisor')
     .description('Runs one node of a world, for a service manager that looks after each node by itself.')
+    .usage('[options]')
     .enablePositionalOptions()
     .option('--topology <file>', 'the topology file, in the same folder as world.key')
     .option('--name <name>', "the node's name in that file")

@@ -29,10 +29,19 @@ export const anyText: Schema<string> = text(0, ANY);
 export const anyBytes: Schema<Uint8Array> = octets(ANY);
 export const counts: Schema<readonly number[]> = list(count, ANY);
 
+/** Names a feature with its version, and says when a log replaced that. */
+export type OutdatedVersion = { readonly name: string; readonly untilMs: number };
+export const outdatedVersions: Schema<readonly OutdatedVersion[]> = list(
+  object({ name: anyText, untilMs: count }),
+  ANY,
+);
+
 /** `anchor` is the ID of the row with a place that it lives with, or empty. `version` is that of the sender's feature. */
 const movingRow = object({
   feature: anyText,
   version: count,
+  /** When the sender last changed its rules. It tells a version that was published again from its first use. */
+  sinceMs: count,
   table: anyText,
   key: anyText,
   anchor: anyText,
@@ -80,7 +89,7 @@ const bodies = {
   askRows: stamped,
   gone: stamped,
   /** A publish has replaced these versions of the sender's features. */
-  outdated: list(anyText, ANY),
+  outdated: outdatedVersions,
   /** A feature has changed rows of which every log keeps a copy. */
   news: object({ feature: anyText, news: anyText }),
 };

@@ -434,7 +434,7 @@ class FeatureMachine implements StateMachine {
       checkZonedChange(before, next, this.#here);
       this.#parts = next;
       this.#scopes.close();
-      prepareZones(before, next, { here: this.#here, order, sessions: this.#sessions() });
+      prepareZones(before, next, { here: this.#here, order, atMs: this.#timeMs, sessions: this.#sessions() });
       this.#scopes = new LogScopes(this.#parts.all);
       this.#scopes.listAll();
       this.#scopes.inheritMoves(before.all);

@@ -27,6 +27,7 @@ export function takeRows(zone: Zone, slot: Slot): readonly MovingRow[] {
       return {
         feature,
         version,
+        sinceMs: zone.head.rulesSinceMs,
         table,
         key,
         bytes,
@@ -79,11 +80,13 @@ function putAll(zone: Zone, rows: readonly MovingRow[]): string | undefined {
   return undefined;
 }
 
-function put(zone: Zone, { feature: name, version, table, key, bytes }: MovingRow): string | undefined {
+function put(zone: Zone, { feature: name, version, sinceMs, table, key, bytes }: MovingRow): string | undefined {
   const part = zone.zoned.find(({ feature }) => feature.name === name);
   const zoning = part?.feature.zoning;
   const row = { table, key, bytes };
-  const isOlder = zone.head.outdated.includes(versionName({ name, version }));
+  const isOlder = zone.head.outdated.some(
+    (each) => each.name === versionName({ name, version }) && sinceMs <= each.untilMs,
+  );
   if (part === undefined || zoning === undefined || !(isOlder || zoning.understands(row)))
     return `the row ${key} of ${table} comes from code that this log doesn't have yet`;
   try {

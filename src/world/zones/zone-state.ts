@@ -1,7 +1,16 @@
 // The replicated state of `$zones` in one log: who has which tile and player, and what is under way.
 //
 // All of it is in tables with one undo log. So a rule that is undone takes back its letters and pointers, too.
-import { anyBytes, anyText, count, counts, eventFields, movingRows, sessionFields } from '../../wire/zone-letters.ts';
+import {
+  anyBytes,
+  anyText,
+  count,
+  counts,
+  eventFields,
+  movingRows,
+  sessionFields,
+  outdatedVersions,
+} from '../../wire/zone-letters.ts';
 import { boolean, list, nullable } from '../../wire/schema.ts';
 import { tileOwner } from '../../wire/zones.ts';
 import { createTable } from '../tables/of-tables.ts';
@@ -31,7 +40,8 @@ const headColumns = {
   /** A spare zone has no tiles, and keeps no player for long. */
   isSpare: boolean(),
   /** The versions of features that a publish has replaced, here or in another log. */
-  outdated: list(anyText, ANY),
+  outdated: outdatedVersions,
+  rulesSinceMs: count,
   isOutdatedSent: boolean(),
   /** When the log next looks at its backlog and letters, its queue of claims, and its waiting events. */
   lettersMs: time,
@@ -50,6 +60,7 @@ const FIRST_HEAD: RowOf<typeof headColumns> = {
   answerBytes: 0,
   isSpare: false,
   outdated: [],
+  rulesSinceMs: 0,
   isOutdatedSent: true,
   lettersMs: 0,
   claimsMs: null,

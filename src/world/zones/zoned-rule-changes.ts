@@ -5,6 +5,7 @@
 // 2. While a region is divided, no feature with a state becomes zoned or unzoned, and no zoned table changes its slot or name.
 import { TileOwners } from '../../base/zone-tiles.ts';
 import type { SessionMachine } from '../../protocols/sessions.ts';
+import type { OutdatedVersion } from '../../wire/zone-letters.ts';
 import { ZONES } from '../../wire/zones.ts';
 import type { Feature, Surroundings } from '../feature.ts';
 import { hasMaps } from '../maps/plots.ts';
@@ -29,8 +30,12 @@ export function zoneStateIn({ all }: { readonly all: readonly HeldState[] }): Zo
   return all.find(({ feature }) => feature.name === ZONES)?.state as ZoneState | undefined;
 }
 
-export function withOutdated(known: readonly string[], more: readonly string[]): readonly string[] {
-  return [...new Set([...known, ...more])].slice(-OUTDATED_MAX);
+export function withOutdated(
+  known: readonly OutdatedVersion[],
+  more: readonly OutdatedVersion[],
+): readonly OutdatedVersion[] {
+  const inOrder = [...known, ...more].toSorted((one, other) => one.untilMs - other.untilMs);
+  return [...new Map(inOrder.map((each) => [each.name, each])).values()].slice(-OUTDATED_MAX);
 }
 
 /** Throws `RulesRefused` with all reasons why the log can't change from `before` to `next`. */
@@ -48,12 +53,15 @@ export function checkZonedChange(before: Parts, next: Parts, here: Surroundings)
   if (reasons.length > 0) throw new RulesRefused(reasons.join('. '));
 }
 
+interface ChangeOfRules {
+  readonly here: Surroundings;
+  readonly order: number;
+  readonly atMs: number;
+  readonly sessions: OwnSessions;
+}
+
 /** Runs once the log has changed to `next`. `sessions` are the log's own. */
-export function prepareZones(
-  before: Parts,
-  next: Parts,
-  { here, order, sessions }: { readonly here: Surroundings; readonly order: number; readonly sessions: OwnSessions },
-): void {
+export function prepareZones(before: Parts, next: Parts, { here, order, atMs, sessions }: ChangeOfRules): void {
   const state = zoneStateIn(next);
   if (state === undefined) return;
   const [was, is] = [zonedFeatures(featuresOf(before)).zoned, zonedFeatures(featuresOf(next)).zoned];
@@ -66,7 +74,11 @@ export function prepareZones(
   const replaced = was.map(versionName).filter((each) => !current.includes(each));
   if (replaced.length > 0)
     state.head.update({
-      outdated: withOutdated(state.head.get().outdated, replaced),
+      outdated: withOutdated(
+        state.head.get().outdated,
+        replaced.map((name) => ({ name, untilMs: atMs })),
+      ),
+      rulesSinceMs: atMs,
       isOutdatedSent: false,
       lettersMs: 0,
     });

@@ -121,6 +121,21 @@ test('a row of newer code is kept and reported until its log has that code, and 
   assert.deepEqual([east.rows('board.signs').map((row) => row['likes']), standing(EAST).kept], [[7], []]);
 });
 
+test('a row keeps its new column if code is published, taken back, and published again', () => {
+  const older = signs();
+  const { all, region, east, settle, standing } = zoned(older);
+  const newer = signs({ likes: t.int.default(7) });
+  for (const code of [newer, older]) {
+    for (const log of [region, east]) all.publish(log, code);
+    settle(1_000);
+  }
+  all.publish(region, newer);
+  region.append('board.write', { id: 1, quarter: 0 }, by(1, 1));
+  region.append('$zones.seal', SEAL);
+  settle();
+  assert.match(standing(EAST).kept.join(), /comes from code that this log doesn't have yet/);
+});
+
 test('an erasure blanks a row that arrives later, and an edit of a row that has left is sent after it', () => {
   const { region, east, settle } = zoned(signs());
   region.append('board.write', { id: 1, quarter: 0 }, by(1, 1));
