@@ -44,7 +44,7 @@ export const inZones: readonly PlantedFault[] = [
     ],
   ),
   fault('pointer-dropped', 'the source forgets where a row went once that is confirmed', 'world/zones/rule-watch.ts', [
-    `    if (this.#pointer === undefined) this.#unknownKey ??= key;`,
+    `    if (this.#pointer === undefined) this.#unknownRow ??= rowId(table, key);`,
     `    if (this.#pointer && zone.peer(this.#pointer.to).confirmed >= this.#pointer.stamp) this.#pointer = undefined;`,
   ]),
   fault('restored-past-a-move', 'an operator may restore the source to before the seal', 'world/zones/letters.ts', [

@@ -38,6 +38,10 @@ export class FeatureZoning extends TableZoning<ZonedState> {
     this.#tables = tables;
   }
 
+  hasId(name: string): boolean {
+    return this.#tables.some((each) => each.name === name && hasId(each.table));
+  }
+
   /** `contexts` have the objects by which rules reach each table, under the name of its part. */
   rulesOf(
     created: readonly { readonly part: string; readonly stored: WatchedTable['stored'] }[],

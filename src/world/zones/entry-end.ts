@@ -5,13 +5,14 @@
 import { decodeLetter, type LetterBody, type LetterKind } from '../../wire/zone-letters.ts';
 import { ZONES } from '../../wire/zones.ts';
 import { answerAskEarlier, expireSessions, takeEarlier } from './answers.ts';
+import { expireEnded } from './birth-logs.ts';
 import { takeNews } from './copied-news.ts';
 import { serveClaims } from './directory.ts';
 import { carries, post, sendBacklog } from './letters.ts';
 import { blankArrived, finishErasures } from './moving-erasures.ts';
 import { putPlaced, retryKept, sendStrays } from './moving-rows.ts';
 import { claim, letGo, queueClaims, returnPlayers, takeGranted, takeReturned } from './player-moves.ts';
-import { answerAskRows, checkPointers, dropGone } from './pointers.ts';
+import { answerAskRows, checkPointers, dropGone, noteDeleted } from './pointers.ts';
 import type { RuleWatch } from './rule-watch.ts';
 import { open } from './tile-moves.ts';
 import { takeSentOn, type WaitingEvents } from './waiting-events.ts';
@@ -61,6 +62,8 @@ export function endEntry(zone: Zone, watch: RuleWatch, events: WaitingEvents): v
   if (!zone.isRegion) returnPlayers(zone);
   sendStrays(zone);
   checkPointers(zone);
+  noteDeleted(zone);
+  expireEnded(zone);
   expireSessions(zone);
   if (hasLetters) confirm(zone);
 }

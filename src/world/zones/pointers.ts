@@ -4,6 +4,7 @@
 // 2. A row that comes back deletes its pointer, and those of the rows that belonged to it. So pointers form no circle.
 // The log asks now and then whether a row still exists. That bounds the pointers by the rows.
 import type { LetterBody, MovingRow } from '../../wire/zone-letters.ts';
+import { noteEnded } from './birth-logs.ts';
 import { post } from './letters.ts';
 import { firstDueMs, type Pointer } from './zone-state.ts';
 import type { Zone } from './zone.ts';
@@ -77,7 +78,22 @@ export function answerAskRows(zone: Zone, asked: LetterBody<'askRows'>, origin: 
 }
 
 export function dropGone(zone: Zone, gone: LetterBody<'gone'>): void {
-  for (const { id, stamp } of gone) if (zone.state.pointers.get(id)?.stamp === stamp) drop(zone, id);
+  for (const { id, stamp } of gone) {
+    if (zone.state.pointers.get(id)?.stamp !== stamp) continue;
+    drop(zone, id);
+    noteEnded(zone, id);
+  }
+}
+
+/** Remembers the rows that the entry has deleted. A row that it has sent away has a pointer instead. */
+export function noteDeleted(zone: Zone): void {
+  if (zone.state.peers.size === 0) return;
+  for (const { feature, state } of zone.zoned) {
+    for (const { table, key } of feature.zoning?.removed?.(state) ?? []) {
+      const id = rowId(table, key);
+      if (!zone.state.pointers.has(id)) noteEnded(zone, id);
+    }
+  }
 }
 
 function hasRow(zone: Zone, id: string): boolean {

@@ -2,6 +2,7 @@
 //
 // It is the `ZoneGuard` of a log. `zone-log.ts` turns it on around each rule of a zoned feature. It stores nothing.
 import type { LatLon } from '../../base/earth.ts';
+import { birthLog } from './birth-logs.ts';
 import { isPaused } from './letters.ts';
 import { rowId } from './pointers.ts';
 import type { Pointer } from './zone-state.ts';
@@ -21,12 +22,20 @@ export interface Needs {
   readonly hasLooked: boolean;
   /** The log that serves the place that the rule is about, if that is another log. */
   readonly placeAt: number | undefined;
-  /** The first key that it looked for in vain, and for which this log has no pointer. */
-  readonly unknownKey: string | undefined;
+  /** The first row that it looked for in vain, and for which this log has no pointer. */
+  readonly unknownRow: string | undefined;
+  /** The log that knows of that row, if the call must go there. */
+  readonly knownAt: number | undefined;
 }
 
-export function isLacking({ lacksPlayers, pointer, placeAt }: Needs): boolean {
-  return lacksPlayers || pointer !== undefined || placeAt !== undefined;
+/** A call that can be sent to another log. `caller` is the player whose slot a command needs. */
+export interface MovableCall {
+  readonly mode: 'command' | 'query';
+  readonly caller?: number;
+}
+
+export function isLacking({ lacksPlayers, pointer, placeAt, knownAt }: Needs): boolean {
+  return lacksPlayers || pointer !== undefined || placeAt !== undefined || knownAt !== undefined;
 }
 
 export class RuleWatch implements ZoneGuard {
@@ -39,11 +48,16 @@ export class RuleWatch implements ZoneGuard {
   #pointer: Pointer | undefined;
   #hasFound = false;
   #place: LatLon | undefined;
-  #unknownKey: string | undefined;
+  #unknownRow: string | undefined;
+  #call: MovableCall | undefined;
+  /** Whether the key of the unknown row may come from a player's row. */
+  #hasReadPlayer = false;
 
-  begin(zone: Zone): void {
+  begin(zone: Zone, call?: MovableCall): void {
     this.#zone = zone;
+    this.#call = call;
     this.#reset();
+    if (call?.caller !== undefined) this.#need(call.caller);
   }
 
   end(): Needs {
@@ -63,6 +77,11 @@ export class RuleWatch implements ZoneGuard {
   }
 
   touches(player: number): void {
+    this.#hasReadPlayer ||= this.#unknownRow === undefined;
+    this.#need(player);
+  }
+
+  #need(player: number): void {
     if (this.#zone === undefined || this.#players.has(player)) return;
     this.#players.add(player);
     this.#lacksPlayers ||= !this.#zone.has(player);
@@ -72,7 +91,7 @@ export class RuleWatch implements ZoneGuard {
     const zone = this.#zone;
     if (zone === undefined || this.#pointer !== undefined) return;
     this.#pointer = zone.state.pointers.get(rowId(table, key));
-    if (this.#pointer === undefined) this.#unknownKey ??= key;
+    if (this.#pointer === undefined) this.#unknownRow ??= rowId(table, key);
   }
 
   found(): void {
@@ -106,8 +125,18 @@ export class RuleWatch implements ZoneGuard {
       hasFound: this.#hasFound,
       hasLooked: this.#place !== undefined,
       placeAt: owner === this.#zone?.number ? undefined : owner,
-      unknownKey: this.#unknownKey,
+      unknownRow: this.#unknownRow,
+      knownAt: this.#knownAt,
     };
+  }
+
+  /** A thing or place that decides the rule's log comes first. Otherwise two logs would send the call to each other. */
+  get #knownAt(): number | undefined {
+    if (this.#zone === undefined || this.#call === undefined || this.#unknownRow === undefined) return undefined;
+    if (this.#hasFound || this.#pointer !== undefined || this.#place !== undefined) return undefined;
+    // Without the player's rows, a rule may ask for another key. A command fetches them first, and a query stays with them.
+    if (this.#hasReadPlayer && (this.#lacksPlayers || this.#call.mode === 'query')) return undefined;
+    return birthLog(this.#zone, this.#unknownRow);
   }
 
   #reset(): void {
@@ -116,6 +145,7 @@ export class RuleWatch implements ZoneGuard {
     this.#pointer = undefined;
     this.#hasFound = false;
     this.#place = undefined;
-    this.#unknownKey = undefined;
+    this.#unknownRow = undefined;
+    this.#hasReadPlayer = false;
   }
 }

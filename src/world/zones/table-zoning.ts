@@ -135,6 +135,13 @@ export class TableZoning<State extends ZonedState> implements Zoning<State> {
     });
   }
 
+  removed(state: State): readonly Anchor[] {
+    return state.undoLog.changed().flatMap(({ table: name, key, row }) => {
+      const table = row === undefined ? this.#tables.find(({ plan }) => plan.name === name) : undefined;
+      return table?.home.kind === 'place' ? [{ table: table.name, key: keyText(key) }] : [];
+    });
+  }
+
   isEmpty(state: State): boolean {
     return this.#tables.every((table) => storedIn(state, table).size === 0);
   }

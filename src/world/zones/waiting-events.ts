@@ -5,12 +5,12 @@
 // 3. An event doesn't overtake an older one that waits for one of its players.
 import { InvalidInputError } from '../../base/errors.ts';
 import { openEvent } from '../../wire/events.ts';
-import { logOfId } from '../../wire/journeys.ts';
 import { SKIPPED_EVENTS_MAX } from '../../wire/skipped-events.ts';
 import type { MovingEvent } from '../../wire/zone-letters.ts';
 import { EVENTS, type EventsFeature } from '../events.ts';
 import { ANSWERED_EVENTS_MAX } from '../outboxes.ts';
 import type { Part } from '../parts.ts';
+import { birthLog } from './birth-logs.ts';
 import { isPaused, post } from './letters.ts';
 import { claim } from './player-moves.ts';
 import { doubt } from './pointers.ts';
@@ -59,7 +59,7 @@ export class WaitingEvents {
     const result = run();
     const needs = this.#watch.end();
     const hops = retried?.hops ?? 0;
-    const to = hops === 0 ? (nextLog(zone, needs) ?? birthLog(zone, needs)) : nextLog(zone, needs);
+    const to = hops === 0 ? (nextLog(zone, needs) ?? logOfUnknown(zone, needs)) : nextLog(zone, needs);
     const id = retried?.id ?? Infinity;
     const mustWait = isLacking(needs) || isPaused(zone) || isBehindOthers(zone, needs.players, id);
     if (to === undefined && !mustWait) return result;
@@ -108,10 +108,8 @@ function nextLog(zone: Zone, needs: Needs): number | undefined {
 }
 
 /** The region's log has no pointer to a row that a zone has made. The row's number names that zone. */
-function birthLog(zone: Zone, { unknownKey, hasFound, pointer }: Needs): number | undefined {
-  if (unknownKey === undefined || hasFound || pointer !== undefined) return undefined;
-  const log = logOfId(Number(unknownKey));
-  return zone.state.peers.has(log) ? log : undefined;
+function logOfUnknown(zone: Zone, { unknownRow, hasFound, pointer }: Needs): number | undefined {
+  return unknownRow === undefined || hasFound || pointer !== undefined ? undefined : birthLog(zone, unknownRow);
 }
 
 function isBehindOthers({ state: { waiting } }: Zone, players: readonly number[], id: number): boolean {

@@ -130,6 +130,8 @@ function tablesWith(undoLog: UndoLog) {
     waiting: table('waiting', waiting, 'id', byPlayer),
     /** How often this log has turned a command away because of a thing. */
     bounces: table('bounces', { id: anyText, count }, 'id'),
+    /** Rows that other logs have made, and that no longer exist. */
+    ended: table('ended', { id: anyText, untilMs: count }, 'id'),
     erased: table('erased', { player: count, dueMs: time }, 'player', { ordered }),
   };
 }

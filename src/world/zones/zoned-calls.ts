@@ -3,7 +3,8 @@
 // A command that needed something of another log is undone. A thing decides where it runs, and players are fetched there.
 // The thing is the row that the rule asks for by key, or else the first place around which it looks. Where the caller
 // stands doesn't matter, so a player can strike across an edge.
-// Invariant: a log turns a player's command away at most `BOUNCES_MAX` times because of a thing. Then it refuses for good.
+// A call for a row that this log knows nothing of goes to the log that made the row: `birth-logs.ts`.
+// Invariant: a log sends a player's command after a thing that has left at most `BOUNCES_MAX` times. Then it refuses for good.
 import { rejected } from '../../base/errors.ts';
 import { type CommandEnvelope, encodeReply, SERVICE_SESSIONS } from '../../wire/command.ts';
 import type { Schema } from '../../wire/schema.ts';
@@ -56,12 +57,12 @@ export function runCommand(zone: Zone, watch: RuleWatch, asked: ZonedCommand): U
   if (known !== undefined || isPaused(zone)) return known;
   // Without the slot the rule still runs, so that a command for another log doesn't fetch its caller here.
   const takeBack = zone.means.mark();
-  watch.begin(zone);
-  watch.touches(command.player);
+  watch.begin(zone, { mode: 'command', caller: command.player });
   let reply = asked.run();
   const needs = watch.end();
   if (session === undefined || isLacking(needs)) {
     takeBack();
+    if (needs.knownAt !== undefined) return needs.knownAt;
     const isForThing = needs.pointer !== undefined || needs.placeAt !== undefined;
     if (isForThing && mayBounce(zone, command, needs)) return wayToThing(zone, needs);
     if (needs.lacksPlayers) claim(zone, [needs.players]);
@@ -77,11 +78,13 @@ export function runCommand(zone: Zone, watch: RuleWatch, asked: ZonedCommand): U
 /** Services have no slot. Their sessions stay in each log, so they must repeat a command where they sent it first. */
 function runForService(zone: Zone, watch: RuleWatch, asked: ZonedCommand): Uint8Array | Way {
   const takeBack = zone.means.mark();
-  watch.begin(zone);
+  // A primary's own commands have no session, and nobody takes them to another log.
+  watch.begin(zone, asked.command.session > 0 ? { mode: 'command' } : undefined);
   const reply = asked.run();
   const needs = watch.end();
   if (!isLacking(needs)) return reply;
   takeBack();
+  if (needs.knownAt !== undefined) return needs.knownAt;
   if (needs.pointer === undefined && needs.placeAt === undefined) return void claim(zone, [needs.players]);
   // Later calls of staff wait behind one that is repeated for ever.
   const isGivenUp = asked.command.session > 0 && !mayBounce(zone, asked.command, needs);
@@ -99,6 +102,8 @@ function mayBounce(zone: Zone, { session, number }: CommandEnvelope, needs: Need
   const id = `${session} ${number}`;
   const count = bounces.get(id)?.count ?? 0;
   if (count >= BOUNCES_MAX) return false;
+  // The command has come back, so the row may have ended in a log that has forgotten it.
+  if (count > 0 && needs.pointer !== undefined) doubt(zone, needs.pointer);
   bounces.put({ id, count: count + 1 });
   if (bounces.size > BOUNCED_COMMANDS_MAX) bounces.delete(bounces.oldest?.id ?? id);
   return true;
@@ -124,16 +129,18 @@ function confirmedLog(zone: Zone, { pointer, placeAt }: Needs): Way {
  * players instead, and the gateway gathers them here. A query that has found a thing here sees the rows that left as gone.
  */
 export function runQuery(zone: Zone, watch: RuleWatch, read: () => Uint8Array, order: number): Uint8Array {
-  watch.begin(zone);
+  watch.begin(zone, { mode: 'query' });
   const reply = read();
   const needs = watch.end();
   const { players, hasFound } = needs;
+  if (needs.knownAt !== undefined) return replyFor(needs.knownAt, order);
   if (!hasFound && (needs.pointer !== undefined || needs.placeAt !== undefined))
     return replyFor(confirmedLog(zone, needs), order);
   if (!needs.lacksPlayers) return reply;
   if (players.length > NAMED_PLAYERS_MAX)
     return encodeReply({ ...rejected(ACROSS_ZONES, 'it reads more players than one zone can gather'), order });
-  if (players.length > 1 || hasFound || needs.hasLooked) return replyFor(undefined, order, players.join());
+  const isAboutThing = hasFound || needs.hasLooked || needs.unknownRow !== undefined;
+  if (players.length > 1 || isAboutThing) return replyFor(undefined, order, players.join());
   return replyFor(wayToPlayer(zone, players[0] ?? 0), order);
 }
 

@@ -38,6 +38,10 @@ export interface Zoning<State = unknown> {
   isEmpty(state: State): boolean;
   /** Returns the rows with a place that the current entry has written. `$zones` sends on those outside its tiles. */
   placed(state: State): readonly { readonly table: string; readonly key: string; readonly place: LatLon }[];
+  /** Whether this is a table of the feature whose key is a `t.id`. */
+  hasId?(table: string): boolean;
+  /** Returns the rows with a place that the current entry has deleted or taken. */
+  removed?(state: State): readonly { readonly table: string; readonly key: string }[];
   /** It's set if every log of the region keeps a copy of some of the feature's rows. */
   readonly copying?: Copying<State>;
 }
