@@ -7,8 +7,8 @@ function fault(name: string, what: string, file: string, [from, to]: readonly [s
 
 export const inZones: readonly PlantedFault[] = [
   fault('rows-leave-uncommitted', 'rows leave before the seal is committed', 'world/zones/letters.ts', [
-    `{ keep: 'always', order, nowMs }`,
-    `{ keep: 'always', order: 0, nowMs }`,
+    `{ keep: 'always', order: zone.index, nowMs: zone.nowMs }`,
+    `{ keep: 'always', order: 0, nowMs: zone.nowMs }`,
   ]),
   fault('tile-opens-early', 'the target serves a tile before its rows have come', 'world/zones/tile-moves.ts', [
     `post(zone, owner.log, 'tile', { owner, rows });`,
