@@ -195,6 +195,8 @@ export interface PlacedView {
   readonly epoch: number;
   /** A successor is being sought: nobody serves meanwhile. */
   readonly isSought: boolean;
+  /** Present while the primary hands the region over as planned, so nothing has failed. */
+  readonly isHandedOver?: true;
   readonly copies: readonly CopyView[];
   /** The farthest entry that any copy which answers holds or was told of by another. */
   readonly heard: number;

@@ -21,6 +21,8 @@ import type { NodeView, RegionView, WorldView } from '../status/view.ts';
 import { pauseUntil } from '../waits.ts';
 
 const PROMOTE_MS_MAX = 6_000;
+/** A busy primary may have entries that it hasn't sent when it's fenced. Placement then appoints it again. */
+const TRIES_MAX = 5;
 
 export interface Promotion {
   readonly region: string;
@@ -44,16 +46,25 @@ export async function promoteCopy(world: ChangeableWorld, promotion: Promotion):
   if (witness === undefined)
     return refused('No global node runs, so no primary can be chosen. Start the global nodes first.');
   const kind = acceptLoss ? 'force' : 'promote';
-  world.nodeControl(witness.name)?.notify({ kind, group: region, nodes: [target.id] });
+  const ask = (): void => void world.nodeControl(witness.name)?.notify({ kind, group: region, nodes: [target.id] });
+  const lastTryMs = world.clock.monotonicMs() + PROMOTE_MS_MAX / 2;
+  let [tries, askedInEpoch] = [1, placed.epoch];
   const isPrimary = async (): Promise<boolean> => {
     const now = (await world.view()).regions.find((each) => each.region === region);
-    return now?.primary === node && now.epoch > placed.epoch;
+    if (now === undefined || now.epoch <= askedInEpoch) return false;
+    if (now.primary === node) return true;
+    if (acceptLoss || now.isSought || tries >= TRIES_MAX || world.clock.monotonicMs() > lastTryMs) return false;
+    [tries, askedInEpoch] = [tries + 1, now.epoch];
+    ask();
+    return false;
   };
+  ask();
   if (await pauseUntil(world.clock, PROMOTE_MS_MAX, isPrimary)) {
     const loss = acceptLoss ? `; ${lossOf(placed, node)}${nextSteps(view, placed)}` : '';
     return { done: true, text: `${node} is primary of ${region}${loss}` };
   }
-  return refused(`${node} didn't become primary of ${region}. It is too far behind, or doesn't answer.`);
+  const often = tries === 1 ? '' : ` in ${tries} tries`;
+  return refused(`${node} didn't become primary of ${region}${often}. It is too far behind, or doesn't answer.`);
 }
 
 /** Prefers a global node of the region's site, because the others may be cut off from it. */

@@ -5,7 +5,7 @@
 import type { Loss, PlacedView } from '../../wire/world-view.ts';
 import { grouped } from '../lines.ts';
 
-type Placed = Pick<PlacedView, 'primary' | 'epoch' | 'isSought' | 'lost' | 'losses'> & {
+type Placed = Pick<PlacedView, 'primary' | 'epoch' | 'isSought' | 'isHandedOver' | 'lost' | 'losses'> & {
   readonly region: string;
 };
 
@@ -35,7 +35,7 @@ export class Primaries {
     return regions.flatMap((placed) => this.#noteRegion(placed));
   }
 
-  #noteRegion({ region, primary, epoch, isSought, lost, losses }: Placed): readonly string[] {
+  #noteRegion({ region, primary, epoch, isSought, isHandedOver, lost, losses }: Placed): readonly string[] {
     // No node reported a primary, so assume that nothing changed.
     if (primary === undefined) return [];
     const known = this.#known.get(region);
@@ -49,7 +49,8 @@ export class Primaries {
       const before = `before: ${known.primary}, ${known.epoch}`;
       events.push(`${region}: ${primary} is primary in epoch ${epoch} (${before})`);
     } else if (isSought && !known.isSought) {
-      events.push(`${region}: primary ${primary} has failed, choosing a new one`);
+      const what = isHandedOver === true ? 'hands over, as planned' : 'has failed, choosing a new one';
+      events.push(`${region}: primary ${primary} ${what}`);
     }
     if (lost > known.lost) {
       this.#lostEntries += lost - known.lost;

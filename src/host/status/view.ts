@@ -4,7 +4,7 @@
 // samples, and a counter that went down means that the process restarted.
 import { playersAddress } from '../../crowd/gateways.ts';
 import { EDGES_MS, quantileMs } from '../../services/gateway/answer-times.ts';
-import { lossesOf, lostEntries } from '../../services/placement/placed-copy.ts';
+import { isPlanned, lossesOf, lostEntries } from '../../services/placement/placed-copy.ts';
 import { unfinishedChanges } from '../../services/map/unfinished-changes.ts';
 import { storeCopies } from '../../services/store/store-plan.ts';
 import { holdersOf } from '../../services/topology/growth.ts';
@@ -277,6 +277,7 @@ function placedView(topology: Topology, plan: RegionPlan, statuses: Statuses): P
     primary: topology.nodes.find((node) => node.id === placed?.primary)?.name,
     epoch: placed?.epoch ?? 0,
     isSought: placed?.fence !== null,
+    ...(placed?.fence && isPlanned(placed.fence) ? { isHandedOver: true } : {}),
     copies: counted.map((id) => {
       const name = nodeName(topology, id);
       const copy = statuses.get(name)?.copies.find(({ region }) => region === plan.name);

@@ -23,7 +23,7 @@ import type { GroupCalls } from '../calls/group-calls.ts';
 import { Appointers, type AppointersOptions, isOlder } from './appointers.ts';
 import type { PlacementCalls } from './calls-to.ts';
 import { HandOvers } from './hand-overs.ts';
-import type { PlacedCopy } from './placed-copy.ts';
+import { isPlanned, type PlacedCopy } from './placed-copy.ts';
 
 /** How long a planned hand-over may be held up for what the old primary has sent to arrive. */
 const HEIR_MS_MAX = 1_000;
@@ -55,8 +55,8 @@ export class Appointments {
   readonly #reported = new Set<string>();
   /** When each region's primary was last reported to have lost its log. */
   readonly #wipedMs = new Map<number, number>();
-  /** Since when a planned hand-over is held up here. */
-  readonly #heldUpMs = new Map<number, number>();
+  /** Since when a planned hand-over is held up here. Each hand-over has its own epoch, and waits anew. */
+  readonly #heldUp = new Map<number, { readonly epoch: number; readonly sinceMs: number }>();
   #worldEnds = false;
   #cancel: () => void = () => {};
 
@@ -102,7 +102,7 @@ export class Appointments {
     const { copies } = this.#o;
     for (const [number, copy] of this.#copies) {
       if (copies.includes(copy)) continue;
-      for (const known of [this.#copies, this.#begunBlank, this.#promised, this.#wipedMs, this.#heldUpMs])
+      for (const known of [this.#copies, this.#begunBlank, this.#promised, this.#wipedMs, this.#heldUp])
         known.delete(number);
     }
     const opened = copies.filter(({ number }) => !this.#copies.has(number));
@@ -238,13 +238,13 @@ export class Appointments {
    */
   #isHeldUp({ number, primary }: PlacedRegion, fence: NonNullable<PlacedRegion['fence']>): boolean {
     const { self, clock } = this.#o;
-    const isPlanned = ['moved', 'returned', 'left'].includes(fence.cause);
-    if (!isPlanned || primary === self || fence.promised.includes(primary)) {
-      this.#heldUpMs.delete(number);
+    if (!isPlanned(fence) || primary === self || fence.promised.includes(primary)) {
+      this.#heldUp.delete(number);
       return false;
     }
-    const sinceMs = this.#heldUpMs.get(number) ?? clock.monotonicMs();
-    this.#heldUpMs.set(number, sinceMs);
+    const known = this.#heldUp.get(number);
+    const sinceMs = known?.epoch === fence.epoch ? known.sinceMs : clock.monotonicMs();
+    this.#heldUp.set(number, { epoch: fence.epoch, sinceMs });
     return clock.monotonicMs() - sinceMs < HEIR_MS_MAX;
   }
 

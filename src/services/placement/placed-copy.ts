@@ -44,6 +44,11 @@ export interface PromisedPlace {
   readonly isBlank: boolean;
 }
 
+/** Whether a working primary hands its region over: at an operator's word, in a failback, or before it stops. */
+export function isPlanned({ cause }: Pick<Appointment, 'cause'>): boolean {
+  return cause === 'moved' || cause === 'returned' || cause === 'left';
+}
+
 // What promotions of a region have cost, as placement has recorded it: the places that its log lost. The operator's views
 // and `metrics.ts` read it.
 

@@ -26,13 +26,16 @@ function worldView(places: Places, placed: Partial<PlacedView> = {}): WorldView 
   return { ...view, regions };
 }
 
-/** Placement does as it is told: whoever is named is primary from then on. */
-function promote(view: WorldView, promotion: Promotion): Promise<ChangeResult> {
+/** Placement appoints the old primary again `misses` times, and then the named node. */
+function promote(view: WorldView, promotion: Promotion, misses = 0): Promise<ChangeResult> {
   const clock = new VirtualClock();
   let now = view;
+  let asked = 0;
   const notify = (): void => {
+    asked += 1;
+    const primary = asked > misses ? promotion.node : 'eu';
     const regions = view.regions.map((each) => {
-      return each.region === 'eu' ? { ...each, primary: promotion.node, epoch: 3 } : each;
+      return each.region === 'eu' ? { ...each, primary, epoch: 2 + asked } : each;
     });
     now = { ...view, regions };
   };
@@ -47,7 +50,11 @@ function promote(view: WorldView, promotion: Promotion): Promise<ChangeResult> {
       clock,
       nodeControl,
       topology: () => topology,
-      view: () => Promise.resolve(now),
+      view: () => {
+        // The clock moves once the command waits for its next poll.
+        if (misses > 0) setImmediate(() => clock.advance(250));
+        return Promise.resolve(now);
+      },
       membersOf: () => undefined,
       adopt: () => assert.fail('no topology changes'),
       event: () => {},
@@ -69,6 +76,12 @@ test('a copy that would go on alone is refused first, with what is known to be l
   assert.match(nothing.text, /the log ends at entry 450, and you lose newer entries if there were any/);
   const blank = await promote(worldView({}, { heard: 455 }), TO_ASIA);
   assert.match(blank.text, /all data of eu is lost, because this copy is empty/);
+});
+
+test('a promotion is asked for again if the old primary was appointed again, five times at most', async () => {
+  const view = worldView({ eu: 450, asia: 450 });
+  assert.deepEqual(await promote(view, TO_ASIA, 4), { done: true, text: 'asia is primary of eu' });
+  assert.match((await promote(view, TO_ASIA, 5)).text, /^asia didn't become primary of eu in 5 tries/);
 });
 
 test('where the loss is accepted it is done, and the loss told again', async () => {

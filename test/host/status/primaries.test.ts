@@ -15,6 +15,13 @@ test('the first primary is no promotion', () => {
   assert.equal(primaries.promotions, 0);
 });
 
+test('a planned hand-over is no failure', () => {
+  const primaries = new Primaries();
+  primaries.note(placed('eu', 2));
+  const planned = placed('eu', 2, true).map((region) => ({ ...region, isHandedOver: true as const }));
+  assert.deepEqual(primaries.note(planned), ['eu: primary eu hands over, as planned']);
+});
+
 test('a region without a primary is told once, then who has it and who had it before', () => {
   const primaries = new Primaries();
   primaries.note(placed('eu', 2));

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { nodeId } from '../../../src/base/id.ts';
 import type { PlacedRegion } from '../../../src/wire/placement.ts';
-import { PlacedWorld } from '../../support/placed-world.ts';
+import { type DummyCopy, PlacedWorld } from '../../support/placed-world.ts';
 
 /** Its copies are on nodes 8, 9 and 6; node 7 has none. */
 const EU = 103;
@@ -246,6 +246,23 @@ describe('a hand-over that an operator asks for', () => {
     assert.ok(holdsLease(world, 6) && !holdsLease(world, 8));
     const { mayLose, cause } = world.seen(7, EU).appointments.at(-1) ?? assert.fail();
     assert.deepEqual({ mayLose, cause }, { mayLose: 0, cause: 'moved' });
+  });
+
+  test('lets the old primary promise first, also after one that the heir stopped waiting for', () => {
+    const world = begun();
+    const slowDown = (copy: DummyCopy): void => {
+      const promise = copy.promise.bind(copy);
+      copy.promise = (...words) => void world.clock.wakeAt(world.clock.monotonicMs() + 2_500, () => promise(...words));
+    };
+    slowDown(world.copy(8, EU));
+    world.operator('move', { region: EU, to: 6, acceptLoss: false });
+    world.clock.advance(8_000);
+    const { primary, epoch } = world.seen(7, EU);
+    assert.equal(primary, 6);
+    slowDown(world.copy(6, EU));
+    world.operator('move', { region: EU, to: 9, acceptLoss: false });
+    world.clock.advance(500);
+    assert.equal(world.copy(9, EU).promised, epoch);
   });
 });
 
