@@ -1,10 +1,12 @@
 // `bluemarble node add`, `node set`, `node drain`, `members` and `shard add`: a running world gets other nodes and logs.
 //
 // Each command sends one wish (`services/map/wishes.ts`), and waits until the nodes have carried it out.
-import { type Command, Option } from 'commander';
+import { type Command, InvalidArgumentError, Option } from 'commander';
 import { openTerminal } from '../adapters/node/terminal.ts';
+import type { WishOptions } from '../host/growth/wish-command.ts';
 import type { AddNodes } from '../services/map/added-nodes.ts';
 import type { MapWish } from '../services/map/wishes.ts';
+import { ADDRESS_MAX, GATEWAY_URL } from '../wire/gateway-list.ts';
 import { type AskOptions, duration, host, names, wholeNumber, withData, withJson } from './options.ts';
 import { PORT_MAX } from './world-commands.ts';
 
@@ -31,7 +33,11 @@ export function withWishOptions(command: Command): Command {
 }
 
 /** Sends the wish, waits as the options say, and sets the exit code. `finished` is the sentence for its end. */
-export async function sendWish(wish: MapWish, options: WishCommandOptions, finished: string): Promise<void> {
+export async function sendWish(
+  wish: MapWish,
+  options: WishCommandOptions,
+  finished: WishOptions['finished'],
+): Promise<void> {
   const { runWish } = await import('../host/growth/wish-command.ts');
   const { systemClock: clock } = await import('../adapters/node/clock.ts');
   const { data: folder, json: isJson, wait, timeout = WAIT_MS } = options;
@@ -61,7 +67,7 @@ export function nodeSubcommands(node: Command): void {
   withWishOptions(withGatewayOptions(node.command('set')))
     .summary("change a gateway's public address or its limit")
     .description('Changes what a region node or a gateway tells clients. The node keeps running.')
-    .argument('<name>', 'the node')
+    .argument('<name>', 'the node', plainName)
     .addHelpText('after', `\nExample:\n  bluemarble node set eu --url wss://eu.example.com\n${WISH_HELP}`)
     .action((name: string, options: GatewayOptions, command: Command) => {
       const { url = null, playersMax = null } = options;
@@ -70,9 +76,19 @@ export function nodeSubcommands(node: Command): void {
     });
 }
 
+function plainName(text: string): string {
+  if (/^[a-z0-9-]{1,32}$/.test(text)) return text;
+  throw new InvalidArgumentError('A name has 1 to 32 characters: a to z, digits and hyphens.');
+}
+
+function gatewayUrl(text: string): string {
+  if (text.length <= ADDRESS_MAX && GATEWAY_URL.test(text)) return text;
+  throw new InvalidArgumentError('Write a WebSocket address, such as wss://eu1.example.com.');
+}
+
 function withGatewayOptions(command: Command): Command {
   return command
-    .option('--url <address>', 'the address at which players reach it: wss://eu1.example.com')
+    .option('--url <address>', 'the address at which players reach it: wss://eu1.example.com', gatewayUrl)
     .option('--players-max <n>', 'above this number, it sends new players elsewhere', wholeNumber(1, PLAYERS_MAX));
 }
 
@@ -82,10 +98,10 @@ function addCommand(node: Command): void {
     .command('add')
     .summary('add nodes while players play')
     .description("Adds a node to the running world. The supervisor of the node's machine starts it.")
-    .argument('<name>', 'the name of the new node')
+    .argument('<name>', 'the name of the new node', plainName)
     .addOption(kind.choices(['gateway', 'region', 'global']).makeOptionMandatory())
     .option('--host <address>', 'its machine, if the world has several', host)
-    .option('--site <name>', "its site (default: that of the machine's other nodes)")
+    .option('--site <name>', "its site (default: that of the machine's other nodes)", plainName)
     .option('--join <logs>', 'groups or regions that get it as a further member: auth,guild', names)
     .option('--count <n>', 'add so many nodes, called NAME-1, NAME-2 and so on', wholeNumber(1, COUNT_MAX))
     .option('--http-port <n>', 'its port for players and operators (default: a free one)', wholeNumber(1, PORT_MAX))
@@ -108,7 +124,8 @@ ${WISH_HELP}`,
       const who = nodes.length === 1 ? `${nodes[0]} runs` : `${nodes[0]} to ${nodes.at(-1)} run`;
       const wish = { nodes, role, host: at, site, httpPort, peerPort, joins, url, playersMax };
       const finished = joins.length === 0 ? `${who}.` : `${who}, and joined ${joins.join(', ')}.`;
-      return sendWish({ kind: 'add-nodes', ...wish }, options, finished);
+      const known = `${finished} Nothing was added, because the world had ${nodes.length === 1 ? 'it' : 'them'} already.`;
+      return sendWish({ kind: 'add-nodes', ...wish }, options, ({ isChanged }) => (isChanged ? finished : known));
     });
 }
 

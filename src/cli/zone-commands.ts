@@ -28,7 +28,7 @@ export function zoneCommands(program: Command): void {
     .argument('<region>', 'the region or zone that is too busy')
     .option('--on <node>', 'the node that runs the zone (default: a free one)')
     .option('--at <lat,lon>', 'move the area around this place, in degrees (default: half of the players)', degrees)
-    .option('--km <n>', `how far that area reaches from the place (default: ${DEFAULT_KM})`, wholeNumber(1, KM_MAX))
+    .option('--km <n>', `its reach in whole km, from 1 to ${KM_MAX} (default: ${DEFAULT_KM})`, wholeNumber(1, KM_MAX))
     .option('--map <name>', 'in a world with maps, move this map, or half of the instances if it is instanced')
     .addHelpText(
       'after',
@@ -47,7 +47,11 @@ ${WISH_HELP}`,
       if (at === undefined && km !== undefined) command.error('error: --km needs --at');
       const around = at === undefined ? null : { ...at, metres: (km ?? DEFAULT_KM) * 1_000 };
       const wish = { kind: 'split-zone', from, on, around, map, nonce: randomInt(NONCE_MAX) } as const;
-      return sendWish(wish, options, `${from} has handed its tiles to a zone. \`bluemarble status\` shows it.`);
+      return sendWish(
+        wish,
+        options,
+        ({ zone: made = 'A zone' }) => `${made} now runs a part of ${from}. \`bluemarble status\` shows its tiles.`,
+      );
     });
   withWishOptions(zone.command('merge'))
     .summary("give a zone's tiles back to its region")

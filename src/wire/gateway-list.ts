@@ -6,6 +6,8 @@ import { boolean, type Infer, list, object, text } from './schema.ts';
 export const GATEWAYS_PUSH = 'gateways';
 export const NAMED_GATEWAYS_MAX = 8;
 export const ADDRESS_MAX = 255;
+/** The form of a gateway's public address. */
+export const GATEWAY_URL: RegExp = /^wss?:\/\/[\w.:[\]-]+(\/[\w./~-]*)?$/;
 
 /**
  * `here` is the sender's own address, or empty if it has none. `others` lists gateways with room, the nearest first.

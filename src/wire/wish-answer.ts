@@ -5,8 +5,13 @@
 export type WishAnswer =
   /** The wish is durable in the map. */
   | { readonly kind: 'wished'; readonly isChanged: boolean; readonly revision: number }
-  /** `awaited` has a clause for each unfinished step, and `problems` has those of the whole world. */
-  | { readonly kind: 'wish-progress'; readonly awaited: readonly string[]; readonly problems: readonly string[] }
+  /** `awaited` has a clause for each unfinished step, `problems` has those of the whole world, and `zone` is a split's. */
+  | {
+      readonly kind: 'wish-progress';
+      readonly awaited: readonly string[];
+      readonly problems: readonly string[];
+      readonly zone?: string;
+    }
   /** The wish may be in the map or not. Asking again is safe. */
   | { readonly kind: 'later'; readonly sentence: string }
   | { readonly kind: 'refused'; readonly sentence: string; readonly isUsage?: boolean };

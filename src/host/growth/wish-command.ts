@@ -23,7 +23,7 @@ export interface WishOptions extends AskOptions {
   /** How long to wait for the end of the change. 0 returns as soon as the map has the wish. */
   readonly waitMs: number;
   /** The sentence for a finished change. */
-  readonly finished: string;
+  readonly finished: string | ((report: Pick<WishReport, 'isChanged' | 'zone'>) => string);
 }
 
 /** What `--json` prints. */
@@ -33,6 +33,8 @@ export interface WishReport {
   /** False if the map had the wish already. */
   readonly isChanged: boolean;
   readonly revision?: number;
+  /** The zone that a finished split has filled. */
+  readonly zone?: string;
   readonly awaited: readonly string[];
   readonly text: string;
 }
@@ -60,9 +62,9 @@ export async function runWish(wish: MapWish, options: WishOptions, ports: Comman
     return end({ state: 'unknown', ...unchanged, text }, EXIT_NOT_DONE);
   }
   const { isChanged, revision } = answer;
-  const { state, awaited, text } = await follow({ kind: 'wish-progress', wish, revision }, options, ports);
+  const { state, ...rest } = await follow({ kind: 'wish-progress', wish, revision }, { ...options, isChanged }, ports);
   const isDone = state === 'finished' || (state === 'unfinished' && waitMs === 0);
-  return end({ state, isChanged, revision, awaited, text }, isDone ? 0 : EXIT_NOT_DONE);
+  return end({ state, isChanged, revision, ...rest }, isDone ? 0 : EXIT_NOT_DONE);
 }
 
 /**
@@ -92,9 +94,9 @@ async function sendWish(wish: MapWish, folder: string, { clock }: CommandPorts):
 
 async function follow(
   question: WishQuestion,
-  { folder, waitMs, finished }: WishOptions,
+  { folder, waitMs, finished, isChanged }: WishOptions & Pick<WishReport, 'isChanged'>,
   { clock, terminal }: CommandPorts,
-): Promise<Pick<WishReport, 'state' | 'awaited' | 'text'>> {
+): Promise<Pick<WishReport, 'state' | 'zone' | 'awaited' | 'text'>> {
   const untilMs = clock.monotonicMs() + waitMs;
   let shown: readonly string[] = [];
   let awaited: readonly string[] = [];
@@ -105,7 +107,11 @@ async function follow(
     if (answer.kind === 'refused') return { state: 'refused', awaited: [], text: answer.sentence };
     let hindrances = [answer.kind === 'later' ? answer.sentence : 'No supervisor answers.'];
     if (answer.kind === 'wish-progress') {
-      if (answer.awaited.length === 0) return { state: 'finished', awaited: [], text: finished };
+      if (answer.awaited.length === 0) {
+        const made = answer.zone === undefined ? {} : { zone: answer.zone };
+        const text = typeof finished === 'string' ? finished : finished({ isChanged, ...made });
+        return { state: 'finished', ...made, awaited: [], text };
+      }
       if (answer.awaited.join() !== awaited.join()) changedAtMs = nowMs;
       [awaited, hindrances] = [answer.awaited, answer.problems.slice(0, PROBLEMS_SHOWN_MAX)];
     }

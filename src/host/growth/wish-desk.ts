@@ -8,6 +8,7 @@ import type { WishFacts } from '../../services/map/wish-kind.ts';
 import { awaitedBy, type MapWish, parseWish } from '../../services/map/wishes.ts';
 import type { MapResult } from '../../services/map/world-map.ts';
 import type { Topology } from '../../services/topology/topology.ts';
+import { zoneOfSplit } from '../../services/zones/zone-edits.ts';
 import { problemsOf } from '../../wire/troubles.ts';
 import type { WishAnswer } from '../../wire/wish-answer.ts';
 import type { ChangeableWorld } from '../repair/changeable-world.ts';
@@ -52,7 +53,7 @@ export async function answerWish(world: WishedWorld, question: WishQuestion): Pr
   }
   const view = await world.view();
   if (question.kind === 'wish-progress') return progressOf(world.topology(), { ...question, wish }, view);
-  const busy = hindranceOf(world, wish, view);
+  const busy = hindranceOf(world, wish, view) ?? emptySplit(world.topology(), wish, view);
   if (busy !== undefined) return { kind: 'refused', sentence: `Nothing was changed, because ${busy}.` };
   const ask = (): Promise<MapResult | undefined> => askOwnNode(world, wish, view);
   const result = await (wish.kind === 'split-zone' ? beforeAnyPublish(world, ask) : ask());
@@ -103,6 +104,16 @@ function hindranceOf(world: WishedWorld, wish: MapWish, { inHand, troubles }: Wo
   return "an upgrade or a publish isn't finished. See `bluemarble status`";
 }
 
+/** A split by players finds no tile in a log without players. It would only leave a spare zone, which never closes. */
+function emptySplit(topology: Topology, wish: MapWish, { regions }: WorldView): string | undefined {
+  if (wish.kind !== 'split-zone' || wish.around !== null || (wish.map ?? null) !== null) return undefined;
+  const source = regions.find(({ region }) => region === wish.from);
+  // A region with maps can give plots away without any player.
+  const isEmpty = source?.isAnswering === true && source.players === 0 && source.instances === undefined;
+  if (!isEmpty || source.zone?.isSpare === true || zoneOfSplit(topology, wish) !== undefined) return undefined;
+  return `${wish.from} has no players to divide. Name the area that should move with --at`;
+}
+
 async function forwarded({ machines }: WishedWorld, question: WishQuestion): Promise<WishAnswer> {
   const reports = 'isForwarded' in question ? [] : [...(machines?.reports ?? [])];
   const [host] = reports.find(([, { nodes }]) => nodes.some(({ condition }) => condition === 'up')) ?? [];
@@ -118,5 +129,7 @@ function progressOf(
   if ((topology.revision ?? 0) < revision) return { kind: 'later', sentence: "This machine doesn't have the map yet." };
   const awaited = awaitedBy(topology, wish, factsOf(view));
   if (typeof awaited === 'string') return { kind: 'refused', sentence: awaited };
-  return { kind: 'wish-progress', awaited, problems: problemsOf(view).map(({ text }) => text) };
+  const zone = wish.kind === 'split-zone' ? zoneOfSplit(topology, wish) : undefined;
+  const problems = problemsOf(view).map(({ text }) => text);
+  return { kind: 'wish-progress', awaited, problems, ...(zone && { zone: zone.name }) };
 }

@@ -133,13 +133,7 @@ function goalWithout(
   for (const node of leaving) {
     const isExtra = !confirmed.includes(node.id) && goal.length > confirmed.length;
     const heir = isExtra ? undefined : heirOf(now, { log, goal, node }, facts);
-    if (heir === undefined && goal.length <= COPIES_MIN) {
-      const kind = nodeKindOf(log);
-      return (
-        `Nothing was changed, because ${log.name} needs ${node.name}: no free ${kind} node runs on a suitable machine. ` +
-        `Add one with \`bluemarble node add\`, and drain again.`
-      );
-    }
+    if (heir === undefined && goal.length <= COPIES_MIN) return noHeir(now, { log, goal, node }, facts);
     goal = goal.flatMap((id) => (id === node.id ? (heir?.id ?? []) : id));
   }
   return goal;
@@ -152,11 +146,27 @@ interface Vacancy {
   readonly node: NodePlan;
 }
 
+function noHeir(now: Topology, vacancy: Vacancy, facts: WishFacts): string {
+  const { log, node } = vacancy;
+  const [kind, { site }] = [nodeKindOf(log), node];
+  const needs = `Nothing was changed, because ${log.name} needs ${node.name}: no free ${kind} node runs`;
+  if (site === undefined || !isOfSite(log))
+    return `${needs} on a suitable machine. Add one with \`bluemarble node add\`, and drain again.`;
+  const allInSite = { ...now, nodes: now.nodes.map((each) => ({ site, ...each })) };
+  const outside = heirOf(allInSite, vacancy, facts);
+  return outside === undefined
+    ? `${needs} on a suitable machine in site ${site}. Add one with \`bluemarble node add NAME --kind ${kind} --site ${site}\`, and drain again.`
+    : `${needs} in site ${site}. Put one there with \`bluemarble site add ${site} ${outside.name}\`, and drain again.`;
+}
+
+function isOfSite(log: LogPlan): boolean {
+  return log.site !== undefined || 'wantedSite' in log;
+}
+
 /** Prefers the same site, then a machine without a member, then another machine, then the node with the fewest logs. */
 function heirOf(now: Topology, { log, goal, node }: Vacancy, { running }: WishFacts): NodePlan | undefined {
   const others = goal.filter((id) => id !== node.id).map((id) => nodePlan(now, id));
   const sharing = ({ host }: NodePlan): number => others.filter((other) => other.host === host).length;
-  const isOfSite = log.site !== undefined || 'wantedSite' in log;
   const isFree = (each: NodePlan): boolean =>
     each.kind === node.kind &&
     each.isGateway !== true &&
@@ -164,7 +174,7 @@ function heirOf(now: Topology, { log, goal, node }: Vacancy, { running }: WishFa
     running.includes(each.name) &&
     !goal.includes(each.id) &&
     sharing(each) <= sharing(node) &&
-    (!isOfSite || each.site === node.site);
+    (!isOfSite(log) || each.site === node.site);
   const ranks: readonly ((each: NodePlan) => number)[] = [
     (each) => Number(each.site !== node.site),
     sharing,

@@ -32,7 +32,7 @@ export const splitZone: WishKind<SplitZone> = {
   awaited(now, wish) {
     const zone = zoneOfSplit(now, wish);
     if (zone === undefined || zone.isMerging === true) return 'Another command has merged the new zone meanwhile.';
-    return zone.isSpare === true ? noTiles(wish) : clausesOf(now, zone);
+    return zone.isSpare === true ? `${noTiles(wish)} ${staysSpare(zone)}` : clausesOf(now, zone);
   },
 };
 
@@ -47,6 +47,10 @@ export const mergeZone: WishKind<MergeZone> = {
 
 function clausesOf(now: Topology, zone: RegionPlan): readonly string[] {
   return tileClauses(now, [zone]);
+}
+
+function staysSpare({ name }: RegionPlan): string {
+  return `The empty zone ${name} stays as a spare, and a later split uses it again.`;
 }
 
 function noTiles({ from, around, map = null }: SplitWish): string {

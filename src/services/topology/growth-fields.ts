@@ -5,7 +5,7 @@ import { LAT_MAX, LON_HALF_TURN } from '../../base/earth.ts';
 import type { NodeId } from '../../base/id.ts';
 import { stated } from '../../base/json-text.ts';
 import { TILE_SHIFT_MAX, TILE_SHIFT_MIN } from '../../base/zone-tiles.ts';
-import { ADDRESS_MAX } from '../../wire/gateway-list.ts';
+import { ADDRESS_MAX, GATEWAY_URL } from '../../wire/gateway-list.ts';
 import { REPLACED_IDS_MAX } from '../../wire/placement.ts';
 import { LOG_NUMBER_MAX, NODES_MAX } from '../../wire/world-map.ts';
 import { boolean, integer, list, nullable, object, type Schema, text } from '../../wire/schema.ts';
@@ -22,7 +22,7 @@ const log = integer(1, LOG_NUMBER_MAX);
 const node = integer(1, 65_535) as Schema<NodeId>;
 const nodes = list(node, NODES_MAX);
 const site = text(1, 32, /^[a-z0-9-]+$/, 'a-z, 0-9 and -');
-const url = text(1, ADDRESS_MAX, /^wss?:\/\/[\w.:[\]-]+(\/[\w./~-]*)?$/, 'an address such as wss://eu1.example.com');
+const url = text(1, ADDRESS_MAX, GATEWAY_URL, 'an address such as wss://eu1.example.com');
 const coordinate = integer(-(2 ** 20), 2 ** 20);
 const tile = { region: log, shift: integer(TILE_SHIFT_MIN, TILE_SHIFT_MAX), x: coordinate, y: coordinate };
 

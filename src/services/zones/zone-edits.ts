@@ -133,7 +133,7 @@ function noFreeNode(named: string | null, free: readonly NodePlan[], region: Reg
   const names = free.slice(0, 8).map(({ name }) => name);
   if (names.length > 0) return `${named} isn't a free region node that runs. Name one of ${names.join(', ')}.`;
   const site = region.site === undefined ? '' : ` --site ${region.site}`;
-  return `A zone needs a running region node that is the home of no other region or zone. Add one with \`bluemarble node add NAME${site} --kind region\`.`;
+  return `A zone needs a running region node that is the preferred primary of no other region or zone. Add one with \`bluemarble node add NAME${site} --kind region\`.`;
 }
 
 /** Whether a zone still waits for tiles. */
