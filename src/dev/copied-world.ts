@@ -194,13 +194,23 @@ function asSimulated(real: Topology, logs: ReadonlyMap<number, CopiedLog>): Topo
   return withoutMap({ ...topology, groups, regions: topology.regions.map(begun) });
 }
 
-/** The copy founds a new world, which needs no nodes without logs. Only sites need a map there. */
+/** The copy founds a new world. It has no sites, no unfinished changes, and no nodes without logs. */
 function withoutMap(topology: Topology): Topology {
-  const { revision, highest: _highest, store: _store, drained: _drained, ...founded } = topology;
-  const { nodes, groups, regions } = topology;
-  if (revision === undefined || regions.some(({ site }) => site !== undefined)) return topology;
+  if (!hasMap(topology)) return topology;
+  const groups = topology.groups
+    .filter(({ site }) => site === undefined)
+    .map((group) => omitted(group, ['wanted', 'admitted', 'isOpening']));
+  const regions = topology.regions.map((region) => omitted(region, ['wanted', 'admitted', 'site', 'wantedSite']));
   const holders = new Set([...groups, ...regions].flatMap(holdersOf));
-  return { ...founded, nodes: nodes.filter(({ id }) => holders.has(id)) };
+  const nodes = topology.nodes
+    .filter(({ id }) => holders.has(id))
+    .map((node) => omitted(node, ['site', 'isDraining', 'replaces']));
+  const founded = omitted(topology, ['revision', 'highest', 'drained', 'store', 'storeWanted', 'storeChange']);
+  return { ...founded, nodes, groups, regions };
+}
+
+function omitted<Plan extends object, Key extends keyof Plan>(plan: Plan, keys: readonly Key[]): Omit<Plan, Key> {
+  return Object.fromEntries(Object.entries(plan).filter(([key]) => !keys.includes(key as Key))) as Omit<Plan, Key>;
 }
 
 function valuesIn(tables: readonly Table[]): KnownValues {

@@ -153,7 +153,8 @@ async function tryAll(change: ChangeToTry, say: (said: TrialMessage) => void): P
           rules: (refused) => logRules(plan, code, { refused }),
           at: (feature) => say({ kind: 'at', log: name, feature }),
         });
-        if (trial !== undefined) say({ kind: 'tried', trial });
+        // To its rules, a zone has the name of its region.
+        if (trial !== undefined) say({ kind: 'tried', trial: { ...trial, log: name } });
       } catch (cause) {
         // Goods take days to leave a feature, so the operator must hear of all logs that hold some.
         if (!(cause instanceof ChangeRefused) || holdersIn(cause.message).length === 0) throw cause;
