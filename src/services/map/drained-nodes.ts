@@ -155,7 +155,7 @@ function noHeir(now: Topology, vacancy: Vacancy, facts: WishFacts): string {
   const allInSite = { ...now, nodes: now.nodes.map((each) => ({ site, ...each })) };
   const outside = heirOf(allInSite, vacancy, facts);
   return outside === undefined
-    ? `${needs} on a suitable machine in site ${site}. Add one with \`bluemarble node add NAME --kind ${kind} --site ${site}\`, and drain again.`
+    ? `${needs} on a suitable machine in site ${site}. Add one with \`bluemarble node add\` and \`--site ${site}\`, and drain again.`
     : `${needs} in site ${site}. Put one there with \`bluemarble site add ${site} ${outside.name}\`, and drain again.`;
 }
 
