@@ -108,7 +108,8 @@ export const placement: Feature<Placement> = {
     take: command('service', takeRegion, (state: Placement, region, context) => {
       if (state.regions.has(region.number)) return done(null);
       if (!state.hasEnlisted) return rejected('not-enlisted');
-      change(state, region, context);
+      // A region is handed over only between elections.
+      change(state, { ...region, search: null }, context);
       settle(state, context);
       return done(null);
     }),

@@ -42,12 +42,11 @@ interface PanelHistory {
 }
 
 export class Placement {
-  /** Of the topology that was founded last. */
-  version = 0;
   readonly regions: StampedRegions = new StampedRegions();
   /** The regions that go to a site, or have gone. They stay here, because a deposed primary may ask years later. */
   readonly handed: Map<number, HandedRegion> = new Map();
   readonly panels: PanelHistory = { number: 0, version: 0, former: [], enlisted: [] };
+  #version = 0;
   #witnesses: readonly NodeId[] = [];
   /** The latest of each witness. */
   readonly #statements = new Map<NodeId, Statement>();
@@ -55,6 +54,16 @@ export class Placement {
   #statedAt = 0;
   /** The opinions in the statements, by node. It's built on demand. */
   #words: Map<NodeId, Word[]> | undefined;
+
+  /** The version of the topology that was founded last. */
+  get version(): number {
+    return this.#version;
+  }
+
+  /** No world reaches the limit. It keeps an ill-formed entry from setting the flag in the saved version. */
+  set version(version: number) {
+    this.#version = Math.min(version, WITH_GROUP - 1);
+  }
 
   get witnesses(): readonly NodeId[] {
     return this.#witnesses;
