@@ -30,7 +30,8 @@ internal static class PlayWebGl
     private static void Main(string[] words)
     {
         int patienceMs = int.Parse(words[0]);
-        var patient = new ClientOptions { DeadlineMs = patienceMs, UnavailableMs = patienceMs };
+        // Bob's twin replaces him only at the same gateway, so each client stays with its own addresses.
+        var patient = new ClientOptions { DeadlineMs = patienceMs, UnavailableMs = patienceMs, FindGateways = false };
         Client ann = new Client(patient, words[1], words[2]), bob = new Client(patient, words[3]), twin = new Client(patient, words[3]);
         Client.Run(() => Play(ann, bob, twin), ann, bob, twin);
     }
