@@ -17,24 +17,12 @@ import {
 } from './feature-versions.ts';
 import type { Feature } from './feature.ts';
 import { joinedFeatures } from './joined-features.ts';
+import { markFeature } from './mark-feature.ts';
 import type { Part } from './parts.ts';
 import { isSagaFeature } from './sagas/feature.ts';
-import { isIdle } from './idle-promise.ts';
 
 /** Rules without calls or state. */
-const logRules = LOG_RULES.map((name): Feature => ({
-  name,
-  promise: 'linearizable',
-  version: 1,
-  needs: [],
-  commands: {},
-  queries: {},
-  create: () => undefined,
-  advance() {},
-  [isIdle]: () => true,
-  save() {},
-  *load() {},
-}));
+const logRules = LOG_RULES.map(markFeature);
 
 /** The rules of a log with these. */
 export function withSessionRule(rules: FeatureRegistry): FeatureRegistry {

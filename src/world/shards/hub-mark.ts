@@ -4,21 +4,9 @@
 // The topology can't say it, because copies get a new topology at different entries, and a replay knows only the last one.
 import { HUB_MARK } from '../../wire/journeys.ts';
 import type { Feature, Surroundings } from '../feature.ts';
-import { isIdle } from '../idle-promise.ts';
+import { markFeature } from '../mark-feature.ts';
 
-export const hubMark: Feature = {
-  name: HUB_MARK,
-  promise: 'linearizable',
-  version: 1,
-  needs: [],
-  commands: {},
-  queries: {},
-  create: () => undefined,
-  advance() {},
-  [isIdle]: () => true,
-  save() {},
-  *load() {},
-};
+export const hubMark: Feature = markFeature(HUB_MARK);
 
 /** Changes the surroundings that a log's rules see, if the log has the mark. The mark never leaves a log. */
 export function followHubMark(here: Surroundings, features: readonly Feature[]): void {
