@@ -16,6 +16,8 @@ import { findWorld, livingNodes, type World } from './world-folder.ts';
 
 /** Test players settle and count for up to forty seconds, and copies are compared then. */
 const SUPERVISOR_MS_MAX = 60_000;
+/** A machine that missed the poll may only be busy, and nobody tells it later that the world has stopped. */
+const BUSY_MACHINE_MS_MAX = 10_000;
 
 export interface DownOptions extends AskOptions {
   /** Of a world on several machines all of them, not this one alone. */
@@ -46,7 +48,7 @@ async function endEverywhere(folder: string, isJson: boolean, terminal: Terminal
   if (others === undefined) throw new StartError(`The world in ${folder} runs on one machine: leave --all out.`);
   const { machines, caller } = others;
   await machines.notifyAll({ kind: 'world-ends', isOver: false });
-  const silent = await machines.notifyAll({ kind: 'world-ends', isOver: true });
+  const silent = await machines.notifyAll({ kind: 'world-ends', isOver: true }, BUSY_MACHINE_MS_MAX);
   caller.close();
   const isWhole = silent.length === 0;
   const text = isWhole

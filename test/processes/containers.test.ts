@@ -56,7 +56,7 @@ test(
     );
     assert.equal(code, 0, out + err);
     const down = await machines.run(1, 'down', '--all', '--data', join(keys, 'operator'));
-    assert.equal(down.code, 0, down.err);
+    assert.equal(down.code, 0, down.out + down.err);
   },
 );
 

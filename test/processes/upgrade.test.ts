@@ -134,6 +134,7 @@ test(
       await waitUntil('the new features are there', async () => (await ann?.ask('wilds.mine'))?.kind === 'done');
       await waitUntil('things grow where players are', () => players.every(({ things }) => things.size > 0));
     });
+    assert.deepEqual(fleet.unread(), []);
   },
 );
 
@@ -158,6 +159,11 @@ test(
       const taken = await ann?.call('locks.acquire', { names: ['gate'], forMs: 10_000 });
       assert.equal(taken?.kind, 'done', JSON.stringify(taken));
     });
+    // These nodes can't read the message by which a node names its release, and only that one.
+    assert.deepEqual(
+      fleet.unread().filter((line) => !line.includes('"peer message 42"')),
+      [],
+    );
   },
 );
 
@@ -196,7 +202,6 @@ async function upgrade(
   const expected = await trading;
   const held = await Promise.all(players.map(async (each) => valueOf(await each.call('holdings.mine', null)).gold));
   assert.deepEqual(held, expected);
-  assert.deepEqual(fleet.unread(), []);
   assert.equal(
     held.reduce((sum, each) => sum + each),
     players.length * GOLD,

@@ -164,9 +164,9 @@ export class Machines {
   }
 
   /** Sends the request to all other machines, and returns the hosts that didn't confirm it. */
-  async notifyAll(question: MachineQuestion): Promise<readonly string[]> {
-    // Don't wait long for a machine that is gone. It catches up later.
-    const answers = await this.askAll(question, (host) => (this.#reports.has(host) ? ACT_MS_MAX : GONE_MS_MAX));
+  async notifyAll(question: MachineQuestion, goneMs: number = GONE_MS_MAX): Promise<readonly string[]> {
+    // By default, don't wait long for a machine that is gone. It catches up later.
+    const answers = await this.askAll(question, (host) => (this.#reports.has(host) ? ACT_MS_MAX : goneMs));
     return [...answers].filter(([, answer]) => !isDone(answer)).map(([host]) => host);
   }
 
