@@ -7,7 +7,7 @@ import { StartError } from '../adapters/node/start-error.ts';
 import { readTopologyFile } from '../adapters/node/process-files.ts';
 import { InvalidInputError } from '../base/errors.ts';
 import { isLoopback } from '../base/host.ts';
-import { withHistory } from '../services/topology/lineage.ts';
+import { predatesRestore, withHistory } from '../services/topology/lineage.ts';
 import { withAllFeatures } from '../presets/world-topology.ts';
 import { addressFaults, soundTopology, validateTopology } from '../services/topology/topology-rules.ts';
 import {
@@ -44,7 +44,7 @@ export function withKeptMap(topology: Topology, nodeFolder: string): Topology {
     (why) => `The map in ${nodeFolder} is damaged (${why}). Delete its map.json, and the node fetches the map again.`,
   );
   const isLater = kept.world === topology.world && (kept.revision ?? 0) > (topology.revision ?? 0);
-  if (!isLater) return topology;
+  if (!isLater || predatesRestore(kept, topology)) return topology;
   // The map doesn't hold these, so the topology file decides.
   const { engines = {}, operatorPort = OPERATOR_PORT, lost = [] } = topology;
   const hasMoreLost = lost.length > (kept.lost?.length ?? 0);

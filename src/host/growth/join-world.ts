@@ -11,6 +11,7 @@ import type { AddNodes } from '../../services/map/added-nodes.ts';
 import { isDrained, listed } from '../../services/map/unfinished-changes.ts';
 import { OPERATOR_PORT, type Topology } from '../../services/topology/topology.ts';
 import type { CommandPorts } from '../ask.ts';
+import { refuseAcrossRestore } from '../joining/joining.ts';
 import type { MachineReport } from '../machines/machine-questions.ts';
 import { withNeighbours } from '../mapped-world.ts';
 import { waitFor } from '../waits.ts';
@@ -68,7 +69,11 @@ async function askToJoin({ folder, join = [], gateway }: JoinOptions): Promise<J
       const machine = { ...addressOf(address), world, names: [name], mayHaveOthers: true };
       const reply = await caller.ask(machine, { kind: 'machine' }, REPORT_MS_MAX);
       const report = reply.kind === 'answered' ? (reply.answer as MachineReport | null) : null;
-      if (report?.kind === 'machine') return await joinAt(caller, machine, { report, certified, gateway });
+      if (report?.kind === 'machine') {
+        const found = findWorld(folder);
+        if (found !== undefined) refuseAcrossRestore(found, report.topology, machine.host);
+        return await joinAt(caller, machine, { report, certified, gateway });
+      }
       tried.push(`${address} (${reply.why ?? 'no answer'})`);
     }
     return `No supervisor answers at ${tried.join(', ')}.`;

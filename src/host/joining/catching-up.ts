@@ -5,7 +5,7 @@
 // interrupted. A machine that was down catches up when it starts (`joining.ts`). `finishing.ts` notifies its nodes.
 import { unpackKept } from '../../adapters/node/kept-module.ts';
 import { hasMap } from '../../services/topology/growth.ts';
-import { goneSince, lineageOf, withHistory } from '../../services/topology/lineage.ts';
+import { goneSince, isAcrossRestore, lineageOf, withEnginesOf, withHistory } from '../../services/topology/lineage.ts';
 import { lostIn, type NodePlan, type Topology } from '../../services/topology/topology.ts';
 import type { Statuses } from '../status/awaited-members.ts';
 import type { ChangeableWorld, WorldHome } from '../repair/changeable-world.ts';
@@ -39,9 +39,11 @@ export class TopologyAdopter {
 
   async #learn(reported: Topology): Promise<boolean> {
     const mine = this.#machine.topology();
+    if (isAcrossRestore(mine, reported)) return false;
     const { kind } = lineageOf(mine, reported);
     // Include all replacements that this machine missed, not only the last one.
-    if (kind === 'earlier') await this.#machine.adopt(withHistory(reported, mine), goneSince(mine, reported));
+    if (kind === 'earlier')
+      await this.#machine.adopt(withEnginesOf(mine, withHistory(reported, mine)), goneSince(mine, reported));
     return kind !== 'other';
   }
 }
@@ -50,7 +52,7 @@ export class TopologyAdopter {
 export async function catchUp(world: ChangeableWorld, learner: TopologyAdopter): Promise<void> {
   const mine = world.topology();
   const later = [...(world.machines?.reports.values() ?? [])].find(
-    ({ topology }) => lineageOf(mine, topology).kind === 'earlier',
+    ({ topology }) => lineageOf(mine, topology).kind === 'earlier' && !isAcrossRestore(mine, topology),
   );
   if (later === undefined) return;
   if (hasMap(later.topology)) return void (await learner.learn(later.topology));
@@ -82,7 +84,7 @@ export async function takeOver(
     return (await prepareNodes(world, home, digest)) === undefined;
   }
   const report = (await machines.askOne(host, { kind: 'machine' }, REPORT_MS_MAX)) as MachineReport | undefined;
-  if (report === undefined) return false;
+  if (report === undefined || isAcrossRestore(home.world().topology, report.topology)) return false;
   const { published, topology } = report;
   if (published === undefined || !isLater(published, home.world().published)) return true;
   if (startingAt(world, home).length > 0) return false;
@@ -91,7 +93,8 @@ export async function takeOver(
     await fetchCode(home.folder, machines, host);
     if (!isCodeKept(home.folder, own.digest)) return false;
     const stock = todaysStock(keptFeatures(home.folder, own.digest));
-    home.publish(withHistory(home.world().topology, topology), { own, stock, published });
+    const mine = home.world().topology;
+    home.publish(withEnginesOf(mine, withHistory(mine, topology)), { own, stock, published });
     await giveToNodes(world, home, own.digest);
     return true;
   });

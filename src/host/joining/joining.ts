@@ -6,7 +6,7 @@
 // data, and later machines compare theirs with it.
 import { StartError } from '../../adapters/node/start-error.ts';
 import { hasMap } from '../../services/topology/growth.ts';
-import { goneSince, lineageOf, withHistory } from '../../services/topology/lineage.ts';
+import { goneSince, lineageOf, predatesRestore, withEnginesOf, withHistory } from '../../services/topology/lineage.ts';
 import { shardsOf, withShardsOf } from '../../services/topology/shards.ts';
 import type { Topology } from '../../services/topology/topology.ts';
 import { fetchCode } from './catching-up.ts';
@@ -51,6 +51,7 @@ export function knownWorld({ folder, keyMark, here, found, given, heard }: Joini
         `The world.key in ${folder} is not that of ${host}: all machines of a world have the same one, so copy it from there.`,
       );
     }
+    if (known !== undefined) refuseAcrossRestore(known, report.topology, host);
     if (known !== undefined && !hasMap(known.topology) && !hasMap(report.topology)) {
       refuseFewerShards(known.topology, [report]);
       const topology = withShardsOf(known.topology, report.topology);
@@ -67,6 +68,20 @@ export function knownWorld({ folder, keyMark, here, found, given, heard }: Joini
     `${moved} was replaced while this machine was unreachable, and now runs at ${hostOf(known, moved)}: leave it out of --only ` +
       'here, or replace it once more with this machine as its --host.',
   );
+}
+
+/** Throws `StartError` if only one of this machine and the one at `host` has started from a backup. */
+export function refuseAcrossRestore({ folder, topology }: World, theirs: Topology, host: string): void {
+  if (predatesRestore(theirs, topology)) {
+    throw new StartError(
+      `${host} still runs the world from before the restore. Stop it there with \`bluemarble down\`, and start here without --backup.`,
+    );
+  }
+  if (predatesRestore(topology, theirs)) {
+    throw new StartError(
+      `${host} runs this world from a backup, and ${folder} is older. Start a new folder here, from the same backup or with --join.`,
+    );
+  }
 }
 
 /**
@@ -128,11 +143,16 @@ function laterOf(
   if (known === undefined) return { folder, basePort: basePortOf(topology.nodes), topology, own, stock, published };
   const isNews = published !== undefined && isLater(published, known.published);
   const world = isNews
-    ? { ...known, topology: withHistory(known.topology, topology), own: published.own, published }
+    ? {
+        ...known,
+        topology: withEnginesOf(known.topology, withHistory(known.topology, topology)),
+        own: published.own,
+        published,
+      }
     : known;
   if (lineage.kind !== 'earlier') return world;
   const gone = [...(world.gone ?? []), ...goneSince(world.topology, topology)];
-  return { ...world, topology: withHistory(topology, world.topology), gone };
+  return { ...world, topology: withEnginesOf(known.topology, withHistory(topology, world.topology)), gone };
 }
 
 /** Asks the other machines what they know about the world. `given` is the topology from the named file. */

@@ -8,7 +8,7 @@ import { MachineCaller } from '../../adapters/node/machine-server.ts';
 import { publishJson, readTopologyFile } from '../../adapters/node/process-files.ts';
 import type { Terminal } from '../../adapters/node/terminal.ts';
 import { atHost } from '../../base/host.ts';
-import { type Lineage, lineageOf } from '../../services/topology/lineage.ts';
+import { type Lineage, lineageOf, predatesRestore } from '../../services/topology/lineage.ts';
 import { withShardsOf } from '../../services/topology/shards.ts';
 import { parseTopology, type Topology } from '../../services/topology/topology.ts';
 import type { FolderQuestion, MachineAnswer } from './machine-questions.ts';
@@ -69,8 +69,9 @@ export async function openOthers(folder: string, here?: readonly string[]): Prom
   await machines.look(LOOK_MS_MAX);
   const heard = [...machines.reports.values()]
     .map((report) => report.topology)
+    .filter((each) => !predatesRestore(each, topology))
     .toSorted((a, b) => (b.revision ?? 0) - (a.revision ?? 0));
-  const later = heard.find((each) => relationOf(topology, each) === 'earlier');
+  const later = heard.find((each) => predatesRestore(topology, each) || relationOf(topology, each) === 'earlier');
   // An operator's folder begins with the topology file, which lacks the features, shards and history of the logs.
   const fuller = world === undefined ? heard.find((each) => relationOf(topology, each) === 'same') : undefined;
   const known = later ?? fuller ?? topology;

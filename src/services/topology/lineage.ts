@@ -72,6 +72,24 @@ export function withHistory(given: Topology, before: Topology): Topology {
   return { ...rest, ...logs, ...(rewind === undefined ? {} : { rewind }), ...(removed && { removed }) };
 }
 
+/** Whether `old` has a map from before the other world was restored from a backup. Their revisions don't compare then. */
+export function predatesRestore(old: Topology, restored: Topology): boolean {
+  const { rewind } = restored;
+  return hasMap(old) && rewind?.cause === 'backup' && laterRewind(old, restored) === rewind && rewind !== old.rewind;
+}
+
+/** Whether a restore lies between two running worlds. Neither may take the other's map, which describes other logs. */
+export function isAcrossRestore(one: Topology, other: Topology): boolean {
+  return predatesRestore(one, other) || predatesRestore(other, one);
+}
+
+/** Gives a topology from another machine the engines of this one. The map doesn't hold them, so its revision says nothing. */
+export function withEnginesOf(mine: Topology, taken: Topology): Topology {
+  if (!hasMap(mine)) return taken;
+  const { engines: _, ...rest } = taken;
+  return { ...rest, ...(mine.engines && { engines: mine.engines }) };
+}
+
 /** The nodes of the earlier one that were replaced or drained in the later one. */
 export function goneSince(earlier: Topology, later: Topology): readonly Pick<NodePlan, 'id' | 'name'>[] {
   const kept = new Set(later.nodes.map(({ id }) => id));
@@ -162,6 +180,7 @@ export class KnownTopology {
   learn(reported: unknown): readonly NodeId[] | undefined {
     const given = parsed(reported);
     if (given === undefined || lineageOf(this.#now, given).kind !== 'earlier') return undefined;
+    if (isAcrossRestore(this.#now, given)) return undefined;
     const later = withHistory(given, this.#now);
     if (!later.nodes.some(({ id }) => id === this.#self)) return undefined;
     const gone = goneSince(this.#now, later).map(({ id }) => id);

@@ -1,0 +1,64 @@
+// A world from a backup meets a map from before the restore. That map has a higher revision, and describes other logs.
+import assert from 'node:assert/strict';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import test from 'node:test';
+
+import { nodeId } from '../../../src/base/id.ts';
+import { TopologyAdopter } from '../../../src/host/joining/catching-up.ts';
+import { knownWorld } from '../../../src/host/joining/joining.ts';
+import { withKeptMap } from '../../../src/host/topology-file.ts';
+import { KnownTopology } from '../../../src/services/topology/lineage.ts';
+import { rewindToBackup } from '../../../src/services/topology/rewind.ts';
+import { parseTopology, type Topology } from '../../../src/services/topology/topology.ts';
+import { smallTopology } from '../../support/small-topology.ts';
+
+const FOUNDED = parseTopology(smallTopology({ basePort: 7_400, gateways: 0 }));
+const OLD: Topology = { ...FOUNDED, revision: 9 };
+/** The backups are from before the first change, and from after it. The last world was restored on other machines. */
+const RESTORED = [{}, { revision: 4 }, { revision: 1_004 }].map((map) => ({
+  ...FOUNDED,
+  ...map,
+  rewind: rewindToBackup(5, 100),
+}));
+
+function started(found: Topology, topology: Topology): Topology | undefined {
+  const heard = new Map([['m2', { kind: 'machine', keyMark: '', nodes: [], topology } as const]]);
+  const world = { folder: '/w', basePort: 7_400, topology: found };
+  return knownWorld({ folder: '/w', keyMark: '', here: [], found: world, given: undefined, heard })?.topology;
+}
+
+async function learned(first: Topology, reported: Topology): Promise<Topology> {
+  let now = first;
+  await new TopologyAdopter({ topology: () => now, adopt: async (later) => void (now = later) }).learn(reported);
+  return now;
+}
+
+test('machines from before and after a restore do not start beside each other', () => {
+  for (const restored of RESTORED) {
+    assert.throws(() => started(restored, OLD), /m2 still runs the world from before the restore/);
+    assert.throws(() => started(OLD, restored), /m2 runs this world from a backup, and \/w is older/);
+  }
+});
+
+test('running supervisors and nodes take no map across a restore', async () => {
+  for (const [mine, theirs] of RESTORED.flatMap((each) => [[each, OLD] as const, [OLD, each] as const])) {
+    assert.equal(await learned(mine, theirs), mine);
+    assert.equal(new KnownTopology(mine, nodeId(1)).learn(theirs), undefined);
+  }
+});
+
+test("a node's folder from before a restore does not bring its map back", (t) => {
+  const folder = mkdtempSync(join(tmpdir(), 'bm-restored-'));
+  t.after(() => rmSync(folder, { recursive: true }));
+  writeFileSync(join(folder, 'map.json'), JSON.stringify(OLD));
+  for (const restored of RESTORED) assert.equal(withKeptMap(restored, folder), restored);
+});
+
+test('a machine that restores late takes the map of the others, and keeps its own engines', async () => {
+  const others = { ...OLD, rewind: rewindToBackup(5, 100), engines: { cache: 'redis://former:1' } };
+  const late = { ...OLD, revision: 4, rewind: rewindToBackup(5, 300), engines: { cache: 'redis://own:1' } };
+  for (const now of [started(late, others), await learned(late, others)])
+    assert.deepEqual([now?.revision, now?.engines], [9, late.engines]);
+});
