@@ -7,7 +7,13 @@ import { type Rescue, rescueGroup } from '../../src/host/repair/promoting.ts';
 import { lostTroubles, takeOversIn } from '../../src/host/status/awaited-members.ts';
 import type { NodeCondition, WorldView } from '../../src/host/status/view.ts';
 import { replaceNode } from '../../src/services/topology/replacement.ts';
-import { ageOf, parseTopology, seedTopology, type Topology } from '../../src/services/topology/topology.ts';
+import {
+  ageOf,
+  type GroupPlan,
+  parseTopology,
+  seedTopology,
+  type Topology,
+} from '../../src/services/topology/topology.ts';
 import type { GroupStatus, NodeStatus } from '../../src/wire/status.ts';
 import { VirtualClock } from '../support/virtual-clock.ts';
 
@@ -25,13 +31,15 @@ interface Log {
 type Logs = Readonly<Record<string, Log>>;
 
 function statusesOf(topology: Topology, logs: Logs): ReadonlyMap<string, NodeStatus> {
-  const { groups, nodes } = topology;
+  const { groups, nodes, revision } = topology;
   return new Map(
     nodes
       .filter(({ name }) => logs[name] !== undefined)
       .map(({ id, name }) => {
         const { last, lastTerm = 1, decided = 0, role = 'follower' } = logs[name] ?? { last: 0 };
-        const held = groups.filter(({ members }) => members.includes(id));
+        // A new shard's last founder opens it only after the others are given up.
+        const isOpen = ({ isOpening }: GroupPlan): boolean => isOpening !== true || topology.lost !== undefined;
+        const held = groups.filter((plan) => plan.members.includes(id) && isOpen(plan));
         const statuses = held.map(({ name: group }) => ({
           group,
           last,
@@ -42,7 +50,7 @@ function statusesOf(topology: Topology, logs: Logs): ReadonlyMap<string, NodeSta
         }));
         return [
           name,
-          { node: id, groups: statuses, replaced: ageOf(topology), staleLogIns: 0 } as unknown as NodeStatus,
+          { node: id, groups: statuses, replaced: ageOf(topology), revision, staleLogIns: 0 } as unknown as NodeStatus,
         ];
       }),
   );
@@ -236,4 +244,15 @@ test('every supervisor chooses the same survivor, and nobody while another one i
     lostTroubles(topology)[0]?.text ?? '',
     /^auth, economy, world continue without it, .*`bluemarble replace global-1`/,
   );
+});
+
+test('a new shard that has lost most of its founders goes on with the last one', async () => {
+  const members = [1, 4, 5].map(nodeId);
+  const shard = { number: 5, name: 'economy-2', members, founders: members, features: [], isOpening: true };
+  const before = { ...founded, groups: [shard], revision: 2 };
+  const reported = { before, logs: { 'global-5': { last: 0 } } };
+  assert.match((await rescue({ group: 'economy-2' }, reported)).text, /it has no players yet, and global-5 opens it/);
+  const { done, text, topology } = await rescue({ group: 'economy-2', acceptLoss: true }, reported);
+  assert.deepEqual([done, topology.lost], [true, [1, 4]]);
+  assert.match(text, /^global-5 leads economy-2/);
 });

@@ -191,7 +191,7 @@ async function goOnWithout(
       stranded,
     ),
   );
-  const rescued = concerned.filter(({ survivors }) => survivors.length > 0).map(({ group }) => group);
+  const rescued = concerned.filter((each) => each.survivors.length > 0 || each.opener).map(({ group }) => group);
   const leaders = new Map<string, string>();
   const isDone = await pollUntil(world, RESCUE_MS_MAX, async () => {
     for (const { group, leader } of (await world.view()).groups) if (leader !== undefined) leaders.set(group, leader);
@@ -226,13 +226,14 @@ export function withLost(
 }
 
 function rescueHindrance(
-  { group, silent, survivors }: StrandedGroup,
+  { group, silent, survivors, opener }: StrandedGroup,
   nodes: readonly NodeView[],
   named: string | undefined,
 ): string | undefined {
   // Check this first, because the only survivor may just have been too slow for this poll.
   const curable = silent.flatMap(({ name }) => cureOf(name, nodes.find((node) => node.name === name)?.condition) ?? []);
   if (curable.length > 0) return `Nothing needs to be lost yet: ${curable.join('; ')}.`;
+  if (opener !== undefined) return undefined;
   const [best] = survivors;
   if (best === undefined) {
     return (
@@ -263,7 +264,8 @@ function cureOf(name: string, condition: NodeView['condition'] | undefined): str
 }
 
 /** Describes what the best survivor has, and which committed entries are known to be lost. */
-function restOf({ decided, survivors }: StrandedGroup): string {
+function restOf({ decided, survivors, opener }: StrandedGroup): string {
+  if (opener !== undefined) return `it has no players yet, and ${opener} opens it`;
   const [best] = survivors;
   if (best === undefined) return 'nothing is left of it, and only a backup brings it back';
   const { last, lastTimeMs = 0 } = best.status;
@@ -273,7 +275,8 @@ function restOf({ decided, survivors }: StrandedGroup): string {
 }
 
 function lineOf(stranded: StrandedGroup): string {
-  const { group, size, survivors } = stranded;
+  const { group, size, survivors, opener } = stranded;
+  if (opener !== undefined) return `${group}: ${restOf(stranded)}`;
   if (survivors.length === 0) return `${group}: none of its ${size} members answers: ${restOf(stranded)}`;
   return `${group}: ${survivors.length} of ${size} members ${survivors.length === 1 ? 'answers' : 'answer'}; ${restOf(stranded)}`;
 }

@@ -167,7 +167,8 @@ export async function replacementHindrance(world: ChangeableWorld, name: string)
   if (condition !== 'down' && condition !== 'failed' && condition !== 'away') {
     return `${name} is ${condition}. A replaced node never comes back, so stop it first with \`bluemarble kill ${name}\`.`;
   }
-  for (const group of concerned(world.topology(), plan)) {
+  const running = world.topology().nodes.filter((node) => world.nodeControl(node.name)?.facts.condition === 'up');
+  for (const group of concerned(world.topology(), plan, running)) {
     // If the dead node was the leader, an election is running now.
     const isLed = async (): Promise<boolean> => (await leaderOf(world, group)) !== undefined;
     if (await pollUntil(world, ELECTION_MS_MAX, isLed)) continue;
@@ -206,10 +207,14 @@ function copyHindrance(
 }
 
 /** Returns the groups that must decide the replacement. For a region node, that's the group that appoints primaries. */
-function concerned({ groups, retired = [] }: Topology, { id, kind, site }: NodePlan): readonly string[] {
+function concerned(
+  { groups, retired = [] }: Topology,
+  { id, kind, site }: NodePlan,
+  running: readonly NodePlan[],
+): readonly string[] {
   return groups
     .filter((group) => group.site === undefined || group.site === site)
-    .filter((group) => !opensWithout(group, [...retired, id]))
+    .filter((group) => !opensWithout(group, [...retired, id]) && !isSiteFounding(group, id, running))
     .filter(({ members, features }) => (kind === 'region' ? features.includes(placement.name) : members.includes(id)))
     .map(({ name }) => name);
 }
@@ -217,4 +222,14 @@ function concerned({ groups, retired = [] }: Topology, { id, kind, site }: NodeP
 /** A new shard may have no leader until a dead founder's successor runs. Most of its founders must stay, though. */
 function opensWithout({ isOpening, members, founders = members }: GroupPlan, gone: readonly NodeId[]): boolean {
   return isOpening === true && founders.filter((id) => !gone.includes(id)).length >= majority(founders.length);
+}
+
+/** A new site's group has the same need. The map doesn't mark it as new, so most of its founders must run. */
+function isSiteFounding(
+  { site, members, founders = members }: GroupPlan,
+  gone: NodeId,
+  running: readonly NodePlan[],
+): boolean {
+  const left = running.filter(({ id }) => founders.includes(id) && members.includes(id));
+  return site !== undefined && founders.includes(gone) && left.length >= majority(members.length);
 }

@@ -129,6 +129,8 @@ export interface StrandedGroup {
   readonly silent: readonly NodePlan[];
   /** The highest commit index that any survivor knows of. */
   readonly decided: number;
+  /** A running founder of a new shard that has no survivor. It opens the shard once the silent ones are given up. */
+  readonly opener?: string | undefined;
 }
 
 /** Returns the groups that have no leader and no answering majority. A group with its log in etcd needs no majority. */
@@ -154,7 +156,9 @@ export function groupsWithoutMajority(topology: Topology, statuses: Statuses): r
     );
     if (silent.length === 0) return [];
     const decided = Math.max(0, ...survivors.map(({ status }) => status.decided));
-    return [{ group: plan.name, size: (logged?.incoming ?? plan.members).length, survivors, silent, decided }];
+    const founders = plan.isOpening === true && survivors.length === 0 ? (plan.founders ?? plan.members) : [];
+    const opener = nodes.find((node) => founders.includes(node.id) && runs(node))?.name;
+    return [{ group: plan.name, size: (logged?.incoming ?? plan.members).length, survivors, silent, decided, opener }];
   });
 }
 

@@ -106,8 +106,11 @@ export class HeldGroups {
   }
 
   #mayOpen(plan: GroupPlan): boolean {
-    const { topology, doors } = this.#setting;
+    const { topology, doors, node } = this.#setting;
     if (!hasMap(topology) || plan.log === 'etcd') return true;
+    // Nobody is left to confirm the last member of a new shard, and nobody else can lead it.
+    const isLast = plan.members.every((member) => member === node || topology.lost?.includes(member) === true);
+    if (plan.isOpening === true && isLast) return true;
     return this.#isStored(plan.number) || doors.incarnations.isConfirmedIn(plan);
   }
 

@@ -27,6 +27,7 @@ class World implements FinishableWorld {
   ledFromMs = 0;
   members: readonly number[] = ECONOMY;
   obeys = true;
+  running: readonly string[] = [];
   /** Nodes that were started again. */
   readonly restarts: string[] = [];
   readonly reported: string[] = [];
@@ -73,7 +74,7 @@ class World implements FinishableWorld {
       this.restarts.push(name);
       return Promise.resolve();
     };
-    return { facts: { condition: 'down' }, restart, notify } as never;
+    return { facts: { condition: this.running.includes(name) ? 'up' : 'down' }, restart, notify } as never;
   }
 
   adopt(topology: Topology): void {
@@ -152,4 +153,20 @@ test('a replacement that is refused or fails does not stand in the way of others
   assert.equal(await beginReplacement(world, 'global-5'), undefined);
   await whenDone(world);
   assert.ok(world.reported.includes('global-5 is replaced: its new identity is 10, 5 is never used again'));
+});
+
+test("a dead founder of a site's group is replaced without a leader, but only while the others run", async () => {
+  const world = new World();
+  const founded = world.topology();
+  const members = [1, 2, 3].map(nodeId);
+  world.adopt({
+    ...founded,
+    nodes: founded.nodes.map((node) => ({ ...node, site: 'eu' })),
+    groups: [{ number: 5, name: 'site-eu', members, founders: members, features: ['placement'], site: 'eu' }],
+  });
+  world.ledFromMs = Number.POSITIVE_INFINITY;
+  world.running = ['global-1', 'global-3'];
+  assert.equal(await replacementHindrance(world, 'global-2'), undefined);
+  world.running = ['global-1'];
+  assert.match((await replacementHindrance(world, 'global-2')) ?? '', /site-eu has no leader/);
 });

@@ -125,3 +125,22 @@ test('a new shard opens after a founder that never came is replaced', { skip: un
   await world.arrives('economy-2', [1, 2, 10]);
   assert.equal(world.groupPlan('economy-2').isOpening, undefined);
 });
+
+for (const replaced of [[], [2]]) {
+  const title = `a new shard opens on its last founder with the loss accepted, after ${replaced.length} replacements`;
+  test(title, { skip: untilNight }, async () => {
+    const world = await tradingWorld(1, withAllFeatures(seedTopology({ world: 'seed' }), []));
+    for (const id of await world.addNodes(1, 'global')) world.join(id);
+    await killAll(world, [2, 4]);
+    const members = [2, 4, 10].map(nodeId);
+    await world.change((now) => withShardAdded(now, { count: 2, members, code: { features: stockFeatures } }));
+    for (const id of replaced) await replace(world, id);
+    await acceptLoss(world, 'economy-2');
+    for (const id of [2, 4]) if (!replaced.includes(id)) await replace(world, id);
+    await world.arrives('economy-2', [10, 11, 12]);
+    await world.until('the shard is open', () => world.groupPlan('economy-2').isOpening === undefined);
+    await world.arrives('economy', [1, 3, 5, 11, 12]);
+    await world.logIn('trader0');
+    assert.deepEqual(world.failures, []);
+  });
+}

@@ -5,6 +5,7 @@ import test from 'node:test';
 import { type NodeId, nodeId } from '../../../src/base/id.ts';
 import { withAllFeatures } from '../../../src/presets/world-topology.ts';
 import { withWish } from '../../../src/services/map/wishes.ts';
+import { nextNodeId } from '../../../src/services/topology/growth.ts';
 import { untilNight } from '../../support/nightly.ts';
 import { beforeSite, EU_COPIES, EU_NODES, EU_WITNESSES, PARIS, SiteWorld, withSite } from '../../support/site-world.ts';
 
@@ -136,3 +137,15 @@ for (const [victim, find] of Object.entries(VICTIMS)) {
     }
   });
 }
+
+test('a new site takes its region after a founder that never came is replaced', { skip: untilNight }, async () => {
+  const world = await started(beforeSite());
+  const [id] = EU_WITNESSES as [NodeId];
+  await world.kill(id);
+  await addSite(world);
+  const successor = nextNodeId(world.map);
+  await world.change((now) => withWish(now, { kind: 'replace-node', id, host: null }, { running: [] }));
+  world.join(successor);
+  await world.until('the site has eu', () => world.map.regions.some(({ site }) => site === 'europe'));
+  await world.say(await world.player('far', FAR), 1);
+});
