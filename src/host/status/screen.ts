@@ -136,7 +136,9 @@ function titleLine(view: WorldView): Line {
   const players = view.regions.reduce((sum, region) => sum + region.players, 0);
   const problems = problemsOf(view).length;
   const isStarting = view.nodes.some(({ condition }) => condition === 'starting');
-  const calm = (view.unfinished?.length ?? 0) === 0 ? piece('All is well', 'good') : piece('Changing', 'warning');
+  const isLevel = view.regions.every(({ copies }) => copies.every(({ isHealthy }) => isHealthy));
+  const settled = isLevel ? piece('All is well', 'good') : piece('Catching up', 'warning');
+  const calm = (view.unfinished?.length ?? 0) === 0 ? settled : piece('Changing', 'warning');
   const health = isStarting ? piece('Starting', 'warning') : calm;
   return [
     problems === 0 ? health : piece(`${problems} PROBLEM${problems === 1 ? '' : 'S'}`, 'bad'),

@@ -92,17 +92,22 @@ test('a small terminal shows the top and the last events, and nothing beyond its
   assert.equal(lines.at(-1), 'an event');
 });
 
-test('the first line says that all is well only while all nodes run', () => {
+test('the first line says that all is well only while all nodes run and all copies keep up', () => {
   const view = busyView();
-  const firstOf = (condition: NodeView['condition']): string => {
+  const firstOf = (condition: NodeView['condition'], isHealthy = true): string => {
+    const regions = view.regions.map((region) => ({
+      ...region,
+      copies: region.copies.map((copy, place) => ({ ...copy, isHealthy: isHealthy || place === 0 })),
+    }));
     const nodes = view.nodes.map((node, place) => ({
       ...node,
       condition: place === 0 ? condition : ('up' as const),
       cause: undefined,
     }));
-    return textOf(renderScreen({ ...view, nodes }, [], { columns: 80, rows: 24 }))[0] ?? '';
+    return textOf(renderScreen({ ...view, nodes, regions }, [], { columns: 80, rows: 24 }))[0] ?? '';
   };
   assert.match(firstOf('up'), /^All is well  9 of 9 nodes/);
+  assert.match(firstOf('up', false), /^Catching up  9 of 9 nodes/);
   assert.match(firstOf('starting'), /^Starting  8 of 9 nodes/);
   assert.match(firstOf('down'), /^1 PROBLEM  8 of 9 nodes/);
 });
