@@ -10,7 +10,8 @@ export const ZONES = '$zones';
 
 /**
  * The log didn't run the call, because another log has the tile or the row that it needs. The refusal's `detail` is
- * that log's number. No player's session keeps this answer, so the gateway sends the same command there.
+ * that log's number. No player's session keeps this answer, so the gateway sends the same command there. For a query, a
+ * space and the players to gather there may follow.
  */
 export const ELSEWHERE = 'in-another-zone';
 /** The log didn't run the call, because rows that it needs are under way. The gateway sends it again shortly. */

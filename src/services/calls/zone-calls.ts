@@ -19,7 +19,7 @@ const FOLLOW_MS_MAX: number = ASK_DEADLINE_MS / 3;
 const RETRY_AFTER_MS = 20;
 
 export interface Gathering {
-  /** A query can't fetch rows, so its `UNDER_WAY` names the players whose rows the log must be told to fetch. */
+  /** A query can't fetch rows, so its refusal names the players whose rows its next log must be told to fetch. */
   gather(log: number, refusal: Redirect): void;
 }
 
@@ -63,7 +63,7 @@ export function askZones<Value>(o: ZoneCallsOptions, ask: ZoneAsk<Value>): void 
       if (nowMs - sinceMs > FOLLOW_MS_MAX) return settle({ kind: 'unavailable', retryAfterMs: RETRY_AFTER_MS });
       begin().hops += 1;
       o.zones?.gather(asked.log, outcome);
-      const next = redirected(ask, outcome.reason === ELSEWHERE ? Number(outcome.detail) : asked.log);
+      const next = redirected(ask, nextLogOf(outcome, asked.log));
       if (outcome.reason === ELSEWHERE && hops < QUICK_HOPS_MAX) return attempt(next);
       o.clock.wakeAt(nowMs + Math.min(PAUSE_MS_MIN * (hops + 1), PAUSE_MS_MAX), () => attempt(next));
     };
@@ -74,6 +74,11 @@ export function askZones<Value>(o: ZoneCallsOptions, ask: ZoneAsk<Value>): void 
 
 export function isRedirect(outcome: Outcome<unknown>): outcome is Redirect {
   return outcome.kind === 'rejected' && (outcome.reason === ELSEWHERE || outcome.reason === UNDER_WAY);
+}
+
+/** Returns the log to ask after `log` has given this refusal. */
+export function nextLogOf({ reason, detail = '' }: Redirect, log: number): number {
+  return reason === ELSEWHERE ? Number.parseInt(detail, 10) : log;
 }
 
 /** A position in one log means nothing in another, so the primary answers, and a majority stores. */

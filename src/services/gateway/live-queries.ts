@@ -28,7 +28,7 @@ import type { CommonRefusal } from '../../wire/player.ts';
 import { encodeWith, type Infer, type Schema } from '../../wire/schema.ts';
 import { UNDER_WAY } from '../../wire/zones.ts';
 import { type GroupCall, type GroupCalls, isOfStore } from '../calls/group-calls.ts';
-import { type Gathering, isRedirect, type Redirect } from '../calls/zone-calls.ts';
+import { type Gathering, isRedirect, nextLogOf, type Redirect } from '../calls/zone-calls.ts';
 import { Timers } from '../timers.ts';
 import { longNameOf } from './live-frames.ts';
 import { LiveQuery, type Watch } from './live-query.ts';
@@ -362,11 +362,11 @@ export class LiveQueries {
   }
 
   /** Only the player in whose name the query ran goes on to the other log. The next look asks again. */
-  #followZone(query: LiveQuery, player: PlayerId, { reason, detail }: Redirect): void {
+  #followZone(query: LiveQuery, player: PlayerId, refusal: Redirect): void {
     query.seen = undefined;
-    if (reason === UNDER_WAY) return;
+    if (refusal.reason === UNDER_WAY) return;
     for (const watch of [...query.watches].filter(({ watcher }) => watcher.player === player)) {
-      watch.zone = { first: this.#requests.firstLogOf(watch), log: Number(detail) };
+      watch.zone = { first: this.#requests.firstLogOf(watch), log: nextLogOf(refusal, 0) };
       this.#review(watch);
     }
   }

@@ -9,7 +9,7 @@ import type { Feature } from '../../world/feature.ts';
 import { zonedFeatures } from '../../world/zones/zoned-features.ts';
 import type { AskingRoute, GroupCall } from '../calls/group-calls.ts';
 import { ASK_DEADLINE_MS } from '../calls/route.ts';
-import type { Gathering, Redirect } from '../calls/zone-calls.ts';
+import { type Gathering, nextLogOf, type Redirect } from '../calls/zone-calls.ts';
 import type { Topology } from '../topology/topology.ts';
 
 /** A call names its target among its first values, so a long list costs no more. */
@@ -55,11 +55,12 @@ export class ZoneRouting implements Gathering {
     return own;
   }
 
-  gather(log: number, { reason, detail = '' }: Redirect): void {
-    if (reason !== UNDER_WAY || !/^\d+(,\d+)*$/.test(detail)) return;
-    const body = serviceCommand(GATHER, detail.split(',').map(Number));
+  gather(log: number, refusal: Redirect): void {
+    const players = refusal.detail?.split(' ')[refusal.reason === UNDER_WAY ? 0 : 1] ?? '';
+    if (!/^\d+(,\d+)*$/.test(players)) return;
+    const [group, body] = [nextLogOf(refusal, log), serviceCommand(GATHER, players.split(',').map(Number))];
     // The query is asked again in any case, and then names the players again.
-    this.#o.route.ask({ group: log, mode: 'command', body, deadlineMs: ASK_DEADLINE_MS, answer() {} });
+    this.#o.route.ask({ group, mode: 'command', body, deadlineMs: ASK_DEADLINE_MS, answer() {} });
   }
 
   #now(): ReadonlyMap<number, ZonedRegion> {

@@ -135,13 +135,20 @@ export function runQuery(zone: Zone, watch: RuleWatch, read: () => Uint8Array, o
   const { players, hasFound } = needs;
   if (needs.knownAt !== undefined) return replyFor(needs.knownAt, order);
   if (!hasFound && (needs.pointer !== undefined || needs.placeAt !== undefined))
-    return replyFor(confirmedLog(zone, needs), order);
+    return replyForThing(confirmedLog(zone, needs), needs, order);
   if (!needs.lacksPlayers) return reply;
   if (players.length > NAMED_PLAYERS_MAX)
     return encodeReply({ ...rejected(ACROSS_ZONES, 'it reads more players than one zone can gather'), order });
   const isAboutThing = hasFound || needs.hasLooked || needs.unknownRow !== undefined;
   if (players.length > 1 || isAboutThing) return replyFor(undefined, order, players.join());
   return replyFor(wayToPlayer(zone, players[0] ?? 0), order);
+}
+
+/** A player's row may have named the thing. Without that row, the thing's log would send the query back here. */
+function replyForThing(way: Way, { players, lacksPlayers }: Needs, order: number): Uint8Array {
+  if (way === undefined || lacksPlayers || players.length === 0 || players.length > NAMED_PLAYERS_MAX)
+    return replyFor(way, order);
+  return encodeReply({ ...rejected(ELSEWHERE, `${way} ${players.join()}`), order });
 }
 
 function wayToPlayer(zone: Zone, player: number): Way {

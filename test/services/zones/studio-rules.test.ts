@@ -140,3 +140,32 @@ test('mirrors, events and requests follow a player of the loot game over the edg
   await town.until('she sees her next level', () => me()?.['level'] === 2);
   assert.partialDeepStrictEqual(await ann.does('field.drink'), { kind: 'done' });
 });
+
+test(
+  "a query and a watch find the thing that their player's row names, after its tile has moved",
+  nightly,
+  async () => {
+    const estate = feature('regional', {
+      houses: table({ id: t.id, place: t.place, floors: t.int }),
+      owners: table({ player: t.player.key, house: t.int }),
+    })
+      .commands({
+        build: ({ houses, owners, player }) =>
+          void owners.put({ player, house: houses.insert({ place: northOfEdge(400), floors: 2 }).id }),
+      })
+      .queries({
+        home({ houses, owners, player }) {
+          const owner = owners.get(player);
+          return owner && houses.get(owner.house);
+        },
+      });
+    const town = await new EdgeTown(world({ estate }, { stock: [] })).start();
+    const [ann, bob] = [await town.enter('ann', -12), await town.enter('bob', -14)];
+    for (const each of [ann, bob]) await each.does('estate.build');
+    await town.carryOut(SPLIT);
+    assert.partialDeepStrictEqual(await ann.asks('estate.home'), { floors: 2 });
+    const home = await bob.watches('estate.home');
+    await town.until('the watch shows the house', () => home()?.['floors'] === 2);
+    assert.deepEqual(town.world.failures, []);
+  },
+);
