@@ -12,11 +12,14 @@ const room = (trollX: number) => ({
   ],
 });
 
-/** A later edition adds a map whose name sorts first, and moves the meadow's troll. */
-export function zonedMapsWorld(isLater = false) {
+/** A later edition adds a map whose name sorts first. It moves the meadow's troll, and may rename or remove the meadow. */
+export function zonedMapsWorld(isLater = false, meadow: 'kept' | 'renamed' | 'removed' = 'kept') {
   const rooms: Record<string, ReturnType<typeof room>> = { town: room(3.5), meadow: room(3.5), vault: room(3.5) };
   if (isLater) Object.assign(rooms, { meadow: room(4.5), cave: room(3.5) });
-  const maps = tilemaps(rooms, { start: 'town', instanced: ['vault'] });
+  if (meadow === 'renamed') rooms['pasture'] = room(4.5);
+  if (meadow !== 'kept') delete rooms['meadow'];
+  const change = { kept: {}, renamed: { formerly: { pasture: 'meadow' } }, removed: { removed: ['meadow'] } }[meadow];
+  const maps = tilemaps(rooms, { start: 'town', instanced: ['vault'], ...change });
 
   const queue = feature('linearizable', { matched: event({ players: t.list(t.player, 4) }) }).commands({
     match: takes({ players: t.list(t.player, 4) }, ({ send }, { players }) => send('matched', { players })),

@@ -15,9 +15,11 @@ const ANN = 1;
 const [MEADOW_PLOT, NEXT_PLOT] = [0, 2];
 
 /** These logs tell one code from another only by versions. */
-const later = zonedMapsWorld(true).map((each) =>
-  ['$plots', 'field'].includes(each.name) ? { ...each, version: each.version + 1 } : each,
-);
+const laterWith = (meadow: 'kept' | 'renamed' | 'removed') =>
+  zonedMapsWorld(true, meadow).map((each) =>
+    ['$plots', 'field'].includes(each.name) ? { ...each, version: each.version + 1 } : each,
+  );
+const later = laterWith('kept');
 
 function zoned() {
   const all = new ZonedRegion(zonedMapsWorld());
@@ -82,6 +84,29 @@ for (const first of ['region', 'east'] as const) {
     for (const log of all.logs) log.commit();
     assert.ok(all.logs.every(({ agrees }) => agrees));
   });
+
+  for (const [meadow, register, trolls, map] of [
+    ['renamed', ['1 0 pasture', '2 1 town', '3 2 cave'], 3, 1],
+    ['removed', ['2 1 town', '3 2 cave'], 2, 2],
+  ] as const) {
+    test(`a zone's map is ${meadow} with its rows and its player, if the ${first} log gets the code first`, () => {
+      const { all, settle, move, command, standIn, ...logs } = zoned();
+      const { region, east } = logs;
+      move(MEADOW_PLOT, region, east);
+      standIn(east);
+      assert.equal(command(east, 'field.travel', { to: 'meadow' }).kind, 'done');
+      const code = laterWith(meadow);
+      for (const log of new Set([logs[first], ...all.logs])) {
+        assert.equal(all.publish(log, code).kind, 'done');
+        settle();
+      }
+      assert.deepEqual([registerOf(region), registerOf(east)], [register, register]);
+      move(MEADOW_PLOT, east, region);
+      standIn(region);
+      assert.partialDeepStrictEqual(region.query('field.me', null, ANN), { value: { map, joins: 1 } });
+      assert.deepEqual([openingsIn(region).length, openingsIn(east)], [trolls, []]);
+    });
+  }
 }
 
 test('a divided region on the Earth refuses its first maps', () => {
