@@ -13,7 +13,7 @@ import {
   type RowValues,
 } from '../../wire/personal.ts';
 import { markedTablesOf } from '../personal/declared-rows.ts';
-import { editRow } from '../personal/edit-rows.ts';
+import { editRow, holderOf } from '../personal/edit-rows.ts';
 import { personalPage, personalRow } from '../personal/find-rows.ts';
 import type { Part } from '../parts.ts';
 import { argsOf } from '../replies.ts';
@@ -23,28 +23,30 @@ import type { Zone } from './zone.ts';
 
 /** The log remembers this many erased players, and forgets the oldest beyond that. */
 const ERASED_MAX = 100_000;
+/** One entry searches this many pages for erased players, and the next entry goes on. */
+export const ERASURE_PAGES_MAX = 8;
 
 /** Takes the edit with which an erasure ends in this log. It changes no row of a player, so it returns `false`. */
 export function noteErased({ erased }: ZoneState, { of, key: player }: RowEdit): boolean {
   if (of !== ERASED || typeof player !== 'number') return false;
-  erased.put({ player, dueMs: 0 });
+  erased.put({ player, from: 'null', dueMs: 0 });
   if (erased.size > ERASED_MAX) erased.delete(erased.oldest?.player ?? player);
   return false;
 }
 
-/** Blanks the rows that arrived between an erasure's last search and its end. */
+/** Blanks the rows that arrived between an erasure's last search and its end. A row that leaves first is blanked as it arrives. */
 export function finishErasures(zone: Zone): void {
   const { erased } = zone.state;
-  for (let due = erased.first('dueMs'); due !== undefined; due = erased.first('dueMs')) {
-    const { player } = erased.update(due.player, { dueMs: null });
-    for (const part of zone.zoned) {
-      let from: PersonalPlace | null = null;
-      do {
-        const page = personalPage([part], { player, from });
-        for (const row of page.rows) blank(part, row);
-        from = page.next;
-      } while (from !== null);
+  for (let room = ERASURE_PAGES_MAX; room > 0; room--) {
+    const due = erased.first('dueMs');
+    if (due === undefined) return;
+    const { player } = due;
+    const { rows, next } = personalPage(zone.zoned, { player, from: JSON.parse(due.from) as PersonalPlace | null });
+    for (const row of rows) {
+      const part = holderOf(zone.zoned, { of: row.erased?.of ?? row.of });
+      if (part !== undefined) blank(part, row);
     }
+    erased.update(player, { from: JSON.stringify(next), dueMs: next === null ? null : 0 });
   }
 }
 

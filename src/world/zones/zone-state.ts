@@ -106,7 +106,7 @@ function tablesWith(undoLog: UndoLog) {
     pieces: table('pieces', { id: count, origin: count, bytes: anyBytes }, 'id', { by: ['origin'] }),
     letters: table('letters', { id: count, origin: count, bytes: anyBytes }, 'id'),
     pointers: table('pointers', pointer, 'id', { by: ['anchor'], ordered }),
-    /** Rows that have arrived and fit no table yet. `player` is 0 for rows with a place. */
+    /** Rows that fit no table yet, or, without a `why`, a portion of a large slot. `player` is 0 for rows with a place. */
     kept: table('kept', { id: count, player: count, rows: movingRows, why: anyText, dueMs: count }, 'id', {
       by: ['player'],
       ordered,
@@ -132,7 +132,8 @@ function tablesWith(undoLog: UndoLog) {
     bounces: table('bounces', { id: anyText, count }, 'id'),
     /** Rows that other logs have made, and that no longer exist. */
     ended: table('ended', { id: anyText, untilMs: count }, 'id'),
-    erased: table('erased', { player: count, dueMs: time }, 'player', { ordered }),
+    /** `from` says as JSON where the last search for the player's rows goes on. */
+    erased: table('erased', { player: count, from: anyText, dueMs: time }, 'player', { ordered }),
   };
 }
 
