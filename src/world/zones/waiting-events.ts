@@ -55,10 +55,11 @@ export class WaitingEvents {
     const zone = this.#zone;
     const retried = this.#retried;
     const takeBack = zone.means.mark();
-    this.#watch.begin(zone);
+    const hops = retried?.hops ?? 0;
+    // A handler may throw for want of a row that another log has made. That is no fault, because the event goes there.
+    this.#watch.begin(zone, hops === 0 ? { mode: 'command' } : undefined);
     const result = run();
     const needs = this.#watch.end();
-    const hops = retried?.hops ?? 0;
     const to = hops === 0 ? (nextLog(zone, needs) ?? logOfUnknown(zone, needs)) : nextLog(zone, needs);
     const id = retried?.id ?? Infinity;
     const mustWait = isLacking(needs) || isPaused(zone) || isBehindOthers(zone, needs.players, id);
