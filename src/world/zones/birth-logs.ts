@@ -16,10 +16,15 @@ export function birthLog(zone: Zone, row: string): number | undefined {
   const gap = row.indexOf(' ');
   const log = logOfId(Number(row.slice(gap + 1)));
   if (!(log >= 1 && log <= LOG_NUMBER_MAX) || log === zone.number || zone.state.ended.has(row)) return undefined;
-  if (!zone.zoned.some(({ feature }) => feature.zoning?.hasId?.(row.slice(0, gap)) === true)) return undefined;
+  if (!hasId(zone, row.slice(0, gap))) return undefined;
   if (zone.state.peers.has(log)) return log;
   // Only the region's log knows all zones.
   return zone.isRegion ? undefined : zone.region;
+}
+
+/** Whether the key of this table is a `t.id`. */
+export function hasId({ zoned }: Zone, table: string): boolean {
+  return zoned.some(({ feature }) => feature.zoning?.hasId?.(table) === true);
 }
 
 /** This row no longer exists in any log. */

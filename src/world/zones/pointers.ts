@@ -4,7 +4,7 @@
 // 2. A row that comes back deletes its pointer, and those of the rows that belonged to it. So pointers form no circle.
 // The log asks now and then whether a row still exists. That bounds the pointers by the rows.
 import type { LetterBody, MovingRow } from '../../wire/zone-letters.ts';
-import { noteEnded } from './birth-logs.ts';
+import { hasId, noteEnded } from './birth-logs.ts';
 import { post } from './letters.ts';
 import { firstDueMs, type Pointer } from './zone-state.ts';
 import type { Zone } from './zone.ts';
@@ -24,13 +24,17 @@ export function rowId(table: string, key: string): string {
 export function point(zone: Zone, rows: readonly MovingRow[], to: number, stamp: number): void {
   for (const { table, key, anchor } of rows) {
     const id = rowId(table, key);
-    zone.state.pointers.put({ id, anchor, to, stamp, dueMs: checkMs(zone, { id, anchor, to }) });
+    zone.state.pointers.put({ id, anchor, to, stamp, dueMs: checkMs(zone, { table, id, anchor, to }) });
   }
 }
 
-/** The pointers of rows that belong to another row come and go with that row's. */
-function checkMs(zone: Zone, { id, anchor, to }: Pick<Pointer, 'id' | 'anchor' | 'to'>): number | null {
-  return to === zone.number || (anchor !== id && anchor !== '') ? null : zone.nowMs + POINTER_CHECK_MS;
+/** The pointer of a row that belongs to another row goes with that row's. With a `t.id`, calls follow it, so it's checked too. */
+function checkMs(
+  zone: Zone,
+  { table, id, anchor, to }: Pick<Pointer, 'id' | 'anchor' | 'to'> & Pick<MovingRow, 'table'>,
+): number | null {
+  const isChecked = anchor === id || anchor === '' || hasId(zone, table);
+  return isChecked && to !== zone.number ? zone.nowMs + POINTER_CHECK_MS : null;
 }
 
 /** These rows are in this log's tables now. */
@@ -52,10 +56,11 @@ export function isConfirmed(zone: Zone, { to, stamp }: Pointer): boolean {
 }
 
 /** Makes the log ask soon whether this pointer's row still exists. */
-export function doubt(zone: Zone, { anchor }: Pointer): void {
-  const dueMs = zone.state.pointers.get(anchor)?.dueMs ?? null;
+export function doubt(zone: Zone, pointer: Pointer): void {
+  const id = pointer.dueMs === null ? pointer.anchor : pointer.id;
+  const dueMs = zone.state.pointers.get(id)?.dueMs ?? null;
   if (dueMs === null || dueMs - POINTER_CHECK_MS + RECHECK_MS > zone.nowMs) return;
-  zone.state.pointers.update(anchor, { dueMs: zone.nowMs });
+  zone.state.pointers.update(id, { dueMs: zone.nowMs });
 }
 
 /** Only staff's edits follow the pointers of a player's rows, so those simply expire. */
@@ -80,6 +85,7 @@ export function answerAskRows(zone: Zone, asked: LetterBody<'askRows'>, origin: 
 export function dropGone(zone: Zone, gone: LetterBody<'gone'>): void {
   for (const { id, stamp } of gone) {
     if (zone.state.pointers.get(id)?.stamp !== stamp) continue;
+    zone.state.pointers.delete(id);
     drop(zone, id);
     noteEnded(zone, id);
   }

@@ -95,8 +95,12 @@ export class TableZoning<State extends ZonedState> implements Zoning<State> {
   }
 
   take(state: State, slot: Slot): readonly CarriedRow[] {
+    let room = slot.kind === 'player' ? (slot.max ?? Infinity) : Infinity;
     return this.#tables.flatMap((table) => {
-      const rows = this.#rowsIn(state, table, slot).filter((row) => table.travels?.(row) !== false);
+      const rows = this.#rowsIn(state, table, slot)
+        .filter((row) => table.travels?.(row) !== false)
+        .slice(0, room);
+      room -= rows.length;
       if (isPlaced(table.home)) return rows.flatMap((row) => this.#takeWithOthers(state, table, row));
       return rows.map((row) => takeRow(state, table, row));
     });
@@ -138,7 +142,7 @@ export class TableZoning<State extends ZonedState> implements Zoning<State> {
   removed(state: State): readonly Anchor[] {
     return state.undoLog.changed().flatMap(({ table: name, key, row }) => {
       const table = row === undefined ? this.#tables.find(({ plan }) => plan.name === name) : undefined;
-      return table?.home.kind === 'place' ? [{ table: table.name, key: keyText(key) }] : [];
+      return table === undefined || table.home.kind === 'player' ? [] : [{ table: table.name, key: keyText(key) }];
     });
   }
 
@@ -157,7 +161,7 @@ export class TableZoning<State extends ZonedState> implements Zoning<State> {
         if (home.kind === 'object') return [...stored].filter((row) => liesIn(placeOf(state, home, row), slot.tile));
         return home.kind === 'place' ? rowsInTile(stored.groupedBy(table.groupOf), slot.tile) : [];
       case 'row': {
-        const row = isPlaced(home) && name === slot.table && stored.get(JSON.parse(slot.key) as Value);
+        const row = home.kind !== 'player' && name === slot.table && stored.get(JSON.parse(slot.key) as Value);
         return row ? [row] : [];
       }
       case 'orphans': {

@@ -7,7 +7,8 @@ import type { TileOwners, ZoneTile } from '../../base/zone-tiles.ts';
 
 export type Slot =
   | { readonly kind: 'tile'; readonly tile: ZoneTile }
-  | { readonly kind: 'player'; readonly player: number }
+  /** With `max`, a feature gives up at most that many of the player's rows. */
+  | { readonly kind: 'player'; readonly player: number; readonly max?: number }
   | { readonly kind: 'row'; readonly table: string; readonly key: string }
   /** Rows that belong to a row which a rule has deleted. A zone that is emptied sends them to its region. */
   | { readonly kind: 'orphans' };
@@ -40,7 +41,7 @@ export interface Zoning<State = unknown> {
   placed(state: State): readonly { readonly table: string; readonly key: string; readonly place: LatLon }[];
   /** Whether this is a table of the feature whose key is a `t.id`. */
   hasId?(table: string): boolean;
-  /** Returns the rows with a place that the current entry has deleted or taken. */
+  /** Returns the rows that the current entry has deleted or taken, apart from those of players. */
   removed?(state: State): readonly { readonly table: string; readonly key: string }[];
   /** It's set if every log of the region keeps a copy of some of the feature's rows. */
   readonly copying?: Copying<State>;
