@@ -43,8 +43,8 @@ function playedPage(parts: readonly HeldFeature[], guests: readonly number[], fr
   const places = [...parts.flatMap((part) => placesOf(part, guests)), wholePlace(SKIPPED_ROWS, inEvents)];
   const first = places.findIndex(({ of }) => of === from?.of);
   // The rows of a player in a zone may be under way while both logs are searched.
-  const away = zoneStateIn({ all: parts })?.away;
-  const named = new Set(guests.filter((guest) => away?.has(guest) === true));
+  const zones = zoneStateIn({ all: parts });
+  const named = new Set(guests.filter((guest) => zones?.away.has(guest) || zones?.kept.count('player', guest)));
   const page = (next: PersonalPlace | null): PlayedPage => ({ played: guests.filter((each) => named.has(each)), next });
   for (const place of places.slice(Math.max(0, first))) {
     const found = place.read(place.of === from?.of ? from.after : null);

@@ -6,8 +6,8 @@
 import type { PlayerSlot } from '../../wire/zone-letters.ts';
 import { introduce } from './copied-news.ts';
 import { post } from './letters.ts';
-import { HOLD_MS, SENT_PER_ENTRY_MAX, SENT_ROWS_PER_ENTRY_MAX, takeSlot } from './player-moves.ts';
-import { point } from './pointers.ts';
+import { SENT_ROWS_PER_ENTRY_MAX } from './moving-rows.ts';
+import { HOLD_MS, pointAfter, SENT_PER_ENTRY_MAX, takeSlots } from './player-moves.ts';
 import type { Claim } from './zone-state.ts';
 import type { Zone } from './zone.ts';
 
@@ -74,7 +74,7 @@ function keep(zone: Zone, granted: readonly Claim[]): void {
   zone.wake('eventsMs');
 }
 
-/** Grants a zone's claims until their rows fill `room`. Returns how many rows it has sent. */
+/** Grants a zone's claims until their rows fill `room`. Returns how many rows it has taken. */
 function grant(zone: Zone, log: number, ready: readonly Claim[], room: number): number {
   const { claims, away } = zone.state;
   introduce(zone, log);
@@ -83,17 +83,18 @@ function grant(zone: Zone, log: number, ready: readonly Claim[], room: number): 
   let count = 0;
   for (const claim of ready) {
     if (count >= room) break;
+    const here = claim.players.filter((each) => !away.has(each));
+    const taken = takeSlots(zone, here);
+    count += taken?.reduce((sum, { rows }) => sum + rows.length, 0) ?? SENT_ROWS_PER_ENTRY_MAX;
+    if (taken === undefined) break;
     claims.delete(claim.id);
     granted.push(claim);
-    const taken = claim.players.filter((each) => !away.has(each)).map((each) => takeSlot(zone, each));
     slots.push(...taken);
-    count += taken.reduce((sum, { rows }) => sum + rows.length, 0);
   }
+  if (granted.length === 0) return count;
   const [keys, players] = [granted.map(({ key }) => key), granted.flatMap((claim) => claim.players)];
   const stamp = post(zone, log, 'granted', { keys, held: players, slots });
-  for (const { player, rows } of slots) {
-    away.insert({ player, at: log, stamp, isRecalled: false });
-    point(zone, rows, log, stamp);
-  }
+  for (const { player } of slots) away.insert({ player, at: log, stamp, isRecalled: false });
+  pointAfter(zone, slots, log, stamp);
   return count;
 }

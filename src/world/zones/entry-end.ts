@@ -11,7 +11,7 @@ import { serveClaims } from './directory.ts';
 import { carries, post, sendBacklog } from './letters.ts';
 import { blankArrived, finishErasures } from './moving-erasures.ts';
 import { putPlaced, retryKept, sendStrays } from './moving-rows.ts';
-import { claim, letGo, queueClaims, returnPlayers, takeGranted, takeReturned } from './player-moves.ts';
+import { claim, holdLonger, letGo, queueClaims, returnPlayers, takeGranted, takeReturned } from './player-moves.ts';
 import { answerAskRows, checkPointers, dropGone, noteDeleted } from './pointers.ts';
 import type { RuleWatch } from './rule-watch.ts';
 import { open } from './tile-moves.ts';
@@ -50,7 +50,9 @@ export function endEntry(zone: Zone, watch: RuleWatch, events: WaitingEvents): v
     sendOutdated(zone);
     readLetters(zone);
   }
-  const isPut = retryKept(zone);
+  const arrived = retryKept(zone);
+  holdLonger(zone, arrived);
+  const isPut = arrived.length > 0;
   if (isPut) zone.wake('eventsMs');
   if (hasLetters || isPut) blankArrived(zone);
   finishErasures(zone);

@@ -1,10 +1,11 @@
 // Takes rows out of a log's zoned features, puts arriving rows in, and sends on rows that stand outside its tiles.
 //
 // 1. A row is in one log's tables, in one letter, or kept by one log. It is never dropped.
-// 2. A row with a place and the rows that belong to it are put together, or kept together. So are a player's rows.
+// 2. A row with a place and the rows that belong to it are put together, or kept together. A player counts as absent
+//    while any of their rows are kept.
 // 3. A row of newer code is kept until this log has that code. Converting it back would lose its new columns.
 import { InvalidInputError } from '../../base/errors.ts';
-import type { MovingRow } from '../../wire/zone-letters.ts';
+import type { MovingRow, PlayerSlot } from '../../wire/zone-letters.ts';
 import { ZONES } from '../../wire/zones.ts';
 import type { Feature } from '../feature.ts';
 import { hasCopies } from './copied-news.ts';
@@ -16,6 +17,8 @@ import type { Slot } from './zoning.ts';
 /** Rows that fit no table are tried again this often. */
 const KEPT_AGAIN_MS = 1_000;
 const RETRIED_PER_ENTRY_MAX = 256;
+/** One entry sends or puts about this many rows of players, because an entry that changes too many fails each time. */
+export const SENT_ROWS_PER_ENTRY_MAX = 10_000;
 
 export function versionName({ name, version }: Pick<Feature, 'name' | 'version'>): string {
   return `${name} ${version}`;
@@ -52,19 +55,31 @@ export function putOrKeep(zone: Zone, rows: readonly MovingRow[], player: number
   zone.means.failed(ZONES, new InvalidInputError(`${why}. The log keeps the row, and tries again each second`));
 }
 
-/** Returns whether any rows were put. */
-export function retryKept(zone: Zone): boolean {
+/** Keeps a player's rows out of the tables until `dueMs`, in portions that one entry can put. */
+export function setAside(zone: Zone, { player, rows }: Pick<PlayerSlot, 'player' | 'rows'>, dueMs: number): void {
+  for (let from = 0; from < rows.length; from += SENT_ROWS_PER_ENTRY_MAX) {
+    const some = rows.slice(from, from + SENT_ROWS_PER_ENTRY_MAX);
+    zone.state.kept.insert({ id: zone.nextId(), player, rows: some, why: '', dueMs });
+  }
+}
+
+/** Returns the player of each portion that was put, or 0 for rows with a place. */
+export function retryKept(zone: Zone): readonly number[] {
   const { kept } = zone.state;
-  let isPut = false;
-  for (let room = RETRIED_PER_ENTRY_MAX; room > 0; room--) {
+  const players: number[] = [];
+  for (let room = RETRIED_PER_ENTRY_MAX, rows = 0; room > 0 && rows < SENT_ROWS_PER_ENTRY_MAX; room--) {
     const due = kept.first('dueMs');
     if (due === undefined || due.dueMs > zone.nowMs) break;
     const why = putAll(zone, due.rows);
-    if (why === undefined) kept.delete(due.id);
-    else kept.update(due.id, { why, dueMs: zone.nowMs + KEPT_AGAIN_MS });
-    isPut ||= why === undefined;
+    if (why !== undefined) {
+      kept.update(due.id, { why, dueMs: zone.nowMs + KEPT_AGAIN_MS });
+      continue;
+    }
+    kept.delete(due.id);
+    players.push(due.player);
+    rows += due.rows.length;
   }
-  return isPut;
+  return players;
 }
 
 /** Puts all rows or none. Returns the reason for none. */

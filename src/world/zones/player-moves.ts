@@ -4,10 +4,11 @@
 // `directory.ts` therefore always knows where it is.
 // 1. A claim names all players that a rule needs, also those who are here. They are granted together.
 // 2. A log holds a granted player for `HOLD_MS`, so that the rule can run before another log gets them.
+// 3. A slot travels in one letter. If it's large, it leaves and enters the tables in several entries.
 import type { LetterBody, PlayerSlot } from '../../wire/zone-letters.ts';
 import { putSessions, takeSessions } from './answers.ts';
 import { post } from './letters.ts';
-import { putOrKeep, takeRows } from './moving-rows.ts';
+import { putOrKeep, SENT_ROWS_PER_ENTRY_MAX, setAside, takeRows } from './moving-rows.ts';
 import { point } from './pointers.ts';
 import { firstDueMs } from './zone-state.ts';
 import type { Zone } from './zone.ts';
@@ -18,8 +19,8 @@ export const HOLD_MS = 200;
 export const IDLE_MS = 300_000;
 /** One entry sends about this many players, and the next entry goes on. */
 export const SENT_PER_ENTRY_MAX = 512;
-/** It also stops after this many rows, because an entry that changes too many fails each time. */
-export const SENT_ROWS_PER_ENTRY_MAX = 10_000;
+/** Rows of a large slot return to their tables if the slot hasn't left by then. */
+const LEAVING_MS_MAX = 60_000;
 
 /** Asks for each of these sets of players, in one letter. It leaves out sets that the log has asked for already. */
 export function claim(zone: Zone, sets: readonly (readonly number[])[]): void {
@@ -94,7 +95,7 @@ export function takeGranted(zone: Zone, { keys, held: players, slots }: LetterBo
     const isLeaving = zone.head.isSpare || row?.isLeaving === true;
     held.put({ player, untilMs, isLeaving, bound: row?.bound ?? 0, dueMs: isLeaving ? untilMs : zone.nowMs + IDLE_MS });
   }
-  for (const slot of slots) putSlot(zone, slot);
+  putSlots(zone, slots);
   for (const key of keys) asked.delete(key);
   zone.wake('eventsMs');
 }
@@ -106,34 +107,75 @@ export function returnPlayers(zone: Zone): void {
   const returned = [];
   let room = SENT_ROWS_PER_ENTRY_MAX;
   for (let due = held.first('dueMs'); due && due.dueMs <= zone.nowMs; due = held.first('dueMs')) {
+    const [slot] = takeSlots(zone, [due.player]) ?? [];
+    if (slot === undefined) {
+      held.update(due.player, { isLeaving: true });
+      break;
+    }
     held.delete(due.player);
-    const slot = takeSlot(zone, due.player);
     room -= slot.rows.length;
     if (returned.push({ slot, bound: due.bound }) === SENT_PER_ENTRY_MAX || room <= 0) break;
   }
-  const stamp = post(zone, zone.region, 'returned', returned);
-  for (const { slot } of returned) point(zone, slot.rows, zone.region, stamp);
+  if (returned.length === 0) return;
+  const slots = returned.map(({ slot }) => slot);
+  pointAfter(zone, slots, zone.region, post(zone, zone.region, 'returned', returned));
 }
 
 export function takeReturned(zone: Zone, returned: LetterBody<'returned'>): void {
+  const slots = returned.map(({ slot }) => slot);
+  putSlots(zone, slots);
   for (const { slot, bound } of returned) {
     zone.state.away.delete(slot.player);
-    putSlot(zone, slot);
     if (bound > 0) queueFor(zone, [slot.player], bound);
   }
   zone.wake('claimsMs');
   zone.wake('eventsMs');
 }
 
-/** Rows that fit no table here travel on as they came. */
-export function takeSlot(zone: Zone, player: number): PlayerSlot {
-  const kept = zone.state.kept.by('player', player);
-  for (const { id } of kept) zone.state.kept.delete(id);
-  const rows = [...kept.flatMap((each) => each.rows), ...takeRows(zone, { kind: 'player', player })];
-  return { player, rows, sessions: takeSessions(zone, player) };
+/** The hold of a large slot begins when its last rows are in the tables. */
+export function holdLonger({ state: { held }, nowMs }: Zone, players: readonly number[]): void {
+  const untilMs = nowMs + HOLD_MS;
+  for (const player of players) {
+    const row = held.get(player);
+    if (row !== undefined) held.update(player, { untilMs, dueMs: Math.max(row.dueMs, untilMs) });
+  }
 }
 
-function putSlot(zone: Zone, { player, rows, sessions }: PlayerSlot): void {
-  putSessions(zone, player, sessions);
-  putOrKeep(zone, rows, player);
+/** Returns `undefined` if one entry can't take all rows. It has then set some aside, and the next entry must ask again. */
+export function takeSlots(zone: Zone, players: readonly number[]): readonly PlayerSlot[] | undefined {
+  let room = SENT_ROWS_PER_ENTRY_MAX;
+  const taken = players.map((player) => {
+    const rows = takeRows(zone, { kind: 'player', player, max: Math.max(room, 0) });
+    room -= rows.length;
+    return { player, rows };
+  });
+  if (room > 0) return taken.map((each) => wholeSlot(zone, each));
+  for (const each of taken) setAside(zone, each, zone.nowMs + LEAVING_MS_MAX);
+  return undefined;
+}
+
+/** Rows that the log has kept travel on as they are. */
+function wholeSlot(zone: Zone, { player, rows }: Pick<PlayerSlot, 'player' | 'rows'>): PlayerSlot {
+  const kept = zone.state.kept.by('player', player);
+  for (const { id } of kept) zone.state.kept.delete(id);
+  return { player, rows: [...kept.flatMap((each) => each.rows), ...rows], sessions: takeSessions(zone, player) };
+}
+
+/** Only staff's edits follow these pointers, so a large slot does without some. */
+export function pointAfter(zone: Zone, slots: readonly PlayerSlot[], to: number, stamp: number): void {
+  point(zone, slots.flatMap(({ rows }) => rows).slice(0, 2 * SENT_ROWS_PER_ENTRY_MAX), to, stamp);
+}
+
+function putSlots(zone: Zone, slots: readonly PlayerSlot[]): void {
+  let room = SENT_ROWS_PER_ENTRY_MAX;
+  for (const slot of slots) {
+    const { player, rows, sessions } = slot;
+    putSessions(zone, player, sessions);
+    if (rows.length > room) {
+      setAside(zone, slot, zone.nowMs);
+      continue;
+    }
+    putOrKeep(zone, rows, player);
+    room -= rows.length;
+  }
 }

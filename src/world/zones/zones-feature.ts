@@ -79,12 +79,13 @@ function realPlayers(players: readonly number[]): readonly number[] {
 function standingOf(zone: Zone): calls.ZoneStanding {
   const { owners } = zone.head;
   const { kept, waiting } = zone.state;
+  const whys = kept.newest(calls.SENTENCES_MAX).flatMap(({ why }) => why || []);
   const left = zone.isRegion ? [] : leftIn(zone);
   return {
     owners,
     isEmpty: !zone.isRegion && left.length === 0,
     left: left.slice(0, calls.SENTENCES_MAX),
-    kept: kept.newest(calls.SENTENCES_MAX).map(({ why }) => why.slice(0, SENTENCE_MAX).toWellFormed()),
+    kept: whys.map((why) => why.slice(0, SENTENCE_MAX).toWellFormed()),
     waiting: waiting.size,
   };
 }

@@ -15,25 +15,18 @@ import {
   ZonedRegion,
 } from '../../../src/sim/steps/zones/zoned-region.ts';
 import { SERVICE_SESSIONS } from '../../../src/wire/command.ts';
-import { EDIT_ROWS, editRows, ERASED, FIND_PERSONAL, findPersonal } from '../../../src/wire/personal.ts';
+import { EDIT_ROWS, ERASED, FIND_PERSONAL, findPersonal } from '../../../src/wire/personal.ts';
 import { FIND_PLAYED, findPlayed } from '../../../src/wire/played.ts';
-import type { ZoneStanding } from '../../../src/wire/zones.ts';
 import type { Feature } from '../../../src/world/feature.ts';
 import { haveSameMoves, letterCountsIn } from '../../../src/world/zones/lost-moves.ts';
-import { IDLE_MS, SENT_ROWS_PER_ENTRY_MAX } from '../../../src/world/zones/player-moves.ts';
+import { SENT_ROWS_PER_ENTRY_MAX } from '../../../src/world/zones/moving-rows.ts';
+import { IDLE_MS } from '../../../src/world/zones/player-moves.ts';
 import { POINTER_CHECK_MS } from '../../../src/world/zones/pointers.ts';
 import { TILE_ROWS_MAX } from '../../../src/world/zones/tile-moves.ts';
 import { WAITING_MAX } from '../../../src/world/zones/waiting-events.ts';
 import { untilNight } from '../../support/nightly.ts';
+import { by, SEAL, text, zoned } from '../../support/zoned-logs.ts';
 
-const SEAL = { ...QUARTERS[0], to: EAST, players: [] };
-const text = (said: Said): string => (said.kind === 'done' ? 'done' : `${said.reason} ${said.detail ?? ''}`.trim());
-const by = (player: number, number: number) => ({
-  player,
-  number,
-  session: player,
-  sessionExpiresAtMs: START_MS + 1e9,
-});
 const columns = { id: t.int.key, place: t.place.seen, author: t.player, words: t.text(0, 4_000).personal };
 
 function signs(more: object = {}): readonly Feature[] {
@@ -61,21 +54,6 @@ function signs(more: object = {}): readonly Feature[] {
       ),
     });
   return world({ board });
-}
-
-function zoned(features: readonly Feature[]) {
-  const all = new ZonedRegion(features);
-  all.shapes.set(EDIT_ROWS, editRows);
-  all.join();
-  const settle = (ms = 0): void => {
-    all.nowMs += ms;
-    for (let round = 0; round < 8; round++) all.round();
-  };
-  const standing = (log: number) => ({
-    log,
-    ...(all.log(log).query('$zones.standing') as { value: ZoneStanding }).value,
-  });
-  return { all, region: all.region, east: all.log(EAST), settle, standing };
 }
 
 test("a region with a table that can't be zoned refuses `$zones`, and names the table", () => {
