@@ -113,6 +113,9 @@ export class RegionCopies {
     this.auditor = new Auditor(clock);
     this.#way = toLogs(events);
     this.#dispatcher = new Dispatcher(clock, []);
+    // A copy may have left while the node was down. Erasures miss its folder, so backups must leave it out.
+    for (const plan of hasMap(topology) ? topology.regions : [])
+      if (!holdersOf(plan).includes(setting.node)) doors.setCopyAside(plan.name);
     this.#holdCopies();
     const firstNumber = new ByteReader(entropy.bytes(4)).u32() * 2 ** 20;
     this.#forwarding = new Forwarding({ clock, sender, firstNumber });

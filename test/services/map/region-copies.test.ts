@@ -67,6 +67,17 @@ test(
   },
 );
 
+test('a node that lost its copy while it was down sets the folder aside', { skip: untilNight }, async () => {
+  const { world, player } = await played(1);
+  world.join(TEN);
+  await world.kill(nodeId(9));
+  await world.want('eu', [8, 10, 6]);
+  await arrives(world, [8, 10, 6]);
+  world.join(nodeId(9));
+  assert.deepEqual([world.copyDisks.has('9/eu'), world.copyDisks.has('9/asia')], [false, true]);
+  await player.finish();
+});
+
 test(
   'a new node that never comes holds up nobody, is reported, and can be withdrawn',
   { skip: untilNight },
