@@ -38,12 +38,14 @@ import {
   type PushedChanges,
   readChanges,
   readPanels,
+  recallRegion,
   takeRegion,
   testify,
 } from '../wire/placement-groups.ts';
 import { type Caller, type Command, command, type CommandContext, type Feature, query } from '../world/feature.ts';
 import { isCopyStep, promisersOf, stepBetween } from '../world/placement/copy-steps.ts';
 import { dismissFormerPanels, enlistWitness } from '../world/placement/panels.ts';
+import { recalled } from '../world/placement/recall.ts';
 import { placedRegion, Placement } from '../world/placement/state.ts';
 import { promised, search, succeeded } from '../world/placement/succession.ts';
 
@@ -110,6 +112,14 @@ export const placement: Feature<Placement> = {
       if (!state.hasEnlisted) return rejected('not-enlisted');
       // A region is handed over only between elections.
       change(state, { ...region, search: null }, context);
+      settle(state, context);
+      return done(null);
+    }),
+    recall: command('service', recallRegion, (state: Placement, known, context) => {
+      const own = state.hasEnlisted && !state.handed.has(known.number) ? state.regions.get(known.number) : undefined;
+      const region = own && recalled(own, known, context.nowMs);
+      if (region === undefined) return done(null);
+      change(state, region, context);
       settle(state, context);
       return done(null);
     }),

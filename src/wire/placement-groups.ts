@@ -86,3 +86,5 @@ export const handRegion = shape(object({ region: regionNumber, to: group }), nul
 ]);
 /** The group appoints this region from now on. */
 export const takeRegion = shape(soughtRegion, nothing, ['not-enlisted']);
+/** A copy reports a later appointment than the group has after an accepted loss. Any other report changes nothing. */
+export const recallRegion = shape(placedRegion, nothing, []);

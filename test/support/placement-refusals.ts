@@ -95,6 +95,7 @@ function refuseInGrownPlacement(seen: Seen): void {
   const beforeAndAfterEnlisting = (): void => {
     seen.query(0, 'placement.since', { after: 0 });
     seen.serve('placement.take', { ...running, number: REGION, search: null });
+    seen.serve('placement.recall', { ...running, number: REGION, fence: null });
     seen.serve('placement.hand', { region: REGION + 1, to: 5 });
   };
   beforeAndAfterEnlisting();

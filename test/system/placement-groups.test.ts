@@ -84,3 +84,27 @@ test('a region goes to a site only after its primary has promised, and an old ma
   const [known] = changes(group).regions;
   assert.deepEqual([known?.handedTo, known?.region.epoch, known?.region.fence], [5, 3, null]);
 });
+
+test('a group takes back the appointments that it has lost, but none that contradict its own', () => {
+  const recordOf = (group: AskedGroup) => changes(group).regions[0]?.region ?? assert.fail();
+  const failedOver = (afterMs: number): AskedGroup => {
+    const group = appointed();
+    group.timeMs += afterMs;
+    condemn(group, [1, 2, 3]);
+    promise(group, 3, [8, 9]);
+    return group;
+  };
+  const ahead = failedOver(1_000);
+  const ofPrimary = { region: 101, epoch: 3, node: 8, to: 9 };
+  valueOf(ahead.serve('placement.leave', ofPrimary));
+  const [earlier, behind] = [recordOf(ahead), appointed()];
+  valueOf(behind.serve('placement.recall', earlier));
+  restart(behind);
+  assert.deepEqual(recordOf(behind), earlier);
+
+  promise(ahead, 4, [8, 9]);
+  const [later, other] = [recordOf(ahead), failedOver(2_000)];
+  valueOf(ahead.serve('placement.recall', earlier));
+  valueOf(other.serve('placement.recall', later));
+  assert.deepEqual([recordOf(ahead).epoch, recordOf(other).epoch], [4, 3]);
+});

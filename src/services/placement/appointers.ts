@@ -10,10 +10,10 @@ import { SITE_TIMING, WORLD_TIMING } from '../../protocols/liveness/timing.ts';
 import type { Clock, Logger } from '../../runtime/ports.ts';
 import type { PeerMessage } from '../../wire/peer.ts';
 import { type PlacedRegion, placedRegions } from '../../wire/placement.ts';
-import { pushedChanges, type StampedRegion } from '../../wire/placement-groups.ts';
+import { pushedChanges, recallRegion, type StampedRegion } from '../../wire/placement-groups.ts';
 import type { WitnessedNode } from '../../wire/status.ts';
 import type { BatchedSender } from '../calls/batched-sender.ts';
-import { spreadPollMs } from '../topology/growth.ts';
+import { findRegion, holdersOf, spreadPollMs } from '../topology/growth.ts';
 import { groupOfSite, hasPanels, homeGroupOf, placementGroups, timingOf, watchedBy } from '../topology/sites.ts';
 import type { GroupPlan, Topology } from '../topology/topology.ts';
 import { Appointer, type AppointerOptions } from './appointer.ts';
@@ -201,6 +201,7 @@ export class Appointers {
   }
 
   #changed(group: number, regions: readonly StampedRegion[], isLast: boolean): void {
+    if (this.#lost > 0) for (const { region } of regions) this.#remind(group, region);
     const learnt = regions.filter((stamped) => this.#learn({ ...stamped, group })).map(({ region }) => region.number);
     if (!isLast) return;
     // A copy repeats its promises and reports with each answer, until placement has them.
@@ -209,6 +210,18 @@ export class Appointers {
       if (source === undefined || learnt.includes(number) || this.#groupOf(number) !== group) continue;
       this.#appointed.learn(source.region);
     }
+  }
+
+  /** A group that has given up members may have lost appointments. The region's copies still know them. */
+  #remind(group: number, { number, epoch }: PlacedRegion): void {
+    const [known, appointer] = [this.#appointed.region(number), this.#all.get(group)];
+    if (known === undefined || known.epoch <= epoch || this.#groupOf(number) !== group) return;
+    const plan = this.#o.groups && findRegion(this.#o.groups.topology(), number);
+    // The map must list every copy that placement counts.
+    if (plan === undefined || ![this.#o.self, ...known.copies].every((node) => holdersOf(plan).includes(node))) return;
+    appointer?.calls.serve('placement.recall', recallRegion, known, ({ kind }) => {
+      if (kind !== 'done' && kind !== 'rejected') appointer.forgetStamp();
+    });
   }
 
   #learn(source: Source): boolean {
