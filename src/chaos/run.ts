@@ -226,6 +226,11 @@ class Drill {
     const progress = this.#showProgress(cluster, recorder, [promotions, players.merchants]);
     try {
       const areAllIn = await Promise.race([players.begin(), stopped.then(() => false)]);
+      if (!areAllIn && this.#ending.signal.aborted) {
+        // The histories don't have their start yet, so a verdict would blame the world.
+        this.note(describeStop(0, forMs));
+        return undefined;
+      }
       this.#beganMs = performance.now();
       const attack = areAllIn ? await this.#attack(cluster, schedule, players.own) : { struck: [], publishes: [] };
       if (areAllIn) await pause(Math.max(0, forMs - this.#sinceBeginMs()), this.#ending.signal);

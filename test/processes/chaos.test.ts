@@ -154,8 +154,9 @@ test(
     t.after(() => drill.kill('SIGKILL'));
     let said = '';
     drill.stdout.setEncoding('utf8').on('data', (more: string) => {
-      // Once players are in the world and faults may come.
-      if (!/\d+ operations/.test(said) && /\d+ operations/.test(said + more)) drill.kill('SIGINT');
+      // The first fault comes once all players are in the world.
+      const struck = /are coming[^]* s {2}fewer-voters/;
+      if (!struck.test(said) && struck.test(said + more)) drill.kill('SIGINT');
       said += more;
     });
     const reported = text(drill.stderr);
@@ -169,6 +170,26 @@ test(
     assert.ok(said.includes(`${all[99]}\n`) && !said.includes(`${all[100]}\n`));
   },
 );
+
+test('a drill that is stopped while its players come gives no verdict', { skip: untilNight }, async (t) => {
+  const parent = mkdtempSync(join(tmpdir(), 'bm-drill-'));
+  t.after(() => rmSync(parent, { recursive: true, force: true }));
+  const words = ['--out', join(parent, 'out'), '--port', String(await freeBasePort())];
+  const drill = spawn(process.execPath, [...process.execArgv, MAIN, 'chaos', ...words], {
+    stdio: ['ignore', 'pipe', 'inherit'],
+    env: { ...process.env, TMPDIR: parent },
+  });
+  t.after(() => drill.kill('SIGKILL'));
+  let said = '';
+  drill.stdout.setEncoding('utf8').on('data', (more: string) => {
+    if (!said.includes('are coming') && (said + more).includes('are coming')) drill.kill('SIGINT');
+    said += more;
+  });
+  await once(drill, 'close');
+  assert.equal(drill.exitCode, 130, said);
+  assert.match(said, /stopped: 0\.0 s of /);
+  assert.doesNotMatch(said, /VIOLATED/);
+});
 
 test('a drill strikes, heals, judges a studio’s features too, and leaves only what it names', async (t) => {
   const parent = mkdtempSync(join(tmpdir(), 'bm-drill-'));
