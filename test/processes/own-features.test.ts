@@ -154,8 +154,8 @@ test(
     await refused(up(t, first.folder), /market\.ts does not exist: the world in .* put it back, or name it/);
     const back = bluemarble('restore', 'eu', '--to', '1', '--data', first.folder);
     assert.equal(back.code, 0, back.err);
-    const other = up(t, first.folder, '--world', join(home, 'my-world.ts'));
-    await refused(other, /has the feature "waves", and .*my-world/);
+    const other = up(t, first.folder, '--world', join(home, 'waves.ts'));
+    await refused(other, /has the feature "\w+", and .*waves\.ts does not/);
     const starts = [
       [source, ['--world', moved]],
       [`${source}// edited\n`, []],

@@ -82,7 +82,11 @@ test('players of all shards buy by sagas, also those who are moved meanwhile', {
       return gold === 1_000 - PRICE && kinds.join() === 'compass,rope,sword';
     });
   }
-  const { holdings } = await until(world, ({ holdings: books }) => books?.gold.expected === PLAYERS * (1_000 - PRICE));
+  // The view counts from time to time, and may have looked between a saga's steps.
+  const { holdings } = await until(
+    world,
+    ({ holdings: books }) => books?.gold.expected === PLAYERS * (1_000 - PRICE) && books.items.expected === PLAYERS * 3,
+  );
   assert.deepEqual([holdings?.gold.counted, holdings?.items.counted], [PLAYERS * (1_000 - PRICE), PLAYERS * 3]);
   const shown = await ask(world, { kind: 'shards' });
   assert.equal(shown?.kind === 'shards' && shown.shards.length, 3);

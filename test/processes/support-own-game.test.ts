@@ -52,7 +52,9 @@ test(
     const data = page.getByRole('region', { name: 'Data in force' });
     await data.getByRole('row', { name: /^own-game.csv 3 [\da-f]{12}$/ }).waitFor();
     appendFileSync(join(folder, 'own-game.csv'), 'arrow,50,\n');
-    const published = await runCommand(['publish', join(folder, 'own-game.ts'), '--data', world.folder]);
+    // The simulator would find the mistake that this world has on purpose.
+    const file = join(folder, 'own-game.ts');
+    const published = await runCommand(['publish', file, '--no-simulation', '--data', world.folder]);
     assert.equal(published.code, 0, published.err);
     await data.getByRole('row', { name: /^own-game.csv 4 / }).waitFor();
 

@@ -107,8 +107,7 @@ async function enter(
   return { world, ann, bob, all };
 }
 
-test('one of two players has the herb, and both fight on in a lair when their gateway and its region’s primary die', async (t) => {
-  const { world, ann, bob } = await enter(t);
+async function plantHerb(world: Up): Promise<void> {
   const grow = [
     'call',
     'wilds.grow',
@@ -119,6 +118,11 @@ test('one of two players has the herb, and both fight on in a lair when their ga
     'a test',
   ];
   await promisify(execFile)(process.execPath, [...PROGRAM, ...grow, '--data', world.folder]);
+}
+
+test('one of two players has the herb, and both fight on in a lair when their gateway and its region’s primary die', async (t) => {
+  const { world, ann, bob } = await enter(t);
+  await plantHerb(world);
   const find = await waitUntil('something lies there', () => ann.sees(({ of }) => of === 'wilds.finds'));
   const taken = { find: Number(find.key) };
   const early = await ann.me.wilds.pick(taken);
@@ -140,7 +144,8 @@ test('one of two players has the herb, and both fight on in a lair when their ga
 });
 
 test('a bear has players lie down, and leaves something to all who felled it', { skip: untilNight }, async (t) => {
-  const { ann, all } = await enter(t, 'eve', 'dan', 'zoe');
+  const { world, ann, all } = await enter(t, 'eve', 'dan', 'zoe');
+  await plantHerb(world);
   const { lair } = await ann.me.wilds.descend({ lair: null }).orThrow();
   for (const { me } of all) await me.wilds.descend({ lair }).orThrow();
   const bitten: number[] = [];
