@@ -45,6 +45,7 @@ import { benchTransfers } from './transfers.ts';
 import { benchUndo } from './undo.ts';
 import { benchVerify } from './verify.ts';
 import { benchWalls } from './walls.ts';
+import { benchTilePause } from './tile-pause.ts';
 import { benchWatchers } from './watchers.ts';
 import { benchZones } from './zones.ts';
 
@@ -250,6 +251,11 @@ export const BENCHMARKS: ReadonlyMap<string, Benchmark> = new Map(
       rounds: 3,
       words: "numbers of players and zones, the seconds of a round, and the city's width in metres",
       run: asNode(benchZones),
+    },
+    'tile-pause': {
+      measures: 'the longest strike of a boss fight while its tile moves to a zone and back',
+      rounds: 5,
+      run: benchTilePause,
     },
   }),
 );
