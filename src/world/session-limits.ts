@@ -15,7 +15,6 @@ import {
   SAGAS_KEEP_CODE,
   versionOfFeature,
 } from './feature-versions.ts';
-import type { Feature } from './feature.ts';
 import { joinedFeatures } from './joined-features.ts';
 import { markFeature } from './mark-feature.ts';
 import type { Part } from './parts.ts';
