@@ -25,17 +25,30 @@ const bounty = feature('linearizable', { holdings, paid: table({ player: t.playe
   })
   .queries({ mine: ({ paid, player }) => paid.get(player)?.gold ?? 0 });
 
-const pals = feature('convergent', { pals: table({ player: t.player.key, friends: t.set(t.player), waves: t.counter }) })
+const pals = feature('convergent', {
+  pals: table({ player: t.player.key, friends: t.set(t.player), waves: t.counter }),
+})
   .commands({ befriend: ({ pals: all, player, random }) => all.add(player, { friends: random.int(1, 9), waves: 1 }) })
   .queries({ mine: ({ pals: all, player }) => all.get(player) });
 
 export default world({ waves, auction, hunt, bounty, pals }, candle('linearizable', true));
 
-const CALLS = ['waves.wave', 'hunt.shoot', 'hunt.shoot', 'bounty.mine', 'auction.lots', 'pals.befriend', 'pals.mine', 'candle.look'] as const;
+const CALLS = [
+  'waves.wave',
+  'hunt.shoot',
+  'hunt.shoot',
+  'bounty.mine',
+  'auction.lots',
+  'pals.befriend',
+  'pals.mine',
+  'candle.look',
+] as const;
 
 export const drawDeed: DrawDeed = (random) => {
   if (random.chance(1, 6)) return { call: 'auction.open', args: { title: 'a rope' } };
-  if (random.chance(1, 2)) return { call: 'auction.bid', args: { lot: random.integer(1, 20), gold: random.integer(1, 100) } };
+  if (random.chance(1, 2))
+    return { call: 'auction.bid', args: { lot: random.integer(1, 20), gold: random.integer(1, 100) } };
   if (random.chance(1, 8)) return { call: 'candle.light', args: { forMs: random.integer(1, 900) } };
-  return { call: random.pick(CALLS) ?? 'waves.wave', args: null };
+  const call = random.pick(CALLS) ?? 'waves.wave';
+  return { call, args: call === 'auction.lots' ? { after: 0 } : null };
 };
