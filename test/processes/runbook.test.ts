@@ -153,8 +153,8 @@ test('every command of the runbook works on three machines with features of thei
   await operator.repeat(runbook.words('status'), /^0 All is well/);
   await operator.run(runbook.words('restart global-2'));
   await until(first.world, allUp);
-  // Every region node of this world has a log, so the split says how to add one.
-  assert.match(await operator.run(runbook.words('zone split NAME', { NAME: 'west' }), 1), /node add/);
+  // Nobody walks in this world, so the split asks for an area.
+  assert.match(await operator.run(runbook.words('zone split NAME', { NAME: 'west' }), 1), /with --at/);
   await lookAfterPlayers(operator, bob);
   await publish(operator, ann);
   await backUp(operator, first);
