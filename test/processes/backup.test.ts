@@ -6,7 +6,7 @@ import { appendFileSync, cpSync, existsSync, readdirSync, renameSync, rmSync, wr
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import test from 'node:test';
-import { everyThirdDay } from '../support/nightly.ts';
+import { everyFifthDay } from '../support/nightly.ts';
 import { player, valueOf } from '../support/players.ts';
 import { PROGRAM } from '../support/program.ts';
 import { allUp, end, order, reportOf, traded, until, up, upSmall } from '../support/real-world.ts';
@@ -19,7 +19,7 @@ async function bluemarble(...words: string[]): Promise<{ readonly code: number |
 
 test(
   'a backup is the world of one moment, and a new world goes on from there',
-  { skip: everyThirdDay(2) },
+  { skip: everyFifthDay(3) },
   async (t) => {
     const { world } = await upSmall(t, '--json', '--players', '4');
     const view = await until(world, traded(10));

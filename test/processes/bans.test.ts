@@ -7,7 +7,7 @@ import type { WorldView } from '../../src/host/status/view.ts';
 import type { Feature } from '../../src/world/feature.ts';
 import { moderation } from '../../src/system/moderation.ts';
 import { playerCalls } from '../../src/world/named-calls.ts';
-import { everyThirdDay } from '../support/nightly.ts';
+import { everyFifthDay } from '../support/nightly.ts';
 import { player, valueOf } from '../support/players.ts';
 import { type Ran, runCommand } from '../support/program.ts';
 import { allUp, order, until, upSmall } from '../support/real-world.ts';
@@ -21,7 +21,7 @@ const reasonOf = (outcome: Outcome<unknown>): string => (outcome.kind === 'rejec
 
 test(
   'a banned player is stopped in every log, also at a gateway that reaches no accounts, and is back after the ban',
-  { skip: everyThirdDay(0) },
+  { skip: everyFifthDay(2) },
   async (t) => {
     const { world, basePort } = await upSmall(t);
     await until(world, allUp);

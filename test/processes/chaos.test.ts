@@ -17,7 +17,7 @@ import { openWorld, publishWorld } from '../../src/host/world-folder.ts';
 import type { Traces } from '../../src/chaos/leave-traces.ts';
 import type { Verdict } from '../../src/chaos/verdict.ts';
 import { freeBasePort } from '../support/free-base-port.ts';
-import { everyThirdDay, untilNight } from '../support/nightly.ts';
+import { everyFifthDay, untilNight } from '../support/nightly.ts';
 import { GATEWAYS, player, urlOf, valueOf } from '../support/players.ts';
 import { PROGRAM } from '../support/program.ts';
 import { allUp, ask, end, folderOf, order, until, up } from '../support/real-world.ts';
@@ -109,7 +109,7 @@ test(
 
 test(
   'a drill that could show nothing is refused before the world starts, and leaves nothing',
-  { skip: everyThirdDay(0) },
+  { skip: everyFifthDay(3) },
   async (t) => {
     const parent = mkdtempSync(join(tmpdir(), 'bm-drill-'));
     t.after(() => rmSync(parent, { recursive: true, force: true }));
@@ -191,34 +191,38 @@ test('a drill that is stopped while its players come gives no verdict', { skip: 
   assert.doesNotMatch(said, /VIOLATED/);
 });
 
-test('a drill strikes, heals, judges a studio’s features too, and leaves only what it names', async (t) => {
-  const parent = mkdtempSync(join(tmpdir(), 'bm-drill-'));
-  t.after(() => rmSync(parent, { recursive: true, force: true }));
-  const out = join(parent, 'out');
-  const words = ['--for', '6s', '--seed', '3', '--clients', '6', '--shards', '2', '--out', out, '--json'];
-  const nemeses = ['--nemesis', 'kill,isolate,one-way,torn-write', '--world', PURSES];
-  const verdict = await drilled(t, parent, ...words, ...nemeses);
-  assert.equal(verdict.verdict, 'ok');
-  assert.ok(verdict.struck.length > 0);
-  const asked = verdict.checks.find(({ name }) => name === 'your features were asked');
-  assert.match(asked?.sentences.join() ?? '', /purse [1-9]\d* decided calls,jar [1-9]\d* decided calls/);
-  const judged = verdict.files
-    .filter((path) => /-(?:regions|own|store)\.jsonl$/.test(path))
-    .map((path) => {
-      const verify = [...PROGRAM, 'verify', path];
-      const { status, stdout } = spawnSync(process.execPath, verify, { encoding: 'utf8' });
-      assert.equal(status, 0, `${path}: ${stdout}`);
-      return stdout;
-    });
-  assert.match(judged.join(), /model regional: [1-9]\d+ operations of 9 processes/);
-  assert.match(judged.join(), /held +each answer is the one that the log has .*\n +[1-9]\d+ answers/);
-  assert.match(judged.join(), /held +no answer misses what enough copies had before\n +[1-9]\d* answers/);
-  assert.ok(verdict.files.every((path) => existsSync(path)));
-  assert.match(readFileSync(verdict.picture, 'utf8'), /<\/svg>/);
-  const story = Story.read(readFileSync(verdict.story, 'utf8'));
-  assert.ok(story.at(story.toMs).crowd.count > 0, 'its players are seen');
-  assert.deepEqual(readdirSync(parent), ['out']);
-});
+test(
+  'a drill strikes, heals, judges a studio’s features too, and leaves only what it names',
+  { skip: everyFifthDay(0) },
+  async (t) => {
+    const parent = mkdtempSync(join(tmpdir(), 'bm-drill-'));
+    t.after(() => rmSync(parent, { recursive: true, force: true }));
+    const out = join(parent, 'out');
+    const words = ['--for', '6s', '--seed', '3', '--clients', '6', '--shards', '2', '--out', out, '--json'];
+    const nemeses = ['--nemesis', 'kill,isolate,one-way,torn-write', '--world', PURSES];
+    const verdict = await drilled(t, parent, ...words, ...nemeses);
+    assert.equal(verdict.verdict, 'ok');
+    assert.ok(verdict.struck.length > 0);
+    const asked = verdict.checks.find(({ name }) => name === 'your features were asked');
+    assert.match(asked?.sentences.join() ?? '', /purse [1-9]\d* decided calls,jar [1-9]\d* decided calls/);
+    const judged = verdict.files
+      .filter((path) => /-(?:regions|own|store)\.jsonl$/.test(path))
+      .map((path) => {
+        const verify = [...PROGRAM, 'verify', path];
+        const { status, stdout } = spawnSync(process.execPath, verify, { encoding: 'utf8' });
+        assert.equal(status, 0, `${path}: ${stdout}`);
+        return stdout;
+      });
+    assert.match(judged.join(), /model regional: [1-9]\d+ operations of 9 processes/);
+    assert.match(judged.join(), /held +each answer is the one that the log has .*\n +[1-9]\d+ answers/);
+    assert.match(judged.join(), /held +no answer misses what enough copies had before\n +[1-9]\d* answers/);
+    assert.ok(verdict.files.every((path) => existsSync(path)));
+    assert.match(readFileSync(verdict.picture, 'utf8'), /<\/svg>/);
+    const story = Story.read(readFileSync(verdict.story, 'utf8'));
+    assert.ok(story.at(story.toMs).crowd.count > 0, 'its players are seen');
+    assert.deepEqual(readdirSync(parent), ['out']);
+  },
+);
 
 test('a world without stock features or goods is drilled through its own features', { skip: untilNight }, async (t) => {
   const parent = mkdtempSync(join(tmpdir(), 'bm-drill-'));

@@ -10,7 +10,7 @@ import { player, valueOf } from '../support/players.ts';
 import { type Ran, runCommand } from '../support/program.ts';
 import { allUp, order, until, upSmall } from '../support/real-world.ts';
 import { waitUntil } from '../support/wait-until.ts';
-import { everyThirdDay } from '../support/nightly.ts';
+import { everyFifthDay } from '../support/nightly.ts';
 
 interface Export {
   readonly player: number;
@@ -23,7 +23,7 @@ const SAID = ['Zanzibar', 'the parrot is mine', 'dig under the palm', 'login-of-
 
 test(
   'a player gets all data, and is forgotten in every log, whoever dies meanwhile',
-  { skip: everyThirdDay(1) },
+  { skip: everyFifthDay(4) },
   async (t) => {
     const { world, basePort } = await upSmall(t);
     await until(world, allUp);

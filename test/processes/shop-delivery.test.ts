@@ -9,7 +9,7 @@ import { player, valueOf } from '../support/players.ts';
 import { PROGRAM } from '../support/program.ts';
 import { allUp, ask, order, until, upSmall } from '../support/real-world.ts';
 import { waitUntil } from '../support/wait-until.ts';
-import { everyThirdDay } from '../support/nightly.ts';
+import { everyFifthDay } from '../support/nightly.ts';
 
 const GATEWAYS = [4, 5, 6];
 const ORDERS = 40;
@@ -32,7 +32,7 @@ async function bluemarble(folder: string, ...words: string[]): Promise<string> {
 
 test(
   'a shop that repeats its orders delivers each once, whoever dies meanwhile',
-  { skip: everyThirdDay(0) },
+  { skip: everyFifthDay(1) },
   async (t) => {
     const { world, basePort } = await upSmall(t);
     await until(world, allUp);

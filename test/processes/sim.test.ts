@@ -19,7 +19,7 @@ import type { Plan } from '../../src/sim/plan/plan.ts';
 import { plantedFaults } from '../../tools/planted/all.ts';
 import { stockWorld } from '../../src/sim/play/worlds.ts';
 import { runPlan } from '../../src/sim/run.ts';
-import { DAY, everyThirdDay, todaysOf } from '../support/nightly.ts';
+import { DAY, everyFifthDay, todaysOf } from '../support/nightly.ts';
 import { refusalOf } from '../support/refused-words.ts';
 import { PATIENCE_MS } from '../support/wait-until.ts';
 
@@ -166,7 +166,7 @@ test('a faulty world of one’s own ends with exit code 1, a command, a story an
   }
 });
 
-test("a world changes from one file to another, or is told why it can't", { skip: everyThirdDay(2) }, () => {
+test("a world changes from one file to another, or is told why it can't", { skip: everyFifthDay(3) }, () => {
   const folder = mkdtempSync(join(tmpdir(), 'bluemarble-sim-'));
   const vault = `import { hoard } from '${HOARDS}';
     const vault = hoard({ name: 'vault', promise: 'linearizable', version: 1, rule: 1 });\n`;
@@ -212,7 +212,7 @@ test('a story ends with what broke: of the parts of a run behind it nothing is t
   assert.match(marks.at(-1) ?? '', /^SMS: /);
 });
 
-test('a world that would prove nothing ends with exit code 2, and a sentence', { skip: everyThirdDay(1) }, async () => {
+test('a world that would prove nothing ends with exit code 2, and a sentence', { skip: everyFifthDay(0) }, async () => {
   const folder = mkdtempSync(join(tmpdir(), 'bluemarble-sim-'));
   const forgetful = `import features from '${FORGETFUL}';\n`;
   const deeds = `export { drawDeed } from '${FORGETFUL}';\n`;
@@ -307,7 +307,7 @@ test("options that contradict each other, and folders that can't be made, are re
 
 test(
   'Ctrl-C ends with exit code 130 once the seeds that were begun are judged',
-  { skip: everyThirdDay(0) },
+  { skip: everyFifthDay(2) },
   async () => {
     // Who is asked before he listens ends without a word: then with more patience.
     for (let waitMs = 2_000; waitMs < PATIENCE_MS; waitMs *= 2) {

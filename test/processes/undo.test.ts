@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import type { Client } from '../../src/client/index.ts';
 import { CAUSE, claim, ExploitedWorld, type Found, give, goldOf, MADE } from '../support/exploited-world.ts';
-import { everyThirdDay } from '../support/nightly.ts';
+import { everyFifthDay } from '../support/nightly.ts';
 import { valueOf } from '../support/players.ts';
 import { ask } from '../support/real-world.ts';
 import { waitUntil } from '../support/wait-until.ts';
@@ -14,7 +14,7 @@ const FIRST_GOLD = 1_000;
 
 test(
   'an exploit is undone once, though the command and a leader are killed in its middle',
-  { skip: everyThirdDay(0) },
+  { skip: everyFifthDay(1) },
   async (t) => {
     const world = await ExploitedWorld.open(t);
     const all = await world.enter('player', CHEATS + 2);

@@ -13,7 +13,7 @@ export function todaysOf<Case>(cases: readonly Case[], parts: number = cases.len
   return untilNight === false ? cases : cases.filter((_, place) => place % parts === DAY % parts);
 }
 
-/** For `skip` of a test that takes long: `npm test` runs it on one of three days, and the night always does. */
-export function everyThirdDay(turn: 0 | 1 | 2): string | false {
-  return untilNight !== false && DAY % 3 !== turn && 'it runs every third day, and in `npm run nightly`';
+/** For `skip` of a test that takes long: `npm test` runs it on one of five days, and the night always does. */
+export function everyFifthDay(turn: 0 | 1 | 2 | 3 | 4): string | false {
+  return untilNight !== false && DAY % 5 !== turn && 'it runs every fifth day, and in `npm run nightly`';
 }

@@ -5,7 +5,7 @@ import test from 'node:test';
 import { joinedMapAnswers } from '../../../src/wire/joined-map-views.ts';
 import { encodeMapViews, framesOfMapViews } from '../../../src/wire/map-views.ts';
 import { type Hero, MapZones } from '../../support/map-zones.ts';
-import { everyThirdDay, untilNight } from '../../support/nightly.ts';
+import { everyFifthDay, untilNight } from '../../support/nightly.ts';
 
 const [ZONE, SECOND_ZONE] = ['eu-105', 'eu-106'];
 const merge = { kind: 'merge-zone', zone: ZONE } as const;
@@ -40,7 +40,7 @@ function dashboardOf({ world }: MapZones, player: number): ReturnType<typeof fra
 
 test(
   'players fight and walk on while half of them go to a zone and come back',
-  { skip: everyThirdDay(0) },
+  { skip: everyFifthDay(0) },
   async () => {
     const game = await fightEverywhere();
     assert.equal(await game.split(null), 'done');
@@ -83,7 +83,7 @@ test('portals lead between zones, doors hold there, and a player appears in the 
 
 test(
   'instances spread over all logs whichever opens them, and a closing sends players back to another zone',
-  { skip: everyThirdDay(1) },
+  { skip: everyFifthDay(1) },
   async () => {
     const game = await MapZones.begin(2);
     const [ann, bob] = [await game.appear('ann'), await game.appear('bob')];

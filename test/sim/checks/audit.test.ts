@@ -13,7 +13,7 @@ import type { Feature } from '../../../src/world/feature.ts';
 import { FIRST_GOLD, FIRST_ITEMS } from '../../../src/system/holdings.ts';
 import { land } from '../../../src/demo/land.ts';
 import { callOf } from '../../../src/world/named-calls.ts';
-import { everyThirdDay, todaysOf } from '../../support/nightly.ts';
+import { everyFifthDay, todaysOf } from '../../support/nightly.ts';
 import { drawDeed, type Pay, questsPaying } from '../worlds/quests.ts';
 import quests from '../worlds/quests.ts';
 
@@ -34,7 +34,7 @@ test('a feature that pays for quests out of the mint and burns swords keeps ever
 
 test(
   'a feature that changes a balance past the ledger fails, and no gold is made or lost',
-  { skip: everyThirdDay(1) },
+  { skip: everyFifthDay(1) },
   () => {
     const past =
       (amount: number): Pay =>
