@@ -95,7 +95,8 @@ export class RegionRules {
     const reached = applied.length;
     if (bound.kind === 'atLeast') {
       const isThere = applied[bound.sequence - 1]?.epoch === bound.epoch;
-      assert.ok(isThere || copy.isPrimary, 'a known place is in what is read');
+      const isLost = copy.isPrimary && copy.epochAt(bound.sequence) !== bound.epoch;
+      assert.ok(isThere || isLost, 'a known place is in what is read');
     }
     const sinceMs = askedMs - (bound.kind === 'atMostMsOld' ? bound.ms : 0);
     if (bound.kind === 'atLeast') return;

@@ -415,7 +415,11 @@ function judge(s: CopyState, bound: Bound, sinceMs: number): Verdict {
 
 function judgeAtPrimary(s: CopyState, bound: Bound): Verdict {
   if (!s.isServing) return 'move';
-  if (bound.kind === 'atLeast' && bound.epoch > s.promised) return 'move';
+  if (bound.kind === 'atLeast') {
+    if (bound.epoch > s.promised) return 'move';
+    // A replica may apply an entry sooner than the primary does, and show it to the same player.
+    if (bound.sequence > s.applied && s.log.epochAt(bound.sequence) === bound.epoch) return 'wait';
+  }
   // What its log held when it was appointed is the region's state; before that is applied, it is not. With
   // the opening of its epoch applied the answer also bears that epoch: who knew a place that was lost can
   // tell that another log answers.

@@ -132,6 +132,21 @@ test('a new primary serves only once the opening of its epoch is applied', () =>
   assert.deepEqual(copy.collect().reads, bounds.map((_, ticket) => ({ ticket, serves: true })));
 });
 
+test('a primary that applies more slowly than a replica lets a read wait for the position that the replica showed', () => {
+  const copy = started(A, [entry(1, 1), entry(1, 2)]);
+  copy.appoint({ epoch: 2, primary: A, start: 2 }, NOW);
+  copy.lease(2, Number.POSITIVE_INFINITY);
+  copy.propose(Uint8Array.of(4), NOW);
+  settled(copy);
+  copy.noteApplied(3);
+  const read = (ticket: number, epoch: number, sequence: number) =>
+    copy.read(ticket, { kind: 'atLeast', epoch, sequence }, NOW.nowMs);
+  assert.equal(read(1, 2, 4), undefined, 'entry 4 is on its disk, so a replica may have applied it');
+  assert.deepEqual(read(2, 1, 4), { ticket: 2, serves: true }, 'nobody waits for a position that a failover lost');
+  copy.noteApplied(4);
+  assert.deepEqual(copy.collect().reads, [{ ticket: 1, serves: true }]);
+});
+
 test('a state that may hold a lost tail is not read before something of the new epoch is in it', () => {
   const copy = started(B, [entry(1, 1), entry(1, 2), entry(1, 3)]);
   copy.appoint({ epoch: 2, primary: A, start: 2 }, NOW);
