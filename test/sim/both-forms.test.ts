@@ -9,7 +9,8 @@ import features, { drawDeed } from './worlds/authored.ts';
 
 test('a world of both forms keeps its guarantees while nodes die and links are cut', { skip: untilNight }, () => {
   const world = worldOf([...features], drawDeed);
-  const verdict = runPlan({ ...drawPlan({ seed: 12, topology: world.topology, chaosMs: 300 }), hasStore: true }, world);
+  const plan = drawPlan({ seed: 12, topology: world.topology, chaosMs: 3_000 });
+  const verdict = runPlan({ ...plan, hasStore: true }, world);
   assert.equal(verdict.result, 'ok', verdict.what);
   for (const { name } of features) assert.ok((verdict.decidedOf[name] ?? 0) > 0, `${name} is asked`);
 });
