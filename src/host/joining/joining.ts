@@ -74,7 +74,7 @@ export function knownWorld({ folder, keyMark, here, found, given, heard }: Joini
 export function refuseAcrossRestore({ folder, topology }: World, theirs: Topology, host: string): void {
   if (predatesRestore(theirs, topology)) {
     throw new StartError(
-      `${host} still runs the world from before the restore. Stop it there with \`bluemarble down\`, and start here without --backup.`,
+      `${host} still runs the world from before the restore. Stop it there with \`bluemarble down\`. Then repeat this command without --backup.`,
     );
   }
   if (predatesRestore(topology, theirs)) {
