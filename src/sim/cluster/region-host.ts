@@ -198,7 +198,7 @@ export class RegionHost {
     const { thingInvariants, virtualSpace } = this.#world;
     const isHere = (region: number, player: PlayerId): boolean =>
       this.spaces?.residentsOf(region)?.has(player) === true;
-    return thingInvariants?.watched(this.node, space, isHere) ?? virtualSpace ?? space;
+    return thingInvariants?.watched(space, isHere) ?? virtualSpace ?? space;
   }
 
   #opened(parts: ProbedRegionParts): void {

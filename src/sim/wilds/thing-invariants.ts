@@ -61,8 +61,10 @@ export class ThingInvariants {
   readonly regions: ReadonlyMap<number, { readonly committed: CommittedRegion; readonly checks: EntryChecks }>;
   readonly #o: ThingSetting;
   readonly #stood = new Map<string, Stood>();
-  /** By region: how many primaries it has had, and since when. */
-  readonly #primaries = new Map<number, { readonly count: number; readonly sinceUs: number }>();
+  /** When each space first saw a player. A primary opens a new space in each epoch, and after each restart. */
+  readonly #openedUs = new Map<string, number>();
+  /** Counts the starts of nodes. */
+  #lives = 0;
   /** The entry that left each thing as a link was shown it last. */
   readonly #shown = new WeakMap<object, Map<string, number>>();
 
@@ -88,7 +90,8 @@ export class ThingInvariants {
   }
 
   /** The space of a node. What rules are told by it is checked: of those who are there, since others are seen as their region shows them. */
-  watched(node: number, space: CopiedSpace, isHere: (region: number, player: PlayerId) => boolean): CopiedSpace {
+  watched(space: CopiedSpace, isHere: (region: number, player: PlayerId) => boolean): CopiedSpace {
+    const life = ++this.#lives;
     return {
       ofLog: (region, notices) => space.ofLog(region, notices),
       people: (region) => space.people(region),
@@ -97,13 +100,13 @@ export class ThingInvariants {
       isLand: (place) => space.isLand(place),
       seenAt: (region, player) => {
         const seen = space.seenAt(region, player);
-        if (seen !== undefined && !('inMs' in seen) && isHere(region, player)) this.#stands(node, region, player, seen);
+        if (seen !== undefined && !('inMs' in seen) && isHere(region, player)) this.#stands(life, region, player, seen);
         return seen;
       },
       near: (region, place, metres) => {
         const near = space.near(region, place, metres);
         for (const { player, lat, lon } of near ?? [])
-          if (isHere(region, playerId(player))) this.#stands(node, region, player, { lat, lon });
+          if (isHere(region, playerId(player))) this.#stands(life, region, player, { lat, lon });
         return near;
       },
     };
@@ -184,22 +187,23 @@ export class ThingInvariants {
   }
 
   /** Rules see the player there: who can have walked to it. */
-  #stands(node: number, region: number, player: number, place: Place): void {
+  #stands(life: number, region: number, player: number, place: Place): void {
     const {
       histories,
       queue: { nowUs: atUs },
       verdicts,
     } = this.#o;
     const count = histories.get(region)?.elections ?? 0;
-    if (this.#primaries.get(region)?.count !== count) this.#primaries.set(region, { count, sinceUs: atUs });
-    const by = `${node} after ${count}`;
+    const by = `${region} in life ${life} after ${count}`;
+    const openedUs = this.#openedUs.get(by) ?? atUs;
+    this.#openedUs.set(by, openedUs);
     const key = `${region} ${player}`;
     const before = this.#stood.get(key);
     this.#stood.set(key, { place, atUs, by });
     const passedUs = atUs - (before?.atUs ?? -Infinity);
     // After so long players may have appeared anywhere, and sooner where a primary is new.
     if (before?.by !== by || passedUs > UNSEEN_US * 0.85) return;
-    const isNew = atUs - (this.#primaries.get(region)?.sinceUs ?? atUs) < UNSEEN_US * 1.2;
+    const isNew = atUs - openedUs < UNSEEN_US * 1.2;
     if (isNew && this.appearedUs(player) >= before.atUs - ENTERING_US) return;
     const farMm = distanceMm(before.place, place);
     if (farMm <= SPARE_MM + passedUs * SPEED_MM_PER_US) return;
