@@ -3,6 +3,7 @@
 // `run.ts` calls it. Others trail meanwhile, so that few beside the leader hold what was committed, and the
 // follower is one of them: with a vote that it gives too early, they could elect one that lacks it.
 import type { Random } from '../../base/random.ts';
+import type { RaftNode } from '../../protocols/raft/node.ts';
 import { acrossOf } from '../nemesis/cuts.ts';
 import type { Nemesis } from '../nemesis/nemesis.ts';
 import type { RunProgress } from './run-progress.ts';
@@ -50,12 +51,15 @@ export function putFolderBack(
   cluster.kill(node, true);
   drive.putBack(older);
   cluster.start(node);
+  const memberAt = (id: number): RaftNode | undefined => cluster.globals.get(id)?.groups.get(group)?.node;
   const isLevel = (): boolean => {
-    const copy = cluster.globals.get(node)?.groups.get(group)?.node;
-    const decided = cluster.globals.get(leader)?.groups.get(group)?.node.commit ?? 0;
-    return copy !== undefined && !copy.isHealing && copy.commit >= decided;
+    const copy = memberAt(node);
+    return copy !== undefined && !copy.isHealing && copy.commit >= (memberAt(leader)?.commit ?? 0);
   };
-  if (!progress.until(isLevel, LEVEL_ELECTIONS_MAX * electionMs)) {
+  // Lost messages can cost the leader its bare majority. A healing member gives no vote, so all wait for those who trail.
+  const lacksVoters = (): boolean =>
+    trailing.length > 0 && cluster.leaderOf(group) === undefined && memberAt(node)?.isHealing === true;
+  if (!progress.until(isLevel, LEVEL_ELECTIONS_MAX * electionMs) && !lacksVoters()) {
     progress.broken('CONVERGE', `node ${node} was not brought level: ${progress.picture()}`);
   }
   mark(`node ${leader}, which led, dies, and those who trail are back`);
