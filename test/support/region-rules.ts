@@ -81,8 +81,7 @@ export class RegionRules {
     const epoch = copy.status.promised;
     const chosen = this.#chosen.get(epoch);
     assert.ok(chosen, `a tail is lost to the primary of epoch ${epoch}`);
-    const theirs = (sequence: number): number =>
-      sequence <= chosen.length ? (chosen[sequence - 1] ?? 0) : epoch;
+    const theirs = (sequence: number): number => (sequence <= chosen.length ? (chosen[sequence - 1] ?? 0) : epoch);
     const differs = log.findIndex((own, i) => own !== theirs(i + 1)) + 1;
     assert.deepEqual([from.sequence, to.sequence], [differs, log.length], 'the tail is exact');
     assert.equal(entries.at(-1)?.index ?? to.sequence, to.sequence);

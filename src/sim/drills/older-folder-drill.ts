@@ -47,14 +47,22 @@ export function putFolderBack(
   workload.isOver = true;
   progress.for(TOLD_MS);
   play();
+  const led = commitsOf(cluster, leader);
   mark(`the folder of node ${node} goes back in time`);
   cluster.kill(node, true);
   drive.putBack(older);
   cluster.start(node);
-  const memberAt = (id: number): RaftNode | undefined => cluster.globals.get(id)?.groups.get(group)?.node;
+  const memberAt = (id: number, of = group): RaftNode | undefined => cluster.globals.get(id)?.groups.get(of)?.node;
+  // Only the leader remembers what the node acknowledged. It must tell the node in each of its groups before it dies.
+  const isTold = ([number, commit]: readonly [number, number]): boolean => {
+    const copy = memberAt(node, number);
+    return (
+      copy === undefined || copy.isHealing || copy.last >= commit || !cluster.votersOf(number).incoming.includes(node)
+    );
+  };
   const isLevel = (): boolean => {
     const copy = memberAt(node);
-    return copy !== undefined && !copy.isHealing && copy.commit >= (memberAt(leader)?.commit ?? 0);
+    return copy !== undefined && !copy.isHealing && copy.commit >= (memberAt(leader)?.commit ?? 0) && led.every(isTold);
   };
   // Lost messages can cost the leader its bare majority. A healing member gives no vote, so all wait for those who trail.
   const lacksVoters = (): boolean =>
@@ -69,4 +77,10 @@ export function putFolderBack(
   cluster.start(leader);
   progress.serve(DEAF_LEADER_ELECTIONS_MAX * electionMs, 'after a folder had gone back in time');
   progress.for(CALM_MS);
+}
+
+/** Returns the number and the commit index of each group that the node leads. */
+function commitsOf(cluster: RunProgress['parts']['cluster'], leader: number): readonly (readonly [number, number])[] {
+  const groups = [...(cluster.globals.get(leader)?.groups ?? [])];
+  return groups.filter(([, { node }]) => node.role === 'leader').map(([number, { node }]) => [number, node.commit]);
 }

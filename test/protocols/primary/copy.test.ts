@@ -129,7 +129,10 @@ test('a new primary serves only once the opening of its epoch is applied', () =>
   settled(copy);
   assert.deepEqual(copy.collect().reads, [], 'all that is older is applied, and it is durable');
   copy.noteApplied(3);
-  assert.deepEqual(copy.collect().reads, bounds.map((_, ticket) => ({ ticket, serves: true })));
+  assert.deepEqual(
+    copy.collect().reads,
+    bounds.map((_, ticket) => ({ ticket, serves: true })),
+  );
 });
 
 test('a primary that applies more slowly than a replica lets a read wait for the position that the replica showed', () => {
@@ -156,11 +159,7 @@ test('a state that may hold a lost tail is not read before something of the new 
   const place = { last: 3, committed: 2, isSure: true, echo: STAMP };
   copy.receive(A, { kind: 'append', epoch: 2, attempt: 1, previous, entries: [], ...place }, NOW);
   assert.equal(copy.read(1, bound, NOW.nowMs), undefined, 'it waits');
-  copy.receive(
-    A,
-    { kind: 'append', epoch: 2, attempt: 1, previous, entries: [opening], ...place },
-    NOW,
-  );
+  copy.receive(A, { kind: 'append', epoch: 2, attempt: 1, previous, entries: [opening], ...place }, NOW);
   const sent = settled(copy).findLast(({ message }) => message.kind === 'append-reply');
   const result = sent?.message.kind === 'append-reply' ? sent.message.result.kind : undefined;
   assert.equal(result, 'needsState', 'what is applied of the tail can only be replaced as a whole');
