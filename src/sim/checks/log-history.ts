@@ -59,6 +59,8 @@ export class LogHistory {
   protected readonly disks: Map<number, CopyDisk> = new Map();
   readonly #verdicts: Verdicts;
   readonly #entries = new Map<number, KnownEntry>();
+  /** The keys of entries that only a restarted process has read, perhaps from the page cache. Power loss may undo them. */
+  readonly #unsynced = new Set<number>();
   /** By epoch. */
   readonly #leaders = new Map<number, number>();
   /** The newest place that was committed in each epoch. */
@@ -151,7 +153,7 @@ export class LogHistory {
     for (const entry of entries) {
       const place = placeOf(entry);
       // It may have become durable unseen.
-      this.#stands(place, last.epoch, entry);
+      this.#stands(place, last.epoch, entry, machineDied);
       last = place;
     }
     // A later leader may have replaced the end of the log, in a write that reached the disk without a sync.
@@ -287,18 +289,23 @@ export class LogHistory {
     }
     const timeBefore = this.at({ epoch: behind, sequence: place.sequence - 1 })?.timeMs ?? 0;
     if (entry.timeMs < timeBefore) this.broken('TIME', `time runs back at ${textOf(place)}`);
-    this.#stands(place, behind, entry);
+    this.#stands(place, behind, entry, true);
     disk.last = place;
   }
 
   /** An entry is on a disk, behind one of that epoch: wherever else it is, it is the same, and so is the log before it. */
-  #stands(place: LogPosition, behind: number, { timeMs, data }: Entry): void {
+  #stands(place: LogPosition, behind: number, { timeMs, data }: Entry, isDurable: boolean): void {
     if (!this.chain.follows(place, behind)) this.broken('LM', `entry ${textOf(place)} follows one of epoch ${behind}`);
+    const key = keyOf(place);
     const known = this.at(place);
-    if (known === undefined) {
-      this.#entries.set(keyOf(place), { timeMs, data, reply: undefined, notices: [], stateHash: undefined });
+    const differs = known !== undefined && (known.timeMs !== timeMs || !isEqual(known.data, data));
+    const wasUndone = differs && this.#unsynced.has(key) && known.reply === undefined;
+    if (known === undefined || wasUndone) {
+      this.#entries.set(key, { timeMs, data, reply: undefined, notices: [], stateHash: undefined });
+      this.#unsynced.add(key);
       this.stamped(timeMs);
-    } else if (known.timeMs !== timeMs || !isEqual(known.data, data)) this.broken('LM', `two entries ${textOf(place)}`);
+    } else if (differs) this.broken('LM', `two entries ${textOf(place)}`);
+    if (isDurable) this.#unsynced.delete(key);
   }
 
   /** A leader that is appointed late need not have what was committed in later epochs. */

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import type { LogWrite } from '../../../src/protocols/raft/messages.ts';
+import { emptyRecovered } from '../../../src/runtime/journal.ts';
 import type { Quorum } from '../../../src/sim/checks/log-history.ts';
 import { RegionHistory } from '../../../src/sim/checks/region-history.ts';
 import { Verdicts } from '../../../src/sim/checks/violation.ts';
@@ -43,4 +44,20 @@ test('nor is he excused from what was committed before it', () => {
   history.loses(3);
   history.leads(3, 3);
   assert.equal(verdicts.first?.invariant, 'LC');
+});
+
+test('an entry that only a page cache had may be written anew, and one that survived a power loss may not', () => {
+  for (const machineDied of [false, true]) {
+    const { history, verdicts } = region();
+    const { hardState, entries } = written(3, 4);
+    const unsynced = entries.map((entry) => ({ ...entry, data: Uint8Array.of(99) }));
+    const log = [...written(1, 2).entries, ...written(2, 4).entries, ...unsynced];
+    history.recovered(
+      2,
+      { ...emptyRecovered(), hardState: hardState ?? assert.fail(), entries: log },
+      { machineDied, mayLack: false },
+    );
+    history.writes(2, written(3, 4));
+    assert.equal(verdicts.first?.invariant, machineDied ? 'LM' : undefined);
+  }
 });
