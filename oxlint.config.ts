@@ -118,7 +118,6 @@ const config: OxlintConfig = {
   options: { reportUnusedDisableDirectives: 'error' },
   rules: {
     'eslint/eqeqeq': 'error',
-    'eslint/max-lines': ['error', { max: 500 }],
     'eslint/max-params': ['error', { max: 4 }],
     'eslint/no-empty': 'error',
     'eslint/no-unused-vars': [
