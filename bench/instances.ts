@@ -3,7 +3,7 @@
 // It measures the state machine alone, without disks and copies. Each instance has a player, 40 monsters and 4 doors.
 import { feature, t, table, takes, tilemaps, world } from '../src/index.ts';
 import { TIME_ENTRY } from '../src/runtime/applied-state.ts';
-import { commandsOf } from '../src/sim/steps/group.ts';
+import { commandsOf } from '../test/sim/steps/group.ts';
 import { createVersionedMachine } from '../src/world/group-machine.ts';
 import { onlyThese } from '../src/world/feature-versions.ts';
 import { heapBytes } from './heap.ts';

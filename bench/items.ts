@@ -4,7 +4,7 @@
 import { feature, holdings, t } from '../src/authoring/index.ts';
 import { world } from '../src/authoring/world.ts';
 import { worldFeatures } from '../src/presets/catalogue.ts';
-import { commandsOf } from '../src/sim/steps/group.ts';
+import { commandsOf } from '../test/sim/steps/group.ts';
 import { decodeReply } from '../src/wire/command.ts';
 import type { Feature } from '../src/world/feature.ts';
 import { createGroupMachine } from '../src/world/group-machine.ts';

@@ -1,7 +1,7 @@
 // The map of `walls.ts`, kept in the same tables as in a region's log. So each look at a stay or a door has its real cost.
 import type { Random } from '../src/base/random.ts';
 import { gridOf } from '../src/base/tile-grid.ts';
-import { UNITS_PER_TILE } from '../src/sim/play/drawn-terrain.ts';
+import { UNITS_PER_TILE } from '../test/support/drawn-terrain.ts';
 import { boolean, integer, object } from '../src/wire/schema.ts';
 import { type PlacedTable, plotIndexes } from '../src/world/maps/placed-rows.ts';
 import { Plots } from '../src/world/maps/plots.ts';

@@ -5,7 +5,7 @@ import test from 'node:test';
 import { feature, placeAt, t, table, takes, tilemaps, world } from 'bluemarble';
 import { simulate } from 'bluemarble/test';
 import { Random } from '../../src/base/random.ts';
-import { randomMaze } from '../../src/sim/checks/mazes.ts';
+import { randomMaze } from '../support/mazes.ts';
 import { walkOn } from '../../src/world/maps/walks.ts';
 
 const objects = [

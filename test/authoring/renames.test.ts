@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { feature, removed, t, table, world } from 'bluemarble';
 import { API_LEVEL, atApiLevel, FIRST_API_LEVEL } from '../../src/base/api-level.ts';
-import { winsFile } from '../../src/sim/play/wins.ts';
+import { winsFile } from '../sim/worlds/wins.ts';
 import type { Columns } from '../../src/wire/columns.ts';
 import type { Feature } from '../../src/world/feature.ts';
 import { ChangingLog } from '../support/changing-log.ts';

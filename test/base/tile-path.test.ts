@@ -6,7 +6,7 @@ import { Random } from '../../src/base/random.ts';
 import { gridOf, type Point } from '../../src/base/tile-grid.ts';
 import { NO_DOORS, TileMap } from '../../src/base/tile-map.ts';
 import { findPath, firstLeg, type PathLimits } from '../../src/base/tile-path.ts';
-import { randomMaze, reachableFrom } from '../../src/sim/checks/mazes.ts';
+import { randomMaze, reachableFrom } from '../support/mazes.ts';
 
 const PLOT = { origin: { lat: 50_000, lon: -1_000 }, unitsPerTile: 180 };
 

@@ -6,7 +6,7 @@ import { appendFileSync, cpSync, existsSync, readdirSync, renameSync, rmSync, wr
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import test from 'node:test';
-import { everyFifthDay } from '../support/nightly.ts';
+import { untilNight } from '../support/nightly.ts';
 import { player, valueOf } from '../support/players.ts';
 import { PROGRAM } from '../support/program.ts';
 import { allUp, end, order, reportOf, traded, until, up, upSmall } from '../support/real-world.ts';
@@ -17,52 +17,46 @@ async function bluemarble(...words: string[]): Promise<{ readonly code: number |
   return { code: child.exitCode, said: out + err };
 }
 
-test(
-  'a backup is the world of one moment, and a new world goes on from there',
-  { skip: everyFifthDay(3) },
-  async (t) => {
-    const { world } = await upSmall(t, '--json', '--players', '4');
-    const view = await until(world, traded(10));
-    const ports = view.nodes.flatMap(({ playersAt }) =>
-      playersAt === undefined ? [] : Number(new URL(playersAt).port),
-    );
-    const ada = await player(t, { name: 'ada', ports });
-    valueOf(await ada.call('names.claim', { name: 'Before' }));
-    const backup = `${world.folder}-backup`;
-    const taken = await bluemarble('backup', backup, '--data', world.folder);
-    assert.equal(taken.code, 0, taken.said);
-    assert.match(taken.said, /has the whole world: 6 nodes/);
-    valueOf(await ada.call('names.release', null));
-    ada.close();
-    await end(world, 'SIGINT');
-    assert.deepEqual(
-      (await reportOf(world)).invariants.filter(({ held }) => !held),
-      [],
-    );
+test('a backup is the world of one moment, and a new world goes on from there', { skip: untilNight }, async (t) => {
+  const { world } = await upSmall(t, '--json', '--players', '4');
+  const view = await until(world, traded(10));
+  const ports = view.nodes.flatMap(({ playersAt }) => (playersAt === undefined ? [] : Number(new URL(playersAt).port)));
+  const ada = await player(t, { name: 'ada', ports });
+  valueOf(await ada.call('names.claim', { name: 'Before' }));
+  const backup = `${world.folder}-backup`;
+  const taken = await bluemarble('backup', backup, '--data', world.folder);
+  assert.equal(taken.code, 0, taken.said);
+  assert.match(taken.said, /has the whole world: 6 nodes/);
+  valueOf(await ada.call('names.release', null));
+  ada.close();
+  await end(world, 'SIGINT');
+  assert.deepEqual(
+    (await reportOf(world)).invariants.filter(({ held }) => !held),
+    [],
+  );
 
-    const next = `${world.folder}-next`;
-    const former = up(t, next, '--json', '--players', '4', '--backup', backup);
-    await until(former, (now) => allUp(now) && traded(5)(now));
-    const again = await player(t, { name: 'ada', ports });
-    assert.deepEqual(valueOf(await again.call('names.of', { player: again.player })), { name: 'Before' });
-    again.close();
-    for (const [name, why] of [
-      ['global-3', /has lost the data of its folder/],
-      ['spare', /began again from a backup/],
-    ] as const) {
-      await order(former, { kind: 'kill', nodes: [name] });
-      renameSync(join(next, name), join(next, `${name}.new`));
-      cpSync(join(world.folder, name), join(next, name), { recursive: true });
-      await order(former, { kind: 'restart', nodes: [name] });
-      await until(former, ({ nodes }) => nodes.some(({ cause = '' }) => why.test(cause)));
-    }
-    await end(former, 'SIGINT');
-    const broken = (await reportOf(former)).invariants.filter(({ held }) => !held).map(({ name }) => name);
-    assert.deepEqual(broken, ['no node ended by itself'], 'a folder of the old world is turned away');
-    assert.match((await bluemarble('up', '--backup', backup, '--data', next)).said, /has a world already/);
-    await notWhole(next);
-  },
-);
+  const next = `${world.folder}-next`;
+  const former = up(t, next, '--json', '--players', '4', '--backup', backup);
+  await until(former, (now) => allUp(now) && traded(5)(now));
+  const again = await player(t, { name: 'ada', ports });
+  assert.deepEqual(valueOf(await again.call('names.of', { player: again.player })), { name: 'Before' });
+  again.close();
+  for (const [name, why] of [
+    ['global-3', /has lost the data of its folder/],
+    ['spare', /began again from a backup/],
+  ] as const) {
+    await order(former, { kind: 'kill', nodes: [name] });
+    renameSync(join(next, name), join(next, `${name}.new`));
+    cpSync(join(world.folder, name), join(next, name), { recursive: true });
+    await order(former, { kind: 'restart', nodes: [name] });
+    await until(former, ({ nodes }) => nodes.some(({ cause = '' }) => why.test(cause)));
+  }
+  await end(former, 'SIGINT');
+  const broken = (await reportOf(former)).invariants.filter(({ held }) => !held).map(({ name }) => name);
+  assert.deepEqual(broken, ['no node ended by itself'], 'a folder of the old world is turned away');
+  assert.match((await bluemarble('up', '--backup', backup, '--data', next)).said, /has a world already/);
+  await notWhole(next);
+});
 
 /** A world that is down is backed up too; nothing begins from what is left of that backup. */
 async function notWhole(folder: string): Promise<void> {

@@ -17,7 +17,7 @@ import { openWorld, publishWorld } from '../../src/host/world-folder.ts';
 import type { Traces } from '../../src/chaos/leave-traces.ts';
 import type { Verdict } from '../../src/chaos/verdict.ts';
 import { freeBasePort } from '../support/free-base-port.ts';
-import { everyFifthDay, untilNight } from '../support/nightly.ts';
+import { untilNight } from '../support/nightly.ts';
 import { GATEWAYS, player, urlOf, valueOf } from '../support/players.ts';
 import { PROGRAM } from '../support/program.ts';
 import { allUp, ask, end, folderOf, order, until, up } from '../support/real-world.ts';
@@ -109,7 +109,7 @@ test(
 
 test(
   'a drill that could show nothing is refused before the world starts, and leaves nothing',
-  { skip: everyFifthDay(3) },
+  { skip: untilNight },
   async (t) => {
     const parent = mkdtempSync(join(tmpdir(), 'bm-drill-'));
     t.after(() => rmSync(parent, { recursive: true, force: true }));
@@ -193,7 +193,7 @@ test('a drill that is stopped while its players come gives no verdict', { skip: 
 
 test(
   'a drill strikes, heals, judges a studio’s features too, and leaves only what it names',
-  { skip: everyFifthDay(0) },
+  { skip: untilNight },
   async (t) => {
     const parent = mkdtempSync(join(tmpdir(), 'bm-drill-'));
     t.after(() => rmSync(parent, { recursive: true, force: true }));

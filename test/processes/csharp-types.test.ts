@@ -13,7 +13,7 @@ import { openTerminal } from '../../src/adapters/node/terminal.ts';
 import { type TypesOptions, writeTypes } from '../../src/host/code/write-types.ts';
 import { AWKWARD_TEXT, awkwardDescription } from '../support/awkward-description.ts';
 import { compileCSharp, CSHARP, librarySources, runMono, withoutMono } from '../support/mono.ts';
-import { everyFifthDay, untilNight } from '../support/nightly.ts';
+import { untilNight } from '../support/nightly.ts';
 import { type Ending, urlOf } from '../support/players.ts';
 import { PROGRAM } from '../support/program.ts';
 import { allUp, folderOf, until, upSmall } from '../support/real-world.ts';
@@ -88,7 +88,7 @@ const refusal = (message: RegExp) => (cause: unknown) => cause instanceof StartE
 
 test(
   'a C# game trades, bids, watches and sees things through the types of a world file',
-  { skip: withoutMono || everyFifthDay(3) },
+  { skip: withoutMono || untilNight },
   async (t) => {
     const { folder } = studio(t);
     const { world, basePort } = await upSmall(t, '--world', WORLD);

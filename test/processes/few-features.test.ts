@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
 import test from 'node:test';
 import { openBrowser, openWindow, withoutBrowser } from '../support/browser.ts';
-import { everyFifthDay, untilNight } from '../support/nightly.ts';
+import { untilNight } from '../support/nightly.ts';
 import { addressOf, enter } from '../support/page-player.ts';
 import { player, valueOf } from '../support/players.ts';
 import { type Ran, runCommand } from '../support/program.ts';
@@ -44,7 +44,7 @@ async function run(world: Up, ...words: string[]): Promise<string> {
 
 test(
   "operators' tools work in a world without stock features, whose own features have stock names",
-  { skip: everyFifthDay(4) },
+  { skip: untilNight },
   async (t) => {
     const file = join(studioFolder(t), 'own.ts');
     writeFileSync(file, OWN_WORLD);

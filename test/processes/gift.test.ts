@@ -10,7 +10,7 @@ import { playerCalls } from '../../src/world/named-calls.ts';
 import { fromBase64Url } from '../../src/base/base64url.ts';
 import { dayOf } from '../../src/wire/attendance-calls.ts';
 import { countPlayers } from '../../src/wire/player-sets.ts';
-import { everyFifthDay } from '../support/nightly.ts';
+import { untilNight } from '../support/nightly.ts';
 import { player, valueOf } from '../support/players.ts';
 import { type Ran, runCommand } from '../support/program.ts';
 import { allUp, order, until, upSmall } from '../support/real-world.ts';
@@ -32,7 +32,7 @@ async function refusesUnclearLists(bluemarble: Run, file: string): Promise<void>
 
 test(
   'players who were online get a gift once, whoever dies, after a second person has confirmed it',
-  { skip: everyFifthDay(3) },
+  { skip: untilNight },
   async (t) => {
     const { world, basePort } = await upSmall(t);
     await until(world, allUp);

@@ -5,13 +5,13 @@ import test from 'node:test';
 import { etcd } from '../../src/adapters/servers/etcd.ts';
 import type { Topology } from '../../src/services/topology/topology.ts';
 import { withEngine } from '../support/engines.ts';
-import { everyFifthDay } from '../support/nightly.ts';
+import { untilNight } from '../support/nightly.ts';
 import { ask, order, reportOf, traded, until, upSmall } from '../support/real-world.ts';
 
 await withEngine(etcd, (started) => {
   test(
     'players trade on when a leader dies, when a member of etcd does, and while the log moves',
-    { skip: everyFifthDay(2) },
+    { skip: untilNight },
     async (t) => {
       const { world } = await upSmall(t, '--players', '8', '--json', '--engine', `log=${started.address}`);
       const seen = await until(world, traded(10));

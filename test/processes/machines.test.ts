@@ -7,7 +7,7 @@ import test, { type TestContext } from 'node:test';
 import type { Topology } from '../../src/services/topology/topology.ts';
 import type { WorldView } from '../../src/host/status/view.ts';
 import { furnish, type Machines, openMachines, prepare, type Said, whyNoMachines } from '../support/machines.ts';
-import { everyFifthDay, untilNight } from '../support/nightly.ts';
+import { untilNight } from '../support/nightly.ts';
 import { addressOf } from '../support/page-player.ts';
 import { allUp, order, until, type Up } from '../support/real-world.ts';
 import type { Traded } from '../support/recorded-traders.ts';
@@ -93,7 +93,7 @@ const isWhole = (view: WorldView): boolean =>
 
 test(
   'commands work from anywhere, and a machine that is gone is replaced by one at another address',
-  { skip: skip || everyFifthDay(2) },
+  { skip },
   async (t) => {
     const { machines, file, worlds } = await begin(t);
     const [first, second, third] = worlds as readonly [Up, Up, Up];

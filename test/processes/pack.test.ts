@@ -12,7 +12,7 @@ import { packInto } from '../../tools/pack.ts';
 import { freeBasePort } from '../support/free-base-port.ts';
 import { openBrowser, openWindow, withoutBrowser } from '../support/browser.ts';
 import { followMapGame } from '../support/map-game.ts';
-import { everyFifthDay, untilNight } from '../support/nightly.ts';
+import { untilNight } from '../support/nightly.ts';
 
 const root = join(import.meta.dirname, '../..');
 const user = mkdtempSync(join(tmpdir(), 'bluemarble-user-'));
@@ -293,18 +293,14 @@ test('the feature of docs/reference/feature-interface.md is checked strictly', a
   });
 });
 
-test(
-  'the feature of the README is checked strictly and sells torches when simulated',
-  { skip: everyFifthDay(2) },
-  () => {
-    const [, source = ''] = /^```ts\n([^]*?)^```$/m.exec(readFileSync(join(installed, 'README.md'), 'utf8')) ?? [];
-    writeFileSync(join(user, 'shop.ts'), source);
-    checkTypes(['shop.ts'], '--verbatimModuleSyntax');
-    const words = ['sim', '--world', './shop.ts', '--seeds', '1', '--chaos', '3s'];
-    const said = run(process.execPath, join(installed, 'bin/bluemarble.js'), ...words);
-    assert.match(said, /every guarantee was kept\ndecided calls of your features: shop [1-9]\d*\n$/);
-  },
-);
+test('the feature of the README is checked strictly and sells torches when simulated', () => {
+  const [, source = ''] = /^```ts\n([^]*?)^```$/m.exec(readFileSync(join(installed, 'README.md'), 'utf8')) ?? [];
+  writeFileSync(join(user, 'shop.ts'), source);
+  checkTypes(['shop.ts'], '--verbatimModuleSyntax');
+  const words = ['sim', '--world', './shop.ts', '--seeds', '1', '--chaos', '3s'];
+  const said = run(process.execPath, join(installed, 'bin/bluemarble.js'), ...words);
+  assert.match(said, /every guarantee was kept\ndecided calls of your features: shop [1-9]\d*\n$/);
+});
 
 test('the types reach a user who checks strictly', () => {
   const program = "import { connect } from 'bluemarble/client';\nimport 'bluemarble';\nvoid connect;\n";

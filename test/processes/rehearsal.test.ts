@@ -8,7 +8,7 @@ import { rehearseChange } from '../../src/dev/rehearsal.ts';
 import { changeInPlace } from '../../src/host/publish/publishing.ts';
 import { readWorldFile } from '../../src/host/code/world-file.ts';
 import { findWorld, openWorld, publishWorld } from '../../src/host/world-folder.ts';
-import { everyFifthDay } from '../support/nightly.ts';
+import { untilNight } from '../support/nightly.ts';
 import { player, valueOf } from '../support/players.ts';
 import { allUp, end, until, upSmall } from '../support/real-world.ts';
 import { studioFolder } from '../support/studio-folder.ts';
@@ -58,7 +58,7 @@ async function rehearsedIn(folder: string, file: string): Promise<readonly strin
   return rehearseChange({ folder, topology, logs, own: { file, digest: read.digest } }, OPTIONS);
 }
 
-test('a change that holds while servers fail says how much was simulated', { skip: everyFifthDay(4) }, async (t) => {
+test('a change that holds while servers fail says how much was simulated', { skip: untilNight }, async (t) => {
   const [line = ''] = await rehearsed(t, (source) =>
     source
       .replace('seller: t.player', 'seller: t.player, level: t.int.default(3)')
@@ -83,7 +83,7 @@ test('a rule that throws is not published: its file, line and seed are told', as
   );
 });
 
-test('a rule that comes to another result on each copy is not published', { skip: everyFifthDay(4) }, async (t) => {
+test('a rule that comes to another result on each copy is not published', { skip: untilNight }, async (t) => {
   const change = (source: string): string =>
     source
       .replace('const shop', 'let bids = 0;\nconst shop')
@@ -110,7 +110,7 @@ test('nothing is published if the simulated world decides no call', async (t) =>
 
 test(
   'a world with options is simulated with its existing players, and a faulty change is not published',
-  { skip: everyFifthDay(3) },
+  { skip: untilNight },
   async (t) => {
     const file = join(studioFolder(t), 'shop.ts');
     const shop = SHOP.replace('world({ shop })', 'world({ shop }, { stock: [] })');

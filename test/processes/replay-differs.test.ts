@@ -4,7 +4,7 @@ import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'node:test';
 import { connect } from '../../src/client/index.ts';
-import { everyFifthDay, untilNight } from '../support/nightly.ts';
+import { untilNight } from '../support/nightly.ts';
 import { type Ending, urlOf } from '../support/players.ts';
 import { allUp, end, until, up, upSmall } from '../support/real-world.ts';
 import { studioFolder } from '../support/studio-folder.ts';
@@ -32,7 +32,7 @@ async function buyAt(t: Ending, price: string) {
 
 test(
   'a world whose replay differs names the call and serves nobody, until the input is put back',
-  { skip: everyFifthDay(4) },
+  { skip: untilNight },
   async (t) => {
     process.env['SWORD_PRICE'] = '5';
     const world = await buyAt(t, 'Number(process.env.SWORD_PRICE)');

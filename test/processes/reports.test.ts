@@ -7,7 +7,7 @@ import { cases, type FoundCase, type ShownCase } from '../../src/system/cases.ts
 import { moderation } from '../../src/system/moderation.ts';
 import { reports } from '../../src/stock/reports.ts';
 import { playerCalls } from '../../src/world/named-calls.ts';
-import { everyFifthDay } from '../support/nightly.ts';
+import { untilNight } from '../support/nightly.ts';
 import { player, valueOf } from '../support/players.ts';
 import { type Ran, runCommand } from '../support/program.ts';
 import { allUp, order, until, upSmall } from '../support/real-world.ts';
@@ -19,7 +19,7 @@ function bluemarble(words: readonly string[], environment: Readonly<Record<strin
 
 test(
   'staff see a reported message in its chat, and close the report by the role that they have',
-  { skip: everyFifthDay(3) },
+  { skip: untilNight },
   async (t) => {
     const { world, basePort } = await upSmall(t);
     await until(world, allUp);

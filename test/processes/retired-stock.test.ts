@@ -14,7 +14,7 @@ import { publishFile } from '../../src/host/publish/publish.ts';
 import type { HoldingsView } from '../../src/wire/calls.ts';
 import { unpack } from '../released/archive.ts';
 import { freeBasePort } from '../support/free-base-port.ts';
-import { everyFifthDay, untilNight } from '../support/nightly.ts';
+import { untilNight } from '../support/nightly.ts';
 import { GATEWAYS, player, valueOf } from '../support/players.ts';
 import { PROGRAM } from '../support/program.ts';
 import { allUp, end, folderOf, until, up, upSmall } from '../support/real-world.ts';
@@ -45,7 +45,7 @@ async function run(folder: string, ...words: string[]): Promise<{ code: number |
 
 test(
   'stock features leave a running world unless they hold goods, and return with their data',
-  { skip: everyFifthDay(1) },
+  { skip: untilNight },
   async (t) => {
     const file = join(studioFolder(t), 'world.ts');
     writeFileSync(file, source(LISTED));

@@ -19,13 +19,12 @@ import type { Plan } from '../../src/sim/plan/plan.ts';
 import { plantedFaults } from '../../tools/planted/all.ts';
 import { stockWorld } from '../../src/sim/play/worlds.ts';
 import { runPlan } from '../../src/sim/run.ts';
-import { DAY, everyFifthDay, todaysOf } from '../support/nightly.ts';
+import { untilNight } from '../support/nightly.ts';
+import { sampleOf } from '../support/sample.ts';
 import { refusalOf } from '../support/refused-words.ts';
 import { PATIENCE_MS } from '../support/wait-until.ts';
 
 const PLANTED_SEEDS = 250;
-/** Each day plays one of so many parts of the known seeds. The night has all. */
-const PARTS = 60;
 const root: string = join(import.meta.dirname, '../..');
 const FORGETFUL: string = import.meta.resolve('../sim/worlds/forgetful-feature.ts');
 const HOARDS: string = import.meta.resolve('../../src/sim/play/hoards.ts');
@@ -70,7 +69,7 @@ function knownSeeds(): readonly number[] {
 }
 
 test('no seed that ever failed breaks a promise', async () => {
-  const seeds = todaysOf(knownSeeds(), PARTS);
+  const seeds = knownSeeds();
   const failures: string[] = [];
   let next = 0;
   await seedsOnAllCores(
@@ -130,7 +129,7 @@ test('the simulator finds the planted faults whose turn it is', async (t) => {
   const search = { seedsMax: PLANTED_SEEDS, recorded: recordedSeeds() };
   // A search in whole worlds can take minutes. The night looks for those too, with `sim --planted`.
   const quick = plantedFaults.filter(({ worlds }) => worlds === 'steps');
-  const faults = quick.filter((_, place) => place === DAY % quick.length);
+  const faults = sampleOf(quick);
   const found = await seekPlanted(faults, search, ({ fault, isStale, runs }) => {
     if (isStale) t.diagnostic(`the seed recorded for ${fault.name} finds it no more: ${runs} runs were needed`);
   });
@@ -166,7 +165,7 @@ test('a faulty world of one’s own ends with exit code 1, a command, a story an
   }
 });
 
-test("a world changes from one file to another, or is told why it can't", { skip: everyFifthDay(3) }, () => {
+test("a world changes from one file to another, or is told why it can't", { skip: untilNight }, () => {
   const folder = mkdtempSync(join(tmpdir(), 'bluemarble-sim-'));
   const vault = `import { hoard } from '${HOARDS}';
     const vault = hoard({ name: 'vault', promise: 'linearizable', version: 1, rule: 1 });\n`;
@@ -212,7 +211,7 @@ test('a story ends with what broke: of the parts of a run behind it nothing is t
   assert.match(marks.at(-1) ?? '', /^SMS: /);
 });
 
-test('a world that would prove nothing ends with exit code 2, and a sentence', { skip: everyFifthDay(0) }, async () => {
+test('a world that would prove nothing ends with exit code 2, and a sentence', { skip: untilNight }, async () => {
   const folder = mkdtempSync(join(tmpdir(), 'bluemarble-sim-'));
   const forgetful = `import features from '${FORGETFUL}';\n`;
   const deeds = `export { drawDeed } from '${FORGETFUL}';\n`;
@@ -305,21 +304,17 @@ test("options that contradict each other, and folders that can't be made, are re
   }
 });
 
-test(
-  'Ctrl-C ends with exit code 130 once the seeds that were begun are judged',
-  { skip: everyFifthDay(2) },
-  async () => {
-    // Who is asked before he listens ends without a word: then with more patience.
-    for (let waitMs = 2_000; waitMs < PATIENCE_MS; waitMs *= 2) {
-      const { code, out } = await stopped(waitMs, '--seeds', '100000', '--chaos', '3s');
-      if (out === '') continue;
-      assert.equal(code, 130);
-      assert.match(out, /^STOPPED before all 100000 seeds were run\n\d+ seeds in/m);
-      return;
-    }
-    assert.fail('it says how far it came');
-  },
-);
+test('Ctrl-C ends with exit code 130 once the seeds that were begun are judged', { skip: untilNight }, async () => {
+  // Who is asked before he listens ends without a word: then with more patience.
+  for (let waitMs = 2_000; waitMs < PATIENCE_MS; waitMs *= 2) {
+    const { code, out } = await stopped(waitMs, '--seeds', '100000', '--chaos', '3s');
+    if (out === '') continue;
+    assert.equal(code, 130);
+    assert.match(out, /^STOPPED before all 100000 seeds were run\n\d+ seeds in/m);
+    return;
+  }
+  assert.fail('it says how far it came');
+});
 
 test('one seed is told in full, and wrong words are refused with exit code 2', () => {
   const reported = sim('--seed', '2', '--chaos', '3s');

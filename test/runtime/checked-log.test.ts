@@ -6,7 +6,7 @@ import { Random } from '../../src/base/random.ts';
 import { CheckedLog, RECORD_AFTER_MS } from '../../src/runtime/outcomes/checked-log.ts';
 import { OutcomeFiles } from '../../src/runtime/outcomes/outcome-files.ts';
 import { VirtualDisk } from '../../src/sim/machine/disk.ts';
-import { playersCommand } from '../../src/sim/steps/group.ts';
+import { playersCommand } from '../sim/steps/group.ts';
 import { COVERED, markOf, RESUMED } from '../../src/wire/audit-log.ts';
 import { encodeWith } from '../../src/wire/schema.ts';
 import { onlyThese } from '../../src/world/feature-versions.ts';

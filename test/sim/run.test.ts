@@ -8,7 +8,7 @@ import { digestOf, runPlan } from '../../src/sim/run.ts';
 import { drawSvg, drawText, type Mark } from '../../src/sim/timeline.ts';
 import { fiveReplicas, stockWorld, worldOf } from '../../src/sim/play/worlds.ts';
 import forgetful, { drawDeed } from './worlds/forgetful-feature.ts';
-import { todaysOf } from '../support/nightly.ts';
+import { sampleOf } from '../support/sample.ts';
 
 const plan = (seed: number, chaosMs: number): Plan => drawPlan({ seed, topology: stockWorld.topology, chaosMs });
 
@@ -23,7 +23,7 @@ test('the same seed draws the same plan on every machine', () => {
 });
 
 test('the same seed gives the same run, event by event', () => {
-  for (const seed of todaysOf([1, 2, 3])) {
+  for (const seed of sampleOf([1, 2, 3])) {
     const first = runPlan(plan(seed, 2_000), stockWorld, undefined, 3_000);
     const again = runPlan(plan(seed, 2_000), stockWorld, undefined, 3_000);
     assert.deepEqual(again, first);

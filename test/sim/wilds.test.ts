@@ -5,12 +5,12 @@ import { drawPlan } from '../../src/sim/plan/faults.ts';
 import { stockWorld } from '../../src/sim/play/worlds.ts';
 import { runPlan } from '../../src/sim/run.ts';
 import { inWilds } from '../../src/sim/wilds/wild-plan.ts';
-import { todaysOf } from '../support/nightly.ts';
+import { sampleOf } from '../support/sample.ts';
 
 /** Players walk in these, at the equator and in a town. */
 const SEEDS = [15, 77];
 
-for (const seed of todaysOf(SEEDS)) {
+for (const seed of sampleOf(SEEDS)) {
   test(`players gather and are hunted while servers fail, and each sees what is around them: seed ${seed}`, () => {
     const { topology } = stockWorld;
     const verdict = runPlan(inWilds(drawPlan({ seed, topology, chaosMs: 4_000 }), topology), stockWorld);

@@ -1,6 +1,6 @@
 // A region's log with `$zones` and its zones, whose entries and letters a test moves by hand.
-import { QUARTERS } from '../../src/sim/steps/zones/zone-game.ts';
-import { EAST, type Said, START_MS, ZonedRegion } from '../../src/sim/steps/zones/zoned-region.ts';
+import { QUARTERS } from '../sim/steps/zones/zone-game.ts';
+import { EAST, type Said, START_MS, ZonedRegion } from '../sim/steps/zones/zoned-region.ts';
 import { EDIT_ROWS, editRows } from '../../src/wire/personal.ts';
 import type { ZoneStanding } from '../../src/wire/zones.ts';
 import type { Feature } from '../../src/world/feature.ts';

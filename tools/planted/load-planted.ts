@@ -6,7 +6,7 @@ import { StartError } from '../../src/adapters/node/start-error.ts';
 import type * as Faults from '../../src/sim/plan/faults.ts';
 import type { PlantedFault } from './fault.ts';
 import type * as Run from '../../src/sim/run.ts';
-import type * as Steps from '../../src/sim/steps/all.ts';
+import type * as Steps from '../../test/sim/steps/all.ts';
 import type * as Worlds from '../../src/sim/play/worlds.ts';
 import type * as WildPlans from '../../src/sim/wilds/wild-plan.ts';
 import { withChangedSources } from '../changed-sources.ts';
@@ -25,7 +25,8 @@ export interface Simulator {
 /** Throws `StartError` when a text to be changed does not stand exactly once. */
 export async function loadPlanted(fault: PlantedFault): Promise<Simulator> {
   const used = new Set<string>();
-  const textOf = (path: string): string => {
+  const textOf = (path: string): string | undefined => {
+    if (!path.startsWith(SRC)) return undefined;
     const file = path.slice(SRC.length);
     used.add(file);
     return plantedText(file, fault);
@@ -35,7 +36,7 @@ export async function loadPlanted(fault: PlantedFault): Promise<Simulator> {
       loadAgain<typeof Faults>(`${SRC}sim/plan/faults.ts`),
       loadAgain<typeof Run>(`${SRC}sim/run.ts`),
       loadAgain<typeof Worlds>(`${SRC}sim/play/worlds.ts`),
-      loadAgain<typeof Steps>(`${SRC}sim/steps/all.ts`),
+      loadAgain<typeof Steps>('test/sim/steps/all.ts'),
       loadAgain<typeof WildPlans>(`${SRC}sim/wilds/wild-plan.ts`),
     ]),
   );

@@ -3,7 +3,7 @@ import { parentPort } from 'node:worker_threads';
 import { troubleOf } from '../../src/cli/all-cores.ts';
 import { loadWorld } from '../../src/cli/world-file.ts';
 import type { Plan } from '../../src/sim/plan/plan.ts';
-import type { ScenarioRun } from '../../src/sim/steps/scenario.ts';
+import type { ScenarioRun } from '../../test/sim/steps/scenario.ts';
 import type { SoughtFault } from './fault.ts';
 import { loadPlanted } from './load-planted.ts';
 import { plansOf } from './recorded-seeds.ts';
@@ -67,7 +67,7 @@ async function seek({ fault, ...o }: PlantedTask): Promise<Sought> {
 
 /** A scenario has no seed, so the result names its place in the list of scenarios. */
 async function seekInSteps(walked: Iterable<ScenarioRun>): Promise<Sought> {
-  const { scenarios } = await import('../../src/sim/steps/all.ts');
+  const { scenarios } = await import('../../test/sim/steps/all.ts');
   let [runs, steps] = [0, 0];
   for (const { scenario, faults, played } of walked) {
     runs += 1;

@@ -1,6 +1,6 @@
 // A boss whom one player fights at a time, by the lock `boss`: a feature that is guarded by tokens.
 //
-// `sim/steps` plays it with a fault at every step, and `market-world.ts` in whole worlds. Its lock lives in another
+// `test/sim/steps` plays it with a fault at every step, and `market-world.ts` in whole worlds. Its lock lives in another
 // log, and whoever held it last may strike long after that: so it remembers the highest token that it has seen.
 import type { ByteReader, ByteWriter } from '../../base/bytes.ts';
 import { done, rejected } from '../../base/errors.ts';
@@ -54,7 +54,10 @@ export const boss: Feature<Boss> = {
   },
   *load(reader: ByteReader) {
     const token = reader.varint();
-    return { token, blows: Array.from({ length: reader.varint() }, () => ({ player: reader.varint(), token: reader.varint() })) };
+    return {
+      token,
+      blows: Array.from({ length: reader.varint() }, () => ({ player: reader.varint(), token: reader.varint() })),
+    };
   },
 };
 

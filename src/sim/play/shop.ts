@@ -1,6 +1,6 @@
 // A shop whose sagas go through two other logs and a bank: a sword is put aside, money is taken, a title is given.
 //
-// `sim/steps` plays it with a fault at every step, and `market-world.ts` in whole worlds. Whatever is sold can be
+// `test/sim/steps` plays it with a fault at every step, and `market-world.ts` in whole worlds. Whatever is sold can be
 // counted, so that what was done twice, or only half, shows.
 import type { ByteReader, ByteWriter } from '../../base/bytes.ts';
 import { type Decision, done, rejected } from '../../base/errors.ts';
@@ -35,12 +35,14 @@ export const allStock: Shape<null, Stock> = shape(nothing, stock, []);
 
 /** What is given to players and taken back, and how much each has. */
 export function shelf(name: string): Feature<Shelf> {
-  const changing = (by: number) => (all: Shelf, { player }: Buyer): Decision<Stock, 'none-left'> => {
-    const now = (all.get(player) ?? 0) + by;
-    if (now < 0 || (name === 'titles' && player === NAMELESS)) return rejected('none-left');
-    all.set(player, now);
-    return done({ now });
-  };
+  const changing =
+    (by: number) =>
+    (all: Shelf, { player }: Buyer): Decision<Stock, 'none-left'> => {
+      const now = (all.get(player) ?? 0) + by;
+      if (now < 0 || (name === 'titles' && player === NAMELESS)) return rejected('none-left');
+      all.set(player, now);
+      return done({ now });
+    };
   return {
     name,
     promise: 'linearizable',
@@ -49,7 +51,9 @@ export function shelf(name: string): Feature<Shelf> {
     commands: { give: command('service', change, changing(1)), back: command('service', change, changing(-1)) },
     queries: {
       of: query('service', stockOf, (all: Shelf, { player }) => done({ now: all.get(player) ?? 0 })),
-      all: query('service', allStock, (all: Shelf) => done({ now: [...all.values()].reduce((sum, now) => sum + now, 0) })),
+      all: query('service', allStock, (all: Shelf) =>
+        done({ now: [...all.values()].reduce((sum, now) => sum + now, 0) }),
+      ),
     },
     create: () => new Map(),
     advance() {},

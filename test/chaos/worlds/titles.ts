@@ -4,7 +4,7 @@
 import { done } from '../../../src/base/errors.ts';
 import { integer, nothing } from '../../../src/wire/schema.ts';
 import { type Shelf, titles } from '../../../src/sim/play/shop.ts';
-import { buyTitle, stall } from '../../../src/sim/play/stall.ts';
+import { buyTitle, stall } from '../../sim/worlds/stall.ts';
 import type { DrawDeed } from '../../../src/world/deed.ts';
 import { type Feature, query } from '../../../src/world/feature.ts';
 import { sagaFeature } from '../../../src/world/sagas/feature.ts';
@@ -14,7 +14,10 @@ const features = [
   { ...stall, queries: { swords: query('player', mine, () => done(0)) } },
   {
     ...titles,
-    queries: { ...titles.queries, mine: query('player', mine, (all: Shelf, _none, { player }) => done(all.get(player) ?? 0)) },
+    queries: {
+      ...titles.queries,
+      mine: query('player', mine, (all: Shelf, _none, { player }) => done(all.get(player) ?? 0)),
+    },
   },
   sagaFeature({ name: 'office', version: 1, sagas: [buyTitle] }),
 ] as readonly Feature[];

@@ -5,7 +5,7 @@ import test from 'node:test';
 import { joinedMapAnswers } from '../../../src/wire/joined-map-views.ts';
 import { encodeMapViews, framesOfMapViews } from '../../../src/wire/map-views.ts';
 import { type Hero, MapZones } from '../../support/map-zones.ts';
-import { everyFifthDay, untilNight } from '../../support/nightly.ts';
+import { untilNight } from '../../support/nightly.ts';
 
 const [ZONE, SECOND_ZONE] = ['eu-105', 'eu-106'];
 const merge = { kind: 'merge-zone', zone: ZONE } as const;
@@ -38,22 +38,18 @@ function dashboardOf({ world }: MapZones, player: number): ReturnType<typeof fra
   return framesOfMapViews(joinedMapAnswers(answers) ?? new Uint8Array(0));
 }
 
-test(
-  'players fight and walk on while half of them go to a zone and come back',
-  { skip: everyFifthDay(0) },
-  async () => {
-    const game = await fightEverywhere();
-    assert.equal(await game.split(null), 'done');
-    await game.finished();
-    await game.standIn(ZONE, 2);
-    assert.equal(await game.wish(merge), 'done');
-    await game.finished();
-    await game.standIn('eu', 4);
-    await game.finish();
-    assertNobodyWasMoved(game);
-    for (const { longestWaitMs } of game.heroes) assert.ok(longestWaitMs < 1_000, `${longestWaitMs} ms`);
-  },
-);
+test('players fight and walk on while half of them go to a zone and come back', async () => {
+  const game = await fightEverywhere();
+  assert.equal(await game.split(null), 'done');
+  await game.finished();
+  await game.standIn(ZONE, 2);
+  assert.equal(await game.wish(merge), 'done');
+  await game.finished();
+  await game.standIn('eu', 4);
+  await game.finish();
+  assertNobodyWasMoved(game);
+  for (const { longestWaitMs } of game.heroes) assert.ok(longestWaitMs < 1_000, `${longestWaitMs} ms`);
+});
 
 test('portals lead between zones, doors hold there, and a player appears in the zone of their map', async () => {
   const game = await MapZones.begin();
@@ -81,42 +77,38 @@ test('portals lead between zones, doors hold there, and a player appears in the 
   await game.finish();
 });
 
-test(
-  'instances spread over all logs whichever opens them, and a closing sends players back to another zone',
-  { skip: everyFifthDay(1) },
-  async () => {
-    const game = await MapZones.begin(2);
-    const [ann, bob] = [await game.appear('ann'), await game.appear('bob')];
-    for (const map of ['town', 'vault']) {
-      assert.equal(await game.split(map), 'done');
-      await game.finished();
+test('instances spread over all logs whichever opens them, and a closing sends players back to another zone', async () => {
+  const game = await MapZones.begin(2);
+  const [ann, bob] = [await game.appear('ann'), await game.appear('bob')];
+  for (const map of ['town', 'vault']) {
+    assert.equal(await game.split(map), 'done');
+    await game.finished();
+  }
+  await game.standIn(ZONE, 2);
+  const { player } = await game.tally(ann);
+  const ids = new Set<number>();
+  for (const opens of ['field.descend', 'queue.match']) {
+    const hosts = new Set<string>();
+    for (let x = 1.5; hosts.size < 2; x++) {
+      ann.stepTo(x, game.nowMs);
+      await game.pass(100);
+      await game.go(ann, opens, opens === 'queue.match' ? { players: [player] } : {});
+      const id = ann.map?.id ?? 0;
+      assert.ok(!ids.has(id) && x < 9);
+      ids.add(id);
+      const host = ['eu', SECOND_ZONE].find((log) => game.spaceOf(log).players === 1) ?? '';
+      hosts.add(host);
+      assert.equal(game.spaceOf(host).instances, 1);
+      await game.command(ann, 'field.strike');
+      await game.finish();
+      await game.pass(400);
+      await game.command(bob, 'field.close', { id });
+      await game.until('she is back', () => ann.map?.name === 'town');
+      assert.deepEqual(ann.placed.at(-1), ann.placeOf(x));
+      assert.deepEqual([game.spaceOf(ZONE).players, game.spaceOf(host).instances], [2, 0]);
     }
-    await game.standIn(ZONE, 2);
-    const { player } = await game.tally(ann);
-    const ids = new Set<number>();
-    for (const opens of ['field.descend', 'queue.match']) {
-      const hosts = new Set<string>();
-      for (let x = 1.5; hosts.size < 2; x++) {
-        ann.stepTo(x, game.nowMs);
-        await game.pass(100);
-        await game.go(ann, opens, opens === 'queue.match' ? { players: [player] } : {});
-        const id = ann.map?.id ?? 0;
-        assert.ok(!ids.has(id) && x < 9);
-        ids.add(id);
-        const host = ['eu', SECOND_ZONE].find((log) => game.spaceOf(log).players === 1) ?? '';
-        hosts.add(host);
-        assert.equal(game.spaceOf(host).instances, 1);
-        await game.command(ann, 'field.strike');
-        await game.finish();
-        await game.pass(400);
-        await game.command(bob, 'field.close', { id });
-        await game.until('she is back', () => ann.map?.name === 'town');
-        assert.deepEqual(ann.placed.at(-1), ann.placeOf(x));
-        assert.deepEqual([game.spaceOf(ZONE).players, game.spaceOf(host).instances], [2, 0]);
-      }
-    }
-  },
-);
+  }
+});
 
 const KILLS = ['eu', ZONE].flatMap((log) => [0, 100, 200, 320, 500, 800].map((afterMs) => ({ log, afterMs })));
 

@@ -13,7 +13,7 @@ import type { Feature } from '../../../src/world/feature.ts';
 import { FIRST_GOLD, FIRST_ITEMS } from '../../../src/system/holdings.ts';
 import { land } from '../../../src/demo/land.ts';
 import { callOf } from '../../../src/world/named-calls.ts';
-import { everyFifthDay, todaysOf } from '../../support/nightly.ts';
+import { sampleOf } from '../../support/sample.ts';
 import { drawDeed, type Pay, questsPaying } from '../worlds/quests.ts';
 import quests from '../worlds/quests.ts';
 
@@ -25,30 +25,26 @@ function run(features: Parameters<typeof worldOf>[0], seed: number): Verdict {
 }
 
 test('a feature that pays for quests out of the mint and burns swords keeps every promise', () => {
-  for (const seed of todaysOf(SEEDS)) {
+  for (const seed of sampleOf(SEEDS)) {
     const { result, what, decidedOf } = run(quests, seed);
     assert.equal(result, 'ok', `seed ${seed}: ${what}`);
     assert.ok((decidedOf['quests'] ?? 0) > 0);
   }
 });
 
-test(
-  'a feature that changes a balance past the ledger fails, and no gold is made or lost',
-  { skip: everyFifthDay(1) },
-  () => {
-    const past =
-      (amount: number): Pay =>
-      (_ledger, { gold }) => {
-        const changed: { balance: number } = gold;
-        changed.balance += amount;
-      };
-    for (const amount of todaysOf([100, -1])) {
-      const { result, what, decidedOf } = run([questsPaying(past(amount))], 5);
-      assert.equal(result, 'ok', what);
-      assert.ok((decidedOf['quests'] ?? 0) > 0);
-    }
-  },
-);
+test('a feature that changes a balance past the ledger fails, and no gold is made or lost', () => {
+  const past =
+    (amount: number): Pay =>
+    (_ledger, { gold }) => {
+      const changed: { balance: number } = gold;
+      changed.balance += amount;
+    };
+  for (const amount of sampleOf([100, -1])) {
+    const { result, what, decidedOf } = run([questsPaying(past(amount))], 5);
+    assert.equal(result, 'ok', what);
+    assert.ok((decidedOf['quests'] ?? 0) > 0);
+  }
+});
 
 type Log = Pick<StateMachine, 'query'>;
 

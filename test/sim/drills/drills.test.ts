@@ -4,7 +4,7 @@ import { drawPlan } from '../../../src/sim/plan/faults.ts';
 import type { Drill, Fault, Plan } from '../../../src/sim/plan/plan.ts';
 import { runPlan } from '../../../src/sim/run.ts';
 import { stockWorld } from '../../../src/sim/play/worlds.ts';
-import { todaysOf } from '../../support/nightly.ts';
+import { sampleOf } from '../../support/sample.ts';
 
 /** A world whose members may change, with these faults and drills and no others. */
 function quiet(seed: number, o: { faults?: readonly Fault[]; drill?: Partial<Drill> }): Plan {
@@ -31,7 +31,7 @@ function reported(plan: Plan): string {
 }
 
 test('a member is exchanged although the leader dies at the worst moments of it', () => {
-  for (const strike of todaysOf(['none', 'learning', 'joint', 'unaware'] as const)) {
+  for (const strike of sampleOf(['none', 'learning', 'joint', 'unaware'] as const)) {
     for (const leaderGoes of [false, true]) {
       const text = reported(quiet(1, { drill: { exchange: { group: 1, strike, leaderGoes } } }));
       const [, leader] = new RegExp(`group 1: .* and ${strike} strikes (\\d)`).exec(text) ?? [];
@@ -87,7 +87,7 @@ test('a leader that comes back with a longer log than those who know more does n
 });
 
 test('a primary is cut off in three ways, and another one is appointed while that lasts', () => {
-  for (const shape of todaysOf(['isolated', 'no-witnesses', 'with-gateway'] as const)) {
+  for (const shape of sampleOf(['isolated', 'no-witnesses', 'with-gateway'] as const)) {
     const text = reported(quiet(15, { drill: { depose: { region: 101, shape } } }));
     const [, old, after = ''] = text.split(/node (\d), primary of region 101, is cut off/);
     assert.ok(old !== undefined, text);

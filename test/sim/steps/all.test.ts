@@ -1,12 +1,13 @@
 // Sagas, locks and shards with a fault at every step: any process dies, any message is lost, late or doubled, the code changes.
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { scenarios, walkAll } from '../../../src/sim/steps/all.ts';
-import { describeRun, type ScenarioRun, walkByTwo } from '../../../src/sim/steps/scenario.ts';
-import { DAY, untilNight } from '../../support/nightly.ts';
+import { scenarios, walkAll } from './all.ts';
+import { describeRun, type ScenarioRun, walkByTwo } from './scenario.ts';
+import { untilNight } from '../../support/nightly.ts';
+import { isSampleWhole, SAMPLE } from '../../support/sample.ts';
 
-/** Each day plays another fortieth of them. */
-const steps = untilNight === false ? undefined : { from: 1 + (DAY % 40), every: 40 };
+/** The commit picks a fortieth of the steps. */
+const steps = isSampleWhole ? undefined : { from: 1 + (SAMPLE % 40), every: 40 };
 
 /** Those in which something is wrong, told in words; and how many there were. */
 function judge(walked: Iterable<ScenarioRun>): { readonly runs: number; readonly wrong: readonly string[] } {
@@ -25,7 +26,7 @@ test('whatever happens at whatever step, a saga is done whole or undone whole, a
   assert.ok(runs > 300, `${runs} runs`);
 });
 
-test('and so it is where two things happen, in one of the courses each night', { skip: untilNight }, () => {
-  const scenario = scenarios[DAY % scenarios.length] ?? assert.fail();
+test('and so it is where two things happen, in the scenario that the commit picks', { skip: untilNight }, () => {
+  const scenario = scenarios[SAMPLE % scenarios.length] ?? assert.fail();
   assert.deepEqual(judge(walkByTwo(scenario)).wrong, []);
 });

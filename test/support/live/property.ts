@@ -6,7 +6,8 @@ import assert from 'node:assert/strict';
 import { isDeepStrictEqual } from 'node:util';
 import { type NodeId, nodeId } from '../../../src/base/id.ts';
 import { Random } from '../../../src/base/random.ts';
-import { DAY, untilNight } from '../nightly.ts';
+import { untilNight } from '../nightly.ts';
+import { SAMPLE } from '../sample.ts';
 import type { TestLink } from '../tiny-world.ts';
 import type { Fields } from '../vectors/files.ts';
 import type { Driver } from '../vectors/runner.ts';
@@ -33,12 +34,12 @@ const TOWNS = [
 ] as const;
 const CLOSABLE = ['shop', 'shop.lots', 'board.notes', 'moods'];
 
-/** Returns `quick`, and at night other seeds each day besides. */
+/** Returns `quick`, and in the whole suite also seeds that the commit picks. */
 export function liveSeeds(...quick: readonly number[]): readonly number[] {
   const range = (from: number, count: number): number[] => Array.from({ length: count }, (_, place) => from + place);
   const [first = 0, last = first] = process.env['LIVE_SEEDS']?.split('-').map(Number) ?? [];
   if (first > 0) return range(first, last - first + 1);
-  return untilNight === false ? [...quick, ...range(DAY * NIGHTLY_SEEDS, NIGHTLY_SEEDS)] : quick;
+  return untilNight === false ? [...quick, ...range((SAMPLE % 1_000_000) * NIGHTLY_SEEDS, NIGHTLY_SEEDS)] : quick;
 }
 
 /** Each seed does each kind of deed once, in an order of its own. */

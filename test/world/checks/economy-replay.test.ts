@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { worldFeatures } from '../../../src/presets/catalogue.ts';
-import { playersCommand } from '../../../src/sim/steps/group.ts';
+import { playersCommand } from '../../sim/steps/group.ts';
 import { encodeReply } from '../../../src/wire/command.ts';
 import { encodeWith } from '../../../src/wire/schema.ts';
 import { type EconomyFindings, EconomyReplay } from '../../../src/world/checks/economy-replay.ts';

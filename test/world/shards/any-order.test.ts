@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import fc from 'fast-check';
-import { stall } from '../../../src/sim/play/stall.ts';
+import { stall } from '../../sim/worlds/stall.ts';
 import type { Feature } from '../../../src/world/feature.ts';
 import { LinkedShards } from '../../support/linked-shards.ts';
 import { anyStep, ShardsPlay } from '../../support/shards-play.ts';
@@ -19,7 +19,18 @@ test('in any order of events gold and items stay whole, and every player finds w
     { numRuns: Number(process.env['RUNS'] ?? 40), seed: Number(process.env['SEED'] ?? 7) },
   );
   const all = ['give', 'offer', 'accept', 'withdraw'].map((call) => `trade.${call}`);
-  const hall = ['auctions.open', 'auctions.bid', 'mail.send', 'mail.take', 'mail.return', 'freight.store', 'rewards.pay'];
+  const hall = [
+    'auctions.open',
+    'auctions.bid',
+    'mail.send',
+    'mail.take',
+    'mail.return',
+    'freight.store',
+    'rewards.pay',
+  ];
   const steps = ['pay', 'payBack', 'give', 'melt'].map((call) => `stall.${call}`);
-  assert.deepEqual([...all, ...hall, ...steps].filter((call) => !done.has(call)), []);
+  assert.deepEqual(
+    [...all, ...hall, ...steps].filter((call) => !done.has(call)),
+    [],
+  );
 });

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { done as answer, rejected } from '../../../src/base/errors.ts';
 import { TIME_ENTRY } from '../../../src/runtime/applied-state.ts';
-import { stall } from '../../../src/sim/play/stall.ts';
+import { stall } from '../../sim/worlds/stall.ts';
 import { encodeEvent } from '../../../src/wire/events.ts';
 import { integer, list, nothing, object } from '../../../src/wire/schema.ts';
 import { command, type Feature, travelling } from '../../../src/world/feature.ts';

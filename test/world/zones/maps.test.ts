@@ -4,7 +4,7 @@ import test from 'node:test';
 import { feature, t, table } from '../../../src/authoring/index.ts';
 import { world } from '../../../src/authoring/world.ts';
 import { tileAt } from '../../../src/base/zone-tiles.ts';
-import { EAST, type Said, START_MS, type TailedLog, ZonedRegion } from '../../../src/sim/steps/zones/zoned-region.ts';
+import { EAST, type Said, START_MS, type TailedLog, ZonedRegion } from '../../sim/steps/zones/zoned-region.ts';
 import { EMPTY_MS } from '../../../src/world/maps/instances.ts';
 import { RESERVED_PER_ZONE } from '../../../src/world/maps/plot-copies.ts';
 import { originOf, PLOT_SHIFT } from '../../../src/world/maps/plot-grid.ts';

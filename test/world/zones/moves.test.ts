@@ -5,15 +5,8 @@ import { feature, t, table } from '../../../src/authoring/index.ts';
 import { takes } from '../../../src/authoring/takes.ts';
 import { world } from '../../../src/authoring/world.ts';
 import { type AskLog, eraseInLog } from '../../../src/services/erasures/erase-in-log.ts';
-import { placeIn, QUARTERS, zoneGame } from '../../../src/sim/steps/zones/zone-game.ts';
-import {
-  EAST,
-  REGION,
-  type Said,
-  START_MS,
-  type TailedLog,
-  ZonedRegion,
-} from '../../../src/sim/steps/zones/zoned-region.ts';
+import { placeIn, QUARTERS, zoneGame } from '../../sim/steps/zones/zone-game.ts';
+import { EAST, REGION, type Said, START_MS, type TailedLog, ZonedRegion } from '../../sim/steps/zones/zoned-region.ts';
 import { SERVICE_SESSIONS } from '../../../src/wire/command.ts';
 import { EDIT_ROWS, ERASED, FIND_PERSONAL, findPersonal } from '../../../src/wire/personal.ts';
 import { FIND_PLAYED, findPlayed } from '../../../src/wire/played.ts';

@@ -2,7 +2,7 @@
 // `npm run nightly` plays 10,000 other seeds each day, in two runs, because a test file may take only 30 minutes.
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { playZones } from '../../../src/sim/steps/zones/zone-play.ts';
+import { playZones } from '../../sim/steps/zones/zone-play.ts';
 
 const range = process.env['ZONE_SEEDS'] ?? '1-4';
 const [first = 1, last = first] = range.split('-').map(Number);
