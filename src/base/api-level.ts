@@ -16,6 +16,8 @@ export const OTHER_PLAYERS = 2;
 export const PLACES_ON_MAPS = 2;
 /** Rules that look around go on seeing a player who has left the world. */
 export const SEES_QUITTERS = 2;
+/** From this level on, a world file must name a level to get it. */
+export const NAMED_API_LEVEL = 3;
 /** New code gets this level. */
 export const API_LEVEL: number = CORRECTED_TABLES;
 

@@ -4,7 +4,7 @@
 // peculiar to a kind of node is in its role; links, readiness, status and the end are here.
 import { CorruptionError } from '../base/errors.ts';
 import type { NodeId } from '../base/id.ts';
-import type { Peers, PlayerListener } from '../runtime/ports.ts';
+import type { PlayerListener } from '../runtime/ports.ts';
 import { Troubles } from '../runtime/troubles.ts';
 import type { ArchivedStatus, NodeAudit, NodeStatus } from '../wire/status.ts';
 import { CommonClock, type CommonClockOptions } from './common-clock.ts';
@@ -19,7 +19,7 @@ import { nodeSizes } from './node-sizes.ts';
 import { listenToPeers } from './peer-listener.ts';
 import { PlayerRoom } from './player-room.ts';
 import { Preparations } from './preparations.ts';
-import { Releases } from './releases.ts';
+import { Releases, type ReleasesOptions } from './releases.ts';
 import type { NodeProbe } from './node-probe.ts';
 import type { GivenSetting, NodeRole, NodeSetting } from './node-role.ts';
 import { NodeLinks } from './links/node-links.ts';
@@ -236,7 +236,7 @@ function sharedParts(
   const { peers } = links;
   const common = commonClock({ own, peers, troubles }, links);
   const doors = { ...given.doors, peers, clock: trustsOwnClock === true ? own : common.clock };
-  const releases = releasesFor(given, { peers, known, release: version });
+  const releases = releasesFor(given, { peers, known, troubles, release: version });
   const preparations = preparationsFor(doors, { self: node, known, releases });
   const outcomeChecks = outcomeChecksFor(doors, { self: node, known, troubles, releases });
   // Only global nodes hold what every new player adds to.
@@ -335,7 +335,7 @@ function settingOf(setting: NodeSetting, known: KnownTopology): NodeSetting {
 /** Nodes that are started together have the same rules. */
 function releasesFor(
   given: GivenSetting,
-  { peers, known, release }: { readonly peers: Peers; readonly known: KnownTopology; readonly release: string },
+  { known, ...parts }: Pick<ReleasesOptions, 'peers' | 'release' | 'troubles'> & { readonly known: KnownTopology },
 ): Releases | undefined {
   if (given.isApart !== true) return undefined;
   return new Releases({
@@ -345,8 +345,7 @@ function releasesFor(
     },
     self: given.node,
     clock: given.doors.clock,
-    release,
-    peers,
+    ...parts,
   });
 }
 

@@ -8,6 +8,7 @@ import { holdersIn } from '../world/removed-stock.ts';
 import { forgetFailures } from './failed-features.ts';
 import type { NodeSetting } from './node-role.ts';
 import { Opening } from './opening.ts';
+import { isWorldRevised } from './releases.ts';
 import { logRules } from './topology/log-rules.ts';
 import type { GroupPlan, RegionPlan } from './topology/topology.ts';
 
@@ -62,6 +63,8 @@ export function openRules(
   opening.atClose(() => forgetFailures(troubles, name));
   return logRules(plan, setting, {
     mayChange,
+    mayRevise: () => isWorldRevised(setting),
+    revised: () => releases?.upgrade.finish(),
     watch: (changed) => setting.studio?.live?.watch(opening.whileOpen(changed)),
     entropy: (count) => doors.entropy.bytes(count),
     settled(isSettled) {

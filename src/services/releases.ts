@@ -18,12 +18,11 @@ import { ReleaseSurvey } from './release-survey.ts';
 import { isSparse } from './topology/growth.ts';
 import { logRules, type WorldCode } from './topology/log-rules.ts';
 import { findNode, type NodePlan, type Topology } from './topology/topology.ts';
+import { shortened, WorldUpgrade, type WorldUpgradeOptions } from './world-upgrade.ts';
 
-/** A sparse world names this many of the nodes that it waits for. */
-const NAMED_MAX = 12;
 const UPGRADING_RETRY_MS = 1_000;
 
-export interface ReleasesOptions extends WorldCode {
+export interface ReleasesOptions extends WorldCode, Pick<WorldUpgradeOptions, 'troubles'> {
   /** Of this program. */
   readonly release: string;
   /** As it is at each moment. */
@@ -39,6 +38,7 @@ interface Announcement {
 }
 
 export class Releases {
+  readonly upgrade: WorldUpgrade;
   readonly #o: ReleasesOptions;
   #rules: AnnouncedRules;
   readonly #said = new Map<NodeId, Announcement>();
@@ -56,6 +56,11 @@ export class Releases {
       awaitedHere: () => shortened(this.#differences),
       differenceOf: (node) => this.#differenceOf(node),
       changed: () => this.#notify(),
+    });
+    this.upgrade = new WorldUpgrade({
+      ...options,
+      topology: () => options.topology,
+      finished: () => this.#sayToLinked(),
     });
     options.studio?.live?.watch(() => this.#renew());
   }
@@ -106,6 +111,7 @@ export class Releases {
 
   /** The world has other nodes or logs. */
   adopt(): void {
+    this.upgrade.review();
     this.#survey.forget(this.#o.self);
     if (AnnouncedRules.of(this.#o).text === this.#rules.text) this.#notify();
     else this.#renew();
@@ -115,7 +121,8 @@ export class Releases {
     this.#note(node, undefined);
   }
 
-  received(from: NodeId, { release, rules }: Extract<PeerMessage, { kind: 'release' }>): void {
+  received(from: NodeId, { release: announced, rules }: Extract<PeerMessage, { kind: 'release' }>): void {
+    const release = this.upgrade.heard(from, announced);
     this.#note(from, { release, rules: rules === this.#rules.text ? this.#rules : new AnnouncedRules(rules) });
   }
 
@@ -144,6 +151,7 @@ export class Releases {
 
   stop(): void {
     this.#survey.stop();
+    this.upgrade.stop();
   }
 
   /**
@@ -172,19 +180,28 @@ export class Releases {
   #renew(): void {
     this.#rules = AnnouncedRules.of(this.#o);
     this.#survey.forget(this.#o.self);
-    this.#sayTo(this.#others.map(({ id }) => id).filter((id) => isLinked(this.#o.peers, id)));
+    this.#sayToLinked();
     this.#notify();
+  }
+
+  #sayToLinked(): void {
+    this.#sayTo(this.#others.map(({ id }) => id).filter((id) => isLinked(this.#o.peers, id)));
   }
 
   #sayTo(nodes: readonly NodeId[]): void {
     const { peers, release } = this.#o;
-    const said = encodePeerMessage({ kind: 'release', release, rules: this.#rules.text });
+    const said = encodePeerMessage({
+      kind: 'release',
+      release: release + this.upgrade.suffix,
+      rules: this.#rules.text,
+    });
     for (const node of nodes) peers.send(node, said);
     peers.flush();
   }
 
   #note(node: NodeId, said: Announcement | undefined): void {
     const isUnlike = [this.#said.get(node), said].some((each) => each?.rules.isLike(this.#rules) === false);
+    if (said === undefined) this.upgrade.forget(node);
     if (said === undefined) this.#said.delete(node);
     else this.#said.set(node, said);
     this.#survey.forget(node);
@@ -211,9 +228,9 @@ export class Releases {
   }
 }
 
-function shortened(names: readonly string[]): string {
-  const more = names.length > NAMED_MAX ? ` and ${names.length - NAMED_MAX} more` : '';
-  return names.slice(0, NAMED_MAX).join(', ') + more;
+/** Whether every node of the world knows the newest revision. Nodes that one supervisor starts together always do. */
+export function isWorldRevised({ releases }: { readonly releases?: Pick<Releases, 'upgrade'> | undefined }): boolean {
+  return releases?.upgrade.isFinished ?? true;
 }
 
 /**

@@ -95,6 +95,12 @@ export interface FeatureRegistry {
   watch?(changed: () => void): void;
   /** Whether every node knows the wanted rules by now, so that a leader may change them; always when not said. */
   mayChange?(): boolean;
+  /** The log's revision before an entry raises it (`revision.ts`). The default is the newest. */
+  readonly foundingRevision?: number;
+  /** Whether every node knows the newest revision, so that a leader may raise its log to it. */
+  mayRevise?(): boolean;
+  /** Called when an entry or a snapshot has raised the log to the newest revision. */
+  revised?(): void;
   /** Bytes that nobody can guess, for the secret of a log whose features draw chance; absent where no log is led. */
   readonly entropy?: ((count: number) => Uint8Array) | undefined;
   /** Told when this log refuses rules, with the reason; of the same again when a process replays it. */

@@ -58,6 +58,7 @@ import { editsIn } from './personal/edit-rows.ts';
 import { finishEdits } from './personal/retired-rows.ts';
 import { releaseIn } from './removed-goods.ts';
 import { checkStockChange, takenOverBy, withStockRule } from './removed-stock.ts';
+import { REVISE, REVISION, revisionIn, withRevision } from './revision.ts';
 import { SagaStates } from './sagas/saga-states.ts';
 import type { SanctionList } from './sanctions.ts';
 import { argsOf, mayCommand, readable, refusal, valueReply } from './replies.ts';
@@ -148,6 +149,9 @@ class FeatureMachine implements StateMachine {
   #scopes: LogScopes;
   #faults = new Faults();
   #secret: LogSecret | undefined;
+  readonly #foundingRevision: number;
+  /** The revision that an entry has raised the log to, or 0. */
+  #raisedRevision = 0;
   readonly #offer: SecretOffer;
   /** All that its studio has by the code that decides here; `undefined` where no feature of a studio's does. */
   #own: readonly Feature[] | undefined;
@@ -177,7 +181,9 @@ class FeatureMachine implements StateMachine {
     const command: EntryWorkOptions['command'] = (name) => this.#parts.command(name);
     // What the world has by now, copies learn at different entries.
     const homeOf: Surroundings['homeOf'] = (feature, own = this.#own) => here.homeOf(feature, own);
-    const decided = withParts(withGuard({ ...here, homeOf }, this.#zones), () => this.#parts.all);
+    this.#foundingRevision = rules.foundingRevision ?? REVISION;
+    const revised = withRevision({ ...here, homeOf }, () => this.#revision);
+    const decided = withParts(withGuard(revised, this.#zones), () => this.#parts.all);
     this.#here = decided;
     this.#work = new EntryWork({
       here: decided,
@@ -234,7 +240,16 @@ class FeatureMachine implements StateMachine {
     return new Map(this.#parts.all.map((part) => [part.featureVersion.name, savedWhole(part)]));
   }
 
+  get #revision(): number {
+    return Math.max(this.#foundingRevision, this.#raisedRevision);
+  }
+
+  get #isRevisionDue(): boolean {
+    return this.#revision < REVISION && this.#rules.mayRevise?.() === true;
+  }
+
   opening(): Uint8Array | undefined {
+    if (this.#isRevisionDue) return REVISE;
     const change = this.changeTo(this.#wanted);
     return change ?? (this.#drawsChance ? this.#offer.commandFor(this.#secret, this.#timeMs) : undefined);
   }
@@ -251,6 +266,7 @@ class FeatureMachine implements StateMachine {
    * as long as machines are upgraded, or rows did not fit, what both rules understand is decided by those in force.
    */
   isForeign(request: Uint8Array, kind: 'command' | 'query'): boolean {
+    if (kind === 'command' && this.#isRevisionDue) return true;
     const wanted = this.#wanted;
     if (this.#drawsChance && this.#secret === undefined && this.#offer.isMade && this.#mayDraw(request, kind))
       return true;
@@ -347,12 +363,12 @@ class FeatureMachine implements StateMachine {
 
   snapshot(): Uint8Array {
     const parts = this.#parts.save();
-    const head = savedHead(this.#secret, this.#faults);
+    const head = this.#savedHead();
     return head === undefined ? parts : new ByteWriter().raw(head).raw(parts).finish();
   }
 
   *slices(): Slices {
-    const head = savedHead(this.#secret, this.#faults);
+    const head = this.#savedHead();
     const saved = this.#scopes.all.map((scope) => scope.saving());
     const states = new Map<Part, readonly Uint8Array[]>();
     const parts = yield* this.#parts.slices((part, bytes) => states.set(part, bytes));
@@ -360,16 +376,21 @@ class FeatureMachine implements StateMachine {
     return head === undefined ? parts : [head, ...parts];
   }
 
+  #savedHead(): Uint8Array | undefined {
+    return savedHead({ revision: this.#raisedRevision, secret: this.#secret, faults: this.#faults });
+  }
+
   restore(snapshot: Uint8Array): void {
     atOnce(this.restoreInSlices(snapshot));
   }
 
   *restoreInSlices(snapshot: Uint8Array): Loading<undefined> {
-    const { secret, faults, bytes } = headOf(snapshot);
+    const { revision, secret, faults, bytes } = headOf(snapshot);
     const places = new Map<Part, readonly [number, number]>();
     const parts = yield* Parts.load(bytes, this.#rules, this.#here.number, (part, ...place) => {
       places.set(part, place);
     });
+    this.#setRevision(revision);
     this.#secret = secret;
     this.#faults = faults;
     this.#parts = parts;
@@ -424,6 +445,8 @@ class FeatureMachine implements StateMachine {
     if (!mayCommand('service', command)) return refusal('not-allowed', order);
     const to = rulesAskedBy(command, this.featureVersions);
     if (to instanceof InvalidInputError) return refusal('invalid-input', order, to.message);
+    const revision = revisionIn(to);
+    if (revision !== undefined) return this.#revise(revision, order);
     if (areSameVersions(to, this.featureVersions))
       return valueReply(changeRules.value, done({ isChanged: false }), order);
     const before = this.#parts;
@@ -457,6 +480,21 @@ class FeatureMachine implements StateMachine {
     const all = this.space.shown();
     if (all !== undefined) this.#work.effects.notices.push(shownNotice(all, true));
     return valueReply(changeRules.value, done({ isChanged: true }), order);
+  }
+
+  #revise(revision: number, order: number): Uint8Array {
+    const isChanged = revision > this.#revision;
+    if (isChanged) {
+      this.#setRevision(revision);
+      // A scope repeats its steps after an exception, and must not repeat older ones at this revision.
+      for (const scope of this.#scopes.all) scope.replaced();
+    }
+    return valueReply(changeRules.value, done({ isChanged }), order);
+  }
+
+  #setRevision(revision: number): void {
+    this.#raisedRevision = revision;
+    if (revision === REVISION) this.#rules.revised?.();
   }
 
   get #knownSanctions(): SanctionList | undefined {

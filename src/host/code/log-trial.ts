@@ -15,6 +15,7 @@ import { holdings } from '../../system/holdings.ts';
 import { createVersionedMachine, type VersionedMachine } from '../../world/group-machine.ts';
 import { studioFeatures } from '../../world/stock-mark.ts';
 import type { LostValues } from '../../world/tables/renaming.ts';
+import { REVISE } from '../../world/revision.ts';
 
 /** The trial reports progress each time it has replayed this many entries. */
 const SIGN_ENTRIES = 1_000;
@@ -83,9 +84,11 @@ export function tryLog(log: LogToTry): LogTrial | undefined {
   const command = first.machine.opening?.();
   if (command === undefined) return undefined;
   const end = stored === undefined ? { index: 0, timeMs: 0 } : endOfState(stored);
+  // Leaders raise their logs' revision before they change the rules.
+  first.machine.apply({ index: end.index + 1, timeMs: end.timeMs, command: REVISE });
   const change = ({ machine }: VersionedMachine): void => {
     refusal = undefined;
-    machine.apply({ index: end.index + 1, timeMs: end.timeMs, command });
+    machine.apply({ index: end.index + 2, timeMs: end.timeMs, command });
     if (refusal !== undefined) throw new ChangeRefused(refusal);
   };
   const former = first.machine.snapshot();

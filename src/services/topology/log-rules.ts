@@ -99,7 +99,7 @@ function logInsBy(digest: string, studio: StudioCode | undefined): KnownLogIns {
 /** Who hears how a log comes to its rules. */
 export type RulesListener = Pick<
   FeatureRegistry,
-  'mayChange' | 'entropy' | 'refused' | 'settled' | 'crowded' | 'changed' | 'watch'
+  'mayChange' | 'mayRevise' | 'revised' | 'entropy' | 'refused' | 'settled' | 'crowded' | 'changed' | 'watch'
 >;
 
 /** Returns the rules of a group or region. */
@@ -112,6 +112,7 @@ export function logRules(
     studio?.live?.wanted(plan) ?? featureVersionsOf(featuresNamed(plan.features, features), studio?.digest);
   return {
     founding: plan.began ?? foundingOf(wanted),
+    foundingRevision: 0,
     get wanted() {
       return studio?.live?.wanted(plan) ?? wanted;
     },
