@@ -45,6 +45,8 @@ export interface SeenSpace extends PlayerPlaces {
   /** Mostly the same list for players who are close together. */
   thingsNear(region: number, place: Place): readonly Thing[];
   isOverloaded?(region: number): boolean;
+  /** While it's true, no creature gets a turn. */
+  readonly holdsTurns?: boolean;
 }
 
 interface TurningLog {
@@ -102,6 +104,7 @@ export class Turns {
     const isAsked = this.#logs.some(({ machine }) => machine.space.looksAround);
     this.#cancel = this.#clock.wakeAt(nextTickMs(this.#nowMs, isAsked ? LOOK_MS : MEET_MS), () => {
       this.start();
+      if (this.#space.holdsTurns === true) return;
       const untilMs = this.#nowMs + TURNS_MS;
       for (const log of this.#logs) if (log.machine.space.looksAround) this.#look(log, untilMs);
     });

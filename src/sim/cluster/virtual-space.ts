@@ -21,6 +21,8 @@ import { VirtualStays } from './virtual-stays.ts';
 const SIGHT_METRES = 200;
 
 export class VirtualSpace implements CopiedSpace {
+  /** A long `game.pass` sets it between the turns that it gives creatures. */
+  holdsTurns: boolean = false;
   readonly #regions: readonly RegionPlan[];
   readonly #onEarth = new Map<PlayerId, Place>();
   #stays: VirtualStays | undefined;

@@ -41,12 +41,13 @@ import { callFromOutside, type OutsideCall } from '../play/session-calls.ts';
 import { beganAs, worldMadeOf } from '../play/worlds.ts';
 import { ErasureWatch } from './erasure-watch.ts';
 import { positionIn } from './position.ts';
-import { passTime } from './pass-time.ts';
+import { describeThinning, type PassOptions, passTime } from './pass-time.ts';
 import { msOf, type Span, VirtualTime } from './virtual-time.ts';
 import { placeOf, type Region, regionOf, type Victim } from './places.ts';
 import { TestPlayer } from './player.ts';
 import { SanctionWatch } from './sanction-watch.ts';
 import { describeOutcome, describeViolation, Story } from './story.ts';
+import { warn } from './this-process.ts';
 import { WatchedRules } from './watched-rules.ts';
 import { ZoneCheck, type ZoningReport } from './zone-check.ts';
 
@@ -323,11 +324,17 @@ export class SimulatedGame {
   }
 
   /** Time passes, and all that is due by then happens. */
-  async pass(span: Span): Promise<void> {
+  async pass(span: Span, { exact }: PassOptions = {}): Promise<void> {
     this.#mustLive();
     const ms = msOf(span);
     this.#story.happens('world', `${span} pass`);
-    await passTime(this.#judged.cluster, this.#time, ms, this.#erasures);
+    const world = { cluster: this.#judged.cluster, time: this.#time, erasures: this.#erasures, space: this.#space };
+    const thinning = await passTime(world, ms, exact === true);
+    if (thinning !== undefined) {
+      const sentence = describeThinning(span, thinning);
+      this.#story.happens('world', sentence);
+      if (exact === undefined) warn(sentence);
+    }
     this.#throwUnasked();
   }
 

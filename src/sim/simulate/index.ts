@@ -7,12 +7,14 @@ import type { Characters } from '../../client/characters.ts';
 import type { Pending, Stop, WorldCalls } from '../../client/world-calls.ts';
 import type { Feature } from '../../world/feature.ts';
 import { SimulatedGame } from './game.ts';
+import type { PassOptions } from './pass-time.ts';
 import type { Region, Victim } from './places.ts';
 import type { Position } from './position.ts';
 import type { Span } from './virtual-time.ts';
 import { atTestEnd } from './this-process.ts';
 import type { ZoningReport } from './zone-check.ts';
 
+export type { PassOptions } from './pass-time.ts';
 export type { Group, Region, Victim } from './places.ts';
 export type { Position, SeenMap, SeenThing } from './position.ts';
 export type { Span } from './virtual-time.ts';
@@ -64,8 +66,11 @@ export interface Game<World> {
   cut(region: Region): void;
   /** Ends all faults from `kill` and `cut`, and waits until all copies have caught up. */
   heal(): Promise<void>;
-  /** Lets virtual time pass. Everything that becomes due runs at its own time. An erasure may add up to 5 s. */
-  pass(span: Span): Promise<void>;
+  /**
+   * Lets virtual time pass. Everything that becomes due runs at its own time. An erasure may add up to 5 s. In a span of
+   * over 10 minutes, creatures that never rest get fewer turns, and `pass` prints a warning.
+   */
+  pass(span: Span, options?: PassOptions): Promise<void>;
   /** Throws if a guarantee has been broken, or if copies of the world differ. */
   check(): void;
   /** Returns what keeps the world's regions from being split into zones, and the scans of this test's rules so far. */

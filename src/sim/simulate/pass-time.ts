@@ -1,7 +1,8 @@
 // Lets hours or months pass in a simulated world: clocks jump from one piece of due work to the next.
 //
 // `game.ts` calls it. All work happens at its own time and in its order, and only the quiet in between is left out.
-// So one long span gives the same game as many short ones.
+// So one long span gives the same game as many short ones, with one exception. If creatures never rest during a long
+// span, they get fewer turns. Timers, events and sagas stay exact even then.
 import { InvalidInputError } from '../../base/errors.ts';
 import type { StateMachine } from '../../protocols/state-machine.ts';
 import { COMPARE_MS } from '../../services/space/arrivals.ts';
@@ -13,7 +14,10 @@ import { isSagaFeature } from '../../world/sagas/feature.ts';
 import type { ShownRow } from '../../world/shown-rows.ts';
 import type { SpaceRules } from '../../world/space-rules.ts';
 import type { Cluster } from '../cluster/cluster.ts';
+import type { VirtualSpace } from '../cluster/virtual-space.ts';
+import type { MachineClock } from '../machine/queue.ts';
 import type { ErasureWatch } from './erasure-watch.ts';
+import { TurnBudget } from './turn-budget.ts';
 import type { VirtualTime } from './virtual-time.ts';
 
 /** The last of any span passes without a jump: what was due has then reached everybody. */
@@ -27,44 +31,168 @@ const BEAT_MS = 200;
 const MEET_MS = 1_000;
 /** Some seconds of a processor. */
 const STOPS_MAX = 10_000;
+/** Thinned creatures get this many more turns, evenly spread. */
+const THINNED_TURNS = 50;
+/** They get every turn again for the end of the span, so that the test finds them in their usual rhythm. */
+const EXACT_END_MS = 3_000;
 /** Behind all times: what a log does once a second, since its features don't say when, is asked for with it. */
 const FAR_MS = 8_000_000_000_000;
 const PENDING = { name: 'events.pending', shape: pendingEvents };
 const ALL_EVENTS = { committed: Number.MAX_SAFE_INTEGER, busy: [], taken: [] };
 
-/** Throws `InvalidInputError` where work is due so often that the span would take too long. */
-export async function passTime(cluster: Cluster, time: VirtualTime, ms: number, erasures: ErasureWatch): Promise<void> {
-  const clocks = [...cluster.globals.keys(), ...cluster.regions.keys()].map((node) => cluster.machine(node));
-  const nowMs = (): number => clocks[0]?.wallMs ?? 0;
-  const endMs = nowMs() + ms;
-  const runUntil = (atMs: number): Promise<boolean> => time.untilTrue(() => false, atMs - nowMs(), atMs - nowMs());
-  // Primaries must notice arrivals and departures before the clocks jump.
-  if (cluster.world.features.some(({ name }) => name === REGION_VISITS))
-    await runUntil(Math.min(endMs, nowMs() + 2 * COMPARE_MS));
-  // A log without a leader reports no due work, and a jump of the wall clocks doesn't speed up its failover.
-  if (time.failoverMs > 0 && ms > WHOLE_MS) await runUntil(Math.min(endMs - WHOLE_MS, nowMs() + time.failoverMs));
-  for (let stops = 0; endMs - nowMs() > WHOLE_MS; stops++) {
-    if (stops === STOPS_MAX) throw tooMuchWork(endMs - nowMs());
-    await untilQuiet(cluster, time, nowMs, endMs - WHOLE_MS);
+/** The options of `game.pass`. */
+export interface PassOptions {
+  /**
+   * With `true`, creatures get every turn even in a long span, which can take minutes. With `false`, a long span may thin
+   * out their turns without printing a warning.
+   */
+  readonly exact?: boolean;
+}
+
+export interface PassingWorld {
+  readonly cluster: Cluster;
+  readonly time: VirtualTime;
+  readonly erasures: ErasureWatch;
+  readonly space: Pick<VirtualSpace, 'holdsTurns'>;
+}
+
+/** Creatures got every turn for `afterMs`, and then one in `everyMs`. */
+export interface Thinning {
+  readonly afterMs: number;
+  readonly everyMs: number;
+}
+
+/**
+ * Returns how creatures' turns were thinned out, if they were. `isExact` forbids that. Throws `InvalidInputError` where
+ * work is due so often that the span would take too long.
+ */
+export function passTime(world: PassingWorld, ms: number, isExact: boolean): Promise<Thinning | undefined> {
+  return new Passage(world, ms).run(isExact);
+}
+
+class Passage {
+  readonly #world: PassingWorld;
+  readonly #clocks: readonly MachineClock[];
+  readonly #beganMs: number;
+  readonly #endMs: number;
+  #jumpedMs = 0;
+  #stops = 0;
+
+  constructor(world: PassingWorld, ms: number) {
+    const { cluster } = world;
+    this.#world = world;
+    this.#clocks = [...cluster.globals.keys(), ...cluster.regions.keys()].map((node) => cluster.machine(node));
+    this.#beganMs = this.#nowMs;
+    this.#endMs = this.#beganMs + ms;
+  }
+
+  async run(isExact: boolean): Promise<Thinning | undefined> {
+    const { cluster, time, erasures } = this.#world;
+    const lastMs = this.#endMs - WHOLE_MS;
+    // Primaries must notice arrivals and departures before the clocks jump.
+    if (cluster.world.features.some(({ name }) => name === REGION_VISITS))
+      await this.#runUntil(Math.min(this.#endMs, this.#nowMs + 2 * COMPARE_MS));
+    // A log without a leader reports no due work, and a jump of the wall clocks doesn't speed up its failover.
+    if (time.failoverMs > 0 && lastMs > this.#beganMs)
+      await this.#runUntil(Math.min(lastMs, this.#nowMs + time.failoverMs));
+    const budget = new TurnBudget(this.#beganMs, this.#endMs);
+    let thinning: Thinning | undefined;
+    while (this.#nowMs < lastMs) {
+      const ranMs = this.#ranMs;
+      const { isTurn, mayMeet } = await this.#toNextStop(lastMs);
+      if (isExact || !isTurn) this.#countStop();
+      if (!isExact && (isTurn || mayMeet) && !budget.spend(this.#ranMs - ranMs, this.#nowMs))
+        thinning ??= await this.#passThinned();
+    }
+    await time.untilTrue(() => this.#nowMs >= this.#endMs, WHOLE_MS);
     await erasures.finishNew();
-    const beganMs = nowMs();
-    const untilMs = Math.min(endMs - WHOLE_MS, ...duesOf(cluster).filter((dueMs) => dueMs > beganMs));
-    if (untilMs <= beganMs) break;
-    const meetable = spacesOf(cluster).flatMap((space) => space.meetable());
-    if (meetable.length > 0) {
+    return thinning;
+  }
+
+  /** Finishes the work that is due now, and goes to the next. Returns what creatures had to do with this stop. */
+  async #toNextStop(lastMs: number): Promise<{ readonly isTurn: boolean; readonly mayMeet: boolean }> {
+    const { cluster, erasures, space } = this.#world;
+    await this.#untilQuiet(lastMs);
+    await erasures.finishNew();
+    const beganMs = this.#nowMs;
+    const untilMs = Math.min(lastMs, ...duesOf(this.#world).filter((dueMs) => dueMs > beganMs));
+    const meetable = space.holdsTurns ? [] : spacesOf(cluster).flatMap((rules) => rules.meetable());
+    const stop = { isTurn: turnsOf(this.#world).some((dueMs) => dueMs <= untilMs), mayMeet: meetable.length > 0 };
+    if (untilMs <= beganMs) return stop;
+    if (stop.mayMeet) {
       // A meeting has no time that is known beforehand. So the primary looks once after all rows have come to rest.
       const lookedMs = Math.max(beganMs, restsAtMs(meetable)) + MEET_MS + BEAT_MS;
-      const before = outlookOf(cluster);
-      await runUntil(Math.min(untilMs, lookedMs));
-      if (nowMs() >= untilMs || outlookOf(cluster) !== before) continue;
+      const before = outlookOf(this.#world);
+      await this.#runUntil(Math.min(untilMs, lookedMs));
+      if (this.#nowMs >= untilMs || outlookOf(this.#world) !== before) return stop;
     }
-    const stepMs = meetable.length > 0 ? MEET_MS : BEAT_MS;
-    const jumpMs = Math.floor((untilMs - nowMs()) / stepMs) * stepMs;
-    for (const clock of clocks) clock.jumpWall(jumpMs);
-    await runUntil(untilMs);
+    const stepMs = stop.mayMeet ? MEET_MS : BEAT_MS;
+    const jumpMs = Math.floor((untilMs - this.#nowMs) / stepMs) * stepMs;
+    for (const clock of this.#clocks) clock.jumpWall(jumpMs);
+    this.#jumpedMs += jumpMs;
+    await this.#runUntil(untilMs);
+    return stop;
   }
-  await time.untilTrue(() => nowMs() >= endMs, WHOLE_MS);
-  await erasures.finishNew();
+
+  /** Creatures wait between their turns, even at the stops for timers. Otherwise each turn could set the next timer. */
+  async #passThinned(): Promise<Thinning | undefined> {
+    const { space } = this.#world;
+    const [fromMs, lastMs] = [this.#nowMs, this.#endMs - EXACT_END_MS];
+    const everyMs = Math.ceil((lastMs - fromMs) / THINNED_TURNS / BEAT_MS) * BEAT_MS;
+    if (everyMs <= BEAT_MS) return undefined;
+    while (this.#nowMs < lastMs) {
+      const nextMs = Math.min(lastMs, this.#nowMs + everyMs);
+      // Each primary looks in the first half of this beat. Its log applies the turns in the second half.
+      await this.#runUntil(this.#nowMs + BEAT_MS / 2);
+      space.holdsTurns = true;
+      try {
+        await this.#runUntil(this.#nowMs + BEAT_MS / 2);
+        while (this.#nowMs < nextMs) {
+          await this.#toNextStop(nextMs);
+          if (this.#nowMs < nextMs) this.#countStop();
+        }
+      } finally {
+        space.holdsTurns = false;
+      }
+    }
+    return { afterMs: fromMs - this.#beganMs, everyMs };
+  }
+
+  /** Waits for work that is due now. Sagas get more time while they advance, because a jump would make them expire. */
+  async #untilQuiet(lastMs: number): Promise<void> {
+    const { cluster, time } = this.#world;
+    const steps = (): string => openSteps(cluster, this.#nowMs).join();
+    for (let before = steps(); ; before = steps()) {
+      const isQuiet = await time.untilTrue(() => !isBusy(this.#world, this.#nowMs), DO_MS_MAX, LOOK_MS);
+      if (isQuiet || steps() === before || this.#nowMs >= lastMs) return;
+    }
+  }
+
+  #countStop(): void {
+    if (++this.#stops > STOPS_MAX) throw tooMuchWork(this.#endMs - this.#nowMs);
+  }
+
+  #runUntil(atMs: number): Promise<boolean> {
+    return this.#world.time.untilTrue(() => false, atMs - this.#nowMs, atMs - this.#nowMs);
+  }
+
+  get #nowMs(): number {
+    return this.#clocks[0]?.wallMs ?? 0;
+  }
+
+  /** A clock that leaves out the jumps. */
+  get #ranMs(): number {
+    return this.#nowMs - this.#jumpedMs;
+  }
+}
+
+/** Tells a test's author what a thinned span has left out, and how to choose. */
+export function describeThinning(span: string, { afterMs, everyMs }: Thinning): string {
+  const [afterS, everyS] = [afterMs, everyMs].map((ms) => Math.ceil(ms / 1_000));
+  return (
+    `game.pass('${span}') thinned out creatures' turns and meetings: after ${afterS} s, each creature got one turn ` +
+    `in ${everyS} s at most. Timers ran on time. Add { exact: true } for every turn, or { exact: false } to accept this.`
+  );
 }
 
 function tooMuchWork(leftMs: number): InvalidInputError {
@@ -72,15 +200,6 @@ function tooMuchWork(leftMs: number): InvalidInputError {
   return new InvalidInputError(
     `work was due ${STOPS_MAX} times, and ${leftS} s are left of what was to pass: pass less at once`,
   );
-}
-
-/** Waits for work that is due now. Sagas get more time while they advance, because a jump would make them expire. */
-async function untilQuiet(cluster: Cluster, time: VirtualTime, nowMs: () => number, endMs: number): Promise<void> {
-  const steps = (): string => openSteps(cluster, nowMs()).join();
-  for (let before = steps(); ; before = steps()) {
-    const isQuiet = await time.untilTrue(() => !isBusy(cluster, nowMs()), DO_MS_MAX, LOOK_MS);
-    if (isQuiet || steps() === before || nowMs() >= endMs) return;
-  }
 }
 
 /** Names the steps of sagas that wait for an answer. */
@@ -94,17 +213,21 @@ function openSteps(cluster: Cluster, nowMs: number): readonly string[] {
 }
 
 /** Whether work is due now, or an event or a saga's step is on its way. */
-function isBusy(cluster: Cluster, nowMs: number): boolean {
-  if (duesOf(cluster).some((dueMs) => dueMs <= nowMs) || openSteps(cluster, nowMs).length > 0) return true;
+function isBusy(world: PassingWorld, nowMs: number): boolean {
+  const { cluster } = world;
+  if (duesOf(world).some((dueMs) => dueMs <= nowMs) || openSteps(cluster, nowMs).length > 0) return true;
   const asked = serviceQuery(PENDING, ALL_EVENTS);
   return leadersOf(cluster).some((machine) => serviceValue(PENDING, machine.query(asked, 0, nowMs))?.[0] !== undefined);
 }
 
 /** When each log has its next work, and each feature the next turn of a creature. */
-function duesOf(cluster: Cluster): readonly number[] {
-  const timers = leadersOf(cluster).flatMap((machine) => machine.dueMs?.(FAR_MS) ?? []);
-  const turns = spacesOf(cluster).flatMap((space) => space.turnsDueMs());
-  return [...timers, ...turns].filter((dueMs) => dueMs < FAR_MS);
+function duesOf(world: PassingWorld): readonly number[] {
+  const timers = leadersOf(world.cluster).flatMap((machine) => machine.dueMs?.(FAR_MS) ?? []);
+  return [...timers, ...turnsOf(world)].filter((dueMs) => dueMs < FAR_MS);
+}
+
+function turnsOf({ cluster, space }: PassingWorld): readonly number[] {
+  return space.holdsTurns ? [] : spacesOf(cluster).flatMap((rules) => rules.turnsDueMs());
 }
 
 /** When the last of these rows stops walking. */
@@ -114,8 +237,8 @@ function restsAtMs(rows: readonly ShownRow[]): number {
 }
 
 /** Changes if a meeting has led to more work, or has moved a row. */
-function outlookOf(cluster: Cluster): string {
-  return JSON.stringify([duesOf(cluster), spacesOf(cluster).map((space) => space.meetable())]);
+function outlookOf(world: PassingWorld): string {
+  return JSON.stringify([duesOf(world), spacesOf(world.cluster).map((space) => space.meetable())]);
 }
 
 /** The state machine of each log that has a leader. */

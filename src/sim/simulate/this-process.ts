@@ -25,6 +25,11 @@ export function atTestEnd(run: (thrown: unknown) => void): void {
   test.after(() => run(test.error?.cause ?? test.error ?? undefined));
 }
 
+/** Prints a warning where every test runner shows it. */
+export function warn(sentence: string): void {
+  process.emitWarning(sentence, 'BlueMarbleWarning');
+}
+
 const guards = guardsOf(globalThis);
 let isGuarded = false;
 

@@ -1,9 +1,11 @@
-// One long `game.pass` gives the same game as many short ones.
+// One long `game.pass` gives the same game as many short ones, unless it says that it has thinned out turns.
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { event, feature, flat, t, table, world } from 'bluemarble';
+import { call, event, feature, flat, t, table, world } from 'bluemarble';
 import { done, nothing, saga, type SagaEnded, sagaFeature } from 'bluemarble/feature';
-import { type AnyCalls, simulate } from 'bluemarble/test';
+import { type AnyCalls, type PassOptions, simulate, type Span } from 'bluemarble/test';
+import { TurnBudget } from '../../../src/sim/simulate/turn-budget.ts';
+import { untilNight } from '../../support/nightly.ts';
 
 const SPLITS = [
   [10, '1 s'],
@@ -42,13 +44,13 @@ const town = feature('linearizable', { heard: table({ id: t.id, atMs: t.int }) }
   .queries({ times: ({ heard }) => heard.all().map(({ atMs }) => atMs) });
 
 /** For each way to split 10 seconds, the times at which something happened. */
-async function timesAfter(call: 'wolf' | 'scout' | 'bell'): Promise<readonly (readonly number[])[]> {
+async function timesAfter(name: 'wolf' | 'scout' | 'bell'): Promise<readonly (readonly number[])[]> {
   const runs: (readonly number[])[] = [];
   for (const [times, span] of SPLITS) {
     const run = await simulate(world({ field, town }), {}, async (game) => {
       const ann = await game.player('ann', 'eu');
       ann.position.enter(flat(1, 0));
-      await ann.field[call]().orThrow();
+      await ann.field[name]().orThrow();
       for (let time = 0; time < times; time++) await game.pass(span);
       return [...(await ann.field.times().orThrow()), ...(await ann.town.times().orThrow())];
     });
@@ -129,3 +131,69 @@ for (const fault of ['kill', 'cut'] as const) {
       assert.deepEqual(await ann.herd.steps(null, { region: 'eu' }).orThrow(), [10]);
     }));
 }
+
+const swamp = feature('regional', {
+  snakes: table({ id: t.id, place: t.place.seen, everyMs: t.int, turns: t.int, turnsAt: t.time }),
+  poisons: table({ id: t.id, endsAt: t.time }),
+  ended: table({ id: t.id, lateMs: t.int }),
+})
+  .commands({
+    hatch: call({ takes: { everyMs: t.int } }, ({ snakes, poisons, now }, { everyMs }) => {
+      snakes.insert({ place: flat(0, 0), everyMs, turns: 0, turnsAt: now });
+      poisons.insert({ endsAt: now + 3_600_000 });
+    }),
+  })
+  .at(
+    'snakes.turnsAt',
+    ({ snakes, poisons, now }, { id, everyMs, turns }) => {
+      snakes.update(id, { turns: turns + 1, turnsAt: now + everyMs });
+      poisons.insert({ endsAt: now + 700 });
+    },
+    { sees: 5 },
+  )
+  .at('poisons.endsAt', ({ poisons, ended, now }, { id, endsAt }) => {
+    poisons.delete(id);
+    ended.insert({ lateMs: now - endsAt });
+  })
+  .queries({
+    counts: ({ snakes, poisons, ended, now }) => ({
+      turns: snakes.all()[0]?.turns ?? 0,
+      lateMs: Math.max(...ended.all().map(({ lateMs }) => lateMs), ...poisons.all().map(({ endsAt }) => now - endsAt)),
+    }),
+  });
+
+function snakeAfter(everyMs: number, span: Span, options?: PassOptions) {
+  return simulate(world({ swamp }, { stock: [] }), {}, async (game) => {
+    const ann = await game.player('ann');
+    await ann.swamp.hatch({ everyMs }).orThrow();
+    await game.pass(span, options);
+    return { ...(await ann.swamp.counts().orThrow()), isThinned: game.timeline.includes('thinned out') };
+  });
+}
+
+test('a long span thins out the turns of a restless creature, says so, and runs every timer on time', async (context) => {
+  const warned = context.mock.method(process, 'emitWarning', () => {});
+  for (const run of [await snakeAfter(500, '61 min'), await snakeAfter(500, '28 d', { exact: false })])
+    assert.ok(run.isThinned && run.turns > 80 && run.turns < 300 && run.lateMs <= 200, JSON.stringify(run));
+  assert.equal(warned.mock.callCount(), 1);
+  assert.match(String(warned.mock.calls[0]?.arguments[0]), /'61 min'.* thinned out .* exact: true/);
+});
+
+test('a creature that seldom acts gets every turn of a long span', async () => {
+  const { turns, isThinned } = await snakeAfter(3_600_000, '7 d');
+  assert.deepEqual([turns, isThinned], [168, false]);
+});
+
+test('a span of ten minutes is never thinned out', () => {
+  const isAfforded = (spanMs: number): boolean => {
+    const budget = new TurnBudget(0, spanMs);
+    return Array.from({ length: 6_000 }, (_, stop) => budget.spend(100, 100 * (stop + 1))).every(Boolean);
+  };
+  assert.deepEqual([isAfforded(600_000), isAfforded(601_000)], [true, false]);
+});
+
+test('a test can ask for every turn of a long span', { skip: untilNight }, async () => {
+  assert.equal((await snakeAfter(200, '11 min', { exact: false })).isThinned, true);
+  const { turns, isThinned } = await snakeAfter(200, '11 min', { exact: true });
+  assert.deepEqual([turns, isThinned], [3_300, false]);
+});
