@@ -8,7 +8,7 @@ import { ByteReader, ByteWriter } from '../base/bytes.ts';
 import { LAT_MAX, LON_HALF_TURN } from '../base/earth.ts';
 import { InvalidInputError } from '../base/errors.ts';
 import type { Place } from './calls.ts';
-import { type CellNews, readCells, readNews, type Thing, type WatchedCell, writeCells, writeNews } from './things.ts';
+import { type CellNews, readCells, readNews, type WatchedCell, writeCells, writeNews } from './things.ts';
 import { isZoneMessage, layoutOfKind, ZONE_KINDS, type ZoneMessage } from './zone-space.ts';
 
 /** Of one `present` message: a gateway with more players sends several. */
@@ -113,43 +113,6 @@ export type SpaceMessage =
   // Between regions.
   /** Avatars near the edge of region `from`, in the bytes of a tick frame. */
   | { readonly kind: 'ghosts'; readonly from: number; readonly bytes: Uint8Array };
-
-/** Of one `things` message, about: a frame between nodes holds several times as much. */
-const THINGS_BYTES: number = 256 * 1024;
-
-/**
- * News of cells in as many messages as they need: a link ends at a frame that is too long. A cell whose things are in several has
- * its version only with the last one, and another one with each before, so that it is asked for again if any is lost.
- */
-export function thingsMessages(cells: readonly CellNews[]): readonly SpaceMessage[] {
-  const messages: CellNews[][] = [[]];
-  let bytes = 0;
-  for (const news of cells) {
-    let { from } = news;
-    let unfinished = news.version;
-    for (let next = 0; next === 0 || next < news.put.length;) {
-      const first = next;
-      while (next < news.put.length && bytes < THINGS_BYTES) bytes += thingBytes(news.put[next++]);
-      const isLast = next >= news.put.length;
-      const version = isLast ? news.version : --unfinished;
-      messages
-        .at(-1)
-        ?.push({ ...news, from, version, put: news.put.slice(first, next), gone: isLast ? news.gone : [] });
-      from = version;
-      if (bytes >= THINGS_BYTES) {
-        messages.push([]);
-        bytes = 0;
-      }
-      if (isLast) break;
-    }
-  }
-  return messages.filter((part) => part.length > 0).map((part) => ({ kind: 'things', cells: part }));
-}
-
-/** At most: a character may take three bytes. */
-function thingBytes(thing: Thing | undefined): number {
-  return thing === undefined ? 0 : 64 + 3 * (thing.of.length + thing.key.length + thing.row.length);
-}
 
 const KINDS = [
   'enter',

@@ -39,8 +39,8 @@ export interface WatchedCell {
 
 /** Cells of one message: a gateway that looks at more sends several. */
 export const WATCHED_CELLS_MAX = 4_096;
-/** Of a cell: no viewer is shown more of one. */
-export const CELL_THINGS_MAX = 400;
+/** The things of one cell in one message. A fuller cell travels in parts: see `cell-parts.ts`. */
+export const PART_THINGS_MAX = 400;
 /** Characters of a thing's columns, as JSON. */
 export const SEEN_ROW_MAX = 2_048;
 const NAME_BYTES_MAX = 256;
@@ -86,7 +86,7 @@ export function readNews(reader: ByteReader): readonly CellNews[] {
     const cell = reader.varint();
     const isWhole = reader.u8() === 1;
     const [from, version] = [reader.varint(), reader.varint()];
-    const put = listOf(reader, CELL_THINGS_MAX, () => ({
+    const put = listOf(reader, PART_THINGS_MAX, () => ({
       of: reader.text(NAME_BYTES_MAX),
       key: reader.text(KEY_BYTES_MAX),
       place: spot.decode(reader),

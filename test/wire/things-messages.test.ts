@@ -2,9 +2,10 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { nodeId, playerId } from '../../src/base/id.ts';
+import { thingsMessages } from '../../src/wire/cell-parts.ts';
 import { FRAME_BYTES_MAX } from '../../src/wire/frame.ts';
-import { decodeSpaceMessage, encodeSpaceMessage, thingsMessages } from '../../src/wire/space.ts';
-import { CELL_THINGS_MAX, type CellNews, decodeThings, thingId } from '../../src/wire/things.ts';
+import { decodeSpaceMessage, encodeSpaceMessage } from '../../src/wire/space.ts';
+import { type CellNews, decodeThings, thingId } from '../../src/wire/things.ts';
 import { Scenes } from '../../src/world/space/scenes.ts';
 import { Things } from '../../src/world/space/things.ts';
 import { degrees } from '../world/space/earth.ts';
@@ -46,12 +47,12 @@ class Pair {
 
 const thing = (key: number, row: string) => ({ of: 'wolves.wolves', key: String(key), place: { ...HOME, up: 0 }, row });
 
-test('of a thousand creatures in one place players see four hundred, and all others once these are gone', () => {
+test('players see all of a thousand creatures in one place', () => {
   const pair = new Pair();
   pair.scenes.stands(ANN, HOME);
   for (let key = 1; key <= 1_000; key++) pair.things.put(thing(key, '{"health":10}'), 0);
   pair.turn();
-  assert.equal(pair.seen(), CELL_THINGS_MAX);
+  assert.equal(pair.seen(), 1_000);
   for (let key = 1; key <= 950; key++) pair.things.remove(thingId(thing(key, '')));
   pair.turn();
   assert.equal(pair.seen(), 50);
@@ -73,7 +74,55 @@ test('much news goes in several messages, and what was lost of it comes again', 
 });
 
 test('small news of many cells stands in one message', () => {
-  const cells = Array.from({ length: 50 }, (_, cell): CellNews => ({ cell, from: 5, version: 9, put: [], gone: ['wolves.wolves 1'] }));
+  const cells = Array.from({ length: 50 }, (_, cell): CellNews => ({
+    cell,
+    from: 5,
+    version: 9,
+    put: [],
+    gone: ['wolves.wolves 1'],
+  }));
   assert.deepEqual(thingsMessages(cells), [{ kind: 'things', cells }]);
   assert.deepEqual(thingsMessages([]), []);
+});
+
+test('a full cell that is sent again changes nothing for players, whichever part is lost', () => {
+  const pair = new Pair();
+  pair.scenes.stands(ANN, HOME);
+  for (let key = 1; key <= 1_000; key++) pair.things.put(thing(key, '{}'), 0);
+  pair.turn();
+  pair.seen();
+  pair.things.remove(thingId(thing(7, '')));
+  pair.turn(() => false);
+  for (const lost of [0, 1, 2]) {
+    pair.turn((message) => message !== lost);
+    assert.deepEqual([...pair.scenes.take(0)], []);
+  }
+  pair.turn();
+  const frames = [...pair.scenes.take(0)].flatMap((each) => each.frames).map((frame) => decodeThings(frame, 0));
+  assert.deepEqual(
+    frames.map(({ things, gone }) => [things.length, gone.length]),
+    [[0, 1]],
+  );
+});
+
+test('the parts of a cell follow each other as changes, so a gateway of an earlier release takes them', () => {
+  const put = Array.from({ length: 900 }, (_, key) => thing(key, '{}'));
+  const messages = thingsMessages([{ cell: 1, from: undefined, version: 50, put, gone: [] }]);
+  assert.deepEqual(
+    messages.map(
+      (each) => each.kind === 'things' && each.cells.map((part) => [part.from, part.version, part.put.length]),
+    ),
+    [[[undefined, 49, 400]], [[49, 48, 400]], [[48, 50, 100]]],
+  );
+});
+
+test('any number of gone things or of cells fits into messages that a link carries', () => {
+  const news = { cell: 1, from: 5, version: 900_000, put: [], gone: [] };
+  const gone = Array.from({ length: 120_000 }, (_, key) => thingId(thing(key, '')));
+  const cells = Array.from({ length: 5_000 }, (_, cell) => ({ ...news, cell: cell + 2 }));
+  for (const message of thingsMessages([{ ...news, gone }, ...cells])) {
+    const bytes = encodeSpaceMessage(message);
+    assert.ok(bytes.length < FRAME_BYTES_MAX / 2);
+    assert.equal(decodeSpaceMessage(bytes).kind, 'things');
+  }
 });

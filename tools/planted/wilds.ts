@@ -97,9 +97,9 @@ export const inScenes: readonly PlantedFault[] = [
     changes: [
       {
         file: 'world/space/scenes.ts',
-        from: `    view.fresh.add(player);
+        from: `    else view.fresh.add(player);
     this.#viewOf.set(player, view);`,
-        to: `    (former === undefined ? view.fresh : view.settled).add(player);
+        to: `    else (former === undefined ? view.fresh : view.settled).add(player);
     this.#viewOf.set(player, view);`,
       },
     ],

@@ -10,11 +10,13 @@ import type { Place } from '../../wire/calls.ts';
 import type { SpaceMessage } from '../../wire/space.ts';
 import { encodeThings, type Thing, thingId } from '../../wire/things.ts';
 import { type ShownRow, SHOWN_PUSH } from '../../world/shown-rows.ts';
+import { nearestFirst } from '../../world/space/nearest-frames.ts';
 import { Scenes } from '../../world/space/scenes.ts';
 import { DEFAULT_SIGHT_METRES } from '../../world/space/region.ts';
 import type { Territory } from '../../world/space/territory.ts';
 import { Things } from '../../world/space/things.ts';
 import { PlacedThings } from './placed-things.ts';
+import { ThingsOutbox } from './things-outbox.ts';
 import type { RegionPlan } from '../topology/topology.ts';
 
 /** Players are sent what has changed so often. */
@@ -25,9 +27,14 @@ const GATHER_MS = 20;
 const ASK_ALL_MS = 1_000;
 /** Rows of a region that are taken over at once when its primary begins: a few milliseconds. */
 const ROWS_AT_ONCE = 5_000;
-/** Frames that wait for a player's link. A player who is farther behind is sent everything anew. */
+/**
+ * This many frames may wait for a player's link, besides twice the largest batch. So a scene of any size arrives. A
+ * player who is farther behind is sent everything again.
+ */
 const UNSENT_MAX = 128;
-/** Things that an onlooker is shown: they fit into a frame. */
+/** A link that has taken some of its frames is offered more after this time. */
+const OFFER_AGAIN_MS = 10;
+/** The dashboard's magnifier draws this many of the nearest things. They fit into a frame. */
 const LOOKED_AT_MAX = 60;
 
 /** A player's link. */
@@ -53,10 +60,18 @@ export interface SightsOptions {
   placeOf(player: PlayerId): Place | undefined;
 }
 
+/** The frames that a link had no room for. */
+interface Unsent {
+  readonly frames: Uint8Array[];
+  /** The most frames that came at once. */
+  largestBatch: number;
+}
+
 /** A region whose primary is here. */
 interface OwnRegion {
   readonly region: number;
   readonly things: Things;
+  readonly outbox: ThingsOutbox;
   /** Rows that are to be shown, the next one first. */
   rows: ShownRow[];
   expiredAtMs: number;
@@ -71,11 +86,12 @@ export class Sights {
   readonly #scenes: Scenes;
   readonly #viewers = new Map<PlayerId, SceneViewer>();
   /** What a link had no room for: it takes only a few frames at once. */
-  readonly #unsent = new Map<PlayerId, readonly Uint8Array[]>();
+  readonly #unsent = new Map<PlayerId, Unsent>();
   readonly #own = new Map<number, OwnRegion>();
   readonly #gathering = new Map<number, () => void>();
   #askedAllAtMs = Number.NEGATIVE_INFINITY;
   #haveTilesMoved = false;
+  #cancelOffer: (() => void) | undefined;
   #cancelShow: (() => void) | undefined;
 
   constructor(options: SightsOptions) {
@@ -117,7 +133,10 @@ export class Sights {
     for (const { push, value } of notices) {
       if (push !== SHOWN_PUSH) continue;
       const { isAll, rows } = value as { readonly isAll: boolean; readonly rows: readonly ShownRow[] };
-      if (isAll) this.#own.set(region, this.#begun(region));
+      if (isAll) {
+        this.closed(region);
+        this.#own.set(region, this.#begun(region));
+      }
       const own = this.#own.get(region);
       // One by one: all rows of a region are more than a call takes.
       if (own !== undefined) for (const row of rows) own.rows.push(row);
@@ -128,6 +147,7 @@ export class Sights {
 
   /** Another node has the region now. */
   closed(region: number): void {
+    this.#own.get(region)?.outbox.stop();
     this.#own.delete(region);
   }
 
@@ -144,13 +164,10 @@ export class Sights {
   /** One frame of what is near a player of a region here, for somebody who looks on. */
   lookAt(region: number, player: PlayerId): readonly Uint8Array[] {
     const place = this.#o.standsIn(region, player);
-    const put =
-      place === undefined
-        ? []
-        : this.around(region, place)
-            .slice(0, LOOKED_AT_MAX)
-            .map((thing, at) => ({ number: at + 1, thing }));
-    return encodeThings({ isAll: true, put, gone: [] }, this.#o.clock.wallMs()).slice(0, 1);
+    const nowMs = this.#o.clock.wallMs();
+    const all = place === undefined ? [] : this.around(region, place).map((thing, at) => ({ number: at + 1, thing }));
+    const put = place === undefined ? [] : nearestFirst(all, place, nowMs).slice(0, LOOKED_AT_MAX);
+    return encodeThings({ isAll: true, put, gone: [] }, nowMs).slice(0, 1);
   }
 
   received(from: NodeId, region: number, message: SpaceMessage): void {
@@ -158,12 +175,15 @@ export class Sights {
     const own = this.#own.get(region);
     // Until all rows are there a gateway gets no answer, and asks again.
     if (message.kind !== 'watch-things' || own === undefined || own.rows.length > 0) return;
-    own.things.watched(from, message.cells, this.#nowMs);
+    if (own.outbox.isBusy(from)) own.things.stillWatched(from, message.cells, this.#nowMs);
+    else own.things.watched(from, message.cells, this.#nowMs);
     this.#send(region, own);
   }
 
   stop(): void {
     this.#cancelShow?.();
+    this.#cancelOffer?.();
+    for (const { outbox } of this.#own.values()) outbox.stop();
     for (const cancel of this.#gathering.values()) cancel();
   }
 
@@ -175,6 +195,7 @@ export class Sights {
     return {
       region: number,
       things: new Things(sightMetres, clock.wallMs() * 1_000),
+      outbox: new ThingsOutbox(clock, (gateway, message) => this.#o.toGateway(gateway, number, message)),
       rows: [],
       expiredAtMs: this.#nowMs,
       avatars: new Map(),
@@ -245,8 +266,7 @@ export class Sights {
       own.things.walk(this.#o.clock.wallMs());
       this.#follow(region, own);
     }
-    for (const [gateway, cells] of own.things.take(this.#o.clock.wallMs()))
-      this.#o.toGateway(gateway, region, { kind: 'things', cells });
+    for (const [gateway, cells] of own.things.take(this.#o.clock.wallMs())) own.outbox.add(gateway, cells);
   }
 
   #showSoon(): () => void {
@@ -265,25 +285,43 @@ export class Sights {
       else this.#scenes.stands(player, place);
     }
     this.#ask();
-    for (const [player, frames] of this.#unsent) this.#offer(player, frames);
-    for (const { frames, players } of this.#scenes.take(this.#nowMs)) {
-      for (const player of players) {
-        const unsent = this.#unsent.get(player);
-        if (unsent === undefined) this.#offer(player, frames);
-        else if (unsent.length < UNSENT_MAX) this.#unsent.set(player, [...unsent, ...frames]);
-        else {
-          this.#unsent.delete(player);
-          this.#scenes.missed(player);
-        }
-      }
+    this.#offerUnsent();
+    for (const { frames, players } of this.#scenes.take(this.#nowMs))
+      for (const player of players) this.#sendFrames(player, frames);
+  }
+
+  #sendFrames(player: PlayerId, frames: readonly Uint8Array[]): void {
+    const unsent = this.#unsent.get(player);
+    if (unsent === undefined) {
+      const taken = this.#offer(player, frames);
+      if (taken < frames.length) this.#unsent.set(player, { frames: frames.slice(taken), largestBatch: frames.length });
+    } else if (unsent.frames.length < UNSENT_MAX + 2 * unsent.largestBatch) {
+      for (const frame of frames) unsent.frames.push(frame);
+      unsent.largestBatch = Math.max(unsent.largestBatch, frames.length);
+    } else {
+      this.#unsent.delete(player);
+      this.#scenes.missed(player);
     }
   }
 
-  #offer(player: PlayerId, frames: readonly Uint8Array[]): void {
+  #offerUnsent(): void {
+    for (const [player, { frames }] of this.#unsent) {
+      frames.splice(0, this.#offer(player, frames));
+      if (frames.length === 0) this.#unsent.delete(player);
+    }
+  }
+
+  /** Returns how many frames the player's link has taken. */
+  #offer(player: PlayerId, frames: readonly Uint8Array[]): number {
     const viewer = this.#viewers.get(player);
     const refused = frames.findIndex((frame) => viewer?.offer(frame) === false);
-    if (refused >= 0) this.#unsent.set(player, frames.slice(refused));
-    else this.#unsent.delete(player);
+    if (refused > 0) {
+      this.#cancelOffer ??= this.#o.clock.wakeAt(this.#nowMs + OFFER_AGAIN_MS, () => {
+        this.#cancelOffer = undefined;
+        this.#offerUnsent();
+      });
+    }
+    return refused < 0 ? frames.length : refused;
   }
 
   #leaves(player: PlayerId): void {

@@ -14,7 +14,7 @@ import { joinedMapViews } from '../../wire/joined-map-views.ts';
 import type { MapsQuestion, MapViews } from '../../wire/map-views.ts';
 import { NO_REGION } from '../../wire/connections.ts';
 import { encodePeerMessage } from '../../wire/peer.ts';
-import { decodeSpaceMessage, encodeSpaceMessage, type SpaceMessage, thingsMessages } from '../../wire/space.ts';
+import { decodeSpaceMessage, encodeSpaceMessage, type SpaceMessage } from '../../wire/space.ts';
 import type { SpaceStatus } from '../../wire/status.ts';
 import { MAPS_ORIGIN, type OpenMap, type Terrain } from '../../world/maps/terrain.ts';
 import { regionAt } from '../../world/space/region-map.ts';
@@ -119,10 +119,7 @@ export class Spaces {
         const primary = this.#primaries.get(region);
         if (primary !== undefined) this.#toAlike(primary, region, message);
       },
-      toGateway: (gateway, region, message) => {
-        for (const part of message.kind === 'things' ? thingsMessages(message.cells) : [message])
-          this.#toAlike(gateway, region, part);
-      },
+      toGateway: (gateway, region, message) => this.#toAlike(gateway, region, message),
       standsIn: (region, player) => this.#spaces.get(region)?.placeOf(player),
       playersIn: (region) => this.#spaces.get(region)?.placed() ?? [],
       placeOf: (player) => this.presences.placeOf(player),

@@ -10,10 +10,10 @@
 import { distanceMm } from '../../base/earth.ts';
 import type { PlayerId } from '../../base/id.ts';
 import type { Place } from '../../wire/calls.ts';
+import { CellParts } from '../../wire/cell-parts.ts';
 import { placeAt, spotFrom, WAY_METRES_MAX } from '../../wire/spot.ts';
 import {
   type CellNews,
-  encodeThings,
   MOVING,
   type NumberedThing,
   type Thing,
@@ -23,6 +23,7 @@ import {
   type WatchedCell,
 } from '../../wire/things.ts';
 import { type Box, Cells, widened } from './cells.ts';
+import { MANY_THINGS, nearestFrames, type SceneFrames } from './nearest-frames.ts';
 import { lookersInto, DEFAULT_SIGHT_METRES } from './region.ts';
 import { type Meridians, regionAt } from './region-map.ts';
 import type { Territory } from './territory.ts';
@@ -39,12 +40,6 @@ export interface SceneRegion extends Meridians {
   readonly sightMetres?: number;
 }
 
-/** Frames that several players are to be sent, in this order. */
-export interface SceneFrames {
-  readonly frames: readonly Uint8Array[];
-  readonly players: readonly PlayerId[];
-}
-
 /** A cell that somebody here sees. */
 interface SeenCell {
   readonly region: SceneRegion;
@@ -52,6 +47,7 @@ interface SeenCell {
   readonly log: number;
   readonly key: number;
   version: number;
+  readonly parts: CellParts;
   readonly things: Set<Shown>;
   readonly views: Set<View>;
   /** Its version has to be asked for before the next second. */
@@ -80,6 +76,8 @@ interface View {
   readonly settled: Set<PlayerId>;
   /** Those who have to be. */
   readonly fresh: Set<PlayerId>;
+  /** Players who come from a full view next to this one, each with the numbers of the things that differ. */
+  readonly arriving: Map<PlayerId, readonly number[]>;
   /** By number, since the last `take`: whether more is new than the place. */
   readonly changed: Map<number, boolean>;
 }
@@ -90,6 +88,7 @@ export class Scenes {
   readonly #grids = new Map<number, Cells>();
   readonly #views = new Map<number, View>();
   readonly #viewOf = new Map<PlayerId, View>();
+  readonly #places = new Map<PlayerId, Place>();
   /** By log and key. */
   readonly #cells = new Map<string, SeenCell>();
   /** By region and `thingId`, and by number. */
@@ -153,10 +152,13 @@ export class Scenes {
     if (region === undefined) return this.leaves(player);
     const key = this.#regions.indexOf(region) * CELLS + this.#gridOf(region).at(place);
     const former = this.#viewOf.get(player);
+    this.#places.set(player, place);
     if (former?.key === key) return;
     const view = this.#viewFor(key, region);
+    const differing = former?.settled.has(player) === true ? differingThings(former, view) : undefined;
     if (former !== undefined) this.#remove(player, former);
-    view.fresh.add(player);
+    if (differing !== undefined) view.arriving.set(player, differing);
+    else view.fresh.add(player);
     this.#viewOf.set(player, view);
     this.#dirty.add(view);
   }
@@ -165,6 +167,7 @@ export class Scenes {
     const view = this.#viewOf.get(player);
     if (view === undefined) return;
     this.#viewOf.delete(player);
+    this.#places.delete(player);
     this.#remove(player, view);
   }
 
@@ -173,6 +176,7 @@ export class Scenes {
     const view = this.#viewOf.get(player);
     if (view === undefined) return;
     view.settled.delete(player);
+    view.arriving.delete(player);
     view.fresh.add(player);
     this.#dirty.add(view);
   }
@@ -180,9 +184,10 @@ export class Scenes {
   /** What a log sends of its cells. */
   received(log: number, news: readonly CellNews[], nowMs: number): void {
     const next: (readonly [SeenCell, CellNews])[] = [];
-    for (const each of news) {
-      const cell = this.#cells.get(cellKey(log, each.cell));
-      if (cell === undefined) continue;
+    for (const part of news) {
+      const cell = this.#cells.get(cellKey(log, part.cell));
+      const each = cell?.parts.join(part);
+      if (cell === undefined || each === undefined) continue;
       const isNext = each.from === undefined ? each.version >= cell.version : each.from === cell.version;
       if (isNext) next.push([cell, each]);
       else if (each.version > cell.version) cell.isAsked = false;
@@ -221,30 +226,34 @@ export class Scenes {
     this.#expire(nowMs);
     const dirty = [...this.#dirty];
     this.#dirty.clear();
-    for (const view of dirty) {
-      const changes = this.#changesIn(view);
-      const { settled, fresh } = view;
-      if (settled.size > 0 && changes.put.length + changes.gone.length > 0) {
-        yield { frames: encodeThings(changes, nowMs), players: [...settled] };
-      }
-      if (fresh.size === 0) continue;
-      const players = [...fresh];
-      for (const player of players) settled.add(player);
-      fresh.clear();
-      const put = [...view.cells].flatMap(({ things }) => [...things]);
-      yield { frames: encodeThings({ isAll: true, put, gone: [] }, nowMs), players };
-    }
+    for (const view of dirty) yield* this.#takeFrom(view, nowMs);
   }
 
-  #changesIn(view: View): ThingsShown {
+  #takeFrom(view: View, nowMs: number): readonly SceneFrames[] {
+    const { settled, fresh, arriving, changed } = view;
+    const sightMetres = view.parts[0]?.region.sightMetres ?? DEFAULT_SIGHT_METRES;
+    const all: SceneFrames[] = [];
+    const show = (shown: ThingsShown, players: readonly PlayerId[]): void => {
+      if (shown.isAll || shown.put.length + shown.gone.length > 0)
+        all.push(...nearestFrames(shown, { players, places: this.#places, sightMetres }, nowMs));
+    };
+    if (settled.size > 0) show(this.#changesIn(view, changed), [...settled]);
+    for (const [player, numbers] of arriving)
+      show(this.#changesIn(view, new Map([...numbers, ...changed.keys()].map((number) => [number, true]))), [player]);
+    if (fresh.size > 0) show({ isAll: true, put: thingsIn(view.cells), gone: [] }, [...fresh]);
+    for (const player of [...fresh, ...arriving.keys()]) settled.add(player);
+    for (const done of [fresh, arriving, changed]) done.clear();
+    return all;
+  }
+
+  #changesIn(view: View, changed: ReadonlyMap<number, boolean>): ThingsShown {
     const put: NumberedThing[] = [];
     const gone: number[] = [];
-    for (const [number, isWhole] of view.changed) {
+    for (const [number, isWhole] of changed) {
       const shown = this.#numbered.get(number);
       if (shown !== undefined && view.cells.has(shown.cell)) put.push(isWhole ? shown : { ...shown, isMoved: true });
       else gone.push(number);
     }
-    view.changed.clear();
     return { isAll: false, put, gone };
   }
 
@@ -349,7 +358,8 @@ export class Scenes {
   #remove(player: PlayerId, view: View): void {
     view.settled.delete(player);
     view.fresh.delete(player);
-    if (view.settled.size + view.fresh.size > 0) return;
+    view.arriving.delete(player);
+    if (view.settled.size + view.fresh.size + view.arriving.size > 0) return;
     this.#views.delete(view.key);
     this.#dirty.delete(view);
     this.#shrinking.delete(view);
@@ -382,7 +392,16 @@ export class Scenes {
     const box = (): Box => widened(grid.box(own), (region.sightMetres ?? DEFAULT_SIGHT_METRES) + WAY_METRES_MAX);
     const parts = this.#partsAround(own, region).map((part) => ({ ...part, logs: this.#logsIn(part.region, box) }));
     const cells = new Set(parts.flatMap((part) => this.#cellsOf(part)));
-    const view: View = { key, parts, box, cells, settled: new Set(), fresh: new Set(), changed: new Map() };
+    const view: View = {
+      key,
+      parts,
+      box,
+      cells,
+      settled: new Set(),
+      fresh: new Set(),
+      arriving: new Map(),
+      changed: new Map(),
+    };
     for (const cell of cells) cell.views.add(view);
     this.#views.set(key, view);
     return view;
@@ -410,7 +429,16 @@ export class Scenes {
   #cellFor(region: SceneRegion, log: number, key: number): SeenCell {
     const known = this.#cells.get(cellKey(log, key));
     if (known !== undefined) return known;
-    const cell: SeenCell = { region, log, key, version: 0, things: new Set(), views: new Set(), isAsked: false };
+    const cell: SeenCell = {
+      region,
+      log,
+      key,
+      version: 0,
+      parts: new CellParts(),
+      things: new Set(),
+      views: new Set(),
+      isAsked: false,
+    };
     this.#cells.set(cellKey(log, key), cell);
     return cell;
   }
@@ -420,6 +448,20 @@ export class Scenes {
     this.#grids.set(sightMetres, known);
     return known;
   }
+}
+
+/**
+ * Returns the numbers of the things that change for a player who walks from one view into the other. If the views share
+ * only a few things, it returns `undefined`: all newcomers then get the same frames.
+ */
+function differingThings(from: View, to: View): readonly number[] | undefined {
+  const shared = [...from.cells.intersection(to.cells)].reduce((count, { things }) => count + things.size, 0);
+  if (shared <= MANY_THINGS) return undefined;
+  return [...from.changed.keys(), ...thingsIn(from.cells.symmetricDifference(to.cells)).map(({ number }) => number)];
+}
+
+function thingsIn(cells: ReadonlySet<SeenCell>): readonly Shown[] {
+  return [...cells].flatMap(({ things }) => [...things]);
 }
 
 function cellKey(log: number, key: number): string {

@@ -4,24 +4,20 @@
 // gateways what has changed. `scenes.ts` is the other side.
 // 1. A gateway that has the version of a cell has all that is in it. Versions are never used twice.
 // 2. Changes name the version that they follow, so that a gateway notices a message that was lost.
+// 3. Every row with a place is shown. Only the size of the log's state limits their number.
 import type { NodeId } from '../../base/id.ts';
 import type { Place } from '../../wire/calls.ts';
 import { placeAt, spotFrom } from '../../wire/spot.ts';
-import { CELL_THINGS_MAX, type CellNews, MOVING, type Thing, thingId, type WatchedCell } from '../../wire/things.ts';
+import { type CellNews, MOVING, type Thing, thingId, type WatchedCell } from '../../wire/things.ts';
 import { Cells } from './cells.ts';
 
-/** More rows are in the log all the same, and shown to nobody. */
-export const REGION_THINGS_MAX = 100_000;
 /** Gateways name the cells that they look at each second: after so long without it they look away. */
 export const UNWATCHED_MS_MAX = 3_500;
 
 interface Cell {
   readonly key: number;
   version: number;
-  /** Those that viewers are shown. */
   readonly things: Map<string, Thing>;
-  /** More than a viewer is shown: the first takes the place of one that goes. */
-  readonly waiting: Map<string, Thing>;
   /** When each gateway last named the cell. */
   readonly gateways: Map<NodeId, number>;
   /** Gateways that lack more than the changes since the last `take`. */
@@ -60,21 +56,17 @@ export class Things {
     return this.#news.size > 0;
   }
 
-  /** Shows a thing that is new or has changed. Its way is by the clock of `nowMs`. False if the region shows as many as it can. */
-  put(thing: Thing, nowMs: number): boolean {
+  /** Shows a thing that is new or has changed. Its way is by the clock of `nowMs`. */
+  put(thing: Thing, nowMs: number): void {
     const id = thingId(thing);
     const former = this.#cellOf.get(id);
-    if (former === undefined && this.#cellOf.size >= REGION_THINGS_MAX) return false;
     const cell = this.#cellFor(this.#grid.at(placeAt(thing.place, nowMs)));
     if ((thing.place.way?.until ?? 0) > nowMs) this.#walking.add(id);
     else this.#walking.delete(id);
     if (former !== undefined && former !== cell) this.#takeOut(id, former);
     this.#cellOf.set(id, cell);
-    const isShown = cell.things.has(id) || (cell.things.size < CELL_THINGS_MAX && !cell.waiting.has(id));
-    if (isShown) cell.things.set(id, thing);
-    else cell.waiting.set(id, thing);
-    this.#note(cell, isShown ? [id] : []);
-    return true;
+    cell.things.set(id, thing);
+    this.#note(cell, id);
   }
 
   /** Whether the thing is in the cell that holds the place. */
@@ -83,15 +75,14 @@ export class Things {
   }
 
   get(id: string): Thing | undefined {
-    const cell = this.#cellOf.get(id);
-    return cell?.things.get(id) ?? cell?.waiting.get(id);
+    return this.#cellOf.get(id)?.things.get(id);
   }
 
   /** Returns the number of things in each cell, with the place of one of them. */
   *counts(): Iterable<{ readonly place: Place; readonly count: number }> {
-    for (const { things, waiting } of this.#cells.values()) {
+    for (const { things } of this.#cells.values()) {
       const [first] = things.values();
-      if (first !== undefined) yield { place: first.place, count: things.size + waiting.size };
+      if (first !== undefined) yield { place: first.place, count: things.size };
     }
   }
 
@@ -127,6 +118,11 @@ export class Things {
     }
   }
 
+  /** The gateway still looks at these cells, but more of them is on its way, so its versions say nothing. */
+  stillWatched(gateway: NodeId, cells: readonly WatchedCell[], nowMs: number): void {
+    for (const { cell } of cells) this.#cellFor(cell).gateways.set(gateway, nowMs);
+  }
+
   /** What each gateway has to be sent since the last call. Ways begin at 0 there. */
   take(nowMs: number): ReadonlyMap<NodeId, readonly CellNews[]> {
     const all = new Map<NodeId, CellNews[]>();
@@ -154,7 +150,7 @@ export class Things {
   walk(nowMs: number): void {
     for (const id of this.#walking) {
       const cell = this.#cellOf.get(id);
-      const thing = cell?.things.get(id) ?? cell?.waiting.get(id);
+      const thing = cell?.things.get(id);
       if (cell === undefined || thing === undefined) continue;
       if (this.#grid.at(placeAt(thing.place, nowMs)) !== cell.key) this.put(thing, nowMs);
       else if ((thing.place.way?.until ?? 0) <= nowMs) this.#walking.delete(id);
@@ -185,7 +181,7 @@ export class Things {
   #allIn(keys: readonly number[]): readonly Thing[] {
     return keys.flatMap((key) => {
       const cell = this.#cells.get(key);
-      return cell === undefined ? [] : [...cell.things.values(), ...cell.waiting.values()];
+      return cell === undefined ? [] : [...cell.things.values()];
     });
   }
 
@@ -197,7 +193,6 @@ export class Things {
       key,
       version: 0,
       things: new Map(),
-      waiting: new Map(),
       gateways: new Map(),
       behind: new Set(),
       changed: new Set(),
@@ -208,26 +203,17 @@ export class Things {
   }
 
   #takeOut(id: string, cell: Cell): void {
-    const isShown = cell.things.delete(id);
-    cell.waiting.delete(id);
-    const changed = isShown ? [id] : [];
-    const [next] = isShown ? cell.waiting : [];
-    if (next !== undefined) {
-      cell.things.set(...next);
-      cell.waiting.delete(next[0]);
-      changed.push(next[0]);
-    }
-    this.#note(cell, changed);
+    cell.things.delete(id);
+    this.#note(cell, id);
     this.#drop(cell);
   }
 
-  /** Something in the cell is not as it was; `shown`: what viewers have to be told of. */
-  #note(cell: Cell, shown: readonly string[]): void {
+  /** The thing has come into the cell, changed there, or left it. */
+  #note(cell: Cell, id: string): void {
     if (this.#around.size > 0) this.#around.clear();
-    if (shown.length === 0) return;
     if (cell.gateways.size > 0) {
       if (cell.changed.size === 0) cell.changedFrom = cell.version;
-      for (const id of shown) cell.changed.add(id);
+      cell.changed.add(id);
       this.#news.add(cell);
     }
     this.#version += 1;
