@@ -17,6 +17,7 @@ import { zoneCommands } from './zone-commands.ts';
 import { keysCommand } from './key-commands.ts';
 import { guestCommand } from './guest-command.ts';
 import { leakCommands } from './leak-commands.ts';
+import { withLocalPaths } from './local-paths.ts';
 import { newCommand } from './new.ts';
 import { backupCommand, certsCommand, nodeCommand, shardCommands, topologyCommand } from './operating-commands.ts';
 import { EXIT_HELP } from './options.ts';
@@ -53,7 +54,7 @@ export function makeProgram(script: string, first?: string): Command {
     .exitOverride();
   if (first === 'node') {
     nodeCommand(program);
-    return program;
+    return withLocalPaths(program);
   }
   program.commandsGroup('Commands:');
   newCommand(program);
@@ -94,7 +95,7 @@ export function makeProgram(script: string, first?: string): Command {
   simCommand(program);
   verifyCommand(program);
   maelstromCommand(program);
-  return program;
+  return withLocalPaths(program);
 }
 
 function staffCommands(program: Command): void {

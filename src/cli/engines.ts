@@ -6,6 +6,7 @@ import { readTlsFiles, startingWith } from '../adapters/node/engine-tls.ts';
 import { openTerminal } from '../adapters/node/terminal.ts';
 import { engineFiles, enginesIn } from '../services/topology/engines.ts';
 import { type AskOptions, askWorld, EXIT_HELP, folder, withData, withJson } from './options.ts';
+import { refuseRemoteFile } from '../adapters/archive/open.ts';
 
 const BYTES_OF: Readonly<Record<string, number>> = { MB: 1e6, GB: 1e9, TB: 1e12 };
 const ENGINES = ['postgres', 'kafka', 'redis', 'etcd'] as const;
@@ -24,6 +25,7 @@ export function enginesOf(words: readonly string[]): Readonly<Record<string, str
   if (words.length === 0) return undefined;
   const found = startingWith(() => enginesIn(words));
   startingWith(() => engineFiles(found)).forEach(readTlsFiles);
+  Object.values(found).forEach(refuseRemoteFile);
   return found;
 }
 
@@ -69,7 +71,10 @@ export function archiveCommand(program: Command): void {
     .option('--in <address>', 'use another archive: sqlite:FILE or postgres://USER@HOST:PORT/DATABASE')
     .option('--rebuild', 'empty the archive first', false)
     .addOption(
-      new Option('--trim [size]', "remove what the archive has from this machine's audit logs; with a size, also the oldest part above it")
+      new Option(
+        '--trim [size]',
+        "remove what the archive has from this machine's audit logs; with a size, also the oldest part above it",
+      )
         .argParser(size)
         .conflicts(['rebuild', 'in']),
     );
@@ -88,6 +93,7 @@ Examples:
 ${EXIT_HELP}`,
     )
     .action(async ({ data, in: address, rebuild, json, trim }: ArchiveOptions) => {
+      refuseRemoteFile(address ?? '');
       const { fillArchive } = await import('../host/archive/command.ts');
       const wish = { folder: data, address, isRebuilt: rebuild, isJson: json, trims: trim };
       process.exitCode = await fillArchive(wish, openTerminal());
@@ -111,5 +117,7 @@ Examples:
   bluemarble move-log economy embedded
 ${EXIT_HELP}`,
     )
-    .action((group: string, to: 'embedded' | 'etcd', options: AskOptions) => askWorld({ kind: 'move-log', group, to }, options));
+    .action((group: string, to: 'embedded' | 'etcd', options: AskOptions) =>
+      askWorld({ kind: 'move-log', group, to }, options),
+    );
 }

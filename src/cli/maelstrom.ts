@@ -19,6 +19,7 @@ import { Journal } from '../runtime/journal.ts';
 import { MaelstromNode } from '../services/maelstrom/maelstrom-node.ts';
 import type { Members } from '../services/maelstrom/workload.ts';
 import { workloads } from '../services/maelstrom/workloads.ts';
+import { keepFolderOutOfGit } from '../adapters/node/keep-out-of-git.ts';
 
 /** Runs are short: a start then writes little. */
 const SEGMENT_BYTES: number = 1_024 * 1_024;
@@ -73,6 +74,7 @@ function openStorage(workload: string, data: string, { self, names }: Members): 
   const folder = join(data, names.get(self) ?? '');
   const world = `maelstrom ${workload} ${[...names.values()].join(' ')}`;
   const claim = claimDataFolder({ folder, world, node: self });
+  keepFolderOutOfGit(folder);
   process.on('exit', () => claim.release());
   const disk = openDisk(folder);
   const { journal, recovered } = Journal.open(disk, { segmentBytes: SEGMENT_BYTES });
@@ -90,8 +92,7 @@ function endOnce(node: MaelstromNode): () => void {
 }
 
 function endBroken(cause: unknown): never {
-  const isStart =
-    cause instanceof StartError || cause instanceof CorruptionError || cause instanceof ForeignDataError;
+  const isStart = cause instanceof StartError || cause instanceof CorruptionError || cause instanceof ForeignDataError;
   const stack = cause instanceof Error ? String(cause.stack) : String(cause);
   process.stderr.write(`${isStart ? cause.message : stack}\n`);
   process.exit(isStart ? EXIT_CANNOT_START : EXIT_BROKEN);

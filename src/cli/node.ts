@@ -71,6 +71,7 @@ import { setupOf } from '../world/world-setup.ts';
 import { stockFeatures, worldFeatures } from '../presets/catalogue.ts';
 import type { Feature } from '../world/feature.ts';
 import { version } from './version.ts';
+import { keepFolderOutOfGit } from '../adapters/node/keep-out-of-git.ts';
 
 /** In order, within so long, or not at all: whoever waits for this process kills it after five. */
 const STOP_MS_MAX = 3_000;
@@ -143,6 +144,7 @@ async function start(options: NodeOptions, parent: ParentLink | undefined): Prom
   const topology = withKeptMap(written, options.data);
   const plan = planOf(topology, options);
   const folder = claimDataFolder({ folder: options.data, world: topology.world, node: plan.id });
+  if (parent === undefined) keepFolderOutOfGit(options.data);
   const logger = openLogger({ file: join(options.data, 'log.jsonl'), name: plan.name });
   const fail = endOnFaults(logger, parent);
   const proofs = await proofsOf(topology, plan, { ...options, isSupervised: parent !== undefined });

@@ -9,7 +9,15 @@ import { makeFolder, makeWithParents, namesIn, removeFolder } from '../adapters/
 import { StartError } from '../adapters/node/start-error.ts';
 import { openUnsynced } from '../adapters/node/unsynced-disk.ts';
 import { loadOrCreateWorldKey } from '../adapters/node/world-key.ts';
-import { codeFolder, isCodeKept, keepCode, keptFeatures, keptFile, keptLogIns } from '../host/code/kept-code.ts';
+import {
+  codeFolder,
+  hideFromProject,
+  isCodeKept,
+  keepCode,
+  keptFeatures,
+  keptFile,
+  keptLogIns,
+} from '../host/code/kept-code.ts';
 import { movedBy } from '../host/topology-file.ts';
 import { remembered, todaysStock } from '../host/code/kept-code.ts';
 import type { WorldFile } from '../host/code/world-file.ts';
@@ -96,6 +104,7 @@ export class DevFolder {
     const inUse = `Another \`bluemarble dev\` runs with the data in ${path}: end it, or choose another folder with --data.`;
     const control = await serveControl({ folder: path, inUse }, answer);
     if (isAnew) for (const name of namesIn(path)) if (!HOLDING.test(name)) removeFolder(`${path}/${name}`);
+    hideFromProject(path);
     return new DevFolder({ path, basePort, control, found: isAnew ? undefined : found });
   }
 

@@ -17,6 +17,7 @@ import { settleRestores } from './checkpoints/restoring.ts';
 import { toType } from './refusals.ts';
 import { pauseUntil } from './waits.ts';
 import { isHere, KEY_FILE, leftInPlace, livingNodes, publishWorld, setNodeAside, type World } from './world-folder.ts';
+import { hideFromProject } from './code/kept-code.ts';
 
 /** A node ends within three seconds of its supervisor. */
 const LEFTOVERS_MS_MAX = 4_000;
@@ -52,6 +53,7 @@ export async function claimWorld(
     await checkPorts(world);
     await prepare?.();
     for (const node of [...(world.gone ?? []), ...leftInPlace(world)]) setNodeAside(world, node);
+    hideFromProject(folder);
     publishWorld(world);
     // A folder that has a key and no world would not be taken for one of ours.
     const keyFile = `${folder}/${KEY_FILE}`;

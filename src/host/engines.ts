@@ -9,6 +9,8 @@ import { StartError } from '../adapters/node/start-error.ts';
 import type { Terminal } from '../adapters/node/terminal.ts';
 import { EXIT_NOT_DONE } from './ask.ts';
 import { Stops } from './stops.ts';
+import { keepOutOfGit } from '../adapters/node/keep-out-of-git.ts';
+import { makeFolder } from '../adapters/node/process-files.ts';
 
 const ENGINES: readonly Engine[] = [postgres, kafka, redis, etcd];
 
@@ -23,6 +25,10 @@ export async function runEngines({ names, folder, isJson }: EnginesWish, termina
   const wanted = ENGINES.filter(({ name }) => names.includes(name));
   const missing = wanted.find((engine) => engine.find() === undefined);
   if (missing !== undefined) throw new StartError(`${missing.name} is not installed: on Debian, ${missing.install}.`);
+  keepOutOfGit(
+    makeFolder(folder),
+    wanted.map(({ name }) => name),
+  );
   const stops = new Stops(terminal, systemClock);
   const started: { readonly engine: Engine; readonly address: string; stop(): Promise<void> }[] = [];
   let exitCode = 0;

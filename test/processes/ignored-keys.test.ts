@@ -8,6 +8,7 @@ import test, { type TestContext } from 'node:test';
 import type { Terminal } from '../../src/adapters/node/terminal.ts';
 import { makeCertificates } from '../../src/host/machines/certs.ts';
 import { smallTopology } from '../support/small-topology.ts';
+import { writeText } from '../../src/adapters/node/drill-files.ts';
 
 const ROOT = join(import.meta.dirname, '../..');
 const needsGit = { skip: spawnSync('git', ['--version']).status !== 0 && 'there is no git here' };
@@ -44,6 +45,15 @@ for (const [out, added] of [
     },
   );
 }
+
+test("the results of fault tests stay out of git, also beside a project's own files and rules", needsGit, (t) => {
+  const project = repository(t);
+  writeFileSync(join(project, '.gitignore'), 'node_modules/');
+  writeFileSync(join(project, 'world.ts'), '');
+  for (const out of ['.', 'results']) for (const seed of [1, 2]) writeText(join(project, out), `seed-${seed}.svg`, '');
+  assert.deepEqual(addedByGit(project), ['.gitignore', 'world.ts']);
+  assert.equal(readFileSync(join(project, '.gitignore'), 'utf8'), 'node_modules/\n/seed-*\n');
+});
 
 for (const [git, docker, folders] of [
   ['.gitignore', '.dockerignore', ['keys', 'deploy/keys']],

@@ -1,9 +1,16 @@
 import assert from 'node:assert/strict';
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test, type TestContext } from 'node:test';
-import { keepModule, keptModules, loadKept } from '../../src/adapters/node/kept-module.ts';
+import {
+  keepModule,
+  keptModules,
+  loadKept,
+  packKept,
+  renameKeptSources,
+  unpackKept,
+} from '../../src/adapters/node/kept-module.ts';
 import { loadModule } from '../../src/adapters/node/module-file.ts';
 import { sourcesOf } from '../released/archive.ts';
 
@@ -61,6 +68,32 @@ test('code that was never kept is refused by a sentence that says what to restor
   const kept = join(studioOf(t, 0), 'code');
   assert.throws(() => loadKept(kept, 'abc'), /code.abc.module\.json can't be read.*restore/);
 });
+
+for (const release of ['418a08b', 'a7ee562']) {
+  test(`code that ${release} kept or sent gets names that no compiler takes, and both releases load it`, async (t) => {
+    const adapters = join(sourcesOf(release), 'src/adapters/node');
+    const [keeper, loader] = await Promise.all(
+      ['kept-module.ts', 'module-file.ts'].map((name) => import(join(adapters, name))),
+    );
+    const home = studioOf(t, 4);
+    const [file, kept, sent] = [join(home, 'old.ts'), join(home, 'code'), join(home, 'sent')];
+    writeFileSync(
+      file,
+      "import { price } from './prices.ts'; import dice from 'dice'; export default price * dice.sides;",
+    );
+    const { digest, ...code } = await loader.loadModule(file, '');
+    keeper.keepModule(kept, digest, release === '418a08b' ? code.sources : code);
+    unpackKept(sent, packKept(kept, digest));
+    renameKeptSources(kept);
+    for (const folder of [kept, sent])
+      assert.deepEqual(
+        readdirSync(join(folder, digest)).filter((name) => /\.[jt]s$/.test(name)),
+        [],
+      );
+    assert.equal(keeper.loadKept(kept, digest).default, 24);
+    assert.equal(loadKept(sent, digest)['default'], 24);
+  });
+}
 
 test('the last release loads code that this one kept, also if it imports bluemarble/feature', async (t) => {
   const home = studioOf(t, 0);

@@ -5,8 +5,15 @@ import { resolve } from 'node:path';
 import type { Archive } from '../../runtime/ports.ts';
 import { StartError } from '../node/start-error.ts';
 import type { ArchivedWorld } from './tables.ts';
+import { isRemotePath } from '../../base/remote-path.ts';
 
 const FILE = 'archive.db';
+
+/** Throws `StartError` for an address such as `sqlite:s3://bucket/x`, which would become a local folder. */
+export function refuseRemoteFile(address: string): void {
+  if (address.startsWith('sqlite:') && isRemotePath(address.slice('sqlite:'.length)))
+    throw new StartError('An SQLite archive must be a file on this machine, and not a URL. Write sqlite:archive.db.');
+}
 
 /**
  * Opens the archive at `sqlite:FILE` or `postgres://USER@HOST:PORT/DATABASE`. A relative file is in the world's

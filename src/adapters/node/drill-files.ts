@@ -26,6 +26,7 @@ import { decodeText, encodingOf } from './text-files.ts';
 import type { Tap } from '../../runtime/ports.ts';
 import { decodeTapped, encodeTapped, type Tapped, type TappedQuery } from '../../wire/tap.ts';
 import { InvalidInputError } from '../../base/errors.ts';
+import { keepOutOfGit } from './keep-out-of-git.ts';
 
 const LINE_FEED = 10;
 const SUFFIX = '.tap';
@@ -58,11 +59,15 @@ export function mustTakeFiles(folder: string): void {
   }
 }
 
+/** The name of each history, picture and recording begins with this. */
+const RESULT = 'seed-';
+
 /** Writes a file, making its folder where it is missing. Throws `StartError` when that is refused. */
 export function writeText(folder: string, name: string, text: string): string {
   const file = join(folder, name);
   try {
     mkdirSync(folder, { recursive: true });
+    if (name.startsWith(RESULT)) keepOutOfGit(folder, [`${RESULT}*`]);
     writeFileSync(file, text);
   } catch (cause) {
     throw new StartError(`${file} can't be written: choose another folder with --out.`, { cause });

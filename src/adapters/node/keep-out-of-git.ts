@@ -1,23 +1,37 @@
-// Keeps a folder of keys out of git, whatever the project around it ignores.
+// Keeps the folders that commands write out of git, whatever the project around them ignores.
 //
-// `host/machines/certs.ts` calls it. Projects of earlier releases don't ignore `keys/`, and `--out` may name any folder.
-import { join } from 'node:path';
+// Data, backups, keys and the results of fault tests may lie in any folder of a project. So each gets its own `.gitignore`.
+import { existsSync, readFileSync } from 'node:fs';
+import { join, matchesGlob } from 'node:path';
 import { namesIn } from './process-files.ts';
 import { publishFile } from './publish.ts';
 import { StartError } from './start-error.ts';
 
 const FILE = '.gitignore';
+const ALL = '*';
+
+/** Ignores a folder that holds only our files. If the folder has a `.gitignore` already, that one stays. */
+export function keepFolderOutOfGit(folder: string): void {
+  if (!existsSync(join(folder, FILE))) write(folder, `${ALL}\n`);
+}
 
 /**
- * Writes a `.gitignore` that ignores the whole folder, unless it has one. If the folder also holds other things than
- * `secrets`, the file names only the secrets.
+ * Ignores the names that match these patterns, in a folder that may also hold the user's files. If it holds nothing
+ * else, the whole folder is ignored. An existing `.gitignore` gets the lines that it lacks.
  */
-export function keepOutOfGit(folder: string, secrets: readonly string[]): void {
+export function keepOutOfGit(folder: string, patterns: readonly string[]): void {
   const names = namesIn(folder);
-  if (names.includes(FILE)) return;
-  const lines = names.every((name) => secrets.includes(name)) ? ['*'] : ['*.key', ...secrets.map((name) => `/${name}`)];
+  if (names.every((name) => patterns.some((pattern) => matchesGlob(name, pattern)))) return keepFolderOutOfGit(folder);
+  const text = names.includes(FILE) ? readFileSync(join(folder, FILE), 'utf8') : '';
+  const known = text.split(/\r?\n/);
+  const missing = patterns.map((pattern) => `/${pattern}`).filter((line) => !known.includes(line));
+  if (known.includes(ALL) || missing.length === 0) return;
+  write(folder, `${text}${known.at(-1) === '' ? '' : '\n'}${missing.join('\n')}\n`);
+}
+
+function write(folder: string, text: string): void {
   try {
-    publishFile(join(folder, FILE), [`${lines.join('\n')}\n`], 0o644);
+    publishFile(join(folder, FILE), [text], 0o644);
   } catch (cause) {
     throw new StartError(`${join(folder, FILE)} can't be written. Make room, and let this user write there.`, {
       cause,

@@ -20,8 +20,8 @@ import { makeWithParents, removeFolder, setAside } from './process-files.ts';
 import { withReader } from './routed-reads.ts';
 import { publishFile, syncFolder } from './publish.ts';
 import { StartError } from './start-error.ts';
+import { CONTENTS, type Contents, keptName, type KeptSource, renameSources } from './kept-contents.ts';
 
-const CONTENTS = 'module.json';
 /** Absent if the code read no file, or if an earlier release kept it. */
 const READS = 'reads.json';
 /** No such folder exists. Modules have addresses below it, so that paths between them are as in the studio's project. */
@@ -31,22 +31,6 @@ export const DESCRIPTION = 'calls.json';
 const load: (path: string) => unknown = createRequire(import.meta.url);
 /** A process runs kept code only once, so the first load notes its data tables here, by the code's folder. */
 const dataTables = new Map<string, readonly MadeTable[]>();
-
-/** Each file by the name that it was kept under; the first one is the module itself. */
-interface Contents {
-  /** Absent in code that was kept before there were levels. */
-  readonly apiLevel?: number;
-  readonly files: readonly KeptSource[];
-}
-
-interface KeptSource {
-  readonly name: string;
-  /** The portable path that it had. Absent in code that an earlier release kept. */
-  readonly place?: string;
-  readonly format: string | undefined;
-  /** By what the import says: a kept file, or one of this package's by its path. */
-  readonly imports: Readonly<Record<string, { readonly kept: string } | { readonly ours: string }>>;
-}
 
 type NamedContent = readonly [string, string | Uint8Array];
 type Exports = Readonly<Record<string, unknown>>;
@@ -70,7 +54,7 @@ export function keepModule(folder: string, digest: string, code: ModuleCode): vo
 
 function filesOf(code: ModuleCode): readonly NamedContent[] {
   const { sources, apiLevel } = code;
-  const nameOf = new Map(sources.map(({ url }, place) => [url, `${place}${extname(fileURLToPath(url))}`]));
+  const nameOf = new Map(sources.map(({ url }, place) => [url, keptName(`${place}${extname(fileURLToPath(url))}`)]));
   const files = sources.map(({ url, format, imports }) => ({
     name: nameOf.get(url) ?? '',
     // The system opens a native addon, and needs its real path.
@@ -158,8 +142,15 @@ function keepWhole(folder: string, digest: string, files: readonly NamedContent[
   removeFolder(join(folder, draft));
   makeWithParents(join(folder, draft));
   for (const [name, content] of files) publishFile(join(folder, draft, name), [content], 0o600);
+  // A machine of an earlier release may have sent these files.
+  renameSources(join(folder, draft), contentsOf);
   setAside(folder, draft, digest);
   syncFolder(folder);
+}
+
+/** Gives the sources that earlier releases kept today's names. No process may load that code meanwhile. */
+export function renameKeptSources(folder: string): void {
+  for (const digest of keptModules(folder)) renameSources(join(folder, digest), contentsOf);
 }
 
 /** The digests of all that is kept there. */

@@ -5,6 +5,7 @@ import { spawn } from 'node:child_process';
 import { existsSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { dirname, extname, join, parse, relative } from 'node:path';
 import { tmpdir } from 'node:os';
+import { isKeptSource } from './kept-contents.ts';
 
 const NAME = 'question.mts';
 const OUTPUT = 'out';
@@ -54,14 +55,16 @@ export function checkTypes(file: string): TypeCheck {
   child.stdout.setEncoding('utf8').on('data', (part: string) => (text += part));
   const errors = new Promise<readonly string[]>((ended) => {
     child.on('error', () => ended([]));
-    child.on('close', (code) => ended(code === null ? [] : errorsIn(text)));
+    child.on('close', (code) => ended(code === null ? [] : errorsIn(text, dirname(settings))));
   });
   // The compiler is started by a Node that gives way to it, and inherits what that one blocks: it hears no other signal.
   return { errors, stop: () => void child.kill('SIGKILL') };
 }
 
-function errorsIn(text: string): readonly string[] {
-  const lines = text.split(/\r?\n/).filter((line) => /\berror TS\d+:/.test(line));
+/** Leaves out the code that an earlier release kept in a backup or a world's folder, because it isn't the project's. */
+function errorsIn(text: string, folder: string): readonly string[] {
+  const isKept = (line: string): boolean => isKeptSource(join(folder, line.replace(/\(\d+,\d+\): error .*/, '')));
+  const lines = text.split(/\r?\n/).filter((line) => /\berror TS\d+:/.test(line) && !isKept(line));
   const more = lines.length - LINES_MAX;
   return more > 0 ? [...lines.slice(0, LINES_MAX), `and ${more} more`] : lines;
 }

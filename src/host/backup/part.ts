@@ -20,7 +20,7 @@ export const KEPT_MS_MAX = 600_000;
 export const SILENT_MS_MAX = 15_000;
 export const PIECE_BYTES: number = 8 * 1024 * 1024;
 /** What the logs of a studio's features are replayed with. */
-const CODE = 'code';
+export const CODE = 'code';
 /** In the world's folder. */
 const SET_APART = '.backup';
 

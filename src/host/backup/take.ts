@@ -28,7 +28,9 @@ import { pauseUntil, repeat, waitFor } from '../waits.ts';
 import { KEY_FILE, publishWorld } from '../world-folder.ts';
 import { CONTENTS_FILE, type BackupContents, readContents, whatLacks } from './contents.ts';
 import { type FetchedFile, openParts, type Parts } from './parts.ts';
-import type { PartAnswer } from './part.ts';
+import { CODE, type PartAnswer } from './part.ts';
+import { keepFolderOutOfGit } from '../../adapters/node/keep-out-of-git.ts';
+import { renameKeptSources } from '../../adapters/node/kept-module.ts';
 
 /** A region whose primary has just died has another one by then. */
 const CALM_MS_MAX = 15_000;
@@ -95,6 +97,7 @@ async function writeBackup({ folder, into, isJson }: BackupWish, doors: Stoppabl
     const moment = await cutAll(parts, clock);
     makeFolder(draft);
     publishJson(draft, UNFINISHED_FILE, {});
+    keepFolderOutOfGit(draft);
     const files = [...(await fetchAll(parts, moment, draft, doors)), ...(await describe(parts, moment, draft))];
     const { takenAtMs, heldMs, nodes, away } = moment;
     const contents: BackupContents = {
@@ -220,7 +223,14 @@ async function fetchAll(
   } finally {
     await keeping.stop();
   }
-  return [...fetched.values()];
+  return withRenamedCode(draft, [...fetched.values()]);
+}
+
+/** A world of an earlier release keeps its code under names that a project's compiler would check. */
+function withRenamedCode(draft: string, files: readonly SummedFile[]): readonly SummedFile[] {
+  renameKeptSources(`${draft}/${CODE}`);
+  const code = filesBelow(draft, CODE).map(({ path }) => summed(draft, path));
+  return [...files.filter(({ path }) => path.split(/[/\\]/)[0] !== CODE), ...code];
 }
 
 /** What the world is, and its keys where it has one machine. */

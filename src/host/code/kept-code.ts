@@ -12,6 +12,7 @@ import {
   loadKept,
   newestModules,
   packKept,
+  renameKeptSources,
   settleKept,
   type PackedModule,
 } from '../../adapters/node/kept-module.ts';
@@ -31,6 +32,7 @@ import { asFeature, type Feature, type GivenFeature } from '../../world/feature.
 import { withoutRetiredStock } from './retired-stock.ts';
 import type { FormerWorld, OwnFeatures } from './former-world.ts';
 import type { WorldFile } from './world-file.ts';
+import { keepFolderOutOfGit } from '../../adapters/node/keep-out-of-git.ts';
 
 /** How many earlier versions of the code a world remembers. Nobody rolls back further. */
 export const FORMER_MAX = 100;
@@ -55,6 +57,12 @@ export function keepCode(
   const digests = [digest, ...(code?.digests.byLevel ?? []), ...(code?.digests.released ?? [])];
   if (described === undefined || !digests.includes(described.code)) return;
   publishJson(`${folder}/${digest}`, DESCRIPTION, { ...described, code: digest });
+}
+
+/** Hides a world's folder from git and from the compiler of a project around it. No node may run in the folder. */
+export function hideFromProject(worldFolder: string): void {
+  keepFolderOutOfGit(worldFolder);
+  renameKeptSources(codeFolder(worldFolder));
 }
 
 /** Call this before replaying logs. It waits until the asynchronous file reads of kept code have finished. */

@@ -1,0 +1,25 @@
+// Makes every argument and option that names a file or a folder refuse a URL.
+//
+// `commands.ts` calls it for the whole program. It goes by the placeholder, so a new command needs no check of its own.
+import { type Argument, type Command, InvalidArgumentError, type Option } from 'commander';
+import { isRemotePath } from '../base/remote-path.ts';
+
+const PLACEHOLDER = /[<[](?:files?|folder)[>\]]/;
+const NOT_LOCAL =
+  'It must be a path on this machine. BlueMarble reads and writes no URLs: name a local path, and copy it with your own tool.';
+
+export function withLocalPaths(command: Command): Command {
+  for (const option of command.options) if (PLACEHOLDER.test(option.flags)) refuseUrls(option);
+  for (const argument of command.registeredArguments)
+    if (PLACEHOLDER.test(`<${argument.name()}>`)) refuseUrls(argument);
+  command.commands.forEach(withLocalPaths);
+  return command;
+}
+
+function refuseUrls(input: Argument | Option): void {
+  const { parseArg } = input;
+  input.argParser((text, previous: unknown) => {
+    if (text.split(',').some(isRemotePath)) throw new InvalidArgumentError(NOT_LOCAL);
+    return parseArg === undefined ? text : parseArg(text, previous);
+  });
+}

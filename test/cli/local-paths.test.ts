@@ -1,0 +1,30 @@
+// No command takes a URL for a local path.
+import assert from 'node:assert/strict';
+import test from 'node:test';
+import type { Argument, Command, Option } from 'commander';
+import { isRemotePath } from '../../src/base/remote-path.ts';
+import { makeProgram } from '../../src/cli/commands.ts';
+import { enginesOf } from '../../src/cli/engines.ts';
+
+function pathsOf(command: Command): readonly (Argument | Option)[] {
+  return [
+    ...command.options.filter(({ flags }) => /file|folder|path|<dir/.test(flags)),
+    ...command.registeredArguments.filter((argument) => /file|folder|path|^dir/.test(argument.name())),
+    ...command.commands.flatMap(pathsOf),
+  ];
+}
+
+test('every argument and option that names a local path refuses a URL', () => {
+  const inputs = [makeProgram(''), makeProgram('', 'node')].flatMap(pathsOf);
+  assert.ok(inputs.length > 50);
+  for (const input of inputs) {
+    for (const url of ['s3://bucket.invalid/x.cs', 'file:///x.cs', 'me@host.invalid:x.cs'])
+      assert.throws(() => input.parseArg?.(url, undefined), /a path on this machine/, input.name());
+    assert.match(String(input.parseArg?.('x.cs', undefined)), /x\.cs$/);
+  }
+  assert.throws(() => enginesOf(['archive=sqlite:s3://bucket.invalid/x']), /a file on this machine/);
+});
+
+test('a local path may have a drive or a colon', () => {
+  assert.deepEqual(['C:/worlds', 'C:\\worlds', 'backup-12:30', './s3:/x', 'a/b://c'].filter(isRemotePath), []);
+});
