@@ -266,6 +266,17 @@ export class ReplicaSet implements Group, RuledLog {
     this.#copy.lease(epoch, untilMs);
   }
 
+  /** Like `lease`, for a log that isn't open yet. The primary fills the other copies, and serves nobody. */
+  fill(epoch: number, untilMs: number): void {
+    this.#copy.fill(epoch, untilMs, this.#now().nowMs);
+    this.#loop.wake();
+  }
+
+  /** Returns the other copies that haven't reported that they are filled. */
+  blankCopies(): readonly NodeId[] {
+    return this.#copy.blankCopies;
+  }
+
   inspect(): Inspection {
     return { ...this.#state.inspect(), epoch: this.#state.term };
   }

@@ -69,7 +69,7 @@ export class ClusterJoin {
   }
 
   up(node: NodeId): void {
-    this.#notify(node, this.#isWaiting);
+    if (this.#doors.incarnations.others.includes(node)) this.#notify(node, this.#isWaiting);
   }
 
   received(from: NodeId, { asks, known }: Extract<PeerMessage, { kind: 'incarnations' }>): void {
@@ -80,7 +80,7 @@ export class ClusterJoin {
       this.#doors.fail(new CorruptionError(strangerSentence(this.#name)));
       return;
     }
-    if (asks) this.#notify(from, false);
+    if (asks && (hasMap(this.#setting.topology) || incarnations.others.includes(from))) this.#notify(from, false);
     this.#groups.adopt();
     if (heard !== 'settled') return;
     this.#whenSettled?.();
@@ -92,13 +92,13 @@ export class ClusterJoin {
     this.#isAsking = !this.#isOver && this.#isWaiting;
     if (!this.#isAsking) return;
     const { clock, incarnations } = this.#doors;
-    for (const other of incarnations.others) this.#notify(other, true);
+    for (const other of new Set([...incarnations.others, ...incarnations.tieBreakers])) this.#notify(other, true);
     clock.wakeAt(clock.monotonicMs() + ASK_EVERY_MS, () => this.#ask());
   }
 
   #notify(to: NodeId, asks: boolean): void {
     const { incarnations } = this.#doors;
-    if (this.#isOver || !incarnations.others.includes(to)) return;
+    if (this.#isOver) return;
     const known = incarnations.describe();
     this.#sender.send(to, encodePeerMessage({ kind: 'incarnations', asks, known }));
   }

@@ -48,6 +48,7 @@ import { dismissFormerPanels, enlistWitness } from '../world/placement/panels.ts
 import { recalled } from '../world/placement/recall.ts';
 import { placedRegion, Placement } from '../world/placement/state.ts';
 import { promised, search, succeeded } from '../world/placement/succession.ts';
+import { isRevised } from '../world/revision.ts';
 
 /** Pushes to player 0 go to the nodes themselves. */
 const NODES = playerId(0);
@@ -333,7 +334,7 @@ function settle(state: Placement, context: CommandContext): void {
     const isHeadless = hasFailed(primary) || !copies.includes(primary);
     const sought =
       region.search === null && isHeadless ? search(region, { cause: 'failed', to: null }, context.nowMs) : region;
-    const next = succeeded(sought, hasFailed, context.nowMs) ?? sought;
+    const next = succeeded(sought, hasFailed, context.nowMs, isRevised(context.here)) ?? sought;
     if (next !== region) change(state, next, context);
   }
 }

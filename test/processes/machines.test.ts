@@ -33,8 +33,7 @@ async function begin(t: TestContext): Promise<{ machines: Machines; file: string
     const words = ['--topology', file, '--only', ONLY[machine] ?? ''];
     return machines.start(machine, furnish(machines, machine), ...words);
   });
-  // A new region survives the loss of its primary only once the other copies have its log.
-  for (const world of worlds) await until(world, isWhole);
+  for (const world of worlds) await until(world, allUp);
   return { machines, file, worlds };
 }
 

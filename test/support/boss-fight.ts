@@ -7,8 +7,6 @@ import { EdgeWorld, GATEWAY, northOfEdge } from './edge-world.ts';
 import type { Entered } from './seed-world.ts';
 import type { TestLink } from './tiny-world.ts';
 
-const FAILOVER_MS = 2_000;
-
 /** Repeats each strike under its command ID until it's decided, as clients do. */
 export class Fighter {
   readonly link: TestLink;
@@ -82,17 +80,14 @@ export class BossFight extends EdgeWorld {
     return super.until(what, strikeThenLook);
   }
 
-  /** Kills a log's primary, and starts it again once the log has another. A zone that has only just begun waits for it. */
+  /** Kills a log's primary, and starts it again once the log has another. */
   async failOver(log: string): Promise<void> {
     const { world } = this;
     await this.until(`${log} has a primary`, () => world.primaryOf(log) !== undefined);
     const primary = world.primaryOf(log) as NodeId;
     assert.notEqual(primary, GATEWAY);
     await world.kill(primary);
-    const isUsed = (): boolean => (world.map.tiles ?? []).length > 0;
-    const untilMs = world.clock.monotonicMs() + FAILOVER_MS;
-    const hasWaited = (): boolean => log !== 'eu' && !isUsed() && world.clock.monotonicMs() >= untilMs;
-    await this.until(`${log} has another primary`, () => world.primaryOf(log) !== undefined || hasWaited());
+    await this.until(`${log} has another primary`, () => world.primaryOf(log) !== undefined);
     world.join(primary);
   }
 

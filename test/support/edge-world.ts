@@ -57,16 +57,20 @@ export class EdgeWorld {
     return this.until('the move is finished', () => unfinishedChanges(this.world.map).length === 0);
   }
 
-  /** Resolves with the refusal, or with `done`. */
-  async wish(wish: MapWish): Promise<string> {
+  /** Resolves with the refusal, or with `done`. The caller lets the time pass. */
+  async send(wish: MapWish): Promise<string> {
     const { world } = this;
     const running = world.map.nodes.filter(({ id }) => world.nodes.has(id)).map(({ name }) => name);
     const facts = { running, code: { features: world.features } };
+    const found = await world.node(GATEWAY).changeMap((now) => withWish(now, wish, facts));
+    return found.kind === 'refused' ? found.sentence : found.kind;
+  }
+
+  /** Like `send`, and lets the time pass until the map has answered. */
+  async wish(wish: MapWish): Promise<string> {
+    const { world } = this;
     let result: string | undefined;
-    void world
-      .node(GATEWAY)
-      .changeMap((now) => withWish(now, wish, facts))
-      .then((found) => (result = found.kind === 'refused' ? found.sentence : found.kind));
+    void this.send(wish).then((found) => (result = found));
     await this.until(
       'the map has answered',
       () => result !== undefined && world.map.revision === world.node(GATEWAY).topology().revision,

@@ -70,6 +70,12 @@ export class DummyCopy implements PlacedCopy {
     if (primary === this.#self || !this.staysBlank) this.isBlank = false;
   }
 
+  fill(): void {}
+
+  blankCopies(): readonly NodeId[] {
+    return [];
+  }
+
   lease(epoch: number, untilMs: number): void {
     this.leasedEpoch = epoch;
     this.leaseMs = untilMs;

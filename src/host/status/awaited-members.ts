@@ -6,6 +6,7 @@
 import type { NodeId } from '../../base/id.ts';
 import { hasQuorum, majority } from '../../base/quorum.ts';
 import { hasMap, holdersOf } from '../../services/topology/growth.ts';
+import { isNewGroup } from '../../services/topology/sites.ts';
 import { ageOf, type GroupPlan, lostIn, type NodePlan, type Topology } from '../../services/topology/topology.ts';
 import type { GroupStatus, NodeStatus } from '../../wire/status.ts';
 import type { TroubleView } from '../../wire/world-view.ts';
@@ -129,7 +130,7 @@ export interface StrandedGroup {
   readonly silent: readonly NodePlan[];
   /** The highest commit index that any survivor knows of. */
   readonly decided: number;
-  /** A running founder of a new shard that has no survivor. It opens the shard once the silent ones are given up. */
+  /** A running founder of a new group that has no survivor. It opens the group once the silent ones are given up. */
   readonly opener?: string | undefined;
 }
 
@@ -156,7 +157,7 @@ export function groupsWithoutMajority(topology: Topology, statuses: Statuses): r
     );
     if (silent.length === 0) return [];
     const decided = Math.max(0, ...survivors.map(({ status }) => status.decided));
-    const founders = plan.isOpening === true && survivors.length === 0 ? (plan.founders ?? plan.members) : [];
+    const founders = isNewGroup(topology, plan) && survivors.length === 0 ? (plan.founders ?? plan.members) : [];
     const opener = nodes.find((node) => founders.includes(node.id) && runs(node))?.name;
     return [{ group: plan.name, size: (logged?.incoming ?? plan.members).length, survivors, silent, decided, opener }];
   });

@@ -180,6 +180,21 @@ export class RegionCopy {
   lease(epoch: number, untilMs: number): void {
     this.#s.leaseEpoch = epoch;
     this.#s.leaseUntilMs = untilMs;
+    this.#s.filling = undefined;
+  }
+
+  /** Like `lease`, for a log that isn't open yet. The primary fills the other copies, and serves nobody. */
+  fill(epoch: number, untilMs: number, nowMs: number): void {
+    const s = this.#at(nowMs);
+    const wasFilling = s.isFilling;
+    s.filling = { epoch, untilMs };
+    if (s.isFilling && !wasFilling) for (const node of s.others) greet(s, node);
+  }
+
+  /** The other copies that haven't reported that they are filled. */
+  get blankCopies(): readonly NodeId[] {
+    const s = this.#s;
+    return s.copies.filter((node) => node !== s.self && s.statusReports.get(node)?.isBlank !== false);
   }
 
   /** Majorities count `copies` from now on. The other `holders` are learners, which get the log and count for nothing. */

@@ -145,7 +145,7 @@ function sendAppend(
     entries,
     last: s.durability.index,
     committed: s.committed,
-    isSure: s.isServing,
+    isSure: s.isServing || s.isFilling,
     echo: progress.stamp,
   });
 }

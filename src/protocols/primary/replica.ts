@@ -7,6 +7,7 @@
 // one is taken, however late it arrives.
 import type { NodeId } from '../../base/id.ts';
 import type { Entry } from '../state-machine.ts';
+import { sendStatusReport } from './lag.ts';
 import type { AppendResult, Message } from './messages.ts';
 import type { CopyState } from './state.ts';
 
@@ -21,9 +22,7 @@ export function onAppend(s: CopyState, from: NodeId, message: Of<'append'>): voi
     answer(s, { to: from, attempt, result: partedAs(s, s.needsState ? 'needsState' : 'parted') });
     return;
   }
-  const conflict = entries.find(
-    ({ term, index }) => index <= s.log.last && s.log.epochAt(index) !== term,
-  );
+  const conflict = entries.find(({ term, index }) => index <= s.log.last && s.log.epochAt(index) !== term);
   if (conflict !== undefined && conflict.index <= s.applied) {
     s.needsState = true;
     answer(s, { to: from, attempt, result: partedAs(s, 'needsState') });
@@ -34,7 +33,11 @@ export function onAppend(s: CopyState, from: NodeId, message: Of<'append'>): voi
   const verified = previous.sequence + entries.length;
   s.committed = Math.max(s.committed, Math.min(message.committed, verified));
   if (message.isSure) {
-    if (verified >= message.last) s.setBlank(false);
+    if (s.isBlank && verified >= message.last) {
+      s.setBlank(false);
+      // The primary of a new log waits for this report.
+      sendStatusReport(s, from, false);
+    }
     s.reads.echoed(message.echo, message.last);
     s.settleEchoes();
   }

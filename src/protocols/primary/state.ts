@@ -97,6 +97,8 @@ export class CopyState {
   /** Until when, by our own clock, no other can serve in our epoch. */
   leaseUntilMs: number = Number.NEGATIVE_INFINITY;
   leaseEpoch = 0;
+  /** The lease of a log that isn't open yet. It lets the primary fill the other copies, and serve nobody. */
+  filling: { readonly epoch: number; readonly untilMs: number } | undefined;
   statusReports: Map<NodeId, StatusReport & { readonly heardMs: number }> = new Map();
   statusReportDueMs: number;
   /** The farthest that each other copy has told of its disk, as long as this process lives. */
@@ -180,6 +182,10 @@ export class CopyState {
   get isServing(): boolean {
     const isSure = this.leaseEpoch === this.promised && this.nowMs < this.leaseUntilMs;
     return this.isPrimary && isSure && !this.isAwaitingPeers;
+  }
+
+  get isFilling(): boolean {
+    return this.filling?.epoch === this.promised && this.nowMs < this.filling.untilMs && !this.isAwaitingPeers;
   }
 
   /** Leads its epoch no more, though nobody else has another: its log is not the one that was chosen. */

@@ -1,7 +1,7 @@
 // Opens the groups that the map gives to this node, and closes those that it takes away.
 //
 // `global-node.ts` has one. In a world without a map, it opens the node's groups at the start and does nothing else.
-// 1. A node opens a group of which it has no entry only after most other members have written its folder down.
+// 1. A node opens a group of which it has no entry only after enough other nodes have written its folder down.
 // 2. A node deletes a group's data only after the latest map has confirmed that the node has left.
 // 3. It keeps its term, its vote and the length that its log had. If it returns, it doesn't vote before it has as much again.
 import type { Recovered } from '../../protocols/raft/messages.ts';
@@ -14,6 +14,7 @@ import type { GlobalProbe } from '../node-probe.ts';
 import type { NodeSetting, Storage } from '../node-role.ts';
 import { Timers } from '../timers.ts';
 import { hasMap, holdersOf } from '../topology/growth.ts';
+import { isNewGroup } from '../topology/sites.ts';
 import type { GroupPlan } from '../topology/topology.ts';
 import { GroupOpener } from './group-opener.ts';
 
@@ -108,9 +109,9 @@ export class HeldGroups {
   #mayOpen(plan: GroupPlan): boolean {
     const { topology, doors, node } = this.#setting;
     if (!hasMap(topology) || plan.log === 'etcd') return true;
-    // Nobody is left to confirm the last member of a new shard, and nobody else can lead it.
+    // Nobody is left to confirm the last member of a new group, and nobody else can lead it.
     const isLast = plan.members.every((member) => member === node || topology.lost?.includes(member) === true);
-    if (plan.isOpening === true && isLast) return true;
+    if (isLast && isNewGroup(topology, plan)) return true;
     return this.#isStored(plan.number) || doors.incarnations.isConfirmedIn(plan);
   }
 

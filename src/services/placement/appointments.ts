@@ -23,6 +23,7 @@ import type { GroupCalls } from '../calls/group-calls.ts';
 import { Appointers, type AppointersOptions, isOlder } from './appointers.ts';
 import type { PlacementCalls } from './calls-to.ts';
 import { HandOvers } from './hand-overs.ts';
+import { LogOpenings } from './log-openings.ts';
 import { isPlanned, type PlacedCopy } from './placed-copy.ts';
 
 /** How long a planned hand-over may be held up for what the old primary has sent to arrive. */
@@ -45,6 +46,7 @@ export class Appointments {
   readonly #o: AppointmentsOptions;
   readonly #appointers: Appointers;
   readonly #handOvers: HandOvers;
+  readonly #openings: LogOpenings;
   readonly #unreachablePrimaries: UnreachablePrimaries;
   readonly #copies = new Map<number, PlacedCopy>();
   readonly #regions = new Map<number, PlacedRegion>();
@@ -68,6 +70,7 @@ export class Appointments {
       learn: (region) => this.#learn(region),
       extend: () => this.#extend(),
     });
+    this.#openings = new LogOpenings(options.clock, (node) => this.isDoubted(node));
     this.copiesChanged();
     const known = {
       ...options,
@@ -89,6 +92,7 @@ export class Appointments {
 
   stop(): void {
     this.#cancel();
+    this.#openings.stop();
     this.#appointers.stop();
   }
 
@@ -260,12 +264,13 @@ export class Appointments {
     const isRefused = after.epoch === epoch && after.primary !== self;
     if (isRefused && this.#begunBlank.get(number) !== epoch) this.#wiped(number, epoch);
     else this.#extend();
-    if (!isBegun && !isRefused) this.#begin(copy, number, epoch);
+    if (!isBegun && !isRefused) this.#openings.whenFilled(copy, () => this.#begin(copy, number, epoch));
   }
 
   /** Nobody is served before placement knows that the log is begun, and it is told once the disk has it. */
   #begin(copy: PlacedCopy, number: number, epoch: number): void {
     const { self } = this.#o;
+    if (this.#copies.get(number) !== copy) return;
     copy.promise(epoch, (promised) => {
       if (promised.epoch !== epoch || promised.isBlank) return;
       this.calls.serve('placement.begun', reportBegun, { region: number, epoch, node: self }, ({ kind }) => {
@@ -289,8 +294,9 @@ export class Appointments {
     const leaseOf = this.#appointers.leases();
     for (const [number, copy] of this.#copies) {
       const region = this.#regions.get(number);
-      if (region?.fence !== null || region.primary !== this.#o.self || !region.isBegun) continue;
-      copy.lease(region.epoch, leaseOf(number));
+      if (region?.fence !== null || region.primary !== this.#o.self) continue;
+      if (region.isBegun) copy.lease(region.epoch, leaseOf(number));
+      else copy.fill(region.epoch, leaseOf(number));
     }
   }
 

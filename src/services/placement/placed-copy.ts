@@ -12,6 +12,8 @@ export interface PlacedCopy {
   promise(epoch: number, promised: (promised: PromisedPlace) => void): void;
   appoint(appointment: { epoch: number; primary: NodeId; start: number }): void;
   lease(epoch: number, untilMs: number): void;
+  fill(epoch: number, untilMs: number): void;
+  blankCopies(): readonly NodeId[];
   status(): {
     readonly role: string;
     readonly epoch: number;

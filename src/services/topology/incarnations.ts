@@ -11,7 +11,8 @@
 // 3. Whoever is confirmed by others has heard by the same words whom they know: the memory outlives those who
 //    are replaced.
 // 4. In a world with a map, any global node may become a member, so all are remembered. A node that is settled asks again
-//    before it opens a group of which it has no entry.
+//    before it opens a group of which it has no entry. If exactly half of the other members confirm it, a majority of the
+//    map's group breaks the tie. Any two such quorums still share a node, so a group of three opens without one founder.
 // Limit: an old copy of the same folder that is put back has its incarnation, and is not told apart.
 // Other nodes without a group are not remembered: a copy of a region that lost its disk says so itself, and
 // `docs/internals/regions.md` tells why that is enough there. But a world that began from a backup lists the folders of the
@@ -22,6 +23,7 @@ import type { Entropy } from '../../runtime/ports.ts';
 import { type Claim, INCARNATION_BYTES, type KnownNode, knownNodes } from '../../wire/incarnation.ts';
 import { encodePeerMessage } from '../../wire/peer.ts';
 import { hasMap, holdersOf } from './growth.ts';
+import { mapGroupOf } from './sites.ts';
 import type { GroupPlan, Topology } from './topology.ts';
 
 /** As whom a node without a group is known that comes with a folder of the time before: nobody is born so. */
@@ -62,6 +64,7 @@ export class Incarnations {
   /** The nodes that keep promises, or may come to. */
   #remembered: ReadonlySet<NodeId> = new Set();
   #others: readonly NodeId[] = [];
+  #tieBreakers: readonly NodeId[] = [];
   #lost: readonly NodeId[] = [];
   #hasMap = false;
   readonly #known: Map<NodeId, KnownNode>;
@@ -98,11 +101,19 @@ export class Incarnations {
     this.#remembered = this.#hasMap ? new Set(globals) : this.#members;
     this.#companies = held.map(({ members }) => this.#othersAmong(members));
     this.#others = this.#othersAmong([...new Set(held.flatMap(holdersOf))]);
+    this.#tieBreakers = this.#hasMap ? this.#othersAmong(mapGroupOf(topology)?.members ?? []) : [];
   }
 
-  /** Whether most other members of a group have written this node's folder ID down, and said so since it started. */
+  /** Whether enough other members of a group have written this node's folder ID down, and said so since it started. */
   isConfirmedIn({ members }: Pick<GroupPlan, 'members'>): boolean {
-    return this.#isConfirmedBy(this.#othersAmong(members));
+    const others = this.#othersAmong(members);
+    const isTie = others.length > 0 && 2 * this.#confirmationsBy(others) === others.length;
+    return this.#isConfirmedBy(isTie ? this.#tieBreakers : others);
+  }
+
+  /** The nodes that decide if exactly half of a group's other members have confirmed this node. */
+  get tieBreakers(): readonly NodeId[] {
+    return this.#tieBreakers;
   }
 
   /** This node's folder ID, and whether a majority of the others has confirmed it. */
@@ -185,7 +196,11 @@ export class Incarnations {
   }
 
   #isConfirmedBy(others: readonly NodeId[]): boolean {
-    return 2 * others.filter((node) => this.#confirmed.has(node)).length > others.length;
+    return 2 * this.#confirmationsBy(others) > others.length;
+  }
+
+  #confirmationsBy(others: readonly NodeId[]): number {
+    return others.filter((node) => this.#confirmed.has(node)).length;
   }
 
   /** False when the node is known with another folder. */

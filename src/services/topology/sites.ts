@@ -31,6 +31,11 @@ export function placementGroupOf(
   return groupOfSite(topology, site);
 }
 
+/** Whether a group has no work yet: a shard that is opening, or the group of a site without a region. */
+export function isNewGroup({ regions }: Pick<Topology, 'regions'>, { isOpening, site }: GroupPlan): boolean {
+  return isOpening === true || (site !== undefined && regions.every((region) => region.site !== site));
+}
+
 /** Returns the placement group that is nearest to a node. */
 export function homeGroupOf(topology: Pick<Topology, 'groups' | 'nodes'>, node: NodeId): GroupPlan | undefined {
   const site = topology.nodes.find(({ id }) => id === node)?.site;

@@ -33,6 +33,7 @@ import { tileOwnersOf, zonesOf } from '../topology/growth.ts';
 import { featuresNow } from '../topology/log-rules.ts';
 import type { RegionPlan } from '../topology/topology.ts';
 import { atlasIn, choosePlots } from './plot-choice.ts';
+import { ReturningPlayers } from './returning-players.ts';
 import { allTiles, type Ground, halfOfPlayers, shareOf, tilesAround } from './tile-choice.ts';
 import { movingZones, withChosenTiles, withMoveDivided, withOwners, withZoneEmptied } from './zone-edits.ts';
 
@@ -81,6 +82,7 @@ export class TileMover {
   readonly #busy = new Set<number>();
   readonly #waitingSinceMs = new Map<number, number>();
   readonly #restsUntilMs = new Map<number, number>();
+  readonly #returning = new ReturningPlayers();
   #nextLookMs = Infinity;
 
   constructor(setting: NodeSetting, options: TileMoverOptions) {
@@ -185,9 +187,17 @@ export class TileMover {
     return this.#change((now) => withMoveDivided(now, move, quartersOf(move)));
   }
 
-  async #choose(turn: Turn, { number, takes }: RegionPlan): Promise<Waiting> {
+  async #choose(turn: Turn, { number, nonce, takes }: RegionPlan): Promise<Waiting> {
     const ground = this.#groundOf(turn);
-    if (ground === undefined) return undefined;
+    const tiles = ground && this.#tilesFor(ground, takes);
+    const isNamed = (takes?.around ?? takes?.map ?? null) !== null;
+    const look = { zone: number, nonce, players: ground?.places.length ?? 0, hasTiles: (tiles?.length ?? 0) > 0 };
+    const isFinal = isNamed || this.#returning.areBack(look, this.#setting.doors.clock.monotonicMs());
+    if (tiles === undefined || !isFinal) return undefined;
+    return this.#change((now) => withChosenTiles(now, number, tiles.slice(0, MOVES_PER_SPLIT_MAX)));
+  }
+
+  #tilesFor(ground: Ground, takes: RegionPlan['takes']): readonly ZoneTile[] | undefined {
     const [around, atlas, open] = [
       takes?.around ?? null,
       atlasIn(featuresNow(this.#setting)),
@@ -195,9 +205,9 @@ export class TileMover {
     ];
     if (atlas !== undefined && open === undefined) return undefined;
     const plots = atlas && open && choosePlots(ground, { atlas, open }, takes?.map ?? null);
-    const tiles =
-      plots ?? (around === null ? halfOfPlayers(this.#movable(ground)) : tilesAround(ground, around, around.metres));
-    return this.#change((now) => withChosenTiles(now, number, tiles.slice(0, MOVES_PER_SPLIT_MAX)));
+    return (
+      plots ?? (around === null ? halfOfPlayers(this.#movable(ground)) : tilesAround(ground, around, around.metres))
+    );
   }
 
   /** Leaves out the players in places that a feature needs in the region's own log. */
@@ -228,9 +238,8 @@ export class TileMover {
     }
   }
 
-  async #seal({ plan, region, set }: Turn, tile: ZoneTile, to: number): Promise<Waiting> {
-    if (!(await this.#commits(to, region)))
-      return `tile ${tileName(tile)} stays here for now, and ${this.#startSentence(to)}`;
+  async #seal({ plan, set }: Turn, tile: ZoneTile, to: number): Promise<Waiting> {
+    if (!(await this.#commits(to))) return `tile ${tileName(tile)} stays here for now, and ${this.#startSentence(to)}`;
     const standing = (this.#o.playersIn(plan.number) ?? []).filter(({ place }) =>
       isInside(tileAt(place, tile.shift), tile),
     );
@@ -243,15 +252,13 @@ export class TileMover {
     return isTooLarge ? TOO_LARGE : `tile ${tileName(tile)} can't leave yet (${outcome.reason})`;
   }
 
-  /** A new zone survives its primary only once all its copies have an entry. */
-  #commits(log: number, region: number): Promise<boolean> {
-    const isNew = log !== region && this.#setting.topology.tiles?.some((tile) => tile.log === log) !== true;
+  #commits(log: number): Promise<boolean> {
     return new Promise((resolve) => {
       this.#o.route.ask({
         group: log,
         mode: 'command',
         body: serviceCommand(LEARN, []),
-        level: isNew ? 'all' : 'quorum',
+        level: 'quorum',
         deadlineMs: ASK_DEADLINE_MS,
         answer: (answer) => resolve(outcomeOf(answer, learnOwners.value).kind === 'done'),
       });

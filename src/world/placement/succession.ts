@@ -56,16 +56,17 @@ export function promised(region: SoughtRegion, promise: CopyPromise): SoughtRegi
   return { ...region, search: { ...sought, promises: [...others, promise] } };
 }
 
-/** The region after its search has ended, or `undefined` while it must go on. */
+/** The region after its search has ended, or `undefined` while it must go on. `isRevised`: see `revision.ts`. */
 export function succeeded(
   region: SoughtRegion,
   hasFailed: (node: NodeId) => boolean,
   nowMs: number,
+  isRevised: boolean = true,
 ): SoughtRegion | undefined {
   const sought = region.search;
   if (sought === null) return undefined;
   // In a step of the copies, `to` names the node that joins or leaves, and not a primary.
-  const chosen = choose(region, isCopyStep(sought) ? { ...sought, to: null } : sought, hasFailed, nowMs);
+  const chosen = choose(region, isCopyStep(sought) ? { ...sought, to: null } : sought, hasFailed, { nowMs, isRevised });
   if (chosen === undefined) return undefined;
   invariant(sought.epoch > region.epoch, 'an epoch is given to one primary');
   const { node: primary, last: start } = chosen;
@@ -97,7 +98,7 @@ function choose(
   { copies, primary, start, isBegun }: SoughtRegion,
   { cause, to, sinceMs, promises }: Search,
   hasFailed: (node: NodeId) => boolean,
-  nowMs: number,
+  { nowMs, isRevised }: { readonly nowMs: number; readonly isRevised: boolean },
 ): CopyPromise | undefined {
   const present = promises.filter(({ node }) => copies.includes(node));
   const isThere = (node: NodeId): boolean => present.some((each) => each.node === node);
@@ -109,8 +110,10 @@ function choose(
   // epoch that it did not have on disk before. By it alone nothing is lost; the others only fence.
   const isComplete = ({ node, isBlank, last }: CopyPromise): boolean =>
     node === primary && !isBlank && !hasFailed(node) && comparePositions(last, start) >= 0;
-  // Where there was nothing yet, an empty log is as good as any.
-  const isNew = cause === 'founded' || (isAllBlank && !isBegun);
+  // A log that isn't begun has served nobody, so a blank copy lacks nothing. Older entries needed all copies for that.
+  // An entry after the first would show that placement has lost the beginning.
+  const isUnused = isRevised && present.every(({ last, heard }) => Math.max(last.sequence, heard.sequence) <= 1);
+  const isNew = cause === 'founded' || (!isBegun && (isUnused || isAllBlank));
   const mayBeBlank = isNew || present.some(isComplete);
   const sound = present.filter(({ node, isBlank }) => (mayBeBlank || !isBlank) && !hasFailed(node));
   if (sound.length < majority(copies.length)) return undefined;

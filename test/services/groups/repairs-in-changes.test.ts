@@ -7,6 +7,7 @@ import { withLost } from '../../../src/host/repair/promoting.ts';
 import { groupsWithoutMajority, type Statuses, takeOversIn } from '../../../src/host/status/awaited-members.ts';
 import { stockFeatures } from '../../../src/presets/catalogue.ts';
 import { withAllFeatures } from '../../../src/presets/world-topology.ts';
+import { addSite } from '../../../src/services/map/added-site.ts';
 import { replaceInMap } from '../../../src/services/map/replaced-nodes.ts';
 import { nextNodeId } from '../../../src/services/topology/growth.ts';
 import { withShardAdded } from '../../../src/services/topology/shards.ts';
@@ -167,3 +168,15 @@ for (const replaced of [[], [2]]) {
     assert.deepEqual(world.failures, []);
   });
 }
+
+test("a new site's group opens on its last founder with the loss accepted", async () => {
+  const world = await tradingWorld(1, withAllFeatures(seedTopology({ world: 'seed' }), []));
+  await world.addNodes(3, 'global');
+  world.join(nodeId(10));
+  const nodes = ['new-10', 'new-11', 'new-12', 'eu', 'asia', 'na-east'];
+  await world.change((now) => addSite.edit(now, { kind: 'add-site', name: 'eu', nodes }, { running: nodes }));
+  await acceptLoss(world, 'site-eu');
+  for (const id of [11, 12]) await replace(world, id);
+  await world.arrives('site-eu', [10, 13, 14]);
+  await world.until('the site has eu', () => world.planOf('eu')?.site === 'eu');
+});

@@ -149,3 +149,11 @@ test('a new site takes its region after a founder that never came is replaced', 
   await world.until('the site has eu', () => world.map.regions.some(({ site }) => site === 'europe'));
   await world.say(await world.player('far', FAR), 1);
 });
+
+test('a new site takes its region although a founder dies in its first second', async () => {
+  const world = await started(beforeSite());
+  await world.kill(EU_WITNESSES[0] as NodeId);
+  await addSite(world);
+  await world.until('the site has eu', () => world.planOf('eu')?.site === 'europe');
+  await world.say(await world.player('far', FAR), 1);
+});

@@ -75,6 +75,8 @@ class Drill {
   #append(): void {
     const primary = this.#primary();
     if (primary === undefined) return;
+    // A primary serves only after it has reported that its log is begun.
+    this.region = { ...this.region, isBegun: true };
     primary.log.push({ epoch: this.region.epoch, id: this.#nextId++ });
     this.#acknowledge();
   }
@@ -218,4 +220,19 @@ test('a blank copy counts beside the primary of the newest epoch, which has all 
   assert.equal(among([word(second, full), word(first, undefined)], second), undefined, 'it has failed');
   const older = word(second, { epoch: 2, sequence: 39 });
   assert.equal(among([older, word(first, undefined)]), undefined, 'less than it began with');
+});
+
+test('blank copies replace a failed primary only while its log has served nobody', () => {
+  const [primary, ...others] = [nodeId(6), nodeId(7), nodeId(8)] as const;
+  const start = { epoch: 0, sequence: 0 };
+  const heir = ({ isBegun = false, heard = start, isRevised = true }): NodeId | undefined => {
+    const first = { number: 1, copies: [primary, ...others], epoch: 2, primary, start, isBegun, appointments: [] };
+    const sought = search({ ...first, search: null }, { cause: 'failed', to: null }, 0);
+    const words = others.map((node) => ({ region: 1, epoch: 3, node, last: start, isBlank: true, heard }));
+    return succeeded(words.reduce(promised, sought), (node) => node === primary, 0, isRevised)?.primary;
+  };
+  assert.equal(heir({}), others[0]);
+  assert.equal(heir({ isBegun: true }), undefined);
+  assert.equal(heir({ heard: { epoch: 2, sequence: 2 } }), undefined);
+  assert.equal(heir({ isRevised: false }), undefined, 'old entries replay as they were decided');
 });
