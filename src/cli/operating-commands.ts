@@ -7,6 +7,7 @@ import {
   askWorld,
   EXIT_HELP,
   folder,
+  host,
   names,
   type NodeAtHost,
   nodeAtHost,
@@ -21,6 +22,7 @@ const CERTIFICATE_DAYS_MAX = 3_650;
 
 interface TopologyOptions {
   readonly check?: string;
+  readonly hosts?: readonly string[];
   readonly port?: number;
   readonly world?: string;
 }
@@ -31,6 +33,11 @@ export function topologyCommand(program: Command): void {
     .summary('print or check a topology file')
     .description('Prints the topology of the default world, as a start for your own.')
     .option('--check <file>', 'list every mistake in this file instead')
+    .addOption(
+      new Option('--hosts <addresses>', 'spread the nodes and copies over these machines')
+        .argParser((text) => names(text).map(host))
+        .conflicts('check'),
+    )
     .option('--port <n>', 'the first of the 100 ports that the world uses', wholeNumber(1_024, BASE_PORT_MAX))
     .option('--world <file>', 'include your features', folder)
     .addHelpText(
@@ -38,23 +45,32 @@ export function topologyCommand(program: Command): void {
       `
 Example:
   bluemarble topology > my.json
+  bluemarble topology --hosts 10.0.0.1,10.0.0.2,10.0.0.3 > my.json
   bluemarble topology --check my.json
   bluemarble up --topology my.json --data my-world
 ${EXIT_HELP}`,
     )
-    .action(async ({ world: file, port, check }: TopologyOptions) => {
-      const { printTopology, topologyFaults } = await import('../host/topology-file.ts');
+    .action(async ({ world: file, port, check, hosts }: TopologyOptions) => {
+      const { printTopology, readPlaces, topologyFaults } = await import('../host/topology-file.ts');
       const { readWorldFile } = await import('../host/code/world-file.ts');
       const { seedTopology } = await import('../services/topology/topology.ts');
+      const { foundedOn } = await import('../services/topology/spread-copies.ts');
+      const { plannedRisks } = await import('../host/status/machine-risks.ts');
       const { note, print } = openTerminal();
       const own = file === undefined ? [] : (await readWorldFile(file)).features;
       if (check === undefined) {
         const ports = port === undefined ? {} : { basePort: port };
-        return print(printTopology(seedTopology({ world: 'my-world', ...ports }), own));
+        const topology = foundedOn(seedTopology({ world: 'my-world', ...ports }), hosts ?? []);
+        for (const at of hosts ?? []) {
+          const here = topology.nodes.filter((node) => node.host === at).map(({ name }) => name);
+          note(here.length === 0 ? `${at} gets no node.\n` : `Start ${at} with --only ${here.join()}\n`);
+        }
+        for (const risk of plannedRisks(topology)) note(`${risk}\n`);
+        return print(printTopology(topology, own));
       }
       const faults = topologyFaults(check, own);
       if (faults.length === 0) print(`${check} describes a world that can be run.\n`);
-      for (const fault of faults) note(`${fault}\n`);
+      for (const line of faults.length === 0 ? plannedRisks(readPlaces(check)) : faults) note(`${line}\n`);
       process.exitCode = faults.length === 0 ? 0 : 2;
     });
 }

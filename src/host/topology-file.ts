@@ -82,7 +82,7 @@ function read(file: string, judge: (json: unknown) => Topology): Topology {
  * history of the world fills is left out.
  */
 export function printTopology(topology: Topology, own: readonly Feature[] = []): string {
-  const { world, nodes, groups, regions } = withAllFeatures(topology, own);
+  const { world, nodes, groups, regions, store } = withAllFeatures(topology, own);
   const plans = {
     nodes,
     groups: groups.map(({ founders: _, ...group }) => group),
@@ -92,6 +92,7 @@ export function printTopology(topology: Topology, own: readonly Feature[] = []):
     const lines = items.map((item) => `    ${JSON.stringify(item)}`);
     return `  "${name}": [\n${lines.join(',\n')}\n  ]`;
   });
+  if (store !== undefined) lists.push(`  "store": ${JSON.stringify(store)}`);
   return `{\n  "world": ${JSON.stringify(world)},\n${lists.join(',\n')}\n}\n`;
 }
 

@@ -41,6 +41,7 @@ import { printResult } from './lines.ts';
 import { toType, unknownName } from './refusals.ts';
 import { rememberedFile } from './code/remembered-code.ts';
 import { Run, type RunDoors, type RunOptions } from './run.ts';
+import { plannedRisks } from './status/machine-risks.ts';
 import { type OwnTopology, readOwnTopology, readPlaces, spreadBy } from './topology-file.ts';
 import { planChange } from './code/world-change.ts';
 import { retiredNotes } from './code/retired-notes.ts';
@@ -104,7 +105,7 @@ async function runPlanned(options: UpOptions, doors: RunDoors): Promise<number> 
   const world = withFolder(planned);
   for (const line of changes) terminal.note(`This world changes: ${line}.\n`);
   const notes = world.file === undefined ? [] : [...unkeptNotes(world.file), ...retiredNotes(former, world.file)];
-  for (const line of [...fileNotes, ...notes]) terminal.note(`${line}\n`);
+  for (const line of [...fileNotes, ...plannedRisks(world.topology), ...notes]) terminal.note(`${line}\n`);
   if (passedOver !== undefined) {
     terminal.note(
       `${passedOver} is older than the published features, so this machine uses those. To go back, publish the file.\n`,

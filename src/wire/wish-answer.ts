@@ -3,8 +3,13 @@
 // `host/growth/wish-desk.ts` gives it. Commands and the dashboard read it.
 
 export type WishAnswer =
-  /** The wish is durable in the map. */
-  | { readonly kind: 'wished'; readonly isChanged: boolean; readonly revision: number }
+  /** The wish is durable in the map. `risks` names the machines that the world can't lose afterwards. */
+  | {
+      readonly kind: 'wished';
+      readonly risks?: readonly string[];
+      readonly isChanged: boolean;
+      readonly revision: number;
+    }
   /** `awaited` has a clause for each unfinished step, `problems` has those of the whole world, and `zone` is a split's. */
   | {
       readonly kind: 'wish-progress';

@@ -140,9 +140,23 @@ export interface WorldView {
   readonly revision?: number;
   /** A clause for each change of nodes, logs or zones that isn't finished. */
   readonly unfinished?: readonly string[];
+  /** It's absent if the supervisor runs a release before 0.3.0. */
+  readonly machines?: readonly MachineView[];
   readonly crowd: CrowdStats | undefined;
   /** `undefined` while no copy could be counted. */
   readonly holdings: HoldingsTotals | undefined;
+}
+
+/** The nodes with one `host`. */
+export interface MachineView {
+  readonly host: string;
+  readonly nodes: readonly string[];
+  /** What works now, and would stop without this machine. `store` means the CRDT store's calls that need a quorum. */
+  readonly lossStops: {
+    readonly groups: readonly string[];
+    readonly regions: readonly string[];
+    readonly store: boolean;
+  };
 }
 
 /** What must be there, and what is. */

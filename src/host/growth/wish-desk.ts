@@ -12,6 +12,7 @@ import { zoneOfSplit } from '../../services/zones/zone-edits.ts';
 import { problemsOf } from '../../wire/troubles.ts';
 import type { WishAnswer } from '../../wire/wish-answer.ts';
 import type { ChangeableWorld } from '../repair/changeable-world.ts';
+import { plannedRisks } from '../status/machine-risks.ts';
 import type { WorldView } from '../status/view.ts';
 import { waitFor } from '../waits.ts';
 
@@ -60,7 +61,9 @@ export async function answerWish(world: WishedWorld, question: WishQuestion): Pr
   if (result === undefined) return forwarded(world, question);
   if (result.kind === 'refused') return result;
   if (result.kind === 'unavailable') return { kind: 'later', sentence: "The group that keeps the map doesn't answer." };
-  return { kind: 'wished', isChanged: result.isChanged, revision: result.topology.revision ?? 0 };
+  const { isChanged, topology } = result;
+  const risks = plannedRisks(topology);
+  return { kind: 'wished', isChanged, revision: topology.revision ?? 0, ...(risks.length > 0 && { risks }) };
 }
 
 /** Has a local node change the map, and saves the result here. Returns `undefined` if no local node runs. */

@@ -20,6 +20,7 @@ import {
   rowWidth,
   shortened,
 } from '../lines.ts';
+import { presentRisks } from './machine-risks.ts';
 import {
   busiestGateways,
   firstAddresses,
@@ -77,7 +78,8 @@ export function renderScreen(view: WorldView, events: readonly string[], size: S
     ...otherNodeLines(view.nodes),
     ...lossLines(view.regions),
     ...troubleLines(view, size),
-    ...unfinishedLines(view, size),
+    ...warningLines(CHANGE, view.unfinished ?? [], size),
+    ...warningLines(RISK, presentRisks(view), size),
     ...archiveLines(view),
     ...view.linkFaults.map((fault): Line => [piece('LINKS  ', 'faint'), piece(fault, 'bad')]),
     ...(view.inHand === undefined ? [] : [[piece('IN HAND  ', 'faint'), piece(view.inHand, 'warning')]]),
@@ -137,7 +139,9 @@ function titleLine(view: WorldView): Line {
   const problems = problemsOf(view).length;
   const isStarting = view.nodes.some(({ condition }) => condition === 'starting');
   const isLevel = view.regions.every(({ copies }) => copies.every(({ isHealthy }) => isHealthy));
-  const settled = isLevel ? piece('All is well', 'good') : piece('Catching up', 'warning');
+  const isSafe = presentRisks(view).length === 0;
+  const well = isSafe ? piece('All is well', 'good') : piece('All is well, but see RISK', 'warning');
+  const settled = isLevel ? well : piece('Catching up', 'warning');
   const calm = (view.unfinished?.length ?? 0) === 0 ? settled : piece('Changing', 'warning');
   const health = isStarting ? piece('Starting', 'warning') : calm;
   return [
@@ -347,6 +351,7 @@ function shortName(name: string): string {
 }
 
 const HEAD = 'TROUBLE  ';
+const RISK = 'RISK     ';
 const CHANGE = 'CHANGE   ';
 const HELP = 'HELP     ';
 const RUNBOOK = 'docs/operate/runbook.md';
@@ -374,11 +379,11 @@ function troubleLines(view: WorldView, size: { columns: number; rows: number }):
   return firstLines(lines, size);
 }
 
-/** Lists the changes of the map that aren't finished. A live screen shows only the first ones. */
-function unfinishedLines({ unfinished = [] }: WorldView, size: ScreenSize): readonly Line[] {
+/** Lists unfinished changes or risks. A live screen shows only the first ones. */
+function warningLines(head: string, texts: readonly string[], size: ScreenSize): readonly Line[] {
   const width = Math.max(TEXT_WIDTH_MIN, size.columns - HEAD.length);
-  const lines = unfinished.flatMap((text) =>
-    wrapped(text, width).map((part, at): Line => [piece(at === 0 ? CHANGE : blank, 'warning'), piece(part)]),
+  const lines = texts.flatMap((text) =>
+    wrapped(text, width).map((part, at): Line => [piece(at === 0 ? head : blank, 'warning'), piece(part)]),
   );
   return firstLines(lines, size);
 }

@@ -8,6 +8,7 @@ import { isPlanned, lossesOf, lostEntries } from '../../services/placement/place
 import { unfinishedChanges } from '../../services/map/unfinished-changes.ts';
 import { storeCopies } from '../../services/store/store-plan.ts';
 import { holdersOf } from '../../services/topology/growth.ts';
+import { machineLosses } from '../../services/topology/machine-losses.ts';
 import { hasPanels } from '../../services/topology/sites.ts';
 import { nodeName, type RegionPlan, type Topology } from '../../services/topology/topology.ts';
 import type { PlacedRegion } from '../../wire/placement.ts';
@@ -69,6 +70,7 @@ export function viewOf(
   const { revision } = topology;
   const audited = [...now.audits.values()].flatMap(({ groups }) => groups);
   const nodes = around.nodes.map((facts) => nodeView(topology, facts, now));
+  const down = topology.nodes.filter(({ name }) => !now.statuses.has(name)).map(({ id }) => id);
   const regions = topology.regions.map((plan) => {
     const [first] = plan.copies;
     const home = first === undefined ? '' : nodeName(topology, first);
@@ -104,6 +106,7 @@ export function viewOf(
     linkFaults: around.linkFaults,
     inHand: around.inHand,
     ...(revision === undefined ? {} : { revision, unfinished: unfinishedChanges(topology) }),
+    machines: machineLosses(topology, new Set(down)),
     crowd: around.crowd,
     holdings: holdingsTotals(now),
   };

@@ -8,6 +8,7 @@ import { holdersOf, nextLogNumber } from '../topology/growth.ts';
 import { withFirstRules } from '../topology/log-rules.ts';
 import { SITE_MEMBERS_MAX, SITE_MEMBERS_MIN } from '../topology/site-faults.ts';
 import { groupOfSite, PLACEMENT } from '../topology/sites.ts';
+import { spreadNodes } from '../topology/spread-copies.ts';
 import type { GroupPlan, RegionPlan, Topology } from '../topology/topology.ts';
 import { plainName, plainNames } from './log-members.ts';
 import { changeOf, noSuchNode } from './unfinished-changes.ts';
@@ -53,10 +54,11 @@ function withSite(topology: Topology, site: AddSite, { running, code }: WishFact
   if (changing !== undefined) {
     return `Region ${changing.name} is changing its copies. Add the site when \`bluemarble status\` shows that this is finished.`;
   }
+  const members = spreadNodes({ ...topology, nodes }, globals.slice(0, SITE_MEMBERS_MAX), { site: name, running });
   return {
     ...topology,
     nodes,
-    groups: isNew ? [...topology.groups, withFirstRules(groupFor(topology, name, globals), code)] : topology.groups,
+    groups: isNew ? [...topology.groups, withFirstRules(groupFor(topology, name, members), code)] : topology.groups,
     regions: topology.regions.map((plan) => (arriving.includes(plan) ? { ...plan, wantedSite: name } : plan)),
   };
 }
@@ -73,11 +75,10 @@ function refusalOf(topology: Topology, site: AddSite): string | undefined {
 }
 
 /** Like every log, the group also has the features that run everywhere, such as sanctions. */
-function groupFor(topology: Topology, site: string, globals: readonly NodeId[]): GroupPlan {
+function groupFor(topology: Topology, site: string, members: readonly NodeId[]): GroupPlan {
   const isEverywhere = (feature: string): boolean =>
     topology.regions.some(({ features }) => features.includes(feature));
   const { features: ofWorld = [] } = groupOfSite(topology, undefined) ?? {};
   const features = ofWorld.filter((feature) => feature === PLACEMENT || isEverywhere(feature));
-  const members = globals.slice(0, SITE_MEMBERS_MAX);
   return { number: nextLogNumber(topology), name: `site-${site}`, members, founders: members, features, site };
 }

@@ -3,10 +3,12 @@
 // The wish marks the nodes, and gives each of their logs a goal without them. `drain-finisher.ts` removes a marked node
 // once nothing needs it.
 // Invariant: a replacement never puts more members of a log on one machine than the drained node's machine had.
+// A log that survived the loss of any machine still does, if running nodes on three machines are left.
 import type { NodeId } from '../../base/id.ts';
 import { object, oneOf } from '../../wire/schema.ts';
 import { holdersOf } from '../topology/growth.ts';
 import { DRAINED_MAX } from '../topology/growth-fields.ts';
+import { isSpread, spreadNodes } from '../topology/spread-copies.ts';
 import { type NodePlan, nodePlan, type Topology } from '../topology/topology.ts';
 import { COPIES_MIN } from '../topology/topology-rules.ts';
 import { busySentence, goalOf, membersFault, nodeKindOf, plainNames, withWanted } from './log-members.ts';
@@ -101,11 +103,11 @@ function withoutDraining(now: Topology, facts: WishFacts): Topology | string {
     if (fault !== undefined) return fault;
     next = withWanted(next, log, goal);
   }
-  return withStoreGoal(next);
+  return withStoreGoal(next, facts);
 }
 
 /** The CRDT store follows the regions. Every region has three nodes that stay, so the store keeps three, too. */
-function withStoreGoal(now: Topology): Topology {
+function withStoreGoal(now: Topology, { running }: WishFacts): Topology {
   const before = now.storeWanted ?? now.store ?? [];
   let goal = before;
   for (const node of now.nodes.filter(({ id, isDraining }) => isDraining === true && before.includes(id))) {
@@ -115,7 +117,8 @@ function withStoreGoal(now: Topology): Topology {
     const heir = free.find((id) => !hosts.includes(nodePlan(now, id).host)) ?? free[0];
     goal = heir === undefined ? others : [...others, heir];
   }
-  return goal === before ? now : { ...now, storeWanted: goal };
+  if (goal === before) return now;
+  return { ...now, storeWanted: isSpread(now, before) ? spreadNodes(now, goal, { running }) : goal };
 }
 
 function goalWithout(
@@ -136,7 +139,7 @@ function goalWithout(
     if (heir === undefined && goal.length <= COPIES_MIN) return noHeir(now, { log, goal, node }, facts);
     goal = goal.flatMap((id) => (id === node.id ? (heir?.id ?? []) : id));
   }
-  return goal;
+  return isSpread(now, confirmed) ? spreadNodes(now, goal, { site: log.site, running: facts.running }) : goal;
 }
 
 interface Vacancy {

@@ -14,13 +14,17 @@ const STORE = 'the store';
 
 /** Returns a clause for each change that isn't finished. */
 export function unfinishedChanges(topology: Topology): readonly string[] {
-  const { nodes, regions, store = [], storeWanted } = topology;
+  const { nodes, regions } = topology;
   const draining = nodes.filter(({ isDraining }) => isDraining === true);
+  return [...memberChanges(topology), ...drainClauses(topology, draining), ...tileClauses(topology, regions)];
+}
+
+/** Returns a clause for each log that is changing, and one if the CRDT store is. */
+export function memberChanges(topology: Topology): readonly string[] {
+  const { store = [], storeWanted } = topology;
   return [
     ...logsOf(topology).flatMap((log) => changeOf(topology, log) ?? []),
     ...(storeWanted === undefined ? [] : [`${STORE} is ${stepsOf(topology, store, storeWanted)}`]),
-    ...drainClauses(topology, draining),
-    ...tileClauses(topology, regions),
   ];
 }
 

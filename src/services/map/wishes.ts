@@ -10,6 +10,7 @@ import { type AddSite, addSite } from './added-site.ts';
 import { type CancelDrain, cancelDrain, type DrainNodes, drainNodes } from './drained-nodes.ts';
 import { type SetMembers, setMembers } from './log-members.ts';
 import { type ReplaceNode, replaceInMap } from './replaced-nodes.ts';
+import { type SpreadLogs, spreadLogs } from './spread-logs.ts';
 import type { WishFacts, WishKind } from './wish-kind.ts';
 import { type MergeZone, mergeZone, type SplitZone, splitZone } from './zone-wishes.ts';
 
@@ -19,6 +20,7 @@ export type MapWish =
   | DrainNodes
   | CancelDrain
   | SetMembers
+  | SpreadLogs
   | ReplaceNode
   | AddShard
   | AddSite
@@ -31,6 +33,7 @@ const KINDS: { readonly [Kind in MapWish['kind']]: WishKind<Extract<MapWish, { k
   'drain-nodes': drainNodes,
   'cancel-drain': cancelDrain,
   'set-members': setMembers,
+  'spread-logs': spreadLogs,
   'replace-node': replaceInMap,
   'add-shard': addShard,
   'add-site': addSite,

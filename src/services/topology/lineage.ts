@@ -110,12 +110,13 @@ function addedTo(earlier: Topology, later: Topology): readonly NodePlan[] {
 }
 
 /** What never changes but by a replacement, in one order. */
-function coreOf({ nodes, groups, regions }: Topology, added: readonly NodePlan[]): object {
+function coreOf({ nodes, groups, regions, store }: Topology, added: readonly NodePlan[]): object {
   const byNumber = (a: GroupPlan | RegionPlan, b: GroupPlan | RegionPlan): number => a.number - b.number;
   return {
     nodes: nodes.filter((node) => !added.includes(node)).toSorted((a, b) => a.id - b.id),
     groups: groups.toSorted(byNumber).map(({ number, name, members }) => ({ number, name, members })),
     regions: regions.toSorted(byNumber).map(({ features: _, began: __, ...region }) => region),
+    store,
   };
 }
 

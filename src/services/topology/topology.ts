@@ -203,7 +203,7 @@ export interface Topology {
   readonly highest?: { readonly node: number; readonly log: number };
   /** The names of the nodes that were drained last. */
   readonly drained?: readonly string[];
-  /** The nodes with a copy of the CRDT store, once the world has a map. */
+  /** The nodes with a copy of the CRDT store. The default is all nodes with a copy of a region. */
   readonly store?: readonly NodeId[];
   /** The nodes that the CRDT store is changing to. Only commands write it. */
   readonly storeWanted?: readonly NodeId[];

@@ -58,16 +58,15 @@ export function withZoneSplit(now: Topology, wish: SplitWish, { code, running }:
   if (busy !== undefined) return stillMoving(busy);
   if (region.wantedSite !== undefined)
     return `${region.name} is being handed to site ${region.wantedSite}. Split it when \`bluemarble status\` shows that this is finished.`;
-  const usable = usableNodes(now, region, running);
   const free = freeNodes(now, region, running);
   const home = free.find(({ name }) => name === (wish.on ?? name));
   if (home === undefined) return noFreeNode(wish.on, free, region);
   const goal = { takes: { from: source.number, around: wish.around, map: wish.map ?? null }, nonce: wish.nonce };
   const spare = zonesOf(now, region.number).find(({ copies, wanted }) => copies[0] === home.id && wanted === undefined);
   if (spare !== undefined) return withZone(now, spare.number, ({ isSpare: _, ...zone }) => ({ ...zone, ...goal }));
-  const copies = copiesFor(now, usable, home);
-  if (copies.length < ZONE_COPIES)
+  if (usableNodes(now, region, running).length < ZONE_COPIES)
     return `A zone needs ${ZONE_COPIES} running region nodes. \`bluemarble status\` shows which are down.`;
+  const copies = copiesFor(now, region, home, running);
   const number = nextLogNumber(now);
   const { westLon, eastLon, tickMs, sightMetres, ground, site } = region;
   const zone = {
@@ -160,15 +159,26 @@ function noSuchLog({ regions }: Topology, name: string): string {
   return `There is no region or zone "${name}": name one of ${names.slice(0, 16).join(', ')}.`;
 }
 
-/** Each further copy goes to another machine if there is one, and then to the node with the fewest copies. */
-function copiesFor({ regions }: Topology, nodes: readonly NodePlan[], home: NodePlan): readonly NodeId[] {
-  const held = Map.groupBy(regions.flatMap(holdersOf), (id) => id);
+/**
+ * Each further copy goes to another machine if there is one, and then to the node with the fewest copies. One copy may
+ * go to a node that is down, if only that gives it a machine of its own. It's filled when the node returns.
+ */
+function copiesFor(now: Topology, region: RegionPlan, home: NodePlan, running: readonly string[]): readonly NodeId[] {
+  const held = Map.groupBy(now.regions.flatMap(holdersOf), (id) => id);
+  const nodes = usableNodes(
+    now,
+    region,
+    now.nodes.map(({ name }) => name),
+  );
   const chosen = [home];
+  const isDown = ({ name }: NodePlan): boolean => !running.includes(name);
   // A node without any copy comes last, so that it stays free for a later zone.
   const cost = (node: NodePlan): number =>
-    (chosen.some(({ host }) => host === node.host) ? 1_000_000 : 0) + (held.get(node.id)?.length ?? 1_000);
+    (chosen.some(({ host }) => host === node.host) ? 1_000_000 : 0) +
+    (isDown(node) ? 100_000 : 0) +
+    (held.get(node.id)?.length ?? 1_000);
   while (chosen.length < ZONE_COPIES) {
-    const rest = nodes.filter((node) => !chosen.includes(node));
+    const rest = nodes.filter((node) => !chosen.includes(node) && !(isDown(node) && chosen.some(isDown)));
     const [next] = rest.toSorted((one, other) => cost(one) - cost(other));
     if (next === undefined) break;
     chosen.push(next);

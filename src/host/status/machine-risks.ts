@@ -1,0 +1,38 @@
+// Says which machine a world can't lose, and what helps.
+//
+// `status`, `up`, `topology --check` and the commands that choose nodes print these sentences.
+import { goalOf } from '../../services/map/log-members.ts';
+import { listed } from '../../services/map/unfinished-changes.ts';
+import { storeCopies } from '../../services/store/store-plan.ts';
+import { machineLosses } from '../../services/topology/machine-losses.ts';
+import type { Topology } from '../../services/topology/topology.ts';
+import type { MachineView, WorldView } from '../../wire/world-view.ts';
+
+/** With fewer machines, one of them has half of a log's nodes. */
+const MACHINES_MIN = 3;
+const SPREAD = 'run `bluemarble members --spread`';
+
+/** Returns the risks of a running world. Nodes that are down add to them. */
+export function presentRisks({ machines = [], nodes }: Pick<WorldView, 'machines' | 'nodes'>): readonly string[] {
+  const isWhole = nodes.every(({ condition }) => condition === 'up');
+  return sentencesOf(machines, isWhole ? SPREAD : 'first bring all nodes back');
+}
+
+/** Returns the risks that remain when all nodes run, and all changes are finished. */
+export function plannedRisks(topology: Topology): readonly string[] {
+  const groups = topology.groups.map((plan) => ({ ...plan, members: goalOf(plan) }));
+  const regions = topology.regions.map((plan) => ({ ...plan, copies: goalOf(plan) }));
+  const store = topology.storeWanted ?? storeCopies(topology);
+  return sentencesOf(machineLosses({ ...topology, groups, regions, store }), `${SPREAD} while the world runs`);
+}
+
+/** A world on one machine gets no sentence, because its operator knows. */
+function sentencesOf(machines: readonly MachineView[], cure: string): readonly string[] {
+  const risks = machines.flatMap(({ host, lossStops: { groups, regions, store } }) => {
+    const names = [...groups, ...regions, ...(store ? ["the store's quorum calls"] : [])];
+    return names.length === 0 ? [] : `Losing ${host} would stop ${listed(names)}.`;
+  });
+  if (machines.length === 1 || risks.length === 0) return [];
+  const first = machines.length < MACHINES_MIN ? 'add a third machine, and ' : '';
+  return [...risks, `To survive the loss of any one machine, ${first}${cure}.`];
+}
