@@ -4,7 +4,7 @@
 // large state is thinned out. Nothing is lost by it: the change itself has been tried on all rows already (`host/publish/change-trial`).
 import { systemClock } from '../adapters/node/clock.ts';
 import { keptFeatures } from '../host/code/kept-code.ts';
-import { type ChangeToTry, type ChangedLog, changedLogs } from '../host/publish/change-trial.ts';
+import { type ChangeToTry, type ChangedLog, changedLogs, withAllShards } from '../host/publish/change-trial.ts';
 import { replay } from '../host/code/log-trial.ts';
 import { codeOf } from '../host/code/remembered-code.ts';
 import type { OwnFeatures } from '../host/code/world-change.ts';
@@ -17,6 +17,7 @@ import type { GroupPlan, RegionPlan, Topology } from '../services/topology/topol
 import type { CopiedWorld } from '../sim/simulate/game.ts';
 import { accounts } from '../system/accounts.ts';
 import { placement } from '../system/placement.ts';
+import { SHARDS } from '../wire/journeys.ts';
 import { ZONES } from '../wire/zones.ts';
 import { isOwnFeature } from '../world/stock-mark.ts';
 import type { KnownValues } from '../world/drawn-calls.ts';
@@ -45,6 +46,8 @@ export interface Copy {
 interface CopiedLog {
   readonly state: Uint8Array;
   readonly featureVersions: FeatureVersions;
+  /** The digests of its features, also of removed ones, which a change may bring back. */
+  readonly codes: readonly string[];
   readonly timeMs: number;
   readonly isWhole: boolean;
   readonly tables: readonly Table[];
@@ -61,19 +64,21 @@ export async function copiedWorld(
   const { topology } = world;
   const ofZones = changedLogs({ ...change, topology, logs: topology.regions.filter(isZone).map(({ name }) => name) });
   const undivided = { ...topology, regions: namedRegions(topology) };
-  for (const log of changedLogs({ ...change, topology: undivided })) {
+  const changed = changedLogs({ ...change, topology: undivided, logs: withAllShards(topology, change.logs) });
+  for (const log of changed) {
     // This log holds the real world's map and witnesses, which the simulated nodes must not follow.
     if (hasMap(world.topology) && log.plan.features.includes(placement.name)) continue;
     const zones = ofZones.filter(({ number }) => zonesOf(topology, log.number).some((zone) => zone.number === number));
     logs.set(log.number, await copyOf(log, zones, { code, topology, alive }));
   }
+  // Shards count each other's events and goods, so all keep their ledgers or none does.
+  const shards = changed.filter(({ plan }) => plan.features.includes(SHARDS));
+  const whole = shards.filter(({ number }) => logs.get(number)?.isWhole === true);
+  for (const log of whole.length < shards.length ? whole : [])
+    logs.set(log.number, await copyOf(log, [], { code, topology, alive, bytesMax: 0 }));
   const copies = [...logs.values()];
   const { digest } = world.own;
-  const earlier = new Set(
-    copies
-      .flatMap(({ featureVersions }) => featureVersions.map((ruled) => ruled.code))
-      .filter((each) => each !== '' && each !== digest),
-  );
+  const earlier = new Set(copies.flatMap(({ codes }) => codes).filter((each) => each !== '' && each !== digest));
   const rows = copies.flatMap(({ tables, isWhole }) =>
     tables.map(({ size }) => ({ size, copied: isWhole ? size : Math.min(size, ROWS_MAX) })),
   );
@@ -95,6 +100,7 @@ interface Copying {
   readonly code: WorldCode;
   readonly topology: Topology;
   readonly alive: () => void;
+  readonly bytesMax?: number;
 }
 
 async function opened(log: ChangedLog, { code, topology, alive }: Copying) {
@@ -109,16 +115,17 @@ async function opened(log: ChangedLog, { code, topology, alive }: Copying) {
 
 /** The copy of a region also gets the rows of its `zones`, because the simulator runs it undivided. */
 async function copyOf(log: ChangedLog, zones: readonly ChangedLog[], copying: Copying): Promise<CopiedLog> {
-  const [{ plan }, { code }] = [log, copying];
+  const [{ plan }, { code, bytesMax = STATE_BYTES_MAX }] = [log, copying];
   const { whole, here, timeMs } = await opened(log, copying);
   const featureVersions = whole.ruled.featureVersions().filter(({ name, isAsleep }) => !isAsleep && name !== ZONES);
+  const codes = whole.ruled.featureVersions().map((each) => each.code);
   const tables = [...whole.ownTables()];
   for (const zone of zones) tables.push(...(await opened(zone, copying)).whole.ownTables());
   const bytes = [...whole.ruled.states().values()].reduce((sum, { length }) => sum + length, 0);
   // Simulated players register. Without the real accounts they get the numbers of the first players, and own their rows.
   const hasAccounts = plan.features.includes(accounts.name);
-  if (bytes <= STATE_BYTES_MAX && !hasAccounts && zones.length === 0)
-    return { state: whole.ruled.machine.snapshot(), featureVersions, timeMs, isWhole: true, tables };
+  if (bytes <= bytesMax && !hasAccounts && zones.length === 0)
+    return { state: whole.ruled.machine.snapshot(), featureVersions, codes, timeMs, isWhole: true, tables };
   const few = new OpenMachine({ ...logRules(plan, code), founding: featureVersions }, (rules) =>
     createVersionedMachine(rules, here),
   );
@@ -128,7 +135,7 @@ async function copyOf(log: ChangedLog, zones: readonly ChangedLog[], copying: Co
     for (const row of rows) if (!table.has(table.keyOf(row))) table.insert(row);
   }
   few.commit();
-  return { state: few.ruled.machine.snapshot(), featureVersions, timeMs, isWhole: false, tables };
+  return { state: few.ruled.machine.snapshot(), featureVersions, codes, timeMs, isWhole: false, tables };
 }
 
 /** A log's state machine, whose features show their tables. */
@@ -186,7 +193,8 @@ function asSimulated(real: Topology, logs: ReadonlyMap<number, CopiedLog>): Topo
   const { engines: _, tiles: _tiles, moves: _moves, ...topology } = real;
   const begun = <Plan extends GroupPlan | RegionPlan>(plan: Plan): Plan => {
     const featureVersions = logs.get(plan.number)?.featureVersions;
-    return featureVersions === undefined ? plan : { ...plan, began: featureVersions };
+    // A log that isn't copied begins with today's code, because the simulator lacks the code that it began with.
+    return featureVersions === undefined ? (omitted(plan, ['began']) as Plan) : { ...plan, began: featureVersions };
   };
   const groups = topology.groups.map(({ log: _outside, founders: _former, ...group }) => {
     return begun({ ...group, members: group.members.slice(0, MEMBERS) });

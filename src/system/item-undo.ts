@@ -145,7 +145,7 @@ const commands = desk.commandsBy('operator', {
       const refused = ledger.bagRefusal(found.holder, comes, { stacks: refund });
       if (refused !== undefined) return reject(refused);
       const back = { ...giveBack(shared(state), found), stacks: stacksTaken };
-      for (const { id, props } of propsTaken) ledger.setProps(id, JSON.parse(props) as Props);
+      for (const { id, props } of propsTaken) ledger.setProps(id, JSON.parse(props) as Props, ledger.catalogue.stored);
       ledger.stacks.burn(player, refund);
       ledger.stacks.mint(player, stacksTaken);
       state.tell(player, 'givenBack', back);

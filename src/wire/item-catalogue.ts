@@ -34,6 +34,8 @@ export interface Catalogue {
   readonly props: readonly ItemProp[];
   /** The number of places in a player's bag. */
   readonly bag: number;
+  /** All properties that items may store. Only a ledger has it, after a change that left some out or narrowed them. */
+  readonly storedProps?: readonly ItemProp[];
 }
 
 interface PackedProp extends ItemProp {
@@ -44,12 +46,16 @@ interface PackedProp extends ItemProp {
 /** Answers questions about a catalogue without a search. */
 export class CatalogueIndex {
   readonly data: Catalogue;
+  /** Packs and unpacks hidden properties too. */
+  readonly stored: Pick<CatalogueIndex, 'pack' | 'unpack'>;
   readonly #kinds: ReadonlyMap<string, ItemKind>;
   readonly #currencies: ReadonlySet<string>;
   readonly #props: readonly PackedProp[];
 
   constructor(data: Catalogue) {
+    const { storedProps, ...shown } = data;
     this.data = data;
+    this.stored = storedProps === undefined ? this : new CatalogueIndex({ ...shown, kinds: [], props: storedProps });
     this.#kinds = new Map(data.kinds.map((each) => [each.kind, each]));
     this.#currencies = new Set(data.currencies);
     this.#props = data.props.map((prop) => {

@@ -85,11 +85,12 @@ export function renewals(part: FormerState): readonly Generator<undefined, undef
   return tablesOf(part).flatMap((table) => table.renewing() ?? []);
 }
 
-function isFollowing({ renaming }: Feature, { former, followsRenames }: HandOver): boolean {
+function isFollowing({ renaming }: Feature, { former, followsRenames }: Omit<HandOver, 'needed'>): boolean {
   return renaming !== undefined && former.feature.renaming !== undefined && (renaming.isCorrected || followsRenames);
 }
 
-function match(next: FormerState, handOver: HandOver): MatchedTables {
+/** Finds where each table of `next` gets its rows. It changes nothing. */
+export function match(next: FormerState, handOver: Omit<HandOver, 'needed'>): MatchedTables {
   const { former } = handOver;
   if (!isFollowing(next.feature, handOver)) return matchTheFirstWay(next, former);
   return matchTables(authorsTables(former), authorsTables(next), {

@@ -19,7 +19,7 @@ import {
   versionOfFeature,
 } from './feature-versions.ts';
 import { EVENTS, type EventState, eventsFeature } from './events.ts';
-import type { Command, Feature, NeededStates, Query } from './feature.ts';
+import type { Command, Feature, NeededStates, Query, Surroundings } from './feature.ts';
 import { handedOver, isHandedOver, preparations, renewals } from './handed-over.ts';
 import { catalogueRefusal, recordCatalogue } from './ledger/catalogue-change.ts';
 import { SagaStates } from './sagas/saga-states.ts';
@@ -122,12 +122,16 @@ export class Parts {
    * The parts under other rules, from the place `since` on. What no rule changes is the same object in both.
    * Throws `RulesRefused`, and these parts are as they were then.
    */
-  changed(to: FeatureVersions, since: number, o: { readonly rules: FeatureRegistry; readonly number: number }): Parts {
+  changed(
+    to: FeatureVersions,
+    since: number,
+    o: { readonly rules: FeatureRegistry; readonly number: number; readonly here?: Surroundings },
+  ): Parts {
     const states = new Map<string, unknown>();
     const keepsSagas = to.some(({ name }) => name === SAGAS_KEEP_CODE);
     const followsRenames = to.some(({ name }) => name === RENAMES_FOLLOW);
     const successors = this.#successors(to, o.rules);
-    const refusal = catalogueRefusal(this.all, successors);
+    const refusal = catalogueRefusal(this.all, successors, o.here);
     if (refusal !== undefined) throw new RulesRefused(refusal);
     const parts = successors.map(({ feature, featureVersion, former, isRenewed }): Part => {
       const part =

@@ -16,6 +16,8 @@ import { createVersionedMachine, type VersionedMachine } from '../../world/group
 import { studioFeatures } from '../../world/stock-mark.ts';
 import type { LostValues } from '../../world/tables/renaming.ts';
 import { REVISE } from '../../world/revision.ts';
+import { catalogueRefusal } from '../../world/ledger/catalogue-change.ts';
+import { rollbackObstacles } from './rollback-obstacles.ts';
 
 /** The trial reports progress each time it has replayed this many entries. */
 const SIGN_ENTRIES = 1_000;
@@ -47,6 +49,15 @@ export interface LogTrial {
   readonly held: readonly HeldByFeature[];
   /** The removed features that use gold or items and keep no record of them. */
   readonly unrecorded: readonly string[];
+  /** It's absent if no rollback was tried. */
+  readonly rollback?: Rollback;
+}
+
+export interface Rollback {
+  /** Why the previous file would be refused right after the change. It's empty if a rollback works. */
+  readonly refusals: readonly string[];
+  /** A clause for each later state of the world in which the previous file would be refused. */
+  readonly obstacles: readonly string[];
 }
 
 export interface LogToTry {
@@ -57,6 +68,8 @@ export interface LogToTry {
   readonly clock: { monotonicMs(): number };
   /** Returns the log's rules. If the log keeps its old rules, `refused` gets the reason. */
   rules(refused: (sentence: string) => void): FeatureRegistry;
+  /** Returns the rules that publishing the previous file would bring back. */
+  readonly previousRules?: LogToTry['rules'] | undefined;
   /** Reports progress: the feature that is changing, or `undefined` while entries are replayed. */
   at(feature: string | undefined): void;
 }
@@ -91,12 +104,12 @@ export function tryLog(log: LogToTry): LogTrial | undefined {
     machine.apply({ index: end.index + 2, timeMs: end.timeMs, command });
     if (refusal !== undefined) throw new ChangeRefused(refusal);
   };
+  mustFitGoods(first, book);
   const former = first.machine.snapshot();
   const before = keptIn(first, rules, end.timeMs);
   // Copies do this work before their log changes, while they still answer calls. The second machine must reach the same
   // state without it.
-  const chores = first.chores();
-  if (chores !== undefined) atOnce(chores);
+  finishChores(first);
   const beganMs = clock.monotonicMs();
   // The replay has reported earlier changes.
   heard.length = 0;
@@ -112,7 +125,8 @@ export function tryLog(log: LogToTry): LogTrial | undefined {
     second.states(),
     'returns a different state each time. It must not use the time, random numbers or outside variables',
   );
-  second.machine.restore(first.machine.snapshot());
+  const saved = first.machine.snapshot();
+  second.machine.restore(saved);
   mustBeSame(states, second.states(), "`load` doesn't return the state that `save` wrote");
   return {
     log: here.name,
@@ -121,7 +135,41 @@ export function tryLog(log: LogToTry): LogTrial | undefined {
     waitMs,
     lost,
     features: changed(before, keptIn(first, rules, end.timeMs)),
+    ...(log.previousRules && { rollback: tryRollback(log.previousRules, here, { saved, ...end }) }),
   };
+}
+
+function finishChores(machine: VersionedMachine): void {
+  const chores = machine.chores();
+  if (chores !== undefined) atOnce(chores);
+}
+
+/** A shard takes a catalogue whatever its players hold, so only the trial checks that. */
+function mustFitGoods({ parts }: VersionedMachine, { wanted = [], find }: FeatureRegistry): void {
+  const next = wanted.flatMap((each) => find(each) ?? []).map((feature) => ({ feature }));
+  const refusal = catalogueRefusal(parts(), next);
+  if (refusal !== undefined) throw new ChangeRefused(refusal);
+}
+
+/** Takes the change back on its result. The findings only warn, so nothing that the previous code throws is passed on. */
+function tryRollback(
+  rules: LogToTry['rules'],
+  here: Surroundings,
+  { saved, index, timeMs }: { readonly saved: Uint8Array; readonly index: number; readonly timeMs: number },
+): Rollback {
+  const refusals: string[] = [];
+  try {
+    const { machine, parts } = createVersionedMachine(
+      rules((sentence) => refusals.push(sentence)),
+      here,
+    );
+    machine.restore(saved);
+    const [after, command] = [parts(), machine.opening?.()];
+    if (command !== undefined) machine.apply({ index: index + 3, timeMs, command });
+    return { refusals, obstacles: refusals.length > 0 ? [] : rollbackObstacles(after, parts()) };
+  } catch (cause) {
+    return { refusals: [String(cause)], obstacles: [] };
+  }
 }
 
 /** `before` lists the features that were active until the change. */

@@ -31,6 +31,7 @@ import { type LinesPage, type LinesQuestion, LogsInFolder } from '../audit/audit
 import type { NodeFacts } from '../status/view.ts';
 import type { OwnFeatures } from '../code/world-change.ts';
 import { findWorld } from '../world-folder.ts';
+import { answerLogFiles, type LogFilesAnswer, type LogFilesQuestion } from './log-files.ts';
 
 export type MachineQuestion =
   /** The answer is a `MachineReport`. */
@@ -69,6 +70,7 @@ export type FolderQuestion =
   | { readonly kind: 'set-aside'; readonly region: string }
   /** Reads the next lines of a group's audit log. */
   | LinesQuestion
+  | LogFilesQuestion
   /** Asks for one kept version of the code that isn't in `known`. */
   | { readonly kind: 'code'; readonly known: readonly string[] };
 
@@ -83,6 +85,7 @@ export type MachineAnswer =
   | { readonly kind: 'checkpoints'; readonly copies: readonly CopyCheckpoints[] }
   | { readonly kind: 'restorable'; readonly sequence: number; readonly newestEpoch: number; readonly end: LogEnd }
   | Restored
+  | LogFilesAnswer
   | { readonly kind: 'set-aside' }
   /** `page` is `undefined` at the end of the log. */
   | { readonly kind: 'lines'; readonly page: LinesPage | undefined }
@@ -154,6 +157,7 @@ export async function answerMachine(
     case 'published':
       return did(await here.takeOver(question.host, question.step, question.digest));
     case 'code':
+    case 'log-files':
     case 'books':
     case 'lines':
     case 'checkpoints':
@@ -187,6 +191,8 @@ async function found(folder: string, question: FolderQuestion): Promise<MachineA
       case 'set-aside':
         setCopiesAside(folder, question.region);
         return { kind: 'set-aside' };
+      case 'log-files':
+        return answerLogFiles(folder, question);
       case 'code':
         return { kind: 'code', code: nextMissingCode(folder, question.known) };
     }

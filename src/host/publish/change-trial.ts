@@ -13,8 +13,9 @@ import { restOfLog } from '../../runtime/external-log-reader.ts';
 import { newestStates, type StoredState } from '../../runtime/stored-log.ts';
 import type { Clock, ReadDisk } from '../../runtime/ports.ts';
 import { logRules, type WorldCode } from '../../services/topology/log-rules.ts';
+import { shardsOf } from '../../services/topology/shards.ts';
 import { surroundingsOf } from '../../services/topology/surroundings.ts';
-import { type GroupPlan, nodePlan, type Topology } from '../../services/topology/topology.ts';
+import { type GroupPlan, type Topology } from '../../services/topology/topology.ts';
 import { stockFeatures, worldFeatures } from '../../presets/catalogue.ts';
 import type { Feature } from '../../world/feature.ts';
 import { holdersIn } from '../../world/removed-stock.ts';
@@ -28,14 +29,18 @@ import {
   ChangeRefused,
   type FeatureTrial,
   type FeatureStateSummary,
+  type LogToTry,
   type LogTrial,
   tryLog,
 } from '../code/log-trial.ts';
 import { heldLines } from '../status/removed-goods.ts';
-import { copiesOf, retryIfFileVanishes } from '../checkpoints/restoring.ts';
+import { retryIfFileVanishes } from '../checkpoints/restoring.ts';
+import { logFolders } from '../machines/log-files.ts';
 
 /** A log is blocked while it changes, so the author should know if a change takes longer than this. */
 const TRIAL_MS_MAX = 60_000;
+const UNREADABLE =
+  "no copy of its rows could be read, so the change wasn't tried. Look at `bluemarble status`, and publish again";
 
 export interface ChangeToTry {
   readonly folder: string;
@@ -45,6 +50,12 @@ export interface ChangeToTry {
   readonly logs: readonly string[];
   /** The studio's world file, and the digest that it had when it was read. */
   readonly own: { readonly file: string; readonly digest: string } | undefined;
+  /** A folder with copies of the logs that other machines have. It's laid out like the world's. */
+  readonly fetched?: string | undefined;
+  /** These logs are known to have entries, so the trial must find some. */
+  readonly filled?: readonly string[];
+  /** The previous code, and the topology after a rollback to it. */
+  readonly back?: { readonly topology: Topology; readonly digest: string } | undefined;
 }
 
 export interface ChangeTrial {
@@ -145,12 +156,15 @@ async function tryAll(change: ChangeToTry, say: (said: TrialMessage) => void): P
     for (const { name, number, isRegion, plan, stored } of changedLogs(change)) {
       current = name;
       try {
+        const state = await stored();
+        if (state === undefined && change.filled?.includes(name) === true) throw new ChangeRefused(UNREADABLE);
         const trial = tryLog({
           isRegion,
-          stored: await stored(),
+          stored: state,
           here: surroundingsOf(change.topology, number),
           clock: systemClock,
           rules: (refused) => logRules(plan, code, { refused }),
+          previousRules: previousRules(change, plan, code),
           at: (feature) => say({ kind: 'at', log: name, feature }),
         });
         // To its rules, a zone has the name of its region.
@@ -171,6 +185,19 @@ async function tryAll(change: ChangeToTry, say: (said: TrialMessage) => void): P
   say(refusals.length === 0 ? { kind: 'done' } : { kind: 'refused', sentence: refusals.join('.\n') });
 }
 
+/** The new code isn't kept yet, so only its registry finds the features of both files. */
+function previousRules(
+  { folder, back }: ChangeToTry,
+  plan: ChangedLog['plan'],
+  code: WorldCode,
+): LogToTry['previousRules'] {
+  if (back === undefined) return undefined;
+  const { topology, digest } = back;
+  const previous = { features: worldFeatures(keptFeatures(folder, digest)), studio: studioCode(folder, digest) };
+  const planned = [...topology.groups, ...topology.regions].find(({ number }) => number === plan.number) ?? plan;
+  return (refused) => ({ ...logRules(planned, previous, { refused }), find: logRules(plan, code).find });
+}
+
 async function codeOf({ folder, own }: ChangeToTry): Promise<WorldCode> {
   if (own === undefined) return { features: stockFeatures };
   return { features: worldFeatures(await featuresToTry(folder, own)), studio: studioCode(folder, own.digest) };
@@ -188,6 +215,12 @@ export async function featuresToTry(folder: string, own: NonNullable<ChangeToTry
   return features;
 }
 
+/** Adds the other shards if one is among the logs. A simulated hub can't serve their players without them. */
+export function withAllShards(topology: Topology, logs: readonly string[]): readonly string[] {
+  const shards = shardsOf(topology).map(({ name }) => name);
+  return shards.some((name) => logs.includes(name)) ? [...new Set([...logs, ...shards])] : logs;
+}
+
 export interface ChangedLog {
   readonly name: string;
   readonly number: number;
@@ -196,16 +229,19 @@ export interface ChangedLog {
   stored(): StoredState | undefined | Promise<StoredState | undefined>;
 }
 
-/** Returns the logs that change, each with its newest state on this machine. Nodes may be running. */
+/** Returns the logs that change, each with its newest state on this machine or among the fetched ones. Nodes may be running. */
 export function changedLogs({
   folder,
   topology,
   logs,
-}: Pick<ChangeToTry, 'folder' | 'topology' | 'logs'>): readonly ChangedLog[] {
+  fetched,
+}: Pick<ChangeToTry, 'fetched' | 'folder' | 'topology' | 'logs'>): readonly ChangedLog[] {
   const { world } = topology;
   const groups = topology.groups.filter(({ name }) => logs.includes(name));
-  const members = new Set(groups.flatMap((group) => group.members));
-  const disks = [...members].map((id) => lookInto(`${folder}/${nodePlan(topology, id).name}`));
+  const roots = fetched === undefined ? [folder] : [folder, fetched];
+  const foldersOf = (log: string): readonly string[] =>
+    roots.flatMap((root) => [...logFolders(root, topology, log).values()]);
+  const disks = [...new Set(groups.flatMap(({ name }) => foldersOf(name)))].map(lookInto);
   // A node's groups share one journal, so read it once for all of them.
   const states = retryIfFileVanishes(() => newestStates(disks, groups, world));
   return [
@@ -219,7 +255,7 @@ export function changedLogs({
       .filter(({ name }) => logs.includes(name))
       .map((plan) => {
         const { name, number } = plan;
-        const copies = copiesOf({ folder, topology }, plan).map(({ copy }) => lookInto(copy));
+        const copies = foldersOf(name).map(lookInto);
         return {
           name,
           number,

@@ -5,7 +5,7 @@
 import { serveControl } from '../../adapters/node/control.ts';
 import { type PackedModule, packKept } from '../../adapters/node/kept-module.ts';
 import { QUESTION_BYTES_MAX } from '../../adapters/node/machine-server.ts';
-import { makeFolder, removeFolder } from '../../adapters/node/process-files.ts';
+import { removeFolder } from '../../adapters/node/process-files.ts';
 import { StartError } from '../../adapters/node/start-error.ts';
 import { ask, type CommandPorts, refuse } from '../ask.ts';
 import { takeBackup } from '../backup/take.ts';
@@ -14,8 +14,8 @@ import { codeFolder } from '../code/kept-code.ts';
 import type { Answer, Question } from '../operator.ts';
 import { isOperatorsFolder, relay } from '../machines/operators-folder.ts';
 import type { RelayedCode } from '../machines/relayed-questions.ts';
+import { withWorkFolder } from './work-folder.ts';
 
-const WORK_FOLDER = '.publish';
 const SEND_MS_MAX = 10_000;
 const ON_A_MACHINE = 'You can also run `bluemarble publish` on a machine of the world.';
 
@@ -34,18 +34,10 @@ export async function withWorldState(
   const { terminal } = doors;
   const status = await ask({ folder, isJson: false }, { kind: 'status' }, terminal);
   if (status?.kind !== 'status') return refuse(status, terminal);
-  const work = makeFolder(`${folder}/${WORK_FOLDER}`);
-  const inUse = `Another \`bluemarble publish\` runs in ${folder}. Wait until it has ended.`;
-  const claim = await serveControl({ folder: work, inUse }, async () => null);
-  const state = `${work}/state`;
-  try {
-    removeFolder(state);
+  return withWorkFolder(folder, async (state) => {
     const code = await fetchState(folder, state, doors);
-    return code === 0 ? await publishIn(state, folder, doors, publish) : code;
-  } finally {
-    await claim.close();
-    removeFolder(work);
-  }
+    return code === 0 ? publishIn(state, folder, doors, publish) : code;
+  });
 }
 
 async function fetchState(folder: string, into: string, { clock, terminal }: CommandPorts): Promise<number> {

@@ -8,12 +8,12 @@ import { worldFeatures } from '../../presets/catalogue.ts';
 import { holdersIn } from '../../world/removed-stock.ts';
 import { includesStock } from '../../world/stock-mark.ts';
 import { ask, type AskOptions, type CommandPorts, EXIT_NOT_DONE, refuse } from '../ask.ts';
-import { type ChangeToTry, logLines, lossLines, refusalOf, tryChange } from './change-trial.ts';
+import { type ChangeToTry, logLines, lossLines, refusalOf, tryChange, withAllShards } from './change-trial.ts';
 import { fileForPublish, isSameFiles, levelOf } from '../code/code-levels.ts';
 import { hiddenValueLines } from '../code/hidden-values.ts';
 import { keepCode, keptFile, remembered } from '../code/kept-code.ts';
 import { printResult } from '../lines.ts';
-import { catalogueLines } from '../code/catalogue-change.ts';
+import { catalogueChanges, catalogueLines } from '../code/catalogue-change.ts';
 import { newPlayersLines } from '../code/new-players.ts';
 import { previousDigest } from '../code/pending-removal.ts';
 import { retiredNotes } from '../code/retired-notes.ts';
@@ -23,6 +23,12 @@ import { waitFor } from '../waits.ts';
 import { proveKept, unkeptNotes, type WorldFile } from '../code/world-file.ts';
 import { findWorld, type World } from '../world-folder.ts';
 import { zonedChangeFault } from './zoned-change.ts';
+import { shardsOf } from '../../services/topology/shards.ts';
+import type { LogTrial, Rollback } from '../code/log-trial.ts';
+import { mapChanges, mapLines } from '../code/map-changes.ts';
+import type { WorldView } from '../status/view.ts';
+import { filledLogs, withFetchedLogs } from './fetched-logs.ts';
+import { planRollback, rollbackLines, triedRollback } from './rollback.ts';
 
 /** A log without a majority may need an operator first. */
 const PUBLISH_MS_MAX = 60_000;
@@ -39,7 +45,7 @@ export interface PublishOptions extends AskOptions {
 
 /** Returns the exit code. Throws `StartError` if the world can't use this file. */
 export async function publishFile(options: PublishOptions, { terminal, clock }: CommandPorts): Promise<number> {
-  const { folder, file, isDryRun, isJson, trialMs: limitMs } = options;
+  const { folder, file, isDryRun, isJson } = options;
   const status = await ask(options, { kind: 'status' }, terminal);
   if (status?.kind !== 'status') return refuse(status, terminal);
   const world = findWorld(folder);
@@ -57,23 +63,27 @@ export async function publishFile(options: PublishOptions, { terminal, clock }: 
   const former = formerFeaturesOf(world);
   const fault = zonedChangeFault({ ...world, features: former }, { topology, features: read.features }, status.view);
   if (fault !== undefined) throw new StartError(refusalOf(fault));
-  const changes = [...planned, ...newPlayersLines(former, read.features), ...catalogueLines(former, read.features)];
+  const [maps, catalogue] = [mapChanges(former, read.features), catalogueChanges(former, read.features)];
+  const changes = [
+    ...planned,
+    ...newPlayersLines(former, read.features),
+    ...catalogueLines(former, read.features),
+    ...mapLines(maps),
+  ];
   if (isWayBack && changes.length > 0 && !isSameFiles(folder, read, world.own?.digest ?? '')) {
     terminal.note(
       `This world had ${file} before. Publishing it again takes later changes back:\n${changes.map((line) => `  ${line}\n`).join('')}`,
     );
   }
-  const toTry = { folder, topology, logs: changing, own: { file, digest: read.digest } };
-  const { logs, refusal } = await tryChange(toTry, { clock, limitMs });
-  if (refusal !== undefined) throw new StartError(refusalOf(refusal));
-  const rehearsed = changing.length === 0 ? [] : ((await options.rehearse?.(toTry)) ?? []);
+  const change = { world, read, topology, logs: changing, view: status.view };
+  const { logs, rehearsed, rollback } = await runTrials(change, options, { terminal, clock });
   const losses = [...lossLines(logs), ...hiddenValueLines(former, read.features)];
   const notify = (published?: Published): void => {
     const lines =
       changes.length === 0
         ? ['The world has this file already.']
         : [...changes, ...logs.flatMap(logLines), ...losses, ...rehearsed];
-    printResult(terminal, isJson, { changes, logs, losses, rehearsed, published }, [
+    printResult(terminal, isJson, { changes, maps, catalogue, logs, losses, rollback, rehearsed, published }, [
       ...lines,
       ...(published === undefined ? [] : [published.text]),
     ]);
@@ -87,12 +97,50 @@ export async function publishFile(options: PublishOptions, { terminal, clock }: 
   const answer = await askUntilDecided({ file, digest: read.digest, over: world.own?.digest ?? '' }, options, doors);
   if (answer?.kind !== 'published') return refuse(answer, terminal);
   const { kind, text } = answer.published;
-  const remedy = kind === 'refused' ? await restoreStock({ world, read, refusal: text }, options, doors) : [];
+  const remedy = kind === 'refused' ? await restorePrevious({ world, read, refusal: text }, options, doors) : [];
   notify({ kind, text: [text, ...remedy].join('\n') });
   return kind === 'in-force' ? 0 : EXIT_NOT_DONE;
 }
 
 type PublishDoors = Pick<CommandPorts, 'terminal' | 'clock'>;
+
+interface PlannedChange extends Pick<ChangeToTry, 'topology' | 'logs'> {
+  readonly world: World;
+  readonly read: WorldFile;
+  readonly view: WorldView;
+}
+
+/** Runs all trials, and warns if the change can't be rolled back. Throws `StartError` if a trial fails. */
+async function runTrials(
+  { world, read, view, ...change }: PlannedChange,
+  { folder, file, isDryRun, trialMs: limitMs, rehearse }: PublishOptions,
+  { terminal, clock }: PublishDoors,
+): Promise<{ readonly logs: readonly LogTrial[]; readonly rehearsed: readonly string[]; readonly rollback: Rollback }> {
+  const wanted = { world, view, logs: withAllShards(change.topology, change.logs), terminal };
+  const toTry = { ...change, folder, own: { file, digest: read.digest }, filled: filledLogs(view) };
+  const tryOnRows = async (tried: ChangeToTry): Promise<readonly LogTrial[]> => {
+    const { logs, refusal } = await tryChange(tried, { clock, limitMs });
+    if (refusal !== undefined) throw new StartError(refusalOf(refusal));
+    return logs;
+  };
+  const planned = planRollback(world, read, change.topology);
+  const found = await withFetchedLogs(wanted, async (fetched) => {
+    const logs = await tryOnRows({ ...toTry, fetched, back: planned.toTry });
+    const rollback = triedRollback(planned, logs);
+    for (const line of rollbackLines(rollback)) terminal.note(`${line}\n`);
+    const rehearsed = change.logs.length === 0 ? [] : ((await rehearse?.({ ...toTry, fetched })) ?? []);
+    return { logs, rehearsed, rollback };
+  });
+  // Shards don't check their goods themselves, and players have gone on while the tests ran.
+  const shards = shardsOf(change.topology).map(({ name }) => name);
+  if (!isDryRun && found.rehearsed.length > 0 && shards.length > 1 && changesCatalogue(world, read))
+    await withFetchedLogs({ ...wanted, logs: shards }, (fetched) => tryOnRows({ ...toTry, logs: shards, fetched }));
+  return found;
+}
+
+function changesCatalogue(world: World, read: WorldFile): boolean {
+  return catalogueLines(formerFeaturesOf(world), read.features).length > 0;
+}
 
 /** Returns the supervisor's last answer. That is `later` if the time ran out. */
 async function askUntilDecided(
@@ -110,11 +158,11 @@ async function askUntilDecided(
 }
 
 /**
- * A player may give goods to a stock feature after the trial, and its log then refuses the removal. Other logs have
- * the new rules by then. This puts the previous file back, and returns lines to print.
+ * Players go on after the trial, so a log may refuse the file when others have taken it. A world must not stay like that
+ * if the file removes a stock feature or changes the catalogue. This puts the previous file back, and returns lines to print.
  * `world` is the world before the publish.
  */
-async function restoreStock(
+async function restorePrevious(
   { world, read, refusal }: { readonly world: World; readonly read: WorldFile; readonly refusal: string },
   options: AskOptions,
   doors: PublishDoors,
@@ -122,7 +170,10 @@ async function restoreStock(
   // An interrupted command has recorded the file already. Then only the refusal shows that the removal is unfinished.
   const isRepeated = world.own?.digest === read.digest;
   const leaving = isRepeated ? holdersIn(refusal) : new StockChange(world, read).leaving.map(({ name }) => name);
-  if (leaving.length === 0 || findWorld(world.folder)?.own?.digest !== read.digest) return [];
+  const unfinished = "The change isn't finished.";
+  if (findWorld(world.folder)?.own?.digest !== read.digest) return [];
+  const advice = [`${unfinished} Correct the file and publish it, or publish the previous file.`];
+  if (leaving.length === 0 && !changesCatalogue(world, read)) return advice;
   const own = isRepeated ? previousCode(world, leaving) : world.own;
   // A world's API level never falls, so the previous code must have the same level.
   if (own !== undefined && levelOf({ ...world, own }) === read.code?.apiLevel) {
@@ -130,7 +181,8 @@ async function restoreStock(
     if (answer?.kind === 'published' && answer.published.kind === 'in-force')
       return ['The previous file applies again.'];
   }
-  return [`The change isn't finished. To undo the removal, publish a file that keeps ${leaving.join(', ')}.`];
+  if (leaving.length === 0) return advice;
+  return [`${unfinished} To undo the removal, publish a file that keeps ${leaving.join(', ')}.`];
 }
 
 /** Returns the code that the world had before its current code, if that has all these stock features. */

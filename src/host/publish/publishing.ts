@@ -57,14 +57,18 @@ export interface Published {
 /**
  * Plans how a changed file affects a running world. A file that was in force before rolls the world back. That removes
  * the features added since, and gives renamed features their former names. Throws `StartError` if the change isn't
- * allowed.
+ * allowed. Pass the world's features as `today` if their code isn't kept yet.
  */
-export function changeInPlace(world: FormerWorld, file: NamedFeatures, wasInForce: boolean): WorldChange {
-  return planChange(withKeptNames(world), wasInForce ? takenBack(file, world) : file);
+export function changeInPlace(
+  world: FormerWorld,
+  file: NamedFeatures,
+  wasInForce: boolean,
+  today?: readonly Feature[],
+): WorldChange {
+  return planChange(withKeptNames(world), wasInForce ? takenBack(file, world, today ?? formerFeaturesOf(world)) : file);
 }
 
-function takenBack(file: NamedFeatures, world: FormerWorld): NamedFeatures {
-  const today = formerFeaturesOf(world);
+function takenBack(file: NamedFeatures, world: FormerWorld, today: readonly Feature[]): NamedFeatures {
   const isAmong = (features: readonly Feature[], name: string): boolean =>
     features.some((each) => each.name === name || each.formerly === name);
   const features = file.features.map((feature): Feature => {

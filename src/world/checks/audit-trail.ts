@@ -53,8 +53,8 @@ export class AuditTrail {
     const held = Array.from(ledger.stacks.all(), (row) => [stackName(row.player, row.kind), row.count + row.locked]);
     const worn = Array.from(ledger.equipment.table, ({ item, slot }) => [slotName(item), slot] as const);
     const props = items.flatMap(({ id }) => {
-      const noted = JSON.stringify({ ...ledger.catalogue.unpack(''), ...this.#props.get(id) });
-      const kept = JSON.stringify(ledger.propsOf(id));
+      const noted = JSON.stringify({ ...ledger.catalogue.stored.unpack(''), ...this.#props.get(id) });
+      const kept = JSON.stringify(ledger.propsOf(id, ledger.catalogue.stored));
       return noted === kept ? [] : [difference(`the properties of item ${id}`, kept, noted)];
     });
     return [

@@ -1,13 +1,18 @@
 // Checks a new catalogue against the goods that players hold, and records it in the ledger.
 //
 // `parts.ts` calls it when a log is founded, and in the entry that changes the log's rules. So no command can come
-// between the check and the change. Every shard checks its own goods.
-import { CatalogueIndex, type ItemProp } from '../../wire/item-catalogue.ts';
-import type { Form } from '../../wire/schema.ts';
-import type { Feature } from '../feature.ts';
+// between the check and the change.
+//
+// Shards must all take a catalogue or all refuse it, so they don't look at their goods. The trial before a publish does.
+// Goods that a player gets after that trial stay theirs, like goods of a kind that no catalogue lists.
+import { CatalogueIndex } from '../../wire/item-catalogue.ts';
+import { SHARDS } from '../../wire/journeys.ts';
+import type { Feature, Surroundings } from '../feature.ts';
 import { catalogueOf } from '../world-setup.ts';
 import { ItemLedger } from './item-ledger.ts';
 import { Ledger } from './ledger.ts';
+import { isRevised } from '../revision.ts';
+import { allows, narrowedProps, propFaults, withStoredProps } from './changed-props.ts';
 
 /** A refusal names at most this many faults, so that it fits into an answer. */
 const NAMED_MAX = 3;
@@ -17,16 +22,28 @@ interface HasState {
   readonly state: unknown;
 }
 
+/** A part of `Shards`, which depends on the ledger. A studio's older feature of that name lacks it. */
+interface ShardsState {
+  readonly tables?: { readonly homes?: { readonly size: number } };
+}
+
 export function recordCatalogue(parts: readonly HasState[]): void {
   const catalogue = catalogueOf(parts.map(({ feature }) => feature));
   if (catalogue === undefined) return;
-  for (const { state } of parts) if (state instanceof ItemLedger) state.catalogue = new CatalogueIndex(catalogue);
+  for (const { state } of parts) {
+    if (state instanceof ItemLedger)
+      state.catalogue = new CatalogueIndex(withStoredProps(state.catalogue.data, catalogue));
+  }
 }
 
-/** Returns why a log with these parts can't change to the features `next`, or `undefined` if it can. */
+/**
+ * Returns why a log with these parts can't change to the features `next`, or `undefined` if it can. A trial passes no
+ * `here`, and so checks a shard's goods too.
+ */
 export function catalogueRefusal(
   parts: readonly HasState[],
   next: readonly Pick<HasState, 'feature'>[],
+  here?: Surroundings,
 ): string | undefined {
   const ledger = parts.map(({ state }) => state).find((state) => state instanceof Ledger);
   if (ledger === undefined) return undefined;
@@ -36,8 +53,18 @@ export function catalogueRefusal(
     return "this world has a catalogue, and can't go back to having none: keep holdings.with() in one of your features";
   }
   const after = new CatalogueIndex(catalogue);
-  const faults = [...itemFaults(ledger, after), ...(ledger instanceof ItemLedger ? laterFaults(ledger, after) : [])];
+  const props = ledger instanceof ItemLedger ? propFaults(ledger.catalogue.data, catalogue, isRevised(here)) : [];
+  const isAmongShards = here !== undefined && isRevised(here) && hasOtherShards(parts, here);
+  const faults = isAmongShards
+    ? props
+    : [...itemFaults(ledger, after), ...(ledger instanceof ItemLedger ? laterFaults(ledger, after, props, here) : [])];
   return faults.length === 0 ? undefined : faults.slice(0, NAMED_MAX).join('. ');
+}
+
+/** The hub goes by its players' homes, because a replay may have a topology with more shards. */
+function hasOtherShards(parts: readonly HasState[], { shard = 0 }: Surroundings): boolean {
+  const shards = parts.find(({ feature }) => feature.name === SHARDS)?.state as ShardsState | undefined;
+  return shard > 0 || (shards?.tables?.homes?.size ?? 0) > 0;
 }
 
 /** Items of a kind that no catalogue has listed may stay, because an older world can hold any text as a kind. */
@@ -56,15 +83,32 @@ function itemFaults(ledger: Ledger, after: CatalogueIndex): readonly string[] {
   );
 }
 
-function laterFaults(ledger: ItemLedger, after: CatalogueIndex): readonly string[] {
+function laterFaults(
+  ledger: ItemLedger,
+  after: CatalogueIndex,
+  props: readonly string[],
+  here?: Surroundings,
+): readonly string[] {
   const before = ledger.catalogue;
   const stacks = kindsIn(before)
+    // A stack that an earlier change has left over must not block every later one.
+    .filter((kind) => !isRevised(here) || before.isStack(kind) || !after.has(kind))
     .filter((kind) => ledger.stacks.minted(kind) > 0 && !after.isStack(kind))
     .map((kind) =>
       after.has(kind) ? `players hold stacks of "${kind}", so it must still stack: add a new kind` : dropped(kind),
     );
-  const props = before.data.props.flatMap((prop, place) => propFault(prop, after.data.props[place]) ?? []);
-  return [...stacks, ...props, ...slotFaults(ledger, after)];
+  return [...stacks, ...(props.length > 0 ? props : valueFaults(ledger, after)), ...slotFaults(ledger, after)];
+}
+
+function valueFaults(ledger: ItemLedger, after: CatalogueIndex): readonly string[] {
+  return narrowedProps(ledger.catalogue.data, after.data).flatMap(({ name, form }) => {
+    for (const { id } of ledger.allItems()) {
+      const value = ledger.propsOf(id, ledger.catalogue.stored)[name];
+      if (!allows(form, value))
+        return `item ${id} has ${JSON.stringify(value)}, so the property "${name}" must still allow that`;
+    }
+    return [];
+  });
 }
 
 function slotFaults({ catalogue: before, equipment, rows }: ItemLedger, after: CatalogueIndex): readonly string[] {
@@ -76,23 +120,6 @@ function slotFaults({ catalogue: before, equipment, rows }: ItemLedger, after: C
   return [...worn]
     .filter((kind) => moved.has(kind))
     .map((kind) => `players wear "${kind}", so it must keep the slot "${before.slotOf(kind)}"`);
-}
-
-function propFault({ name, form, initial }: ItemProp, next: ItemProp | undefined): string | undefined {
-  if (next?.name !== name)
-    return `the property "${name}" must keep its name and place: add new ones at the end of props`;
-  if (!isWithin(form, next.form)) return `the property "${name}" must still allow all its values, with the same type`;
-  if (next.initial === initial) return undefined;
-  return `the property "${name}" must keep its default: write .default(${JSON.stringify(initial)})`;
-}
-
-/** Returns whether `next` reads every value of `form` from the same bytes. */
-function isWithin(form: Form, next: Form): boolean {
-  if (form.kind === 'optional') return next.kind === 'optional' && isWithin(form.of, next.of);
-  if (form.kind === 'word') return next.kind === 'word' && form.words.every((word, at) => next.words[at] === word);
-  if (form.kind !== 'integer' && form.kind !== 'text') return next.kind === form.kind;
-  if (next.kind !== form.kind) return false;
-  return next.min <= form.min && next.max >= form.max && next.min < 0 === form.min < 0;
 }
 
 function kindsIn({ data }: CatalogueIndex): readonly string[] {

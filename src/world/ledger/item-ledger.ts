@@ -89,8 +89,8 @@ export class ItemLedger extends Ledger {
     return atOnce(Ledger.loadInto(new ItemLedger(), new ByteReader(writer.finish())));
   }
 
-  propsOf(id: number): Props {
-    return this.catalogue.unpack(this.#packed(id));
+  propsOf(id: number, catalogue: CatalogueIndex['stored'] = this.catalogue): Props {
+    return catalogue.unpack(this.#packed(id));
   }
 
   described(ids: readonly number[]): readonly DescribedItem[] {
@@ -172,9 +172,9 @@ export class ItemLedger extends Ledger {
   }
 
   /** Throws `InvalidInputError` for values that the catalogue doesn't allow. */
-  setProps(id: number, changes: Partial<Props>): void {
+  setProps(id: number, changes: Partial<Props>, catalogue: CatalogueIndex['stored'] = this.catalogue): void {
     invariant(this.rows.item(id)?.lockedIn === 0, 'only a free item changes its properties');
-    const packed = this.catalogue.pack(changes, this.#packed(id));
+    const packed = catalogue.pack(changes, this.#packed(id));
     if (packed !== this.#packed(id)) this.#changeProps(id, packed);
   }
 
@@ -292,7 +292,7 @@ export class ItemLedger extends Ledger {
 
   #propsRow(id: number): Fact['row'] {
     const { owner = 0, kind = '' } = this.rows.item(id) ?? {};
-    return { owner, kind: wireKind(kind), props: JSON.stringify(this.propsOf(id)) };
+    return { owner, kind: wireKind(kind), props: JSON.stringify(this.propsOf(id, this.catalogue.stored)) };
   }
 
   #forget(id: number): void {

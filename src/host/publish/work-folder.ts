@@ -1,0 +1,25 @@
+// Lends `publish` a hidden folder for copies of the world's state.
+//
+// `far-publish.ts` and `fetched-logs.ts` call it. The copies have players' data, so they go when the work ends.
+import { serveControl } from '../../adapters/node/control.ts';
+import { makeFolder, removeFolder } from '../../adapters/node/process-files.ts';
+
+const WORK_FOLDER = '.publish';
+
+/** `work` gets a path below `folder` that doesn't exist yet. Throws `StartError` while another command uses it. */
+export async function withWorkFolder<Result>(
+  folder: string,
+  work: (state: string) => Promise<Result>,
+): Promise<Result> {
+  const hidden = makeFolder(`${folder}/${WORK_FOLDER}`);
+  const inUse = `Another \`bluemarble publish\` runs in ${folder}. Wait until it has ended.`;
+  const claim = await serveControl({ folder: hidden, inUse }, async () => null);
+  const state = `${hidden}/state`;
+  try {
+    removeFolder(state);
+    return await work(state);
+  } finally {
+    await claim.close();
+    removeFolder(hidden);
+  }
+}
