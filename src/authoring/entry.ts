@@ -5,6 +5,7 @@
 import { type Decision, done, InvalidInputError, invariant, rejected } from '../base/errors.ts';
 import { flatCopy } from '../base/flat-copy.ts';
 import { playerId } from '../base/id.ts';
+import { addSteps, STEPS_OF } from '../base/step-budget.ts';
 import type { EventShape } from '../wire/events.ts';
 import type { EntryContext, Surroundings } from '../world/feature.ts';
 import { commandIn } from '../world/ledger/booked.ts';
@@ -202,11 +203,13 @@ export class Call implements CallUnderWay {
 
   readonly tell = (player: number, push: string, value: unknown): void => {
     const { name, valueOf } = this.#rule.pushes(push);
+    addSteps(STEPS_OF.message);
     this.#now.tell(playerId(player), name, valueOf(value));
   };
 
   readonly tellRegion = (push: string, value: unknown): void => {
     const { name, valueOf } = this.#rule.pushes(push);
+    addSteps(STEPS_OF.message);
     this.#now.tellRegion(name, valueOf(value));
   };
 
@@ -215,6 +218,7 @@ export class Call implements CallUnderWay {
   };
 
   readonly trySend = (event: string, value: unknown, aim?: unknown): boolean => {
+    addSteps(STEPS_OF.message);
     const { emit, here, origin } = this.#now;
     const { name, shape, to, aimed, keep, columns } = this.#rule.events(event);
     const args =

@@ -1,5 +1,6 @@
 // The methods of `holdings`: gold and items of players, changed in one step with a feature's own tables.
 import { InvalidInputError } from '../base/errors.ts';
+import { addSteps, STEPS_OF } from '../base/step-budget.ts';
 import { ItemLedger } from '../world/ledger/item-ledger.ts';
 import type { Holder, Ledger } from '../world/ledger/ledger.ts';
 import type { HeldTable } from '../world/held-rows.ts';
@@ -230,6 +231,7 @@ export function heldBy(ledger: Ledger, player: number): ReturnType<Holdings['of'
   const balance = ledger.rows.balance(player);
   if (balance === undefined) return undefined;
   const free = ledger.rows.itemsOf(player).filter(({ lockedIn }) => lockedIn === 0);
+  addSteps(STEPS_OF.read + free.length);
   return { gold: balance.gold, items: free.map(({ id, kind }) => ({ id, kind })) };
 }
 
@@ -239,7 +241,9 @@ export function wholeStake({ gold = 0, items = [] }: Stake): Required<Stake> {
   return { gold: amount(gold), items };
 }
 
+/** Each method that moves goods checks its amount here, so this counts its steps. */
 function amount(gold: number): number {
+  addSteps(STEPS_OF.write);
   if (Number.isSafeInteger(gold) && gold >= 0) return gold;
   throw new InvalidInputError(`gold is counted in whole amounts from 0, and not ${gold}`);
 }

@@ -3,6 +3,7 @@
 // `logged-feature.ts` gives them to the feature. Each runs as one rule of an entry: `entry.ts`.
 import { CORRECTED_TABLES } from '../base/api-level.ts';
 import { type Decision, InvalidInputError } from '../base/errors.ts';
+import { withinBudget } from '../base/step-budget.ts';
 import {
   type Command,
   command,
@@ -83,7 +84,8 @@ export function commandOf(o: Described, call: string, run: Run): Command<Feature
   const asking = mayAsk ? applyAsking({ requests, feature, command: call, run, options }) : undefined;
   const plainCommand = lookingCommand(options.at, plan, run, command(by, shapeOf(run), asking ?? apply));
   const { spends } = run;
-  const brought = spends === undefined ? plainCommand : travelling((args) => spends(args), plainCommand);
+  const brought =
+    spends === undefined ? plainCommand : travelling((args) => withinBudget(options.at, spends, args), plainCommand);
   return asDescribed(run, brought);
 }
 

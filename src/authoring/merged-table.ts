@@ -4,6 +4,7 @@
 // (`protocols/crdt`). Where there are counters no row can be removed: a count from another copy would bring it back.
 import { CORRECTED_TABLES } from '../base/api-level.ts';
 import { InvalidInputError } from '../base/errors.ts';
+import { addSteps, STEPS_OF } from '../base/step-budget.ts';
 import { mustFitStore, storedKey, valueOfKey } from './merged-columns.ts';
 import { needsRanking, type RangeOptions } from './ranking.ts';
 import { type Finding, nullKeyError, type PartOfRows, type Table } from './table.ts';
@@ -243,6 +244,7 @@ export class MergedTable {
   }
 
   #changing(): Changer {
+    addSteps(STEPS_OF.write);
     if (this.#changer === undefined) throw new InvalidInputError(`a query changes ${this.#name}: make it a command`);
     return this.#changer;
   }
@@ -318,6 +320,7 @@ export class MergedTable {
   }
 
   #rowAt(id: Key): Row {
+    addSteps(STEPS_OF.read);
     const keys = this.#keyValuesOf(id);
     const row: Record<string, unknown> = {};
     for (const [name, column] of Object.entries(this.#columns)) {

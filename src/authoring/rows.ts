@@ -4,6 +4,7 @@
 // of their keys, and rows with one value in the order in which they were inserted: the same on every copy.
 import { API_LEVEL, CORRECTED_TABLES } from '../base/api-level.ts';
 import { InvalidInputError } from '../base/errors.ts';
+import { addSteps, STEPS_OF } from '../base/step-budget.ts';
 import type { Columns, Trait } from '../wire/columns.ts';
 import { placeAt, type Spot } from '../wire/spot.ts';
 import { compoundKey } from '../world/tables/compound-key.ts';
@@ -65,11 +66,12 @@ export class ReadRows {
 
   by(column: string, value: Value, part?: PartOfRows<Row>): readonly Row[] {
     this.watch?.searches(column, value);
-    if (this.table.plan.compound?.has(column) !== true) return this.table.by(column, value, part);
+    if (this.table.plan.compound?.has(column) !== true) return listed(this.table.by(column, value, part));
     throw new InvalidInputError(`${this.table.name}.${column} is a compound index: use range('${column}', { where })`);
   }
 
   countBy(column: string, value: Value | Row): number {
+    addSteps(STEPS_OF.read);
     this.watch?.searches(column, value);
     if (this.table.plan.compound?.has(column) === true) return new Ranking(this.table, column).count(value as Row);
     return this.table.count(column, value as Value);
@@ -86,6 +88,7 @@ export class ReadRows {
   }
 
   rank(index: string, row: Row, options: RankOptions = {}): number {
+    addSteps(STEPS_OF.read);
     this.watch?.searches(index, options.where ?? row);
     return new Ranking(this.table, index).rank(row, options);
   }
@@ -101,12 +104,12 @@ export class ReadRows {
     const rows = this.table.inOrder(ranking.index, ranking.bounds({ where, offset, around, max, descending }));
     // Without `where` and `around`, the list has the whole index, so all rows compete.
     const rivals = { where: around === undefined ? (where ?? {}) : where, descending };
-    return rows.map((row) => ({ ...row, rank: ranking.rank(row, rivals) }));
+    return listed(rows).map((row) => ({ ...row, rank: ranking.rank(row, rivals) }));
   }
 
   newest(max: number): readonly Row[] {
     this.watch?.scans('by age');
-    return this.table.newest(max);
+    return listed(this.table.newest(max));
   }
 
   oldest(max: number): readonly Row[] {
@@ -116,7 +119,7 @@ export class ReadRows {
       if (rows.length >= max) break;
       rows.push(row);
     }
-    return rows;
+    return listed(rows);
   }
 
   /** Of the moment when it begins. */
@@ -145,12 +148,13 @@ export class ReadRows {
 
   protected read(column: string | undefined, bounds: FoundBounds): readonly Row[] {
     const { max = this.table.size } = bounds;
-    if (Math.min(max, this.table.size) <= ANSWER_ROWS_MAX) return this.table.inOrder(column, bounds);
-    return longList(ANSWER_ROWS_MAX, (first = max) => this.table.inOrder(column, { ...bounds, max: first }));
+    if (Math.min(max, this.table.size) <= ANSWER_ROWS_MAX) return listed(this.table.inOrder(column, bounds));
+    return longList(ANSWER_ROWS_MAX, (first = max) => listed(this.table.inOrder(column, { ...bounds, max: first })));
   }
 
   /** `isNeeded` is false for a key that only marks a place in the order. */
   protected keyOf(key: Key, isNeeded = true): Value {
+    addSteps(STEPS_OF.read);
     if (isNeeded) this.watch?.finds(key);
     const isObject = typeof key === 'object' && key !== null;
     if (this.keys.length === 1 && !isObject) return key;
@@ -168,6 +172,12 @@ export class ReadRows {
   #refused(): InvalidInputError {
     return new InvalidInputError(`${this.table.name} can't be changed here: ${this.#refusal}`);
   }
+}
+
+/** Counts the rows as steps of the running rule. */
+function listed(rows: readonly Row[]): readonly Row[] {
+  addSteps(STEPS_OF.read + rows.length);
+  return rows;
 }
 
 /** What follows from a written row. */
@@ -224,12 +234,12 @@ export class WrittenRows extends ReadRows {
     if (this.#place === undefined)
       throw new InvalidInputError(`rows of ${this.table.name} stand nowhere: add a column t.place`);
     this.watch?.looksAround(placeAt(place, this.#following.nowMs()));
-    return rowsNear(this.table, this.#place, { place, metres, nowMs: this.#following.nowMs() });
+    return listed(rowsNear(this.table, this.#place, { place, metres, nowMs: this.#following.nowMs() }));
   }
 
   /** A command may change rows that it goes through. */
   protected override read(column: string | undefined, bounds: FoundBounds): readonly Row[] {
-    return this.table.inOrder(column, bounds);
+    return listed(this.table.inOrder(column, bounds));
   }
 
   override insert(row: Row): Row {
@@ -243,6 +253,7 @@ export class WrittenRows extends ReadRows {
   }
 
   #update(found: Value, changes: Row): Row {
+    addSteps(STEPS_OF.write);
     this.watch?.writes(changes);
     if (this.#following.written === undefined) return this.table.update(found, changes);
     const former = this.table.get(found);
@@ -322,6 +333,7 @@ export class WrittenRows extends ReadRows {
   }
 
   #written(former: Row | undefined, row: Row): Row {
+    addSteps(STEPS_OF.write);
     this.#following.written?.(this.table.keyOf(row), former, row);
     return row;
   }

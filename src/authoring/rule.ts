@@ -1,14 +1,15 @@
 // Runs a rule of the game: what an author wrote for a call, a time or an event.
 import { InvalidInputError } from '../base/errors.ts';
 import { duringRule } from '../base/rule-guard.ts';
+import { withinBudget } from '../base/step-budget.ts';
 
-/** Throws for a rule that waits. `name` is `feature.call`. */
+/** Throws for a rule that waits, or takes too many steps. `name` is `feature.call`. */
 export function decide<Context = undefined>(
   name: string,
   work: (context: Context) => unknown,
   context?: Context,
 ): unknown {
-  const result = duringRule(name, work, context);
+  const result = withinBudget(name, () => duringRule(name, work, context));
   if (typeof result === 'object' && result !== null && 'then' in result) {
     throw new InvalidInputError(
       `${name} waits for something: every copy must come to the same result at once, so use a saga`,

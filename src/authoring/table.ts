@@ -3,6 +3,7 @@
 // `table` derives row, key and names once, and everything else reads those: the compiler has less to do, and its
 // messages show plain rows. `Marks` are names with their trait, such as `time:endsAt`.
 import { InvalidInputError } from '../base/errors.ts';
+import { withinBudget } from '../base/step-budget.ts';
 import { type Columns, type Named, type Shown, t, type Trait, type ValueOf } from '../wire/columns.ts';
 import type { Spot } from '../wire/spot.ts';
 import {
@@ -99,10 +100,21 @@ function described(
     ...facts,
     was: (formerly) => described({ ...facts, formerly }),
     index: (more) => described({ ...facts, compound: { ...facts.compound, ...mustBeIndexes(more, facts.columns) } }),
-    foundBy: (found) => described({ ...facts, found }),
-    checkedBy: (check) => described({ ...facts, check }),
+    foundBy: (found) => described({ ...facts, found: budgeted(found) }),
+    checkedBy: (check) =>
+      described({ ...facts, check: (before, after) => withinBudget('checkedBy', () => check(before, after)) }),
     zonedBy: (column, options) => described({ ...facts, zoned: { column, of: options?.of } }),
   };
+}
+
+/** Copies build an index at different moments, so its steps must not count for the rule that happens to run. */
+function budgeted(found: Finding): Finding {
+  return Object.fromEntries(
+    Object.entries(found).map(([name, valuesOf]) => {
+      const rule = `the index ${name}`;
+      return [name, (row: never) => withinBudget(rule, valuesOf, row)];
+    }),
+  );
 }
 
 /** The type of `removed`, which marks a table that a feature no longer has. */

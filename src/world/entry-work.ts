@@ -6,6 +6,7 @@
 // Both ways end in the same states. Stock features rarely throw, so a scope of them alone sets one mark for the whole entry.
 import { type Decision, InvalidInputError, invariant, rejected } from '../base/errors.ts';
 import { playerId } from '../base/id.ts';
+import { useStepLimits, withinBudget } from '../base/step-budget.ts';
 import type { Notice } from '../protocols/state-machine.ts';
 import { type CommandEnvelope, encodeReply } from '../wire/command.ts';
 import { encodeEvent, encodeExactEvent, type EventShape } from '../wire/events.ts';
@@ -34,6 +35,7 @@ import type { Shards } from './shards/state.ts';
 import { waitsForGoods } from './shards/transfers.ts';
 import { SHOWN_PUSH } from './shown-rows.ts';
 import { type NestedCommand, type NestedCommandContext, nestedContext } from './nested-context.ts';
+import { ReducingLimits } from './step-limits.ts';
 import { type GoodsAsked, mayHaveToStay, refusedAfter, refusedBefore } from './taken-goods.ts';
 import { type TriedCommand, triedInVain, type TriedOut, triedOut, unhindered } from './tried-out.ts';
 import type { ZoneLog } from './zones/zone-log.ts';
@@ -71,6 +73,7 @@ export class EntryWork {
   readonly #blame: Blame;
   readonly #restrictions = new OwnerRestrictions(() => this.#o.sanctions());
   readonly #marks = new EntryMarks(this.effects);
+  readonly #limits = new ReducingLimits();
   #step: Step | undefined;
   #scope: RollbackScope | undefined;
   /** It's set while the scope has `$zones`. */
@@ -117,10 +120,15 @@ export class EntryWork {
   do(scope: RollbackScope, step: Step): Uint8Array {
     this.#scope = scope;
     this.#marks.enter(scope);
-    const reply = this.#guarded(scope, step);
-    this.#blame.end(step);
-    scope.did(step);
-    return reply;
+    const outerLimits = useStepLimits(this.#limits);
+    try {
+      const reply = this.#guarded(scope, step);
+      this.#blame.end(step);
+      scope.did(step);
+      return reply;
+    } finally {
+      useStepLimits(outerLimits);
+    }
   }
 
   /** What a command would do now. Nothing of it stays. `undefined` where a state has no undo log. */
@@ -214,7 +222,7 @@ export class EntryWork {
         this.#blame.taking = { event: event.name, place };
         const isTaken = this.#orNothing(() => {
           this.#reaches(feature);
-          take(...words);
+          withinBudget(event.name, () => take(...words));
         });
         this.#blame.taking = outer;
         if (!isTaken) return failed(...words);
@@ -226,6 +234,7 @@ export class EntryWork {
 
   #begin(step: Step): void {
     this.#step = step;
+    this.#limits.begin(step.reduced, this.#isAgain ? undefined : this.#o.faults(), step.timeMs);
     this.#blame.begin();
     this.#eventsTaken = 0;
     this.#marks.decidedWithin = 0;
@@ -261,7 +270,8 @@ export class EntryWork {
       if ((duties.wakeMs > step.timeMs && duties.watched?.changedAt === -1) || step.idle.has(feature.name)) continue;
       this.#blame.advancing = feature;
       // Stock features rarely throw, so they run without a mark of their own.
-      if (duties.isOfStudio) this.#orNothing(() => this.#advance(duties, step));
+      if (duties.isOfStudio)
+        this.#orNothing(() => withinBudget(`${feature.name}.advance`, () => this.#advance(duties, step)));
       else if (!duties.takesContext || isDue(duties.part, step)) this.#advance(duties, step);
     }
     this.#blame.advancing = undefined;
@@ -382,15 +392,15 @@ export class EntryWork {
     if (call.travels !== undefined && this.#isLater(step, asked, command, args))
       return encodeReply({ ...rejected(LATER), order: step.index });
     const context = this.#contextOf(step, command, place);
-    if (call.by !== 'player') return replyOf(asked, call.apply(part.state, args, context), step.index);
+    if (call.by !== 'player') return replyOf(asked, applyCall(asked, command.call, args, context), step.index);
     const goods: GoodsAsked = { list, player, session, call: command.call, nowMs: step.timeMs };
     const isWatched = mayHaveToStay(goods);
     const parts = this.#parts;
     // The command may be judged by its player's newest session. It may also open their holdings, and only owners are noted.
     this.#restrictions.note(parts, session, context);
     const decision = isWatched
-      ? this.#unlessTaken(goods, part, call.apply.bind(call, part.state, args, context))
-      : call.apply(part.state, args, context);
+      ? this.#unlessTaken(goods, part, applyCall.bind(undefined, asked, command.call, args, context))
+      : applyCall(asked, command.call, args, context);
     this.#restrictions.note(parts, session, context);
     return replyOf(asked, decision, step.index);
   }
@@ -477,6 +487,17 @@ export class EntryWork {
     if (this.#isChecked && notice.push !== SHOWN_PUSH) mustBeNotice(notice);
     this.effects.notices.push(notice);
   }
+}
+
+/** Features with tables give each rule its budget themselves. A studio's other features get one here. */
+function applyCall(
+  { part, call }: LocatedCall<Command>,
+  name: string,
+  args: unknown,
+  context: CommandContext,
+): Decision<unknown> {
+  if (part.feature.tables !== undefined || !isOwnFeature(part.feature)) return call.apply(part.state, args, context);
+  return withinBudget(name, call.apply.bind(call, part.state, args, context));
 }
 
 /** Stock features that take a context have nothing else to do than what is due: most entries make none. */

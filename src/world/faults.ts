@@ -12,6 +12,8 @@ export const FAULT_PACE: Pace = { everyMs: 10_000, burst: 3 };
 /** After an `advance` has thrown, by the log's time: commands come in between, and may mend what it met. */
 export const ADVANCE_AGAIN_MS = 60_000;
 const FAILED_MAX = 1_000;
+/** Starts the key of a rule. The key of a player's call starts with a digit. */
+const OUT_OF_STEPS = 'steps ';
 const NONE: ReadonlySet<string> = new Set();
 
 interface FailedCall {
@@ -59,7 +61,25 @@ export class Faults {
   /** Services and operators, who are player 0, are not held back. */
   callFailed(asked: FailedCall, nowMs: number): void {
     if (asked.player === 0) return;
-    const key = keyOf(asked);
+    this.#count(keyOf(asked), nowMs);
+  }
+
+  ranOutOfSteps(rule: string, nowMs: number): void {
+    this.#count(OUT_OF_STEPS + rule, nowMs);
+  }
+
+  /** Returns the rules that have run out of steps too often, whoever called them. */
+  reducedRules(nowMs: number): ReadonlySet<string> {
+    if (this.#paidAtMs.size === 0) return NONE;
+    const rules = new Set<string>();
+    for (const [key, paidAtMs] of this.#paidAtMs) {
+      if (key.startsWith(OUT_OF_STEPS) && earlyMs(FAULT_PACE, paidAtMs, nowMs) > 0)
+        rules.add(key.slice(OUT_OF_STEPS.length));
+    }
+    return rules;
+  }
+
+  #count(key: string, nowMs: number): void {
     this.#paidAtMs.set(key, paidAfter(FAULT_PACE, this.#paidAtMs.get(key) ?? 0, nowMs));
     const [oldest] = this.#paidAtMs.keys();
     if (this.#paidAtMs.size > FAILED_MAX && oldest !== undefined) this.#paidAtMs.delete(oldest);

@@ -4,6 +4,7 @@
 // An exception in a read costs that read, whoever wrote the feature.
 import { done, ForeignDataError, InvalidInputError, rejected } from '../base/errors.ts';
 import { playerId } from '../base/id.ts';
+import { useStepLimits, withinBudget } from '../base/step-budget.ts';
 import { decodeQuery, encodeReply, type QueryEnvelope } from '../wire/command.ts';
 import { HELD_GOODS, heldGoods } from '../wire/held-goods.ts';
 import { ELSEWHERE, SHARDS } from '../wire/journeys.ts';
@@ -13,7 +14,7 @@ import { PREVIEW } from '../wire/preview.ts';
 import { isOwnFeature } from './stock-mark.ts';
 import { AWAKE } from './duties.ts';
 import type { EntryWork, Fault } from './entry-work.ts';
-import type { Faults } from './faults.ts';
+import { Faults } from './faults.ts';
 import type { FeatureRegistry } from './feature-versions.ts';
 import type { Surroundings } from './feature.ts';
 import type { LogScopes } from './log-scopes.ts';
@@ -25,6 +26,7 @@ import { previewOf } from './preview.ts';
 import { goodsOfRemoved } from './removed-goods.ts';
 import { argsOf, mayAsk, readable, refusal, replyOf, valueReply } from './replies.ts';
 import { homeElsewhere, type Shards } from './shards/state.ts';
+import { ReducingLimits } from './step-limits.ts';
 import { type ZoneHooks, zoneHooksOf } from './zones/zone-guard.ts';
 
 /** The longest wait for a command, if a feature doesn't say when its next work is due. */
@@ -43,6 +45,9 @@ export interface FeatureReadsOptions {
 
 export class FeatureReads {
   readonly #o: FeatureReadsOptions;
+  readonly #limits = new ReducingLimits();
+  /** Only this copy has run the queries, so their overruns aren't part of the log's state. */
+  readonly #overruns = new Faults();
 
   constructor(options: FeatureReadsOptions) {
     this.#o = options;
@@ -63,13 +68,18 @@ export class FeatureReads {
   }
 
   #readOrRefuse(query: QueryEnvelope, index: number, timeMs: number): Uint8Array {
+    this.#overruns.expire(timeMs);
+    this.#limits.begin(this.#overruns.reducedRules(timeMs), this.#overruns, timeMs);
+    const outerLimits = useStepLimits(this.#limits);
     try {
-      return this.#read(query, index, timeMs);
+      return withinBudget(query.call, () => this.#read(query, index, timeMs));
     } catch (cause) {
       if (zoneHooksOf(this.#o)?.isLacking === true) return refusal('faulty-call', index);
       this.#report(query.call, cause, this.#o.parts().query(query.call)?.part);
       const lacksCode = [FIND_PERSONAL, FIND_PLAYED].includes(query.call) && cause instanceof ForeignDataError;
       return refusal('faulty-call', index, lacksCode ? cause.message : undefined);
+    } finally {
+      useStepLimits(outerLimits);
     }
   }
 

@@ -329,6 +329,7 @@ class FeatureMachine implements StateMachine {
       edits: undefined,
       isFaulty: command !== undefined && this.#faults.isTooOften(command, timeMs),
       idle: this.#faults.idle,
+      reduced: this.#revision > 0 ? this.#faults.reducedRules(timeMs) : undefined,
       secret: this.#secret?.bytes,
       lost: NO_EVENTS,
       unfinished: undefined,

@@ -124,6 +124,7 @@ function stepOf(entry: Step, isAsked: boolean, edits: readonly RowEdit[]): Step 
     edits: edits.length === 0 ? undefined : edits,
     isFaulty: entry.isFaulty,
     idle: entry.idle,
+    reduced: entry.reduced,
     secret: entry.secret,
     lost: entry.lost,
     unfinished: undefined,

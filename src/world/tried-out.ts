@@ -27,6 +27,7 @@ export function unhindered(tried: TriedCommand): Step {
     edits: undefined,
     isFaulty: false,
     idle: NONE,
+    reduced: NONE,
     secret: undefined,
     lost: NONE,
     unfinished: undefined,

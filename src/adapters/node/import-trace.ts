@@ -6,6 +6,7 @@ import { readFileSync } from 'node:fs';
 import { createRequire, type LoadHookSync, Module, type ResolveHookSync } from 'node:module';
 import { isAbsolute, join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
+import { type CountSteps, stepCounter } from './counted-source.ts';
 import type { DataImports } from './data-imports.ts';
 import { decodeUnicode, encodingOf } from './text-files.ts';
 import { withReader } from './routed-reads.ts';
@@ -74,6 +75,7 @@ export class ImportTrace {
   readonly #addresses = new Map<string, string>();
   readonly #found: (path: string) => void;
   readonly #data: DataImports;
+  readonly #countSteps: CountSteps = stepCounter();
 
   /** `found` gets the path of each module, and the paths at which a missing one could appear. */
   constructor(url: string, found: (path: string) => void, data: DataImports) {
@@ -123,7 +125,7 @@ export class ImportTrace {
       source.text = bytes;
       source.format = loaded.format ?? undefined;
       lastTraced.set(url, source);
-      return loaded;
+      return this.#countSteps(address, loaded);
     });
 
   /**

@@ -9,6 +9,7 @@ import { ByteReader, ByteWriter } from '../../base/bytes.ts';
 import { done, ForeignDataError, InvalidInputError, invariant } from '../../base/errors.ts';
 import { playerId } from '../../base/id.ts';
 import { atOnce, type Slices } from '../../base/slices.ts';
+import { withinBudget } from '../../base/step-budget.ts';
 import { encode } from '../../protocols/crdt/codec.ts';
 import type { State } from '../../protocols/crdt/state.ts';
 import { exactlyOnce, FIRST_LIMITS, type SessionMachine, WIDE_LIMITS } from '../../protocols/sessions.ts';
@@ -145,7 +146,9 @@ export class ConvergentStates implements StateMachine {
     try {
       return replyOf(
         found,
-        call.read(part.view, args, { player: playerId(query.player), nowMs: timeMs, order: index }),
+        withinBudget(query.call, () =>
+          call.read(part.view, args, { player: playerId(query.player), nowMs: timeMs, order: index }),
+        ),
         index,
       );
     } catch (cause) {
@@ -307,7 +310,7 @@ export class ConvergentStates implements StateMachine {
     const context = { ...this.#contextOf({ index, timeMs }, notices, false), player: playerId(command.player) };
     try {
       const reply = this.#change(part, () => {
-        const decision = call.apply(part.view, args, context);
+        const decision = withinBudget(command.call, () => call.apply(part.view, args, context));
         return { isDone: decision.kind === 'done', value: replyOf(found, decision, index) };
       });
       return { reply, notices };
@@ -357,7 +360,9 @@ export class ConvergentStates implements StateMachine {
       try {
         this.#change(part, () => {
           // Each reads it from its beginning.
-          taker.take(part.view, taker.event.args.decode(openEvent(body).args), context);
+          withinBudget(taker.event.name, () =>
+            taker.take(part.view, taker.event.args.decode(openEvent(body).args), context),
+          );
           return { isDone: true, value: undefined };
         });
       } catch (cause) {

@@ -5,6 +5,7 @@
 // from its straight line. This file therefore checks the way itself, as `placeAt` follows it.
 import type { LatLon } from '../../base/earth.ts';
 import { InvalidInputError } from '../../base/errors.ts';
+import { addSteps, STEPS_OF } from '../../base/step-budget.ts';
 import { firstLeg } from '../../base/tile-path.ts';
 import { placeAt, type Spot } from '../../wire/spot.ts';
 import { mustBeSpeed, straightWalk } from '../space/straight-walk.ts';
@@ -28,6 +29,7 @@ export function walkOn(
   { speed, nowMs }: { readonly speed: number; readonly nowMs: number },
 ): Spot | undefined {
   mustBeSpeed(speed);
+  addSteps(STEPS_OF.path);
   const line = lineOn(grounds, from, to, nowMs);
   if (line === undefined) return undefined;
   const { ground, start, end } = line;

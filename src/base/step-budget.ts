@@ -1,0 +1,95 @@
+// Counts the steps of a studio's rules, and ends a rule that takes too many.
+//
+// `adapters/node/counted-source.ts` makes each loop round and each function of a studio's code call `countStep`.
+// No clock is involved, so all copies of a log end the same rule at the same step.
+// Logs replay by these figures. Change one only together with the revision (`world/revision.ts`).
+import { stackFrom } from './errors.ts';
+
+/** A plain loop takes this many steps in under a tenth of a second. */
+export const STEPS_MAX = 20_000_000;
+/** A rule gets this many steps while it keeps running out of them. */
+export const REDUCED_STEPS_MAX = 100_000;
+/** The steps that BlueMarble's own work adds to a rule. Each listed row or item adds one more. */
+export const STEPS_OF = { read: 10, write: 20, message: 50, path: 1_000 } as const;
+/** It's the largest number that engines store without an allocation. */
+const UNLIMITED: number = 2 ** 30 - 1;
+
+/** Thrown inside a rule that has used up its steps. */
+export class StepLimitError extends Error {
+  override readonly name = 'StepLimitError';
+}
+
+/** Decides how many steps each rule gets. */
+export interface StepLimits {
+  /** Returns `undefined` for no limit. */
+  of(rule: string): number | undefined;
+  exceeded(rule: string): void;
+}
+
+const USUAL_LIMITS: StepLimits = { of: () => STEPS_MAX, exceeded() {} };
+
+let limits = USUAL_LIMITS;
+let stepsLeft = UNLIMITED;
+let runningRule = '';
+let runningLimit: number | undefined;
+let overrun: StepLimitError | undefined;
+
+/** Counts one step. After the limit, each further step throws again, so a rule can't catch the error and go on. */
+export function countStep(): void {
+  if (--stepsLeft < 0) runOut();
+}
+
+/** Adds BlueMarble's own work to the running rule. It never throws: the rule's next step does. */
+export function addSteps(steps: number): void {
+  if (stepsLeft >= 0) stepsLeft -= steps;
+}
+
+/** Sets the limits of the following rules, and returns the previous ones. */
+export function useStepLimits(next: StepLimits): StepLimits {
+  const previous = limits;
+  limits = next;
+  return previous;
+}
+
+/** Runs a rule with a budget of its own, also inside another rule. `run` gets `given`, so callers need no closure. */
+export function withinBudget<Result, Given = undefined>(
+  rule: string,
+  run: (given: Given) => Result,
+  given?: Given,
+): Result {
+  const outerLeft = stepsLeft;
+  const outerRule = runningRule;
+  const outerLimit = runningLimit;
+  const outerOverrun = overrun;
+  runningLimit = limits.of(rule);
+  runningRule = rule;
+  stepsLeft = runningLimit ?? UNLIMITED;
+  overrun = undefined;
+  try {
+    const result = run(given as Given);
+    if (overrun !== undefined) throw overrun;
+    return result;
+  } finally {
+    stepsLeft = outerLeft;
+    runningRule = outerRule;
+    runningLimit = outerLimit;
+    overrun = outerOverrun;
+  }
+}
+
+function runOut(): void {
+  if (runningLimit === undefined) {
+    stepsLeft = UNLIMITED;
+    return;
+  }
+  if (overrun === undefined) {
+    const reduced = runningLimit < STEPS_MAX ? ', its limit after repeated overruns' : '';
+    overrun = new StepLimitError(
+      `${runningRule} took more than ${runningLimit} steps${reduced}. ` +
+        'Look for an endless loop, or spread the work over several calls or timers',
+    );
+    stackFrom(overrun, countStep);
+    limits.exceeded(runningRule);
+  }
+  throw overrun;
+}

@@ -1,0 +1,33 @@
+// Decides how many steps each rule of an entry or a query gets (`base/step-budget.ts`).
+//
+// One endless call costs its log a moment. A thousand creatures with the same endless rule would cost minutes. So a rule
+// that keeps running out of steps gets a reduced budget for a while. Ordinary calls of that rule still fit into it.
+import { REDUCED_STEPS_MAX, type StepLimits, STEPS_MAX } from '../base/step-budget.ts';
+import type { Faults } from './faults.ts';
+
+export class ReducingLimits implements StepLimits {
+  #reduced: ReadonlySet<string> | undefined;
+  #faults: Faults | undefined;
+  #nowMs = 0;
+
+  /**
+   * Begins an entry or a query. `reduced` names the rules with a reduced budget; without it, no rule has a limit.
+   * `faults` counts the overruns. A repeated entry passes none, because its overruns were counted the first time.
+   */
+  begin(reduced: ReadonlySet<string> | undefined, faults: Faults | undefined, nowMs: number): void {
+    this.#reduced = reduced;
+    this.#faults = faults;
+    this.#nowMs = nowMs;
+  }
+
+  of(rule: string): number | undefined {
+    if (this.#reduced === undefined) return undefined;
+    return this.#reduced.size > 0 && this.#reduced.has(rule) ? REDUCED_STEPS_MAX : STEPS_MAX;
+  }
+
+  exceeded(rule: string): void {
+    if (this.#reduced === undefined || this.#reduced.has(rule)) return;
+    this.#reduced = new Set(this.#reduced).add(rule);
+    this.#faults?.ranOutOfSteps(rule, this.#nowMs);
+  }
+}

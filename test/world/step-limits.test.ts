@@ -1,0 +1,99 @@
+// A rule that never ends costs its own call, on every copy alike.
+import assert from 'node:assert/strict';
+import { join } from 'node:path';
+import test from 'node:test';
+import { simulate } from 'bluemarble/test';
+import { loadModule } from '../../src/adapters/node/module-file.ts';
+import { REDUCED_STEPS_MAX, STEPS_MAX } from '../../src/base/step-budget.ts';
+import { onlyThese } from '../../src/world/feature-versions.ts';
+import { createVersionedMachine } from '../../src/world/group-machine.ts';
+import { REVISE } from '../../src/world/revision.ts';
+import { AuthoredGroup } from '../support/authored-group.ts';
+import type * as Endless from '../support/endless-world.ts';
+
+async function loaded() {
+  const { exports } = await loadModule(join(import.meta.dirname, '../support/endless-world.ts'), '');
+  const { smithy, seen, default: world } = exports as unknown as typeof Endless;
+  const group = new AuthoredGroup(smithy);
+  return { world, smithy, seen, group, ann: group.player(1) };
+}
+
+test('an endless command, query or event handler fails alone, also with shards', async () => {
+  const game = await simulate((await loaded()).world, { seed: 1, shards: 2 });
+  const [ann, bob] = [await game.player('ann'), await game.player('bob')];
+  const overrun = (rule: string) => new RegExp(`${rule} took more than 20000000 steps`);
+  await assert.rejects(async () => ann.smith.melt({ ore: 3 }), overrun('smith.melt'));
+  await assert.rejects(async () => ann.smith.guess({ ore: 3 }), overrun('smith.guess'));
+  await assert.rejects(async () => ann.mine.melt({ ore: 3 }), overrun('mine.melt'));
+  await assert.rejects(async () => ann.notes.melt({ ore: 3 }), overrun('notes.melt'));
+  await ann.mine.dig({ ore: 3 }).orThrow();
+  await assert.rejects(game.pass('2 s'), overrun('depot on .*'));
+  await bob.mine.dig({ ore: 8 }).orThrow();
+  await game.pass('2 s');
+  assert.deepEqual(await bob.depot.list().orThrow(), [4]);
+  assert.equal(await bob.smith.melt({ ore: 4 }).orThrow(), 2);
+  assert.equal((await ann.holdings.mine().orThrow()).gold, 0);
+  await game.check();
+});
+
+test("a rule can't catch the end of its budget and keep its changes", async () => {
+  const { ann } = await loaded();
+  assert.equal(ann('smith.meltQuietly', { ore: 3 }), 'faulty-call');
+  assert.deepEqual(ann('smith.stock'), { bars: 0, ovens: 0 });
+});
+
+test('a recursion without a loop ends too', async () => {
+  const { ann, group } = await loaded();
+  assert.equal(ann('smith.branch'), 'faulty-call');
+  assert.match(group.faults.join(), /smith\.branch took more than/);
+});
+
+test('rules end at the same step in every release, and reads of a table count', async () => {
+  const { ann, seen } = await loaded();
+  ann('smith.stare');
+  assert.equal(seen.rounds, 1_818_181);
+  seen.rounds = 0;
+  ann('smith.melt', { ore: 3 });
+  assert.equal(seen.rounds, 19_999_978);
+});
+
+test('many players who call an endless rule cost little, and its ordinary calls still work', async () => {
+  const { ann, group, seen } = await loaded();
+  for (let player = 2; player < 52; player++)
+    assert.equal(group.player(player)('smith.melt', { ore: 3 }), 'faulty-call');
+  assert.ok(seen.rounds < 3 * STEPS_MAX + 47 * REDUCED_STEPS_MAX);
+  assert.equal(ann('smith.melt', { ore: 4 }), 2);
+  group.machine.restore(group.machine.snapshot());
+  assert.equal(ann('smith.melt', { ore: 1_000_000 }), 'faulty-call');
+  group.timeMs += 10_000;
+  assert.equal(ann('smith.melt', { ore: 1_000_000 }), 500_002);
+});
+
+test('hundreds of endless timers cost little, and the timers behind them fire', async () => {
+  const { ann, group, seen } = await loaded();
+  ann('smith.fire', { ore: 3, count: 200 });
+  ann('smith.fire', { ore: 4, count: 300 });
+  for (let entry = 0; entry < 140; entry++) {
+    group.timeMs += 10;
+    ann('smith.melt', { ore: 0 });
+  }
+  assert.deepEqual(ann('smith.stock'), { bars: 0, ovens: 200 });
+  assert.ok(seen.rounds < 3 * STEPS_MAX + 200 * REDUCED_STEPS_MAX);
+});
+
+test('entries before the revision replay without a budget, also behind a checkpoint', async () => {
+  const { group } = await loaded();
+  const here = { number: 0, name: 'old', otherRegions: [], homeOf: () => undefined };
+  const open = () => createVersionedMachine({ ...onlyThese(group.features), foundingRevision: 0 }, here).machine;
+  const restart = () => {
+    const saved = group.machine.snapshot();
+    group.machine = open();
+    group.machine.restore(saved);
+  };
+  const melt = () => group.player(1)('smith.melt', { ore: 2 * STEPS_MAX });
+  restart();
+  assert.equal(melt(), STEPS_MAX);
+  group.apply(REVISE);
+  restart();
+  assert.equal(melt(), 'faulty-call');
+});
