@@ -13,6 +13,7 @@ import { fileURLToPath, pathToFileURL } from 'node:url';
 import { API_LEVEL, atApiLevel, FIRST_API_LEVEL } from '../../base/api-level.ts';
 import { collectDataTables, type MadeTable } from '../../base/data-file.ts';
 import { plainText } from './code-digest.ts';
+import { stepCounter } from './counted-source.ts';
 import { contentNames, portablePath, type ReadRecord, recordedReader } from './file-reads.ts';
 import { OURS } from './import-trace.ts';
 import { guardRules, type ModuleCode } from './module-file.ts';
@@ -230,6 +231,7 @@ function hooksFor(home: string, files: readonly KeptSource[]): RegisterHooksOpti
   const urls = new Map(files.map((file) => [file.name, pathToFileURL(pathOf(home, file)).href]));
   const byUrl = new Map(files.map((file) => [urls.get(file.name), file]));
   const byPath = new Map(files.map((file) => [pathOf(home, file), urls.get(file.name)]));
+  const countSteps = stepCounter();
   return {
     resolve(specifier, context, next) {
       // The first module is asked for by its path. Node.js 24 does the same for each CommonJS module that is imported.
@@ -242,9 +244,12 @@ function hooksFor(home: string, files: readonly KeptSource[]): RegisterHooksOpti
     },
     load: (url, context, next) =>
       withReader(undefined, () => {
-        const { name = '', place, format } = byUrl.get(url) ?? {};
-        if (place !== undefined) return { format, source: readFileSync(join(home, name)), shortCircuit: true };
-        return next(url, format === undefined ? context : { ...context, format });
+        const file = byUrl.get(url);
+        if (file === undefined) return next(url, context);
+        const { name, place, format } = file;
+        if (place === undefined)
+          return countSteps(url, next(url, format === undefined ? context : { ...context, format }));
+        return countSteps(url, { format, source: readFileSync(join(home, name)), shortCircuit: true });
       }),
   };
 }
