@@ -47,6 +47,7 @@ import { planChange } from './code/world-change.ts';
 import { retiredNotes } from './code/retired-notes.ts';
 import { proveKept, unkeptNotes, type WorldFile } from './code/world-file.ts';
 import { findWorld, livingNodes, planWorld, withFolder, type World } from './world-folder.ts';
+import { isLogHere } from './publish/fetched-logs.ts';
 
 /**
  * Serves the game's page, and returns its address. `basePort` is the world's first port, or `undefined` for a world on
@@ -114,9 +115,10 @@ async function runPlanned(options: UpOptions, doors: RunDoors): Promise<number> 
   const run = new Run(world, { ...options, gameAddress, isChanging: toTry !== undefined }, doors);
   const tryIt = async (): Promise<void> => {
     if (toTry === undefined) return;
-    const { refusal } = await tryChange(toTry, { clock, limitMs: options.trialMs, stopped: run.stopped });
+    const { logs, refusal } = await tryChange(toTry, { clock, limitMs: options.trialMs, stopped: run.stopped });
     if (refusal !== undefined) throw new StartError(refusalOf(refusal));
     if (run.isStopping) throw new StartError('Stopped. Nothing was changed.');
+    for (const line of lossLines(logs)) terminal.note(`${line}\n`);
   };
   const claim = await claimWorld(world, { clock, answer: (question) => run.answer(question), prepare: tryIt });
   try {
@@ -169,11 +171,18 @@ export async function dryRun(options: DryRunOptions, doors: Omit<RunDoors, 'scri
   return EXIT_USAGE;
 }
 
-function reportOf({ world, former, changes }: PlannedWorld, { logs, refusal }: ChangeTrial): object {
-  return { world: world.topology.world, isNew: former === undefined, changes, logs, refusal };
+function reportOf({ world, former, changes, untried = [] }: PlannedWorld, { logs, refusal }: ChangeTrial): object {
+  return {
+    world: world.topology.world,
+    isNew: former === undefined,
+    changes,
+    logs,
+    refusal,
+    ...(untried.length > 0 && { untried }),
+  };
 }
 
-function linesOf({ world, former, changes }: PlannedWorld, { logs }: ChangeTrial): readonly string[] {
+function linesOf({ world, former, changes, untried = [] }: PlannedWorld, { logs }: ChangeTrial): readonly string[] {
   if (former === undefined) return [`There is no world in ${world.folder} yet. The next start creates one.`];
   if (changes.length === 0) return ['The next start changes nothing.'];
   return [
@@ -181,6 +190,7 @@ function linesOf({ world, former, changes }: PlannedWorld, { logs }: ChangeTrial
     ...changes.map((line) => `  ${line}`),
     ...logs.flatMap(logLines),
     ...lossLines(logs),
+    ...untried.map((log) => `${log} wasn't tried. Run this command on a machine that has its rows, too.`),
   ];
 }
 
@@ -210,6 +220,8 @@ export interface PlannedWorld {
   readonly changes: readonly string[];
   /** `undefined` where no log changes. */
   readonly toTry: ChangeToTry | undefined;
+  /** The logs that change, and that only other machines have. Each machine tries its own when it starts. */
+  readonly untried?: readonly string[];
   /** The file that was named, where something newer was published. */
   readonly passedOver: string | undefined;
   /** Says what the topology file doesn't change. */
@@ -249,12 +261,13 @@ export async function planUp(wish: UpWish, entropy: Entropy, askOthers: AskOther
   refuseFewerShards(world.topology, reported?.others);
   const { lines, logs } = former === undefined ? { lines: [], logs: [] } : planChange(former, file);
   const code = file === undefined ? undefined : { file: file.file, digest: file.digest };
-  const toTry = { folder, topology: world.topology, logs, own: code };
+  const untried = logs.filter((log) => !isLogHere(world, log));
+  const toTry = { folder, topology: world.topology, logs: logs.filter((log) => !untried.includes(log)), own: code };
   const known = new Set(former?.topology.groups.map(({ name }) => name));
   const further = former === undefined ? [] : world.topology.groups.filter(({ name }) => !known.has(name));
   const changes = [...lines, ...further.map(({ name }) => `${name} is new, and takes new players`)];
   const passedOver = published === undefined ? undefined : named?.file;
-  return { former, world, changes, toTry: logs.length === 0 ? undefined : toTry, passedOver, notes };
+  return { former, world, changes, toTry: logs.length === 0 ? undefined : toTry, untried, passedOver, notes };
 }
 
 /** Returns the world in the folder, with the latest map that this machine knows. */
