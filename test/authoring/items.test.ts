@@ -99,6 +99,21 @@ test('a world gains a catalogue, and a publish keeps what players hold readable'
   assert.deepEqual(mine(log).items[0]?.props, { bonus: 0, wear: 0, crit: 7 });
 });
 
+test('a catalogue hides its last properties, and no other property takes their values', () => {
+  const log = opened();
+  log.ask(ANN, 'loot.give', { kind: 'axe', count: 1 });
+  log.ask(ANN, 'loot.upgrade', { item: 1 });
+  assert.equal(log.publish(fileWith({ props: {} })), undefined);
+  log.restart();
+  assert.deepEqual(mine(log).items[0]?.props, {});
+  assert.match(log.publish(fileWith({ props: { name: t.text(9) } })) ?? '', /hidden property "bonus"/);
+  assert.match(log.publish(fileWith({ props: { bonus: t.flag } })) ?? '', /with the same type/);
+  assert.match(log.publish(fileWith({ props: { bonus: t.int(0, 1) } })) ?? '', /item 1 has 2/);
+  assert.equal(log.publish(fileWith({ props: { bonus: t.int(0, 2) } })), undefined);
+  assert.equal(log.publish(fileWith()), undefined);
+  assert.deepEqual(mine(log).items[0]?.props, { bonus: 2, wear: 0 });
+});
+
 test('equipment and its properties survive the death of the leader', async () => {
   const newPlayers = { items: ['axe', 'flask'] };
   await simulate(world(featuresWith(), { stock: [], newPlayers }), {}, async (game) => {

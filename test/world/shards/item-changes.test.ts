@@ -15,6 +15,7 @@ import type { Feature } from '../../../src/world/feature.ts';
 import { piece, PIECE_BYTES_MAX } from '../../../src/world/shards/item-events.ts';
 import { serviceCommand } from '../../support/asked-group.ts';
 import { ECONOMY, StoredWorld } from '../../support/stored-world.ts';
+import { REVISE } from '../../../src/world/revision.ts';
 
 const [ANN, BOB] = [1, 2];
 const newPlayers = { gold: 100, items: ['axe'] };
@@ -135,6 +136,18 @@ test("stacks wait with their sender while their player's shard doesn't have the 
   assert.deepEqual(game.publish(fileWith()), []);
   settle(game);
   assert.equal(heldIn(game, second, ANN).stacks.length, COINS.length);
+});
+
+test('all shards take a catalogue, and a player keeps an item that they got after the trial', () => {
+  const { game, second } = threeShards(fileWith());
+  // Logs of earlier releases decide one by one, and must replay like that.
+  assert.equal(game.publish(fileWith({ stack: 5 })).length, 2);
+  for (const { number } of shardsOf(game.stored.topology)) game.log(number).apply(REVISE);
+  for (const file of [fileWith({ stack: 5 }), fileWith()]) {
+    assert.deepEqual(game.publish(file), []);
+    game.restart();
+    assert.partialDeepStrictEqual(heldIn(game, second, ANN).items, [{ id: 1, kind: 'axe' }]);
+  }
 });
 
 test('a file that removes the catalogue is refused with the cure', () => {
