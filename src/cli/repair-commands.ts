@@ -99,6 +99,7 @@ ${EXIT_HELP}`,
 interface RestoreOptions extends AskOptions {
   readonly to: RestoreTarget;
   readonly force: boolean;
+  readonly acceptLoss: boolean;
 }
 
 const UNFINISHED_RESTORE = {
@@ -135,18 +136,26 @@ Exit codes: 0 all are intact; 1 one is damaged, or from another world or a newer
       const { listAll } = await import('../host/repair/checkpoint-commands.ts');
       process.exitCode = await listAll({ folder: data, isJson, region }, openTerminal());
     });
+  restoreCommand(program);
+}
+
+function restoreCommand(program: Command): void {
   withJson(withData(program.command('restore')), 'print one line of JSON')
     .summary('restore a region to an earlier state')
     .description('Restores all copies of a region to an earlier state. The current data is kept beside it.')
     .argument('<region>', 'the region')
     .requiredOption('--to <place>', 'a log position (1234) or a time (2026-11-26T12:00:00Z)', target)
     .option('--force', "restart the region's nodes, if the world runs", false)
+    .option('--accept-loss', 'go back past requests and events, though their goods may be doubled or lost', false)
     .addHelpText(
       'after',
       `
 The region gets its newest state up to that position, from a checkpoint and the log entries after it.
 Its log then continues with new positions. A position or time after the end of the log is refused.
 Times without a zone are UTC, as in the output of \`checkpoints\`.
+
+Other logs don't go back. So a position before one of your rules' requests or events is refused, and
+the refusal names them. That check replays the later entries, and --accept-loss skips it.
 
 With --force, all nodes with a copy of the region restart. Their players are disconnected, and other
 regions pause for two to six seconds. To avoid that, stop the world first. A restore with --force
@@ -158,12 +167,12 @@ Examples:
   bluemarble restore eu --to 2026-11-26T12:00:00Z --force
 ${EXIT_HELP}`,
     )
-    .action(async (region: string, { data, json: isJson, to, force }: RestoreOptions) => {
+    .action(async (region: string, { data, json: isJson, to, force, acceptLoss }: RestoreOptions) => {
       const { restore } = await import('../host/repair/checkpoint-commands.ts');
       const { runLasting } = await import('../adapters/node/lasting-command.ts');
       const terminal = openTerminal();
       const work = (): Promise<number> =>
-        restore({ folder: data, isJson, region, target: to, isForced: force }, terminal);
+        restore({ folder: data, isJson, region, target: to, isForced: force, acceptLoss }, terminal);
       process.exitCode = await (force ? runLasting(work, terminal, UNFINISHED_RESTORE) : work());
     });
 }

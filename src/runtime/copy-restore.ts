@@ -97,6 +97,39 @@ export function loadNewest(region: RegionName, disks: readonly ReadDisk[], machi
   if (log !== undefined) replay(region, log, machine, () => true);
 }
 
+/** Says how a machine has reached `index`. After a `gap`, it has skipped entries that no journal holds any more. */
+export type ReplayStep =
+  | { readonly kind: 'start' | 'gap'; readonly index: number }
+  | { readonly kind: 'entry'; readonly index: number; readonly command: Uint8Array };
+
+/** Takes a new machine to a position that `findState` has found, and from there step by step to the log's end. */
+export function* replayFrom(
+  region: RegionName,
+  { copies, machine }: Pick<RestoreWish, 'copies' | 'machine'>,
+  sequence: number,
+): Generator<ReplayStep> {
+  const stored = copies.map((disk) => storedCopy(disk, region));
+  const log = storedLog(stored, region);
+  if (log === undefined) return;
+  const jumpTo = (wanted: number): number => replay(region, log, machine, ({ index }) => index <= wanted)?.index ?? 0;
+  let reached = jumpTo(sequence);
+  yield { kind: 'start', index: reached };
+  while (reached < log.end.index) {
+    const index = reached + 1;
+    const entry = log.entries.get(index);
+    if (entry === undefined) {
+      const next = log.checkpoints.find(({ mark }) => mark.index >= index);
+      reached = next === undefined ? log.end.index : jumpTo(next.mark.index);
+      yield { kind: 'gap', index: reached };
+      continue;
+    }
+    reached = index;
+    if (entry.kind !== 'command') continue;
+    machine.apply({ index, timeMs: entry.timeMs, command: entry.data });
+    yield { kind: 'entry', index, command: entry.data };
+  }
+}
+
 /** Returns the last wanted place that the machine has reached, if there is one. */
 function replay(
   { world }: RegionName,

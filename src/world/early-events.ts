@@ -4,13 +4,17 @@
 // then forgets it. So the leader answers `unavailable`, and the event stays in the sender's outbox until the rules change.
 // The delivery never enters the log, so replays and older nodes decide as before.
 import { InvalidInputError } from '../base/errors.ts';
-import { deliverAfter, deliverEvents, type NumberedEvent } from '../wire/events.ts';
+import type { CommandEnvelope } from '../wire/command.ts';
+import { deliverAfter, deliverEvents, type EventBatch } from '../wire/events.ts';
 import type { Schema } from '../wire/schema.ts';
 import { EVENTS, readEvent } from './events.ts';
 import type { FeatureRegistry, FeatureVersions } from './feature-versions.ts';
 import { argsOf } from './replies.ts';
 
-const DELIVERIES = new Map<string, Schema<{ readonly events: readonly NumberedEvent[] }>>([
+type Delivery = Omit<EventBatch, 'to'>;
+type Asked = Pick<CommandEnvelope, 'call' | 'args'>;
+
+const DELIVERIES = new Map<string, Schema<Delivery>>([
   [`${EVENTS}.deliver`, deliverEvents.args],
   [`${EVENTS}.deliverToFull`, deliverEvents.args],
   [`${EVENTS}.deliverAfter`, deliverAfter.args],
@@ -20,15 +24,21 @@ type Registry = Pick<FeatureRegistry, 'find'>;
 
 /** Whether the call delivers an event that the wanted rules can read, and the rules in force can't. */
 export function deliversEarly(
-  { call, args }: { readonly call: string; readonly args: Uint8Array },
+  asked: Asked,
   [wanted, inForce]: readonly [FeatureVersions, FeatureVersions],
   registry: Registry,
 ): boolean {
-  const schema = DELIVERIES.get(call);
-  const batch = schema && argsOf(schema, args);
-  if (batch === undefined || batch instanceof InvalidInputError) return false;
+  const batch = deliveryIn(asked);
+  if (batch === undefined) return false;
   const [canReadNow, canReadLater] = [readerBy(inForce, registry), readerBy(wanted, registry)];
   return batch.events.some(({ body }) => !canReadNow(body) && canReadLater(body));
+}
+
+/** Returns the events that a command delivers, or `undefined` for any other command. */
+export function deliveryIn({ call, args }: Asked): Delivery | undefined {
+  const schema = DELIVERIES.get(call);
+  const batch = schema && argsOf(schema, args);
+  return batch instanceof InvalidInputError ? undefined : batch;
 }
 
 function readerBy(rules: FeatureVersions, registry: Registry): (body: Uint8Array) => boolean {

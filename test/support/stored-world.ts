@@ -38,7 +38,8 @@ export class StoredWorld {
   constructor(own: readonly Feature[], topology: Topology = withAllFeatures(seedTopology({ world: 'stored' }), own)) {
     this.stored = this.#keep(own, topology);
     this.#code = this.#start();
-    const logOf = (number: number): RecordedLog => new RecordedLog(stockFeatures, undefined, () => this.#open(number));
+    const logOf = (number: number): RecordedLog =>
+      new RecordedLog([...stockFeatures, ...own], undefined, () => this.#open(number));
     this.#logs = new Map([...logFeaturesOf(topology).keys()].map((number) => [number, logOf(number)]));
     this.links = new LogLinks(this.#logs);
     assert.deepEqual(this.#changeRules(), []);
@@ -50,6 +51,10 @@ export class StoredWorld {
 
   log(number: number): AskedGroup {
     return this.links.log(number);
+  }
+
+  entriesOf(number: number): readonly AppliedEntry[] {
+    return this.#logs.get(number)?.entries ?? [];
   }
 
   /** Returns the sentences of the logs that refuse the file. */

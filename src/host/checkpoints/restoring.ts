@@ -17,6 +17,7 @@ import { COPIES_FOLDER, RESTORED } from '../../runtime/copy-journal.ts';
 import {
   findState,
   type LogEnd,
+  replayFrom,
   type Restorable,
   type RestoreTarget,
   writeRestored,
@@ -29,7 +30,7 @@ import { logRules, type WorldCode } from '../../services/topology/log-rules.ts';
 import { featuresNamed, surroundingsOf } from '../../services/topology/surroundings.ts';
 import { nodePlan, type NodePlan, type RegionPlan } from '../../services/topology/topology.ts';
 import { withZoneFeatures } from '../../services/topology/zone-features.ts';
-import { isOwnFeature, traitsOf } from '../../world/stock-mark.ts';
+import { includesStock, isOwnFeature, traitsOf } from '../../world/stock-mark.ts';
 import { createVersionedMachine } from '../../world/group-machine.ts';
 import { callOf } from '../../world/named-calls.ts';
 import type { Part } from '../../world/parts.ts';
@@ -41,6 +42,7 @@ import { notThere } from '../refusals.ts';
 import type { WorldView } from '../status/view.ts';
 import { pauseUntil } from '../waits.ts';
 import { findWorld, isHere, type World } from '../world-folder.ts';
+import { type EventCounts, exchangesFault, laterExchanges } from './later-exchanges.ts';
 import { laterMoves } from './later-moves.ts';
 
 /** The suffix of a folder that may be half written, and is ignored. */
@@ -69,6 +71,13 @@ export interface RestoreOptions {
   readonly code: WorldCode;
   /** Where the logs of the copies on other machines end. */
   readonly beyond?: LogEnd | undefined;
+  /** Skips the check of later requests and events. */
+  readonly acceptLoss?: boolean | undefined;
+}
+
+interface OneSided {
+  /** The events of stock features that other logs keep, while this one forgets them. It's absent with `acceptLoss`. */
+  readonly stockEvents?: EventCounts | undefined;
 }
 
 export type Restored =
@@ -82,6 +91,7 @@ export type Restored =
       /** The folders with the previous data, one for each copy that had any. */
       readonly aside: readonly string[];
       readonly jobs: WaitingJobs;
+      readonly stockEvents?: OneSided['stockEvents'];
       /** How many requests waited for a reply at that point. It's absent in a world without requests. */
       readonly requests?: number | undefined;
     }
@@ -115,7 +125,7 @@ export function holdersOf(folder: string, region: string): readonly string[] {
  * Returns what `restoreRegion` would restore. It only reads, and nodes may be running. If a listed file is gone before
  * it's read, that file was obsolete.
  */
-export function findRestorable(folder: string, region: string, wanted: RestoreOptions): Restorable {
+export function findRestorable(folder: string, region: string, wanted: RestoreOptions): Restorable & OneSided {
   return retryIfFileVanishes(() => findIn(worldIn(folder), region, wanted));
 }
 
@@ -154,7 +164,7 @@ export function restoreRegion(folder: string, region: string, wanted: RestoreOpt
       putInPlace(parent, { from: plan.name + DRAFT, to: plan.name + RESTORED });
     }
     const aside = copies.flatMap(({ parent }) => takePlace(parent, plan.name));
-    const { sequence, timeMs, mark } = found;
+    const { sequence, timeMs, mark, stockEvents } = found;
     const settling = settlingCalls(plan, wanted.code);
     const counts = found.replies.flatMap((reply, at) => (settling[at] && serviceValue(settling[at], reply)) ?? []);
     const jobs = counts.reduce(
@@ -163,14 +173,18 @@ export function restoreRegion(folder: string, region: string, wanted: RestoreOpt
     );
     const counted = found.replies[settling.length];
     const requests = counted && serviceValue(regionRestored, counted);
-    const restored = { kind: 'restored', sequence, timeMs, goesOnAt: mark.sequence, aside, jobs } as const;
+    const restored = { kind: 'restored', sequence, timeMs, goesOnAt: mark.sequence, aside, jobs, stockEvents } as const;
     return requests === undefined ? restored : { ...restored, requests };
   } finally {
     for (const claim of claims) claim.release();
   }
 }
 
-function findIn(world: World, region: string, { target, code, beyond }: RestoreOptions): Restorable {
+function findIn(
+  world: World,
+  region: string,
+  { target, code, beyond, acceptLoss }: RestoreOptions,
+): Restorable & OneSided {
   const topology = withZoneFeatures(world.topology, code.features);
   const plan = regionIn({ topology }, region);
   const change = changeOf(topology, plan);
@@ -197,7 +211,17 @@ function findIn(world: World, region: string, { target, code, beyond }: RestoreO
   const moved = isZoned ? laterMoves(name, { copies, newest: create(), sequence: found.sequence }) : undefined;
   if (moved !== undefined) return { kind: 'refused', sentence: moved, isBinding: true };
   const faults = retiredGoodsFaults(plan, parts());
-  return faults.length === 0 ? found : { kind: 'refused', sentence: faults.join(' ') };
+  if (faults.length > 0) return { kind: 'refused', sentence: faults.join(' ') };
+  if (acceptLoss === true) return found;
+  const later = create();
+  const exchanges = laterExchanges(
+    { number: plan.number, parts: later.parts, isStockFeature: (each) => includesStock(code.features, each) },
+    replayFrom(name, { copies, machine: later.machine }, found.sequence),
+  );
+  const sentence = exchangesFault(plan.name, found.sequence, exchanges);
+  return sentence === undefined
+    ? { ...found, stockEvents: exchanges.stock }
+    : { kind: 'refused', sentence, isBinding: true };
 }
 
 /** The restored log would refuse to remove a stock feature that holds goods, and nobody would settle its jobs. */

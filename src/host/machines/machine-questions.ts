@@ -64,9 +64,20 @@ export type FolderQuestion =
   /** Lists the checkpoints of the named region, or of all regions. */
   | { readonly kind: 'checkpoints'; readonly region?: string | undefined }
   /** Reports what `restore` would restore on that machine, and changes nothing. */
-  | { readonly kind: 'restorable'; readonly region: string; readonly target: RestoreTarget }
+  | {
+      readonly kind: 'restorable';
+      readonly region: string;
+      readonly target: RestoreTarget;
+      readonly acceptLoss?: boolean;
+    }
   /** `restore` restores that machine's copies, and `set-aside` empties them. Their nodes must be down. */
-  | { readonly kind: 'restore'; readonly region: string; readonly target: RestoreTarget; readonly beyond: LogEnd }
+  | {
+      readonly kind: 'restore';
+      readonly region: string;
+      readonly target: RestoreTarget;
+      readonly beyond: LogEnd;
+      readonly acceptLoss?: boolean;
+    }
   | { readonly kind: 'set-aside'; readonly region: string }
   /** Reads the next lines of a group's audit log. */
   | LinesQuestion

@@ -6,7 +6,6 @@ import { StartError } from '../../adapters/node/start-error.ts';
 import { systemClock } from '../../adapters/node/clock.ts';
 import type { Terminal } from '../../adapters/node/terminal.ts';
 import type { LogEnd, RestoreTarget } from '../../runtime/copy-restore.ts';
-import { isZone } from '../../services/topology/growth.ts';
 import { nodePlan } from '../../services/topology/topology.ts';
 import { ask, type AskOptions, type CommandPorts, EXIT_NOT_DONE, EXIT_USAGE, refuse } from '../ask.ts';
 import { askFolders, NO_REMOTE_ANSWERS, openOthers, type Others, reportSilentMachines } from '../machines/far-world.ts';
@@ -23,6 +22,7 @@ import {
   restoreRegion,
   type WaitingJobs,
 } from '../checkpoints/restoring.ts';
+import { listed } from '../checkpoints/later-exchanges.ts';
 import { toType, unknownName } from '../refusals.ts';
 import { pauseUntil } from '../waits.ts';
 import { findWorld } from '../world-folder.ts';
@@ -50,10 +50,11 @@ export interface RestoreRequest extends AskOptions {
   readonly region: string;
   readonly target: RestoreTarget;
   readonly isForced: boolean;
+  readonly acceptLoss?: boolean;
 }
 
 export async function restore(wish: RestoreRequest, terminal: Terminal): Promise<number> {
-  const { folder, region, target, isForced } = wish;
+  const { folder, region, target, isForced, acceptLoss } = wish;
   const others = await openOthers(folder, []);
   if (others !== undefined) {
     const { restored, code } = await restoreApart(wish, others, { terminal, clock: systemClock });
@@ -62,7 +63,7 @@ export async function restore(wish: RestoreRequest, terminal: Terminal): Promise
     return code;
   }
   const holders = holdersOf(folder, region);
-  const wanted = { target, code: await codeIn(folder) };
+  const wanted = { target, acceptLoss, code: await codeIn(folder) };
   const isRunning = (await askControl(folder, { kind: 'status' })).kind !== 'nobody';
   if (isRunning && !isForced) {
     terminal.note(
@@ -96,13 +97,16 @@ export async function restore(wish: RestoreRequest, terminal: Terminal): Promise
 }
 
 function reportRestored(
-  { region, isJson }: RestoreRequest,
-  { sequence, timeMs, goesOnAt, aside, jobs, requests }: Extract<Restored, { kind: 'restored' }>,
+  { region, isJson, acceptLoss }: RestoreRequest,
+  { sequence, timeMs, goesOnAt, aside, jobs, requests, stockEvents }: Extract<Restored, { kind: 'restored' }>,
   terminal: Terminal,
 ): void {
-  printResult(terminal, isJson, { region, sequence, timeMs, goesOnAt, aside, jobs, requests }, [
+  const oneSided = listed(stockEvents ?? {});
+  printResult(terminal, isJson, { region, sequence, timeMs, goesOnAt, aside, jobs, requests, stockEvents }, [
     `Restored ${region} to entry ${sequence} (${new Date(timeMs).toISOString()}). Its log continues at ${goesOnAt}.`,
     ...aside.map((before) => `The data from before is in ${before}.`),
+    ...(acceptLoss ? ['Other logs keep the later requests and events, so their goods may be doubled or lost.'] : []),
+    ...(oneSided === '' ? [] : [`Other logs keep these later events of stock features: ${oneSided}.`]),
     ...jobLines(jobs),
     ...(requests
       ? [`Open requests at that point: ${requests}. If one was answered since, .replied won't run for it.`]
@@ -186,7 +190,7 @@ async function restoreApart(
     terminal.note(`${sentence}\n`);
     return { restored: undefined, code };
   };
-  const { region, target } = wish;
+  const { region, target, acceptLoss = false } = wish;
   const { topology } = others;
   const unknown = unknownName(topology, { region });
   if (unknown !== undefined) return untouched(unknown, EXIT_USAGE);
@@ -198,7 +202,8 @@ async function restoreApart(
       `Add --force. It restarts ${holders.join(', ')} on ${hosts.length} machines: their players are disconnected, and other regions pause for a few seconds.`,
     );
   }
-  const askRestorable = () => others.machines.askAll({ kind: 'restorable', region, target }, FOLDER_MS_MAX) as Answers;
+  const askRestorable = () =>
+    others.machines.askAll({ kind: 'restorable', region, target, acceptLoss }, FOLDER_MS_MAX) as Answers;
   const reported = await askRestorable();
   const silent = hosts.filter(({ host }) => reported.get(host) === undefined);
   if (silent.length > 0) {
@@ -216,12 +221,11 @@ async function restoreApart(
   const killed = await ask(wish, { kind: 'kill', nodes: holders }, terminal);
   if (killed?.kind !== 'acted') return { restored: undefined, code: refuse(killed, terminal) };
   try {
-    // Rows may have moved before the nodes stopped, and the chosen copy may not know of that.
-    const late = topology.regions.some(isZone) ? bindingIn(await askRestorable()) : undefined;
+    // Rows or events may have left before the nodes stopped, and the chosen copy may not know of that.
+    const late = bindingIn(await askRestorable());
     if (late !== undefined) return untouched(late);
-    const question: FolderQuestion = { kind: 'restore', region, target, beyond: best.beyond };
-    const restored = await others.machines.askOne(best.host, question, FOLDER_MS_MAX);
-    const done = restored as MachineAnswer | undefined;
+    const question: FolderQuestion = { kind: 'restore', region, target, acceptLoss, beyond: best.beyond };
+    const done = (await others.machines.askOne(best.host, question, FOLDER_MS_MAX)) as MachineAnswer | undefined;
     if (done?.kind !== 'restored') {
       return untouched(
         done?.kind === 'refused' ? done.sentence : `${best.host} doesn't answer. ${region} is unchanged.`,
