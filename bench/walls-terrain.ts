@@ -21,9 +21,9 @@ export function fieldOfPillars(random: Random, players: number): Plots {
   );
   const spawn = { x: 0.5, y: 0.5 };
   const field = { name: NAME, isInstanced: false, grid: gridOf(rows), objects: [], spawn, hash: NAME, edition: NAME };
-  const blueprints = new Map([[NAME, field]]);
+  const blueprints = new Map([[NAME, { ...field, shift: { x: 0, y: 0 } }]]);
   const scale = { metresPerTile: 1, unitsPerTile: UNITS_PER_TILE };
-  const atlas = { blueprints, start: NAME, ...scale, speed: SPEED, renamed: new Map(), removed: [] };
+  const atlas = { blueprints, start: NAME, ...scale, speed: SPEED, renamed: new Map(), removed: [], acceptedEdits: [] };
   // Only instances ask who is online.
   const plots = new Plots({ atlas, digest: NAME, doorColumns: [] }, {} as Visitors);
   plots.register.settle(0, null);
@@ -40,7 +40,14 @@ export function fieldOfPillars(random: Random, players: number): Plots {
 
 function addDoors({ register }: Plots, random: Random): void {
   const undoLog = new UndoLog();
-  const placed = { place: 'place', blocking: ['isClosed'] };
+  const placed = {
+    place: 'place',
+    blocking: ['isClosed'],
+    morePlaces: [],
+    optional: [],
+    objectKeys: [],
+    outlivesMap: false,
+  };
   const whole = integer(-(2 ** 31), 2 ** 31);
   const columns = { id: whole, place: object({ lat: whole, lon: whole }), isClosed: boolean() };
   const many = plotIndexes(placed, UNITS_PER_TILE);

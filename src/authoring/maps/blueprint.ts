@@ -14,10 +14,11 @@ export interface MapUse {
   readonly isStart: boolean;
   readonly isInstanced: boolean;
   readonly metresPerTile: number;
+  readonly shift: Point;
 }
 
 export function blueprintOf(data: MapData, use: MapUse): Blueprint {
-  const { name, isInstanced, metresPerTile } = use;
+  const { name, isInstanced, metresPerTile, shift } = use;
   const grid = gridOf(data.rows);
   const metres = Math.max(grid.width, grid.height) * metresPerTile;
   if (metres > MAP_METRES_MAX) {
@@ -27,13 +28,16 @@ export function blueprintOf(data: MapData, use: MapUse): Blueprint {
   }
   checkObjects(data, grid);
   const { objects } = data;
-  const hash = digestOf([digestOf(data.rows), metresPerTile]);
+  // Logs store the hash, so that of an unshifted map must stay as released.
+  const shifts = shift.x === 0 && shift.y === 0 ? [] : [shift.x, shift.y];
+  const hash = digestOf([digestOf(data.rows), metresPerTile, ...shifts]);
   return {
     name,
     isInstanced,
     grid,
     objects,
     spawn: spawnOf(data, grid, use),
+    shift,
     hash,
     edition: digestOf([hash, objects]),
   };

@@ -67,7 +67,7 @@ export interface Maps<Name extends string = string, Instanced extends string = s
    * 2,000 instances are open.
    */
   open(name: Instanced, options?: { readonly lastsMs?: number }): GameMap<Name> | undefined;
-  /** Closes an instance now, or after `inMs` at the latest. Its players go back, and the rows placed in it are deleted. */
+  /** Closes an instance now, or after `inMs` at the latest. Its players go back, and its things are deleted. */
   close(instance: Pick<GameMap, 'id'>, options?: { readonly inMs?: number }): void;
   /** Sets a player's top speed, from 0 to 15 metres per second. It lasts until you set another. */
   setSpeed(player: number, metresPerSecond: number): void;

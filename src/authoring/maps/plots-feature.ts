@@ -19,6 +19,7 @@ import { STAYS } from '../../world/maps/stays.ts';
 import { PLOTS, saveStays } from '../../world/maps/terrain.ts';
 import { nestedContextOf } from '../../world/nested-context.ts';
 import type { Visitors } from '../../world/region-visits.ts';
+import { isRevised } from '../../world/revision.ts';
 import { ABSENT_MS, zoneGuardOf, zoneHooksOf } from '../../world/zones/zone-guard.ts';
 import { type RuleOptions, runRule } from '../entry.ts';
 import type { FeatureState } from '../feature-state.ts';
@@ -76,7 +77,7 @@ export function plotsFeature(maps: WorldMaps, hearers: readonly OpenedRules[]): 
         plots.register.settle(nowMs, holdsMaps(context.here) ? nowMs : null);
         plots.copies.tellMaps();
       }
-      plots.instances.advance(nowMs);
+      plots.instances.advance({ nowMs, isRevised: isRevised(context.here) });
       openMaps(plots, hearers, context);
     },
     after(plots, context) {

@@ -6,6 +6,7 @@ import { OBJECT_IDS, PLAYER_SPEED_MAX } from '../../world/maps/atlas.ts';
 import { plotAt } from '../../world/maps/plot-grid.ts';
 import { holdsMaps, type Plots } from '../../world/maps/plots.ts';
 import { canSeeOn, walkOn } from '../../world/maps/walks.ts';
+import { isRevised } from '../../world/revision.ts';
 import { zoneHooksOf } from '../../world/zones/zone-guard.ts';
 import type { Call, Entry } from '../entry.ts';
 import { gameMapOf, objectsOf } from './game-map.ts';
@@ -63,7 +64,7 @@ export function mapsApi(plots: Plots, call: Call): Maps {
       if (blueprint?.isInstanced !== true)
         throw new InvalidInputError(`"${name}" is no instanced map: list it under instanced in tilemaps()`);
       if (lastsMs !== undefined) mustBeSpan(lastsMs, 'lastsMs', 1);
-      const id = instances.open(blueprint, call.nowMs, lastsMs);
+      const id = instances.open(blueprint, { nowMs: call.nowMs, isRevised: isRevised(call.here) }, lastsMs);
       const instance = id === undefined ? undefined : register.withId(id);
       return instance && gameMapOf(instance);
     },

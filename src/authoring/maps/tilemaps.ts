@@ -2,8 +2,9 @@
 import { needApiLevel, PLACES_ON_MAPS } from '../../base/api-level.ts';
 import { UNITS_PER_METRE } from '../../base/earth.ts';
 import { InvalidInputError } from '../../base/errors.ts';
-import type { MapData } from '../../base/tile-grid.ts';
-import { type Atlas, MAPS_MAX, PLAYER_SPEED_MAX } from '../../world/maps/atlas.ts';
+import { type MapData, type Point, SIDE_TILES_MAX } from '../../base/tile-grid.ts';
+import { type Atlas, type Blueprint, MAPS_MAX, PLAYER_SPEED_MAX } from '../../world/maps/atlas.ts';
+import { MAP_METRES_MAX } from '../../world/maps/plot-grid.ts';
 import type { Plots } from '../../world/maps/plots.ts';
 import { PLOTS } from '../../world/maps/terrain.ts';
 import type { Capability } from '../capability.ts';
@@ -13,7 +14,7 @@ import { mapDataOf, type PlainGrid } from './map-data.ts';
 import type { Maps } from './maps-api.ts';
 import { mapsApi, readMaps } from './rule-maps.ts';
 
-const OPTIONS = ['start', 'instanced', 'metresPerTile', 'speed', 'formerly', 'removed'];
+const OPTIONS = ['start', 'instanced', 'metresPerTile', 'speed', 'formerly', 'removed', 'shifted', 'acceptedEdits'];
 const NAME_BYTES_MAX = 64;
 const TILE_METRES_MIN = 0.25;
 const TILE_METRES_MAX = 100;
@@ -30,8 +31,15 @@ export interface TilemapsOptions<Name extends string = string, Instanced extends
   readonly speed?: number;
   /** The former names of renamed maps, as in `{ woods: 'forest' }`. Such a map keeps its rows and its players. */
   readonly formerly?: { readonly [Each in Name]?: string };
-  /** The maps that the world may delete, with all their rows. It refuses a file that lacks any other of its maps. */
+  /** The maps that the world may delete, with their things. It refuses a file that lacks any other of its maps. */
   readonly removed?: readonly string[];
+  /**
+   * How many tiles each map's drawing has moved right and down since its first version. After you add four columns at
+   * the left, write `{ town: { x: 4, y: 0 } }`, and keep it. Players and rows then keep their spots.
+   */
+  readonly shifted?: { readonly [Each in Name]?: Point };
+  /** The refused edits that the world may take as they are. Each refusal prints the name of its edit. */
+  readonly acceptedEdits?: readonly string[];
 }
 
 /** The part that `tilemaps` returns. */
@@ -53,18 +61,33 @@ export function tilemaps<Name extends string, const Instanced extends NoInfer<Na
 ): Tilemaps<Name, Instanced> {
   needApiLevel(PLACES_ON_MAPS, 'tilemaps');
   const names = Object.keys(Object(maps) as object).sort();
-  const { start, instanced, metresPerTile, speed, formerly, removed } = checkedOptions(names, options);
+  const { start, instanced, metresPerTile, speed, formerly, removed, shifted, acceptedEdits } = checkedOptions(
+    names,
+    options,
+  );
+  const shifts = checkedShifts(names, shifted, metresPerTile);
   const renamed = checkedRenames(names, formerly, removed);
   const unitsPerTile = Math.round(metresPerTile * UNITS_PER_METRE);
   const blueprints = names.map((name) => {
-    const use = { name, isStart: name === start, isInstanced: instanced.includes(name), metresPerTile };
+    const shift = shifts.get(name) ?? { x: 0, y: 0 };
+    const use = { name, isStart: name === start, isInstanced: instanced.includes(name), metresPerTile, shift };
     return [name, blueprintOf(mapDataOf(maps[name as Name], name), use)] as const;
   });
+  mustStayApart([...new Map(blueprints).values()], metresPerTile);
   return {
     kind: 'capability',
     of: PLOTS,
     guarantee: 'regional',
-    '~atlas': { blueprints: new Map(blueprints), start, metresPerTile, unitsPerTile, speed, renamed, removed },
+    '~atlas': {
+      blueprints: new Map(blueprints),
+      start,
+      metresPerTile,
+      unitsPerTile,
+      speed,
+      renamed,
+      removed,
+      acceptedEdits,
+    },
     open: (state, call) => mapsApi(state as Plots, call as Call) as Maps<Name, Instanced>,
     look: (state) => readMaps(state as Plots) as Partial<Maps<Name, Instanced>>,
   };
@@ -79,6 +102,8 @@ function checkedOptions(names: readonly string[], options: TilemapsOptions): Req
     speed = 5,
     formerly = {},
     removed = [],
+    shifted = {},
+    acceptedEdits = [],
   } = Object(options) as TilemapsOptions;
   const unknown = Object.keys(Object(options) as object).find((option) => !OPTIONS.includes(option));
   const long = names.find((name) => new TextEncoder().encode(name).length > NAME_BYTES_MAX);
@@ -96,7 +121,43 @@ function checkedOptions(names: readonly string[], options: TilemapsOptions): Req
     refuse(`got ${speed} for speed: pass 0 to ${PLAYER_SPEED_MAX} metres per second`);
   if (!Array.isArray(removed) || removed.some((name) => typeof name !== 'string' || names.includes(name)))
     refuse(`got ${JSON.stringify(removed)} for removed: pass a list with names that none of your maps has any more`);
-  return { start, instanced, metresPerTile, speed, formerly, removed };
+  if (!Array.isArray(acceptedEdits) || acceptedEdits.some((name) => typeof name !== 'string'))
+    refuse(
+      `got ${JSON.stringify(acceptedEdits)} for acceptedEdits: pass a list with the names that refusals have printed`,
+    );
+  return { start, instanced, metresPerTile, speed, formerly, removed, shifted, acceptedEdits };
+}
+
+function checkedShifts(names: readonly string[], shifted: unknown, metresPerTile: number): ReadonlyMap<string, Point> {
+  // The map must stay on its plot.
+  const max = Math.min(SIDE_TILES_MAX, Math.floor(MAP_METRES_MAX / 2 / metresPerTile));
+  const shifts = Object.entries(Object(shifted) as Readonly<Record<string, unknown>>).map(([name, shift]) => {
+    const { x, y } = Object(shift) as Point;
+    if (!names.includes(name)) refuse(`got "${name}" under shifted: name one of ${names.join(', ')}`);
+    if (![x, y].every((tiles) => Number.isInteger(tiles) && isBetween(tiles, -max, max)))
+      refuse(
+        `got ${JSON.stringify(shift)} for the shift of "${name}": pass { x, y } in whole tiles, from -${max} to ${max}`,
+      );
+    return [name, { x, y }] as const;
+  });
+  return new Map(shifts);
+}
+
+/** Any two maps can be neighbours. Their shifts must not narrow the gap that keeps players from seeing across. */
+function mustStayApart(blueprints: readonly Blueprint[], metresPerTile: number): void {
+  for (const [axis, side] of [
+    ['x', 'width'],
+    ['y', 'height'],
+  ] as const) {
+    const before = Math.max(...blueprints.map(({ shift }) => shift[axis]));
+    const far = blueprints.find(
+      ({ grid, shift }) => (before + grid[side] - shift[axis]) * metresPerTile > MAP_METRES_MAX,
+    );
+    if (far !== undefined)
+      refuse(
+        `got shifts with which "${far.name}" and another map span over ${MAP_METRES_MAX} metres: shift less, or split that map`,
+      );
+  }
 }
 
 /** Returns today's names by the former ones. */

@@ -1,13 +1,13 @@
 // Finds the maps and the doors of a world, and connects the tables of its regional features with `$plots`.
 //
 // In a world with maps, every regional feature needs `$plots`, whether it lists the maps or not. Its `move` writes
-// stays, and its rows vanish with their instance.
+// stays, and its things vanish with their instance.
 import type { LatLon } from '../../base/earth.ts';
 import { InvalidInputError } from '../../base/errors.ts';
 import type { DoorColumn } from '../../wire/map-calls.ts';
 import type { NeededStates } from '../../world/feature.ts';
 import { type Atlas, OBJECT_IDS } from '../../world/maps/atlas.ts';
-import { type PlacedColumns, type PlacedTable, plotIndexes } from '../../world/maps/placed-rows.ts';
+import { type PlacedTable, plotIndexes } from '../../world/maps/placed-rows.ts';
 import type { Plots, WorldMaps } from '../../world/maps/plots.ts';
 import { PLOTS } from '../../world/maps/terrain.ts';
 import type { Fields, Plan } from '../../world/tables/plan.ts';
@@ -18,6 +18,7 @@ import type { FeaturePlan, SomeFeature } from '../plan.ts';
 import type { Sight } from '../sight.ts';
 import type { Table } from '../table.ts';
 import { digestOf } from './blueprint.ts';
+import { columnsWith, placedColumnsOf } from './placed-columns.ts';
 import { moveOnMaps, onMapOfStay } from './rule-maps.ts';
 
 /** Returns `undefined` for a world without maps. Throws `InvalidInputError` with a sentence for the author. */
@@ -43,7 +44,11 @@ export function withPlotIndexes(plan: Plan<Fields>, table: Table, maps: WorldMap
   const columns = maps && placedColumnsOf(table);
   if (maps === undefined || columns === undefined) return plan;
   const many = { ...plan.many, ...plotIndexes(columns, maps.atlas.unitsPerTile) };
-  return { ...plan, many, ...(plan.manyOf === undefined ? {} : { manyOf: [...plan.manyOf, ...columns.blocking] }) };
+  return {
+    ...plan,
+    many,
+    ...(plan.manyOf === undefined ? {} : { manyOf: [...plan.manyOf, ...columns.morePlaces, ...columns.blocking] }),
+  };
 }
 
 interface NewState {
@@ -87,13 +92,4 @@ function doorColumnsIn(feature: string, parts: Parts): readonly DoorColumn[] {
     if (doors.length === 0 || placedColumnsOf(part) !== undefined) return doors;
     throw new InvalidInputError(`rows of ${feature}.${name} block tiles, but stand nowhere: add a column t.place`);
   });
-}
-
-function placedColumnsOf(table: Table): PlacedColumns | undefined {
-  const [place] = columnsWith(table, 'place');
-  return place === undefined ? undefined : { place, blocking: columnsWith(table, 'blocks') };
-}
-
-function columnsWith({ columns }: Table, trait: 'place' | 'blocks'): readonly string[] {
-  return Object.keys(columns).filter((name) => columns[name]?.['~column'].traits.includes(trait));
 }

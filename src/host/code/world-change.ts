@@ -21,6 +21,7 @@ import { isHandedOver } from '../../world/handed-over.ts';
 import { areSameVersions, type FeatureVersions, isDescribed, versionOfFeature } from '../../world/feature-versions.ts';
 import { isConvergent } from '../../world/convergent/feature.ts';
 import type { Feature } from '../../world/feature.ts';
+import { PLOTS } from '../../world/maps/terrain.ts';
 import { type ListedFeature, setupOf } from '../../world/world-setup.ts';
 import { retiredLine } from './retired-stock.ts';
 import { StockChange } from './stock-change.ts';
@@ -180,7 +181,10 @@ class Change {
   get #gone(): readonly string[] {
     const { features = [], retired = [] } = this.#file ?? {};
     const isUnnamed = (name: string): boolean =>
-      this.#file !== undefined && isGeneratedFeature(name) && !features.some((each) => each.name === name);
+      this.#file !== undefined &&
+      name !== PLOTS &&
+      isGeneratedFeature(name) &&
+      !features.some((each) => each.name === name);
     const isLeaving = (name: string): boolean => this.#stockChange.isChosen && this.#isOwn(name);
     return [...this.#before.keys()].filter((name) =>
       this.#wasOwn(name) ? retired.includes(name) || isUnnamed(name) : isLeaving(name),
@@ -269,6 +273,12 @@ class Change {
     }
     if (file === undefined) {
       return `The world in ${folder} has the feature "${name}": name the file that has it with --world.`;
+    }
+    if (name === PLOTS) {
+      return (
+        `The world in ${folder} has maps, and ${file.file} has none, so players couldn't reach their places and things. ` +
+        `List tilemaps() in a feature again, or give the maps up with \`${retiredLine([...(file.retired ?? []), ...allMissing])}\`.`
+      );
     }
     return (
       `The world in ${folder} has the feature "${name}", and ${file.file} does not: put it back into the list, ` +

@@ -15,9 +15,11 @@ export interface Blueprint {
   readonly objects: readonly MapObjectData[];
   /** The `spawn` object. On a map without one, it's the first tile of ground. */
   readonly spawn: Point;
-  /** Names the tiles and their size. */
+  /** How many tiles the drawing has moved within its grid. The grid lies that far left of and above its plot's origin. */
+  readonly shift: Point;
+  /** Names the tiles, their size and their shift. */
   readonly hash: string;
-  /** Names the tiles, their size and the objects. */
+  /** Names all that `hash` does, and the objects. */
   readonly edition: string;
 }
 
@@ -33,6 +35,8 @@ export interface Atlas {
   readonly renamed: ReadonlyMap<string, string>;
   /** The author allows a change to delete these maps. */
   readonly removed: readonly string[];
+  /** The author allows these edits, which `map-edits.ts` would refuse. */
+  readonly acceptedEdits: readonly string[];
 }
 
 /** Finds a map by today's name, or by its former one. */

@@ -15,6 +15,12 @@ export const EMPTY_MS = 300_000;
 /** One entry handles at most this many rows, stays and plots. The next entry continues. */
 const SLICE_MAX = 1_000;
 
+/** Describes the entry under way. */
+export interface Moment {
+  readonly nowMs: number;
+  readonly isRevised: boolean;
+}
+
 export class Instances {
   readonly #plots: PlotRegister;
   readonly #stays: Stays;
@@ -29,21 +35,32 @@ export class Instances {
   }
 
   /** Returns the new instance's ID, or `undefined` at the limit. */
-  open(blueprint: Blueprint, nowMs: number, lastsMs: number | undefined): number | undefined {
+  open(blueprint: Blueprint, moment: Moment, lastsMs: number | undefined): number | undefined {
+    const { nowMs } = moment;
     if (this.#plots.rows.count('isInstance', true) >= INSTANCES_MAX) return undefined;
     const added = this.#copies.addInstance(blueprint, nowMs);
     if (added === undefined) return undefined;
     const row = lastsMs === undefined ? added : this.#plots.rows.update(added.id, { closesAtMs: nowMs + lastsMs });
     this.#copies.tell({ kind: 'opened', rows: [row] });
-    this.begin(row, nowMs);
+    this.begin(row, moment);
     return row.id;
   }
 
   /** Call it for each new row of an instance. */
-  begin({ id, plot }: PlotRow, nowMs: number): void {
+  begin(row: PlotRow, moment: Moment): void {
     // A rule may have put a row here after the last instance had closed.
-    this.#plots.placed.clear(plot, SLICE_MAX);
-    this.review(id, nowMs);
+    this.#vacate(row, SLICE_MAX, moment);
+    this.review(row.id, moment.nowMs);
+  }
+
+  /** Another log has freed the instance's plot. This log has only the stays and rows of its own players there. */
+  forget(id: number, moment: Moment): void {
+    const row = this.#plots.rows.get(id);
+    if (row === undefined) return;
+    if (!row.isClosing) this.#plots.close(id, moment.nowMs, this.#plots.nextStamp());
+    this.#stays.release(id, Infinity);
+    if (moment.isRevised) this.#vacate(row, Infinity, moment);
+    this.#plots.free(row);
   }
 
   /** An earlier time of closing stays in force. */
@@ -68,23 +85,31 @@ export class Instances {
   }
 
   /** Does one slice of the work that is due. */
-  advance(nowMs: number): void {
+  advance(moment: Moment): void {
+    const { nowMs } = moment;
     for (let room = SLICE_MAX; room > 0; room--) {
       const row = this.#plots.rows.first('dueAtMs');
       if (row === undefined || (row.dueAtMs ?? Infinity) > nowMs) return;
       if (!row.isClosing) this.review(row.id, nowMs);
-      else if (!row.isInstance || this.#copies.serves(row.plot)) room -= this.#clear(row, room);
+      else if (!row.isInstance || this.#copies.serves(row.plot)) room -= this.#clear(row, room, moment);
       else this.#plots.rows.update(row.id, { dueAtMs: null });
     }
   }
 
   /** Frees the plot once nothing is left on it. Returns how many stays and rows it handled. */
-  #clear(row: PlotRow, max: number): number {
+  #clear(row: PlotRow, max: number, moment: Moment): number {
     const released = this.#stays.release(row.id, max);
-    const handled = released + this.#plots.placed.clear(row.plot, max - released);
+    const handled = released + this.#vacate(row, max - released, moment);
     if (handled >= max) return handled;
-    this.#plots.free(row);
+    if (row.isInstance || !moment.isRevised) this.#plots.free(row);
+    else this.#plots.keepVacant(row);
     if (row.isInstance) this.#copies.tell({ kind: 'freed', id: row.id });
     return handled;
+  }
+
+  #vacate(row: PlotRow, max: number, { isRevised }: Moment): number {
+    const { placed } = this.#plots;
+    if (!isRevised) return placed.clear(row.plot, max);
+    return placed.vacate(row, max, (player) => this.#stays.wayBack(player));
   }
 }

@@ -8,6 +8,13 @@ import type { PlacedRows } from './placed-rows.ts';
 import { originOf } from './plot-grid.ts';
 import type { OpenMap } from './terrain.ts';
 
+/** A shifted grid moves the other way on its plot. So each spot of the drawing keeps its place, and no row changes. */
+export function tilesOn(plot: number, { grid, shift }: Blueprint, { unitsPerTile }: Atlas): TileMap {
+  const { lat, lon } = originOf(plot);
+  const origin = { lat: lat + shift.y * unitsPerTile, lon: lon - shift.x * unitsPerTile };
+  return new TileMap(grid, { origin, unitsPerTile });
+}
+
 export class LaidMap implements OpenMap {
   readonly id: number;
   readonly plot: number;
@@ -25,6 +32,7 @@ export class LaidMap implements OpenMap {
 
   constructor({ id, plot }: Pick<LaidMap, 'id' | 'plot'>, blueprint: Blueprint, atlas: Atlas, rows: PlacedRows) {
     const { width } = blueprint.grid;
+    const { x, y } = blueprint.shift;
     this.id = id;
     this.plot = plot;
     this.blueprint = blueprint;
@@ -32,8 +40,8 @@ export class LaidMap implements OpenMap {
     this.isInstance = blueprint.isInstanced;
     this.hash = blueprint.hash;
     this.metresPerTile = atlas.metresPerTile;
-    this.tiles = new TileMap(blueprint.grid, { origin: originOf(plot), unitsPerTile: atlas.unitsPerTile });
-    this.closed = { has: (tile) => tile >= 0 && rows.isClosed(plot, tile % width, Math.floor(tile / width)) };
+    this.tiles = tilesOn(plot, blueprint, atlas);
+    this.closed = { has: (tile) => tile >= 0 && rows.isClosed(plot, (tile % width) - x, Math.floor(tile / width) - y) };
     this.spawn = Object.freeze(this.tiles.placeOf(blueprint.spawn));
     this.#rows = rows;
   }

@@ -2,7 +2,7 @@
 //
 // `handed-over.ts` asks in the entry that changes the log's rules, so `publish`, `dev` and `up` all refuse the same files.
 // 1. A change deletes a map's rows only if the code lists the map under `removed`.
-// 2. A change never shifts a stored place to another tile.
+// 2. A change keeps the size of tiles. `map-edits.ts` checks the drawings.
 import { InvalidInputError } from '../../base/errors.ts';
 import type { Feature } from '../feature.ts';
 import { type Atlas, blueprintFor } from './atlas.ts';

@@ -6,6 +6,7 @@ import type { LatLon } from '../../base/earth.ts';
 import { SIDE_TILES_MAX } from '../../base/tile-grid.ts';
 import type { Table } from '../tables/table.ts';
 import type { UndoLog } from '../tables/undo-log.ts';
+import { OBJECT_IDS } from './atlas.ts';
 import { originOf, plotAt } from './plot-grid.ts';
 
 type Row = Readonly<Record<string, unknown>>;
@@ -13,10 +14,29 @@ type Row = Readonly<Record<string, unknown>>;
 // No column has these names.
 const ON_PLOT = '$plot';
 const CLOSES = '$closes';
+const NAMES_PLOT = '$names';
+
+/** A shifted map reaches up to one side's length beyond an unshifted one, in each direction. */
+const REACH = 3 * SIDE_TILES_MAX;
+
+interface MapOnPlot {
+  readonly id: number;
+  readonly plot: number;
+}
 
 /** The columns that put a table's rows on maps. */
 export interface PlacedColumns {
+  /** A row stands at this place. */
   readonly place: string;
+  /** The further places that a closing map clears. Each is optional, or the table has an `owner`. */
+  readonly morePlaces: readonly string[];
+  readonly optional: readonly string[];
+  /** Names the player whose row it is. */
+  readonly owner?: string | undefined;
+  /** These key columns may hold an object's ID. */
+  readonly objectKeys: readonly string[];
+  /** Whether rows stay when their map closes. If so, `place` is optional, or the table has an `owner`. */
+  readonly outlivesMap: boolean;
   /** A row closes its tile while one of these is true. */
   readonly blocking: readonly string[];
 }
@@ -28,7 +48,7 @@ export interface PlacedTable extends PlacedColumns {
 
 /** Returns the functions for the `many` of a table's plan. */
 export function plotIndexes(
-  { place, blocking }: PlacedColumns,
+  { place, morePlaces, blocking }: PlacedColumns,
   unitsPerTile: number,
 ): Readonly<Record<string, (row: Row) => readonly number[]>> {
   const onPlot = (row: Row): readonly number[] => (row[place] === null ? [] : [plotAt(row[place] as LatLon)]);
@@ -36,7 +56,28 @@ export function plotIndexes(
     row[place] !== null && blocking.some((column) => row[column] === true)
       ? tileKeysAt(row[place] as LatLon, unitsPerTile)
       : [];
-  return blocking.length === 0 ? { [ON_PLOT]: onPlot } : { [ON_PLOT]: onPlot, [CLOSES]: closes };
+  const names = (row: Row): readonly number[] =>
+    morePlaces.flatMap((column) => (row[column] === null ? [] : [plotAt(row[column] as LatLon)]));
+  return {
+    [ON_PLOT]: onPlot,
+    ...(blocking.length > 0 && { [CLOSES]: closes }),
+    ...(morePlaces.length > 0 && { [NAMES_PLOT]: names }),
+  };
+}
+
+/** Returns up to `max` rows that have one of their places on a plot. */
+function rowsOn({ table, morePlaces }: PlacedTable, plot: number, max: number): readonly Row[] {
+  const indexes = morePlaces.length === 0 ? [ON_PLOT] : [ON_PLOT, NAMES_PLOT];
+  const rows = indexes.flatMap((index) => table.by(index, plot, { max }));
+  return [...new Map(rows.map((row) => [JSON.stringify(table.keyOf(row)), row])).values()].slice(0, max);
+}
+
+function columnsOn({ place, morePlaces }: PlacedColumns, row: Row, plot: number): readonly string[] {
+  return [place, ...morePlaces].filter((column) => row[column] !== null && plotAt(row[column] as LatLon) === plot);
+}
+
+function isOfObject({ objectKeys }: PlacedColumns, row: Row, { id }: MapOnPlot): boolean {
+  return objectKeys.some((column) => typeof row[column] === 'number' && Math.floor(row[column] / OBJECT_IDS) === id);
 }
 
 function tileKeysAt(place: LatLon, unitsPerTile: number): readonly number[] {
@@ -45,11 +86,11 @@ function tileKeysAt(place: LatLon, unitsPerTile: number): readonly number[] {
   const origin = originOf(plot);
   const x = Math.floor((place.lon - origin.lon) / unitsPerTile);
   const y = Math.floor((origin.lat - place.lat) / unitsPerTile);
-  return Math.min(x, y) < 0 || Math.max(x, y) >= SIDE_TILES_MAX ? [] : [tileKey(plot, x, y)];
+  return Math.min(x, y) < -SIDE_TILES_MAX || Math.max(x, y) >= 2 * SIDE_TILES_MAX ? [] : [tileKey(plot, x, y)];
 }
 
 function tileKey(plot: number, x: number, y: number): number {
-  return (plot * SIDE_TILES_MAX + y) * SIDE_TILES_MAX + x;
+  return (plot * REACH + y + SIDE_TILES_MAX) * REACH + x + SIDE_TILES_MAX;
 }
 
 export class PlacedRows {
@@ -64,6 +105,7 @@ export class PlacedRows {
     this.#doors = this.#tables.filter(({ blocking }) => blocking.length > 0);
   }
 
+  /** `x` and `y` count tiles from the plot's origin. */
   isClosed(plot: number, x: number, y: number): boolean {
     for (let at = 0; at < this.#doors.length; at++) {
       if ((this.#doors[at] as PlacedTable).table.count(CLOSES, tileKey(plot, x, y)) > 0) return true;
@@ -83,7 +125,41 @@ export class PlacedRows {
     return this.#doors.flatMap(({ table, place }) => table.by(ON_PLOT, plot).map((row) => row[place] as LatLon));
   }
 
-  /** Deletes up to `max` rows of a plot, and returns how many it deleted. */
+  /** Finds a stored place on a map. It skips the rows of objects, which `.opened` looks after. */
+  find(
+    map: MapOnPlot,
+    matches: (place: LatLon) => boolean,
+  ): { readonly table: string; readonly place: LatLon } | undefined {
+    for (const placed of this.#tables) {
+      const rows = rowsOn(placed, map.plot, Infinity).filter((row) => !isOfObject(placed, row, map));
+      const places = rows.flatMap((row) => columnsOn(placed, row, map.plot).map((column) => row[column] as LatLon));
+      const place = places.find(matches);
+      if (place !== undefined) return { table: placed.table.name, place };
+    }
+    return undefined;
+  }
+
+  /**
+   * Takes up to `max` rows off a closed map, and returns their number. It deletes the map's own things. In other rows,
+   * an optional place becomes `null`, and a required one the owner's way back.
+   */
+  vacate(map: MapOnPlot, max: number, wayBack: (player: number) => LatLon): number {
+    let handled = 0;
+    for (const placed of this.#tables) {
+      const { table, place, optional, owner = '', outlivesMap } = placed;
+      for (const row of rowsOn(placed, map.plot, max - handled)) {
+        const columns = columnsOn(placed, row, map.plot);
+        const cleared = (column: string) =>
+          [column, optional.includes(column) ? null : wayBack(Number(row[owner]))] as const;
+        if (columns.includes(place) && (!outlivesMap || isOfObject(placed, row, map))) table.delete(table.keyOf(row));
+        else table.update(table.keyOf(row), Object.fromEntries(columns.map(cleared)));
+        handled += 1;
+      }
+    }
+    return handled;
+  }
+
+  /** Deletes up to `max` rows of a plot, and returns their number. Logs before their first revision close maps this way. */
   clear(plot: number, max: number): number {
     let deleted = 0;
     for (const { table } of this.#tables) {

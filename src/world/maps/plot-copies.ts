@@ -28,7 +28,7 @@ const columns = { plot: count, id: count, log: count };
 export type Reservation = RowOf<typeof columns>;
 
 export type PlotNews =
-  /** Lists the region's maps. `isFirst` marks the first news that a zone gets. */
+  /** Lists the region's maps and vacant plots. `isFirst` marks the first news that a zone gets. */
   | { readonly kind: 'maps'; readonly rows: readonly PlotRow[]; readonly lastId: number; readonly isFirst: boolean }
   | { readonly kind: 'opened'; readonly rows: readonly PlotRow[] }
   | { readonly kind: 'closes'; readonly id: number; readonly atMs: number }
@@ -69,7 +69,8 @@ export class PlotCopies {
   tellMaps(to?: number): void {
     const { link } = this;
     if (link === undefined || link.number !== link.region) return;
-    const rows = this.#plots.rows.by('isInstance', false).filter(({ isClosing }) => !isClosing);
+    const open = this.#plots.rows.by('isInstance', false).filter(({ isClosing }) => !isClosing);
+    const rows = [...this.#plots.vacant, ...open];
     this.tell({ kind: 'maps', rows, lastId: this.#plots.lastId, isFirst: to !== undefined }, to);
   }
 

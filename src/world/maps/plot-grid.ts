@@ -15,7 +15,7 @@ const COLUMNS = 128;
 const ROWS = 24;
 
 export const PLOT_COUNT: number = COLUMNS * ROWS;
-/** Maps get the plots below this one. Removed maps keep theirs until their rows are deleted. */
+/** Maps get the plots below this one. That leaves room for those that are closing, and for removed ones. */
 export const FIRST_INSTANCE_PLOT: number = 3 * MAPS_MAX;
 /** The plots reach from the longitude of `MAPS_ORIGIN` to this one. */
 export const PLOTS_EAST_LON: number = MAPS_ORIGIN.lon + COLUMNS * PLOT_UNITS;
@@ -26,7 +26,7 @@ export const MAPS_SIGHT_METRES_MAX = 1_500;
 
 const MARGIN_UNITS = Math.floor((PLOT_UNITS - MAP_METRES_MAX * UNITS_PER_METRE) / 2);
 
-/** Returns the top left corner of the map on a plot. */
+/** Returns the top left corner of a plot's map, unless that is shifted. */
 export function originOf(plot: number): LatLon {
   const row = Math.floor(plot / COLUMNS);
   const band = row % 2 === 0 ? row / 2 : -(row + 1) / 2;

@@ -10,7 +10,7 @@ import { createTable } from '../tables/of-tables.ts';
 import type { RowOf } from '../tables/plan.ts';
 import type { Table } from '../tables/table.ts';
 import type { UndoLog } from '../tables/undo-log.ts';
-import { type Atlas, type Blueprint, blueprintFor } from './atlas.ts';
+import { type Atlas, type Blueprint, blueprintFor, MAPS_MAX } from './atlas.ts';
 import { LaidMap } from './laid-map.ts';
 import { PlacedRows } from './placed-rows.ts';
 import { FIRST_INSTANCE_PLOT, PLOT_COUNT, plotAt } from './plot-grid.ts';
@@ -18,6 +18,9 @@ import { PLOTS } from './terrain.ts';
 
 /** No log has more features. */
 const FEATURES_MAX = 256;
+
+/** A removed map's row gets this name, so that a later map of its name doesn't take the row. */
+const VACANT = '$removed';
 
 const count = integer(0, Number.MAX_SAFE_INTEGER);
 const name = text(0, 64);
@@ -190,6 +193,18 @@ export class PlotRegister {
 
   close(id: number, nowMs: number, stamp: number): void {
     this.rows.update(id, { isClosing: true, listedAs: null, changed: stamp, opensAtMs: null, dueAtMs: nowMs });
+  }
+
+  /** The plots of removed maps, in the order of their removal. */
+  get vacant(): readonly PlotRow[] {
+    const rows = this.rows.by('isInstance', false).filter((row) => row.isClosing && row.name === VACANT);
+    return rows.sort((one, other) => one.changed - other.changed);
+  }
+
+  /** Keeps the plots of the last `MAPS_MAX` removed maps empty. Otherwise places in other logs would lie on a new map. */
+  keepVacant({ id }: PlotRow): void {
+    this.rows.update(id, { name: VACANT, dueAtMs: null });
+    for (const oldest of this.vacant.slice(0, -MAPS_MAX)) this.free(oldest);
   }
 
   free({ id, plot }: PlotRow): void {

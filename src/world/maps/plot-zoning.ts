@@ -5,6 +5,7 @@
 import { decodeCarried } from '../zones/carried-values.ts';
 import { playerTable, TableZoning } from '../zones/table-zoning.ts';
 import type { CarriedRow, Copying, Slot } from '../zones/zoning.ts';
+import type { Moment } from './instances.ts';
 import type { PlotNews } from './plot-copies.ts';
 import { isPlotIn } from './plot-grid.ts';
 import type { PlotRow } from './plot-register.ts';
@@ -20,7 +21,7 @@ const copying: Copying<Plots> = {
   },
   hear(plots, news, link) {
     plots.copies.link = link;
-    takeNews(plots, JSON.parse(news) as PlotNews, link.nowMs);
+    takeNews(plots, JSON.parse(news) as PlotNews, link);
   },
   seals({ copies, register }, tile, link) {
     copies.link = link;
@@ -67,18 +68,19 @@ function reviewSoon({ register }: Plots, instance = 0): void {
   if (register.rows.get(instance)?.isClosing === false) register.rows.update(instance, { dueAtMs: 0 });
 }
 
-function takeNews(plots: Plots, news: PlotNews, nowMs: number): void {
+function takeNews(plots: Plots, news: PlotNews, moment: Moment): void {
+  const { nowMs } = moment;
   const { register, instances, copies } = plots;
   switch (news.kind) {
     case 'maps':
       return takeMaps(plots, news, nowMs);
     case 'opened':
-      for (const row of news.rows) takeInstance(plots, row, nowMs);
+      for (const row of news.rows) takeInstance(plots, row, moment);
       return;
     case 'closes':
       return instances.closeAt(news.id, news.atMs, nowMs);
     case 'freed':
-      return free(plots, news.id, nowMs);
+      return instances.forget(news.id, moment);
     case 'told':
       for (const { id, edition, told } of news.rows)
         if (register.rows.get(id)?.edition === edition) register.rows.update(id, { told });
@@ -91,7 +93,8 @@ function takeNews(plots: Plots, news: PlotNews, nowMs: number): void {
 /** A zone has laid out its code's maps by itself. After the first news, it nearly always agrees with its region. */
 function takeMaps({ register }: Plots, { rows, lastId, isFirst }: PlotNews & { kind: 'maps' }, nowMs: number): void {
   for (const own of register.rows.by('isInstance', false)) {
-    const isRemoved = register.withId(own.id) === undefined && !rows.some(({ id }) => id === own.id);
+    const isRemoved =
+      register.withId(own.id) === undefined && !rows.some(({ id, isClosing }) => id === own.id && !isClosing);
     if (isFirst) register.free(own);
     else if (isRemoved && !own.isClosing) register.close(own.id, nowMs, register.nextStamp());
   }
@@ -99,19 +102,11 @@ function takeMaps({ register }: Plots, { rows, lastId, isFirst }: PlotNews & { k
   register.countFrom(isFirst ? lastId : Math.max(lastId, register.lastId));
 }
 
-function takeInstance({ register, instances, copies }: Plots, row: PlotRow, nowMs: number): void {
-  register.addCopy(row, nowMs);
-  instances.begin(row, nowMs);
+function takeInstance({ register, instances, copies }: Plots, row: PlotRow, moment: Moment): void {
+  register.addCopy(row, moment.nowMs);
+  instances.begin(row, moment);
   const opener = copies.reserved.get(row.plot)?.log;
   if (opener === undefined) return;
   copies.reserved.delete(row.plot);
   copies.reserveFor(opener);
-}
-
-function free({ register, stays }: Plots, id: number, nowMs: number): void {
-  const row = register.rows.get(id);
-  if (row === undefined) return;
-  if (!row.isClosing) register.close(id, nowMs, register.nextStamp());
-  stays.release(id, Infinity);
-  register.free(row);
 }

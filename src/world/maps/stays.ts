@@ -85,6 +85,14 @@ export class Stays {
     return stayOn(plots.start, plots.start.spawn, speed, Math.max(moves, plots.settledStamp));
   }
 
+  /** Returns the player's last saved place outside all instances. */
+  wayBack(player: number): LatLon {
+    const row = this.rows.get(player);
+    const map = row && this.#plots.open(row.map);
+    if (row === undefined || map === undefined) return this.#plots.start.spawn;
+    return map.isGround(row) ? { lat: row.lat, lon: row.lon } : map.spawn;
+  }
+
   /** The place must be on the ground of an open map. `from` is where the player stands, if the entry knows that. */
   move(player: number, to: Pick<LaidStay, 'map' | 'place'>, from: LatLon | undefined): void {
     const stay = this.of(player);

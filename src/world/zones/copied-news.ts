@@ -4,12 +4,16 @@
 // Invariant: a log hears of a row before it gets a player or a row that refers to it.
 import type { ZoneTile } from '../../base/zone-tiles.ts';
 import type { LetterBody } from '../../wire/zone-letters.ts';
+import { isRevised } from '../revision.ts';
 import { post } from './letters.ts';
 import type { Zone } from './zone.ts';
 import type { ZoneLink } from './zoning.ts';
 
 export function linkOf(zone: Zone): ZoneLink {
   return {
+    get isRevised() {
+      return isRevised(zone.here);
+    },
     number: zone.number,
     region: zone.region,
     get nowMs() {

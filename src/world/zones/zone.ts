@@ -27,6 +27,7 @@ export interface EntryMeans {
 }
 
 export class Zone {
+  readonly here: Surroundings;
   readonly number: number;
   /** The number of the region's own log, which is the directory of players. */
   readonly region: number;
@@ -42,6 +43,7 @@ export class Zone {
   #owners: TileOwners;
 
   constructor(here: Surroundings, parts: Parts, own: Part, means: EntryMeans) {
+    this.here = here;
     this.number = here.number;
     this.region = here.zoneOf ?? here.number;
     this.parts = parts;

@@ -87,7 +87,7 @@ for (const first of ['region', 'east'] as const) {
 
   for (const [meadow, register, trolls, map] of [
     ['renamed', ['1 0 pasture', '2 1 town', '3 2 cave'], 3, 1],
-    ['removed', ['2 1 town', '3 2 cave'], 2, 2],
+    ['removed', ['1 0 $removed', '2 1 town', '3 2 cave'], 2, 2],
   ] as const) {
     test(`a zone's map is ${meadow} with its rows and its player, if the ${first} log gets the code first`, () => {
       const { all, settle, move, command, standIn, ...logs } = zoned();

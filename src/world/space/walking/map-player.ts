@@ -39,7 +39,6 @@ export class MapPlayer {
   #speed: number;
   #mapId: number;
   #hash: string;
-  #origin: Place;
   #clock = new RemoteClock();
   #sequence: number | undefined;
   /** The place before the last move, until the client steps from the new one. */
@@ -54,7 +53,6 @@ export class MapPlayer {
     this.#speed = stay.speed;
     this.#mapId = stay.map.id;
     this.#hash = stay.map.hash;
-    this.#origin = stay.map.tiles.plot.origin;
   }
 
   /** The stay's `moves`, as of the last `follow`. */
@@ -77,9 +75,7 @@ export class MapPlayer {
     if (map.hash === this.#hash) return false;
     // A publish has changed the tiles. It may have built a wall here, or laid the map on another plot.
     const { tiles } = map;
-    return (
-      unitsBetween(tiles.plot.origin, this.#origin) > 0 || tiles.grid.tiles[tiles.tileAt(this.walker.place)] !== GROUND
-    );
+    return tiles.grid.tiles[tiles.tileAt(this.walker.place)] !== GROUND;
   }
 
   /** Takes over what the log says now. Returns what has changed. */
@@ -94,7 +90,6 @@ export class MapPlayer {
     this.#speed = speed;
     this.#mapId = map.id;
     this.#hash = map.hash;
-    this.#origin = map.tiles.plot.origin;
     this.serial += 1;
     if (!isMoved) return 'news';
     this.#oldPlace = this.walker.place;

@@ -1,0 +1,34 @@
+// Reads from a table's columns how its rows stand on maps, and whether they outlive an instance.
+//
+// `world-maps.ts` gives the result to `$plots`.
+import type { Trait } from '../../wire/columns.ts';
+import type { PlacedColumns } from '../../world/maps/placed-rows.ts';
+import type { Table } from '../table.ts';
+
+/** Returns `undefined` for a table without a place. */
+export function placedColumnsOf(table: Table): PlacedColumns | undefined {
+  const [place, ...morePlaces] = columnsWith(table, 'place');
+  if (place === undefined) return undefined;
+  const names = Object.keys(table.columns);
+  const has = (name: string, trait: Trait): boolean => columnsWith(table, trait).includes(name);
+  const players = names.filter(
+    (name) => table.columns[name]?.['~column'].personal?.kind === 'player' && !has(name, 'optional'),
+  );
+  const owner = players.find((name) => has(name, 'key') || has(name, 'unique') || table.zoned?.column === name);
+  const blocking = columnsWith(table, 'blocks');
+  const hasValues = names.some((name) => name !== place && name !== owner && !has(name, 'key'));
+  const isScenery = players.length === 0 && columnsWith(table, 'seen').length > 0;
+  return {
+    place,
+    morePlaces: morePlaces.filter((name) => owner !== undefined || has(name, 'optional')),
+    optional: columnsWith(table, 'optional'),
+    blocking,
+    owner,
+    objectKeys: columnsWith(table, 'key').filter((name) => !players.includes(name) && !has(name, 'auto')),
+    outlivesMap: has(place, 'optional') ? !isScenery : owner !== undefined && hasValues && blocking.length === 0,
+  };
+}
+
+export function columnsWith({ columns }: Table, trait: Trait): readonly string[] {
+  return Object.keys(columns).filter((name) => columns[name]?.['~column'].traits.includes(trait));
+}
