@@ -75,11 +75,8 @@ export const inMemberships: readonly PlantedFault[] = [
     changes: [
       {
         file: 'protocols/raft/election.ts',
-        from: `    message.term > s.term &&
-    !s.leaderIsFresh &&`,
-        to: `    message.term > s.term &&
-    s.isVoter &&
-    !s.leaderIsFresh &&`,
+        from: `message.term > s.term && !s.leaderIsFresh &&`,
+        to: `message.term > s.term && s.isVoter && !s.leaderIsFresh &&`,
       },
     ],
   },

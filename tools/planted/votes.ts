@@ -126,7 +126,7 @@ export const inElections: readonly PlantedFault[] = [
     changes: [
       {
         file: 'protocols/raft/log.ts',
-        from: `    if (lastTerm !== this.lastTerm) return lastTerm > this.lastTerm;
+        from: `  if (one.lastTerm !== other.lastTerm) return one.lastTerm < other.lastTerm;
 `,
         to: ``,
       },
@@ -138,8 +138,8 @@ export const inElections: readonly PlantedFault[] = [
     changes: [
       {
         file: 'protocols/raft/log.ts',
-        from: `    return lastIndex >= this.lastIndex;`,
-        to: `    return true;`,
+        from: `  return one.lastIndex < other.lastIndex;`,
+        to: `  return false;`,
       },
     ],
   },

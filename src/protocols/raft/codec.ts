@@ -37,9 +37,14 @@ const CONFLICT = 0;
 const MATCHED = 1;
 const LOST = 2;
 
+// The flags of `recalled`.
+const IS_VOTER = 1;
+const HAS_LOG = 2;
+
 const NO_ENTRIES: Uint8Array = new Uint8Array(0);
 
 type Append = Extract<Message, { kind: 'append' }>;
+type Recalled = Extract<Message, { kind: 'recalled' }>;
 
 /**
  * Encodes Raft messages as bytes. It caches the last append, so a leader encodes the entries for all followers only
@@ -109,11 +114,7 @@ export class MessageEncoder {
       case 'diverged':
         return writer.varint(message.index).finish();
       case 'recalled':
-        writer
-          .varint(message.toldTerm)
-          .varint(message.index)
-          .u8(message.isVoter ? 1 : 0);
-        return writer.varint(message.until).finish();
+        return writeRecalled(writer, message).finish();
     }
   }
 
@@ -203,11 +204,22 @@ function readMessage(kind: Message['kind'], term: number, reader: ByteReader): M
       return { kind, term, number: reader.varint(), index: reader.varint() };
     case 'diverged':
       return { kind, term, index: reader.varint() };
-    case 'recalled': {
-      const told = { toldTerm: reader.varint(), index: reader.varint(), isVoter: reader.u8() === 1 };
-      return { kind, term, ...told, until: reader.varint() };
-    }
+    case 'recalled':
+      return readRecalled(term, reader);
   }
+}
+
+function writeRecalled(writer: ByteWriter, { toldTerm, index, isVoter, until, log }: Recalled): ByteWriter {
+  const flags = (isVoter ? IS_VOTER : 0) | (log === undefined ? 0 : HAS_LOG);
+  writer.varint(toldTerm).varint(index).u8(flags).varint(until);
+  return log === undefined ? writer : writer.varint(log.commit).varint(log.lastIndex).varint(log.lastTerm);
+}
+
+function readRecalled(term: number, reader: ByteReader): Recalled {
+  const [toldTerm, index, flags, until] = [reader.varint(), reader.varint(), reader.u8(), reader.varint()];
+  const record: Recalled = { kind: 'recalled', term, toldTerm, index, isVoter: (flags & IS_VOTER) !== 0, until };
+  if ((flags & HAS_LOG) === 0) return record;
+  return { ...record, log: { commit: reader.varint(), lastIndex: reader.varint(), lastTerm: reader.varint() } };
 }
 
 /** Checked before the receiver sets memory aside for it. */

@@ -9,9 +9,10 @@
 import { invariant } from '../../base/errors.ts';
 import type { NodeId } from '../../base/id.ts';
 import { countVotes } from '../../base/quorum.ts';
+import { isBehind } from './log.ts';
 import type { Message } from './messages.ts';
 import { smoothed } from './progress.ts';
-import { requestsPeerRecordsAgain } from './rollback-detection.ts';
+import { awaitsBetterLog, requestsPeerRecordsAgain } from './rollback-detection.ts';
 import { becomeLeader } from './replication.ts';
 import type { RaftState } from './state.ts';
 
@@ -97,11 +98,7 @@ export function decideHeld(s: RaftState): void {
 }
 
 function onPreVote(s: RaftState, from: NodeId, message: Of<'pre-vote'>): void {
-  const granted =
-    message.term > s.term &&
-    !s.leaderIsFresh &&
-    !s.isHealing &&
-    isComplete(s, message);
+  const granted = message.term > s.term && !s.leaderIsFresh && !s.isHealing && isComplete(s, message);
   // Our own term goes along: one who asks with an older term learns it here and nowhere else.
   const { term: askedTerm, sentMs } = message;
   s.sendNow(from, { kind: 'pre-vote-reply', term: s.term, askedTerm, granted, sentMs });
@@ -175,6 +172,7 @@ export function onPeerLost(s: RaftState, node: NodeId): void {
 }
 
 function mayCampaign(s: RaftState): boolean {
+  if (awaitsBetterLog(s, s.log)) return false;
   return s.mayCampaign && !s.isHealing && s.installing === undefined && s.log.lastIndex >= s.decided;
 }
 
@@ -182,9 +180,8 @@ function mayCampaign(s: RaftState): boolean {
  * Whether a log is at least as complete as ours, and as what is known to be committed: where that has not
  * reached us, and who held it has lost it, nobody else would ask for it.
  */
-function isComplete({ decided, log }: RaftState, candidate: Of<'pre-vote' | 'vote'>): boolean {
-  const { lastIndex, lastTerm } = candidate;
-  return lastIndex >= decided && log.isAtMost(lastIndex, lastTerm);
+function isComplete(s: RaftState, candidate: Of<'pre-vote' | 'vote'>): boolean {
+  return candidate.lastIndex >= s.decided && !isBehind(candidate, s.log) && !awaitsBetterLog(s, candidate);
 }
 
 function countPreVotes(s: RaftState): void {

@@ -124,12 +124,6 @@ export class RaftLog {
     this.#baseTimeMs = mark.timeMs;
   }
 
-  /** Whether a log that ends so is at least as complete as this one (section 3.6.1). */
-  isAtMost(lastIndex: number, lastTerm: number): boolean {
-    if (lastTerm !== this.lastTerm) return lastTerm > this.lastTerm;
-    return lastIndex >= this.lastIndex;
-  }
-
   /** The first index that has the term of the entry at `index`: a conflict skips a whole term. */
   firstOfTermAt(index: number): number {
     const term = this.termAt(index);
@@ -145,4 +139,15 @@ export class RaftLog {
       this.#packed.newestConfiguration(upTo);
     return entry !== undefined && entry.index > this.#baseIndex ? entry : undefined;
   }
+}
+
+export interface LogEnd {
+  readonly lastIndex: number;
+  readonly lastTerm: number;
+}
+
+/** Whether one log is less complete than the other (section 3.6.1). */
+export function isBehind(one: LogEnd, other: LogEnd): boolean {
+  if (one.lastTerm !== other.lastTerm) return one.lastTerm < other.lastTerm;
+  return one.lastIndex < other.lastIndex;
 }

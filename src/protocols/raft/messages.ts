@@ -149,7 +149,10 @@ export type Message =
   | { kind: 'read-reply'; term: number; number: number; index: number }
   /** Reports that the receiver's state differs from the majority's by `index`. */
   | { kind: 'diverged'; term: number; index: number }
-  /** A member asks its peers what it has acknowledged before, to detect that its disk lost data. */
+  /**
+   * A member asks its peers what it has acknowledged before, to detect that its disk lost data. A `term` of 0 also asks
+   * for the peer's `log`. Nodes of 0.2.0 never send 0, and ignore the term.
+   */
   | { kind: 'recall'; term: number }
   | {
       kind: 'recalled';
@@ -164,6 +167,11 @@ export type Message =
       isVoter: boolean;
       /** The highest index that the member can have acknowledged. Only a leader sets it. */
       until: number;
+      /**
+       * The sender's commit index, and the end of its log. The end is 0 unless the sender could campaign. It's only sent
+       * on request, because nodes of 0.2.0 can't read it.
+       */
+      log?: { commit: number; lastIndex: number; lastTerm: number };
     };
 
 /**

@@ -249,7 +249,7 @@ export class RaftNode {
         if (message.term >= s.term) s.outbox.divergedAt = message.index;
         return;
       case 'recall':
-        return onPeerRecordRequest(s, from);
+        return onPeerRecordRequest(s, from, message);
       case 'recalled':
         onPeerRecord(s, from, message);
         decideHeld(s);

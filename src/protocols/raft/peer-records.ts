@@ -4,6 +4,7 @@
 // that has started and asks, and keeps here what comes of its own questions.
 // Invariant: only what was durable when it was reported is noted.
 import type { NodeId } from '../../base/id.ts';
+import type { LogEnd } from './log.ts';
 import type { Message } from './messages.ts';
 
 /** A member heals until its leader says how far, or until a later term begins. */
@@ -29,6 +30,8 @@ export class PeerRecords {
   readonly held: Map<NodeId, Extract<Message, { kind: 'pre-vote' | 'vote' }>> = new Map();
   /** How far the own log had reached, as far as somebody remembers, and where it was found. */
   wentBack: { readonly from: number; readonly to: number } | undefined;
+  /** The most complete log that a peer has reported since this member started, and when it did. */
+  bestLog: (LogEnd & { readonly heardMs: number }) | undefined;
 
   of(node: NodeId): Readonly<PeerRecord> {
     return this.#told.get(node) ?? NOTHING;

@@ -75,6 +75,7 @@ function forgetWhatIsLost(s: RaftState): void {
   s.decided = Math.min(s.decided, s.log.lastIndex);
   s.peerRecords.isAwaitingPeers = false;
   s.peerRecords.held.clear();
+  s.peerRecords.bestLog = undefined;
   if (!s.isHealing) return;
   s.healUntil = 0;
   s.outbox.healUntilChanged = true;

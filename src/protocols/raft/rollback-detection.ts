@@ -5,15 +5,23 @@
 // gives no vote until one member of every majority has answered, or two election timeouts have passed. If a record has more
 // than the disk, the member heals (`following.ts`), and its leader no longer counts what it had acknowledged. If the log of a
 // leader begins behind the end of the disk, that leader is asked again, because it knows what it has counted.
-// Limits: a record is lost when every member that kept it has stopped. A leader's decisions go out with its next heartbeat:
-// until then nobody knows how much its own disk had.
+// A leader's records end with its process, so each answer also describes the peer's own log. The member never votes for a
+// log that ends before a peer's commit index. For a while, it also votes for no log that is less complete than a peer's.
+// Limit: forgotten entries can be lost if no member that holds them answers: `docs/decisions/0117`.
 import type { NodeId } from '../../base/id.ts';
 import { hasQuorum } from '../../base/quorum.ts';
+import { isBehind, type LogEnd } from './log.ts';
 import { HEAL_UNTIL_TOLD } from './peer-records.ts';
 import type { Message } from './messages.ts';
 import type { RaftState } from './state.ts';
 
 type Of<Kind extends Message['kind']> = Extract<Message, { kind: Kind }>;
+
+/** As the term of a `recall`, it asks for the peer's log too. */
+const WITH_LOG = 0;
+/** In longest election timeouts. The peer may wait two for its own answers, and then needs some campaigns. */
+const BEST_LOG_ELECTIONS = 6;
+const NO_LOG: LogEnd = { lastIndex: 0, lastTerm: 0 };
 
 /** Asks for what this member has reported so far. A newborn member has reported nothing. */
 export function requestPeerRecords(s: RaftState): void {
@@ -24,7 +32,7 @@ export function requestPeerRecords(s: RaftState): void {
 }
 
 export function requestPeerRecord(s: RaftState, node: NodeId): void {
-  s.sendNow(node, { kind: 'recall', term: s.term });
+  s.sendNow(node, { kind: 'recall', term: WITH_LOG });
 }
 
 /** An election timer fired. Whether it waits for another one: who has not answered is asked once more. */
@@ -38,13 +46,27 @@ export function requestsPeerRecordsAgain(s: RaftState): boolean {
 
 /** A link stands: what was asked before may be lost. */
 export function requestMissingPeerRecord(s: RaftState, node: NodeId): void {
-  if (s.peerRecords.isAwaitingPeers && s.others.includes(node) && !s.peerRecords.answered.has(node)) requestPeerRecord(s, node);
+  if (s.peerRecords.isAwaitingPeers && s.others.includes(node) && !s.peerRecords.answered.has(node))
+    requestPeerRecord(s, node);
 }
 
-export function onPeerRecordRequest(s: RaftState, from: NodeId): void {
+export function onPeerRecordRequest(s: RaftState, from: NodeId, request: Of<'recall'>): void {
   const { term: toldTerm, index, isVoter } = s.peerRecords.of(from);
   const until = s.role === 'leader' ? s.log.lastIndex : HEAL_UNTIL_TOLD;
-  s.sendNow(from, { kind: 'recalled', term: s.term, toldTerm, index, isVoter, until });
+  const record = { kind: 'recalled', term: s.term, toldTerm, index, isVoter, until } as const;
+  // Waiting only helps if this member can be elected. A leader needs no election, and has all committed entries.
+  const { lastIndex, lastTerm } = s.role !== 'leader' && s.mayCampaign && !s.isHealing ? s.log : NO_LOG;
+  s.sendNow(from, request.term === WITH_LOG ? { ...record, log: { commit: s.commit, lastIndex, lastTerm } } : record);
+}
+
+/**
+ * Whether a peer has just reported a more complete log than the candidate's. Its last entries may be committed without
+ * its knowledge. The wait must end, because they may also be uncommitted, and the peer may have died.
+ */
+export function awaitsBetterLog(s: RaftState, candidate: LogEnd): boolean {
+  const { bestLog } = s.peerRecords;
+  if (bestLog === undefined || !isBehind(candidate, bestLog)) return false;
+  return s.nowMs < bestLog.heardMs + BEST_LOG_ELECTIONS * s.electionMsMax;
 }
 
 /**
@@ -67,8 +89,15 @@ export function onPeerRecord(s: RaftState, from: NodeId, message: Of<'recalled'>
   // Whatever it had acknowledged and was committed lies in the log of a leader that it may follow.
   const isLeaders = message.until !== HEAL_UNTIL_TOLD && message.term === s.term;
   if (s.healUntil === HEAL_UNTIL_TOLD && isLeaders) s.heal(message.until);
+  notePeerLog(s, message);
   s.peerRecords.answered.add(from);
   endIfAnswered(s);
+}
+
+function notePeerLog(s: RaftState, { log }: Of<'recalled'>): void {
+  if (log === undefined) return;
+  s.decided = Math.max(s.decided, log.commit);
+  if (isBehind(s.peerRecords.bestLog ?? NO_LOG, log)) s.peerRecords.bestLog = { ...log, heardMs: s.nowMs };
 }
 
 function spendVote(s: RaftState, candidate: NodeId): void {

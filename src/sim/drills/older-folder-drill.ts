@@ -47,27 +47,20 @@ export function putFolderBack(
   workload.isOver = true;
   progress.for(TOLD_MS);
   play();
-  const led = commitsOf(cluster, leader);
   mark(`the folder of node ${node} goes back in time`);
   cluster.kill(node, true);
   drive.putBack(older);
   cluster.start(node);
-  const memberAt = (id: number, of = group): RaftNode | undefined => cluster.globals.get(id)?.groups.get(of)?.node;
-  // Only the leader remembers what the node acknowledged. It must tell the node in each of its groups before it dies.
-  const isTold = ([number, commit]: readonly [number, number]): boolean => {
-    const copy = memberAt(node, number);
-    return (
-      copy === undefined || copy.isHealing || copy.last >= commit || !cluster.votersOf(number).incoming.includes(node)
-    );
-  };
+  const memberAt = (id: number): RaftNode | undefined => cluster.globals.get(id)?.groups.get(group)?.node;
   const isLevel = (): boolean => {
     const copy = memberAt(node);
-    return copy !== undefined && !copy.isHealing && copy.commit >= (memberAt(leader)?.commit ?? 0) && led.every(isTold);
+    return copy !== undefined && !copy.isHealing && copy.commit >= (memberAt(leader)?.commit ?? 0);
   };
+  const mayLeaderDie = (): boolean => isLevel() && !holdsLastCopy(cluster, leader);
   // Lost messages can cost the leader its bare majority. A healing member gives no vote, so all wait for those who trail.
   const lacksVoters = (): boolean =>
     trailing.length > 0 && cluster.leaderOf(group) === undefined && memberAt(node)?.isHealing === true;
-  if (!progress.until(isLevel, LEVEL_ELECTIONS_MAX * electionMs) && !lacksVoters()) {
+  if (!progress.until(mayLeaderDie, LEVEL_ELECTIONS_MAX * electionMs) && !lacksVoters()) {
     progress.broken('CONVERGE', `node ${node} was not brought level: ${progress.picture()}`);
   }
   mark(`node ${leader}, which led, dies, and those who trail are back`);
@@ -79,8 +72,15 @@ export function putFolderBack(
   progress.for(CALM_MS);
 }
 
-/** Returns the number and the commit index of each group that the node leads. */
-function commitsOf(cluster: RunProgress['parts']['cluster'], leader: number): readonly (readonly [number, number])[] {
-  const groups = [...(cluster.globals.get(leader)?.groups ?? [])];
-  return groups.filter(([, { node }]) => node.role === 'leader').map(([number, { node }]) => [number, node.commit]);
+/**
+ * Whether a group has committed entries that only this leader still holds, while no member knows that it lost any. No
+ * protocol survives the leader's death then: `test/protocols/raft/forgetful-disk.test.ts` has that expected failure.
+ */
+function holdsLastCopy(cluster: RunProgress['parts']['cluster'], leader: number): boolean {
+  return [...(cluster.globals.get(leader)?.groups ?? [])].some(([group, { node: own }]) => {
+    if (own.role !== 'leader') return false;
+    const others = cluster.votersOf(group).incoming.filter((id) => id !== leader);
+    const members = others.flatMap((id) => cluster.globals.get(id)?.groups.get(group)?.node ?? []);
+    return members.length > 0 && members.every(({ last, isHealing }) => last < own.commit && !isHealing);
+  });
 }
