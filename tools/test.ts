@@ -1,4 +1,4 @@
-// What `npm test` does once the tree is set up: one run of Node's own test runner over everything.
+// What `npm test` does once the tree is set up: one run of Node's own test runner over a set of files.
 //
 // `launch.cjs` starts it. The checks of the whole tree, all pure tests in two processes, and each file that
 // starts processes of its own; some files side by side, since worlds of processes mostly wait. The closing
@@ -9,22 +9,25 @@ import { join } from 'node:path';
 import { run } from 'node:test';
 import { spec } from 'node:test/reporters';
 import { parseArgs } from 'node:util';
+import { PROCESSES, setOf, type TestSet } from '../test/sets.ts';
+import { commitHash } from './commit-hash.ts';
 import { endLeft, markStarted } from './end-left.ts';
 
-const USAGE = `npm test                      everything
-npm test -- PATTERN           only files whose path has PATTERN in it, such as peers or raft/election
+const USAGE = `npm test                      the quick set: the checks, most pure tests and a few real processes
+npm test -- --long            the long set, which CI runs next; test/sets.ts divides the files
+npm test -- --nightly         the whole suite: both sets, whole samples, and the tests marked untilNight
+npm test -- PATTERN           the files of both sets whose path has PATTERN in it, such as peers or raft/election
 npm test -- --checks          types, layers and tidiness of the tree
-npm test -- --unit            the tests that need no processes of their own
-npm test -- --processes       the tests that start processes
-npm test -- --nightly         also the tests that are left to the night
+npm test -- --unit            the tests of both sets that need no processes of their own
+npm test -- --processes       the tests of both sets that start processes
+npm test -- --sample HASH     picks samples as that run did; "all" takes every case
 npm test -- --times           also prints the processor time of each file
-npm test -- -t WORDS          only tests whose name matches WORDS`;
+npm test -- -t WORDS          the tests of both sets whose name matches WORDS`;
 
 const CHECKS = 'test/checks.test.ts';
 const UNIT: readonly string[] = ['test/together/simulator.ts', 'test/together/others.ts'];
-const PROCESSES = 'test/processes/';
 /** The longest, which begin early so that none of them is left alone at the end. */
-const LONG: readonly string[] = ['sim', 'machines', 'chaos', 'upgrade', 'released', 'restore'].map(
+const LONGEST: readonly string[] = ['world-life', 'sim', 'machines', 'chaos', 'upgrade', 'released', 'restore'].map(
   (name) => `${PROCESSES}${name}.test.ts`,
 );
 /** A world is up to nine processes of 120 MB each. */
@@ -34,6 +37,8 @@ const FILE_MS_MAX: number = 30 * 60_000;
 const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
 
 interface Wanted {
+  readonly sets: readonly TestSet[];
+  readonly sample: string | undefined;
   readonly checks: boolean;
   readonly unit: boolean;
   readonly processes: boolean;
@@ -48,6 +53,9 @@ async function main(): Promise<number> {
   if (wanted === undefined) return 2;
   process.chdir(join(import.meta.dirname, '..'));
   if (wanted.nightly) process.env['NIGHTLY'] = 'yes';
+  const sample = wanted.sample ?? process.env['TEST_SAMPLE'] ?? commitHash('.');
+  process.env['TEST_SAMPLE'] = sample;
+  process.env['TEST_SETS'] = wanted.sets.join();
   const files = chooseFiles(wanted);
   const vain = wanted.patterns.find((pattern) => !files.some((file) => file.includes(pattern)));
   if (vain !== undefined) {
@@ -59,9 +67,10 @@ async function main(): Promise<number> {
     console.error('npm test: the program could not be built, so no test can start it');
     return 2;
   }
-  console.log(`npm test: ${describe(files)} (Node.js ${process.versions.node})\n`);
+  const set = wanted.sets.length === 1 ? `the ${wanted.sets.join()} set: ` : '';
+  console.log(`npm test: ${set}${describe(files)} (Node.js ${process.versions.node}, --sample ${sample})\n`);
   const { passed, failed } = await runTests(files, wanted);
-  if (failed > 0) console.log('\nnpm test: FAILED, see above');
+  if (failed > 0) console.log(`\nnpm test: FAILED, see above. To pick the same cases again, add --sample ${sample}`);
   else if (passed > 0) console.log('\nnpm test: all is well');
   else console.log('\nnpm test: no test ran, so nothing is shown: look at the name given with -t');
   return failed === 0 && passed > 0 ? 0 : 1;
@@ -75,13 +84,18 @@ function readOptions(): Wanted | undefined {
         checks: { type: 'boolean', default: false },
         unit: { type: 'boolean', default: false },
         processes: { type: 'boolean', default: false },
+        long: { type: 'boolean', default: false },
+        sample: { type: 'string' },
         nightly: { type: 'boolean', default: false },
         times: { type: 'boolean', default: false },
         name: { type: 'string', short: 't' },
       },
     });
     const all = !values.checks && !values.unit && !values.processes;
+    const isQuick = all && !values.nightly && positionals.length === 0 && values.name === undefined;
     return {
+      sets: values.long ? ['long'] : isQuick ? ['quick'] : ['quick', 'long'],
+      sample: values.sample,
       checks: all || values.checks,
       unit: all || values.unit,
       processes: all || values.processes,
@@ -97,12 +111,12 @@ function readOptions(): Wanted | undefined {
 }
 
 /** In the order in which they begin. */
-function chooseFiles({ checks, unit, processes, patterns }: Wanted): readonly string[] {
+function chooseFiles({ sets, checks, unit, processes, patterns }: Wanted): readonly string[] {
   const all = ['test', 'examples']
     .filter((folder) => existsSync(folder))
     .flatMap((folder) => readdirSync(folder, { recursive: true, encoding: 'utf8' }).map((name) => `${folder}/${name}`))
     .map((path) => path.replaceAll('\\', '/'))
-    .filter((path) => path.endsWith('.test.ts'))
+    .filter((path) => path.endsWith('.test.ts') && sets.includes(setOf(path)))
     .filter((path) => patterns.length === 0 || patterns.some((pattern) => path.includes(pattern)))
     .sort();
   const isPure = (path: string): boolean => path !== CHECKS && !path.startsWith(PROCESSES);
@@ -110,9 +124,9 @@ function chooseFiles({ checks, unit, processes, patterns }: Wanted): readonly st
   return [
     // These two take longer than any other file.
     ...(unit ? (patterns.length === 0 ? UNIT : pure) : []),
-    ...(processes ? all.filter((path) => LONG.includes(path)) : []),
+    ...(processes ? all.filter((path) => LONGEST.includes(path)) : []),
     ...(checks ? all.filter((path) => path === CHECKS) : []),
-    ...(processes ? all.filter((path) => path.startsWith(PROCESSES) && !LONG.includes(path)) : []),
+    ...(processes ? all.filter((path) => path.startsWith(PROCESSES) && !LONGEST.includes(path)) : []),
   ];
 }
 
@@ -121,7 +135,7 @@ function describe(files: readonly string[]): string {
   const pure = files.filter((file) => ![CHECKS, ...UNIT].includes(file)).length - withProcesses;
   return [
     ...(files.includes(CHECKS) ? ['types, layers and tidiness'] : []),
-    ...(files.some((file) => UNIT.includes(file)) ? ['all pure tests'] : []),
+    ...(files.some((file) => UNIT.includes(file)) ? ['pure tests'] : []),
     ...(pure > 0 ? [`files of pure tests: ${pure}`] : []),
     ...(withProcesses > 0 ? [`files with real processes: ${withProcesses}`] : []),
   ].join('; ');
@@ -142,12 +156,13 @@ async function runTests(
   }
   let passed = 0;
   let failed = 0;
+  const preloaded = ['../test/support/property-seed.ts', ...(times ? ['./processor-time.ts'] : [])];
   const events = run({
     files: files.map((file) => join(process.cwd(), file)),
     concurrency: FILES_AT_ONCE,
     timeout: FILE_MS_MAX,
     signal: interrupted.signal,
-    execArgv: times ? [`--import=${import.meta.resolve('./processor-time.ts')}`] : [],
+    execArgv: preloaded.map((path) => `--import=${import.meta.resolve(path)}`),
     ...(name === undefined ? {} : { testNamePatterns: name }),
   });
   events.on('test:fail', () => (failed += 1));

@@ -228,6 +228,7 @@ function notify(
   // Last: what it says is not lost with a disk that is full by now.
   writeText(wish.out, picture, drawSvg(smaller.plan, smaller.verdict, marks));
   writeText(wish.out, story, reported.text());
+  writeText(wish.out, `seed-${seed}-plan.json`, `${JSON.stringify(whole)}\n`);
 }
 
 /** The command that repeats the run, for a shell; `npm run` is there in a clone only. */

@@ -1,5 +1,4 @@
-// The simulator as a product: its command, and each day some of the recorded seeds and planted faults. New seeds are for
-// `npm run nightly`, and so are all planted faults at once.
+// The simulator as a product: its command.
 import assert from 'node:assert/strict';
 import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
@@ -9,22 +8,14 @@ import { join } from 'node:path';
 import test from 'node:test';
 import { fileURLToPath } from 'node:url';
 import { Story } from '../../src/dashboard/story.ts';
-import { plansOf, recordedSeeds } from '../../tools/planted/recorded-seeds.ts';
-import { seekPlanted } from '../../tools/planted/search.ts';
-import { loadPlanted } from '../../tools/planted/load-planted.ts';
-import { seedsOnAllCores } from '../../src/cli/sim-worker.ts';
 import { loadWorld } from '../../src/cli/world-file.ts';
 import { drawPlan } from '../../src/sim/plan/faults.ts';
-import type { Plan } from '../../src/sim/plan/plan.ts';
-import { plantedFaults } from '../../tools/planted/all.ts';
 import { stockWorld } from '../../src/sim/play/worlds.ts';
 import { runPlan } from '../../src/sim/run.ts';
 import { untilNight } from '../support/nightly.ts';
-import { sampleOf } from '../support/sample.ts';
 import { refusalOf } from '../support/refused-words.ts';
 import { PATIENCE_MS } from '../support/wait-until.ts';
 
-const PLANTED_SEEDS = 250;
 const root: string = join(import.meta.dirname, '../..');
 const FORGETFUL: string = import.meta.resolve('../sim/worlds/forgetful-feature.ts');
 const HOARDS: string = import.meta.resolve('../../src/sim/play/hoards.ts');
@@ -60,86 +51,6 @@ function worldFile(folder: string, name: string, source: string): string {
   return file;
 }
 
-function knownSeeds(): readonly number[] {
-  return readFileSync(join(root, 'test/seeds.txt'), 'utf8')
-    .split('\n')
-    .map((line) => line.replace(/#.*$/, '').trim())
-    .filter((line) => line !== '')
-    .map(Number);
-}
-
-test('no seed that ever failed breaks a promise', async () => {
-  const seeds = knownSeeds();
-  const failures: string[] = [];
-  let next = 0;
-  await seedsOnAllCores(
-    () => {
-      const seed = seeds[next++];
-      if (seed === undefined) return undefined;
-      return { seed, worldFile: undefined, beforeFile: undefined, chaosMs: undefined };
-    },
-    (result) => {
-      if (result.kind === 'trouble') failures.push(result.sentence);
-      else if (result.verdict.result !== 'ok') {
-        const { invariant, what } = result.verdict;
-        failures.push(`npm run sim -- --seed ${result.seed}   broke ${invariant}: ${what}`);
-      }
-    },
-  );
-  assert.deepEqual(failures, []);
-});
-
-test('what is recorded of planted faults is of faults that there are', () => {
-  const names = new Set(plantedFaults.map(({ name }) => name));
-  assert.deepEqual(
-    [...recordedSeeds().keys()].filter((name) => !names.has(name)),
-    [],
-  );
-});
-
-test('a planted fault is looked for in runs of its kind, first in that of the recorded seed', () => {
-  const draw = (seed: number): Plan => drawPlan({ seed, topology: stockWorld.topology });
-  const search = { worlds: 'regions', seedsMax: 20 } as const;
-  const plans = plansOf(draw, { ...search, recorded: undefined });
-  assert.ok(plans.length > 0 && plans.every(({ regions, seed }) => regions !== undefined && seed <= 20));
-  const last = plans.at(-1)?.seed;
-  const again = plansOf(draw, { ...search, recorded: last });
-  assert.deepEqual(
-    again.map(({ seed }) => seed),
-    [last, ...plans.slice(0, -1).map(({ seed }) => seed)],
-  );
-  assert.deepEqual(plansOf(draw, { ...search, recorded: 1_000_000 }), plans, 'none of the first is none');
-});
-
-test('there are enough planted faults, each fits the sources, and one that does not is refused', async () => {
-  assert.ok(plantedFaults.length >= 30);
-  assert.equal(new Set(plantedFaults.map(({ name }) => name)).size, plantedFaults.length);
-  for (const { changes } of plantedFaults) {
-    for (const { file, from } of changes) {
-      const parts = readFileSync(join(root, 'src', file), 'utf8').split(from);
-      assert.equal(parts.length, 2, `src/${file} holds once:\n${from}`);
-    }
-  }
-  const change = { file: 'base/quorum.ts', from: 'this text does not stand there', to: '' };
-  const stale = { name: 'stale', what: '', changes: [change] };
-  await assert.rejects(loadPlanted(stale), /does not fit the sources/);
-});
-
-test('the simulator finds the planted faults whose turn it is', async (t) => {
-  const search = { seedsMax: PLANTED_SEEDS, recorded: recordedSeeds() };
-  // A search in whole worlds can take minutes. The night looks for those too, with `sim --planted`.
-  const quick = plantedFaults.filter(({ worlds }) => worlds === 'steps');
-  const faults = sampleOf(quick);
-  const found = await seekPlanted(faults, search, ({ fault, isStale, runs }) => {
-    if (isStale) t.diagnostic(`the seed recorded for ${fault.name} finds it no more: ${runs} runs were needed`);
-  });
-  assert.equal(found.length, faults.length);
-  assert.deepEqual(
-    found.filter(({ by }) => by === undefined).map(({ fault }) => fault.name),
-    [],
-  );
-});
-
 test('a faulty world of one’s own ends with exit code 1, a command, a story and a picture', () => {
   const folder = mkdtempSync(join(tmpdir(), 'bluemarble-sim-'));
   try {
@@ -158,6 +69,7 @@ test('a faulty world of one’s own ends with exit code 1, a command, a story an
     assert.match(err, /SMS: economy/);
     assert.match(err, /the smaller run below and in the picture \(faults: \d+ of \d+\) breaks SMS: /);
     assert.ok(existsSync(join(folder, 'seed-3.svg')));
+    assert.equal(JSON.parse(readFileSync(join(folder, 'seed-3-plan.json'), 'utf8')).seed, 3);
     const story = Story.read(readFileSync(join(folder, 'seed-3-story.jsonl'), 'utf8'));
     assert.equal(story.at(story.toMs).look?.view.groups.find(({ group }) => group === 'economy')?.members.length, 5);
   } finally {

@@ -22,7 +22,8 @@ export const whyNoLoopbackMachines: string | false =
 
 /** The folder of today's package. */
 export const TODAY: string = join(import.meta.dirname, '../..');
-const NODES = ['global-1,west', 'global-2,east', 'global-3,spare'];
+/** The nodes of each machine. */
+export const NODES: readonly string[] = ['global-1,west', 'global-2,east', 'global-3,spare'];
 
 /** A computer with the studio's project: `world.ts`, `my.json` and an installed release. */
 export class Computer {
@@ -91,6 +92,9 @@ export interface LoopbackWorld {
   /** Has the folder `keys`, and no nodes. */
   readonly operator: Computer;
   readonly machines: readonly [Computer, Computer, Computer];
+  /** The addresses of the three gateways. */
+  readonly urls: readonly string[];
+  readonly operatorPort: number;
   /** Starts the nodes of one of the three machines, always with the same words. */
   start(machine: Computer): Up;
   /** A further computer with the same project. */
@@ -104,7 +108,8 @@ export async function loopbackWorld(t: Ending, source: string, release: string =
   const basePort = await freeBasePort();
   const small = smallTopology({ basePort, gateways: 0 });
   const nodes = small.nodes.map((node, place) => ({ ...node, host: `127.0.0.${1 + (place % 3)}` }));
-  const files = { 'world.ts': source, 'my.json': JSON.stringify({ ...small, nodes, operatorPort: basePort + 49 }) };
+  const operatorPort = basePort + 49;
+  const files = { 'world.ts': source, 'my.json': JSON.stringify({ ...small, nodes, operatorPort }) };
   const another = (): Computer => {
     const computer = new Computer(t, files);
     computer.install(release);
@@ -122,6 +127,8 @@ export async function loopbackWorld(t: Ending, source: string, release: string =
     operator,
     machines,
     another,
+    urls,
+    operatorPort,
     start: (machine) =>
       machine.up('--world', 'world.ts', '--topology', 'my.json', '--only', NODES[machines.indexOf(machine)] ?? ''),
     async player(name, calls) {

@@ -1,0 +1,72 @@
+// The planted faults fit the sources, and the simulator finds a sample of them. `npm run nightly` looks for all.
+import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import test from 'node:test';
+import { drawPlan } from '../../src/sim/plan/faults.ts';
+import type { Plan } from '../../src/sim/plan/plan.ts';
+import { stockWorld } from '../../src/sim/play/worlds.ts';
+import { plantedFaults } from '../../tools/planted/all.ts';
+import { loadPlanted } from '../../tools/planted/load-planted.ts';
+import { plansOf, recordedSeeds } from '../../tools/planted/recorded-seeds.ts';
+import { seekPlanted } from '../../tools/planted/search.ts';
+import { sampleOf } from '../support/sample.ts';
+
+const root: string = join(import.meta.dirname, '../..');
+/** A scripted scenario finds each of these by trying every step, so none depends on a lucky seed. */
+const SCRIPTED = [
+  'decision-not-logged',
+  'lock-without-fencing',
+  'staff-call-recorded-twice',
+  'ban-sent-once',
+  'sessions-not-jumped',
+  'hold-forgotten',
+  'request-sent-again',
+  'character-of-anybody',
+  'travelling-stack-doubled',
+  'claim-not-repeated',
+];
+
+test('what is recorded of planted faults is of faults that there are', () => {
+  const names = new Set(plantedFaults.map(({ name }) => name));
+  assert.deepEqual(
+    [...recordedSeeds().keys()].filter((name) => !names.has(name)),
+    [],
+  );
+});
+
+test('a planted fault is looked for in runs of its kind, first in that of the recorded seed', () => {
+  const draw = (seed: number): Plan => drawPlan({ seed, topology: stockWorld.topology });
+  const search = { worlds: 'regions', seedsMax: 20 } as const;
+  const plans = plansOf(draw, { ...search, recorded: undefined });
+  assert.ok(plans.length > 0 && plans.every(({ regions, seed }) => regions !== undefined && seed <= 20));
+  const last = plans.at(-1)?.seed;
+  const again = plansOf(draw, { ...search, recorded: last });
+  assert.deepEqual(
+    again.map(({ seed }) => seed),
+    [last, ...plans.slice(0, -1).map(({ seed }) => seed)],
+  );
+  assert.deepEqual(plansOf(draw, { ...search, recorded: 1_000_000 }), plans, 'none of the first is none');
+});
+
+test('there are enough planted faults, each fits the sources, and one that does not is refused', async () => {
+  assert.ok(plantedFaults.length >= 30);
+  assert.equal(new Set(plantedFaults.map(({ name }) => name)).size, plantedFaults.length);
+  for (const { changes } of plantedFaults) {
+    for (const { file, from } of changes) {
+      const parts = readFileSync(join(root, 'src', file), 'utf8').split(from);
+      assert.equal(parts.length, 2, `src/${file} holds once:\n${from}`);
+    }
+  }
+  const change = { file: 'base/quorum.ts', from: 'this text does not stand there', to: '' };
+  const stale = { name: 'stale', what: '', changes: [change] };
+  await assert.rejects(loadPlanted(stale), /does not fit the sources/);
+});
+
+for (const name of sampleOf(SCRIPTED)) {
+  test(`the simulator finds the planted fault ${name}`, async () => {
+    const faults = plantedFaults.filter((fault) => fault.name === name && fault.worlds === 'steps');
+    const [found] = await seekPlanted(faults, { seedsMax: 0, recorded: recordedSeeds() }, () => undefined);
+    assert.notEqual(found?.by, undefined);
+  });
+}

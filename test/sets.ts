@@ -1,0 +1,30 @@
+// Divides the test files into the quick set of `npm test` and the long set of `npm test -- --long`. CI runs both.
+//
+// To move a file, add or remove its line here. `npm test -- --times PATTERN` prints what it costs.
+// The quick set may need only Node.js, because CI installs Debian's packages while it runs.
+
+export type TestSet = 'quick' | 'long';
+
+export const PROCESSES = 'test/processes/';
+
+/** Files with real processes are in the long set, except these. */
+export const QUICK_PROCESSES: readonly string[] = [
+  'test/processes/client.test.ts',
+  'test/processes/disk.test.ts',
+  'test/processes/planted.test.ts',
+  'test/processes/traces.test.ts',
+  'test/processes/typed-client.test.ts',
+];
+
+/** All other files are in the quick set, except those whose path begins with one of these. */
+export const LONG_PURE: readonly string[] = [
+  // It needs Mono.
+  'test/host/catalogue-calls.test.ts',
+  'test/sim/failed-plans.test.ts',
+];
+
+/** `path` begins at the project's root, and has slashes. */
+export function setOf(path: string): TestSet {
+  if (path.startsWith(PROCESSES)) return QUICK_PROCESSES.includes(path) ? 'quick' : 'long';
+  return LONG_PURE.some((start) => path.startsWith(start)) ? 'long' : 'quick';
+}

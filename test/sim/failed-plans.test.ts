@@ -1,0 +1,30 @@
+// Plays the stored plan of every seed that once failed. A seed alone would change its meaning with the generator.
+//
+// `npm test -- failed-plans -t "seed 535 "` plays one, and prints its events if it fails.
+import assert from 'node:assert/strict';
+import { readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import test from 'node:test';
+import type { Plan } from '../../src/sim/plan/plan.ts';
+import { stockWorld } from '../../src/sim/play/worlds.ts';
+import { runPlan } from '../../src/sim/run.ts';
+import { drawText, type Mark } from '../../src/sim/timeline.ts';
+
+const PLANS = join(import.meta.dirname, '../failed-plans');
+const seeds = readFileSync(join(import.meta.dirname, '../seeds.txt'), 'utf8').match(/^\d+/gm) ?? [];
+const fileOf = (seed: string): string => `seed-${seed}-plan.json`;
+
+test('each failed seed has a stored plan, and each plan has a line in seeds.txt', () => {
+  assert.ok(seeds.length > 0);
+  assert.deepEqual(readdirSync(PLANS).sort(), seeds.map(fileOf).sort());
+});
+
+for (const seed of seeds) {
+  test(`the plan of seed ${seed} breaks no guarantee`, () => {
+    const plan: Plan = JSON.parse(readFileSync(join(PLANS, fileOf(seed)), 'utf8'));
+    const marks: Mark[] = [];
+    const verdict = runPlan(plan, stockWorld, (atMs, lane, what) => marks.push({ atMs, lane, what }));
+    if (verdict.result !== 'ok') assert.fail(drawText(plan, verdict, marks));
+    assert.ok(verdict.decided > 0, 'players got answers');
+  });
+}
