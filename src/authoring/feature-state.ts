@@ -12,6 +12,7 @@ import { REGION_VISITS } from '../wire/region-visits.ts';
 import { formOf, integer, layoutOf, text } from '../wire/schema.ts';
 import type { Spot } from '../wire/spot.ts';
 import type { Fact } from '../wire/audit-log.ts';
+import { isRevised } from '../world/revision.ts';
 import { RowChanges } from '../world/row-changes.ts';
 import { describedVersion } from '../world/feature-versions.ts';
 import type { NeededStates } from '../world/feature.ts';
@@ -374,6 +375,8 @@ function followingOf(
       reached.set(part, { count, key: null });
       return idIn(call.here, count);
     },
+    // Release 0.2.0 refused every number.
+    isNextId: (id) => isRevised(call.here) && id === idIn(call.here, (reached.of(names)?.count ?? 0) + 1),
     skipIds(count) {
       if (count > (reached.of(names)?.count ?? 0)) reached.set(part, { count, key: null });
     },

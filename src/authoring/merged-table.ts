@@ -294,8 +294,11 @@ export class MergedTable {
 
   #replaceMembers(id: Key, name: string, given: readonly Key[]): void {
     const { replica } = this.#changing();
-    const values = this.#column(name)['~column'].kept.parse(given, `${this.#name}.${name}`) as readonly unknown[];
-    const members = values.map((value) => this.#stored(value));
+    const values = this.#column(name)['~column'].kept.parse(given, `${this.#name}.${name}`) as
+      | readonly unknown[]
+      | null;
+    // An optional set stores `null` as no members.
+    const members = (values ?? []).map((value) => this.#stored(value));
     const set = this.#field(id, name) as ORSet;
     for (const member of set.members()) if (!members.includes(member)) set.remove(replica, member);
     for (const member of members) if (!set.has(member)) set.add(replica, member);

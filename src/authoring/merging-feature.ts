@@ -88,7 +88,7 @@ function keptBy(feature: string, { parts, apiLevel, guarantee }: FeaturePlan): K
   for (const [part, table] of tables) mustAllowIndexes(`${feature}.${part}`, table, { guarantee, apiLevel });
   if (own === undefined) {
     if (apiLevel >= CORRECTED_TABLES)
-      for (const [part, { columns }] of tables) mustBeMergeable(`${feature}.${part}`, columns);
+      for (const [part, { columns }] of tables) mustBeMergeable(`${feature}.${part}`, columns, apiLevel);
     const type = structOf(Object.fromEntries(tables.map(([part, { columns }]) => [part, mergedType(columns)])));
     const open: Kept['opened'] = (view, changer) => openTables(tables, view as Struct<Fields>, { apiLevel, changer });
     return { type, opened: open, personal: personalTables(open) };

@@ -2,7 +2,7 @@
 //
 // `table.ts` describes both to the compiler; here is what they do. Rows come in the order of a column, equal ones in that
 // of their keys, and rows with one value in the order in which they were inserted: the same on every copy.
-import { API_LEVEL, CORRECTED_TABLES } from '../base/api-level.ts';
+import { API_LEVEL, CORRECTED_TABLES, STRICT_TABLES } from '../base/api-level.ts';
 import { InvalidInputError } from '../base/errors.ts';
 import { addSteps, STEPS_OF } from '../base/step-budget.ts';
 import type { Columns, Trait } from '../wire/columns.ts';
@@ -184,6 +184,8 @@ function listed(rows: readonly Row[]): readonly Row[] {
 export interface Following {
   /** The next number of `t.id`. */
   nextId(): number;
+  /** Whether the next new row gets this number, so that `add` may begin it. */
+  isNextId?(id: unknown): boolean;
   /** Makes `t.id` count on from there at least. Missing where entries give rows their numbers. */
   skipIds?(count: number): void;
   /** The world's time in the call under way. */
@@ -203,6 +205,7 @@ export class WrittenRows extends ReadRows {
   readonly #place: string | undefined;
   readonly #following: Following;
   readonly #isCorrected: boolean;
+  readonly #isStrict: boolean;
   /** Columns in which a written `null` stays, though they have a default. */
   readonly #nullable: ReadonlySet<string>;
   /** Further columns that count up, which get the same number as `#id`. */
@@ -211,6 +214,7 @@ export class WrittenRows extends ReadRows {
   constructor(table: Table<Row>, columns: Columns, following: Following, apiLevel: number) {
     super(table, '', apiLevel);
     this.#isCorrected = apiLevel >= CORRECTED_TABLES;
+    this.#isStrict = apiLevel >= STRICT_TABLES;
     const facts = Object.entries(columns).map(([name, { '~column': column }]) => ({ name, ...column }));
     const having = (trait: Trait): ReadonlySet<string> =>
       new Set(facts.flatMap(({ name, traits }) => (traits.includes(trait) ? [name] : [])));
@@ -309,7 +313,7 @@ export class WrittenRows extends ReadRows {
     const given = typeof key === 'object' && key !== null ? key : { [this.keys[0] as string]: key };
     if (!this.#isCorrected) return given;
     const id = [this.#id, ...this.#moreIds].find((name) => name !== undefined && this.keys.includes(name));
-    if (id !== undefined) {
+    if (id !== undefined && (this.#isStrict || this.#following.isNextId?.(given[id]) !== true)) {
       throw new InvalidInputError(
         `${this.table.name} has no row ${String(given[id])} to add to: the world numbers new rows, so insert one first`,
       );

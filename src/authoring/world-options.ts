@@ -17,6 +17,8 @@ export interface WorldOptions<Listed extends ListedFeature | MadeStock = ListedF
   readonly newPlayers?: Partial<NewPlayers>;
   /** How many characters an account may have, from 1 to 16. A world that has this option must keep it. */
   readonly characters?: number;
+  /** Opts into the stricter checks of an API level. The newest is 3, and the default is 2. */
+  readonly apiLevel?: number;
 }
 
 /** The gold of a full shard of such players still adds up to an exact integer. */
@@ -44,7 +46,7 @@ export function setupBy(options: unknown, own: readonly string[], catalogue?: Ca
       "retired isn't an option of world(): write export const retired = ['…'] on its own line in the world file",
     );
   }
-  refuseUnknownKeys(options, ['stock', 'newPlayers', 'characters'], 'world()');
+  refuseUnknownKeys(options, ['stock', 'newPlayers', 'characters', 'apiLevel'], 'world()');
   const listed = readStock(options['stock']);
   refuseDoubleNames(listed, own);
   refuseMissingNeeds(listed, own);

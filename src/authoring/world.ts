@@ -15,6 +15,7 @@ import { plotsFeature } from './maps/plots-feature.ts';
 import { worldMapsOf } from './maps/world-maps.ts';
 import { mergingFeature } from './merging-feature.ts';
 import { mirrorFeatures } from './mirrors/mirror-features.ts';
+import { takeNamedLevel } from './named-level.ts';
 import { Names } from './names.ts';
 import type { SomeFeature } from './plan.ts';
 import { repliesFeature } from './replies-feature.ts';
@@ -24,6 +25,8 @@ import { refuseHearing, visitFeatures } from './visits.ts';
 import { catalogueIn, isOptions, refuseMisplaced, setupBy, type WorldOptions } from './world-options.ts';
 
 type Features = Readonly<Record<string, SomeFeature>>;
+/** Names the API level of a world that has all stock features of release 0.1.0. */
+type LevelAlone = { readonly apiLevel: number; readonly stock?: never };
 /** The properties of items, if one of the features has a part from `holdings.with()`. */
 type PropsIn<F extends Features> = { [Name in keyof F]: PropsOf<F[Name]['parts'][keyof F[Name]['parts']]> }[keyof F];
 
@@ -46,10 +49,10 @@ export interface World<F extends Features, Stock extends string = string>
  */
 export function world<F extends Features, Listed extends ListedFeature | MadeStock = ListedFeature>(
   features: F,
-  options?: WorldOptions<Listed> | Feature,
+  options?: WorldOptions<Listed> | LevelAlone | Feature,
   ...others: readonly Feature[]
 ): World<WithMadeStock<F, Listed>, Listed['name']> {
-  const all = takeMadeStock(features, options);
+  const all = takeNamedLevel(takeMadeStock(features, options));
   return worldFrom(all.features, all.options, others) as World<WithMadeStock<F, Listed>, Listed['name']>;
 }
 

@@ -16,9 +16,13 @@ export const OTHER_PLAYERS = 2;
 export const PLACES_ON_MAPS = 2;
 /** Rules that look around go on seeing a player who has left the world. */
 export const SEES_QUITTERS = 2;
-/** From this level on, a world file must name a level to get it. */
+/** From this level on, a world file must name its level to get it. Releases before 0.3.0 can't load such a file. */
 export const NAMED_API_LEVEL = 3;
-/** New code gets this level. */
+/** Refuses convergent columns that allow more than they can hold, and `add` for a row that `t.id` hasn't numbered. */
+export const STRICT_TABLES = 3;
+/** The highest level that this release can run. */
+export const NEWEST_API_LEVEL = 3;
+/** New code loads at this level, and keeps it unless it names another. A named level is in the source, and so in the digest. */
 export const API_LEVEL: number = CORRECTED_TABLES;
 
 let levelOfLoad = API_LEVEL;

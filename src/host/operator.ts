@@ -2,7 +2,7 @@
 //
 // `run.ts` answers the control socket with it, the CLI's commands ask. Questions come from outside: a
 // malformed one gets a sentence, never an exception.
-import { API_LEVEL } from '../base/api-level.ts';
+import { NEWEST_API_LEVEL } from '../base/api-level.ts';
 import { StartError } from '../adapters/node/start-error.ts';
 import { InvalidInputError, invariant } from '../base/errors.ts';
 import type { Clock } from '../runtime/ports.ts';
@@ -116,7 +116,7 @@ const ANSWERS: ReadonlyMap<string, Answering<Operated>> = new Map(
     status: async ({ view, machines }) => ({
       kind: 'status',
       view: await view(),
-      apiLevel: machines?.apiLevel ?? API_LEVEL,
+      apiLevel: machines?.apiLevel ?? NEWEST_API_LEVEL,
     }),
     page,
     heal,

@@ -6,6 +6,8 @@ import { API_LEVEL, atApiLevel, FIRST_API_LEVEL } from '../../src/base/api-level
 import type { AnyColumn } from '../../src/wire/columns.ts';
 import type { ConvergentFeature } from '../../src/world/convergent/feature.ts';
 import type { Feature } from '../../src/world/feature.ts';
+import { onlyThese } from '../../src/world/feature-versions.ts';
+import { createVersionedMachine } from '../../src/world/group-machine.ts';
 import { AskedCopies } from '../support/asked-copies.ts';
 import { AuthoredGroup } from '../support/authored-group.ts';
 
@@ -25,7 +27,46 @@ test('code that a release kept decides as it did then, and new code gets the cor
   assert.deepEqual(answersAt(API_LEVEL), ['faulty-call', null]);
 });
 
-test("new code with a convergent column that copies can't merge doesn't load, and kept code still does", () => {
+test('add begins the row that t.id numbers next, unless the file names level 3 or the entry is older', () => {
+  const pot = feature('linearizable', { rows: table({ id: t.id, gold: t.counter }) }).commands({
+    add: ({ rows }) => rows.add(1, { gold: 2 }),
+  });
+  const ask = new AuthoredGroup(world({ pot })).player(1);
+  assert.deepEqual(
+    [ask('pot.add'), ask('pot.add')],
+    [
+      { id: 1, gold: 2 },
+      { id: 1, gold: 4 },
+    ],
+  );
+  assert.equal(new AuthoredGroup(world({ pot }, { apiLevel: 3 })).player(1)('pot.add'), 'faulty-call');
+  const old = new AuthoredGroup(world({ pot }));
+  const here = { number: 0, name: 'old', otherRegions: [], homeOf: () => undefined };
+  old.machine = createVersionedMachine({ ...onlyThese(old.features), foundingRevision: 0 }, here).machine;
+  assert.equal(old.player(1)('pot.add'), 'faulty-call');
+});
+
+test("a level that this release doesn't know is refused", () => {
+  assert.throws(() => world({}, { stock: [], apiLevel: 4 }), /needs a newer BlueMarble/);
+  for (const apiLevel of [1, 2.5]) assert.throws(() => world({}, { apiLevel }), /write apiLevel: 3/);
+});
+
+test('a file that names no level may have long texts and optional sets in a convergent table', () => {
+  const rows = table({ player: t.player.key, text: t.text(5_000), seen: t.set(t.int).optional });
+  const notes = feature('convergent', { rows }).commands({
+    write: takes({ length: t.int }, ({ rows, player }, { length }) => rows.put({ player, text: 'x'.repeat(length) })),
+    see: ({ rows, player }) => rows.add(player, { seen: 7 } as never).seen,
+  });
+  const features: readonly Feature[] = world({ notes });
+  const copies = new AskedCopies(features as readonly ConvergentFeature[]);
+  assert.deepEqual(copies.value(0, 1, 'notes.write', { length: 2 }), { player: 1, text: 'xx', seen: [] });
+  assert.deepEqual(copies.value(0, 2, 'notes.see'), [7]);
+  assert.throws(() => copies.ask(0, 1, 'notes.write', { length: 5_000 }), /holds 4096/);
+  const counted = feature('convergent', { rows: table({ player: t.player.key, count: t.counter.default(5) }) });
+  assert.throws(() => world({ counted }), /begins at 0/);
+});
+
+test("code of level 3 with a convergent column that copies can't merge doesn't load, and kept code still does", () => {
   const refused: readonly (readonly [AnyColumn, RegExp])[] = [
     [t.text(15_000), /notes.rows.value allows 15000 characters, and a convergent column holds 4096/],
     [t.object({ lines: t.list(t.text(5_000), 2) }).optional, /allows 5000 characters/],
@@ -34,8 +75,9 @@ test("new code with a convergent column that copies can't merge doesn't load, an
   ];
   for (const [column, sentence] of refused) {
     const value = column as typeof t.flag;
-    const load = () => world({ notes: feature('convergent', { rows: table({ player: t.player.key, value }) }) });
-    assert.throws(load, sentence);
+    const load = (options?: { apiLevel: number }) =>
+      world({ notes: feature('convergent', { rows: table({ player: t.player.key, value }) }) }, options);
+    assert.throws(() => load({ apiLevel: 3 }), sentence);
     assert.equal(atApiLevel(FIRST_API_LEVEL, load).length, 1);
   }
 });

@@ -194,7 +194,8 @@ function previousCode(world: World, stock: readonly string[]): World['own'] {
   return stock.every((name) => includesStock(features, name)) ? remembered(previous) : undefined;
 }
 
-function levelNotes(world: World, { code }: WorldFile): readonly string[] {
+function levelNotes(world: World, { code, digest }: WorldFile): readonly string[] {
+  if (digest === world.own?.digest) return [];
   const [from, to = API_LEVEL] = [levelOf(world), code?.apiLevel];
   if (to < API_LEVEL) {
     return [

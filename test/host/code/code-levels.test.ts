@@ -75,8 +75,28 @@ test('a changed file gets the newest level on one machine, and keeps the level o
   assert.equal((await start()).kept['level'], API_LEVEL);
 });
 
-test('publish raises the level of the same file only when every machine answers and runs this release', async (t) => {
+test('a file that is published again keeps its level and its digest', async (t) => {
   const { world, file, digest } = await releasedWorld(t);
+  const again = await fileForPublish(world, file, commonLevel([]));
+  assert.deepEqual([again.digest, levelIn(again)], [digest, 1]);
+});
+
+test("a file that names its level isn't published while a machine runs 0.2.0", async (t) => {
+  const { world, file } = await releasedWorld(t);
+  writeFileSync(file, RULES.replace('{ notes })', '{ notes }, { apiLevel: 3 })'));
+  await assert.rejects(fileForPublish(world, file, commonLevel([{ apiLevel: 2 }])), /uses the option apiLevel/);
+  const { features } = await fileForPublish(world, file, commonLevel([{ apiLevel: 3 }]));
+  assert.deepEqual(
+    features.map(({ name }) => name),
+    ['notes'],
+  );
+});
+
+test('publish raises the level of a changed file only when every machine answers and runs this release', async (t) => {
+  const { world, file, digest: first } = await releasedWorld(t);
+  const changed = `${RULES}// changed`;
+  const digest = releasedDigest(changed);
+  writeFileSync(file, changed);
   const upgraded = { apiLevel: API_LEVEL };
   for (const other of [{}, undefined]) {
     assert.equal((await fileForPublish(world, file, commonLevel([upgraded, other]))).digest, digest);
@@ -89,7 +109,7 @@ test('publish raises the level of the same file only when every machine answers 
   publishWorld(next);
   assert.equal((await readAsKept(world.folder, file)).digest, raised.digest, 'a node without a digest follows');
   assert.equal((await fileForPublish(next, file, 1)).digest, raised.digest, 'the level never falls');
-  assert.equal(loadKept(codeFolder(world.folder), digest)['level'], 1, 'old entries keep their level');
+  assert.equal(loadKept(codeFolder(world.folder), first)['level'], 1, 'old entries keep their level');
 });
 
 test("designers' data isn't published while a machine may run an earlier release", async (t) => {
