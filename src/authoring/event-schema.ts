@@ -6,6 +6,7 @@
 import { CORRECTED_TABLES } from '../base/api-level.ts';
 import { ByteReader, ByteWriter } from '../base/bytes.ts';
 import { InvalidInputError } from '../base/errors.ts';
+import { noteLimit } from '../base/reached-limits.ts';
 import { type Columns, keptSchema, personalMarks } from '../wire/columns.ts';
 import { EVENT_BYTES_MAX, type PersonalEvent } from '../wire/events.ts';
 import { markOfFields } from '../wire/personal-marks.ts';
@@ -22,9 +23,10 @@ export function eventSchema(columns: Columns, apiLevel: number): Schema<unknown>
     encode(writer, value) {
       if (apiLevel < CORRECTED_TABLES) return byPosition.encode(writer, value);
       const named = writtenByName(value);
+      if (writer.length + named.length <= EVENT_BYTES_MAX) return void writer.raw(named);
       // An event near the limit has no room for names.
-      if (writer.length + named.length > EVENT_BYTES_MAX) byPosition.encode(writer, value);
-      else writer.raw(named);
+      noteLimit('event-names');
+      byPosition.encode(writer, value);
     },
     decode(reader) {
       const bytes = reader.rawView(reader.remaining);

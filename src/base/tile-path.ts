@@ -34,15 +34,19 @@ export function findPath(map: TileMap, from: LatLon, to: LatLon, limits: PathLim
 
 /**
  * Returns the end of the first leg of `findPath`. If `accepts` refuses that end, the leg gets shorter, down to one tile.
+ * It calls `gaveUp` if the search ends at its limit.
  */
 export function firstLeg(
   map: TileMap,
   from: LatLon,
   to: LatLon,
-  limits: PathLimits & { accepts(end: LatLon): boolean },
+  limits: PathLimits & { accepts(end: LatLon): boolean; gaveUp?(): void },
 ): LatLon | undefined {
   if (map.canStep(from, to, limits.closed) && limits.accepts(to)) return to;
-  if (!search.run(map, from, to, limits)) return undefined;
+  if (!search.run(map, from, to, limits)) {
+    if (search.hasGivenUp) limits.gaveUp?.();
+    return undefined;
+  }
   let step = search.lastInLine(from, 0);
   while (step > 1 && !limits.accepts(search.placeOf(step))) step--;
   return search.placeOf(step);
@@ -116,9 +120,12 @@ class Search {
   #path = new Int32Array(0);
   #queue = new Queue(0);
   readonly #probe = { lat: 0, lon: 0 };
+  /** Whether the last search ended with tiles left to visit. */
+  hasGivenUp = false;
 
   /** Returns whether it has found a path. */
   run(map: TileMap, from: LatLon, to: LatLon, { closed, visitsMax }: PathLimits): boolean {
+    this.hasGivenUp = false;
     const start = map.tileAt(from);
     const goal = map.tileAt(to);
     if (start < 0 || (goal !== start && !map.isFree(goal, closed))) return false;
@@ -137,6 +144,7 @@ class Search {
       this.#visit(node);
       left--;
     }
+    this.hasGivenUp = this.#queue.size > 0;
     return false;
   }
 

@@ -34,6 +34,8 @@ export interface DevWorldOptions extends Pick<NodeDoors, 'secrets' | 'loadLand' 
   readonly basePort: number;
   readonly folder: DevFolder;
   readonly threw: Threw;
+  /** Gets the sentence about a limit that has dropped or cut something. */
+  reachedLimit?(text: string): void;
 }
 
 export class DevWorld {
@@ -185,6 +187,7 @@ export class DevWorld {
   readonly #logger: Logger = {
     log: (_level, event, facts = {}) => {
       if (event === 'feature-threw') this.#o.threw(String(facts['at']), facts['stack']);
+      if (event === 'limit-reached') this.#o.reachedLimit?.(String(facts['text']));
       if (event === 'store-log-in-threw') this.#o.threw(`logIns.${String(facts['service'])}`, facts['where']);
     },
   };

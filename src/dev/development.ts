@@ -151,6 +151,7 @@ export class Development {
       parcelOf: (place) => cellOf(place, PARCEL_RESOLUTION),
       loadLand: () => isLand,
       threw: (call, cause) => this.#threw(call, cause),
+      reachedLimit: (text) => this.#showOnce(text, { kind: 'warning', text }),
     });
   }
 
@@ -221,10 +222,13 @@ export class Development {
     const stack = cause instanceof Error ? (cause.stack ?? String(cause)) : String(cause);
     const [error = ''] = stack.split('\n');
     const place = authorsPlace(stack);
-    const key = `${call} ${error} ${place}`;
+    this.#showOnce(`${call} ${error} ${place}`, { kind: 'threw', call, error, place });
+  }
+
+  #showOnce(key: string, news: News): void {
     if (this.#shown.has(key) || this.#shown.size >= SHOWN_MAX) return;
     this.#shown.add(key);
-    this.#o.notify({ kind: 'threw', call, error, place });
+    this.#o.notify(news);
   }
 }
 

@@ -2,6 +2,7 @@
 //
 // `replica-set.ts` has one. A notice is sent at most once. It's dropped if another copy becomes primary first, or if too
 // many wait.
+import { noteLimit } from '../base/reached-limits.ts';
 import type { Notice } from '../protocols/state-machine.ts';
 
 /** Entries with notices that wait; of more the oldest are forgotten. */
@@ -19,6 +20,7 @@ export class HeldNotices {
     if (notices.length === 0) return true;
     this.#held.push({ sequence, notices });
     if (this.#held.length <= HELD_MAX) return true;
+    noteLimit('waiting-pushes');
     this.#held.shift();
     return false;
   }

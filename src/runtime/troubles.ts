@@ -5,8 +5,9 @@
 import type { TroubleStatus } from '../wire/status.ts';
 import type { Clock } from './ports.ts';
 
-/** Enough for every log and every other node of a large world; what comes beyond it is not listed. */
+/** Enough for every log and every other node of a large world; one more trouble counts the rest. */
 const TROUBLES_MAX = 256;
+const MORE = 'more troubles';
 
 interface OpenTrouble {
   text: string;
@@ -29,19 +30,25 @@ export class Troubles {
     if (known !== undefined) {
       known.text = text;
       known.times += 1;
-    } else if (this.#standing.size < TROUBLES_MAX) {
+    } else if (this.#standing.size < TROUBLES_MAX || about === MORE) {
       this.#standing.set(about, { text, times: 1, sinceMs: this.#clock.monotonicMs() });
+    } else {
+      this.report(
+        MORE,
+        `this node has more than ${TROUBLES_MAX} troubles, and lists only the first. The latest is: ${text}`,
+      );
     }
   }
 
   /** It is over, if it was there. */
   end(about: string): void {
     this.#standing.delete(about);
+    if (this.#standing.size < TROUBLES_MAX) this.#standing.delete(MORE);
   }
 
   /** Ends each trouble that `isOver` picks. */
   endAll(isOver: (about: string, text: string) => boolean): void {
-    for (const [about, { text }] of this.#standing) if (isOver(about, text)) this.#standing.delete(about);
+    for (const [about, { text }] of this.#standing) if (isOver(about, text)) this.end(about);
   }
 
   list(): readonly TroubleStatus[] {

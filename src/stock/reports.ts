@@ -2,6 +2,7 @@
 //
 // Players call it. Guarantee: regional. The log reads the messages from its own state, so nobody can forge them. It
 // sends the report to `cases`, where staff review it.
+import { noteLimit } from '../base/reached-limits.ts';
 import {
   call,
   type ContextOf,
@@ -129,7 +130,10 @@ function report(
   if (reported.countBy('by', by) >= REPORTS_A_DAY_MAX) return reject('too-many-reports');
   reported.insert({ by, subject, endsAtMs: now + DAY_MS });
   const [oldest] = evidence.count >= EVIDENCE_MAX ? evidence.oldest(1) : [];
-  if (oldest !== undefined) evidence.delete(oldest.subject);
+  if (oldest !== undefined) {
+    noteLimit('evidence');
+    evidence.delete(oldest.subject);
+  }
   // Keep the evidence from a message's first report, which is closest to the message in time.
   if (about.number === 0 || evidence.get(subject) === undefined)
     evidence.put({ subject, said: messages, endsAtMs: now + EVIDENCE_MS });

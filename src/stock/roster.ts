@@ -10,6 +10,7 @@
 // member whom a late event left on the guild's page.
 // 1. No region shows a member or a rank that the log hasn't reported.
 // 2. The reader's clock decides who is online, so a lease that nobody renews expires by itself.
+import { firstWithin } from '../base/reached-limits.ts';
 import {
   call,
   type ContextOf,
@@ -255,7 +256,7 @@ function pendingIn(all: Roster, guild: number, nowMs: number): readonly Wish[] {
   const wishes = guildPage(all, guild).at('wishes');
   const known = wishes.keys().flatMap((id) => read<Wish>(wishes, id)?.said ?? []);
   const pending = known.filter((each) => isShown(each, nowMs) && !pageOf(all, each.by).at('ended').has(each.wish));
-  return pending.toSorted(byAge).slice(0, PENDING_MAX);
+  return firstWithin(pending.toSorted(byAge), PENDING_MAX, 'listed-rows', 'roster');
 }
 
 function forget({ all, replica }: Pick<Book, 'all' | 'replica'>, { by, guild, wish: id }: Wish): void {

@@ -2,6 +2,7 @@
 //
 // `reports` sends them from the regions. All reports about one message, or about one player, form one case. When staff
 // close it, the reporters learn only that it was reviewed. Guarantee: linearizable, in the log of `accounts`.
+import { noteLimit } from '../base/reached-limits.ts';
 import {
   call,
   eventTo,
@@ -194,7 +195,10 @@ const calls = feature('linearizable', {
       // A message never changes, so its case stays closed. A player may have done something new since.
       if (last !== undefined && !last.isOpen && rest.number > 0) return tell(by, 'lookedAt', rest);
       const [oldest] = cases.count >= CASES_MAX ? cases.oldest(1) : [];
-      if (oldest !== undefined) forget({ cases, reports }, oldest.case);
+      if (oldest !== undefined) {
+        noteLimit('cases');
+        forget({ cases, reports }, oldest.case);
+      }
       const opened = {
         reports: 0,
         urgency: 0,

@@ -1,6 +1,7 @@
 // Gives a character the sanctions and the kind of session that its account has.
 //
 // `characters.ts` includes these parts. They work on the tables of `moderation` and `proofs`, in the same entry.
+import { noteLimit } from '../base/reached-limits.ts';
 import type { Capability } from '../authoring/capability.ts';
 import type { Call } from '../authoring/entry.ts';
 import type { FeatureState } from '../authoring/feature-state.ts';
@@ -41,6 +42,7 @@ export const characterSanctions: Capability<CharacterSanctions, 'linearizable'> 
       },
       signOutAlone(character) {
         if (list.count < SANCTIONS_MAX) signOutAlone(desk(), character, THE_PLAYER);
+        else noteLimit('sign-outs');
       },
     };
   },

@@ -2,6 +2,7 @@
 //
 // `presets/catalogue-versions.ts` puts it in place of version 3, whose rules it shares. It loads that version's state.
 import { type Decision, done, rejected } from '../base/errors.ts';
+import { firstWithin } from '../base/reached-limits.ts';
 import { GOLD_MAX, HELD_ITEMS_MAX } from '../wire/calls.ts';
 import { itemShapes, type ItemsView, NO_STACKS, STACK_KINDS_MAX } from '../wire/goods.ts';
 import type { Catalogue } from '../wire/item-catalogue.ts';
@@ -76,8 +77,8 @@ function viewOf(ledger: ItemLedger, player: number): ItemsView {
   return {
     gold: Math.min(gold, GOLD_MAX),
     goldLocked: Math.min(goldLocked + (there?.gold ?? 0), GOLD_MAX),
-    items: [...here, ...standing].slice(0, HELD_ITEMS_MAX),
-    stacks: [...stacks.values()].slice(0, STACK_KINDS_MAX),
+    items: firstWithin([...here, ...standing], HELD_ITEMS_MAX, 'listed-holdings'),
+    stacks: firstWithin([...stacks.values()], STACK_KINDS_MAX, 'listed-holdings'),
     bag: { used: ledger.placesOf(player), size: catalogue.data.bag },
   };
 }

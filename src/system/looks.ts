@@ -2,6 +2,7 @@
 //
 // Gateways record it before they show anything. Guarantee: linearizable, in the log of `accounts`. The audit log keeps
 // the records that expire here.
+import { noteLimit } from '../base/reached-limits.ts';
 import { call, feature, schemaOf, type StockFeature, stockFeature, t, table } from '../authoring/index.ts';
 import { shape } from '../wire/call-shape.ts';
 import { nothing } from '../wire/schema.ts';
@@ -21,7 +22,10 @@ const calls = feature('linearizable', {
   .commandsBy('service', {
     note: call({ takes: seen }, ({ looks, now: atMs }, look) => {
       const [oldest] = looks.count < LOOKS_MAX ? [] : looks.oldest(1);
-      if (oldest !== undefined) looks.delete(oldest.look);
+      if (oldest !== undefined) {
+        noteLimit('staff-looks');
+        looks.delete(oldest.look);
+      }
       looks.insert({ ...look, atMs, forgottenAtMs: atMs + FORGOTTEN_MS });
     }),
   })

@@ -5,6 +5,7 @@
 // other logs, even after this log is restored from an older checkpoint.
 // A player has at most one ban, one mute and one hold. If there are two, the one that ends later stays, unless staff
 // `replace` it. These sanctions and sign-outs are written for all characters of an account, whichever one is named.
+import { firstWithin, noteLimit } from '../base/reached-limits.ts';
 import {
   type ContextOf,
   call,
@@ -193,6 +194,7 @@ export const sessionEnder: Capability<SessionEnder, 'linearizable'> = {
       (call as Call).lendTo(own);
       if (by !== THE_PLAYER || list.count < SANCTIONS_MAX)
         end({ list, accounts, now: own.nowMs, order: call.order, here: own.here, tell: () => undefined });
+      else noteLimit('sign-outs');
     };
     return {
       signOut: (player, by = THE_PLAYER) => change(by, (state) => signOut(state, player, by)),
@@ -315,7 +317,7 @@ const firstCalls = moderationDefinition
     list: call(
       { takes: { player: t.player.optional }, returns: t.list(t.object(listed), LISTED_MAX) },
       ({ list, now }, { player }) => {
-        if (player !== null) return list.by('player', player).slice(0, LISTED_MAX);
+        if (player !== null) return firstWithin(list.by('player', player), LISTED_MAX, 'listed-rows', MODERATION);
         const [closed, ...others] = LISTED.map((kind) => list.by('kind', kind).filter((each) => isInForce(each, now)));
         const newest = others.flat().sort((a, b) => b.change - a.change);
         return [...(closed ?? []), ...newest].slice(0, LISTED_MAX);

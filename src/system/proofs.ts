@@ -13,6 +13,7 @@
 // 4. An ended session changes nothing here, even if its gateway doesn't know yet that it ended.
 // 5. An identity that leaves a banned player stays banned (`identity-bans.ts`). A reset code removes all identities,
 //    because one may be a thief's.
+import { noteLimit } from '../base/reached-limits.ts';
 import {
   call,
   column,
@@ -267,6 +268,7 @@ const calls = desk
         const device = devices.get(number);
         if (device?.player !== player || device.isEnded) return reject('no-such-device');
         devices.update(number, { isEnded: true });
+        if (device.sessions.length === SESSIONS_MAX) noteLimit('device-sessions');
         for (const each of device.sessions) sessions.endSession(player, each);
       },
     ),
@@ -409,6 +411,7 @@ function remember({ devices, now: seenAtMs }: Desk, session: Session, device: Ne
     const [oldest] = all.toSorted(
       (a, b) => Number(b.isEnded) - Number(a.isEnded) || a.seenAtMs - b.seenAtMs || a.number - b.number,
     );
+    if (oldest?.isEnded === false) noteLimit('devices');
     if (oldest !== undefined) devices.delete(oldest.number);
   }
   devices.insert({

@@ -4,6 +4,7 @@
 // A command names its session and its number within it: that pair is applied at most once, ever.
 import { ByteReader, ByteWriter } from '../base/bytes.ts';
 import { InvalidInputError, type Outcome } from '../base/errors.ts';
+import { noteLimit } from '../base/reached-limits.ts';
 import type { Shape } from './call-shape.ts';
 import type { Place } from './calls.ts';
 import { decodeWith, encodeWith, type Schema } from './schema.ts';
@@ -191,6 +192,7 @@ export type Reply = Extract<Outcome<Uint8Array>, { kind: 'done' | 'rejected' }> 
 export function encodeReply(reply: Reply): Uint8Array {
   const writer = new ByteWriter(64).varint(reply.order);
   if (reply.kind === 'done') return writer.u8(DONE).bytes(reply.value).finish();
+  if ((reply.detail?.length ?? 0) > DETAIL_MAX) noteLimit('refusal-detail');
   return writer
     .u8(REJECTED)
     .text(reply.reason)

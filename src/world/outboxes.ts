@@ -12,6 +12,7 @@
 import type { ByteReader, ByteWriter } from '../base/bytes.ts';
 import { CorruptionError, invariant } from '../base/errors.ts';
 import { Queue } from '../base/queue.ts';
+import { noteLimit } from '../base/reached-limits.ts';
 import {
   BATCH_BYTES_MAX,
   EVENT_BYTES_MAX,
@@ -71,6 +72,7 @@ export class Outboxes {
     if (keep === 'always' && !isAnswer && !this.hasRoom(to, ALWAYS_EVENTS_MAX)) return false;
     const box = this.#boxes.get(to) ?? EMPTY;
     const isCrowded = keep === 'latest' && box.latest.size >= LATEST_EVENTS_MAX;
+    if (isCrowded) noteLimit('latest-events');
     const waiting = isCrowded ? box.latest.without(1) : box[keep];
     const lastNumber = Math.max(box.lastNumber + 1, nowMs * NUMBERS_PER_MS);
     const event: Pending = { number: lastNumber, body, keep, order };

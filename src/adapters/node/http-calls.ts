@@ -6,6 +6,7 @@ import { randomUUID } from 'node:crypto';
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { BlockList, isIP, type Socket } from 'node:net';
 import { isLoopback } from '../../base/host.ts';
+import { shortened } from '../../base/shortened.ts';
 import type { Logger } from '../../runtime/ports.ts';
 import { bearerIn, challengeFor } from './bearer.ts';
 import { StartError } from './start-error.ts';
@@ -192,12 +193,12 @@ function isNumberOrNone(value: unknown): boolean {
 }
 
 function cut(value: unknown): string {
-  return String(value).slice(0, SAID_MAX).toWellFormed();
+  return shortened(String(value), SAID_MAX);
 }
 
 /** What a call says besides its arguments. */
 function saidIn(query: URLSearchParams): Pick<OutsideCall, 'region' | 'why' | 'by' | 'isPreview' | 'confirms' | 'as'> {
-  const said = (name: string): string | undefined => query.get(name)?.slice(0, SAID_MAX).toWellFormed() ?? undefined;
+  const said = (name: string): string | undefined => (query.has(name) ? cut(query.get(name)) : undefined);
   const numberIn = (name: string): number | undefined => {
     const number = Number(query.get(name));
     return Number.isSafeInteger(number) && number > 0 ? number : undefined;

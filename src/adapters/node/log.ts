@@ -62,6 +62,7 @@ export function openLogger(options: LogOptions): OwnedLogger {
     }
   };
   sink.on('error', lost);
+  sink.once('drop', () => lost('its disk is too slow, so some lines are missing'));
   const { name } = options;
   const least = LEVELS.indexOf(options.level ?? 'info');
   return {

@@ -2,6 +2,7 @@
 //
 // The accounts log decides, and every other log and gateway is notified immediately. `sanctions` lists those that
 // haven't received it yet.
+import { shortened } from '../../base/shortened.ts';
 import { SANCTION_REASON_MAX, type SanctionKind } from '../../wire/sanction-calls.ts';
 import type { FoundPlayer } from '../../wire/support-questions.ts';
 import { type AskOptions, ask, type CommandPorts, EXIT_NOT_DONE, EXIT_USAGE } from '../ask.ts';
@@ -61,7 +62,7 @@ export async function imposeOn(
     }
     const former = await sanctionOf({ kind, player: found.player }, world, doors);
     const isLonger = kind === 'ban' && (isLong(forMs) || isLongBan(former, doors));
-    const why = (note === '' ? reason : `${reason}. ${note}`).slice(0, WHY_MAX).toWellFormed();
+    const why = shortened(note === '' ? reason : `${reason}. ${note}`, WHY_MAX);
     const done = await callOrReport(
       world,
       {
@@ -172,7 +173,7 @@ export async function closeCalls(
         : undefined;
     };
   for (const call of calls) {
-    const args = isClosed ? { call, reason: why.slice(0, SANCTION_REASON_MAX).toWellFormed() } : { call };
+    const args = isClosed ? { call, reason: shortened(why, SANCTION_REASON_MAX) } : { call };
     const done = await callOrReport(
       world,
       { call: `moderation.${isClosed ? 'close' : 'open'}`, args, why },

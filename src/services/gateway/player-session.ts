@@ -6,6 +6,7 @@
 import { done, InvalidInputError, type Outcome, rejected } from '../../base/errors.ts';
 import { type PlayerId, playerId } from '../../base/id.ts';
 import type { PlaceAtOne } from '../../base/acked-at-one.ts';
+import { noteLimit } from '../../base/reached-limits.ts';
 import type { PlayerLink } from '../../runtime/ports.ts';
 import { type LoggedIn, type OpenedSession, resume } from '../../wire/calls.ts';
 import type { Entered } from '../../wire/position-calls.ts';
@@ -152,7 +153,12 @@ export class PlayerSession implements Viewer {
     frame: string | Uint8Array,
     unreadMax: number = typeof frame === 'string' ? SLOW_BYTES : SLOW_MOTION_BYTES,
   ): boolean {
-    if (this.#isEnded || this.#link.queuedBytes() > unreadMax) return false;
+    if (this.#isEnded) return false;
+    if (this.#link.queuedBytes() > unreadMax) {
+      // Motion and live queries have lower limits, and catch up by themselves.
+      if (unreadMax === SLOW_BYTES) noteLimit('unread-pushes');
+      return false;
+    }
     const isText = typeof frame === 'string';
     this.#gateway.sent(frame.length);
     return isText ? this.#link.sendText(frame) : this.#link.sendBinary(frame);

@@ -5,6 +5,7 @@
 // cache that is slow, wrong or gone costs names and regions in lists, for a while.
 import { type Outcome } from '../../base/errors.ts';
 import { type PlayerId, playerId } from '../../base/id.ts';
+import { noteLimit } from '../../base/reached-limits.ts';
 import type { Cache, CachedValue, Clock } from '../../runtime/ports.ts';
 import type { Whereabouts } from '../../wire/position-calls.ts';
 import { encodeQuery } from '../../wire/command.ts';
@@ -82,6 +83,7 @@ export class Profiles {
     const { cache, presences } = this.#o;
     const found = await cache.get(players.flatMap((player) => [nameKey(player), regionKey(player)]));
     const known = found.kind === 'done' ? found.value : [];
+    if (players.filter((_, at) => typeof known[2 * at] !== 'string').length > LOOK_UPS_MAX) noteLimit('name-lookups');
     let lookUps = 0;
     return Promise.all(
       players.map(async (player, at) => {

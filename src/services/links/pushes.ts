@@ -3,6 +3,7 @@
 // `BatchedSender` hands it the notices of this node's logs. So a log's leader knows no gateway, and a new leader has
 // nothing to learn. If it reaches no relay of a site, it sends the push to all gateways of that site itself.
 import type { NodeId } from '../../base/id.ts';
+import { noteLimit } from '../../base/reached-limits.ts';
 import type { Notice } from '../../protocols/state-machine.ts';
 import { isLinked, type Peers } from '../../runtime/ports.ts';
 import type { NewsOf } from '../../wire/link-news.ts';
@@ -79,6 +80,7 @@ export class Pushes {
     if (!peers.connected(to)) return this.#send(push);
     const unsent = this.#unsent.get(to) ?? [];
     if (unsent.length < UNSENT_MAX) unsent.push(push);
+    else noteLimit('waiting-pushes');
     this.#unsent.set(to, unsent);
   }
 }

@@ -17,7 +17,7 @@ export const KEPT_MS = 1_000;
 const KEPT_BYTES_MAX: number = 4 * 1024 * 1024;
 /** Every log reports the same ban, so a relay remembers this many reports for all gateways, and drops repeats. */
 const REPORTS_MAX = 64;
-/** A push takes its detour for this many gateways at most. */
+/** One detour names this many gateways at most. More take further detours. */
 const DETOURED_MAX = 64;
 const NOBODY: ReadonlySet<NodeId> = new Set();
 
@@ -71,7 +71,8 @@ export class Relay {
     if (topic === 0 && this.#isRepeat(push)) return;
     const gateways = this.#gatewaysFor(push);
     const unreached = gateways.filter((gateway) => !this.#o.sender.send(gateway, frame));
-    if (unreached.length > 0) this.#detour(push, unreached);
+    for (let at = 0; at < unreached.length; at += DETOURED_MAX)
+      this.#detour(push, unreached.slice(at, at + DETOURED_MAX));
     const isSent = unreached.length < gateways.length;
     if (region > 0 || (topic > 0 && !isSent)) this.#keep({ topic, group, frame, atMs: this.#o.clock.monotonicMs() });
   }
@@ -151,7 +152,7 @@ export class Relay {
     const { self, sender } = this.#o;
     const relays = this.#groups.get(push.group)?.relays ?? [];
     const at = relays.indexOf(self);
-    const frame = linkFrame({ ...push, kind: 'detour', gateways: unreached.slice(0, DETOURED_MAX) });
+    const frame = linkFrame({ ...push, kind: 'detour', gateways: unreached });
     for (const relay of [...relays.slice(at + 1), ...relays.slice(0, Math.max(at, 0))]) {
       if (sender.send(relay, frame)) return;
     }

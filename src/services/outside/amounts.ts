@@ -1,6 +1,7 @@
 // Reads from a call's arguments how much it gives, and whom it acts on.
 //
 // Gateways count that against daily limits, and `bluemarble confirm` shows it to the second person.
+import { shortened } from '../../base/shortened.ts';
 import type { Stack, Stacks } from '../../wire/goods.ts';
 import { SHOWN_ARGS_MAX } from '../../wire/staff-calls.ts';
 /** Above every limit a day, and far below what a number holds. */
@@ -58,5 +59,5 @@ export function shownArgsOf(args: unknown): string {
   const sizeOf = ([, value]: readonly [string, unknown]): number => JSON.stringify(value)?.length ?? 0;
   const hasFields = typeof args === 'object' && args !== null && !Array.isArray(args);
   const ordered = hasFields ? Object.fromEntries(Object.entries(args).toSorted((a, b) => sizeOf(a) - sizeOf(b))) : args;
-  return JSON.stringify(ordered).slice(0, SHOWN_ARGS_MAX).toWellFormed();
+  return shortened(JSON.stringify(ordered), SHOWN_ARGS_MAX);
 }

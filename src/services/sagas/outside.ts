@@ -3,6 +3,7 @@
 // `saga-outbox.ts` calls it. A function that never ends is given up, one that throws has not said what happened, and
 // what does not fit its description is as good as a throw.
 import type { Decision } from '../../base/errors.ts';
+import { shortened } from '../../base/shortened.ts';
 import type { Clock } from '../../runtime/ports.ts';
 import { REASON_MAX, STEP_BYTES_MAX, type StepAnswer, type StepToDo } from '../../wire/saga-calls.ts';
 import { decodeWith, encodeExactly, nothing, type Schema } from '../../wire/schema.ts';
@@ -32,7 +33,9 @@ export function openOutside(clock: Clock): AskOutside {
       cancel();
       answer(said);
     };
-    const cancel = clock.wakeAt(clock.monotonicMs() + ANSWER_MS_MAX, () => end(failed(`no answer in ${ANSWER_MS_MAX} ms`)));
+    const cancel = clock.wakeAt(clock.monotonicMs() + ANSWER_MS_MAX, () =>
+      end(failed(`no answer in ${ANSWER_MS_MAX} ms`)),
+    );
     ask(feature, step).then(end, (cause: unknown) => end(failed(String(cause))));
   };
 }
@@ -53,7 +56,9 @@ async function ask(feature: SagaFeature, { call, args, key }: StepToDo): Promise
   if (outside === undefined || shape === undefined) return failed(`there is no function "${call}"`);
   const said: Decision<unknown> = await outside({ key, args: decodeWith(shape.args, args) as never });
   if (said.kind === 'rejected') return refused(said.reason);
-  return said.kind === 'done' ? done(encodeExactly(shape.value, said.value)) : failed(`"${call}" gave neither done(...) nor rejected(...)`);
+  return said.kind === 'done'
+    ? done(encodeExactly(shape.value, said.value))
+    : failed(`"${call}" gave neither done(...) nor rejected(...)`);
 }
 
 /** Where the value has no room the step was done, and its saga can't go on with it. */
@@ -64,10 +69,10 @@ export function done(value: Uint8Array, bytesMax: number = STEP_BYTES_MAX): Answ
 
 /** Nothing has happened. */
 export function refused(reason: string): Answer {
-  return { outcome: 'refused', value: NONE, reason: reason.slice(0, REASON_MAX) };
+  return { outcome: 'refused', value: NONE, reason: shortened(reason, REASON_MAX) };
 }
 
 /** It may have happened. */
 export function failed(reason: string): Answer {
-  return { outcome: 'failed', value: NONE, reason: reason.slice(0, REASON_MAX) };
+  return { outcome: 'failed', value: NONE, reason: shortened(reason, REASON_MAX) };
 }

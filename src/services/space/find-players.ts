@@ -3,9 +3,10 @@
 // `region-copies.ts` calls it for commands, and `turns.ts` for rows.
 // Invariant: every place in an entry comes from the primary. It drops those that came with the command.
 import { type PlayerId, playerId } from '../../base/id.ts';
+import { firstWithin } from '../../base/reached-limits.ts';
 import type { Place } from '../../wire/calls.ts';
 import type { CommandEnvelope } from '../../wire/command.ts';
-import type { NearPlayer, OtherPlayers } from '../../wire/turns.ts';
+import { NEAR_MAX, type NearPlayer, type OtherPlayers, WIDE_NEAR_MAX } from '../../wire/turns.ts';
 import type { WantedPlayers } from '../../world/looking.ts';
 
 /** A command that waits for the players of a former primary asks again after this time. */
@@ -22,6 +23,23 @@ export interface PlayerPlaces {
   quitAt?(region: number, player: PlayerId): Place | undefined;
 }
 
+interface RuleWants extends WantedPlayers {
+  /** The name under which a reached limit is reported. */
+  readonly rule: string;
+}
+
+/** Returns the nearest players. If the engine's limit leaves some out, and not the author's own `max`, it reports that. */
+export function playersNear(
+  space: PlayerPlaces,
+  region: number,
+  around: Place,
+  { metres, max, rule }: Omit<RuleWants, 'named'>,
+): readonly NearPlayer[] | undefined {
+  if (max !== NEAR_MAX && max !== WIDE_NEAR_MAX) return space.near(region, around, metres, max)?.slice(0, max);
+  const near = space.near(region, around, metres, max + 1);
+  return near && firstWithin(near, max, 'near-players', rule);
+}
+
 /** Returns the command with the places that its rule sees, or when to ask again. */
 export function withPlaces(
   space: PlayerPlaces | undefined,
@@ -34,7 +52,7 @@ export function withPlaces(
   if (at !== undefined && 'inMs' in at) return at;
   const placed = at === undefined ? asked : { ...asked, at };
   if (wanted === undefined || space === undefined) return placed;
-  const others = findPlayers(space, region, at, wanted);
+  const others = findPlayers(space, region, at, { ...wanted, rule: asked.call });
   return others === undefined ? { inMs: AGAIN_MS } : { ...placed, others };
 }
 
@@ -43,7 +61,7 @@ export function findPlayers(
   space: PlayerPlaces,
   region: number,
   around: Place | undefined,
-  { metres, max, named }: WantedPlayers,
+  { metres, max, named, rule }: RuleWants,
 ): OtherPlayers | undefined {
   const located: NearPlayer[] = [];
   for (const player of named) {
@@ -52,8 +70,8 @@ export function findPlayers(
     if (at !== undefined) located.push({ player, lat: at.lat, lon: at.lon });
   }
   if (around !== undefined && metres > 0) {
-    const near = space.near(region, around, metres, max);
-    return near && { near: near.slice(0, max), located };
+    const near = playersNear(space, region, around, { metres, max, rule });
+    return near && { near, located };
   }
   // Only `near` says whether everybody is back.
   const isComplete = located.length === named.length || space.near(region, ANYWHERE, 0) !== undefined;

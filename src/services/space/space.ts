@@ -425,11 +425,12 @@ export class Space {
         const shared = byGateway.get(gateway);
         const frame = { bytes, players, isWhole };
         if (shared === undefined) byGateway.set(gateway, [frame]);
-        else if (shared.length < FRAMES_MAX) shared.push(frame);
+        else shared.push(frame);
       }
     }
     for (const [gateway, shared] of byGateway) {
-      this.#options.toGateway(gateway, { kind: 'frames', frames: shared });
+      for (let at = 0; at < shared.length; at += FRAMES_MAX)
+        this.#options.toGateway(gateway, { kind: 'frames', frames: shared.slice(at, at + FRAMES_MAX) });
     }
   }
 

@@ -25,7 +25,7 @@ import type { VersionedMachine } from '../../world/group-machine.ts';
 import type { MetRule, WantedLook } from '../../world/looking.ts';
 import type { Looking } from '../../world/space-rules.ts';
 import { Cells, SIGHT_METRES_MIN } from '../../world/space/cells.ts';
-import { findPlayers, type PlayerPlaces } from './find-players.ts';
+import { findPlayers, type PlayerPlaces, playersNear } from './find-players.ts';
 
 const LOOK_MS = 100;
 /** Of these, creatures have so many at most: where they need more, each thinks less often, and players are still answered. */
@@ -148,12 +148,13 @@ export class Turns {
     const asked = rows.slice(0, TURNS_MAX);
     const looked = asked.flatMap((row): readonly LookedRow[] => {
       const { at, key, place, metres } = row;
+      const [rule, around] = [`${turning.feature}.${at}`, place ? placeAt(place, nowMs) : undefined];
       if (wants !== undefined) {
-        const found = findPlayers(this.#space, log.set.number, place ? placeAt(place, nowMs) : undefined, wants(row));
+        const found = findPlayers(this.#space, log.set.number, around, { ...wants(row), rule });
         return found === undefined ? [] : [{ at, key, near: found.near, located: found.located }];
       }
-      const near = place === null ? [] : this.#space.near(log.set.number, placeAt(place, nowMs), metres);
-      return near === undefined ? [] : [{ at, key, near: near.slice(0, NEAR_MAX) }];
+      const near = around ? playersNear(this.#space, log.set.number, around, { metres, max: NEAR_MAX, rule }) : [];
+      return near === undefined ? [] : [{ at, key, near }];
     });
     // Until the players of a former primary are back, rows that stand nowhere wait, too.
     turning.isUnderWay = looked.length > 0 && looked.length === asked.length;

@@ -5,6 +5,7 @@
 import { InvalidInputError, type Outcome } from '../../base/errors.ts';
 import { playerId } from '../../base/id.ts';
 import { Random } from '../../base/random.ts';
+import { describeLimit } from '../../services/limit-reports.ts';
 import { charactersOf, PLAY_CHARACTER } from '../../client/characters.ts';
 import { type Carrier, facing, partOf } from '../../client/facing.ts';
 import type { Pending } from '../../client/world-calls.ts';
@@ -100,6 +101,7 @@ export class SimulatedGame {
   readonly #regionNames = new Map<number, string>();
   /** What ends each cut, by region. */
   readonly #cuts = new Map<string, () => void>();
+  readonly #warnings = new Set<string>();
   readonly #beganMs: number;
   #isNoting = false;
   #isOver = false;
@@ -137,6 +139,8 @@ export class SimulatedGame {
     this.#beganMs = this.#wallMs;
     this.#story = new Story(seed, () => this.#wallMs - this.#beganMs);
     this.#time = new VirtualTime(this.#judged, () => this.#whyOver());
+    // A rehearsal on a copy makes random calls, whose limits say nothing about the game.
+    if (copy === undefined) this.#time.onLimit = (reached) => this.#warnOnce(describeLimit(reached));
     this.#sanctions = new SanctionWatch(this.#judged.cluster, this.#time);
     this.#erasures = new ErasureWatch(this.#judged.cluster, this.#time);
   }
@@ -408,6 +412,13 @@ export class SimulatedGame {
       store?.invariants.areLevel !== false;
     if (await this.#time.untilTrue(isServed, SERVE_MS_MAX)) return;
     throw this.#story.addTo(new Error(`the world did not ${what} within ${SERVE_MS_MAX / 1_000} s of its time`));
+  }
+
+  #warnOnce(sentence: string): void {
+    if (this.#warnings.has(sentence)) return;
+    this.#warnings.add(sentence);
+    this.#story.happens('world', sentence);
+    warn(sentence);
   }
 
   #mustBeServed(call: string): void {

@@ -6,6 +6,7 @@
 import type { JudgedWorld } from '../judged-world.ts';
 import { onceIdle } from './this-process.ts';
 import { InvalidInputError } from '../../base/errors.ts';
+import { type ReachedLimit, takeReachedLimits } from '../../base/reached-limits.ts';
 
 const UNITS = { ms: 1, s: 1_000, min: 60_000, h: 3_600_000, d: 86_400_000 } as const;
 /** Logs would take a later time for a broken clock. */
@@ -22,6 +23,8 @@ type Ended = (cause: Error) => void;
 export class VirtualTime {
   /** Listeners for pushes: a test may wait for what they are told. */
   listeners = 0;
+  /** Gets the limits that this world reaches. */
+  onLimit: (reached: ReachedLimit) => void = () => {};
   readonly #judged: Pick<JudgedWorld, 'queue' | 'verdicts'>;
   readonly #whyEnded: () => Error;
   readonly #waiting = new Set<Ended>();
@@ -82,8 +85,10 @@ export class VirtualTime {
   holdsSoon(holds: () => boolean, limitMs: number): boolean {
     const { queue, verdicts } = this.#judged;
     const endUs = queue.nowUs + limitMs * 1_000;
-    while (!holds() && !verdicts.isOver) if (!queue.step(endUs)) return holds();
-    return !verdicts.isOver;
+    return this.#withLimits(() => {
+      while (!holds() && !verdicts.isOver) if (!queue.step(endUs)) return holds();
+      return !verdicts.isOver;
+    });
   }
 
   /** A node was killed or cut off. */
@@ -116,8 +121,16 @@ export class VirtualTime {
     onceIdle(() => {
       this.#isTurning = false;
       this.#isNews = false;
-      if (this.#goOn()) this.#turn();
+      if (this.#withLimits(() => this.#goOn())) this.#turn();
     });
+  }
+
+  /** Only this world runs during `steps`, so the limits that the process reaches meanwhile are its own. */
+  #withLimits(steps: () => boolean): boolean {
+    takeReachedLimits();
+    const result = steps();
+    for (const reached of takeReachedLimits()) this.onLimit(reached);
+    return result;
   }
 
   /** False once nobody waits any more. */

@@ -7,12 +7,15 @@ import type { LatLon } from '../../base/earth.ts';
 import { InvalidInputError } from '../../base/errors.ts';
 import { addSteps, STEPS_OF } from '../../base/step-budget.ts';
 import { firstLeg } from '../../base/tile-path.ts';
+import { noteLimit } from '../../base/reached-limits.ts';
 import { placeAt, type Spot } from '../../wire/spot.ts';
 import { mustBeSpeed, straightWalk } from '../space/straight-walk.ts';
 import type { OpenMap } from './terrain.ts';
 
 /** A search for a creature's path gives up after this many tiles. */
 export const WALK_VISITS_MAX = 2_048;
+
+const gaveUp = (): void => noteLimit('path-search');
 
 type Ground = Pick<OpenMap, 'tiles' | 'closed'>;
 
@@ -41,7 +44,7 @@ export function walkOn(
     const free = beforeWalls(ground, walk);
     return free === walk || tiles.tileAt(placeAt(free, Infinity)) === tiles.tileAt(legEnd);
   };
-  const legEnd = firstLeg(tiles, start, end, { closed, visitsMax: WALK_VISITS_MAX, accepts });
+  const legEnd = firstLeg(tiles, start, end, { closed, visitsMax: WALK_VISITS_MAX, accepts, gaveUp });
   return legEnd && beforeWalls(ground, straightWalk(standing, legEnd, speed, nowMs));
 }
 

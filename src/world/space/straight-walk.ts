@@ -4,6 +4,7 @@
 import { velocityBetween } from '../../base/dead-reckoning.ts';
 import { distanceMm } from '../../base/earth.ts';
 import { InvalidInputError } from '../../base/errors.ts';
+import { noteLimit } from '../../base/reached-limits.ts';
 import { groundSpeed, placeAt, type Spot, WAY_METRES_MAX, WAY_MS_MAX } from '../../wire/spot.ts';
 
 /** Faster, nobody could see it walk. */
@@ -26,5 +27,6 @@ export function straightWalk(from: Spot, to: Spot, metresPerSecond: number, nowM
   // Faster than was said where the way leads far: degrees of longitude differ along it.
   const speed = Math.max(metresPerSecond, groundSpeed(velocity, start.lat));
   const lastsMs = Math.min(takesMs, WAY_MS_MAX, Math.floor((WAY_METRES_MAX * 1_000) / speed));
+  if (lastsMs < takesMs) noteLimit('walk-length');
   return { ...start, up, way: { ...velocity, since: nowMs, until: nowMs + lastsMs } };
 }

@@ -7,6 +7,7 @@
 import { RemoteClock } from '../../base/dead-reckoning.ts';
 import { type NodeId, type PlayerId, playerId } from '../../base/id.ts';
 import type { TileOwner } from '../../base/zone-tiles.ts';
+import { noteLimit } from '../../base/reached-limits.ts';
 import type { Place } from '../../wire/calls.ts';
 import type { SpaceMessage, StayMark } from '../../wire/space.ts';
 import { NAMED_MAX, OWNERS_MAX, type Sighting, type ZoneMessageOf } from '../../wire/zone-space.ts';
@@ -244,7 +245,9 @@ export class ZoneEdges {
 
   /** Another log's players may stray towards this one, and rules may see a player behind their last place. */
   get #metres(): number {
-    const lookMetres = Math.min(this.#o.lookMetres(), EDGE_LOOK_METRES_MAX);
-    return Math.max(this.#o.region.described.sightMetres, lookMetres) + STRAY_METRES + BURST_METRES;
+    const wanted = this.#o.lookMetres();
+    const metres = Math.max(this.#o.region.described.sightMetres, Math.min(wanted, EDGE_LOOK_METRES_MAX));
+    if (metres < wanted) noteLimit('edge-sight');
+    return metres + STRAY_METRES + BURST_METRES;
   }
 }

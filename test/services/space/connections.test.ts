@@ -133,9 +133,10 @@ test('rules see a player who has quit for ten seconds, among the others by dista
     quitAt: spaces.connections.quitAt.bind(spaces.connections),
   };
   const { number } = planet.region('eu');
-  assert.deepEqual(findPlayers(places, number, undefined, { metres: 0, max: 0, named: [1] })?.located, [
-    { player: 1, ...IN_EU },
-  ]);
+  assert.deepEqual(
+    findPlayers(places, number, undefined, { metres: 0, max: 0, rule: 'duel.strike', named: [1] })?.located,
+    [{ player: 1, ...IN_EU }],
+  );
   assert.equal(spaces.seenAt(number, playerId(1)), undefined, "the player's own commands have no place");
   planet.clock.advance(200);
   assert.deepEqual(nearIn(planet, IN_EU), [2]);

@@ -2,6 +2,7 @@
 //
 // `investigation.ts` saves them. `plan-commands.ts` shows them and carries them out.
 import { inBatches } from '../../../base/in-batches.ts';
+import { shortened } from '../../../base/shortened.ts';
 import type { Clock } from '../../../runtime/ports.ts';
 import type { HoldingsView } from '../../../wire/calls.ts';
 import type { ItemsView, Stacks } from '../../../wire/goods.ts';
@@ -102,7 +103,7 @@ export class SavedPlans {
   async save(cause: string, losses: readonly PlannedLoss[]): Promise<number> {
     const { plan } = await this.ask<{ readonly plan: number }>('open', { cause, planned: losses.length });
     // The evidence about many kinds may be longer than a plan keeps.
-    const fitting = losses.map((loss) => ({ ...loss, evidence: loss.evidence.slice(0, TEXT_MAX).toWellFormed() }));
+    const fitting = losses.map((loss) => ({ ...loss, evidence: shortened(loss.evidence, TEXT_MAX) }));
     const batches = inBatches(fitting, {
       countMax: LOSSES_AT_ONCE,
       bytesMax: ITEMS_AT_ONCE,

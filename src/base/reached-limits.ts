@@ -1,0 +1,57 @@
+// Counts each time that a limit drops or cuts something, where no caller can be refused.
+//
+// Any room calls `noteLimit`, also during a rule. A node takes the counts for its log and `status`, and `simulate` for a
+// warning. `services/limit-reports.ts` has the sentences.
+// Invariant: no decision reads the counts, so copies and replays decide alike.
+import { ruleUnderWay } from './rule-guard.ts';
+
+export type Limit =
+  | 'near-players'
+  | 'edge-sight'
+  | 'path-search'
+  | 'walk-length'
+  | 'refusal-detail'
+  | 'event-names'
+  | 'latest-events'
+  | 'waiting-pushes'
+  | 'unread-pushes'
+  | 'name-lookups'
+  | 'listed-holdings'
+  | 'listed-rows'
+  | 'devices'
+  | 'device-sessions'
+  | 'sign-outs'
+  | 'cases'
+  | 'evidence'
+  | 'staff-looks';
+
+export interface ReachedLimit {
+  readonly limit: Limit;
+  /** The rule or the feature that reached it. It's empty if that is unknown. */
+  readonly at: string;
+  readonly times: number;
+}
+
+/** It holds one number for each limit and rule, however long nobody takes them. */
+const counts = new Map<Limit, Map<string, number>>();
+
+/** `at` must be a name from the world's code, never a player's text. */
+export function noteLimit(limit: Limit, at: string = ruleUnderWay()): void {
+  const byRule = counts.get(limit) ?? new Map<string, number>();
+  counts.set(limit, byRule.set(at, (byRule.get(at) ?? 0) + 1));
+}
+
+/** Returns the first `max` items, and notes the limit if there are more. */
+export function firstWithin<Item>(items: readonly Item[], max: number, limit: Limit, at?: string): readonly Item[] {
+  if (items.length <= max) return items;
+  noteLimit(limit, at);
+  return items.slice(0, max);
+}
+
+/** Returns the limits that this process has reached since the last call. */
+export function takeReachedLimits(): readonly ReachedLimit[] {
+  if (counts.size === 0) return [];
+  const all = [...counts].flatMap(([limit, byRule]) => Array.from(byRule, ([at, times]) => ({ limit, at, times })));
+  counts.clear();
+  return all;
+}

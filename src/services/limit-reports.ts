@@ -1,0 +1,93 @@
+// Reports the limits that have dropped or cut something: all of them in the log, and the harmful ones in `status`.
+//
+// `node.ts` starts it, and `simulate` prints the same sentences. `base/reached-limits.ts` counts.
+import type { Limit, ReachedLimit } from '../base/reached-limits.ts';
+import { nextTickMs } from '../base/ticks.ts';
+import type { Clock, Logger } from '../runtime/ports.ts';
+import type { Troubles } from '../runtime/troubles.ts';
+
+const REPORT_EVERY_MS = 10_000;
+/** A trouble ends once its limit hasn't been reached for this long. */
+const TROUBLE_MS = 600_000;
+
+const SENTENCES: Readonly<Record<Limit, string>> = {
+  'near-players':
+    'More players were in sight than near() returns, so it got only the nearest. Set the max of the rule, up to 256, or lower its sees',
+  'edge-sight': 'Rules find no player more than 1,000 m beyond the edge of a zone. Lower their sees to 1000',
+  'path-search':
+    'maps.walk gave up after 2,048 tiles and returned undefined, though a path may exist. Walk to a nearer place first',
+  'walk-length': 'A walk ends after one minute or 500 m, before its target. Walk again at way.until',
+  'refusal-detail': 'The detail of a refusal was cut to 512 characters. Shorten it',
+  'event-names': "An event had no room for the names of its columns. Make it smaller, or don't change its columns",
+  'latest-events':
+    "512 events with keep: 'latest' waited for another log, so the oldest was dropped. Check that this log is reachable",
+  'waiting-pushes': '10,000 pushes waited for other nodes, so players miss some. Check that all nodes are reachable',
+  'unread-pushes': 'A player with 256 KiB unread missed a push. Send less, or use a live query',
+  'name-lookups': 'A call asked for more than 20 names that were not cached, and got null for the rest. Ask again',
+  'listed-holdings':
+    'A player holds more than one answer can list. Nothing is lost, and the rest appears when they hold less',
+  'listed-rows': 'An answer listed only its first rows. The rest appears once those are decided or have ended',
+  devices: "A player's 17th device replaced the least recently used one, which must log in again",
+  'device-sessions':
+    'Signing a device out ended its last 8 sessions. Earlier ones may last up to a day. A new password ends them all',
+  'sign-outs':
+    "The list of sanctions is full, so players' own sign-outs end no session. If an account is stolen, run `bluemarble sign-out PLAYER`",
+  cases:
+    'The world has 100,000 cases, so a new report deleted the oldest. Look for false reports with `bluemarble reports`',
+  evidence:
+    'A region has chat evidence for 10,000 reports, so a new report deleted the oldest. Decide open cases soon: see `bluemarble reports`',
+  'staff-looks':
+    "Staff have looked at players' data 100,000 times, so the oldest record was deleted early. Check which key reads so much",
+};
+
+/** These cost stored records or safety. Ordinary play reaches the others, so they don't count against a world's health. */
+const TROUBLING: ReadonlySet<Limit> = new Set(['sign-outs', 'cases', 'evidence', 'staff-looks']);
+
+/** Says what was dropped or cut, and what helps. */
+export function describeLimit({ limit, at }: Pick<ReachedLimit, 'limit' | 'at'>): string {
+  return `${at === '' ? 'the world' : at} reached the limit ${limit}. ${SENTENCES[limit]}`;
+}
+
+export interface LimitReportsOptions {
+  readonly clock: Clock;
+  readonly logger: Logger;
+  readonly troubles: Pick<Troubles, 'report' | 'end'>;
+  take(): readonly ReachedLimit[];
+}
+
+export class LimitReports {
+  readonly #o: LimitReportsOptions;
+  readonly #troubleEndsAtMs = new Map<string, number>();
+  #cancel: () => void;
+
+  constructor(options: LimitReportsOptions) {
+    this.#o = options;
+    this.#cancel = this.#reportSoon();
+  }
+
+  stop(): void {
+    this.#cancel();
+    this.#report();
+  }
+
+  #reportSoon(): () => void {
+    const { clock } = this.#o;
+    return clock.wakeAt(nextTickMs(clock.monotonicMs(), REPORT_EVERY_MS), () => {
+      this.#cancel = this.#reportSoon();
+      this.#report();
+    });
+  }
+
+  #report(): void {
+    const { clock, logger, troubles } = this.#o;
+    const nowMs = clock.monotonicMs();
+    for (const reached of this.#o.take()) {
+      const [about, text] = [`limit ${reached.limit}`, describeLimit(reached)];
+      logger.log('warn', 'limit-reached', { ...reached, text });
+      if (!TROUBLING.has(reached.limit)) continue;
+      troubles.report(about, text);
+      this.#troubleEndsAtMs.set(about, nowMs + TROUBLE_MS);
+    }
+    for (const [about, endsAtMs] of this.#troubleEndsAtMs) if (nowMs >= endsAtMs) troubles.end(about);
+  }
+}
